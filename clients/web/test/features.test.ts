@@ -12,8 +12,7 @@ import {
 import type { Message } from '../src/shell/rights.ts';
 import { importFromPage } from './page-modules.ts';
 
-const { slots } =
-  await importFromPage<typeof import('../src/start/signed-in.tsx')>('start/signed-in.tsx');
+const { slots } = await importFromPage<typeof import('../src/start/home.tsx')>('start/home.tsx');
 
 const member = (userId: string, more: Partial<MemberView> = {}) =>
   ({ userId, name: userId, role: 'member', isMe: false, ...more }) as MemberView;

@@ -37,7 +37,7 @@ const t = texts('shell', english);
 /** Screens on which the details fit beside the conversation instead of covering it. */
 const WIDE_SCREEN = '(min-width: 1024px)';
 
-/** What the first screen needs has arrived by then. */
+/** Further code is loaded after this time, by which the first screen has what it needs. */
 const BACKGROUND_DELAY_MS = 2_000;
 
 export function Home() {

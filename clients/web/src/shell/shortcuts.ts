@@ -18,11 +18,11 @@ export const SHORTCUTS = [
   { action: 'invite', modifiers: [], key: 'i' },
 ] as const;
 
-export type Action = (typeof SHORTCUTS)[number]['action'];
+export type ShortcutAction = (typeof SHORTCUTS)[number]['action'];
 
 type Keys = Pick<KeyboardEvent, 'key' | 'altKey' | 'ctrlKey' | 'metaKey' | 'shiftKey'>;
 
-export function actionOf(pressed: Keys, allowsSingleKeys: boolean): Action | undefined {
+export function actionOf(pressed: Keys, allowsSingleKeys: boolean): ShortcutAction | undefined {
   // Layouts differ in which characters need Shift.
   const isCharacter = pressed.key.length === 1;
   const held = [

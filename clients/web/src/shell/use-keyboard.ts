@@ -16,7 +16,7 @@ import {
   moveAmongPools,
   type Pane,
 } from './focus.ts';
-import { type Action, actionOf, poolFor } from './shortcuts.ts';
+import { actionOf, poolFor, type ShortcutAction } from './shortcuts.ts';
 
 interface Panes {
   readonly pools: readonly PoolView[];
@@ -33,7 +33,7 @@ export function useKeyboard(panes: Panes): void {
 
 function useShortcuts({ pools, active, toggleDetails }: Panes): void {
   const { me, ownPool } = useView();
-  const run = (action: Action) => {
+  const run = (action: ShortcutAction) => {
     switch (action) {
       case 'help':
         return openDialog('help');

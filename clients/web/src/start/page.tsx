@@ -78,7 +78,7 @@ export type PageState =
   | { readonly kind: 'outdated' }
   | { readonly kind: 'failed'; readonly cause: unknown };
 
-const SignedIn = screenOnUse(async () => (await import('./signed-in.tsx')).SignedIn);
+const SignedIn = screenOnUse(async () => (await import('./home.tsx')).SignedIn);
 const AccountClosed = screenOnUse(
   async () => (await import('../features/account/welcome/account-closed.tsx')).AccountClosed,
 );

@@ -39,7 +39,7 @@ export interface StoredEngine {
   readonly storage: BrowserStorage;
   readonly lock: OpenedLock | undefined;
   stop(): Promise<void>;
-  /** The engine must have stopped. */
+  /** Deletes all that the browser stores. The engine must have stopped before. */
   deleteAll(isAccountClosed?: boolean): Promise<'reloading' | 'offline'>;
 }
 
@@ -90,7 +90,7 @@ export async function startStored(
 }
 
 export function pagePlatform(): Omit<Platform, 'store' | 'blobs' | 'keys'> {
-  // By the screen's shorter side, because a phone may be held sideways.
+  // The screen's shorter side decides, because a phone may be held sideways.
   const isPhone =
     matchMedia('(pointer: coarse)').matches && Math.min(screen.width, screen.height) < 768;
   return {

@@ -51,7 +51,7 @@ export function dialogOnUse<Props extends { readonly onClose: () => void }>(
   return onUse(loadedSoon(load), DialogPlaceholder);
 }
 
-/** The same for a part of a pane. */
+/** A part of a pane that is loaded like such a dialog. */
 export function partOnUse<Props extends object>(
   load: () => Promise<FunctionComponent<Props>>,
 ): FunctionComponent<Props> {

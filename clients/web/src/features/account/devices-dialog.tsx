@@ -47,7 +47,7 @@ export type DevicesStep =
 
 /** Lists the account's devices and passkeys, and adds and removes them. */
 export function DevicesDialog(props: {
-  /** Default: the list. */
+  /** The dialog begins with this step, or else with the list. */
   readonly first?: DevicesStep;
   readonly onClose: () => void;
 }) {

@@ -78,7 +78,7 @@ function Passkeys(props: Pick<ActionState, 'busy' | 'run'> & { readonly me: Me }
   );
 }
 
-/** `at`: its place among the passkeys of the account. */
+/** `at` is the place of the passkey among those of the account. */
 export function passkeyInWords({ addedMs, isByPaperKey }: PasskeyView, at: number): string {
   const values = { number: at + 1, date: dateInWords(addedMs, 'dayAndYear') };
   return t(isByPaperKey ? 'passkeys.addedByPaperKey' : 'passkeys.added', values);
@@ -94,7 +94,7 @@ function usesInWords({ devices }: Me, { passkeyId }: PasskeyView): string {
     : t('passkeys.usedBy', { names: withCommas(names) });
 }
 
-/** With what the person comes back into the account when all devices are lost. */
+/** Lists what brings the person back into the account when all devices are lost. */
 export function WaysBack(props: { readonly me: Me; readonly onCreatePaperKey: () => void }) {
   const { me } = props;
   const ways = me.passkeys.length + (me.paperKeyMs === undefined ? 0 : 1);

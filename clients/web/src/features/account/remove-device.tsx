@@ -12,7 +12,7 @@ import { withCommas } from '../../ui/words.ts';
 import { forgetPasskeys, mayLockOtherBrowser } from './forget-passkeys.ts';
 import { t } from './texts.ts';
 
-/** For a device that was lost or given away. */
+/** Removes a device that was lost or given away. */
 export function RemoveDevice(props: {
   readonly device: OwnDeviceView;
   readonly onEnd: () => void;

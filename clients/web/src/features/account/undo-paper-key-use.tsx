@@ -12,7 +12,7 @@ import './undo-paper-key-use.css';
 
 /** Takes away at once what somebody has in the account who found the paper key. */
 export function UndoPaperKeyUse(props: {
-  /** Earlier uses were by the person. */
+  /** The uses of the paper key up to this time were the person's own. */
   readonly afterMs: number;
   readonly onCancel: () => void;
   readonly onUndone: () => void;

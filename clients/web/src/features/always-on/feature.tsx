@@ -1,3 +1,5 @@
+// Devices that keep a pool available while its members are away.
+
 import type { MemberView, PoolView } from '@rockpool/client-core';
 import { useEffect, useState } from 'react';
 import english from '../../../messages/en/always-on.json' with { type: 'json' };
@@ -91,8 +93,6 @@ export function useServerAnchor(isWanted = true): boolean {
   }, [rockpool, isWanted]);
   return isWanted && isOffered;
 }
-
-// Devices that keep a pool available while its members are away.
 
 export const alwaysOn: Feature = {
   detailSections: [AlwaysOn],

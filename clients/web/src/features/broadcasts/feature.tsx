@@ -38,7 +38,7 @@ export const broadcasts: Feature = {
   poolBars: [OwnBroadcastBar, BroadcastBars],
 };
 
-/** More would cover the conversation. Those with the most listeners are shown. */
+/** More bars would cover the conversation, so those with the most listeners are shown. */
 const BARS_MAX = 3;
 
 const isSource = (pool: PoolView) => pool.broadcasts?.some(({ isHere }) => isHere) === true;
@@ -50,7 +50,7 @@ function broadcastChoice(pool: PoolView): LiveChoice | undefined {
   return { text: t('start'), icon, choose: () => openDialog('broadcast') };
 }
 
-/** No panel of this page shows such a broadcast. */
+/** Says that this device broadcasts from another tab, which no panel of this page shows. */
 function OwnBroadcastBar({ pool }: { readonly pool: PoolView }) {
   const isElsewhere =
     useHeld(useLoaded(broadcastCode)?.sending)?.choice.poolId !== pool.id && isSource(pool);

@@ -18,10 +18,10 @@ import { t } from './texts.ts';
 
 export interface ListeningState {
   readonly status?: ListenerStatus;
-  /** How long nothing has arrived. */
+  /** The time since the last chunk has arrived. */
   readonly waitedSeconds: number;
   readonly isMuted: boolean;
-  /** From the arrival of a chunk until it is played. */
+  /** The time from the arrival of a chunk until it is played. */
   readonly playoutMs: number;
   /** The browser does not run its sound. */
   readonly isSuspended?: boolean;

@@ -43,7 +43,7 @@ export class CallLink {
   #connection: RTCPeerConnection | undefined;
   #steps: Promise<void> = Promise.resolve();
   #round = 0;
-  /** Since the connection last worked. */
+  /** Counts the attempts since the connection last worked. */
   #attempts = 0;
   #troubleMs: number | undefined = performance.now();
   #wasConnected = false;
@@ -114,7 +114,7 @@ export class CallLink {
     });
   }
 
-  /** The result of the host's `sent` has changed. */
+  /** The host calls this when the result of its `sent` has changed. */
   onSentChanged(): void {
     this.#step(() => this.#applyTracks());
   }
@@ -124,7 +124,7 @@ export class CallLink {
     this.#connection?.close();
   }
 
-  /** The other side has a new connection. */
+  /** Drops the connection, because the other side has made a new one. */
   #discard(): void {
     this.#connection?.close();
     this.#connection = undefined;

@@ -161,7 +161,7 @@ function TalkButton({ media }: { readonly media: OwnMedia }) {
   );
 }
 
-/** Nothing rings. A message reaches also those whose browser is closed. */
+/** A call does not ring, but a message also reaches those whose browser is closed. */
 function Invitation({ pool }: { readonly pool: PoolView }) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();

@@ -61,7 +61,7 @@ export class Calling {
       this.#use((call) => call.setMedia(this.#sentMedia()));
       this.#eachLink((link) => link.onSentChanged());
     });
-    // Side by side, because somebody without a microphone can still listen.
+    // Joining does not wait for the microphone, because somebody without one can still listen.
     void this.media.turnOn('microphone');
     void this.#join();
   }

@@ -31,7 +31,7 @@ export function LinkList(props: {
   const revoke = async (id: Id, button: HTMLElement) => {
     const heading = button.closest('dialog')?.querySelector<HTMLElement>('h2');
     await run(() => rockpool.revokeFileLink(id).finally(props.onRevoked));
-    // The button is gone.
+    // The button that had the focus is gone.
     if (heading) heading.focus();
     else focusPane('details');
   };

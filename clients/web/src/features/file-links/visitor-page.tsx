@@ -154,7 +154,7 @@ async function saveLinkedFile(
   });
 }
 
-/** For one content that is written from its beginning to its end. */
+/** Holds one content, which is written from its beginning to its end. */
 function memorySpool(): Spool {
   const parts: Blob[] = [];
   return {

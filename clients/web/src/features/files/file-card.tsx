@@ -37,7 +37,7 @@ const ICONS = new Map([
   ['video', FileVideo],
 ]);
 
-/** For files whose media type says nothing of their kind. */
+/** These icons are for files whose media type says nothing of their kind. */
 const ICONS_BY_NAME = [
   [/\.(zip|tar|gz|tgz|xz|zst|7z|rar)$/i, FileArchive],
   [/\.(pdf|docx?|odt|md|txt)$/i, FileText],
@@ -54,7 +54,7 @@ export function FileCard({ entry, poolId }: { readonly entry: FileEntry; readonl
   const services = useServices();
   const action = useAction();
   const { transfer } = entry;
-  // Not `useView`, which would render every card again with each change.
+  // This does not use `useView`, which would render every card again with each change.
   const here = services.rockpool.view().me?.devices.find(({ isThis }) => isThis);
   const hereThen = here?.formerIds?.find((id) => id === entry.deviceId) ?? here?.deviceId;
   const path = pathWords(entry, poolId === entry.author.userId, hereThen);

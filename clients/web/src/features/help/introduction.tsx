@@ -27,7 +27,7 @@ const SCREENS = [
 
 const seen = pageFlag('rockpool-introduction-seen');
 
-/** Part of the first screen of a new account, so that it is in nobody's way. */
+/** It is part of the first screen of a new account, so that it is in nobody's way. */
 export function FirstIntroduction() {
   const [isSeen, setIsSeen] = useState(seen.isSet);
   if (isSeen) return null;
@@ -43,7 +43,7 @@ export function FirstIntroduction() {
   );
 }
 
-/** For people who arrive by an invite, and so never see the first screen. */
+/** Offers the introduction to people who arrive by an invite, and so never see the first screen. */
 export function IntroductionOffer() {
   const [isSeen, setIsSeen] = useState(seen.isSet);
   if (isSeen) return null;

@@ -64,7 +64,7 @@ function NotificationsOffer() {
 
 const LEVELS = ['all', 'mentions', 'none'] as const;
 
-/** Which messages of a pool the person is told of. */
+/** Lets the person choose which messages of a pool they are told of. */
 function PoolLevel({ pool }: { readonly pool: PoolView }) {
   const { rockpool } = useServices();
   const { me } = useView();

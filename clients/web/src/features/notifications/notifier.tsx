@@ -158,7 +158,7 @@ function useNews(isOn: boolean, showsText: boolean) {
 const RETRY_FIRST_MS = 2_000;
 const RETRY_MAX_MS = 10 * 60_000;
 
-/** One change at a time, so that the last one counts. */
+/** Changes run one at a time, so that the last one counts. */
 let changing: Promise<unknown> = Promise.resolve();
 
 /** Subscribes at each new connection, because the servers may have another key by then. */
@@ -199,7 +199,7 @@ function usePush(isOn: boolean): void {
 
 // Shows notifications in the agent's window, which has no service worker (ADR 0045). They end with the page.
 
-/** By tag. */
+/** Holds the open notifications by their tags. */
 const shown = new Map<string, Notification>();
 
 const windowNotifications: Notifying = {
@@ -224,5 +224,5 @@ addEventListener('pagehide', () => {
   for (const notification of shown.values()) notification.close();
 });
 
-/** Undefined: the service worker shows them. */
+/** If this is undefined, the service worker shows the notifications. */
 const shownBy = isAgentWindow ? windowNotifications : undefined;

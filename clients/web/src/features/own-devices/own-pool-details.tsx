@@ -146,7 +146,7 @@ export function TransferHistory() {
   );
 }
 
-/** With whom and how fast, as far as that is known. */
+/** Says with whom and how fast a file was exchanged, as far as that is known. */
 function courseInWords({ direction, people = [], bytesPerSecond }: Transfer): string {
   const who =
     people.length > 0 && t(direction === 'sent' ? 'to' : 'from', { names: listInWords(people) });

@@ -142,7 +142,7 @@ function ImportanceNote({ entry, tabIndex }: MessageProps) {
 const markSeen: MessageAction['run'] = ({ id }, { rockpool, poolId, succeeds }) =>
   succeeds(rockpool.markSeen(poolId, id));
 
-/** More than the widest bar shows. */
+/** A text is cut to this length, which is more than the widest bar shows. */
 const CHARACTERS_MAX = 300;
 
 /** The newest pinned or important message, and the way to all of them. */

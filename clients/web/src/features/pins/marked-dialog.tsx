@@ -13,7 +13,7 @@ import './marked.css';
 
 const t = texts('pins', english);
 
-/** Shown at first, and added by each press of the button. */
+/** This many are shown at first, and added by each press of the button. */
 const MARKED_SHOWN = 50;
 
 export function MarkedDialog(props: { readonly pool: PoolView; readonly onClose: () => void }) {
@@ -42,7 +42,7 @@ export function MarkedDialog(props: { readonly pool: PoolView; readonly onClose:
 function Item(props: {
   readonly pool: PoolView;
   readonly entry: Marked;
-  /** For this person's confirmation. */
+  /** The message waits for this person's confirmation. */
   readonly waits: boolean;
 }) {
   const { pool, entry } = props;

@@ -64,7 +64,7 @@ function Picker({ entry, beside, onClose }: PopupProps) {
   );
 }
 
-/** The others are in the details. */
+/** A row shows this many reactions; the others are in the message's details. */
 const REACTIONS_IN_ROW = 8;
 
 function Reactions({ entry, tabIndex }: MessageProps) {

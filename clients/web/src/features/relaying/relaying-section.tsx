@@ -6,7 +6,7 @@ import { Failure } from '../../ui/failure.tsx';
 import { SelectField } from '../../ui/select-field.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { usePolled } from '../../ui/use-polled.ts';
-import { pairInWords, quotaOptions, stateInWords, usedInWords } from './relaying-words.ts';
+import { pairInWords, quotaOptions, relayedTodayInWords, stateInWords } from './relaying-words.ts';
 import './relaying-section.css';
 
 const t = texts('relaying', english);
@@ -33,7 +33,7 @@ export function RelayingSection() {
         options={quotaOptions(bytesPerDay)}
         onChoose={(bytes) => run(() => rockpool.setRelayQuota(bytes).finally(refresh))}
       />
-      {bytesPerDay > 0 && <p className="small">{usedInWords(relaying)}</p>}
+      {bytesPerDay > 0 && <p className="small">{relayedTodayInWords(relaying)}</p>}
       <p className="small" role="status">
         {stateInWords(relaying)}
       </p>

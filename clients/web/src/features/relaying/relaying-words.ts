@@ -21,7 +21,7 @@ export function quotaOptions(current: number) {
     }));
 }
 
-export function usedInWords({ usedBytes, bytesPerDay }: Relaying): string {
+export function relayedTodayInWords({ usedBytes, bytesPerDay }: Relaying): string {
   return t('used', { used: bytesInWords(usedBytes), quota: bytesInWords(bytesPerDay) });
 }
 

@@ -5,20 +5,20 @@ import { foundCharacters } from '../../shell/conversation/found-words.ts';
 const CHARACTERS_BEFORE = 30;
 const CHARACTERS_MAX = 240;
 
-export interface Part {
+export interface ExcerptPart {
   /** In characters from the beginning of the text. */
   readonly start: number;
   readonly text: string;
   readonly isFound: boolean;
 }
 
-export function excerpt(text: string, words: string): Part[] {
+export function excerpt(text: string, words: string): ExcerptPart[] {
   const characters = Array.from(text.normalize());
   const isFound = foundCharacters(characters, words);
   const first = isFound.indexOf(true);
   const from = first > 2 * CHARACTERS_BEFORE ? first - CHARACTERS_BEFORE : 0;
   const to = Math.min(characters.length, from + CHARACTERS_MAX);
-  const parts: Part[] = from > 0 ? [{ start: 0, text: '…', isFound: false }] : [];
+  const parts: ExcerptPart[] = from > 0 ? [{ start: 0, text: '…', isFound: false }] : [];
   let start = from;
   for (let at = from + 1; at <= to; at++) {
     if (at < to && isFound[at] === isFound[start]) continue;

@@ -41,7 +41,7 @@ let interrupted:
 
 export function SearchDialog(props: {
   readonly pools: readonly PoolView[];
-  /** The pool that is searched at first; without it, all. */
+  /** This pool is searched at first. Without it, all pools are. */
   readonly poolId: Id | undefined;
   readonly onClose: () => void;
 }) {
@@ -187,7 +187,7 @@ function moveAmongHits(event: KeyboardEvent<HTMLElement>): void {
 }
 
 export function SearchFilters(props: {
-  /** Those that are searched. */
+  /** These pools are searched. */
   readonly pools: readonly PoolView[];
   readonly result: SearchResult | undefined;
   readonly form: SearchForm;
@@ -241,7 +241,7 @@ const SLOW_MS = 300;
 const REFRESH_MS = 5_000;
 
 interface Answer {
-  /** What was asked. Until the next answer, this is not the newest query. */
+  /** The query to which these results belong. Until the next answer, it is not the newest one. */
   readonly query: SearchQuery;
   readonly result?: SearchResult;
   readonly error?: ActionError;

@@ -1,4 +1,4 @@
-// Tells the person that this interface did not come from a server, and what follows from that.
+// What the agent's window tells the person: that it did not come from a server, what it cannot do, and why it has ended.
 
 import { ShieldCheck } from 'lucide-react';
 import english from '../../../messages/en/window.json' with { type: 'json' };
@@ -54,13 +54,12 @@ const COMMANDS = {
   importPools: command('rockpool import'),
 };
 
-// For an action that the agent's window lacks: tells the person where to do it instead.
-
 const WEB_CLIENT_DIALOGS = {
   passkeys: 'devices',
   adding: 'add-device',
 } as const;
 
+/** Tells the person where to do what the agent's window cannot. */
 export function InWebClient({ what }: { readonly what: keyof typeof WEB_CLIENT_DIALOGS }) {
   const href = publicOrigin() + pathOf({ dialog: WEB_CLIENT_DIALOGS[what] });
   const address = (

@@ -43,7 +43,7 @@ export class AgentValues implements PageStorage {
     this.#onChangedElsewhere = onChangedElsewhere;
   }
 
-  /** To be called with each new connection. */
+  /** Call this with each new connection to the agent. */
   connect(agent: Pick<Guest, 'call'>): void {
     this.#agent = agent;
     const onAll = (all: Values) => {
@@ -68,7 +68,7 @@ export class AgentValues implements PageStorage {
     this.#change([key]);
   }
 
-  /** False if it was so already. */
+  /** Returns false if the key had this value already. */
   #apply(key: string, value?: string): boolean {
     if (this.#values.get(key) === value) return false;
     if (value === undefined) this.#values.delete(key);

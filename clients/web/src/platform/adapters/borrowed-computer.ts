@@ -11,7 +11,7 @@ export const isBorrowedComputer = location?.pathname === BORROWED_PAGE;
 
 export type PageStorage = Pick<Storage, 'getItem' | 'setItem' | 'removeItem'>;
 
-/** For small settings and drafts. */
+/** Returns the storage for small settings and drafts. */
 export function pageStorage(): PageStorage {
   return isBorrowedComputer ? memoryStorage : (lockedStorage ?? localStorage);
 }

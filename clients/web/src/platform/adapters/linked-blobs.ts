@@ -24,7 +24,7 @@ export interface StoredOriginal {
   readonly lastModified: number;
 }
 
-/** By the names of the blobs. */
+/** The keys are the names of the blobs. */
 export interface StoredOriginals {
   all(): Promise<ReadonlyMap<string, StoredOriginal>>;
   put(name: string, original: StoredOriginal): Promise<void>;

@@ -6,7 +6,7 @@ import { trustedWorkerUrl } from './trusted-types.ts';
 
 const SCRIPT = '/sw.js';
 
-/** Some private windows have none. */
+/** Some private windows have no service workers. */
 const workers = navigator.serviceWorker as ServiceWorkerContainer | undefined;
 
 /**

@@ -9,7 +9,7 @@ export const NOTIFICATIONS_DATABASE = 'rockpool-notifications';
 const NOTIFICATIONS_LOCK_WAIT_MS = 2_000;
 const STORE = 'state';
 const APP_NAME = 'Rockpool';
-/** More than any system shows. */
+/** A text is cut to this length, which is more than any system shows. */
 const TEXT_CHARACTERS_MAX = 500;
 /** These would turn the text around them, so that a name or the ending of a file reads as another. */
 const DIRECTION_CONTROLS = /[\u202a-\u202e\u2066-\u2069]/g;
@@ -18,17 +18,17 @@ const DIRECTION_CONTROLS = /[\u202a-\u202e\u2066-\u2069]/g;
 export interface About {
   readonly poolId?: Id;
   readonly entryId?: Id;
-  /** Of the entry. A push does not tell it, and gets the time at which it came. */
+  /** The time of the entry. A push does not tell it, and gets the time at which it came. */
   readonly timeMs?: number;
   readonly isDownload?: true;
 }
 
-export type Message = Pick<PushPayload, 'kind' | 'poolName' | 'author' | 'text'>;
+export type NotifiedMessage = Pick<PushPayload, 'kind' | 'poolName' | 'author' | 'text'>;
 
 export interface Preferences {
   readonly showsText: boolean;
   /** In the person's language. Those for a text and a file have the slots `{author}` and `{text}`. */
-  readonly words: Readonly<Record<Message['kind'] | 'hidden', string>>;
+  readonly words: Readonly<Record<NotifiedMessage['kind'] | 'hidden', string>>;
   /** Says that pushes have ended. Pages of b3f8dd52 have saved none. */
   readonly paused?: string;
 }
@@ -43,7 +43,7 @@ export type Notifying = Pick<ServiceWorkerRegistration, 'showNotification' | 'ge
 export function showMessage(
   worker: Notifying,
   about: About,
-  message: Message | undefined,
+  message: NotifiedMessage | undefined,
   preferences: Preferences | undefined,
 ): Promise<void> {
   if (message === undefined || !preferences?.showsText)

@@ -6,7 +6,7 @@ import { SUBSCRIPTION_CHANGED } from './build.ts';
 import { type About, changeState, setBadge, showMessage, showNews } from './notifications.ts';
 import { openPlace } from './windows.ts';
 
-/** That one push adds to the number on the icon. */
+/** One push adds at most this much to the number on the icon. */
 const COUNT_MAX = 99;
 
 export function handlePush(worker: ServiceWorkerGlobalScope): void {

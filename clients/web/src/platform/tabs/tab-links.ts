@@ -26,7 +26,7 @@ export class HostTab extends Host {
 }
 
 export interface GuestOptions {
-  /** That of the host's announcement. */
+  /** This is the id from the host's announcement. */
   readonly term: string;
   readonly locks: Locks;
   /** Tells the host the name of the link. */

@@ -81,7 +81,7 @@ export class Tab<Engine extends TabEngine> {
     this.#post({ type: 'ask' });
   }
 
-  /** Has a view from the first `ready` on. */
+  /** It has a view from the first `ready` on. */
   get rockpool(): Rockpool {
     return this.#api.rockpool;
   }

@@ -35,9 +35,9 @@ const TELL_MS = 100;
 export class ChosenFolder {
   readonly key = crypto.randomUUID();
   readonly name: string;
-  /** The files that were chosen one by one, if it consists of such. */
+  /** If the folder was made of files that were chosen one by one, these are those files. */
   readonly loose: readonly File[] | undefined;
-  /** Both grow while it is listed. */
+  /** The numbers of files and bytes grow while the folder is listed. */
   files = 0;
   size = 0;
   isListed = false;
@@ -152,7 +152,7 @@ function folderTimes(found: readonly Found[]): ReadonlyMap<string, number> {
 
 type Add = (found: Found) => void;
 
-/** Files that are opened at once. */
+/** This many files are opened at once. */
 const BATCH_FILES = 100;
 
 export function droppedFolder(entry: FileSystemDirectoryEntry): ChosenFolder {

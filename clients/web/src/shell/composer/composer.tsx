@@ -259,19 +259,19 @@ function isConfirmingWord({ nativeEvent, keyCode }: KeyboardEvent): boolean {
   return nativeEvent.isComposing || keyCode === INPUT_METHOD_KEY_CODE;
 }
 
-/** For browsers without `field-sizing`. */
+/** Fits the field to its text in browsers without `field-sizing`. */
 function fitHeight(field: HTMLTextAreaElement | null): void {
   if (field === null || CSS.supports('field-sizing', 'content')) return;
   field.style.height = '';
   field.style.height = `${field.scrollHeight}px`;
 }
 
-interface Choice {
+interface FileChoice {
   readonly disabled: boolean;
   readonly onChosen: (files: readonly File[]) => void;
 }
 
-function PictureButtons({ hidden, ...choice }: Choice & { readonly hidden: boolean }) {
+function PictureButtons({ hidden, ...choice }: FileChoice & { readonly hidden: boolean }) {
   return (
     <span className="composer-pictures" hidden={hidden}>
       <FileButton label={t('photos')} icon={<Image />} accept="image/*,video/*" {...choice} />
@@ -288,7 +288,7 @@ function PictureButtons({ hidden, ...choice }: Choice & { readonly hidden: boole
 
 /** Opens the system's choice of files, or with `capture` its camera. */
 function FileButton(
-  props: Choice & {
+  props: FileChoice & {
     readonly label: string;
     readonly icon: ReactNode;
     readonly accept?: string;

@@ -12,7 +12,7 @@ import { ChosenFolder } from './chosen-folder.ts';
 import type { Draft } from './draft.ts';
 import { type Attachment, offerAttachment } from './offer-attachment.ts';
 
-interface Item {
+interface OutgoingItem {
   readonly id: number;
   readonly poolId: Id;
   readonly options?: SendOptions | undefined;
@@ -20,13 +20,13 @@ interface Item {
   readonly error?: ActionError;
 }
 
-export interface OutgoingText extends Item {
+export interface OutgoingText extends OutgoingItem {
   readonly kind: 'text';
   readonly text: string;
 }
 
 /** A file or folder that is being read, hashed and copied, so that others can download it. */
-export interface OutgoingFile extends Item {
+export interface OutgoingFile extends OutgoingItem {
   readonly kind: 'file';
   readonly file: Attachment;
   /** From 0 to 1. */
@@ -66,7 +66,7 @@ export class SendQueue {
     this.#rockpool = rockpool;
   }
 
-  /** With the items as they are now. */
+  /** Returns the actions together with the items as they are now. */
   outbox(): Outbox {
     return {
       items: this.items.get(),

@@ -16,7 +16,7 @@ export interface RowFacts {
   readonly isDelivered: boolean;
 }
 
-/** `ownDevices`: only for "My devices". */
+/** `ownDevices` is given only for "My devices". */
 export function rowFacts(pool: PoolView, ownDevices: readonly OwnDeviceView[] = []) {
   const pictures = new Map(pool.members.map(({ userId, picture }) => [userId, picture]));
   const names = new Map(
@@ -42,7 +42,7 @@ export function rowFacts(pool: PoolView, ownDevices: readonly OwnDeviceView[] = 
   };
 }
 
-/** Who has the original does not have the text that is shown. */
+/** Whoever has only the original does not have the text that is shown. */
 function lacksEdit(entry: Entry): boolean {
   return entry.kind === 'text' && entry.versions !== undefined && entry.heldByOthers === 0;
 }

@@ -80,7 +80,7 @@ export function useAddressedEntry(
   });
 }
 
-/** For Back and for a reload. */
+/** Stores the position in the conversation, so that Back and a reload return to it. */
 export function useRememberedTop(poolId: Id, top: Id | undefined, isSeeking: boolean): void {
   useEffect(() => {
     if (isSeeking) return;

@@ -59,7 +59,7 @@ export function useReading(pool: PoolView, scroll: EntryScroll, isSeen: boolean)
     hadUnseen.current = unseen !== undefined;
     return read.length < shown.length;
   });
-  // After every render, once its rows are measured.
+  // This runs after every render, once the rows are measured.
   useEffect(() => {
     let timer: ReturnType<typeof setTimeout> | undefined;
     const frame = requestAnimationFrame(function lookOn() {
@@ -148,7 +148,7 @@ function useCatchingUp({ entries }: PoolView, scroll: EntryScroll, unread: reado
 /** A row counts once this share of it is in the list's frame, or so many pixels of a tall one. */
 const SHARE_SHOWN_MIN = 0.9;
 const PIXELS_SHOWN_MIN = 160;
-/** Nobody reads what is there for less. */
+/** Nobody reads a row that is on the screen for a shorter time. */
 const SHOWN_MS_MIN = 300;
 
 /** Indexes of rows; `last` is below `first` if there is none. */
@@ -161,7 +161,7 @@ function useOnScreen() {
   const [rows, setRows] = useState<Rows>();
   const sinceMs = useRef(new Map<Id, number>());
   return {
-    /** As last measured. */
+    /** These are the rows that were on the screen when it was last measured. */
     rows,
     measure(list: HTMLElement): Rows {
       const now = rowsIn(list);

@@ -11,7 +11,7 @@ const UNSUPPORTED = ownError(t, 'unsupported');
 const BUSY = ownError(t, 'busy');
 const MISSING = ownError(t, 'missing');
 const NO_SCREEN = ownError(t, 'noScreen');
-/** By the names of the errors of `getUserMedia`. */
+/** The keys are the names of the errors of `getUserMedia`. */
 const FAILURES = new Map([
   ['NotAllowedError', ownError(t, 'denied')],
   ['NotFoundError', MISSING],
@@ -19,7 +19,7 @@ const FAILURES = new Map([
   ['NotSupportedError', UNSUPPORTED],
 ]);
 
-/** Phones cannot. */
+/** Phones cannot capture their screen. */
 export const canCaptureScreen = () => navigator.mediaDevices?.getDisplayMedia !== undefined;
 
 export async function captureDevices(

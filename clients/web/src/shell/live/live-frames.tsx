@@ -1,3 +1,5 @@
+// The bars, panels and menu in which calls, broadcasts and the board appear.
+
 import type { Id, PoolView } from '@rockpool/client-core';
 import { Radio } from 'lucide-react';
 import { type ReactNode, useEffect, useLayoutEffect, useRef, useState } from 'react';
@@ -55,7 +57,7 @@ export function LivePanel(props: {
   /** A line under the title, whose changes are not read out. */
   readonly facts: ReactNode;
   readonly controls: ReactNode;
-  /** The few controls for `LiveBriefs`, as long as it runs. */
+  /** These few controls are shown in `LiveBriefs` as long as the panel's activity runs. */
   readonly brief?: ReactNode;
   readonly children?: ReactNode;
 }) {
@@ -157,8 +159,6 @@ export function LiveMenu({ pool }: PoolProps) {
     </>
   );
 }
-
-// Names as parts of plain sentences.
 
 export function nameOf(pool: PoolView | undefined, userId: Id): string {
   const member = pool?.members.find((it) => it.userId === userId);

@@ -6,7 +6,7 @@ import { Caution } from '../../ui/caution.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Step } from '../../ui/step.tsx';
 import { firstQuestion, subscribeToQuestions } from './open-questions.ts';
-import { type Finding, findLocation, keepsLocation } from './photo-location.ts';
+import { findLocation, keepsLocation, type LocationFinding } from './photo-location.ts';
 
 const t = texts('location', english);
 
@@ -32,7 +32,7 @@ export function LocationQuestion() {
 
 /** Appears only for an attached file that has a location, or may have one. */
 export function LocationChoice({ file }: { readonly file: File }) {
-  const [finding, setFinding] = useState<Finding>();
+  const [finding, setFinding] = useState<LocationFinding>();
   useEffect(() => void findLocation(file).then(setFinding), [file]);
   if (finding === undefined) return null;
   return (

@@ -4,7 +4,7 @@
 import { loadedSoon } from '../../platform/loaded-on-use.ts';
 import { log } from '../../platform/log.ts';
 
-export interface Finding {
+export interface LocationFinding {
   /** The same file, unless a location was removed. */
   readonly withoutLocation: File;
   /** `video` has a location, which stays. `unsure` could not be checked, or has one that cannot be removed. */
@@ -15,17 +15,17 @@ export interface Finding {
 const PHOTO_NAME = /\.(jpe?g|jxl|hei[cf]|hif|avif|webp|png|tiff?|dng|raw)$/i;
 const PHOTO_TYPE = /^image\/(?!svg)/;
 
-/** If it cannot be loaded, the person is asked about each file. */
+/** If this code cannot be loaded, the person is asked about each file. */
 const eraser = loadedSoon(async () => (await import('./erase-location.ts')).eraseLocation);
 
 /** The photos whose location the person wants to send. */
 export const keepsLocation = new WeakSet<File>();
-const findings = new WeakMap<File, Promise<Finding>>();
-/** One at a time, because somebody may attach hundreds. */
+const findings = new WeakMap<File, Promise<LocationFinding>>();
+/** Files are examined one at a time, because somebody may attach hundreds. */
 let last: Promise<unknown> = Promise.resolve();
 
 /** Never rejects. */
-export function findLocation(file: File): Promise<Finding> {
+export function findLocation(file: File): Promise<LocationFinding> {
   const known = findings.get(file);
   if (known !== undefined) return known;
   const finding = last.then(() => examine(file));
@@ -48,7 +48,7 @@ export async function unsureAmong(files: readonly File[]): Promise<readonly File
   return unsure;
 }
 
-async function examine(file: File): Promise<Finding> {
+async function examine(file: File): Promise<LocationFinding> {
   const { name, type, lastModified } = file;
   try {
     const { kind, erased, doubt } = await (await eraser.load())(file);

@@ -5,7 +5,7 @@ import '../../ui/popup.css';
 
 export function EmojiGrid(props: {
   readonly count?: number | undefined;
-  /** Only for buttons that toggle. */
+  /** Only buttons that toggle pass this. */
   readonly isChosen?: (emoji: string) => boolean;
   readonly onChoose: (emoji: string) => void;
 }) {

@@ -1,3 +1,5 @@
+// A message in the conversation: its author, its body, and the marks around it.
+
 import { type Id, isMentioned, type PersonView } from '@rockpool/client-core';
 import { Check, CheckCheck, Clock3, Eye, Lock, Megaphone, Pin } from 'lucide-react';
 import { type ComponentProps, useState } from 'react';
@@ -32,7 +34,7 @@ export interface RowState extends RowFacts {
   /** Somebody else in the pool has the author's name. */
   readonly isNameShared: boolean;
   readonly isTabStop: boolean;
-  /** It is under the mouse, or was tapped last. */
+  /** The row is under the mouse, or was tapped last. */
   readonly isPointed: boolean;
 }
 
@@ -157,8 +159,6 @@ function Content({ entry, isNewest, isDelivered, isTabStop, delivery }: MessageR
     </div>
   );
 }
-
-// What a message shows around its text or file.
 
 function Labels({ entry }: { readonly entry: Message }) {
   const { whisperTo, isPinned, importance, mine, isUnconfirmed } = entry;

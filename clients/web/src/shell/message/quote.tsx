@@ -9,7 +9,7 @@ import { withoutMarks } from './markdown.ts';
 import { useMessageContext } from './message-context.ts';
 import { t } from './texts.ts';
 
-/** More than one line can show. */
+/** A quote is cut to this length, which is more than one line can show. */
 const BEGINNING_CHARACTERS = 200;
 
 export function beginningOf(entry: Message): string {

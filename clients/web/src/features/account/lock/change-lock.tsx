@@ -59,7 +59,7 @@ export function ChangeLock(props: {
     const turn = lock === undefined ? turnLockOn : turnLockOff;
     await turn(await browserPlaces(storage), confirmed, setShare);
     releaseLeaveGuards();
-    // Otherwise this dialog would open again.
+    // The address must not name this dialog, or it would open again after the reload.
     places.replace({ ...places.current(), dialog: undefined });
     location.reload();
   };

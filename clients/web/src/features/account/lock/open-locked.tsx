@@ -18,7 +18,7 @@ import { type KeyHandles, sealedKeys } from '../../../platform/adapters/lock/sea
 import { sealedStore } from '../../../platform/adapters/lock/sealed-store.ts';
 import { Unlock } from './unlock.tsx';
 
-interface Page {
+interface LockedPage {
   show(screen: ReactNode): void;
   /** Deletes everything that this browser stores, and leaves the page if a server answers. */
   deleteAll(): Promise<'reloading' | 'offline'>;
@@ -34,7 +34,7 @@ export interface UnlockedStorage {
 export async function openLocked(
   storage: BrowserStorage,
   lockRow: Uint8Array,
-  { show, deleteAll }: Page,
+  { show, deleteAll }: LockedPage,
 ): Promise<UnlockedStorage> {
   // Browsers may keep a page that was left, and show it again with "Back".
   addEventListener('pageshow', ({ persisted }) => {

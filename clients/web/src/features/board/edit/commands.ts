@@ -11,7 +11,7 @@ import { t } from '../texts.ts';
 import { describe } from './describe.ts';
 import { draftOf, type Editor, NO_DRAFT, type Tool } from './editor.ts';
 
-/** By size. */
+/** The values are listed by the size that the person has chosen. */
 const TEXT_SCALES = [0.8, 1.2, 1.8];
 const COPY_OFFSET_PIXELS = 16;
 
@@ -121,7 +121,7 @@ export function endTyping(editor: Editor): void {
   saySelection(editor);
 }
 
-/** In the middle of the screen, of which it takes at most half. */
+/** Puts the image in the middle of the screen, of which it takes at most half. */
 export async function addImage(editor: Editor, file: Blob): Promise<void> {
   const small = await smallImage(file).catch(logged('An image for the board was not made.'));
   if (small === undefined) return editor.set({ problem: 'image' });

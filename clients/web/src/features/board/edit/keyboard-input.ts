@@ -46,7 +46,7 @@ const CURSOR_RADIUS_PIXELS = 8;
 const STEPS_PAUSE_MS = 500;
 
 export class KeyboardInput {
-  /** A pointer then moves the camera. */
+  /** While the space bar is held, a pointer moves the camera. */
   isSpaceHeld = false;
   readonly #editor: Editor;
   readonly #surface: HTMLElement;
@@ -230,7 +230,7 @@ export class KeyboardInput {
     else if (this.isDrawing) editor.say(t('said.begun'));
   }
 
-  /** To the next or previous shape, from the bottom to the top and round again. */
+  /** Selects the next or previous shape, from the bottom to the top and round again. */
   #goOn(by: 1 | -1): void {
     const editor = this.#editor;
     this.finish();

@@ -19,9 +19,9 @@ import { ownError } from '../../../ui/own-error.ts';
 const t = texts('folders', english);
 
 export interface ReceivedMember extends ArchivedMember {
-  /** As the sender named it. */
+  /** This is the path as the sender has named it. */
   readonly shownPath: string;
-  /** Under which it is saved, from the outermost folder inward. */
+  /** It is saved under these names, from the outermost folder inward. */
   readonly names: readonly string[];
   readonly isRenamed: boolean;
 }

@@ -66,7 +66,7 @@ const CONVERTED_MAX = 24;
 const CONVERSION_MS_MAX = 60_000;
 
 const converted = new Map<Id, Blob | ImageFault>();
-/** One at a time, because each needs hundreds of megabytes. */
+/** Images are converted one at a time, because each needs hundreds of megabytes. */
 let last: Promise<unknown> = Promise.resolve();
 
 function displayableHeic(entryId: Id, read: () => Promise<Blob>): Promise<Blob | ImageFault> {

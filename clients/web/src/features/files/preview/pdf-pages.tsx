@@ -15,7 +15,7 @@ import { cmapPath } from './cmap-path.ts';
 
 const t = texts('preview', english);
 
-/** Of the longer side. Enough to read small print after zooming in. */
+/** A page has this many pixels on its longer side, enough to read small print after zooming in. */
 const PAGE_PIXELS = 2400;
 
 /** Shows a PDF page by page. */

@@ -60,7 +60,7 @@ function Player({ file }: { readonly file: FileSource }) {
   const [fault, setFault] = useState<'unplayable' | 'unavailable'>();
   const fail = (first: typeof fault) => setFault((before) => before ?? first);
   const isStopped = fault !== undefined;
-  /** Where it goes on after it has stopped. */
+  /** Playing goes on at this place after it has stopped. */
   const seconds = useRef(0);
   const notePosition = (event: { readonly currentTarget: HTMLMediaElement }) => {
     seconds.current = event.currentTarget.currentTime;

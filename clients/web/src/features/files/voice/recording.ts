@@ -10,7 +10,7 @@ import { ownError } from '../../../ui/own-error.ts';
 const t = texts('voice', english);
 
 export const RECORDING_MS_MAX = 15 * 60_000;
-/** Enough for speech. The longest recording then has 3.6 MB. */
+/** This is enough for speech. The longest recording then has 3.6 MB. */
 const BITS_PER_SECOND = 32_000;
 /**
  * The formats in which browsers record, with the endings of their files. The first that a browser knows is used. Only
@@ -25,7 +25,7 @@ const FORMATS = [
 export const NOTHING_RECORDED = ownError(t, 'empty');
 const UNSUPPORTED = ownError(t, 'unsupported');
 const BUSY = ownError(t, 'busy');
-/** By the names of the errors of `getUserMedia`. */
+/** The keys are the names of the errors of `getUserMedia`. */
 const FAILURES = new Map([
   ['NotAllowedError', ownError(t, 'denied')],
   ['NotFoundError', ownError(t, 'noMicrophone')],

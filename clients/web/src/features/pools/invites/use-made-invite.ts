@@ -3,7 +3,7 @@ import { useEffect, useState } from 'react';
 import { keepIfPossible, pageStorage } from '../../../platform/adapters/borrowed-computer.ts';
 
 export interface MadeInvite extends InviteView {
-  /** For how many people it was made. */
+  /** The link was made for this number of people. */
   readonly uses: number;
   /** The link itself says whether the history is hidden, so it is not offered again once that has changed. */
   readonly history?: PoolRules['history'];

@@ -21,9 +21,9 @@ export function keptInWords(days: number): string {
 export function KeptField(props: {
   /** `own`: this device, in "My devices". */
   readonly where: 'pool' | 'here' | 'own';
-  /** 0: no limit. */
+  /** With 0 days there is no limit. */
   readonly days: number;
-  /** No longer time is offered. 0: no limit. */
+  /** No longer time is offered. With 0 there is no limit. */
   readonly daysMax?: number | undefined;
   readonly onChange: (days: number) => Promise<ActionResult>;
 }) {

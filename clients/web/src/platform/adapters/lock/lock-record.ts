@@ -17,7 +17,7 @@ export interface LockRecord {
   readonly credential: Bytes;
   /** The host name to which the passkey is bound. After a move it is not that of the page. */
   readonly rpId: string;
-  /** From which the passkey makes its secret. */
+  /** The passkey makes its secret from these bytes. */
   readonly salt: Bytes;
   /** The key of all stored data, encrypted with the secret. */
   readonly key: Bytes;
