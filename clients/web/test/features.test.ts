@@ -2,13 +2,7 @@
 
 import type { MemberView } from '@rockpool/client-core';
 import t from 'tap';
-import {
-  atEnd,
-  bodyOf,
-  collectSlots,
-  type MessageRights,
-  type PoolProps,
-} from '../src/shell/feature.ts';
+import { atEnd, collectSlots, type MessageRights, type PoolProps } from '../src/shell/feature.ts';
 import type { Message } from '../src/shell/rights.ts';
 import { importFromPage } from './page-modules.ts';
 
@@ -32,7 +26,6 @@ function actions(entry: Message, pool: object = {}): string {
     members: [me, owner, ann],
     userId: 'me',
     ownPool: 'other',
-    isPlainText: (it) => bodyOf(it, slots.messageBodies) === undefined,
     ...pool,
   };
   return slots.messageActions
@@ -96,9 +89,9 @@ t.test('the actions at a file follow from its transfer', async (t) => {
   t.match(file({ state: 'waiting', onRequest: true, isKept: true }), /copyLink unkeep details$/);
 });
 
-t.test('a text that a feature draws cannot be edited', async (t) => {
+t.test('a text that others answer as it is cannot be edited', async (t) => {
   t.equal(
-    actions(message(me), { isPlainText: () => false }),
+    actions(message(me, { isFixed: true })),
     'react reply copy copyLink save details retract',
   );
 });

@@ -1,13 +1,6 @@
 // What has failed in this page. No line has content or keys, so a person can pass a report on.
 
-import {
-  type ActionResult,
-  Log,
-  type LogPort,
-  logLine,
-  RecentFailures,
-  type Rockpool,
-} from '@rockpool/client-core';
+import { Log, type LogPort, logLine, RecentFailures, type Rockpool } from '@rockpool/client-core';
 
 /** The console also gets the cause itself, with its stack. */
 export const consoleLog: LogPort = {
@@ -42,12 +35,10 @@ const ENGINE_WAIT_MS = 800;
 /** It is in English, like the lines in it. A page that has no engine yet passes none. */
 export async function failureReport(
   page: { readonly version: string; readonly browser: string },
-  engine:
-    | (Pick<Rockpool, 'view'> & { recentFailures?(): Promise<ActionResult<readonly string[]>> })
-    | undefined,
+  engine: Pick<Rockpool, 'recentFailures'> | undefined,
 ): Promise<string> {
   const answer = await Promise.race([
-    engine?.recentFailures?.().catch(logged('The engine did not name its failures.')),
+    engine?.recentFailures().catch(logged('The engine did not name its failures.')),
     new Promise<undefined>((resolve) => setTimeout(resolve, ENGINE_WAIT_MS)),
   ]);
   const section = (lines: readonly string[]) => (lines.length === 0 ? ['none'] : lines);

@@ -146,8 +146,6 @@ export interface MessageRights extends PoolRights {
   readonly userId: Id;
   /** Whether the message is in "My devices", or that exists beside its pool, or not yet. */
   readonly ownPool: 'this' | 'other' | 'none';
-  /** False if a feature draws this message, so that its text is not what the person has written. */
-  isPlainText(entry: Message): boolean;
 }
 
 export interface PopupProps {
@@ -225,12 +223,4 @@ export function collectSlots(features: readonly Feature[]): Slots {
 function refuseDuplicates(kind: string, names: readonly string[]): void {
   const twice = names.find((name, at) => names.indexOf(name) !== at);
   if (twice !== undefined) throw new Error(`two features have the ${kind} "${twice}"`);
-}
-
-/** Undefined for a plain text. */
-export function bodyOf(
-  entry: Message,
-  bodies: readonly MessageBody[],
-): MessageBody['Body'] | undefined {
-  return bodies.find((body) => body.takes(entry))?.Body;
 }

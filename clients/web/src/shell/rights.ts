@@ -32,7 +32,8 @@ export function partnerOf({ whisperTo, mine, author }: Message): Id | undefined 
 }
 
 export function mayEdit(entry: Message, pool: PoolRights): entry is TextEntry {
-  return entry.kind === 'text' && entry.mine && entry.whisperTo === undefined && mayWrite(pool);
+  const isOwnText = entry.kind === 'text' && entry.mine && entry.whisperTo === undefined;
+  return isOwnText && !entry.isFixed && mayWrite(pool);
 }
 
 /** Whether the others would have no owner without this person. */

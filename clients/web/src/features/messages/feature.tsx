@@ -66,8 +66,7 @@ export const messages: Feature = {
       Icon: Pencil,
       label: () => t('action.edit'),
       isInBar: true,
-      isAllowed: (entry, rights) =>
-        maySend(rights) && mayEdit(entry, rights) && rights.isPlainText(entry),
+      isAllowed: (entry, rights) => maySend(rights) && mayEdit(entry, rights),
       run(entry, { compose, draft }) {
         if (entry.kind !== 'text') return;
         compose(() => draft.setEdit({ entryId: entry.id, text: entry.text, original: entry.text }));

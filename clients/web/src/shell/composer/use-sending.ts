@@ -5,10 +5,8 @@ import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
 import { useEffect, useMemo } from 'react';
 import { useServices } from '../../platform/services.ts';
 import { useAction } from '../../ui/use-action.ts';
-import { bodyOf } from '../feature.ts';
 import { taggedIn } from '../message/tags.ts';
 import { mayEdit, maySend, mayWrite, type PoolRights, whisperPartners } from '../rights.ts';
-import { useSlots } from '../slots.ts';
 import type { Draft } from './draft.ts';
 import type { Outbox } from './outbox.ts';
 
@@ -56,7 +54,6 @@ export function sendDraft(
 
 export function useSending(pool: PoolView, draft: Draft, outbox: Outbox) {
   const { rockpool } = useServices();
-  const { messageBodies } = useSlots();
   const saving = useAction();
   const { edit, replyTo } = draft;
   const edited = useEntry(pool, edit?.entryId);
@@ -101,9 +98,7 @@ export function useSending(pool: PoolView, draft: Draft, outbox: Outbox) {
     },
     /** False if this person has written nothing that can be edited. */
     editLast(): boolean {
-      const last = pool.entries.findLast(
-        (it) => it.kind === 'text' && mayEdit(it, pool) && bodyOf(it, messageBodies) === undefined,
-      );
+      const last = pool.entries.findLast((it) => it.kind === 'text' && mayEdit(it, pool));
       if (last?.kind === 'text')
         draft.setEdit({ entryId: last.id, text: last.text, original: last.text });
       return last !== undefined;

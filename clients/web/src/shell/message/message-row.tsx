@@ -13,7 +13,6 @@ import { fileName } from '../../ui/file-name.ts';
 import { PersonName } from '../../ui/person-name.tsx';
 import { timeInWords } from '../../ui/words.ts';
 import type { RowFacts } from '../conversation/row-facts.ts';
-import { bodyOf } from '../feature.ts';
 import type { Message } from '../rights.ts';
 import { drawAll, useSlots } from '../slots.ts';
 import { ActionBar } from './action-menu.tsx';
@@ -130,7 +129,7 @@ function Content({ entry, isNewest, isDelivered, isTabStop, delivery }: MessageR
       inWords={delivery === undefined ? isNewest : isSeen}
     />
   );
-  const Body = bodyOf(entry, messageBodies);
+  const Body = messageBodies.find(({ takes }) => takes(entry))?.Body;
   if (Body !== undefined)
     return <Body {...{ entry, mark, isSeen }} tabIndex={isTabStop ? 0 : -1} />;
   if (entry.kind === 'file') return <p className="entry-text">{fileName(entry)}</p>;

@@ -15,9 +15,8 @@ import { openDialog, places } from '../../platform/place/use-place.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { failedUnexpectedly } from '../../ui/own-error.ts';
 import type { Draft } from '../composer/draft.ts';
-import { type ActionHost, bodyOf, type PopupProps } from '../feature.ts';
+import type { ActionHost, PopupProps } from '../feature.ts';
 import { focusFirstOf, MESSAGE_FIELD } from '../focus.ts';
-import type { Message } from '../rights.ts';
 import { useSlots } from '../slots.ts';
 import type { MessageContextValue } from './message-context.ts';
 import { t } from './texts.ts';
@@ -34,7 +33,7 @@ export interface OpenPopup {
 
 export function useMessageActions(pool: PoolView, draft: Draft) {
   const { me, ownPool } = useView();
-  const { messageActions, messageBodies } = useSlots();
+  const { messageActions } = useSlots();
   const [popup, setPopup] = useState<OpenPopup>();
   // After Back, a narrow screen keeps the conversation behind the list of pools.
   useEffect(() => places.subscribe(() => setPopup(undefined)), []);
@@ -55,8 +54,7 @@ export function useMessageActions(pool: PoolView, draft: Draft) {
   const { id: poolId, role, rules, alarm, members, ignored } = pool;
   const own = ownPool === undefined ? 'none' : ownPool.id === poolId ? 'this' : 'other';
   const context = useMemo((): MessageContextValue => {
-    const isPlainText = (entry: Message) => bodyOf(entry, messageBodies) === undefined;
-    const rights = { role, rules, alarm, members, userId, ownPool: own, isPlainText } as const;
+    const rights = { role, rules, alarm, members, userId, ownPool: own } as const;
     return {
       poolId,
       me: { userId, name },
@@ -66,20 +64,7 @@ export function useMessageActions(pool: PoolView, draft: Draft) {
       allowed: (entry) => messageActions.filter((action) => action.isAllowed(entry, rights)),
       run: (...request) => latestRun.current(...request),
     };
-  }, [
-    poolId,
-    userId,
-    name,
-    sharesSeen,
-    members,
-    ignored,
-    role,
-    rules,
-    alarm,
-    own,
-    messageActions,
-    messageBodies,
-  ]);
+  }, [poolId, userId, name, sharesSeen, members, ignored, role, rules, alarm, own, messageActions]);
   const notices = notice === undefined ? [] : [notice];
   return { context, popup, close: () => setPopup(undefined), notices, tell };
 }
