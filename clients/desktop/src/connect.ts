@@ -3,6 +3,7 @@
 
 import { AGENT } from './agent/agent-requests.ts';
 import { loadFeatures } from './features.ts';
+import { actionCalls } from './library/action-calls.ts';
 import type { Agent, ConnectOptions } from './library/api.ts';
 import { Connections } from './library/connections.ts';
 
@@ -21,5 +22,5 @@ export async function connect(options: ConnectOptions = {}): Promise<Agent> {
   await connections.call((agent) => agent.request(AGENT.pools, {}));
   const parts = await Promise.all((await loadFeatures()).flatMap((it) => it.library?.() ?? []));
   const calls = parts.map((callsOn) => callsOn(connections));
-  return Object.assign({ close: () => connections.close() }, ...calls);
+  return Object.assign({ close: () => connections.close() }, actionCalls(connections), ...calls);
 }

@@ -1,5 +1,7 @@
 // Messages, events and other facts about pools as programs get them, in JSON lines and from the library.
 
+import type { ActionResult, ProgramActionName, Rockpool } from '@rockpool/client-core';
+
 /** A pool or a person. */
 export interface Named {
   readonly id: string;
@@ -164,3 +166,18 @@ export interface ReportSummary {
   /** This person may remove them from the pool. */
   readonly isRemovable: boolean;
 }
+
+/** A message that the agent has stored. */
+export interface Sent {
+  readonly pool: Named;
+  readonly entry: string;
+  readonly shortId: string;
+}
+
+/** What a program gets from an action of the engine. One that makes a message also names it. */
+export type ActionValue<Name extends ProgramActionName> =
+  Awaited<ReturnType<Rockpool[Name]>> extends ActionResult<infer Value>
+    ? Value extends { readonly entryId: string }
+      ? Value & Sent
+      : Value
+    : never;

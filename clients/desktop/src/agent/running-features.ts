@@ -9,6 +9,7 @@ import type { RequestHandler } from './control-server.ts';
 import type { MessageEvents } from './message-events.ts';
 import type { PoolWarning } from './pool-warnings.ts';
 import { poolAlarms } from './pool-warnings.ts';
+import { ACTIONS } from './program-actions.ts';
 import type { News } from './report-entries.ts';
 import type { Request, Services } from './request.ts';
 import { waitForView } from './wait-for-view.ts';
@@ -73,7 +74,7 @@ export async function loadForAgent(features: readonly AgentFeature[]): Promise<L
     loadEvents(features),
   ]);
   const requests = new Map<string, Request>();
-  for (const it of [AGENT, ...tables].flatMap((table) => Object.values<Request>(table))) {
+  for (const it of [AGENT, ACTIONS, ...tables].flatMap((table) => Object.values<Request>(table))) {
     if (requests.has(it.op)) throw new Error(`two features declare the request ${it.op}`);
     requests.set(it.op, it);
   }

@@ -4,9 +4,9 @@ import { AGENT } from '../agent/agent-requests.ts';
 import { choose } from '../agent/choose.ts';
 import type { AgentConnection } from '../agent/control-client.ts';
 import type { MessageChoice } from '../agent/find-messages.ts';
-import type { Named } from '../agent/pool-events.ts';
+import type { Named, Sent } from '../agent/pool-events.ts';
 import { AgentError } from '../platform/agent-errors.ts';
-import type { Choice, MessageId, Sent, WriteOptions } from './api.ts';
+import type { Choice, MessageId, WriteOptions } from './api.ts';
 
 /** A choice as a person would type it. */
 export function typed(choice: Choice): string {

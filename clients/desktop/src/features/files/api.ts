@@ -1,6 +1,7 @@
 // The library's calls for files.
 
-import type { Choice, MessageId, Sent, WriteOptions } from '../../library/api.ts';
+import type { Sent } from '../../agent/pool-events.ts';
+import type { Choice, MessageId, WriteOptions } from '../../library/api.ts';
 
 export interface FileLink {
   readonly id: string;

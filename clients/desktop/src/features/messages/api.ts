@@ -1,7 +1,7 @@
 // The library's calls for messages.
 
-import type { Message, PoolEvent } from '../../agent/pool-events.ts';
-import type { Choice, MessageId, Sent, WriteOptions } from '../../library/api.ts';
+import type { Message, PoolEvent, Sent } from '../../agent/pool-events.ts';
+import type { Choice, MessageId, WriteOptions } from '../../library/api.ts';
 
 export interface MessageOptions {
   /** Without it, the call covers all pools, including "My devices". */

@@ -156,19 +156,17 @@ export class EventFeed {
   }
 }
 
-/** Leaves out later edits and reactions, which are news of their own. */
+/** Adds what has arrived a moment after a message, except for edits and reactions, which are news of their own. */
 function withNotes(news: News, view: ClientView): News {
   const { kind, pool, entry } = news;
   if (kind !== 'entry' || (entry.kind !== 'text' && entry.kind !== 'file')) return news;
   const entries = allPools(view).find(({ id }) => id === pool.id)?.entries;
   const now = entries?.findLast(({ id }) => id === entry.id);
-  if (now?.kind !== 'text' && now?.kind !== 'file') return news;
+  if (now?.kind !== entry.kind) return news;
+  const added = Object.entries(now).filter(([name]) => !['versions', 'reactions'].includes(name));
   const { replyTo, mentions } = now;
-  return {
-    kind,
-    pool,
-    entry: { ...entry, ...(replyTo && { replyTo }), ...(mentions && { mentions }) },
-  };
+  const notes = { ...(replyTo && { replyTo }), ...(mentions && { mentions }) };
+  return { kind, pool, entry: { ...Object.fromEntries(added), ...entry, ...notes } };
 }
 
 async function storedMessages(source: Source, { pool, sinceMs, after, last }: FeedOptions) {

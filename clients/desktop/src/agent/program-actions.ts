@@ -1,0 +1,63 @@
+// Offers the actions that the engine declares for programs. A new one needs no code here.
+
+import type { ActionInput, ActionResult, Rockpool } from '@rockpool/client-core';
+import { PROGRAM_ACTIONS, type ProgramActionName } from '@rockpool/client-core';
+import type { Shape } from '@rockpool/protocol';
+import { array, map, oneOf } from '@rockpool/protocol';
+import { AgentError } from '../platform/agent-errors.ts';
+import { chooseRecipient } from './choose.ts';
+import type { AgentConnection } from './control-client.ts';
+import { findPresent, shortMessageId } from './find-messages.ts';
+import type { ActionValue } from './pool-events.ts';
+import { request, requestTable, unwrap } from './request.ts';
+
+const ARGUMENTS_MAX = 16;
+/** The engine checks each argument. */
+const anything: Shape<unknown> = () => undefined;
+
+export const ACTION_NAMES = Object.keys(PROGRAM_ACTIONS) as readonly ProgramActionName[];
+
+export const ACTIONS = requestTable({
+  /** `args` are those of the engine's action, except that a pool or a message is named as a person would type it. */
+  action: request(
+    map({ name: oneOf(...ACTION_NAMES), args: array(anything, ARGUMENTS_MAX) }),
+    async ({ name, args }, context) => {
+      const { on, input }: { on: string; input: readonly ActionInput[] } = PROGRAM_ACTIONS[name];
+      const run = context.rockpool[name] as (...args: unknown[]) => Promise<ActionResult<unknown>>;
+      if (on !== 'pool') return unwrap(await run(...args));
+      const [choice, ...given] = args;
+      const { id, name: poolName } = chooseRecipient(context.view, typed(choice)).pool;
+      for (const [at, kind] of input.entries()) {
+        if (kind !== 'entry') continue;
+        given[at] = (await findPresent(context, { pool: id, message: typed(given[at]) })).entry.id;
+      }
+      const result = unwrap(await run(id, ...given));
+      const entry = (result as { readonly entryId?: unknown } | undefined)?.entryId;
+      if (typeof entry !== 'string') return result;
+      return {
+        ...(result as object),
+        pool: { id, name: poolName },
+        entry,
+        shortId: shortMessageId(entry),
+      };
+    },
+  ),
+});
+
+function typed(value: unknown): string {
+  if (typeof value === 'string') return value;
+  throw new AgentError('ARGUMENT_WRONG', 'A name or id is missing.');
+}
+
+/** Runs an action in the agent. */
+export function act<Name extends ProgramActionName>(
+  agent: AgentConnection,
+  name: Name,
+  ...args: Parameters<Rockpool[Name]>
+) {
+  // JSON would turn an argument that was left out into null.
+  const given = args.slice(0, args.findLastIndex((it) => it !== undefined) + 1);
+  return agent
+    .request(ACTIONS.action, { name, args: given })
+    .then((it) => it ?? undefined) as Promise<ActionValue<Name>>;
+}
