@@ -1,35 +1,26 @@
 // Builds what programs import from the package: one file of JavaScript for the oldest Node of `engines`, and its types.
 
-import { spawnSync } from 'node:child_process';
-import {
-  existsSync,
-  globSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join, relative } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { build, type Plugin } from 'rolldown';
+import { isolatedDeclarationSync } from 'rolldown/experimental';
+import { expandedType } from './expand-type.ts';
 
-const ROOT = join(import.meta.dirname, '..', '..');
-const ENTRY = 'clients/desktop/src/connect.ts';
-/** These files add to the interfaces of other files, so no declaration needs to import them. */
-const ADDITIONS = 'clients/{core,desktop}/src/features/*/api.ts';
-/** The workspaces whose types those of the library may name. */
-const SOURCES = ['clients/desktop/src', 'clients/core/src', 'protocol/src'];
-const SPECIFIER = /(?<=(?:from|import|module) ['"]|import\(['"])[^'"]+/g;
+const SOURCES = join(import.meta.dirname, '..', '..', 'clients', 'desktop', 'src');
+const ENTRY = 'connect.ts';
+/** These files add to the interfaces of other files, so the entry need not name them. */
+const ADDITIONS = 'features/*/api.ts';
+const ACTION_TYPES = join('agent', 'action-types.ts');
+const RELATIVE_NAME = /(?<=(?:from|import|module) ")(\.[^"]+)\.ts(?=")/g;
+
 const NOT_IN_LIBRARY = '\0not-in-library';
 
-/** Of all that a feature loads on use, a program needs only its library.ts. */
+/** Of all that is loaded on use, a program needs only the features' index.ts and library.ts. The rest runs in the agent. */
 const onlyLibraries: Plugin = {
   name: 'only-libraries',
-  resolveId(source, importer = '') {
-    const isOfFeature = /desktop.src.features.[\w-]+.index\.ts$/.test(importer);
-    return isOfFeature && source !== './library.ts' ? NOT_IN_LIBRARY : null;
+  resolveId(source, _importer, { kind }) {
+    const isNeeded = /^\.\/(features\/[\w-]+\/index|library)\.ts$/.test(source);
+    return kind === 'dynamic-import' && !isNeeded ? NOT_IN_LIBRARY : null;
   },
   load: (id) => (id === NOT_IN_LIBRARY ? '' : null),
 };
@@ -37,7 +28,7 @@ const onlyLibraries: Plugin = {
 /** `external`: the native modules, none of which the library may need. */
 export async function buildLibrary(dist: string, external: readonly string[]): Promise<void> {
   const { output } = await build({
-    input: join(ROOT, ENTRY),
+    input: join(SOURCES, ENTRY),
     platform: 'node',
     external: [...external],
     plugins: [onlyLibraries],
@@ -51,65 +42,26 @@ export async function buildLibrary(dist: string, external: readonly string[]): P
   writeDeclarations(join(dist, 'types'));
 }
 
-/** Writes those of the entry and of all files that they name, as they lie in the repository, and an index.d.ts. */
+/** Writes those of the entry, and of all files that they name. */
 export function writeDeclarations(directory: string): void {
-  const emitted = mkdtempSync(join(tmpdir(), 'rockpool-types-'));
-  try {
-    const problems = emitDeclarations(emitted);
-    const additions = globSync(ADDITIONS, { cwd: ROOT }).sort();
-    const files = new Set([ENTRY, ...additions]);
-    for (const file of files) {
-      const name = file.replace(/\.ts$/, '.d.ts');
-      if (!existsSync(join(emitted, name)))
-        throw new Error(`${file} has no declarations:\n${problems}`);
-      const code = readFileSync(join(emitted, name), 'utf8').replace(
-        /^(?!\s*(\/\*|\*)).*/gm,
-        (line) =>
-          line.replace(SPECIFIER, (specifier) => {
-            const target = resolved(file, specifier);
-            files.add(target);
-            return specifierOf(relative(dirname(file), target));
-          }),
-      );
-      mkdirSync(dirname(join(directory, name)), { recursive: true });
-      writeFileSync(join(directory, name), code);
-    }
-    const imports = additions.map((file) => `import '${specifierOf(file)}';\n`);
-    writeFileSync(
-      join(directory, 'index.d.ts'),
-      `${imports.join('')}export * from '${specifierOf(ENTRY)}';\n`,
-    );
-  } finally {
-    rmSync(emitted, { recursive: true });
+  const files = new Set([ENTRY]);
+  for (const file of files) {
+    const { code, errors } = isolatedDeclarationSync(file, sourceOf(file));
+    if (errors.length > 0) throw new Error(`${file}: ${errors[0]?.message}`);
+    // The package has none of the workspaces, so a program's type checker would not find them.
+    if (code.includes('from "@rockpool/')) throw new Error(`${file}: its types name a workspace`);
+    for (const [, name] of code.matchAll(RELATIVE_NAME))
+      files.add(join(dirname(file), `${name}.ts`));
+    const path = join(directory, file.replace(/\.ts$/, '.d.ts'));
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, code.replaceAll(RELATIVE_NAME, '$1.js'));
   }
 }
 
-/** Returns what the compiler has printed. A problem matters only if it is in a file that the library's types name. */
-function emitDeclarations(outDir: string): string {
-  const compilerOptions = {
-    ...{ noEmit: false, noCheck: true, declaration: true, emitDeclarationOnly: true },
-    ...{
-      outDir,
-      rootDir: ROOT,
-      types: ['node'],
-      typeRoots: [join(ROOT, 'node_modules', '@types')],
-    },
-  };
-  const include = SOURCES.map((folder) => join(ROOT, folder));
-  const project = { extends: join(ROOT, 'tsconfig.base.json'), compilerOptions, include };
-  writeFileSync(join(outDir, 'tsconfig.json'), JSON.stringify(project));
-  const tsc = join(ROOT, 'node_modules', 'typescript', 'bin', 'tsc');
-  return spawnSync(process.execPath, [tsc, '--project', outDir], { encoding: 'utf8' }).stdout;
-}
-
-/** The path in the repository. The package has no other packages' types, and a program need not have those of Node. */
-function resolved(importer: string, specifier: string): string {
-  if (specifier.startsWith('.')) return join(dirname(importer), specifier);
-  if (!specifier.startsWith('@rockpool/'))
-    throw new Error(`${importer}: its types name ${specifier}`);
-  return relative(ROOT, fileURLToPath(import.meta.resolve(specifier)));
-}
-
-function specifierOf(path: string): string {
-  return `${path.startsWith('.') ? '' : './'}${path.replace(/\.ts$/, '.js')}`;
+function sourceOf(file: string): string {
+  const path = join(SOURCES, file);
+  if (file === ACTION_TYPES)
+    return `export type ActionTypes = ${expandedType(path, 'ActionTypes')};`;
+  const additions = file === ENTRY ? globSync(ADDITIONS, { cwd: SOURCES }).sort() : [];
+  return readFileSync(path, 'utf8') + additions.map((it) => `import './${it}';\n`).join('');
 }

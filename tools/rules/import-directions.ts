@@ -204,7 +204,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
   {
     path: 'tools/release',
     files: ['tools/release', 'server/src/launcher/web-build.ts'],
-    packages: ['rolldown'],
+    packages: ['rolldown', 'typescript'],
     node: true,
   },
   { path: 'tools/interface', files: ['tools/interface'], packages: ['typescript'], node: true },

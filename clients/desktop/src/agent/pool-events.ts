@@ -1,6 +1,6 @@
 // Messages, events and other facts about pools as programs get them, in JSON lines and from the library.
 
-import type { ActionResult, ProgramActionName, Rockpool } from '@rockpool/client-core';
+import type { ActionTypes } from './action-types.ts';
 
 /** A pool or a person. */
 export interface Named {
@@ -175,9 +175,8 @@ export interface Sent {
 }
 
 /** What a program gets from an action of the engine. One that makes a message also names it. */
-export type ActionValue<Name extends ProgramActionName> =
-  Awaited<ReturnType<Rockpool[Name]>> extends ActionResult<infer Value>
-    ? Value extends { readonly entryId: string }
-      ? Value & Sent
-      : Value
-    : never;
+export type ActionValue<Name extends keyof ActionTypes> = ActionTypes[Name]['value'] extends {
+  readonly entryId: string;
+}
+  ? ActionTypes[Name]['value'] & Sent
+  : ActionTypes[Name]['value'];

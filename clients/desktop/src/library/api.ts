@@ -1,6 +1,6 @@
 // The types of `import { connect } from 'rockpool'`. docs/programs.md explains them.
 
-import type { ProgramActionName, Rockpool } from '@rockpool/client-core';
+import type { ActionTypes } from '../agent/action-types.ts';
 import type { ActionValue, Sent } from '../agent/pool-events.ts';
 
 export interface ConnectOptions {
@@ -32,8 +32,8 @@ type Chosen<Args> = {
 
 /** The actions that the engine declares for programs, with the same arguments. */
 type ActionCalls = {
-  [Name in ProgramActionName]: (
-    ...args: Chosen<Parameters<Rockpool[Name]>>
+  [Name in keyof ActionTypes]: (
+    ...args: Chosen<ActionTypes[Name]['args']>
   ) => Promise<ActionValue<Name>>;
 };
 
