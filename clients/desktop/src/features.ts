@@ -16,6 +16,7 @@ export function loadFeatures(): Promise<readonly Feature[]> {
     import('./features/own-devices/index.ts'),
     import('./features/pools/index.ts'),
     import('./features/messages/index.ts'),
+    import('./features/polls/index.ts'),
     import('./features/files/index.ts'),
     import('./features/nearby/index.ts'),
     import('./features/limits/index.ts'),
