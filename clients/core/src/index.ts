@@ -47,7 +47,20 @@ export type { ActionError, ActionResult } from './base/result.ts';
 export { cleanLines } from './base/text/clean-text.ts';
 export { foldText } from './base/text/fold-text.ts';
 export { numberedFileName, safeFileName } from './base/text/safe-file-name.ts';
-export { bytesInWords, clockInWords, countInWords, secondsInWords } from './base/text/words.ts';
+export {
+  type Text,
+  textIn,
+  type WithText,
+  type Wording,
+  withoutWording,
+} from './base/text/wording.ts';
+export {
+  bytesInWords,
+  clockInWords,
+  clockText,
+  countInWords,
+  secondsInWords,
+} from './base/text/words.ts';
 export type { KeyStore } from './base/webcrypto/device-keys.ts';
 export { createDeviceKeys } from './base/webcrypto/device-keys.ts';
 export { createWebCrypto } from './base/webcrypto/web-crypto.ts';

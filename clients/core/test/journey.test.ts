@@ -53,23 +53,29 @@ t.test('an invite that has expired or is gone says so, with or without an accoun
   await a.succeeds(a.rockpool.endMembership(a.pool.id, b.view.me?.userId ?? ''));
   await b.until('it is removed', () => b.view.pools.length === 0);
   const remedy = 'Ask the person who invited you for a new link.';
-  const refuses = async (codes: readonly [string, string], message: string) => {
+  const refuses = async (codes: readonly [string, string], message: string, id: string) => {
     const late = world.device(new FakeAuthenticator()).open(fragment);
     await late.until('refused', () => late.view.arrival.kind === 'broken');
     t.match(late.view.arrival, { reason: `${message} ${remedy}` });
     t.equal(await late.failureOf(late.rockpool.createAccount()), codes[0]);
     const accepted = await world.time.settled(b.rockpool.acceptInvite(fragment));
-    t.same(accepted, { ok: false, error: { code: codes[1], message, remedy } });
+    const wording = { message: [{ id }], remedy: [{ id: 'INVITE_ENDED.remedy' }] };
+    t.same(accepted, { ok: false, error: { code: codes[1], message, remedy, wording } });
     await late.stop();
   };
   world.time.jump(INVITE_LIFE_MAX_MS);
   await world.time.pass(60_000);
-  await refuses(['CHAIN_EXPIRED', 'CHAIN_EXPIRED'], 'This invite link has expired.');
+  await refuses(
+    ['CHAIN_EXPIRED', 'CHAIN_EXPIRED'],
+    'This invite link has expired.',
+    'inviteExpired',
+  );
   // The next link drops expired invites.
   await a.inviteFragment();
   await refuses(
     ['INVITE_ENDED', 'CHAIN_UNKNOWN'],
     'This invite link no longer works: it has been used, was withdrawn or has expired.',
+    'INVITE_ENDED.message',
   );
   for (const client of [a, b]) await client.stop();
 });

@@ -3,6 +3,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { ENGLISH } from '../src/platform/language/language.ts';
+import { declaredTexts } from './declared-texts.ts';
 
 export const MESSAGES = join(import.meta.dirname, '..', 'messages');
 
@@ -18,14 +19,15 @@ export function catalogPaths(tag: string): string[] {
   return names.map((name) => join(MESSAGES, tag, name));
 }
 
-/** By area. */
+/** By area. The English of the engine's areas comes from its own tables. */
 export function readCatalogs(tag: string): Record<string, WrittenCatalog> {
-  return Object.fromEntries(
+  const written = Object.fromEntries(
     catalogPaths(tag).map((path) => [
       basename(path, '.json'),
       JSON.parse(readFileSync(path, 'utf8')),
     ]),
   );
+  return tag === ENGLISH ? { ...written, ...declaredTexts() } : written;
 }
 
 export function mapValues<From, To>(
@@ -35,7 +37,7 @@ export function mapValues<From, To>(
   return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, change(value)]));
 }
 
-/** The areas that list the English texts of the engine and the nodes. */
+/** The areas with the English texts of the engine and the nodes. */
 export function readEngineTexts(): Record<string, WrittenCatalog> {
   const areas = Object.entries(readCatalogs(ENGLISH));
   return Object.fromEntries(areas.filter(([area]) => area.startsWith('engine-')));

@@ -68,5 +68,5 @@ function translationModule(tag: string, folder: string): string {
   ]);
   return `import { engineTranslator } from ${JSON.stringify(normalizePath(TRANSLATOR))};
 export const catalogs = ${JSON.stringify(catalogs)};
-export const fromEngine = engineTranslator(${JSON.stringify(Object.fromEntries(known))});`;
+export const translate = engineTranslator(${JSON.stringify(Object.fromEntries(known))});`;
 }

@@ -1,4 +1,4 @@
-// The areas `engine-*` repeat what the engine and the nodes say in English. These tests keep them the same.
+// The texts of the engine are translated by their ids, and those of the nodes by their English.
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as core from '@rockpool/client-core';
@@ -6,11 +6,18 @@ import { ERRORS } from '@rockpool/protocol';
 import fc from 'fast-check';
 import t from 'tap';
 import { parseAst } from 'vite';
-import { readCatalogs, readEngineTexts } from '../plugins/catalog-files.ts';
+import { languageTags, readCatalogs, readEngineTexts } from '../plugins/catalog-files.ts';
+import { type Element, LITERAL, parse } from '../plugins/compile-catalog.ts';
+import { declaredTexts } from '../plugins/declared-texts.ts';
 import { importInWords } from '../src/features/archive/import-in-words.ts';
 import { figuresInWords } from '../src/features/doctor/peer-words.ts';
 import { engineTranslator } from '../src/platform/language/engine-translator.ts';
-import { fromEngine, setLanguage } from '../src/platform/language/language.ts';
+import {
+  fromEngine,
+  fromNode,
+  setLanguage,
+  translated,
+} from '../src/platform/language/language.ts';
 import { changeInWords } from '../src/shell/conversation/change-in-words.ts';
 import { deliveryInWords } from '../src/shell/conversation/delivery-in-words.ts';
 import { deviceInWords } from '../src/ui/device-words.ts';
@@ -19,10 +26,8 @@ import { bytesInWords, dayInWords, listInWords } from '../src/ui/words.ts';
 const ROOT = join(import.meta.dirname, '..', '..', '..');
 const english = readEngineTexts();
 const messages = Object.values(english).flatMap((catalog) => Object.values(catalog));
-const german = { catalogs: readCatalogs('de'), fromEngine: engineTranslator(english) };
+const german = { catalogs: readCatalogs('de'), translate: engineTranslator(english) };
 
-/** The web client has messages of its own for these, or they are no texts for people. */
-const NOT_THROUGH_THE_ENGINE = /(-in-words|\/conversation-files)\.ts$/;
 /** What only `rockpool doctor` and `rockpool status` print. */
 const ONLY_ON_THE_COMMAND_LINE = [
   'rockpool status says why.',
@@ -38,56 +43,87 @@ const ONLY_ON_THE_COMMAND_LINE = [
 
 t.beforeEach(() => setLanguage({ tag: 'de', locale: 'de', ...german }));
 
-t.test('each error is listed by its code, and has a German message and remedy', async (t) => {
-  const errors = Object.entries({ ...core.CLIENT_ERRORS, ...ERRORS });
-  const listed = errors.flatMap(([code, { message, remedy }]) => [
-    [`${code}.message`, message] as const,
-    [`${code}.remedy`, remedy] as const,
-  ]);
-  t.strictSame(english['engine-errors'], Object.fromEntries(listed));
-  for (const [key, text] of listed) {
-    t.equal(fromEngine(text), german.catalogs['engine-errors']?.[key], key);
-    t.not(fromEngine(text), text);
+t.test('each translation has the declared ids, and uses their values', async (t) => {
+  const outline = (areas: Record<string, Readonly<Record<string, string>>>) =>
+    Object.entries(areas)
+      .filter(([area]) => area.startsWith('engine-') && area !== 'engine-servers')
+      .flatMap(([area, catalog]) =>
+        Object.entries(catalog).map(([id, text]) => {
+          const names = new Set(namesIn(parse(text)));
+          return `${area} ${id} ${[...names].sort()}`;
+        }),
+      )
+      .sort();
+  for (const tag of languageTags())
+    t.strictSame(outline(readCatalogs(tag)), outline(declaredTexts()), tag);
+});
+
+t.test('no two texts have the same id', async (t) => {
+  const ids = Object.values(english).flatMap((catalog) => Object.keys(catalog));
+  t.same(
+    ids.filter((id, at) => ids.indexOf(id) !== at),
+    [],
+  );
+});
+
+t.test('each error has a German message and remedy, by its code', async (t) => {
+  const byId = Object.assign({}, ...Object.keys(english).map((area) => german.catalogs[area]));
+  for (const [code, texts] of Object.entries({ ...core.CLIENT_ERRORS, ...ERRORS })) {
+    for (const field of ['message', 'remedy'] as const) {
+      const said = fromEngine({ code, ...texts }, field);
+      t.equal(said, byId[`${code}.${field}`], code);
+      t.not(said, texts[field]);
+    }
   }
 });
 
-t.test('each sentence in the source of the engine is listed', async (t) => {
-  const paths = globSync('clients/core/src/**/*.ts', { cwd: ROOT });
-  const sentences = paths
-    .filter((path) => !NOT_THROUGH_THE_ENGINE.test(path))
-    .flatMap(literalsOf)
-    .filter((text) => /^[A-Z][a-z]* .*\.$|[a-z]{2} [a-z]{2}.*\.$/s.test(text.trim()));
-  t.ok(sentences.length > 100);
-  t.same(sentences.filter(isUnlisted), []);
+t.test('a text with an id is translated by it, whatever its values look like', async (t) => {
+  const values = { name: 'Ada removed you from “A”. Ben', pool: 'x'.repeat(1_000) };
+  const text = `${values.name} removed you from “${values.pool}”.`;
+  const notice = { text, wording: { text: [{ id: 'removed', values }] } };
+  t.equal(fromEngine(notice, 'text'), `${values.name} hat dich aus „${values.pool}“ entfernt.`);
+  t.match(translated(core.clockText(6e5)), /^Die Uhr dieses Geräts geht 10 Minuten vor. Stelle/);
 });
 
-t.test('each finding in the source of the engine and the nodes is listed', async (t) => {
+t.test('an id that stands for other words here is not used', async (t) => {
+  t.equal(fromEngine({ code: 'DEVICE_FAILED', message: 'Kein Ton.' }, 'message'), 'Kein Ton.');
+  for (const id of ['removed', 'moon']) {
+    const notice = { text: 'The moon is full.', wording: { text: [{ id }] } };
+    t.equal(fromEngine(notice, 'text'), notice.text);
+  }
+});
+
+t.test('each finding in the source of the nodes is listed', async (t) => {
   const paths = [
-    'clients/core/src/features/doctor/{connection-report,*-finding,*-findings}.ts',
     'server/src/admin/overview.ts',
     'server/src/findings/{next-step,node-findings,service-findings}.ts',
   ].flatMap((pattern) => globSync(pattern, { cwd: ROOT }));
   const phrases = paths.flatMap(literalsOf).filter((text) => /\w+,? \w+,? \w/.test(text));
-  t.ok(phrases.length > 100);
+  t.ok(phrases.length > 50);
   const unlisted = phrases.filter(isUnlisted).map((text) => text.trim());
   t.same(unlisted.sort(), ONLY_ON_THE_COMMAND_LINE.toSorted());
 });
 
-t.test('each listed text is recognised as itself, whatever its arguments are', async (t) => {
-  const examples: Record<string, string> = { count: '7', total: '9', ms: '3', node: 'n2' };
-  const catalogs = Object.fromEntries(
-    Object.entries(english).map(([area, catalog]) => [
-      area,
-      Object.fromEntries(Object.entries(catalog).map(([key, it]) => [key, `«${it}»`])),
-    ]),
-  );
-  setLanguage({ ...german, tag: 'en', locale: 'en', catalogs });
-  const texts = messages.map((it) => it.replace(/\{(\w+)\}/g, (_, name) => examples[name] ?? 'x'));
-  t.same(
-    texts.filter((text) => fromEngine(text) !== `«${text}»`),
-    [],
-  );
-});
+t.test(
+  'without an id, each text is recognised as itself, whatever its arguments are',
+  async (t) => {
+    const examples: Record<string, string> = { count: '7', total: '9', ms: '3', node: 'n2' };
+    const catalogs = Object.fromEntries(
+      Object.entries(english).map(([area, catalog]) => [
+        area,
+        Object.fromEntries(Object.entries(catalog).map(([key, it]) => [key, `«${it}»`])),
+      ]),
+    );
+    setLanguage({ ...german, tag: 'en', locale: 'en', catalogs });
+    const texts = messages.map((it) =>
+      it.replace(/\{(\w+)\}/g, (_, name) => examples[name] ?? 'x'),
+    );
+    t.same(
+      texts.filter((text) => fromNode(text) !== `«${text}»`),
+      [],
+    );
+  },
+);
 
 t.test('joined and nested texts are translated, and names in them are not', async (t) => {
   const said = {
@@ -99,15 +135,15 @@ t.test('joined and nested texts are translated, and names in them are not', asyn
       'bei Knoten 2: die Festplatte bestätigt 99 % der Schreibvorgänge binnen 250,5 ms',
     '1 of 2 address servers answered': '1 von 2 Adressservern hat geantwortet',
   };
-  for (const [text, translated] of Object.entries(said)) t.equal(fromEngine(text), translated);
+  for (const [text, german] of Object.entries(said)) t.equal(fromNode(text), german);
   for (const aheadMs of [60e3, -60e3, 6e5, -6e5, 2e7, -2e7, 9e8, -9e8]) {
-    t.match(fromEngine(core.clockInWords(aheadMs)), /^Die Uhr .* Stelle sie richtig/);
+    t.match(fromNode(core.clockInWords(aheadMs)), /^Die Uhr .* Stelle sie richtig/);
   }
 });
 
 t.test('what a newer node says stays English as a whole', async (t) => {
   for (const text of ['', 'the moon is full', 'This device is full. So is the moon.']) {
-    t.equal(fromEngine(text), text);
+    t.equal(fromNode(text), text);
   }
 });
 
@@ -154,6 +190,14 @@ t.test('in English, the web client describes values as the command line does', a
   const possible = entry.filter(({ mine, by }) => !(mine && by?.isMe));
   same(possible, changeInWords, core.changeInWords);
 });
+
+function namesIn(elements: readonly Element[]): string[] {
+  return elements.flatMap((element) => {
+    if (element.type === LITERAL || !('value' in element)) return [];
+    const cases = 'options' in element ? Object.values(element.options) : [];
+    return [element.value, ...cases.flatMap(({ value }) => namesIn(value))];
+  });
+}
 
 /** Strings, and the parts of templates, except those of thrown errors. */
 function literalsOf(path: string): string[] {

@@ -8,6 +8,7 @@ import type {
   PathMeasurement,
   RelayMeasurement,
 } from './network/measurement.ts';
+import type { Worded } from './text/wording.ts';
 
 /** A TURN server with all its URLs. */
 export interface TurnServer {
@@ -28,7 +29,9 @@ export interface IcePaths {
 export interface Capabilities {
   /** Whether Rockpool runs here. If not, `blockedBy` has the reason. */
   readonly usable: boolean;
-  readonly blockedBy?: { readonly reason: string; readonly remedy: string };
+  readonly blockedBy?: { readonly reason: string; readonly remedy: string } & Worded<
+    'reason' | 'remedy'
+  >;
   /** Where the passkey may be: on this device, on a phone, or on a security key. */
   readonly thisDevice: boolean;
   readonly phone: boolean;

@@ -4,9 +4,10 @@
 import { ERRORS, type ErrorCode, type Refusal } from '@rockpool/protocol';
 import type { ClientErrorCode, ErrorTable } from './errors.ts';
 import { ENGINE_ERRORS } from './errors.ts';
+import { joined, type Text, textIn, type Worded, worded } from './text/wording.ts';
 
 /** Why an action failed: a code, and texts for the person. */
-export interface ActionError {
+export interface ActionError extends Worded<'message' | 'remedy'> {
   readonly code: ErrorCode | ClientErrorCode;
   readonly message: string;
   readonly remedy: string;
@@ -45,4 +46,18 @@ export const failed = failuresOf(ENGINE_ERRORS);
 /** For a refusal by a node, or for a request that no node answered. */
 export function failedBy(refusal: Refusal | 'offline'): Failure {
   return failed(refusal === 'offline' ? 'OFFLINE' : refusal.code);
+}
+
+/** The message of a failure and its remedy as one text, for a notice. */
+export function failureText({ error }: Failure): Text {
+  return joined(textIn(error, 'message'), textIn(error, 'remedy'));
+}
+
+/** The same failure with texts that fit better than those of its code. */
+export function reworded(
+  { error }: Failure,
+  texts: { readonly message?: Text; readonly remedy?: Text },
+): Failure {
+  const { message = textIn(error, 'message'), remedy = textIn(error, 'remedy') } = texts;
+  return { ok: false, error: { ...error, ...worded({ message, remedy }) } };
 }

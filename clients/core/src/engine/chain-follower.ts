@@ -17,6 +17,7 @@ import type { EngineContext } from './context.ts';
 import { addedDeviceNotices } from './device-notices.ts';
 import { MEMBERS_READ_MAX } from './limits.ts';
 import type { Retries, Tried } from './retries.ts';
+import { say } from './texts.ts';
 
 type Changed = Extract<ServerFrame, { type: 'changed' }>;
 
@@ -205,10 +206,7 @@ export class ChainFollower {
 
   #notifyRefusal(refusal: Refusal): void {
     if (refusal.code === 'CHAIN_FORK' || refusal.code === 'CHAIN_SIGNATURE') {
-      this.#engine.notify(
-        'bad',
-        'A server sent an invalid history of a pool. This device ignored it.',
-      );
+      this.#engine.notify('bad', say('invalidHistory'));
     }
   }
 }

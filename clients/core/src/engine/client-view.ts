@@ -3,6 +3,7 @@
 import { accountId, friendlyName, isFriendlyName, toHex } from '@rockpool/protocol';
 import type { Capabilities } from '../base/ports.ts';
 import { reuseIfEqual } from '../base/reuse-if-equal.ts';
+import { type Text, worded } from '../base/text/wording.ts';
 import { type ArrivalSecret, arrivalView } from '../identity/arrival.ts';
 import { isTemporaryDevice } from '../identity/temporary-device.ts';
 import type { Me } from '../view/account.ts';
@@ -19,7 +20,7 @@ import type { DevicePart } from './feature.ts';
 export interface ViewInput {
   readonly engine: EngineContext;
   readonly parts: Iterable<DevicePart>;
-  readonly signInWarning: string | undefined;
+  readonly signInWarning: Text | undefined;
   readonly stage: Stage;
   readonly capabilities: Capabilities;
   readonly arrival: ArrivalSecret;
@@ -90,8 +91,7 @@ function meView({ engine, parts, signInWarning }: ViewInput): Me | undefined {
     ...(isFriendlyName(name) ? { hasInventedName: true } : {}),
     deviceId: toHex(account.device),
     hidesAddress,
-    ...(cannotConnect === undefined ? {} : { cannotConnect }),
-    ...(signInWarning === undefined ? {} : { signInWarning }),
+    ...worded({ cannotConnect, signInWarning }),
     devices,
     ...leftOpenView(idsLeftOpen(engine), devices),
     passkeys: accountPasskeys(engine),

@@ -1,8 +1,10 @@
 // Keeps this device signed in: renews its keys in time, tells the person if that fails, and ends the sign-in once the keys
 // have expired.
 
-import { ERRORS, type ErrorCode } from '@rockpool/protocol';
+import type { ErrorCode } from '@rockpool/protocol';
+import { failed, failureText } from '../base/result.ts';
 import { rowKeys } from '../base/store/row-keys.ts';
+import { joined, type Text } from '../base/text/wording.ts';
 import type { Account } from '../identity/account.ts';
 import { DEVICE_RENEWAL_MS } from '../identity/limits.ts';
 import { hasOtherKind, renewDevice } from '../identity/renew-device.ts';
@@ -11,11 +13,7 @@ import { retireKeys } from '../identity/retired-keys.ts';
 import { isTemporaryDevice } from '../identity/temporary-device.ts';
 import type { EngineContext } from './context.ts';
 import { DEVICE_EXPIRY_CHECK_MS, DEVICE_WARNING_MS } from './limits.ts';
-
-const UNREACHED = {
-  message: 'It has reached no server for a while.',
-  remedy: 'Check its connection.',
-};
+import { say } from './texts.ts';
 
 export interface DeviceExpiryHost extends EngineContext {
   /** Goes on with the new keys of this account. */
@@ -48,14 +46,17 @@ export class DeviceExpiry {
   }
 
   /** Set when the keys expire soon and could not be renewed. */
-  get warning(): string | undefined {
+  get warning(): Text | undefined {
     const account = this.#host.account();
     if (account === undefined) return undefined;
     const leftMs = account.expiry - this.#host.session.nowMs();
     if (leftMs > DEVICE_WARNING_MS || isTemporaryDevice(this.#host)) return undefined;
     const day = new Date(account.expiry).toISOString().slice(0, 10);
-    const { message, remedy } = this.#refusal === undefined ? UNREACHED : ERRORS[this.#refusal];
-    return `This device could not renew its sign-in, which ${leftMs > 0 ? 'ends' : 'ended'} on ${day}. ${message} ${remedy}`;
+    const why =
+      this.#refusal === undefined
+        ? joined(say('unreached.message'), say('unreached.remedy'))
+        : failureText(failed(this.#refusal));
+    return joined(say(leftMs > 0 ? 'signInEnds' : 'signInEnded', { day }), why);
   }
 
   async #check(): Promise<void> {

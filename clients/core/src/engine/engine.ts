@@ -3,7 +3,6 @@
 
 import type { Bytes } from '@rockpool/protocol';
 import { equalBytes, type Ref, type ServerFrame, toHex } from '@rockpool/protocol';
-import { ENGINE_ERRORS } from '../base/errors.ts';
 import { CodeNotLoaded, loadOnce } from '../base/load-once.ts';
 import type { LogPort } from '../base/log.ts';
 import { Log, logOf, RecentFailures } from '../base/log.ts';
@@ -12,6 +11,7 @@ import { failed } from '../base/result.ts';
 import type { ChainName } from '../base/store/row-keys.ts';
 import { RowWriter } from '../base/store/row-writer.ts';
 import { isStorageFailure, watched } from '../base/store/watched.ts';
+import { type Text, textIn, worded } from '../base/text/wording.ts';
 import { loadHpke } from '../base/webcrypto/load-hpke.ts';
 import type { Swarm } from '../blocks/files/swarm.ts';
 import { type Account, saveAccount } from '../identity/account.ts';
@@ -32,7 +32,6 @@ import { ChainFollower } from './chain-follower.ts';
 import { clientView, INITIAL_VIEW } from './client-view.ts';
 import { createMesh } from './create-mesh.ts';
 import { DeviceExpiry, type DeviceExpiryHost } from './device-expiry.ts';
-import { PAIRING_ELSEWHERE } from './device-notices.ts';
 import type { Feature } from './feature.ts';
 import { FeatureHost } from './feature-host.ts';
 import { ENTRIES_SHOWN } from './limits.ts';
@@ -42,15 +41,16 @@ import { Publisher } from './publisher.ts';
 import type { Tried } from './retries.ts';
 import { Retries } from './retries.ts';
 import type { SignedIn, SignedInHost } from './signed-in.ts';
+import { say } from './texts.ts';
 import { WatchList } from './watch-list.ts';
 
 const STORE_BLOCKED = {
-  reason: 'This device could not read or write its storage.',
-  remedy: 'Free some space, allow storage for this page, and reload it.',
+  reason: say('storeBlocked.reason'),
+  remedy: say('storeBlocked.remedy'),
 };
 const STORE_NEWER = {
-  reason: 'A newer version of Rockpool has stored the data on this device. Nothing is lost.',
-  remedy: ENGINE_ERRORS.UPDATE_NEEDED.remedy,
+  reason: say('storeNewer'),
+  remedy: textIn(failed('UPDATE_NEEDED').error, 'remedy'),
 };
 
 /** A person reads the first page for longer than this, and then needs the code for an account. */
@@ -231,7 +231,8 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     }
   }
 
-  #block(blockedBy: typeof STORE_BLOCKED): void {
+  #block(why: typeof STORE_BLOCKED): void {
+    const blockedBy = worded(why);
     this.#capabilities = { ...this.#capabilities, usable: false, blockedBy };
     this.#setStage('blocked');
   }
@@ -360,7 +361,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
 
   #showSignInEnded({ expiry }: Account): void {
     this.#signInEndedMs = expiry;
-    this.notify('info', 'The sign-in of this device has expired. Sign in again to go on.');
+    this.notify('info', say('signInExpired'));
   }
 
   endSignIn(account: Account): void {
@@ -401,7 +402,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     this.#publisher.publishNow();
   }
 
-  notify(tone: Notice['tone'], text: string): void {
+  notify(tone: Notice['tone'], text: Text): void {
     this.#notices.add(tone, text);
   }
 
@@ -452,7 +453,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     else if (frame.type === 'signal' && isOpen && !isSelf(frame.from)) mesh.onSignal(frame);
     else if (frame.type === 'changed') this.#background(this.#follower.onChanged(frame));
     else if (frame.type === 'meets' && isSelf(frame.device) === false)
-      this.notify('info', PAIRING_ELSEWHERE);
+      this.notify('info', say('pairingElsewhere'));
     else if (frame.type === 'met' || frame.type === 'passed' || frame.type === 'parted')
       this.pairing.onFrame(frame);
   }
@@ -516,5 +517,5 @@ function withLog(platform: Platform, write: LogPort['write']): Platform {
 function reasonOf(cause: unknown): typeof STORE_BLOCKED {
   if (isStorageFailure(cause)) return STORE_BLOCKED;
   const { error } = failed(cause instanceof CodeNotLoaded ? 'CODE_NOT_LOADED' : 'DEVICE_FAILED');
-  return { reason: error.message, remedy: error.remedy };
+  return { reason: textIn(error, 'message'), remedy: textIn(error, 'remedy') };
 }

@@ -1,4 +1,5 @@
 // What a feature is (docs/adding-a-feature.md). Its api.ts declares its actions and errors, and can be loaded without the engine.
+// Its texts.ts, if it has one, declares its other texts for people.
 // Its code makes the part that runs on this device, and that makes a part for each open pool.
 
 import type { ServerFrame, Shape } from '@rockpool/protocol';

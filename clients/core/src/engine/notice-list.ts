@@ -1,6 +1,7 @@
 // Short notices for the person. Each disappears after some seconds.
 
 import type { Clock } from '../base/ports.ts';
+import { type Text, worded } from '../base/text/wording.ts';
 import type { Notice } from '../view/client.ts';
 import { NOTICE_LIFE_MS, NOTICES_MAX } from './limits.ts';
 
@@ -15,9 +16,9 @@ export class NoticeList {
     this.#onChange = onChange;
   }
 
-  add(tone: Notice['tone'], text: string): void {
+  add(tone: Notice['tone'], text: Text): void {
     const id = this.#next++;
-    this.notices = [...this.notices, { id, tone, text }].slice(-NOTICES_MAX);
+    this.notices = [...this.notices, { id, tone, ...worded({ text }) }].slice(-NOTICES_MAX);
     this.#onChange();
     this.#clock.after(NOTICE_LIFE_MS, () => {
       this.notices = this.notices.filter((notice) => notice.id !== id);

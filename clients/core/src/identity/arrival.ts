@@ -11,20 +11,24 @@ import {
   type PairingLink,
   toHex,
 } from '@rockpool/protocol';
+import { type Text, worded } from '../base/text/wording.ts';
 import type { Arrival } from '../view/client.ts';
 import { possibleSecrets } from './link-secrets.ts';
+import { say } from './texts.ts';
 
 export type ArrivalSecret =
   | { readonly kind: 'none' }
   | { readonly kind: 'firstAdmin'; readonly token: Bytes }
   /** `refusal` says why the invite can no longer be used; a member who signs in may still open its pool. */
-  | { readonly kind: 'invite'; readonly invite: InviteLink; readonly refusal?: string }
+  | { readonly kind: 'invite'; readonly invite: InviteLink; readonly refusal?: Text }
   /** An invite to a pool of which the person is a member already. */
   | { readonly kind: 'member'; readonly poolId: string }
   | { readonly kind: 'newDevice'; readonly link: PairingLink }
   /** Printed by a command for a change that needs a passkey. `deviceId`: the device to remove. */
   | { readonly kind: 'account'; readonly deviceId?: string }
-  | { readonly kind: 'broken'; readonly reason: string };
+  | Broken;
+
+type Broken = Extract<Arrival, { readonly kind: 'broken' }>;
 
 const ADMIN = 'admin=';
 const DEVICE = 'device=';
@@ -38,10 +42,11 @@ export function readArrival(fragment: string): ArrivalSecret {
   return read.find(({ kind }) => kind !== 'broken') ?? read[0] ?? { kind: 'none' };
 }
 
-const NEWER_LINK: ArrivalSecret = {
-  kind: 'broken',
-  reason: 'A newer version of Rockpool has made this link. Update Rockpool, and open it again.',
-};
+function broken(reason: Text): Broken {
+  return { kind: 'broken', ...worded({ reason }) };
+}
+
+const NEWER_LINK = broken(say('brokenLink.newer'));
 
 function readSecret(fragment: string): ArrivalSecret {
   if (fragment.startsWith(ADMIN)) {
@@ -50,30 +55,23 @@ function readSecret(fragment: string): ArrivalSecret {
     if (token.length === TOKEN_BYTES) return { kind: 'firstAdmin', token };
     const hex = fromHex(text);
     if (hex?.length === TOKEN_BYTES) return { kind: 'firstAdmin', token: hex };
-    return { kind: 'broken', reason: 'This first-admin link is not complete.' };
+    return broken(say('brokenLink.firstAdmin'));
   }
   if (fragment.startsWith(DEVICE)) {
     const link = decodePairingLink(fragment.slice(DEVICE.length));
     if (!link.ok && link.isNewer) return NEWER_LINK;
-    return link.ok
-      ? { kind: 'newDevice', link: link.value }
-      : {
-          kind: 'broken',
-          reason: "This new device's link is not complete. Scan the QR code once more.",
-        };
+    return link.ok ? { kind: 'newDevice', link: link.value } : broken(say('brokenLink.newDevice'));
   }
   if (fragment.startsWith(ACCOUNT)) {
     const deviceId = fragment.slice(ACCOUNT.length);
     if (deviceId === 'devices') return { kind: 'account' };
     return fromHex(deviceId)?.length === DEVICE_ID_BYTES
       ? { kind: 'account', deviceId }
-      : { kind: 'broken', reason: 'This link is not complete. Copy it once more.' };
+      : broken(say('brokenLink.account'));
   }
   const invite = decodeInviteLink(fragment);
   if (!invite.ok && invite.isNewer) return NEWER_LINK;
-  return invite.ok
-    ? { kind: 'invite', invite: invite.value }
-    : { kind: 'broken', reason: 'This invite link is not complete. Ask for the link once more.' };
+  return invite.ok ? { kind: 'invite', invite: invite.value } : broken(say('brokenLink.invite'));
 }
 
 export function arrivalView(secret: ArrivalSecret): Arrival {
@@ -88,7 +86,7 @@ export function arrivalView(secret: ArrivalSecret): Arrival {
     case 'newDevice':
       return { kind: 'newDevice' };
     case 'invite': {
-      if (secret.refusal !== undefined) return { kind: 'broken', reason: secret.refusal };
+      if (secret.refusal !== undefined) return broken(secret.refusal);
       const [, id] = secret.invite.pool;
       return { kind: 'invite', poolId: toHex(id) };
     }

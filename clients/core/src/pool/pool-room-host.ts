@@ -3,6 +3,7 @@
 import type { Bytes, Ref } from '@rockpool/protocol';
 import type { Platform } from '../base/ports.ts';
 import type { RowWriter } from '../base/store/row-writer.ts';
+import type { Text } from '../base/text/wording.ts';
 import type { Swarm } from '../blocks/files/swarm.ts';
 import type { Chains } from '../identity/chains/chains.ts';
 import type { Mesh } from '../net/mesh/mesh.ts';
@@ -35,5 +36,5 @@ export interface PoolRoomHost {
   /** Logs that work which nobody awaits has failed, and tells the person. `failure` is for the log. */
   fail(failure: string, cause: unknown): void;
   changed(): void;
-  notify(tone: Notice['tone'], text: string): void;
+  notify(tone: Notice['tone'], text: Text): void;
 }

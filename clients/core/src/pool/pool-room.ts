@@ -48,6 +48,7 @@ import { RoomPeers } from './room-peers.ts';
 import { RoomView } from './room-view.ts';
 import { Keeping } from './rules/keeping.ts';
 import { Rules } from './rules/rules.ts';
+import { say } from './texts.ts';
 import { UnreadMessages } from './unread/unread-messages.ts';
 
 type Host = PoolRoomHost & { readonly rooms: ReadonlyMap<string, PoolRoom> };
@@ -323,9 +324,9 @@ export class PoolRoom {
 
   /** Stored records could not be read. */
   readonly onReadFailed = (cause: unknown): void => {
-    const { name = 'a pool' } = this;
+    const { name: pool } = this;
     this.#log.error('Stored records could not be read.', cause);
-    this.host.notify('bad', `Older messages of ${name} could not be read. Reload to try again.`);
+    this.host.notify('bad', pool === undefined ? say('notReadUnnamed') : say('notRead', { pool }));
   };
 
   /** Resolves once the newest entries are loaded. Older ones are read afterwards. */

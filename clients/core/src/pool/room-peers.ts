@@ -3,6 +3,8 @@
 import type { Ref } from '@rockpool/protocol';
 import { toHex, type VectorEntry } from '@rockpool/protocol';
 import { logOf } from '../base/log.ts';
+import { joined } from '../base/text/wording.ts';
+import { FREE_SPACE } from '../base/texts.ts';
 import { knows } from '../net/mesh/levels.ts';
 import type { Peer, PeerHandlers } from '../net/mesh/peer.ts';
 import { deviceOf, logKeyOf, type Position } from '../records/logs/device-log.ts';
@@ -20,6 +22,7 @@ import type { PoolPart } from './pool-part.ts';
 import type { PoolRoomHost } from './pool-room-host.ts';
 import type { Review } from './removal/review.ts';
 import type { Keeping } from './rules/keeping.ts';
+import { say } from './texts.ts';
 
 export interface PeersRoom {
   readonly host: PoolRoomHost;
@@ -105,8 +108,7 @@ export class RoomPeers {
         for (const part of room.parts.values()) part.onRefused?.(device, result);
       },
       onFailed: logOf(platform, 'sync').warning('A page of records was not handled.'),
-      onStoreFailed: () =>
-        host.notify('bad', 'This device could not store new messages. Free some space.'),
+      onStoreFailed: () => host.notify('bad', joined(say('notStored'), FREE_SPACE)),
     });
   }
 

@@ -2,6 +2,7 @@
 
 import { friendlyName, friendlyPoolName, toHex } from '@rockpool/protocol';
 import { reuseIfEqual } from '../base/reuse-if-equal.ts';
+import { worded } from '../base/text/wording.ts';
 import type { NewestRecords } from '../records/readers.ts';
 import { DEFAULT_RULES } from '../view/default-rules.ts';
 import type { Entry, Id } from '../view/entries.ts';
@@ -14,9 +15,10 @@ import type { PoolAlarm } from './members/pool-alarm.ts';
 import type { PoolValues } from './pool-values.ts';
 import type { PeersRoom, RoomPeers } from './room-peers.ts';
 import type { Rules } from './rules/rules.ts';
+import { say } from './texts.ts';
 import type { UnreadMessages } from './unread/unread-messages.ts';
 
-const OWN_POOL_NAME = 'My devices';
+const OWN_POOL_NAME = worded({ name: say('ownPool') });
 
 export interface ViewedRoom extends PeersRoom {
   readonly isOwner: boolean;
@@ -137,7 +139,7 @@ export class RoomView {
     entries.marks.refresh();
     const mine = this.members.own;
     const alarm = this.#room.alarm.current();
-    const name = members.isOwn ? OWN_POOL_NAME : (entries.poolName ?? values.listedName);
+    const name = members.isOwn ? OWN_POOL_NAME.name : (entries.poolName ?? values.listedName);
     const newest = this.#newest();
     const delivery = recipients.delivery(newest, people, mine, peers.deliveries, {
       rule: this.#room.rules.current.history,
@@ -148,6 +150,7 @@ export class RoomView {
     return {
       id: toHex(pool[1]),
       name: name ?? friendlyPoolName(pool[1]),
+      ...(members.isOwn && OWN_POOL_NAME),
       ...(name === undefined ? { hasInventedName: true } : {}),
       hue: friendlyName(pool[1]).hue,
       ...this.#conversation(people),

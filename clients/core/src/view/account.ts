@@ -1,10 +1,11 @@
 // What a user interface shows of a person's own account: its devices and passkeys, and a device that is being added.
 
+import type { Worded } from '../base/text/wording.ts';
 import type { Id, PersonView } from './entries.ts';
 
 export type DeviceKind = 'browser' | 'desktop' | 'phone' | 'anchor';
 
-export interface Me extends PersonView {
+export interface Me extends PersonView, Worded<string> {
   /** By this id whoever runs the servers finds the account, because servers know no names. */
   readonly accountId: string;
   readonly deviceId: Id;

@@ -3,6 +3,7 @@
 // ready to display; ids are lower-case hex.
 
 import type { Capabilities } from '../base/ports.ts';
+import type { Worded } from '../base/text/wording.ts';
 import type { LinkingView, Me } from './account.ts';
 import type { Id } from './entries.ts';
 import type { PoolView } from './pool.ts';
@@ -27,7 +28,7 @@ export type Arrival =
   | { readonly kind: 'account'; readonly deviceId?: Id }
   /** An invite link to a pool of which this person is a member already. */
   | { readonly kind: 'member'; readonly poolId: Id }
-  | { readonly kind: 'broken'; readonly reason: string };
+  | ({ readonly kind: 'broken'; readonly reason: string } & Worded<'reason'>);
 
 export interface NodeView {
   readonly name: string;
@@ -70,7 +71,7 @@ export interface ServerView {
   readonly clockAheadMs?: number;
 }
 
-export interface Notice {
+export interface Notice extends Worded<'text'> {
   readonly id: number;
   readonly tone: 'info' | 'good' | 'bad';
   readonly text: string;

@@ -1,5 +1,6 @@
 // What a user interface shows of a pool and its members.
 
+import type { Worded } from '../base/text/wording.ts';
 import type { DeviceKind } from './account.ts';
 import type { Entry, FileEntry, Id, PersonView } from './entries.ts';
 
@@ -74,7 +75,7 @@ export interface OpenInviteView {
 }
 
 /** How serious a problem with a chain is. */
-export type Alarm = {
+export type Alarm = Worded<'message'> & {
   readonly level: 'notice' | 'check' | 'stop';
   readonly message: string;
   /** The cause is a statement of a newer version. */
@@ -148,7 +149,7 @@ export interface EarlierView {
   readonly newerMs?: number;
 }
 
-export interface PoolView {
+export interface PoolView extends Worded<'name'> {
   readonly id: Id;
   readonly name: string;
   /** The name is generated from the id, because the pool has none or it has not arrived yet. */

@@ -15,13 +15,13 @@ import { t } from './texts.ts';
 import './failure.css';
 
 /** An error and what to do, announced by screen readers at once. */
-export function Failure({ error }: { readonly error: Pick<ActionError, 'message' | 'remedy'> }) {
+export function Failure({ error }: { readonly error: Omit<ActionError, 'code'> }) {
   return (
     <>
       <div role="alert" className="failure">
         <TriangleAlert aria-hidden="true" />
         <p>
-          <strong>{fromEngine(error.message)}</strong> {fromEngine(error.remedy)}
+          <strong>{fromEngine(error, 'message')}</strong> {fromEngine(error, 'remedy')}
         </p>
       </div>
       {isUnexplained(error) && <CopyReport />}

@@ -8,7 +8,7 @@ export function Notices({ notices }: { readonly notices: readonly Notice[] }) {
     <div className="notices" role="status" aria-live="polite">
       {notices.map((notice) => (
         <p key={notice.id} className={`notice notice-${notice.tone}`}>
-          {fromEngine(notice.text)}
+          {fromEngine(notice, 'text')}
         </p>
       ))}
     </div>

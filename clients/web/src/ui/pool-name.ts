@@ -2,6 +2,6 @@ import type { PoolView } from '@rockpool/client-core';
 import { fromEngine } from '../platform/language/language.ts';
 
 /** "My devices", whose id is its person's, is named by the engine; other pools by people. */
-export function poolName({ id, name, members }: PoolView): string {
-  return members[0]?.userId === id ? fromEngine(name) : name;
+export function poolName(pool: PoolView): string {
+  return pool.members[0]?.userId === pool.id ? fromEngine(pool, 'name') : pool.name;
 }

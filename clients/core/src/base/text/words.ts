@@ -1,5 +1,8 @@
 // Formats numbers for people.
 
+import { say } from '../texts.ts';
+import { joined, type Text } from './wording.ts';
+
 const UNITS = ['B', 'KB', 'MB', 'GB', 'TB'] as const;
 
 /** Decimal units, as file managers and browsers show them. */
@@ -36,12 +39,16 @@ const SPANS = [
  * Says by how much a clock is wrong and what the consequence is. `aheadMs` is negative for a clock that is
  * behind.
  */
-export function clockInWords(aheadMs: number): string {
+export function clockText(aheadMs: number): Text {
   const offMs = Math.abs(aheadMs);
   // Use the largest unit of which there are at least two: "90 minutes" is more precise than "2 hours".
   const { name, ms } = SPANS.find((span) => offMs >= 2 * span.ms) ?? SPANS[2];
-  const off = countInWords(Math.round(offMs / ms), name, `${name}s`);
-  return aheadMs > 0
-    ? `The clock of this device is ${off} ahead. Set it right, so that others get your messages.`
-    : `The clock of this device is ${off} behind. Set it right, so that you get the messages of others.`;
+  const count = Math.round(offMs / ms);
+  const way = aheadMs > 0 ? 'clockAhead' : 'clockBehind';
+  const off = count === 1 ? say(`${way}.minute`) : say(`${way}.${name}s`, { count });
+  return joined(off, say(`${way}.remedy`));
+}
+
+export function clockInWords(aheadMs: number): string {
+  return clockText(aheadMs).english;
 }

@@ -2,7 +2,7 @@
 
 import { type Bytes, concatBytes, equalRefs, toHex, utf8 } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
-import { failedBy, succeeded } from '../../base/result.ts';
+import { failedBy, failureText, succeeded } from '../../base/result.ts';
 import type { EngineContext } from '../../engine/context.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
 import { createInvite } from '../pools/create.ts';
@@ -31,10 +31,7 @@ export async function addServerAnchor(
   room: PoolRoom,
 ): Promise<ActionResult> {
   const result = await invite(engine, room);
-  if (!result.ok) {
-    const { message, remedy } = failed('ANCHOR_ABSENT').error;
-    engine.notify('bad', `${message} ${remedy}`);
-  }
+  if (!result.ok) engine.notify('bad', failureText(failed('ANCHOR_ABSENT')));
   return result;
 }
 

@@ -1,7 +1,8 @@
 // The result of a connection check: a summary and the findings behind it.
 
 import type { NetworkMeasurement, ServerMeasurement } from '../../base/network/measurement.ts';
-import { clockInWords } from '../../base/text/words.ts';
+import { type Text, textIn, type Worded, worded } from '../../base/text/wording.ts';
+import { clockText } from '../../base/text/words.ts';
 import {
   type Finding,
   networkFindings,
@@ -11,8 +12,9 @@ import {
 } from './network-findings.ts';
 import { type MeasuredPeer, type PeerFinding, peerFinding } from './peer-findings.ts';
 import { type RelayFacts, relayFinding } from './relay-finding.ts';
+import { say } from './texts.ts';
 
-export interface ConnectionReport {
+export interface ConnectionReport extends Worded<'summary'> {
   readonly tone: Tone;
   readonly summary: string;
   readonly router: RouterKind;
@@ -22,7 +24,7 @@ export interface ConnectionReport {
   readonly peers: readonly PeerFinding[];
 }
 
-export interface Measured {
+export interface Measured extends Worded<'copyWarning'> {
   readonly network: NetworkMeasurement;
   readonly peers: readonly MeasuredPeer[];
   /** Whether this device is connected to a node. */
@@ -49,22 +51,21 @@ export function connectionReport(measured: Measured): ConnectionReport {
   const peerFindings = peers.map(peerFinding);
   const rest = { router, findings, servers: network.servers, peers: peerFindings };
   const trouble = troubleBeforeAll(measured);
-  if (trouble !== undefined) return { tone: 'bad', summary: trouble, ...rest };
+  if (trouble !== undefined) return { tone: 'bad', ...worded({ summary: trouble }), ...rest };
   const relayFails = relayFindings.some(({ tone }) => tone === 'bad');
   const { tone, summary } = conclusion(router, peerFindings, serverOnline, relayFails);
-  return { tone, summary, ...rest };
+  return { tone, ...worded({ summary }), ...rest };
 }
 
 /** What keeps this device from connecting on any network. */
-function troubleBeforeAll(measured: Measured): string | undefined {
+function troubleBeforeAll(measured: Measured): Text | undefined {
   // Devices whose clocks differ refuse each other.
-  if (measured.clockAheadMs !== undefined) return clockInWords(measured.clockAheadMs);
+  if (measured.clockAheadMs !== undefined) return clockText(measured.clockAheadMs);
   if (measured.isOtherCluster) {
-    return 'Another Rockpool answers at this address. It does not know this device.';
+    return say('summary.otherCluster');
   }
-  return measured.isSuspended
-    ? 'Your account is suspended. Open connections go on; ask whoever runs the servers.'
-    : measured.copyWarning;
+  if (measured.isSuspended) return say('summary.suspended');
+  return measured.copyWarning === undefined ? undefined : textIn(measured, 'copyWarning');
 }
 
 function conclusion(
@@ -72,27 +73,28 @@ function conclusion(
   peers: readonly PeerFinding[],
   serverOnline: boolean,
   relayFails: boolean,
-): Pick<ConnectionReport, 'tone' | 'summary'> {
+): { readonly tone: Tone; readonly summary: Text } {
   const lost = peers.filter(({ tone }) => tone === 'bad').length;
   if (!serverOnline) {
     return {
       tone: 'bad',
-      summary: 'The servers are out of reach. Open connections go on; new ones have to wait.',
+      summary: say('summary.offline'),
     };
   }
   if (router === 'blocked') {
-    return { tone: 'bad', summary: 'This network lets no direct connections out.' };
+    return { tone: 'bad', summary: say('summary.blocked') };
   }
   if (lost > 0) {
-    const who = lost === 1 ? 'One device' : `${lost} devices`;
-    return { tone: 'bad', summary: `${who} cannot be reached from here.` };
+    const summary =
+      lost === 1 ? say('summary.oneLost') : say('summary.severalLost', { count: lost });
+    return { tone: 'bad', summary };
   }
-  if (relayFails) return { tone: 'bad', summary: 'The relay of your server does not work.' };
+  if (relayFails) return { tone: 'bad', summary: say('summary.relayFails') };
   if (router === 'changing') {
-    return { tone: 'fair', summary: 'From here, only devices on some networks can be reached.' };
+    return { tone: 'fair', summary: say('summary.strict') };
   }
   if (router === 'unknown') {
-    return { tone: 'unknown', summary: 'Not everything could be tested.' };
+    return { tone: 'unknown', summary: say('summary.unknown') };
   }
-  return { tone: 'good', summary: 'This network is fine for Rockpool.' };
+  return { tone: 'good', summary: say('summary.good') };
 }

@@ -40,6 +40,7 @@ async function checkConnection(engine: EngineContext): Promise<ConnectionReport>
   const { online: serverOnline } = engine.session;
   const { clockAheadMs, isOtherCluster, isSuspended } = engine.session.view();
   const relay = serverOnline ? await tryRelay(engine) : undefined;
+  const { copyWarning, wording = {} } = engine.view().me ?? {};
   return connectionReport({
     network: measured,
     peers,
@@ -47,7 +48,8 @@ async function checkConnection(engine: EngineContext): Promise<ConnectionReport>
     isOtherCluster,
     isSuspended,
     clockAheadMs,
-    copyWarning: engine.view().me?.copyWarning,
+    copyWarning,
+    wording,
     relay,
   });
 }

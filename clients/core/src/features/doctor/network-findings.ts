@@ -1,11 +1,13 @@
 // Turns network measurements into findings in plain words.
 
 import type { NetworkMeasurement } from '../../base/network/measurement.ts';
+import { type Text, type Worded, worded } from '../../base/text/wording.ts';
+import { say } from './texts.ts';
 
 /** 'fair': works with most networks. 'unknown': could not be tested, which is no fault. */
 export type Tone = 'good' | 'fair' | 'bad' | 'unknown';
 
-export interface Finding {
+export interface Finding extends Worded<'title' | 'words' | 'help'> {
   readonly about: 'way out' | 'router' | 'newer addresses' | 'address servers' | 'relay';
   readonly tone: Tone;
   readonly title: string;
@@ -39,57 +41,59 @@ export function routerKind(measured: NetworkMeasurement): RouterKind {
   return filtering === 'samePort' ? 'letsKnownPorts' : 'steady';
 }
 
-const ANOTHER_NETWORK = 'Use another network, such as a phone’s hotspot';
+/** What a finding says, before its texts become fields. */
+export interface Verdict {
+  readonly tone: Tone;
+  readonly title: Text;
+  readonly words: Text;
+  readonly help?: Text;
+}
 
-type Words = Pick<Finding, 'tone' | 'title' | 'words' | 'help'>;
+export function finding(about: Finding['about'], { tone, title, words, help }: Verdict): Finding {
+  return { about, tone, ...worded({ title, words, help }) };
+}
 
-const ROUTERS: Readonly<Record<RouterKind, Words>> = {
+const ROUTERS: Readonly<Record<RouterKind, Verdict>> = {
   none: {
     tone: 'good',
-    title: 'No router in between',
-    words:
-      'The servers see this device under its own address. If that is an address on the internet, every other device can reach it.',
+    title: say('router.none.title'),
+    words: say('router.none.words'),
   },
   letsAnyone: {
     tone: 'good',
-    title: 'A router that is easy to get through',
-    words: 'The router keeps one address for this device, where every other device can reach it.',
+    title: say('router.easy.title'),
+    words: say('router.letsAnyone.words'),
   },
   letsKnownAddresses: {
     tone: 'good',
-    title: 'A router that is easy to get through',
-    words:
-      'The router keeps one address for this device, and lets in devices that this one has written to.',
+    title: say('router.easy.title'),
+    words: say('router.letsKnownAddresses.words'),
   },
   letsKnownPorts: {
     tone: 'fair',
-    title: 'An ordinary router',
-    words:
-      'The router keeps one address for this device, and lets in answers only from the exact address and port that this device ' +
-      'has written to. This works with most networks, but not with strict routers, which use a new address for each connection.',
+    title: say('router.letsKnownPorts.title'),
+    words: say('router.letsKnownPorts.words'),
   },
   steady: {
     tone: 'fair',
-    title: 'An ordinary router, or none',
-    words: 'This device keeps one address on the internet. This works with most networks.',
+    title: say('router.steady.title'),
+    words: say('router.steady.words'),
   },
   changing: {
     tone: 'bad',
-    title: 'A strict router',
-    words:
-      'The router uses a new address for each connection, so that others cannot know where to answer. ' +
-      'Only devices on the same network and on very open networks can be reached.',
-    help: `${ANOTHER_NETWORK}, or ask whoever runs this one for newer addresses (IPv6), which need no such router.`,
+    title: say('router.changing.title'),
+    words: say('router.changing.words'),
+    help: say('router.changing.help'),
   },
   blocked: {
     tone: 'unknown',
-    title: 'Router not tested',
-    words: 'No address server answered, so the router could not be tested.',
+    title: say('router.untested.title'),
+    words: say('router.blocked.words'),
   },
   unknown: {
     tone: 'unknown',
-    title: 'Router not tested',
-    words: 'A test of the router needs answers from two address servers.',
+    title: say('router.untested.title'),
+    words: say('router.unknown.words'),
   },
 };
 
@@ -99,90 +103,72 @@ export function networkFindings(
   serverOnline = false,
 ): readonly Finding[] {
   return [
-    wayOut(measured, serverOnline),
-    { about: 'router', ...ROUTERS[routerKind(measured)] },
-    newerAddresses(measured),
-    addressServers(measured, serverOnline),
+    finding('way out', wayOut(measured, serverOnline)),
+    finding('router', ROUTERS[routerKind(measured)]),
+    finding('newer addresses', IPV6[measured.ipv6]),
+    finding('address servers', addressServers(measured, serverOnline)),
   ];
 }
 
-function wayOut({ servers }: NetworkMeasurement, serverOnline: boolean): Finding {
-  const about = 'way out';
+function wayOut({ servers }: NetworkMeasurement, serverOnline: boolean): Verdict {
   if (servers.length === 0) {
     return {
-      about,
       tone: 'unknown',
-      title: 'Direct connections not tested',
-      words: 'No address server is known for the test.',
-      help: serverOnline
-        ? 'Devices on the same network still find each other. For others, ask whoever runs the server for an address server.'
-        : 'While the servers are out of reach, this is expected. Try again once they are back.',
+      title: say('wayOut.untested.title'),
+      words: say('wayOut.untested.words'),
+      help: serverOnline ? say('wayOut.untested.helpOnline') : say('wayOut.untested.helpOffline'),
     };
   }
   if (servers.some(({ answered }) => answered)) {
     return {
-      about,
       tone: 'good',
-      title: 'Direct connections get out',
-      words: 'This network lets through the traffic (UDP) that devices exchange directly.',
+      title: say('wayOut.open.title'),
+      words: say('wayOut.open.words'),
     };
   }
   return {
-    about,
     tone: 'bad',
-    title: 'Direct connections do not get out',
-    words:
-      'No address server answered: this network blocks direct connections, or has no way to the internet. ' +
-      'Devices on the same network can still be reached.',
-    help: `${ANOTHER_NETWORK}, or let UDP through the firewall of this one.`,
+    title: say('wayOut.blocked.title'),
+    words: say('wayOut.blocked.words'),
+    help: say('wayOut.blocked.help'),
   };
 }
 
-const IPV6: Readonly<Record<NetworkMeasurement['ipv6'], Words>> = {
+const IPV6: Readonly<Record<NetworkMeasurement['ipv6'], Verdict>> = {
   works: {
     tone: 'good',
-    title: 'Newer addresses (IPv6) work',
-    words: 'If both devices have one, their routers need not translate addresses.',
+    title: say('ipv6.works.title'),
+    words: say('ipv6.works.words'),
   },
   address: {
     tone: 'good',
-    title: 'This device has a newer address (IPv6)',
-    words: 'If both devices have one, their routers need not translate addresses.',
+    title: say('ipv6.address.title'),
+    words: say('ipv6.works.words'),
   },
   none: {
     tone: 'unknown',
-    title: 'No newer addresses (IPv6)',
-    words: 'This is common and no fault. With IPv6, a strict router would not prevent connections.',
+    title: say('ipv6.none.title'),
+    words: say('ipv6.none.words'),
   },
   unknown: {
     tone: 'unknown',
-    title: 'Newer addresses (IPv6) not tested',
-    words: 'No address server has an IPv6 address for the test.',
+    title: say('ipv6.unknown.title'),
+    words: say('ipv6.unknown.words'),
   },
 };
 
-function newerAddresses({ ipv6 }: NetworkMeasurement): Finding {
-  return { about: 'newer addresses', ...IPV6[ipv6] };
-}
-
-function addressServers({ servers }: NetworkMeasurement, serverOnline: boolean): Finding {
+function addressServers({ servers }: NetworkMeasurement, serverOnline: boolean): Verdict {
   const silent = servers.filter(({ answered }) => !answered).length;
-  const count = `${servers.length - silent} of ${servers.length}`;
   if (servers.length === 0) {
     return {
-      about: 'address servers',
       tone: 'unknown',
-      title: 'No address servers known',
-      words: serverOnline
-        ? 'The server that this device is connected to names none.'
-        : 'This device learns them from a server once it is connected.',
+      title: say('servers.none.title'),
+      words: serverOnline ? say('servers.none.wordsOnline') : say('servers.none.wordsOffline'),
     };
   }
   return {
-    about: 'address servers',
     tone: silent === 0 ? 'good' : silent === servers.length ? 'bad' : 'fair',
-    title: `${count} address servers answered`,
-    words:
-      'Address servers tell a device under which address others see it. One that answers is enough.',
+    title: say('servers.answered.title', { count: servers.length - silent, total: servers.length }),
+    words: say('servers.answered.words'),
   };
 }

@@ -1,10 +1,12 @@
 // Turns connection measurements into findings in plain words.
 
 import type { PathMeasurement } from '../../base/network/measurement.ts';
+import { type Text, textIn, type Worded, worded } from '../../base/text/wording.ts';
 import { bytesInWords } from '../../base/text/words.ts';
 import { deviceInWords, type MemberDevice } from '../../view/device-in-words.ts';
 import type { PathTrouble } from '../../view/pool.ts';
 import type { Tone } from './network-findings.ts';
+import { say } from './texts.ts';
 
 /** An online device, with two measurements of its path if it is connected. */
 export interface MeasuredPeer {
@@ -27,7 +29,7 @@ export interface MeasuredPeer {
   readonly elapsedMs: number;
 }
 
-export interface PeerFinding {
+export interface PeerFinding extends Worded<'words' | 'help'> {
   readonly deviceId: string;
   readonly kind: MeasuredPeer['kind'];
   readonly person: MeasuredPeer['person'];
@@ -54,22 +56,34 @@ export function peerFinding(peer: MeasuredPeer): PeerFinding {
   const { deviceId, kind, person, pools, path, trouble, after, lost, through, roundTripMs } = peer;
   const base = { deviceId, kind, person, pools };
   if (path === 'unreachable') {
-    const words = trouble?.reason ?? 'The device cannot be reached.';
-    const help = trouble === undefined ? {} : { help: trouble.help };
-    return { ...base, tone: 'bad', words, ...help, relayed: false };
+    const words = trouble ? textIn(trouble, 'reason') : say('peer.unreachable');
+    const help = trouble && textIn(trouble, 'help');
+    return { ...base, tone: 'bad', ...worded({ words, help }), relayed: false };
   }
   if (path === 'indirect') {
-    const words = 'Online. Messages and files come and go through other devices.';
-    return { ...base, tone: 'good', words, relayed: false };
+    const words = say('peer.indirect');
+    return { ...base, tone: 'good', ...worded({ words }), relayed: false };
   }
   if (through !== undefined) {
-    const words = `Connected through ${deviceInWords(through)}`;
+    const words = say('peer.through', { device: deviceInWords(through) });
     const figures = roundTripMs === undefined ? {} : { roundTripMs };
     const help = helpFor(false, peer.isOlder);
-    return { ...base, tone: 'fair', words, ...help, relayed: true, through, ...figures };
+    return {
+      ...base,
+      tone: 'fair',
+      ...worded({ words, help }),
+      relayed: true,
+      through,
+      ...figures,
+    };
   }
   if (path === 'connecting' || after === undefined) {
-    return { ...base, tone: 'unknown', words: 'Connecting', relayed: false };
+    return {
+      ...base,
+      tone: 'unknown',
+      ...worded({ words: say('peer.connecting') }),
+      relayed: false,
+    };
   }
   const relayed = after.relayed ?? path === 'relayed';
   const hasHighLoss = lost !== undefined && lost > LOSS_NOTICEABLE;
@@ -77,8 +91,10 @@ export function peerFinding(peer: MeasuredPeer): PeerFinding {
   return {
     ...base,
     tone: relayed || hasHighLoss ? 'fair' : 'good',
-    words: relayed ? 'Through a relay server' : directWayInWords(after),
-    ...helpFor(hasHighLoss, peer.isOlder),
+    ...worded({
+      words: relayed ? say('peer.relayed') : directWay(after),
+      help: helpFor(hasHighLoss, peer.isOlder),
+    }),
     relayed,
     ...(after.roundTripMs === undefined ? {} : { roundTripMs: after.roundTripMs }),
     ...(lost === undefined ? {} : { lost }),
@@ -87,19 +103,17 @@ export function peerFinding(peer: MeasuredPeer): PeerFinding {
   };
 }
 
-function helpFor(hasHighLoss: boolean, isOlder = false): { readonly help?: string } {
-  if (hasHighLoss) {
-    return { help: 'Many packets get lost. Use a cable, or move closer to the Wi-Fi router.' };
-  }
-  return isOlder ? { help: 'It runs an older version, which cannot show everything.' } : {};
+function helpFor(hasHighLoss: boolean, isOlder = false): Text | undefined {
+  if (hasHighLoss) return say('peer.lossy');
+  return isOlder ? say('peer.older') : undefined;
 }
 
-function directWayInWords({ own, other, ipv6, isOtherPrivate }: PathMeasurement): string {
-  if (ipv6 === true) return 'Direct, by newer addresses (IPv6)';
-  if (own === undefined || other === undefined) return 'Direct';
-  if (own === 'host' && other === 'host') return 'Direct, without a router in between';
+function directWay({ own, other, ipv6, isOtherPrivate }: PathMeasurement): Text {
+  if (ipv6 === true) return say('peer.directIpv6');
+  if (own === undefined || other === undefined) return say('peer.direct');
+  if (own === 'host' && other === 'host') return say('peer.directLocal');
   // A neighbour is `prflx` too if its first packet comes before its candidate.
-  return isOtherPrivate === true ? 'Direct' : 'Direct, over the internet';
+  return isOtherPrivate === true ? say('peer.direct') : say('peer.directInternet');
 }
 
 function pairOf({ own, other, ipv6 }: PathMeasurement): { readonly pair?: string } {

@@ -3,11 +3,12 @@
 // Nothing depends on the path, the machine or the address, so a device that has only moved notices nothing.
 
 import { type Bytes, equalBytes } from '@rockpool/protocol';
+import type { Text } from '../../base/text/wording.ts';
 import type { EngineContext } from '../../engine/context.ts';
 import type { Account } from '../../identity/account.ts';
+import { say } from './texts.ts';
 
-export const COPY_WARNING =
-  'A copy of this device is running with the same keys, so only one of the two gets messages and files. Stop one of them for good. To use both, stop one, move its data directory away, and add it to your account anew. Do not sign one out: that signs out both.';
+export const COPY_WARNING = say('copyRuns');
 
 const FIRST_ROUND_MS = 3_000;
 /** Nodes cut a dead socket within this time. Until then it may count as the newest, if the nodes' clocks differ. */
@@ -34,7 +35,7 @@ export class CopyWatch {
     this.#mark = engine.platform.random.bytes(MARK_BYTES);
   }
 
-  get warning(): string | undefined {
+  get warning(): Text | undefined {
     return this.#warnedRounds > 0 ? COPY_WARNING : undefined;
   }
 

@@ -2,6 +2,9 @@ import type { ServerFrame } from '@rockpool/protocol';
 import { equalBytes, toHex, USER_POOLS_MAX, uint } from '@rockpool/protocol';
 import type { Log } from '../../base/log.ts';
 import { logOf } from '../../base/log.ts';
+import { failed } from '../../base/result.ts';
+import { joined, textIn } from '../../base/text/wording.ts';
+import { FREE_SPACE } from '../../base/texts.ts';
 import type { EngineContext, SignIn } from '../../engine/context.ts';
 import type { PartOf, PoolPartOf } from '../../engine/feature.ts';
 import type { SharedValues } from '../../identity/values/shared-values.ts';
@@ -48,7 +51,8 @@ class OwnDevices implements PartOf<typeof ownDevices> {
         this.#firstSync.onValuesReceived();
         this.#log.spawn(this.#openListedPools(), 'A listed pool was not opened.');
       },
-      onStoreFailed: () => engine.notify('bad', 'This device is full. Free some space.'),
+      onStoreFailed: () =>
+        engine.notify('bad', joined(textIn(failed('STORE_FULL').error, 'message'), FREE_SPACE)),
     });
   }
 
@@ -61,11 +65,14 @@ class OwnDevices implements PartOf<typeof ownDevices> {
     this.#copies.stop();
   }
 
-  me({ devices }: Me): Partial<Me> {
+  me({ devices, wording }: Me): Partial<Me> {
     const [firstSync, copyWarning] = [this.#firstSync.check(), this.#copies.warning];
     return {
       ...(firstSync && { firstSync }),
-      ...(copyWarning && { copyWarning }),
+      ...(copyWarning && {
+        copyWarning: copyWarning.english,
+        wording: { ...wording, copyWarning: copyWarning.wording },
+      }),
       devices: devices.map((device) => {
         const lastSeenMs = this.#values.get('seen', device.deviceId, timeShape);
         return device.online || lastSeenMs === undefined ? device : { ...device, lastSeenMs };

@@ -1,4 +1,4 @@
-// Copies that a person keeps in "My devices".
+// Copies that a person keeps in say('ownPool').
 
 import { MESSAGE_TEXT_BYTES_MAX, utf8 } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
@@ -8,6 +8,7 @@ import type { EngineContext } from '../../engine/context.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
 import type { Id } from '../../view/entries.ts';
 import { offerFile, openFile } from '../files/offer-file.ts';
+import { say } from './texts.ts';
 
 /** The copy stays when the original is retracted, or the person leaves its pool. */
 export async function saveEntry(
@@ -35,7 +36,7 @@ export async function saveDraft(
   const own = ownRoom(engine);
   if (own === undefined) return;
   await quote(own, `Not sent in ${room.view().name}`, draft);
-  engine.notify('info', 'Another device had a newer draft. The one from here is in “My devices”.');
+  engine.notify('info', say('newerDraft'));
 }
 
 function ownRoom({ rooms }: EngineContext): PoolRoom | undefined {

@@ -12,6 +12,7 @@ import { failed } from './api.ts';
 import { createInvite, createPool } from './create.ts';
 import { RemovalNotes } from './removal-notes.ts';
 import { endMembership, setRole, withdrawInvite } from './take-back.ts';
+import { say } from './texts.ts';
 
 export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof pools> {
   const notes = new RemovalNotes(values, (cause) => engine.fail('A removal was not noted.', cause));
@@ -86,6 +87,6 @@ function tellOfRemoval(engine: EngineContext, room: PoolRoom, notes: RemovalNote
   if (end === undefined || equalBytes(end.author, user)) return;
   const { name } = room.people.person(toHex(end.author));
   const [pool, timeMs] = [room.view().name, chain?.links[end.seq]?.time ?? 0];
-  engine.notify('info', `${name} removed you from “${pool}”.`);
+  engine.notify('info', say('removed', { name, pool }));
   notes.add({ poolId: room.id, pool, by: name, timeMs }, end.seq);
 }

@@ -21,7 +21,7 @@ import {
   type UserState,
 } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
-import { failedBy, succeeded } from '../../base/result.ts';
+import { failedBy, reworded, succeeded } from '../../base/result.ts';
 import type { EngineContext } from '../../engine/context.ts';
 import { encodeDeviceAdd } from '../../identity/pairing/device-add-statement.ts';
 import type { NodeConnection } from '../../net/session/node-connection.ts';
@@ -32,6 +32,7 @@ import { registerPasskey } from '../account/change-account.ts';
 import { readShownChain } from '../sign-in/passkey-sign-in.ts';
 import { failed } from './api.ts';
 import { type PaperKey, paperKeyOf, signByPaperKey } from './paper-key.ts';
+import { say } from './texts.ts';
 
 const TRIES_MAX = 3;
 
@@ -64,8 +65,7 @@ export async function recoverAccount(
 }
 
 function mistyped({ detail }: Refusal): ActionResult {
-  const { error } = failed('PAPER_KEY_MISTYPED');
-  return { ok: false, error: { ...error, message: `${error.message.slice(0, -1)}: ${detail}.` } };
+  return reworded(failed('PAPER_KEY_MISTYPED'), { message: say('paperKeyMistyped', { detail }) });
 }
 
 async function passkeyLink(

@@ -21,11 +21,13 @@ import {
   userRef,
 } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
-import { failed, failedBy, succeeded } from '../../base/result.ts';
+import { failed, failedBy, reworded, succeeded } from '../../base/result.ts';
+import { joined, textIn } from '../../base/text/wording.ts';
 import type { EngineContext } from '../../engine/context.ts';
 import { saveProfile } from '../../identity/account.ts';
 import { PASSKEY_FAILURES } from '../../identity/passkey-failures.ts';
 import type { NodeConnection } from '../../net/session/node-connection.ts';
+import { say } from './texts.ts';
 
 export type Admission =
   | { readonly by: 'token'; readonly token: Bytes }
@@ -133,11 +135,11 @@ function keepDraft(
   engine: EngineContext,
   draft: AccountDraft,
   name: string,
-  { error }: ReturnType<typeof failed>,
+  failure: ReturnType<typeof failed>,
 ): ActionResult {
   unusedDrafts.set(engine, draft);
-  const unused = `The passkey “${name}” that you have just made belongs to no account yet. Another try replaces it; otherwise you can delete it.`;
-  return { ok: false, error: { ...error, remedy: `${error.remedy} ${unused}` } };
+  const remedy = joined(textIn(failure.error, 'remedy'), say('unusedPasskey', { name }));
+  return reworded(failure, { remedy });
 }
 
 async function admissionFields(

@@ -15,13 +15,15 @@ import {
   toHex,
 } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
-import { failedBy, succeeded } from '../../base/result.ts';
+import { failedBy, reworded, succeeded } from '../../base/result.ts';
+import { textIn } from '../../base/text/wording.ts';
 import type { EngineContext } from '../../engine/context.ts';
 import { fetchLinks } from '../../identity/chains/fetch-links.ts';
 import { ownAuthor } from '../../identity/submit-link.ts';
 import type { NodeConnection } from '../../net/session/node-connection.ts';
 import { failed } from './api.ts';
 import { type InvitePreview, previewInvite } from './preview-invite.ts';
+import { say } from './texts.ts';
 
 const TRIES_MAX = 4;
 
@@ -94,11 +96,12 @@ export async function joinPool(
 
 /** Words a refusal by `proveInvite` for a person who opened an invite link. The default texts do not mention invites. */
 export function inviteRefused(refusal: Refusal | 'offline'): ReturnType<typeof failed> {
-  const { error } = failedBy(refusal);
-  const { code: _, ...ended } = failed('INVITE_ENDED').error;
-  if (error.code === 'CHAIN_UNKNOWN') return { ok: false, error: { ...error, ...ended } };
-  if (error.code !== 'CHAIN_EXPIRED') return { ok: false, error };
-  return { ok: false, error: { ...error, ...ended, message: 'This invite link has expired.' } };
+  const failure = failedBy(refusal);
+  const { code } = failure.error;
+  if (code !== 'CHAIN_UNKNOWN' && code !== 'CHAIN_EXPIRED') return failure;
+  const ended = failed('INVITE_ENDED').error;
+  const message = code === 'CHAIN_EXPIRED' ? say('inviteExpired') : textIn(ended, 'message');
+  return reworded(failure, { message, remedy: textIn(ended, 'remedy') });
 }
 
 const RETRYABLE: ReadonlySet<string> = new Set([

@@ -3,7 +3,7 @@
 import { ERRORS, equalBytes, type InviteLink, type Refusal, toHex } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
 import type { ActionResult } from '../../base/result.ts';
-import { succeeded } from '../../base/result.ts';
+import { failureText, reworded, succeeded } from '../../base/result.ts';
 import type { EngineContext } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
 import { type ArrivalSecret, readArrival } from '../../identity/arrival.ts';
@@ -23,6 +23,7 @@ import { createAccount } from './create-account.ts';
 import { joinAccount } from './join-account.ts';
 import { inviteRefused, joinPool, proveInvite } from './join-pool.ts';
 import { signInWithPasskey } from './passkey-sign-in.ts';
+import { say } from './texts.ts';
 
 export function start(engine: EngineContext): PartOf<typeof signIn> {
   const { pairing, arrival } = engine;
@@ -58,15 +59,14 @@ async function checkInvite(engine: EngineContext): Promise<void> {
   if (wasMember) {
     // The person may have been removed, and invited again, while this device was away.
     if (connection !== undefined) await engine.chains.refreshPool(pool);
-    if (engine.isMemberOf(pool))
-      return engine.notify('info', 'You are a member of this pool already.');
+    if (engine.isMemberOf(pool)) return engine.notify('info', say('alreadyMember'));
     engine.arrival.restore(arrival);
   }
   if (connection === undefined) return;
   const preview = await proveInvite(engine, connection, arrival.invite);
   if (preview === 'offline' || preview.ok || ERRORS[preview.code].retry !== 'never') return;
-  const { message, remedy } = inviteFailed(engine, arrival.invite, preview).error;
-  engine.arrival.refuse(arrival.invite, `${message} ${remedy}`);
+  const failure = inviteFailed(engine, arrival.invite, preview);
+  engine.arrival.refuse(arrival.invite, failureText(failure));
 }
 
 /** Nodes do not tell a stranger whether the pool exists. */
@@ -100,14 +100,10 @@ async function registerAccount(engine: EngineContext): Promise<ActionResult> {
   }
 }
 
-const FIRST_ADMIN_REFUSED: ActionResult = {
-  ok: false,
-  error: {
-    code: 'AUTH_ADMISSION',
-    message: 'An account was already created with this link, or the link is older than an hour.',
-    remedy: 'If the account is yours, sign in. Otherwise ask for a new link.',
-  },
-};
+const FIRST_ADMIN_REFUSED = reworded(failed('AUTH_ADMISSION'), {
+  message: say('firstAdminRefused.message'),
+  remedy: say('firstAdminRefused.remedy'),
+});
 
 async function registerWithConnection(
   engine: EngineContext,

@@ -4,10 +4,9 @@
 import type { IcePaths, PeerConnectionPort, StorePort } from '../../base/ports.ts';
 import { loadDeviceSettings, saveDeviceSettings } from '../../base/store/device-settings.ts';
 import type { RowWriter } from '../../base/store/row-writer.ts';
+import type { Text } from '../../base/text/wording.ts';
+import { say } from '../texts.ts';
 import { Relays, type RelaysHost } from './relays.ts';
-
-const NO_RELAY =
-  'This device hides its network address, and your server has no relay that it could use. So it cannot connect to any other device. Ask whoever runs the server for a relay (TURN), or stop hiding the address.';
 
 export interface PathChoiceHost extends Omit<RelaysHost, 'isUsable' | 'onRelays'> {
   readonly peers: PeerConnectionPort;
@@ -75,8 +74,8 @@ export class PathChoice {
   }
 
   /** The text for the person if no device can be reached. */
-  get cannotConnect(): string | undefined {
-    return this.lacksRelay ? NO_RELAY : undefined;
+  get cannotConnect(): Text | undefined {
+    return this.lacksRelay ? say('cannotConnect') : undefined;
   }
 
   /** A relay is required and the servers have none. */

@@ -3,37 +3,7 @@
 
 import type { SeenCandidates } from '../../base/network/seen-candidates.ts';
 import type { PathTrouble, PathTroubleCode } from '../../view/pool.ts';
-
-const OTHER_WAYS =
-  'A third device of the pool that reaches both and relays for others can connect you, such as an always-on device. Or connect one of the two devices to another network, such as a phone’s hotspot, or both to the same one.';
-
-const TROUBLES: Readonly<Record<PathTroubleCode, Omit<PathTrouble, 'code'>>> = {
-  ownBlocked: {
-    reason: 'Your network lets no direct connections out.',
-    help: 'Use another network, such as a phone’s hotspot, or let UDP through the firewall of this one.',
-  },
-  otherBlocked: {
-    reason: 'The other device’s network lets no direct connections out.',
-    help: 'The other device has to use another network, such as a phone’s hotspot.',
-  },
-  noAnswer: {
-    reason: 'The other device does not answer.',
-    help: 'It may be asleep, or run an older version that does not know your device. Rockpool tries again by itself.',
-  },
-  strictRouters: {
-    reason: 'The routers of your two networks do not let the devices find each other.',
-    help: OTHER_WAYS,
-  },
-  noPath: { reason: 'No direct way between your two networks was found.', help: OTHER_WAYS },
-  noRelay: {
-    reason: 'Your own device hides its address, and your server has no relay for it.',
-    help: 'Ask whoever runs the server for a relay (TURN), or stop hiding the address.',
-  },
-  relaySilent: {
-    reason: 'Your own device hides its address, and your server’s relay does not answer.',
-    help: 'Rockpool tries again by itself. Tell whoever runs the server, or stop hiding the address.',
-  },
-};
+import { say } from '../texts.ts';
 
 /** What was observed during a failed attempt. */
 export interface FailedAttempt {
@@ -50,7 +20,7 @@ export function explainTrouble(attempt: FailedAttempt): PathTrouble {
 }
 
 export function trouble(code: PathTroubleCode): PathTrouble {
-  return { code, ...TROUBLES[code] };
+  return { code, reason: say(`${code}.reason`).english, help: say(`${code}.help`).english };
 }
 
 function codeOf({ own, other, answered, relayOnly }: FailedAttempt): PathTroubleCode {

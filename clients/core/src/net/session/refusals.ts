@@ -1,10 +1,10 @@
 // Why the servers do not accept this device, and how a person learns of it.
 
-import { ERRORS, type Refusal, type ServerHello } from '@rockpool/protocol';
+import type { Refusal, ServerHello } from '@rockpool/protocol';
+import { failed } from '../../base/result.ts';
+import { type Text, textIn } from '../../base/text/wording.ts';
+import { say } from '../texts.ts';
 import type { RequestOutcome } from './node-connection.ts';
-
-export const SERVERS_UNREACHABLE =
-  'The servers are out of reach. What cannot be sent waits on this device.';
 
 /** Lasting refusals, as the view shows them. */
 export const REFUSED_VIEWS = {
@@ -31,8 +31,8 @@ export function isLostByServers(
 }
 
 /** The text for a person about why authentication failed. */
-export function refusalMessage(refusal: Refusal, hello: ServerHello): string {
+export function refusalMessage(refusal: Refusal, hello: ServerHello): Text {
   return isLostByServers(refusal, hello)
-    ? 'The servers were restored from an older state and do not know this device. This device sends them the missing data and connects again by itself.'
-    : ERRORS[refusal.code].message;
+    ? say('lostByServers')
+    : textIn(failed(refusal.code).error, 'message');
 }

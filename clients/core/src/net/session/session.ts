@@ -2,7 +2,6 @@
 // another node when one stops. Callers need not know which node responds.
 
 import {
-  ERRORS,
   equalBytes,
   type NodeState,
   type Refusal,
@@ -12,6 +11,8 @@ import {
 } from '@rockpool/protocol';
 import { backoffMs, fraction } from '../../base/backoff.ts';
 import type { Platform } from '../../base/ports.ts';
+import { failed, failureText } from '../../base/result.ts';
+import type { Text } from '../../base/text/wording.ts';
 import type { Notice, ServerView } from '../../view/client.ts';
 import {
   NODE_BACK_SHOWN_MS,
@@ -22,6 +23,7 @@ import {
   REQUEST_TRIES_MAX,
   UNKNOWN_DEVICE_RECONNECT_MAX_MS,
 } from '../limits.ts';
+import { say } from '../texts.ts';
 import { authenticateDevice, type SessionDevice } from './authenticate-device.ts';
 import { helloView } from './hello-view.ts';
 import { nextPath, nextTry, otherNodes } from './next-try.ts';
@@ -35,7 +37,7 @@ import {
   type NodeStatuses,
   nodeViews,
 } from './node-status.ts';
-import { REFUSED_VIEWS, refusalMessage, refusedAs, SERVERS_UNREACHABLE } from './refusals.ts';
+import { REFUSED_VIEWS, refusalMessage, refusedAs } from './refusals.ts';
 import { ServerClock } from './server-clock.ts';
 
 export interface SessionHost {
@@ -48,7 +50,7 @@ export interface SessionHost {
   /** This device's clock was compared with the servers' for the first time, or after it was set. */
   onServerTime(): void;
   onChange(): void;
-  notify(tone: Notice['tone'], text: string): void;
+  notify(tone: Notice['tone'], text: Text): void;
 }
 
 type Readiness = 'hello' | 'auth';
@@ -243,8 +245,7 @@ export class Session {
     this.#connection = connection;
     const device = this.#host.device();
     if (hello.version !== WIRE_VERSION) {
-      const { message, remedy } = ERRORS.PROTOCOL_VERSION;
-      this.#notifyTrouble(`${message} ${remedy}`);
+      this.#notifyTrouble(failureText(failed('PROTOCOL_VERSION')));
       connection.close();
       return;
     }
@@ -336,7 +337,7 @@ export class Session {
     if (left) return;
     this.#attempt++;
     if (this.#attempt === SILENT_ATTEMPTS_MAX + 1 && !this.#refused)
-      this.#notifyTrouble(SERVERS_UNREACHABLE);
+      this.#notifyTrouble(say('serversUnreachable'));
     const maxMs = this.#refused === 'device' ? UNKNOWN_DEVICE_RECONNECT_MAX_MS : RECONNECT_MAX_MS;
     const range = { firstMs: RECONNECT_FIRST_MS, maxMs };
     const wait = backoffMs(range, this.#attempt - 1, this.#platform.random);
@@ -374,10 +375,10 @@ export class Session {
     if (change.stopped.length + change.restarted.length > 0) this.#host.onChange();
     for (const name of change.stopped) {
       if (mayLackMajority(this.#nodes)) {
-        this.#host.notify('bad', `Node ${name} stopped; tell whoever runs the servers`);
-      } else this.#host.notify('info', `Node ${name} stopped; no action needed`);
+        this.#host.notify('bad', say('tooFewNodes', { node: name }));
+      } else this.#host.notify('info', say('nodeStopped', { node: name }));
     }
-    for (const name of change.restarted) this.#host.notify('good', `Node ${name} is back`);
+    for (const name of change.restarted) this.#host.notify('good', say('nodeBack', { node: name }));
   }
 
   #settleWaiters(need: Readiness): void {
@@ -395,7 +396,7 @@ export class Session {
   }
 
   /** Shows a lasting problem once, until the next success. */
-  #notifyTrouble(text: string): void {
+  #notifyTrouble(text: Text): void {
     if (this.#isTroubleShown) return;
     this.#isTroubleShown = true;
     this.#host.notify('bad', text);

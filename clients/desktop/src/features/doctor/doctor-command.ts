@@ -9,6 +9,7 @@ import {
   figuresInWords,
   type PeerFinding,
   type Tone,
+  withoutWording,
 } from '@rockpool/client-core';
 import { AGENT_OPTIONS, EXIT, EXIT_CODES, withAgent } from '../../cli/with-agent.ts';
 import { measureNetwork } from '../../platform/adapters/network.ts';
@@ -58,7 +59,9 @@ export const doctorCommand = command({
     const show = (report: ConnectionReport) => {
       shown = report;
       terminal.out(
-        options.json === true ? jsonLine({ event: 'network', ...report }) : reportInWords(report),
+        options.json === true
+          ? jsonLine({ event: 'network', ...withoutWording(report) })
+          : reportInWords(report),
       );
     };
     const { stun } = options;

@@ -205,7 +205,7 @@ export function HideAddress() {
         {t('address.explanation')}
       </Switch>
       <div role="status">
-        {me.cannotConnect !== undefined && <Caution>{fromEngine(me.cannotConnect)}</Caution>}
+        {me.cannotConnect !== undefined && <Caution>{fromEngine(me, 'cannotConnect')}</Caution>}
       </div>
       {error !== undefined && <Failure error={error} />}
     </section>

@@ -116,7 +116,7 @@ function AccountBars() {
       {server.isSuspended && me !== undefined && (
         <Bar text={rich(t, 'suspended', { accountId: me.accountId })} />
       )}
-      {me?.copyWarning !== undefined && <Bar text={fromEngine(me.copyWarning)} />}
+      {me?.copyWarning !== undefined && <Bar text={fromEngine(me, 'copyWarning')} />}
       {(server.isDeviceUnknown || me?.isRemoved) && startAnew('unknownDevice')}
     </>
   );

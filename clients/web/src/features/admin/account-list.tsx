@@ -60,7 +60,7 @@ export function AccountList() {
           <Button onClick={() => turnTo([...starts, next])}>{t('nextPage')}</Button>
         )}
         <p role="status" className="soft small">
-          {(error && fromEngine(error.message)) ??
+          {(error && fromEngine(error, 'message')) ??
             (page && (accounts.length === 0 ? t('noSuchAccount') : found))}
         </p>
       </div>

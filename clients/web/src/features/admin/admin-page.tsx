@@ -1,6 +1,6 @@
 import type { Overview } from '@rockpool/protocol';
 import { useState } from 'react';
-import { fromEngine } from '../../platform/language/language.ts';
+import { fromNode } from '../../platform/language/language.ts';
 import { Button } from '../../ui/button.tsx';
 import { copyText } from '../../ui/copy-text.ts';
 import { Failure } from '../../ui/failure.tsx';
@@ -49,7 +49,7 @@ function Summary({ overview }: { readonly overview: Overview }) {
     <div className="admin-finding admin-summary" data-tone={tone}>
       <ToneMark tone={tone} />
       <p>
-        <strong>{summaryOf(overview)}</strong> {remedy && fromEngine(remedy)}
+        <strong>{summaryOf(overview)}</strong> {remedy && fromNode(remedy)}
       </p>
     </div>
   );
@@ -63,7 +63,7 @@ function FurtherFindings({ overview: { findings } }: { readonly overview: Overvi
         <li key={words} className="admin-finding">
           <ToneMark tone={tone} />
           <p>
-            {sentence(fromEngine(words))} <span className="soft">{fromEngine(remedy)}</span>
+            {sentence(fromNode(words))} <span className="soft">{fromNode(remedy)}</span>
           </p>
         </li>
       ))}

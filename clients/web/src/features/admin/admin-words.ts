@@ -1,7 +1,7 @@
 // The overview in words, for the page and for the report that people pass on.
 
 import type { Overview } from '@rockpool/protocol';
-import { fromEngine } from '../../platform/language/language.ts';
+import { fromNode } from '../../platform/language/language.ts';
 import { numberInWords } from '../../ui/words.ts';
 import { t } from './texts.ts';
 
@@ -23,7 +23,7 @@ export function sentence(words: string): string {
 
 export function summaryOf({ findings: [first], unsure }: Overview): string {
   if (first === undefined) return t('allIsWell');
-  const finding = fromEngine(first.words);
+  const finding = fromNode(first.words);
   return sentence(first.tone === 'bad' || unsure ? finding : t('worksBut', { finding }));
 }
 
@@ -62,7 +62,7 @@ export function reportOf(overview: Overview): string {
   return [
     t('reportHead', { level, time: new Date(time).toISOString() }),
     ...(findings.length === 0 ? [summaryOf(overview)] : []),
-    ...findings.map(({ words, remedy }) => `${sentence(fromEngine(words))} ${fromEngine(remedy)}`),
+    ...findings.map(({ words, remedy }) => `${sentence(fromNode(words))} ${fromNode(remedy)}`),
     '',
     ...nodes.map((node) => {
       const figures = figuresOf(node, overview).map((figure) => figure.join(': '));

@@ -44,7 +44,7 @@ export function ConnectionDialog({ onClose }: { readonly onClose: () => void }) 
           ) : (
             report !== undefined && (
               <>
-                <ToneMark tone={report.tone} /> <strong>{fromEngine(report.summary)}</strong>
+                <ToneMark tone={report.tone} /> <strong>{fromEngine(report, 'summary')}</strong>
               </>
             )
           )}
@@ -96,10 +96,10 @@ function FindingRow({ finding }: { readonly finding: Finding }) {
       <ToneMark tone={finding.tone} />
       <div>
         <p>
-          <strong>{fromEngine(finding.title)}</strong>
+          <strong>{fromEngine(finding, 'title')}</strong>
         </p>
-        <p className="soft small">{fromEngine(finding.words)}</p>
-        {finding.help !== undefined && <p className="small">{fromEngine(finding.help)}</p>}
+        <p className="soft small">{fromEngine(finding, 'words')}</p>
+        {finding.help !== undefined && <p className="small">{fromEngine(finding, 'help')}</p>}
       </div>
     </li>
   );
@@ -115,10 +115,10 @@ function PeerRow({ peer }: { readonly peer: PeerFinding }) {
         <p className="soft small">
           {peer.through
             ? t('through', { device: deviceInWords(peer.through) })
-            : fromEngine(peer.words)}
+            : fromEngine(peer, 'words')}
           {figures === '' ? '' : ` · ${figures}`}
         </p>
-        {peer.help !== undefined && <p className="small">{fromEngine(peer.help)}</p>}
+        {peer.help !== undefined && <p className="small">{fromEngine(peer, 'help')}</p>}
       </div>
     </li>
   );

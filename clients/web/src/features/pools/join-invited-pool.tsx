@@ -37,7 +37,7 @@ export function JoinInvitedPool() {
   if (arrival.kind === 'broken') {
     return (
       <Dialog title={t('brokenLink')} onClose={close}>
-        <p>{fromEngine(arrival.reason)}</p>
+        <p>{fromEngine(arrival, 'reason')}</p>
       </Dialog>
     );
   }

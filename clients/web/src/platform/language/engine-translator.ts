@@ -1,11 +1,12 @@
-// Translates what the engine and the nodes say. They speak English, also to the command line and across versions, so
-// the English text is the key, as with gettext. The areas `engine-*` list these texts. Loaded with a translation only.
+// Translates what the engine and the nodes say, with the areas `engine-*`. It is loaded with a translation only.
+// A text of the engine is found by its id. Nodes and older tabs or agents send none, so their English is matched instead.
 
+import type { Text } from '@rockpool/client-core';
 import { texts, type Values } from './texts.ts';
 
 /** Arguments with these names are numbers, which a translation may format and use for plurals. */
 const NUMBERS = ['count', 'total', 'ms'];
-/** Arguments with these names are texts of the engine themselves. */
+/** Arguments with these names are texts of a node themselves. */
 const NESTED = ['finding', 'nodes'];
 /** Arguments with these names have no blank. */
 const WORDS = ['url', 'day', 'host', 'node'];
@@ -14,6 +15,8 @@ const ARGUMENT = /\{(\w+)\}/;
 const TEXT_LENGTH_MAX = 1_000;
 
 interface Pattern {
+  readonly id: string;
+  readonly message: string;
   readonly english: RegExp;
   /** Number of characters outside the arguments. */
   readonly weight: number;
@@ -23,20 +26,41 @@ interface Pattern {
 /** `english`: the areas as they are written. A text that they lack is returned as it is. */
 export function engineTranslator(
   english: Readonly<Record<string, Readonly<Record<string, string>>>>,
-): (text: string) => string {
+): (text: Text) => string {
   const patterns = Object.entries(english)
     .flatMap(([area, catalog]) => {
       const t = texts(area, catalog);
       return Object.entries(catalog).map(([key, message]) => ({
+        id: key,
+        message,
         ...patternOf(message),
         say: (values: Values) => t(key, values),
       }));
     })
     .sort((a, b) => b.weight - a.weight);
-  return (text) => (text.length > TEXT_LENGTH_MAX ? text : (sentences(patterns, text) ?? text));
+  const byId = new Map(patterns.map((pattern) => [pattern.id, pattern]));
+  const matched = (text: string) =>
+    text.length > TEXT_LENGTH_MAX ? undefined : sentences(patterns, text);
+  return (text) => identified(byId, text) ?? matched(text.english) ?? text.english;
 }
 
-function patternOf(message: string): Omit<Pattern, 'say'> {
+/**
+ * Undefined unless the ids stand for this English text. Another version may use an id differently, and the page gives its own
+ * errors the engine's codes.
+ */
+function identified(byId: ReadonlyMap<string, Pattern>, text: Text): string | undefined {
+  const parts = text.wording.flatMap(({ id, values = {} }) => {
+    const pattern = byId.get(id);
+    return pattern === undefined ? [] : [{ pattern, values }];
+  });
+  const english = parts.map(({ pattern, values }) =>
+    pattern.message.replace(new RegExp(ARGUMENT, 'g'), (_, name) => String(values[name])),
+  );
+  if (english.join(' ') !== text.english) return undefined;
+  return parts.map(({ pattern, values }) => pattern.say(values)).join(' ');
+}
+
+function patternOf(message: string): Pick<Pattern, 'english' | 'weight'> {
   // Every second piece is the name of an argument.
   const pieces = message.split(ARGUMENT);
   const source = pieces.map((piece, at) =>

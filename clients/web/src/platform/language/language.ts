@@ -1,5 +1,6 @@
 // The language in use. Needs neither DOM nor React, so that workers and tests can use it.
 
+import { type Text, textIn, type WithText } from '@rockpool/client-core';
 import type { IntlMessageFormat } from 'intl-messageformat';
 
 /** An ICU message: as written, or as the build has parsed it. */
@@ -16,7 +17,7 @@ export interface Language {
   /** By area. What they lack is said in English. */
   readonly catalogs: Readonly<Record<string, Catalog>>;
   /** Made by `engineTranslator`. English needs none. */
-  readonly fromEngine?: (english: string) => string;
+  readonly translate?: (text: Text) => string;
 }
 
 export const ENGLISH = 'en';
@@ -32,9 +33,21 @@ export function setLanguage(next: Language): void {
   current = next;
 }
 
-/** For every text that comes from the engine or a node: errors, notices, alarms and findings. */
-export function fromEngine(english: string): string {
-  return current.fromEngine?.(english) ?? english;
+export function translated(text: Text): string {
+  return current.translate?.(text) ?? text.english;
+}
+
+/** The text in a field of an error, a notice, an alarm or a finding of the engine. */
+export function fromEngine<Field extends string>(
+  holder: WithText<NoInfer<Field>>,
+  field: Field,
+): string {
+  return translated(textIn(holder, field));
+}
+
+/** What a node says to administrators. Its frames have no ids. */
+export function fromNode(english: string): string {
+  return translated({ english, wording: [] });
 }
 
 const withoutRegion = (tag: string) => tag.split('-')[0];

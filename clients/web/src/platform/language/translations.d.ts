@@ -1,7 +1,7 @@
 // Made by clients/web/plugins/messages.ts from the folders in `messages/`.
 
 declare module 'virtual:translations' {
-  type Translation = Pick<import('./language.ts').Language, 'catalogs' | 'fromEngine'>;
+  type Translation = Pick<import('./language.ts').Language, 'catalogs' | 'translate'>;
 
   /** Loads each language but English, by its tag. */
   export const translations: Readonly<Record<string, () => Promise<Translation>>>;

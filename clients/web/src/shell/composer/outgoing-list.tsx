@@ -41,7 +41,7 @@ function OutgoingItem({ item, outbox }: { readonly item: Outgoing; readonly outb
         </p>
         {item.error !== undefined ? (
           <p role="alert">
-            {t('notSent')} {fromEngine(item.error.message)} {fromEngine(item.error.remedy)}
+            {t('notSent')} {fromEngine(item.error, 'message')} {fromEngine(item.error, 'remedy')}
           </p>
         ) : item.kind === 'text' ? (
           <p className="soft">{t('sending')}</p>

@@ -156,7 +156,7 @@ export function AlarmBanner({ alarm }: { readonly alarm: Alarm }) {
       <Icon aria-hidden="true" />
       <span>
         {alarm.level === 'stop' && <strong>{t('paused')} </strong>}
-        {fromEngine(alarm.message)}
+        {fromEngine(alarm, 'message')}
       </span>
     </p>
   );

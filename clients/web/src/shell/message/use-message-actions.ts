@@ -78,7 +78,7 @@ function useRun(
   const succeeds: ActionHost['succeeds'] = async (action) => {
     const result = await action.catch(failedUnexpectedly);
     if (!result.ok)
-      tell('bad', `${fromEngine(result.error.message)} ${fromEngine(result.error.remedy)}`);
+      tell('bad', `${fromEngine(result.error, 'message')} ${fromEngine(result.error, 'remedy')}`);
     return result.ok;
   };
   const compose: ActionHost['compose'] = (change) => {

@@ -1,5 +1,5 @@
 import {
-  clockInWords,
+  clockText,
   type Entry,
   type Id,
   isUnread,
@@ -9,7 +9,7 @@ import {
 import { Pencil, Plus, Search, Settings, X } from 'lucide-react';
 import english from '../../../messages/en/rail.json' with { type: 'json' };
 import { directionOfLine } from '../../platform/language/isolated.ts';
-import { fromEngine } from '../../platform/language/language.ts';
+import { translated } from '../../platform/language/language.ts';
 import { rich } from '../../platform/language/rich.ts';
 import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
@@ -249,7 +249,7 @@ function wordsFor(server: ServerView, stopped: readonly string[], back: readonly
     return { tone: 'bad', text: t('offline') };
   }
   if (server.clockAheadMs !== undefined) {
-    return { tone: 'bad', text: fromEngine(clockInWords(server.clockAheadMs)) };
+    return { tone: 'bad', text: translated(clockText(server.clockAheadMs)) };
   }
   if (server.status === 'connecting') return { tone: 'warn', text: t('connecting') };
   if (server.mayLackMajority) {

@@ -1,4 +1,5 @@
 import type { Capabilities } from '@rockpool/client-core';
+import { fromEngine } from '../../../platform/language/language.ts';
 import { Failure } from '../../../ui/failure.tsx';
 import { WelcomeFrame } from '../../../ui/welcome-frame.tsx';
 import { t } from './texts.ts';
@@ -8,7 +9,7 @@ export function Blocked({ by }: { readonly by: Capabilities['blockedBy'] }) {
   if (by === undefined) return null;
   return (
     <WelcomeFrame title={t('blocked')}>
-      <Failure error={{ message: by.reason, remedy: by.remedy }} />
+      <Failure error={{ message: fromEngine(by, 'reason'), remedy: fromEngine(by, 'remedy') }} />
     </WelcomeFrame>
   );
 }

@@ -63,8 +63,8 @@ function wordsFor(arrival: Arrival, server: ServerView): WelcomeWords {
       return {
         title: t('broken.title'),
         lead: unclaimed
-          ? fromEngine(arrival.reason)
-          : `${fromEngine(arrival.reason)} ${t('broken.signIn')}`,
+          ? fromEngine(arrival, 'reason')
+          : `${fromEngine(arrival, 'reason')} ${t('broken.signIn')}`,
       };
     case 'account':
     case 'member':

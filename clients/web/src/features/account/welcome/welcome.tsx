@@ -1,7 +1,7 @@
-import { type Capabilities, clockInWords } from '@rockpool/client-core';
+import { type Capabilities, clockText } from '@rockpool/client-core';
 import { KeyRound, MonitorSmartphone, Smartphone, Usb } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
-import { fromEngine } from '../../../platform/language/language.ts';
+import { translated } from '../../../platform/language/language.ts';
 import { BORROWED_PAGE } from '../../../platform/place/place.ts';
 import { useServices, useView } from '../../../platform/services.ts';
 import { Button } from '../../../ui/button.tsx';
@@ -49,7 +49,7 @@ export function Welcome(props: {
       <p>{words.lead}</p>
       {error !== undefined && error.code !== 'LINK_CANCELLED' && <Failure error={error} />}
       {server.clockAheadMs !== undefined && (
-        <p role="alert">{fromEngine(clockInWords(server.clockAheadMs))}</p>
+        <p role="alert">{translated(clockText(server.clockAheadMs))}</p>
       )}
       {server.status === 'offline' && (
         <p role="status" className="welcome-offline">

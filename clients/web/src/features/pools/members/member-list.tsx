@@ -138,7 +138,7 @@ function Trouble({ trouble }: { readonly trouble: NonNullable<DeviceView['troubl
   return (
     <div className="details-trouble">
       <p>
-        {fromEngine(trouble.reason)} {fromEngine(trouble.help)}
+        {fromEngine(trouble, 'reason')} {fromEngine(trouble, 'help')}
       </p>
       <Button look="quiet" onClick={() => openDialog('connection')}>
         {t('checkConnection')}

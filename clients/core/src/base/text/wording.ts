@@ -1,0 +1,68 @@
+// Texts for people. Each layer or feature declares its own in a table in its texts.ts. A text leaves the engine in English, with
+// its id and values beside it, by which a user interface translates it (docs/translating.md).
+
+export type TextValues = Readonly<Record<string, string | number>>;
+
+/** The declared texts of which a text consists, in order. In English, a blank joins them. */
+export type Wording = readonly { readonly id: string; readonly values?: TextValues }[];
+
+export interface Text {
+  readonly english: string;
+  readonly wording: Wording;
+}
+
+/** An object with English texts in these fields. */
+export interface Worded<Field extends string> {
+  /** The ids and values of the texts, by field. It is omitted by older versions, and where `CODE.field` is the id. */
+  readonly wording?: { readonly [Name in Field]?: Wording };
+}
+
+/** The names in braces. */
+type ValueNames<English> = English extends `${string}{${infer Name}}${infer Rest}`
+  ? Name | ValueNames<Rest>
+  : never;
+type ValuesFor<English> = [ValueNames<English>] extends [never]
+  ? []
+  : [values: Record<ValueNames<English>, string | number>];
+
+/** Returns the function that makes a text of this table. No two tables have the same id. */
+export function textsOf<Table extends Readonly<Record<string, string>>>(table: Table) {
+  return <Id extends keyof Table & string>(id: Id, ...rest: ValuesFor<Table[Id]>): Text => {
+    const [values]: readonly TextValues[] = rest;
+    const english = String(table[id]).replace(/\{(\w+)\}/g, (_, name) => String(values?.[name]));
+    return { english, wording: [{ id, ...(values && { values }) }] };
+  };
+}
+
+export function joined(...texts: readonly Text[]): Text {
+  return {
+    english: texts.map(({ english }) => english).join(' '),
+    wording: texts.flatMap(({ wording }) => wording),
+  };
+}
+
+/** Turns texts into fields of a view or an error: each in English, and `wording` for all. Undefined ones are left out. */
+export function worded<Texts extends Readonly<Record<string, Text | undefined>>>(texts: Texts) {
+  const given = Object.entries(texts).flatMap(([field, text]) => (text ? [{ field, text }] : []));
+  const each = (part: keyof Text) =>
+    Object.fromEntries(given.map(({ field, text }) => [field, text[part]]));
+  return { ...each('english'), ...(given.length > 0 && { wording: each('wording') }) } as {
+    readonly [Field in keyof Texts as undefined extends Texts[Field] ? never : Field]: string;
+  } & { readonly [Field in keyof Texts]?: string } & Worded<keyof Texts & string>;
+}
+
+/** An error, a notice, a finding or another part of a view with a text in this field. */
+export type WithText<Field extends string> = {
+  readonly [Name in Field]?: string | undefined;
+} & Worded<NoInfer<Field>> & { readonly code?: string };
+
+/** The reverse of `worded`, for one field. The wording is empty if the text has no id. */
+export function textIn<Field extends string>(holder: WithText<NoInfer<Field>>, field: Field): Text {
+  const byCode = holder.code === undefined ? [] : [{ id: `${holder.code}.${field}` }];
+  return { english: holder[field] ?? '', wording: holder.wording?.[field] ?? byCode };
+}
+
+/** A copy of plain data without any `wording`, for output whose fields are fixed. */
+export function withoutWording<Value extends object>(value: Value): Value {
+  return JSON.parse(JSON.stringify(value, (key, each) => (key === 'wording' ? undefined : each)));
+}

@@ -1,0 +1,15 @@
+// The texts for people of signing in.
+
+import { textsOf } from '../../base/text/wording.ts';
+
+export const TEXTS = {
+  'firstAdminRefused.message':
+    'An account was already created with this link, or the link is older than an hour.',
+  'firstAdminRefused.remedy': 'If the account is yours, sign in. Otherwise ask for a new link.',
+  inviteExpired: 'This invite link has expired.',
+  unusedPasskey:
+    'The passkey “{name}” that you have just made belongs to no account yet. Another try replaces it; otherwise you can delete it.',
+  alreadyMember: 'You are a member of this pool already.',
+} as const;
+
+export const say = textsOf(TEXTS);

@@ -1,0 +1,37 @@
+// The texts for people about servers and paths. Those of a path trouble have its code in their ids.
+
+import { textsOf } from '../base/text/wording.ts';
+
+export const TEXTS = {
+  serversUnreachable: 'The servers are out of reach. What cannot be sent waits on this device.',
+  lostByServers:
+    'The servers were restored from an older state and do not know this device. This device sends them the missing data and connects again by itself.',
+  tooFewNodes: 'Node {node} stopped; tell whoever runs the servers',
+  nodeStopped: 'Node {node} stopped; no action needed',
+  nodeBack: 'Node {node} is back',
+  cannotConnect:
+    'This device hides its network address, and your server has no relay that it could use. So it cannot connect to any other device. Ask whoever runs the server for a relay (TURN), or stop hiding the address.',
+  'ownBlocked.reason': 'Your network lets no direct connections out.',
+  'ownBlocked.help':
+    'Use another network, such as a phone’s hotspot, or let UDP through the firewall of this one.',
+  'otherBlocked.reason': 'The other device’s network lets no direct connections out.',
+  'otherBlocked.help': 'The other device has to use another network, such as a phone’s hotspot.',
+  'noAnswer.reason': 'The other device does not answer.',
+  'noAnswer.help':
+    'It may be asleep, or run an older version that does not know your device. Rockpool tries again by itself.',
+  'strictRouters.reason':
+    'The routers of your two networks do not let the devices find each other.',
+  'strictRouters.help':
+    'A third device of the pool that reaches both and relays for others can connect you, such as an always-on device. Or connect one of the two devices to another network, such as a phone’s hotspot, or both to the same one.',
+  'noPath.reason': 'No direct way between your two networks was found.',
+  'noPath.help':
+    'A third device of the pool that reaches both and relays for others can connect you, such as an always-on device. Or connect one of the two devices to another network, such as a phone’s hotspot, or both to the same one.',
+  'noRelay.reason': 'Your own device hides its address, and your server has no relay for it.',
+  'noRelay.help': 'Ask whoever runs the server for a relay (TURN), or stop hiding the address.',
+  'relaySilent.reason':
+    'Your own device hides its address, and your server’s relay does not answer.',
+  'relaySilent.help':
+    'Rockpool tries again by itself. Tell whoever runs the server, or stop hiding the address.',
+} as const;
+
+export const say = textsOf(TEXTS);
