@@ -118,16 +118,16 @@ export interface Unreadable extends OtherFacts {
   readonly event: 'unreadable';
 }
 
-/** The events that features add, by name. Each has the fields of the message that has changed. */
-// biome-ignore lint/suspicious/noEmptyInterface: only an interface can be extended from other files
-export interface FeatureEvents {}
+/** The events that have all fields of a message that has changed, by name. A feature adds its own to this interface. */
+export interface ChangeEvents {
+  readonly edited: Edited;
+}
 
-export type FeatureEvent = FeatureEvents[keyof FeatureEvents];
+export type ChangeEvent = ChangeEvents[keyof ChangeEvents];
 
 export type PoolEvent =
-  | FeatureEvent
+  | ChangeEvent
   | Message
-  | Edited
   | Received
   | Reacted
   | Retracted

@@ -9,9 +9,10 @@ import type { Caller } from './control-server.ts';
 import type { MessageEvents } from './message-events.ts';
 import type { PoolWarning } from './pool-warnings.ts';
 
-/** What the features' services provide to requests. Each service adds its own members to this interface. */
-// biome-ignore lint/suspicious/noEmptyInterface: only an interface can be extended from other files
-export interface Services {}
+/** What the agent and the features' services provide to requests. Each service adds its own members to this interface. */
+export interface Services {
+  readonly log: Log;
+}
 
 export interface RequestContext extends Services, Pick<Platform, 'clock' | 'blobs'> {
   readonly rockpool: Rockpool;
@@ -22,7 +23,6 @@ export interface RequestContext extends Services, Pick<Platform, 'clock' | 'blob
   readonly gone: AbortSignal;
   /** When the agent started. */
   readonly startedMs: number;
-  readonly log: Log;
   readonly events: readonly MessageEvents[];
   warnings(): readonly PoolWarning[];
 }

@@ -30,7 +30,7 @@ declare module '../../agent/pool-events.ts' {
     /** Only a text can have one. */
     readonly poll?: Poll;
   }
-  interface FeatureEvents {
+  interface ChangeEvents {
     readonly poll: PollChanged;
   }
 }

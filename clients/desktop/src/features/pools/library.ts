@@ -2,10 +2,12 @@ import { AGENT } from '../../agent/agent-requests.ts';
 import type { Agent } from '../../library/api.ts';
 import { chosenPool, otherMember, typed } from '../../library/choices.ts';
 import type { Connections } from '../../library/connections.ts';
+import type { Pool } from './api.ts';
 import { POOLS } from './requests.ts';
 
 export const library = (connections: Connections): Partial<Agent> => ({
-  pools: () => connections.call(async (agent) => [...(await agent.request(AGENT.pools, {}))]),
+  pools: () =>
+    connections.call(async (agent): Promise<Pool[]> => [...(await agent.request(AGENT.pools, {}))]),
   members: (choice) =>
     connections.call(async (agent) => {
       const { id: pool } = await chosenPool(agent, choice);
