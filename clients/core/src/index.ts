@@ -22,9 +22,6 @@ export type {
   Clock,
   CryptoPort,
   DeviceKeyPort,
-  DirectPort,
-  DirectSocket,
-  DirectSocketEvents,
   IcePaths,
   NetworkPort,
   PasskeyAssertion,
@@ -40,6 +37,12 @@ export type {
   SocketEvents,
   SocketPort,
   StorePort,
+  TlsPort,
+  TlsPort as DirectPort,
+  TlsSocket,
+  TlsSocket as DirectSocket,
+  TlsSocketEvents,
+  TlsSocketEvents as DirectSocketEvents,
   TransferLimitPort,
   TurnServer,
 } from './base/ports.ts';
@@ -165,7 +168,14 @@ export {
   PROGRAM_ACTIONS,
   type ProgramActionName,
 } from './rockpool.ts';
-export type { LinkingView, Me, NewDeviceView, OwnDeviceView, PasskeyView } from './view/account.ts';
+export type {
+  Me,
+  NewDeviceView,
+  OwnDeviceView,
+  PairingView,
+  PairingView as LinkingView,
+  PasskeyView,
+} from './view/account.ts';
 export { changeInWords } from './view/change-in-words.ts';
 export type { Arrival, ClientView, NodeView, Notice, ServerView, Stage } from './view/client.ts';
 export { DEFAULT_RULES } from './view/default-rules.ts';

@@ -18,7 +18,7 @@ import type { Id } from './view/entries.ts';
 const UPDATE_DELAY_MS = 250;
 
 export interface AlwaysOnSettings {
-  /** For messages and files together; may be infinite. */
+  /** The space for messages and files together. It may be infinite. */
   readonly diskLimitBytes: number;
   /** It joins the pool of anybody on its servers who asks. */
   readonly isForEverybody: boolean;

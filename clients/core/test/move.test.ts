@@ -1,9 +1,9 @@
 // The move of two channels to two sockets, with every frame delivered at a random time.
 import fc from 'fast-check';
 import t from 'tap';
-import type { Stream } from '../src/net/mesh/extra/direct-stream.ts';
 import { Move } from '../src/net/mesh/extra/move.ts';
 import { STREAM_KIND } from '../src/net/mesh/extra/stream-frames.ts';
+import type { Stream } from '../src/net/mesh/extra/tls-stream.ts';
 import { MovableChannel } from '../src/net/mesh/movable-channel.ts';
 import { VirtualTime } from '../testing/virtual-time.ts';
 

@@ -2,13 +2,13 @@
 
 import { randomBytes } from 'node:crypto';
 import { equalBytes } from '@rockpool/protocol';
-import type { DirectPort, DirectSocket, DirectSocketEvents } from '../src/base/ports.ts';
+import type { TlsPort, TlsSocket, TlsSocketEvents } from '../src/base/ports.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
 interface Listener {
   readonly owner: object;
   readonly key: Uint8Array;
-  readonly onSocket: (socket: DirectSocket) => void;
+  readonly onSocket: (socket: TlsSocket) => void;
 }
 
 export class FakeDirectNetwork {
@@ -33,7 +33,7 @@ export class FakeDirectNetwork {
     this.time = time;
   }
 
-  port(owner: object): DirectPort {
+  port(owner: object): TlsPort {
     return {
       listen: async (key, onSocket) => {
         const port = ++this.listenCount;
@@ -66,12 +66,12 @@ export class FakeDirectNetwork {
   }
 }
 
-class FakeSocket implements DirectSocket {
+class FakeSocket implements TlsSocket {
   readonly exporter: Uint8Array;
   bufferedBytes = 0;
   other: FakeSocket | undefined;
   readonly #network: FakeDirectNetwork;
-  #events: DirectSocketEvents | undefined;
+  #events: TlsSocketEvents | undefined;
   #isStuck = false;
 
   constructor(network: FakeDirectNetwork, exporter: Uint8Array) {
@@ -80,7 +80,7 @@ class FakeSocket implements DirectSocket {
     network.sockets.add(this);
   }
 
-  listen(events: DirectSocketEvents): void {
+  listen(events: TlsSocketEvents): void {
     this.#events = events;
   }
 

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert';
 // Loaded in advance, because virtual time does not wait for an import.
-import '../src/net/mesh/extra/direct.ts';
+import '../src/net/mesh/extra/tls-sockets.ts';
 import '../src/net/mesh/extra/extra-connections.ts';
 import { FakeLinks } from './fake-links.ts';
 import { type TestClient, type TestDevice, TestWorld } from './test-client.ts';

@@ -126,12 +126,12 @@ export interface PeerConnection {
   remoteFingerprint(): Bytes | 'unavailable';
   /** Statistics of the selected candidate pair. */
   stats(): Promise<PathMeasurement>;
-  /** The other side's IP address in that pair. Only a platform with a DirectPort needs it. */
+  /** The other side's IP address in that pair. Only a platform with a TlsPort needs it. */
   remoteAddress?(): string | undefined;
   close(): void;
 }
 
-export interface DirectSocketEvents {
+export interface TlsSocketEvents {
   /** `chunk` is valid only during the call. */
   onData(chunk: Bytes): void;
   /** The number of buffered bytes fell to the low threshold. */
@@ -140,28 +140,28 @@ export interface DirectSocketEvents {
 }
 
 /** A TLS 1.3 connection whose handshake is complete. */
-export interface DirectSocket {
+export interface TlsSocket {
   /** 32 bytes for the label `EXPORTER-rockpool-direct` (RFC 8446, section 7.5). */
   readonly exporter: Bytes;
   readonly bufferedBytes: number;
   /** Must be called at once. */
-  listen(events: DirectSocketEvents): void;
+  listen(events: TlsSocketEvents): void;
   /** At most 64 KiB. The caller may reuse the buffer after the call. */
   write(data: Bytes): void;
   close(): void;
 }
 
 /** TLS 1.3 with a pre-shared key, between programs. Sockets that `onSocket` has received stay open until they are closed. */
-export interface DirectPort {
+export interface TlsPort {
   /** Accepts those who have the key, at any address of this device. Undefined if no port can be opened. */
   listen(
     key: Bytes,
-    onSocket: (socket: DirectSocket) => void,
+    onSocket: (socket: TlsSocket) => void,
   ): Promise<{ readonly port: number; close(): void } | undefined>;
   /** Calls `onSocket` if it succeeds. The returned function gives up. */
   dial(
     target: { readonly address: string; readonly port: number; readonly key: Bytes },
-    onSocket: (socket: DirectSocket) => void,
+    onSocket: (socket: TlsSocket) => void,
   ): () => void;
 }
 
@@ -316,7 +316,7 @@ export interface Platform {
   readonly sockets: SocketPort;
   readonly peers: PeerConnectionPort;
   /** Browsers have none. */
-  readonly direct?: DirectPort;
+  readonly direct?: TlsPort;
   readonly network: NetworkPort;
   /** Browsers have none. */
   readonly transferLimits?: TransferLimitPort;

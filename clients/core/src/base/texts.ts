@@ -1,4 +1,4 @@
-// The texts for people that several layers need.
+// The texts that several layers need.
 
 import { textsOf } from './text/wording.ts';
 

@@ -79,7 +79,7 @@ export const READ_AHEAD_BLOCKS = 4;
 /** Invalid blocks of a file after which a source is not asked for it again. */
 export const SOURCE_STRIKES_MAX = 3;
 export const SOURCE_SILENCE_MS = 10_000;
-/** The same while its connection carries other blocks. */
+/** How long a source may be silent while its connection carries other blocks. */
 export const BUSY_SOURCE_SILENCE_MS = 60_000;
 export const BITFIELD_SAVE_MS = 500;
 /** New blocks are announced after this time. Each device on a block's way through a pool adds it. */

@@ -115,7 +115,7 @@ class ActionRunner {
   }
 }
 
-/** The list of features has checked the types of the handlers. */
+/** The cast is safe, because the list of features has checked the types of the handlers. */
 function handlerOf(part: object, name: string): Call {
   const handler = (part as { readonly actions?: Readonly<Record<string, Call>> }).actions?.[name];
   if (handler === undefined) throw new Error(`the action ${name} has no handler`);

@@ -24,7 +24,7 @@ export interface ViewInput {
   readonly stage: Stage;
   readonly capabilities: Capabilities;
   readonly arrival: ArrivalSecret;
-  readonly linking: ClientView['linking'];
+  readonly pairing: ClientView['linking'];
   readonly notices: ClientView['notices'];
   readonly signInEndedMs: number | undefined;
 }
@@ -55,7 +55,7 @@ export function clientView(before: ClientView, input: ViewInput): ClientView {
     arrival: reuseIfEqual(before.arrival, arrivalView(input.arrival)),
     server: reuseIfEqual(before.server, engine.session.view()),
     ...(me === undefined ? {} : { me }),
-    ...(input.linking === undefined ? {} : { linking: input.linking }),
+    ...(input.pairing === undefined ? {} : { linking: input.pairing }),
     pools: samePools ? before.pools : pools,
     ...(ownPool === undefined ? {} : { ownPool }),
     notices,

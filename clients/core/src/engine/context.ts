@@ -28,7 +28,7 @@ export interface EngineContext extends PoolRoomHost, AccountContext {
   adoptAccount(account: Account): Promise<void>;
   /** Loads the code that an account needs. Do that before making one, so that a failure leaves nothing half done. */
   prepareSignIn(): Promise<unknown>;
-  /** Prepares it, and hides the account until `run` is done. So the view shows a new account and its first pool together. */
+  /** Loads that code, and hides the account until `run` is done, so that the view shows a new account and its first pool together. */
   whileSigningIn<T>(run: () => Promise<T>): Promise<T>;
   /** Whether the cluster knows this device. If so, the current socket is authenticated as this device. */
   isKnownDevice(account: Account): Promise<boolean>;

@@ -93,7 +93,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
   #stopped = false;
   /** Resolves when the newest socket has sent its watch list. */
   #watching = Promise.resolve();
-  /** End the timers and subscriptions of `start`. */
+  /** The functions that end the timers and subscriptions of `start`. */
   readonly #cancels: (() => void)[] = [];
 
   constructor(given: Platform, entriesShown = ENTRIES_SHOWN) {
@@ -114,7 +114,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
         stage: this.#isSigningIn && this.#stage === 'signedIn' ? 'signedOut' : this.#stage,
         capabilities: this.#capabilities,
         arrival: this.arrival.secret,
-        linking: this.pairing.view,
+        pairing: this.pairing.view,
         signInEndedMs: this.#signInEndedMs,
         notices: this.#notices.notices,
       }),
@@ -257,7 +257,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
       this.platform.clock.after(delayMs, () => this.#log.spawn(load(), 'Code was not preloaded.'));
     const unwatch = this.platform.network.watch(() => {
       this.relayQuota.check();
-      // [HUB-6] A node refuses the signals of a new socket until that watches the pool.
+      // [HUB-6] A node refuses the signals of a new socket until that socket watches the pool.
       const ready = this.session.networkChanged().then(() => this.#watching);
       void ready.then(() => this.mesh.networkChanged());
     });
@@ -354,7 +354,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     this.#account = account;
     this.mesh.restart();
     await this.signedIn?.reopenAll();
-    // Only now: a connection that was made earlier belongs to a pool that is closed.
+    // The mesh restarts last, because a connection that was made earlier belongs to a pool that is closed.
     this.mesh.restart();
     this.session.reconnect();
   }
@@ -475,7 +475,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
   }
 
   #pathsChanged(): void {
-    // Released devices stay connected to one that was shut out, so it closes the connections itself.
+    // Devices of level 1 stay connected to one that was shut out, so that one closes the connections itself.
     if (this.session.view().isDeviceUnknown === true) this.mesh.restart();
     for (const room of this.rooms.values()) room.pathsChanged();
     this.changed();

@@ -53,7 +53,7 @@ export function onDevice<Signature extends (...args: never[]) => Acted<unknown>>
   return { ...rules, on: 'device' };
 }
 
-/** The same in a pool of which the person is a member. Its handler gets the arguments after the pool's id. */
+/** An action in a pool of which the person is a member. Its handler gets the arguments after the pool's id. */
 export function inPool<Signature extends (poolId: Id, ...args: never[]) => Acted<unknown>>(
   rules: ActionRules = {},
 ): Action<Signature, 'pool'> {
@@ -115,9 +115,9 @@ export interface DevicePart {
   load?(): Promise<unknown>;
   /** Called for each pool that opens, and again after this device has got new keys. */
   pool?(room: PoolRoom): PoolPart;
-  /** Further or other fields of `ClientView.me`. */
+  /** Returns fields that are added to `ClientView.me`, or that replace some of it. */
   me?(me: Me): Partial<Me>;
-  /** Writes what a pool should know of the person, unless it has that. */
+  /** Writes into a pool what its members should know of the person, unless that is written already. */
   introduce?(room: PoolRoom): Promise<unknown>;
   /** The entries whose files must stay on this device. */
   filesInUse?(): readonly Id[];
@@ -139,7 +139,7 @@ export interface DevicePart {
   onUploaded?(fileId: string, pool: string): void;
   /** A message or file may have been deleted. A copy of its name must not outlast it. */
   onDeleted?(): void;
-  /** The engine waits for the result. */
+  /** Called when the part must end. The engine waits for the result. */
   stop?(): unknown;
 }
 

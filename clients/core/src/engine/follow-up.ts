@@ -1,12 +1,12 @@
-// Writes into each pool's chain what follows from a removal. Every device that may do so does, because the one that removed
-// may stop before. Invites end at once; the ends of logs need the history, and are written when it has come.
+// Writes into each pool's chain what follows from a removal. Every device with the right to do so tries, because the remover
+// may stop before it is done. Invites end at once; the ends of logs need the history, and are written when it has come.
 
 import { LOG_ENDS_MAX, peekPoolStatement, type Refusal, toHex } from '@rockpool/protocol';
 import { backoffMs } from '../base/backoff.ts';
 import { changePool, type PoolChange } from '../identity/submit-link.ts';
 import { isTemporaryDevice } from '../identity/temporary-device.ts';
 import { isPassing } from '../net/session/next-try.ts';
-import type { MemberDevice } from '../pool/members/members.ts';
+import type { PoolDevice } from '../pool/members/members.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
 import type { EngineContext } from './context.ts';
 import { FOLLOW_UP_DELAY_MS, LOG_END_WAIT_MS, RETRY_MAX_MS } from './limits.ts';
@@ -31,7 +31,7 @@ export class RemovalFollowUp {
     });
   }
 
-  /** Resolves once all is done that can be done now. Without a node, the next authentication runs it again. */
+  /** Resolves once everything that is possible now is done. If no node is reached, the next authentication runs it again. */
   run(): Promise<unknown> {
     this.#running = this.#running
       .then(() => this.#followUpAll())
@@ -92,7 +92,7 @@ export class RemovalFollowUp {
 function endOfLogs(
   engine: EngineContext,
   room: PoolRoom,
-  shutOut: MemberDevice,
+  shutOut: PoolDevice,
 ): PoolChange | undefined {
   const { user, device, entry } = shutOut;
   const id = toHex(device);
@@ -117,7 +117,7 @@ function withdrawal(engine: EngineContext, room: PoolRoom, id: string): PoolChan
   const peeked = link && peekPoolStatement(link.envelope);
   if (link === undefined || !peeked?.ok) return undefined;
   const { author, hash: invite } = peeked.value;
-  const knewIt = ({ user, device, ending }: MemberDevice) => {
+  const knewIt = ({ user, device, ending }: PoolDevice) => {
     if (ending?.isShutOut !== true) return false;
     if (toHex(device) === toHex(author.device)) return true;
     // The clocks of two chains may differ a little, so the author's own chain is compared by seq.
@@ -130,7 +130,7 @@ function withdrawal(engine: EngineContext, room: PoolRoom, id: string): PoolChan
   return isKnown ? { kind: 'pool.withdraw', invite } : undefined;
 }
 
-/** [POOL-9] Released devices know no rulings, so the chain repeats them where it can. */
+/** [POOL-9] Older devices know no rulings, so the chain repeats them where it can. */
 function correction(room: PoolRoom, subject: string): PoolChange | undefined {
   const statement = room.chainEnds.newest(subject);
   if (statement === undefined) return undefined;

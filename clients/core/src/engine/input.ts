@@ -2,7 +2,7 @@
 
 import type { Shape } from '@rockpool/protocol';
 
-/** As a person typed it. The action cleans it, and has its own limit. */
+/** A text as a person typed it. The action cleans it, and has its own limit. */
 export const anyText: Shape<string> = (value) =>
   typeof value === 'string' ? undefined : 'must be a text';
 

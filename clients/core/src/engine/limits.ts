@@ -5,7 +5,7 @@ export const RETRY_FIRST_MS = 250;
 export const RETRY_MAX_MS = 8_000;
 /** Longest further pause that a node can ask for. */
 export const RETRY_AFTER_MAX_MS = 60_000;
-/** Such requests that can wait for their next try. */
+/** How many such requests can wait for their next try. */
 export const RETRIES_WAITING_MAX = 1_000;
 /** Tries of such a request while a node does not know a chain: about two minutes. */
 export const LAGGING_NODE_TRIES_MAX = 25;

@@ -15,7 +15,7 @@ import {
   RETRY_MAX_MS,
 } from './limits.ts';
 
-/** Each group is applied by itself, so a node can name a pool or user whose chain it does not have yet. */
+/** The cluster's groups are applied independently, so a node can name a pool or user whose chain it does not have yet. */
 const LAGGING: readonly ErrorCode[] = ['CHAIN_UNKNOWN', 'CHAIN_STALE'];
 
 /** Undefined if there is nothing left to do. */
@@ -56,7 +56,7 @@ export class Retries {
     this.#waiting.set(name, clock.after(waitMs, again));
   }
 
-  /** Also tries that are under way are not repeated. */
+  /** Cancels the waiting work. Tries that are under way are not repeated either. */
   cancelAll(): void {
     this.#generation += 1;
     for (const name of this.#waiting.keys()) this.#cancel(name);

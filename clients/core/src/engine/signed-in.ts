@@ -92,7 +92,7 @@ export class SignedIn implements SignIn {
     return opening;
   }
 
-  /** After this device has got new keys. */
+  /** Closes and opens all pools again, after this device has got new keys. */
   async reopenAll(): Promise<void> {
     for (const room of [...this.#engine.rooms.values()]) {
       await room.close();

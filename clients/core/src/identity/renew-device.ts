@@ -1,5 +1,5 @@
 // Gives this device new keys before the old ones expire: the old device adds the new one to the account, and this device
-// goes on as the new one. Released devices and nodes know that kind of link.
+// goes on as the new one. Devices and nodes of level 1 know that kind of link too.
 
 import {
   type Bytes,

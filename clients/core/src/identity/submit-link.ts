@@ -119,7 +119,7 @@ export async function changePool(
   wanted: PoolChange | (() => PoolChange | undefined),
 ): Promise<Submitted> {
   const { hello } = context.session;
-  // A released node would say that it does not know the kind of statement.
+  // A node of level 1 would say that it does not know the kind of statement.
   if (hello !== undefined && (hello.level ?? 1) < 2)
     return refuse('CHAIN_LEVEL', 'clusters of level 1 take nothing back');
   return submitPoolLink(context, pool, async (chain) => {

@@ -62,10 +62,13 @@ export const SPARES_TRIED_QUICKLY = 48;
 /** A connection that neither side wants is closed once it has carried no file and no circuit for this long. */
 export const UNWANTED_CONNECTION_MS = 60_000;
 /** Changes of a device's connections are told to its neighbours after this time for each of them. */
-export const LINKS_DELAY_MS = 20;
+export const NEIGHBOURS_DELAY_MS = 20;
 /** Signals and offers of circuits that this device passes on for one neighbour per minute. */
 export const PASSED_PER_MINUTE_MAX = 400;
-/** Those that it takes from one neighbour for itself. More, so that no single sender can use up what a relay may bring. */
+/**
+ * The signals that a device takes from one neighbour for itself. This limit is higher, so that no single sender can use
+ * up what a relay may bring.
+ */
 export const BROUGHT_PER_MINUTE_MAX = 2_400;
 /** How often a device in a larger mesh looks whether a requested file has no source. */
 export const LOCATE_CHECK_MS = 2_000;

@@ -3,9 +3,9 @@
 import type { Ref } from '@rockpool/protocol';
 import { toHex } from '@rockpool/protocol';
 import type { PoolLogsHost } from '../records/logs/pool-logs.ts';
+import type { LevelOneReaders } from './members/level-one-readers.ts';
 import type { Members } from './members/members.ts';
 import type { RecordAuthors } from './members/record-authors.ts';
-import type { ReleasedReaders } from './members/released-readers.ts';
 import type { PoolRoomHost } from './pool-room-host.ts';
 import type { ChainEnds } from './removal/chain-ends.ts';
 import { mayRule } from './removal/rulers.ts';
@@ -17,7 +17,7 @@ interface Room {
   readonly deviceId: string;
   readonly members: Members;
   readonly authors: RecordAuthors;
-  readonly released: ReleasedReaders;
+  readonly levelOne: LevelOneReaders;
   readonly chainEnds: ChainEnds;
 }
 
@@ -28,7 +28,7 @@ export function logRules(room: Room) {
   return {
     citedHead: (which) =>
       which === 'first' && !members.isOwn
-        ? room.released.head(joinedSeq())
+        ? room.levelOne.head(joinedSeq())
         : [members.state.seq, members.state.head],
     recordContext: () => ({
       pool: pool[1],

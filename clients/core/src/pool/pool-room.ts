@@ -30,12 +30,12 @@ import { createTopics } from './live/room-topics.ts';
 import type { Topics } from './live/topics.ts';
 import { logRules } from './log-rules.ts';
 import { IgnoredPeople } from './members/ignored-people.ts';
+import { LevelOneReaders } from './members/level-one-readers.ts';
 import { Members } from './members/members.ts';
 import type { People } from './members/people.ts';
 import { PoolAlarm } from './members/pool-alarm.ts';
 import { deviceNameIn } from './members/pool-names.ts';
 import { RecordAuthors } from './members/record-authors.ts';
-import { ReleasedReaders } from './members/released-readers.ts';
 import type { PoolPart } from './pool-part.ts';
 import type { PoolRoomHost } from './pool-room-host.ts';
 import { PoolValues } from './pool-values.ts';
@@ -66,7 +66,7 @@ export class PoolRoom {
   readonly authors: RecordAuthors;
   readonly ignored: IgnoredPeople;
   readonly recipients: Recipients;
-  readonly released: ReleasedReaders;
+  readonly levelOne: LevelOneReaders;
   readonly alarm: PoolAlarm;
   readonly chainEnds: ChainEnds;
   readonly removals: RemovalExchange;
@@ -123,12 +123,12 @@ export class PoolRoom {
     this.authors = authors;
     this.ignored = new IgnoredPeople(this.values);
     this.recipients = new Recipients(chains, members);
-    this.released = new ReleasedReaders(chains, pool);
+    this.levelOne = new LevelOneReaders(chains, pool);
     this.alarm = new PoolAlarm(chains, pool, members, changed);
     this.chainEnds = new ChainEnds(authors);
     this.removals = new RemovalExchange({ chains, suspensions, pool, nowMs });
     this.rules = new Rules({ isByOwner: authors.isByOwner, changed: () => this.#onRulesChanged() });
-    // Before all other readers, because those depend on the rules.
+    // The rules read each record first, because the other readers depend on them.
     this.#readers.push(this.rules);
     this.keeping = new Keeping({
       ...{ platform, writer, session, pool, authors, logs },
@@ -161,7 +161,7 @@ export class PoolRoom {
     this.#view = new RoomView(this);
   }
 
-  /** Before `load`. */
+  /** Must be called before `load`. */
   addPart(feature: string, part: PoolPart): void {
     this.parts.set(feature, part);
     this.#readers.push(...(part.readers ?? []));
@@ -171,7 +171,7 @@ export class PoolRoom {
     this.privateMessages = part.privateMessages;
   }
 
-  /** Keeps the newest value that the pool's records give each name. Before `load`. */
+  /** Keeps the newest value that the pool's records give each name. Must be called before `load`. */
   newestRecords<Value>(rule: NewestRule<Value>): NewestRecords<Value> {
     const newest = new NewestRecords(rule, () => this.#readStateAgain());
     this.#readers.push(newest);
@@ -410,7 +410,7 @@ export class PoolRoom {
 
   /** The newest link of the pool's chain that a device of this level can verify. */
   headFor(level: number): Head {
-    return knows({ level }, 'removals') ? this.head : this.released.head();
+    return knows({ level }, 'removals') ? this.head : this.levelOne.head();
   }
 
   get isSendingPaused(): boolean {

@@ -22,7 +22,7 @@ export const SHORT_ID_DIGITS = 16;
 const listedShape = map({ name: text(FULL_NAME_BYTES_MAX) });
 const ignoredShape = oneOf('muted', 'blocked');
 const bitShape = oneOf(0, 1);
-/** So many fit into a value. Further ones stay unread on the other devices. */
+/** This many runs of read messages fit into a shared value. Further ones stay unread on the other devices. */
 const READ_RUNS_MAX = 300;
 const readRunsShape = array(tuple(text(128), uint(), uint()), READ_RUNS_MAX);
 

@@ -15,9 +15,9 @@ import type { Recipients } from './delivery/recipients.ts';
 import type { PoolEntries, PrivateMessages } from './entries/pool-entries.ts';
 import type { Topics } from './live/topics.ts';
 import type { IgnoredPeople } from './members/ignored-people.ts';
+import type { LevelOneReaders } from './members/level-one-readers.ts';
 import type { Members } from './members/members.ts';
 import type { RecordAuthors } from './members/record-authors.ts';
-import type { ReleasedReaders } from './members/released-readers.ts';
 import type { PoolPart } from './pool-part.ts';
 import type { PoolRoomHost } from './pool-room-host.ts';
 import type { Review } from './removal/review.ts';
@@ -32,7 +32,7 @@ export interface PeersRoom {
   readonly members: Members;
   readonly authors: RecordAuthors;
   readonly ignored: IgnoredPeople;
-  readonly released: ReleasedReaders;
+  readonly levelOne: LevelOneReaders;
   readonly recipients: Recipients;
   readonly keeping: Keeping;
   readonly entries: PoolEntries;
@@ -61,7 +61,7 @@ export class RoomPeers {
   #met: ReadonlySet<string> = new Set();
 
   constructor(room: PeersRoom) {
-    const { host, ref: pool, logs: log, members, released, entries, recipients, changed } = room;
+    const { host, ref: pool, logs: log, members, levelOne, entries, recipients, changed } = room;
     const { platform, writer } = host;
     const isOwn = (logKey: string) => room.authors.userOf(deviceOf(logKey)) === room.userId;
     this.#room = room;
@@ -94,7 +94,7 @@ export class RoomPeers {
         if (knows({ level }, 'secondLogs')) return true;
         const author = members.device(toHex(deviceLog.device));
         if (author === undefined || log.isSecond(deviceLog.key)) return false;
-        return released.canRead(deviceLog, author);
+        return levelOne.canRead(deviceLog, author);
       },
       sentTo: (device, records) => room.keeping.sentTo(device, records),
       isAuthor: (device, key) =>

@@ -3,7 +3,7 @@
 /** Above this many buffered bytes on a control channel, no further history is sent. */
 export const CONTROL_BUFFER_HIGH_BYTES = 256 * 1024;
 export const VECTOR_DELAY_MS = 80;
-/** Released devices ask for no records. They get those of other authors if they still lack them after this time. */
+/** Devices of level 1 ask for no records. They get those of other authors if they still lack them after this time. */
 export const FORWARD_DELAY_MS = 500;
 /** If a log has not grown this long after a device was asked for it, the next device is asked too. */
 export const WANT_TIMEOUT_MS = 1_000;
@@ -52,7 +52,7 @@ export const HIDDEN_RECORDS_KEPT_MS = 30 * 24 * 3600 * 1000;
 
 /** Records of one log that are read from the store at once. */
 export const RECORDS_PER_READ = 100;
-/** The same while a few may be enough. */
+/** How many records are read at once while a few may be enough. */
 export const RECORDS_PER_SHORT_READ = 10;
 /** Records of one log that one row summarizes for the search. Rows of another size need another name. */
 export const RECORDS_PER_SUMMARY = 100;

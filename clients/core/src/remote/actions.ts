@@ -8,7 +8,7 @@ import type { ClientView } from '../view/client.ts';
 /** Raise this when a page of the build before could not show the view, or would call an action wrongly. */
 export const TAB_PROTOCOL = 1;
 
-/** What a guest can read without a call. */
+/** What a guest can read without calling the host. */
 export interface Shown {
   readonly view: ClientView;
   readonly transfers: readonly Transfer[];

@@ -1,20 +1,25 @@
 // Uses an engine that runs in another tab or process.
 
 import type { Backend, Shown } from './actions.ts';
-import { type Channel, Link } from './link.ts';
 import { applyPatch, type Patch } from './patch.ts';
+import { Rpc, type RpcChannel } from './rpc.ts';
 
 export class Guest implements Backend {
-  readonly link: Link;
+  readonly rpc: Rpc;
   #shown: Shown | undefined;
 
-  constructor(channel: Channel, onChange: () => void) {
-    this.link = new Link(channel, {
+  constructor(channel: RpcChannel, onChange: () => void) {
+    this.rpc = new Rpc(channel, {
       show: (patch) => {
         this.#shown = applyPatch(this.#shown, patch as Patch) as Shown;
         onChange();
       },
     });
+  }
+
+  /** The released name of `rpc`. */
+  get link(): Rpc {
+    return this.rpc;
   }
 
   view() {
@@ -26,10 +31,10 @@ export class Guest implements Backend {
   }
 
   call(name: string, args: readonly unknown[]): Promise<unknown> {
-    return this.link.call(name, ...args);
+    return this.rpc.call(name, ...args);
   }
 
   close(): void {
-    this.link.close();
+    this.rpc.close();
   }
 }

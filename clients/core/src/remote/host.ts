@@ -4,8 +4,8 @@ import type { Rockpool } from '../rockpool.ts';
 import type { ClientView } from '../view/client.ts';
 import type { Id } from '../view/entries.ts';
 import { ACTION_NAMES, ACTIONS, type Backend, type Shown } from './actions.ts';
-import { type Callable, type Channel, Link } from './link.ts';
 import { patchBetween } from './patch.ts';
+import { type Callable, Rpc, type RpcChannel } from './rpc.ts';
 
 const NO_ARRIVAL = { kind: 'none' } as const;
 
@@ -15,10 +15,10 @@ type Served = Pick<Rockpool, 'view' | 'subscribe' | 'transfers' | 'setActivePool
 
 export class Host implements Backend {
   readonly #rockpool: Served;
-  /** With what each guest has got so far. */
-  readonly #guests = new Map<Link, Shown | undefined>();
-  /** The pool that each visible page shows; the newest choice last. The host's own page has no link. */
-  readonly #seen = new Map<Link | undefined, { poolId: Id; isScrolled: boolean }>();
+  /** Each guest, with the view that it has got so far. */
+  readonly #guests = new Map<Rpc, Shown | undefined>();
+  /** The pool that each visible page shows; the newest choice last. The host's own page has no `Rpc`. */
+  readonly #seen = new Map<Rpc | undefined, { poolId: Id; isScrolled: boolean }>();
   readonly #unsubscribe: () => void;
 
   constructor(rockpool: Served, onChange: () => void) {
@@ -38,7 +38,7 @@ export class Host implements Backend {
     return this.#rockpool.transfers();
   }
 
-  call(name: Parameters<Backend['call']>[0], args: readonly unknown[], guest?: Link): unknown {
+  call(name: Parameters<Backend['call']>[0], args: readonly unknown[], guest?: Rpc): unknown {
     if (name !== 'setActivePool') return (this.#rockpool[name] as Callable)(...args);
     return this.#setSeen(guest, args[0] as Id | undefined, args[1] === true);
   }
@@ -48,29 +48,29 @@ export class Host implements Backend {
   }
 
   /** `own`: functions that add to the actions, or replace some. Returns a function to call when the guest has gone. */
-  admit(channel: Channel, own: Readonly<Record<string, Callable>>): () => void {
+  admit(channel: RpcChannel, own: Readonly<Record<string, Callable>>): () => void {
     const actions = ACTION_NAMES.filter((action) => ACTIONS[action] !== 'here');
     const offered = [...actions, 'setActivePool' as const].map((action) => [
       action,
-      (...args: unknown[]) => this.call(action, args, link),
+      (...args: unknown[]) => this.call(action, args, rpc),
     ]);
-    const link: Link = new Link(channel, { ...Object.fromEntries(offered), ...own });
-    this.#guests.set(link, undefined);
+    const rpc: Rpc = new Rpc(channel, { ...Object.fromEntries(offered), ...own });
+    this.#guests.set(rpc, undefined);
     this.#sendChanges();
     return () => {
-      link.close();
-      if (this.#guests.delete(link)) this.#setSeen(link, undefined);
+      rpc.close();
+      if (this.#guests.delete(rpc)) this.#setSeen(rpc, undefined);
     };
   }
 
   close(): void {
     this.#unsubscribe();
-    for (const link of this.#guests.keys()) link.close();
+    for (const rpc of this.#guests.keys()) rpc.close();
     this.#guests.clear();
   }
 
-  /** `isScrolled`: the page says which entries it shows. Those of released versions do not. */
-  #setSeen(guest: Link | undefined, poolId: Id | undefined, isScrolled = false): void {
+  /** `isScrolled`: the page says which entries it shows. Pages of earlier versions do not. */
+  #setSeen(guest: Rpc | undefined, poolId: Id | undefined, isScrolled = false): void {
     this.#seen.delete(guest);
     if (poolId !== undefined) this.#seen.set(guest, { poolId, isScrolled });
     const seen = this.seenPools();
@@ -81,14 +81,14 @@ export class Host implements Backend {
   #sendChanges(): void {
     const view = this.view();
     if (view === undefined || this.#guests.size === 0) return;
-    // A link and a pairing concern only the tab in which they began.
-    const { linking: _linking, ...shared } = view;
+    // An opened link and a pairing concern only the tab in which they began.
+    const { linking: _pairing, ...shared } = view;
     const shown = { view: { ...shared, arrival: NO_ARRIVAL }, transfers: this.transfers() };
-    for (const [link, before] of this.#guests) {
+    for (const [rpc, before] of this.#guests) {
       const patch = patchBetween(before, shown);
-      this.#guests.set(link, shown);
-      // A guest that has gone cannot answer. Whoever has admitted it removes it.
-      if (patch !== undefined) link.call('show', patch).catch(() => {});
+      this.#guests.set(rpc, shown);
+      // The call fails if the guest has gone. The code that has admitted the guest then removes it.
+      if (patch !== undefined) rpc.call('show', patch).catch(() => {});
     }
   }
 }

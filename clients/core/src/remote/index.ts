@@ -3,4 +3,4 @@
 export { ACTION_NAMES, ACTIONS, type ActionName, type Backend, TAB_PROTOCOL } from './actions.ts';
 export { Guest } from './guest.ts';
 export { Host } from './host.ts';
-export type { Callable, Channel } from './link.ts';
+export type { Callable, RpcChannel, RpcChannel as Channel } from './rpc.ts';

@@ -2,8 +2,8 @@
 // It is an entry of its own, so that the first load of the web client does not contain it.
 
 import { decode, encode } from 'cborg';
-import type { Packet } from './link.ts';
 import { isPlainObject } from './patch.ts';
+import type { Packet } from './rpc.ts';
 
 export { arrivalView, readArrival } from '../identity/arrival.ts';
 

@@ -67,7 +67,7 @@ export interface OwnDeviceView {
 }
 
 /** Progress of adding a device to an account, on the new device or on a device of the account. */
-export type LinkingView =
+export type PairingView =
   /** New device: requests a pairing code from a node. */
   | { readonly step: 'opening' }
   /** New device: the person types `code` (`K7QM-3XPA`) or scans `link` on a device of the account. */

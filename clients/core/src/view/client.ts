@@ -4,7 +4,7 @@
 
 import type { Capabilities } from '../base/ports.ts';
 import type { Worded } from '../base/text/wording.ts';
-import type { LinkingView, Me } from './account.ts';
+import type { Me, PairingView } from './account.ts';
 import type { Id } from './entries.ts';
 import type { PoolView } from './pool.ts';
 
@@ -84,7 +84,7 @@ export interface ClientView {
   readonly server: ServerView;
   readonly me?: Me;
   /** Set while a device is being added, on the new device and on the one that adds it. */
-  readonly linking?: LinkingView;
+  readonly linking?: PairingView;
   readonly pools: readonly PoolView[];
   /**
    * "My devices": notes and files for oneself. Its id is the user's, and it has no other members. Omitted on a device

@@ -116,7 +116,7 @@ export interface FileEntry extends EntryBase, MessageMarks {
     readonly isThroughMember?: true;
     /** Devices with the complete file, including this one. */
     readonly completeOn: number;
-    /** The other ones of them. */
+    /** The devices with the complete file, other than this one. */
     readonly holders?: readonly Id[];
     /** Progress at the recipients: other people's devices, or the author's own if nobody else is in the pool. */
     readonly delivery: {

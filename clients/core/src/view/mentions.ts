@@ -23,11 +23,11 @@ export function isMentioned(entry: TextEntry | FileEntry, { userId, name }: Pers
   if (entry.author.userId === userId) return false;
   if (entry.whisperTo !== undefined) return entry.whisperTo.userId === userId;
   if (entry.mentions !== undefined) return entry.mentions.includes(userId);
-  // Released devices write no `mention`.
+  // Earlier versions write no `mention`.
   return entry.kind === 'text' && mentionedIn(entry.text, [{ userId, name }]).length > 0;
 }
 
-/** In any case. Not within a longer name or an e-mail address. */
+/** Matches in upper and lower case, but not within a longer name or an e-mail address. */
 function hasTag(text: string, name: string): boolean {
   const literal = name.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&');
   return new RegExp(`(?<![\\p{Script=Latin}\\d])@${literal}${NAME_END}`, 'iu').test(text);

@@ -44,7 +44,7 @@ export interface DeviceView {
 /** What this device passes on, encrypted, between devices that have no direct path to each other. */
 export interface Relaying {
   readonly bytesPerDay: number;
-  /** Since the day began, in UTC. */
+  /** The bytes that were relayed since the day began, in UTC. */
   readonly usedBytes: number;
   /** When the next day begins. */
   readonly resetMs: number;
@@ -185,7 +185,7 @@ export interface PoolView extends Worded<'name'> {
   readonly missing?: number;
   /** Entries of others that the person has seen on no device. */
   readonly unread: number;
-  /** Which these are, for `isUnread`. Omitted if there are none. */
+  /** Tells `isUnread` which entries are unread. Omitted if there are none. */
   readonly unreadRuns?: Readonly<Record<string, readonly (readonly [from: number, to: number])[]>>;
   /** Omitted if this person wrote none of the newest entries, and in pools of over 100 people. */
   readonly delivery?: readonly Delivery[];

@@ -4,7 +4,7 @@ import type { PersonView } from './entries.ts';
 
 type Person = Pick<PersonView, 'userId' | 'name'>;
 
-/** As in `rockpool pools show`. */
+/** An id is shortened to the length that `rockpool pools show` prints. */
 const ID_CHARACTERS = 8;
 
 /** Returns a test of whether another of these people has the name of a person, whatever its case and spaces. */

@@ -45,7 +45,7 @@ export interface PathMeasurement {
   readonly ipv6?: boolean;
   /** Whether the other device has a private IP address. Omitted if the platform hides the address. */
   readonly isOtherPrivate?: boolean;
-  /** Since the connection was opened. */
+  /** The bytes since the connection was opened. */
   readonly bytesSent?: number;
   readonly bytesReceived?: number;
 }

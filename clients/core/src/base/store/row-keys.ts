@@ -6,7 +6,7 @@ import { type Bytes, toHex } from '@rockpool/protocol';
 export type ChainName = 'user' | 'pool';
 
 const DIGITS = 10;
-/** Of a record's id, in the index. */
+/** How many bytes of a record's id the index keeps. */
 const ID_BYTES = 16;
 const digits = (n: number) => n.toString().padStart(DIGITS, '0');
 
@@ -83,11 +83,11 @@ export const rowKeys = {
   forks: 'fork/',
   fork: (name: ChainName, id: Bytes) => `fork/${name}/${toHex(id)}`,
   unreadRuns: (pool: Bytes) => `unreadRuns/${toHex(pool)}`,
-  /** This and the next have the counts of unread messages that released versions kept. */
+  /** This and the next have the counts of unread messages that earlier versions kept. */
   pool: (pool: Bytes) => `pool/${toHex(pool)}`,
   unread: (pool: Bytes) => `unread/${toHex(pool)}`,
   knownLengths: (pool: Bytes) => `known/${toHex(pool)}`,
-  /** Before the id of a record whose body is awaited. */
+  /** The prefix before the id of a record whose body is awaited. */
   awaitedBodies: (pool: Bytes) => `awaited/${toHex(pool)}/`,
   deliveries: (pool: Bytes) => `delivered/${toHex(pool)}/`,
   /** By user, because another person may sign in after a sign-in has expired. */

@@ -8,7 +8,7 @@ export function isStorageFailure(cause: unknown): boolean {
   return typeof cause === 'object' && cause !== null && failures.has(cause);
 }
 
-/** The same port. Its methods return the same promises. */
+/** Wraps a port so that its failures are logged. Its methods return the same promises. */
 export function watched<Port extends object>(port: Port, log: Log): Port {
   return new Proxy(port, {
     get(target, name) {

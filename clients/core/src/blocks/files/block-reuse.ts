@@ -19,7 +19,7 @@ import type { FileRegistry } from './file-registry.ts';
 import type { FileState } from './file-state.ts';
 import { type FindBlock, LeafIndex, type StoredBlock } from './leaf-index.ts';
 import { LeafRequests, type ProvenLeaves, provenLeaves, splitLeaves } from './leaf-requests.ts';
-import type { Source } from './source.ts';
+import type { BlockSource } from './source.ts';
 
 export interface ReuseHost {
   readonly platform: Platform;
@@ -32,7 +32,7 @@ interface Progress {
   /** The first block of each frame of leaves that is still to be examined, in order. */
   readonly frames: number[];
   /** Each source is tried once. */
-  readonly tried: WeakSet<Source>;
+  readonly tried: WeakSet<BlockSource>;
   isRunning: boolean;
 }
 
@@ -98,7 +98,7 @@ export class BlockReuse {
   }
 
   /** Leaves in `frames` what this source did not help with. */
-  async #copyAll(download: Download, source: Source, frames: number[], find: FindBlock) {
+  async #copyAll(download: Download, source: BlockSource, frames: number[], find: FindBlock) {
     const { file } = download;
     for (let from = frames[0]; from !== undefined && !download.isOver; from = frames[0]) {
       if (missingBlocks(download, from).length > 0) {
@@ -132,7 +132,7 @@ function missingBlocks({ file }: Download, from: number): readonly number[] {
 
 interface Copying {
   readonly download: Download;
-  readonly source: Source;
+  readonly source: BlockSource;
   readonly frames: readonly number[];
   readonly find: FindBlock;
 }

@@ -14,7 +14,7 @@ import { BLOCKS_PENDING_MAX } from '../limits.ts';
 import type { Bitfield } from './bitfield.ts';
 import type { DownloadTarget } from './download-target.ts';
 import { hasMissingBlock, type PickState, pickBlock, pickEndgame } from './pick-block.ts';
-import { Source } from './source.ts';
+import { BlockSource } from './source.ts';
 import { Speed } from './speed.ts';
 
 /** Space before each block for the prefix byte of a leaf, so that hashing needs no copy. */
@@ -22,7 +22,7 @@ const LEAF_PREFIX_BYTES = 1;
 
 export interface BlockRequest {
   readonly download: Download;
-  readonly source: Source;
+  readonly source: BlockSource;
   readonly block: number;
   readonly length: number;
   /** Whether the source may name another block instead. */
@@ -63,7 +63,7 @@ export class Download {
   /** While blocks are copied from other files: those that are held or may be copied. Only a read requests them. */
   notToRequest: Bitfield | undefined;
   readonly #host: DownloadHost;
-  readonly #sources = new Map<Peer, Source>();
+  readonly #sources = new Map<Peer, BlockSource>();
   /** Number of open requests per block. */
   readonly #inFlight = new Map<number, number>();
   /** The block at which searches start. */
@@ -127,7 +127,7 @@ export class Download {
   addBlocksOf(peer: Peer, all: boolean, from: number, bits: Bytes): void {
     let source = this.#sources.get(peer);
     if (source === undefined) {
-      source = new Source(peer, this.file.blocks);
+      source = new BlockSource(peer, this.file.blocks);
       this.#sources.set(peer, source);
     }
     if (all) source.has.fill();
@@ -164,7 +164,7 @@ export class Download {
     }
   }
 
-  #requestNext(source: Source): boolean {
+  #requestNext(source: BlockSource): boolean {
     for (const block of this.#host.urgentBlocks?.() ?? []) {
       if (!this.#isNeededFrom(source, block)) continue;
       // A player will read on from here.
@@ -185,16 +185,16 @@ export class Download {
     return again !== undefined && this.#request(source, again);
   }
 
-  #isAsked({ outstanding, refused }: Source, block: number): boolean {
+  #isAsked({ outstanding, refused }: BlockSource, block: number): boolean {
     return outstanding.has(block) || refused.has(block) || this.#pending.has(block);
   }
 
-  #isNeededFrom(source: Source, block: number): boolean {
+  #isNeededFrom(source: BlockSource, block: number): boolean {
     if (this.file.held.has(block) || this.#inFlight.has(block)) return false;
     return source.has.has(block) && !this.#isAsked(source, block);
   }
 
-  #request(source: Source, block: number, isAnyWelcome = false): boolean {
+  #request(source: BlockSource, block: number, isAnyWelcome = false): boolean {
     const request: BlockRequest = {
       download: this,
       source,
@@ -267,7 +267,7 @@ export class Download {
 
   /** Stores a block that was read from another file, if it is valid. `source` has sent the proof. */
   async addCopy(
-    source: Source,
+    source: BlockSource,
     block: number,
     data: Bytes,
     proof: readonly Bytes[],
@@ -302,7 +302,7 @@ export class Download {
   }
 
   /** The source sent an invalid block, or was silent. */
-  strike(source: Source, reason: 'invalid' | 'silent' = 'invalid'): void {
+  strike(source: BlockSource, reason: 'invalid' | 'silent' = 'invalid'): void {
     source.strike(reason);
     if (!source.isUsable) this.#cancelRequests(source);
     this.pump();
@@ -360,7 +360,7 @@ export class Download {
     }
   }
 
-  #cancelRequests(source: Source): void {
+  #cancelRequests(source: BlockSource): void {
     for (const [block, transfer] of [...source.outstanding]) {
       this.#removeRequest(source, block);
       this.#host.cancel(source.peer, transfer);
@@ -371,7 +371,7 @@ export class Download {
     if (source.outstanding.has(block)) this.#removeRequest(source, block);
   }
 
-  #removeRequest(source: Source, block: number): void {
+  #removeRequest(source: BlockSource, block: number): void {
     source.outstanding.delete(block);
     this.#requestCount--;
     const copies = (this.#inFlight.get(block) ?? 1) - 1;

@@ -6,7 +6,7 @@ import { type Bytes, nodeHash } from '@rockpool/protocol';
 export interface DraftBlocks {
   /** The content, which becomes that of the file. */
   readonly blob: string;
-  /** Of the first blocks, in order. At least the file's last block is not among them. */
+  /** The leaf hashes of the first blocks, in order. At least the file's last block is not among them. */
   readonly leaves: readonly Bytes[];
   /** Resolves when nothing of the draft is being written any more. */
   readonly written: Promise<unknown>;

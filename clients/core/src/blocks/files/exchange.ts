@@ -225,7 +225,7 @@ export class BlockExchange {
   /** The other device may delete its own copy when it hears that this one has the file. */
   #ifStillHere(file: SharedFile, tell: () => void): void {
     const tellIfSame = () => this.#registry.get(file.id)?.file === file && tell();
-    if (file.use.isLinked)
+    if (file.use.isInPlace)
       this.#host
         .checkOriginal(file.id)
         .then(

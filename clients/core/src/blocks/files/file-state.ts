@@ -129,7 +129,7 @@ function marksOf(fileState: FileState): TransferFacts['marks'] {
   return {
     ...(!complete && !file.wanted && use.isDeclined && file.held.count > 0 && { isPaused: true }),
     ...(file.isLost && { isOriginalLost: true }),
-    ...(complete && use.isLinked && { isOriginal: true }),
+    ...(complete && use.isInPlace && { isOriginal: true }),
     ...(lacksRoom(fileState) && { lacksRoom: true }),
     ...(use.isKept && { isKept: true }),
     ...(!complete && peopleOnline > 0 && { peopleOnline }),

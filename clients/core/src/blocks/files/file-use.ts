@@ -1,4 +1,4 @@
-// What this device has decided about a file, as opposed to which blocks it has. It has a row of its own, because released
+// What this device has decided about a file, as opposed to which blocks it has. It has a row of its own, because earlier
 // versions refuse a file's row with further fields.
 
 import {
@@ -15,13 +15,14 @@ import {
 
 const POOLS_STORED_MAX = 64;
 const ROW_BYTES_MAX = 16 * 1024;
+/** Each flag, and its name in the row. */
 const FLAGS = [
-  'isKept',
-  'isDeclined',
-  'isPaused',
-  'isLinked',
-  'isOlderThanCache',
-  'isThroughMember',
+  ['isKept', 'isKept'],
+  ['isDeclined', 'isDeclined'],
+  ['isPaused', 'isPaused'],
+  ['isInPlace', 'isLinked'],
+  ['isOlderThanCache', 'isOlderThanCache'],
+  ['isThroughMember', 'isThroughMember'],
 ] as const;
 const rowShape = map(
   {
@@ -41,7 +42,7 @@ export interface FileUse {
   /** The person has paused its download, so the part that is here is not deleted to make room. */
   isPaused: boolean;
   /** Its content is the original, which the platform reads in place. */
-  isLinked: boolean;
+  isInPlace: boolean;
   /** A version without a cache stored it, and promised to keep it. */
   isOlderThanCache: boolean;
   /** A member's device has relayed at least one of its blocks. */
@@ -68,7 +69,7 @@ export function poolOfOffer(key: string): string {
  * old one, which may be deleted soon; but not if somebody still waits for the old one.
  */
 export function isBetterContent(added: FileUse, known: FileUse): boolean {
-  return known.isLinked && !(added.isLinked && [...known.offers.values()].includes('unsent'));
+  return known.isInPlace && !(added.isInPlace && [...known.offers.values()].includes('unsent'));
 }
 
 /** Whoever sends a file again that was deleted here waits for its delivery. A pause stays. */
@@ -79,7 +80,7 @@ export function noteOffer(use: FileUse, offeredMs: number): void {
 }
 
 export function newFileUse(): FileUse {
-  const flags = { isKept: false, isDeclined: false, isLinked: false, isOlderThanCache: false };
+  const flags = { isKept: false, isDeclined: false, isInPlace: false, isOlderThanCache: false };
   return {
     ...flags,
     isPaused: false,
@@ -93,7 +94,7 @@ export function newFileUse(): FileUse {
 export function encodeFileUse(use: FileUse): Bytes {
   return encodeCbor({
     v: 1,
-    flags: FLAGS.filter((flag) => use[flag]),
+    flags: FLAGS.flatMap(([flag, stored]) => (use[flag] ? stored : [])),
     usedMs: Math.floor(use.usedMs),
     offeredMs: Math.floor(use.offeredMs),
     offers: [...use.offers].slice(-POOLS_STORED_MAX),
@@ -106,6 +107,6 @@ export function decodeFileUse(row: Bytes | undefined): FileUse {
   if (!decoded?.ok) return { ...newFileUse(), isOlderThanCache: true };
   const { flags, usedMs, offeredMs = 0, offers } = decoded.value;
   const use = { ...newFileUse(), usedMs, offeredMs, offers: new Map(offers) };
-  for (const flag of FLAGS) use[flag] = flags.includes(flag);
+  for (const [flag, stored] of FLAGS) use[flag] = flags.includes(stored);
   return use;
 }

@@ -22,7 +22,7 @@ export interface ImportTarget {
 }
 
 interface Import extends ImportTarget {
-  isLinked: boolean;
+  isInPlace: boolean;
   /** The bytes that were read so far. */
   size: number;
 }
@@ -34,14 +34,14 @@ export async function importFile(
   target: ImportTarget,
 ): Promise<SharedFile> {
   const { blob, stores } = target;
-  const state: Import = { ...target, isLinked: false, size: 0 };
+  const state: Import = { ...target, isInPlace: false, size: 0 };
   try {
     const original = source.size ? source.original : undefined;
-    state.isLinked =
+    state.isInPlace =
       original !== undefined && (await platform.blobs.link?.(blob, original)) === true;
     const root = await copyAndHash(platform, source, state);
     const file = new SharedFile(root, state.size, blob, stores);
-    file.use.isLinked = state.isLinked;
+    file.use.isInPlace = state.isInPlace;
     file.held.fill();
     return file;
   } catch (cause) {
@@ -70,7 +70,7 @@ async function copyAndHash(
   source: FileSource | StreamSource,
   state: Import,
 ): Promise<Bytes> {
-  const { blob, stores, onStored, isLinked } = state;
+  const { blob, stores, onStored, isInPlace } = state;
   const pageLeaves = Math.min(blockCount(source.size ?? Number.POSITIVE_INFINITY), PAGE_LEAVES);
   const leaves = new Uint8Array(pageLeaves * HASH_BYTES);
   const roots: Bytes[] = [];
@@ -90,14 +90,14 @@ async function copyAndHash(
       const offset = state.size;
       state.size += piece.length;
       const blocks = Math.floor(state.size / BLOCK_BYTES);
-      const stored = isLinked ? Promise.resolve() : platform.blobs.write(blob, offset, piece);
+      const stored = isInPlace ? Promise.resolve() : platform.blobs.write(blob, offset, piece);
       const newLeaves = leaves.subarray(((offset / BLOCK_BYTES) % PAGE_LEAVES) * HASH_BYTES);
       const leafBytes = Math.floor(piece.length / BLOCK_BYTES) * HASH_BYTES;
       const work = [stored, hashBlocks(platform, piece, inputs, newLeaves)];
       const done = Promise.all(work).then(() => onStored?.(blocks, newLeaves.slice(0, leafBytes)));
       pending = [...work, done];
       // The blocks are hashed, or copied for hashing, by now.
-      if (isLinked && piece.length !== source.size) freeBuffer(piece);
+      if (isInPlace && piece.length !== source.size) freeBuffer(piece);
       // Awaited above or below. Until then, a failure must not count as an unhandled rejection.
       done.catch(() => {});
       if (blockCount(state.size) % PAGE_LEAVES === 0) await endPage();

@@ -76,7 +76,7 @@ export class LeafIndex {
         const { file } = entry;
         if (this.#registry.get(file.id)?.file !== file || !isAllowed(file)) continue;
         // An original may have changed unnoticed, so a copy is better.
-        if (!file.use.isLinked) return entry;
+        if (!file.use.isInPlace) return entry;
         original ??= entry;
       }
       return original;

@@ -12,7 +12,7 @@ import { noteOffer } from './file-use.ts';
 import type { DraftGrowth, ReceivedDrafts } from './received-drafts.ts';
 import { type FileStores, fileId, SharedFile } from './shared-file.ts';
 
-export interface Offer {
+export interface OfferedFile {
   /** The pool, or a smaller audience in it. */
   readonly audience: string;
   readonly root: Bytes;
@@ -42,7 +42,7 @@ export interface OffersHost {
 export class Offers {
   readonly #host: OffersHost;
   /** Offers that are not processed yet. */
-  #pending: Offer[] = [];
+  #pending: OfferedFile[] = [];
   #processing: Promise<void> | undefined;
 
   constructor(host: OffersHost) {
@@ -50,7 +50,7 @@ export class Offers {
   }
 
   /** Adds an offer. Resolves once it is processed, together with others that arrive meanwhile. */
-  add(offer: Offer): Promise<void> {
+  add(offer: OfferedFile): Promise<void> {
     this.#pending.push(offer);
     this.#processing ??= this.#process().catch(
       logOf(this.#host.platform, 'files').warning('Offers of files were not processed.'),
@@ -64,7 +64,7 @@ export class Offers {
   }
 
   /** Adds the file to the registry. Undefined if too many sizes are claimed for this root. */
-  register({ audience: pool, root, size }: Offer): FileState | undefined {
+  register({ audience: pool, root, size }: OfferedFile): FileState | undefined {
     const { registry } = this.#host;
     const fileState = registry.get(fileId(root, size)) ?? registry.add(this.#newFile(root, size));
     if (fileState === undefined) return undefined;
@@ -132,7 +132,10 @@ export class Offers {
     for (const [pool, files] of byPool) onOffered(pool, files);
   }
 
-  /** More than the cache holds would only be deleted again. But large files that never arrive must not hold up a photo. */
+  /**
+   * Whatever is fetched beyond the size of the cache would only be deleted again. But large files that never arrive
+   * must not hold up a photo.
+   */
   #fitsCache(pool: string, bytes: number): boolean {
     const { registry, settings, isOwnPool } = this.#host;
     if (bytes <= SMALL_FILE_BYTES_MAX || isOwnPool(pool)) return true;

@@ -20,7 +20,7 @@ import { fileId } from './shared-file.ts';
 type Frame<T> = Extract<ChannelFrame, { type: T }>;
 
 export interface DraftGrowth {
-  /** Of the file, or of what was read of a stream so far. */
+  /** The size of the file, or of what was read of a stream so far. */
   readonly size: number;
   /** The part of `size` that was not accepted before. */
   readonly addedBytes: number;

@@ -110,7 +110,7 @@ export class SharedFile {
 
   /** The original was moved, changed or deleted. Nothing may be written to this file. */
   get isLost(): boolean {
-    return this.use.isLinked && !this.complete;
+    return this.use.isInPlace && !this.complete;
   }
 
   get bytesHeld(): number {
@@ -121,7 +121,7 @@ export class SharedFile {
 
   /** What it takes in this device's store. */
   get bytesStored(): number {
-    if (this.use.isLinked) return 0;
+    if (this.use.isInPlace) return 0;
     return Math.max(this.bytesHeld, (this.draft?.leaves.length ?? 0) * BLOCK_BYTES);
   }
 
@@ -205,7 +205,7 @@ export class SharedFile {
   /** The same file after its original was lost. It is never saved. */
   withoutOriginal(): SharedFile {
     const lost = this.withoutContent(this.blob);
-    lost.use.isLinked = true;
+    lost.use.isInPlace = true;
     return lost;
   }
 
@@ -294,7 +294,7 @@ export class SharedFile {
     const file = new SharedFile(hash, stored.size, stored.blob, stores);
     file.wanted = stored.wanted === 1;
     file.use = decodeFileUse(useRow);
-    if (file.use.isLinked && (await stores.blobs.size(file.blob)) !== file.size)
+    if (file.use.isInPlace && (await stores.blobs.size(file.blob)) !== file.size)
       return file.withoutOriginal();
     if (stored.size > 0 && !(await hasContent(stored.blob))) return file;
     file.held.merge(0, stored.bits);

@@ -11,7 +11,7 @@ import {
 } from '../limits.ts';
 import { Bitfield } from './bitfield.ts';
 
-export class Source {
+export class BlockSource {
   readonly peer: Peer;
   readonly has: Bitfield;
   /** Transfer numbers of open requests by block. */

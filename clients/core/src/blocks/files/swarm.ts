@@ -11,7 +11,7 @@ import { type FileState, type TransferFacts, transferFacts } from './file-state.
 import { isBetterContent, poolOfOffer } from './file-use.ts';
 import { HashPages } from './hash-pages.ts';
 import { importFile } from './import-file.ts';
-import { type Offer, Offers } from './offers.ts';
+import { type OfferedFile, Offers } from './offers.ts';
 import type { FileStores, SharedFile } from './shared-file.ts';
 import { loadStoredFile, loadStoredFiles } from './stored-files.ts';
 
@@ -91,7 +91,7 @@ export class Swarm {
     await Promise.allSettled(this.#writes);
   }
 
-  /** Hashes a file, and copies it into this device's store or links it. Devices in `pools` get its blocks meanwhile. */
+  /** Hashes a file, and copies it into this device's store or reads it in place. Devices in `pools` get its blocks meanwhile. */
   async importFile(
     source: FileSource | StreamSource,
     pools: readonly string[] = [],
@@ -208,7 +208,7 @@ export class Swarm {
   }
 
   /** Adds an offer that was read in a pool. */
-  addOffer(offer: Offer): Promise<void> {
+  addOffer(offer: OfferedFile): Promise<void> {
     return this.#offers.add(offer);
   }
 
@@ -242,7 +242,7 @@ export class Swarm {
   /** Notices that an original was moved, changed or deleted, or that it is back. Its row stays meanwhile. */
   async checkOriginal(id: string): Promise<void> {
     const file = this.file(id);
-    if (!file?.use.isLinked) return;
+    if (!file?.use.isInPlace) return;
     const isThere = (await this.#stores.blobs.size(file.blob)) === file.size;
     if (isThere === file.complete) return;
     const now = isThere ? await loadStoredFile(this.#stores, id) : file.withoutOriginal();

@@ -15,7 +15,7 @@ const STRICT_UTF8 = new TextDecoder('utf-8', { fatal: true });
 
 export interface Place {
   readonly headerOffset: number;
-  /** Of the content. */
+  /** Where the content begins in the archive. */
   readonly offset: number;
 }
 

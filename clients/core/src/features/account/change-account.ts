@@ -124,7 +124,7 @@ export function ownState(engine: EngineContext): UserState | undefined {
   return chain && newestState(chain);
 }
 
-/** Asks for no passkey in vain. */
+/** Checks first, so that the person is not asked for a passkey in vain. */
 export function refuseOldCluster({
   session,
 }: EngineContext): ReturnType<typeof failed> | undefined {

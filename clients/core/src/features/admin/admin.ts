@@ -18,7 +18,7 @@ async function administer(
 ): Promise<ActionResult<AdminAnswer>> {
   const connection = await session.connection('auth');
   if (connection === undefined) return failed('OFFLINE');
-  // A released node would close the socket.
+  // A node of level 1 would close the socket.
   if (connection.hello?.level === undefined) return failed('CHAIN_LEVEL');
   const answer = await connection.request({ type: 'admin', request });
   if (answer === 'closed') return failed('OFFLINE');

@@ -25,7 +25,7 @@ class DiskLimitError extends Error {
 }
 
 export class DiskLimit {
-  /** For the engine. */
+  /** The port that the engine uses, which keeps to the limit. */
   readonly blobs: BlobPort;
   readonly #host: DiskLimitHost;
   /** By blob; with writes that are running, and files that are being imported. */
@@ -37,7 +37,7 @@ export class DiskLimit {
   /** By file: the entry of its newest offer that arrived in this run. */
   readonly #lastOffers = new Map<string, string>();
   #usedBytes = 0;
-  /** For the content of files. */
+  /** The part of the limit that is left for the content of files. */
   #capacityBytes = 0;
   #ranked: readonly RankedFile[] | undefined;
   #isOverLimit = false;
@@ -120,7 +120,7 @@ export class DiskLimit {
     ]);
     if (this.#ranked === undefined) {
       for (const { blob, bytesHeld, use } of engine.swarm.files())
-        if (!use.isLinked) this.#count(blob, bytesHeld);
+        if (!use.isInPlace) this.#count(blob, bytesHeld);
     }
     this.#capacityBytes = Math.min(
       limitBytes - stored,
@@ -151,7 +151,7 @@ export class DiskLimit {
   #bytesForOthers(): number {
     const staying = this.#host.engine().swarm.files().filter(this.#stays());
     return staying.reduce(
-      (left, { size, use }) => left - (use.isLinked ? 0 : size),
+      (left, { size, use }) => left - (use.isInPlace ? 0 : size),
       this.#capacityBytes,
     );
   }

@@ -35,7 +35,7 @@ export class OpenOffer {
   /** An offer lasts as long as its socket. A refused one may be accepted later. */
   async offer(): Promise<void> {
     const { session } = this.#engine;
-    // A released node would close the socket. New keys bring a new socket.
+    // A node of level 1 would close the socket. New keys bring a new socket.
     if ((session.hello?.level ?? 1) < 2 || hasOtherKind(this.#engine)) return;
     const refused = await session.sendOnce({ type: 'anchorOffer' });
     const answer = refused === 'offline' ? this.#answer : (refused?.code ?? 'ok');

@@ -8,7 +8,7 @@ export interface RankedFile {
   readonly id: string;
   readonly root: Bytes;
   readonly size: number;
-  /** Of its newest offer or request. */
+  /** The time of its newest offer or request. */
   readonly timeMs: number;
   readonly isKept: boolean;
   readonly isPinned: boolean;

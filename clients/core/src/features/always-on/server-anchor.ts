@@ -17,7 +17,7 @@ export function anchorInviteInfo(to: Bytes): Bytes {
 
 export async function findServerAnchor(engine: EngineContext) {
   const connection = await engine.session.connection('auth');
-  // A released node would close the socket, and a cluster of level 1 cannot withdraw an invite.
+  // A node of level 1 would close the socket, and a cluster of level 1 cannot withdraw an invite.
   if (connection === undefined || (connection.hello?.level ?? 1) < 2) return undefined;
   const answer = await connection.request({ type: 'anchor' });
   if (answer === 'closed' || !answer.ok || answer.value.type !== 'anchor') return undefined;
@@ -57,7 +57,7 @@ async function invite(engine: EngineContext, room: PoolRoom): Promise<ActionResu
   return isLimited ? failedBy(refused) : failed('ANCHOR_ABSENT');
 }
 
-/** At most ANCHOR_JOIN_MS. */
+/** Waits for at most ANCHOR_JOIN_MS. */
 function waitUntil(engine: EngineContext, isDone: () => boolean): Promise<void> {
   return new Promise((resolve) => {
     const end = () => {

@@ -6,7 +6,7 @@ import { inPool } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
 
 export interface BoardUpdate {
-  /** Of its record. */
+  /** The id of its record. */
   readonly id: Id;
   /** A safe integer that grows with the time of its record. Of two changes to one thing, the greater counts. */
   readonly order: number;

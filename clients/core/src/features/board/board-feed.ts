@@ -11,9 +11,9 @@ export interface BoardWatcher {
 
 /** The updates that count on this device. */
 export interface BoardSource {
-  /** In pages, roughly the newest first. */
+  /** Reads the updates in pages, roughly the newest first. */
   read(): AsyncIterable<readonly BoardUpdate[]>;
-  /** Until the result is called. */
+  /** Tells the watcher of changes until the returned function is called. */
   watch(watcher: BoardWatcher): () => void;
   /** Roles, rules or blocked people may have changed. */
   onMembersChanged(): void;

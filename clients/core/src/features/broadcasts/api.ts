@@ -6,7 +6,7 @@ import type { Acted } from '../../engine/feature.ts';
 import { inPool } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
 
-/** As WebCodecs encodes it. */
+/** A chunk of sound or video, as WebCodecs encodes it. */
 export interface MediaChunk {
   readonly track: 'audio' | 'video';
   /** Decoding can begin here. Only read for video, which should have a key frame every two seconds. */
@@ -88,7 +88,7 @@ export interface ListenerStatus {
   readonly state: 'asking' | 'seeking' | 'playing' | 'refused' | 'ended';
   /** An estimate of the time from the source's engine to this one. */
   readonly delayMs: number;
-  /** Of the packets of the last seconds. */
+  /** The share of the packets of the last seconds that were lost. */
   readonly lossPercent: number;
   /** The number of connections from the source to this device. */
   readonly hops: number;
@@ -109,7 +109,7 @@ export interface ListenerEvents {
 
 declare module '../../view/pool.ts' {
   interface PoolView {
-    /** Those that run now. Omitted if there are none. */
+    /** The broadcasts that run now. Omitted if there are none. */
     readonly broadcasts?: readonly BroadcastView[];
   }
 }

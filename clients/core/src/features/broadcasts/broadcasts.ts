@@ -18,7 +18,7 @@ import type {
 } from './api.ts';
 import { failed } from './api.ts';
 import { Listener } from './listener.ts';
-import { Source } from './source.ts';
+import { BroadcastSource } from './source.ts';
 
 export function start(): PartOf<typeof broadcasts> {
   return {
@@ -42,7 +42,7 @@ export class Broadcasts implements Topic {
   #announced = new Map<string, AnnouncedBroadcast>();
   /** By the id of the broadcast, in hex. */
   readonly #listeners = new Map<string, Listener>();
-  #source: Source | undefined;
+  #source: BroadcastSource | undefined;
   #view: readonly BroadcastView[] = [];
 
   constructor(host: TopicHost) {
@@ -66,7 +66,11 @@ export class Broadcasts implements Topic {
       concatBytes(fromHex(prefixOf(host.self)) ?? new Uint8Array(0), host.random.bytes(8)),
     );
     if (broadcast === undefined) return failed('BROADCAST_INVALID');
-    const source = new Source({ ...host, onChanged: () => this.#update() }, broadcast, options);
+    const source = new BroadcastSource(
+      { ...host, onChanged: () => this.#update() },
+      broadcast,
+      options,
+    );
     this.#source = source;
     source.start();
     const id = toHex(broadcast.id);

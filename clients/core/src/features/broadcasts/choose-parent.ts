@@ -4,7 +4,7 @@
 import type { Frame } from './children.ts';
 import { BEHIND_MS, LOSS_PERCENT_MAX } from './limits.ts';
 
-export interface Offer extends Omit<Frame<'offer'>, 'type' | 'id'> {
+export interface ParentOffer extends Omit<Frame<'offer'>, 'type' | 'id'> {
   readonly roundTripMs: number;
   /** The connection leads through a member or a TURN server, whose bandwidth it uses too. */
   readonly isRelayed: boolean;
@@ -13,7 +13,7 @@ export interface Offer extends Omit<Frame<'offer'>, 'type' | 'id'> {
 }
 
 /** The listener's newest packet and its way. */
-export interface Standing extends Pick<Offer, 'seq' | 'time' | 'depth' | 'loss'> {
+export interface Standing extends Pick<ParentOffer, 'seq' | 'time' | 'depth' | 'loss'> {
   /** It has no parent, or none that sends. */
   readonly isCutOff: boolean;
 }
@@ -28,13 +28,14 @@ const LOSS_COST = 20;
 const INSTEAD_COST = 1_000;
 const STRIKE_COST = 2_000;
 
-export function chooseParent<T extends Offer>(
+export function chooseParent<T extends ParentOffer>(
   own: Standing,
   offers: readonly T[],
 ): { readonly offer: T; readonly reason: Reason } | undefined {
   const newestTime = Math.max(...offers.map(({ time }) => time));
   // An offer can claim any time, so the cost of being behind is limited to that of a strike.
-  const costOf = (offer: Offer) => cost(offer) + Math.min(newestTime - offer.time, STRIKE_COST - 1);
+  const costOf = (offer: ParentOffer) =>
+    cost(offer) + Math.min(newestTime - offer.time, STRIKE_COST - 1);
   for (const offer of offers.toSorted((a, b) => costOf(a) - costOf(b))) {
     const reason = reasonToTake(own, offer);
     if (reason !== undefined) return { offer, reason };
@@ -43,13 +44,13 @@ export function chooseParent<T extends Offer>(
 }
 
 /** Whether the parent that is left for this reason has said itself that it has the same trouble. */
-export function isExcused(reason: Reason, own: Standing, said: Offer | undefined): boolean {
+export function isExcused(reason: Reason, own: Standing, said: ParentOffer | undefined): boolean {
   if (reason === 'nearer') return true;
   if (said === undefined) return false;
   return reason === 'loss' ? said.loss > own.loss / 2 : said.time - own.time < BEHIND_MS / 2;
 }
 
-function reasonToTake(own: Standing, offer: Offer): Reason | undefined {
+function reasonToTake(own: Standing, offer: ParentOffer): Reason | undefined {
   if (offer.place === 'none') return undefined;
   if (own.isCutOff) return offer.seq > own.seq ? 'cutOff' : undefined;
   if (offer.place !== 'free' || offer.penalty > 0) return undefined;
@@ -61,7 +62,7 @@ function reasonToTake(own: Standing, offer: Offer): Reason | undefined {
   return isSound && offer.depth + 1 < own.depth ? 'nearer' : undefined;
 }
 
-function cost({ place, depth, slots, loss, roundTripMs, isRelayed, penalty }: Offer): number {
+function cost({ place, depth, slots, loss, roundTripMs, isRelayed, penalty }: ParentOffer): number {
   return (
     roundTripMs +
     depth * HOP_COST -

@@ -13,7 +13,7 @@ export const OFFER_WAIT_MS = 60;
 /** A new parent that sends nothing within this time and two round trips has broken its promise. */
 export const JOIN_WAIT_MS = 800;
 /** How often a listener with a parent looks for a better one. */
-export const SEEK_PAUSE_MS = 5_000;
+export const PARENT_SEEK_PAUSE_MS = 5_000;
 /** How often it seeks once it has found nothing for that long. */
 export const SEEK_SLOW_MS = 1_000;
 /** A listener that is this far behind a device with a free place moves there. */

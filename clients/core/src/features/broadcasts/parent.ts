@@ -5,12 +5,12 @@ import { type Bytes, toHex } from '@rockpool/protocol';
 import type { BroadcastFrame, Place } from '@rockpool/protocol/live';
 import type { LivePeer, TopicHost } from '../../pool/live/topic.ts';
 import type { Frame } from './children.ts';
-import { chooseParent, isExcused, type Offer, type Standing } from './choose-parent.ts';
+import { chooseParent, isExcused, type ParentOffer, type Standing } from './choose-parent.ts';
 import {
   CHECK_MS,
   JOIN_WAIT_MS,
   OFFER_WAIT_MS,
-  SEEK_PAUSE_MS,
+  PARENT_SEEK_PAUSE_MS,
   SEEK_SLOW_MS,
   SILENCE_MS,
 } from './limits.ts';
@@ -39,8 +39,8 @@ export class Parent {
   peer: LivePeer | undefined;
   readonly #host: ParentHost;
   readonly #standbys: Standbys;
-  /** Of the newest round. */
-  readonly #offers = new Map<LivePeer, Offer & { readonly peer: LivePeer }>();
+  /** The offers of the newest round. */
+  readonly #offers = new Map<LivePeer, ParentOffer & { readonly peer: LivePeer }>();
   /** Devices that have sent a packet which the source has not signed. */
   readonly #forgers = new Set<string>();
   #joining: Joining | undefined;
@@ -80,8 +80,9 @@ export class Parent {
     }
     if (this.#isRoundOpen && nowMs - this.#soughtMs >= this.#roundMs()) this.#endRound();
     this.#cutOffMs = this.isCutOff ? (this.#cutOffMs ?? nowMs) : undefined;
-    const cutOffPauseMs = nowMs - (this.#cutOffMs ?? 0) > SEEK_PAUSE_MS ? SEEK_SLOW_MS : CHECK_MS;
-    const pauseMs = this.isCutOff ? cutOffPauseMs : SEEK_PAUSE_MS;
+    const cutOffPauseMs =
+      nowMs - (this.#cutOffMs ?? 0) > PARENT_SEEK_PAUSE_MS ? SEEK_SLOW_MS : CHECK_MS;
+    const pauseMs = this.isCutOff ? cutOffPauseMs : PARENT_SEEK_PAUSE_MS;
     if (this.#joining === undefined && Math.abs(nowMs - this.#soughtMs) >= pauseMs) this.#seek();
   }
 
@@ -159,7 +160,7 @@ export class Parent {
   #endRound(): void {
     this.#isRoundOpen = false;
     const { reception, places, children } = this.#host;
-    const isUseful = ({ peer, place, depth, seq }: Offer & { peer: LivePeer }) =>
+    const isUseful = ({ peer, place, depth, seq }: ParentOffer & { peer: LivePeer }) =>
       place !== 'none' &&
       !children().includes(peer.device) &&
       // A deeper device may be below this one, and fail with it.

@@ -37,7 +37,7 @@ interface Ticket {
   readonly answeredMs?: number;
 }
 
-export class Source {
+export class BroadcastSource {
   announced: AnnouncedBroadcast;
   isEnded = false;
   readonly #host: SourceHost;

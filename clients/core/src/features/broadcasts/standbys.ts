@@ -30,7 +30,7 @@ export class Standbys {
     this.#host.onWantedChanged();
   }
 
-  /** After each round of offers. `useful` are the connected devices that could replace the parent. */
+  /** Called after each round of offers. `useful` are the connected devices that could replace the parent. */
   update(useful: readonly string[], places: readonly Place[], isCutOff: boolean): void {
     const { clock, random, peers, self } = this.#host;
     const nowMs = clock.nowMs();

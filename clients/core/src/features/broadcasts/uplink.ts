@@ -1,4 +1,4 @@
-// [CAST-7] Measures how many copies of a broadcast this device's uplink carries. One slow child may have a slow link of its own,
+// [CAST-7] Measures how many copies of a broadcast this device's uplink carries. One slow child may have a slow connection of its own,
 // so only a time in which all children lag says something about the uplink.
 
 import { UPLINK_KEPT_MS, UPLINK_WINDOW_MS } from './limits.ts';

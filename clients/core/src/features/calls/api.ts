@@ -20,7 +20,7 @@ export interface Caller extends CallMedia {
 }
 
 export interface OtherCaller extends Caller {
-  /** Names the connection with this device. It changes when a new one is needed. */
+  /** The id of the connection with this device, as signals name it. It changes when a new one is needed. */
   readonly link: string;
   /** This device makes the offers on that connection. The other one asks for them. */
   readonly isOffering: boolean;
@@ -41,13 +41,13 @@ export interface CallEvents {
     readonly others: readonly OtherCaller[];
     readonly end?: 'left' | 'full';
   }): unknown;
-  onSignal(link: string, signal: CallSignal): unknown;
+  onSignal(connectionId: string, signal: CallSignal): unknown;
 }
 
 export interface Call {
   setMedia(media: CallMedia): void;
   /** A signal is lost while the two devices are not connected. */
-  signal(link: string, signal: CallSignal): void;
+  signal(connectionId: string, signal: CallSignal): void;
   /** Undefined while no connection is allowed. */
   paths(): Promise<IcePaths | undefined>;
   leave(): void;

@@ -81,7 +81,7 @@ class PoolCall implements Topic {
     this.#announce(own, {});
     return succeeded({
       setMedia: (next) => this.#announce(own, flags(next)),
-      signal: (link, signal) => this.#signal(own, link, signal),
+      signal: (connectionId, signal) => this.#signal(own, connectionId, signal),
       paths: async () => paths(),
       leave: () => this.#leave(own, 'left'),
     });
@@ -121,12 +121,13 @@ class PoolCall implements Topic {
       round: frame.round,
       text: new TextDecoder().decode(frame.text),
     };
-    this.#notify(own, () => own.events.onSignal(linkOf(own, peer.device, other), signal));
+    this.#notify(own, () => own.events.onSignal(connectionIdOf(own, peer.device, other), signal));
   }
 
   /** [CALL-3] */
-  #signal(own: Own, link: string, { kind, round, text }: CallSignal): void {
-    const [device = '', other] = this.#partners().find((it) => linkOf(own, ...it) === link) ?? [];
+  #signal(own: Own, connectionId: string, { kind, round, text }: CallSignal): void {
+    const [device = '', other] =
+      this.#partners().find((it) => connectionIdOf(own, ...it) === connectionId) ?? [];
     const peer = this.#host.peers.get(device);
     if (own !== this.#own || other === undefined || peer === undefined) return;
     const hide = kind === 'candidate' ? relayCandidateOnly : withoutOwnAddresses;
@@ -206,7 +207,7 @@ class PoolCall implements Topic {
     }
     const others = this.#partners().map(([device, other]) => ({
       ...this.#callerOf(device, other),
-      link: linkOf(own, device, other),
+      link: connectionIdOf(own, device, other),
       isOffering: self > device,
     }));
     this.#notify(own, () => own.events.onState({ others }));
@@ -232,6 +233,6 @@ function flags({ hasMicrophone, hasCamera, hasScreen }: CallMedia) {
   return { microphone: flag(hasMicrophone), camera: flag(hasCamera), screen: flag(hasScreen) };
 }
 
-function linkOf(own: Own, device: string, other: AnnouncedCaller): string {
+function connectionIdOf(own: Own, device: string, other: AnnouncedCaller): string {
   return `${device}/${toHex(other.session)}/${toHex(own.announced.session)}`;
 }

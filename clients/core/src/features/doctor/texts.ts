@@ -1,4 +1,4 @@
-// The texts for people of the connection check.
+// The texts of the connection check.
 
 import { textsOf } from '../../base/text/wording.ts';
 

@@ -60,7 +60,7 @@ export function start(
 }
 
 class OwnLinks {
-  /** Those that this device serves. */
+  /** The links that this device serves. */
   readonly here: ServedLinks;
   readonly #engine: EngineContext;
   readonly #user: Id;

@@ -6,7 +6,7 @@ import type { Platform } from '../../base/ports.ts';
 
 const NONCE_BYTES = 12;
 
-export type Sender = 'visitor' | 'device';
+export type VisitSide = 'visitor' | 'device';
 export type LinkPlatform = Pick<Platform, 'clock' | 'random' | 'sockets' | 'peers' | 'crypto'>;
 
 type Cipher = (parameters: object, key: unknown, data: Bytes) => Promise<ArrayBuffer>;
@@ -25,13 +25,13 @@ export class LinkKey {
     this.#key = key;
   }
 
-  async seal(sender: Sender, signal: VisitSignal): Promise<Bytes> {
+  async seal(sender: VisitSide, signal: VisitSignal): Promise<Bytes> {
     const nonce = this.#platform.random.bytes(NONCE_BYTES);
     return concatBytes(nonce, await this.#run('encrypt', sender, nonce, encodeCbor(signal)));
   }
 
   /** Undefined unless that side sealed a valid signal with this key. */
-  async open(sender: Sender, body: Bytes): Promise<VisitSignal | undefined> {
+  async open(sender: VisitSide, body: Bytes): Promise<VisitSignal | undefined> {
     const [nonce, sealed] = [body.subarray(0, NONCE_BYTES), body.subarray(NONCE_BYTES)];
     // A signal for another link does not open with this key.
     const plain = await this.#run('decrypt', sender, nonce, sealed).catch(() => undefined);
@@ -39,7 +39,12 @@ export class LinkKey {
     return decoded?.ok ? decoded.value : undefined;
   }
 
-  async #run(use: 'encrypt' | 'decrypt', sender: Sender, iv: Bytes, data: Bytes): Promise<Bytes> {
+  async #run(
+    use: 'encrypt' | 'decrypt',
+    sender: VisitSide,
+    iv: Bytes,
+    data: Bytes,
+  ): Promise<Bytes> {
     const additionalData = utf8(`rockpool/visit/v1\0${sender}`);
     const result = await this.#platform.crypto.withSubtle?.(async (given) => {
       const subtle = given as AesSubtle;

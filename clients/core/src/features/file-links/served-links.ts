@@ -24,7 +24,7 @@ import { failed } from './api.ts';
 import { FILE_LINK_LIFE_MAX_MS, FILE_LINKS_MAX, VISITS_MAX } from './limits.ts';
 import { LinkKey } from './link-key.ts';
 import { ServedVisit } from './served-visit.ts';
-import { type Link, linkShape, type SharedLinks } from './shared-links.ts';
+import { type FileLinkValue, linkShape, type SharedLinks } from './shared-links.ts';
 
 const ROW_BYTES_MAX = 2048;
 /** Signals that wait to be opened. Anybody can send them. */
@@ -43,7 +43,7 @@ export class ServedLinks {
   readonly #user: Ref;
   readonly #log: Log;
   readonly #prefix: string;
-  readonly #links = new Map<Id, Link>();
+  readonly #links = new Map<Id, FileLinkValue>();
   /** By connection (hex). */
   readonly #visits = new Map<string, Visit>();
   #lastSignal: Promise<unknown> = Promise.resolve();
@@ -113,7 +113,7 @@ export class ServedLinks {
     const folder = offeredFolder(file.value.name, mediaType);
     // What the visitor gets.
     const name = folder === undefined ? file.value.name : `${folder.name}.zip`;
-    const link: Link = {
+    const link: FileLinkValue = {
       ...{ v: 1, id: toHex(platform.random.bytes(4)), key: platform.random.bytes(32) },
       ...{ poolId, entryId, name, size, once: isOnce ? 1 : 0, downloads: 0 },
       expiresMs: Math.floor(session.nowMs() + lifeMs),
@@ -159,7 +159,7 @@ export class ServedLinks {
     }
   }
 
-  async #admit(link: Link, offer: Offer, send: (signal: VisitSignal) => Promise<unknown>) {
+  async #admit(link: FileLinkValue, offer: Offer, send: (signal: VisitSignal) => Promise<unknown>) {
     const { platform } = this.#engine;
     const { connection, visitor } = offer;
     // The visitor's former connection has broken, which this side may not know yet.
@@ -186,7 +186,7 @@ export class ServedLinks {
   }
 
   /** [LINK-3] A link for one download serves one visitor at a time. A download that has begun may outlast its link's time. */
-  #mayRead({ id, once }: Link, visitor: Bytes): boolean {
+  #mayRead({ id, once }: FileLinkValue, visitor: Bytes): boolean {
     const isOther = (visit: Visit) =>
       visit.link === id && visit.served.hasBegun && !equalBytes(visit.visitor, visitor);
     return this.#links.has(id) && !(once === 1 && [...this.#visits.values()].some(isOther));
@@ -198,30 +198,30 @@ export class ServedLinks {
     else if (link !== undefined) await this.#save({ ...link, downloads: link.downloads + 1 });
   }
 
-  #inUse(): readonly Link[] {
+  #inUse(): readonly FileLinkValue[] {
     const visited = [...this.#visits.values()].flatMap(({ link }) => this.#links.get(link) ?? []);
     return [...new Set([...this.#valid(), ...visited])];
   }
 
   /** False once the entry is retracted, or the file deleted here. A read would download it again. */
-  #isHere({ poolId, entryId }: Link): boolean {
+  #isHere({ poolId, entryId }: FileLinkValue): boolean {
     const { rooms, swarm } = this.#engine;
     return swarm.file(rooms.get(poolId)?.files.ofEntry(entryId)?.id ?? '')?.complete === true;
   }
 
-  async #open(place: Pick<Link, 'poolId' | 'entryId'>): Promise<ActionResult<FileSource>> {
+  async #open(place: Pick<FileLinkValue, 'poolId' | 'entryId'>): Promise<ActionResult<FileSource>> {
     const room = this.#engine.rooms.get(place.poolId);
     if (!room?.isMember) return failed('CHAIN_UNKNOWN');
     await room.allEntries();
     return openFile(this.#engine, room, place.entryId);
   }
 
-  #valid(): readonly Link[] {
+  #valid(): readonly FileLinkValue[] {
     const nowMs = this.#engine.session.nowMs();
     return [...this.#links.values()].filter(({ expiresMs }) => expiresMs > nowMs);
   }
 
-  async #save(link: Link): Promise<void> {
+  async #save(link: FileLinkValue): Promise<void> {
     this.#links.set(link.id, link);
     const stored = this.#engine.writer[hasFile(link) ? 'put' : 'erase'](
       this.#prefix + link.id,
@@ -230,7 +230,7 @@ export class ServedLinks {
     await Promise.all([stored, this.#share(link)]);
   }
 
-  async #share(link: Link): Promise<void> {
+  async #share(link: FileLinkValue): Promise<void> {
     const account = this.#engine.account();
     if (!hasFile(link)) return this.#shared.end(link);
     if (account === undefined || this.#shared.get(link.id)?.downloads === link.downloads) return;
@@ -239,13 +239,13 @@ export class ServedLinks {
     await this.#shared.share({ ...link, ...offered, device: toHex(account.device) });
   }
 
-  viewOf({ v: _, key, once, ...facts }: Link): FileLinkView {
+  viewOf({ v: _, key, once, ...facts }: FileLinkValue): FileLinkView {
     const fragment = encodeFileLink({ v: 1, user: this.#user, key });
     const link = `${this.#engine.platform.sockets.origin}/#${fragment}`;
     return { ...facts, link, isOnce: once === 1 };
   }
 }
 
-function hasFile({ name }: Link): boolean {
+function hasFile({ name }: FileLinkValue): boolean {
   return name !== '';
 }

@@ -14,7 +14,7 @@ import type { SharedValues } from '../../identity/values/shared-values.ts';
 import type { Id } from '../../view/entries.ts';
 
 export const LINKS_SECTION = 'link';
-/** More than any link has downloads. */
+/** Added to the version of a link when it is revoked. It is more than any link has downloads. */
 const REVOKED = 1_000_000_000;
 const ENDED = REVOKED + 1;
 
@@ -34,7 +34,7 @@ const FIELDS = {
 export const linkShape = map(FIELDS);
 const sharedShape = map({ ...FIELDS, device: text(64) }, { offeredMs: uint() });
 
-export type Link = ShapeType<typeof linkShape>;
+export type FileLinkValue = ShapeType<typeof linkShape>;
 /** A link together with the id (hex) of the device that made it. Only that device serves its file. `offeredMs` is for devices that lack the offer. */
 export type SharedLink = ShapeType<typeof sharedShape>;
 
@@ -45,7 +45,7 @@ export class SharedLinks {
     this.#values = values;
   }
 
-  /** Those whose device has not ended them. */
+  /** The links that their device has not ended. */
   all(): readonly SharedLink[] {
     return this.#values.keys(LINKS_SECTION).flatMap((id) => this.get(id) ?? []);
   }
@@ -55,7 +55,7 @@ export class SharedLinks {
   }
 
   /** Also true of a link that has ended. */
-  isRevoked({ id, expiresMs }: Link): boolean {
+  isRevoked({ id, expiresMs }: FileLinkValue): boolean {
     return this.#values.version(LINKS_SECTION, id) >= expiresMs + REVOKED;
   }
 
@@ -68,11 +68,11 @@ export class SharedLinks {
     return this.#raise(link, REVOKED, link);
   }
 
-  end(link: Link): Promise<void> {
+  end(link: FileLinkValue): Promise<void> {
     return this.#raise(link, ENDED);
   }
 
-  #raise({ id, expiresMs }: Link, state: number, value?: SharedLink): Promise<void> {
+  #raise({ id, expiresMs }: FileLinkValue, state: number, value?: SharedLink): Promise<void> {
     return this.#values.raise(LINKS_SECTION, id, expiresMs + state, value);
   }
 }

@@ -11,7 +11,7 @@ interface StoredFile {
   readonly file: SharedFile;
   /** In hex. */
   readonly pools: Set<string>;
-  /** Of its newest offer or use. */
+  /** The time of its newest offer or use. */
   timeMs: number;
   isFreeable: boolean;
 }
@@ -30,7 +30,7 @@ export class FileCache {
     this.#cancelCheck?.();
   }
 
-  /** To be called when the cache may have grown. A device with a disk limit has always-on/disk-limit.ts instead. */
+  /** To be called when the cache may have grown. A device with a disk limit uses features/always-on/disk-limit.ts instead. */
   checkSoon(): void {
     const { platform } = this.#engine;
     if (this.#isStopped || platform.fetchesOnRequest) return;
@@ -86,13 +86,16 @@ export class FileCache {
   /** Whether this device has offered the file in a pool of the person, and no recipient has had it yet. */
   isUnsent({ id, use, wanted }: SharedFile): boolean {
     const { rooms, swarm } = this.#engine;
-    // A released version did not store who has a file.
+    // An earlier version did not store who has a file.
     if (use.isOlderThanCache && !wanted) return swarm.transferFacts(id)?.completeDevices.size === 0;
     const isOpen = (offer: string) => rooms.get(poolOfOffer(offer))?.isMember;
     return [...use.offers].some(([offer, state]) => state === 'unsent' && isOpen(offer));
   }
 
-  /** A part that nobody asked for, and that does not grow, may never become complete. A stopped one is to go on. */
+  /**
+   * A part that nobody asked for, and that does not grow, may never become complete. A part that the person has paused
+   * stays, because its download will go on.
+   */
   #isNeeded(file: SharedFile): boolean {
     const { swarm, isStarting } = this.#engine;
     const { id, use, wanted, complete } = file;

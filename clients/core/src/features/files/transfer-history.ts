@@ -113,7 +113,7 @@ export class OwnTransfers {
     void this.note(room, entryId, { direction, people, bytesPerSecond });
   }
 
-  /** A full store loses the note only. */
+  /** If the store is full, only this note is lost. */
   async note(room: PoolRoom, entryId: Id, facts: Partial<Transfer>): Promise<void> {
     const account = this.#engine.account();
     const entry = room.entry(entryId);

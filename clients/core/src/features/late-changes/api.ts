@@ -5,7 +5,7 @@ import type { Id } from '../../view/entries.ts';
 /** An edit of a text, or a reaction to it. A search for its time finds the text as it is now. */
 export interface LateChange {
   readonly entryId: Id;
-  /** Of the text. */
+  /** When the text was written. */
   readonly timeMs: number;
   /** Omitted for an edit. */
   readonly reaction?: { readonly userId: Id; readonly emoji: string; readonly isOn: boolean };

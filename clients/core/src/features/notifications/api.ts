@@ -34,7 +34,7 @@ export const notifications = {
   actions: {
     /** Which messages of a pool the person is told of, on all their devices. Without `level`, the default counts again. */
     setNotifyLevel: inPool<(poolId: Id, level?: NotifyLevel) => Acted>({ isLocal: true }),
-    /** On all devices of this person. Without `hours` there are none. */
+    /** Sets the quiet hours on all devices of this person. Without `hours` there are none. */
     setQuietHours: onDevice<(hours?: QuietHours) => Acted>(),
     /** The key with which a browser subscribes to Web Push; undefined if these servers send no pushes. */
     pushKey: onDevice<() => Acted<Uint8Array | undefined>>(),

@@ -30,7 +30,7 @@ interface PushEncryption {
   readonly salt: Bytes;
   /** Length after padding; more than that of the message. */
   readonly paddedBytes: number;
-  /** For the example of the RFC. Otherwise each message gets a new key. */
+  /** A fixed key, to test with the example of the RFC. Otherwise each message gets a new key. */
   readonly sender?: CryptoKeyPair;
 }
 

@@ -51,7 +51,7 @@ interface Target {
   readonly member: PersonView;
 }
 
-/** For one pool. */
+/** Sends the pushes of one pool. */
 export class PushSender {
   readonly #engine: EngineContext;
   readonly #poolId: string;

@@ -21,7 +21,7 @@ const MARK_BYTES = 16;
 export class CopyWatch {
   readonly #engine: EngineContext;
   readonly #account: Account;
-  /** Is not stored, so that each copy has its own. */
+  /** The mark is not stored, so that each copy has its own. */
   readonly #mark: Bytes;
   #hasReturned = false;
   #misses = 0;
@@ -51,7 +51,7 @@ export class CopyWatch {
     this.#cancel?.();
   }
 
-  /** For a signal whose sender is this device. */
+  /** Called for a signal whose sender has the id of this device. */
   onSignal(body: Bytes): void {
     if (equalBytes(body, this.#mark)) this.#hasReturned = true;
     else this.#setWarnedRounds(QUIET_ROUNDS);

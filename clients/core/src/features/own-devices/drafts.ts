@@ -49,7 +49,7 @@ export class Drafts {
     const draft = this.#read();
     if (!draft?.text || wasSent(draft.text, draft.version, entries)) return {};
     const reply = this.#values.get('draft', `${this.#pool}.reply`, replyShape);
-    // Released devices change the text alone.
+    // Earlier versions change the text of a draft, and not what it answers.
     const isOfDraft = reply !== undefined && reply.draft === draft.version;
     return { draft: draft.text, ...(isOfDraft && { draftReplyTo: reply.to }) };
   }

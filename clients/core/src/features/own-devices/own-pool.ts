@@ -1,4 +1,4 @@
-// Copies that a person keeps in say('ownPool').
+// Copies that a person keeps in "My devices".
 
 import { MESSAGE_TEXT_BYTES_MAX, utf8 } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';

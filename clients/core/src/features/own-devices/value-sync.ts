@@ -13,7 +13,7 @@ import type { SharedValues } from '../../identity/values/shared-values.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 import { CONTROL_BUFFER_HIGH_BYTES } from '../../records/limits.ts';
 
-/** CBOR's lengths and the version. */
+/** The bytes that a value needs beside its content: CBOR's lengths and the version. */
 const VALUE_OVERHEAD_BYTES = 16;
 
 export interface ValueSyncHost {

@@ -36,7 +36,7 @@ export interface Poll {
 
 declare module '../../view/entries.ts' {
   interface MessageMarks {
-    /** Only a text has one. Its `text` has the question and the numbered options, which is all that released devices show. */
+    /** Only a text has one. Its `text` has the question and the numbered options, which is all that versions without polls show. */
     readonly poll?: Poll;
   }
 }

@@ -7,7 +7,7 @@ import type { Id } from '../../view/entries.ts';
 import type { PoolRules } from '../../view/pool.ts';
 
 export interface InviteView {
-  /** That of its OpenInviteView. */
+  /** The id that the invite has in its OpenInviteView. */
   readonly id: Id;
   readonly link: string;
   readonly expiryMs: number;

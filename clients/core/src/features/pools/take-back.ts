@@ -21,7 +21,7 @@ export async function endMembership(
     const member = room.members.all().get(userId);
     if (member === undefined) return undefined;
     const held = [...member.devices.keys()].reverse().flatMap((id) => room.logs.endsOf(id));
-    // Released devices read the newest statement alone, so it repeats the ends of an earlier membership.
+    // Devices of level 1 read the newest statement alone, so it repeats the ends of an earlier membership.
     const earlier = (room.chainEnds.newest(userId)?.logs ?? []).filter(([incarnation]) => {
       return !held.some(([other]) => equalBytes(other, incarnation));
     });

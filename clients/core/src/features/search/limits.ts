@@ -6,7 +6,7 @@ export const SEARCH_HITS = 50;
 export const SEARCH_WORDS_MAX = 16;
 /** Older records that one search takes from their summaries before it answers. */
 export const SUMMARIZED_PER_SEARCH = 200_000;
-/** The same for records that have no summary yet. */
+/** The limit of one search for records that have no summary yet. */
 export const RECORDS_PER_SEARCH = 5_000;
 /** A jump reads this many messages before and after its target. Each step of scrolling from there reads as many more. */
 export const ENTRIES_PER_JUMP = 100;

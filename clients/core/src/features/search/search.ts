@@ -102,7 +102,7 @@ function filterOf(query: SearchQuery): Filter {
   return { ...query, words: distinct, sinceMs, beforeMs, limit };
 }
 
-/** More than the limit if there are more. */
+/** Returns more hits than the limit if there are more, so that the caller can tell. */
 async function findIn(
   room: PoolRoom,
   index: SearchIndex,
@@ -136,7 +136,7 @@ async function findIn(
   return [...found.values(), ...withNotes, ...entries.privateTexts().filter(isHit)];
 }
 
-/** Those that may match, in pages of one more than the limit. Most searches need the first page only. */
+/** The records that may match, in pages of one more than the limit. Most searches need the first page only. */
 function* pagesOf(
   candidates: readonly Summary[],
   { authors }: PoolRoom,

@@ -166,7 +166,7 @@ function withoutValue(result: ActionResult<unknown>): ActionResult {
   return result.ok ? succeeded() : result;
 }
 
-/** Without a link, the one with which the page was opened. */
+/** If no link is given, this uses the one with which the page was opened. */
 async function acceptInvite(
   engine: EngineContext,
   fragment?: string,

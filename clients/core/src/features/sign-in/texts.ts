@@ -1,4 +1,4 @@
-// The texts for people of signing in.
+// The texts for people about signing in and joining.
 
 import { textsOf } from '../../base/text/wording.ts';
 

@@ -26,7 +26,7 @@ const read = new WeakMap<
   { readonly length: number; readonly history: AccountHistory }
 >();
 
-/** The same object until the chain grows. */
+/** Returns the same object until the chain grows. */
 export function accountHistory(chain: UserChain): AccountHistory {
   const { length } = chain.links;
   const before = read.get(chain);

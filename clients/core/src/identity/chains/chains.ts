@@ -87,7 +87,7 @@ export class Chains {
     return self !== undefined && equalRefs(self, ref);
   }
 
-  /** Without the person's own pool. */
+  /** The pools whose chains are held here, without the person's own. */
   poolRefs(): readonly Ref[] {
     return [...this.#pools.values()].map((chain) => chain.ref);
   }

@@ -24,7 +24,7 @@ export interface DeviceEndings {
 
 const read = new WeakMap<UserChain, DeviceEndings & { readonly length: number }>();
 
-/** The same object until the chain grows. */
+/** Returns the same object until the chain grows. */
 export function deviceEndings(chain: UserChain): DeviceEndings {
   const { length } = chain.links;
   const before = read.get(chain);

@@ -12,7 +12,7 @@ import {
 import type { Clock } from '../../base/ports.ts';
 import type { EngineErrorCode } from '../../base/result.ts';
 import type { NodeConnection } from '../../net/session/node-connection.ts';
-import type { LinkingView } from '../../view/account.ts';
+import type { PairingView } from '../../view/account.ts';
 import { PAIRING_BODIES_MAX, PAIRING_LEAVE_MS } from '../limits.ts';
 
 /** Result of one step: a value, or the error code for the person. */
@@ -39,7 +39,7 @@ export interface PairingHost {
 export class PairingAttempt {
   readonly #host: PairingHost;
   readonly #bodies: PairingBody[] = [];
-  #view: LinkingView | undefined;
+  #view: PairingView | undefined;
   #connection: NodeConnection | undefined;
   #unbind: () => void = () => {};
   #peerArrived = false;
@@ -51,7 +51,7 @@ export class PairingAttempt {
     this.#host = host;
   }
 
-  get view(): LinkingView | undefined {
+  get view(): PairingView | undefined {
     return this.#view;
   }
 
@@ -60,7 +60,7 @@ export class PairingAttempt {
     return this.#failure === 'LINK_CANCELLED';
   }
 
-  show(view: LinkingView): void {
+  show(view: PairingView): void {
     this.#view = view;
     this.#host.changed();
   }

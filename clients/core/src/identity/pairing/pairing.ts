@@ -3,7 +3,7 @@
 import type { ServerFrame } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
 import { failed, succeeded } from '../../base/result.ts';
-import type { LinkingView } from '../../view/account.ts';
+import type { PairingView } from '../../view/account.ts';
 import { type Outcome, PairingAttempt, type PairingHost } from './pairing-attempt.ts';
 
 type PairingFrame = Extract<ServerFrame, { type: 'met' | 'passed' | 'parted' }>;
@@ -18,7 +18,7 @@ export class Pairing {
     this.#host = host;
   }
 
-  get view(): LinkingView | undefined {
+  get view(): PairingView | undefined {
     return this.#attempt?.view;
   }
 

@@ -73,7 +73,7 @@ export class DeviceConnection implements Peer {
   #isHelloReceived = false;
   #earlyFrames: ChannelFrame[] = [];
   #pingsLost = 0;
-  /** Each report builds a new view, which an idle device is spared. */
+  /** The path that was reported last. Each report builds a new view, so an unchanged path is not reported again. */
   #reportedPath = '';
   readonly #timers = new Set<() => void>();
   readonly #recovery: PathRecovery;

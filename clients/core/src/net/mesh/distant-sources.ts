@@ -54,7 +54,7 @@ export class DistantSources {
     return [...this.#askers].flatMap(([device, { relays }]) => [device, ...relays]);
   }
 
-  /** Only a large pool needs questions. */
+  /** Only in a large pool does a device have to ask for sources. */
   setAsking(isAsking: boolean): void {
     if (isAsking) {
       this.#cancelCheck ??= this.#host.platform.clock.after(LOCATE_CHECK_MS, () => this.#check());

@@ -107,7 +107,7 @@ export class Mesh {
   /** This device has begun or ceased to relay for others. */
   onQuotaChanged(): void {
     if (!this.#host.relayQuota.mayRelay) this.#parts.relay.endCircuits();
-    for (const pool of this.#pools.values()) pool.tellLinksSoon();
+    for (const pool of this.#pools.values()) pool.tellNeighboursSoon();
   }
 
   /** Gives relayed connections the new relay credentials before the old ones expire. */

@@ -4,7 +4,7 @@
 import type { Bytes } from '@rockpool/protocol';
 import type { Channel, ChannelEvents } from '../../base/ports.ts';
 
-export type Outlet = Pick<Channel, 'send' | 'bufferedBytes'>;
+export type ChannelWriter = Pick<Channel, 'send' | 'bufferedBytes'>;
 
 export class MovableChannel {
   readonly label: 'control' | 'bulk';
@@ -13,7 +13,7 @@ export class MovableChannel {
   /** Gets the events of the data channel. */
   listener: ChannelEvents;
   /** Takes the frames that are sent. Undefined until the data channel exists. */
-  outlet: Outlet | undefined;
+  outlet: ChannelWriter | undefined;
 
   constructor(label: MovableChannel['label'], handlers: ChannelEvents) {
     this.label = label;

@@ -1,8 +1,8 @@
 // Chooses the devices of one pool with which this one wants to be connected. All ids are hex.
 
 import { FULL_MESH_DEVICES_MAX } from '../limits.ts';
-import type { Links } from './links.ts';
 import type { MeshDevice } from './mesh-host.ts';
+import type { NeighbourMap } from './neighbour-map.ts';
 import { NextReachable } from './next-reachable.ts';
 import type { OnlineDevices } from './online-devices.ts';
 import { type Role, relayTo } from './scores.ts';
@@ -12,7 +12,7 @@ import type { Target } from './target.ts';
 export interface NeighbourChoiceHost {
   readonly self: string;
   readonly online: OnlineDevices;
-  readonly links: Links;
+  readonly neighbourMap: NeighbourMap;
   readonly targets: ReadonlyMap<string, Target>;
   /** A verified, unexpired device of a member. */
   device(id: string): MeshDevice | undefined;
@@ -81,9 +81,9 @@ export class NeighbourChoice {
 
   /** [MESH-5] Devices that the servers do not report, but that this one or a neighbour is connected with. They fill the full mesh. */
   #unreported(named: number): readonly string[] {
-    const { targets, links, online } = this.#host;
+    const { targets, neighbourMap, online } = this.#host;
     const connected = [...targets.values()].flatMap(({ id, peer }) => (peer ? [id] : []));
-    const all = [...new Set([...connected, ...links.heard()])];
+    const all = [...new Set([...connected, ...neighbourMap.heard()])];
     const unreported = all.filter((id) => !online.has(id) && this.#isUsable(id));
     return unreported.slice(0, Math.max(0, FULL_MESH_DEVICES_MAX - 1 - named));
   }
@@ -100,8 +100,8 @@ export class NeighbourChoice {
    * device then begins with the ids after its own, so that not all try the same ones.
    */
   #candidates(): readonly string[] {
-    const { self, online, links, targets, device } = this.#host;
-    const heard = links.heard();
+    const { self, online, neighbourMap, targets, device } = this.#host;
+    const heard = neighbourMap.heard();
     const ids = [...new Set([...online.identified(), ...heard])]
       .filter((id) => this.#counts(id))
       .sort();

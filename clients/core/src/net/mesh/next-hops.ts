@@ -1,7 +1,7 @@
 // Finds the way to devices that are no neighbours. In the skip graph (neighbours.ts) a device is connected to the next
 // ids on both sides, so the neighbour whose id is closest to the target's is a step towards it. All ids are hex. Pure.
 
-/** As many as a number holds exactly. */
+/** As many hex digits as a number holds exactly. */
 const COMPARED_DIGITS = 13;
 
 /** One neighbour for each target. Undefined if no neighbour is closer to one of them than this device is. */

@@ -7,7 +7,7 @@ import type { Channel, ChannelEvents, Clock } from '../../base/ports.ts';
 
 export const PROBE_LABEL = 'probe';
 
-/** Enough to measure steps of 2 percent. */
+/** This many probes measure the loss in steps of 2 percent. */
 const PROBE_COUNT = 50;
 const INTERVAL_MS = 20;
 /** How long to wait for replies after the last probe: longer than any usable round trip. */

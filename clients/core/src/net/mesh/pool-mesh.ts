@@ -14,7 +14,7 @@ import {
 import {
   CIRCUIT_AFTER_LARGE_MS,
   CIRCUIT_AFTER_MS,
-  LINKS_DELAY_MS,
+  NEIGHBOURS_DELAY_MS,
   STRIKES_MAX,
   UNWANTED_CONNECTION_MS,
 } from '../limits.ts';
@@ -22,10 +22,10 @@ import { PoolCircuits } from './circuits/pool-circuits.ts';
 import type { Relay } from './circuits/relay.ts';
 import { DistantSources } from './distant-sources.ts';
 import { knows } from './levels.ts';
-import { Links } from './links.ts';
 import type { MeshHost, MeshSelf } from './mesh-host.ts';
 import type { MinuteLimit } from './minute-limit.ts';
 import { NeighbourChoice } from './neighbour-choice.ts';
+import { NeighbourMap } from './neighbour-map.ts';
 import { OnlineDevices } from './online-devices.ts';
 import type { Peer, PeerHandlers } from './peer.ts';
 import type { RecentIds } from './recent-ids.ts';
@@ -55,7 +55,7 @@ export class PoolMesh {
   readonly #parts: MeshParts;
   readonly #pool: Ref;
   readonly #self: MeshSelf;
-  readonly #links = new Links();
+  readonly #neighbourMap = new NeighbourMap();
   readonly #choice: NeighbourChoice;
   readonly #routes: SignalRoutes;
   readonly #circuits: PoolCircuits;
@@ -63,26 +63,26 @@ export class PoolMesh {
   /** The last `links` frame that each connection got, as a text. */
   readonly #told = new WeakMap<Peer, string>();
   #wanted: ReadonlySet<string> = new Set();
-  #cancelLinks: (() => void) | undefined;
+  #cancelTelling: (() => void) | undefined;
   #cancelUpdate: (() => void) | undefined;
   #isStopped = false;
 
   constructor(parts: MeshParts, pool: Ref, self: MeshSelf) {
     const { mesh, scores } = parts;
-    const [id, links, targets] = [toHex(self.device), this.#links, this.targets];
+    const [id, neighbourMap, targets] = [toHex(self.device), this.#neighbourMap, this.targets];
     const current = (peer?: Peer) => (peer && knows(peer, 'routing') ? peer : undefined);
     this.#parts = parts;
     this.#pool = pool;
     this.#self = self;
     this.online = new OnlineDevices(id);
     this.#choice = new NeighbourChoice({
-      ...{ self: id, online: this.online, links, targets },
+      ...{ self: id, online: this.online, neighbourMap, targets },
       device: (other) => mesh.device(pool, other),
       rests: (other) => scores.of(other).rests('neighbour'),
       hasRested: (other, role) => scores.of(other).penalty(role) >= STRIKES_MAX,
     });
     this.#routes = new SignalRoutes({
-      ...{ self: self.device, links },
+      ...{ self: self.device, neighbourMap },
       peerOf: (other) => current(targets.get(other)?.peer),
       carriersTo: (other) => this.#carriersTo(other),
       isChosen: (other) => this.#choice.has(other),
@@ -93,7 +93,7 @@ export class PoolMesh {
     this.#sources = new DistantSources({
       ...{ platform: mesh.platform, self: self.device },
       peers: () => this.#peers(),
-      mayRelay: (peer) => links.mayRelay(peer),
+      mayRelay: (peer) => neighbourMap.mayRelay(peer),
       stalled: () => mesh.stalledFiles(pool),
       serves: (root) => mesh.servesFile(pool, root),
       onChanged: () => this.update(),
@@ -112,7 +112,7 @@ export class PoolMesh {
 
   stop(): void {
     this.#isStopped = true;
-    this.#cancelLinks?.();
+    this.#cancelTelling?.();
     this.#cancelUpdate?.();
     this.#sources.stop();
     this.closeAll();
@@ -125,7 +125,7 @@ export class PoolMesh {
   /** The servers do not report a device that has lost its socket, although its connections last. */
   isReachable(device: string): boolean {
     const isConnected = this.targets.get(device)?.peer !== undefined;
-    return isConnected || this.online.has(device) || this.#links.heard().has(device);
+    return isConnected || this.online.has(device) || this.#neighbourMap.heard().has(device);
   }
 
   /** [MESH-3] A device that is no neighbour gets messages through those that are. */
@@ -180,7 +180,7 @@ export class PoolMesh {
       this.targets.size === wanted.size && [...wanted].every((id) => this.targets.has(id));
     // Spares are given up once the neighbours are reached.
     if (!isSettled || choice.spares.size > 0) this.#updateLater();
-    this.tellLinksSoon();
+    this.tellNeighboursSoon();
     mesh.onChanged(pool, changed);
   }
 
@@ -210,22 +210,23 @@ export class PoolMesh {
   }
 
   /** Each neighbour gets the list, so a device with more of them combines more changes. */
-  tellLinksSoon(): void {
-    if (this.#isStopped || this.#cancelLinks || this.#peers().length === 0) return;
-    this.#cancelLinks = this.#parts.mesh.platform.clock.after(
-      LINKS_DELAY_MS * this.targets.size,
+  tellNeighboursSoon(): void {
+    if (this.#isStopped || this.#cancelTelling || this.#peers().length === 0) return;
+    this.#cancelTelling = this.#parts.mesh.platform.clock.after(
+      NEIGHBOURS_DELAY_MS * this.targets.size,
       () => {
-        this.#cancelLinks = undefined;
-        this.#tellLinks();
+        this.#cancelTelling = undefined;
+        this.#tellNeighbours();
       },
     );
   }
 
   /** [MESH-1] Other connections are left out: one that fetches a whispered file would show who got the whisper. */
-  #tellLinks(): void {
+  #tellNeighbours(): void {
     const peers = this.#peers();
     const isListed = (peer: Peer) =>
-      peer.through === undefined && (this.#choice.has(peer.device) || this.#links.isWantedBy(peer));
+      peer.through === undefined &&
+      (this.#choice.has(peer.device) || this.#neighbourMap.isWantedBy(peer));
     const ids = peers
       .filter(isListed)
       .map(({ device }) => device)
@@ -257,7 +258,7 @@ export class PoolMesh {
       return circuit.isOpening || (direct.pending !== undefined && isThere);
     }
     // Older versions choose neighbours differently, and do not say which.
-    if (!knows(peer, 'routing') || this.#links.isWantedBy(peer)) target.neededMs = nowMs;
+    if (!knows(peer, 'routing') || this.#neighbourMap.isWantedBy(peer)) target.neededMs = nowMs;
     return nowMs - target.neededMs < UNWANTED_CONNECTION_MS;
   }
 
@@ -271,7 +272,7 @@ export class PoolMesh {
 
   #carriersTo(device: string): readonly Peer[] {
     const kindOf = (id: string) => this.#parts.mesh.device(this.#pool, id)?.kind ?? 'browser';
-    return this.#links.carriersTo(device, kindOf);
+    return this.#neighbourMap.carriersTo(device, kindOf);
   }
 
   #target(id: string): Target | undefined {
@@ -283,7 +284,7 @@ export class PoolMesh {
     const target: Target = new Target({
       ...{ ...this.#parts, pool: this.#pool, self: this.#self, remote, score: scores.of(id) },
       ...{ routes: this.#routes, circuits: this.#circuits },
-      relays: () => this.#carriersTo(id).filter((peer) => this.#links.mayRelay(peer)),
+      relays: () => this.#carriersTo(id).filter((peer) => this.#neighbourMap.mayRelay(peer)),
       onPeer: (peer, head) => this.#onPeer(target, peer, head),
       onChanged: () => this.#onChanged(target),
       onRetry: () => this.update(),
@@ -324,7 +325,7 @@ export class PoolMesh {
       target.neededMs = mesh.platform.clock.nowMs();
     };
     markNeeded();
-    this.tellLinksSoon();
+    this.tellNeighboursSoon();
     return {
       ...handlers,
       onFrame: (frame, via) => {
@@ -349,9 +350,9 @@ export class PoolMesh {
         handlers.onControlDrained();
       },
       onClosed: () => {
-        this.#links.delete(peer);
+        this.#neighbourMap.delete(peer);
         this.#circuits.onPeerClosed(peer);
-        this.tellLinksSoon();
+        this.tellNeighboursSoon();
         handlers.onClosed();
       },
     };
@@ -365,9 +366,9 @@ export class PoolMesh {
       if (!this.#parts[isBrought ? 'broughtLimit' : 'passedLimit'].allows(peer.device)) return true;
     }
     if (frame.type === 'links') {
-      this.#links.set(peer, frame);
+      this.#neighbourMap.set(peer, frame);
       // In a large pool, what neighbours say changes no choice of neighbours.
-      if (this.#choice.isLarge) this.tellLinksSoon();
+      if (this.#choice.isLarge) this.tellNeighboursSoon();
       else this.update();
       this.#offerCircuits();
     } else if (frame.type === 'signal') this.#routes.onFrame(peer, frame);

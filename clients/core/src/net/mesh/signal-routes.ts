@@ -2,7 +2,7 @@
 
 import { type Bytes, type ChannelFrame, SIGNAL_HOPS_MAX, toHex } from '@rockpool/protocol';
 import { RELAY_BUFFER_HIGH_BYTES } from '../limits.ts';
-import type { Links } from './links.ts';
+import type { NeighbourMap } from './neighbour-map.ts';
 import type { Peer } from './peer.ts';
 
 type SignalFrame = Extract<ChannelFrame, { type: 'signal' }>;
@@ -17,7 +17,7 @@ export type Route = 'server' | PeerRoute;
 
 export interface SignalRoutesHost {
   readonly self: Bytes;
-  readonly links: Links;
+  readonly neighbourMap: NeighbourMap;
   /** The connection with a device (hex) of level 2. */
   peerOf(device: string): Peer | undefined;
   /** The neighbours that are connected with a device (hex), the best first. */
@@ -39,7 +39,7 @@ export class SignalRoutes {
 
   /** `unanswered` counts the attempts that got no answer in a row. They take turns among the possible ways. */
   choose(to: Bytes, unanswered: number): Route {
-    const { links, self } = this.#host;
+    const { neighbourMap, self } = this.#host;
     const id = toHex(to);
     const peer = this.#host.peerOf(id);
     const isOnline = this.#host.isServerOnline();
@@ -53,7 +53,7 @@ export class SignalRoutes {
     const turn = isOnline ? Math.floor(unanswered / 2) : unanswered;
     const carrier = carriers[turn % carriers.length];
     // Only the servers know a way for certain to a device that no neighbour has named.
-    const first = carrier ?? (isOnline ? undefined : links.towards(id, [toHex(self), id]));
+    const first = carrier ?? (isOnline ? undefined : neighbourMap.towards(id, [toHex(self), id]));
     return first === undefined ? 'server' : { first, ahead: [to] };
   }
 
@@ -68,7 +68,7 @@ export class SignalRoutes {
   }
 
   onFrame(from: Peer, { passed, ahead, body }: SignalFrame): void {
-    const { self, links } = this.#host;
+    const { self, neighbourMap } = this.#host;
     const passedIds = passed.map(toHex);
     const own = toHex(self);
     if (passedIds.at(-1) !== from.device || passedIds.includes(own)) return;
@@ -78,7 +78,7 @@ export class SignalRoutes {
     if (next === undefined || to === undefined) {
       if (origin) this.#host.onSignal(origin, body, { first: from, ahead: passed.toReversed() });
     } else if (passed.length < SIGNAL_HOPS_MAX) {
-      const hop = this.#host.peerOf(next) ?? links.towards(to, [...passedIds, own]);
+      const hop = this.#host.peerOf(next) ?? neighbourMap.towards(to, [...passedIds, own]);
       if (hop === undefined || hop.controlBufferedBytes > RELAY_BUFFER_HIGH_BYTES) return;
       hop.send({ type: 'signal', passed: [...passed, self], ahead: rest, body });
     }

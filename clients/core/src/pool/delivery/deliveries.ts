@@ -142,7 +142,7 @@ export class Deliveries {
     return authorDevices(logKey).some((target) => isCloser(device, from.device, target));
   }
 
-  /** Only what has grown is passed on. False if nothing has. */
+  /** Takes over the lengths that have grown, and passes only those on. Returns false if none has. */
   #raise(logKey: string, claims: DeliveredLog[2], from?: string): boolean {
     const recipients = this.#host.recipients.all();
     const held = this.#host.lengthOf(logKey);

@@ -63,7 +63,7 @@ export class Recipients {
   ): readonly Delivery[] {
     if (this.all().size === 0) return [];
     const self = own?.devices.find(({ isThis }) => isThis)?.deviceId;
-    // Of an imported log, only other devices can tell.
+    // For an imported log, only other devices can tell what was delivered.
     const written = [...ownMessages(entries)].filter(
       ([logKey]) => this.#members.newestId(deviceOf(logKey)) === self || deliveries.knows(logKey),
     );

@@ -11,7 +11,7 @@ export interface TimeSpan {
   readonly newerMs: number | undefined;
 }
 
-/** Without both ends. */
+/** A span of time that includes neither of its ends. */
 type Bounds = readonly [afterMs: number, beforeMs: number];
 
 export class EarlierEntries {
@@ -49,7 +49,7 @@ export class EarlierEntries {
     this.#changed();
   }
 
-  /** Those before the newest `count` entries of the timeline. Returns the same object until they change. */
+  /** The entries before the newest `count` entries of the timeline. Returns the same object until they change. */
   view(count: number, isShown: (entry: Entry) => boolean): EarlierView | undefined {
     if (this.#shown === undefined) return undefined;
     const timeline = this.#timeline;

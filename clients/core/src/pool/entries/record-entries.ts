@@ -50,7 +50,7 @@ export function whisperEntry(
   return messageEntry(whispered, content);
 }
 
-/** For what a newer version wrote. */
+/** The entry for a record that only a newer version can read. */
 export function unreadableEntry(
   host: RecordEntriesHost,
   record: HeldRecord,
@@ -59,7 +59,7 @@ export function unreadableEntry(
   return base && { entry: { ...base, kind: 'unreadable' } };
 }
 
-/** For a record without a body. */
+/** The entry for a record whose body was deleted. */
 export function retractedEntry(host: RecordEntriesHost, record: HeldRecord): BareEntry | undefined {
   const base = host.isRetracted(record) ? baseOf(host, record) : undefined;
   return base && { entry: { ...base, kind: 'retracted' } };

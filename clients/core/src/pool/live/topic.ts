@@ -39,7 +39,10 @@ export interface LiveHost {
 }
 
 export interface AnnounceOptions {
-  /** For what stays the same for days. It is repeated rarely, and so may count for minutes after its device has gone. */
+  /**
+   * Set for an announcement that stays the same for days. That is repeated rarely, and so may count for minutes after
+   * its device has gone.
+   */
   readonly isLasting?: boolean;
 }
 

@@ -47,7 +47,7 @@ export class Topics {
     }
   }
 
-  /** For connections of level 2. */
+  /** Called for each connection with a device of level 2. */
   addPeer(peer: LivePeer): void {
     const before = this.#peers.get(peer.device);
     if (before !== undefined) this.removePeer(before);

@@ -20,7 +20,7 @@ import type { OpenInviteView } from '../../view/pool.ts';
 
 type MemberEntry = PoolState['members'][number];
 
-export interface MemberDevice extends MeshDevice {
+export interface PoolDevice extends MeshDevice {
   readonly entry: DeviceEntry;
   /** Set if this id has ended, also where `entry` does not say so. */
   readonly ending: Ending | undefined;
@@ -31,7 +31,7 @@ export interface MemberDevice extends MeshDevice {
 export interface Member {
   readonly entry: MemberEntry;
   /** By device id in hex, including expired devices. */
-  readonly devices: ReadonlyMap<string, MemberDevice>;
+  readonly devices: ReadonlyMap<string, PoolDevice>;
 }
 
 type MemberChains = Pick<Chains, 'user' | 'isForked' | 'isNewer'>;
@@ -42,9 +42,9 @@ export class Members {
   /** By user id in hex, in the order of the pool's members. */
   readonly #members = new Map<string, Member>();
   /** Devices of members and former members, whose earlier records stay valid. */
-  readonly #devices = new Map<string, MemberDevice>();
+  readonly #devices = new Map<string, PoolDevice>();
   /** By user id in hex. */
-  readonly #devicesOf = new Map<string, ReadonlyMap<string, MemberDevice>>();
+  readonly #devicesOf = new Map<string, ReadonlyMap<string, PoolDevice>>();
   readonly #unreadChains = new Set<string>();
   readonly #forked = new Set<string>();
   readonly #newer = new Set<string>();
@@ -106,7 +106,7 @@ export class Members {
   }
 
   /** A device of any member or former member, expired or not, by its id in hex. */
-  device(id: string): MemberDevice | undefined {
+  device(id: string): PoolDevice | undefined {
     return this.#devices.get(id);
   }
 
@@ -175,7 +175,7 @@ export class Members {
     return found !== undefined && this.has(found.user) && found.ending?.isShutOut !== true;
   }
 
-  /** Also if only another device has shown the removal. */
+  /** It is also true if only another device, and no node, has shown the removal. */
   isRemoved(id: string): boolean {
     const found = this.#devices.get(id);
     return found === undefined || !this.mayWrite(id) || this.#isSuspended(found.user, id);
@@ -240,14 +240,14 @@ export class Members {
   }
 
   /** The devices of a member or former member. */
-  #readDevices(user: Ref, joinedLastSeq = Infinity): ReadonlyMap<string, MemberDevice> {
+  #readDevices(user: Ref, joinedLastSeq = Infinity): ReadonlyMap<string, PoolDevice> {
     const before = this.#state.former?.filter((member) => equalRefs(member.user, user)) ?? [];
     // Who joined again may have written before the first end, too.
     const joinedSeq = Math.min(joinedLastSeq, ...before.map((member) => member.joinedSeq));
     const chain = this.#chains.user(user);
     const id = toHex(user[1]);
     for (const key of this.#devicesOf.get(id)?.keys() ?? []) this.#devices.delete(key);
-    const devices = new Map<string, MemberDevice>();
+    const devices = new Map<string, PoolDevice>();
     const endings = chain && deviceEndings(chain).ended;
     for (const entry of chain === undefined ? [] : newestState(chain).devices) {
       // [OWN-1] A borrowed computer takes no part in the person's own pool.

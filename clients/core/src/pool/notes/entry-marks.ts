@@ -56,7 +56,7 @@ export class EntryMarks {
   readonly #origins = new Map<string, Origin>();
   /** Entry ids by record id (hex). */
   readonly #entryIds = new Map<string, string>();
-  /** The same by the id that a record had before it was moved. Any member can claim such an id. */
+  /** The entries by the id that their record had before it was moved. Any member can claim such an id. */
   readonly #copies = new Map<string, string>();
   /** By record id (hex). */
   readonly #answered = new Map<string, Answered>();
@@ -85,7 +85,7 @@ export class EntryMarks {
     };
   }
 
-  /** Before the first record is read. */
+  /** Must be called before the first record is read. */
   addMarker(marker: Marker): void {
     this.#markers.push(marker);
     for (const kind of marker.notes) this.#notes.addKind(kind);
@@ -224,7 +224,7 @@ export class EntryMarks {
     return isTextOrFile(entry) && this.#markers.some((marker) => marker.keeps?.(entry));
   }
 
-  /** Those entries, oldest first. Returns the same array until they change. */
+  /** The entries that are kept in memory, oldest first. Returns the same array until they change. */
   kept(): readonly Message[] {
     const entries = [...this.#kept]
       .map((id) => this.#host.window.timeline.find(id))

@@ -39,7 +39,7 @@ export interface Origin {
 export interface NotedMessage {
   readonly entry: Message;
   readonly origin: Origin;
-  /** Of all kinds, the oldest first. A whisper has none. */
+  /** The notes of all kinds about the entry, the oldest first. A whisper has none. */
   readonly notes: readonly Note[];
   /** The newest edit by its author. */
   readonly lastEdit: Note | undefined;
@@ -188,7 +188,7 @@ export function quoteOf(entry: Entry): Quote {
   if (kind === 'retracted') return { entryId, author, kind };
   if (!isTextOrFile(entry)) return {};
   const whole = entry.kind === 'text' ? entry.text : (entry.folder?.name ?? entry.name);
-  // Without half of a surrogate pair at the end.
+  // The quote must not end with half of a surrogate pair.
   const start = whole.slice(0, QUOTE_CHARACTERS_MAX).replace(/\p{Surrogate}$/u, '');
   return { entryId, author, kind: entry.kind, text: start === whole ? whole : `${start}…` };
 }

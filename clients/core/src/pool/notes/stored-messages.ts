@@ -24,7 +24,7 @@ export class StoredMessages {
     this.#host = host;
   }
 
-  /** Those that exist, in any order. `readNotes` adds the notes about record ids (hex) to those in memory. */
+  /** Returns the messages that exist, in any order. `readNotes` adds the notes about record ids (hex) to those in memory. */
   async at(
     entryIds: readonly string[],
     readNotes: (ids: readonly string[]) => Promise<void>,

@@ -1,5 +1,5 @@
 // [CON-4] An invite tells whether the pool hid its history when it was made. Every device has read the invite before it meets
-// the newcomer, while the `setting` comes only from other members. Released nodes and devices refuse a statement with a further
+// the newcomer, while the `setting` comes only from other members. Older nodes and devices refuse a statement with a further
 // field, so the length of the invite's life says it.
 
 import {
@@ -11,7 +11,7 @@ import {
 import type { PoolChain } from '../../identity/chains/held-chain.ts';
 import type { PoolRules } from '../../view/pool.ts';
 
-/** From the statement's `time` to its `expiry`. */
+/** How long an invite lasts, from the statement's `time` to its `expiry`. */
 export const INVITE_LIFE_MS: Readonly<Record<PoolRules['history'], number>> = {
   all: INVITE_LIFE_MAX_MS - EXPIRY_MARGIN_MS,
   sinceJoining: INVITE_LIFE_MAX_MS - 2 * EXPIRY_MARGIN_MS - 1,

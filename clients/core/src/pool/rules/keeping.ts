@@ -1,5 +1,5 @@
 // Which messages this device keeps and passes on: it deletes those that are too old, and sends newcomers no earlier ones
-// if the rules say so. Headers always stay, because they link the logs.
+// if the rules say so. Headers always stay, because they hold the logs together.
 
 import {
   array,
@@ -64,9 +64,9 @@ export class Keeping {
   /** How long this device keeps the pool's messages; 0: as long as the pool does. */
   daysHere = 0;
   readonly #host: KeepingHost;
-  /** By this device's own limit. Never goes back, so that what was deleted is not fetched again. */
+  /** The time before which this device's own limit deletes. It never goes back, so that what was deleted is not fetched again. */
   #hereBeforeMs = 0;
-  /** By either limit. */
+  /** The time before which the pool's limit or this device's deletes. */
   #deletedBeforeMs = 0;
   #pauses = 0;
   #done = new Map<string, number>();
@@ -135,7 +135,7 @@ export class Keeping {
     return this.#hiddenAbsences(device).some((it) => isDuring(it, written));
   }
 
-  /** The same by the rule at its person's joining. The history may have been opened since. */
+  /** Whether the rule hid it from the device when its person joined. The history may have been opened since. */
   wasHiddenFrom(device: string, written: Written): boolean {
     return this.#onceHiddenAbsences(device).some((it) => isDuring(it, written));
   }

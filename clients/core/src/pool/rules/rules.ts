@@ -14,7 +14,7 @@ interface Change {
   readonly poolSeq: number;
   readonly key: TimelineKey;
   readonly rule: Partial<PoolRules>;
-  /** All rules from this change on. */
+  /** All rules as they are after this change. */
   after: PoolRules;
 }
 
@@ -84,7 +84,7 @@ export class Rules {
     return since !== undefined && since.poolSeq < joinedSeq;
   }
 
-  /** The same at the time of joining, whatever was set later. */
+  /** Whether the history was hidden from that member when they joined, whatever was set later. */
   hidHistoryFrom(joinedSeq: number): boolean | undefined {
     const before = this.#changes.filter(({ poolSeq }) => poolSeq < joinedSeq);
     if (!before.some(({ rule }) => rule.history !== undefined)) return undefined;

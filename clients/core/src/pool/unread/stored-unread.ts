@@ -1,4 +1,4 @@
-// The row in which a device keeps the unread messages of a pool, and the counts that released versions kept instead.
+// The row in which a device keeps the unread messages of a pool, and the counts that earlier versions kept instead.
 
 import {
   array,
@@ -30,8 +30,8 @@ const totalShape = map({ v: oneOf(1), unread: uint() });
 /** Log key, count, and the seq after the newest unread entry. */
 const countsShape = array(tuple(text(128), uint(), uint()), RECORD_LOGS_MAX);
 
-/** What a released version has counted. The first release knew only the total. */
-export interface ReleasedCounts {
+/** What an earlier version has counted. The first release knew only the total. */
+export interface FormerCounts {
   readonly total: number;
   readonly byLog: readonly (readonly [logKey: string, count: number, end: number])[];
 }
@@ -45,19 +45,16 @@ export async function loadUnread(store: StorePort, pool: Bytes) {
   const logs = (await read(rowKeys.unreadRuns(pool), rowShape))?.logs ?? [];
   const total = (await read(rowKeys.pool(pool), totalShape))?.unread;
   const byLog = (await read(rowKeys.unread(pool), countsShape)) ?? [];
-  const released: ReleasedCounts | undefined = total === undefined ? undefined : { total, byLog };
-  return { logs: logs.map(([key, runs]) => [key, runs.reduce(withRun, [])] as const), released };
+  const former: FormerCounts | undefined = total === undefined ? undefined : { total, byLog };
+  return { logs: logs.map(([key, runs]) => [key, runs.reduce(withRun, [])] as const), former };
 }
 
 export function unreadRow(logs: readonly (readonly [logKey: string, runs: Runs])[]): Bytes {
   return encodeCbor({ v: 1, logs: logs.map(([key, runs]) => [key, runs.slice(-RUNS_MAX)]) });
 }
 
-/** The entries that released counts stand for: the newest of each log, and of all for the rest. `news` is sorted, oldest first. */
-export function countedEntries(
-  { total, byLog }: ReleasedCounts,
-  news: readonly string[],
-): string[] {
+/** The entries that former counts stand for: the newest of each log, and of all for the rest. `news` is sorted, oldest first. */
+export function countedEntries({ total, byLog }: FormerCounts, news: readonly string[]): string[] {
   const places = news.map(recordPlace);
   const counted = new Set(
     byLog.flatMap(([logKey, count, end]) => {

@@ -10,7 +10,7 @@ import type { Entry } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
 import { type Lengths, type MarkValues, ReadMarks } from './read-marks.ts';
 import { has, type Run, type Runs, sizeOf, withoutRun, withRun } from './runs.ts';
-import { countedEntries, loadUnread, type ReleasedCounts, unreadRow } from './stored-unread.ts';
+import { countedEntries, type FormerCounts, loadUnread, unreadRow } from './stored-unread.ts';
 
 const SAVE_DELAY_MS = 300;
 
@@ -36,9 +36,9 @@ export class UnreadMessages {
   readonly #host: UnreadMessagesHost;
   readonly #marks: ReadMarks;
   readonly #byLog = new Map<string, Runs>();
-  /** Until `migrate` has found their messages. */
-  #released: ReleasedCounts | undefined;
-  #hasReleasedRows = false;
+  /** The counts of an earlier version, until `migrate` has found their messages. */
+  #former: FormerCounts | undefined;
+  #hasFormerRows = false;
   #view: UnreadView | undefined;
   #onScreen = false;
   #cancelSave: (() => void) | undefined;
@@ -51,32 +51,32 @@ export class UnreadMessages {
   /** Returns the same object until something changes. */
   view(): UnreadView {
     this.#view ??= {
-      unread: sizeOf([...this.#byLog.values()].flat()) + (this.#released?.total ?? 0),
+      unread: sizeOf([...this.#byLog.values()].flat()) + (this.#former?.total ?? 0),
       ...(this.#byLog.size > 0 && { unreadRuns: Object.fromEntries(this.#byLog) }),
     };
     return this.#view;
   }
 
   async load(): Promise<void> {
-    const { logs, released } = await loadUnread(this.#host.platform.store, this.#host.pool[1]);
+    const { logs, former } = await loadUnread(this.#host.platform.store, this.#host.pool[1]);
     for (const [logKey, runs] of logs) this.#byLog.set(logKey, runs);
-    this.#released = released;
-    this.#hasReleasedRows = released !== undefined;
+    this.#former = former;
+    this.#hasFormerRows = former !== undefined;
     this.#view = undefined;
     this.onMarksChanged();
   }
 
   get needsMigration(): boolean {
-    return this.#released !== undefined;
+    return this.#former !== undefined;
   }
 
-  /** Turns the counts of a released version into messages. `entries`: those that it has stored, oldest first. */
+  /** Turns the counts of an earlier version into messages. `entries`: those that it has stored, oldest first. */
   migrate(entries: readonly Entry[]): void {
-    const released = this.#released;
-    if (released === undefined) return;
-    this.#forgetReleased();
+    const former = this.#former;
+    if (former === undefined) return;
+    this.#forgetFormer();
     const news = entries.filter(this.#host.isNews).map(({ id }) => id);
-    for (const id of countedEntries(released, news)) this.#add(id);
+    for (const id of countedEntries(former, news)) this.#add(id);
   }
 
   /** A record has arrived, or a whisper was opened. */
@@ -109,7 +109,7 @@ export class UnreadMessages {
   }
 
   markAll(): void {
-    if (this.#released !== undefined) this.#forgetReleased();
+    if (this.#former !== undefined) this.#forgetFormer();
     for (const [logKey, length] of this.#host.lengths()) this.#read(logKey, [0, length]);
     // Whispers are in second logs, and the newest messages may be here before they are stored.
     for (const [logKey, runs] of this.#byLog) this.#read(logKey, [0, runs.at(-1)?.[1] ?? 0]);
@@ -157,8 +157,8 @@ export class UnreadMessages {
     this.#changed();
   }
 
-  #forgetReleased(): void {
-    this.#released = undefined;
+  #forgetFormer(): void {
+    this.#former = undefined;
     this.#changed();
   }
 
@@ -183,8 +183,8 @@ export class UnreadMessages {
       .map(([key, runs]) => [key, withoutRun(runs, [lengthOf(key), Infinity])] as const)
       .filter(([, runs]) => runs.length > 0);
     const writes = [writer.put(rowKeys.unreadRuns(pool), unreadRow(stored))];
-    if (this.#hasReleasedRows && this.#released === undefined) {
-      this.#hasReleasedRows = false;
+    if (this.#hasFormerRows && this.#former === undefined) {
+      this.#hasFormerRows = false;
       for (const key of [rowKeys.pool(pool), rowKeys.unread(pool)]) {
         writes.push(writer.put(key, undefined));
       }

@@ -79,7 +79,7 @@ export class HeldLogs {
     const { length, newest } = log;
     if (from >= Math.min(to, length)) return [];
     if (from === newest?.header.seq) return [newest];
-    const records = await this.#readLinked(log, from, to);
+    const records = await this.#readChained(log, from, to);
     if (from + records.length === Math.min(to, length)) return records;
     await this.#cutAtGap(log);
     if (log.length === length) throw new Error('the store returned different rows for one key');
@@ -120,7 +120,7 @@ export class HeldLogs {
   }
 
   /** Stops before the first record that is missing, or does not continue the one before it. */
-  async #readLinked(log: DeviceLog, from: number, to: number): Promise<readonly HeldRecord[]> {
+  async #readChained(log: DeviceLog, from: number, to: number): Promise<readonly HeldRecord[]> {
     const start = Math.max(0, from - 1);
     const linked: HeldRecord[] = [];
     for (const record of await this.rows.read(
@@ -137,7 +137,7 @@ export class HeldLogs {
   async #cutAtGap(log: DeviceLog): Promise<void> {
     let length = 0;
     for (let read = RECORDS_PER_READ; read === RECORDS_PER_READ; length += read) {
-      read = (await this.#readLinked(log, length, length + RECORDS_PER_READ)).length;
+      read = (await this.#readChained(log, length, length + RECORDS_PER_READ)).length;
     }
     await this.cut(log, length);
     this.#host.onShortened(log);
@@ -214,7 +214,7 @@ export class HeldLogs {
     const sinceMs = await this.rows.readHiddenSince(key);
     if (sinceMs === undefined) return this.write([this.rows.hiddenSinceRow(key, nowMs)]);
     if (nowMs - sinceMs < HIDDEN_RECORDS_KEPT_MS) return;
-    // From the newest, so that an interruption leaves no gap.
+    // The newest records go first, so that an interruption leaves no gap.
     for (let to = length; to > end.count; to -= RECORDS_PER_READ) {
       await this.erase(await this.removalOf(key, Math.max(end.count, to - RECORDS_PER_READ), to));
     }

@@ -50,7 +50,7 @@ export class LogReader {
     return read ?? { from, items: [], recordsRead: 0 };
   }
 
-  /** Those that are held, in any order. */
+  /** Returns the records at these positions that are held, in any order. */
   async readAt(positions: readonly Position[]): Promise<readonly HeldRecord[]> {
     const found = await Promise.all(this.#host.logs.map((log) => log.readAt(positions)));
     return found.flat().map((record) => this.#withoutDeletedBody(record));

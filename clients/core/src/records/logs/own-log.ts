@@ -95,7 +95,7 @@ export class OwnLog {
   }
 
   /**
-   * Released devices refuse records written with a clock that was far ahead, and all later records of that log.
+   * Devices of the first release refuse records written with a clock that was far ahead, and all later records of that log.
    * So once the clock is correct, a new log is started, and records that no other device has are written
    * again there. The others are shown at this time.
    */

@@ -93,7 +93,7 @@ export class PoolLog {
     });
   }
 
-  /** Those that are held. */
+  /** Returns the records at these positions that are held. */
   readAt(positions: readonly Position[], use?: Use): Promise<readonly HeldRecord[]> {
     return this.#reading(() => this.#at(positions), use);
   }
@@ -115,7 +115,10 @@ export class PoolLog {
     return this.#enqueue(async () => {
       const { index } = this.#held;
       const lacksNames = mark === 'state' && !this.isIndexed;
-      return [...(await index.marked(mark)), ...(lacksNames ? await index.releasedNames() : [])];
+      return [
+        ...(await index.marked(mark)),
+        ...(lacksNames ? await index.firstReleaseNames() : []),
+      ];
     });
   }
 

@@ -234,7 +234,10 @@ export class PoolLogs {
     return from + old.length;
   }
 
-  /** Of a withheld message, only the edits go. Other devices cannot tell that a newcomer does not want its other notes. */
+  /**
+   * When a message is withheld, only its edits are withheld with it. Other devices cannot tell that a newcomer does not
+   * want its other notes.
+   */
   #goesWith(message: HeldRecord | undefined, noteKind: string): boolean {
     if (message === undefined) return false;
     return this.#host.isExpired(message) || (noteKind === 'edit' && this.#host.isWithheld(message));

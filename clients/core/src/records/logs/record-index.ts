@@ -47,8 +47,8 @@ const SECOND_MARKS = new Map<string, Mark>([
 const VERSIONS = { first: 7, second: 9 + SECOND_KINDS.size } as const;
 const MARK_ROW = encodeCbor({ v: 1 });
 const ROW_BYTES_MAX = 128;
-const releasedNamesShape = array(vectorEntryShape, 2_000);
-const RELEASED_NAMES_BYTES_MAX = 256 * 1024;
+const firstReleaseNamesShape = array(vectorEntryShape, 2_000);
+const FIRST_RELEASE_NAMES_BYTES_MAX = 256 * 1024;
 
 export function markOf({ header, wire }: HeldRecord): Mark | undefined {
   if (wire.body === undefined) return 'open';
@@ -131,9 +131,9 @@ export class RecordIndex {
   }
 
   /** The records with current names, as the first release noted them. They serve until the index is complete. */
-  async releasedNames(): Promise<readonly Position[]> {
+  async firstReleaseNames(): Promise<readonly Position[]> {
     const row = await this.#store.get(this.#keys.names);
-    const decoded = row && decodeCbor(row, releasedNamesShape, RELEASED_NAMES_BYTES_MAX);
+    const decoded = row && decodeCbor(row, firstReleaseNamesShape, FIRST_RELEASE_NAMES_BYTES_MAX);
     if (!decoded?.ok) return [];
     return decoded.value.map(([device, incarnation, seq]) => [logKeyOf(device, incarnation), seq]);
   }

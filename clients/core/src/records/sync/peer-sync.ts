@@ -59,7 +59,7 @@ export class PeerSync {
   readonly #askedBodies = new Set<string>();
   /** By log: the seq of the first record whose body the device awaits. */
   #awaitedThere: ReadonlyMap<string, number> = new Map();
-  /** The same for this device, as the other one was last told. */
+  /** The bodies that this device awaits, as the other one was last told. */
   #awaitedTold: ReadonlyMap<string, number> = new Map();
   /** Pages that the device asked for, by log: the seq before which they end. */
   readonly #wantedPages = new Map<string, number>();

@@ -62,7 +62,7 @@ const RETRY_REFUSED_MS = 5_000;
 export class PoolSync {
   readonly #host: PoolSyncHost;
   readonly #peers = new Map<Peer, PeerSync>();
-  /** Of devices of level 2. Released ones hold records back for reasons that this device cannot know. */
+  /** This concerns devices of level 2. Those of level 1 hold records back for reasons that this device cannot know. */
   readonly #silences = new Map<Peer, SilenceWatch>();
   readonly #pages: EarlyPages;
   readonly #wanted: WantedLogs;

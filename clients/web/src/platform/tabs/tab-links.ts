@@ -56,12 +56,12 @@ export class GuestTab extends Guest {
   check(): boolean {
     if (this.view() === undefined) return ++this.#checksWithoutView <= CHECKS_WITHOUT_VIEW_MAX;
     // The call only tests the link, which closes itself if the other tab has gone.
-    this.link.call('ping').catch(() => {});
-    return !this.link.isClosed;
+    this.rpc.call('ping').catch(() => {});
+    return !this.rpc.isClosed;
   }
 
   asFile(name: string) {
-    return this.link.call('asFile', name) as Promise<File | undefined>;
+    return this.rpc.call('asFile', name) as Promise<File | undefined>;
   }
 
   override close(): void {

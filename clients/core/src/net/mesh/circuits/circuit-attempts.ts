@@ -39,7 +39,7 @@ export class CircuitAttempts {
   active: Circuit | undefined;
   readonly #host: CircuitAttemptsHost;
   readonly #suspects: Suspects;
-  /** All that are not closed, with the time at which they began. */
+  /** All circuits that are not closed, with the time at which they began. */
   readonly #all = new Map<Circuit, { readonly sinceMs: number; readonly isOwn: boolean }>();
   /** Failed circuits in a row, by relay (hex). */
   readonly #failures = new Map<string, number>();

@@ -68,7 +68,7 @@ export class Circuit implements Peer {
   /** Pings since the last sign of progress on each lane. */
   readonly #silentPings: Record<Lane, number> = { control: 0, bulk: 0 };
   #bulkFramesAnnounced = 0;
-  /** On the control lane, since the last ping. */
+  /** The bytes that have moved on the control lane since the last ping. */
   #movedBytes = 0;
   #hasBulkMoved = false;
   /** Pings in a row before which a bulk frame has come. */
@@ -232,7 +232,7 @@ export class Circuit implements Peer {
     else if (decoded.code !== 'PROTOCOL_UNKNOWN_FRAME') this.close();
   }
 
-  /** On a slow link, pings wait behind a long history. Then its progress counts as their answer. */
+  /** On a slow connection, pings wait behind a long history. Then its progress counts as their answer. */
   #onBacklogMoved(bytes: number): void {
     this.#movedBytes += bytes;
     if (this.#movedBytes >= PROGRESS_BYTES) this.#silentPings.control = 0;
@@ -263,7 +263,7 @@ export class Circuit implements Peer {
     if (this.#isClosed) return;
     const silent = this.#silentPings;
     this.#movedBytes = 0;
-    // An agent has one queue for all channels, so on a slow link pings wait behind blocks. Those then come steadily, whereas
+    // An agent has one queue for all channels, so on a slow connection pings wait behind blocks. Those then come steadily, whereas
     // a relay that delays the requests causes pauses.
     this.#busyPings = this.#hasBulkMoved ? this.#busyPings + 1 : 0;
     this.#hasBulkMoved = false;

@@ -21,7 +21,7 @@ export interface PoolCircuitsHost {
 
 export class PoolCircuits {
   readonly #host: PoolCircuitsHost;
-  /** Those that end here, by id in hex. */
+  /** The circuits that end here, by id in hex. */
   readonly #circuits = new Map<string, Circuit>();
 
   constructor(host: PoolCircuitsHost) {

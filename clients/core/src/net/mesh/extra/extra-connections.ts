@@ -4,7 +4,6 @@ import type { Bytes } from '@rockpool/protocol';
 import { readExtraSignal } from '@rockpool/protocol/extra';
 import type { PathMeasurement } from '../../../base/network/measurement.ts';
 import type { FileConnection, Peer } from '../peer.ts';
-import type { Direct } from './direct.ts';
 import type { ExtraHost, ExtraParts } from './extra-host.ts';
 import {
   EXTRA_RETRY_MS,
@@ -14,6 +13,7 @@ import {
 } from './limits.ts';
 import { Parallel } from './parallel.ts';
 import { signalSender } from './signal-sender.ts';
+import type { TlsSockets } from './tls-sockets.ts';
 
 export async function loadExtraConnections(
   peer: Peer,
@@ -21,14 +21,14 @@ export async function loadExtraConnections(
 ): Promise<ExtraConnections> {
   const host: ExtraHost = { ...parts, sendSignal: signalSender(parts.platform.clock, peer) };
   const port = parts.isBetweenPrograms ? parts.platform.direct : undefined;
-  const direct = port && new (await import('./direct.ts')).Direct(host, port);
-  return new ExtraConnections(peer, host, direct);
+  const tls = port && new (await import('./tls-sockets.ts')).TlsSockets(host, port);
+  return new ExtraConnections(peer, host, tls);
 }
 
 export class ExtraConnections {
   readonly #peer: Peer;
   readonly #host: ExtraHost;
-  readonly #direct: Direct | undefined;
+  readonly #tls: TlsSockets | undefined;
   readonly #parallel: Parallel;
   #attemptMs = Number.NEGATIVE_INFINITY;
   /** The shortest one seen: a transfer fills queues, which makes a short path seem long. */
@@ -38,34 +38,34 @@ export class ExtraConnections {
   #isClosed = false;
   #cancelMove = () => {};
 
-  constructor(peer: Peer, host: ExtraHost, direct: Direct | undefined) {
+  constructor(peer: Peer, host: ExtraHost, tls: TlsSockets | undefined) {
     this.#peer = peer;
     this.#host = host;
-    this.#direct = direct;
+    this.#tls = tls;
     this.#parallel = new Parallel(host);
   }
 
   /** The connections on which blocks should be requested now. */
   get preferred(): readonly FileConnection[] {
-    return this.#direct?.hasMoved ? [this.#peer] : [this.#peer, ...this.#parallel.connections];
+    return this.#tls?.hasMoved ? [this.#peer] : [this.#peer, ...this.#parallel.connections];
   }
 
   /** Tries to move the first connection to TLS, and again after growing pauses. */
   move(pauseMs = EXTRA_RETRY_MS): void {
-    if (this.#isClosed || this.#direct?.hasMoved) return;
+    if (this.#isClosed || this.#tls?.hasMoved) return;
     const again = () => this.move(Math.min(4 * pauseMs, MOVE_PAUSE_MAX_MS));
     this.#cancelMove = this.#host.platform.clock.after(pauseMs, again);
-    this.#ifAllowed((path) => this.#direct?.open(path));
+    this.#ifAllowed((path) => this.#tls?.open(path));
   }
 
   /** Many blocks are to be fetched. May be called for each of them. */
   open(): void {
     const nowMs = this.#host.platform.clock.nowMs();
     const isRecent = Math.abs(nowMs - this.#attemptMs) < EXTRA_RETRY_MS;
-    if (isRecent || this.#direct?.hasMoved) return;
+    if (isRecent || this.#tls?.hasMoved) return;
     this.#attemptMs = nowMs;
     this.#ifAllowed((path) => {
-      this.#direct?.open(path);
+      this.#tls?.open(path);
       const isLong = this.#roundTripMs >= LONG_ROUND_TRIP_MS;
       if (isLong && Number.isFinite(this.#roundTripMs)) this.#parallel.open();
     });
@@ -76,7 +76,7 @@ export class ExtraConnections {
     if (!signal.ok) return;
     const { value } = signal;
     this.#ifAllowed((path) => {
-      if (value.type === 'direct') this.#direct?.onSignal(value, path);
+      if (value.type === 'direct') this.#tls?.onSignal(value, path);
       else this.#parallel.onSignal(value);
     });
   }
@@ -84,7 +84,7 @@ export class ExtraConnections {
   close(): void {
     this.#isClosed = true;
     this.#cancelMove();
-    this.#direct?.close();
+    this.#tls?.close();
     this.#parallel.close();
   }
 
@@ -101,7 +101,7 @@ export class ExtraConnections {
       }
       const isAllowed = path.relayed === false && this.#host.paths()?.relayOnly === false;
       const isOpen = !this.#isClosed && this.#peer.bulkOpen;
-      if (isAllowed && isOpen && !this.#direct?.hasMoved) step(path);
+      if (isAllowed && isOpen && !this.#tls?.hasMoved) step(path);
     };
     // The first connection carries the transfer if the platform refuses a step.
     this.#steps = this.#steps.then(run).catch(() => {});

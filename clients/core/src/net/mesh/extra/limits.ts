@@ -2,7 +2,7 @@
 
 /** WebRTC connections beside the first one. */
 export const PARALLEL_CONNECTIONS_MAX = 3;
-/** The same with all devices together. Browsers allow a page a few hundred. */
+/** The parallel connections with all devices together. Browsers allow a page a few hundred. */
 export const PARALLEL_CONNECTIONS_TOTAL_MAX = 24;
 /** From this round trip on, one connection loses much of its rate with each lost packet. */
 export const LONG_ROUND_TRIP_MS = 40;
@@ -22,7 +22,7 @@ export const SIGNAL_BATCH_MS = 20;
 export const SIGNAL_BATCH_MAX = 32;
 export const SIGNAL_BATCH_BYTES = 32 * 1024;
 /** Sockets of one attempt whose other end has the key. Each side dials two. */
-export const DIRECT_SOCKETS_MAX = 6;
+export const TLS_SOCKETS_MAX = 6;
 /** A device starts at most this many moves to TLS per period and network, because the path may keep cutting the sockets. */
 export const MOVES_MAX = 3;
 export const MOVES_PERIOD_MS = 10 * 60_000;

@@ -3,11 +3,11 @@
 
 import { type Bytes, CHANNEL_FRAME_BYTES_MAX } from '@rockpool/protocol';
 import type { PathMeasurement } from '../../../base/network/measurement.ts';
-import type { MovableChannel, Outlet } from '../movable-channel.ts';
-import type { Stream } from './direct-stream.ts';
+import type { ChannelWriter, MovableChannel } from '../movable-channel.ts';
 import type { ExtraHost } from './extra-host.ts';
 import { StallWatch } from './stall-watch.ts';
 import { STREAM_KIND } from './stream-frames.ts';
+import type { Stream } from './tls-stream.ts';
 
 /** No valid frame is one byte long. A device that expects no mark takes it for a bad frame, and closes. */
 const END_MARK = Uint8Array.of(0xff);
@@ -117,7 +117,7 @@ interface ChannelMoveEvents {
   onClosed(label: MovableChannel['label']): void;
 }
 
-class ChannelMove implements Outlet {
+class ChannelMove implements ChannelWriter {
   /** The other side's mark has come. */
   hasEnded = false;
   /** The other side has read this side's mark. */

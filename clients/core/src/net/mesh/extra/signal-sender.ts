@@ -16,7 +16,7 @@ export function signalSender(clock: Clock, peer: Peer): (signal: ExtraSignal) =>
     waiting.push(encodeCbor(signal));
     const bytes = waiting.reduce((sum, { length }) => sum + length, 0);
     const isFull = waiting.length >= SIGNAL_BATCH_MAX || bytes >= SIGNAL_BATCH_BYTES;
-    // A direct connection needs only one signal from each side.
+    // A TLS connection needs only one signal from each side.
     if (isFull || signal.type === 'direct') flush();
     else if (waiting.length === 1) clock.after(SIGNAL_BATCH_MS, flush);
   };

@@ -3,9 +3,9 @@
 
 import type { Bytes } from '@rockpool/protocol';
 import type { Clock } from '../../../base/ports.ts';
-import type { Stream } from './direct-stream.ts';
 import { EXTRA_PING_MS, EXTRA_SILENCE_MS } from './limits.ts';
 import { STREAM_KIND } from './stream-frames.ts';
+import type { Stream } from './tls-stream.ts';
 
 const COUNT_MODULUS = 2 ** 16;
 /** About as long as the control channel may be silent. */

@@ -1,4 +1,4 @@
-// [EXT-5] Frames in the byte stream of a direct connection: kind (u8), length (u24, big-endian), content.
+// [EXT-5] Frames in the byte stream of a TLS connection: kind (u8), length (u24, big-endian), content.
 
 import { type Bytes, CHANNEL_FRAME_BYTES_MAX } from '@rockpool/protocol';
 

@@ -6,7 +6,7 @@ import { isPlainObject } from './patch.ts';
 export type Callable = (...args: unknown[]) => unknown;
 
 /** Carries copies of values to the other side, in order. */
-export interface Channel {
+export interface RpcChannel {
   post(packet: Packet): void;
   listen(receive: (packet: Packet) => void): void;
   close(): void;
@@ -27,8 +27,8 @@ type Message =
 const PASSED = 'rockpool-passed-function';
 const CLOSED = 'the other side does not answer any more';
 
-export class Link {
-  readonly #channel: Channel;
+export class Rpc {
+  readonly #channel: RpcChannel;
   readonly #functions: Map<string | number, Callable>;
   readonly #waiting = new Map<number, PromiseWithResolvers<unknown>>();
   readonly #unused = new FinalizationRegistry<number>((release) => this.#post({ release }));
@@ -38,7 +38,7 @@ export class Link {
   #isClosed = false;
 
   /** Chromium drops the messages for a page that is paused, so they are numbered, and both sides close when one is missing. */
-  constructor(channel: Channel, offered: Readonly<Record<string, Callable>>) {
+  constructor(channel: RpcChannel, offered: Readonly<Record<string, Callable>>) {
     this.#functions = new Map(Object.entries(offered));
     this.#channel = channel;
     channel.listen(([number, message]) => {
@@ -52,7 +52,7 @@ export class Link {
     return this.#isClosed;
   }
 
-  /** Rejects if the function throws, or if the link is closed before it returns. */
+  /** Rejects if the function throws, or if the channel is closed before it returns. */
   async call(target: string | number, ...args: unknown[]): Promise<unknown> {
     if (this.#isClosed) throw new Error(CLOSED);
     const call = ++this.#lastNumber;
@@ -82,7 +82,7 @@ export class Link {
       const waiting = this.#waiting.get(message.answer);
       if ('error' in message) waiting?.reject(new Error(message.error));
       else waiting?.resolve(this.#unpack(message.value));
-      // Last, so that `close` rejects the call if the answer cannot be read.
+      // This comes last, so that `close` rejects the call if the answer cannot be read.
       return void this.#waiting.delete(message.answer);
     }
     try {

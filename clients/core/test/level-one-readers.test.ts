@@ -15,7 +15,7 @@ import {
 import { createTestPerson } from '@rockpool/protocol/testing';
 import t from 'tap';
 import { newestState } from '../src/identity/chains/held-chain.ts';
-import { releasedPoolLinks, releasedUserLinks } from '../src/pool/members/released-readers.ts';
+import { levelOnePoolLinks, levelOneUserLinks } from '../src/pool/members/level-one-readers.ts';
 import { type TestClient, TestWorld, twoInAPool } from '../testing/index.ts';
 
 /** Adds a link of a later kind to the pool's chain at the nodes, and on those devices that know the kind. */
@@ -50,17 +50,17 @@ t.test('[REC-8] the released part of a chain ends before the first later link', 
   const { chains } = a.engine;
   const pool = chains.pool(a.room.ref)!;
   const all = () => Number.MAX_SAFE_INTEGER;
-  t.equal(releasedPoolLinks(pool, all), pool.links.length);
+  t.equal(levelOnePoolLinks(pool, all), pool.links.length);
   const joined = peekPoolStatement(pool.links.at(-1)!.envelope);
   if (!joined.ok) throw new Error(joined.detail);
   const { user, head } = joined.value.author;
-  t.equal(releasedUserLinks(chains.user(user)!), head[0] + 1);
-  const withoutJoin = releasedPoolLinks(pool, (of) => (toHex(of[1]) === toHex(user[1]) ? 0 : 9));
+  t.equal(levelOneUserLinks(chains.user(user)!), head[0] + 1);
+  const withoutJoin = levelOnePoolLinks(pool, (of) => (toHex(of[1]) === toHex(user[1]) ? 0 : 9));
   t.equal(withoutJoin, pool.links.length - 1, 'its author cites an own link of a later kind');
   const before = pool.links.length;
   await addLaterLink(world, [a]);
-  t.equal(releasedPoolLinks(pool, all), before);
-  t.equal(releasedPoolLinks(pool, all, before), before);
+  t.equal(levelOnePoolLinks(pool, all), before);
+  t.equal(levelOnePoolLinks(pool, all, before), before);
   for (const client of [a, b]) await client.stop();
 });
 
@@ -152,5 +152,5 @@ t.test('the first release stops at a sign-in under a later host name', async (t)
     person.append(person.deviceAdd({ origin }).envelope);
     states.push(person.state);
   }
-  t.equal(releasedUserLinks({ ref: person.ref, links: [...person.links], states }), 2);
+  t.equal(levelOneUserLinks({ ref: person.ref, links: [...person.links], states }), 2);
 });

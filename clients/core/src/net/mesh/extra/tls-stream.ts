@@ -2,7 +2,7 @@
 
 import type { Bytes } from '@rockpool/protocol';
 import { directSignInput } from '@rockpool/protocol/extra';
-import type { DirectSocket } from '../../../base/ports.ts';
+import type { TlsSocket } from '../../../base/ports.ts';
 import type { ExtraHost } from './extra-host.ts';
 import { STREAM_KIND, StreamReader, streamHeader } from './stream-frames.ts';
 
@@ -20,21 +20,21 @@ export interface StreamEvents {
   onClosed?(): void;
 }
 
-export type Stream = Omit<DirectStream, 'isVerified'>;
+export type Stream = Omit<TlsStream, 'isVerified'>;
 
-export class DirectStream {
+export class TlsStream {
   events: StreamEvents;
   bytesSent = 0;
   bytesReceived = 0;
   readonly #host: ExtraHost;
-  readonly #socket: DirectSocket;
+  readonly #socket: TlsSocket;
   readonly #role: Role;
   readonly #signed: Promise<void>;
   /** The other device may send one frame while its signature is verified. Then it waits for the answer. */
   #early: readonly [kind: number, content: Bytes] | undefined;
   #state: 'new' | 'verifying' | 'verified' | 'closed' = 'new';
 
-  constructor(host: ExtraHost, socket: DirectSocket, role: Role, events: StreamEvents) {
+  constructor(host: ExtraHost, socket: TlsSocket, role: Role, events: StreamEvents) {
     this.#host = host;
     this.#socket = socket;
     this.#role = role;

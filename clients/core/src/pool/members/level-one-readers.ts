@@ -14,23 +14,23 @@ import {
 import type { Chains } from '../../identity/chains/chains.ts';
 import { headOf, type PoolChain, type UserChain } from '../../identity/chains/held-chain.ts';
 import type { DeviceLog } from '../../records/logs/device-log.ts';
-import type { MemberDevice } from './members.ts';
+import type { PoolDevice } from './members.ts';
 
 /** Number of links at the start of a user's chain that the first release can verify, counting on from `known`. */
-export function releasedUserLinks({ links, states: [first] }: UserChain, known = 0): number {
+export function levelOneUserLinks({ links, states: [first] }: UserChain, known = 0): number {
   // Passkeys do not change within the links that it knows.
   const isKnown = (signature: Signature) =>
     signature.by === 'passkey'
       ? first !== undefined && isOriginListed(first, signature)
       : signature.by !== 'recovery';
-  const isReleased = (envelope: Bytes) => {
+  const isOfLevelOne = (envelope: Bytes) => {
     const peeked = peekUserStatement(envelope);
     if (!peeked.ok || !peeked.value.envelope.sigs.every(isKnown)) return false;
     const { kind } = peeked.value.statement;
     return kind === 'user.genesis' || kind === 'device.add';
   };
   let count = known;
-  for (let link = links[count]; link && isReleased(link.envelope); link = links[count]) count++;
+  for (let link = links[count]; link && isOfLevelOne(link.envelope); link = links[count]) count++;
   return count;
 }
 
@@ -38,12 +38,12 @@ export function releasedUserLinks({ links, states: [first] }: UserChain, known =
  * Number of links at the start of a pool's chain that the first release can verify, counting on from `known`: those
  * before the first one of a later kind, or by an author who cites an own link that it cannot verify.
  */
-export function releasedPoolLinks(
+export function levelOnePoolLinks(
   { links }: PoolChain,
   userLinks: (user: Ref) => number,
   known = 0,
 ): number {
-  const isReleased = (envelope: Bytes) => {
+  const isOfLevelOne = (envelope: Bytes) => {
     const peeked = peekPoolStatement(envelope);
     if (!peeked.ok) return false;
     const { statement, author } = peeked.value;
@@ -54,12 +54,12 @@ export function releasedPoolLinks(
     return isKnownKind && author.head[0] < userLinks(author.user);
   };
   let count = known;
-  for (let link = links[count]; link && isReleased(link.envelope); link = links[count]) count++;
+  for (let link = links[count]; link && isOfLevelOne(link.envelope); link = links[count]) count++;
   return count;
 }
 
 /** Counts on from earlier results, because chains only grow. */
-export class ReleasedReaders {
+export class LevelOneReaders {
   readonly #chains: Pick<Chains, 'pool' | 'user'>;
   readonly #pool: Ref;
   readonly #userLinks = new Map<string, number>();
@@ -74,14 +74,14 @@ export class ReleasedReaders {
   head(joinedSeq = 0): Head {
     const chain = this.#chains.pool(this.#pool);
     if (chain !== undefined) {
-      this.#poolLinks = releasedPoolLinks(chain, (user) => this.#linksOf(user), this.#poolLinks);
+      this.#poolLinks = levelOnePoolLinks(chain, (user) => this.#linksOf(user), this.#poolLinks);
     }
     const state = chain?.states[Math.max(this.#poolLinks - 1, joinedSeq)];
     return state === undefined ? [0, this.#pool[1]] : headOf(state);
   }
 
   /** Whether they can verify this log of the device. Who joined again cites the new join in it. */
-  canRead({ poolSeq }: DeviceLog, { joinedSeq, entry, user }: MemberDevice): boolean {
+  canRead({ poolSeq }: DeviceLog, { joinedSeq, entry, user }: PoolDevice): boolean {
     const isCitedKnown = Math.max(joinedSeq, poolSeq) <= this.head()[0];
     return isCitedKnown && entry.addedSeq < this.#linksOf(user);
   }
@@ -89,7 +89,7 @@ export class ReleasedReaders {
   #linksOf(user: Ref): number {
     const id = toHex(user[1]);
     const chain = this.#chains.user(user);
-    const count = chain === undefined ? 0 : releasedUserLinks(chain, this.#userLinks.get(id));
+    const count = chain === undefined ? 0 : levelOneUserLinks(chain, this.#userLinks.get(id));
     this.#userLinks.set(id, count);
     return count;
   }

@@ -7,7 +7,7 @@ import { isCloser } from './next-hops.ts';
 import type { Peer } from './peer.ts';
 import { relayTo } from './scores.ts';
 
-interface Said {
+interface NeighbourReport {
   readonly devices: ReadonlySet<string>;
   readonly relays: boolean;
   readonly wants: boolean;
@@ -24,26 +24,30 @@ const STRIKE_COST_MS = 1_000;
 /** A relay that is itself reached through a TURN server uses the operator's bandwidth too. */
 const TURN_COST_MS = 200;
 
-export class Links {
-  readonly #said = new Map<Peer, Said>();
+export class NeighbourMap {
+  readonly #reports = new Map<Peer, NeighbourReport>();
 
   set(peer: Peer, { devices, relays, wants }: Extract<ChannelFrame, { type: 'links' }>): void {
-    const said = { devices: new Set(devices.map(toHex)), relays: relays === 1, wants: wants === 1 };
-    this.#said.set(peer, said);
+    const report = {
+      devices: new Set(devices.map(toHex)),
+      relays: relays === 1,
+      wants: wants === 1,
+    };
+    this.#reports.set(peer, report);
   }
 
   delete(peer: Peer): void {
-    this.#said.delete(peer);
+    this.#reports.delete(peer);
   }
 
   /** Whether that device has chosen this one as a neighbour. */
   isWantedBy(peer: Peer): boolean {
-    return this.#said.get(peer)?.wants === true;
+    return this.#reports.get(peer)?.wants === true;
   }
 
   /** The devices with which some neighbour is connected. */
   heard(): ReadonlySet<string> {
-    return new Set([...this.#said.values()].flatMap(({ devices }) => [...devices]));
+    return new Set([...this.#reports.values()].flatMap(({ devices }) => [...devices]));
   }
 
   /** The neighbours that are connected with a device, the best first. */
@@ -54,13 +58,13 @@ export class Links {
       (peer.relayed ? TURN_COST_MS : 0) +
       (peer.score?.penalty(relayTo(device)) ?? 0) * STRIKE_COST_MS;
     return this.#usableTo(device)
-      .filter((peer) => this.#said.get(peer)?.devices.has(device))
+      .filter((peer) => this.#reports.get(peer)?.devices.has(device))
       .sort((a, b) => cost(a) - cost(b));
   }
 
   /** [CIR-1] A circuit needs a direct connection on both sides of its relay. */
   mayRelay(peer: Peer): boolean {
-    return peer.through === undefined && peer.bulkOpen && this.#said.get(peer)?.relays === true;
+    return peer.through === undefined && peer.bulkOpen && this.#reports.get(peer)?.relays === true;
   }
 
   /**
@@ -71,7 +75,7 @@ export class Links {
     let best: { peer: Peer; device: string } | undefined;
     for (const peer of this.#usableTo(target)) {
       if (passed.includes(peer.device)) continue;
-      for (const device of [peer.device, ...(this.#said.get(peer)?.devices ?? [])]) {
+      for (const device of [peer.device, ...(this.#reports.get(peer)?.devices ?? [])]) {
         if (passed.includes(device)) continue;
         if (best === undefined || isCloser(device, best.device, target)) best = { peer, device };
       }
@@ -80,6 +84,6 @@ export class Links {
   }
 
   #usableTo(device: string): readonly Peer[] {
-    return [...this.#said.keys()].filter((peer) => peer.score?.rests(relayTo(device)) !== true);
+    return [...this.#reports.keys()].filter((peer) => peer.score?.rests(relayTo(device)) !== true);
   }
 }

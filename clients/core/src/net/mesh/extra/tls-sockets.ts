@@ -4,12 +4,12 @@
 import type { Bytes } from '@rockpool/protocol';
 import { DIRECT_KEY_BYTES, type ExtraSignal } from '@rockpool/protocol/extra';
 import type { PathMeasurement } from '../../../base/network/measurement.ts';
-import type { DirectPort, DirectSocket } from '../../../base/ports.ts';
-import { DirectStream, type Role } from './direct-stream.ts';
+import type { TlsPort, TlsSocket } from '../../../base/ports.ts';
 import type { ExtraHost } from './extra-host.ts';
-import { DIRECT_SOCKETS_MAX, EXTRA_OPEN_TIMEOUT_MS, MOVES_MAX, MOVES_PERIOD_MS } from './limits.ts';
+import { EXTRA_OPEN_TIMEOUT_MS, MOVES_MAX, MOVES_PERIOD_MS, TLS_SOCKETS_MAX } from './limits.ts';
 import { Move } from './move.ts';
 import { STREAM_KIND } from './stream-frames.ts';
+import { type Role, TlsStream } from './tls-stream.ts';
 
 /** Fills several packets, so that a path which drops large ones is noticed while WebRTC is still in use. */
 const CHOICE_BYTES = 4096;
@@ -17,24 +17,24 @@ const CHOICE_BYTES = 4096;
 interface Attempt {
   readonly remoteAddress: string;
   readonly path: PathMeasurement;
-  readonly streams: DirectStream[];
+  readonly streams: TlsStream[];
   /** The stream of each channel by its number, as this device has chosen it. */
-  offered: readonly DirectStream[];
-  /** The same, as the other device has named it. */
-  readonly named: Map<number, DirectStream>;
+  offered: readonly TlsStream[];
+  /** The stream of each channel, as the other device has named it. */
+  readonly named: Map<number, TlsStream>;
   /** Functions that stop the timer, the listening and the dialling. */
   readonly stops: (() => void)[];
   hasDialled: boolean;
 }
 
-export class Direct {
+export class TlsSockets {
   readonly #host: ExtraHost;
-  readonly #port: DirectPort;
+  readonly #port: TlsPort;
   #attempt: Attempt | undefined;
   #move: Move | undefined;
   #lastAnswerMs = Number.NEGATIVE_INFINITY;
 
-  constructor(host: ExtraHost, port: DirectPort) {
+  constructor(host: ExtraHost, port: TlsPort) {
     this.#host = host;
     this.#port = port;
   }
@@ -86,7 +86,7 @@ export class Direct {
   }
 
   async #listen(attempt: Attempt, key: Bytes): Promise<void> {
-    const onSocket = (socket: DirectSocket) => this.#add(attempt, socket, 'server');
+    const onSocket = (socket: TlsSocket) => this.#add(attempt, socket, 'server');
     const listener = await this.#port.listen(key, onSocket);
     if (this.#attempt !== attempt) return listener?.close();
     if (listener === undefined) return this.#host.sendSignal({ type: 'direct' });
@@ -94,12 +94,12 @@ export class Direct {
     this.#host.sendSignal({ type: 'direct', port: listener.port, key });
   }
 
-  #add(attempt: Attempt, socket: DirectSocket, role: Role): void {
-    if (this.#attempt !== attempt || attempt.streams.length >= DIRECT_SOCKETS_MAX) {
+  #add(attempt: Attempt, socket: TlsSocket, role: Role): void {
+    if (this.#attempt !== attempt || attempt.streams.length >= TLS_SOCKETS_MAX) {
       socket.close();
       return;
     }
-    const stream: DirectStream = new DirectStream(this.#host, socket, role, {
+    const stream: TlsStream = new TlsStream(this.#host, socket, role, {
       onVerified: () => this.#offer(attempt),
       onFrame: (kind, [channel = -1]) => {
         if (kind !== STREAM_KIND.choice || !this.#onChoice(attempt, stream, channel))
@@ -120,7 +120,7 @@ export class Direct {
   }
 
   /** False if the other device may not name this stream for this channel. */
-  #onChoice(attempt: Attempt, stream: DirectStream, channel: number): boolean {
+  #onChoice(attempt: Attempt, stream: TlsStream, channel: number): boolean {
     const { parties, channels } = this.#host;
     const { named, offered, path } = attempt;
     const isNew = !named.has(channel) && ![...named.values()].includes(stream);
@@ -135,13 +135,13 @@ export class Direct {
     return true;
   }
 
-  #onBegun(streams: readonly DirectStream[]): void {
+  #onBegun(streams: readonly TlsStream[]): void {
     const { movedMs, platform } = this.#host;
     if (movedMs.push(platform.clock.nowMs()) > MOVES_MAX) movedMs.shift();
     this.#endAttempt(streams);
   }
 
-  #endAttempt(kept: readonly DirectStream[] = []): void {
+  #endAttempt(kept: readonly TlsStream[] = []): void {
     const attempt = this.#attempt;
     this.#attempt = undefined;
     for (const stop of attempt?.stops ?? []) stop();
@@ -149,7 +149,7 @@ export class Direct {
   }
 }
 
-function sendChoice(stream: DirectStream, channel: number): void {
+function sendChoice(stream: TlsStream, channel: number): void {
   const content = new Uint8Array(CHOICE_BYTES);
   content[0] = channel;
   stream.write(STREAM_KIND.choice, content);
