@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path';
 import { brotliCompressSync, gzipSync } from 'node:zlib';
 import react from '@vitejs/plugin-react';
 import { defineConfig, type Plugin } from 'vite';
+import { chunkGroups } from './plugins/chunks.ts';
 import { messages } from './plugins/messages.ts';
 import { pdfCmaps } from './plugins/pdf-cmaps.ts';
 import { serviceWorker } from './plugins/service-worker.ts';
@@ -61,10 +62,7 @@ export default defineConfig({
     cssCodeSplit: false,
     // e2e/test/first-load.test.ts limits what is transferred.
     chunkSizeWarningLimit: 600,
-    // The first load is one file. The bundler would split off what later parts share with it, which compresses worse.
-    rolldownOptions: {
-      output: { codeSplitting: { groups: [{ name: 'first', tags: ['$initial'] }] } },
-    },
+    rolldownOptions: { output: { codeSplitting: { groups: chunkGroups() } } },
   },
   worker: { format: 'es' },
 });

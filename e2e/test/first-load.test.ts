@@ -1,4 +1,4 @@
-// The size of the first page for a new person, including scripts and styles.
+// What a browser loads until it shows a pool, and what happens if it cannot load a part of the page.
 import { rm } from 'node:fs/promises';
 import t from 'tap';
 import { accessibilityFaults } from '../kit/accessibility.ts';
@@ -6,8 +6,10 @@ import { openBrowser } from '../kit/browser.ts';
 import { RunningCluster } from '../kit/cluster.ts';
 import { Person } from '../kit/person.ts';
 
-const FIRST_LOAD_BYTES_MAX = 160_000;
-const LATER_PARTS = ['later-actions', 'paper-keys', 'zip-file'];
+const POOL_BYTES_MAX = 380_000;
+/** The code of the export, in the engine and in the page. */
+const EXPORT_PARTS = ['archive', 'devices-dialog', 'zip-file'];
+const WITHOUT_WORKER = { serviceWorkers: 'block' } as const;
 
 const cluster = await RunningCluster.start({ nodes: 1 });
 const browser = await openBrowser();
@@ -16,29 +18,63 @@ t.teardown(async () => {
   await cluster.discard();
 });
 
-t.test(`the first load takes at most ${FIRST_LOAD_BYTES_MAX} bytes`, async (t) => {
-  const ada = await Person.arrive(browser, 'Ada');
-  await ada.open(await cluster.firstAdminLink());
-  await ada.button('Create account').waitFor();
-  const loaded = await ada.page.evaluate(() =>
-    (['navigation', 'resource'] as const)
-      .flatMap((type) => performance.getEntriesByType(type) as PerformanceResourceTiming[])
-      .map(({ name, transferSize }) => ({ name: new URL(name).pathname, transferSize })),
+t.test(`a pool is on the screen after at most ${POOL_BYTES_MAX} bytes`, async (t) => {
+  const ada = await Person.arrive(browser, 'Ada', WITHOUT_WORKER);
+  await ada.createAccount(await cluster.firstAdminLink());
+  await ada.createPool('Harbour');
+  await ada.say('Low tide is at noon');
+  await ada.reads('Low tide is at noon');
+  await ada.page.addInitScript(markFirstMessage);
+  const devTools = await ada.page.context().newCDPSession(ada.page);
+  await devTools.send('Network.enable');
+  await devTools.send('Network.setCacheDisabled', { cacheDisabled: true });
+  await ada.reload();
+  await ada.reads('Low tide is at noon');
+  // The text is shown in a font of the system until Inter has arrived.
+  const loaded = (await ada.page.evaluate(loadedBeforeMark)).filter(
+    ({ name }) => !name.endsWith('.woff2'),
   );
   const bytes = loaded.reduce((sum, { transferSize }) => sum + transferSize, 0);
-  t.ok(loaded.some(({ name }) => name.endsWith('.js')));
-  t.ok(bytes <= FIRST_LOAD_BYTES_MAX, `${bytes} bytes: ${JSON.stringify(loaded)}`);
-  t.comment(`${bytes} bytes`);
+  t.ok(loaded.some(({ name, transferSize }) => name.includes('/home-') && transferSize > 0));
+  t.ok(bytes <= POOL_BYTES_MAX, `${bytes} bytes: ${JSON.stringify(loaded)}`);
+});
+
+t.test('parts that failed to load are tried again, and the report names them', async (t) => {
+  await replaceCluster();
+  const permissions = ['clipboard-read', 'clipboard-write'];
+  const ada = await Person.arrive(browser, 'Ada', { ...WITHOUT_WORKER, permissions });
+  for (const part of ['home', 'connection-dialog'])
+    await ada.page.route(`**/${part}-*`, (route) => route.abort());
+  await ada.open(await cluster.firstAdminLink());
+  await ada.press('Create account');
+  await ada.page.getByRole('heading', { name: 'This page is not complete' }).waitFor();
+  t.same(await accessibilityFaults(ada.page), []);
+  await ada.page.unroute('**/home-*');
+  await ada.press('Try again');
+  await ada.button('Create pool').waitFor();
+  await ada.createPool('Harbour');
+
+  await ada.press('Connection check');
+  await ada.page.getByText('This part of the page could not be loaded.').waitFor();
+  await ada.page.unrouteAll();
+  await ada.press('Try again');
+  await ada.press('Copy a report');
+  await ada.page.getByText('Copied. It has the last errors').waitFor();
+  const report = await ada.page.evaluate(() => navigator.clipboard.readText());
+  t.match(report, /^Rockpool \d.*, Chrome on Linux\n/);
+  t.match(report, /A part of the page was not loaded\. TypeError: .*connection-dialog/);
+  t.notMatch(report, /Harbour|it does not answer/);
 });
 
 t.test('a page that has been open for a moment exports without servers', async (t) => {
-  const ada = await Person.arrive(browser, 'Ada');
+  await replaceCluster();
+  const ada = await Person.arrive(browser, 'Ada', WITHOUT_WORKER);
   await ada.createAccount(await cluster.firstAdminLink());
   await ada.createPool('Harbour');
   await ada.page.waitForFunction((parts) => {
     const loaded = performance.getEntriesByType('resource').map(({ name }) => name);
     return parts.every((part) => loaded.some((name) => name.includes(`/${part}-`)));
-  }, LATER_PARTS);
+  }, EXPORT_PARTS);
   await cluster.stop();
   await ada.hearsOfServers(/No server answers/);
   await ada.press('Your devices and account');
@@ -89,4 +125,23 @@ async function replaceCluster(): Promise<void> {
   await cluster.stop();
   await rm(cluster.dataDirectory, { recursive: true });
   await cluster.startAgain();
+}
+
+/** Runs in the page. */
+function markFirstMessage(): void {
+  const observer = new MutationObserver(() => {
+    if (document.querySelector('.entry') === null) return;
+    performance.mark('shown');
+    observer.disconnect();
+  });
+  observer.observe(document, { childList: true, subtree: true });
+}
+
+/** Runs in the page. */
+function loadedBeforeMark() {
+  const shownMs = performance.getEntriesByName('shown')[0]!.startTime;
+  return (['navigation', 'resource'] as const)
+    .flatMap((type) => performance.getEntriesByType(type) as PerformanceResourceTiming[])
+    .filter(({ startTime }) => startTime < shownMs)
+    .map(({ name, transferSize }) => ({ name: new URL(name).pathname, transferSize }));
 }
