@@ -17,6 +17,7 @@ import { moderation } from './features/moderation/feature.tsx';
 import { notifications } from './features/notifications/feature.tsx';
 import { ownDevices } from './features/own-devices/feature.tsx';
 import { pins } from './features/pins/feature.tsx';
+import { polls } from './features/polls/feature.tsx';
 import { pools } from './features/pools/feature.tsx';
 import { profiles } from './features/profiles/feature.tsx';
 import { reactions } from './features/reactions/feature.tsx';
@@ -49,4 +50,5 @@ export const FEATURES: readonly Feature[] = [
   install,
   window,
   profiles,
+  polls,
 ];

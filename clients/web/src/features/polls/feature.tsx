@@ -1,0 +1,81 @@
+// Polls: a question with answers, among which the members of a pool vote.
+
+import type { ClientView, Id, PoolView, Rockpool } from '@rockpool/client-core';
+import { ChartBar, CircleStop } from 'lucide-react';
+import { openDialog } from '../../platform/place/use-place.ts';
+import { useView } from '../../platform/services.ts';
+import { inSharedPool } from '../../shell/dialogs.tsx';
+import type { ComposerProps, Feature, PopupProps } from '../../shell/feature.ts';
+import { ConfirmAtMessage } from '../../shell/message/action-menu.tsx';
+import { maySend, mayWrite } from '../../shell/rights.ts';
+import { IconButton } from '../../ui/button.tsx';
+import { dialogOnUse } from '../../ui/on-use.tsx';
+import { PollCard, pollOf } from './poll-card.tsx';
+import { t } from './texts.ts';
+import './polls.css';
+
+const AskDialog = dialogOnUse(async () => (await import('./ask-dialog.tsx')).AskDialog);
+
+export const polls: Feature = {
+  dialogs: { poll: inSharedPool((props) => mayWrite(props.pool) && <AskDialog {...props} />) },
+  composerButtons: [AskButton],
+  // A narrow composer has no room for another button.
+  liveChoices: [
+    (pool, rockpool) =>
+      mayAsk(pool, rockpool.view())
+        ? {
+            text: t('start'),
+            icon: <ChartBar aria-hidden="true" />,
+            choose: () => openDialog('poll'),
+          }
+        : undefined,
+  ],
+  messageBodies: [{ takes: (entry) => pollOf(entry) !== undefined, Body: PollCard }],
+  messageActions: [
+    {
+      name: 'closePoll',
+      Icon: CircleStop,
+      label: () => t('close'),
+      isAllowed(entry, rights) {
+        return pollOf(entry)?.mayClose === true && maySend(rights);
+      },
+      run: (_entry, { open }) => open(ClosePoll),
+    },
+  ],
+};
+
+function mayAsk(pool: PoolView, { ownPool }: ClientView): boolean {
+  return pool.id !== ownPool?.id && mayWrite(pool) && maySend(pool);
+}
+
+/** A poll is for everybody, so it cannot be whispered. */
+function AskButton({ pool, whisperTo, disabled }: ComposerProps) {
+  if (!mayAsk(pool, useView()) || whisperTo !== undefined) return null;
+  return (
+    <span className="poll-button">
+      <IconButton
+        label={t('start')}
+        icon={<ChartBar />}
+        disabled={disabled}
+        onClick={() => openDialog('poll')}
+      />
+    </span>
+  );
+}
+
+function ClosePoll(props: PopupProps) {
+  const close = async (rockpool: Rockpool, poolId: Id) => {
+    const closed = await rockpool.closePoll(poolId, props.entry.id);
+    if (closed.ok) props.onClose();
+    return closed;
+  };
+  return (
+    <ConfirmAtMessage
+      {...props}
+      title={t('close.title')}
+      effect={t('close.effect')}
+      confirm={t('close')}
+      action={close}
+    />
+  );
+}

@@ -1,0 +1,103 @@
+import assert from 'node:assert/strict';
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { accessibilityFaults } from '../kit/accessibility.ts';
+import { findHorizontalScrolling } from '../kit/gallery.ts';
+import type { ClusterTest, Journey } from '../kit/journey.ts';
+import { hasFocus } from '../kit/keyboard-checks.ts';
+import type { Person } from '../kit/person.ts';
+import { PHONE } from '../kit/touch-checks.ts';
+
+const CALM = { reducedMotion: 'reduce' } as const;
+const WHEN = 'When do we meet?';
+const WHAT = 'What do you bring?';
+
+export const journey: Journey = {
+  name: 'polls',
+  tier: 'ci',
+  summary: 'two people ask, vote, change their votes and close a poll, by keyboard and on a phone',
+  cluster: { nodes: 1 },
+  runOnCluster: async (test) => {
+    const ada = await test.person('ada', { ...CALM, viewport: { width: 1280, height: 800 } });
+    const ben = await test.person('ben', { ...CALM, ...PHONE, colorScheme: 'dark' });
+    await test.step('two people meet', async () => {
+      await ada.createAccount(await test.cluster.firstAdminLink());
+      await ada.createPool('Harbour');
+      await ada.rename('Ada');
+      await ben.joinAsNewcomer(await ada.invite());
+    });
+    await test.step('one answer is chosen by keyboard, and changed', async () => {
+      await ada.press('Start a poll');
+      await fillIn(ada, WHEN, ['Saturday', 'Sunday', 'Monday']);
+      await looksRight(test, ada, 'ask');
+      await ada.press('Ask');
+      await ada.page.getByRole('dialog').waitFor({ state: 'detached' });
+      await ada.page.getByRole('radiogroup', { name: WHEN }).getByRole('radio').first().focus();
+      for (const key of ['ArrowDown', 'Tab', 'Enter']) await ada.page.keyboard.press(key);
+      await answerSays(ben, 'Sunday', /1 vote\s*Ada$/);
+      await ada.page.getByRole('radio', { name: 'Monday' }).check();
+      await ada.press('Change my vote');
+      await answerSays(ben, 'Monday', /1 vote\s*Ada$/);
+      await answerSays(ben, 'Sunday', /0 votes$/);
+      await ben.page.getByRole('radio', { name: 'Monday' }).tap();
+      await ben.press('Vote');
+      await answerSays(ada, 'Monday', /2 votes/);
+    });
+    await test.step('the author closes it, and cannot edit it', async () => {
+      assert.ok(!(await actionsAt(ben, WHEN)).includes('Close the poll'));
+      await ben.page.keyboard.press('Escape');
+      assert.ok(!(await actionsAt(ada, WHEN)).includes('Edit'));
+      await ada.press('Close the poll');
+      await ada.page.getByRole('dialog', { name: 'Close this poll?' }).waitFor();
+      await ada.press('Close the poll');
+      await ben.page.getByText('This poll is closed · 2 people have voted').waitFor();
+      assert.ok(await ben.page.getByRole('radio', { name: 'Sunday' }).isDisabled());
+    });
+    await test.step('a phone asks for several answers, and a vote is taken back', async () => {
+      await ben.press('Together, live');
+      await ben.press('Start a poll');
+      await fillIn(ben, WHAT, ['A bucket', 'A net']);
+      await ben.page.getByRole('switch', { name: 'Allow several answers' }).check();
+      await looksRight(test, ben, 'ask');
+      await ben.press('Ask');
+      for (const name of ['A bucket', 'A net'])
+        await ada.page.getByRole('checkbox', { name }).check();
+      await ada.press('Vote');
+      for (const name of ['A bucket', 'A net']) await answerSays(ben, name, /1 vote\s*Ada$/);
+      for (const person of [ada, ben]) await looksRight(test, person, 'votes');
+      await ada.press('Take back my vote');
+      await answerSays(ben, 'A net', /0 votes$/);
+      await hasFocus(ada.button('Vote'));
+    });
+    assert.deepEqual([...ada.complaints, ...ben.complaints], []);
+  },
+};
+
+async function fillIn(person: Person, question: string, answers: readonly string[]): Promise<void> {
+  await person.page.getByRole('textbox', { name: 'Question' }).fill(question);
+  for (const [at, answer] of answers.entries()) {
+    if (at >= 2) await person.press('Add an answer');
+    await person.page.getByRole('textbox', { name: `Answer ${at + 1}` }).fill(answer);
+  }
+}
+
+async function answerSays({ page }: Person, answer: string, words: RegExp): Promise<void> {
+  await page.locator('.poll-option', { hasText: answer }).filter({ hasText: words }).waitFor();
+}
+
+/** Opens the menu of a poll. */
+async function actionsAt({ page }: Person, question: string): Promise<string[]> {
+  const poll = page.locator('.entry', { hasText: question });
+  await poll.getByRole('button', { name: 'Message actions' }).press('Enter');
+  const choices = page.locator('.popup-choices button');
+  await choices.first().waitFor();
+  return choices.allTextContents();
+}
+
+async function looksRight({ options }: ClusterTest, person: Person, name: string): Promise<void> {
+  assert.deepEqual(await accessibilityFaults(person.page), []);
+  assert.deepEqual(await person.page.evaluate(findHorizontalScrolling), []);
+  if (options.shotsDirectory === undefined) return;
+  await mkdir(options.shotsDirectory, { recursive: true });
+  await person.screenshot(join(options.shotsDirectory, `polls-${name}-${person.name}.png`));
+}
