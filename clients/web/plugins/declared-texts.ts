@@ -24,7 +24,7 @@ export function declaredTexts(): Record<string, Table> {
     const exported = load(join(ENGINE, path));
     const apis = Object.values<{ readonly errors?: Errors }>(exported);
     const errors = Object.assign({}, ...apis.map(({ errors }) => errors));
-    const table = basename(path) === 'api.ts' ? textsOf(errors) : exported.TEXTS;
+    const table = basename(path) === 'api.ts' ? textsOf(errors) : exported.say.table;
     const area = `engine-${basename(dirname(path))}`;
     if (Object.keys(table).length > 0) areas[area] = { ...areas[area], ...table };
   }

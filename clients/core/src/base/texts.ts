@@ -2,7 +2,7 @@
 
 import { textsOf } from './text/wording.ts';
 
-export const TEXTS = {
+export const say = textsOf({
   freeSpace: 'Free some space.',
   'clockAhead.remedy': 'Set it right, so that others get your messages.',
   'clockAhead.minute': 'The clock of this device is 1 minute ahead.',
@@ -14,8 +14,6 @@ export const TEXTS = {
   'clockBehind.minutes': 'The clock of this device is {count} minutes behind.',
   'clockBehind.hours': 'The clock of this device is {count} hours behind.',
   'clockBehind.days': 'The clock of this device is {count} days behind.',
-} as const;
-
-export const say = textsOf(TEXTS);
+});
 
 export const FREE_SPACE = say('freeSpace');

@@ -2,7 +2,7 @@
 
 import { textsOf } from '../base/text/wording.ts';
 
-export const TEXTS = {
+export const say = textsOf({
   'storeBlocked.reason': 'This device could not read or write its storage.',
   'storeBlocked.remedy': 'Free some space, allow storage for this page, and reload it.',
   storeNewer: 'A newer version of Rockpool has stored the data on this device. Nothing is lost.',
@@ -21,6 +21,4 @@ export const TEXTS = {
   'addedByPaperKey.desktop': 'A computer was added to your account with your paper key.',
   'addedByPaperKey.phone': 'A phone was added to your account with your paper key.',
   'addedByPaperKey.anchor': 'An always-on device was added to your account with your paper key.',
-} as const;
-
-export const say = textsOf(TEXTS);
+});

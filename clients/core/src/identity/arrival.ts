@@ -11,7 +11,7 @@ import {
   type PairingLink,
   toHex,
 } from '@rockpool/protocol';
-import { type Text, worded } from '../base/text/wording.ts';
+import { type Text, textIn, type Worded, worded } from '../base/text/wording.ts';
 import type { Arrival } from '../view/client.ts';
 import { possibleSecrets } from './link-secrets.ts';
 import { say } from './texts.ts';
@@ -20,7 +20,11 @@ export type ArrivalSecret =
   | { readonly kind: 'none' }
   | { readonly kind: 'firstAdmin'; readonly token: Bytes }
   /** `refusal` says why the invite can no longer be used; a member who signs in may still open its pool. */
-  | { readonly kind: 'invite'; readonly invite: InviteLink; readonly refusal?: Text }
+  | ({
+      readonly kind: 'invite';
+      readonly invite: InviteLink;
+      readonly refusal?: string;
+    } & Worded<'refusal'>)
   /** An invite to a pool of which the person is a member already. */
   | { readonly kind: 'member'; readonly poolId: string }
   | { readonly kind: 'newDevice'; readonly link: PairingLink }
@@ -86,7 +90,7 @@ export function arrivalView(secret: ArrivalSecret): Arrival {
     case 'newDevice':
       return { kind: 'newDevice' };
     case 'invite': {
-      if (secret.refusal !== undefined) return broken(secret.refusal);
+      if (secret.refusal !== undefined) return broken(textIn(secret, 'refusal'));
       const [, id] = secret.invite.pool;
       return { kind: 'invite', poolId: toHex(id) };
     }

@@ -1,6 +1,6 @@
 import type { InviteLink } from '@rockpool/protocol';
 import type { Platform } from '../base/ports.ts';
-import type { Text } from '../base/text/wording.ts';
+import { type Text, worded } from '../base/text/wording.ts';
 import { type ArrivalSecret, readArrival } from './arrival.ts';
 
 /** The link with which the page was opened, until it is used or declined. */
@@ -38,7 +38,7 @@ export class CurrentArrival {
   /** Marks the invite as refused, unless it was used or declined meanwhile. */
   refuse(invite: InviteLink, refusal: Text): void {
     if (this.#secret.kind !== 'invite' || this.#secret.invite !== invite) return;
-    this.#secret = { kind: 'invite', invite, refusal };
+    this.#secret = { kind: 'invite', invite, ...worded({ refusal }) };
     this.#changed();
   }
 

@@ -2,7 +2,7 @@
 
 import { textsOf } from '../base/text/wording.ts';
 
-export const TEXTS = {
+export const say = textsOf({
   'brokenLink.firstAdmin': 'This first-admin link is not complete.',
   'brokenLink.newDevice': "This new device's link is not complete. Scan the QR code once more.",
   'brokenLink.account': 'This link is not complete. Copy it once more.',
@@ -19,6 +19,4 @@ export const TEXTS = {
     'Another member knows of a newer change to this pool than the servers. This usually resolves itself.',
   'alarm.unverified':
     'The devices of a member could not be verified yet, so this device does not connect to them.',
-} as const;
-
-export const say = textsOf(TEXTS);
+});

@@ -2,7 +2,7 @@
 
 import { textsOf } from '../base/text/wording.ts';
 
-export const TEXTS = {
+export const say = textsOf({
   serversUnreachable: 'The servers are out of reach. What cannot be sent waits on this device.',
   lostByServers:
     'The servers were restored from an older state and do not know this device. This device sends them the missing data and connects again by itself.',
@@ -32,6 +32,4 @@ export const TEXTS = {
     'Your own device hides its address, and your server’s relay does not answer.',
   'relaySilent.help':
     'Rockpool tries again by itself. Tell whoever runs the server, or stop hiding the address.',
-} as const;
-
-export const say = textsOf(TEXTS);
+});

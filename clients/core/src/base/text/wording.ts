@@ -25,13 +25,14 @@ type ValuesFor<English> = [ValueNames<English>] extends [never]
   ? []
   : [values: Record<ValueNames<English>, string | number>];
 
-/** Returns the function that makes a text of this table. No two tables have the same id. */
-export function textsOf<Table extends Readonly<Record<string, string>>>(table: Table) {
-  return <Id extends keyof Table & string>(id: Id, ...rest: ValuesFor<Table[Id]>): Text => {
+/** Returns the function that makes a text of this table. A texts.ts exports it as `say`. No two tables have the same id. */
+export function textsOf<const Table extends Readonly<Record<string, string>>>(table: Table) {
+  const say = <Id extends keyof Table & string>(id: Id, ...rest: ValuesFor<Table[Id]>): Text => {
     const [values]: readonly TextValues[] = rest;
     const english = String(table[id]).replace(/\{(\w+)\}/g, (_, name) => String(values?.[name]));
     return { english, wording: [{ id, ...(values && { values }) }] };
   };
+  return Object.assign(say, { table });
 }
 
 export function joined(...texts: readonly Text[]): Text {

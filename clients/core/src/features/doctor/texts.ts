@@ -2,7 +2,7 @@
 
 import { textsOf } from '../../base/text/wording.ts';
 
-export const TEXTS = {
+export const say = textsOf({
   'summary.otherCluster': 'Another Rockpool answers at this address. It does not know this device.',
   'summary.suspended':
     'Your account is suspended. Open connections go on; ask whoever runs the servers.',
@@ -101,6 +101,4 @@ export const TEXTS = {
   'peer.lossy': 'Many packets get lost. Use a cable, or move closer to the Wi-Fi router.',
   'peer.older': 'It runs an older version, which cannot show everything.',
   'peer.through': 'Connected through {device}',
-} as const;
-
-export const say = textsOf(TEXTS);
+});

@@ -2,8 +2,6 @@
 
 import { textsOf } from '../../base/text/wording.ts';
 
-export const TEXTS = {
+export const say = textsOf({
   removed: '{name} removed you from “{pool}”.',
-} as const;
-
-export const say = textsOf(TEXTS);
+});

@@ -2,8 +2,6 @@
 
 import { textsOf } from '../../base/text/wording.ts';
 
-export const TEXTS = {
+export const say = textsOf({
   paperKeyMistyped: 'This is no paper key: {detail}.',
-} as const;
-
-export const say = textsOf(TEXTS);
+});

@@ -2,7 +2,7 @@
 
 import { textsOf } from '../../base/text/wording.ts';
 
-export const TEXTS = {
+export const say = textsOf({
   'firstAdminRefused.message':
     'An account was already created with this link, or the link is older than an hour.',
   'firstAdminRefused.remedy': 'If the account is yours, sign in. Otherwise ask for a new link.',
@@ -10,6 +10,4 @@ export const TEXTS = {
   unusedPasskey:
     'The passkey “{name}” that you have just made belongs to no account yet. Another try replaces it; otherwise you can delete it.',
   alreadyMember: 'You are a member of this pool already.',
-} as const;
-
-export const say = textsOf(TEXTS);
+});
