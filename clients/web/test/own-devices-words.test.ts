@@ -1,6 +1,6 @@
 import type { DeviceView, Entry, MemberView, PoolView } from '@rockpool/client-core';
 import t from 'tap';
-import { alwaysOnInWords } from '../src/features/always-on/feature.tsx';
+import { alwaysOnInWords } from '../src/features/always-on/keepers.ts';
 import { firstSyncInWords } from '../src/features/own-devices/first-sync-words.ts';
 import { rowFacts } from '../src/shell/conversation/row-facts.ts';
 import { isPresent } from '../src/ui/presence.ts';

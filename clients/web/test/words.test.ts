@@ -104,9 +104,9 @@ t.test('the card offers one step, and the menu those that fit beside it', async 
   t.equal(offered({ state: 'receiving' }), 'pause cancelDownload keep');
   t.equal(offered({ ...asked, isPaused: true, bytesHeld: 1 }), 'continue cancelDownload keep');
   t.equal(offered({ state: 'failed' }), 'retry cancelDownload keep');
-  t.equal(offered({ state: 'complete', isKept: true }), 'save fileLink unkeep deleteHere');
-  t.equal(offered({ state: 'complete', isUnsent: true }), 'save fileLink keep');
-  t.equal(offered({ state: 'complete', isOriginal: true }), 'save fileLink');
+  t.equal(offered({ state: 'complete', isKept: true }), 'save unkeep deleteHere');
+  t.equal(offered({ state: 'complete', isUnsent: true }), 'save keep');
+  t.equal(offered({ state: 'complete', isOriginal: true }), 'save');
 });
 
 t.test('the question before a download says who has the file', async (t) => {

@@ -12,7 +12,7 @@ import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';
 import { tooLongInWords } from '../../ui/too-long.ts';
 import { useAction } from '../../ui/use-action.ts';
-import { serverAnchorInWords, useServerAnchor } from '../always-on/feature.tsx';
+import { serverAnchorInWords, useServerAnchor } from '../always-on/keepers.ts';
 
 const t = texts('pools', english);
 

@@ -9,7 +9,7 @@ import { Failure } from '../../../ui/failure.tsx';
 import { presenceOf } from '../../../ui/presence.ts';
 import { useAction } from '../../../ui/use-action.ts';
 import { withCommas } from '../../../ui/words.ts';
-import { alwaysOnInWords } from '../../always-on/feature.tsx';
+import { alwaysOnInWords } from '../../always-on/keepers.ts';
 import { IgnorePerson } from './ignored-people.tsx';
 import { updateFirst } from './older-versions.ts';
 import { t } from './texts.ts';
