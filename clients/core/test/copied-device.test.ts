@@ -29,14 +29,18 @@ t.test('[OWN-11] both copies of an agent warn, until one has stopped', async (t)
   place.store = await copyOfStore(place);
   const copy = await reopen(place);
   await world.time.pass(70_000);
-  t.strictSame([agent, copy, browser].map(warningOf), [COPY_WARNING, COPY_WARNING, undefined]);
+  t.strictSame([agent, copy, browser].map(warningOf), [
+    COPY_WARNING.english,
+    COPY_WARNING.english,
+    undefined,
+  ]);
   let changes = 0;
   for (const client of [agent, copy])
     client.rockpool.subscribe(() => (changes += Number(!warningOf(client))));
   await world.time.pass(300_000);
   t.equal(changes, 0, 'the warning does not come and go');
   const report = await copy.succeeds(copy.rockpool.checkConnection());
-  t.match(report, { tone: 'bad', summary: COPY_WARNING });
+  t.match(report, { tone: 'bad', summary: COPY_WARNING.english });
   await copy.stop();
   await world.time.pass(100_000);
   t.equal(warningOf(agent), undefined);
