@@ -2,6 +2,7 @@
 
 import t from 'tap';
 import { startEngine } from '../src/engine/actions.ts';
+import type { DevicePart } from '../src/engine/feature.ts';
 import { type Acted, type Feature, onDevice, onUse, withAccount } from '../src/engine/feature.ts';
 import { FEATURES } from '../src/features.ts';
 import { type LogEntry, logLine, type Platform, type Rockpool } from '../src/index.ts';
@@ -146,3 +147,62 @@ t.test('when the newest name or picture stops counting, the one before returns',
   t.same(shownAt(again), first, 'as after a restart');
   await again.stop();
 });
+
+t.test('an action that is called during the start waits for it', async (t) => {
+  const { a, b, placeB } = await twoInAPool();
+  const { id } = b.pool;
+  await b.stop();
+  const early = placeB.open();
+  const [sent, found] = [early.rockpool.sendText(id, 'Early'), early.rockpool.search({})];
+  t.same([await early.failureOf(sent), await early.failureOf(found)], ['succeeded', 'succeeded']);
+  await stopAll(a, early);
+});
+
+t.test(
+  'every part that has started is stopped, also during a sign-in or beside a faulty one',
+  async (t) => {
+    const world = new TestWorld();
+    const stopped: string[] = [];
+    let stopping: Promise<void> | undefined;
+    const partOf = (name: string, part: DevicePart) =>
+      withAccount({ name, actions: {} }, async () => ({ start: () => part }));
+    const features = [
+      partOf('faulty', {
+        stop: () => {
+          throw new Error('it cannot stop');
+        },
+      }),
+      partOf('slow', {
+        load: async () => {
+          stopping = client.rockpool.stop();
+        },
+        stop: () => stopped.push('slow'),
+      }),
+    ];
+    const arrival = { arrivalFragment: world.adminFragment };
+    const { client } = openWith(world.device(), [...FEATURES, ...features], arrival);
+    void client.rockpool.createAccount();
+    await client.until('it stops', () => stopping !== undefined);
+    await world.time.settled(stopping!);
+    t.same(stopped, ['slow']);
+  },
+);
+
+t.test(
+  'a pool that is still opening when the sign-in ends is not kept for the next one',
+  async (t) => {
+    const { world, a, b } = await twoInAPool();
+    const { engine, room } = b;
+    await world.time.settled(room.close());
+    engine.rooms.delete(room.id);
+    const opening = engine.openPool(room.ref);
+    engine.endSignIn(engine.account()!);
+    await t.rejects(world.time.settled(opening), /signed out/);
+    await b.succeeds(b.rockpool.signIn());
+    await b.until('the pool is open', () => b.view.pools.length === 1);
+    await b.sendText('Back again');
+    await a.until('it has arrived', () => a.texts.length === 1);
+    t.same(a.texts, ['Back again']);
+    await stopAll(a, b);
+  },
+);

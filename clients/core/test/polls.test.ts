@@ -146,3 +146,28 @@ t.test('what is no poll is refused, and nothing is written', async (t) => {
   t.match(a.pool.entries.at(-1), { poll: { question: 'Two lines', options: { length: 2 } } });
   await stopAll(a, b, c);
 });
+
+t.test('[CON-9] a poll that is older than the view keeps its votes, and takes more', async (t) => {
+  const { world, a, b, c, placeB, id, votes } = await asked();
+  await votes(a, 1);
+  for (let count = 0; count < 150; count++) {
+    const { entryId = '' } = await b.succeeds(b.rockpool.sendText(b.pool.id, `${count}`));
+    await a.until('it has arrived', () => a.texts.at(-1) === `${count}`);
+    for (const { rockpool, pool } of [a, b])
+      await a.succeeds(rockpool.react(pool.id, entryId, '👍', true));
+    await world.time.pass(50);
+  }
+  placeB.entriesShown = 5;
+  const hidden = await restart(b, placeB);
+  t.equal(
+    await hidden.failureOf(hidden.rockpool.editText(a.pool.id, id, 'Other')),
+    'MESSAGE_FIXED',
+  );
+  await act(a, (rockpool, poolId) => rockpool.markEntry(poolId, id, 'pin', true));
+  const pinned = await restart(hidden, placeB);
+  await votes(pinned, 1);
+  t.match(pinned.pool.marked, [
+    { poll: { voterCount: 2, options: [{}, { voters: { length: 2 } }] } },
+  ]);
+  await stopAll(a, pinned, c);
+});

@@ -17,7 +17,7 @@ export const ENGINE_ERRORS = {
   PASSKEY_OTHER_HOST: {
     message: 'The passkeys belong to the former address, and this browser cannot use them here.',
     remedy:
-      'The move may not be finished: try again later, or use the former address. If it lasts, tell whoever runs the servers, or update this browser.',
+      'The servers may still be moving to this address. Use the former one, or try later. If this goes on, update the browser or tell whoever runs the servers.',
   },
   PASSKEY_EXISTS: {
     message: 'Your account has a passkey there already.',
@@ -73,7 +73,7 @@ export const ENGINE_ERRORS = {
     remedy: 'Whisper to the same person instead.',
   },
   WHISPER_NO_RECIPIENT: {
-    message: 'This person is not another member of the pool, or is not signed in on any device.',
+    message: 'You can whisper only to another member who is signed in on a device.',
     remedy: 'Whisper to them once they have signed in again, or choose another member.',
   },
   POOL_OWNERS_WRITE: {

@@ -53,11 +53,14 @@ export function startEngine(engine: Engine, features: readonly Feature[]): Engin
 
 class ActionRunner {
   readonly #engine: Engine;
-  /** Passkey prompts and changes of chains run one after another, and after the start. */
+  /** Until then, an action would find no account and no pool. */
+  readonly #started: Promise<void>;
+  /** Passkey prompts and changes of chains run one after another. */
   #last: Promise<unknown>;
 
   constructor(engine: Engine, started: Promise<void>) {
     this.#engine = engine;
+    this.#started = started;
     this.#last = started;
   }
 
@@ -80,6 +83,7 @@ class ActionRunner {
   async #inPool(declared: Declared, [poolId, ...args]: unknown[]): Promise<Result> {
     const { feature, name, action } = declared;
     const engine = this.#engine;
+    await this.#started;
     await engine.replacing;
     const room = engine.rooms.get(poolId as Id);
     if (!room?.isMember) return failed('CHAIN_UNKNOWN');
@@ -93,13 +97,15 @@ class ActionRunner {
   }
 
   #inOrder({ feature, name, action }: Declared, run: () => Promise<unknown>): Promise<Result> {
-    const running = (action.order === undefined ? run() : this.#last.then(run)) as Promise<Result>;
+    const fail = (cause: unknown) => {
+      logOf(this.#engine.platform, feature.api.name).error(`${name} has failed.`, cause);
+      return failed(codeOf(cause));
+    };
+    const running = (action.order === undefined ? this.#started : this.#last).then(run);
     const done = running
-      .catch((cause: unknown) => {
-        logOf(this.#engine.platform, feature.api.name).error(`${name} has failed.`, cause);
-        return failed(codeOf(cause));
-      })
-      .then((result) => this.#finish(result));
+      .catch(fail)
+      .then((result) => this.#finish(result as Result))
+      .catch(fail);
     if (action.order === 'inTurn') this.#last = done;
     return done;
   }

@@ -2,7 +2,7 @@
 
 import { accountId, friendlyName, isFriendlyName, toHex } from '@rockpool/protocol';
 import type { Capabilities } from '../base/ports.ts';
-import { reuseIfEqual } from '../base/reuse-if-equal.ts';
+import { reuseIfEqual, reuseIfSameFields } from '../base/reuse-if-equal.ts';
 import { type Text, worded } from '../base/text/wording.ts';
 import { type ArrivalSecret, arrivalView } from '../identity/arrival.ts';
 import { isTemporaryDevice } from '../identity/temporary-device.ts';
@@ -61,19 +61,7 @@ export function clientView(before: ClientView, input: ViewInput): ClientView {
     notices,
     ...(stage === 'signedOut' && signInEndedMs !== undefined ? { signInEndedMs } : {}),
   };
-  const keys: readonly (keyof ClientView)[] = [
-    'stage',
-    'capabilities',
-    'arrival',
-    'server',
-    'me',
-    'linking',
-    'pools',
-    'ownPool',
-    'notices',
-    'signInEndedMs',
-  ];
-  return keys.every((key) => before[key] === view[key]) ? before : view;
+  return reuseIfSameFields(before, view);
 }
 
 function meView({ engine, parts, signInWarning }: ViewInput): Me | undefined {

@@ -90,6 +90,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
   #stage: Stage = 'starting';
   #capabilities: Capabilities = INITIAL_VIEW.capabilities;
   #isSigningIn = false;
+  #lastTurn: Promise<unknown> = Promise.resolve();
   #stopped = false;
   /** Resolves when the newest socket has sent its watch list. */
   #watching = Promise.resolve();
@@ -276,15 +277,25 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
 
   /** Starts all that needs an account, and opens the person's own pool. A borrowed computer has none. */
   async #signIn(account: Account): Promise<PoolRoom | undefined> {
-    if (this.signedIn === undefined) {
-      const [{ SignedIn, createSwarm }] = await this.prepareSignIn();
+    const [{ SignedIn, createSwarm }] = await this.prepareSignIn();
+    await this.#inTurn(async () => {
+      if (this.#stopped) throw new Error('the engine was stopped');
+      if (this.signedIn !== undefined) return;
       this.#swarm ??= createSwarm(this);
       const signedIn = new SignedIn(this, account);
       await signedIn.load();
       this.signedIn = signedIn;
-    }
+    });
     const isListed = this.chains.user(account.user) !== undefined;
-    return isListed && !isTemporaryDevice(this) ? this.signedIn.open(account.user) : undefined;
+    return isListed && !isTemporaryDevice(this) ? this.signedIn?.open(account.user) : undefined;
+  }
+
+  /** Signing in, signing out and stopping never overlap, because each starts or stops the same parts. */
+  #inTurn(step: () => Promise<unknown>): Promise<unknown> {
+    const done = this.#lastTurn.then(step);
+    // The caller gets the failure.
+    this.#lastTurn = done.catch(() => {});
+    return done;
   }
 
   isMemberOf(pool: Ref): boolean {
@@ -302,9 +313,10 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     this.session.stop();
     this.mesh.stop();
     this.relayQuota.stop();
-    await this.#swarm?.stop();
-    await Promise.all([this.features.stop(), this.signedIn?.close()]);
-    await this.writer.close();
+    await this.#inTurn(async () => {
+      await this.#swarm?.stop();
+      await Promise.all([this.features.stop(), this.signedIn?.close()]);
+    }).finally(() => this.writer.close());
   }
 
   view(): ClientView {
@@ -370,7 +382,8 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     this.#retries.cancelAll();
     this.mesh.restart();
     this.session.reconnect();
-    this.#background(Promise.all([this.features.signOut(), this.signedIn?.close()]));
+    const closed = Promise.all([this.features.signOut(), this.signedIn?.close()]);
+    this.#background(this.#inTurn(() => closed));
     this.signedIn = undefined;
     this.rooms.clear();
     this.#setStage('signedOut');

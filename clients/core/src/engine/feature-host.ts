@@ -1,5 +1,7 @@
 // Loads the code of the features, and keeps the parts that run.
 
+import { logOf } from '../base/log.ts';
+import { stopEach } from '../base/stop-each.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
 import type { EngineContext, SignIn } from './context.ts';
 import type { DevicePart, Feature } from './feature.ts';
@@ -47,7 +49,12 @@ export class FeatureHost {
       if (feature.starts !== 'withAccount') continue;
       started.set(feature.api.name, (await feature.load()).start(this.#engine, signIn));
     }
-    await Promise.all([...started.values()].map((part) => part.load?.()));
+    try {
+      await Promise.all([...started.values()].map((part) => part.load?.()));
+    } catch (cause) {
+      await this.#stop(started.values());
+      throw cause;
+    }
     this.#running = new Map([...this.#running, ...started]);
   }
 
@@ -58,13 +65,16 @@ export class FeatureHost {
   /** Stops the parts that have started with the account. */
   signOut(): Promise<unknown> {
     const ended = this.#features.filter(({ starts }) => starts === 'withAccount');
-    const stopping = ended.map((feature) => this.running(feature)?.stop?.());
+    const stopped = this.#stop(ended.flatMap((feature) => this.running(feature) ?? []));
     for (const { api } of ended) this.#running.delete(api.name);
-    return Promise.all(stopping);
+    return stopped;
   }
 
   stop(): Promise<unknown> {
-    const parts = [...this.#running.values(), ...this.#used.values()];
-    return Promise.all(parts.map((part) => part.stop?.()));
+    return this.#stop([...this.#running.values(), ...this.#used.values()]);
+  }
+
+  #stop(parts: Iterable<DevicePart>): Promise<unknown> {
+    return stopEach(parts, logOf(this.#engine.platform, 'engine'));
   }
 }

@@ -121,7 +121,7 @@ export interface DevicePart {
   introduce?(room: PoolRoom): Promise<unknown>;
   /** The entries whose files must stay on this device. */
   filesInUse?(): readonly Id[];
-  /** The store is open. */
+  /** The engine has started. A part that starts later, with a new account, is not told. */
   onStarted?(): void;
   /** This device has just come into the account, and "My devices" is open. */
   onNewDevice?(): void;
@@ -165,7 +165,7 @@ export function withAccount<Api extends FeatureApi>(
   return { api, starts: 'withAccount', load: loadOnce(load) };
 }
 
-/** For a feature that only has actions. */
+/** For a feature that only has actions. It gets no events, and adds nothing else to a pool or to the view. */
 export function onUse<Api extends FeatureApi>(
   api: Api,
   load: () => Promise<{ start: Start<PartOf<Api>> }>,

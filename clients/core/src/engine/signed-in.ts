@@ -53,6 +53,7 @@ export class SignedIn implements SignIn {
   readonly #engine: SignedInHost;
   readonly #suspensions: Suspensions;
   readonly #opening = new Map<string, Promise<PoolRoom>>();
+  #isClosed = false;
 
   constructor(engine: SignedInHost, account: Account) {
     const { platform, writer, session, rooms, mesh } = engine;
@@ -103,10 +104,14 @@ export class SignedIn implements SignIn {
   async #loadRoom(ref: Ref): Promise<PoolRoom> {
     const engine = this.#engine;
     const account = engine.account();
-    if (account === undefined) throw new Error('cannot open a pool without an account');
+    if (account === undefined || this.#isClosed) throw new Error('this device is signed out');
     const room = new PoolRoom(engine, ref, account, this.values, this.#suspensions);
     engine.features.addPartsTo(room);
     await room.load();
+    if (this.#isClosed) {
+      await room.close();
+      throw new Error('this device was signed out while the pool opened');
+    }
     // The device may have stopped before its features followed a deletion.
     void room.allEntries().then(() => engine.onDeleted());
     this.followUp.runSoon();
@@ -134,8 +139,11 @@ export class SignedIn implements SignIn {
 
   /** Resolves once no pool uses the store any more. */
   close(): Promise<unknown> {
+    this.#isClosed = true;
     this.followUp.stop();
     this.pools.stop();
-    return Promise.all([...this.#engine.rooms.values()].map((room) => room.close()));
+    const closing = [...this.#engine.rooms.values()].map((room) => room.close());
+    // Those who have asked for these pools get their failures.
+    return Promise.all([...closing, Promise.allSettled(this.#opening.values())]);
   }
 }

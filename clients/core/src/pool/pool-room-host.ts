@@ -31,7 +31,7 @@ export interface PoolRoomHost {
   refreshChains(pool: Ref, user?: Ref): Promise<void>;
   /** Records or rulings have come that may let this device end or correct the logs of a removed one. */
   followUpRemovalsSoon(): void;
-  /** A message may have been deleted, so whoever keeps a copy of its name must look. */
+  /** A message may have been deleted. Features must drop the name of its file from their lists. */
   onDeleted(): void;
   /** Logs that work which nobody awaits has failed, and tells the person. `failure` is for the log. */
   fail(failure: string, cause: unknown): void;

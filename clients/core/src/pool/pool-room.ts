@@ -5,6 +5,7 @@ import type { Head, RecordBodies, Ref, SecondBodies, SecondKind } from '@rockpoo
 import { equalRefs, toHex } from '@rockpool/protocol';
 import type { Log } from '../base/log.ts';
 import { logOf } from '../base/log.ts';
+import { stopEach } from '../base/stop-each.ts';
 import type { Account } from '../identity/account.ts';
 import { headOf, newestState } from '../identity/chains/held-chain.ts';
 import type { SharedValues } from '../identity/values/shared-values.ts';
@@ -182,8 +183,8 @@ export class PoolRoom {
     if (this.#isStateDue) return;
     this.#isStateDue = true;
     const read = async () => {
-      await this.logs.settled();
       this.#isStateDue = false;
+      await this.logs.settled();
       if (this.#state !== 'closed') this.logs.reader.show(await this.logs.reader.readState());
     };
     this.#readingState = this.#readingState.then(read).catch(this.onReadFailed);
@@ -356,9 +357,9 @@ export class PoolRoom {
     this.#state = 'closed';
     this.peers.sync.stop();
     this.topics.stop();
-    for (const part of this.parts.values()) part.stop?.();
+    const stopped = stopEach(this.parts.values(), this.#log);
     await Promise.all([this.history.stop(), this.keeping.stop(), this.review.stop()]);
-    await this.#readingState;
+    await Promise.all([stopped, this.#readingState]);
     await this.logs.settled();
     await this.privateMessages?.opened;
     this.entries.holders.save();
@@ -516,7 +517,7 @@ export class PoolRoom {
     const record = Number.isInteger(recordPlace(id)[1]) ? await this.record(id) : undefined;
     if (record === undefined) return {};
     const entry =
-      this.entry(id) ?? (await (await this.allEntries()).stored.withId(toHex(record.id)));
+      this.entry(id) ?? (await (await this.allEntries()).stored.withNotes(toHex(record.id)));
     return { entry, record };
   }
 

@@ -1,7 +1,7 @@
 // Builds the view of one pool when it is asked for, and returns the same object until something has changed.
 
 import { friendlyName, friendlyPoolName, toHex } from '@rockpool/protocol';
-import { reuseIfEqual } from '../base/reuse-if-equal.ts';
+import { reuseIfEqual, reuseIfSameFields } from '../base/reuse-if-equal.ts';
 import { worded } from '../base/text/wording.ts';
 import type { NewestRecords } from '../records/readers.ts';
 import { DEFAULT_RULES } from '../view/default-rules.ts';
@@ -79,7 +79,7 @@ export class RoomView {
     const view = this.#build();
     for (const part of this.#room.parts.values()) Object.assign(view, part.view?.(view));
     this.#isCurrent = true;
-    this.#last = sameView(this.#last, view) ? this.#last : view;
+    this.#last = reuseIfSameFields(this.#last, view);
     return this.#last;
   }
 
@@ -182,13 +182,4 @@ function unheard(people: readonly MemberView[], met: ReadonlySet<string>): reado
   });
   const away = others.filter(({ deviceId, path }) => path === 'offline' && !met.has(deviceId));
   return hasAll ? [] : away.map(({ deviceId }) => deviceId);
-}
-
-/** Whether no part of the view has changed. */
-function sameView(before: PoolView | undefined, next: PoolView): before is PoolView {
-  if (before === undefined) return false;
-  const keys = Object.keys(next) as (keyof PoolView)[];
-  return (
-    keys.length === Object.keys(before).length && keys.every((key) => before[key] === next[key])
-  );
 }

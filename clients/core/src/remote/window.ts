@@ -22,7 +22,7 @@ export interface Welcome {
   readonly protocol: number;
   /** Takes the place of the token for a reload. It is valid until the agent stops. */
   readonly key: string;
-  /** Comes again with each use of `key`. A program that has taken the port of a stopped agent does not know it. */
+  /** The agent returns the same value for each use of `key`, which proves that no other program has taken its port. */
   readonly proof: string;
   /** The address of the web client. */
   readonly origin: string;

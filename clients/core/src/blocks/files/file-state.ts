@@ -118,11 +118,11 @@ export function transferFacts(fileState: FileState): TransferFacts {
     bytesSent,
     failure: download?.failure,
     offers: file.use.offers,
-    marks: marksOf(fileState),
+    marks: transferFlagsOf(fileState),
   };
 }
 
-function marksOf(fileState: FileState): TransferFacts['marks'] {
+function transferFlagsOf(fileState: FileState): TransferFacts['marks'] {
   const { file, connectedHolders } = fileState;
   const { use, complete } = file;
   const peopleOnline = new Set(Array.from(connectedHolders, ({ user }) => user)).size;

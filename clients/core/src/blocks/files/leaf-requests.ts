@@ -52,7 +52,7 @@ export class LeafRequests {
   readonly #clock: Clock;
   readonly #registry: FileRegistry;
   /** By transfer number. A download has one at most. */
-  readonly #open = new Map<number, { readonly peer: Peer; end(answer: Answer): void }>();
+  readonly #pending = new Map<number, { readonly peer: Peer; end(answer: Answer): void }>();
   /** The number of answers that are being prepared. */
   readonly #serving = new WeakMap<Peer, number>();
   #next = 0;
@@ -70,26 +70,26 @@ export class LeafRequests {
       const cancelTimer = this.#clock.after(SOURCE_SILENCE_MS, () => end(REFUSAL));
       const end = (answer: Answer) => {
         cancelTimer();
-        this.#open.delete(transfer);
+        this.#pending.delete(transfer);
         resolve(answer);
       };
-      this.#open.set(transfer, { peer, end });
+      this.#pending.set(transfer, { peer, end });
       if (!peer.send({ type: 'askLeaves', transfer, root, from })) end(REFUSAL);
     });
   }
 
   onFrame(peer: Peer, frame: ChannelFrame): void {
     if (frame.type === 'askLeaves') void this.#answer(peer, frame);
-    const request = frame.type === 'leaves' ? this.#open.get(frame.transfer) : undefined;
+    const request = frame.type === 'leaves' ? this.#pending.get(frame.transfer) : undefined;
     if (frame.type === 'leaves' && request?.peer === peer) request.end(frame);
   }
 
   removePeer(peer: Peer): void {
-    for (const request of this.#open.values()) if (request.peer === peer) request.end(REFUSAL);
+    for (const request of this.#pending.values()) if (request.peer === peer) request.end(REFUSAL);
   }
 
   stop(): void {
-    for (const { end } of this.#open.values()) end(REFUSAL);
+    for (const { end } of this.#pending.values()) end(REFUSAL);
   }
 
   async #answer(peer: Peer, { transfer, root, from }: Frame<'askLeaves'>): Promise<void> {

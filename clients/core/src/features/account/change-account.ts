@@ -65,7 +65,7 @@ export function addPasskey(engine: EngineContext, add: NewPasskey): Promise<Acti
   return changeAccount(engine, (state) => ({ change: { add }, signers: remaining(state) }));
 }
 
-/** The passkey itself stays where it is kept, because a browser may be locked with it. */
+/** Does not delete the passkey from its authenticator, because it may still unlock a browser. */
 export async function removePasskey(engine: EngineContext, passkey: Id): Promise<ActionResult> {
   const id = fromHex(passkey);
   if (id === undefined) return failed('CHAIN_UNKNOWN');

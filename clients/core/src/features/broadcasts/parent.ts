@@ -31,7 +31,7 @@ interface Joining {
   readonly peer: LivePeer;
   readonly after: number;
   readonly sinceMs: number;
-  /** The former parent is to blame if this one does better. */
+  /** If the new parent delivers better, that counts against the former one. */
   readonly blames: boolean;
 }
 

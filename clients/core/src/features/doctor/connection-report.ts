@@ -24,7 +24,7 @@ export interface ConnectionReport extends Worded<'summary'> {
   readonly peers: readonly PeerFinding[];
 }
 
-export interface Measured extends Worded<'copyWarning'> {
+export interface ConnectionMeasurements extends Worded<'copyWarning'> {
   readonly network: NetworkMeasurement;
   readonly peers: readonly MeasuredPeer[];
   /** Whether this device is connected to a node. */
@@ -39,7 +39,7 @@ export interface Measured extends Worded<'copyWarning'> {
   readonly relay?: RelayFacts | undefined;
 }
 
-export function connectionReport(measured: Measured): ConnectionReport {
+export function connectionReport(measured: ConnectionMeasurements): ConnectionReport {
   const { network, peers, serverOnline, relay } = measured;
   const relayFindings = relay === undefined ? [] : [relayFinding(relay)];
   // The address servers usually run on the nodes. If the nodes are out of reach, missing replies say nothing
@@ -58,7 +58,7 @@ export function connectionReport(measured: Measured): ConnectionReport {
 }
 
 /** What keeps this device from connecting on any network. */
-function troubleBeforeAll(measured: Measured): Text | undefined {
+function troubleBeforeAll(measured: ConnectionMeasurements): Text | undefined {
   // Devices whose clocks differ refuse each other.
   if (measured.clockAheadMs !== undefined) return clockText(measured.clockAheadMs);
   if (measured.isOtherCluster) {

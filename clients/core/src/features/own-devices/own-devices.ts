@@ -97,7 +97,10 @@ class OwnDevices implements PartOf<typeof ownDevices> {
       },
       onPublished: ({ draft, entries }) => {
         if (draft === undefined)
-          this.#log.spawn(drafts.endSentDraft(entries), 'A sent draft is only hidden.');
+          this.#log.spawn(
+            drafts.endSentDraft(entries),
+            'The draft of a sent message was not deleted.',
+          );
       },
     };
   }

@@ -195,7 +195,10 @@ export class DirectAttempts {
     try {
       this.pending = new DeviceConnection(parties, host, paths);
     } catch (cause) {
-      logOf(this.#host.mesh.platform, 'mesh').warn('The platform made no connection.', cause);
+      logOf(this.#host.mesh.platform, 'mesh').warn(
+        'A WebRTC connection could not be created.',
+        cause,
+      );
       // Chromium allows 500 connections, and counts closed ones until it has collected them.
       this.#retryLater();
       return undefined;

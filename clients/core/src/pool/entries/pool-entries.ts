@@ -319,6 +319,7 @@ export class PoolEntries {
     }
   }
 
+  /** Also called without items, because a record without an entry may have changed the marks of another one. */
   #insert(items: readonly TimelineItem[]): void {
     this.window.insert(items);
     this.#fileEntries.insertAll(items.filter(isOffer));

@@ -18,7 +18,7 @@ import type { PoolDevice } from './members.ts';
 
 /** Number of links at the start of a user's chain that the first release can verify, counting on from `known`. */
 export function levelOneUserLinks({ links, states: [first] }: UserChain, known = 0): number {
-  // Passkeys do not change within the links that it knows.
+  // Passkeys do not change within the links that a device of level 1 can verify.
   const isKnown = (signature: Signature) =>
     signature.by === 'passkey'
       ? first !== undefined && isOriginListed(first, signature)

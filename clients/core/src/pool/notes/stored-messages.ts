@@ -42,14 +42,26 @@ export class StoredMessages {
     return [...shown, ...read.flatMap((entry) => entry ?? [])];
   }
 
-  /** The message with this record id (hex), with its edits. */
+  /** The message with this record id (hex), with its edits. It may lack its other notes, of which there can be many. */
   async withId(id: string): Promise<Entry | undefined> {
     const record = await this.#find(id);
     return record && (this.#shown(record) ?? this.of(record));
   }
 
-  /** Also adds the message to those in memory. It stays there if it is pinned or important. */
+  /** The same with all its notes. */
+  async withNotes(id: string): Promise<Entry | undefined> {
+    await this.#readNotes(id);
+    return this.withId(id);
+  }
+
+  async #readNotes(id: string): Promise<void> {
+    const { logs, addNotes } = this.#host;
+    addNotes(await logs().notesOn(fromHex(id) ?? new Uint8Array(0)));
+  }
+
+  /** Adds the message and all its notes to those in memory. It stays there if a marker keeps it. */
   async show(id: string): Promise<Entry | undefined> {
+    await this.#readNotes(id);
     const record = await this.#find(id);
     if (record !== undefined) await this.#host.logs().reader.showAt([positionOf(record)]);
     return record && this.#withoutQuote(record);

@@ -12,14 +12,13 @@ import {
   type Shape,
   toHex,
 } from '@rockpool/protocol';
-import { SECOND_KINDS } from '@rockpool/protocol/conversation';
 import type { StorePort } from '../../base/ports.ts';
 import { type LogKeys, positionIn } from '../../base/store/row-keys.ts';
 import type { Row } from '../../base/store/row-writer.ts';
 import { foldText } from '../../base/text/fold-text.ts';
 import { RECORDS_PER_SUMMARY } from '../limits.ts';
 import { type HeldRecord, type Position, shownTime } from './device-log.ts';
-import { secondBodyOf } from './second-body.ts';
+import { KINDS_VERSION, secondBodyOf } from './second-body.ts';
 
 /** Of a record that may have an entry, or says something about another. */
 export interface Summary {
@@ -47,8 +46,8 @@ const ROW_BYTES_MAX = 512 * 1024;
 const ROWS_PER_READ = 100;
 const anyText: Shape<string> = (value) =>
   typeof value === 'string' ? undefined : 'must be a text';
-/** A change of `foldText` needs other versions. Rows leave out the kinds that their writer did not know. */
-const VERSIONS = { first: 2, second: 2 + SECOND_KINDS.size } as const;
+/** A change of `foldText` needs other versions. */
+const VERSIONS = { first: 2, second: 2 + KINDS_VERSION } as const;
 const LINE = /(\d+) (\d+) ([0-9a-f]*) (.*)\n/g;
 
 /** The first seq of the page that has this one. */

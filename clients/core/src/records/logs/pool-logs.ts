@@ -298,6 +298,11 @@ export class PoolLogs {
     return record === undefined ? [] : [record, ...edits];
   }
 
+  /** All stored notes about the message with this record id. */
+  async notesOn(id: Bytes): Promise<readonly HeldRecord[]> {
+    return this.reader.readAt(await this.#second.notesOn([id]));
+  }
+
   /** To be called when the pool's chain has grown. */
   chainChanged(): void {
     if (this.#host.readChainEnds()) this.#applyEnds();
@@ -440,7 +445,7 @@ export class PoolLogs {
       const from = records.slice(at, at + MOVED_RECORDS_MAX).map(({ id }) => id);
       bodies.push({ v: 1, from, to: [log, first + at] });
     }
-    // At once, because a peer may send the former records back before these are stored.
+    // The move counts before it is stored, because a peer may send the former records back meanwhile.
     for (const body of bodies) this.#bodies.addMoved(this.#host.self, body);
     const written = await Promise.all(bodies.map((body) => this.writeSecond('moved', body)));
     for (const { logKey } of written) this.#host.onWritten(logKey);

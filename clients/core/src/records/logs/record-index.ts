@@ -18,6 +18,7 @@ import { type LogKeys, positionIn } from '../../base/store/row-keys.ts';
 import type { Row } from '../../base/store/row-writer.ts';
 import { type HeldRecord, logKeyOf, type Position, positionOf } from './device-log.ts';
 import { messageOf } from './expiring-notes.ts';
+import { KINDS_VERSION } from './second-body.ts';
 
 /**
  * Why a record is read, however old it is: `board` when the whiteboard is opened, the others at each start.
@@ -43,8 +44,7 @@ const SECOND_MARKS = new Map<string, Mark>([
   ['board', 'board'],
 ]);
 
-/** Records of a kind that this device did not know when it stored them have no rows, so each new kind raises the version. */
-const VERSIONS = { first: 7, second: 9 + SECOND_KINDS.size } as const;
+const VERSIONS = { first: 7, second: 9 + KINDS_VERSION } as const;
 const MARK_ROW = encodeCbor({ v: 1 });
 const ROW_BYTES_MAX = 128;
 const firstReleaseNamesShape = array(vectorEntryShape, 2_000);

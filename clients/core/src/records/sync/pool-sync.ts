@@ -219,7 +219,7 @@ export class PoolSync {
     this.#peers.get(peer)?.pump();
   }
 
-  /** Records without bodies may have been found in the store. */
+  /** Called after older records were read from the store. Their bodies may be missing. */
   onOlderRead(): void {
     if (!this.#stopped && this.#peers.size > 0) this.#askForBodiesSoon();
   }

@@ -57,7 +57,7 @@ export class CircuitAttempts {
     return [...this.#all.keys()].some(({ isOpen }) => !isOpen);
   }
 
-  /** From `delayMs` on, a circuit is offered whenever there is none. Without it, none is. */
+  /** After `delayMs`, keeps offering a circuit while none is open. Undefined stops that. */
   want(delayMs: number | undefined): void {
     const isNew = this.#delayMs === undefined;
     this.#delayMs = delayMs;
