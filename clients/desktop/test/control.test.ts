@@ -10,6 +10,7 @@ import { AGENT } from '../src/agent/agent-requests.ts';
 import { AgentConnection } from '../src/agent/control-client.ts';
 import { readAnswer, readRequest, requestMessage } from '../src/agent/control-messages.ts';
 import { type Caller, startControlServer } from '../src/agent/control-server.ts';
+import { ACTIONS } from '../src/agent/program-actions.ts';
 import { FILES } from '../src/features/files/requests.ts';
 import { MESSAGES } from '../src/features/messages/requests.ts';
 import { AgentError } from '../src/platform/agent-errors.ts';
@@ -229,3 +230,20 @@ function responseTo(path: string, bytes: Uint8Array): Promise<string> {
 async function failure(request: Promise<unknown>): Promise<Failure | undefined> {
   return request.then(() => undefined, failureOf);
 }
+
+t.test('a request or an answer that is too large fails alone', async (t) => {
+  const directory = shortDirectory(t);
+  const large = 'x'.repeat(300_000);
+  const server = await startControlServer(directory, async ({ op }) => ({
+    value: op === 'pools' ? large : 'small',
+  }));
+  t.teardown(() => server.close());
+  const agent = await AgentConnection.open(directory);
+  t.teardown(() => agent.close());
+  await t.rejects(agent.request(AGENT.pools, {}), { message: /^AGENT_FAILED: .* too large/ });
+  for (const wrong of [large, 1n])
+    await t.rejects(agent.request(ACTIONS.action, { name: 'vote', args: [wrong] }), {
+      code: 'ARGUMENT_WRONG',
+    });
+  t.equal(await agent.request(AGENT.pool, { choice: 'me' }), 'small');
+});

@@ -106,6 +106,14 @@ t.test('a program asks, votes and hears of votes; a released command hears of no
     break;
   }
   await t.rejects(ofBen.vote('book', sent.shortId, 'all' as never), { code: 'ACTION_INPUT' });
+  t.same(Object.keys(sent).sort(), ['entry', 'pool', 'shortId']);
+  const [own] = (await runHere(a.data, ['devices', '--json'])).events.filter((it) => !it.isThis);
+  const forOne = ofAda.createPoll(own.id, { question: 'Only here?', options: ['Yes', 'No'] });
+  await t.rejects(forOne, { code: 'POOL_UNKNOWN', message: /is a device/ });
+  await t.rejects(ofAda.invite('book', { people: 0 }), {
+    code: 'ARGUMENT_WRONG',
+    message: /people/,
+  });
   await ofAda.closePoll('book', sent.shortId);
   const last = await ofAda.say('book', 'That is all.');
   const names: string[] = [];

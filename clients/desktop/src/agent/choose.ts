@@ -72,6 +72,11 @@ export function chooseRecipient(
   return { pool: ownPool, device: { id: device.id, name: device.name } };
 }
 
+/** For the name of one of the person's devices, where only a whole pool can be meant. */
+export function noPool(device: string): AgentError {
+  return new AgentError('POOL_UNKNOWN', `"${device}" is a device; "me" is all your devices.`);
+}
+
 /** Throws AgentError with a list to choose from. */
 export function choose<C extends Choosable>(
   items: readonly C[],

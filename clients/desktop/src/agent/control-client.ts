@@ -5,8 +5,14 @@ import { join } from 'node:path';
 import type { Bytes, Shape } from '@rockpool/protocol';
 import { AgentError } from '../platform/agent-errors.ts';
 import { ReportedError } from '../platform/failure.ts';
-import { encodeMessage, encodeSlice, type Frame, FrameReader } from '../platform/frames.ts';
-import type { AgentProgress } from './control-messages.ts';
+import {
+  encodeMessage,
+  encodeSlice,
+  type Frame,
+  FrameReader,
+  FrameTooLong,
+} from '../platform/frames.ts';
+import type { AgentProgress, RequestMessage } from './control-messages.ts';
 import { CONTROL_SOCKET, READ_FAILURE, readAnswer, requestMessage } from './control-messages.ts';
 import type { Request } from './request.ts';
 
@@ -75,9 +81,10 @@ export class AgentConnection {
     const wrong = wrongField(shape, fields);
     if (wrong !== undefined) return Promise.reject(new AgentError('ARGUMENT_WRONG', wrong));
     return new Promise((resolve, reject) => {
+      const frame = requestFrame({ op, ...fields });
       this.#pending = { ...callbacks, done: { resolve, reject } };
       if (this.#socket.destroyed) this.#fail(new AgentError('AGENT_STOPPED'));
-      else this.#socket.write(encodeMessage(requestMessage({ op, ...fields })));
+      else this.#socket.write(frame);
     });
   }
 
@@ -123,4 +130,14 @@ function wrongField(shape: Shape<unknown>, fields: object): string | undefined {
   const known = Object.keys(shape.known?.(fields) ?? {});
   const unknown = Object.keys(fields).find((name) => !known.includes(name));
   return unknown ?? problem.replace(/^lacks /, '').split(' ')[0];
+}
+
+function requestFrame(request: RequestMessage): Bytes {
+  try {
+    return encodeMessage(requestMessage(request));
+  } catch (cause) {
+    // JSON also refuses values such as a BigInt.
+    const isTooLong = cause instanceof FrameTooLong;
+    throw new AgentError('ARGUMENT_WRONG', isTooLong ? 'It is too large.' : 'It is not JSON.');
+  }
 }

@@ -6,7 +6,13 @@ import { join } from 'node:path';
 import type { Bytes } from '@rockpool/protocol';
 import { AgentError } from '../platform/agent-errors.ts';
 import { agentFailure, failureOf } from '../platform/failure.ts';
-import { encodeMessage, encodeSlice, type Frame, FrameReader } from '../platform/frames.ts';
+import {
+  encodeMessage,
+  encodeSlice,
+  type Frame,
+  FrameReader,
+  FrameTooLong,
+} from '../platform/frames.ts';
 import type { AgentProgress, Answer, RequestMessage } from './control-messages.ts';
 import { answerMessage, CONTROL_SOCKET, READ_FAILURE, readRequest } from './control-messages.ts';
 
@@ -122,16 +128,14 @@ class Connection implements Caller {
   #run(request: RequestMessage): void {
     this.#busy = true;
     this.#handle(request, this)
-      .then(
-        (outcome) => {
-          if ('slice' in outcome) this.#write(encodeSlice(outcome.slice));
-          else this.#send({ type: 'done', value: outcome.value });
-        },
-        (error: unknown) => {
-          if (failureOf(error)?.code === 'AGENT_VERSION') this.#refuse();
-          else this.#send(errorAnswer(error));
-        },
-      )
+      .then((outcome) => {
+        if ('slice' in outcome) this.#write(encodeSlice(outcome.slice));
+        else this.#send({ type: 'done', value: outcome.value });
+      })
+      .catch((error: unknown) => {
+        if (failureOf(error)?.code === 'AGENT_VERSION') this.#refuse();
+        else this.#send(errorAnswer(error));
+      })
       .finally(() => {
         this.#busy = false;
       });
@@ -163,8 +167,10 @@ class Connection implements Caller {
 }
 
 function errorAnswer(error: unknown): Answer {
+  const detail =
+    error instanceof FrameTooLong ? 'The answer is too large for the control socket.' : undefined;
   return {
     type: 'error',
-    failure: failureOf(error) ?? agentFailure(new AgentError('AGENT_FAILED')),
+    failure: failureOf(error) ?? agentFailure(new AgentError('AGENT_FAILED', detail)),
   };
 }

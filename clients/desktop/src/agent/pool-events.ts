@@ -146,7 +146,7 @@ export interface MemberDevice {
   readonly isMine: boolean;
 }
 
-/** To a device with which this one is or should be connected. */
+/** The path to a device with which this one is, or should be, connected. */
 export interface Connection {
   readonly device: MemberDevice;
   readonly path: 'direct' | 'relayed' | 'connecting' | 'unreachable';
@@ -178,5 +178,5 @@ export interface Sent {
 export type ActionValue<Name extends keyof ActionTypes> = ActionTypes[Name]['value'] extends {
   readonly entryId: string;
 }
-  ? ActionTypes[Name]['value'] & Sent
+  ? Omit<ActionTypes[Name]['value'], 'entryId'> & Sent
   : ActionTypes[Name]['value'];

@@ -5,7 +5,7 @@ import { PROGRAM_ACTIONS, type ProgramActionName } from '@rockpool/client-core';
 import type { Shape } from '@rockpool/protocol';
 import { array, map, oneOf } from '@rockpool/protocol';
 import { AgentError } from '../platform/agent-errors.ts';
-import { chooseRecipient } from './choose.ts';
+import { chooseRecipient, noPool } from './choose.ts';
 import type { AgentConnection } from './control-client.ts';
 import { findPresent, shortMessageId } from './find-messages.ts';
 import type { ActionValue } from './pool-events.ts';
@@ -26,16 +26,18 @@ export const ACTIONS = requestTable({
       const run = context.rockpool[name] as (...args: unknown[]) => Promise<ActionResult<unknown>>;
       if (on !== 'pool') return unwrap(await run(...args));
       const [choice, ...given] = args;
-      const { id, name: poolName } = chooseRecipient(context.view, typed(choice)).pool;
+      const { pool, device } = chooseRecipient(context.view, typed(choice));
+      if (device !== undefined) throw noPool(device.name);
+      const { id, name: poolName } = pool;
       for (const [at, kind] of input.entries()) {
         if (kind !== 'entry') continue;
         given[at] = (await findPresent(context, { pool: id, message: typed(given[at]) })).entry.id;
       }
       const result = unwrap(await run(id, ...given));
-      const entry = (result as { readonly entryId?: unknown } | undefined)?.entryId;
+      const { entryId: entry, ...rest } = (result ?? {}) as { readonly entryId?: unknown };
       if (typeof entry !== 'string') return result;
       return {
-        ...(result as object),
+        ...rest,
         pool: { id, name: poolName },
         entry,
         shortId: shortMessageId(entry),

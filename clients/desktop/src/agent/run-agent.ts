@@ -58,7 +58,8 @@ export async function runAgent(options: RunAgentOptions): Promise<void> {
   const { platform, dataDirectory, hideAddress, screen, stop } = options;
   let checkWarnings: (() => void) | undefined;
   const features = new RunningFeatures(options.features, {
-    ...{ platform, dataDirectory },
+    platform,
+    dataDirectory,
     tell: (notice) => screen.notice?.(notice),
     checkWarnings: () => checkWarnings?.(),
   });

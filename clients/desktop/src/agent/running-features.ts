@@ -147,7 +147,14 @@ export class RunningFeatures {
     return [...poolAlarms(view), ...this.services.flatMap((it) => it.warnings?.(view) ?? [])];
   }
 
+  /** All begin to stop at once, so that none serves requests while another closes, and none waits for one that fails. */
   async stop(): Promise<void> {
-    for (const service of this.services) await service.stop?.();
+    const log = new Log(this.#host.platform.log, 'agent');
+    const stop = async (service: Service) => service.stop?.();
+    await Promise.all(
+      this.services.map((it) =>
+        stop(it).catch((cause) => log.error('A service did not stop.', cause)),
+      ),
+    );
   }
 }

@@ -3,6 +3,7 @@
 
 import { type CommandContext, readSeconds } from '@rockpool/cli';
 import { AGENT } from '../agent/agent-requests.ts';
+import { noPool } from '../agent/choose.ts';
 import { AgentConnection } from '../agent/control-client.ts';
 import type { PoolSummary, Recipient } from '../agent/pool-facts.ts';
 import { AgentError } from '../platform/agent-errors.ts';
@@ -130,7 +131,7 @@ export async function sourceOf(
   if (choice === undefined) return {};
   const { id, device } = await recipientOf(agent, choice);
   if (device === undefined) return { pool: id };
-  throw new AgentError('POOL_UNKNOWN', `"${choice}" is a device; use --from me.`);
+  throw noPool(choice);
 }
 
 /** A pool with other people, so not "My devices". */

@@ -143,7 +143,7 @@ export const AGENT_ERRORS = {
   ),
   LINK_ELSEWHERE: entry(
     'This link belongs to another server.',
-    'Open it in a browser, or make an account there a second one of this machine: rockpool agent --server URL.',
+    'Open it in a browser, or add your account on that server to this machine: rockpool agent --server URL.',
   ),
   CHOICE_UNKNOWN: entry(
     'Nothing has this name or id.',
@@ -320,7 +320,10 @@ export const AGENT_ERRORS = {
     'The receiver does not answer.',
     'Check that it still waits, and that its firewall allows that port.',
   ),
-  NEARBY_PORT: entry('This machine cannot receive there.', 'Choose another address or port.'),
+  NEARBY_PORT: entry(
+    'This machine cannot listen on that address and port.',
+    'Choose another address or port.',
+  ),
   NEARBY_OWN_ONLY: entry(
     'That machine takes files only from the devices of its own person.',
     'If it is yours, start `rockpool agent` here. If not, ask for `rockpool nearby receive` there.',

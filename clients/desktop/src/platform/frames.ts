@@ -23,8 +23,10 @@ export function encodeSlice(bytes: Bytes): Bytes {
   return encode(SLICE, bytes, SLICE_BYTES_MAX);
 }
 
+export class FrameTooLong extends Error {}
+
 function encode(kind: number, payload: Bytes, bytesMax: number): Bytes {
-  if (payload.length > bytesMax) throw new Error('the frame is too long');
+  if (payload.length > bytesMax) throw new FrameTooLong(`a frame has ${payload.length} bytes`);
   const frame = new Uint8Array(HEADER_BYTES + payload.length);
   const view = new DataView(frame.buffer);
   view.setUint32(0, payload.length + 1);

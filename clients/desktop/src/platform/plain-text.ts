@@ -3,7 +3,7 @@
 
 const CONTROL = /[\p{Cc}\u061c\u200b\u200e\u200f\u2028-\u202e\u2060-\u206f\ufeff\ufff9-\ufffb]/gu;
 /** JSON.stringify does not escape these characters, and a terminal may execute some of them. */
-const NOT_ESCAPED =
+const UNSAFE_IN_JSON =
   /[\u007f-\u009f\u061c\u200b\u200e\u200f\u2028-\u202e\u2060-\u206f\ufeff\ufff9-\ufffb]/gu;
 const REPLACEMENT = '\ufffd';
 const WIDE =
@@ -30,7 +30,7 @@ export function withoutControls(text: string): string {
 
 /** One line of JSON that is safe to print. */
 export function jsonLine(value: unknown): string {
-  return JSON.stringify(value).replace(NOT_ESCAPED, (character) => {
+  return JSON.stringify(value).replace(UNSAFE_IN_JSON, (character) => {
     return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
   });
 }

@@ -64,7 +64,7 @@ export const sendCommand = command({
       }
       if (sender.failure !== undefined) throw sender.failure;
     };
-    // A closed terminal interrupts the command too, so that it leaves copies.
+    // Closing the terminal counts as an interruption, so that the agent still gets copies of the files.
     const hungUp = new Promise<void>((resolve) => context.onHangUp?.(resolve));
     const stopped = Promise.race([context.stopped, hungUp]);
     return withAgent({ ...context, stopped }, options, send, () => {

@@ -17,8 +17,8 @@ import type { Item } from './send-nearby.ts';
 import {
   countField,
   type Fields,
+  LONG_WAIT_MS,
   OPEN_KEY,
-  PATIENCE_MS,
   SILENCE_MS,
   TLS,
   textField,
@@ -125,9 +125,9 @@ async function serve(wire: Wire, receiving: Receiving, state: Strangers) {
   try {
     if (!other.isOwn) strangers?.onStranger(other);
     await wire.send('listening');
-    const offer = offerOf(await wire.receive('offer', PATIENCE_MS));
+    const offer = offerOf(await wire.receive('offer', LONG_WAIT_MS));
     if (offer.kind !== 'text' || offer.count > 1) await receiving.self.pace?.('down', 0);
-    const over = AbortSignal.any([wire.closed, AbortSignal.timeout(PATIENCE_MS)]);
+    const over = AbortSignal.any([wire.closed, AbortSignal.timeout(LONG_WAIT_MS)]);
     if (!other.isOwn && !(await strangers?.confirm(other, offer, over)))
       throw new AgentError(over.aborted ? 'NEARBY_BROKEN' : 'NEARBY_DECLINED');
     await wire.send('accepted');

@@ -7,7 +7,7 @@ import { AgentError } from '../../platform/agent-errors.ts';
 import { failureOf } from '../../platform/failure.ts';
 import { SLICE_BYTES_MAX } from '../../platform/frames.ts';
 import { greet, type Other, type Self } from './greeting.ts';
-import { OPEN_KEY, PATIENCE_MS, TLS, Wire } from './wire.ts';
+import { LONG_WAIT_MS, OPEN_KEY, TLS, Wire } from './wire.ts';
 
 const CONNECT_MS = 10_000;
 
@@ -54,7 +54,7 @@ export async function sendNearby(to: { address: string; port: number }, sending:
       first: items[0]?.name,
       kind: items[0]?.kind,
     });
-    await wire.receive('accepted', PATIENCE_MS);
+    await wire.receive('accepted', LONG_WAIT_MS);
     for (const item of items) {
       await sendItem(wire, item, sending);
       sending.onSaved(item, other);
@@ -86,7 +86,7 @@ async function sendItem(wire: Wire, item: Sending['items'][number], { self, onPr
       });
     onProgress(item, offset + length);
   }
-  const timer = setTimeout(() => wire.abort(), PATIENCE_MS);
+  const timer = setTimeout(() => wire.abort(), LONG_WAIT_MS);
   await saved.finally(() => clearTimeout(timer));
 }
 

@@ -11,7 +11,7 @@ import { encodeMessage, encodeSlice, type Frame, FrameReader } from '../../platf
 export const OPEN_KEY = createHash('sha256').update('rockpool/nearby/v1').digest();
 export const TLS = { minVersion: 'TLSv1.3', ciphers: 'TLS_AES_128_GCM_SHA256' } as const;
 /** How long a side waits for a person's answer, for a large folder to be saved, or for a slice to leave. */
-export const PATIENCE_MS = 5 * 60_000;
+export const LONG_WAIT_MS = 5 * 60_000;
 /** How long a side waits for anything else. */
 export const SILENCE_MS = 30_000;
 
@@ -51,7 +51,7 @@ export class Wire {
       const piece = frame.subarray(at, at + PIECE_BYTES);
       await this.#paced(pace?.('up', piece.length));
       // A receiver with a low rate empties the system's buffers only slowly.
-      if (at + PIECE_BYTES >= frame.length) await this.#write(piece, PATIENCE_MS);
+      if (at + PIECE_BYTES >= frame.length) await this.#write(piece, LONG_WAIT_MS);
       else this.#socket.write(piece);
     }
   }

@@ -46,11 +46,10 @@ export const pollsCommand = command({
       const poll = { question: first, options: rest, isMultiple: options.multiple === true };
       const id =
         action === 'ask' ? (await act(agent, 'createPoll', pool ?? '', poll)).entry : first;
-      const find = () => agent.request(AGENT.message, { message: id, pool });
-      const { pool: found, entry } = await find();
+      const { pool: found, entry } = await agent.request(AGENT.message, { message: id, pool });
       if (action === 'vote') await act(agent, 'vote', found.id, entry, choices);
       if (action === 'close') await act(agent, 'closePoll', found.id, entry);
-      const message = await find();
+      const message = await agent.request(AGENT.message, { message: entry, pool: found.id });
       if (message.poll === undefined)
         throw new ReportedError({ code: 'POLL_UNKNOWN', ...CLIENT_ERRORS.POLL_UNKNOWN });
       terminal.out(

@@ -1,7 +1,9 @@
+import { INVITE_USES_MAX } from '@rockpool/protocol';
 import { AGENT } from '../../agent/agent-requests.ts';
 import type { Agent } from '../../library/api.ts';
 import { chosenPool, otherMember, typed } from '../../library/choices.ts';
 import type { Connections } from '../../library/connections.ts';
+import { AgentError } from '../../platform/agent-errors.ts';
 import type { Pool } from './api.ts';
 import { POOLS } from './requests.ts';
 
@@ -15,6 +17,8 @@ export const library = (connections: Connections): Partial<Agent> => ({
     }),
   invite: (choice, { people: uses = 1 } = {}) =>
     connections.call(async (agent) => {
+      if (!(Number.isInteger(uses) && uses >= 1 && uses <= INVITE_USES_MAX))
+        throw new AgentError('ARGUMENT_WRONG', `people must be from 1 to ${INVITE_USES_MAX}.`);
       const { id: pool } = await chosenPool(agent, choice);
       return await agent.request(POOLS.invite, { pool, uses });
     }),

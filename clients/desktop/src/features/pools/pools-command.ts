@@ -232,7 +232,7 @@ const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
       choice,
     );
     await use.agent.request(POOLS.withdraw, { pool: pool.id, invite });
-    report(use, options, { event: 'withdrawn', invite }, 'The link works no more.');
+    report(use, options, { event: 'withdrawn', invite }, 'The link no longer works.');
   }),
   remove: inPool(['PERSON'], async (use, pool, choice, options) => {
     const { members, invites } = await membersOf(use, pool);

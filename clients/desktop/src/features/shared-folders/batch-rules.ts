@@ -37,7 +37,7 @@ export async function acceptedChanges(
   const signed = folderBatchSignInput(host.pool, Buffer.from(id, 'hex'), changes);
   if (!isWriter(host, definition, author)) return undefined;
   if (!(await host.crypto.verifyP256(key, signed, sig))) return undefined;
-  // A removed device still has its key. What it wrote before counts on the word of somebody who could write the same.
+  // A removed device can still sign, so its batches count only if a current writer passes them on.
   const isVouchedFor = host.device(sender) !== undefined && isWriter(host, definition, sender);
   if (host.describe(author).isRemoved && !isVouchedFor) return 'unconfirmed';
   const read = readFolderChanges(changes);

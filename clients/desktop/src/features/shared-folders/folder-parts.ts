@@ -62,7 +62,7 @@ export interface FolderParts {
   /** Signs changes, and puts them into the ledger together with what `alongside` changes there. */
   publish(changes: readonly FolderChange[], alongside?: () => void): Promise<void>;
   save(): Promise<void>;
-  /** Has the path scanned. */
+  /** Asks for a scan of this path. */
   suspect(path: string): void;
   /** Asks for another turn of work. */
   wake(delayMs?: number): void;

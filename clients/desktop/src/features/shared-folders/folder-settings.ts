@@ -19,7 +19,7 @@ export interface FolderSettings {
   readonly isReadOnly: boolean;
   /** The paths that are fetched with all below them. The empty path is everything. */
   readonly wanted: readonly string[];
-  /** The paths below those that are not fetched, because the person has freed them. */
+  /** Paths inside `wanted` that the person has freed. They are not fetched. */
   readonly freed?: readonly string[];
   readonly binBytes: number;
   readonly binLoss?: BinLoss | undefined;

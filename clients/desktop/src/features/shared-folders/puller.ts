@@ -24,7 +24,7 @@ import {
 import { Problem, type Reason, reasonOf } from './problem.ts';
 import { UNFINISHED_PATH } from './tree.ts';
 
-/** Paths with the same content among which the old end of a rename is looked for. */
+/** How many paths with the same content are checked to find the former path of a renamed file. */
 const TWINS_MAX = 64;
 
 export class Puller {

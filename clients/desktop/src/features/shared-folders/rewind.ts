@@ -40,7 +40,7 @@ export async function rewoundTo(
   const all = await inGroups(changes, async (change) => {
     return { change, isAvailable: await isAvailable(parts, change) };
   });
-  // A later file may be all that is left of one that cannot be brought back.
+  // Later files are kept unless all former ones can be restored, because one of them may be the only copy.
   const isWhole = all.every((it) => it.isAvailable);
   return all.filter(({ change }) => isWhole || change.kind !== 'deleted');
 }

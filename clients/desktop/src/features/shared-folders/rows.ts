@@ -50,7 +50,7 @@ export class Rows {
     }
   }
 
-  /** Deletes all rows but those with one of these prefixes, together with a row of the store's own. */
+  /** Deletes the folder's rows, except those with a prefix in `kept`. Also deletes the store's row `also`. */
   async erase(kept: readonly string[], also: string): Promise<void> {
     const keys = (await this.list('')).map(([key]) => key);
     const gone = keys.filter((key) => !kept.some((prefix) => key.startsWith(prefix)));

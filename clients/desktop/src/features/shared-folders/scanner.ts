@@ -116,7 +116,7 @@ export class Scanner {
       .length;
   }
 
-  /** Whether all is gone that `rm -r *` would delete. */
+  /** Whether the folder looks as it would after `rm -r *`. */
   #looksEmptied(): boolean {
     const { ledger, tree } = this.#parts;
     const { vanished } = this.losses;

@@ -5,7 +5,7 @@ export interface Mark {
   /** This device's number in version vectors. It changes whenever its counters may have been forgotten. */
   readonly writer: number;
   readonly generation: number;
-  /** Of the mark's file. A copy of the directory has another one. */
+  /** Identifies the mark's file on the disk. It differs in a copy of the directory. */
   readonly identity: string;
 }
 

@@ -82,7 +82,7 @@ export class FolderIndex {
     for (const change of changes) {
       const before = this.#versions.get(change.path) ?? [];
       if (before.some((it) => replaces(it, change))) continue;
-      // An object that is built by spreading takes half as much again.
+      // The fields are listed, because an object that is built by spreading needs 50 % more memory.
       const { path, vector, kind, size, data, isExecutable, modifiedMs } = change;
       const after = [{ path, vector, kind, size, data, isExecutable, modifiedMs, batch }];
       use(batch, 1);
