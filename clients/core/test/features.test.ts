@@ -88,7 +88,8 @@ t.test('no account is made while code cannot be loaded, and the next try succeed
 t.test('the cause of an unexpected failure is logged, without content or names', async (t) => {
   const { a, b, placeA } = await twoInAPool();
   await stopAll(a, b);
-  placeA.blobs.write = () => Promise.reject(new Error("ENOENT: open '/data/blobs/0a'"));
+  const missing = Object.assign(new Error("ENOENT: open '/data/blobs/0a'"), { syscall: 'open' });
+  placeA.blobs.write = () => Promise.reject(missing);
   const { client, lines } = openWith(placeA, FEATURES);
   await client.until('it is open', () => client.view.pools.length === 1);
   const offer = () =>
@@ -206,3 +207,20 @@ t.test(
     await stopAll(a, b);
   },
 );
+
+t.test('a line of the log has nothing that an exception quotes', async (t) => {
+  const lineOf = (cause: unknown) =>
+    logLine({ level: 'warn', source: 's', message: 'Failed.', cause });
+  for (const cause of [
+    new Error('SyntaxError: Unexpected token \'s\', "{"text": secret\nwords}" is not valid JSON'),
+    new TypeError("Cannot read properties of undefined (reading 'secret words')"),
+    new Error('outer', {
+      cause: new DOMException('Could not create "secret.xlsx"', 'NotFoundError'),
+    }),
+    new SyntaxError('secret'),
+    'secret',
+  ])
+    t.notMatch(lineOf(cause), /secret|words/);
+  const mistake = "Cannot read properties of undefined (reading 'length')";
+  t.equal(lineOf(new TypeError(mistake)), `warn s: Failed. TypeError: ${mistake}`);
+});

@@ -1,5 +1,7 @@
 // The slots, and what the list of features puts into them.
 
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { MemberView } from '@rockpool/client-core';
 import t from 'tap';
 import { atEnd, collectSlots, type MessageRights, type PoolProps } from '../src/shell/feature.ts';
@@ -20,6 +22,11 @@ function message(author: MemberView, more: object = {}): Message {
   return { kind: 'text', text: 'x', author, mine: author.isMe, ...more } as unknown as Message;
 }
 
+/** A feature with a further action tests that itself. */
+const TESTED =
+  `react reply whisper edit copy copyLink fileLink save fetch keep unkeep cancelDownload deleteHere pin unpin
+  important confirm unmark details retract`.split(/\s+/);
+
 function actions(entry: Message, pool: object = {}): string {
   const rights: MessageRights = {
     role: 'member',
@@ -29,7 +36,9 @@ function actions(entry: Message, pool: object = {}): string {
     ...pool,
   };
   return slots.messageActions
-    .flatMap(({ name, isAllowed }) => (isAllowed(entry, rights) ? name : []))
+    .flatMap(({ name, isAllowed }) =>
+      TESTED.includes(name) && isAllowed(entry, rights) ? name : [],
+    )
     .join(' ');
 }
 
@@ -63,6 +72,17 @@ t.test('each dialog that released pages had in their addresses still exists', as
     released.filter((name) => !(name in slots.dialogs)),
     [],
   );
+});
+
+t.test('each dialog that the source opens by its name exists', async (t) => {
+  const opened = globSync(join(import.meta.dirname, '../src/**/*.{ts,tsx}')).flatMap((path) =>
+    [...readFileSync(path, 'utf8').matchAll(/openDialog\(['`]([a-z-]+)/g)].map(
+      ([, name = '']) => name,
+    ),
+  );
+  t.ok(opened.includes('help'));
+  // The dialog of invites is a part of the page, because it keeps its link while it is closed.
+  t.same([...new Set(opened.filter((name) => !(name in slots.dialogs)))], ['invite']);
 });
 
 t.test('only allowed actions are offered', async (t) => {

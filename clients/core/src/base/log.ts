@@ -57,6 +57,10 @@ export function logOf(platform: { readonly log?: LogPort | undefined }, source: 
 
 const CAUSE_LENGTH_MAX = 300;
 const CAUSES_MAX = 3;
+/** From the first quotation mark to the last, because the quoted text may have some too. */
+const QUOTED = /(?<!\w)["'“‘`].*["'”’`]/;
+/** The most frequent mistake of a program. It quotes a name from the source. */
+const MISSING_PROPERTY = /^Cannot \w+ properties of \w+ \(\w+ '[\w$#]{1,40}'\)$/;
 
 /** One line, such as `error files: A block was not written. Error: ENOENT: no such file or directory, open '…'`. */
 export function logLine({ level, source, message, cause }: LogEntry): string {
@@ -73,7 +77,11 @@ function causeInWords(cause: unknown): string {
   if (!(cause instanceof Error)) return `A value of type ${typeof cause} was thrown.`;
   // The parsers of JSON and of regular expressions quote their input.
   if (cause.name === 'SyntaxError') return cause.name;
-  return `${cause.name}: ${cause.message.slice(0, CAUSE_LENGTH_MAX)}`.replace(/\p{Cc}+/gu, ' ');
+  const line = cause.message.replace(/\p{Cc}+/gu, ' ');
+  // An error of the operating system is of no use without its path, and quotes nothing else.
+  const isHarmless = 'syscall' in cause || MISSING_PROPERTY.test(line);
+  const message = isHarmless ? line : line.replace(QUOTED, '"…"');
+  return `${cause.name}: ${message.slice(0, CAUSE_LENGTH_MAX)}`;
 }
 
 const RECENT_MAX = 50;

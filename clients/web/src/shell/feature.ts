@@ -37,7 +37,7 @@ export interface Feature {
 
   /** In the header of a conversation. */
   readonly poolButtons?: readonly FunctionComponent<PoolProps>[];
-  /** In the header's menu "Together, live". Undefined offers nothing. */
+  /** In the header's menu "Together, live". Each is asked when the menu is drawn, and undefined offers nothing. */
   readonly liveChoices?: readonly ((
     pool: PoolView,
     rockpool: Rockpool,
@@ -160,7 +160,7 @@ export interface ActionHost {
   readonly rockpool: Rockpool;
   readonly poolId: Id;
   readonly draft: Draft;
-  /** Shows a notice. One of the tone `info` stays until the next. */
+  /** Shows a notice. One of the tone `good` or `bad` goes after some seconds; `info` is for work under way, and stays until the next. */
   tell(tone: Notice['tone'], text: string): void;
   /** Shows the error, if there is one. */
   succeeds(action: Promise<ActionResult<unknown>>): Promise<boolean>;

@@ -32,12 +32,12 @@ export function useOpenPool(pools: readonly PoolView[]): PoolView | 'missing' | 
     setLastId(namedId);
     keepIfPossible(OPEN_POOL, namedId);
   }, [known, namedId]);
-  useAddressOf(open?.id);
+  useKeepInAddress(open?.id);
   return isMissing ? 'missing' : open;
 }
 
 /** Puts the open pool into the address. On a phone, Back then leads to the list of pools before it leaves the app. */
-function useAddressOf(poolId: Id | undefined): void {
+function useKeepInAddress(poolId: Id | undefined): void {
   const place = usePlace();
   const { arrival, me } = useView();
   // While a new device fetches its pools, the one with the newest message is not known yet.

@@ -162,7 +162,7 @@ export class BoardLink {
       },
       onClosed: (why) => {
         if (!isCurrent()) return;
-        // An outdated board is opened again by the next `#show`, when further changes have had time to come.
+        // An outdated board needs nothing here: the next `#show` opens it again. The delay lets further changes arrive.
         if (why !== 'failed') return;
         this.close();
         this.#set({ error: ownError(t, 'unread') });

@@ -7,7 +7,7 @@ export const PLAYOUT_MS = 250;
 export const PLAYOUT_MAX_MS = 1_000;
 /** It shrinks again when no sound has needed it for so long. */
 const STEADY_MS = 20_000;
-/** For decoding. */
+/** The time for decoding a chunk before it is played. */
 const MARGIN_MS = 50;
 const WINDOW_MS = 2_000;
 

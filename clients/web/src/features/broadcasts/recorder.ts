@@ -4,7 +4,7 @@ import { timeInName } from '../../ui/file-name.ts';
 import type { Input } from './input.ts';
 import { t } from './texts.ts';
 
-const ENDINGS = ['webm', 'mp4'] as const;
+const FILE_EXTENSIONS = ['webm', 'mp4'] as const;
 /** The browser may move finished parts from memory to its disk. */
 const PART_MS = 10_000;
 
@@ -23,7 +23,8 @@ export function record(
     ...(picture ? canvas.captureStream().getTracks() : []),
   ]);
   const typeOf = (ending: string) => `${picture ? 'video' : 'audio'}/${ending}`;
-  const ending = ENDINGS.find((it) => MediaRecorder.isTypeSupported(typeOf(it))) ?? ENDINGS[0];
+  const ending =
+    FILE_EXTENSIONS.find((it) => MediaRecorder.isTypeSupported(typeOf(it))) ?? FILE_EXTENSIONS[0];
   const type = typeOf(ending);
   const rate = picture && { videoBitsPerSecond: picture.bitsPerSecond };
   const recorder = new MediaRecorder(stream, { mimeType: type, ...rate });

@@ -17,7 +17,11 @@ import './polls.css';
 const AskDialog = dialogOnUse(async () => (await import('./ask-dialog.tsx')).AskDialog);
 
 export const polls: Feature = {
-  dialogs: { poll: inSharedPool((props) => mayWrite(props.pool) && <AskDialog {...props} />) },
+  dialogs: {
+    poll: inSharedPool(
+      (props) => mayWrite(props.pool) && maySend(props.pool) && <AskDialog {...props} />,
+    ),
+  },
   composerButtons: [AskButton],
   // A narrow composer has no room for another button.
   liveChoices: [

@@ -64,13 +64,15 @@ function patternOf(message: string): Pick<Pattern, 'english' | 'weight'> {
   // Every second piece is the name of an argument.
   const pieces = message.split(ARGUMENT);
   const source = pieces.map((piece, at) =>
-    at % 2 === 0 ? piece.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&') : `(?<${piece}>${shapeOf(piece)})`,
+    at % 2 === 0
+      ? piece.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&')
+      : `(?<${piece}>${patternOfArgument(piece)})`,
   );
   const weight = pieces.filter((_, at) => at % 2 === 0).join('').length;
   return { english: new RegExp(`^${source.join('')}$`, 's'), weight };
 }
 
-function shapeOf(argument: string): string {
+function patternOfArgument(argument: string): string {
   if (NUMBERS.includes(argument)) return '\\d+(?:\\.\\d+)?';
   return WORDS.includes(argument) ? '\\S+' : '.+?';
 }

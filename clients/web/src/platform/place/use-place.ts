@@ -14,7 +14,7 @@ export function goTo(place: Place): void {
   places.goTo(place);
 }
 
-/** The start page is no place to return to: it would open this pool again. */
+/** Replaces the start page in the history, because going back to it would open this pool again. */
 export function openPool(poolId: Id): void {
   const { poolId: before, pane, dialog } = places.current();
   // A new pool appears before the action that makes it has ended, so the person may have opened a dialog in it.

@@ -12,7 +12,7 @@ import { TabRockpool } from './tab-rockpool.ts';
 const ASK_MS = 250;
 /** Unanswered questions are counted, not the time, so that a guest that was busy itself does not blame the host. */
 const UNANSWERED_MAX = 4;
-/** A tab that loses the engine waits twice as long the next time, so that two busy tabs do not take turns. */
+/** Each time a tab loses the engine, it doubles its patience, up to this. Otherwise two busy tabs would take turns. */
 const UNANSWERED_MAX_AT_MOST = 64;
 /** A locked tab that reloads is silent for less than this, and should get its engine back. */
 const UNANSWERED_IN_RELOAD = 12;

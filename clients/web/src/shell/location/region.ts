@@ -5,7 +5,7 @@ import { type Bytes, EditedBlob } from './edited-blob.ts';
 
 /** The most that is held in memory for one block of metadata. */
 const METADATA_BYTES_MAX = 32 * 1024 * 1024;
-/** A photo may be read this many times over, and a small one more often. */
+/** Limits the work for a photo to this many times its size, plus SPARE_WORK_BYTES. */
 const PASSES_MAX = 8;
 const SPARE_WORK_BYTES = 1024 * 1024;
 /** What a read costs beside its bytes. */

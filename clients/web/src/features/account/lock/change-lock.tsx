@@ -169,7 +169,7 @@ export function LockSection({ onChange }: { readonly onChange: () => void }) {
   useEffect(() => {
     if (lock === undefined) void mayHaveSecrets().then(setIsPossible);
   }, [lock]);
-  // New keys change the list of devices. The old ones are deleted a moment later.
+  // Checks again when the devices change, as they do with new keys. Then it polls, because the old keys are deleted a moment later.
   const devices = me?.devices;
   useEffect(() => {
     const check = () => void lock?.hasExposedKeys().then(setHasExposedKeys, () => {});

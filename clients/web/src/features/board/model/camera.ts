@@ -53,7 +53,7 @@ export function fittedTo(camera: Camera, box: Box): Camera {
   return { ...camera, x, y, zoom: clamp(room * FITTED_SHARE, ZOOM_MIN, 1) };
 }
 
-/** Pans no further than it takes to have the point well on the screen. */
+/** Pans just enough to bring the point on the screen, with a margin. */
 export function showing(camera: Camera, point: Point): Camera {
   const [x, y] = toScreen(camera, point);
   const beyond = (value: number, side: number) => value - clamp(value, side * 0.15, side * 0.85);

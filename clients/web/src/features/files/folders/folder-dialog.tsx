@@ -16,7 +16,7 @@ import { useLeaveGuard } from '../../../ui/use-leave-guard.ts';
 import { bytesInWords, listInWords } from '../../../ui/words.ts';
 import { MemberList } from './member-list.tsx';
 import { openReceived, type ReceivedMember } from './received-folder.ts';
-import { type Received, saveAll, saveMember } from './save-folder.ts';
+import { type Received, saveAll, saveFileOfFolder } from './save-folder.ts';
 import type { WrittenFolder } from './write-folder.ts';
 import './folder-dialog.css';
 
@@ -126,7 +126,7 @@ function useSaving(received: Received) {
     const result = await run(() =>
       typeof what === 'string'
         ? saveAll(services, received, { as: what, signal, onBytes: setProgress })
-        : saveMember(services, received, what),
+        : saveFileOfFolder(services, received, what),
     );
     setProgress(undefined);
     if (result.ok) setSaved(result.value);

@@ -22,7 +22,7 @@ export interface Received {
 /** Undefined if the person cancelled it. */
 type Saved = ActionResult<WrittenFolder | undefined>;
 
-export async function saveMember(
+export async function saveFileOfFolder(
   { rockpool, blobs }: AppServices,
   { poolId, entry }: Received,
   { names, size, offset, read }: ReceivedMember,

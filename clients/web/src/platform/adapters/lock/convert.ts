@@ -112,7 +112,7 @@ export async function turnLockOff(
   await clear(locked);
 }
 
-/** The disk is too full for the files, for example. */
+/** Undoes an attempt to turn the lock off that has failed, for example on a full disk. */
 async function stayLocked({ open, blobs }: LockPlaces, record: LockRecord): Promise<void> {
   const { sealed, plain } = await storedNames(blobs);
   // The copies that are not complete. With the lock on, they would count.

@@ -52,7 +52,7 @@ function sealWith(key: CryptoKey): Seal {
     },
     async open(name, sealed) {
       if (sealed[0] !== VERSION || sealed.length < SEAL_BYTES)
-        throw new Error(`${name} is not in the form in which a locked browser stores data`);
+        throw new Error('a value is not in the form in which a locked browser stores data');
       const nonce = sealed.subarray(1, HEAD_BYTES);
       const data = own(sealed.subarray(HEAD_BYTES));
       return new Uint8Array(await crypto.subtle.decrypt(options(name, nonce), key, data));
