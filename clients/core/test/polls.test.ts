@@ -114,6 +114,7 @@ t.test(
       pollAt(a)?.options.map(({ text }) => text),
       WHEN.options,
     );
+    t.equal(pollAt(a)?.editedText, 'Who?\n1. I\n2. You');
     await act(b, (rockpool, poolId) => rockpool.retract(poolId, id));
     t.notMatch(await storedText(placeA.store), /Saturday|sail/);
     t.equal(await a.failureOf(a.rockpool.vote(a.pool.id, id, [0])), 'MESSAGE_UNKNOWN');

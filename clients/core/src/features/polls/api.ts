@@ -26,6 +26,8 @@ export interface Poll {
     readonly isMine: boolean;
   }[];
   readonly isMultiple: boolean;
+  /** The newest text, if a released device of the author has edited it. The votes stay with the options above. */
+  readonly editedText?: string;
   /** Votes that were cast before the closing still count when they arrive. */
   readonly isClosed: boolean;
   /** The people who have chosen anything. */

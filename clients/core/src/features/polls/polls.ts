@@ -34,7 +34,7 @@ export function start(): PartOf<typeof polls> {
 }
 
 /** [CON-9] The options are those of the text as it was first written, so that no edit puts other words under a vote. */
-function mark(room: PoolRoom, { entry, origin, notes }: NotedMessage): MessageMarks {
+function mark(room: PoolRoom, { entry, origin, notes, lastEdit }: NotedMessage): MessageMarks {
   const isByAuthor = ({ user }: Note) => user === entry.author.userId;
   const isMultiple = notes.filter(POLL.has).find(isByAuthor)?.value;
   const asked = isMultiple === undefined ? undefined : pollInText(origin.text ?? '');
@@ -56,8 +56,9 @@ function mark(room: PoolRoom, { entry, origin, notes }: NotedMessage): MessageMa
   const isClosed = end !== -1;
   const mayClose = !isClosed && (entry.mine || room.isOwner);
   const { question } = asked;
+  const edited = lastEdit && { editedText: lastEdit.value };
   return {
-    poll: { question, options, isMultiple, isClosed, voterCount: votes.size, mayClose },
+    poll: { question, options, isMultiple, isClosed, voterCount: votes.size, mayClose, ...edited },
     isFixed: true,
   };
 }

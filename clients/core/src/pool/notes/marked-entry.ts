@@ -42,7 +42,7 @@ export interface NotedMessage {
   /** The notes of all kinds about the entry, the oldest first. A whisper has none. */
   readonly notes: readonly Note[];
   /** The newest edit by its author. */
-  readonly lastEdit: Note | undefined;
+  readonly lastEdit: Note<string> | undefined;
   /** What the markers before this one have made of it. */
   readonly marks: MessageMarks;
 }

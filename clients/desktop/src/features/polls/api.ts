@@ -17,6 +17,8 @@ export interface Poll {
   readonly isClosed: boolean;
   /** The number of people who have chosen anything. */
   readonly voterCount: number;
+  /** The newest text, if a released device of the author has edited it. The votes stay with the options above. */
+  readonly editedText?: string;
 }
 
 /** The votes of a poll have changed, or it was closed. */

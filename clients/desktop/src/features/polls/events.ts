@@ -10,11 +10,12 @@ const VOTERS_MAX = 40;
 export const events: MessageEvents = {
   fieldsOf({ poll }, named) {
     if (poll === undefined) return {};
-    const { question, isMultiple, isClosed, voterCount } = poll;
+    const { question, isMultiple, isClosed, voterCount, editedText } = poll;
     const options = poll.options.map(({ text, voters, isMine }) => {
       return { text, votes: voters.length, voters: voters.slice(0, VOTERS_MAX).map(named), isMine };
     });
-    return { poll: { question, options, isMultiple, isClosed, voterCount } };
+    const edited = editedText === undefined ? {} : { editedText };
+    return { poll: { question, options, isMultiple, isClosed, voterCount, ...edited } };
   },
 
   changeOf(before, now) {
@@ -30,7 +31,11 @@ export const events: MessageEvents = {
   inWords({ poll }) {
     if (poll === undefined) return undefined;
     const options = poll.options.map(({ text, votes }, at) => `${at + 1}. ${text} (${votes})`);
-    return { mark: stateInWords(poll), text: [poll.question, ...options].join('\n') };
+    const edited = poll.editedText === undefined ? [] : `Edited to: ${poll.editedText}`;
+    return {
+      mark: stateInWords(poll),
+      text: [poll.question, ...options].concat(edited).join('\n'),
+    };
   },
 };
 

@@ -50,8 +50,11 @@ export const pollsCommand = command({
       if (action === 'vote') await act(agent, 'vote', found.id, entry, choices);
       if (action === 'close') await act(agent, 'closePoll', found.id, entry);
       const message = await agent.request(AGENT.message, { message: entry, pool: found.id });
-      if (message.poll === undefined)
+      if (message.poll === undefined) {
+        // A released agent takes every poll for a text. It refuses this vote, which no poll accepts, with AGENT_VERSION.
+        await act(agent, 'vote', found.id, entry, [Number.MAX_SAFE_INTEGER]);
         throw new ReportedError({ code: 'POLL_UNKNOWN', ...CLIENT_ERRORS.POLL_UNKNOWN });
+      }
       terminal.out(
         options.json
           ? jsonLine({ ...message, event: 'poll' })
@@ -74,5 +77,8 @@ function resultInWords({ shortId, pool, from }: Message, poll: Poll): string {
     return [`${at + 1}${isMine ? ' *' : ''}`, text, String(votes), names + more];
   });
   const head = `${shortId}  ${pool.name}  [${stateInWords(poll)}] ${from.name}: ${poll.question}`;
-  return `${plainLine(head)}\n${textTable(['', 'option', 'votes', 'by'], rows)}`;
+  const edited = poll.editedText === undefined ? [] : plainLine(`Edited to: ${poll.editedText}`);
+  return [plainLine(head), textTable(['', 'option', 'votes', 'by'], rows)]
+    .concat(edited)
+    .join('\n');
 }

@@ -85,6 +85,11 @@ function Voting(props: { readonly entryId: Id; readonly poll: Poll; readonly tab
           />
         ))}
       </fieldset>
+      {poll.editedText !== undefined && (
+        <p className="poll-edited" dir="auto">
+          <span className="soft small">{t('edited')}</span> {poll.editedText}
+        </p>
+      )}
       <div className="poll-actions small" ref={submit}>
         {!poll.isClosed && (
           <Button type="submit" look={unsent ? 'primary' : 'plain'} tabIndex={tabIndex} busy={busy}>
