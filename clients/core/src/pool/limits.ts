@@ -2,9 +2,9 @@
 
 /** Newest entries of a pool that are read before the pool is shown. The others in its view are read afterwards. */
 export const INITIAL_RECORDS = 500;
-/** Reads for them. Each finds at least the next older entry, also if every entry has another author. */
+/** The most reads for INITIAL_RECORDS. Each finds at least the next older entry, even if every entry has another author. */
 export const INITIAL_READS_MAX = 64;
-/** Entries that one view reports as having arrived behind those. */
+/** The most entries that one view reports as late: newly arrived, but older than all that it shows. */
 export const LATE_ENTRIES_MAX = 10_000;
 
 /** The newest edits of a text that are shown beside the original. */
@@ -21,7 +21,9 @@ export const CONFIRMATIONS_MAX = 10;
 export const KEPT_DAYS_MAX = 3650;
 /** A pool with such a limit looks for older messages this often. */
 export const EXPIRY_CHECK_MS = 10 * 60_000;
-/** While records are on their way here, that look is put off by this time, and so often. */
+/**
+ * While records are on their way here, the check for expired messages is put off by this time, at most EXPIRY_PAUSES_MAX times.
+ */
 export const EXPIRY_PAUSE_MS = 2_000;
 export const EXPIRY_PAUSES_MAX = 150;
 

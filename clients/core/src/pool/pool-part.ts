@@ -42,6 +42,6 @@ export interface PoolPart {
 }
 
 export interface PartHandlers extends Partial<Omit<PeerHandlers, 'onBulk'>> {
-  /** True if the frame was for this part. It is valid only during the call. */
+  /** True if the frame was for this part. The frame's bytes are valid only during the call. */
   onBulk?(frame: Bytes): boolean;
 }

@@ -33,7 +33,7 @@ export interface PoolRoomHost {
   followUpRemovalsSoon(): void;
   /** A message may have been deleted. Features must drop the name of its file from their lists. */
   onDeleted(): void;
-  /** Logs that work which nobody awaits has failed, and tells the person. `failure` is for the log. */
+  /** Logs a failure of background work, and tells the person. `failure` is the text for the log. */
   fail(failure: string, cause: unknown): void;
   changed(): void;
   notify(tone: Notice['tone'], text: Text): void;

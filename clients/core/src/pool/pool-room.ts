@@ -198,11 +198,11 @@ export class PoolRoom {
         readLength: (logKey) => values.readLength(logKey),
         readRuns: () => values.readRuns(),
         setReadRuns: (runs) => values.setReadRuns(runs),
-        // A read mark passes over records that are no messages. One without its body may still become one, so it waits there.
+        // A read mark skips records that are not messages, but stops at one without its body, which may still become a message.
         markRead: (logKey, length) =>
           values.markRead(logKey, Math.min(length, this.logs.missingBodies.first(logKey))),
       },
-      // What the person sends from one device to the others is new there.
+      // In the own pool, a message from one of the person's devices is unread on the others.
       isNews: (entry): entry is Entry =>
         (entry?.kind === 'text' || entry?.kind === 'file' || entry?.kind === 'unreadable') &&
         (members.isOwn ? entry.deviceId !== this.deviceId : ignored.isNews(entry)),
@@ -470,7 +470,7 @@ export class PoolRoom {
     this.changed();
   }
 
-  /** Writes a record and returns the id of its entry. Others get what `writeNotes` writes about it first. */
+  /** Writes a record and returns the id of its entry. Other devices get the notes from `writeNotes` before the record. */
   async write<K extends 'text' | 'file' | 'profile' | 'pool'>(
     kind: K,
     body: RecordBodies[K],
@@ -498,7 +498,7 @@ export class PoolRoom {
     return entryId(logKey, header.seq);
   }
 
-  /** New keys replace all rooms. What an old one wrote after closing its logs would count nowhere. */
+  /** The pool's current room. New keys replace all rooms, and what an old room writes after closing its logs would not count. */
   async current(): Promise<PoolRoom> {
     await this.host.replacing;
     return this.host.rooms.get(this.id) ?? this;
@@ -556,7 +556,7 @@ export class PoolRoom {
     return this.entries.find(id);
   }
 
-  /** Resolves once all offers of files and all private messages are among them. */
+  /** Resolves with the entries once they include all offers of files and all private messages. */
   async allEntries(): Promise<PoolEntries> {
     await this.history.read;
     await this.privateMessages?.opened;
@@ -576,7 +576,7 @@ export class PoolRoom {
     return this.#view.current();
   }
 
-  /** The view that listeners get. The next one does not have its late entries. */
+  /** The view that listeners get. Its late entries are not repeated in the next view. */
   publishView(): PoolView {
     const view = this.view();
     this.entries.window.onPublished();

@@ -113,7 +113,7 @@ export class PoolValues {
   }
 }
 
-/** With the device, because a member could choose the incarnation of another one's log. */
+/** The key includes the device id, because a member could choose the same incarnation as the log of another member. */
 function markKey(logKey: string): string {
   return logKey
     .split('/')

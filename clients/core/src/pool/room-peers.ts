@@ -55,7 +55,7 @@ export class RoomPeers {
   readonly #room: PeersRoom;
   /** What each device had when it connected, as far as this device lacks it. */
   readonly #missing = new Map<Peer, readonly VectorEntry[]>();
-  /** Devices (hex), as of their last change. */
+  /** The devices (hex) that were online when their path last changed. */
   readonly #online = new Set<string>();
   #hasCaughtUp = false;
   #met: ReadonlySet<string> = new Set();
@@ -126,7 +126,7 @@ export class RoomPeers {
     return host.mesh.path(toHex(ref[1]), device).path !== 'offline' || device === deviceId;
   }
 
-  /** Most changes of the path to a device (hex) are new round-trip times. */
+  /** Acts only if the device (hex) came online or went offline. Most changes of a path are just new round-trip times. */
   onPathChanged(device: string): void {
     const isOnline = this.#isOnline(device);
     if (isOnline === this.#online.has(device)) return;

@@ -83,7 +83,7 @@ export class RoomView {
     return this.#last;
   }
 
-  /** Nobody needs to be told of their own new name. */
+  /** The newest entries. The own pool leaves out renames, because nobody needs to be told of their own new name. */
   #newest(): readonly Entry[] {
     const all = this.#room.entries.newest();
     if (!this.#room.members.isOwn) return all;

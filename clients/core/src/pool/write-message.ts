@@ -23,13 +23,13 @@ export interface SendOptions {
 
 type Content = { readonly text: string } | { readonly file: FileBody };
 
-/** Writes the message, and resolves with the id of its entry. Others get what `writeNote` writes about it first. */
+/** Writes the message, and resolves with the id of its entry. Other devices get the note from `writeNote` before the message. */
 export type WriteMessage = (
   content: Content,
   writeNote?: (of: Bytes) => Promise<unknown>,
 ) => Promise<ActionResult<{ readonly entryId: Id }>>;
 
-/** Refuses before the content is needed, because reading a file takes long. */
+/** Checks that the message may be sent before its content is needed, because reading a file takes long. */
 export async function prepareMessage(
   room: PoolRoom,
   { replyTo, mentions, whisperTo }: SendOptions,

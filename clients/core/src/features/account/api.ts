@@ -44,7 +44,7 @@ export const account = {
     completeRemovals: onDevice<() => Acted>({ guest: 'here', order: 'inTurn' }),
     /** Makes a passkey in a place that has none of this account. */
     createPasskey: onDevice<() => Acted<NewPasskey>>({ guest: 'here', order: 'inTurn' }),
-    /** Asks for a passkey that the account has. Call it after another click: some browsers show one prompt for each. */
+    /** Asks for a passkey that the account has. Call it after a new click, because some browsers allow one prompt per click. */
     addPasskey: onDevice<(passkey: NewPasskey) => Acted>({ guest: 'here', order: 'inTurn' }),
     removePasskey: onDevice<(passkeyId: Id) => Acted>({ guest: 'here', order: 'inTurn' }),
     /** Leaves all pools and ends the account for good. What this person wrote stays with the others. Asks for a passkey. */

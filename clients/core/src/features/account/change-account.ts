@@ -75,8 +75,8 @@ export async function removePasskey(engine: EngineContext, passkey: Id): Promise
 }
 
 /**
- * One of the passkeys `signers` signs the hash of the link, which this device built. If another link came first, it is asked
- * again.
+ * Builds the link, and has one of the passkeys in `signers` sign its hash. If another link was added to the chain first, the
+ * person is asked for the passkey again.
  */
 export async function changeAccount(
   engine: EngineContext,

@@ -28,7 +28,7 @@ export async function shutOutDevices(
   const lost = passkey === undefined ? undefined : fromHex(passkey);
   const done = await changeAccount(engine, (state) => {
     const ids = allIdsOf(engine, state, devices);
-    // Without an id that is still open, the node says why: the device is unknown, or was shut out before.
+    // If no id is left to shut out, the named ones are sent, so that the node says why: unknown, or shut out before.
     const change = { devices: ids.length > 0 ? ids : named, ...(lost && { passkeys: [lost] }) };
     return { change, signers: remaining(state, lost) };
   });

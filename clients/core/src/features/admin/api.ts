@@ -4,7 +4,7 @@ import type { AccountPage, AdminRequest, Overview } from '@rockpool/protocol';
 import type { Acted } from '../../engine/feature.ts';
 import { onDevice } from '../../engine/feature.ts';
 
-/** Has what was asked for; nothing after a change. */
+/** Has the field that was asked for. It is empty if the request was a change. */
 export interface AdminAnswer {
   readonly overview?: Overview;
   readonly page?: AccountPage;

@@ -24,7 +24,7 @@ export type AlwaysOnNews =
   | { readonly event: 'overLimit' }
   /** Whether the servers accept that this device offers itself to everybody. */
   | { readonly event: 'offering'; readonly refusal?: ActionError }
-  /** It could not use such an invite. */
+  /** The agent could not join a pool with an invite that answered its offer. */
   | { readonly event: 'notJoined'; readonly refusal: ActionError }
-  /** It has joined a pool on such an invite, or left one in which nobody else is. */
+  /** The agent has joined a pool with an invite that answered its offer, or left such a pool because it was the last member. */
   | { readonly event: 'keeping' | 'abandoned'; readonly pool: PoolName };

@@ -47,7 +47,7 @@ export interface ImportReport {
   readonly foreignPools: number;
   /** Histories that are damaged or incomplete. What comes before the damage was read. */
   readonly damagedPools: number;
-  /** Those of `damagedPools` that a newer version wrote, and that may be whole. Omitted if there are none. */
+  /** How many of `damagedPools` were written by a newer version, and may be intact. Omitted if there are none. */
   readonly newerPools?: number;
 }
 

@@ -127,7 +127,7 @@ function isHeld({ logs }: PoolRoom, { record }: WireRecord): boolean {
   return (logs.log(logKeyOf(device, incarnation))?.length ?? 0) > seq;
 }
 
-/** The chains of an archive, which answers questions for them like a node. */
+/** The chains of an archive. `ask` answers requests for their links as a node would. */
 class ArchivedLinks {
   readonly #links = new Map<string, StoredLink[]>();
   #bytes = 0;
@@ -152,7 +152,7 @@ class ArchivedLinks {
   };
 }
 
-/** A server may have lost links, and sends a new device no chains of former members. */
+/** Reads the chains from the archive, because a server may have lost links, and sends new devices no chains of former members. */
 async function readChains(engine: EngineContext, pool: Ref, { ask }: ArchivedLinks): Promise<void> {
   await engine.chains.refreshPool(pool, ask);
   const chain = engine.chains.pool(pool);

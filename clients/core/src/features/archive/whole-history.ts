@@ -9,7 +9,7 @@ import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import { compareKeys, keyOf, type TimelineKey } from '../../records/timeline.ts';
 import type { Entry, PersonView } from '../../view/entries.ts';
 
-/** Up to this many logs, a long page of each is in memory. */
+/** With up to this many logs, each is read in long pages. With more, the pages are short, to save memory. */
 const FEW_LOGS = 100;
 
 interface OpenLog {
@@ -18,7 +18,7 @@ interface OpenLog {
   readonly rest: AsyncIterator<HeldRecord>;
 }
 
-/** Has what is stored when it is made, except what is retracted later. */
+/** Covers the records that are stored when it is constructed, except those that are retracted later. */
 export class WholeHistory {
   readonly #logs: PoolLogs;
   readonly #entries: PoolEntries;
@@ -55,7 +55,7 @@ export class WholeHistory {
     return Math.round(bytes);
   }
 
-  /** Those of one log stay in order, whatever times its author claims. */
+  /** All records, oldest first. The records of one log stay in order, whatever times its author claims. */
   async *records(): AsyncIterable<HeldRecord> {
     /** The log with the oldest next record is last. */
     const open: OpenLog[] = [];

@@ -8,7 +8,7 @@ import type { LivePeer, TopicHost } from '../../pool/live/topic.ts';
 import type { BoardActivity, BoardViewer } from './api.ts';
 import { BOARD_FRAME_PAUSE_MS, BOARD_FRAMES_PER_MINUTE_MAX } from './limits.ts';
 
-/** A connection on which more waits gets the newest frame later, so that pointers do not delay records. */
+/** If a connection has more bytes buffered, it gets the newest frame later, so that pointers do not delay records. */
 const BUFFERED_BYTES_MAX = 2 * BOARD_PREVIEW_BYTES_MAX;
 
 export class Activities {
@@ -28,13 +28,13 @@ export class Activities {
     this.#limit = new MinuteLimit(host.clock, BOARD_FRAMES_PER_MINUTE_MAX);
   }
 
-  /** None while the board is not open here. */
+  /** Sets the other devices that view the board. The list is empty while the board is not open here. */
   setViewers(devices: readonly string[]): void {
     const before = this.#viewers;
     this.#viewers = new Set(devices);
     for (const device of before) if (!this.#viewers.has(device)) this.forget(device);
     for (const device of devices) if (!before.has(device)) this.#due.add(device);
-    // Its frame may have come before its announcement.
+    // A new viewer's frame may have arrived before its announcement.
     if (devices.some((it) => !before.has(it) && this.#frames.has(it))) this.#onChanged();
     if (devices.length > 0) this.#send();
     else this.#endPause();

@@ -8,7 +8,7 @@ import type { Id } from '../../view/entries.ts';
 export interface BoardUpdate {
   /** The id of its record. */
   readonly id: Id;
-  /** A safe integer that grows with the time of its record. Of two changes to one thing, the greater counts. */
+  /** A safe integer that grows with the time of its record. Of two changes to one thing, the one with the greater order wins. */
   readonly order: number;
   readonly update: Uint8Array;
 }
@@ -31,9 +31,11 @@ export type BoardEnd = 'outdated' | 'failed';
 
 /** If one of these rejects, the board is closed. */
 export interface BoardEvents {
-  /** The stored ones, roughly the newest first, and new ones as they arrive. The next call waits for the result. */
+  /**
+   * Gets the stored updates, roughly the newest first, and new ones as they arrive. The next call waits for this one's result.
+   */
   onUpdates(updates: readonly BoardUpdate[]): unknown;
-  /** The stored updates were passed. `isCut`: all but the oldest, for which the board has no room. */
+  /** Called after the stored updates were passed. `isCut`: the oldest were left out, because the board has no room for them. */
   onRead(isCut: boolean): unknown;
   /** The other devices that point or draw. Called when that changes, and every few seconds. */
   onViewers(viewers: readonly BoardViewer[]): unknown;

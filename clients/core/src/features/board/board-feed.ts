@@ -19,7 +19,7 @@ export interface BoardSource {
   onMembersChanged(): void;
 }
 
-/** An open board may grow to this share of its limits before it is read again. */
+/** An open board may grow to this multiple of its limits before it is read again. */
 const GROWTH_MAX = 1.25;
 
 export class BoardFeed {

@@ -35,7 +35,7 @@ export class BoardRecords implements BoardSource {
     return () => this.#watchers.delete(watcher);
   }
 
-  /** Always reads on in the log that has got least far into the past, so that stopping leaves out the oldest. */
+  /** Reads backwards, always in the log whose last read record is the newest, so that stopping early leaves out the oldest. */
   async *read(): AsyncIterable<readonly BoardUpdate[]> {
     const { reader } = this.#room.logs;
     const byLog = Map.groupBy(await reader.positionsOf('board'), ([logKey]) => logKey);

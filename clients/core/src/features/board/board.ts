@@ -157,7 +157,9 @@ class Board implements Topic {
   }
 }
 
-/** [BOARD-4] The nearest on both sides in the ring of sorted ids, so that two devices want each other or neither does. */
+/**
+ * [BOARD-4] The nearest devices on both sides in the ring of sorted ids. So if one device wants another, the reverse holds too.
+ */
 export function neighboursOf(self: string, sorted: readonly string[]): readonly string[] {
   const ring = [...sorted.filter((it) => it > self), ...sorted.filter((it) => it < self)];
   const half = BOARD_NEIGHBOURS_MAX / 2;

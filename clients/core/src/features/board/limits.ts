@@ -4,7 +4,7 @@
 export const BOARD_BYTES_MAX = 32 * 1024 * 1024;
 /** Likewise for the number of records. */
 export const BOARD_RECORDS_MAX = 100_000;
-/** What one device adds in a day: half of what others keep of an author, so that messages have room. */
+/** The most that one device may add in a day. It is half of what others keep of an author, so that messages have room. */
 export const BOARD_BYTES_PER_DAY_MAX = 8 * 1024 * 1024;
 /** Tabs and programs that have one board open on one device. A further one closes the oldest. */
 export const OPEN_BOARDS_MAX = 32;

@@ -49,7 +49,7 @@ export interface BroadcastView extends BroadcastTracks {
   readonly isRecorded: boolean;
   /** The source decides who may listen. */
   readonly isClosed: boolean;
-  /** Devices, as they count themselves. */
+  /** The number of listening devices, as the listeners report it. */
   readonly listeners: number;
 }
 
@@ -58,7 +58,7 @@ export interface SourceStatus {
   readonly listeners: number;
   /** The devices to which this one sends: at most three. */
   readonly copies: number;
-  /** None of them keeps up. The source should lower its bit rate. */
+  /** None of the devices to which the source sends keeps up. The source should lower its bit rate. */
   readonly isCongested: boolean;
 }
 
@@ -148,7 +148,7 @@ export const broadcasts = {
   actions: {
     /** A device has one broadcast in a pool at a time. */
     startBroadcast: inPool<(poolId: Id, options: BroadcastOptions) => Acted<Broadcast>>(),
-    /** An earlier call for the same broadcast ends. */
+    /** Listens to a broadcast. If this device already listens to it, the earlier listener is stopped. */
     listen:
       inPool<(poolId: Id, broadcastId: Id, events: ListenerEvents) => Acted<{ stop(): void }>>(),
   },

@@ -63,7 +63,7 @@ export class Children {
     return Math.min(this.#host.capacity(), this.uplink.copies(this.#host.clock.nowMs()));
   }
 
-  /** The number of listeners below this device, and the best places at it and below it. */
+  /** The number of listeners below this device, and the best places for a new listener at this device or below it. */
   summary(): { readonly listeners: number; readonly places: readonly Place[] } {
     const children = [...this.#children.values()];
     const { depth } = this.#host.way();
@@ -72,7 +72,7 @@ export class Children {
       this.#placeFor(1).place
     ];
     const own: Place[] = self === undefined || rank === undefined ? [] : [[self, rank]];
-    // From the children in turn, so that one that lies cannot displace the places of the others.
+    // Takes places from the children in turn, so that a child that lies cannot displace the places of the others.
     const below = children.flatMap(({ places }) => places.map((place, turn) => ({ place, turn })));
     below.sort((a, b) => a.turn - b.turn || a.place[1] - b.place[1]);
     const places = [...own, ...below.map(({ place }) => place)].slice(0, BROADCAST_PLACES_MAX);
@@ -102,7 +102,7 @@ export class Children {
     if (this.#children.has(peer)) return;
     const slots = this.#counted(peer, join.slots);
     const { place, replaced } = this.#placeFor(slots);
-    // Each join costs this device its cache.
+    // Joins are limited, because this device sends its cached packets to each new child.
     if (place === 'none' || !this.#joins.allows(peer.device)) {
       this.#send(peer, { type: 'leave', id });
       return;
@@ -152,7 +152,9 @@ export class Children {
     for (const child of this.#children.values()) this.#dismiss(child);
   }
 
-  /** A listener that passes nothing on gives its place to one that does, or three of them would close the tree. */
+  /**
+   * A child that forwards nothing gives its place to a device that forwards. Otherwise three such children would fill the tree.
+   */
   #placeFor(slots: number): { place: Frame<'offer'>['place']; replaced?: Child } {
     if (this.slots === 0 || this.#host.way().depth >= BROADCAST_DEPTH_MAX) return NO_PLACE;
     const children = [...this.#children.values()];

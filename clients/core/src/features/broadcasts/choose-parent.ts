@@ -12,7 +12,7 @@ export interface ParentOffer extends Omit<Frame<'offer'>, 'type' | 'id'> {
   readonly penalty: number;
 }
 
-/** The listener's newest packet and its way. */
+/** The listener's newest packet, its depth in the tree, and its loss. */
 export interface Standing extends Pick<ParentOffer, 'seq' | 'time' | 'depth' | 'loss'> {
   /** It has no parent, or none that sends. */
   readonly isCutOff: boolean;
@@ -43,7 +43,9 @@ export function chooseParent<T extends ParentOffer>(
   return undefined;
 }
 
-/** Whether the parent that is left for this reason has said itself that it has the same trouble. */
+/**
+ * Whether the old parent is spared a strike: the listener only moves nearer, or the parent's own offer shows the same trouble.
+ */
 export function isExcused(reason: Reason, own: Standing, said: ParentOffer | undefined): boolean {
   if (reason === 'nearer') return true;
   if (said === undefined) return false;

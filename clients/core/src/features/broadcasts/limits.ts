@@ -8,28 +8,28 @@ export const EMPTY_PACKET_MS = 200;
 export const CHECK_MS = 200;
 /** A listener that got no packet for this long seeks another parent. */
 export const SILENCE_MS = 500;
-/** How long it collects offers after the first one. */
+/** How long a listener collects offers after the first one. */
 export const OFFER_WAIT_MS = 60;
 /** A new parent that sends nothing within this time and two round trips has broken its promise. */
 export const JOIN_WAIT_MS = 800;
 /** How often a listener with a parent looks for a better one. */
 export const PARENT_SEEK_PAUSE_MS = 5_000;
-/** How often it seeks once it has found nothing for that long. */
+/** How often a listener seeks once it has been cut off for longer than PARENT_SEEK_PAUSE_MS. */
 export const SEEK_SLOW_MS = 1_000;
 /** A listener that is this far behind a device with a free place moves there. */
 export const BEHIND_MS = 1_000;
-/** So does one that loses more than this share of the packets. */
+/** A listener that loses more than this share of the packets moves to a parent that loses fewer. */
 export const LOSS_PERCENT_MAX = 5;
-/** The time over which that share is counted. */
+/** The time over which the share of lost packets is counted. */
 export const LOSS_WINDOW_MS = 5_000;
 /** Connections that a listener keeps to devices that could replace its parent. */
 export const STANDBYS = 2;
-/** A listener gives up such a device if it has made no offer for this long. */
+/** A listener gives up a standby device that has made no offer for this long. */
 export const STANDBY_WAIT_MS = 12_000;
 
 /** A child that has not acknowledged for this long and a round trip loses its place to a device that asks. */
 export const CHILD_SILENCE_MS = 800;
-/** After this time it loses it in any case. */
+/** A child that has not acknowledged for this long loses its place, even if no other device asks for it. */
 export const CHILD_GONE_MS = 5_000;
 /** How often one device may become the child of another in a minute. */
 export const JOINS_PER_MINUTE_MAX = 12;
@@ -37,7 +37,7 @@ export const JOINS_PER_MINUTE_MAX = 12;
 export const CHILD_LAG_MS = 2_000;
 /** The time over which a device measures what its children get. */
 export const UPLINK_WINDOW_MS = 2_000;
-/** How long the result counts, before the device tries more children again. */
+/** How long a measured limit of the uplink holds, before the device tries more children again. */
 export const UPLINK_KEPT_MS = 60_000;
 
 /** A device keeps the packets of this time for children that change their parent, and those since the newest key frame. */

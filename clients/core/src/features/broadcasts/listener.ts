@@ -162,7 +162,7 @@ export class Listener {
     this.#children.onJoin(peer, join);
   }
 
-  /** Signatures are checked side by side, and the packets are taken in order. */
+  /** Signatures are checked concurrently, but the packets are processed in order. */
   #onPacket(peer: LivePeer, frame: Frame<'packet'>): void {
     if (!this.#parent.sends(peer) || this.#unchecked >= UNCHECKED_PACKETS_MAX) return;
     this.#unchecked++;
@@ -199,7 +199,7 @@ export class Listener {
     this.#children.forward({ seq: packet.seq, time: packet.time, isKey, body, sig });
     const chunks = this.#joiner.add(packet);
     if (chunks.length > 0) this.#notify(() => this.#events.onChunks(chunks));
-    // Browsers slow down the timers of hidden pages, but not their data channels.
+    // The timer does this too, but browsers slow down the timers of hidden pages, and not their data channels.
     this.#ack();
     this.#tell();
   }

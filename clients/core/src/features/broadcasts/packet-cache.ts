@@ -35,7 +35,7 @@ export class PacketCache {
     }
   }
 
-  /** All that follow `seq` if they are here, else those from the newest key frame on, else the newest one. */
+  /** The packets after `seq`, if the next one is cached. Otherwise those from the newest key frame on, or else the newest one. */
   after(seq: number): readonly SignedPacket[] {
     const later = this.#packets.filter((packet) => packet.seq > seq);
     if (seq > 0 && later[0]?.seq === seq + 1) return later;

@@ -12,7 +12,9 @@ export class Reception {
   depth = 0;
   /** Half the round trips of those connections. */
   wayMs = 0;
-  /** The least difference between this device's clock and a packet's time. What a packet needs more, it has spent waiting. */
+  /**
+   * The least difference between this device's clock and a packet's time. Any more than this is time that a packet has waited.
+   */
   #leastLagMs = Number.POSITIVE_INFINITY;
   /** The window before, and the current one. */
   #counts = [newCount(), newCount()] as const;

@@ -31,7 +31,7 @@ export interface SourceHost extends TopicHost {
   onChanged(): void;
 }
 
-/** `sig` is missing for a refusal; `answeredMs` while the source decides. */
+/** `sig` is missing for a refusal. `answeredMs` is missing while the source is still deciding. */
 interface Ticket {
   readonly sig?: Bytes | undefined;
   readonly answeredMs?: number;
@@ -77,7 +77,7 @@ export class BroadcastSource {
     return this.#children.devices;
   }
 
-  /** Resolves when the chunks before are sent, so that a caller who waits cannot fill the memory. */
+  /** Resolves when the earlier chunks are sent, so that a caller who awaits it cannot fill the memory. */
   async push(chunks: readonly MediaChunk[]): Promise<ActionResult> {
     if (this.isEnded) return failed('BROADCAST_ENDED');
     if (!chunks.every((chunk) => this.#isValid(chunk))) return failed('BROADCAST_CHUNK');

@@ -1,5 +1,5 @@
-// In a large pool, no neighbour may listen to a broadcast. A listener then connects to devices that the source has named as
-// having a free place, and keeps a few such connections, so that a repair need not wait for a new one.
+// In a large pool, a listener may have no neighbour that listens too. It then connects to devices that the source has named as
+// having a free place, and keeps a few such connections, so that replacing its parent need not wait for a new connection.
 
 import { toHex } from '@rockpool/protocol';
 import type { Place } from '@rockpool/protocol/live';

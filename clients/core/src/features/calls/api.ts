@@ -79,7 +79,7 @@ export const calls = {
   name: 'calls',
   errors: ERRORS,
   actions: {
-    /** A pool has one call, which begins when the first device joins. An earlier call of this device in the pool ends. */
+    /** A pool has one call, which begins when the first device joins. If this device is in the call already, it leaves first. */
     joinCall: inPool<(poolId: Id, media: CallMedia, events: CallEvents) => Acted<Call>>(),
   },
 } as const;

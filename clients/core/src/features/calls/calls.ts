@@ -49,7 +49,7 @@ export function start({ paths }: EngineContext): PartOf<typeof calls> {
 class PoolCall implements Topic {
   readonly #host: CallHost;
   readonly #limit: MinuteLimit;
-  /** The session that each device has last said to have left. */
+  /** By device: the session that it last reported as left. */
   readonly #left = new Map<string, Bytes>();
   /** The other devices: first the partners, then in the order in which they came. */
   #others: readonly (readonly [device: string, AnnouncedCaller])[] = [];
@@ -173,12 +173,12 @@ class PoolCall implements Topic {
     });
     if (own !== undefined) all.push([self, own.announced]);
     all.sort(([a, first], [b, second]) => first.since - second.since || (a < b ? -1 : 1));
-    // A device names its `since` itself, so that must not let it take the place of a partner.
+    // Current partners stay first. A device chooses its own `since`, and must not be able to displace a partner with it.
     const partners = new Set(this.#partners().map(([device]) => device));
     this.#others = all
       .filter(([device]) => device !== self)
       .sort(([a], [b]) => Number(partners.has(b)) - Number(partners.has(a)));
-    // A call with a blocked person is shown, so that nobody is heard by them unknowingly. One of blocked people alone is not.
+    // Blocked people in a call are shown, so that nobody is heard by them unknowingly. A call of only blocked people is hidden.
     const shown = all.every(([device]) => isBlocked(device)) ? [] : all;
     const view = shown.slice(0, CALL_DEVICES_MAX).map((it) => this.#callerOf(...it));
     if (JSON.stringify(view) !== JSON.stringify(this.#view)) {

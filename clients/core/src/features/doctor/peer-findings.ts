@@ -112,7 +112,7 @@ function directWay({ own, other, ipv6, isOtherPrivate }: PathMeasurement): Text 
   if (ipv6 === true) return say('peer.directIpv6');
   if (own === undefined || other === undefined) return say('peer.direct');
   if (own === 'host' && other === 'host') return say('peer.directLocal');
-  // A neighbour is `prflx` too if its first packet comes before its candidate.
+  // A device on the local network is also `prflx` if its first packet arrives before its candidate.
   return isOtherPrivate === true ? say('peer.direct') : say('peer.directInternet');
 }
 

@@ -16,7 +16,7 @@ import { failed } from './api.ts';
 import { ServedLinks } from './served-links.ts';
 import { LINKS_SECTION, type SharedLink, SharedLinks } from './shared-links.ts';
 
-/** One pass over the links then covers all files that are deleted together. */
+/** Waits this long after a deletion, so that one pass over the links covers all files that are deleted together. */
 const END_DELAY_MS = 500;
 
 export function start(
@@ -29,7 +29,7 @@ export function start(
   const ending = new Soon(engine.platform.clock, END_DELAY_MS, () =>
     log.spawn(links.endDead(), 'Links to deleted files stay until the next start.'),
   );
-  /** Another device of the person may have revoked some. */
+  /** Checks the links again, because another device of the person may have revoked some. */
   const compare = () => {
     log.spawn(here.update(), 'Revoked links have ended, but stay stored until the next start.');
     ending.request();
@@ -120,7 +120,7 @@ class OwnLinks {
     if (record !== undefined && !room.logs.isDeleted(record)) return false;
     if (record !== undefined && (isHere || room.logs.showsRetraction(record))) return true;
     const timeMs = record ? shownTime(record).ms : (offeredMs ?? Number.POSITIVE_INFINITY);
-    // This device's own time limit takes no file from another device.
+    // Only the pool's time limit counts here, because this device's own limit deletes no file on another device.
     const { keptDays } = room.rules.current;
     return keptDays > 0 && session.isClockRight && timeMs < session.nowMs() - keptDays * DAY_MS;
   }

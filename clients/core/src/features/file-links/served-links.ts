@@ -69,7 +69,7 @@ export class ServedLinks {
     this.#links.clear();
   }
 
-  /** The valid links, and those whose download outlasts them. */
+  /** The valid links, and the expired ones that a visitor still uses. */
   list(): readonly FileLinkView[] {
     return this.#inUse()
       .filter(hasFile)
@@ -90,7 +90,7 @@ export class ServedLinks {
     await Promise.all(changes);
   }
 
-  /** The file of a link is gone. */
+  /** Called when the file of a link is gone. Erases the file's name and size, but keeps the link's key to tell visitors so. */
   async giveUp(id: Id): Promise<void> {
     const link = this.#links.get(id);
     if (link !== undefined) await this.#save({ ...link, name: '', size: 0 });
@@ -111,7 +111,7 @@ export class ServedLinks {
     await this.update();
     const { size, mediaType } = file.value;
     const folder = offeredFolder(file.value.name, mediaType);
-    // What the visitor gets.
+    // The name of the file that the visitor gets. A folder arrives as a ZIP file.
     const name = folder === undefined ? file.value.name : `${folder.name}.zip`;
     const link: FileLinkValue = {
       ...{ v: 1, id: toHex(platform.random.bytes(4)), key: platform.random.bytes(32) },

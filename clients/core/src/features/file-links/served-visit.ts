@@ -25,7 +25,7 @@ export class ServedVisit {
   readonly #host: ServedVisitHost;
   readonly #reads: { readonly offset: number; readonly length: number }[] = [];
   #sentBytes = 0;
-  /** The part of them that may not have left this device. */
+  /** The part of `#sentBytes` that may not have left this device yet. */
   #bufferedBytes = 0;
   #isDone = false;
   #isSending = false;
@@ -73,7 +73,7 @@ export class ServedVisit {
     if (this.#isSending || channel === undefined) return;
     this.#isSending = true;
     const send = (frame: Bytes) => {
-      // Under a low limit, one read may take longer than a visitor may be idle.
+      // Under a low transfer limit, sending one read may take longer than the idle timeout.
       this.#restartIdleTimer();
       return channel.send(frame);
     };
@@ -101,7 +101,7 @@ export class ServedVisit {
       );
   }
 
-  /** A page that is only looked at must not keep its place. It connects again when it needs to. */
+  /** Closes an idle visit, so that a page that downloads nothing frees its place. The page reconnects when it needs to. */
   #restartIdleTimer(): void {
     this.#cancelIdle();
     if (this.connection.isClosed) return;

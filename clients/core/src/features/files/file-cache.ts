@@ -1,4 +1,4 @@
-// Keeps the files that came by themselves within the size that the person set, and says what takes up the space.
+// Keeps the automatically downloaded files within the size that the person set, and reports what takes up the space.
 
 import { logOf } from '../../base/log.ts';
 import { poolOfOffer } from '../../blocks/files/file-use.ts';
@@ -93,8 +93,8 @@ export class FileCache {
   }
 
   /**
-   * A part that nobody asked for, and that does not grow, may never become complete. A part that the person has paused
-   * stays, because its download will go on.
+   * Whether the file must not be deleted. A partial file that nobody asked for and that does not grow is not needed, because it
+   * may never become complete. A partial file that the person has paused stays, because its download will go on.
    */
   #isNeeded(file: SharedFile): boolean {
     const { swarm, isStarting } = this.#engine;

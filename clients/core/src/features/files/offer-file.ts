@@ -109,7 +109,7 @@ function readUnchanged(source: FileSource): FileSource['read'] {
   };
 }
 
-/** Wraps `source.read`: throws SourceChanged if a read fails, and SourceTooLarge if the stream does not end in time. */
+/** Wraps `source.read`: throws SourceChanged if a read fails, and SourceTooLarge if the stream exceeds FILE_BYTES_MAX. */
 function readStream(source: StreamSource): StreamSource['read'] {
   return async (offset, length) => {
     const piece = await source.read(offset, length).catch((cause: unknown) => {

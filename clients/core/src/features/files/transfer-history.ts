@@ -23,7 +23,7 @@ import type { PoolRoom } from '../../pool/pool-room.ts';
 import type { FileEntry, Id } from '../../view/entries.ts';
 import type { Transfer } from './api.ts';
 
-/** One pass over the history then covers all files that are deleted together. */
+/** Waits this long after a deletion, so that one pass over the history covers all files that are deleted together. */
 const FORGET_DELAY_MS = 500;
 const KEY_DIGITS = 16;
 const id = text(128);
@@ -46,7 +46,7 @@ const transferShape = map(
   },
 );
 
-/** The history as this device adds to it, and clears it of deleted files. */
+/** The history of transfers. Adds this device's transfers to it, and removes those of deleted files. */
 export class OwnTransfers {
   /** The history has its own copy of each name, which must not outlast a file that was deleted for everybody or has expired. */
   readonly forgetting: Soon;
@@ -85,7 +85,7 @@ export class OwnTransfers {
     if (room.files.ofEntry(entryId) !== undefined) return false;
     const record = await room.record(entryId);
     if (this.#isStopped) return false;
-    // The offer may never come here.
+    // This device may never get the offer's record. Without the record, the time of the offer decides.
     return record ? room.logs.isDeleted(record) : offeredMs < room.keeping.deletedBeforeMs;
   }
 

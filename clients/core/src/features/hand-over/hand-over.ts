@@ -63,7 +63,7 @@ async function give(
   return succeeded({ code: opened.value.code, done: () => done, cancel });
 }
 
-/** `keys` should keep nothing. */
+/** The receiving side, on a page without an account. `keys` should not store its keys permanently. */
 export async function takeOver(
   { clock, sockets, keys }: Pick<Platform, 'clock' | 'sockets' | 'keys'>,
   code: string,

@@ -83,7 +83,9 @@ export class Meeting {
     await this.#connection?.request({ type: 'part' });
   }
 
-  /** What has arrived counts also after the other side has left, but not after a no. */
+  /**
+   * Waits until `find` returns a value. Steps that have arrived still count after the other side has left, but not after a no.
+   */
   async #until<T>(find: () => T | undefined): Promise<T> {
     const cancel = this.#clock.after(PAIRING_LIFE_MS, () => this.end('NEARBY_TIME_OVER'));
     try {

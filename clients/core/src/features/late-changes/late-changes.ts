@@ -15,7 +15,7 @@ import type { LateChange, lateChanges } from './api.ts';
 export function start({ platform, session }: EngineContext): PartOf<typeof lateChanges> {
   return {
     pool: (room) => {
-      // A device that fetches a long history would look up the message of each earlier note.
+      // Earlier notes are skipped. Otherwise a device that fetches a long history would look up the message of each one.
       const sinceMs = session.nowMs();
       let unpublished: readonly LateChange[] = [];
       const report = async (record: HeldRecord) => {

@@ -76,7 +76,8 @@ export class Reports {
     if (claim === undefined || claim.signer === device || this.#found.has(claim.id)) return;
     if (!(await this.#isSigned(claim)) || this.#isStopped || this.#found.has(claim.id)) return;
     if (this.#isReported(claim) || this.#written(claim.signer) >= REPORTS_PER_DEVICE_MAX) return;
-    // A device that was restored from a backup repairs its log meanwhile. The random part lets one finder write first.
+    // The delay gives a device that was restored from a backup time to repair its log. Its random part lets one of the devices
+    // that found the fault report first.
     const [spread = 0] = platform.random.bytes(1);
     const delayMs = Math.round(REPORT_DELAY_MS * (1 + spread / 256));
     const cancel = platform.clock.after(delayMs, () => {

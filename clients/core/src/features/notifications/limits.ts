@@ -1,6 +1,9 @@
 // The limits of this feature. Each name ends with its unit.
 
-/** A device gets at most one push of a pool from this one in this time. One that seems online has as long to take a message. */
+/**
+ * The least time between two pushes from this device to another one for one pool. A device that seems online also gets this long
+ * to fetch a message before it is sent a push.
+ */
 export const PUSH_PAUSE_MS = 10_000;
 /** A push that could not be handed to a node by then is dropped. */
 export const PUSH_WAIT_MAX_MS = 10 * 60_000;

@@ -16,7 +16,7 @@ export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof 
   const records = new WeakMap<PoolRoom, PushRecords>();
   const recordsOf = (room: PoolRoom) => records.get(room);
   const own = new OwnPush(engine, recordsOf);
-  /** By pool (hex). What is due outlasts the room, which new keys replace. */
+  /** By pool (hex), because pending pushes must survive when new keys replace the room. */
   const senders = new Map<string, PushSender>();
   return {
     actions: {

@@ -37,9 +37,9 @@ interface ServerKeys {
 export class OwnPush {
   readonly #engine: EngineContext;
   readonly #recordsOf: (room: PoolRoom) => PushRecords | undefined;
-  /** `unknown` until the platform has said whether it has one. */
+  /** `unknown` until the platform has said whether it has a subscription. */
   #subscription: BrowserSubscription | undefined | 'unknown' = 'unknown';
-  /** They are asked for again on each new connection. */
+  /** The servers' keys, which are requested again on each new connection. */
   #keys: { readonly hello: unknown; readonly keys: ServerKeys } | undefined;
   #updating: Promise<void> = Promise.resolve();
   #cancelUpdate: (() => void) | undefined;
@@ -107,7 +107,7 @@ export class OwnPush {
     }
   }
 
-  /** A device without a subscription passes wishes on for those of its person that are closed. */
+  /** Whether to write a `push` record. A device without a subscription writes one if another device of its person has one. */
   #hasToTell(room: PoolRoom, { user, device }: Account): boolean {
     if (room.isOwn || !room.isMember || room.isSendingPaused) return false;
     const hasTarget = (id: string) => this.#recordsOf(room)?.of(id)?.target !== undefined;
@@ -127,7 +127,7 @@ export class OwnPush {
       .slice(0, PUSH_IGNORED_MAX);
     const rules = { ignored, ...(quiet && { quiet }) };
     const own = typeof this.#subscription === 'object' ? this.#subscription : undefined;
-    // Sealing gives other bytes each time, so the record cannot be compared.
+    // Sealing gives different bytes each time, so a digest of the inputs is compared instead of the record.
     const digest = sha256Bytes(encodeCbor({ device, point, level, version, rules, own }));
     const row = encodeCbor({ v: 1, digest });
     const written = await platform.store.get(rowKeys.push(pool));

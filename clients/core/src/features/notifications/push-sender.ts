@@ -149,7 +149,7 @@ export class PushSender {
       const { deviceId, path } = target;
       const due = before.get(deviceId);
       if (due === undefined || nowMs - due.sinceMs > PUSH_WAIT_MAX_MS) continue;
-      // Others pass the message on to a device that is not connected here, and it tells only them.
+      // An indirectly connected device gets no push: other devices pass the message on, and it confirms receipt only to them.
       if (path === 'indirect' || isHeldBy(room, deviceId, due.entryId)) continue;
       // A page that a phone has put to sleep seems online for a while, but takes no message.
       const isAway = path === 'offline' || nowMs - due.sinceMs >= PUSH_PAUSE_MS;
@@ -167,7 +167,7 @@ export class PushSender {
     const account = this.#engine.account();
     const all = await Promise.all(
       ready.map(async ([target, due]) => {
-        // A member may have named a key that is none.
+        // A member may have published an invalid key.
         const push = await this.#pushFor(room, target, due).catch(() => undefined);
         return push === undefined ? [] : [{ target, due, push }];
       }),

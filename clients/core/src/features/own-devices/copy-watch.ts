@@ -67,7 +67,7 @@ export class CopyWatch {
     });
   }
 
-  /** True only if the node took the signal, and answered a later request on the same socket. */
+  /** Whether this device's signal to itself was lost: the node took it and answered a later request, but it has not returned. */
   async #goesElsewhere(): Promise<boolean> {
     const { user: pool, device: to } = this.#account;
     const connection = await this.#engine.session.connection('auth');

@@ -44,7 +44,7 @@ export class Drafts {
     return succeeded();
   }
 
-  /** The draft, unless it is among these entries of the pool. */
+  /** The draft, unless one of these entries shows that it was sent already. */
   view(entries: readonly Entry[]): Pick<PoolView, 'draft' | 'draftReplyTo'> {
     const draft = this.#read();
     if (!draft?.text || wasSent(draft.text, draft.version, entries)) return {};
@@ -76,7 +76,7 @@ export class Drafts {
     await Promise.all(writes);
   }
 
-  /** To be called after each change. The draft of this device, if another one has just replaced it without knowing it. */
+  /** Call it after each change. Returns this device's draft if another device has just replaced it without having seen it. */
   takeOverwrittenDraft(): string | undefined {
     const [before, now] = [this.#lastDraft, this.#read()];
     this.#lastDraft = now;

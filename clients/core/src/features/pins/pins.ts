@@ -9,7 +9,7 @@ import { compareKeys } from '../../records/timeline.ts';
 import type { MessageMarks } from '../../view/entries.ts';
 import type { Importance, pins } from './api.ts';
 
-/** The message of an owner's mark is shown however old it is. */
+/** A message that an owner has marked is shown, however old it is. */
 const fetchesMessage = ({ isByOwner, value }: Note<boolean>) => isByOwner && value;
 const read = ({ on }: { readonly on: 0 | 1 }) => on === 1;
 const PIN = noteKind('pin', { read, fetchesMessage });
@@ -63,7 +63,7 @@ function importanceOf(
   if (marking === undefined) return undefined;
   const supporters = new Set<string>();
   for (const { user, key, value: isOn } of since) {
-    // An author must not put other words under the names of the owners.
+    // Support from before the last edit is dropped, so that an author cannot change a text that other owners have confirmed.
     const isOfThisText =
       user === entry.author.userId || !lastEdit || compareKeys(key, lastEdit.key) > 0;
     if (isOn && isOfThisText) supporters.add(user);

@@ -74,7 +74,7 @@ declare module '../../base/errors.ts' {
 
 export const failed = failuresOf(ERRORS);
 
-/** More than a poll may have, so that too many options get the poll's own error. */
+/** This is more options than a poll may have, so that too many options fail with the poll's own error. */
 const GIVEN_MAX = 1_000;
 
 export const polls = {
@@ -86,7 +86,7 @@ export const polls = {
       [map({ question: anyText, options: array(anyText, GIVEN_MAX) }, { isMultiple: flag })],
       inPool<(poolId: Id, poll: NewPoll) => Acted<{ readonly entryId: Id }>>(),
     ),
-    /** Replaces this person's vote. `choices` are places among the options, from 0. None takes the vote back. */
+    /** Replaces this person's vote. `choices` are indexes of options, from 0. An empty list withdraws the vote. */
     vote: forPrograms(
       ['entry', array(uint(), GIVEN_MAX)],
       inPool<(poolId: Id, entryId: Id, choices: readonly number[]) => Acted>(),

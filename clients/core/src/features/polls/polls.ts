@@ -33,7 +33,7 @@ export function start(): PartOf<typeof polls> {
   };
 }
 
-/** [CON-9] The options are those of the text as it was first written, so that no edit puts other words under a vote. */
+/** [CON-9] The options come from the text as it was first written, so that no edit can change what somebody has voted for. */
 function mark(room: PoolRoom, { entry, origin, notes, lastEdit }: NotedMessage): MessageMarks {
   const isByAuthor = ({ user }: Note) => user === entry.author.userId;
   const isMultiple = notes.filter(POLL.has).find(isByAuthor)?.value;

@@ -9,7 +9,7 @@ import type { PoolRoom } from '../../pool/pool-room.ts';
 import type { Id } from '../../view/entries.ts';
 import { failed } from './api.ts';
 
-/** The records of the member's devices count as far as they are stored here. Devices that have more say so afterwards. */
+/** The member's logs end at the lengths that are stored here. Devices that hold more records report them afterwards. */
 export async function endMembership(
   engine: EngineContext,
   room: PoolRoom,

@@ -49,7 +49,7 @@ export const profiles = {
     renameDevice: onDevice<(name: string) => Acted>({ order: 'inTurn' }),
     /** A JPEG of at most PICTURE_BYTES_MAX; without one, the picture is removed. */
     setPicture: onDevice<(image?: Uint8Array) => Acted>({ order: 'inTurn' }),
-    /** Another name for this person in one pool; without one, the usual name counts. Members can still learn that. */
+    /** Another name for this person in one pool; without one, the usual name counts. Members can still learn the usual name. */
     setAlias: inPool<(poolId: Id, name?: string) => Acted>(),
     /** Another picture for this person in one pool; without one, the usual picture counts. */
     setAliasPicture: inPool<(poolId: Id, image?: Uint8Array) => Acted>(),

@@ -20,7 +20,7 @@ const JPEG_START = [0xff, 0xd8, 0xff];
 export function start({ names }: EngineContext, { account }: SignIn): PartOf<typeof profiles> {
   const userId = toHex(account.user[1]);
   const picturesIn = new WeakMap<PoolRoom, Pictures>();
-  /** Those of the first pool that knows the person's usual picture, or that it was removed. */
+  /** The pictures of the first pool that has the person's usual picture, or a record that removes it. */
   const newest = () =>
     names
       .writtenRooms()

@@ -8,9 +8,9 @@ import type { LivePeer, Topic, TopicHost } from '../../pool/live/topic.ts';
 
 /** A topic of the program itself, whose code is not in the engine. It may also use the connections for files. */
 export interface ProgramTopic extends Topic {
-  /** False if the frame is not of this topic. It is valid only during the call. */
+  /** False if the frame is not for this topic. The frame's bytes are valid only during the call. */
   onBulk(peer: LivePeer, frame: Bytes): boolean;
-  /** A connection for files has opened, or takes more. */
+  /** A connection for files has opened, or can take more data again. */
   onBulkReady(peer: LivePeer): void;
   /** What was on its way on an extra connection is lost. */
   onExtraClosed(peer: LivePeer): void;

@@ -34,7 +34,7 @@ function hostOf(room: PoolRoom, host: TopicHost): ProgramTopicHost {
   const { mesh, session } = room.host;
   return {
     ...host,
-    // The pool gives its topics whole peers.
+    // The cast is safe, because the pool passes complete `Peer` objects to its topics.
     files: (peer) => peer as Peer,
     isOnline: (device) => mesh.isOnline(room.id, device),
     knownDevice: (device) => members.device(device),

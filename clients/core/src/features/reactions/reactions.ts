@@ -16,7 +16,7 @@ const REACTION = noteKind('reaction', {
     return emoji === undefined ? undefined : { emoji, isOn: body.on === 1 };
   },
   subjectOf: ({ emoji }) => emoji,
-  // Reactions that were taken back need places too, or they would come back when their older record is read.
+  // Withdrawn reactions are kept too, or they would come back when their older record is read.
   kept: 4 * REACTIONS_PER_PERSON_MAX,
 });
 

@@ -5,7 +5,7 @@ import type { Acted } from '../../engine/feature.ts';
 import { onDevice } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
 
-/** What came of a use of the paper key: directly, or through a device or passkey that had come so. */
+/** The devices and passkeys that were added with the paper key, or by a device or passkey that was itself added that way. */
 export interface PaperKeyUse {
   readonly deviceIds: readonly Id[];
   readonly passkeyIds: readonly Id[];
@@ -48,9 +48,9 @@ export const recovery = {
       guest: 'here',
       order: 'inTurn',
     }),
-    /** What somebody has in the account who used the paper key after this time, and after this device came. */
+    /** Finds what was added to the account with the paper key after this time, and after this device was added. */
     findPaperKeyUse: onDevice<(afterMs: number) => Acted<PaperKeyUse>>(),
-    /** Removes all of that, and the paper key that they know. Asks for a passkey that is not of that use. */
+    /** Removes what `findPaperKeyUse` finds, and the paper key if `isKeyKnown`. Asks for a passkey that is not being removed. */
     undoPaperKeyUse: onDevice<(afterMs: number) => Acted>({ guest: 'here', order: 'inTurn' }),
   },
 } as const;

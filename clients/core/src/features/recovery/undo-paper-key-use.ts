@@ -35,7 +35,7 @@ export async function undoPaperKeyUse(
   return done;
 }
 
-/** This device and all that came before it are no result of a later use. */
+/** What was added with the paper key after `afterMs`. This device and all that was added before it are never included. */
 function usedAfter(engine: EngineContext, state: UserState, afterMs: number) {
   const account = engine.account();
   const chain = account && engine.chains.user(account.user);

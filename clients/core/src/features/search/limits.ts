@@ -4,7 +4,7 @@
 export const SEARCH_HITS = 50;
 /** Further words of a search are ignored. */
 export const SEARCH_WORDS_MAX = 16;
-/** Older records that one search takes from their summaries before it answers. */
+/** How many older records one search may read from their stored summaries before it answers. */
 export const SUMMARIZED_PER_SEARCH = 200_000;
 /** The limit of one search for records that have no summary yet. */
 export const RECORDS_PER_SEARCH = 5_000;

@@ -58,8 +58,8 @@ export class SearchIndex {
   };
 
   /**
-   * Reads all records that are new since the last call, and older ones with this share of the work that one search may do.
-   * Returns the share that is left.
+   * Reads all records that are new since the last call, and then older ones. `share` is the fraction of one search's work limit
+   * that the older ones may use. Returns the fraction that is left.
    */
   read(share: number, startMs: number): Promise<number> {
     this.#startMs = startMs;

@@ -55,7 +55,7 @@ export class GrantWriter {
     }
   }
 
-  /** Those of the whispers that some device of the other person (hex) cannot open. */
+  /** The whispers in `all` that some device of the other person (hex) cannot open. */
   #lackingKeys(other: string, all: readonly OpenedWhisper[]): readonly OpenedWhisper[] {
     const { host, members, authors, peers } = this.#room;
     const member = members.all().get(other);

@@ -28,7 +28,7 @@ interface Subtle {
 
 type Whisper = SecondBodies['whisper'];
 
-/** Each key encrypts one message only. */
+/** A fixed nonce is safe, because each key encrypts only one message. */
 const NONCE = new Uint8Array(12);
 
 export interface Sealing {
@@ -49,7 +49,7 @@ export async function sealWhisper(
   const slots = Array.from({ length: WHISPER_SLOTS }, (_, slot) => {
     const fill = () => crypto.seal(filler, random.bytes(WHISPER_KEY_BYTES), context);
     const reader = readers.get(slot);
-    // A member may have named a key that is none.
+    // A member may have published an invalid key.
     return reader === undefined ? fill() : crypto.seal(reader, key, context).catch(fill);
   });
   const sealed = await aesGcm(crypto, 'encrypt', { key, context }, encodeWhisperContent(content));

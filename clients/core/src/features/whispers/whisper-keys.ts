@@ -48,7 +48,7 @@ export class WhisperKeys {
   readonly #unopened = new Map<string, { readonly position: Position; readonly tag: string }>();
   /** The keys that grants have brought, by the tag (hex) of the whisper and then by who wrote the grant. Anybody can name a tag. */
   readonly #granted = new Map<string, Map<string, Bytes>>();
-  /** The whispers (hex) that were opened for the first time, with a key that has come after them or apart from them. */
+  /** The whispers (hex) that were first opened with a key from a grant or from another own device, not from their slot. */
   readonly #openedLate = new Set<string>();
   /** By log key. */
   readonly #ends = new Map<string, number>();
@@ -103,7 +103,7 @@ export class WhisperKeys {
     return sealWhisper(platform, content, sealing);
   }
 
-  /** If two devices have the same slot, the later one in this list gets it: not a borrowed one, and else the newer. */
+  /** If two devices share a slot, the later one in this list gets it: a full device wins over a borrowed one, else the newer. */
   #slotsOf(user: Ref, side: 'author' | 'recipient'): readonly (readonly [number, Bytes])[] {
     return [...this.#devicesOf(user).entries()]
       .filter(([, { id }]) => this.#room.device(toHex(id)) !== undefined)
@@ -196,7 +196,10 @@ export class WhisperKeys {
     return `${this.#room.id}.${id.slice(0, 2 * SHORT_ID_DIGITS)}`;
   }
 
-  /** How much of the other person's chain a whisper was sealed for. Only the device that wrote it knows; others go by its time. */
+  /**
+   * The seq of the other person's chain for which a whisper was sealed. Only the device that wrote the whisper knows it. Other
+   * devices estimate it from the whisper's time.
+   */
   async #sealedSeq({ header }: HeldRecord, tag: Bytes, other: string): Promise<number> {
     const row = await this.#platform.store.get(rowKeys.sealedFor(tag));
     const decoded = row && decodeCbor(row, sealedForShape, ROW_BYTES_MAX);
@@ -205,7 +208,9 @@ export class WhisperKeys {
     return links.findLastIndex(({ time }) => time <= header.ms);
   }
 
-  /** True once for a whisper that is new to this device although it was stored before, because only now it has the key. */
+  /**
+   * Returns true once for a whisper whose key came separately. It is new to this device, even if its record was stored before.
+   */
   takeOpenedLate({ id }: HeldRecord): boolean {
     return this.#openedLate.delete(toHex(id));
   }

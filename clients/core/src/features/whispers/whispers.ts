@@ -129,7 +129,7 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
     return this.#keys.endOf(logKey);
   }
 
-  /** The device may have got a grant. */
+  /** Another device may have got a grant, and may now be able to read more whispers. */
   onHeld(): void {
     if (this.#keys.readers.hasGrants) this.#room.entries.recountPrivate();
   }

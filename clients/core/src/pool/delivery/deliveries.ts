@@ -35,7 +35,7 @@ export interface DeliveriesHost {
     /** The recipient for whom a device (hex) fetches messages. */
     ofDevice(device: string): number | undefined;
   };
-  /** The length of a log on this device, as far as its author is shown who has it. */
+  /** The length of a log on this device, counting only the part whose delivery is shown to its author. */
   lengthOf(logKey: string): number;
   /** The online devices (hex) of the person who writes a log, maybe including this one. */
   authorDevices(logKey: string): readonly string[];
@@ -51,7 +51,7 @@ interface Listener {
 
 interface Claim {
   readonly length: number;
-  /** The number of its change, so that a change costs nothing for neighbours that are not told. */
+  /** The log's change count when this claim was made. With it, a change costs nothing for neighbours that are not told. */
   readonly change: number;
   /** The device (hex) that passed it on, and need not be told. */
   readonly from?: string | undefined;
@@ -65,7 +65,7 @@ export class Deliveries {
   readonly #unsaved = new Set<string>();
   /** Logs that have news, or whose way to the author may have changed. */
   readonly #due = new Set<string>();
-  /** Logs whose news came from a device that found no way to the author. */
+  /** Logs whose news goes to all neighbours, because it came from a device that found no way to the author. */
   readonly #spreading = new Set<string>();
   /** By log: the number of changes since the start. */
   readonly #changes = new Map<string, number>();
@@ -114,7 +114,7 @@ export class Deliveries {
     if (this.#due.size > 0) this.#flushSoon();
   }
 
-  /** A connected device (hex) has this much of these logs. From now on it accepts news of that part, so it is told. */
+  /** A connected device (hex) has this much of these logs. It now accepts claims up to these lengths, so they are sent to it. */
   onHeld(holder: string, lengths: readonly LogLength[]): void {
     if (this.#host.recipients.all().size === 0) return;
     const recipient = this.#host.recipients.ofDevice(holder);
@@ -218,7 +218,7 @@ export class Deliveries {
     return [];
   }
 
-  /** What a full store refuses, other devices tell again. */
+  /** Saves the changed claims. If the store is full, other devices send them again. */
   save(): void {
     const { writer, pool } = this.#host;
     this.#cancelTimer?.();

@@ -25,7 +25,7 @@ const rowShape = array(vectorEntryShape, VECTOR_ENTRIES_MAX);
 /** Entries per row, so that a new message rewrites one small row, whatever the number of logs. */
 const PAGE_ENTRIES = 16;
 
-/** What one device has. A pool has this for each neighbour and log, so it takes no object for a log. */
+/** The log lengths of one device. It uses no object per log, because a pool has a length for each neighbour and log. */
 interface Vector {
   /** By log key: the position in the two lists, which is also that in the rows. */
   readonly indexOf: Map<string, number>;
@@ -127,7 +127,7 @@ export class RecordHolders {
     return before;
   }
 
-  /** Number of other devices in use that store the record. The author's has all of its own. */
+  /** The number of other devices in use that store the record. The author's device always counts as storing it. */
   count(logKey: string, seq: number): number {
     const { ascending, author } = this.#copiesOf(logKey);
     const copies = ascending.length - countUpTo(ascending, seq);
@@ -140,7 +140,7 @@ export class RecordHolders {
     return seq < (vector?.lengths[vector.indexOf.get(logKey) ?? -1] ?? 0);
   }
 
-  /** The devices (hex) that have said so, in use or not. */
+  /** The devices (hex) that have said that they store the record, whether they are in use or not. */
   devicesWith(logKey: string, seq: number): readonly string[] {
     return [...this.#vectors.keys()].filter((device) => this.has(device, logKey, seq));
   }

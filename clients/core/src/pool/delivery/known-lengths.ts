@@ -1,5 +1,5 @@
-// How long the logs are whose newest records were shown early. Those records end with the program, but the person must
-// still be told that a part of the conversation is missing. Lengths in a peer's vector would be mere claims.
+// Saves the lengths of logs whose newest records were shown before they were stored. Those records are lost when the program
+// ends, but the person must still be told that messages are missing. Lengths in a peer's vector would be mere claims.
 
 import { array, decodeCbor, encodeCbor, type Ref, text, tuple, uint } from '@rockpool/protocol';
 import type { Platform } from '../../base/ports.ts';

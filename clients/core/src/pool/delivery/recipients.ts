@@ -68,7 +68,7 @@ export class Recipients {
       ([logKey]) => this.#members.newestId(deviceOf(logKey)) === self || deliveries.knows(logKey),
     );
     if (written.length === 0) return [];
-    // Otherwise each message of others would cost each device a step for each member.
+    // The result is cached. Otherwise each message of others would make each device go through all members.
     const logs = written.map(([logKey, seqs]) => [logKey, deliveries.changesOf(logKey), seqs]);
     const basis = `${this.#members.state.seq} ${hiding.rule} ${logs.join(' ')}`;
     if (this.#last?.members === members && this.#last.basis === basis) return this.#last.delivery;

@@ -5,7 +5,7 @@ import type { Timeline } from '../../records/timeline.ts';
 import type { Entry } from '../../view/entries.ts';
 import type { EarlierView } from '../../view/pool.ts';
 
-/** The time between two messages, without them. Undefined where there is no further message. */
+/** The time between two messages, excluding both. An end is undefined if there is no further message on that side. */
 export interface TimeSpan {
   readonly olderMs: number | undefined;
   readonly newerMs: number | undefined;
@@ -34,7 +34,7 @@ export class EarlierEntries {
 
   /** `read` inserts the entries of the span. It is added to the shown one if they overlap, and replaces it otherwise. */
   async show({ olderMs = -1, newerMs }: TimeSpan, read: () => Promise<void>): Promise<void> {
-    // It must end somewhere, or all later messages would stay in memory.
+    // The span must have an end, or all later messages would stay in memory.
     const endMs = (this.#timeline.items(this.#timeline.length - 1)[0]?.key.ms ?? 0) + 1;
     const added: Bounds = [olderMs, newerMs ?? endMs];
     this.#reading.add(added);

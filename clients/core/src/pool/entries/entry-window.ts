@@ -1,5 +1,5 @@
-// The entries of a pool that are in memory: the newest ones, which the view shows, and all that are not messages. Older
-// messages are only in the store. For each log it knows where those end, and reads on in the log whose next one is newest.
+// The entries of a pool that are in memory: the newest ones, which the view shows, and all that are not messages. Older messages
+// are only in the store. To get more of them, the window reads backwards in the log whose next record is the newest.
 
 import { RECORDS_PER_READ, RECORDS_PER_SHORT_READ } from '../../records/limits.ts';
 import type { DeviceLog, HeldRecord } from '../../records/logs/device-log.ts';
@@ -25,7 +25,7 @@ export interface EntryWindowHost {
   lengthOf(logKey: string): number;
   /** Reads records, and inserts their entries before it resolves. */
   read(logKey: string, from: number, to: number): Promise<readonly HeldRecord[]>;
-  /** Nothing older needs to be read. */
+  /** Records from before this time need not be read. */
   startMs(): number;
   /** Whether a message stays in memory, however old it is. */
   isKept(entry: Entry): boolean;
@@ -40,7 +40,7 @@ export interface EntryWindowHost {
 interface OlderPart {
   readonly logKey: string;
   readonly length: number;
-  /** None of them is newer, unless its author's clock went back. */
+  /** No message in this part is newer than this key, unless its author's clock went back. */
   readonly newest: TimelineKey;
 }
 
@@ -50,7 +50,7 @@ export class EntryWindow {
   isReading = false;
   readonly #host: EntryWindowHost;
   readonly #older = new Map<string, OlderPart>();
-  /** The newest of `#older`. What is in memory from before it has gaps, and is not shown. */
+  /** The newest part in `#older`. Entries in memory that are older than it may have gaps between them, and are not shown. */
   #next: OlderPart | undefined;
   /** New since the last view. */
   #arrived: TimelineItem[] = [];
@@ -64,7 +64,7 @@ export class EntryWindow {
     this.#size = host.size;
   }
 
-  /** Reads enough to show the pool, and the others afterwards. The newest record of each log must be inserted. */
+  /** Reads enough entries to show the pool, and the rest afterwards. The newest record of each log must already be inserted. */
   async open(logs: Iterable<DeviceLog>): Promise<void> {
     for (const { key: logKey, length, newest } of logs) {
       if (newest === undefined) this.#older.set(logKey, { logKey, length, newest: AFTER_ALL });
@@ -143,7 +143,7 @@ export class EntryWindow {
 
   insert(items: readonly TimelineItem[]): void {
     this.timeline.insertAll(items);
-    // A read decides where its log goes on, and must know of what was dropped.
+    // Nothing is dropped during a read, because the read sets where its log continues and would overlook the dropped messages.
     if (this.#state === 'open' && !this.isReading) this.#dropOldest();
   }
 
@@ -197,7 +197,7 @@ export class EntryWindow {
     this.#host.changed();
   }
 
-  /** This record of a log is in memory, and all later ones. */
+  /** Notes that this record and all later ones of its log are in memory. */
   #setOlder(logKey: string, record: HeldRecord): void {
     const length = record.header.seq;
     if (length === 0) this.#older.delete(logKey);

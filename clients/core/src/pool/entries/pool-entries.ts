@@ -37,7 +37,7 @@ import { bareEntry, retractedEntry, unreadableEntry, whisperEntry } from './reco
 
 /** Messages that only one other member can read. The pool shows and counts them; a feature encrypts them. */
 export interface PrivateMessages {
-  /** Resolves once those among the records so far are entries. */
+  /** Resolves once the private messages among the records so far have become entries. */
   readonly opened: Promise<void>;
   /** Resolves with the id of the new entry. Undefined if no device of the recipient is known. */
   write(to: Ref, content: Omit<WhisperContent, 'v' | 'to'>): Promise<Id | undefined>;
@@ -230,7 +230,7 @@ export class PoolEntries {
     return this.addEarly(record, !wasEarly);
   }
 
-  /** Adds a record that is not stored yet. A name or a private message in it counts once it is. */
+  /** Adds a record that is not stored yet. A name or a private message in it counts only once the record is stored. */
   addEarly(record: HeldRecord, isNew = true): Entry | undefined {
     this.marks.addRecord(record);
     const item = this.isShown(record) ? undefined : this.#publicItem(record);
@@ -258,8 +258,8 @@ export class PoolEntries {
   }
 
   /**
-   * Adds a private message that this person can read or, without its body, could read. `isNew`: it is news to this device.
-   * Returns whether it has an entry.
+   * Adds a private message that this person can read, or could read before its body was deleted. `isNew` says that it is new to
+   * this device. Returns whether the message has an entry.
    */
   addPrivate(
     record: HeldRecord,
@@ -309,7 +309,7 @@ export class PoolEntries {
     };
   }
 
-  /** [REC-11] The copies may be shown before this device learns their former ids. */
+  /** [REC-11] Reads the former ids of moved records. The copies may already be shown when this device learns these ids. */
   #addMoved(record: HeldRecord): void {
     const body = record.header.kind === 'moved' ? secondBodyOf(record) : undefined;
     if (body?.kind !== 'moved') return;
@@ -397,14 +397,14 @@ export class PoolEntries {
 
   /** Updates which records a device stores. */
   updateHolders(device: string, lengths: readonly LogLength[]): void {
-    // If more records are concerned than there are entries, it is faster to go through those.
+    // If more records have changed than there are entries, it is faster to recount all entries.
     let stepsLeft = this.#timeline.length;
     let isSecondHeld = false;
     const [openingLog, openingSeq = -1] = this.#host.rules.opened ?? [];
     this.holders.update(device, lengths, (logKey, from, to) => {
       const end = Math.min(to, this.#lengthOf(logKey));
       stepsLeft -= Math.max(0, end - from);
-      // The device may count for all earlier messages now.
+      // The device has got the record that opened the history, so it may now count as holding all earlier messages.
       if (logKey === openingLog && from <= openingSeq && openingSeq < to) stepsLeft = -1;
       for (let seq = from; seq < end && stepsLeft >= 0; seq++) {
         this.#update(entryId(logKey, seq), this.#recount);
@@ -418,7 +418,7 @@ export class PoolEntries {
     this.#host.privateMessages()?.onHeld();
   }
 
-  /** Counts again where the entries are, if a device renewed its keys or is not in use any more. */
+  /** Counts the copies of the entries again if a device has renewed its keys or is not in use any more. */
   devicesChanged(): void {
     this.marks.outdateUnreached();
     if (this.holders.devicesChanged()) this.#recountAll();
@@ -435,7 +435,7 @@ export class PoolEntries {
     this.#fileEntries.updateAll(this.#recount);
   }
 
-  /** There is news of who has this person's private messages. */
+  /** Counts the copies of private messages again. Called when it may have changed who has them. */
   recountPrivate(): void {
     const files = this.fileEntries().filter(({ whisperTo }) => whisperTo !== undefined);
     for (const id of [...this.#privateTexts, ...files.map((file) => file.id)]) {

@@ -17,7 +17,7 @@ export interface Whispered {
 export interface FileOfEntry {
   readonly root: Bytes;
   readonly size: number;
-  /** It comes by itself, if it is small. */
+  /** The file is downloaded without a request, if it is small. */
   readonly isAutomatic: boolean;
   readonly whispered?: Whispered | undefined;
   readonly timeMs?: number;
@@ -42,7 +42,7 @@ export interface PoolFilesHost extends TransferPeople {
   userOf(device: string): string | undefined;
   /** Shows the changed transfer state of an entry's file. */
   show(entryId: string, transfer: FileEntry['transfer']): void;
-  /** `awaitedAuthors` may have a further member. */
+  /** Called when `awaitedAuthors` may have grown. */
   onAwaited(): void;
 }
 
@@ -150,7 +150,7 @@ export class PoolFiles {
     await Promise.all(entries.map((entryId) => this.#offer(entryId, file)));
   }
 
-  /** Whether the files of these entries come by themselves from now on. If not, stops downloads that have begun. */
+  /** Turns automatic downloads on or off for the files of these entries. Turning them off stops downloads that have begun. */
   setAutomatic(entries: readonly FileEntry[], isAutomatic: boolean): void {
     for (const { id } of entries) {
       const file = this.#byEntry.get(id);

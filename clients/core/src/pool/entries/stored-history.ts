@@ -6,13 +6,13 @@ import type { EntryWindow } from './entry-window.ts';
 export interface StoredHistoryHost {
   readonly logs: PoolLogs;
   readonly window: EntryWindow;
-  /** Nothing older needs to be read. */
+  /** Records from before this time need not be read. */
   startMs(): number;
-  /** Whether messages from some time are hidden from this device, maybe after its start. */
+  /** Whether the messages of some period are hidden from this device. That period may lie after `startMs`. */
   isWithholding(): boolean;
   /** The store failed. */
   onFailed(cause: unknown): void;
-  /** No more is read. */
+  /** Called when reading has ended. */
   onEnd(): void;
 }
 
@@ -45,7 +45,7 @@ export class StoredHistory {
     this.read = this.#readRest();
   }
 
-  /** If this device may have earlier messages now, reads the logs again, which finds the bodies to ask for. */
+  /** Reads the logs again if this device may now have earlier messages. Reading finds the missing bodies to ask for. */
   onStartChanged(): void {
     const { logs, window, startMs, isWithholding, onEnd, onFailed } = this.#host;
     if (this.#startMs === undefined) return;

@@ -22,7 +22,7 @@ const NO_TRANSFER: TransferFacts = {
 };
 
 export interface TransferPeople {
-  /** Undefined for somebody with whom the same content was exchanged elsewhere. */
+  /** A person's name. Undefined for somebody with whom the same content was exchanged outside this conversation. */
   nameOf(userId: string): string | undefined;
   /** The newest id of a device (hex), if it is still in use in this pool. */
   deviceInUse(device: string): string | undefined;

@@ -19,7 +19,7 @@ import type { AnnounceOptions, LiveHost, LivePeer } from './topic.ts';
 interface Held {
   readonly frame: LiveAnnouncement;
   readonly heardMs: number;
-  /** Set until it ends. The frame stays, so that a copy of it does not count as new. */
+  /** Set until the announcement ends. Its frame is kept afterwards, so that a copy does not count as new. */
   cancelEnd?: (() => void) | undefined;
 }
 
@@ -121,7 +121,7 @@ export class Announcements {
     else this.#keep(frame, peer);
   }
 
-  /** This device has announced something before it started again, such as a call in a page that was reloaded. */
+  /** Replaces an announcement that this device made before it restarted, such as a call in a page that was reloaded. */
   #replaceEarlier({ topic, time }: LiveAnnouncement): void {
     this.#lastTime = Math.max(this.#lastTime, time);
     this.#beginAgain(topic, this.#ownOf(topic), 0);
@@ -134,7 +134,7 @@ export class Announcements {
     return own;
   }
 
-  /** Sends it once `pauseMs` have passed since the last time, and then with the shortest pauses. */
+  /** Sends the announcement `pauseMs` after it was last sent, and restarts its repetitions with the shortest pause. */
   #beginAgain(topic: string, own: Own, pauseMs: number): void {
     own.sends = 0;
     this.#sendAfter(topic, own, pauseMs - Math.abs(this.#host.clock.nowMs() - own.sentMs));
@@ -154,7 +154,7 @@ export class Announcements {
     own.sentMs = clock.nowMs();
     const pauseMs = nextPauseMs(own);
     own.sends += 1;
-    // It outlasts one lost repetition.
+    // The lifetime is long enough that one repetition may be lost.
     const life = pauseMs + 1.5 * nextPauseMs(own);
     if (body.length > 0) this.#sendAfter(topic, own, pauseMs);
     const time = Math.max(this.#lastTime + 1, Math.floor(this.#host.serverMs()));
@@ -191,7 +191,7 @@ export class Announcements {
     }
     for (const peer of this.#peers.values()) {
       const isTold = peer === sender || peer.device === device;
-      // A full channel misses a repetition, which the next one makes up for.
+      // A repetition is not sent on a full channel, because the next one makes up for it.
       const isRepeated = before !== undefined && equalBytes(before.frame.body, body);
       const isFull = peer.controlBufferedBytes > (isRepeated ? 1 : 16) * CONTROL_BUFFER_HIGH_BYTES;
       if (!isTold && !isFull) peer.send(frame);

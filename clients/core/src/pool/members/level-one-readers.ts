@@ -70,7 +70,7 @@ export class LevelOneReaders {
     this.#pool = pool;
   }
 
-  /** The newest link that they can verify, or the one with which an author joined, if that is newer. */
+  /** The newest link that level 1 devices can verify, or the link `joinedSeq` with which an author joined, if that is newer. */
   head(joinedSeq = 0): Head {
     const chain = this.#chains.pool(this.#pool);
     if (chain !== undefined) {
@@ -80,7 +80,7 @@ export class LevelOneReaders {
     return state === undefined ? [0, this.#pool[1]] : headOf(state);
   }
 
-  /** Whether they can verify this log of the device. Who joined again cites the new join in it. */
+  /** Whether level 1 devices can verify this log of the device. A member who has joined again cites the new join in the log. */
   canRead({ poolSeq }: DeviceLog, { joinedSeq, entry, user }: PoolDevice): boolean {
     const isCitedKnown = Math.max(joinedSeq, poolSeq) <= this.head()[0];
     return isCitedKnown && entry.addedSeq < this.#linksOf(user);

@@ -22,7 +22,7 @@ type MemberEntry = PoolState['members'][number];
 
 export interface PoolDevice extends MeshDevice {
   readonly entry: DeviceEntry;
-  /** Set if this id has ended, also where `entry` does not say so. */
+  /** Set if this device id has ended, even if `entry` does not say so. */
   readonly ending: Ending | undefined;
   /** Seq of the pool link with which the owner joined. */
   readonly joinedSeq: number;
@@ -175,15 +175,15 @@ export class Members {
     return found !== undefined && this.has(found.user) && found.ending?.isShutOut !== true;
   }
 
-  /** It is also true if only another device, and no node, has shown the removal. */
+  /** Whether the device (hex) is unknown or removed. Also true if only another device, and no node, has shown the removal. */
   isRemoved(id: string): boolean {
     const found = this.#devices.get(id);
     return found === undefined || !this.mayWrite(id) || this.#isSuspended(found.user, id);
   }
 
   /**
-   * Whether a device (hex) that was shut out wrote at this time, before that. People who were away get its messages from
-   * others. Until the pool's chain ends its logs, a thief who sets the clock back could write into that time.
+   * Whether `timeMs` is no later than the time at which a device (hex) was shut out. People who were away still get such messages
+   * from others. Until the pool's chain ends the device's logs, a thief who sets the clock back could add more of them.
    */
   wroteInTime(id: string, timeMs: number): boolean {
     const found = this.#devices.get(id);
@@ -208,7 +208,7 @@ export class Members {
     const { members: before, former = [] } = this.#state;
     this.#state = state;
     this.#unused = undefined;
-    // Who joined and left while this device was away was never among the members here.
+    // Reads the devices of new former members too: somebody may have joined and left while this device was away.
     for (const { user } of state.former?.slice(former.length) ?? []) this.#readDevices(user);
     const changed = state.members.filter((entry, i) => entry !== before[i]);
     const ids = changed.map((entry) => this.#read(entry));
@@ -242,7 +242,7 @@ export class Members {
   /** The devices of a member or former member. */
   #readDevices(user: Ref, joinedLastSeq = Infinity): ReadonlyMap<string, PoolDevice> {
     const before = this.#state.former?.filter((member) => equalRefs(member.user, user)) ?? [];
-    // Who joined again may have written before the first end, too.
+    // The earliest join counts, because a member who has joined again may have written during an earlier membership.
     const joinedSeq = Math.min(joinedLastSeq, ...before.map((member) => member.joinedSeq));
     const chain = this.#chains.user(user);
     const id = toHex(user[1]);

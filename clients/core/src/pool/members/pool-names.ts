@@ -23,7 +23,7 @@ export class PoolNames {
   readonly #renames = new Renames();
   /** By id (hex). */
   readonly #records = new Map<string, HeldRecord>();
-  /** By the id of the record that has the name shortened. */
+  /** By the id of the record that has the shortened name. */
   readonly #fullNames = new Map<string, { readonly device: Bytes; readonly name: string }>();
   #pool: { readonly key: TimelineKey; readonly name: string } | undefined;
 

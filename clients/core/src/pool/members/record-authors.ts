@@ -29,7 +29,7 @@ export class RecordAuthors {
   readonly #chains: Pick<Chains, 'pool' | 'user'>;
   readonly #pool: Ref;
   readonly #members: Members;
-  /** By the state after a join, which another branch of the chain would not share. */
+  /** The key is the chain's state after a join, because another branch of the chain would not share that object. */
   readonly #hidingJoins = new WeakMap<object, boolean>();
   /** By the state after a person's last join. */
   readonly #absences = new WeakMap<object, readonly Absence[]>();
@@ -94,7 +94,7 @@ export class RecordAuthors {
     return this.#members.state.members.filter(({ role }) => role === 'owner').length;
   }
 
-  /** The times in which the owner of a device (hex) was no member, and then joined. The oldest first. */
+  /** The periods in which the owner of a device (hex) was not a member, each ending with a join. The oldest comes first. */
   absencesOf(device: string): readonly Absence[] {
     const { user, joinedSeq: first } = this.#members.device(device) ?? {};
     if (user === undefined || first === undefined) return [];

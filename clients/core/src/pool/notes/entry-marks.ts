@@ -1,6 +1,6 @@
-// Keeps the marks of the entries in memory up to date. Notes are later than their messages, and history is read from the
-// newest record backwards, so the notes of every shown entry have been read. Older messages are fetched only if they are
-// answered, or a marker keeps them, as that of pins does.
+// Keeps the marks of the entries in memory up to date. Notes are later than their messages, and history is read from the newest
+// record backwards, so the notes of every shown entry have been read. An older message is fetched only if a reply quotes it, or
+// if a marker keeps it, as with a pinned message.
 
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import type { HeldRecord, Position } from '../../records/logs/device-log.ts';
@@ -64,7 +64,7 @@ export class EntryMarks {
   readonly #answers = new Map<string, string>();
   /** Record ids (hex) to fetch. */
   readonly #wanted = new Set<string>();
-  // The following have entry ids.
+  // The following sets hold entry ids.
   readonly #outdated = new Set<string>();
   readonly #kept = new Set<string>();
   readonly #followingMembers = new Set<string>();
@@ -120,7 +120,7 @@ export class EntryMarks {
     return shown !== undefined;
   }
 
-  /** A marker has other marks now for the records [from, to) of a log: for all, or for those that stay in memory. */
+  /** Outdates the marks of the records [from, to) of a log: of all of them, or only of those that a marker keeps in memory. */
   outdateRange(logKey: string, [from, to]: readonly [number, number], which: 'all' | 'kept'): void {
     const isInRange = (id: string) => {
       const [key, seq] = recordPlace(id);
@@ -167,7 +167,7 @@ export class EntryMarks {
   remove(id: string): void {
     const origin = this.#origins.get(id);
     if (origin === undefined) return;
-    // It may have been pinned a moment ago.
+    // An entry with outdated marks is fetched again, because it may have been pinned a moment ago.
     if (this.#outdated.delete(id)) this.#want(origin.id);
     this.#entryIds.delete(origin.id);
     this.#copies.delete(origin.formerId ?? '');
@@ -178,7 +178,7 @@ export class EntryMarks {
     for (const ids of [this.#kept, this.#followingMembers, this.#unreached]) ids.delete(id);
   }
 
-  /** A record was written again, and this was its id (hex) before. */
+  /** The record of entry `id` was moved. `formerId` (hex) is the id that the record had before. */
   onMoved(id: string, formerId: string): void {
     const origin = this.#origins.get(id);
     if (origin === undefined) return;
@@ -277,7 +277,10 @@ export class EntryMarks {
     if (isIdle) void Promise.resolve().then(() => this.#fetchWanted());
   }
 
-  /** Most of them come with the history that is being read. An older one in memory may still lack its edits. */
+  /**
+   * Fetches the wanted messages. Most arrive with the history that is being read. An older one in memory may still lack its
+   * edits.
+   */
   async #fetchWanted(): Promise<void> {
     const { window, fetch } = this.#host;
     for (const id of this.#wanted) {

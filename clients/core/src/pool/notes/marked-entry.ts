@@ -43,7 +43,7 @@ export interface NotedMessage {
   readonly notes: readonly Note[];
   /** The newest edit by its author. */
   readonly lastEdit: Note<string> | undefined;
-  /** What the markers before this one have made of it. */
+  /** The marks that the message has so far, including those from earlier markers. */
   readonly marks: MessageMarks;
 }
 

@@ -8,7 +8,7 @@ import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { compareKeys, keyOf, type TimelineKey } from '../../records/timeline.ts';
 import { NOTES_PER_PERSON_MAX } from '../limits.ts';
 
-/** Has no bytes of its record, which would keep a whole frame in memory. */
+/** A note keeps no bytes of its record, because they would keep a whole frame in memory. */
 export interface Note<Value = unknown> {
   readonly kind: string;
   /** The author (hex). */

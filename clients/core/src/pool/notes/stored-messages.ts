@@ -48,7 +48,7 @@ export class StoredMessages {
     return record && (this.#shown(record) ?? this.of(record));
   }
 
-  /** The same with all its notes. */
+  /** Like `withId`, but reads all notes of the message first. */
   async withNotes(id: string): Promise<Entry | undefined> {
     await this.#readNotes(id);
     return this.withId(id);

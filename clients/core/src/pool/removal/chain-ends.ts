@@ -75,7 +75,7 @@ export class ChainEnds {
     return this.#ended.get(subject)?.newest;
   }
 
-  /** [POOL-15] What a person has said about their lost device comes before what anybody says about the person. */
+  /** [POOL-15] Where a log ends. A statement about a person's lost device takes priority over a statement about the person. */
   endOf(logKey: string): End | undefined {
     if (this.#ended.size === 0) return undefined;
     const [device = '', incarnation = ''] = logKey.split('/');

@@ -2,7 +2,7 @@
 
 /** Removals that a device keeps although no node has shown them. */
 export const SUSPENSIONS_MAX = 256;
-/** Ended devices of which a new neighbour is told, the most recent ones. */
+/** A new neighbour is told of at most this many removals of devices, the most recent ones. */
 export const DEVICE_REMOVALS_TOLD_MAX = 64;
 /** Frames of one device that wait while a removal from it is verified. */
 export const FRAMES_HELD_MAX = 1_024;

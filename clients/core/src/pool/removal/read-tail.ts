@@ -108,7 +108,8 @@ async function messageOf(
   if (header.flags !== undefined) {
     const body = secondBodyOf(record);
     if (body?.kind === 'edit') return shown('edit', body.text);
-    // Without its text, which must not stay here if the message is deleted or expires before the answer.
+    // The deleted message's text is left out: it must not stay here if the message is deleted or expires before the person
+    // answers.
     const deleted = body?.kind === 'retract' ? await host.messageWithId(body.of) : undefined;
     return deleted && { ...shown('deletion', deleted.author), writtenMs: deleted.timeMs };
   }

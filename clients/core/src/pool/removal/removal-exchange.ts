@@ -1,5 +1,5 @@
-// [CLI-20] Tells the connected devices of one pool of its removals before anything else, and lets nothing of a device through
-// while a removal from it is verified. So what is written after a removal reaches only devices that know of it.
+// [CLI-20] Tells the connected devices of one pool of its removals before anything else, and holds back a device's frames while a
+// removal that it has sent is verified. So what is written after a removal reaches only devices that know of the removal.
 
 import { type Bytes, equalRefs, findMember, type Ref, toHex } from '@rockpool/protocol';
 import { newestState } from '../../identity/chains/held-chain.ts';
@@ -86,7 +86,7 @@ export class RemovalExchange {
     }
   }
 
-  /** The devices first, because a removed one may have signed what follows. */
+  /** Removals of devices come first, because a removed device may have signed one of the other removals. */
   #findLinks(): readonly Link[] {
     const { chains, pool, suspensions } = this.#host;
     const chain = chains.pool(pool);

@@ -1,5 +1,6 @@
-// [REC-16] Brings unconfirmed records before the person who may rule on them. A witness names its logs to that person's devices,
-// which fetch and verify the records and ask. A witness could be lying together with the removed, so no device decides by itself.
+// [REC-16] Shows unconfirmed records to the person who may rule on them. A witness names its logs to that person's devices, which
+// fetch and verify the records and ask the person. No device decides by itself, because a witness could be lying together with
+// whoever was removed.
 
 import {
   type ChannelFrame,
@@ -48,7 +49,7 @@ export interface ReviewHost extends TailHost {
 }
 
 interface Neighbour extends Witness {
-  /** What it has last said that it holds, and what it was last told. */
+  /** The logs that the neighbour last said it holds. `told` has the logs that this device last named to it. */
   claims: readonly LogLength[];
   told: string;
   onPage: ((records: readonly WireRecord[]) => void) | undefined;
@@ -198,7 +199,7 @@ export class Review {
     if (found.size > 0) this.#host.changed();
   }
 
-  /** A statement has room for 64 logs. Nobody is asked about the others if this device holds them itself. */
+  /** A statement can end at most 64 logs. If this device holds further logs itself, it rules to keep them without asking. */
   async #keepUnnamed(): Promise<void> {
     const { logs, chainEnds } = this.#host;
     const unnamed = [...logs.logs()].filter(({ key }) => {

@@ -53,7 +53,7 @@ export function readRemoval(chains: StoredChains, envelope: Bytes): SignedRemova
   return { envelope, id: toHex(hash), seq, pool: undefined, user, devices };
 }
 
-/** Whether a node has sent the link with this seq. That link then counts instead of the removal, whatever it says. */
+/** Whether a node has sent the link at the removal's seq. That link then counts instead of the removal, whatever it says. */
 export function isSettled(chains: StoredChains, { pool, user, seq }: SignedRemoval): boolean {
   const chain = pool === undefined ? chains.user(user) : chains.pool(pool);
   return chain !== undefined && seq < chain.links.length;

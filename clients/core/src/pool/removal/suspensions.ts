@@ -1,5 +1,5 @@
 // [CLI-20] The removals that other devices have shown and no node has. Such a link has no proof that it was committed, so it
-// never enters the stored chain and proves no fork. It only suspends whom it names, until a node shows its place.
+// never enters the stored chain and proves no fork. It only suspends whom it names, until a node sends the link with that seq.
 
 import {
   type Bytes,
@@ -104,7 +104,7 @@ export class Suspensions {
     return true;
   }
 
-  /** Drops the removals whose place is known now, and those whose signers have lost their right. */
+  /** Drops the removals whose seq the stored chain has reached, and those whose signers have lost their right to sign. */
   onChainChanged(): void {
     const { chains } = this.#host;
     const over = this.all().filter((it) => isSettled(chains, it) || !this.#checksOf(it));
@@ -118,7 +118,7 @@ export class Suspensions {
   #checksOf(removal: SignedRemoval) {
     const { chains, session } = this.#host;
     const { pool, author, user } = removal;
-    // Who leaves is suspended by that very link.
+    // A member who leaves is suspended by this very link, so that suspension must not make the link invalid.
     const isOwn = author !== undefined && equalRefs(author.user, user);
     if (author && this.has(isOwn ? undefined : pool, author.user, author.device)) return undefined;
     return checksOf(chains, removal, session.nowMs());

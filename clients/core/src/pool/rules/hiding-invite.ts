@@ -1,6 +1,6 @@
-// [CON-4] An invite tells whether the pool hid its history when it was made. Every device has read the invite before it meets
-// the newcomer, while the `setting` comes only from other members. Older nodes and devices refuse a statement with a further
-// field, so the length of the invite's life says it.
+// [CON-4] An invite tells whether the pool hid its history when the invite was made. Every device has read the invite before it
+// meets the newcomer, while the `setting` record comes only from other members. Older nodes and devices refuse a statement with
+// an extra field, so the fact is encoded in the invite's lifetime.
 
 import {
   EXPIRY_MARGIN_MS,

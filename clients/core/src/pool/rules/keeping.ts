@@ -36,11 +36,11 @@ const rowShape = map({
   done: array(tuple(text(128), uint()), 2 * RECORD_LOGS_MAX),
 });
 /**
- * Comes before the keys in `done`. b3f8dd52 wrote them without it and left the notes, so its logs are gone through again. A
- * new version of the row would make that release forget this device's limit after a rollback.
+ * The prefix of the keys in `done`. Release b3f8dd52 wrote keys without it and did not delete notes, so those logs are processed
+ * again. A new version of the row would make that release forget this device's limit after a rollback.
  */
 const DONE_VERSION = '2:';
-/** In `done` once this device has deleted what it got from before its person joined. */
+/** This key is in `done` once this device has deleted the messages that it got from before its person joined. */
 const DONE_WITHHELD = `${DONE_VERSION}withheld`;
 const ROW_BYTES_MAX = 4 * 1024 * 1024;
 
@@ -117,7 +117,9 @@ export class Keeping {
     return this.#deletedBeforeMs;
   }
 
-  /** [CON-5] By the record's own time. A note is later than its message, and goes with that if the message is here. */
+  /**
+   * [CON-5] Judges by the record's own time. A note is later than its message, and is deleted with the message if that is here.
+   */
   isExpired(record: HeldRecord): boolean {
     if (shownTime(record).ms >= this.#deletedBeforeMs) return false;
     return hasContent(record) || isExpiringNote(record);
@@ -219,7 +221,7 @@ export class Keeping {
     return this.#hiddenAbsences(this.#host.device).length > 0;
   }
 
-  /** [CON-4] Earlier messages may have come from a member who knew as little of the rule as this device. */
+  /** [CON-4] Deletes messages that should be hidden here. A member who did not know the rule yet may have sent them. */
   async #deleteWithheld(): Promise<void> {
     const { logs, device } = this.#host;
     const join = this.#hiddenAbsences(device).at(-1)?.joined;

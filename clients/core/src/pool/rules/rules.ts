@@ -39,7 +39,7 @@ export type Written = Pick<HeldRecord['header'], 'poolSeq' | 'ms'>;
 
 export class Rules {
   readonly #host: RulesHost;
-  /** By the cited link first, so that a former owner, who must cite an old one, cannot overrule a later change. */
+  /** Sorted by the cited link first, so that a former owner, who must cite an old link, cannot overrule a later change. */
   #changes: readonly Change[] = [];
 
   constructor(host: RulesHost) {
@@ -66,8 +66,8 @@ export class Rules {
   }
 
   /**
-   * The time before which messages have expired by now. A limit that was lifted counts until then, so a device that learns
-   * of that late comes to the same time as the others.
+   * The time before which messages have expired by now. A limit that was lifted still counts up to the time of the change, so a
+   * device that learns of the change late computes the same time as the others.
    */
   expiredBeforeMs(nowMs: number): number {
     return this.#changes.reduce((beforeMs, { after: { keptDays } }, at) => {

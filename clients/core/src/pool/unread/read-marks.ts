@@ -40,8 +40,8 @@ export class ReadMarks {
   }
 
   /**
-   * Shares what was read here, and returns the new marks. `withoutNews` is the length of a log that is known to have no unread
-   * message: a mark passes over the other records, which nobody reads.
+   * Shares what was read here, and returns the new marks. `withoutNews` returns the length up to which a log has no unread
+   * message. With it, a mark can skip the records that are not messages, which nobody reads.
    */
   share(withoutNews: (logKey: string) => number): Lengths {
     if (this.#unshared.size === 0) return [];

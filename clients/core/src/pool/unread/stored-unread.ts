@@ -18,7 +18,7 @@ import { RECORD_LOGS_MAX } from '../../records/limits.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import { type Runs, withRun } from './runs.ts';
 
-/** Each whisper is a run of its own. Of more runs in one log, the oldest count as read after a restart. */
+/** Each whisper is a run of its own. If a log has more runs than this, the oldest count as read after a restart. */
 const RUNS_MAX = 10_000;
 const ROW_BYTES_MAX = 16 * 1024 * 1024;
 const runsShape = array(tuple(uint(), uint()), RUNS_MAX);
@@ -53,7 +53,10 @@ export function unreadRow(logs: readonly (readonly [logKey: string, runs: Runs])
   return encodeCbor({ v: 1, logs: logs.map(([key, runs]) => [key, runs.slice(-RUNS_MAX)]) });
 }
 
-/** The entries that former counts stand for: the newest of each log, and of all for the rest. `news` is sorted, oldest first. */
+/**
+ * The entries that an earlier version counted as unread: the newest of each log for that log's count, and the newest of the
+ * others for the rest of the total. `news` is sorted, oldest first.
+ */
 export function countedEntries({ total, byLog }: FormerCounts, news: readonly string[]): string[] {
   const places = news.map(recordPlace);
   const counted = new Set(

@@ -1,4 +1,4 @@
-// The messages of others in a pool that the person has had on the screen of no device. They are known by their positions in the
+// The messages of others in a pool that the person has not seen on any device. They are identified by their positions in the
 // logs, not by times, because an old message may arrive after newer ones were read.
 
 import type { Ref } from '@rockpool/protocol';
@@ -129,7 +129,7 @@ export class UnreadMessages {
     }
   }
 
-  /** The oldest. Drops those before it that are no news any more, such as the messages of somebody who was muted since. */
+  /** The oldest unread message. Drops older ones that no longer count as unread, such as those of somebody muted since. */
   async first(entryAt: (id: string) => Promise<Entry | undefined>): Promise<Entry | undefined> {
     const firsts = await Promise.all([...this.#byLog.keys()].map((it) => this.#first(it, entryAt)));
     return firsts.filter((it) => it !== undefined).sort((a, b) => a.timeMs - b.timeMs)[0];
