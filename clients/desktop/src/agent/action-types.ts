@@ -1,4 +1,4 @@
-// The package has none of the engine's types, so its build writes this one out in full. It may consist only of what JSON has.
+// The published package lacks the engine's types, so its build writes this type out in full. It may use only JSON types.
 
 import type { ActionResult, ProgramActionName, Rockpool } from '@rockpool/client-core';
 

@@ -1,4 +1,4 @@
-// The requests that belong to no feature, because the commands of all of them find pools, members and messages with them.
+// The requests that belong to no feature. The commands of all features use them to find pools, members and messages.
 
 import type { ClientView } from '@rockpool/client-core';
 import { MESSAGE_TEXT_BYTES_MAX, map, POOL_NAME_BYTES_MAX } from '@rockpool/protocol';
@@ -22,7 +22,7 @@ export interface AgentStatus {
   readonly pools: number;
   /** What a person must act on, each with its remedy. */
   readonly warnings: readonly string[];
-  /** A warning is about data of a newer version. */
+  /** Set if one of the warnings is about data from a newer version. */
   readonly needsUpdate?: true;
 }
 
@@ -50,7 +50,7 @@ export const AGENT = requestTable({
   }),
 });
 
-/** Waits a moment for a server, since only that can say that this device was removed. */
+/** Waits a moment for a server, because only a server can say that this device was removed. */
 async function agentStatus({
   rockpool,
   clock,

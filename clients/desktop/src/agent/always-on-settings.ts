@@ -17,7 +17,7 @@ export interface AgentMode {
   readonly diskLimitBytes: number;
 }
 
-/** Saves what was chosen, and adds what earlier starts have chosen. */
+/** Saves the options given at this start, and fills in the others from earlier starts. */
 export async function chooseMode(store: StorePort, choice: AlwaysOnChoice): Promise<AgentMode> {
   const remember = async (key: string, chosen: number | boolean | undefined) => {
     if (chosen !== undefined) await store.write([[key, Buffer.from(String(Number(chosen)))]]);
@@ -31,7 +31,7 @@ export async function chooseMode(store: StorePort, choice: AlwaysOnChoice): Prom
   return { isAlwaysOn, isForEverybody: choice.isForEverybody, diskLimitBytes };
 }
 
-/** What LevelDB's files take. It may delete some while they are counted. */
+/** The size of LevelDB's files. LevelDB may delete some of them while they are counted. */
 export async function storeBytes(dataDirectory: string): Promise<number> {
   const folder = join(dataDirectory, 'store');
   const sizeOf = (name: string) =>

@@ -72,7 +72,7 @@ export function chooseRecipient(
   return { pool: ownPool, device: { id: device.id, name: device.name } };
 }
 
-/** For the name of one of the person's devices, where only a whole pool can be meant. */
+/** The error for when the person named one of their devices, but only a whole pool is allowed. */
 export function noPool(device: string): AgentError {
   return new AgentError('POOL_UNKNOWN', `"${device}" is a device; "me" is all your devices.`);
 }
@@ -94,7 +94,7 @@ export function choose<C extends Choosable>(
 /** The one with this id, or else all with exactly this name, or else those whose name or id begins with it. */
 function matches<C extends Choosable>(items: readonly C[], choice: string): readonly C[] {
   const wanted = normalized(choice);
-  // A member can choose the id of another as a name.
+  // A whole id is never matched against names, because a member could use another member's id as a name.
   if (WHOLE_ID.test(wanted)) return items.filter(({ id }) => id === wanted);
   const exact = items.filter(({ name }) => normalized(name) === wanted);
   if (exact.length > 0 || wanted === '') return exact;

@@ -103,7 +103,7 @@ export class AgentConnection {
   }
 
   async #sendSlice(offset: number, length: number): Promise<void> {
-    // The agent then fails the request with SEND_CHANGED.
+    // If the read fails, the agent fails the request with SEND_CHANGED.
     const bytes = await this.#pending?.read?.(offset, length).catch(() => undefined);
     if (this.#socket.destroyed) return;
     this.#socket.write(

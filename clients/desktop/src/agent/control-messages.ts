@@ -36,11 +36,11 @@ export interface AgentProgress {
   readonly online: number;
   /** If no recipient is online: names of some recipients; empty if nobody else is in the pool. */
   readonly awaited?: readonly string[];
-  /** Of a file that is sent: it cannot be delivered any more. */
+  /** Set if a file that is being sent cannot be delivered any more. */
   readonly isOriginalLost?: true;
   /** Of a file that is sent: some of the people whose devices have too little free space for it. */
   readonly withoutRoom?: readonly string[];
-  /** Of a file that is received: no connected device has it, nor any other file that is awaited. */
+  /** Set while receiving if no connected device has this file, or any other file that is awaited. */
   readonly isUnavailable?: true;
 }
 

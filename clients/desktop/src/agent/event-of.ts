@@ -13,7 +13,7 @@ import type { MessageEvents } from './message-events.ts';
 import type { Message, MessageFacts, Named, PoolEvent } from './pool-events.ts';
 import type { News } from './report-entries.ts';
 
-/** One for each list of members, because a long list of messages would go through it for each. */
+/** Cached per member list, because otherwise every message of a long list would search the members again. */
 const nameTests = new WeakMap<PoolView['members'], ReturnType<typeof sharesNameWith>>();
 
 export function eventOf(news: News, events: readonly MessageEvents[]): PoolEvent {
@@ -84,7 +84,7 @@ function messageFacts(
       replyTo: answered === undefined ? {} : { entry: answered, shortId: shortMessageId(answered) },
     }),
     ...(whisperTo && { whisperTo: named(pool, whisperTo) }),
-    // Without the ids of the people, of which a large pool has more than a frame can hold.
+    // Only counts are given, because in a large pool the ids of the people would not fit into a frame.
     ...(reactions && {
       reactions: reactions.map(({ emoji, userIds }) => ({ emoji, count: userIds.length })),
     }),

@@ -53,7 +53,7 @@ export interface Range {
   /** Without it, the range covers all pools. */
   readonly pool?: Id | undefined;
   readonly sinceMs?: number | undefined;
-  /** At least the newest so many are needed. */
+  /** At least this many of the newest messages are needed. */
   readonly last?: number | undefined;
 }
 
@@ -80,7 +80,8 @@ export async function findMessage(source: Source, choice: MessageChoice): Promis
   const isWhole = ({ entry }: Found) => entry.id === wanted;
   const shown = poolsOf(source.view, choice.pool).flatMap(inView).find(isWhole);
   if (shown !== undefined) return shown;
-  // A short id is compared with all messages: a member could make a newer one with the same, to get the answer to another.
+  // A short id is compared with all messages. Otherwise a member could write a newer message with the same short id, and get a
+  // reply that was meant for another message.
   const all = await listMessages(source, { pool: choice.pool });
   const matches = all.filter((it) => isWhole(it) || shortMessageId(it.entry.id) === wanted);
   const [only] = matches;
@@ -111,7 +112,7 @@ function inView(pool: PoolView): Found[] {
   return messages.filter((found) => !isBlocked(found));
 }
 
-/** The search leaves out what blocked members wrote, so all other messages do too. */
+/** Whether a blocked member wrote the message. The search leaves such messages out, so other lists must too. */
 export function isBlocked({
   pool,
   entry,

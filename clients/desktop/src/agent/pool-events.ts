@@ -28,7 +28,7 @@ export interface MessageFacts extends EntryFacts {
   readonly isMine: boolean;
   /** Written through this agent. A program that answers messages should skip these. */
   readonly isFromThisDevice: boolean;
-  /** The message that this one answers. It has no fields while that is not on this device. */
+  /** The message that this one answers. The object is empty while the answered message is not on this device. */
   readonly replyTo?: { readonly entry?: string; readonly shortId?: string };
   /** The only member who can read it, beside the author. */
   readonly whisperTo?: Named;
@@ -37,7 +37,7 @@ export interface MessageFacts extends EntryFacts {
   readonly isPinned?: true;
   /** Enough owners have marked it as important. */
   readonly isImportant?: true;
-  /** Only owners were allowed to write, and the author was none. */
+  /** Only owners were allowed to write, and the author was not an owner. */
   readonly isUnpermitted?: true;
 }
 
@@ -89,7 +89,7 @@ interface OtherFacts extends EntryFacts {
 export interface Retracted extends OtherFacts {
   readonly event: 'retracted';
   readonly shortId: string;
-  /** The owner who did that, unless it was the author. */
+  /** The owner who deleted the message. Omitted if the author deleted it. */
   readonly by?: Named;
 }
 
@@ -174,7 +174,7 @@ export interface Sent {
   readonly shortId: string;
 }
 
-/** What a program gets from an action of the engine. One that makes a message also names it. */
+/** What a program gets from an action of the engine. If the action creates a message, the value also identifies that message. */
 export type ActionValue<Name extends keyof ActionTypes> = ActionTypes[Name]['value'] extends {
   readonly entryId: string;
 }

@@ -31,7 +31,7 @@ export interface PoolSummary {
 export interface Recipient extends PoolSummary {
   /** The pool is "My devices". */
   readonly isOwn?: true;
-  /** The one device there that is meant. */
+  /** The device in "My devices" that is meant, if only one is. */
   readonly device?: Named;
 }
 

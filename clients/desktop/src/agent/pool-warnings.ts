@@ -12,7 +12,7 @@ export interface PoolWarning {
 
 export function poolAlarms(view: ClientView): readonly PoolWarning[] {
   return allPools(view).flatMap((pool) => {
-    // A notice ends by itself, and comes with each new member.
+    // Notices are left out, because they end by themselves and come with each new member.
     if (pool.alarm === undefined || pool.alarm.level === 'notice') return [];
     return warningAbout(view, pool, pool.alarm.message, pool.alarm.needsUpdate ?? false);
   });

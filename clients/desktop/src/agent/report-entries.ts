@@ -35,7 +35,7 @@ interface ReactionChange {
   readonly isOn: boolean;
 }
 
-/** Entries that are remembered after they have left the view, because they return if newer ones are retracted. */
+/** How many entries are remembered after they have left the view. They return to it if newer entries are retracted. */
 const FORMER_ENTRIES_MAX = 1_000;
 
 interface ReportedPool {

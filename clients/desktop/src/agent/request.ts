@@ -78,7 +78,7 @@ export function unwrap<T>(result: ActionResult<T>): T {
   return result.value;
 }
 
-/** With one more item, a page still fits into a frame. */
+/** A page may exceed this size by one item, and still fits into a frame. */
 const PAGE_BYTES = 128 * 1024;
 
 /** For results that may not fit into a frame: keeps one list for each caller, which fetches it page by page. */

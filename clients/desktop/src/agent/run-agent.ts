@@ -28,7 +28,7 @@ export interface AgentScreen {
   /** Asks whether the other device shows the same digits. Resolves to undefined if there is nobody to ask. */
   confirmDigits(digits: string, signal: AbortSignal): Promise<boolean | undefined>;
   linked(view: ClientView): void;
-  /** This device belonged to the account until then; it can be paired again. */
+  /** Called if this device's sign-in ended at `atMs`. The device can be paired again. */
   signInEnded(atMs: number): void;
   news(news: News): void;
   /** Shows what a feature has to tell. */

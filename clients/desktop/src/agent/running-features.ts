@@ -1,4 +1,4 @@
-// What a feature gives the agent, and the object that starts, asks and stops all of that.
+// What a feature adds to the agent, and the class that starts, queries and stops the services of all features.
 
 import type { ClientView, Platform, Rockpool } from '@rockpool/client-core';
 import { Log } from '@rockpool/client-core';
@@ -147,7 +147,9 @@ export class RunningFeatures {
     return [...poolAlarms(view), ...this.services.flatMap((it) => it.warnings?.(view) ?? [])];
   }
 
-  /** All begin to stop at once, so that none serves requests while another closes, and none waits for one that fails. */
+  /**
+   * All services are stopped in parallel, so that none serves requests while another closes, and none waits for one that fails.
+   */
   async stop(): Promise<void> {
     const log = new Log(this.#host.platform.log, 'agent');
     const stop = async (service: Service) => service.stop?.();

@@ -5,7 +5,7 @@ import { waitForViewUpTo } from './wait-for-view.ts';
 
 const SERVER_WAIT_MS = 20_000;
 
-/** Whether the servers know that this device is gone. The caller then deletes its data. */
+/** Resolves to whether the servers know that this device is signed out. The caller then deletes the device's data. */
 export async function signOut(platform: Platform, stop: AbortSignal): Promise<boolean> {
   const rockpool = createRockpool(platform);
   const engine = { rockpool, clock: platform.clock };

@@ -31,7 +31,7 @@ export function waitForView<T>(
   });
 }
 
-/** The same, but resolves to undefined if the time is over first. */
+/** Like `waitForView`, but resolves to undefined if `waitMs` passes first. */
 export async function waitForViewUpTo<T>(
   waitMs: number,
   { rockpool, clock }: { readonly rockpool: Rockpool; readonly clock: Clock },

@@ -16,7 +16,7 @@ export function readDirectPort(option: string | undefined, env: Environment): nu
   throw new UsageError(`${name} takes a TCP port up to ${PORT_MAX}, any or off`);
 }
 
-/** Opens a fixed port for a moment, because it is otherwise first needed when another agent connects. */
+/** Tests a fixed port by opening it briefly. Otherwise a failure would only show when another agent connects. */
 export async function directPortWarning(
   { direct, random }: Pick<Platform, 'direct' | 'random'>,
   port: number | 'off',

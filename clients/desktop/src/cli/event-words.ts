@@ -1,5 +1,5 @@
-// Describes the events of a pool for a person on a terminal. Marks come before the author's name, where no text or name
-// of a member can imitate their absence.
+// Describes the events of a pool for a person on a terminal. Marks such as "whisper" come before the author's name, so that no
+// name or text of a member can make a marked message look unmarked.
 
 import { bytesInWords, countInWords, nameWithId } from '@rockpool/client-core';
 import type { MessageEvents } from '../agent/message-events.ts';

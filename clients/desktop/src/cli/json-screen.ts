@@ -96,7 +96,7 @@ export class JsonScreen implements AgentScreen {
 
   warning(warning: PoolWarning): void {
     this.#write({ event: 'warning', ...warning });
-    // Also for the log of an agent in the background, which keeps no names.
+    // Standard error gets a line too, for the log of a background agent. That log must not contain names.
     const subject = warning.needsUpdate ? 'Update Rockpool' : 'Something needs you';
     this.#terminal.error(`${subject}: see \`rockpool status --agent\`.`);
   }

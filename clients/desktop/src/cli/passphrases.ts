@@ -35,7 +35,7 @@ async function fromFile(path: string, input?: AsyncIterable<Uint8Array>): Promis
   throw new AgentError('AGENT_PASSPHRASE_UNFIT', path);
 }
 
-/** Stops once it has more than a file may have. */
+/** Stops reading once it has more than `FILE_BYTES_MAX`. */
 async function firstBytes(chunks: AsyncIterable<Uint8Array>): Promise<Buffer> {
   let bytes = Buffer.alloc(0);
   for await (const chunk of chunks) {

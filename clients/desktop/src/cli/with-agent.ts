@@ -61,7 +61,7 @@ export function withAgent(
   return withExitCode(context, options, connectAndRun, unfinished);
 }
 
-/** The same for a command that needs no agent. */
+/** Like `withAgent`, for a command that needs no agent. */
 export async function withExitCode(
   { terminal, stopped }: CommandContext,
   options: AgentOptions,

@@ -1,5 +1,5 @@
-// The library's connections to the agent. Each call has its own, so a program that waits for nothing ends by itself, and
-// goes on after a restart of the agent.
+// The library's connections to the agent. Each call opens its own, so a program without pending calls exits by itself, and a
+// program keeps working after the agent restarts.
 
 import { UsageError } from '@rockpool/cli';
 import { AgentConnection } from '../agent/control-client.ts';

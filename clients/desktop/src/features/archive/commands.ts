@@ -40,7 +40,7 @@ export const exportCommand = command({
         try {
           return { directory, bytes: await writeExport(task, directory, line) };
         } catch (error) {
-          // Fails if something was written already, which the person may want to see.
+          // `rmdir` fails if something was written already. That is intended, because the person may want to see those files.
           if (isNew) await rmdir(directory).catch(() => {});
           throw error;
         }
@@ -165,7 +165,7 @@ class JoinedFiles {
   readonly #directory: string;
   readonly #files: readonly FoundFile[];
   #open: { readonly index: number; readonly file: FileToSend } | undefined;
-  /** The file of the last slice, and where it begins. Later slices are never before it. */
+  /** The file of the last slice, and its offset. The search for the next slice starts there, unless that slice lies before it. */
   #index = 0;
   #start = 0;
 

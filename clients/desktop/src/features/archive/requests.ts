@@ -26,13 +26,13 @@ interface OpenExport {
 interface NamedFile {
   readonly path: string;
   readonly size: number;
-  /** Its place if all files were one. */
+  /** Its offset in the concatenation of all files. */
   readonly offset: number;
 }
 
 const NOTHING = new Uint8Array(0);
 
-/** Files that one `importFiles` names. */
+/** The most files that one `importFiles` request may name. */
 export const IMPORTED_PATHS_MAX = 32;
 
 const openExports = new WeakMap<Caller, OpenExport>();

@@ -1,4 +1,4 @@
-// A broadcast of a program, on a connection of its own.
+// Runs a program's broadcast. Each broadcast has its own connection to the agent.
 
 import { CLIENT_ERRORS } from '@rockpool/client-core';
 import type { AgentConnection, Given } from '../../agent/control-client.ts';

@@ -33,7 +33,10 @@ export interface Release {
 const PAGE_BYTES_MAX = 1024 * 1024;
 const ADDED_MAX = 50;
 
-/** The server sends these instead of the file beside them, to browsers that accept the encoding. Hidden files belong to the build. */
+/**
+ * Files that are not compared: compressed variants, which the server sends in place of the plain file to browsers that accept the
+ * encoding, and hidden files, which belong to the build.
+ */
 const NOT_LOADED = /\.(br|gz)$|^\./;
 const LOADED = /\b(?:src|href)\s*=\s*(?:"([^"]*)"|'([^']*)'|([^\s"'>]+))/gi;
 const CLAIMED_VERSION = /<meta name="version" content="([\w.+-]{1,40})"/;

@@ -11,7 +11,7 @@ export interface FileLink {
 }
 
 export interface SendOptions extends WriteOptions {
-  /** The agent makes no copy of what has 4 MiB or more. It must then stay as it is until others have it. */
+  /** The agent makes no copy of a file or folder of 4 MiB or more. The original must stay unchanged until others have it. */
   readonly inPlace?: boolean | undefined;
 }
 

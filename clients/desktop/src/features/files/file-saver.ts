@@ -46,7 +46,7 @@ export class FileSaver {
     this.#line.printMessage(plainLine(`Downloading ${name} (${bytesInWords(size)})`));
   }
 
-  /** `save` writes something else than the whole file. */
+  /** Pass `save` to write something other than the whole file. */
   async save(
     file: CompleteFile,
     save = (options: SaveOptions) => saveReceived(this.#task.agent, file, options),

@@ -44,7 +44,7 @@ interface Offer extends Omit<OfferedItem, 'file' | 'original'> {
   original: OfferedItem['original'];
   readonly file: FileToSend | undefined;
   isUnreadable?: boolean;
-  /** The people of whom it was said that they lack room for it. */
+  /** The people who were already reported as lacking room for the file. */
   toldWithoutRoom?: Set<string>;
   state: 'offered' | 'lost' | 'delivered' | 'failed';
 }
@@ -130,7 +130,10 @@ export class FileSender {
     }
   }
 
-  /** For a command that ends before the delivery: the person may delete the originals next. Never rejects. */
+  /**
+   * Gives the agent copies if the command ends before the delivery, since the person may delete the originals next. Never
+   * rejects.
+   */
   async leaveCopies(onProgress?: () => void): Promise<void> {
     const offers = this.#offersIn('offered', 'lost').filter((it) => it.original !== undefined);
     if (offers.length === 0) return;
@@ -200,7 +203,7 @@ export class FileSender {
     offer.state = 'offered';
   }
 
-  /** Resolves to false if the original may still be as it was. */
+  /** Fails the offer if its original has changed. Resolves to false if the original may still be unchanged. */
   async #failIfChanged(agent: AgentConnection, offer: Offer): Promise<boolean> {
     const { original, path, entryId, shortId } = offer;
     const change = original && (await firstChange(original));
@@ -209,7 +212,7 @@ export class FileSender {
     offer.state = 'failed';
     const words = original === undefined ? `${path} has changed.` : await changeInWords(original);
     const error = new AgentError('SEND_ORIGINAL_LOST', words);
-    // Otherwise recipients would wait for it for good.
+    // The offer is retracted, because recipients would otherwise wait for the file forever.
     if (!offer.isEarlier) await retractOffer(agent, this.#pool.id, entryId);
     this.#printEvent('originalLost', path, { entry: entryId, shortId });
     if (this.#offers.size > 1) this.#tell(`${path} was not delivered. ${error.detail}`);
@@ -270,7 +273,7 @@ export class FileSender {
 interface OfferInPlace {
   readonly entryId: string;
   readonly item: ItemToSend;
-  /** If it is still open. Otherwise the item is read by its path. */
+  /** The file, if it is still open. Otherwise the item is read by its path. */
   readonly file?: FileToSend | undefined;
 }
 
@@ -287,7 +290,7 @@ async function copyOriginal(
     const copy = await (file
       ? copyOpenFile(agent, file, options)
       : offerItem(agent, item, options));
-    // Only the hash shows that a file was rewritten with the same size and time. Nobody asked to send that content.
+    // A new offer means that the file was rewritten with the same size and time. Nobody asked to send that content.
     if (!copy.isEarlier) await retractOffer(agent, pool, copy.entryId);
   } catch (error) {
     if (['SEND_CHANGED', 'SEND_UNREADABLE'].includes(failureOf(error)?.code ?? '')) return false;

@@ -44,7 +44,7 @@ export interface ListedFile {
   readonly bytes: number;
   /** Other devices that are known to have all of it. */
   readonly devices: number;
-  /** The names of some of their people. */
+  /** The names of some of the people to whom those devices belong. */
   readonly holders: readonly string[];
   readonly isKept?: true;
   readonly isUnsent?: true;
@@ -98,5 +98,5 @@ export interface CompleteFile {
   readonly blob?: string;
 }
 
-/** Files whose delivery one request can await. */
+/** The most files whose delivery one request can wait for. */
 export const DELIVERIES_MAX = 1000;

@@ -56,7 +56,7 @@ const link: FilesAction = (
 /** Throws FILE_AMBIGUOUS if it names both something in this directory and an offer. */
 async function isPath(task: FilesTask, choice: string): Promise<boolean> {
   if (choice === STANDARD_INPUT || /[/\ufffd]./.test(choice)) return true;
-  // What is no path is taken for the name of an offer.
+  // A choice that is not an existing path is taken as the name of an offer.
   if ((await lstat(choice).catch(() => undefined)) === undefined) return false;
   let offer = 'several offers';
   try {

@@ -65,7 +65,7 @@ async function saveInside(task: FilesTask, file: ListedFile, inside: string, dir
   });
 }
 
-/** What other people wrote could give commands to a terminal. */
+/** Refuses to write to a terminal, because a file from other people could contain escape sequences. */
 async function print(
   { context, line, signal }: FilesTask,
   file: Pick<ReceivedFile, 'size' | 'read'>,
@@ -86,7 +86,7 @@ export const showAction: FilesAction =
     const path = history.findLast((it) => it.isThisDevice && it.entry === entry)?.savedAs;
     if (path === undefined || !existsSync(path))
       throw new AgentError('FILE_NOT_SAVED', path ?? name);
-    // The directory around it: opening what somebody else sent could start a program.
+    // Only the parent directory is opened, because opening what somebody else sent could start a program.
     await openDirectory(dirname(path), task.context.env);
     task.line.printResult(
       task.json ? jsonLine({ event: 'shown', pool, entry, path }) : plainLine(path),

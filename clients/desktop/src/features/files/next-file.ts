@@ -195,7 +195,7 @@ class Downloads {
     this.#refused = refused;
   }
 
-  /** Why the first of the awaited files that do not fit does not. */
+  /** The error of the first awaited file that does not fit. */
   get failure(): Error | undefined {
     const states = this.#awaited.map(({ entry }) => this.#states.get(entry.id));
     return states.find((state) => state instanceof Error);

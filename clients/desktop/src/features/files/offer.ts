@@ -33,7 +33,7 @@ export interface OfferOptions {
   readonly isPreserved?: boolean | undefined;
   readonly name?: string | undefined;
   readonly input?: AsyncIterable<Uint8Array>;
-  /** The size of a pipe is unknown. */
+  /** `size` is omitted for a pipe. */
   onRead?(progress: { name: string; bytes: number; size?: number }): void;
 }
 

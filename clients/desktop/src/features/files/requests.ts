@@ -107,7 +107,7 @@ export const FILES = requestTable({
       if (path) await rockpool.noteSaved(pool, entry, path);
     },
   ),
-  /** Begins the one list of this connection. */
+  /** Begins a list. A connection has only one list at a time. */
   list: request(
     map({ of: oneOf('files', 'history', 'cache', 'links') }, { pool: anyId }),
     async ({ of, pool }, context) => pages.open(context.caller, await LISTS[of](context, pool)),
@@ -146,7 +146,7 @@ export async function listOf<Name extends keyof typeof LISTS>(
   }
 }
 
-/** The file that each connection read last. Opening checks every file of an original folder. */
+/** Caches the file that each connection read last, because opening an original folder checks every file in it. */
 const opened = new WeakMap<Caller, { readonly key: string; readonly file: FileSource }>();
 
 async function readSlice(
@@ -162,7 +162,7 @@ async function readSlice(
     return await file.read(offset, Math.max(0, Math.min(length, file.size - offset)));
   } catch (cause) {
     opened.delete(caller);
-    // It fails with the reason if the original is lost.
+    // If the original is lost, opening the file again throws the error that says so.
     await open();
     throw new AgentError(isEarly ? 'FILE_UNAVAILABLE' : 'ENTRY_UNKNOWN', '', { cause });
   }

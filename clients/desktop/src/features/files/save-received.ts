@@ -17,7 +17,7 @@ import type { CompleteFile } from './file-types.ts';
 import { FILES } from './requests.ts';
 
 interface Noting {
-  /** `rockpool receive` still saves the file. */
+  /** Only notes the path in the history, so that `rockpool receive` still saves the file. */
   readonly isOnlyNoted?: boolean;
 }
 

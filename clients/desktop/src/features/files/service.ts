@@ -81,7 +81,7 @@ class FileLimits {
     if (storage.ok) this.#settings = storage.value.settings;
   }
 
-  /** Marks a new file that these settings keep from coming by itself. */
+  /** Marks a new file that is not downloaded automatically because of these settings. */
   mark(news: News): News {
     const { pool, entry } = news;
     if (news.kind !== 'entry' || entry.kind !== 'file' || this.#settings === undefined) return news;

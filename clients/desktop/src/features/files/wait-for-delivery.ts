@@ -9,7 +9,7 @@ import { AgentError } from '../../platform/agent-errors.ts';
 import { limitedProgress } from './limited-progress.ts';
 import { checkOriginals } from './lost-originals.ts';
 
-/** Names in one progress event. */
+/** The most names in `withoutRoom` of one progress event. */
 const WITHOUT_ROOM_MAX = 10;
 const CHECK_INTERVAL_MS = 1000;
 /** The check of a large folder takes seconds. The pause after it is this many times as long. */

@@ -3,13 +3,13 @@
 import { map, oneOf, type ShapeType, tuple, uint } from '@rockpool/protocol';
 
 export const MINUTES_PER_DAY = 24 * 60;
-/** With less, other devices would take a source for silent. */
+/** At a lower rate, other devices would think that a source has stopped sending. */
 export const RATE_MIN = 50_000;
 
 const minute = uint(MINUTES_PER_DAY);
 const flag = oneOf(0, 1);
 
-/** A rate of 0 is no limit. `hours` are minutes after local midnight: the first and the one after the last. */
+/** A rate of 0 means no limit. `hours` has the start (inclusive) and the end (exclusive), in minutes after local midnight. */
 export const limitsShape = map({
   up: uint(),
   down: uint(),

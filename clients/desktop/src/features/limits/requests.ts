@@ -8,7 +8,7 @@ import { limitsShape, NO_LIMITS } from './limit-settings.ts';
 
 /** A grant is what a rate allows in this time. */
 const GRANT_SECONDS = 0.1;
-/** A command without a rate asks again after this many bytes, and so notices a new limit. */
+/** If no rate is set, a command asks again after this many bytes, so that it notices a new limit. */
 export const UNLIMITED_GRANT_BYTES = 64 * 1024 * 1024;
 
 const changes: Shape<Partial<LimitSettings>> = (value) =>

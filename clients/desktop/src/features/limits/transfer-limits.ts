@@ -16,13 +16,13 @@ type Host = Pick<Platform, 'clock' | 'network' | 'store'>;
 const ROW = 'agent/limits';
 const ROW_BYTES_MAX = 256;
 const rowShape = map({ v: oneOf(1), limits: limitsShape });
-/** Nothing tells of the end of a pause. */
+/** No event signals the end of a pause, so it is checked at this interval. */
 const PAUSE_CHECK_MS = 5_000;
 /** Timers fire late, so a lane may catch up on this much. */
 const SLACK_MS = 50;
 
 interface Lane {
-  /** When what has passed so far is paid for at the rate. */
+  /** The time at which the rate allows more bytes, given those that have passed so far. */
   freeMs: number;
   /** They are served in order, so that each connection gets its share. */
   readonly waiting: { readonly bytes: number; go(): void }[];

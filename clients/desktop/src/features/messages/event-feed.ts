@@ -23,9 +23,9 @@ import { AgentError } from '../../platform/agent-errors.ts';
 
 /** Fits into a frame. A larger event is a page of its own. */
 const PAGE_BYTES_MAX = 128 * 1024;
-/** Events that wait for a command which reads slowly. */
+/** The most events that may wait for a command that reads slowly. */
 const UNREAD_EVENTS_MAX = 200_000;
-/** What a message answers and whom it tags are records of their own, which arrive a moment after it. */
+/** A message's reply reference and mentions are separate records, which arrive a moment after the message. */
 const NOTES_WAIT_MS = 250;
 
 export const feedShape = map(
@@ -101,7 +101,7 @@ export class EventFeed {
     this.#wake();
   }
 
-  /** Their texts are read from the store, so they may come after later events. */
+  /** Adds edits of and reactions to old messages. The messages are read from the store, so these events may follow later ones. */
   #addLateChanges(source: Source, pool: PoolView): void {
     const read = async () => {
       for (const { entryId, timeMs, reaction } of pool.lateChanges ?? []) {

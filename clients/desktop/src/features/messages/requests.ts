@@ -21,10 +21,10 @@ import { AgentError } from '../../platform/agent-errors.ts';
 import type { FeedOptions } from './event-feed.ts';
 import { EventFeed, feedShape } from './event-feed.ts';
 
-/** Messages that are listed unless a time or a number is given. */
+/** How many messages are listed unless a time or a number is given. */
 export const LAST_MESSAGES = 20;
 
-/** The engine says what is an emoji. */
+/** Only a bound on the length. The engine checks whether the text is an emoji. */
 const EMOJI_CHARACTERS_MAX = 256;
 
 interface SentText {
@@ -45,13 +45,13 @@ export const MESSAGES = requestTable({
   say: request(map({ ...inPool, text }, { replyTo: anyId, whisperTo: anyId }), (input, context) =>
     say(context, input),
   ),
-  /** Waits until this device of the person has the texts in "My devices". */
+  /** Waits until `device`, another device of the person, has all texts in "My devices". */
   textDelivery: request(map({ device: anyId }), ({ device }, { rockpool, gone }) =>
     waitForView(rockpool, gone, ({ ownPool }) =>
       ownPool?.delivery?.find(({ id }) => id === device)?.waiting === 0 ? null : undefined,
     ),
   ),
-  /** Opens the one feed of this connection. A released agent returns null, and refuses `withFeatures`. */
+  /** Opens a feed; a connection can have only one. An agent of an earlier release returns null, and refuses `withFeatures`. */
   feed: request(
     feedShape,
     async (options, context): Promise<{ readonly hasFeatures: true } | null> => {
@@ -60,7 +60,10 @@ export const MESSAGES = requestTable({
       return { hasFeatures: true };
     },
   ),
-  /** Returns the next events, and none at the end. The events of features come only on request, since released commands fail on them. */
+  /**
+   * Returns the next events, and none at the end. The events of features come only on request, because commands of earlier
+   * releases fail on them.
+   */
   feedPage: request(
     map({}, { withFeatures: flag }),
     ({ withFeatures = false }, { caller }) => feeds.get(caller)?.nextPage(withFeatures) ?? [],

@@ -24,7 +24,7 @@ export interface Found {
   readonly isOpen: boolean;
 }
 
-/** One for each network, because multicast leaves by one interface only, which under a VPN is the wrong one. */
+/** Opens one mDNS instance per network, because multicast uses only one interface, and under a VPN that is the wrong one. */
 function openAll(): readonly Bonjour[] {
   return ownAddresses().map((address) => {
     const options = { interface: address, bind: '0.0.0.0' };
@@ -41,7 +41,7 @@ export function ownAddresses(): readonly string[] {
   );
 }
 
-/** The returned function withdraws it. Without a network, nobody finds it, which is no error. */
+/** Announces this receiver, and returns a function that withdraws it. Having no network is not an error. */
 export function advertise({ name, port, isOpen }: Omit<Found, 'address'>): () => void {
   const all = openAll();
   // Random, so that it never collides with the machine's own name or that of another program.
@@ -62,7 +62,7 @@ export async function findNearby(signal: AbortSignal): Promise<readonly Found[]>
   const all = openAll();
   const found = new Map<string, Found>();
   const onService = ({ fqdn, txt, port, referer }: Service) => {
-    // [NEAR-4] Not the addresses that the answer names, which could be anybody's.
+    // [NEAR-4] Uses the address that the answer came from. The addresses that it names could be anybody's.
     const address = referer?.address ?? '';
     const name = typeof txt?.name === 'string' ? txt.name.slice(0, NAME_CHARACTERS_MAX) : '';
     const isOpen = txt?.open === '1';

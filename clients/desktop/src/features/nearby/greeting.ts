@@ -21,12 +21,12 @@ export interface Self {
   readonly name: string;
   /** Omitted if no agent runs here. */
   readonly device?: OwnDevice | undefined;
-  /** The limits are those of the agent, so it is omitted then too. */
+  /** Applies the agent's transfer limits. Omitted if no agent runs here. */
   readonly pace?: Pace;
 }
 
 export interface Other {
-  /** A claim, unless `isOwn`. */
+  /** The name is unverified, unless `isOwn` is set. */
   readonly name: string;
   readonly isOwn: boolean;
   readonly digits: string;

@@ -95,7 +95,7 @@ export function chooseReceiver(all: readonly Found[], typed = ''): Found {
   const whole = isIP(wanted)
     ? all.filter(({ address }) => address === wanted)
     : begun.filter(({ name }) => foldText(name) === wanted);
-  // Anybody can take an address as a name.
+  // An address is never matched against names, because anybody can use an address as a name.
   const matching = whole.length > 0 || isIP(wanted) ? whole : begun;
   const chosen = matching.find(({ isOpen }) => isOpen) ?? matching[0];
   const listed = (found: readonly Found[]) =>

@@ -89,7 +89,7 @@ export class NearbyTask {
       if (bytes === 0) granted[direction] = Math.min(0, granted[direction]);
       granted[direction] -= bytes;
       while (granted[direction] <= 0) {
-        // An agent that has stopped, or a released one, sets no limits.
+        // An agent that has stopped, or that is from an earlier release, sets no limits.
         const more = (await this.#ask(LIMITS.grant, { direction })) ?? UNLIMITED_GRANT_BYTES;
         if (more === 0) throw new AgentError('NEARBY_PAUSED');
         granted[direction] += more;
@@ -122,7 +122,7 @@ export class NearbyTask {
     // What a person has typed earlier was meant for another question. A script writes its answers in advance.
     while (isTyped && (await this.#input.next(AbortSignal.timeout(TYPED_AHEAD_MS))) !== undefined);
     for (;;) {
-      // Not as the live line, which a narrow terminal would cut.
+      // The question is printed as a message, because a narrow terminal would cut off the live line.
       this.line.hide();
       this.line.printMessage(`${question} [y/n]`);
       const ended = AbortSignal.any([this.signal, over]);

@@ -44,12 +44,12 @@ export interface Receiving {
   /** Where to listen. Default: a free port on all addresses. */
   readonly port?: number | undefined;
   readonly host?: string | undefined;
-  /** Without it, only the person's own devices are served. One stranger at a time is asked about. */
+  /** If this is omitted, only the person's own devices are served. Strangers are served one at a time. */
   readonly strangers?: {
     onStranger(other: Other): void;
     /** `over` aborts when the answer is not needed any more. */
     confirm(other: Other, offer: Offer, over: AbortSignal): Promise<boolean>;
-    /** No stranger is served any more. */
+    /** Called when somebody may be trying to guess the digits. No stranger is served after that. */
     onGuessing(): void;
   };
   /** Without it, a text is saved as a file. */

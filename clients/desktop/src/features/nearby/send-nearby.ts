@@ -39,10 +39,10 @@ export async function sendNearby(to: { address: string; port: number }, sending:
   signal.addEventListener('abort', abort);
   try {
     const other = await greet(wire, 'sender', self);
-    // Before this person is asked, so that both see the digits at the same time.
+    // `ask` is sent before this person is asked, so that both people see the digits at the same time.
     await wire.send('ask');
     await wire.receive('listening');
-    // [NEAR-3] Even the names of the files wait for the answer.
+    // [NEAR-3] Not even the names of the files are sent before the person has confirmed the digits.
     if (!other.isOwn && !(await sending.confirm(other, wire.closed))) {
       await wire.send('refusal', { reason: 'declined' });
       throw new AgentError('NEARBY_DECLINED');

@@ -64,7 +64,7 @@ export class Wire {
     throw errorOf(fields);
   }
 
-  /** With a low rate on either side a slice takes long, so only a silence within it counts. */
+  /** At a low rate a slice takes long, so the timeout applies to each silence and not to the whole slice. */
   async receiveSlice(pace?: Pace): Promise<Bytes> {
     while (this.#frames.length === 0) {
       const bytes = await this.#within(SILENCE_MS, () => this.#readChunk());

@@ -19,7 +19,7 @@ export interface Member extends Named {
   readonly online: boolean;
   /** The id of the invite with which they joined. */
   readonly invite?: string;
-  /** How this device reaches those of theirs that are its neighbours. Omitted if there are none. */
+  /** How this device reaches the member's devices that are its neighbours. Omitted if there are none. */
   readonly connections?: readonly Connection[];
 }
 

@@ -116,7 +116,7 @@ interface PoolOptions extends AgentOptions {
 
 interface Use {
   readonly agent: AgentConnection;
-  /** Where the account is. */
+  /** The address of the account's server. */
   readonly server: string | undefined;
   readonly terminal: CommandContext['terminal'];
 }

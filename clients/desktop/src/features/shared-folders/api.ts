@@ -39,12 +39,12 @@ export interface JoinFolderOptions {
   readonly readOnly?: boolean | undefined;
   readonly onDemand?: boolean | undefined;
   readonly binBytes?: number | undefined;
-  /** Without it, a directory that has files is refused with SHARED_FOLDER_NOT_EMPTY, unless this device only reads. */
+  /** Unless this is set or the device only reads, a directory that has files is refused with SHARED_FOLDER_NOT_EMPTY. */
   readonly shareExisting?: boolean | undefined;
 }
 
 export interface RestoreOptions {
-  /** One that `versions` returns. */
+  /** A version number that `versions` returns. */
   readonly version?: number | undefined;
   /** Makes the path as it was at this time, on all devices. */
   readonly asOf?: Date | undefined;
@@ -59,7 +59,7 @@ export interface Folders {
   join(folder: Choice, directory: string, options?: JoinFolderOptions): Promise<SharedFolder>;
   status(folder: Choice): Promise<FolderStatus>;
   paths(folder: Choice, path?: string): Promise<FolderPath[]>;
-  /** Resolves when a connected device has all that this one shares. */
+  /** Resolves when another connected device has everything that this device shares. */
   wait(folder: Choice, options?: Waiting): Promise<FolderStatus>;
   get(folder: Choice, path?: string, options?: Waiting): Promise<FolderStatus>;
   free(folder: Choice, path: string): Promise<FreedFiles>;
@@ -73,7 +73,7 @@ export interface Folders {
   restore(folder: Choice, path: string, options?: RestoreOptions): Promise<RewoundPath[]>;
   giveUp(folder: Choice, path?: string): Promise<RewoundPath[]>;
   pause(folder: Choice): Promise<FolderStatus>;
-  /** A folder that has paused by itself goes on only with `how`. */
+  /** `how` is required to resume a folder that has paused by itself. */
   resume(folder: Choice, how?: 'fetch' | 'send'): Promise<FolderStatus>;
   scan(folder: Choice): Promise<FolderStatus>;
   move(folder: Choice, directory: string): Promise<FolderStatus>;

@@ -42,7 +42,7 @@ export class Batches {
     this.#rows = rows;
   }
 
-  /** Batches that b3f8dd52 has stored have no time. */
+  /** Yields the current batches from the store. Those that version b3f8dd52 stored have no time. */
   async *stored(): AsyncGenerator<{ bytes: Bytes; madeMs: number | undefined }> {
     const times = new Map(await this.#rows.listJson<Times>(TIMES));
     for (const [id, bytes] of await this.#rows.list(CURRENT)) {
@@ -54,14 +54,14 @@ export class Batches {
     return this.#current.get(id)?.bytes;
   }
 
-  /** The device (hex) that has signed it. */
+  /** The device (hex) that signed the batch. */
   authorOf(id: string | undefined): string | undefined {
     const bytes = this.get(id ?? '');
     const batch = bytes && readFolderBatch(bytes);
     return batch?.ok ? toHex(batch.value.author) : undefined;
   }
 
-  /** `unused` are the batches that the index needs no more, perhaps this one too. */
+  /** `unused` lists the batches that the index no longer needs. It may include the batch that is being added. */
   add(id: string, bytes: Bytes, unused: readonly string[], times: Times & { isStored?: boolean }) {
     const { madeMs, replacedMs = madeMs, isStored } = times;
     // An encoder's result may be a small part of a large buffer.
@@ -82,7 +82,7 @@ export class Batches {
     }
   }
 
-  /** Another device has had it at this time. */
+  /** Moves the batch's time back to `madeMs`, if another device had the batch that early. */
   date(id: string, madeMs: number): void {
     const batch = this.#current.get(id);
     if (batch === undefined || batch.madeMs <= madeMs) return;
@@ -111,7 +111,7 @@ export class Batches {
     return { ids, times, upTo: this.#storedSeq, isCut: false };
   }
 
-  /** As far as they are stored. */
+  /** The replaced batches. Those that have not been written to the store yet are missing. */
   async replaced(): Promise<ReadonlyMap<string, ReplacedBatch>> {
     const times = new Map(await this.#rows.listJson<Times>(TIMES));
     const rows = (await this.#rows.list(REPLACED)).map(([id, bytes]) => {
@@ -139,7 +139,7 @@ export class Batches {
     for (const [id, { replacedMs, size = 0 }] of replaced.sort(
       (a, b) => lifeOf(b[1]) - lifeOf(a[1]),
     )) {
-      // It was replaced during the reading, or by b3f8dd52, which leaves this row.
+      // The batch was replaced while the rows were read, or by version b3f8dd52, which does not update this row.
       if (replacedMs === undefined) continue;
       const isYoung = nowMs === undefined || nowMs - replacedMs < BIN_DAYS * DAY_MS;
       if (isYoung) [count, bytes] = [count + 1, bytes + size];
@@ -149,7 +149,7 @@ export class Batches {
   }
 }
 
-/** For a batch that was verified before it was stored. */
+/** Decodes a batch without checking its signature, which was verified before the batch was stored. */
 export function decoded(bytes: Bytes): Pick<DatedBatch, 'author' | 'changes'> {
   const batch = readFolderBatch(bytes);
   if (!batch.ok) throw new Error(`a stored batch cannot be read: ${batch.detail}`);

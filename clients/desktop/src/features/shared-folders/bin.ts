@@ -20,7 +20,7 @@ export interface BinnedFile {
   readonly version: number;
   readonly size: number;
   readonly modifiedMs: number;
-  /** Known for what other devices have had too, unless b3f8dd52 has put it here. */
+  /** The content's hash. It is known only for files that were shared, and not if version b3f8dd52 put the file here. */
   readonly data?: string | undefined;
   readonly hashes?: string | undefined;
 }
@@ -55,17 +55,17 @@ export class Bin {
     this.#clock = clock;
   }
 
-  /** As the limit counts them. */
+  /** The size of the bin as it counts against the limit: each file counts as at least `BINNED_BYTES_MIN`. */
   get bytes(): number {
     return this.#bytes;
   }
 
-  /** The files that follow get a new version. */
+  /** Begins a new version number for the files that are added from now on. */
   nextVersion(): void {
     this.#version = Math.max(Math.floor(this.#clock.nowMs()), this.#version + 1);
   }
 
-  /** Returns where the file is now. */
+  /** Moves the file into the bin, and returns its entry there. */
   add(path: string, facts: Omit<BinnedFile, 'path' | 'version'>): BinnedFile {
     const file = { ...facts, path, version: this.#version };
     this.#tree.makeFolders(parentOf(binPathOf(file)));
@@ -75,7 +75,7 @@ export class Bin {
     return file;
   }
 
-  /** For a file that has left the bin. */
+  /** Removes the entry of a file that is no longer in the bin. */
   forget(file: BinnedFile): void {
     if (!this.#files.delete(binPathOf(file))) return;
     this.#bytes -= countedBytes(file);
@@ -84,7 +84,7 @@ export class Bin {
     this.#ledger.rows.put(rowOf(file), undefined);
   }
 
-  /** Looks at the disk, because a person or a backup may have emptied the bin. */
+  /** Finds a file by its hash. It checks the disk, because a person or a restored backup may have emptied the bin. */
   find(data: string): BinnedFile | undefined {
     const isThere = (file: BinnedFile) => {
       try {
@@ -102,7 +102,7 @@ export class Bin {
     if (!this.#isRead) await this.list('', stop);
   }
 
-  /** Reads the directory, in which a person may have deleted something. Newest first. */
+  /** Lists the files, newest first. It reads the bin's directory, because a person may have deleted something there. */
   async list(top: string, stop: AbortSignal): Promise<readonly BinnedFile[]> {
     const stored = this.#isRead ? [] : await this.#ledger.rows.listJson<BinnedFile>(BIN_ROWS);
     for (const [, file] of stored) if (!this.#files.has(binPathOf(file))) this.#remember(file);
@@ -125,7 +125,7 @@ export class Bin {
     return [...found.values()].filter(({ path }) => isWithin(path, top)).reverse();
   }
 
-  /** Whether a program has gone on writing to it. Copying the directory may round the time. */
+  /** Whether a program has written to the file since it was put into the bin. Allows for times rounded by copying the bin. */
   hasChanged(file: BinnedFile): boolean {
     const stat = this.#tree.stat(binPathOf(file));
     if (stat === undefined) return false;
@@ -139,7 +139,7 @@ export class Bin {
     return [...this.#files.values().filter(({ version }) => version > sinceMs)];
   }
 
-  /** How much more the bin can keep of deleted files. */
+  /** How many more bytes of deleted files fit into the bin. Other files do not count, because they are dropped first. */
   roomBytes(limitBytes: number): number {
     const last = this.#weighed().filter(({ worth }) => worth === 'last');
     return last.reduce((room, { bytes }) => room - bytes, limitBytes);
@@ -189,7 +189,7 @@ export class Bin {
     const newest = new Map(files.map((file) => [file.path, file]));
     const worthOf = (file: BinnedFile): Worth => {
       if (ledger.has(file.data ?? '')) return 'surplus';
-      // Somebody is restoring it.
+      // The index wants this content at its path again, so somebody is restoring the file.
       if (file.data !== undefined && ledger.index.target(file.path)?.data === file.data)
         return 'last';
       if (newest.get(file.path) !== file) return 'surplus';

@@ -31,7 +31,7 @@ export function sha256(data: Uint8Array): string {
 
 let scratch = Buffer.alloc(0);
 
-/** The result is valid until the next call. It is short if the file is. */
+/** The result is valid until the next call. It is shorter than the block if the file has shrunk. */
 export function readBlock(file: number, size: number, block: number): Buffer {
   const length = lengthOf(size, block);
   if (scratch.length < length) scratch = Buffer.allocUnsafeSlow(blockBytesOf(size));
@@ -40,7 +40,7 @@ export function readBlock(file: number, size: number, block: number): Buffer {
 
 export interface Hashed {
   readonly data: string;
-  /** Of the blocks, in hex, if there are several. */
+  /** The hashes of the blocks, in hex. Omitted if the file has only one block. */
   readonly hashes?: string;
 }
 
@@ -59,7 +59,7 @@ export function hashBlock(file: number, size: number, block: number): string {
   return sha256(content);
 }
 
-/** From the hashes of all blocks. */
+/** Computes a file's hash from the hashes of all its blocks. */
 export function hashedOf(all: readonly string[]): Hashed {
   const hashes = all.join('');
   return all.length === 1 ? { data: hashes } : { data: sha256(Buffer.from(hashes, 'hex')), hashes };

@@ -1,4 +1,4 @@
-// What this device remembers of how far the other devices of a folder are.
+// What this device remembers about the progress of a folder's other devices.
 
 import type { Ledger } from './ledger.ts';
 import { PROGRESS_SAVE_MS } from './limits.ts';
@@ -10,7 +10,7 @@ export interface Lacked {
   readonly bytes: number;
 }
 
-/** What a device lacked at a moment when both had the same index. */
+/** What another device lacked at a moment when it had the same index as this device. */
 export interface DeviceRecord extends Lacked {
   readonly atMs: number;
   /** This device's generation then. */
@@ -51,7 +51,7 @@ export class DeviceRecords {
     if (stored === undefined || Math.abs(atMs - stored.atMs) > pauseMs) this.flush();
   }
 
-  /** Has the next saving write all news. */
+  /** Queues all changed records, so that the next save writes them. */
   flush(): void {
     for (const [device, record] of this.#records) {
       if (this.#stored.get(device) !== record) this.#ledger.rows.putJson(PREFIX + device, record);
@@ -59,7 +59,10 @@ export class DeviceRecords {
     }
   }
 
-  /** Adds the files that have come here since. One that the device lacked then, and that has changed again, counts twice. */
+  /**
+   * Estimates what the device lacks now, by adding the files that have arrived here since the record was made. A file that it
+   * lacked then and that has changed again counts twice.
+   */
   lackedNow({ files, bytes, generation }: DeviceRecord): Lacked {
     const lacked = { files, bytes };
     if (generation === this.#ledger.generation.number) return lacked;

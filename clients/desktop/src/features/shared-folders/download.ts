@@ -40,7 +40,7 @@ export interface Downloaded {
   readonly hashes: string | undefined;
 }
 
-/** A file on this disk that may have blocks of the target. Without `blocks`, they are at the same places. */
+/** A local file that may contain blocks of the target. Without `blocks`, they are expected at the same offsets. */
 interface Donor {
   readonly file: number;
   readonly size: number;
@@ -48,7 +48,10 @@ interface Donor {
   readonly blocks?: ReadonlyMap<string, number>;
 }
 
-/** The same for all versions, so that an interrupted download leaves one file, and the next one uses its blocks. */
+/**
+ * The temporary path is the same for all versions of a file, so an interrupted download leaves only one file, whose blocks the
+ * next download reuses.
+ */
 export function unfinishedPathOf(path: string): string {
   return `${UNFINISHED_PATH}/${sha256(Buffer.from(path)).slice(0, 32)}`;
 }
@@ -66,7 +69,7 @@ export async function download(
   const { tree } = parts;
   const path = unfinishedPathOf(target.path);
   let left = tree.stat(path);
-  // After a crash in `place`, it is a second name of the person's file.
+  // After a crash in `place`, the leftover file is a hard link to the person's file.
   if (left !== undefined && (left.nlink > 1 || (left.mode & 0o600) !== 0o600)) {
     unlinkSync(tree.at(path));
     left = undefined;
@@ -84,7 +87,7 @@ export async function download(
     throw new Problem('unavailable');
   const hashes = await hashesOf(parts, target);
   let opened: number | undefined;
-  // Made with the first block, so that files which no device sends leave nothing.
+  // The file is created with its first block, so a download that gets no block leaves nothing behind.
   const open = () => {
     opened ??= files.adopt(openSync(tree.at(path), WRITE_FLAGS, 0o666), closeSync);
     return opened;
@@ -103,7 +106,7 @@ export async function download(
     futimesSync(file, new Date(), target.modifiedMs / 1000);
     fchmodSync(file, withExecuteBits(mode, target.isExecutable));
   } catch (error) {
-    // Some file systems keep neither.
+    // Some file systems store neither times nor permissions.
     reasonOf(error);
   }
   await syncFile(file);
@@ -197,7 +200,7 @@ async function fill(
     while (next < count && errors.length === 0)
       await fillBlock(next++).catch((it) => errors.push(it));
   };
-  // All must have ended before the file is closed.
+  // All workers must have ended before the file is closed.
   await Promise.all(Array.from({ length: Math.min(count, BLOCKS_AT_ONCE_MAX) }, work));
   if (errors.length > 0) throw errors[0];
 }

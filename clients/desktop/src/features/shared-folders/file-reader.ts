@@ -1,4 +1,4 @@
-// Reads a changed path once it has come to rest.
+// Reads a changed path once it has stopped changing.
 
 import { closeSync, fstatSync, readlinkSync, type Stats } from 'node:fs';
 import { type Hashed, hashFile } from './blocks.ts';
@@ -13,7 +13,7 @@ import { birthOf, hasExecuteBit, stampOf } from './tree.ts';
 
 export class FileReader {
   readonly large: LargeFiles;
-  /** Changed paths that wait for the end of their rest. */
+  /** Changed paths whose reading is put off until their time in `#resting`. */
   readonly deferred = new Set<string>();
   readonly #parts: FolderParts;
   /** Until when a path is not read again. */
@@ -65,7 +65,7 @@ export class FileReader {
     return undefined;
   }
 
-  /** Undefined if it is read later. */
+  /** Returns undefined if the path will be read later. */
   async read(path: string): Promise<Finding | undefined> {
     const { tree } = this.#parts;
     // A folder above it may have become a link since the walk.
@@ -105,7 +105,7 @@ export class FileReader {
     }
   }
 
-  /** Whether it has grown slowly for a long time, as a log does. */
+  /** Whether the file has grown slowly for a long time, as a log does. */
   #isGrowing(path: string, { size }: Stats): boolean {
     const first = this.#restless.get(path) ?? { sinceMs: performance.now(), size };
     this.#restless.set(path, first);

@@ -74,7 +74,7 @@ export async function rowsFor(
   }
 }
 
-/** Undefined if the answer is the status. */
+/** Returns undefined if the request is to be answered with the folder's status. */
 async function act(
   task: FolderTask,
   request: FolderRequest,
@@ -110,7 +110,7 @@ async function act(
   return undefined;
 }
 
-/** A person may have typed the whole path on the disk. */
+/** Makes the path relative to the folder, in case the person has typed the full path on the disk. */
 function inside({ settings, parts }: Folder, path = ''): string {
   const root = pathInFolder(settings.root);
   const isOnDisk = isWithin(path, root) && parts.ledger.index.target(path) === undefined;

@@ -17,7 +17,7 @@ export const PAUSE_ADVICE: Readonly<Partial<Record<FolderState, (id: string) => 
     `This device is not in the folder's pool. ${command(`leave ${id}`)} keeps the files.`,
 };
 
-/** What to do about a problem that does not pass. */
+/** Advice for the problems that do not go away by themselves. */
 export const PROBLEM_ADVICE: Readonly<Record<string, (id: string) => string>> = {
   unavailable: (id) =>
     `If the device that has these files is gone for good, run ${command(`give-up ${id}`)}.`,

@@ -26,7 +26,7 @@ const bytesOf = (hex: string) => Buffer.from(hex, 'hex');
 export class FolderExchange {
   readonly requests: PartRequests;
   readonly answers: PartAnswers;
-  /** By folder, like the other maps: those that both devices have joined. */
+  /** The folders that both devices have joined. Like the other maps, it is keyed by folder id. */
   readonly following = new Map<string, Following>();
   readonly #host: ProgramTopicHost;
   readonly #peer: LivePeer;
@@ -106,7 +106,7 @@ export class FolderExchange {
     if (this.#wasPausedFor.has(id) && !this.#isPaused(id)) this.#tellOfPauseEnd(id);
   }
 
-  /** The person's limits may let more through. */
+  /** Called when the person's transfer limits may allow more data. */
   onLimitsReady(): void {
     this.requests.sendSoon();
     this.answers.send();
@@ -151,7 +151,7 @@ export class FolderExchange {
     following?.answer().catch(following.folder.parts.fail);
   }
 
-  /** [FOLD-11] The answer waits until there is news. */
+  /** [FOLD-11] Answers the other device's `list`, but only once there is something new to report. */
   #answerList(id: string): void {
     const [list, folder] = [this.#lists.get(id), this.#folders.get(id)];
     if (list === undefined || folder === undefined) return;
@@ -200,7 +200,7 @@ export class FolderExchange {
     if (part === FOLDER_PART.batch) {
       return readPart(folder.parts, name, part) ?? this.#recalled.get(id)?.batches.get(name)?.bytes;
     }
-    // So that the other device asks a third one.
+    // While paused, this device answers that it lacks the content, so that the other device asks a third one.
     const isPaused = this.#isPaused(id);
     const content = isPaused ? undefined : readPart(folder.parts, name, part);
     if (content === undefined) (isPaused ? this.#wasPausedFor : this.#lackedContent).add(id);

@@ -9,7 +9,7 @@ import type { FolderCounts, FolderDevice, FolderRow, FolderState } from './folde
 import { isOnDemand } from './folder-settings.ts';
 import type { OfferedFolder, SharedFolders } from './shared-folders.ts';
 
-/** Later, going back to that time would undo too much other work. */
+/** How long the status offers to undo losses sent before a pause. Any later, that would undo too much other work. */
 const TOLD_SHOWN_MS = 3_600_000;
 
 export function poolWith({ pools, ownPool }: ClientView, id: string): PoolView | undefined {
@@ -70,7 +70,7 @@ export function needsWriter(folders: SharedFolders, folder: Folder): boolean {
   return folders.followings(folder).some((it) => it.hasRefused);
 }
 
-/** [FOLD-13] Only what a device says now counts: one that is away may have lost its disk. */
+/** [FOLD-13] Only current reports of connected devices count, because a device that is away may have lost its disk. */
 export function hasSecondCopy(folders: SharedFolders, folder: Folder): boolean {
   const isAtRest = ['upToDate', 'waiting'].includes(stateOf(folders, folder));
   const isElsewhere = folders.followings(folder).some((it) => it.progress?.files === 0);
@@ -91,7 +91,7 @@ export function devicesOf(folders: SharedFolders, folder: Folder): readonly Fold
     const [following, record] = [followings.get(id), records.get(id)];
     const { progress, isReporting = true, isStopped } = following ?? {};
     const reckoned = record && isReporting ? folder.devices.lackedNow(record) : undefined;
-    // Of a connected device, only its own word shows that it lacks nothing.
+    // A connected device is shown as lacking nothing only if it has reported that itself.
     const lacks = progress ?? (following && reckoned?.files === 0 ? undefined : reckoned);
     const nowMs = Math.floor(folder.parts.clock.nowMs());
     const inStepMs = progress?.files === 0 ? nowMs : record?.inStepMs;
@@ -105,7 +105,7 @@ export function devicesOf(folders: SharedFolders, folder: Folder): readonly Fold
   });
 }
 
-/** Ending a pause does not undo what was told before it, so the status goes on saying so. */
+/** Resuming does not undo the losses that were sent before the pause, so the status goes on showing them. */
 const toldBeforePause = new WeakMap<Folder, FolderCounts['toldBefore']>();
 
 export function noteToldBefore(folder: Folder): void {
@@ -160,7 +160,7 @@ function unsharedOf({ parts: { ledger } }: Folder) {
   return paths.sort().map((path) => ({ event: 'unshared', path }) as const);
 }
 
-/** The names of the index, whether their content is here or not. */
+/** The paths in the index, whether or not their content is on this device. */
 export function pathsOf({ parts: { ledger } }: Folder, top: string) {
   const paths = [...ledger.index.paths()].filter((path) => isWithin(path, top));
   return paths.sort().flatMap((path) => {

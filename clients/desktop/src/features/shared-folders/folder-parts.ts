@@ -36,7 +36,7 @@ export interface FolderPool {
   sign(folder: Named, changes: Bytes): Promise<Bytes>;
   /** The folder has new batches or files. */
   onStored(folder: Named): void;
-  /** A turn has ended, so the folder's state may be another one. */
+  /** Called after each turn, because the folder's state may have changed. */
   onTurnEnded(folder: Named): void;
 }
 
@@ -48,18 +48,18 @@ export interface FolderParts {
   /** The servers' time, as far as it is known. */
   readonly clock: BinClock;
   readonly stop: AbortSignal;
-  /** A download that gets no answer from the first one moves it to the end. */
+  /** The connected devices, in the order in which downloads ask them. A device that fails to deliver moves to the end. */
   readonly sources: Set<Source>;
   settings(): FolderSettings;
   change(settings: Partial<FolderSettings>): Promise<void>;
-  /** Throws a Problem while the folder has none. */
+  /** Throws a Problem while the folder has no pool. */
   pool(): FolderPool;
   mayWrite(): boolean;
   /** [FOLD-9] Throws a Problem unless the directory is the one that the store knows. */
   requireDirectory(): void;
   /** Stores what was found, and tells the other devices what is new. */
   record(findings: readonly Finding[]): Promise<void>;
-  /** Signs changes, and puts them into the ledger together with what `alongside` changes there. */
+  /** Signs changes and adds them to the ledger. What `alongside` changes in the ledger is stored in the same write. */
   publish(changes: readonly FolderChange[], alongside?: () => void): Promise<void>;
   save(): Promise<void>;
   /** Asks for a scan of this path. */

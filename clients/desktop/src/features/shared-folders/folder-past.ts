@@ -107,7 +107,7 @@ async function restorePrevious(task: FolderTask, top: string): Promise<readonly 
   return rows.map((row) => (outdated.has(row.path) ? { ...row, hasLater: true } : row));
 }
 
-/** The paths whose file is not missing, but has another name. */
+/** The paths whose file was renamed rather than deleted. */
 function renamedAway(history: readonly DatedBatch[]): ReadonlySet<string> {
   const paths = new Set<string>();
   for (const { path, from } of changesIn(history)) {
@@ -140,7 +140,7 @@ export async function giveUp(task: FolderTask, top: string): Promise<readonly Fo
   const { parts, puller } = task.folder;
   requireWriter(task);
   const history = await historyOf(task.folder);
-  // What is still being tried then is on its way.
+  // A file that is still being fetched after this wait is taken to be arriving, and is not given up.
   await waitUntilFollowed(task, top, TRYING_MS);
   const waiting = [...puller.problems].flatMap(([path, reason]) => {
     return reason === 'unavailable' && isWithin(path, top) ? path : [];

@@ -28,7 +28,7 @@ export interface SharedFolder {
   readonly isReadOnly?: boolean;
   readonly isOnDemand?: boolean;
   readonly binBytes?: number;
-  /** A connected device has all that this one shares. */
+  /** Another connected device has everything that this device shares. */
   readonly hasSecondCopy?: boolean;
   readonly failure?: string;
   /** It has changes that only a newer version can read. */
@@ -47,9 +47,12 @@ export interface FolderCounts {
   readonly conflicts: number;
   /** The files that were changed on a device that may only read. */
   readonly unshared: number;
-  /** The files that are gone or overwritten here, of which no other device was told. */
+  /** The files that are gone or overwritten here, and whose loss has not been sent to other devices. */
   readonly heldBack: number;
-  /** While the state is `emptied`, and for an hour afterwards: the files that were told before it, from this time on. */
+  /**
+   * How many lost files were sent to other devices before the folder paused, and since when. It is set while the state is
+   * `emptied`, and afterwards until an hour after `sinceMs`.
+   */
   readonly toldBefore?: { readonly files: number; readonly sinceMs: number };
   readonly binUsedBytes: number;
   /** Versions that have lately left the bin early, and how many of them were the last or previous one of their file. */

@@ -9,12 +9,12 @@ import { isWithin } from './folder-index/paths.ts';
 const PREFIX = 'shared-folders/';
 
 export interface FolderSettings {
-  /** Both in hex. */
+  /** `id` and `pool` are in hex. */
   readonly id: string;
   readonly pool: string;
   readonly definition: FolderDefinition;
   readonly root: string;
-  /** Names the marker, and is this device's first number in version vectors. It is drawn at each joining. */
+  /** A random number, drawn at each join. It is part of the marker's name, and this device's first id in version vectors. */
   readonly writer: number;
   readonly isReadOnly: boolean;
   /** The paths that are fetched with all below them. The empty path is everything. */
@@ -25,19 +25,19 @@ export interface FolderSettings {
   readonly binLoss?: BinLoss | undefined;
   /** Many files were gone or overwritten, and the person has not yet said what that means. */
   readonly isEmptied: boolean;
-  /** By the person. */
+  /** The person has paused the folder. */
   readonly isPaused?: boolean;
-  /** The directory may hold old copies and lack files, so the next scan takes neither for the person's changes. */
+  /** The directory may hold old copies and lack files. The next scan does not treat either as a change by the person. */
   readonly isRecovering?: boolean;
-  /** Not for folders that were joined with b3f8dd52, which may be sharing such files. */
+  /** Whether files such as `.DS_Store` are ignored. Not set for folders joined with version b3f8dd52, which may share them. */
   readonly ignoresLitter?: boolean;
-  /** From this time on, the batches of this device or of one that it has asked have their true times. */
+  /** The history has true times from this time on, as recorded by this device or by a device that it has asked. */
   readonly historySinceMs?: number;
   /** A copy of `.rockpool/ignore`, for when that vanishes together with the marker. */
   readonly ignoreRules?: string;
 }
 
-/** What has left the bin before its time, most recently at `atMs`. */
+/** Counts the versions that were dropped from the bin early. The last was dropped at `atMs`. */
 export interface BinLoss {
   readonly atMs: number;
   readonly versions: number;
@@ -56,7 +56,7 @@ export function isOnDemand({ wanted, freed = [] }: FolderSettings): boolean {
   return !wanted.includes('') || freed.length > 0;
 }
 
-/** The settings with which all below `top` is fetched, or nothing. */
+/** Returns `wanted` and `freed`, changed so that everything below `top` is fetched (`isIn`) or nothing below it is. */
 export function withWanted(settings: FolderSettings, top: string, isIn: boolean) {
   const others = (tops: readonly string[] = []) => tops.filter((it) => !isWithin(it, top));
   const lists = { wanted: others(settings.wanted), freed: others(settings.freed) };

@@ -48,7 +48,7 @@ export class FolderTopic implements ProgramTopic, FolderPool {
     this.#joined = joined;
   }
 
-  /** This device has joined or left a folder. */
+  /** Called when this device has joined or left a folder. */
   update(): void {
     this.#isStopped ||= this.host.device(this.host.self) === undefined;
     const joined = this.#isStopped ? [] : this.#joined();
@@ -142,7 +142,7 @@ export class FolderTopic implements ProgramTopic, FolderPool {
     this.update();
   }
 
-  /** For each folder the online devices that follow this one by id, so that all of them form a ring. */
+  /** The devices to connect to: for each folder, the next online devices after this one by id, so that all form a ring. */
   wanted(): readonly string[] {
     const { self, isOnline } = this.host;
     const devices = [...this.announced.keys()].filter(isOnline).sort();

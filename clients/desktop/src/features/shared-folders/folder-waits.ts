@@ -14,11 +14,11 @@ import { WANTED_PATHS_MAX } from './limits.ts';
 import type { SharedFolders } from './shared-folders.ts';
 
 const POLL_MS = 50;
-/** How long the other devices have to say how far they are. */
+/** How long to wait for the other devices to report their progress. */
 const REPORT_WAIT_MS = 2_000;
 const TELLING_WAIT_MS = 5_000;
 const CONFIRMATION_WAIT_MS = 120_000;
-/** Problems that end without the person. */
+/** Problems that go away without the person doing anything. */
 const PASSING = ['unavailable', 'changing', 'inUse'];
 const STOPPED = ['missing', 'emptied', 'setBack', 'paused', 'noPool', 'failed'];
 
@@ -44,7 +44,7 @@ export function requireRunning({ folders, folder }: FolderTask): void {
   );
 }
 
-/** False if the time is over. */
+/** Waits until `holds` returns true. Returns false if `maxMs` passes first. */
 async function until(task: FolderTask, holds: () => boolean, maxMs = Infinity): Promise<boolean> {
   const endMs = performance.now() + maxMs;
   do {
@@ -117,7 +117,7 @@ export async function scan(task: FolderTask): Promise<void> {
   await task.folder.scanNow();
 }
 
-/** Makes sure that the index has what the person did a moment ago. A file that never rests does not hold this up for long. */
+/** Makes sure that the index has the person's latest changes. A file that keeps changing delays this only briefly. */
 export async function scanAndTell(task: FolderTask): Promise<void> {
   await scan(task);
   await until(task, () => !task.folder.scanner.isBusy, TELLING_WAIT_MS);
@@ -150,8 +150,8 @@ export async function waitForSecondCopy(task: FolderTask): Promise<void> {
 }
 
 /**
- * [FOLD-13] Needs a device that has all files and keeps all. This one first says that it does not any more, so that two devices
- * cannot each rely on the other.
+ * [FOLD-13] Frees files only if another device has all files and keeps them all. This device first reports that it no longer
+ * keeps them all, so that two devices cannot each rely on the other.
  */
 export async function freeFiles(task: FolderTask, top: string) {
   const { folders, folder } = task;

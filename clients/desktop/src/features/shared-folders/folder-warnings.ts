@@ -1,4 +1,4 @@
-// What needs a person in a shared folder. A warning is printed when its text changes, so none has a number or a path.
+// Warnings about a shared folder. A warning is printed whenever its text changes, so none contains a count or a path.
 
 import type { ClientView, PoolView } from '@rockpool/client-core';
 import { shortId } from '../../agent/choose.ts';

@@ -157,7 +157,7 @@ function headOf(row: SharedFolder): readonly string[] {
 
 function countLines(counts: FolderCounts, id: string): readonly string[] {
   const { files, bytes, neededFiles, neededBytes, conflicts, unshared, heldBack } = counts;
-  // An agent of b3f8dd52 that still runs does not tell the size.
+  // A running agent of version b3f8dd52 does not report the bin's size.
   const { binUsedBytes = 0, binLoss, toldBefore } = counts;
   const sums = [
     `files here: ${files} (${bytesInWords(bytes)})`,

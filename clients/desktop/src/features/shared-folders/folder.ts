@@ -42,12 +42,12 @@ export class Folder {
   readonly #stop = new AbortController();
   #pool: FolderPool | undefined;
   #turns: Promise<unknown> = Promise.resolve();
-  /** Outlasts the pool, since a turn may be running when that closes. */
+  /** Keeps its value after the pool has closed, because a turn may still be running then. */
   #isWriter = false;
   #turnsOpen = 0;
   #isTurnWaiting = false;
   #alarm: { readonly atMs: number; readonly timer: NodeJS.Timeout } | undefined;
-  /** When each of these last happened. */
+  /** When the last full scan and the last retry happened. */
   readonly #lastMs = { rescan: performance.now(), retry: performance.now() };
 
   private constructor(
@@ -106,7 +106,7 @@ export class Folder {
     );
   }
 
-  /** The folder rests while it has no pool. */
+  /** The folder runs no turns while it has no pool. */
   setPool(pool: FolderPool | undefined): void {
     this.#pool = pool;
     if (pool !== undefined) this.#isWriter = pool.mayWrite(this);
@@ -237,7 +237,7 @@ export class Folder {
     const isEmptied = wasEmptied ? scanner.hasLostFiles() : losses === 'tooMany';
     if (isEmptied !== wasEmptied) {
       this.#requireDirectory();
-      // Stored before it is shown: a pause that the person has seen must outlast a power failure.
+      // The pause is stored before it is shown, so that a pause which the person has seen survives a power failure.
       await saveSettings(this.#store, { ...this.settings, isEmptied });
       await this.change({ isEmptied });
     }

@@ -170,7 +170,10 @@ export const foldersCommand = command({
   },
 });
 
-/** Without a terminal nobody can answer, and scripts of b3f8dd52 expect the joining. */
+/**
+ * Asks before sharing files that exist already. Without a terminal it only warns: nobody can answer, and scripts written for
+ * version b3f8dd52 expect the join to succeed.
+ */
 async function agreeToExisting(
   { terminal }: CommandContext,
   { agent, signal }: AgentTask,
@@ -190,7 +193,7 @@ async function agreeToExisting(
   if (!/^y(es)?$/i.test(answer ?? '')) throw new AgentError('SHARED_FOLDER_NOT_EMPTY', path);
 }
 
-/** People share on each computer, and expect the two to meet. */
+/** Warns if another device offers a folder of this name. People run `share` on each computer and expect one common folder. */
 async function warnOfNamesake(
   { terminal }: CommandContext,
   agent: AgentConnection,
@@ -208,7 +211,7 @@ async function warnOfNamesake(
   );
 }
 
-/** A folder that has paused by itself needs a decision. */
+/** Plain `resume` only ends a pause that the person made. A folder that has paused by itself needs --fetch or --send. */
 async function requirePaused(
   agent: AgentConnection,
   { folder = '' }: FolderRequest,

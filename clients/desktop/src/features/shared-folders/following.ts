@@ -25,9 +25,9 @@ export interface FollowingHost {
   readonly device: string;
   send(frame: FolderFrame): void;
   get(folder: Bytes, hash: string, part: number, bytesMax: number): Promise<Bytes | undefined>;
-  /** Whether the other device knows progress and history. Undefined until it has said so. */
+  /** Whether the other device supports progress reports and history. Undefined until its first `list` has arrived. */
   isReporting(): boolean | undefined;
-  /** What it has last said about the folder. */
+  /** The other device's latest progress report for the folder. */
   progress(): Frame<'progress'> | undefined;
   onNewer(): void;
 }
@@ -44,7 +44,7 @@ export class Following implements Source {
   #awaited: number | undefined = 0;
   #listedUpTo = 0;
   #isListed = false;
-  /** Batches that are asked for again. `lost`: it did not come. `refused`: it may count later. `void`: it is worth nothing. */
+  /** Batches to request again. `lost`: it did not arrive. `refused`: it may be accepted later. `void`: it is invalid. */
   readonly #missed = new Map<string, Listed & { readonly is: 'lost' | 'refused' | 'void' }>();
   #retry: NodeJS.Timeout | undefined;
   #retryMs: number;
@@ -78,12 +78,12 @@ export class Following implements Source {
     return this.#lacks('refused');
   }
 
-  /** Whether that has lasted for some tries, so that it is not an author who is merely not known yet. */
+  /** Whether the refusal has lasted for several retries, so that the cause is not just an author who is not known yet. */
   get hasLongRefused(): boolean {
     return this.hasRefused && this.#retryMs > this.folder.parts.timing.lastingMs;
   }
 
-  /** False for an agent of b3f8dd52, whose progress is unknown. */
+  /** False if the other device runs version b3f8dd52, which does not report its progress. */
   get isReporting(): boolean {
     return this.#host.isReporting() !== false;
   }
@@ -108,7 +108,7 @@ export class Following implements Source {
     return isTold && this.#host.progress()?.answer === this.#question;
   }
 
-  /** Has the other device compare its disk and report anew, once it has seen this one's next report. */
+  /** Asks the other device to scan its disk and report again. The question is sent with this device's next report. */
   ask(): void {
     this.#question++;
     this.folder.parts.wake();
@@ -141,7 +141,10 @@ export class Following implements Source {
     folder.devices.note(this.device, progress, Math.floor(folder.parts.clock.nowMs()));
   }
 
-  /** A watcher can miss things, and the other device may be about to delete its own copies. */
+  /**
+   * Answers the other device's `ask` after a full scan: the watcher can miss changes, and the other device may be about to delete
+   * its own copies.
+   */
   async answer(): Promise<void> {
     const asked = () => this.#host.progress()?.question ?? this.#answer;
     if (this.#isAnswering) return;
@@ -155,7 +158,7 @@ export class Following implements Source {
     this.#isAnswering = false;
   }
 
-  /** The other device has begun to follow, and knows nothing that was sent before. */
+  /** Called when the other device starts following. It knows no earlier report, so the report is sent again. */
   reportAgain(): void {
     this.#lastSent = '';
     this.#answer = 0;
@@ -187,7 +190,7 @@ export class Following implements Source {
   }
 
   async onIds({ after, ids, times = [], upTo, hasMore }: Frame<'ids'>): Promise<void> {
-    // Another answer is for a time before this device left the folder and joined it again.
+    // Any other answer belongs to a request from before this device left the folder and joined it again.
     if (this.#awaited !== after) return;
     this.#awaited = undefined;
     this.#isListed = false;
@@ -225,7 +228,7 @@ export class Following implements Source {
     return this.#missed.values().some((it) => it.is === is && !batches.get(it.id));
   }
 
-  /** Times decide what a restore brings back, so they count only from those who could write the same. */
+  /** Times decide what a restore brings back, so they are accepted only from writers, who could make those changes anyway. */
   #isTrusted(): boolean {
     return isWriter(this.#host.topic, this.folder.settings.definition, this.device);
   }
@@ -235,7 +238,7 @@ export class Following implements Source {
     return { id: toHex(id), ...(hasTimes && { madeMs, replacedMs }) };
   }
 
-  /** True if the other device has dropped one of them for newer ones, which it lists next. */
+  /** Fetches the missing batches. Returns true if the other device has dropped one for newer batches, which it lists next. */
   async #fetchAll(listed: readonly Listed[]): Promise<boolean> {
     const { ledger, wake } = this.folder.parts;
     let isOvertaken = false;
@@ -245,7 +248,7 @@ export class Following implements Source {
       const lacking = some.filter(({ id }) => !ledger.batches.get(id));
       const entering = await Promise.all(lacking.map((it) => this.#fetch(it)));
       for (const { id } of some) this.#missed.delete(id);
-      // They enter the index in their order.
+      // The batches enter the index in the order in which they were listed.
       for (const enter of entering) enter?.();
       isOvertaken ||= entering.includes(undefined);
       if (lacking.length > 0) wake();

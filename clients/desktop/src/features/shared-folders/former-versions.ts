@@ -1,5 +1,6 @@
-// Content that a path has had, for files that come into view without being known: those that were ignored for a while, and
-// those of a directory that joins or is restored. Such a file is no new one. It follows what has happened since.
+// Remembers the content that paths have had. This recognises old files that a scan sees for the first time: files that were
+// ignored for a while, and those in a directory that joins or is restored. Such a file does not count as a new change, and is
+// brought up to date instead.
 
 import type { FolderContent } from '@rockpool/protocol/live';
 import { sha256 } from './blocks.ts';
@@ -25,14 +26,14 @@ export class FormerVersions {
     return this.#byPath.get(path)?.includes(keyOf(content)) ?? false;
   }
 
-  /** Until the next start. */
+  /** Remembers the content in memory only, until the agent restarts. */
   add(path: string, content: FolderContent): void {
     const keys = this.#byPath.get(path) ?? [];
     keys.push(keyOf(content));
     this.#byPath.set(path, keys);
   }
 
-  /** For as long as the path is ignored. */
+  /** Remembers the content in the store, for as long as the path is ignored. */
   store(path: string, content: FolderContent): void {
     this.#byPath.set(path, [keyOf(content)]);
     this.#rows.putJson(rowOf(path), [path, keyOf(content)]);
@@ -42,7 +43,7 @@ export class FormerVersions {
     if (this.#byPath.delete(path)) this.#rows.put(rowOf(path), undefined);
   }
 
-  /** What a person brings back later, as from the trash, must count as new. */
+  /** Forgets all paths but the unread ones, so that a file which a person brings back later, as from the trash, counts as new. */
   keepOnly(isUnread: (path: string, isFolder: boolean) => boolean): void {
     for (const [path, keys] of this.#byPath) {
       if (!isUnread(path, keys.includes('folder'))) this.delete(path);

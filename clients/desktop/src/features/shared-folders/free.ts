@@ -14,7 +14,7 @@ export async function free(parts: FolderParts, top: string) {
   const { ledger, tree, stop } = parts;
   parts.requireDirectory();
   const freed = { files: 0, bytes: 0, keptFiles: 0 };
-  // Batches go on arriving, and nobody has confirmed what they bring.
+  // The files are chosen at once, because batches keep arriving and no device has confirmed that it has their files.
   const files = [top, ...ledger.below(top)].flatMap((path) => {
     const [held, target] = [ledger.held(path), ledger.index.target(path)];
     if (held?.kind !== 'file') return [];

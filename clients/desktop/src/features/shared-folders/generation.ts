@@ -40,12 +40,15 @@ export class Generation {
     return continuityOf(this.#mark, marksIn(this.#tree));
   }
 
-  /** What is known of the disk has changed, so the next saving begins a generation. */
+  /** Called when what is known of the disk has changed. The next save then begins a new generation. */
   noteChange(): void {
     this.#step = Math.max(this.#step, 1);
   }
 
-  /** A store from before this would take the missing files for deleted. Two steps keep it from passing as interrupted. */
+  /**
+   * Called when files are forgotten. An older copy of the store would take them for deleted. Advancing by two generations makes
+   * such a store count as `doubtful` instead of `interrupted`.
+   */
   noteForgetting(): void {
     this.#step = 2;
   }
@@ -76,7 +79,7 @@ export class Generation {
   }
 }
 
-/** For a directory that joins. */
+/** Removes old marks from a directory that joins a folder. */
 export function removeMarks(tree: Tree): void {
   for (const mark of marksIn(tree)) unlinkSync(tree.at(pathOf(mark)));
 }

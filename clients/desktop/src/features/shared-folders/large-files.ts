@@ -28,7 +28,7 @@ export class LargeFiles {
   readonly #parts: FolderParts;
   readonly #jobs = new Map<string, Job>();
   #results = new Map<string, LargeResult>();
-  /** Undefined: it must be chosen again. */
+  /** The job with the smallest file. Undefined if it must be chosen again. */
   #smallest: Job | undefined;
   #running: Promise<void> | undefined;
 
@@ -36,7 +36,7 @@ export class LargeFiles {
     this.#parts = parts;
   }
 
-  /** Whether a file waits for its reading, or a result for the scan. */
+  /** Whether a file is still to be read, or a result is still to be taken by the scan. */
   get isBusy(): boolean {
     return this.#jobs.size + this.#results.size > 0;
   }
@@ -45,7 +45,7 @@ export class LargeFiles {
     return this.#jobs.has(path) || this.#results.has(path);
   }
 
-  /** The paths and sizes of those files. */
+  /** The paths and sizes of the files that are still to be read, or whose result the scan has not taken yet. */
   pending(): readonly (readonly [string, { readonly size: number }])[] {
     return [...this.#jobs, ...this.#results];
   }
@@ -64,7 +64,7 @@ export class LargeFiles {
     return results;
   }
 
-  /** Resolves when nothing is read. */
+  /** Resolves when no file is being read any more. */
   async settled(): Promise<void> {
     await this.#running;
   }

@@ -17,9 +17,9 @@ export interface Held extends Known {
   readonly stamp: string;
   /** Differs from `isExecutable` on a file system that cannot keep the bit. */
   readonly hasExecuteBit: boolean;
-  /** Of the blocks, in hex, if there are several. */
+  /** The hashes of the blocks, in hex. Omitted if the file has only one block. */
   readonly hashes?: string | undefined;
-  /** Of a folder: the same after a rename. */
+  /** Identifies a folder on the disk. It stays the same after a rename. */
   readonly birth?: string | undefined;
   /** The generation with which this content came. The ledger sets it. */
   readonly since?: number | undefined;
@@ -29,7 +29,7 @@ export class Ledger {
   readonly index = new FolderIndex();
   /** Paths at which the index or the disk has changed. Whoever acts on them takes them out. */
   readonly touched = new Set<string>();
-  /** Of what is held. */
+  /** Totals of what this device holds on its disk. */
   readonly counts = { files: 0, bytes: 0, conflicts: 0, unshared: 0 };
   readonly rows: Rows;
   readonly generation: Generation;
@@ -37,7 +37,7 @@ export class Ledger {
   readonly former: FormerVersions;
   readonly #held = new Map<string, Held>();
   readonly #children = new Map<string, Set<string>>();
-  /** Most content is at one path, and a set takes 170 bytes. */
+  /** The paths by content hash. A single path is kept as a string, because that is the usual case and a set takes 170 bytes. */
   readonly #byData = new Map<string, string | Set<string>>();
   readonly #vectors = new Map<string, VersionVector>();
   readonly #lacked = { files: 0, bytes: 0 };
@@ -56,7 +56,7 @@ export class Ledger {
       const times = { madeMs: madeMs ?? undatedMs, isStored: madeMs !== undefined };
       ledger.addBatch(bytes, decoded(bytes).changes, times);
     }
-    // In parts, because the system does not get back all the memory that the rows take at one time.
+    // The rows are read in parts, because memory used for all of them at once would not be fully returned to the system.
     for (const digit of '0123456789abcdef') {
       for (const [, [path, held]] of await rows.listJson<[string, Held]>(`h/${digit}`)) {
         ledger.#remember(path, held);
@@ -105,13 +105,13 @@ export class Ledger {
     const held = given && { ...given, since: isOld ? before.since : this.generation.number + 1 };
     this.#remember(path, held);
     if (held !== undefined) this.former.delete(path);
-    // A deleted folder may have waited for it.
+    // The removal of a deleted parent folder may have been waiting for this path to go.
     else if (parentOf(path) !== '') this.touched.add(parentOf(path));
     this.generation.noteChange();
     this.rows.putJson(`h/${sha256(Buffer.from(path))}`, held && [path, held]);
   }
 
-  /** For a path that is gone without being deleted. */
+  /** Forgets a path whose absence from the disk must not count as a deletion. */
   forget(path: string): void {
     this.hold(path, undefined);
     this.generation.noteForgetting();
@@ -120,7 +120,7 @@ export class Ledger {
   addBatch(bytes: Bytes, changes: readonly FolderChange[], times: Times = { madeMs: Date.now() }) {
     const id = sha256(bytes);
     if (this.batches.get(id) !== undefined) return;
-    // A path above them may become a folder, or stop being one.
+    // The ancestors of a changed path may become folders, or stop being folders.
     const paths = new Set(changes.flatMap(({ path }) => [path, ...ancestorsOf(path)]));
     for (const path of paths) this.#countLacked(path, -1);
     const { touched, unused } = this.index.add(
@@ -141,7 +141,7 @@ export class Ledger {
     return true;
   }
 
-  /** Uses the texts of the index where they are equal, so that memory has each only once. */
+  /** Reuses the index's strings where they are equal, so that each is in memory only once. */
   #remember(givenPath: string, given: Held | undefined): void {
     const [version] = this.index.versions(givenPath);
     const path = version?.path ?? givenPath;
@@ -197,7 +197,7 @@ export class Ledger {
     else this.#byData.delete(data);
   }
 
-  /** Most files have one of a few vectors, and a decoded one takes 400 bytes. */
+  /** Returns one shared object for equal vectors. Most files have one of a few vectors, and a decoded one takes 400 bytes. */
   #shared(vector: VersionVector): VersionVector {
     const key = vector.join();
     const known = this.#vectors.get(key);

@@ -8,7 +8,7 @@ export const FOLDER_TIMING = {
   settleMs: 20,
   /** A file that was read is not read again for this long, plus ten times what the reading took. */
   restMs: 1_000,
-  /** Deletions are told once nothing more has vanished for this long, so that an emptied folder is seen as such. */
+  /** Deletions are sent once nothing more has vanished for this long, so that an emptied folder can be recognised. */
   deletionQuietMs: 1_000,
   /** A pause of this length ends a burst. */
   burstGapMs: 30_000,
@@ -25,11 +25,11 @@ export type Timing = typeof FOLDER_TIMING;
 
 /** Like `settleMs`, on a file system that counts whole seconds. FAT counts two. */
 export const COARSE_SETTLE_MS = 2_100;
-/** For each so many paths that have failed, `retryMs` is added once more. */
+/** The pause before a retry grows by `retryMs` for every this many failed paths. */
 export const RETRIED_PATHS = 10_000;
-/** Deletions wait at most this long for the end of further ones. */
+/** While files keep vanishing, deletions are held back for at most this long. */
 export const DELETION_WAIT_MAX_MS = 60_000;
-/** A folder counts as emptied if it had at least this many files. */
+/** A folder can count as emptied only if at least this many files are gone. */
 export const EMPTIED_FILES_MIN = 3;
 /**
  * Files that are deleted or overwritten one after another form a burst, for up to `longestMs`. Up to `fewFiles`
@@ -38,20 +38,20 @@ export const EMPTIED_FILES_MIN = 3;
 export const BURST = { longestMs: 600_000, fewFiles: 4, manyFiles: 10, share: 0.5 };
 /** A file that grows faster is being copied, and is read when that has ended. */
 export const GROWTH_BYTES_PER_MS_MAX = 1_000;
-/** All files are compared this often, and as often as the second value if a directory cannot be watched. */
+/** The interval between full scans. `UNWATCHED_RESCAN_MS` applies instead if a directory cannot be watched. */
 export const RESCAN_MS = 3_600_000;
 export const UNWATCHED_RESCAN_MS = 60_000;
 /** After this many events in a row, all files are compared: Linux drops events from 16,384 on, and Node does not say so. */
 export const EVENTS_IN_A_ROW_MAX = 8_000;
 /** Work on the disk lets other work run after this time. */
 export const TURN_MS = 15;
-/** A scan tells what it has found after it has read this much, so that transfers begin early. */
+/** A scan sends what it has found each time it has read this much, so that transfers begin early. */
 export const UNTOLD_BYTES_MAX = 32 * 2 ** 20;
-/** A file of this size is read between the turns of its folder, so that other changes pass it. */
+/** Files of at least this size are read outside the turns of their folder, so that they do not hold up other changes. */
 export const LARGE_FILE_BYTES = 32 * 2 ** 20;
-/** Versions with equal vectors share one. So many different ones are remembered for that. */
+/** Versions with equal vectors share one object. At most this many different vectors are remembered for sharing. */
 export const SHARED_VECTORS_MAX = 1_024;
-/** Further batches of other devices are refused. */
+/** Once the index has this many versions, further batches of other devices are refused. */
 export const VERSIONS_MAX = 2_000_000;
 export const IGNORE_FILE_BYTES_MAX = 256 * 1024;
 export const WANTED_PATHS_MAX = 1_000;
@@ -59,21 +59,21 @@ export const WANTED_PATHS_MAX = 1_000;
 export const BIN_BYTES = 10 ** 9;
 /** A file in the bin counts as at least one block of a disk, so that the limit also bounds their number. */
 export const BINNED_BYTES_MIN = 4_096;
-/** Also of the history. */
+/** How long the bin keeps files, and how long the history keeps replaced batches. */
 export const BIN_DAYS = 30;
 export const DAY_MS = 86_400_000;
 /** For this long, a file in the bin is checked often for a program that still writes to it; afterwards with each full scan. */
 export const BIN_WATCH_MS = 600_000;
 /** How long the status says that files have left the bin early. */
 export const BIN_LOSS_SHOWN_MS = 7 * DAY_MS;
-/** Of replaced batches. Beyond that, those go first that were replaced soonest. */
+/** Limits for the replaced batches in the history. Beyond them, the batches that were current for the shortest time go first. */
 export const HISTORY_BATCHES_MAX = 20_000;
 export const HISTORY_BYTES_MAX = 64 * 2 ** 20;
 /** Replaced batches stay in memory for this long after another device has asked for them. */
 export const RECALLED_KEPT_MS = 60_000;
-/** The progress of another device is stored at most this often while it changes, and this often while it does not. */
+/** The least time between two saves of another device's progress, depending on whether the progress has changed. */
 export const PROGRESS_SAVE_MS = { changed: 60_000, unchanged: 3_600_000 };
-/** Reading the system's list of locks takes milliseconds, so it is used for this long. */
+/** Reading the system's list of locks takes milliseconds, so the list is cached for this long. */
 export const LOCKS_KEPT_MS = 200;
 export const CONFLICT_NAMES_MAX = 100;
 /** Downloads leave this much of the disk free. */
@@ -82,7 +82,7 @@ export const FREE_BYTES_MIN = 64 * 2 ** 20;
 /** Files that a folder fetches at a time, and blocks of one file. */
 export const DOWNLOADS_MAX = 128;
 export const BLOCKS_AT_ONCE_MAX = 16;
-/** What one device is asked for at a time. The bytes count for the beginnings of files, and again for their further blocks. */
+/** Limits for the open requests to one device. The byte limit applies separately to first blocks and to further blocks. */
 export const OPEN_BYTES_MAX = 8 * 2 ** 20;
 export const OPEN_REQUESTS_MAX = 256;
 /** Requests of one device that wait for their answer. Further ones are dropped. */
@@ -93,7 +93,7 @@ export const DIRECT_FROM_BYTES = 2 ** 20;
 export const SILENCE_MS = 20_000;
 export const SENT_BUFFER_HIGH_BYTES = 2 ** 20;
 export const BATCHES_AT_ONCE_MAX = 32;
-/** Batches of one device that are asked for again. Further ones come with the next connection. */
+/** At most this many missed batches of one device are requested again. Any others come with the next connection. */
 export const MISSED_BATCHES_MAX = 4_096;
-/** Devices of its folders with which an agent connects in one pool, beside its neighbours. */
+/** How many devices of its shared folders an agent connects to in one pool, in addition to its neighbours. */
 export const WANTED_DEVICES_MAX = 8;

@@ -19,11 +19,11 @@ export function isInUse(tree: Tree, path: string): boolean {
 export function isOpenDatabase(tree: Tree, path: string): boolean {
   if (process.platform !== 'linux') return false;
   const database = path.replace(COMPANION, '');
-  // Longer names cannot exist, and asking for them is an error.
+  // With a suffix, a longer name would exceed the file system's limit, and `stat` would fail.
   const hasRoom = Buffer.byteLength(path.slice(path.lastIndexOf('/') + 1)) < 248;
   const has = (suffix: string) => hasRoom && tree.stat(path + suffix) !== undefined;
   if (database === path && !has('-wal') && !has('-journal')) return false;
-  // The lock may be newer than the list.
+  // The cached list is dropped, because the lock may be newer than it.
   read = undefined;
   return isLocked(tree.stat(database));
 }
@@ -53,7 +53,7 @@ function readLocks(): ReadonlySet<string> {
   );
 }
 
-/** Btrfs and overlays have major 0, and tell `stat` another minor than the list has. */
+/** Btrfs and overlay file systems have major number 0, and `stat` reports a different minor number than the list of locks. */
 function keyOf(major: number, minor: number, inode: number): string {
   return `${major}:${major === 0 ? 0 : minor % 256}:${inode}`;
 }

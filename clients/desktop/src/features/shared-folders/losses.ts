@@ -4,7 +4,7 @@ import { isSameContent } from './folder-index/folder-index.ts';
 import type { Finding, FolderParts } from './folder-parts.ts';
 import { BURST, DELETION_WAIT_MAX_MS } from './limits.ts';
 
-/** Losses that follow each other closely. Content that has come since its beginning does not count. */
+/** Losses that follow each other closely. Losing content that arrived after the burst began does not count. */
 interface Burst {
   readonly generation: number;
   readonly files: number;
@@ -47,7 +47,7 @@ export class Losses {
     this.vanished.add(path);
   }
 
-  /** False if the finding destroys nothing. */
+  /** Holds the finding back if it overwrites known content. Returns false if it destroys nothing. */
   addIfOverwriting(finding: Finding): boolean {
     const { ledger } = this.#parts;
     const { path, found } = finding;
@@ -70,7 +70,7 @@ export class Losses {
     return [...vanished, ...[...this.overwritten.keys()].flatMap((it) => this.#filesAt(it))];
   }
 
-  /** Whether the burst is still small, with so many more files that may turn out to be overwritten. */
+  /** Whether the burst is still small, even if `unread` more files turn out to be overwritten. */
   areFew(unread: number): boolean {
     const room = BURST.fewFiles - unread - this.toldFiles;
     return this.size <= room && this.files().length <= room;
@@ -89,7 +89,7 @@ export class Losses {
     return Math.min(quietMs, this.#waitingSinceMs + DELETION_WAIT_MAX_MS) - performance.now();
   }
 
-  /** Returns the findings, which the caller tells. */
+  /** Removes and returns the findings of overwritten files. The caller sends them to the other devices. */
   takeOverwritten(): readonly Finding[] {
     const findings = [...this.overwritten.values()];
     const files = findings.flatMap(({ path }) => this.#filesAt(path));
@@ -98,7 +98,7 @@ export class Losses {
     return findings;
   }
 
-  /** Returns the paths, each before its parent, which the caller tells. */
+  /** Removes and returns the vanished paths, each before its parent. The caller sends them to the other devices. */
   takeVanished(): readonly string[] {
     const paths = [...this.vanished].sort().reverse();
     if (this.#burst) this.#burst.toldFiles += this.#lostFiles();
@@ -106,7 +106,7 @@ export class Losses {
     return paths;
   }
 
-  /** After the person has decided. */
+  /** Forgets all losses and the burst, for example after the person has decided about them. */
   clear(): void {
     this.vanished.clear();
     this.overwritten.clear();

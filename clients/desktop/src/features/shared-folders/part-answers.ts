@@ -38,7 +38,7 @@ export class PartAnswers {
   readonly #batches: Asked[] = [];
   readonly #beginnings: Asked[] = [];
   readonly #further: Asked[] = [];
-  /** What the limit of the bandwidth has interrupted. */
+  /** The rest of an answer that the bandwidth limit has interrupted. */
   #held: Answer | undefined;
   #filled = FOLDER_PIECES_MARK.length;
   #isSending = false;
@@ -98,7 +98,7 @@ export class PartAnswers {
     return { request, content: this.#host.read(...names) ?? NOTHING, offset: 0 };
   }
 
-  /** Returns what the limits hold back. */
+  /** Returns the rest of the answer if the limits hold it back. */
   #write(via: Connection, answer: Answer, limits?: TransferLimitPort): Answer | undefined {
     const { request, content } = answer;
     let { offset } = answer;

@@ -52,7 +52,7 @@ export class PartRequests {
         bytesMax,
         resolve,
       };
-      // Names come first.
+      // Batches go first, because they carry the names of the files.
       if (part === FOLDER_PART.batch) this.#first.waiting.unshift(request);
       else this.#laneOf(request).waiting.push(request);
       this.sendSoon();
@@ -73,7 +73,7 @@ export class PartRequests {
     if (open.receivedBytes >= size) this.#end(request, open, open.content);
   }
 
-  /** For when answers may have been lost. */
+  /** Sends all open requests again. Called when their answers may have been lost. */
   askAgain(): void {
     for (const open of [...this.#open.values()].reverse()) this.#laneOf(open).waiting.unshift(open);
     this.#open.clear();
@@ -134,7 +134,7 @@ export class PartRequests {
   }
 
   #openNext(lane: Lane) {
-    // A frame for each block would cost more than the block.
+    // Requests are gathered until half the limit is free, because a frame for each block would cost more than the block.
     if (lane.openBytes > OPEN_BYTES_MAX / 2) return [];
     const parts: (readonly [number, Bytes, Bytes, number])[] = [];
     while (this.#open.size < OPEN_REQUESTS_MAX && lane.openBytes < OPEN_BYTES_MAX) {

@@ -52,7 +52,7 @@ export function remove(parts: FolderParts, path: string): void {
   const [stat, held] = [unused(parts, path), ledger.held(path)];
   if (stat === undefined || held === undefined) return;
   if (held.kind === 'folder') {
-    // Their deletion must be told first, or they would stay known without a folder.
+    // The deletion of its children must be recorded first, or they would stay in the ledger without a parent folder.
     if (ledger.childrenOf(path).length > 0) throw new Problem('blocked');
     binLitter(parts, path);
     rmdirSync(tree.at(path));
@@ -61,7 +61,7 @@ export function remove(parts: FolderParts, path: string): void {
     const { size, data, hashes } = held;
     const file = bin.add(path, { size, data, hashes, modifiedMs: stat.mtimeMs });
     const moved = tree.stat(binPathOf(file));
-    // It was saved between its check and its move.
+    // A program saved the file between the check and the move.
     if (moved !== undefined && identityOf(moved) !== identityOf(stat)) {
       takeBack(parts, file, tree.stat(path) === undefined);
       throw new Problem('changing');
@@ -116,7 +116,7 @@ export function setAside(parts: FolderParts, path: string): void {
   parts.suspect(copy);
 }
 
-/** The same for a file that a scan has just read, and that is not known. */
+/** Like `setAside`, for a file that a scan has just read and that is not in the ledger. */
 export function setAsideFound(parts: FolderParts, { path, found, disk }: Finding): void {
   const { tree } = parts;
   try {
@@ -153,7 +153,7 @@ function freeConflictPath(parts: FolderParts, path: string, content: FolderConte
   throw new Problem('blocked');
 }
 
-/** For a folder or a link. */
+/** Creates a folder or a symbolic link. */
 export function create(parts: FolderParts, target: FolderChange): void {
   const { tree } = parts;
   // The disk may have been unmounted during this turn. Files need no such check: they come from within `.rockpool`.
@@ -164,7 +164,7 @@ export function create(parts: FolderParts, target: FolderChange): void {
   else symlinkSync(Buffer.from(target.data, 'hex'), tree.at(target.path));
   tree.noteChange(target.path);
   hold(parts, target);
-  // The scan begins to watch a folder.
+  // The scan of this path starts a watcher if it is a folder.
   parts.suspect(target.path);
 }
 
@@ -180,7 +180,7 @@ export function placeFile(
   hold(parts, target, { hashes, expected: stat });
 }
 
-/** For a target whose content is at a known path that has been deleted. */
+/** Moves the file at `from` to the target's path. `from` has the target's content, and is deleted in the index. */
 export function rename(parts: FolderParts, from: string, target: FolderChange): void {
   const { tree, ledger } = parts;
   const [stat, held] = [unused(parts, from), ledger.held(from)];
@@ -202,7 +202,7 @@ function setTime({ tree }: FolderParts, { path, modifiedMs }: FolderChange): voi
   }
 }
 
-/** For a target whose content is at its path already. */
+/** Records the target as held, for a path that has the target's content already. */
 export function adopt(parts: FolderParts, target: FolderChange): void {
   const [stat, held] = [checked(parts, target.path), parts.ledger.held(target.path)];
   if (stat === undefined || held === undefined) return;

@@ -3,8 +3,9 @@
 import { isDiskFull } from '../../platform/disk-full.ts';
 
 /**
- * `changing`: on this disk, just now. `blocked`: something else has its place. `inUse`: a program has locked it. `binFull`: it
- * was deleted elsewhere, and the bin could not keep it. `ignoreRules`: they cannot be read. Otherwise the code of a system error.
+ * `changing`: the path is being changed on this disk. `blocked`: something else is in its place. `inUse`: a program has locked
+ * it. `binFull`: it was deleted elsewhere, and the bin could not keep it. `ignoreRules`: the ignore rules cannot be read. A
+ * reason that begins with `E` is the code of a system error.
  */
 export type Reason =
   | 'changing'
@@ -26,7 +27,7 @@ export class Problem extends Error {
   }
 }
 
-/** Throws an error again that is neither a Problem nor one of the file system. */
+/** Rethrows any error that is neither a Problem nor an error of the file system. */
 export function reasonOf(error: unknown): Reason {
   if (error instanceof Problem) return error.reason;
   if (isDiskFull(error)) return 'diskFull';

@@ -38,10 +38,10 @@ export class Puller {
   /** Deletions that the person has allowed, although the bin cannot keep them. */
   readonly #allowed = new Set<string>();
   readonly #promised = { bytes: 0 };
-  /** Counts the reasons to try again, so that one which comes during a download is not missed. */
+  /** Counts the calls of `retry('unavailable')`, so that a call during a download is not missed. */
   #retries = 0;
   #passing: readonly string[] = [];
-  /** What an earlier run has left stays until the next download, which may be for the same file. */
+  /** Set by the first download. Until then the unfinished files of an earlier run are kept, since a download may reuse them. */
   #hasUnfinished = false;
 
   constructor(parts: FolderParts) {
@@ -85,7 +85,7 @@ export class Puller {
     }
   }
 
-  /** Nothing for what is ignored, and for files that nobody has asked for. */
+  /** The plan is `nothing` for ignored paths, and for files that nobody has asked for. */
   plan(path: string): Plan {
     const { ledger, tree, mayWrite, settings } = this.#parts;
     const held = ledger.held(path);
@@ -114,7 +114,7 @@ export class Puller {
         return 'target' in plan ? this.#put(plan) : undefined;
       });
     }
-    // Last, because a rename takes the content from there.
+    // Removals come last, because a rename takes its content from a path that is to be removed.
     await this.#removeAll(removals.reverse());
     this.#passing = [];
     const hasChanged = ledger.touched.size > 0;

@@ -13,7 +13,7 @@ interface Copy {
   readonly path: string;
   readonly size: number;
   readonly hashes?: string | undefined;
-  /** Without it, the file may have changed. */
+  /** Without a stamp the file may have changed, so each block is checked against its hash. */
   readonly stamp?: string;
 }
 
@@ -33,7 +33,7 @@ export function readPart(parts: FolderParts, hash: string, part: number): Bytes 
   return undefined;
 }
 
-/** Each is asked for only if the one before has failed. */
+/** Yields the local copies of the content. The caller takes the next copy only if reading the previous one has failed. */
 function* copiesOf({ ledger, bin, suspect }: FolderParts, hash: string): Generator<Copy> {
   for (const path of ledger.pathsOf(hash)) {
     const held = ledger.held(path);

@@ -66,7 +66,8 @@ export async function followRenames(parts: FolderParts, renames: ReadonlyMap<str
     const [target, to] = [ledger.index.target(path), moved(path)];
     const isTaken = (ledger.index.target(to)?.kind ?? 'deleted') !== 'deleted';
     if (!target || target.kind === 'deleted' || isTaken || ledger.held(path)) return [];
-    // One that is on its way may be replaced before it arrives, and then no device would have it for the new path.
+    // Only files that are not fetched move. A file being fetched may be replaced before it arrives, and then no device would have
+    // it for the new path.
     const isLeftOut = !isWanted(settings, path) || tree.isIgnored(path, target.kind === 'folder');
     if (!isLeftOut || !isFolderPath(to)) return [];
     return [

@@ -11,7 +11,7 @@ export type Halt = 'missing' | 'setBack' | 'paused';
 
 const POLL_MS = 10;
 
-/** Undefined if the folder can work. Mends by itself what needs no decision. */
+/** Returns undefined if the folder can work. Repairs the states that need no decision by the person. */
 export async function findHalt(parts: FolderParts): Promise<Halt | undefined> {
   const { tree, ledger } = parts;
   if (!tree.hasMarker()) return 'missing';
@@ -28,22 +28,22 @@ export async function findHalt(parts: FolderParts): Promise<Halt | undefined> {
 /** Takes the directory as if it joined again: what it lacks is fetched, and its files replace nothing. */
 export async function startOver(parts: FolderParts): Promise<void> {
   const { tree, ledger, change } = parts;
-  // Stored before the directory passes: from then on, missing files would count as deleted.
+  // The files are forgotten before the directory is accepted, because afterwards missing files would count as deleted.
   for (const path of ledger.below('')) ledger.forget(path);
   await parts.save();
   await change({ isRecovering: true });
   if (!tree.hasMarker()) {
-    // The old disk must not pass if it comes back.
+    // The marker gets a new name, so that the old disk is not accepted if it comes back.
     await change({ writer: drawWriter() });
     await tree.writeMarker(parts.settings().writer, parts.settings().ignoreRules);
   }
   ledger.generation.beginAnew();
-  // It is another bin too.
+  // The bin is inside the directory, so it must be read again too.
   await parts.bin.list('', parts.stop);
   await parts.save();
 }
 
-/** Has the versions of the other devices take the place of what was deleted or overwritten here. The latter goes to the bin. */
+/** Lets the other devices' versions replace what was deleted or overwritten here. Files that are replaced go to the bin. */
 export function undoLosses({ ledger }: FolderParts, { losses }: Scanner): void {
   for (const path of losses.vanished) ledger.forget(path);
   for (const { path, found, disk } of losses.overwritten.values()) {
@@ -63,7 +63,10 @@ export async function learnFormerVersions(parts: FolderParts): Promise<void> {
   }
 }
 
-/** Fetches the replaced batches of the connected devices, for a limited time. With `awaitsDevice`, also if none is connected yet. */
+/**
+ * Fetches the replaced batches of the connected devices, for a limited time. With `awaitsDevice`, it first waits for a device if
+ * none is connected.
+ */
 export async function recallHistory(parts: FolderParts, awaitsDevice: boolean): Promise<void> {
   const { sources, timing, stop } = parts;
   const endMs = performance.now() + timing.recallMs;

@@ -11,7 +11,7 @@ const REST = { ms: 5_000, utilization: 0.05 };
 const GROWTH_BYTES_MIN = 48 * 2 ** 20;
 
 let timer: NodeJS.Timeout | undefined;
-/** The size of the heap after the last collection. An agent without files needs less than the first value. */
+/** The size of the heap after the last collection. The initial value is more than an agent without files needs. */
 let keptBytes = 32 * 2 ** 20;
 
 export function releaseMemoryAtRest(restMs = REST.ms): void {

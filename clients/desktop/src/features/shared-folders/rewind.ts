@@ -25,7 +25,7 @@ export function historyStartMs({ settings, clock }: FolderParts): number {
   return Math.max(settings().historySinceMs ?? Infinity, clock.nowMs() - BIN_DAYS * DAY_MS);
 }
 
-/** All that differs below `top` from the given time. */
+/** The changes that return everything below `top` to its state at `timeMs`. */
 export async function rewoundTo(
   parts: FolderParts,
   history: readonly DatedBatch[],
@@ -60,7 +60,7 @@ export async function previousVersions(
   return changes.flatMap((change) => (change ? { change, isAvailable: true } : []));
 }
 
-/** For these paths, if no connected device has their content: the version that exists, or else a deletion. */
+/** For each path whose content no connected device has, returns a version that is still available, or else a deletion. */
 export async function givenUp(
   parts: FolderParts,
   history: readonly DatedBatch[],

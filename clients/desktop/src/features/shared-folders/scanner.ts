@@ -38,12 +38,12 @@ export class Scanner {
   }
 
   suspect(path: string): void {
-    // Each saving renames the mark in there.
+    // Changes inside `.rockpool` are not scanned, because each save renames the mark there.
     if (parentOf(path) !== FOLDER_OWN_NAME) this.#suspects.add(path);
     this.#parts.wake(this.#parts.timing.gatherMs);
   }
 
-  /** Tells everything but losses. True if something has changed. */
+  /** Records and sends all changes except losses. Returns true if something has changed. */
   async scan(): Promise<boolean> {
     const { ledger, tree } = this.#parts;
     for (const path of this.#reader.takeDue()) this.#suspects.add(path);
@@ -60,7 +60,7 @@ export class Scanner {
     return walk?.changed.keys().some((path) => !this.large.has(path)) ?? false;
   }
 
-  /** Reads the known files that a scan has left for later, once: the person's decision is about them too. */
+  /** Makes one attempt to read the known files that a scan has put off, because the person's decision covers them too. */
   async readUnread(): Promise<void> {
     if (this.#unreadKnownFiles() === 0) return;
     const { timing, stop } = this.#parts;
@@ -72,7 +72,7 @@ export class Scanner {
     await this.scan();
   }
 
-  /** The files of the index that count as held, but are gone or overwritten, may be, or cannot be seen. */
+  /** Counts the files that the ledger lists as held, but that are gone, overwritten, changed and unread, or not readable. */
   doubtfulFiles(): number {
     const { ledger } = this.#parts;
     const hidden = [...this.problems.keys()].flatMap((path) => [path, ...ledger.below(path)]);
@@ -88,7 +88,7 @@ export class Scanner {
     return this.losses.files().length + this.#unreadKnownFiles() > 0;
   }
 
-  /** Tells the losses once no more follow. `tooMany`: the person must decide. */
+  /** Sends the losses to the other devices once no more follow. `tooMany` means that the person must decide. */
   async tellLosses(): Promise<'told' | 'waiting' | 'tooMany'> {
     const { losses } = this;
     if (losses.size === 0) return 'waiting';
@@ -129,11 +129,11 @@ export class Scanner {
     return visible.length > 0 && visible.every((path) => vanished.has(path));
   }
 
-  /** If it is too early, it asks for a later turn. */
+  /** Whether the losses can be sent now. If it is too early, this asks for a later turn. */
   #areLossesDue(): boolean {
     if (this.#mayBeRenaming()) return false;
     const { deletionQuietMs } = this.#parts.timing;
-    // While many files were read, the folder may have been emptied, or a file may have come back. The next turn looks.
+    // While many files were read, the folder may have been emptied, or a file may have come back. The next turn checks that.
     if (this.#suspects.size > 0 && performance.now() - this.#walkedMs > deletionQuietMs)
       return false;
     const waitMs = this.losses.waitMs();

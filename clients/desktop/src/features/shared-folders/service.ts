@@ -11,7 +11,7 @@ import { SharedFolders } from './shared-folders.ts';
 
 declare module '../../agent/request.ts' {
   interface Services {
-    /** The request gets it from here, because commands load requests.ts and should not load all that it needs. */
+    /** Provided as a service, because commands load requests.ts and should not load all the code behind this function. */
     folderRows(
       rockpool: Rockpool,
       request: FolderRequest,

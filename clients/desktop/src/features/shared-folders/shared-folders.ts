@@ -30,7 +30,7 @@ import { Tree } from './tree.ts';
 
 export interface SharedFoldersOptions {
   readonly store: StorePort;
-  /** No folder may contain it or be in it. */
+  /** A shared folder may neither contain this directory nor lie inside it. */
   readonly dataDirectory: string;
   readonly transferLimits?: TransferLimitPort;
   readonly timing?: Timing;
@@ -120,7 +120,7 @@ export class SharedFolders {
     return this.#topics.get(settings.pool)?.host;
   }
 
-  /** Also for the device that shares a new folder. Rejects with AgentError. */
+  /** Joins a folder. The device that shares a new folder calls this too. Rejects with AgentError. */
   join(joining: Joining): Promise<Folder> {
     return this.#inOrder(async () => {
       const { pool, definition } = joining;
@@ -146,7 +146,7 @@ export class SharedFolders {
     });
   }
 
-  /** The files and the bin stay. So does the index, by which a later joining recognises the files that were here. */
+  /** Keeps the files and the bin. It also keeps the index, so that a later join recognises the files that were here. */
   leave(folder: Folder): Promise<void> {
     return this.#inOrder(async () => {
       const { id } = folder.settings;
@@ -176,7 +176,7 @@ export class SharedFolders {
     });
   }
 
-  /** Stores what a turn has left, such as the progress of the other devices. */
+  /** Closes the folder and stores what is still unsaved, such as the progress of the other devices. */
   async #close(folder: Folder): Promise<void> {
     const closed = folder.close();
     this.joined.delete(folder.settings.id);
@@ -246,7 +246,7 @@ function moveDirectory(tree: Tree, to: string): void {
   }
 }
 
-/** Without symbolic links, also if its end does not exist yet. */
+/** Resolves the symbolic links in a path, even if its last parts do not exist yet. */
 function resolved(path: string): string {
   return existsSync(path)
     ? realpathSync.native(path)

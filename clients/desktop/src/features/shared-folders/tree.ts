@@ -29,7 +29,7 @@ const NOT_ON_WINDOWS = /[\\:*?"<>|]|[. ](\/|$)|(^|\/)(con|prn|aux|nul|com\d|lpt\
 const IGNORE_PATH = `${FOLDER_OWN_NAME}/ignore`;
 export const UNFINISHED_PATH = `${FOLDER_OWN_NAME}/unfinished`;
 
-/** Is the same after a rename. */
+/** Identifies a version of a file. It stays the same after a rename. */
 export function identityOf(stat: Stats): string {
   return `${stat.ino}:${stat.size}:${stat.mtimeMs}`;
 }
@@ -39,7 +39,10 @@ export function stampOf(stat: Stats): string {
   return stat.isDirectory() ? 'folder' : `${identityOf(stat)}:${stat.ctimeMs}`;
 }
 
-/** Is the same after a rename, and another one for a copy. On Linux no program can set the time, and FAT has no lasting inodes. */
+/**
+ * Identifies a file or folder: the value survives a rename, but differs for a copy. For files on Linux only the birth time is
+ * used, because no program can set it and FAT has no stable inodes.
+ */
 export function birthOf(stat: Stats | undefined): string {
   if (stat === undefined) return '';
   const isTimeEnough = process.platform === 'linux' && stat.isFile() && stat.birthtimeMs > 0;
@@ -63,7 +66,7 @@ export class Tree {
   /** The newest first. */
   #rules: readonly { text: string; matcher: ignore.Ignore; readMs: number }[] = [];
 
-  /** `writer` is part of the marker, so that the directory of another device or of an earlier time does not pass. */
+  /** `writer` is part of the marker's name, so that the directory of another device or of an earlier join is not accepted. */
   constructor(root: string, writer: number) {
     this.root = root;
     this.#marker = markerOf(writer);
@@ -79,7 +82,7 @@ export class Tree {
     return lstatSync(this.at(path), { throwIfNoEntry: false });
   }
 
-  /** Writes the rules first, unless there are some: a folder with a marker and no rules would share everything. */
+  /** Writes the ignore rules before the marker, unless they exist. A folder with a marker and no rules would share everything. */
   async writeMarker(writer: number, ignoreRules = ''): Promise<void> {
     this.#marker = markerOf(writer);
     mkdirSync(this.root, { recursive: true });
@@ -105,7 +108,7 @@ export class Tree {
     }
   }
 
-  /** Whether this and all above it are directories on the folder's file system, and no links to one. */
+  /** Whether the path and all its ancestors are directories on the folder's file system, and not symbolic links. */
   isFolder(path: string): boolean {
     const outermostFirst = path === '' ? [] : [path, ...ancestorsOf(path)].reverse();
     return outermostFirst.every((it) => {
@@ -215,7 +218,7 @@ export class Tree {
     return text;
   }
 
-  /** A rule with `!` brings litter back in. */
+  /** A rule that begins with `!` can include litter, such as `.DS_Store`, which is otherwise ignored. */
   isIgnored(path: string, isFolder: boolean): boolean {
     const isLeftOut = this.ignoresLitter && isLitter(path);
     if (this.#rules.length === 0) return isLeftOut;

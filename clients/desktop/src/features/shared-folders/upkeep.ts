@@ -50,7 +50,7 @@ export class Upkeep {
     return true;
   }
 
-  /** True if some must be looked at again before they are tried again. */
+  /** Returns true if some problem must be checked again soon: a file is in use, or the problem is still new. */
   async #lookAtProblems(): Promise<boolean> {
     const [before, nowMs] = [this.#problems, performance.now()];
     this.#problems = new Map([...before].filter(([path]) => this.#puller.isTrying(path)));
@@ -91,7 +91,10 @@ export class Upkeep {
     };
   }
 
-  /** [FOLD-14] The version that is here counts again. If somebody has the newer one after all, that becomes a conflict copy. */
+  /**
+   * [FOLD-14] Makes the local version of each path current again. If a device has the newer version after all, the newer version
+   * becomes a conflict copy.
+   */
   async #fallBack(paths: readonly string[]): Promise<void> {
     const { ledger, mayWrite, publish } = this.#parts;
     const changes = paths.flatMap((path) => {
@@ -104,7 +107,7 @@ export class Upkeep {
     this.#parts.wake();
   }
 
-  /** On a full disk, the bin gives way to the smallest waiting file, if that is enough. */
+  /** On a full disk, deletes files from the bin if that frees enough room for the smallest waiting file. */
   async #makeRoom(): Promise<void> {
     const { ledger, tree, bin } = this.#parts;
     let smallest = Infinity;

@@ -10,9 +10,9 @@ import { birthOf, stampOf } from './tree.ts';
 import type { Watcher } from './watcher.ts';
 
 export class Walk {
-  /** With their stamps. Each folder comes before what it contains. */
+  /** The changed paths with their stamps. Each folder comes before what it contains. */
   readonly changed = new Map<string, string>();
-  /** Known paths that a directory which could be read does not list. An error never counts as that. */
+  /** Known paths that are missing from their directory's listing. A read error never makes a path count as absent. */
   readonly absent = new Set<string>();
   readonly visited = new Set<string>();
   readonly problems = new Map<string, Reason>();
@@ -65,7 +65,7 @@ export class Walk {
     this.visited.add(path);
     try {
       if (path !== '' && !this.#compare(path)) return;
-      // Before the listing, so that no change falls between the two.
+      // The watcher starts before the directory is listed, so that no change in between is missed.
       this.#watcher.add(path);
       this.#listings.delete(path);
       const listed = [...this.#list(path)].map((name) => childOf(path, name));

@@ -4,9 +4,9 @@
 import { createHash, randomBytes } from 'node:crypto';
 import type { Clock } from '@rockpool/client-core';
 
-/** A browser that starts on a slow computer needs less. */
+/** Long enough for a browser to start on a slow computer. */
 export const TOKEN_LIFE_MS = 120_000;
-/** Beyond these numbers, the token or key that is unused for the longest time ends. */
+/** Beyond these numbers, the least recently used token or key becomes invalid. */
 const TOKENS_MAX = 16;
 const KEYS_MAX = 64;
 const SECRET_BYTES = 32;

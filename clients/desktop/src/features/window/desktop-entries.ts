@@ -1,5 +1,5 @@
-// Adds Rockpool to a Linux desktop by the specifications of freedesktop.org: to its menu, as the program for `rockpool:`
-// links, and to what starts at login. Unlike a service of systemd, that starts when the keyring is unlocked.
+// Adds Rockpool to a Linux desktop by the specifications of freedesktop.org: to its menu, as the program for `rockpool:` links,
+// and to autostart. Unlike a systemd service, an autostart entry runs when the keyring is already unlocked.
 
 import { spawnSync } from 'node:child_process';
 import { mkdir, rm, writeFile } from 'node:fs/promises';

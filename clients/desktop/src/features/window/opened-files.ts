@@ -8,10 +8,10 @@ import { hashOf, newSecret, putNewest } from './admissions.ts';
 
 /** Each preview opens a file. Beyond this number, the one that is unused for the longest time is closed. */
 const FILES_MAX = 1024;
-/** Of a file that is not complete, a player gets nothing before a whole slice has arrived. */
+/** Kept small, because while a file is incomplete a player gets nothing until a whole slice has arrived. */
 const SLICE_BYTES = 512 * 1024;
 const RANGE = /^bytes=(\d{1,16})-(\d{0,16})$/;
-/** The sender chooses the type. No browser makes a document of these. */
+/** The sender chooses the media type, so only types that no browser renders as a document are passed on. */
 const PLAYED_TYPE = /^(audio|video)\/[a-z0-9.-]{1,64}$/;
 
 export class OpenedFiles {

@@ -1,4 +1,4 @@
-// The files of the web client that a window loads: those of this installation, without what installs it in a browser.
+// The web client's files that a window loads from this installation. The service worker and the manifest are left out.
 
 import { readdir, readFile } from 'node:fs/promises';
 import { extname, join, sep } from 'node:path';

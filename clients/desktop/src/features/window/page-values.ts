@@ -6,7 +6,7 @@ import type { Clock, StorePort } from '@rockpool/client-core';
 const PREFIX = 'agent/window/';
 /** Browsers allow as much in localStorage. */
 const CHARACTERS_MAX = 5_000_000;
-/** A draft changes with each key, and each write waits for the disk. */
+/** Writes are delayed, because a draft changes with each keystroke and each write waits for the disk. */
 const WRITE_DELAY_MS = 1_000;
 
 /** Gets no value for a key that is removed. */
@@ -38,7 +38,7 @@ export class PageValues {
     return Object.fromEntries(this.#values);
   }
 
-  /** Without a text as value, it removes the key. Tells the windows other than `by`. Throws if there is no room. */
+  /** Removes the key if `value` is not a string. Notifies all windows except `by`. Throws if there is no room. */
   set(key: unknown, value: unknown, by: object): void {
     if (typeof key !== 'string') throw new TypeError('the key of a value must be a text');
     if (typeof value === 'string') {

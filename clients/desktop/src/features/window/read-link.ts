@@ -9,7 +9,7 @@ import { originOf } from '../../platform/settings.ts';
 const LINK_CHARACTERS_MAX = 8_192;
 /** A link of the web client, or the same with `rockpool` as its scheme. */
 const LINK = /^(rockpool|https?):\/\/([a-z0-9.:[\]-]{1,260})\/?(?:#([!-~]*))?$/i;
-/** Without the dialog that an address of the web client may name. */
+/** Matches the pool or message in a fragment, and leaves out any dialog that the fragment names. */
 const PLACE = /^\/(pools(\/\w{1,64}(\/messages\/[\w-]{1,200})?)?)?/;
 
 export interface OpenedLink {

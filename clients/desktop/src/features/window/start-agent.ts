@@ -11,7 +11,7 @@ import { AGENT_ERRORS, AgentError, type AgentErrorCode } from '../../platform/ag
 import { failureOf } from '../../platform/failure.ts';
 import { savedServer } from '../../platform/settings.ts';
 
-/** Has the errors of the last agent that was started here. Its other output has messages, and is not kept. */
+/** The errors of the last agent that was started here. Its standard output contains messages, so it is not kept. */
 const LOG = 'agent.log';
 const STARTS_MAX = 10;
 const POLL_MS = 50;
@@ -68,7 +68,7 @@ async function start(
       if (refusal === undefined) return undefined;
       // An agent whose sign-in has expired would wait to be linked, with a code that nobody sees.
       if (refusal === 'AGENT_NOT_LINKED') agent.kill();
-      // The person's next command needs the directory, and the log has the reason only then.
+      // Waits for the agent to end: the person's next command needs the directory, and only then does the log have the reason.
       await endOf(agent, signal);
       if (refusal === 'AGENT_NOT_LINKED') return 'WINDOW_SIGNED_OUT';
       if (!hasEnded(agent)) break;
@@ -109,7 +109,7 @@ function lastCode(log: string): AgentErrorCode {
 }
 
 export async function isRunning(directory: string): Promise<boolean> {
-  // That nobody listens is the answer.
+  // A failure to connect means that no agent is running.
   const agent = await AgentConnection.open(directory).catch(() => undefined);
   agent?.close();
   return agent !== undefined;

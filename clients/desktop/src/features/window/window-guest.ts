@@ -44,7 +44,7 @@ export function serveWindow(socket: WebSocket, admission: Admission, context: Gu
       if (!opened.ok) return opened;
       return { ok: true, value: { ...opened.value, blobName: files.add(opened.value) } };
     },
-    // Here an original is a path, and a page must not name one.
+    // `original` is dropped, because in the agent it is a path on the disk, and a page must not name a path.
     offerFile: (poolId: string, { original: _, ...file }: FileSource, options = {}) =>
       rockpool.offerFile(poolId, file, options),
   };

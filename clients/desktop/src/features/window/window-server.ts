@@ -108,7 +108,7 @@ export class WindowServer {
     // Neither files nor code stay in the browser's cache, where the next program on this port would find them.
     response.setHeader('cache-control', 'no-store');
     const refuse = (status: number) => void response.writeHead(status).end();
-    // A page whose name was made to resolve to this address sends that name.
+    // Guards against DNS rebinding: a page whose host name was made to resolve to this address sends that name as Host.
     if (headers.host !== this.#ownHost) return refuse(421);
     if ((headers.origin ?? own) !== own || 'service-worker' in headers) return refuse(403);
     if (method !== 'GET') return refuse(405);

@@ -40,7 +40,7 @@ export function watchAddresses(
   const check = () => {
     cancelCheck = undefined;
     if (!isMonitored) checkAfter(POLL_INTERVAL_MS);
-    // It starts only now, which spares short commands. The next poll finds what it misses while it starts.
+    // The monitor starts at the first poll, so short commands never start it. The next poll finds what it misses meanwhile.
     if (system.platform === 'linux') stopMonitor ??= monitor();
     const now = list().join(' ');
     if (now === before) return;

@@ -14,8 +14,8 @@ const FAST_BYTES_PER_MS = 800_000;
 const SPEED_SAMPLES = 5;
 
 /**
- * A fast processor hashes the block of a file on this thread, because sending it to another one takes longer. A slow one
- * would spend half of the thread's time on that, so it hashes beside the transfer.
+ * A fast processor hashes a file's block on this thread, because sending it to another thread takes longer. A slow processor
+ * would spend half of this thread's time on hashing, so it uses other threads.
  */
 export function nodeCrypto(speed = hashingSpeed()): CryptoPort {
   const crypto = createWebCrypto(subtle);

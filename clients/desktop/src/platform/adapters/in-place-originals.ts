@@ -87,7 +87,7 @@ export class InPlaceOriginals {
       const original = decodeOriginal(await readFile(this.#pathOf(name)));
       return original && { original, source: sourceOfOriginal(original, name) };
     } catch {
-      // The cause may pass, as a lack of file descriptors does.
+      // The failure is not cached, because its cause may be temporary, such as a lack of file descriptors.
       this.#loaded.delete(name);
       return undefined;
     }

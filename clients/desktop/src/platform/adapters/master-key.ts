@@ -9,7 +9,7 @@ import { decryptSecret, encryptSecret, hasValidLength, type SealCost } from './p
 
 const KEY_BYTES = 32;
 const ENTRY_BYTES = 16;
-/** The first version used this mark, if a passphrase file began with it, as part of the passphrase. */
+/** If a passphrase file began with a byte order mark, the first version treated the mark as part of the passphrase. */
 const BYTE_ORDER_MARK = '\ufeff';
 
 export interface PassphrasePort {

@@ -17,7 +17,7 @@ import { parseStunUrl } from './stun-url.ts';
 const READING_INTERVAL_MS = 60_000;
 
 export function nodeNetwork(clock: Clock, system: HostSystem = hostSystem): NetworkPort {
-  // The engine asks for each piece that it relays, so it gets the last reading.
+  // The values are cached, because the engine asks for them for each piece that it relays.
   let [isBatteryLow, isMetered] = [false, false];
   const read = async () => {
     [isBatteryLow, isMetered] = await Promise.all([readBatteryLow(system), readMetered(system)]);

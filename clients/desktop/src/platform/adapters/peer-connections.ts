@@ -62,7 +62,7 @@ export function nativePeers(): NativePeers {
   };
 }
 
-/** Of the whole process, as the library is. */
+/** This state is global, because the native library is shared by the whole process. */
 const library = { connections: 0, stopTimer: undefined as NodeJS.Timeout | undefined };
 
 /** Stops the library while nothing uses it: its SCTP timer wakes 100 times a second. The next connection starts it again. */
@@ -74,7 +74,7 @@ function countConnections(change: 1 | -1): void {
     try {
       cleanup();
     } catch {
-      // It has not stopped in time, and still works.
+      // The library did not stop in time. It still works.
     }
   }, LIBRARY_IDLE_MS).unref();
 }
@@ -248,7 +248,7 @@ class NativeConnection implements PeerConnection {
     else this.#unsent.push([candidate, mid]);
   }
 
-  /** Like browsers, in a later event loop turn, and only if it is still needed then. */
+  /** As in browsers, negotiation is requested in a later event loop turn, and only if it is still needed then. */
   #requestNegotiation(): void {
     setImmediate(() => {
       if (this.#negotiated || this.signalingState !== 'stable') return;

@@ -6,9 +6,9 @@ import type { LevelStore, Operation } from '@rockpool/storage';
 
 /** The first byte of the keys of those rows. The rest is the waiting key. */
 export const WAITING_KIND = 0x22;
-/** Deletions often come together. */
+/** The delay before a round of erasing, because deletions often come together. */
 const DELAY_MS = 2_000;
-/** A draft changes all the time while somebody types. */
+/** The pause between two rounds, because a draft changes all the time while somebody types. */
 const PAUSE_MS = 60_000;
 const KEYS_PER_ROUND = 5_000;
 /** The size of a table. Keys that are closer share one compaction. */

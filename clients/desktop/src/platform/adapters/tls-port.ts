@@ -13,7 +13,7 @@ const TLS = {
   minVersion: 'TLSv1.3',
   ciphers: 'TLS_AES_128_GCM_SHA256:TLS_CHACHA20_POLY1305_SHA256',
 } as const;
-/** Sockets of one port that have not finished the handshake, in all and from one address, which opens two for each pool. */
+/** The most unfinished handshakes on one port, in total and per address. Another agent opens two sockets for each pool. */
 const HANDSHAKES_MAX = 128;
 export const HANDSHAKES_PER_ADDRESS_MAX = 32;
 const HANDSHAKE_TIMEOUT_MS = 5_000;
@@ -47,7 +47,7 @@ export function tlsPort(settings: TlsSettings): DirectPort {
       return undefined;
     },
     dial({ address, port, key }, onSocket) {
-      // A name would be looked up.
+      // Only IP addresses are accepted, because a host name would cause a DNS query.
       if (isIP(address) === 0) return () => {};
       let isHandedOver = false;
       const socket = connect({
@@ -115,7 +115,7 @@ class Listener {
     const entry = { address, socket };
     const isUnknown = () => this.#unknown.get(name) === entry;
     this.#unknown.set(name, entry);
-    // Not the socket's own timeout, which every byte would start again.
+    // A separate timer is used, because every byte would restart the socket's own timeout.
     const timer = setTimeout(() => isUnknown() && socket.destroy(), timeoutMs).unref();
     socket.once('close', () => {
       clearTimeout(timer);

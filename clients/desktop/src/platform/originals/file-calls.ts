@@ -5,7 +5,7 @@ import * as fs from 'node:fs';
 import { promisify } from 'node:util';
 
 const QUICK_MS = 5;
-/** After a longer pause the disk may sleep. */
+/** After a longer pause the disk may have gone to sleep, so calls go to a thread again. */
 const AWAKE_MS = 1000;
 
 export interface FileCalls {

@@ -3,7 +3,7 @@
 import type { BigIntStats } from 'node:fs';
 import { FOLDER_ENTRIES_MAX, type FolderEntry } from '@rockpool/client-core';
 
-/** The record of a folder with the most entries and the longest paths that can be sent. */
+/** The size of the largest record: a folder with the most entries and the longest paths that can be sent. */
 export const RECORD_BYTES_MAX = 256 * 1024 * 1024;
 
 const RECORD_VERSION = 1;
@@ -25,16 +25,15 @@ export interface OriginalMember extends FolderEntry {
 export interface OriginalFolder {
   readonly path: Buffer;
   readonly members: readonly OriginalMember[];
-  /** As for `packFolder`. The records of b3f8dd52 lack it, and their archives must stay as they were offered. */
+  /** Passed to `packFolder`. Records from version b3f8dd52 lack it, and their archives must stay as they were offered. */
   readonly marksBinaryPaths?: true;
 }
 
 export type Original = OriginalFile | OriginalFolder;
 
 /**
- * Differs for another file, and after any change. It has the time of the last change of status, because programs can set
- * the time of modification back. It lacks the numbers of the device and the inode: the first can differ after a
- * restart, the second on FAT and exFAT at any time.
+ * The stamp differs for another file, and after any change. It includes ctime, because programs can set mtime back. It omits the
+ * device number, which can change with a restart, and the inode, which on FAT and exFAT can change at any time.
  */
 export function stampOf({ size, mtimeNs, ctimeNs }: BigIntStats): string {
   return `${size}:${mtimeNs}:${ctimeNs}`;

@@ -43,7 +43,7 @@ export async function copyCheaply(
   return !isSmall && 'O_DIRECT' in constants && succeeds(copyDirectly(source, path, options));
 }
 
-/** Writes past the system's cache. That saves a copy in memory, and the long flush at the end. */
+/** Bypasses the system's cache. That saves a copy in memory, and the long flush at the end. */
 async function copyDirectly(
   { path: from, size }: { readonly path: string; readonly size: number },
   path: string,

@@ -43,7 +43,7 @@ function isRunning(pid: number): boolean {
 }
 
 async function isUnchanged(path: string): Promise<boolean> {
-  // Its owner may just have renamed it.
+  // The command that wrote the file may just have renamed it.
   const stats = await lstat(path).catch(() => undefined);
   return stats !== undefined && Date.now() - stats.mtimeMs > UNCHANGED_MAX_MS;
 }

@@ -10,9 +10,9 @@ export interface Mark {
 }
 
 /**
- * `unmarked`: as after joining, or as b3f8dd52 has left both, perhaps in a backup. `interrupted`: the agent stopped between the
- * renaming and the storing. `doubtful`: the store is from an earlier time, or the directory is a copy, which may be incomplete.
- * `setBack`: the directory is from an earlier time.
+ * `unmarked`: there is no mark yet, as after joining, or if directory and store are from version b3f8dd52, perhaps from a backup.
+ * `interrupted`: the agent stopped between renaming the mark and storing its name. `doubtful`: the store is from an earlier time,
+ * or the directory is a copy, which may be incomplete. `setBack`: the directory is from an earlier time.
  */
 export type Continuity = 'unbroken' | 'unmarked' | 'interrupted' | 'doubtful' | 'setBack';
 

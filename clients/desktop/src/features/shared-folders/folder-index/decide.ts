@@ -7,16 +7,16 @@ import { counterOf, covers, merged, outranking, withCounter } from './version-ve
 /** What this device last saw at a path. */
 export interface Known extends FolderContent {
   readonly vector: VersionVector;
-  /** It was changed on a device that may only read, and is in no index. `vector` is that of the version before. */
+  /** The path was changed on a device that may only read, so the change is in no index. `vector` is the previous version's. */
   readonly isUnshared?: boolean;
 }
 
 export type Plan =
   | { readonly action: 'nothing' | 'remove' }
-  /** `adopt`: the content is there already. `setAside`: the known content becomes a conflict copy, not a part of the bin. */
+  /** `adopt`: the content is there already. `setAside`: the local file becomes a conflict copy instead of going to the bin. */
   | { readonly action: 'adopt' | 'put' | 'setAside'; readonly target: FolderChange };
 
-/** [FOLD-14] The deletion of a file that its author could not get. Whoever has that file has its only copy. */
+/** [FOLD-14] A deletion made by a device that could not fetch the file. A device that still has the file has the only copy. */
 export const GIVEN_UP: FolderContent = { ...DELETED, modifiedMs: 1 };
 
 const NOTHING: Plan = { action: 'nothing' };
@@ -54,7 +54,10 @@ export interface Seen {
   readonly isFormer?: boolean;
 }
 
-/** `old`: the index has it. `outdated`: a file that the index has a newer rival for; it becomes a conflict copy at once. */
+/**
+ * `old`: the index has this version. `outdated`: the index has a newer file for the path, so the file that was found becomes a
+ * conflict copy at once.
+ */
 export interface Verdict {
   readonly is: 'old' | 'new' | 'unshared' | 'outdated';
   readonly vector: VersionVector;
@@ -73,7 +76,8 @@ export function versionFor(
   }
   const [target, versions] = [index.target(path), index.versions(path)];
   const isLeft = (it: FolderContent) => known !== undefined && isSameContent(it, known);
-  // A version that this device leaves must be replaced, or it would count again once the target is deleted.
+  // If the disk's previous version is still in the index, a new version must replace it. Otherwise it would count again once the
+  // target is deleted.
   if (target && isSameState(target, found) && (author === undefined || !versions.some(isLeft))) {
     return { vector: merged([before, target.vector]), is: 'old' };
   }
@@ -94,7 +98,7 @@ export function versionFor(
   for (let { writer } = author; ; writer = (writer + 1) % 2 ** 32) {
     const least = outranking(base, rival?.vector ?? [], writer);
     const counters = versions.map(({ vector }) => counterOf(vector, writer) + 1);
-    // A snapshot of a whole disk cannot be told from a restart. With the time, its counters are at least not used again.
+    // A restored disk snapshot looks like a restart. Using the time as a counter at least keeps counters from being reused.
     const counter = Math.max(author.nowMs, counterOf(least, writer), ...counters);
     const vector = withCounter(base, writer, counter);
     if (!unseen.some((it) => covers(vector, it.vector))) return { vector, is: 'new' };

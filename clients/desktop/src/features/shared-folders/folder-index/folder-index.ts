@@ -65,14 +65,14 @@ export class FolderIndex {
     return this.#versions.get(path) ?? [];
   }
 
-  /** What should be at this path. That is a folder as long as something exists below it. */
+  /** What should be at this path. As long as anything exists below the path, the target is a folder. */
   target(path: string): FolderChange | undefined {
     const [first] = this.versions(path);
     const isImplied = first?.kind !== 'folder' && this.#below.has(path);
     return isImplied ? { ...FOLDER, path, vector: [] } : first;
   }
 
-  /** Returns the paths whose target may be another one now, and the batches that no version needs, perhaps this one too. */
+  /** Returns the paths whose target may have changed, and the batches that are no longer needed, which may include `batch`. */
   add(batch: string, changes: readonly FolderChange[]): { touched: string[]; unused: string[] } {
     const [touched, unused]: [string[], string[]] = [[], []];
     const use = (id: string, by: number) => {

@@ -1,6 +1,9 @@
 // Reads ignore rules as editors save them.
 
-/** With LF line ends and in NFC. Undefined if the encoding cannot be told, as for Latin-1: a wrong guess would share files. */
+/**
+ * Returns the text with LF line ends and in NFC. Returns undefined if the encoding cannot be detected, as for Latin-1, because a
+ * wrong guess would share files that should be ignored.
+ */
 export function decodeIgnoreRules(bytes: Uint8Array): string | undefined {
   let text: string;
   try {
@@ -11,7 +14,7 @@ export function decodeIgnoreRules(bytes: Uint8Array): string | undefined {
   return text.includes('\0') ? undefined : text.replace(/\r\n?/g, '\n').normalize('NFC');
 }
 
-/** Without a byte order mark, the zero in an ASCII character of UTF-16 tells the order. */
+/** Without a byte order mark, the position of the zero byte in an ASCII character shows the byte order of UTF-16. */
 function encodingOf(bytes: Uint8Array): string {
   if (bytes[0] === 0xff && bytes[1] === 0xfe) return 'utf-16le';
   if (bytes[0] === 0xfe && bytes[1] === 0xff) return 'utf-16be';

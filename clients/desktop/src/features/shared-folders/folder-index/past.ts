@@ -27,7 +27,7 @@ export function indexAt(batches: readonly DatedBatch[], timeMs: number): FolderI
   return index;
 }
 
-/** By path, the files that have been there. `batches` and each result have the oldest first. */
+/** The file versions that each path has had. Both `batches` and each resulting list are sorted oldest first. */
 export function filesOf(batches: readonly DatedBatch[]): ReadonlyMap<string, FolderChange[]> {
   const files = batches.flatMap(({ changes }) => changes.filter(({ kind }) => kind === 'file'));
   return Map.groupBy(files, ({ path }) => path);

@@ -25,12 +25,12 @@ export function withCounter(vector: VersionVector, writer: number, counter: numb
   return merged([others, [[writer, Math.min(counter, Number.MAX_SAFE_INTEGER)]]]);
 }
 
-/** Is greater for a version than for each one that it replaces. */
+/** The sum is greater for a version than for any version that it replaces. */
 export function sumOf(vector: VersionVector): number {
   return vector.reduce((sum, [, counter]) => sum + counter, 0);
 }
 
-/** A vector that covers `base`, and counts before `rival` without replacing it. */
+/** Returns a vector that covers `base` and takes precedence over `rival`, without replacing `rival`. */
 export function outranking(base: VersionVector, rival: VersionVector, writer: number) {
   const lead = Math.max(1, sumOf(rival) - sumOf(base) + 1);
   return withCounter(base, writer, counterOf(base, writer) + lead);
