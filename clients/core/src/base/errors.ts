@@ -1,5 +1,5 @@
-// Errors that only a client can detect: caused by the person, the browser or the disk. These are the ones that several features
-// or the engine itself report. A feature declares its own in its api.ts.
+// Errors that only a client can detect: caused by the person, the browser or the disk. This table has the errors that the engine
+// or several features report. A feature declares its own errors in its api.ts.
 
 export type ErrorTable = Readonly<
   Record<string, { readonly message: string; readonly remedy: string }>

@@ -1,5 +1,5 @@
-// Says what went wrong, for whoever diagnoses it. No entry has the content of a message or file, or a key: its message is a
-// fixed sentence of the source, and its cause is an exception.
+// The log for diagnosing failures. No entry contains a key, or the content of a message or file: an entry's message is a fixed
+// sentence from the source code, and its cause is an exception.
 
 /** `error`: something has failed. `warn`: it has failed, and the device copes. `info`: a step of normal work. */
 export type LogLevel = 'error' | 'warn' | 'info';
@@ -50,16 +50,16 @@ export class Log {
   }
 }
 
-/** The log of a part that has the platform. */
+/** Creates the log of one part from the platform's log port. */
 export function logOf(platform: { readonly log?: LogPort | undefined }, source: string): Log {
   return new Log(platform.log, source);
 }
 
 const CAUSE_LENGTH_MAX = 300;
 const CAUSES_MAX = 3;
-/** From the first quotation mark to the last, because the quoted text may have some too. */
+/** Matches from the first quotation mark to the last, because the quoted text may contain quotation marks too. */
 const QUOTED = /(?<!\w)["'“‘`].*["'”’`]/;
-/** The most frequent mistake of a program. It quotes a name from the source. */
+/** The message of the most frequent programming error. It quotes only a property name from the source code. */
 const MISSING_PROPERTY = /^Cannot \w+ properties of \w+ \(\w+ '[\w$#]{1,40}'\)$/;
 
 /** One line, such as `error files: A block was not written. Error: ENOENT: no such file or directory, open '…'`. */
@@ -73,7 +73,7 @@ export function logLine({ level, source, message, cause }: LogEntry): string {
 }
 
 function causeInWords(cause: unknown): string {
-  // Any other value may be content.
+  // A thrown value that is not an Error may be private content, so only its type is logged.
   if (!(cause instanceof Error)) return `A value of type ${typeof cause} was thrown.`;
   // The parsers of JSON and of regular expressions quote their input.
   if (cause.name === 'SyntaxError') return cause.name;
@@ -109,7 +109,7 @@ export class RecentFailures implements LogPort {
     if (this.#seen.size > RECENT_MAX) this.#seen.delete(oldest);
   }
 
-  /** Each with the time at which it last happened, the newest last. */
+  /** One line for each failure, with the time at which it last happened. The newest comes last. */
   lines(): readonly string[] {
     return [...this.#seen].map(([line, { timeMs, count }]) => {
       return `${new Date(timeMs).toISOString()} ${line}${count > 1 ? ` (${count} times)` : ''}`;

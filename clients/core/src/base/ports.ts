@@ -153,7 +153,7 @@ export interface TlsSocket {
 
 /** TLS 1.3 with a pre-shared key, between programs. Sockets that `onSocket` has received stay open until they are closed. */
 export interface TlsPort {
-  /** Accepts those who have the key, at any address of this device. Undefined if no port can be opened. */
+  /** Accepts clients that have the key, at any address of this device. Undefined if no port can be opened. */
   listen(
     key: Bytes,
     onSocket: (socket: TlsSocket) => void,
@@ -202,8 +202,8 @@ export interface TransferLimitPort {
 export interface StorePort {
   get(key: string): Promise<Bytes | undefined>;
   /**
-   * One atomic batch; an undefined value deletes the key. Resolves once the batch is durable. `erased` names the keys among
-   * them whose former values a person has deleted. A store that can do so soon removes those from its files too.
+   * Writes one atomic batch; an undefined value deletes the key. Resolves once the batch is durable. `erased` names the keys in
+   * the batch whose former values a person has deleted. If it can, the store soon removes those values from its files too.
    */
   write(
     rows: readonly (readonly [key: string, value: Bytes | undefined])[],
@@ -235,9 +235,9 @@ export interface BlobPort {
   /** Names of all blobs. The engine uses them at startup to delete content that an interrupted import left behind. */
   names?(): Promise<readonly string[]>;
   /**
-   * Makes a file of the person the content of a new blob, without a copy. `original` is that of a FileSource. False if the
-   * file must be copied. Nothing writes to such a blob, and `remove` leaves the original alone. While the original is moved,
-   * changed or deleted, `size` is undefined and reads are empty; `names` lists the blob all the same.
+   * Makes a file of the person the content of a new blob, without a copy. `original` comes from a FileSource. False if the file
+   * must be copied. Nothing writes to such a blob, and `remove` leaves the original alone. While the original is moved, changed
+   * or deleted, `size` is undefined and reads are empty, but `names` still lists the blob.
    */
   link?(name: string, original: unknown): Promise<boolean>;
 }
@@ -259,7 +259,7 @@ export interface DeviceKeyPort {
 /** Stateless cryptography of the platform (WebCrypto). */
 export interface CryptoPort {
   sha256(data: Bytes): Promise<Bytes>;
-  /** The leaf of a block, for platforms that can hash it at once and without a copy. */
+  /** Returns the Merkle leaf hash of a block. Only for platforms that can hash synchronously and without a copy. */
   leafHash?(block: Bytes): Bytes;
   verifyP256(point: Bytes, message: Bytes, signature: Bytes): Promise<boolean>;
   /** `key` is a COSE_Key with an allowed algorithm, `signature` as WebAuthn returns it. */

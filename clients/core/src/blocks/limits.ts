@@ -22,13 +22,13 @@ export const DRAFT_STEP_BLOCKS_MAX = 32;
 export const DRAFT_ANNOUNCE_MS = 200;
 /** A finished draft is deleted if its offer does not arrive within this time. */
 export const DRAFT_WAIT_MS = 60_000;
-/** Blocks that are fetched of a file that is here already from another pool. At most 8. */
+/** Sample blocks that are fetched of a file that is here already from another pool. At most 8. */
 export const SAMPLE_BLOCKS = 4;
-/** The blocks of a file with at least this many are looked for in the files that are here. */
+/** For a file with at least this many blocks, the files that are here are searched for blocks to reuse. */
 export const REUSE_BLOCKS_MIN = 8;
-/** Blocks among which they are looked for: 64 GiB of files, which take about 25 MB of memory. */
+/** Blocks in the index for that search: 64 GiB of files, which take about 25 MB of memory. */
 export const REUSE_INDEX_BLOCKS_MAX = 262_144;
-/** That memory is freed after this time without a search. */
+/** The index is freed after this time without a search. */
 export const REUSE_INDEX_KEPT_MS = 60_000;
 export const REUSE_PARALLEL_BLOCKS = 4;
 /** A draft is stopped once one in this many of its blocks is here already. */
@@ -44,9 +44,11 @@ export const FOLDER_ENTRIES_MAX = 500_000;
 /** The paths of a folder together, with 15 bytes for each. */
 export const FOLDER_MANIFEST_BYTES_MAX = 64 * 1024 * 1024;
 export const FOLDER_PATH_BYTES_MAX = 4096;
-/** In a folder's archive, files from this size on start at a block boundary. Smaller ones do so about once in as many bytes. */
+/**
+ * In a folder's archive, files from this size on start at a block boundary. Of smaller files, about one per this many bytes does.
+ */
 export const FOLDER_ALIGNED_BYTES = 4 * 1024 * 1024;
-/** A deeper path is saved with the rest of it as one name. */
+/** In a deeper path, everything from this depth on is saved as one name. */
 export const FOLDER_DEPTH_MAX = 64;
 /** Free space that automatic downloads leave for messages, which share the storage. */
 export const FREE_BYTES_RESERVED = 64 * 1024 * 1024;
@@ -59,7 +61,7 @@ export const HASH_PAGES_CACHED = 64;
 /** Different sizes that offers may claim for one root hash. At most one of them is true. */
 export const SIZES_PER_ROOT_MAX = 8;
 export const DOWNLOADS_ACTIVE_MAX = 3;
-/** One block is on its way while the next is read. */
+/** Two, so that one block is on its way while the next is read. */
 export const REQUESTS_PER_CONNECTION_MIN = 2;
 export const REQUESTS_PER_SOURCE_MAX = 32;
 /** A source is asked for as many blocks as it sends in this time and one round trip. */
@@ -82,7 +84,7 @@ export const SOURCE_SILENCE_MS = 10_000;
 /** How long a source may be silent while its connection carries other blocks. */
 export const BUSY_SOURCE_SILENCE_MS = 60_000;
 export const BITFIELD_SAVE_MS = 500;
-/** New blocks are announced after this time. Each device on a block's way through a pool adds it. */
+/** New blocks are announced after this time. Each device on a block's way through a pool adds this delay. */
 export const HAVE_UPDATE_MS = 100;
 /** Bytes of a file's block list that are compared per HAVE_UPDATE_MS: enough for a file of 32 GiB. */
 export const HAVE_BYTES_PER_UPDATE = 16 * 1024;

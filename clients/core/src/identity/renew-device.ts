@@ -70,12 +70,14 @@ export async function renewDevice(
   return { ok: true, value: { ...account, device, keys, expiry: entry.expiry } };
 }
 
-/** Otherwise the device may be in the chain: the link was accepted now, or earlier and the answer was lost. */
+/** Whether the link was refused for certain. If not, it may be in the chain: accepted now, or earlier with the answer lost. */
 function isFinal(submitted: Submitted): submitted is Exclude<Submitted, { ok: true } | 'offline'> {
   return submitted !== 'offline' && !submitted.ok && submitted.code !== 'CHAIN_USED';
 }
 
-/** Clusters of level 1 count expired devices for ever, so half of the places are left for people's own new devices. */
+/**
+ * Clusters of level 1 count expired devices for ever, so renewals stop at half of the limit. The rest is left for new devices.
+ */
 function refuseIfFull({ session }: AccountContext, state: UserState) {
   const isCounted = (session.hello?.level ?? 1) < 2;
   return isCounted && state.devices.length >= USER_DEVICES_MAX / 2
@@ -83,7 +85,9 @@ function refuseIfFull({ session }: AccountContext, state: UserState) {
     : undefined;
 }
 
-/** The name is stored first, so that keys that may be in the chain already are used at the next try. */
+/**
+ * The name of the keys is stored before they are submitted, so that the next try reuses keys that may be in the chain already.
+ */
 async function newKeys({ platform, writer }: AccountContext): Promise<string> {
   const row: Bytes | undefined = await platform.store.get(rowKeys.renewal);
   const begun = row && decodeCbor(row, renewalShape, ROW_BYTES_MAX);

@@ -1,5 +1,5 @@
-// Gives this device new keys if somebody may have a copy of the present ones, or if they are certified for another kind of
-// device, and then ends those: they sign that themselves.
+// Gives this device new keys if somebody may have a copy of the present keys, or if they are certified for another kind of
+// device. The former keys then sign the link that ends them.
 
 import {
   type Bytes,
@@ -37,7 +37,7 @@ export async function replaceExposedKeys(host: ExposedKeysHost): Promise<void> {
   const account = host.account();
   if (account === undefined) return;
   if (!hasOtherKind(host) && !(await platform.keys.isExposed?.(account.keys))) return;
-  // The keys from before the last renewal are no better protected.
+  // The keys from before the last renewal are ended too, because they are no better protected.
   const retired = await endRetiredKeys(host);
   if (retired === 'offline' || !retired.ok) return;
   const renewed = await renewDevice(host, account);

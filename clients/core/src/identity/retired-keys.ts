@@ -18,13 +18,13 @@ export async function loadRetiredKeys(store: StorePort): Promise<Keys | undefine
   return decoded?.ok ? decoded.value : undefined;
 }
 
-/** Deletes the keys that were retired before. */
+/** Stores these keys as the retired ones, and deletes the keys that were retired before. */
 export async function retireKeys(
   { platform, writer }: { readonly platform: Platform; readonly writer: RowWriter },
   retired: Keys,
 ): Promise<void> {
   const before = await loadRetiredKeys(platform.store);
-  // They are the same if the device was stopped right after this.
+  // The names are equal if an earlier run was stopped right after this function.
   if (before !== undefined && before.keys !== retired.keys) await platform.keys.remove(before.keys);
   const row = encodeCbor({ v: 1, keys: retired.keys, device: retired.device });
   await writer.put(rowKeys.retiredKeys, row);

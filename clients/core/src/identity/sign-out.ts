@@ -17,7 +17,7 @@ import { resultOf, type Submitted, submitUserLink } from './submit-link.ts';
 
 type Keys = Pick<Account, 'keys' | 'device'>;
 
-/** Only on the servers and for other devices; what is stored here stays. */
+/** Signs this device out on the servers and for other devices. What is stored here stays. */
 export async function signOut(context: AccountContext): Promise<ActionResult> {
   const account = context.account();
   if (account === undefined) return resultOf(refuse('AUTH_REQUIRED', 'this device has no account'));
@@ -26,7 +26,10 @@ export async function signOut(context: AccountContext): Promise<ActionResult> {
   return orDisconnected(context, resultOf(await endKeys(context, account)));
 }
 
-/** For a link that ends this device: nodes may close its connection before they answer. */
+/**
+ * Treats a lost connection as success if the servers no longer know this device. Nodes may close the connection before they
+ * answer the link that ends the device.
+ */
 export function orDisconnected({ session }: AccountContext, result: ActionResult): ActionResult {
   const isOffline = !result.ok && result.error.code === 'OFFLINE';
   return isOffline && session.view().isDeviceUnknown === true ? succeeded() : result;
@@ -38,7 +41,7 @@ export async function endRetiredKeys(context: AccountContext): Promise<Submitted
   return retired === undefined ? { ok: true, value: undefined } : endKeys(context, retired);
 }
 
-/** Keys sign themselves out, and no node or device accepts them afterwards. Succeeds if they have ended already. */
+/** Ends keys with a link that they sign. No node or device accepts them afterwards. Succeeds if they have ended already. */
 export async function endKeys(context: AccountContext, { keys, device }: Keys): Promise<Submitted> {
   const { platform, session } = context;
   const submitted = await submitUserLink(context, async (state) => {

@@ -112,7 +112,10 @@ export function resultOf(submitted: Submitted): ActionResult {
 type Own<Statement> = Omit<Statement, 'v' | 'pool' | 'seq' | 'prev' | 'time' | 'author'>;
 export type PoolChange = Own<PoolEnd> | Own<PoolRoleChange> | Own<PoolWithdraw>;
 
-/** Adds the change to the pool's chain, signed by this device. A function is asked before each try whether it is still due. */
+/**
+ * Adds the change to the pool's chain, signed by this device. If `wanted` is a function, it is called before each try, and
+ * returns undefined once the change is no longer needed.
+ */
 export async function changePool(
   context: AccountContext,
   pool: Ref,

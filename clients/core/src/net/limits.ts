@@ -6,21 +6,24 @@ export const REQUEST_TRIES_MAX = 3;
 export const REQUESTS_PENDING_MAX = 256;
 /** A signal that the node has not refused by then counts as passed on. */
 export const SIGNAL_REFUSAL_MS = 2_000;
-/** If the node sent nothing at all in that time, it must answer a ping within this one. */
+/** If the node sent nothing at all within SIGNAL_REFUSAL_MS, it must answer a ping within this time. */
 export const SIGNAL_SILENCE_MS = 4_000;
 export const SIGNALS_PENDING_MAX = 2_048;
 /** A socket without a hello by then is closed. */
 export const HELLO_TIMEOUT_MS = 5_000;
-/** When thousands return at once, `auth` waits in a queue, and a new socket would begin at its end. Heartbeats notice a dead node. */
+/**
+ * This timeout is long: when thousands of devices reconnect at once, `auth` waits in a queue, and a new socket would start at the
+ * end of that queue. Heartbeats notice a dead node.
+ */
 export const AUTH_TIMEOUT_MS = 50_000;
-/** Together the time for which nobody can reach an idle device whose machine is gone. */
+/** The sum of these two is how long nobody can reach an idle device after the machine of its node has failed. */
 export const HEARTBEAT_MS = 5_000;
 export const HEARTBEAT_SILENCE_MS = 5_000;
 /** HEARTBEAT_SILENCE_MS after a network change, when the old socket is probably dead. */
 export const NETWORK_CHANGE_SILENCE_MS = 2_000;
 export const RECONNECT_FIRST_MS = 120;
 export const RECONNECT_MAX_MS = 8_000;
-/** While the servers do not know this device: only a restored backup could change that. */
+/** The longest pause while the servers do not know this device. Only a restored backup could change their answer. */
 export const UNKNOWN_DEVICE_RECONNECT_MAX_MS = 10 * 60_000;
 /** How long the view reports that a node is running again. */
 export const NODE_BACK_SHOWN_MS = 10_000;
@@ -29,11 +32,11 @@ export const NODE_SUSPECT_MS = 4_000;
 
 /** Up to this many online devices form a full mesh; more form a skip graph (mesh/neighbours.ts). */
 export const FULL_MESH_DEVICES_MAX = 8;
-/** In all pools together. */
+/** The connections of this device, in all pools together. */
 export const CONNECTIONS_MAX = 64;
 /** The same for an always-on device, which everybody in all its pools wants to reach. */
 export const ALWAYS_ON_CONNECTIONS_MAX = 256;
-/** Older devices per pool for which this one looks for another neighbour. */
+/** For at most this many neighbours per pool that run an older version, this device looks for an additional neighbour. */
 export const OLDER_DEVICES_MAX = 16;
 /** Online devices that are remembered per pool. A server could invent any number. */
 export const ONLINE_DEVICES_MAX = 16_000;
@@ -61,22 +64,22 @@ export const DIRECT_NEIGHBOURS_MIN = 3;
 export const SPARES_TRIED_QUICKLY = 48;
 /** A connection that neither side wants is closed once it has carried no file and no circuit for this long. */
 export const UNWANTED_CONNECTION_MS = 60_000;
-/** Changes of a device's connections are told to its neighbours after this time for each of them. */
+/** A device tells its neighbours of changed connections after this delay, multiplied by its number of connections in the pool. */
 export const NEIGHBOURS_DELAY_MS = 20;
 /** Signals and offers of circuits that this device passes on for one neighbour per minute. */
 export const PASSED_PER_MINUTE_MAX = 400;
 /**
- * The signals that a device takes from one neighbour for itself. This limit is higher, so that no single sender can use
- * up what a relay may bring.
+ * Signals and offers of circuits for this device itself that it accepts from one neighbour per minute. This limit is higher than
+ * PASSED_PER_MINUTE_MAX, so that no single sender can use up all that a relay may bring.
  */
 export const BROUGHT_PER_MINUTE_MAX = 2_400;
 /** How often a device in a larger mesh looks whether a requested file has no source. */
 export const LOCATE_CHECK_MS = 2_000;
-/** The longest pause between two questions for its sources. */
+/** The longest pause between two `locate` questions for the sources of a file. */
 export const LOCATE_PAUSE_MAX_MS = 60_000;
-/** Such questions that one neighbour may bring per minute. */
+/** `locate` questions that one neighbour may send per minute. */
 export const LOCATES_PER_MINUTE_MAX = 120;
-/** A device that has the file tries this long to connect to the one that asks, and to so many of them at once. */
+/** A device that has the file tries this long to connect to a device that asks for it, and to at most ASKERS_MAX at once. */
 export const ASKER_KEPT_MS = 30_000;
 export const ASKERS_MAX = 4;
 
@@ -90,9 +93,9 @@ export const CIRCUIT_OVERLAP_MS = 2_000;
 /** The longest pause between two attempts to replace a circuit by a direct connection. */
 export const DIRECT_RETRY_MAX_MS = 60_000;
 export const CIRCUIT_PING_MS = 5_000;
-/** A later answer to a ping does not count. */
+/** An answer to a ping that takes longer than this does not count. */
 export const CIRCUIT_LATE_MS = 10_000;
-/** A circuit ends after this long without an answer, or without any of the bulk frames that were sent. */
+/** A circuit ends if for this long no ping is answered, or none of the announced bulk frames arrives. */
 export const CIRCUIT_SILENCE_MS = 30_000;
 /** A circuit gets a new key after this many bytes of a lane, and after CIRCUIT_KEY_MS. */
 export const CIRCUIT_KEY_BYTES = 1024 ** 3;
@@ -108,7 +111,7 @@ export const ALWAYS_ON_RELAYED_CIRCUITS_MAX = 512;
 export const RELAY_IDLE_MS = 40_000;
 /** A relay gives no credit while the next connection has this much to send. */
 export const RELAY_BUFFER_HIGH_BYTES = 512 * 1024;
-/** It accepts no new circuit to a connection that has this many blocks to send. */
+/** A relay accepts no new circuit to a connection that has more than this many bytes of blocks to send. */
 export const RELAY_BUFFER_MAX_BYTES = 2 * 1024 * 1024;
 /** What a device relays for others in a day, unless its person sets another quota. */
 export const RELAY_BYTES_PER_DAY = 5_000_000_000;

@@ -1,5 +1,5 @@
-// Sends the content of files on one connection: blocks of a pool, reads of a link to a file, or what a program sends itself.
-// Whatever the format, it obeys the person's limits, and says when the connection has enough to do.
+// Sends the content of files on one connection: blocks of a pool, reads of a file link, or what a program sends itself. Whatever
+// the format, it obeys the person's transfer limits, and reports when the connection's buffer is full.
 
 import type { Bytes } from '@rockpool/protocol';
 import { BLOCK_FRAME_PAYLOAD_BYTES } from '@rockpool/protocol';
@@ -33,7 +33,7 @@ export class Sender {
   ): Promise<boolean> {
     for (let offset = 0; offset < content.length; offset += BLOCK_FRAME_PAYLOAD_BYTES) {
       const piece = content.subarray(offset, offset + BLOCK_FRAME_PAYLOAD_BYTES);
-      // A turn for each piece, so that no device that waits for its turn takes this one for silent.
+      // The limit is applied to each piece, so that a device whose block is waiting does not take this device for silent.
       const turn = this.#limits?.turn('up', piece.length);
       if (turn !== undefined) await turn;
       if (!this.#outlet.send(frameOf(piece, offset))) return false;

@@ -9,7 +9,7 @@ export const FORWARD_DELAY_MS = 500;
 export const WANT_TIMEOUT_MS = 1_000;
 /** A device that has sent none of the records that it announced is asked again this often. */
 export const SILENCE_CHECK_MS = 10_000;
-/** From this many such questions on, each is a strike. */
+/** Once a device has left this many of those checks unanswered, each is a strike. */
 export const SILENT_CHECKS_MAX = 5;
 /**
  * Frames of one peer that wait to be verified. Earlier versions accept 512, and send history without waiting
@@ -24,9 +24,9 @@ export const CONFIRMATION_TIMEOUT_MS = 5_000;
 export const PAGES_ASKED_MAX = 16;
 /** A device that has not sent a page by then is not asked for more of the log. Its channel may be slow. */
 export const PAGE_TIMEOUT_MS = 30_000;
-/** Records of one log that a device asks for before it has the older ones. It always asks for new ones. */
+/** Early records of one log that a device asks for before it has the older records. Newer records are requested regardless. */
 export const EARLY_RECORDS_PER_LOG_MAX = 256;
-/** Bytes of such records in memory, for each pool. Above this, it asks for no more. */
+/** Bytes of early records in memory, for each pool. Above this, the device asks for no more. */
 export const EARLY_BYTES_MAX = 8 * 1024 * 1024;
 /** Logs per pool. Each device of each member has one, and logs of expired devices stay. */
 export const RECORD_LOGS_MAX = 16_384;
@@ -52,7 +52,7 @@ export const HIDDEN_RECORDS_KEPT_MS = 30 * 24 * 3600 * 1000;
 
 /** Records of one log that are read from the store at once. */
 export const RECORDS_PER_READ = 100;
-/** How many records are read at once while a few may be enough. */
+/** The size of a first, short read, for cases in which a few records may be enough. */
 export const RECORDS_PER_SHORT_READ = 10;
 /** Records of one log that one row summarizes for the search. Rows of another size need another name. */
 export const RECORDS_PER_SUMMARY = 100;

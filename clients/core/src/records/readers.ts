@@ -33,7 +33,9 @@ interface Newest<Value> {
   readonly position: Position;
 }
 
-/** Named values of which the newest record counts, such as pictures. When that record stops counting, the one before returns. */
+/**
+ * Named values, such as pictures, for which the newest record wins. When that record stops counting, the previous value returns.
+ */
 export class NewestRecords<Value> implements RecordReader {
   readonly #rule: NewestRule<Value>;
   readonly #readAgain: () => void;

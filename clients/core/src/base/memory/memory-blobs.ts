@@ -1,10 +1,10 @@
 import type { Bytes } from '@rockpool/protocol';
 import type { BlobPort } from '../ports.ts';
 
-/** Files that end with the program. Too much content fails like a full disk. */
+/** Keeps files in memory only. A write beyond `bytesMax` fails as it would on a full disk. */
 export class MemoryBlobs implements BlobPort {
   readonly #blobs = new Map<string, { buffer: Bytes; length: number }>();
-  /** Of all files together. */
+  /** The size limit for all files together. */
   bytesMax = Number.POSITIVE_INFINITY;
 
   async write(name: string, offset: number, data: Bytes): Promise<void> {

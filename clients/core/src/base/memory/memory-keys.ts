@@ -1,6 +1,6 @@
 import type { KeyStore } from '../webcrypto/device-keys.ts';
 
-/** Keys that end with the program. */
+/** Keeps keys in memory only. */
 export class MemoryKeys implements KeyStore {
   protected readonly pairs = new Map<string, CryptoKeyPair>();
 

@@ -1,7 +1,7 @@
 import type { Bytes } from '@rockpool/protocol';
 import type { StorePort } from '../ports.ts';
 
-/** Rows that end with the program. */
+/** Keeps rows in memory only. */
 export class MemoryStore implements StorePort {
   readonly rows = new Map<string, Bytes>();
   /** Keys by their part up to the first slash, so that writing one kind of row does not slow down listing another. */
@@ -58,7 +58,9 @@ export class MemoryStore implements StorePort {
     this.#count++;
   }
 
-  /** Sorted keys, among them all with this prefix. Compares the sizes, because others may change `rows` directly. */
+  /**
+   * Returns sorted keys that include all with this prefix. Checks `#count` first, because other code may change `rows` directly.
+   */
   #keys(prefix: string): readonly string[] {
     if (!prefix.includes('/')) return [...this.rows.keys()].sort();
     if (this.#count !== this.rows.size) {

@@ -22,7 +22,7 @@ export interface LogKeys {
   arrival(logKey: string, seq: number): string;
   /** Key of the row with the time at which this device hid the records after the end of this log. */
   hidden(logKey: string): string;
-  /** Followed by a log's key: how much of it is in the index. */
+  /** Followed by a log's key, this names the row that says how much of that log is in the index. */
   readonly indexed: string;
   /** Key of the row that has the position of a record, or of one `edit` of it. Listing the key without `edit` finds all. */
   byId(id: Bytes, edit?: Bytes): string;
@@ -78,22 +78,22 @@ export const rowKeys = {
   settings: 'settings',
   chains: (name: ChainName) => `chain/${name}/`,
   link: (name: ChainName, id: Bytes, seq: number) => `chain/${name}/${toHex(id)}/${digits(seq)}`,
-  /** Before the hash of a removal that only other devices have shown. */
+  /** Prefix that is followed by the hash of a removal that only other devices have shown. */
   suspensions: 'suspension/',
   forks: 'fork/',
   fork: (name: ChainName, id: Bytes) => `fork/${name}/${toHex(id)}`,
   unreadRuns: (pool: Bytes) => `unreadRuns/${toHex(pool)}`,
-  /** This and the next have the counts of unread messages that earlier versions kept. */
+  /** `pool` and `unread` name the rows in which earlier versions kept the counts of unread messages. */
   pool: (pool: Bytes) => `pool/${toHex(pool)}`,
   unread: (pool: Bytes) => `unread/${toHex(pool)}`,
   knownLengths: (pool: Bytes) => `known/${toHex(pool)}`,
-  /** The prefix before the id of a record whose body is awaited. */
+  /** Prefix that is followed by the id of a record whose body is awaited. */
   awaitedBodies: (pool: Bytes) => `awaited/${toHex(pool)}/`,
   deliveries: (pool: Bytes) => `delivered/${toHex(pool)}/`,
   /** By user, because another person may sign in after a sign-in has expired. */
   shared: (user: Bytes) => `shared/${toHex(user)}/`,
   firstSync: (user: Bytes) => `firstSync/${toHex(user)}`,
-  /** Before the id of a pool that this device joined because it offers itself to everybody. */
+  /** Prefix that is followed by the id of a pool that this device joined because it offers itself to everybody. */
   keptForOthers: 'keptForOthers/',
   /** The hash of what this device's newest `push` record says. */
   push: (pool: Bytes) => `push/${toHex(pool)}`,

@@ -33,7 +33,7 @@ export class RowWriter {
     this.put(key, value).catch(() => {});
   }
 
-  /** Like `put`, where the former value must not stay in the store's files. */
+  /** Like `put`, but the former value must not stay in the store's files. */
   erase(key: string, value?: Bytes): Promise<void> {
     this.#erased.add(key);
     return this.put(key, value);

@@ -1,4 +1,4 @@
-// Failures of the platform's storage are logged where they arise, and can be told from mistakes of the engine afterwards.
+// Logs failures of the platform's storage where they arise, and remembers them so that they can be told from bugs of the engine.
 
 import type { Log } from '../log.ts';
 

@@ -34,7 +34,7 @@ export function numberedFileName(name: string, number: number): string {
   return `${stem} (${number})${extension}`;
 }
 
-/** The last step, because shortening can leave a reserved name. */
+/** Puts `_` before a reserved name. This must be the last step, because shortening can produce a reserved name. */
 function unreserved(name: string): string {
   return RESERVED.test(name) ? shortened(`_${name}`) : name;
 }

@@ -1,5 +1,5 @@
-// To whom a file is offered and served: all devices in a pool or, if it was whispered, those of one member there. Both have
-// an id of 32 bytes in hex, and the other files of this folder call both a pool.
+// An audience is the set of devices to which a file is offered and served: all devices in a pool or, for a whispered file, the
+// devices of one member there. Both kinds have an id of 32 bytes in hex, and the other files of this folder call both a pool.
 
 import { sha256Bytes, toHex, utf8 } from '@rockpool/protocol';
 import type { Peer } from '../../net/mesh/peer.ts';
@@ -10,7 +10,7 @@ export function memberAudience(pool: string, user: string): string {
   return toHex(sha256Bytes(utf8(`${pool}/${user}`)));
 }
 
-/** Those that a connected device belongs to, the smaller one first. */
+/** The audiences that a connected device belongs to, the smaller one first. */
 export function audiencesOf(peer: Peer): readonly string[] {
   const audiences = known.get(peer) ?? [memberAudience(peer.pool, peer.user), peer.pool];
   known.set(peer, audiences);

@@ -63,7 +63,7 @@ export class BlockReuse {
     if (progress.isRunning || progress.frames.length === 0 || progress.tried.has(source)) return;
     progress.isRunning = true;
     progress.tried.add(source);
-    // The whole pool sees how fast a file arrives that was offered to all.
+    // For a file offered to the whole pool, only that pool's files are searched, because everybody sees how fast it arrives.
     const audiences = pools.has(peer.pool) ? [peer.pool] : audiencesOf(peer);
     void this.#search(peer, audiences, file.size)
       .then((find) => find && this.#copyAll(download, source, progress.frames, find))
@@ -88,7 +88,10 @@ export class BlockReuse {
     };
   }
 
-  /** [FILE-16] Only in files that these audiences could download from here: a sender sees which blocks are not requested. */
+  /**
+   * [FILE-16] Searches only files that these audiences could download from here, because a sender sees which blocks are not
+   * requested.
+   */
   #search(peer: Peer, audiences: readonly string[], size: number) {
     const isOwn = this.#host.isOwnPool(peer.pool);
     return this.#index.search(
@@ -97,7 +100,7 @@ export class BlockReuse {
     );
   }
 
-  /** Leaves in `frames` what this source did not help with. */
+  /** Removes each finished frame from `frames`. Frames that this source did not help with stay there for the next source. */
   async #copyAll(download: Download, source: BlockSource, frames: number[], find: FindBlock) {
     const { file } = download;
     for (let from = frames[0]; from !== undefined && !download.isOver; from = frames[0]) {
@@ -113,7 +116,7 @@ export class BlockReuse {
   }
 }
 
-/** Begins where the download does. */
+/** The search begins with the frame of the block at which the download starts. */
 function newProgress(blocks: number, start: number): Progress {
   const count = Math.ceil(blocks / LEAVES_PER_FRAME_MAX);
   const first = Math.floor(start / LEAVES_PER_FRAME_MAX);
@@ -124,7 +127,7 @@ function newProgress(blocks: number, start: number): Progress {
   return { frames, tried: new WeakSet(), isRunning: false };
 }
 
-/** Among those of one frame. */
+/** The missing blocks of the frame of leaves that begins at block `from`. */
 function missingBlocks({ file }: Download, from: number): readonly number[] {
   const length = Math.min(LEAVES_PER_FRAME_MAX, file.blocks - from);
   return Array.from({ length }, (_, at) => from + at).filter((block) => !file.held.has(block));
@@ -171,7 +174,10 @@ async function copyFrame(copying: Copying, from: number, proven: ProvenLeaves): 
   await Promise.all(Array.from({ length: REUSE_PARALLEL_BLOCKS }, work));
 }
 
-/** Where one block is here, others probably are too. So the blocks of later frames wait until those are examined. */
+/**
+ * If one block was found in another file, more probably will be. So blocks of later frames are not requested until those frames
+ * are examined.
+ */
 function heldOrIn({ file }: Download, frames: readonly number[]): Bitfield {
   const blocks = new Bitfield(file.blocks, file.held.bits);
   for (const from of frames) {

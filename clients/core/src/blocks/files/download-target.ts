@@ -3,7 +3,7 @@ import type { Bitfield } from './bitfield.ts';
 
 /** A file, a draft, or a sample of a file. */
 export interface DownloadTarget {
-  /** What requests name. */
+  /** The id by which requests name the target. */
   readonly root: Bytes;
   readonly size: number;
   readonly blocks: number;

@@ -60,7 +60,9 @@ export class Download {
   readonly file: DownloadTarget;
   readonly speed: Speed;
   failure: ErrorCode | 'STORE_FULL' | 'DEVICE_FAILED' | undefined;
-  /** While blocks are copied from other files: those that are held or may be copied. Only a read requests them. */
+  /**
+   * Set while blocks are copied from other files: the blocks that are held or may be copied. Only a waiting read requests them.
+   */
   notToRequest: Bitfield | undefined;
   readonly #host: DownloadHost;
   readonly #sources = new Map<Peer, BlockSource>();
@@ -178,7 +180,7 @@ export class Download {
     if (block !== undefined) {
       return this.#request(source, block, source.has.full && this.#host.hasOthers?.() === true);
     }
-    // Before the end, a second copy would only take the upload of a device that passes blocks on.
+    // A block is requested twice only at the end. Earlier, that would waste the upload of a device that passes blocks on.
     const { held, blocks } = this.file;
     if (held.count + this.#pending.size + this.#inFlight.size < blocks) return false;
     const again = pickEndgame(pick, source.has, asked);
@@ -289,7 +291,7 @@ export class Download {
     return storing;
   }
 
-  /** The source refused to send this block. [FILE-14] With `instead`, it would rather send that one. */
+  /** The source refused to send this block. [FILE-14] `instead` is another block that the source would rather send. */
   onRefused(request: BlockRequest, instead: number | undefined): void {
     const { source, block, isAnyWelcome } = request;
     this.release(request);
@@ -344,7 +346,7 @@ export class Download {
     this.notToRequest?.set(block);
     this.#cancelDuplicates(block);
     this.#host.onBlock?.(source.peer, origin === 'source' ? length : 0);
-    // Also if it was stopped during this write, or the complete file would never be saved.
+    // This runs even if the download was stopped during the write. Otherwise the complete file would never be saved.
     if (file.held.full) {
       this.#isStopped = true;
       this.#host.onComplete?.();

@@ -222,7 +222,9 @@ export class BlockExchange {
     }
   }
 
-  /** The other device may delete its own copy when it hears that this one has the file. */
+  /**
+   * Checks an original before calling `tell`, because the other device may delete its own copy on hearing that the file is here.
+   */
   #ifStillHere(file: SharedFile, tell: () => void): void {
     const tellIfSame = () => this.#registry.get(file.id)?.file === file && tell();
     if (file.use.isInPlace)
@@ -235,7 +237,7 @@ export class BlockExchange {
     else tellIfSame();
   }
 
-  /** A device asks for no refused block again until it is told of the file anew. */
+  /** Announces the file again after a pause, because a device does not ask for a refused block again until then. */
   #onUnreadable(fileState: FileState): void {
     const { file } = fileState;
     this.#host
@@ -293,7 +295,7 @@ export class BlockExchange {
     if (frame.blocks === 0) this.#removeSource(fileState, peer);
     else if (!file.complete && (file.wanted || !reads.isEmpty)) {
       this.#download(fileState).addBlocksOf(peer, all, frame.from, frame.bits);
-      // Somebody waits, so the queue does not apply.
+      // A read is waiting, so this download skips the queue.
       if (!reads.isEmpty) fileState.download?.pump();
     } else if (file.complete && all && !audienceAmong(file.servedPools, peer)) {
       this.#fetchSample(fileState, peer, pool);

@@ -1,4 +1,4 @@
-// This device's settings for files, and what follows from them: which files come without a question.
+// This device's settings for files, and what follows from them: which files are downloaded automatically.
 
 import { array, decodeCbor, encodeCbor, map, oneOf, text, tuple, uint } from '@rockpool/protocol';
 import type { Platform } from '../../base/ports.ts';
@@ -13,13 +13,13 @@ import {
   PHONE_CACHE_BYTES,
 } from '../limits.ts';
 
-/** They apply to this device only. Files in "My devices" come without a question and are never deleted by themselves. */
+/** The settings apply to this device only. Files in "My devices" are always downloaded, and never deleted automatically. */
 export interface FileSettings {
   /** Beyond this, the oldest files that can be deleted are deleted. */
   readonly cacheBytes: number;
   /** A larger file comes only on request. */
   readonly askAboveBytes: number;
-  /** The same on a network that costs money, if it is lower. */
+  /** Replaces `askAboveBytes` on a metered network, if it is lower. */
   readonly askAboveMeteredBytes: number;
   /** Replaces `askAboveBytes` in these pools. */
   readonly askAboveBytesByPool: Readonly<Record<Id, number>>;
@@ -72,7 +72,7 @@ export class StoredFileSettings {
     this.current = { ...limits, askAboveBytesByPool: Object.fromEntries(pools) };
   }
 
-  /** False if a size is no whole number from 0 on. */
+  /** False unless every size is a non-negative integer. */
   async change(changes: Partial<FileSettings>): Promise<boolean> {
     const settings = { ...this.current, ...changes };
     const { askAboveBytesByPool, ...limits } = settings;

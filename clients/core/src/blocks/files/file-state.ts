@@ -22,7 +22,7 @@ export interface FileState {
   readonly connectedHolders: Set<Peer>;
   /** The connected devices that have too little free space for it. */
   readonly withoutRoom: Set<Peer>;
-  /** It would have come without a request if there had been more free space. */
+  /** The file would have been downloaded automatically if there had been more free space. */
   wasTooLargeForDisk: boolean;
   readonly reads: WaitingReads;
   /** What has been downloaded or, if the file is complete, uploaded, and since when. */

@@ -37,13 +37,13 @@ const rowShape = map(
 export interface FileUse {
   /** The person wants it never to be deleted to make room. */
   isKept: boolean;
-  /** It was paused or deleted here, so the offers until then do not download it. */
+  /** The file was paused or deleted here, so earlier offers do not start a download. */
   isDeclined: boolean;
   /** The person has paused its download, so the part that is here is not deleted to make room. */
   isPaused: boolean;
   /** Its content is the original, which the platform reads in place. */
   isInPlace: boolean;
-  /** A version without a cache stored it, and promised to keep it. */
+  /** The file was stored by a version that had no cache and promised to keep files. */
   isOlderThanCache: boolean;
   /** A member's device has relayed at least one of its blocks. */
   isThroughMember: boolean;
@@ -65,14 +65,17 @@ export function poolOfOffer(key: string): string {
 }
 
 /**
- * Whether new content replaces the same content that is here. A copy is safer than an original, and a new original than an
- * old one, which may be deleted soon; but not if somebody still waits for the old one.
+ * Whether newly imported content replaces the same content that is here. A copy is safer than an original. A new original is
+ * safer than an old one, which may be deleted soon, unless an offer of the old one is still unsent.
  */
 export function isBetterContent(added: FileUse, known: FileUse): boolean {
   return known.isInPlace && !(added.isInPlace && [...known.offers.values()].includes('unsent'));
 }
 
-/** Whoever sends a file again that was deleted here waits for its delivery. A pause stays. */
+/**
+ * A newer offer lets a file that was deleted here be downloaded again, because its sender waits for it. A paused file stays
+ * paused.
+ */
 export function noteOffer(use: FileUse, offeredMs: number): void {
   if (offeredMs <= use.offeredMs) return;
   if (use.offeredMs > 0 && !use.isPaused) use.isDeclined = false;

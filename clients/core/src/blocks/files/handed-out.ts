@@ -1,5 +1,5 @@
-// [FILE-14] The blocks of a complete file that devices have lately asked for. The receivers do not know what the others have
-// requested, so only the source can see to it that its upload carries each block once.
+// [FILE-14] The blocks of a complete file that devices have lately asked for. A receiver does not know what the others have
+// requested, so only the source can make sure that it uploads each block just once.
 
 import type { Platform } from '../../base/ports.ts';
 import { HANDED_OUT_KEPT_MS } from '../limits.ts';
@@ -14,12 +14,14 @@ export class HandedOut {
     this.#platform = platform;
   }
 
-  /** Notes a request. If any block will do and this one was handed out, returns one that was not, and notes that too. */
+  /**
+   * Notes a request. If any block is welcome and `block` was handed out already, returns a block that was not, and notes it too.
+   */
   take(file: SharedFile, block: number, isAnyWelcome: boolean): number | undefined {
     if (!file.complete || file.blocks < 2) return undefined;
     const blocks = this.#blocksOf(file);
     if (blocks.set(block) || !isAnyWelcome || blocks.full) return undefined;
-    // The receiver goes on from there, so each should get a place of its own.
+    // The receiver continues from this block, so a random choice gives each receiver a different part of the file.
     const [a = 0, b = 0, c = 0] = this.#platform.random.bytes(3);
     let other = (a * 65_536 + b * 256 + c) % file.blocks;
     while (!blocks.set(other)) {

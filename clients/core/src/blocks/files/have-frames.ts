@@ -2,7 +2,7 @@ import type { Bytes, ChannelFrame } from '@rockpool/protocol';
 import type { SharedFile } from './shared-file.ts';
 
 const PAGE_BYTES = 32 * 1024;
-/** Changes that are closer than this go into one frame, which is shorter than two. */
+/** Changes that are closer together than this share a frame, because one frame is then shorter than two. */
 const GAP_BYTES = 128;
 
 /** The frames that tell another device which blocks of a file are stored here. */

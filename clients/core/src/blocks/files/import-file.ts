@@ -17,7 +17,7 @@ const HASH_BYTES = 32;
 export interface ImportTarget {
   readonly blob: string;
   readonly stores: FileStores;
-  /** This many first blocks have their full length, and can be read from the blob. `leaves` are those of the new ones. */
+  /** The first `blocks` blocks have their full length and can be read from the blob. `leaves` has the hashes of the new ones. */
   readonly onStored: ((blocks: number, leaves: Bytes) => void) | undefined;
 }
 
@@ -111,7 +111,7 @@ async function copyAndHash(
   return treeOf(state).fillTop(concatBytes(...roots));
 }
 
-/** A stream is read block by block, so that the blocks of a slow one leave soon. */
+/** A stream is read one block at a time, so that the blocks of a slow stream can be sent early. */
 async function* piecesOf(source: FileSource | StreamSource): AsyncGenerator<Bytes> {
   const { size } = source;
   for (let offset = 0; offset !== size; ) {

@@ -1,5 +1,5 @@
-// Finds blocks by their leaf hash in the complete files of this device. Files are added when a search needs them, and the
-// index is dropped when none has for a while. A result is only a hint: the block must be verified after it is read.
+// Finds blocks by their leaf hash in the complete files of this device. Files are added when a search needs them, and the index
+// is dropped after a while without a search. A result is only a hint: the block must be verified after it is read.
 
 import { type Bytes, LEAVES_PER_FRAME_MAX } from '@rockpool/protocol';
 import type { Clock } from '../../base/ports.ts';
@@ -56,7 +56,7 @@ export class LeafIndex {
     }
     if (files.length === 0 || this.#isStopped) return undefined;
     const table = this.#keptTable();
-    // An earlier version has about the same size.
+    // Files of a similar size are indexed first, because an earlier version of the file has about the same size.
     const distance = (file: SharedFile) => Math.abs(file.size - size);
     const added = files.filter((file) => !table.files.has(file));
     for (const file of added.sort((a, b) => distance(a) - distance(b))) {
@@ -84,7 +84,7 @@ export class LeafIndex {
   }
 
   #keptTable(): Table {
-    // A full index is dropped in any case, because its files may be deleted by now.
+    // The timer of a full index is not restarted, because the files in it may be deleted by now.
     if (this.#table !== undefined && this.#table.blocks >= REUSE_INDEX_BLOCKS_MAX)
       return this.#table;
     this.#cancelTimer?.();

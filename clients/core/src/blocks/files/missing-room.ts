@@ -5,7 +5,7 @@ import type { Peer } from '../../net/mesh/peer.ts';
 import { audienceAmong } from './audience.ts';
 import { type FileState, lacksRoom } from './file-state.ts';
 
-/** Tells those of these devices that have the whole file. */
+/** If the file does not fit here, tells the devices among `peers` that have the whole file. */
 export function tellIfNoRoom(fileState: FileState, peers: Iterable<Peer>): void {
   if (!lacksRoom(fileState)) return;
   for (const peer of peers) {

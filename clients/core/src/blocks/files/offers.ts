@@ -69,7 +69,7 @@ export class Offers {
     const fileState = registry.get(fileId(root, size)) ?? registry.add(this.#newFile(root, size));
     if (fileState === undefined) return undefined;
     registry.addToPool(fileState, pool);
-    // [FILE-5] An empty file is no secret, and nothing is from the person's own devices.
+    // [FILE-5] An empty file is no secret, and no file is a secret from the person's own devices.
     const { file } = fileState;
     const isServed = size === 0 || (file.complete && this.#host.isOwnPool(pool));
     if (isServed && !file.servedPools.has(pool)) {
@@ -87,7 +87,7 @@ export class Offers {
     return file;
   }
 
-  /** A file of the same size that is here is most likely the same one, which need not come again. */
+  /** Refuses a draft if a file of the same size is known here. It is most likely the same file, which need not come again. */
   async acceptsDraft(pool: string, { size, addedBytes, isStream }: DraftGrowth): Promise<boolean> {
     const { platform, registry, settings } = this.#host;
     if (platform.fetchesOnRequest || !settings.comesByItself(pool, size)) return false;
@@ -133,8 +133,8 @@ export class Offers {
   }
 
   /**
-   * Whatever is fetched beyond the size of the cache would only be deleted again. But large files that never arrive
-   * must not hold up a photo.
+   * Files beyond the size of the cache would only be deleted again. Small files always fit, so that large files that never arrive
+   * cannot hold up a photo.
    */
   #fitsCache(pool: string, bytes: number): boolean {
     const { registry, settings, isOwnPool } = this.#host;

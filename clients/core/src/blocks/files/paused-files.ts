@@ -1,5 +1,5 @@
-// While the person's limits pause all transfers, this device tells whoever asks for a block that it has none. So the other device
-// turns to other sources, and holds no silence against this one.
+// While the person's limits pause all transfers, this device answers each request for a block by saying that it has no blocks.
+// The other device then turns to other sources, and gives this device no strike for silence.
 
 import type { Bytes } from '@rockpool/protocol';
 import type { TransferLimitPort } from '../../base/ports.ts';

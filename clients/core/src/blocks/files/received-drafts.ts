@@ -38,13 +38,13 @@ export interface ReceivedDraftsHost extends Pick<DownloadHost, 'request' | 'canc
 
 interface Draft {
   readonly id: Bytes;
-  /** A stream has none. */
+  /** Undefined for a stream. */
   readonly size: number | undefined;
   readonly blob: string;
   readonly leaves: Bytes[];
   /** The number of blocks that the sender has read. */
   readyBlocks: number;
-  /** Nothing beyond is requested. */
+  /** No bytes beyond this number are requested. */
   acceptedBytes: number;
   /** A refused draft is remembered until its end, so that it does not begin again. */
   state: 'open' | 'checking' | 'refused';
@@ -87,7 +87,7 @@ export class ReceivedDrafts {
     this.pump(peer);
   }
 
-  /** [FILE-17] After the offer, the blocks that are here can be proven and copied. */
+  /** [FILE-17] Stops a draft if enough of its blocks are here in other files. After the offer, they can be proven and copied. */
   async #stopIfKnown(peer: Peer, draft: Draft, leaves: Bytes): Promise<void> {
     draft.isKnown ??= this.#host.watchDraft(peer, draft.size ?? DRAFT_BYTES_MIN);
     if (await draft.isKnown(leaves)) draft.download?.stop();
@@ -102,7 +102,7 @@ export class ReceivedDrafts {
       return;
     }
     draft.download.stop();
-    // The last block is fetched with its proof, so that there always is one that proves the others.
+    // The file's last block is left out and fetched with its proof, so that there is always a proof for the draft's blocks.
     let blocks = 0;
     while (draft.download.file.held.has(blocks) && blocks < blockCount(file.size) - 1) blocks++;
     const cancelTimer = this.#host.platform.clock.after(DRAFT_WAIT_MS, () => this.discard(peer));

@@ -90,7 +90,7 @@ export class BlockRequests {
     }
   }
 
-  /** A connection that delivers has fewer open requests, and so gets more. */
+  /** A faster connection has fewer open requests, and so gets more of the new ones. */
   #leastBusy(): FileConnection {
     const connections = this.#peer.extra?.preferred ?? [this.#peer];
     const load = (connection: FileConnection) =>

@@ -1,5 +1,5 @@
-// [FILE-5] A file that is here already is not fetched again when another pool offers it. A few blocks are, because they show
-// that the pool has the file and not only its root. From then on this device can say there that it has it.
+// [FILE-5] A file that is here already is not fetched again when another pool offers it. Only a few sample blocks are fetched, to
+// prove that the pool has the file and not only its root. After that, this device may tell that pool that it has the file.
 
 import { sha256Bytes, utf8 } from '@rockpool/protocol';
 import { SAMPLE_BLOCKS } from '../limits.ts';
@@ -7,7 +7,7 @@ import { Bitfield } from './bitfield.ts';
 import type { DownloadTarget } from './download-target.ts';
 import type { SharedFile } from './shared-file.ts';
 
-/** The blocks follow from the secret name of the blob, so a device that lacks one of them gains nothing by trying again. */
+/** The sample is derived from the secret name of the blob, so a device that lacks one of its blocks gains nothing by retrying. */
 export function sampleOf(file: SharedFile): DownloadTarget {
   const { root, size, blocks } = file;
   const secret = new DataView(sha256Bytes(utf8(file.blob)).slice().buffer);

@@ -16,7 +16,7 @@ interface Draft {
 }
 
 export interface SentDraft {
-  /** This many first blocks can be read from the blob. `leaves` are those of the new ones. */
+  /** The first `blocks` blocks can be read from the blob. `leaves` has the hashes of the new ones. */
   onStored(blocks: number, leaves: Bytes): void;
   /** Without a file, nothing will be offered. */
   end(file?: { readonly root: Bytes; readonly size: number }): void;

@@ -119,7 +119,7 @@ export class SharedFile {
     return (this.held.count - 1) * BLOCK_BYTES + blockLength(this.size, last);
   }
 
-  /** What it takes in this device's store. */
+  /** The space that the file takes in this device's store. */
   get bytesStored(): number {
     if (this.use.isInPlace) return 0;
     return Math.max(this.bytesHeld, (this.draft?.leaves.length ?? 0) * BLOCK_BYTES);
@@ -193,7 +193,7 @@ export class SharedFile {
     ]);
   }
 
-  /** The same file, of which nothing is here. Its row is saved after those of this one. */
+  /** Returns the same file without any blocks. Its row is saved only after the pending saves of this object. */
   withoutContent(blob: string): SharedFile {
     const empty = new SharedFile(this.root, this.size, blob, this.#stores);
     empty.#saving = this.#saving;

@@ -33,7 +33,7 @@ export class BlockSource {
     return this.#invalidBlocks < SOURCE_STRIKES_MAX && this.peer.score?.rests('source') !== true;
   }
 
-  /** A request that is cancelled while it waits behind other blocks would only add one more to those. */
+  /** A busy connection gets more time, because cancelling and repeating a request would only add another block to its queue. */
   isSilent(nowMs: number): boolean {
     const isBusy = nowMs - (this.peer.bulkMovedMs ?? Number.NEGATIVE_INFINITY) < SOURCE_SILENCE_MS;
     const limitMs = isBusy ? BUSY_SOURCE_SILENCE_MS : SOURCE_SILENCE_MS;
@@ -49,8 +49,8 @@ export class BlockSource {
   }
 
   /**
-   * A block took this long from its request. The window grows until blocks wait for REQUEST_QUEUE_MS. So a slow source holds
-   * few blocks back, and one that serves many devices is asked for a block only shortly before it can send it.
+   * `tookMs` is the time from a request to its block. The window grows until blocks wait for REQUEST_QUEUE_MS. So a slow source
+   * delays few blocks, and a source that serves many devices is asked for a block only shortly before it can send it.
    */
   onBlock(tookMs: number): void {
     const step = tookMs <= (this.peer.roundTripMs ?? 0) + REQUEST_QUEUE_MS ? 1 : -1;

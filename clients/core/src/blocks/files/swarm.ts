@@ -172,7 +172,7 @@ export class Swarm {
     for (const pool of fileState.pools) this.exchange.seek(pool, [fileState]);
   }
 
-  /** Settles when the file is not being offered any more; undefined if it is not. */
+  /** Settles when the running offer of the file has ended; undefined if none is running. */
   runningOffer(id: string): Promise<unknown> | undefined {
     return this.#runningOffers.get(id);
   }

@@ -1,6 +1,7 @@
-// Chooses the files whose content begins with a block of the archive. The blocks from such a file on do not depend on what
-// lies before it, so a receiver finds them in an earlier version of the folder. Each costs half a block on average.
-// A device that reads a folder in place computes its archive anew after each start: another choice loses those offers.
+// Chooses the files whose content starts at a block boundary of the archive. The blocks from such a file on do not depend on what
+// lies before it, so a receiver finds them in an earlier version of the folder. Each aligned file costs half a block of padding
+// on average. Changing the choice would break existing offers, because a device that reads a folder in place computes its archive
+// again after each start.
 
 import type { Bytes } from '@rockpool/protocol';
 import { FOLDER_ALIGNED_BYTES } from '../limits.ts';

@@ -26,8 +26,8 @@ export type ArchivedMember = FolderMember & Pick<Place, 'offset'>;
 
 interface PackOptions {
   /**
-   * Tells tar which paths are not UTF-8. It is a choice because it changes the bytes, and a folder that is read in place
-   * must keep those with which it was offered.
+   * Tells tar which paths are not UTF-8. It is optional because it changes the archive's bytes, and a folder that is read in
+   * place must keep the bytes with which it was offered.
    */
   readonly marksBinaryPaths?: boolean | undefined;
 }
@@ -90,7 +90,7 @@ export async function openFolder(
   if (length === undefined || length > end) return failed('FOLDER_DAMAGED');
   const entries = decodeManifest(await archive.read(end - length, length));
   const layout = entries && layOut(entries);
-  // [FILE-11] So no two entries share bytes, and a small archive cannot fill a disk.
+  // [FILE-11] The length must match, so that no two entries share bytes and a small archive cannot fill a disk.
   if (layout?.length !== end - length) return failed('FOLDER_DAMAGED');
   return succeeded(
     layout.placed.map(({ headerOffset: _, isAligned: __, ...entry }): ArchivedMember => {

@@ -13,11 +13,11 @@ export interface FolderEntry {
 }
 
 export interface ManifestEntry extends FolderEntry {
-  /** Its content begins with a block of the archive. */
+  /** Its content starts at a block boundary of the archive. */
   readonly isAligned?: boolean;
 }
 
-/** Added to the kind. */
+/** Added to the kind byte of an aligned entry. */
 const ALIGNED = 128;
 const KINDS = ['file', 'executable', 'folder'] as const;
 /** Kind (1 byte), length of the path (2), size (6), time (6). */

@@ -79,7 +79,10 @@ function withComment(fields: Bytes, length: number): Bytes {
   return filled;
 }
 
-/** What a plain header cannot say. Programs on Windows read a plain name in their own code page. */
+/**
+ * The pax fields for what a plain header cannot hold. That includes non-ASCII names, which Windows programs would read in their
+ * own code page.
+ */
 function paxFields({ path, size }: FolderEntry): Bytes {
   const isPlain = path.length <= NAME_BYTES_MAX && path.every((byte) => byte < 0x80);
   return concatBytes(

@@ -9,11 +9,11 @@ export interface AccountHistory {
   /** For each device that goes on with new keys: its next id. */
   readonly renewed: ReadonlyMap<Id, Id>;
   readonly passkeyAddedMs: ReadonlyMap<Id, number>;
-  /** The passkey with which a device signed in, or that was made before it came with the paper key. */
+  /** For each device: the passkey with which it signed in or, if it came by the paper key, the passkey made just before. */
   readonly passkeyOfDevice: ReadonlyMap<Id, Id>;
   /** Devices and passkeys that the paper key added. */
   readonly byPaperKey: ReadonlySet<Id>;
-  /** Seq of the link with which a device came, perhaps with former keys. */
+  /** For each device: the seq of the link that first added it. A renewal of its keys keeps that seq. */
   readonly arrivedSeq: ReadonlyMap<Id, number>;
   /** Somebody came with the paper key and made no passkey, and no passkey has signed since. */
   readonly passkeysMayBeLost: boolean;

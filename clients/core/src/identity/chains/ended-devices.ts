@@ -34,7 +34,7 @@ export function deviceEndings(chain: UserChain): DeviceEndings {
   return endings;
 }
 
-/** The id and all that its device had before, the newest first. */
+/** The id and all former ids of its device, the newest first. */
 export function withFormerIds({ formerOf }: Pick<DeviceEndings, 'formerOf'>, id: Id): Id[] {
   const ids = [];
   for (let each: Id | undefined = id; each !== undefined; each = formerOf.get(each)) ids.push(each);

@@ -1,4 +1,5 @@
-// Finds out what somebody who found the paper key has in the account: what it let in, and whatever that let in afterwards.
+// Finds the devices and passkeys that a thief of the paper key could control: those that the paper key added, and those that they
+// added in turn.
 
 import { deviceId, peekUserStatement, type Signature, toHex } from '@rockpool/protocol';
 import type { Id } from '../../view/entries.ts';

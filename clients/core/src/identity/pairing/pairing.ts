@@ -52,7 +52,10 @@ export class Pairing {
     return this.#running;
   }
 
-  /** Lends the socket's one pairing to something else, until the returned function is called. Undefined if it is in use. */
+  /**
+   * A socket has one pairing at a time. This reserves it for `onFrame` until the returned function is called. Undefined if it is
+   * in use.
+   */
   divert(onFrame: (frame: PairingFrame) => void): (() => void) | undefined {
     if (this.#attempt || this.#diverted) return undefined;
     this.#diverted = onFrame;

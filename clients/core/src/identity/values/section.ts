@@ -1,5 +1,5 @@
-// One section of the values that a person's devices share. The result of merging does not depend on the order: of each
-// key the highest version counts, and of too many keys those with the highest versions.
+// One section of the values that a person's devices share. The result of merging does not depend on the order. For each key, the
+// highest version wins. If there are too many keys, those with the lowest versions are dropped.
 
 import {
   type Bytes,
@@ -18,7 +18,7 @@ export class Section {
   #bytes = 0;
   #digest: Bytes | undefined;
 
-  /** Returns the keys that have changed: that of the value, and those that made room for it. */
+  /** Returns the keys that have changed: the value's own key, and the keys that were removed to make room for it. */
   merge(value: SharedValue): readonly string[] {
     const [key] = value;
     const held = this.values.get(key);

@@ -75,15 +75,15 @@ export class SharedValues {
   }
 
   /**
-   * Replaces a value on all devices; undefined removes it. The version is higher than the one before, whatever clock
-   * made that. Rejects if the store is full; the other devices get the value all the same.
+   * Replaces a value on all devices; undefined removes it. The new version is higher than the former one, even if that came from
+   * a clock that is ahead. Rejects if the store is full, but the other devices still get the value.
    */
   set(section: string, key: string, value: Value): Promise<void> {
     const version = Math.max(Math.floor(this.#host.nowMs()), this.version(section, key) + 1);
     return this.raise(section, key, version, value);
   }
 
-  /** Like `set`, for a version with a meaning of its own. Does nothing if a higher one is known. */
+  /** Like `set`, but the caller chooses the version. Does nothing if a higher version is known. */
   raise(section: string, key: string, version: number, value?: Value): Promise<void> {
     const bytes = value === undefined ? NOTHING : encodeCbor(value);
     return this.#merge(section, [[key, version, bytes]], undefined);

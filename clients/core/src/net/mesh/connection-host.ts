@@ -15,7 +15,7 @@ export interface ConnectionHost<Connection> {
   readonly score: Score;
   /** Whether both devices are programs, which may be able to move the connection to TLS. */
   readonly isBetweenPrograms: boolean;
-  /** When the newest connections with this device moved. */
+  /** The times at which the most recent connections with this device moved to TLS. */
   readonly movedMs: number[];
   /** Timeout for an offer without an answer. */
   readonly answerTimeoutMs: number;

@@ -163,7 +163,7 @@ export class DeviceConnection implements Peer {
     return { ...this.#measureMoved(), ...(roundTripMs === undefined ? {} : { roundTripMs }) };
   }
 
-  /** TCP hides its losses. */
+  /** Undefined once the connection has moved to TLS, because TCP hides its losses. */
   async lossRatio(): Promise<number | undefined> {
     const ratio = this.#measureMoved ? undefined : await this.#probe.lossRatio();
     return this.#measureMoved ? undefined : ratio;
@@ -235,7 +235,7 @@ export class DeviceConnection implements Peer {
 
   #controlEvents(): ChannelEvents {
     return {
-      // The side that began learns the level from the other's hello, and answers it.
+      // The initiator sends its hello second, because it learns the level from the other side's hello.
       onOpen: () => {
         if (!this.parties.initiator) this.#helloSent = this.#sendHello(this.level);
       },
@@ -349,7 +349,7 @@ export class DeviceConnection implements Peer {
   #ping(): void {
     if (this.closed) return;
     if (this.#pingsLost >= PINGS_LOST_MAX) {
-      // Only ICE can tell a broken path from a device that does not answer.
+      // No strike on TLS: only ICE can tell a broken path from a device that does not answer.
       if (this.#measureMoved === undefined) this.score.strike('neighbour');
       this.close();
       return;

@@ -68,7 +68,7 @@ export class DirectAttempts {
   #attempt = 0;
   /** Attempts in a row without an answer, including the current one. */
   #unanswered = 0;
-  /** The signals of an attempt take one way, and in order, because a candidate is useless before its description. */
+  /** All signals of an attempt take the same route, in order, because a candidate is useless before its description. */
   #route: { readonly way: Route; readonly sinceMs: number } | undefined;
   #sending: Promise<void> = Promise.resolve();
   #cancelRetry: (() => void) | undefined;
@@ -96,7 +96,7 @@ export class DirectAttempts {
   networkChanged(): void {
     const before = this.active;
     this.#route = undefined;
-    // What has cut the sockets on the old path says nothing about the new one.
+    // Moves to TLS are counted anew, because sockets that were cut on the old path say nothing about the new path.
     this.#movedMs.length = 0;
     before?.networkChanged();
     this.#attempt = 0;
@@ -118,7 +118,7 @@ export class DirectAttempts {
     this.active?.close();
   }
 
-  /** `back` is the way on which the signal came. */
+  /** `back` is the route back to the sender of the signal. */
   async onSignal(body: Bytes, back: Route): Promise<void> {
     const { pool, self, remote } = this.#host;
     const plain = await self.open(body, signalInfo(pool[1], remote.device, self.device));
@@ -144,7 +144,10 @@ export class DirectAttempts {
     this.#retryLater();
   }
 
-  /** Chooses the way of an attempt. That of a `restart` is taken unless a member has let the last attempt fail. */
+  /**
+   * Chooses the route of an attempt. It uses `back`, the route of a `restart`, unless the last attempt went through a member and
+   * got no answer.
+   */
   #begin(back: Route | undefined): void {
     const { routes, remote } = this.#host;
     const last = this.#route?.way ?? 'server';

@@ -1,5 +1,5 @@
-// [MESH-8] In a large pool, no neighbour may have a file that a person has asked for. The device then sends a question through
-// the pool, first a short way and then to all, and those that have the file connect to it. All ids are hex.
+// [MESH-8] In a large pool, it can happen that no neighbour has a file that a person has asked for. The device then sends a
+// question through the pool, first a few hops and then to all. Devices that have the file connect to it. All ids are hex.
 
 import { type Bytes, type ChannelFrame, fromHex, SIGNAL_HOPS_MAX, toHex } from '@rockpool/protocol';
 import { LOCATE_RELAYS_MAX, LOCATED_FILES_MAX } from '@rockpool/protocol/limits';
@@ -31,7 +31,7 @@ export interface DistantSourcesHost {
   onChanged(): void;
 }
 
-/** How far the first questions go. If many devices have the file, only the near ones should come. */
+/** The hops of the first questions. If many devices have the file, only the near ones should connect. */
 const FIRST_HOPS = [2, 3];
 
 export class DistantSources {
@@ -79,7 +79,7 @@ export class DistantSources {
       this.#send({ ...frame, roots, hops: frame.hops - 1 }, from);
   }
 
-  /** False if there are too many. */
+  /** False if too many devices are asking already. */
   #addAsker({ from, relays }: Locate): boolean {
     const device = toHex(from);
     if (!this.#askers.has(device) && this.#askers.size >= ASKERS_MAX) return false;
@@ -100,7 +100,7 @@ export class DistantSources {
       return { root, state: this.#asked.get(toHex(root)) ?? { questions: 0, pause: 0 } };
     });
     this.#asked = new Map(stalled.map(({ root, state }) => [toHex(root), state]));
-    // All files go with the question for one, so that their number does not multiply the questions.
+    // When one file is due, the question names the other stalled files too, so that more files do not cause more questions.
     const isDue = stalled.filter(({ state }) => state.pause-- === 0).length > 0;
     const asked = stalled
       .toSorted((a, b) => a.state.questions - b.state.questions)
@@ -116,7 +116,7 @@ export class DistantSources {
     );
   }
 
-  /** Most devices connect directly, so relays are named from the second question on, and others each time. */
+  /** Most devices connect directly, so the first question names no relays. Each later question names different ones. */
   #ask(roots: readonly Bytes[], round: number): void {
     const { platform, self, peers, mayRelay } = this.#host;
     const all = peers().filter(mayRelay);

@@ -24,11 +24,13 @@ export interface MeshHost {
   self(): MeshSelf | undefined;
   /** Looks up a verified, unexpired device of a member by its id in hex. None in a pool that this device has left. */
   device(pool: Ref, device: string): MeshDevice | undefined;
-  /** Devices (hex) to connect to although they are no neighbours, because only they have a whispered file, or for something live. */
+  /**
+   * Devices (hex) to connect to although they are not neighbours: only they have a whispered file, or a live feature needs them.
+   */
   awaitedDevices(pool: Ref): readonly string[];
   /** The roots of files that the person has asked for in a pool, and that no connected device sends. */
   stalledFiles(pool: Ref): readonly Bytes[];
-  /** Whether all devices of a pool may get the whole file from this one. */
+  /** Whether this device has the whole file and serves it to all devices of the pool. */
   servesFile(pool: Ref, root: Bytes): boolean;
   /** Resolves when all chain links that nodes have sent so far are read. */
   pendingChainReads(): Promise<void>;

@@ -150,7 +150,7 @@ export class Mesh {
     return [...this.#pools.values()].flatMap(({ targets }) => [...targets.values()]);
   }
 
-  /** Reads the chains again for a device that is in none so far. If a chain grows, the connections are updated. */
+  /** Reads the chains again for a device that no chain lists so far. If a chain grows, the connections are updated. */
   async #readChainsOf(pool: Ref, user: Ref, id: string): Promise<void> {
     await this.#host.pendingChainReads();
     if (this.#host.device(pool, id) === undefined) await this.#host.refreshChains(pool, user);

@@ -22,7 +22,10 @@ export interface NeighbourChoiceHost {
 }
 
 export class NeighbourChoice {
-  /** Those that the servers report, or that neighbours are connected with. A circuit replaces a missing path to them. */
+  /**
+   * Chosen among the devices that the servers report or that neighbours are connected with. Without a direct path, these get a
+   * circuit.
+   */
   neighbours: ReadonlySet<string> = new Set();
   /** Devices that stand in for unreachable neighbours. They count only if they are reached directly. */
   spares: ReadonlySet<string> = new Set();
@@ -68,7 +71,7 @@ export class NeighbourChoice {
     );
   }
 
-  /** A device without any connection has no neighbours to be cut off with, and already tries all others. */
+  /** Empty for a device without a direct connection: it is not part of a cut-off group, and already tries all others. */
   #nextReachable(): readonly string[] {
     const { self, online, targets } = this.#host;
     if (![...targets.values()].some(({ direct }) => direct.active)) return [];
@@ -115,7 +118,7 @@ export class NeighbourChoice {
     return [...new Set(ranks.flat())];
   }
 
-  /** A neighbour that sends no blocks stays, but must not be the only way to the others. */
+  /** A neighbour that had to rest as a source stays connected, but does not count: it must not be the only way to the others. */
   #counts(id: string): boolean {
     return this.#isUsable(id) && !this.#host.hasRested(id, 'source');
   }

@@ -1,5 +1,5 @@
-// [MESH-9] A few devices that reach each other have enough neighbours, and may still be cut off from all others. So a device
-// that cannot reach the next id of the ring connects to the first one after it that it can. All ids are hex.
+// [MESH-9] A few devices that reach each other can have enough neighbours and still be cut off from all others. So a device that
+// cannot reach the next id of the ring connects to the first reachable device after that id. All ids are hex.
 
 import { countBefore } from '../../base/sorted-index.ts';
 import { SPARES_TRIED_QUICKLY } from '../limits.ts';
@@ -21,7 +21,7 @@ export class NextReachable {
   ): readonly string[] {
     const own = countBefore(ring, (id) => id < self);
     const idAt = (step: number) => ring[(own + step) % ring.length] ?? '';
-    // The devices before it failed in a network that has changed since.
+    // The reached device is lost, so the network may have changed. The devices that failed before it get another try.
     if (this.#reached !== undefined && contactOf(this.#reached, idAt(1)) !== 'connected')
       this.reset();
     const pace = this.#failures < SPARES_TRIED_QUICKLY ? ATTEMPTS_MAX : 1;

@@ -21,8 +21,8 @@ export class OnlineDevices {
   /** Always contains this device. */
   readonly #ring = new Ring();
   /**
-   * The ring without devices that run an older version. Those pass on only what they know, so the others need a mesh of their
-   * own.
+   * The ring without devices that run an older version. Older devices pass on only what they understand, so the current devices
+   * need a mesh of their own.
    */
   readonly #currentRing = new Ring();
   readonly #older = new Set<string>();
@@ -90,7 +90,10 @@ export class OnlineDevices {
     if (!this.#older.has(device)) this.#currentRing.add(device);
   }
 
-  /** Each older neighbour leads to one more connection, so only some of them count. False if nothing changes. */
+  /**
+   * Notes that a device runs an older version. Each leads to one more connection, so their number is limited. False if nothing
+   * changes.
+   */
   markOlder(device: string): boolean {
     if (this.#older.has(device) || this.#older.size >= OLDER_DEVICES_MAX) return false;
     this.#older.add(device);

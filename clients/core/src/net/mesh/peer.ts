@@ -14,7 +14,7 @@ export interface FileConnection {
 
 /** Connections beside the first one, which make large transfers faster. */
 export interface Extra {
-  /** Opens those that would help. May be called for each block. */
+  /** Opens the extra connections that would help. May be called for each block. */
   open(): void;
   /** Where blocks should be requested now; undefined for the first connection. */
   readonly preferred: readonly FileConnection[] | undefined;
@@ -25,7 +25,7 @@ export interface Peer extends FileConnection {
   readonly pool: string;
   readonly device: string;
   readonly user: string;
-  /** The newest level that both devices know. Nothing newer may be sent. That of a circuit may rise once it is open. */
+  /** The newest level that both devices know. Nothing newer may be sent. The level of a circuit may rise once it is open. */
   readonly level: number;
   readonly controlBufferedBytes: number;
   /** Undefined at level 1. */
@@ -39,7 +39,7 @@ export interface Peer extends FileConnection {
   readonly roundTripMs: number | undefined;
   /** When blocks of any transfer or circuit were last on their way from the device. A new block waits behind those. */
   bulkMovedMs?: number;
-  /** When it has last completed a block that this device had requested. */
+  /** When the device last finished sending a block that this device had requested. */
   blockArrivedMs?: number;
   close(): void;
 }

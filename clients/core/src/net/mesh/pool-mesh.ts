@@ -122,7 +122,7 @@ export class PoolMesh {
     for (const target of [...this.targets.values()]) this.#remove(target);
   }
 
-  /** The servers do not report a device that has lost its socket, although its connections last. */
+  /** Connections count too, because the servers stop reporting a device that has lost its socket even while it is connected. */
   isReachable(device: string): boolean {
     const isConnected = this.targets.get(device)?.peer !== undefined;
     return isConnected || this.online.has(device) || this.#neighbourMap.heard().has(device);
@@ -209,7 +209,7 @@ export class PoolMesh {
     });
   }
 
-  /** Each neighbour gets the list, so a device with more of them combines more changes. */
+  /** Every neighbour gets the list, so the delay grows with the number of connections, and more changes are sent together. */
   tellNeighboursSoon(): void {
     if (this.#isStopped || this.#cancelTelling || this.#peers().length === 0) return;
     this.#cancelTelling = this.#parts.mesh.platform.clock.after(
@@ -221,7 +221,10 @@ export class PoolMesh {
     );
   }
 
-  /** [MESH-1] Other connections are left out: one that fetches a whispered file would show who got the whisper. */
+  /**
+   * [MESH-1] Lists only direct connections to neighbours. Listing a connection that fetches a whispered file would show who got
+   * the whisper.
+   */
   #tellNeighbours(): void {
     const peers = this.#peers();
     const isListed = (peer: Peer) =>
@@ -298,7 +301,9 @@ export class PoolMesh {
     target.close();
   }
 
-  /** A signal or an offer that began nothing must not take the place of a connection. */
+  /**
+   * Removes an unwanted target for which a signal or an offer started no attempt, so that it does not count against the limit.
+   */
   #removeIfIdle(target: Target): void {
     const { id, peer, direct, circuit } = target;
     if (this.#wanted.has(id) || this.targets.get(id) !== target) return;

@@ -15,7 +15,10 @@ import {
 /** A `source` sends blocks, a `neighbour` passes records on, a `forwarder` broadcasts, and a relay circuits and signals. */
 export type Role = 'source' | 'neighbour' | 'forwarder' | `relay to ${string}`;
 
-/** A relay has a score for each device (hex) behind it. That device can cause strikes too, and must not harm other pairs. */
+/**
+ * A relay has a separate score for each device (hex) behind it, because that device can cause strikes too. They must not affect
+ * the relay's other pairs.
+ */
 export const relayTo = (device: string): Role => `relay to ${device}`;
 
 export interface Score {

@@ -37,13 +37,13 @@ export class SignalRoutes {
     this.#host = host;
   }
 
-  /** `unanswered` counts the attempts that got no answer in a row. They take turns among the possible ways. */
+  /** `unanswered` counts the consecutive attempts that got no answer. Such attempts rotate through the possible routes. */
   choose(to: Bytes, unanswered: number): Route {
     const { neighbourMap, self } = this.#host;
     const id = toHex(to);
     const peer = this.#host.peerOf(id);
     const isOnline = this.#host.isServerOnline();
-    // The direct connection itself needs signals only when its path is broken, and the others may then be broken too.
+    // A direct connection needs signals only when its path is broken, and the connections to members may then be broken too.
     if (isOnline && peer !== undefined && peer.through === undefined) return 'server';
     if (isOnline && unanswered % 2 === 1) return 'server';
     if (peer?.through !== undefined) return { first: peer, ahead: [to] };
@@ -52,7 +52,7 @@ export class SignalRoutes {
     const carriers = this.#host.carriersTo(id);
     const turn = isOnline ? Math.floor(unanswered / 2) : unanswered;
     const carrier = carriers[turn % carriers.length];
-    // Only the servers know a way for certain to a device that no neighbour has named.
+    // If no neighbour is connected with the device, only the servers are sure to reach it.
     const first = carrier ?? (isOnline ? undefined : neighbourMap.towards(id, [toHex(self), id]));
     return first === undefined ? 'server' : { first, ahead: [to] };
   }

@@ -61,7 +61,7 @@ export class RelayQuota {
     this.#saveCount();
   }
 
-  /** Whoever gets `false` is told when that changes. */
+  /** After this has returned false, `onChanged` is called once relaying is allowed again. */
   get mayRelay(): boolean {
     this.check();
     return this.#mayRelay;
@@ -79,7 +79,7 @@ export class RelayQuota {
     return this.#usedBytes >= bytesPerDay ? { ...counts, pause: 'usedUp' } : counts;
   }
 
-  /** False if the number is no whole number from 0 on. */
+  /** False unless the number is a non-negative integer. */
   async set(bytesPerDay: number): Promise<boolean> {
     if (!Number.isSafeInteger(bytesPerDay) || bytesPerDay < 0) return false;
     await this.#save(bytesPerDay);

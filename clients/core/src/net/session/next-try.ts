@@ -5,7 +5,7 @@ import { fraction } from '../../base/backoff.ts';
 import type { Random } from '../../base/ports.ts';
 import type { NodeStatuses } from './node-status.ts';
 
-/** Another try would be refused too, before something else happens. */
+/** After these errors, another try would be refused too until something else has changed. */
 const FINAL: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   'CHAIN_CONFLICT',
   'CHAIN_STALE',
@@ -20,15 +20,15 @@ export function isPassing(code: ErrorCode): boolean {
   return ERRORS[code].retry !== 'never' && !FINAL.has(code);
 }
 
-/** `others`: the running nodes but the one that refused. */
+/** `others`: the running nodes except the one that refused. */
 export function nextTry(code: ErrorCode, others: NodeStatuses): NextTry {
   if (!isPassing(code)) return 'none';
-  // A node may be cut off from the one that leads, while another one reaches both.
+  // A node may be cut off from the leader, while another node reaches both.
   const isCutOff = code === 'CLUSTER_UNAVAILABLE' && others.length > 0;
   return isCutOff || ERRORS[code].retry === 'elsewhere' ? 'elsewhere' : 'here';
 }
 
-/** One of these running nodes; every third time, whichever the front door picks. */
+/** The path to a random one of these running nodes. On every third attempt, the front door picks the node instead. */
 export function nextPath(others: NodeStatuses, attempt: number, random: Random): string {
   const pick = others[Math.floor(fraction(random) * others.length)];
   return pick === undefined || attempt % 3 === 0 ? '/ws' : `/n/${pick.name}/ws`;

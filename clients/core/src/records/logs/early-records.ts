@@ -54,7 +54,7 @@ export class EarlyRecords {
   }
 
   /**
-   * The page to ask a device for that stores `length` records of this log: the newest, or the one before a seq.
+   * The page to request from a device that stores `length` records of this log: the newest page, or the page before a seq.
    * Undefined if no page is missing.
    */
   missingPage(logKey: string, length: number): { readonly before?: number } | undefined {
@@ -78,7 +78,7 @@ export class EarlyRecords {
     return this.#byId.get(id);
   }
 
-  /** Verifies a page of a log and shows what is new in it. Refused if that is nothing. */
+  /** Verifies a page of a log and shows its new records. A page without new records is refused. */
   add(wires: readonly WireRecord[]): Promise<'added' | 'refused' | 'needsChains'> {
     const result = this.#queue.then(() => this.#add(wires));
     // The caller gets the failure.
@@ -95,7 +95,7 @@ export class EarlyRecords {
     const page = readPage(wires, this.#host.recordContext().pool);
     const newest = page?.at(-1);
     if (page === undefined || newest === undefined) return 'refused';
-    // Through `previous` this covers all headers. The other signatures are neither stored nor passed on.
+    // The newest signature covers all headers through `previous`. The other signatures are neither stored nor passed on.
     const isValid = await isSigned(this.#host, newest.signed);
     const context = this.#host.recordContext();
     for (const { signed, record } of page) {
@@ -123,7 +123,7 @@ export class EarlyRecords {
     if (first === undefined) return false;
     const { seq, previous } = first.header;
     if (seq === stored && !equalBytes(previous, log?.head ?? NO_RECORD)) return false;
-    // If there is a gap after the others, they are shown again once they are stored.
+    // If a gap separates this page from the older early records, those are dropped. They are shown again once they are stored.
     if (!isBefore && !continues(newest, first)) this.#drop(logKey);
     const kept = this.#byLog.get(logKey) ?? [];
     this.#byLog.set(logKey, isBefore ? [...added, ...kept] : [...kept, ...added]);

@@ -5,7 +5,7 @@ import { SECOND_KINDS } from '@rockpool/protocol/conversation';
 import type { HeldRecord } from './device-log.ts';
 import { secondBodyOf } from './second-body.ts';
 
-/** A retraction is none: it stays, because a device with a longer limit may still have its message. */
+/** A retraction does not expire, because a device that keeps messages longer may still have the retracted message. */
 export function isExpiringNote({ header }: Pick<HeldRecord, 'header'>): boolean {
   return SECOND_KINDS.get(header.kind)?.isNote === true;
 }

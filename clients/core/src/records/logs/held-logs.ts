@@ -102,7 +102,7 @@ export class HeldLogs {
     return { from: start, items: summariesOf(records), recordsRead: records.length };
   }
 
-  /** The rows for the pages that these records complete. */
+  /** The summary rows for the pages that these records complete. */
   async #summaryRows(records: readonly HeldRecord[]): Promise<readonly Row[]> {
     const rows: Row[] = [];
     for (const { logKey, header } of records) {
@@ -232,7 +232,7 @@ export class HeldLogs {
     ];
   }
 
-  /** Replaces what may change of a record: its body, or when it is shown. */
+  /** Replaces the parts of a record that may change: its body, or the time at which it is shown. */
   async replace(
     before: HeldRecord,
     change: { readonly wire?: WireRecord; readonly arrivedMs?: number },
@@ -250,7 +250,7 @@ export class HeldLogs {
     this.#host.onStored(record);
   }
 
-  /** One batch. */
+  /** Writes the rows in one batch. */
   async write(rows: readonly Row[]): Promise<void> {
     await Promise.all(new Set(rows.map(([key, value]) => this.#host.writer.put(key, value))));
   }

@@ -24,7 +24,10 @@ export interface KeptBodiesHost extends MissingBodiesHost {
   deleteBodies(positions: readonly Position[], id?: Bytes): void;
 }
 
-/** Kinds that others need in order to understand the logs, and reports, which an owner whom they name must not delete. */
+/**
+ * Kinds whose bodies cannot be retracted. Others need them to understand the logs, and an owner must not be able to delete a
+ * report against themselves.
+ */
 const LASTING_KINDS = ['retract', 'moved', 'closed', 'ruling', 'report'];
 
 export class KeptBodies {
@@ -63,7 +66,7 @@ export class KeptBodies {
     const position = positionOf(record);
     if (record.wire.body !== undefined) {
       this.missing.delete(record.id);
-      // Expired and withheld ones are deleted a page at a time, by whoever decides that.
+      // Expired and withheld bodies are not deleted here, but a page at a time by `deleteBefore`.
       if (isDeleted && this.isRetracted(record)) this.#host.deleteBodies([position]);
     } else if (this.isMissing(record) && !this.#refused.has(toHex(record.id))) {
       this.missing.add(record, isNew);
@@ -83,7 +86,10 @@ export class KeptBodies {
     }
   }
 
-  /** Takes an owner's right from a retraction, or with `isWhole` all of its effect. Returns the id of its message if that is new. */
+  /**
+   * Reduces a retraction to one by a plain member, or with `isWhole` cancels it. Returns its message's id if that changes
+   * anything.
+   */
   async undoRetraction(record: HeldRecord, isWhole: boolean): Promise<Bytes | undefined> {
     const body = record.header.kind === 'retract' ? secondBodyOf(record) : undefined;
     const user = this.#host.userOf(record.header.device);
@@ -91,7 +97,7 @@ export class KeptBodies {
     return (await this.#retractions.undo(body.of, user, isWhole)) ? body.of : undefined;
   }
 
-  /** Retractions of the former ids apply to the copies. */
+  /** Notes a `moved` record. Retractions of the former ids also apply to the copies. */
   addMoved(device: Bytes, body: SecondBodies['moved']): void {
     const author = this.#host.userOf(device);
     for (const [id, copy] of this.#host.moved.add(device, body)) {
@@ -104,7 +110,7 @@ export class KeptBodies {
     this.#host.deleteBodies(this.#host.moved.claimedCopies(id), id);
   }
 
-  /** Like `isDeleted`. If so, its body does not count as missing any more. */
+  /** Like `isDeleted`, and also stops counting the body of a deleted record as missing. */
   dropIfDeleted(record: HeldRecord): boolean {
     const isDeleted = this.isDeleted(record);
     if (isDeleted) this.missing.delete(record.id);
@@ -124,7 +130,7 @@ export class KeptBodies {
   }
 
   isRetracted(record: HeldRecord): boolean {
-    // A former owner must not bring back earlier rules.
+    // Settings cannot be retracted, so that a former owner cannot bring back earlier rules.
     const isRule = record.header.kind === 'setting';
     if (this.#retractions.isEmpty || isLasting(record) || isRule) return false;
     const author = this.#host.userOf(record.header.device);

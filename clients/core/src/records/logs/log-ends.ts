@@ -1,5 +1,5 @@
-// Where logs end. A device that gets new keys closes the logs of the old ones. A removal ends them in the pool's chain, as far
-// as the remover held them; a ruling then decides about what other devices held beyond that.
+// Where logs end. A device that gets new keys closes the logs of its old keys. A removal ends logs in the pool's chain, at the
+// lengths that the remover held. A ruling then decides about the records that other devices held beyond those lengths.
 
 import { type Bytes, NO_RECORD, toHex } from '@rockpool/protocol';
 import { deviceOf, type HeldRecord, logKeyOf } from './device-log.ts';
@@ -11,16 +11,16 @@ export interface End {
   readonly id: Bytes;
 }
 
-/** The end of a log that no end names, although its author's logs have ended. */
+/** The end of a log whose author's logs have ended, but which neither the chain nor a `closed` record names. */
 export const NOTHING: End = { count: 0, id: NO_RECORD };
 
-/** Unlike NOTHING it lasts, so that the author begins a new log. */
+/** An empty end that is permanent, unlike NOTHING, so the author begins a new log. */
 const EMPTIED: End = { ...NOTHING };
 
 export interface LogEndsHost {
   /** Where the pool's chain ends a log; NOTHING for a log of a removed device or member that it does not name. */
   chainEndOf(logKey: string): End | undefined;
-  /** Whether the author of a ruling has the say on this log. */
+  /** Whether the author of a ruling may decide about this log. */
   mayRule(ruling: Pick<HeldRecord, 'header' | 'logKey'>, logKey: string): boolean;
   /** The id (hex) that a device had before it renewed its keys. */
   formerOf(device: string): string | undefined;
@@ -45,7 +45,7 @@ export class LogEnds {
   readonly #closed = new Map<string, Closing>();
   /** `DEVICE/ID` of the records that a device has moved after it renewed its keys. */
   readonly #movedLater = new Set<string>();
-  /** By the log that they are about, then by the log that has them. Of each, only the one that keeps most matters. */
+  /** By the log that a ruling is about, then by the log that contains it. Of each verdict, only the furthest ruling matters. */
   readonly #rulings = new Map<string, Map<string, Ruling>>();
 
   constructor(host: LogEndsHost) {
@@ -84,7 +84,7 @@ export class LogEnds {
     return this.closingOf(former) !== before;
   }
 
-  /** [REC-10] How a device (hex) has closed its logs, unless it has turned out that it was set back. */
+  /** [REC-10] How a device (hex) has closed its logs. Undefined if it has not, or if its store turned out to be rolled back. */
   closingOf(device: string): Closing | undefined {
     const closing = this.#closed.get(device);
     if (closing === undefined || this.#host.isRenewedTwice(device)) return undefined;
@@ -124,7 +124,7 @@ export class LogEnds {
     return this.#rulingsOn(logKey).some(({ keeps }) => !keeps);
   }
 
-  /** Where a device hides what it holds. It goes on showing what lies beyond an end, unless that is disowned. */
+  /** The end beyond which this device hides records. Only a disowned log has one; other logs are shown beyond their end too. */
   shownEndOf(logKey: string): End | undefined {
     return this.isDisowned(logKey) ? this.removalEndOf(logKey) : undefined;
   }

@@ -1,5 +1,5 @@
-// Reads the stored records of both kinds of logs in one pool. Each passes the retractions first, in case its body could
-// not be deleted before.
+// Reads the stored records of both kinds of logs in one pool. Each record is checked against the retractions first, in case its
+// body could not be deleted before.
 
 import { type Bytes, equalBytes } from '@rockpool/protocol';
 import { RECORDS_PER_READ } from '../limits.ts';
@@ -11,7 +11,7 @@ import { type Mark, markOf } from './record-index.ts';
 import { secondBodyOf } from './second-body.ts';
 
 export interface LogReaderHost {
-  /** The second logs before the first, because they say how to read those. */
+  /** The second logs come first, because they say how to read the first logs. */
   readonly logs: readonly PoolLog[];
   readonly bodies: KeptBodies;
   /** Shows records that were read, maybe not for the first time. */
@@ -38,13 +38,13 @@ export class LogReader {
     return (await this.#logOf(logKey)?.read(logKey, from, to, this.show)) ?? [];
   }
 
-  /** Like `readAndShow`, but passes over those of the whiteboard. The first of the result is where it has stopped. */
+  /** Like `readAndShow`, but skips whiteboard records. The first record of the result shows how far back it has read. */
   async showOlder(logKey: string, from: number, to: number): Promise<readonly HeldRecord[]> {
     if (!this.#withBoard.has(logKey)) return this.readAndShow(logKey, from, to);
     return (await this.#logOf(logKey)?.readWithout('board', logKey, from, to, this.show)) ?? [];
   }
 
-  /** Like PoolLog's. A text in it may have been retracted a moment ago. */
+  /** Like `PoolLog.summarize`. The result may contain a text that was retracted a moment ago. */
   async summarize(logKey: string, from: number, to: number): Promise<Summaries> {
     const read = await this.#logOf(logKey)?.summarize(logKey, from, to);
     return read ?? { from, items: [], recordsRead: 0 };
@@ -61,7 +61,7 @@ export class LogReader {
     for (const log of this.#host.logs) await log.readAt(positions, this.show);
   }
 
-  /** The record with this id and its edits, in any order, or others if the index is out of date. */
+  /** The record with this id and its edits, in any order. An outdated index may yield other records. */
   async findAll(id: Bytes): Promise<readonly HeldRecord[]> {
     const found = await Promise.all(this.#host.logs.map((log) => log.find(id)));
     return found.flat().map((record) => this.#withoutDeletedBody(record));
@@ -128,7 +128,7 @@ export class LogReader {
     }
   }
 
-  /** Passes on those that are not retracted, and the others once their bodies are deleted. */
+  /** Passes records to `onRead`. A retracted, expired or withheld record is passed on only once its body is deleted. */
   readonly show = (records: readonly HeldRecord[], isShown = (_: HeldRecord) => true): void => {
     const { bodies, onRead } = this.#host;
     for (const { header, logKey } of records)

@@ -20,7 +20,7 @@ import { RECORDS_PER_SUMMARY } from '../limits.ts';
 import { type HeldRecord, type Position, shownTime } from './device-log.ts';
 import { KINDS_VERSION, secondBodyOf } from './second-body.ts';
 
-/** Of a record that may have an entry, or says something about another. */
+/** The summary of a record that may have an entry, or that says something about another record. */
 export interface Summary {
   readonly logKey: string;
   readonly seq: number;
@@ -32,7 +32,7 @@ export interface Summary {
 }
 
 export interface Summaries {
-  /** The seq at which they begin. */
+  /** The seq at which the summaries begin. */
   readonly from: number;
   /** Oldest first. */
   readonly items: readonly Summary[];
@@ -46,11 +46,11 @@ const ROW_BYTES_MAX = 512 * 1024;
 const ROWS_PER_READ = 100;
 const anyText: Shape<string> = (value) =>
   typeof value === 'string' ? undefined : 'must be a text';
-/** A change of `foldText` needs other versions. */
+/** These numbers must be raised when `foldText` changes. */
 const VERSIONS = { first: 2, second: 2 + KINDS_VERSION } as const;
 const LINE = /(\d+) (\d+) ([0-9a-f]*) (.*)\n/g;
 
-/** The first seq of the page that has this one. */
+/** The first seq of the page that contains `seq`. */
 export function pageStart(seq: number): number {
   return seq - (seq % RECORDS_PER_SUMMARY);
 }
@@ -111,7 +111,10 @@ export class LogSummaries {
     return [this.#keyOf(position), undefined];
   }
 
-  /** The whole pages that end at seq `to`, as far back as seq `from`, a missing row or one read allows. Undefined for none. */
+  /**
+   * Reads whole pages backwards from seq `to`. Stops at seq `from`, at a missing row, or after one read. Undefined if it finds
+   * none.
+   */
   async read(logKey: string, from: number, to: number): Promise<Summaries | undefined> {
     if (to !== pageStart(to) || to - from < RECORDS_PER_SUMMARY) return undefined;
     const prefix = this.#keyOf([logKey, to - 1]).slice(0, -Math.log10(ROWS_PER_READ));

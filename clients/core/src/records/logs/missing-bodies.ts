@@ -1,5 +1,6 @@
 // The records that are stored without a body which other devices may have. A log's length does not show them, so a device tells
-// which of them it still awaits (CLI-21). Those are saved, because they must not count as delivered after a restart either.
+// its peers which bodies it still awaits (CLI-21). The awaited ones are saved, so that they do not count as delivered after a
+// restart.
 
 import {
   type Bytes,
@@ -17,7 +18,7 @@ import { MISSING_BODIES_MAX } from '../limits.ts';
 import { type HeldRecord, type Position, positionOf } from './device-log.ts';
 import type { PoolLogHost } from './pool-log-host.ts';
 
-/** Their authors are shown who has them. */
+/** The kinds whose authors can see who has received them. */
 const AWAITED_KINDS = ['text', 'file', 'edit', 'whisper'];
 const rowShape = tuple(text(128), uint());
 const ROW_BYTES_MAX = 256;
@@ -71,7 +72,7 @@ export class MissingBodies {
     return [...this.#awaited.values()].filter(([logKey]) => isCounted(logKey)).length;
   }
 
-  /** A record that is only read again is not awaited again: its author may have been asked in vain. */
+  /** Only a new record becomes awaited. For one that is read again, its author may already have been asked in vain. */
   add(record: HeldRecord, isNew: boolean): void {
     if (this.#all.size >= MISSING_BODIES_MAX) return;
     const [id, position] = [toHex(record.id), positionOf(record)];
@@ -92,7 +93,10 @@ export class MissingBodies {
     }
   }
 
-  /** A device was asked for these bodies in vain. Those that it wrote itself would hold up its later messages for ever. */
+  /**
+   * A device did not send these bodies. Stops awaiting those that it wrote itself, or they would hold up its later messages for
+   * ever.
+   */
   giveUp(ids: readonly Bytes[], isItsLog: (logKey: string) => boolean): void {
     for (const id of ids.map(toHex)) {
       const [logKey] = this.#awaited.get(id) ?? [];

@@ -38,7 +38,7 @@ export class OwnLog {
   }
 
   async write(content: RecordContent): Promise<HeldRecord> {
-    // Who joins a pool again begins a new log, because the end of the former one stays.
+    // A device that joins a pool again begins a new log, because its former log stays ended.
     const end = this.#host.recordContext().endOf(this.#held.ownKey);
     if (end !== undefined && end !== NOTHING) {
       const incarnation = this.#createIncarnation();
@@ -95,9 +95,9 @@ export class OwnLog {
   }
 
   /**
-   * Devices of the first release refuse records written with a clock that was far ahead, and all later records of that log.
-   * So once the clock is correct, a new log is started, and records that no other device has are written
-   * again there. The others are shown at this time.
+   * Devices of the first release refuse records written with a clock that was far ahead, and all later records of that log. So
+   * once the clock is correct, a new log is started, and records that no other device has are written again there. The records
+   * that other devices already have stay, and are shown with the current time.
    */
   async replaceLogFromFuture(): Promise<boolean> {
     const nowMs = this.#host.platform.clock.nowMs();
@@ -142,7 +142,7 @@ export class OwnLog {
     if (first !== undefined) this.#host.onMoved(moved, first);
     const dropped = removed.filter((record) => !isCopied(record));
     if (dropped.length > 0) this.#host.onDropped(dropped);
-    // A later deletion of the copies would not reach the former rows in the store's files.
+    // The former rows are erased from the store's files now, because a later deletion of the copies would not reach them.
     await this.#held.erase(removal);
   }
 

@@ -21,7 +21,7 @@ export interface PoolLogHost {
   readonly writer: RowWriter;
   readonly pool: Bytes;
   readonly self: Bytes;
-  /** Which of their two logs in this pool devices write here. */
+  /** Whether this PoolLog holds the first or the second logs of the devices. */
   readonly which: 'first' | 'second';
   /** Both logs of this device use the same clock. */
   readonly clock: HybridClock;
@@ -32,7 +32,7 @@ export interface PoolLogHost {
   recordContext(): RecordContext;
   /** Signing key of a member's device, expired or not, because earlier records stay valid. */
   signingPoint(device: Bytes): Bytes | undefined;
-  /** A new record was verified and stored. Called in log order. Those from an export are old to the person. */
+  /** A new record was verified and stored. Called in log order. Records from an export are not new to the person. */
   onStored(record: HeldRecord, from?: 'peer' | 'export'): void;
   /** A record is replaced, because its body or its time has changed. `onStored` follows. */
   onRemoved(record: HeldRecord): void;
@@ -53,7 +53,10 @@ export interface PoolLogHost {
   keepsBody(record: HeldRecord): boolean;
   /** These records of this device were written again: consecutively, from `first` on. */
   onMoved(records: readonly HeldRecord[], first: HeldRecord): void;
-  /** This device has taken records out of its log that it cannot write again, because their bodies are deleted, or they close it. */
+  /**
+   * This device has removed records from its log without writing them again: their bodies are deleted, or they are `closed`
+   * records.
+   */
   onDropped(records: readonly HeldRecord[]): void;
   /** The log is shorter than previously reported to peers. */
   onShortened(log: DeviceLog): void;

@@ -67,8 +67,8 @@ export class PoolLog {
   }
 
   /**
-   * Like `read`, but passes over records with a mark, and so may reach further back for as many others. The first of the
-   * result is where it has stopped, and may have the mark.
+   * Like `read`, but skips records with the mark, and may reach further back to return as many unmarked ones. The first record of
+   * the result shows how far back it has read, and may have the mark.
    */
   readWithout(mark: Mark, logKey: string, from: number, to: number, use: Use) {
     return this.#reading(async () => {
@@ -98,12 +98,12 @@ export class PoolLog {
     return this.#reading(() => this.#at(positions), use);
   }
 
-  /** The record with this id and its edits, or others if the index is out of date. */
+  /** The record with this id and its edits. An outdated index may yield other records. */
   find(id: Bytes): Promise<readonly HeldRecord[]> {
     return this.#reading(async () => this.#at(await this.#held.index.find(id)));
   }
 
-  /** The notes on these messages, or others if the index is out of date. */
+  /** The positions of the notes on these messages. An outdated index may yield other positions. */
   notesOn(ids: readonly Bytes[]): Promise<readonly Position[]> {
     const { index } = this.#held;
     return this.#enqueue(async () =>
@@ -140,7 +140,7 @@ export class PoolLog {
     }, use);
   }
 
-  /** Many at once take turns with other work, so that the first are sent while the last are written. */
+  /** Appends are queued in groups, with other work in between, so that the first records are sent while the last are written. */
   append(content: RecordContent): Promise<HeldRecord> {
     const write = async () => {
       await this.#own.replaceLogFromFuture();

@@ -66,7 +66,7 @@ export interface PoolLogsHost
   hasStart(): boolean;
   /** A record that no action waits for could not be stored. */
   onWriteFailed(cause: unknown): void;
-  /** Like PoolLogHost's. `wasEarly` tells whether the record was shown before. */
+  /** Like `PoolLogHost.onStored`. `wasEarly` tells whether the record was shown before. */
   onStored(record: HeldRecord, wasEarly: boolean): void;
   /** Records were read from the store, maybe not for the first time, or come from an export. */
   onRead(records: readonly HeldRecord[]): void;
@@ -75,11 +75,11 @@ export interface PoolLogsHost
   recordContext(): Omit<RecordContext, 'endOf'>;
   /** Reads new links of the pool's chain. Returns whether one of them may change where logs end. */
   readChainEnds(): boolean;
-  /** Logs end elsewhere now. With `isShownChanged`, records that are held here have changed their standing. */
+  /** The ends of logs have changed. `isShownChanged`: records held here have become unconfirmed, confirmed or disowned. */
   onEndsChanged(isShownChanged: boolean): void;
   /** Records could not be read or hidden after an end had changed. */
   onEndsFailed(cause: unknown): void;
-  /** This device wrote a record on its own. */
+  /** PoolLogs has written a `closed`, `name` or `moved` record by itself, which peers must be sent. */
   onWritten(logKey: string): void;
 }
 
@@ -276,7 +276,7 @@ export class PoolLogs {
     return this.#moved.formerId(record);
   }
 
-  /** The ids (hex) whose logs a device mends: its own, and the one before it. */
+  /** The ids (hex) whose logs a device may repair: its present id, and the id before its last renewal. */
   idsOf(device: string): readonly string[] {
     const former = this.#host.formerOf(device);
     return former === undefined ? [device] : [device, former];
@@ -352,8 +352,8 @@ export class PoolLogs {
   }
 
   /**
-   * The records of a log from this position on count for more or less than before. Readers keep only the newest of a person's
-   * pictures, pins or reactions, so those that these records had replaced are read again too.
+   * The records of a log from this position on have become unconfirmed, confirmed or disowned. Readers keep only the newest of a
+   * person's pictures, pins or reactions, so the records that these had replaced are read again too.
    */
   async #showAgain([logKey, from]: Position): Promise<void> {
     const { reader } = this;
@@ -372,7 +372,7 @@ export class PoolLogs {
     reader.show(await reader.readState());
   }
 
-  /** The body of the message is missing then, and other devices are asked for it. */
+  /** Takes a retraction back. The body of its message then counts as missing, and other devices are asked for it. */
   async #undoRetraction(record: HeldRecord, isDisowned: boolean): Promise<void> {
     const id = await this.#bodies.undoRetraction(record, isDisowned);
     if (id === undefined) return;
@@ -435,7 +435,7 @@ export class PoolLogs {
     return Promise.all(ids.map((of) => this.writeSecond('retract', { v: 1, of })));
   }
 
-  /** Replies and retractions of the former ids still apply. */
+  /** Writes the `moved` records by which replies to the former ids, and retractions of them, apply to the copies. */
   async #writeMoved(
     records: readonly HeldRecord[],
     [log, first]: SecondBodies['moved']['to'],

@@ -60,7 +60,7 @@ export function claimOf(pool: Bytes, { signer, records }: Proof): Claim | undefi
   };
 }
 
-/** The second record has the place of the first, or follows another record in that place. */
+/** Whether the second record has the same seq as the first, or has the next seq but names a different predecessor. */
 function contradicts(first: SignedRecord<AnyHeader>, second: SignedRecord<AnyHeader>): boolean {
   const [a, b] = [first.header, second.header];
   if (logKeyOf(a.device, a.incarnation) !== logKeyOf(b.device, b.incarnation)) return false;

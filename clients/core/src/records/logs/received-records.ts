@@ -155,7 +155,7 @@ export async function isSigned(
   return platform.crypto.verifyP256(point, recordSignInput(headerBytes), signature);
 }
 
-/** A time that is far ahead of this device's clock is not shown, if this clock is right. */
+/** The time to show instead of a record's time that is far ahead. Undefined for other records, or unless this clock is right. */
 export function arrivalOf(
   { platform, isClockRight }: Pick<PoolLogHost, 'platform' | 'isClockRight'>,
   header: AnyHeader,

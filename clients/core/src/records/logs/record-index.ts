@@ -1,6 +1,6 @@
-// Rows that find records of one pool's first or second logs without reading the logs: by id, by the message that they are
-// about, and by what they are needed for. They are written in the batch of their record. Whoever follows one must check the
-// record, which may have changed.
+// Index rows that find records of one pool's first or second logs without reading the logs: by id, by the message that they are
+// about, and by what they are needed for. They are written in the batch of their record. Callers must check the record that a row
+// points to, because it may have changed.
 
 import {
   array,
@@ -56,7 +56,7 @@ export function markOf({ header, wire }: HeldRecord): Mark | undefined {
 }
 
 export class RecordIndex {
-  /** By log: the number of records at its start that are in the index. The first release writes records without one. */
+  /** By log: the number of records at its start that are in the index. The first release writes records without indexing them. */
   readonly lengths = new Map<string, number>();
   readonly #store: StorePort;
   readonly #keys: LogKeys;

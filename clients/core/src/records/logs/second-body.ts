@@ -14,14 +14,14 @@ export function secondBodyOf({
 }
 
 /**
- * Changes with the kinds of second logs and their flags. Rows that were derived from records under other declarations lack what
- * their writer did not know, so they carry this number, and are made again if it differs.
+ * A number that changes with the kinds of second logs and their flags. Rows derived from records carry it, and are rebuilt if it
+ * differs, because their writer may not have known all kinds.
  */
 export const KINDS_VERSION = versionOf(
   [...SECOND_KINDS].map(([kind, { isNote, isState }]) => `${kind} ${isNote} ${isState}`).sort(),
 );
 
-/** Far above the numbers that earlier versions have counted up to. */
+/** The result is far above the version numbers that earlier releases used. */
 function versionOf(declarations: readonly string[]): number {
   const digest = sha256Bytes(utf8(declarations.join()));
   return digest.subarray(0, 3).reduce((number, byte) => number * 256 + byte, 1);

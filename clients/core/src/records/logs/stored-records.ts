@@ -128,8 +128,9 @@ export class StoredRecords {
 }
 
 /**
- * By prefix: the only key that is wanted of it, or undefined for all. A request costs a browser as much as many rows, so
- * rows whose keys differ in the last digit are read together, and those that differ in two if a third of them is wanted.
+ * Groups keys into store requests. Maps each prefix to its only wanted key, or to undefined if the whole prefix is to be listed.
+ * A request costs a browser as much as many rows. So rows whose keys differ only in the last digit are read together, and so are
+ * rows that differ in the last two digits if more than a third of them are wanted.
  */
 function requestsFor(keys: readonly string[]): ReadonlyMap<string, string | undefined> {
   const requests = new Map<string, string | undefined>();

@@ -11,19 +11,19 @@ export interface UnconfirmedRecordsHost {
   logs(): Iterable<DeviceLog>;
   /** Reads from the store, without any effect. */
   read(logKey: string, from: number, to: number): Promise<readonly HeldRecord[]>;
-  /** Whether a device that was shut out has written the record after that. */
+  /** Whether the record was written after its device was shut out. */
   isTooLate(record: HeldRecord): boolean;
   /** Takes back what a record has deleted of others' messages, or with `isDisowned` of any. */
   undo(record: HeldRecord, isDisowned: boolean): Promise<void>;
 }
 
-/** What a program writes by itself. No person is asked about a log that has nothing else beyond its end. */
+/** The kinds that a program writes by itself. No person is asked to rule on a log that has only these beyond its end. */
 const BOOKKEEPING = ['seen', 'acknowledge', 'push', 'device', 'grant', 'closed', 'report'];
 
 interface Tail {
   readonly from: number;
   readonly isDisowned: boolean;
-  /** The log is another one than the end names, so its author has signed two. Nothing of it is confirmed. */
+  /** The log held here differs from the one that the end names, so its author has signed two. All of it is unconfirmed. */
   readonly isForked: boolean;
   readonly hasContent: boolean;
 }
@@ -32,7 +32,7 @@ export class UnconfirmedRecords {
   readonly #host: UnconfirmedRecordsHost;
   /** By log. */
   readonly #tails = new Map<string, Tail>();
-  /** By log: the end for which it was last looked at. */
+  /** By log: the end against which the log was last checked. */
   readonly #checked = new Map<string, string>();
 
   constructor(host: UnconfirmedRecordsHost) {
@@ -53,7 +53,10 @@ export class UnconfirmedRecords {
     });
   }
 
-  /** Compares all logs with their ends. Returns from where records have changed their standing. Calls must not overlap. */
+  /**
+   * Compares all logs with their ends. Returns, for each changed log, the position from which its records may have become
+   * unconfirmed, confirmed or disowned. Calls must not overlap.
+   */
   async update(): Promise<readonly Position[]> {
     const { ends } = this.#host;
     const changed: Position[] = [];
@@ -74,8 +77,8 @@ export class UnconfirmedRecords {
   }
 
   /**
-   * The chain may end the logs of a lost device much later, or never. Until then, others refuse what it wrote after its
-   * removal. Undefined if the log has no such record.
+   * The end before the first record that a device wrote after its removal; undefined if there is none. The chain may end the logs
+   * of a lost device much later, or never, and until then other devices refuse such records.
    */
   async #endInTime({ key, length, newest }: DeviceLog): Promise<End | undefined> {
     const { isTooLate, read } = this.#host;
@@ -97,12 +100,13 @@ export class UnconfirmedRecords {
     const { key, length } = log;
     if (length < end.count) return undefined;
     const [last] = end.count === 0 ? [] : await this.#host.read(key, end.count - 1, end.count);
-    // A device that closes another log than this was set back, and the beginning is still its own.
+    // Only a removal can show a fork. If a `closed` record names another history, its device was rolled back, and the beginning
+    // of the log is still its own.
     const isRemoved = this.#host.ends.removalEndOf(key) !== undefined;
     const isForked = isRemoved && last !== undefined && !equalBytes(last.id, end.id);
     const from = isForked ? 0 : end.count;
     if (from === length) return undefined;
-    // Before the records are read again, so that their authors count as owners no more.
+    // Set before the records are read again, so that their authors no longer count as owners.
     this.#tails.set(key, { from, isDisowned, isForked, hasContent: true });
     let hasContent = false;
     for (let at = from; at < length; at += RECORDS_PER_READ) {

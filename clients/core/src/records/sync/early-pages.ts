@@ -42,7 +42,7 @@ export class EarlyPages {
     }
   }
 
-  /** Asks for a page if one is missing. True if all devices that have it must answer others first. */
+  /** Asks for a page if one is missing. True if every device that has the page must answer other requests first. */
   #mustWait(key: string): boolean {
     let isBusy = false;
     for (const sync of this.#host.peers()) {

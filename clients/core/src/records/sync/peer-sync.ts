@@ -32,7 +32,7 @@ const RECORD_OVERHEAD_BYTES = 128;
 export interface SentLogs extends Pick<LogReader, 'read' | 'find'> {
   /** 0 if the device cannot read the log. */
   lengthOf(key: string): number;
-  /** Whether or not the device can read it. */
+  /** The length of the log here, whether or not the device can read it. */
   storedLength(key: string): number;
   /** By log: the seq of the first record whose body this device awaits. */
   awaited(): ReadonlyMap<string, number>;
@@ -212,7 +212,7 @@ export class PeerSync {
     return true;
   }
 
-  /** The device may answer differently from now on. */
+  /** Allows asking for the same bodies again, because the device may answer differently now. */
   forgetAskedBodies(): void {
     this.#askedBodies.clear();
   }

@@ -62,7 +62,7 @@ const RETRY_REFUSED_MS = 5_000;
 export class PoolSync {
   readonly #host: PoolSyncHost;
   readonly #peers = new Map<Peer, PeerSync>();
-  /** This concerns devices of level 2. Those of level 1 hold records back for reasons that this device cannot know. */
+  /** Only devices of level 2 are watched. Devices of level 1 hold records back for reasons that this device cannot know. */
   readonly #silences = new Map<Peer, SilenceWatch>();
   readonly #pages: EarlyPages;
   readonly #wanted: WantedLogs;
@@ -233,7 +233,7 @@ export class PoolSync {
     return sync.longerLogs().filter((key) => this.#neededFrom(key) < sync.heldLength(key));
   }
 
-  /** Logs end elsewhere now. Tells how much of them counts here, and asks again for what was refused before. */
+  /** Called when the ends of logs have changed. Tells peers the lengths that count here, and asks again for refused records. */
   onEndsChanged(): void {
     if (this.#stopped) return;
     const { log: logs } = this.#host;
@@ -308,7 +308,10 @@ export class PoolSync {
     else this.#forwardSoon([sync], keys);
   }
 
-  /** A device that was set back may have written as many new records as it lost, or have closed its logs too early. Lengths do not show that. */
+  /**
+   * Sends a device the newest stored record of each of its own logs, so that it can notice a rollback. Lengths alone do not show
+   * one if the device has written as many new records as it lost, or has closed its logs too early.
+   */
   #showAuthorItsLogs(sync: PeerSync): void {
     const { peer } = sync;
     const { log: logs } = this.#host;

@@ -1,5 +1,5 @@
-// [CLI-19] Notices a device that announces records and then sends none. It is asked again, and gets a strike once it has been
-// silent for longer than a connection survives without an answer to its pings. So a slow path is no cause for one.
+// [CLI-19] Notices a device that announces records and then sends none. The device is asked again. It gets a strike only after a
+// silence longer than a connection survives without answered pings, so a slow path causes no strike.
 
 import type { VectorEntry } from '@rockpool/protocol';
 import type { Clock } from '../../base/ports.ts';

@@ -50,7 +50,9 @@ export class WantedLogs {
     for (const [sync, wanted] of asked) sync.want(wanted);
   }
 
-  /** The author sends new records unasked, and a device that has answered may still be sending. */
+  /**
+   * Prefers the device that was asked before, which may still be sending, and then the author, which sends new records unasked.
+   */
   #sourceOf(key: string, length: number, before: PeerSync | undefined): PeerSync | undefined {
     const untried = [...this.#host.peers()].filter(
       ({ peer, wantedAt }) => knows(peer, 'recordRequests') && wantedAt.get(key) !== length,

@@ -38,7 +38,7 @@ function withSubtle<T>(crypto: CryptoPort, run: (subtle: CircuitSubtle) => Promi
 
 export interface EphemeralKey {
   readonly point: Bytes;
-  /** The shared secret. Rejects what is no point of the curve. */
+  /** Returns the shared secret. Rejects if `point` is not on the curve. */
   agree(point: Bytes): Promise<Bytes>;
 }
 
@@ -76,13 +76,13 @@ export class LaneCipher {
     return concatBytes(Uint8Array.of(flags), await this.#run('encrypt', flags, plain));
   }
 
-  /** Rejects a piece that the other end has not sealed for this place. */
+  /** Rejects a piece that the other end has not sealed for this position in the lane. */
   open(piece: Bytes): Promise<Bytes> {
     return this.#run('decrypt', piece[0] ?? 0, piece.subarray(1));
   }
 
   #run(use: 'encrypt' | 'decrypt', flags: number, given: Bytes): Promise<Bytes> {
-    // The caller reuses its buffer, and WebCrypto reads it only once the key is there.
+    // The data is copied, because the caller reuses its buffer and WebCrypto reads it only after the key is imported.
     const data = given.slice();
     if (this.#key === undefined || (flags & PIECE_FLAGS.nextKey) !== 0) {
       const [raw, next] = keyAndNextSecret(this.#nextSecret);

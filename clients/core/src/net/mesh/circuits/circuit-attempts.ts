@@ -98,7 +98,7 @@ export class CircuitAttempts {
     this.#closeAllBut(undefined);
   }
 
-  /** Offers that came from a relay do not count before they open, because it may have made them up. */
+  /** An incoming offer does not count until its circuit opens, because the relay may have forged the offer. */
   #hasCircuit(): boolean {
     return [...this.#all].some(([circuit, { isOwn }]) => isOwn || circuit.wasOpened);
   }
@@ -148,7 +148,7 @@ export class CircuitAttempts {
     return this.#host.onOpen(circuit, head);
   }
 
-  /** If both devices have offered a circuit at the same time, both keep that of the higher id. */
+  /** If both devices have offered a circuit at the same time, both keep the one that the device with the higher id offered. */
   #isPreferred(circuit: Circuit | undefined): boolean {
     const held = circuit && this.#all.get(circuit);
     return held?.isOwn === this.#host.isInitiator && this.#ageMs(held) < 2 * CIRCUIT_ANSWER_MS;

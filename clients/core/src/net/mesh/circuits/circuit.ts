@@ -71,7 +71,7 @@ export class Circuit implements Peer {
   /** The bytes that have moved on the control lane since the last ping. */
   #movedBytes = 0;
   #hasBulkMoved = false;
-  /** Pings in a row before which a bulk frame has come. */
+  /** The number of consecutive ping intervals in which a bulk frame has arrived. */
   #busyPings = 0;
 
   constructor(id: Bytes, host: CircuitHost) {
@@ -125,7 +125,9 @@ export class Circuit implements Peer {
     });
   }
 
-  /** The circuit opens with the first piece, because only that proves that the offer is no replayed one. */
+  /**
+   * Answers an offer. The circuit opens only with the first piece, because only a piece proves that the offer was not replayed.
+   */
   answer(offer: CircuitOffer): void {
     this.#step(async () => {
       const answered = await answerOffer(this.#host, offer);
@@ -232,7 +234,7 @@ export class Circuit implements Peer {
     else if (decoded.code !== 'PROTOCOL_UNKNOWN_FRAME') this.close();
   }
 
-  /** On a slow connection, pings wait behind a long history. Then its progress counts as their answer. */
+  /** On a slow connection, pings wait behind a long history of records. Progress of that backlog then counts as an answer. */
   #onBacklogMoved(bytes: number): void {
     this.#movedBytes += bytes;
     if (this.#movedBytes >= PROGRESS_BYTES) this.#silentPings.control = 0;
@@ -252,7 +254,7 @@ export class Circuit implements Peer {
       this.roundTripMs = tookMs;
       this.#host.onPathChanged();
     } else {
-      // The other end asks for a block when an earlier one has arrived.
+      // A request counts as an answer, because the other end asks for a block when an earlier block has arrived.
       if (frame.type === 'request') this.#silentPings.control = 0;
       this.#handlers?.onFrame(frame);
     }
@@ -263,8 +265,8 @@ export class Circuit implements Peer {
     if (this.#isClosed) return;
     const silent = this.#silentPings;
     this.#movedBytes = 0;
-    // An agent has one queue for all channels, so on a slow connection pings wait behind blocks. Those then come steadily, whereas
-    // a relay that delays the requests causes pauses.
+    // An agent has one queue for all channels, so on a slow connection pings wait behind blocks. A steady flow of blocks
+    // therefore counts as an answer. A relay that delays the requests would cause pauses in that flow.
     this.#busyPings = this.#hasBulkMoved ? this.#busyPings + 1 : 0;
     this.#hasBulkMoved = false;
     if (this.#busyPings >= STEADY_PINGS) silent.control = 0;

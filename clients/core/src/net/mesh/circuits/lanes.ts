@@ -11,7 +11,7 @@ import type { Clock } from '../../../base/ports.ts';
 import { CIRCUIT_INBOX_BYTES_MAX, CIRCUIT_KEY_BYTES, CIRCUIT_KEY_MS } from '../../limits.ts';
 import type { LaneCipher } from './cipher.ts';
 
-/** As on a data channel. */
+/** The low threshold of the send buffer, the same as on a data channel. */
 const BUFFER_LOW_BYTES = 256 * 1024;
 /** The flags and the tag of AES-GCM. */
 const PIECE_OVERHEAD_BYTES = 17;

@@ -37,7 +37,7 @@ interface End {
   readonly owed: Record<Lane, number>;
 }
 
-/** What the frames around a piece add, on the wire and in memory. */
+/** The overhead of the frames around a piece, on the wire and in memory. */
 const PIECE_COST_BYTES = 64;
 
 export class Relay {
@@ -118,7 +118,7 @@ export class Relay {
   }
 
   #hasRoom(from: Peer, to: Peer): boolean {
-    // Each new circuit brings new credit, whatever its predecessors have left in the buffers.
+    // A full buffer refuses new circuits, because each would get fresh credit, however much earlier circuits have left there.
     if (to.bulkBufferedBytes > RELAY_BUFFER_MAX_BYTES) return false;
     if (to.controlBufferedBytes > RELAY_BUFFER_HIGH_BYTES) return false;
     const { platform, relayQuota } = this.#host;

@@ -37,7 +37,7 @@ export class ExtraConnection implements FileConnection {
   }
 
   send(frame: ChannelFrame): boolean {
-    // The other device asks, and does not read the answers.
+    // The buffer fills up if the other device sends requests and does not read the answers.
     if (this.#transport.control.bufferedBytes > CONTROL_BUFFER_MAX_BYTES) this.close();
     return this.bulkOpen && this.#transport.control.send(encodeCbor(frame));
   }
@@ -75,7 +75,7 @@ export class ExtraConnection implements FileConnection {
     this.bulkOpen = false;
     this.#cancelPing();
     this.#transport.close();
-    // Not within a call of `send`, whose caller is in the middle of a request.
+    // Deferred, because `close` may run within `send`, whose caller is in the middle of a request.
     void Promise.resolve().then(() => this.#handlers.onExtraClosed(this));
   }
 

@@ -31,7 +31,7 @@ export class ExtraConnections {
   readonly #tls: TlsSockets | undefined;
   readonly #parallel: Parallel;
   #attemptMs = Number.NEGATIVE_INFINITY;
-  /** The shortest one seen: a transfer fills queues, which makes a short path seem long. */
+  /** The shortest round trip seen. A transfer fills queues, which makes a short path seem long. */
   #roundTripMs = Number.POSITIVE_INFINITY;
   #steps: Promise<void> = Promise.resolve();
   #stepsWaiting = 0;

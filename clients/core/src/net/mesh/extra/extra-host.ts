@@ -12,10 +12,10 @@ export interface ExtraParts {
   readonly platform: Platform;
   readonly parties: ConnectionParties;
   readonly first: Pick<PeerConnection, 'remoteAddress' | 'stats' | 'close'>;
-  /** Its control and bulk channel. */
+  /** The control and bulk channels of the first connection. */
   readonly channels: readonly MovableChannel[];
   readonly isBetweenPrograms: boolean;
-  /** When the newest connections with this device moved to TLS. The list outlives them. */
+  /** The times at which the most recent connections with this device moved to TLS. The list outlives the connections. */
   readonly movedMs: number[];
   readonly handlers: PeerHandlers;
   sign(message: Bytes): Promise<Bytes>;

@@ -4,7 +4,7 @@
 export const PARALLEL_CONNECTIONS_MAX = 3;
 /** The parallel connections with all devices together. Browsers allow a page a few hundred. */
 export const PARALLEL_CONNECTIONS_TOTAL_MAX = 24;
-/** From this round trip on, one connection loses much of its rate with each lost packet. */
+/** With a round trip this long or longer, a single connection loses much of its rate with each lost packet. */
 export const LONG_ROUND_TRIP_MS = 40;
 /** An extra connection that is not open by then is given up. Its signals may wait behind blocks. */
 export const EXTRA_OPEN_TIMEOUT_MS = 20_000;
@@ -13,9 +13,11 @@ export const EXTRA_RETRY_MS = 30_000;
 export const EXTRA_PING_MS = 1_000;
 /** An extra connection on which nothing arrives for this long is closed. Less than SOURCE_SILENCE_MS. */
 export const EXTRA_SILENCE_MS = 7_000;
-/** One that carries no file for this long is closed. At least EXTRA_RETRY_MS, so that it can be opened again at once. */
+/**
+ * An extra connection that carries no file for this long is closed. At least EXTRA_RETRY_MS, so that it can be reopened at once.
+ */
 export const EXTRA_IDLE_MS = 30_000;
-/** Signals for extra connections that wait, and those that one connection takes. */
+/** Limits both the queued signals for extra connections and the signals that one such connection accepts. */
 export const EXTRA_SIGNALS_MAX = 128;
 /** Signals within this time share a frame, up to this many and this size. */
 export const SIGNAL_BATCH_MS = 20;

@@ -12,7 +12,7 @@ import type { Stream } from './tls-stream.ts';
 /** No valid frame is one byte long. A device that expects no mark takes it for a bad frame, and closes. */
 const END_MARK = Uint8Array.of(0xff);
 const READY = Uint8Array.of(0);
-/** A mark may wait behind blocks. */
+/** This timeout is long, because the end mark may wait behind blocks. */
 const MOVE_TIMEOUT_MS = 60_000;
 /** When the other side closes, the last control frames may come later than the end of the bulk socket. */
 const LAST_FRAMES_MS = 500;
@@ -56,7 +56,7 @@ export class Move {
     this.#channels = host.channels.flatMap((channel, at) => {
       const stream = streams[at];
       if (stream === undefined) return [];
-      // The control channel has the pings of the connection.
+      // Only the bulk channel needs a watch, because the connection's pings notice a stalled control channel.
       const isWatched = channel.label === 'bulk';
       const watch = isWatched
         ? new StallWatch(host.platform.clock, stream, host.onStalled)

@@ -12,7 +12,7 @@ import {
 } from './limits.ts';
 import { ParallelConnection } from './parallel-connection.ts';
 
-/** The number of such connections of each device. Tests run many devices in one process. */
+/** The number of parallel connections that each device has. It is a map because tests run many devices in one process. */
 const totals = new WeakMap<PeerConnectionPort, number>();
 
 export class Parallel {
@@ -30,7 +30,7 @@ export class Parallel {
     return [...this.#connections.values()].flatMap(({ usable }) => usable ?? []);
   }
 
-  /** Opens those that are missing. Only the device that began offers, so that offers never cross. */
+  /** Opens the missing parallel connections. Only the initiator of the first connection offers, so that offers never cross. */
   open(): void {
     if (this.#connections.size >= PARALLEL_CONNECTIONS_MAX) return;
     if (!this.#host.parties.initiator) this.#host.sendSignal({ type: 'more' });

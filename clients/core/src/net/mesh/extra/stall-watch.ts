@@ -37,7 +37,7 @@ export class StallWatch {
     this.onPart();
   }
 
-  /** On a slow path one frame takes many seconds, in which the sender must hear something. */
+  /** A part of a frame is confirmed too: on a slow path one frame takes many seconds, and the sender must not see silence. */
   onPart(): void {
     this.#isCountDue = true;
     this.#checkLater();

@@ -11,7 +11,7 @@ import { Move } from './move.ts';
 import { STREAM_KIND } from './stream-frames.ts';
 import { type Role, TlsStream } from './tls-stream.ts';
 
-/** Fills several packets, so that a path which drops large ones is noticed while WebRTC is still in use. */
+/** A choice frame fills several packets, so that a path which drops large packets is noticed while WebRTC is still in use. */
 const CHOICE_BYTES = 4096;
 
 interface Attempt {
