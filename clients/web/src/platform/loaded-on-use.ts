@@ -42,7 +42,7 @@ export function loadedSoon<Value>(importValue: () => Promise<Value>): LoadedOnUs
   return code;
 }
 
-/** Loads all that `loadedSoon` was given, also by the code that is loaded meanwhile. */
+/** Loads all code that was registered with `loadedSoon`, including code that is registered during this loading. */
 export async function loadInBackground(): Promise<void> {
   // A failure has been logged, and that code is tried again when it is used.
   for (const code of wantedSoon) await code.load().catch(() => {});

@@ -32,7 +32,7 @@ export function logUncaught(page: Pick<Window, 'addEventListener'>): void {
 /** A browser allows copying only for a short time after the click. */
 const ENGINE_WAIT_MS = 800;
 
-/** It is in English, like the lines in it. A page that has no engine yet passes none. */
+/** The report is in English, like its log lines. `engine` is undefined if the page has no engine yet. */
 export async function failureReport(
   page: { readonly version: string; readonly browser: string },
   engine: Pick<Rockpool, 'recentFailures'> | undefined,

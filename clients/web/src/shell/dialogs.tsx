@@ -8,7 +8,7 @@ import type { DialogProps, PoolProps } from './feature.ts';
 import { isFullDevice } from './rights.ts';
 import { useSlots } from './slots.ts';
 
-/** It is outside the panes, so that it stays open when the screen is rotated and shows another number of them. */
+/** Dialogs are rendered outside the panes, so that they stay open when rotating the screen changes the number of panes. */
 export function Dialogs(props: Omit<DialogProps, 'id' | 'onClose'>) {
   const { dialogs } = useSlots();
   const { dialog = '' } = usePlace();

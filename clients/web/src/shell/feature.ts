@@ -47,7 +47,7 @@ export interface Feature {
   /** Between the message field and the button that sends. */
   readonly composerButtons?: readonly FunctionComponent<ComposerProps>[];
 
-  /** The first that takes a message draws it in place of its text. */
+  /** The first of these that accepts a message draws it in place of its text. */
   readonly messageBodies?: readonly MessageBody[];
   /** Below the body of each message. */
   readonly messageParts?: readonly FunctionComponent<MessageProps>[];
@@ -56,7 +56,7 @@ export interface Feature {
 
   /** In the details of a pool with members. */
   readonly detailSections?: readonly FunctionComponent<DetailProps>[];
-  /** The row of buttons below those. */
+  /** The row of buttons below the `detailSections`. */
   readonly detailButtons?: readonly FunctionComponent<PoolProps>[];
   /** In the details of "My devices". */
   readonly ownDetailSections?: readonly FunctionComponent<DetailProps>[];
@@ -112,7 +112,7 @@ export interface DetailProps extends PoolProps {
 /** More about the message's pool comes from `useMessageContext`. */
 export interface MessageProps {
   readonly entry: Message;
-  /** For each control. Tab stops in one message only, or it would lead through the whole history. */
+  /** The `tabIndex` for each control. Only one message has tab stops; otherwise Tab would lead through the whole history. */
   readonly tabIndex: number;
 }
 
@@ -144,7 +144,7 @@ export interface MessageAction {
 
 export interface MessageRights extends PoolRights {
   readonly userId: Id;
-  /** Whether the message is in "My devices", or that exists beside its pool, or not yet. */
+  /** `this`: the message is in "My devices". `other`: it is in another pool. `none`: "My devices" does not exist yet. */
   readonly ownPool: 'this' | 'other' | 'none';
 }
 
@@ -160,7 +160,10 @@ export interface ActionHost {
   readonly rockpool: Rockpool;
   readonly poolId: Id;
   readonly draft: Draft;
-  /** Shows a notice. One of the tone `good` or `bad` goes after some seconds; `info` is for work under way, and stays until the next. */
+  /**
+   * Shows a notice. A `good` or `bad` one disappears after some seconds. `info` is for running work, and stays until the next
+   * notice.
+   */
   tell(tone: Notice['tone'], text: string): void;
   /** Shows the error, if there is one. */
   succeeds(action: Promise<ActionResult<unknown>>): Promise<boolean>;

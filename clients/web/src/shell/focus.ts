@@ -50,7 +50,7 @@ export function isDialogOpen(): boolean {
   return document.querySelector('dialog[open]') !== null;
 }
 
-/** The element that had it is gone or hidden. */
+/** Whether the element that had the focus is gone or hidden. */
 export function isFocusLost(): boolean {
   const { activeElement, body } = document;
   if (activeElement === null || activeElement === body) return true;

@@ -131,7 +131,7 @@ function Panes() {
   );
 }
 
-/** Details that cover the conversation are a place, which Back leaves. Beside it, they are not. */
+/** When the details cover the conversation, they have an address and Back closes them. Beside the conversation they have none. */
 function useDetails(poolId: Id | undefined) {
   const place = usePlace();
   const isWide = useMediaQuery(WIDE_SCREEN);

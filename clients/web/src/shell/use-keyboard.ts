@@ -87,7 +87,9 @@ function isHidden(selector: string): boolean {
   return display === 'none' || visibility === 'hidden';
 }
 
-/** Otherwise the keyboard and screen readers would begin again at the top of the page. */
+/**
+ * Moves a lost focus into the visible pane. Otherwise the keyboard and screen readers would begin again at the top of the page.
+ */
 function useFocusInPane(shown: Pane, poolId: Id | undefined): void {
   const { dialog } = usePlace();
   const last = useRef({ shown, poolId, dialog });

@@ -48,7 +48,7 @@ function startTab(show: (state: PageState) => void): void {
     locks: navigator.locks,
     build: pageBuild(),
     loadedMs: performance.timeOrigin,
-    // An engine reads a link when it starts.
+    // An engine reads a secret link only when it starts, so a tab with such a link takes over the engine.
     takesOver: isSecretLink(location.hash),
     isVisible: () => document.visibilityState === 'visible',
     failure: () => ({ ok: false, error: ownError(t, 'interrupted') }),

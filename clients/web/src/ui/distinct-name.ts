@@ -2,7 +2,9 @@ import { type PersonView, sharesNameWith } from '@rockpool/client-core';
 
 type Person = Pick<PersonView, 'userId' | 'name'>;
 
-/** Each reaction of each row asks about the same list, which may have hundreds of members. */
+/**
+ * Caches the test for each list, because every reaction in every row checks the same list, which may have hundreds of members.
+ */
 const tests = new WeakMap<readonly Person[], (person: Person) => boolean>();
 
 /** Whether another of these people has the name of this person. */

@@ -68,7 +68,7 @@ export function contentOnUse<Props extends object>(
 /** Tries again what `runOnUse` could not load. */
 const failedRun = new Held<(() => void) | undefined>(undefined);
 
-/** For a button. Code that is there runs at once, so that the browser takes it for a result of the click. */
+/** Runs code for a button. Loaded code runs synchronously, so that the browser treats it as a result of the click. */
 export function runOnUse<Value>(code: LoadedOnUse<Value>, run: (value: Value) => void): void {
   failedRun.set(undefined);
   if (code.loaded !== undefined) run(code.loaded);
@@ -83,7 +83,7 @@ export function FailedRunDialog() {
 }
 
 function DialogPlaceholder({ onClose, ...loading }: Loading & { readonly onClose: () => void }) {
-  // It stays while it tries again, so that the focus stays on its button.
+  // The failure stays visible during a retry, so that its button keeps the focus.
   const [hasFailedOnce, setFailedOnce] = useState(false);
   if (loading.hasFailed && !hasFailedOnce) setFailedOnce(true);
   return (

@@ -47,7 +47,7 @@ function Beside({ title, beside, onClose, children }: PopupProps & { readonly be
       aria-label={title}
       onClose={onClose}
       onKeyDown={moveFocus}
-      // Only the backdrop is the dialog itself.
+      // A click has the dialog element itself as its target only if it hits the backdrop.
       onClick={({ target, currentTarget }) => target === currentTarget && currentTarget.close()}
     >
       <div className="popup-body">{children}</div>

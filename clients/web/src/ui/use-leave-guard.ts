@@ -24,7 +24,7 @@ export function isLeaveGuarded(): boolean {
   return guards > 0;
 }
 
-/** The person has agreed to lose it. */
+/** Turns the guards off, after the person has agreed to lose what they protect. */
 export function releaseLeaveGuards(): void {
   isReleased = true;
 }

@@ -3,7 +3,7 @@ import { useCallback, useEffect, useState } from 'react';
 
 const POLL_MS = 2_000;
 
-/** Keeps reading something that is no part of the view, so that nothing reports its changes. `read` must be stable. */
+/** Polls a value that is not part of the view, since nothing reports its changes. `read` must be stable. */
 export function usePolled<T>(read: () => Promise<ActionResult<T>>) {
   const [value, setValue] = useState<T>();
   const refresh = useCallback(async () => {

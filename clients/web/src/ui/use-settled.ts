@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'react';
 
-/** Long enough for what devices that are online do by themselves. */
+/** Long enough for online devices to finish what they do automatically. */
 const SETTLED_MS = 2_000;
 
 /** The last value that lasted for a while, so that a passing state is neither shown nor read out. */

@@ -1,4 +1,4 @@
-// The dialogs that the bars about the account open.
+// The dialogs that are opened from the account's warning and notice bars.
 
 import type { Me } from '@rockpool/client-core';
 import { useState } from 'react';

@@ -14,7 +14,7 @@ import { dateInWords } from '../../ui/words.ts';
 import { t } from './texts.ts';
 import './paper-key.css';
 
-/** Shows a new paper key once. The account takes it when the person has it on paper. The code is kept in this component only. */
+/** Shows a new paper key once, and adds it to the account when the person has it on paper. Only this component holds the code. */
 export function CreatePaperKey(props: {
   /** The account has a paper key, which the new one replaces. */
   readonly isReplacing: boolean;
@@ -52,7 +52,7 @@ function ShownPaperKey(props: {
   const { code, onEnd } = props;
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
-  // The view tells of the new key before the passkey prompt is gone.
+  // Keep the initial value, because the view already has the new key while the passkey prompt is still open.
   const [isReplacing] = useState(props.isReplacing);
   const [copied, setCopied] = useState<boolean>();
   const add = async () => {

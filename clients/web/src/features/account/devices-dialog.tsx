@@ -60,7 +60,7 @@ export function DevicesDialog(props: {
     if (linking !== undefined && linking.step !== 'adding') rockpool.cancelLinking();
     if (arrival.kind === 'newDevice' || arrival.kind === 'account') rockpool.dismissArrival();
   };
-  // Back removes the dialog without its `onClose`.
+  // The browser's Back button unmounts the dialog without calling `onClose`.
   const onRemoved = useEffectEvent(leave);
   useEffect(() => () => onRemoved(), []);
   if (isAgentWindow && step !== 'list' && step !== 'naming') {
@@ -142,7 +142,7 @@ function DeviceList({ onStep }: { readonly onStep: (step: DevicesStep) => void }
       {takeStorage && hasPasskeys && <LockSection onChange={() => onStep('lock')} />}
       <HideAddress />
       <RelayingSection />
-      {/* A reload would end the sign-in on a borrowed computer. */}
+      {/* Changing the language needs a reload, which would end the sign-in on a borrowed computer. */}
       {!isTemporary && <LanguageField />}
       {me !== undefined && <AccountId id={me.accountId} />}
       {!isTemporary && (
@@ -171,7 +171,7 @@ function titleOf(step: DevicesStep, devices: readonly OwnDeviceView[]): string {
   return t('title.removing', { name: ownDeviceName(step.removing, devices).full });
 }
 
-/** By this id the operator finds the account, because servers know no names. */
+/** Shows the account's id. The operator needs it to find the account, because servers know no names. */
 export function AccountId({ id }: { readonly id: string }) {
   const [copied, setCopied] = useState(false);
   return (

@@ -91,7 +91,7 @@ function AccountBars() {
       {me?.paperKeyUsedMs !== undefined && me.temporaryUntilMs === undefined && (
         <PaperKeyUsedBar usedMs={me.paperKeyUsedMs} />
       )}
-      {/* Nodes accept former keys of a removed device. Only a passkey can end them. */}
+      {/* Nodes still accept former keys of a removed device. Revoking those keys needs a passkey. */}
       {me?.leftOpen && !isBorrowed && !isAgentWindow && (
         <Bar
           isAlert
@@ -100,7 +100,7 @@ function AccountBars() {
           dialog={(onClose) => <FinishRemovalDialog me={me} onClose={onClose} />}
         />
       )}
-      {/* Browsers keep the data of each address apart, so the page at the new one is a new device. */}
+      {/* Browsers store data per origin, so the page at the new address counts as a new device. */}
       {server.movedTo !== undefined && (
         <Bar
           text={rich(t, 'moved', {

@@ -12,7 +12,7 @@ export function forgetPasskeys(passkeys: readonly PasskeyView[]): void {
   }
 }
 
-/** A page knows only its own lock, and a removed passkey is the only key to a browser that it locks. */
+/** Whether another browser may be locked with a passkey, and so may need it to open. A page knows only its own lock. */
 export function mayLockOtherBrowser({ devices }: Me, removedIds: readonly Id[] = []): boolean {
   return devices.some(({ deviceId, kind, isThis, isTemporary }) => {
     const isBrowser = kind === 'browser' || kind === 'phone';

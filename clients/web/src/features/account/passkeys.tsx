@@ -78,7 +78,7 @@ function Passkeys(props: Pick<ActionState, 'busy' | 'run'> & { readonly me: Me }
   );
 }
 
-/** `at` is the place of the passkey among those of the account. */
+/** `at` is the index of the passkey in the account's list. */
 export function passkeyInWords({ addedMs, isByPaperKey }: PasskeyView, at: number): string {
   const values = { number: at + 1, date: dateInWords(addedMs, 'dayAndYear') };
   return t(isByPaperKey ? 'passkeys.addedByPaperKey' : 'passkeys.added', values);

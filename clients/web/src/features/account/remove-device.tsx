@@ -24,7 +24,7 @@ export function RemoveDevice(props: {
   const { busy, error, run } = useAction();
   const passkey = me?.passkeys.find(({ passkeyId }) => passkeyId === device.passkeyId);
   const isOnlyPasskey = me?.passkeys.length === 1;
-  // A passkey with which this device signed in too is not only on the lost one.
+  // If this device signed in with the same passkey, that passkey exists outside the lost device too.
   const isShared = me?.devices.some((it) => it.isThis && it.passkeyId === device.passkeyId);
   const isPaperKeyKnown = device.isByPaperKey && (me?.paperKeyMs ?? Infinity) < device.addedMs;
   const isLocking = lock !== undefined && toHex(lock.record.credential) === passkey?.passkeyId;

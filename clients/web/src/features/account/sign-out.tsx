@@ -14,7 +14,7 @@ import { withCommas } from '../../ui/words.ts';
 import { t } from './texts.ts';
 import { UnsentCaution } from './unsent-caution.tsx';
 
-/** Signs this device out and deletes all that it stores. Also without a server: then others drop it later. */
+/** Signs this device out and deletes all that it stores. This also works offline; other devices then drop it later. */
 export function SignOut({ onCancel }: { readonly onCancel: () => void }) {
   const { rockpool, startAnew } = useServices();
   const { pools: shared, ownPool, server } = useView();
@@ -53,7 +53,7 @@ export function SignOut({ onCancel }: { readonly onCancel: () => void }) {
   );
 }
 
-/** The page that clears the browser's own copies comes from the server. */
+/** Shown after an offline sign-out. The page that clears the browser's own copies could not be loaded from the server. */
 function SignedOutOffline() {
   // The engine has stopped, so the page behind the dialog is of no use.
   useEffect(() => () => location.reload(), []);

@@ -10,7 +10,7 @@ import { passkeyInWords } from './passkeys.tsx';
 import { t } from './texts.ts';
 import './undo-paper-key-use.css';
 
-/** Takes away at once what somebody has in the account who found the paper key. */
+/** Revokes, in one step, the access that somebody else has gained with the paper key. */
 export function UndoPaperKeyUse(props: {
   /** The uses of the paper key up to this time were the person's own. */
   readonly afterMs: number;

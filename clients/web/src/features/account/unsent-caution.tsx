@@ -8,7 +8,7 @@ import { unsentIn } from './unsent.ts';
 
 const FILES_NAMED_MAX = 5;
 
-/** For steps after which this device delivers nothing more, or none of the person's devices does. */
+/** Warns about undelivered messages before a step that takes this device, or all of the person's devices, out of a pool. */
 export function UnsentCaution(props: {
   readonly pools: readonly PoolView[];
   readonly without: 'device' | 'person';

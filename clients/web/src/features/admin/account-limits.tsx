@@ -12,7 +12,7 @@ const MAX = { devices: USER_DEVICES_MAX, pools: USER_POOLS_MAX };
 
 type Settings = Overview['settings'];
 export type Counts = Omit<Settings, 'register'>;
-/** Only what this person has edited is sent, so that the change of another administrator stays. */
+/** Only the edited fields are sent, so that another administrator's changes to other fields are not overwritten. */
 type Edits = Partial<Pick<Settings, 'register'> & Record<keyof Counts, string>>;
 
 const WHO = ['admin', 'invited', 'everybody'] as const;

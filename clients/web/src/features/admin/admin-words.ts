@@ -27,7 +27,7 @@ export function summaryOf({ findings: [first], unsure }: Overview): string {
   return sentence(first.tone === 'bad' || unsure ? finding : t('worksBut', { finding }));
 }
 
-/** [name, value] */
+/** Returns a node's figures as pairs of name and value. */
 export function figuresOf(
   { leads, lag = 0, figures, machine }: NodeLine,
   { groups, time }: Overview,
@@ -56,7 +56,7 @@ function backupInWords(backupMs: number | undefined, nowMs: number): string {
     : t('daysAgo', { count: Math.floor(hours / 24) });
 }
 
-/** Made of the overview alone, which has no secret and no id. */
+/** The report uses only the overview, so it contains no secret and no id. */
 export function reportOf(overview: Overview): string {
   const { time, level, nodes, findings, settings } = overview;
   return [

@@ -18,9 +18,9 @@ import type { Patch } from './model/shape.ts';
 import { encodePatch } from './model/updates.ts';
 import { t } from './texts.ts';
 
-/** Updates are applied for this long, before the page may do something else. */
+/** Updates are applied in turns, between which the page can do other work. This is the time limit of a turn on an empty board. */
 const WORK_MS_MIN = 25;
-/** Each turn costs Yjs time for every record that it has. So on a large board turns are longer, and take more records. */
+/** The cost of a turn in Yjs grows with the number of records on the board, so large boards get longer turns and batches. */
 const WORK_MS_PER_RECORD = 0.0015;
 const BATCH_SHARE = 1 / 4;
 const SHOW_PAUSE_MS = 40;
@@ -106,7 +106,7 @@ export class BoardLink {
     if (!stored.ok || this.state.error) this.#set({ error: stored.ok ? undefined : stored.error });
   }
 
-  /** `activity` is asked when it is time to send, because a pointer moves more often than that. */
+  /** `activity` is called only when it is time to send, because the pointer moves more often than its position is sent. */
   show(activity: () => Activity): void {
     this.#activity = activity;
     if (this.#isShowDue || this.#board === undefined) return;

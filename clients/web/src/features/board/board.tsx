@@ -75,7 +75,7 @@ export function Board({ pool }: { readonly pool: PoolView }) {
   );
 }
 
-/** Images and texts that are pasted or dropped. The conversation behind the board must not get them. */
+/** Handles pasted or dropped images and texts. The events must not reach the conversation behind the board. */
 function transferHandlers(editor: Editor) {
   const add = (event: ClipboardEvent | DragEvent, data: DataTransfer) => {
     event.stopPropagation();

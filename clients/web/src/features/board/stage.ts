@@ -13,7 +13,7 @@ import { PALETTES } from './paint/outline.ts';
 import { clear, costOf, type Look, paint } from './paint/painter.ts';
 import { FRAME_COST_MAX, StillLayer } from './paint/still-layer.ts';
 
-/** Of more shapes that are dragged at once, only the frame moves. */
+/** If more shapes than this are dragged at once, only their frame is shown moving. */
 const DRAGGED_SHAPES_MAX = 200;
 const HANDLE_PIXELS = 5;
 const CURSOR_PIXELS = 12;
@@ -49,7 +49,7 @@ export class Stage {
     this.#measure();
     this.#dark.addEventListener('change', repaint, { signal });
     document.fonts.addEventListener('loadingdone', repaint, { signal });
-    // A phone drops the pixels of a page in the background.
+    // A phone discards the content of canvases while the page is in the background.
     for (const canvas of canvases) canvas.addEventListener('contextrestored', repaint, { signal });
     const ends = [
       editor.subscribe(() => this.#request()),

@@ -62,7 +62,7 @@ function shareActivity(editor: Editor, link: BoardLink): () => void {
   });
 }
 
-/** Unless the person has begun to look around or to draw. */
+/** Shows all shapes once the board is read, unless the person has already moved the camera or begun to draw. */
 function showAllOnceRead(editor: Editor, link: BoardLink): () => void {
   const end = link.subscribe(() => {
     if (!link.state.isRead) return;

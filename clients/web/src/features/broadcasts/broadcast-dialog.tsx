@@ -37,7 +37,7 @@ export function BroadcastDialog(props: {
     relays: 'members',
     isRecorded: false,
   });
-  // Back or a typed address must not start a second one.
+  // Opening this dialog with Back or a typed address must not start a second broadcast.
   const isSending = useHeld(sending) !== undefined;
   const starting = useRef<AbortController>(null);
   useEffect(() => () => starting.current?.abort(), []);

@@ -32,7 +32,7 @@ export function BroadcastPanels() {
   const [{ pools }, { runsEngine }] = [useView(), useServices()];
   // Another tab may be the source, and its broadcast would end with this tab's engine.
   useLeaveGuard(runsEngine && pools.some((pool) => pool.broadcasts?.some(({ isHere }) => isHere)));
-  // The person has signed out.
+  // This component unmounts when the person signs out. Sending and listening then end.
   useEffect(
     () => () => {
       void sending.get()?.end();
@@ -172,7 +172,7 @@ function noteOf(heard: ListeningState, isAnnounced: boolean): string {
   const state = status?.state ?? 'seeking';
   if (state === 'playing' && isSuspended) return t('suspended.listening');
   if (state === 'playing') return missing ? t(`missing.${missing}`) : '';
-  // A device listens once, so the engine ends the listening of one tab when another begins.
+  // A device can listen in only one tab, so the engine ends the listening of one tab when another begins.
   if (state === 'ended' && isAnnounced) return t('state.elsewhere');
   const isLong = state === 'seeking' && waitedSeconds >= LONG_WAIT_SECONDS;
   return t(isLong ? 'state.noPlace' : `state.${state}`);

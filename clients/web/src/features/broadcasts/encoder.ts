@@ -4,7 +4,7 @@ import type { BroadcastTracks, MediaChunk } from '@rockpool/client-core';
 import type { Input, Picture } from './input.ts';
 import workletUrl from './sound-worklet.ts?worker&url';
 
-/** The first that a browser can encode is used. All decode VP8. */
+/** The first codec that the browser can encode is used. All browsers decode VP8. */
 const VIDEO_CODECS = ['vp8', 'avc1.42e028'];
 const BITS_PER_CHANNEL = 40_000;
 const KEY_FRAME_US = 2_000_000;
@@ -68,11 +68,11 @@ export class Encoder {
     });
     blocks.port.onmessage = ({ data }) => this.#onBlock(data, channels);
     node?.connect(blocks);
-    // It puts out silence. Some browsers run only nodes that lead to the speakers.
+    // The node outputs silence. It is connected because some browsers run only nodes that lead to the speakers.
     blocks.connect(this.#context.destination);
   }
 
-  /** `share` is that of the picture's full bit rate. */
+  /** `share` is the fraction of the full video bit rate to use. */
   setQuality(share: number): void {
     const { encoder, config } = this.#video ?? {};
     if (encoder?.state !== 'configured' || config?.bitrate === undefined) return;
@@ -135,7 +135,7 @@ async function soundConfig(sampleRate: number, numberOfChannels: number) {
 async function pictureConfig(picture: Picture): Promise<VideoEncoderConfig | undefined> {
   const { width, height, framesPerSecond: framerate, bitsPerSecond: bitrate } = picture;
   for (const codec of VIDEO_CODECS) {
-    // In this form, H.264 carries its own description.
+    // In the Annex B format, H.264 carries its decoder configuration in the stream.
     const format = codec.startsWith('avc') ? ({ avc: { format: 'annexb' } } as const) : {};
     const size = { width, height, framerate, bitrate };
     const config = { codec, ...size, latencyMode: 'realtime', ...format } as const;

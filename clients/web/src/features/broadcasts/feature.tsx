@@ -25,7 +25,7 @@ const broadcastCode = loadedSoon(async () => {
   return { sending, listening, startListening, BroadcastPanels };
 });
 
-// What the dialog starts must have its panel, so that no microphone is on unseen.
+// Load the panel's code before the dialog, so that the microphone is never on without a panel that shows it.
 const BroadcastDialog = dialogOnUse(async () => {
   await broadcastCode.load();
   return (await import('./broadcast-dialog.tsx')).BroadcastDialog;
@@ -54,7 +54,7 @@ function broadcastChoice(pool: PoolView): LiveChoice | undefined {
 function OwnBroadcastBar({ pool }: { readonly pool: PoolView }) {
   const isElsewhere =
     useHeld(useLoaded(broadcastCode)?.sending)?.choice.poolId !== pool.id && isSource(pool);
-  // That is also so for a moment while this page starts or ends one.
+  // `isElsewhere` is also true for a moment while this page starts or ends a broadcast.
   if (!(useSettled(isElsewhere, false) && isElsewhere)) return null;
   return <LiveBar icon={<RadioTower aria-hidden="true" />} text={t('liveElsewhere')} />;
 }

@@ -46,7 +46,7 @@ export async function openInput(
   if (!captured.ok) return captured;
   const stream = captured.value;
   if (kind === 'screen') {
-    // Who shows a screen usually speaks about it. Without a microphone, the screen goes out alone.
+    // A person who shares a screen usually talks about it. Without a microphone, only the screen is sent.
     const voice = await captureDevices({ audio: true });
     if (voice.ok) for (const track of voice.value.getTracks()) stream.addTrack(track);
   }

@@ -23,7 +23,7 @@ export interface ListeningState {
   readonly isMuted: boolean;
   /** The time from the arrival of a chunk until it is played. */
   readonly playoutMs: number;
-  /** The browser does not run its sound. */
+  /** The browser has suspended the audio context. */
   readonly isSuspended?: boolean;
   /** The track that this browser cannot decode. */
   readonly missing?: MediaChunk['track'];
@@ -31,7 +31,7 @@ export interface ListeningState {
 }
 
 const CANNOT_DECODE = ownError(t, 'cannotDecode');
-/** The engine reports every second. After a longer silence, it has moved to another tab, and is asked again. */
+/** The engine reports every second. A silence of this length means that it has moved to another tab, so it is asked again. */
 const ENGINE_SILENCE_MS = 4_000;
 
 /** A page listens to one broadcast at a time. */

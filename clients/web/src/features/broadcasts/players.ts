@@ -8,9 +8,9 @@ export interface Player {
   close(): void;
 }
 
-/** A decoder with more waiting cannot keep up. Two seconds of a late listener's start fit. */
+/** A decoder with more queued chunks cannot keep up. The limit allows for the two seconds of chunks that a late listener gets. */
 const QUEUED_CHUNKS_MAX = 200;
-/** Sound that is off by less is played without a break. */
+/** Sound whose timing is off by less than this is played without a break. */
 const SOUND_TOLERANCE_S = 0.1;
 
 /** Undefined if this browser cannot decode the track. */
@@ -90,7 +90,7 @@ export async function picturePlayer(
     try {
       decoder.decode(new EncodedVideoChunk({ type: isKey ? 'key' : 'delta', timestamp, data }));
     } catch {
-      // The source has called something a key frame that is none.
+      // The source has marked a chunk as a key frame although it is not one.
       closeDecoder();
     }
   };

@@ -5,7 +5,7 @@
 export const PLAYOUT_MS = 250;
 /** Sound that comes too late is lost, so the wait grows up to this on an unsteady path. */
 export const PLAYOUT_MAX_MS = 1_000;
-/** It shrinks again when no sound has needed it for so long. */
+/** The wait shrinks again when no sound has needed the longer wait for this long. */
 const STEADY_MS = 20_000;
 /** The time for decoding a chunk before it is played. */
 const MARGIN_MS = 50;
@@ -15,7 +15,7 @@ export class Playout {
   /** The least difference between arrival and timestamp, in the window before and in this one. */
   #leastMs: readonly [number, number] = [Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY];
   #windowMs = Number.NEGATIVE_INFINITY;
-  /** The greatest such difference of late sound, and when sound was last late. */
+  /** The greatest difference between arrival and timestamp among late sound chunks, and when sound was last late. */
   #late: { readonly differenceMs: number; readonly atMs: number } | undefined;
 
   /** How long the fastest chunks wait. */
@@ -25,7 +25,7 @@ export class Playout {
     return Math.max(PLAYOUT_MS, Math.min(PLAYOUT_MAX_MS, neededMs));
   }
 
-  /** A picture that is late is only shown late. */
+  /** Only late sound lengthens the wait. A late picture is not lost, but just shown late. */
   onArrived(timestampUs: number, nowMs: number, isSound = false): void {
     let [before, current] = this.#leastMs;
     if (nowMs - this.#windowMs >= WINDOW_MS) {
@@ -41,7 +41,7 @@ export class Playout {
     this.#late = { differenceMs: greatestMs, atMs: nowMs };
   }
 
-  /** By the clock of `onArrived`. */
+  /** Returns when a chunk is due, on the clock that `onArrived` was given. */
   dueMs(timestampUs: number): number {
     return timestampUs / 1000 + Math.min(...this.#leastMs) + this.waitMs;
   }

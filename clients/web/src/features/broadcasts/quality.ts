@@ -1,14 +1,14 @@
 // Lowers the bit rate of a broadcast fast while the source's uplink is too slow, and raises it slowly afterwards.
 
 export interface Quality {
-  /** Of the full bit rate. */
+  /** The fraction of the full bit rate that is used. */
   readonly share: number;
-  /** Since it last changed, or the uplink was too slow. */
+  /** The time since the last step up or down. A step down also counts if the share is at its minimum already. */
   readonly seconds: number;
 }
 
 const SHARE_MIN = 0.1;
-/** A lower rate needs this long to show. */
+/** A lower rate needs this long to take effect. */
 const LOWER_AFTER_SECONDS = 3;
 const RAISE_AFTER_SECONDS = 15;
 

@@ -34,10 +34,10 @@ export interface SendingState {
   readonly listeners: number;
   readonly isMuted: boolean;
   readonly isReduced: boolean;
-  /** The browser does not run its sound, which gives both tracks their pace. */
+  /** The browser has suspended the audio context, which sets the pace of both tracks. */
   readonly isSuspended?: boolean;
   readonly lost?: 'sound' | 'picture';
-  /** It has ended, and not by the person's wish. */
+  /** The broadcast has ended although the person did not stop it. */
   readonly isBroken?: boolean;
 }
 

@@ -12,7 +12,7 @@ const BLOCK_FRAMES = 8 * QUANTUM_FRAMES;
 
 class SoundBlocks extends AudioWorkletProcessor {
   readonly #channels: number;
-  /** One channel after the other. */
+  /** The samples of the current block, one channel after the other. */
   #block: Float32Array;
   #filled = 0;
 

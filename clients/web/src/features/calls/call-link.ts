@@ -33,7 +33,7 @@ const ANSWER_WAIT_MS = 2_000;
 const ICE_WAIT_MS = 5_000;
 const ICE_WAIT_MAX_MS = 30_000;
 const NO_PATH_MS = 20_000;
-/** From 0 to 1. */
+/** The audio level, from 0 to 1, at which somebody counts as speaking. */
 const SPEAKING_LEVEL = 0.02;
 const SPEAKING_KEPT_MS = 600;
 
@@ -160,7 +160,7 @@ export class CallLink {
     const connection = await this.#configured();
     this.#early = [];
     await connection.setLocalDescription(await connection.createOffer({ iceRestart: true }));
-    // By the clock, so that the rounds of a new link follow those of one that this side has given up.
+    // Round numbers come from the clock, so that a new link's rounds are higher than those of a link that was given up.
     this.#round = Math.max(this.#round + 1, Date.now());
     this.#sendDescription('offer', connection);
   }
@@ -195,7 +195,7 @@ export class CallLink {
     const transceivers = this.#connection?.getTransceivers() ?? [];
     const received = SLOTS.map((slot, at) => [slot, transceivers[at]?.receiver.track]);
     this.state.change({ tracks: Object.fromEntries(received) });
-    // Each by itself: a track that fails must not keep another one on which the person has turned off.
+    // Set each track separately, so that one failure cannot leave on another track that the person has turned off.
     await Promise.allSettled(
       SLOTS.map(async (slot, at) => {
         const sender = transceivers[at]?.sender;

@@ -23,7 +23,7 @@ import './call.css';
 
 export function CallPanel() {
   const call = useHeld(calling);
-  // The person has signed out.
+  // This component unmounts when the person signs out. The page then leaves the call.
   useEffect(() => () => calling.get()?.leave(), []);
   return call && <Panel key={call.poolId} call={call} />;
 }
@@ -161,7 +161,7 @@ function TalkButton({ media }: { readonly media: OwnMedia }) {
   );
 }
 
-/** A call does not ring, but a message also reaches those whose browser is closed. */
+/** Invites the others by a message, because a call does not ring. A message also reaches those whose browser is closed. */
 function Invitation({ pool }: { readonly pool: PoolView }) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();

@@ -24,7 +24,7 @@ export interface CallingState {
 }
 
 const ENDS = { full: ownError(t, 'full'), left: ownError(t, 'ended') };
-/** The engine reports every second. After a longer silence, it has moved to another tab, and is asked again. */
+/** The engine reports every second. A silence of this length means that it has moved to another tab, so it is asked again. */
 const ENGINE_SILENCE_MS = 4_000;
 
 /** A page is in one call at a time. */

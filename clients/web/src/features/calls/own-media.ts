@@ -14,7 +14,7 @@ export type DeviceKind = 'microphone' | 'camera' | 'speaker';
 export interface OwnMediaState {
   readonly tracks: Tracks;
   readonly isMuted: boolean;
-  /** The browser has refused it. While the browser still asks, this is false, so that the person can mute. */
+  /** The browser has refused the microphone. While it still asks for permission, this is false, so that the person can mute. */
   readonly lacksMicrophone: boolean;
   /** The microphone is on only while `isTalking`. */
   readonly isPushToTalk: boolean;
@@ -43,7 +43,7 @@ export class OwnMedia {
       speaker: stored('speaker'),
     },
   });
-  /** Counts the changes of each slot, so that a capture which ends late does not undo a later wish. */
+  /** Counts the changes of each slot, so that a capture that resolves late does not undo a later change. */
   readonly #changes: Record<Slot, number> = { microphone: 0, camera: 0, screen: 0 };
 
   async turnOn(slot: Slot): Promise<void> {
@@ -82,7 +82,7 @@ export class OwnMedia {
 
   setPushToTalk(isPushToTalk: boolean): void {
     store('push-to-talk', isPushToTalk ? 'on' : '');
-    // The person was not heard a moment ago, and must not be without asking for it.
+    // Turning push-to-talk off mutes the microphone, so that the person is not suddenly heard.
     this.#change({ isPushToTalk, isTalking: false, isMuted: !isPushToTalk });
   }
 
@@ -107,7 +107,10 @@ export class OwnMedia {
     return captured?.ok ? captured : capture({});
   }
 
-  /** Another microphone takes over, as after a headset is unplugged. Another camera would show what the person has not chosen. */
+  /**
+   * A lost microphone is replaced by another, as when a headset is unplugged. A lost camera is not replaced, because another
+   * camera would show what the person has not chosen.
+   */
   async #onLost(slot: Slot): Promise<void> {
     if (slot === 'microphone') await this.turnOn(slot);
     else this.turnOff(slot);

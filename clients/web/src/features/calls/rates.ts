@@ -16,7 +16,7 @@ export function encodingOf(
   const copies = Math.max(1, others);
   if (slot === 'microphone') return { priority: 'high' };
   if (slot === 'screen') return { maxBitrate: Math.round(SCREEN_BITS_PER_SECOND / copies) };
-  // Beside a screen, and among many, a face is shown small.
+  // The camera picture is shown small beside a shared screen or among many callers, so it needs fewer pixels.
   const isSmall = hasScreen || copies > 2;
   return {
     maxBitrate: Math.round(CAMERA_BITS_PER_SECOND / copies / (hasScreen ? 4 : 1)),

@@ -117,7 +117,7 @@ function Offer({ file }: { readonly file: LinkedFile }) {
 
 /** A larger file waits in the browser's storage. */
 const IN_MEMORY_BYTES_MAX = 200_000_000;
-/** The browser has copied a download by then. */
+/** The stored file is kept for this long, by which time the browser has copied the download. */
 const STORED_MS = 600_000;
 /** The name of the stored content, so that a later visit deletes what a closed page has left. */
 const STORED_KEY = 'rockpool-linked-file';

@@ -149,7 +149,7 @@ export function showFolder({ id }: FileEntry): void {
   openDialog(`folder/${id}`);
 }
 
-/** It is the same element for every step, so that it keeps the focus. */
+/** The button is the same element for every step, so that it keeps the focus. */
 function NextStepButton(props: {
   readonly entry: FileEntry;
   readonly poolId: Id;

@@ -57,7 +57,7 @@ export async function saveContent(
   }
 }
 
-/** Asks where to save a file. Undefined if the browser cannot ask, or not now. */
+/** Asks where to save a file. Undefined if the browser has no save dialog, or cannot show it now. */
 export async function pickTarget(
   name: string,
 ): Promise<FileSystemFileHandle | 'cancelled' | undefined> {

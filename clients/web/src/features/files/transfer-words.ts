@@ -33,7 +33,7 @@ function requestWords({ transfer, size: bytes }: FileEntry): string {
   return t('paused', { part: bytesInWords(transfer.bytesHeld), size });
 }
 
-/** What stands before `transferWords`: the number of files, and the size unless those words have it. */
+/** The text before that of `transferWords`: the number of files, and the size unless `transferWords` includes it. */
 export function factWords({ folder, size, transfer }: FileEntry): string {
   const hasSize =
     transfer.state === 'receiving' || (transfer.onRequest && !transfer.isOriginalLost);

@@ -14,7 +14,7 @@ import './transfers.css';
 export function Transfers({ pools }: { readonly pools: readonly PoolView[] }) {
   const files = pools.flatMap((pool) => pool.files);
   const active = files.filter(isMoving);
-  // The browser may not let another page read an original.
+  // An unsent original needs this page to stay open, because the browser may not let a later page read it.
   const servesOriginal = files.some(({ transfer }) => transfer.isOriginal && transfer.isUnsent);
   useLeaveGuard(active.length > 0 || servesOriginal);
   useWakeLock(active.length > 0);

@@ -13,7 +13,7 @@ const PLAIN_ZIP_BYTES_MAX = 1024 * 1024 * 1024;
 const BATCH_BYTES = 1024 * 1024;
 
 export interface ZipContent {
-  /** An estimate. */
+  /** The estimated total size. */
   readonly bytes: number;
   readonly files: readonly ZipEntry[];
 }
@@ -92,7 +92,7 @@ function batched(writer: WritableStreamDefaultWriter<Uint8Array>): WritableStrea
   });
 }
 
-/** A sender may state any time, but a ZIP file has none after 2107. */
+/** Caps the time, because a sender may state any, and ZIP cannot store dates after 2107. */
 function zipDate(timeMs: number): Date {
   return new Date(Math.min(timeMs, Date.UTC(2107, 0)));
 }

@@ -27,7 +27,7 @@ const SCREENS = [
 
 const seen = pageFlag('rockpool-introduction-seen');
 
-/** It is part of the first screen of a new account, so that it is in nobody's way. */
+/** The introduction as part of a new account's first screen, where it interrupts nothing. */
 export function FirstIntroduction() {
   const [isSeen, setIsSeen] = useState(seen.isSet);
   if (isSeen) return null;
@@ -98,7 +98,7 @@ function Screens(props: { readonly onEnd: () => void; readonly look: 'primary' |
   return (
     <div className="introduction">
       {screens.map(({ name, Icon }, index) =>
-        // The short screens lie on each other, so that Next stays in its place.
+        // The short screens are stacked, so that the Next button stays in its place.
         name === 'phone' && index !== at ? null : (
           <div key={name} className="introduction-screen" inert={index !== at}>
             <div className="introduction-head">

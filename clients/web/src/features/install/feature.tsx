@@ -25,7 +25,7 @@ const ShareDialog = dialogOnUse(async () => (await import('./share-dialog.tsx'))
 
 export const install: Feature = {
   dialogs: {
-    // A window is installed already, and says what that means.
+    // An agent's window needs no installing, so it shows a dialog that explains the window instead.
     install: notBorrowed<DialogProps>(isAgentWindow ? WindowDialog : InstallDialog),
     [SHARE_DIALOG]: ShareDialog,
   },
@@ -45,7 +45,7 @@ function UpdateBar() {
   const isOnline = useView().server.status === 'online';
   const [state, setState] = useState<'current' | 'ready' | 'dismissed'>('current');
   useEffect(() => watchBuild(() => setState('ready')), []);
-  // An upgrade restarts the nodes, so each new connection is a time to look.
+  // An upgrade restarts the nodes, so check for a new build at each new connection.
   useEffect(() => {
     if (isOnline) void installWorker().then((isRemoved) => isRemoved && setState('ready'));
   }, [isOnline]);

@@ -47,7 +47,7 @@ export const messages: Feature = {
       },
       run: (entry, { compose, draft }) =>
         compose(() => {
-          // A reply to a whisper goes to its other person, and no reply ends whispering.
+          // A reply to a whisper goes to the other person of that whisper. Replying never turns whispering off.
           const answer = draft.to(partnerOf(entry) ?? draft.whisperTo);
           answer.open();
           answer.reply(entry.id);
@@ -113,7 +113,7 @@ async function copy(text: string, done: string, { tell }: ActionHost): Promise<v
   else tell('bad', t('notCopied'));
 }
 
-/** It closes when the message is gone. */
+/** Asks before deleting a message. The dialog closes when the message is gone. */
 function Retract(props: PopupProps) {
   return (
     <ConfirmAtMessage

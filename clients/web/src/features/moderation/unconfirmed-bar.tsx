@@ -8,7 +8,7 @@ import './reports-bar.css';
 
 const t = texts('unconfirmed', english);
 
-/** Tells the person who has the say that messages of somebody removed wait for a decision. */
+/** Tells the person who must decide that messages of a removed member or device wait for a ruling. */
 export function UnconfirmedBar({ pool }: { readonly pool: PoolView }) {
   const [question] = pool.unconfirmed ?? [];
   if (question === undefined) return null;

@@ -13,7 +13,7 @@ import {
 } from '@rockpool/client-core';
 import { defaultNotifyLevel, isQuiet, isWanted, type NotifyLevel } from '@rockpool/protocol/push';
 
-/** Smaller files are there before anybody waits for them. */
+/** Smaller files download so fast that they get no notification. */
 const TOLD_DOWNLOAD_BYTES_MIN = 5_000_000;
 const DAY_MS = 24 * 3600 * 1000;
 
@@ -26,7 +26,7 @@ export function levelOf(pool: PoolView): NotifyLevel {
   return pool.notifyLevel ?? defaultNotifyLevel(pool.members.length);
 }
 
-/** For the title and the icon. */
+/** The number of unread messages for the page title and the app icon. */
 export function unreadCount({ pools, ownPool }: ClientView): number {
   const counted = pools.filter((pool) => levelOf(pool) !== 'none');
   return counted.reduce((sum, { unread }) => sum + unread, ownPool?.unread ?? 0);

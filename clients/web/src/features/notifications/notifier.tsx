@@ -63,7 +63,7 @@ function OwnNotifier() {
   return createPortal(<p className="notice">{t('downloaded', downloaded)}</p>, notices);
 }
 
-/** The worker fills these in while no page is open, so it needs no catalogs. */
+/** The service worker fills in these translated templates while no page is open, so it needs no catalogs. */
 function preferences(showsText: boolean): Preferences {
   const slots = { author: '{author}', text: '{text}' };
   const words = { text: t('message', slots), file: t('file', slots), hidden: t('hiddenMessage') };
@@ -89,7 +89,7 @@ function useClosing(isOn: boolean, { pools, ownPool }: ClientView, seenId: Id | 
       if (!isOn || pool === undefined || pool.id === seenId) return true;
       if (entryId !== undefined && withdrawnIds(pool).includes(entryId)) return true;
       if (timeMs !== undefined && hasExpired(pool, timeMs, Date.now())) return true;
-      // A push may come long before its message.
+      // A push may come long before its message, so close a notification only once the message is here and read.
       return !isDownload && pool.entries.some(({ id }) => id === entryId && !isUnread(pool, id));
     }, shownBy),
   );
@@ -103,7 +103,7 @@ function useClosing(isOn: boolean, { pools, ownPool }: ClientView, seenId: Id | 
   }, [state]);
 }
 
-/** Returns the download of which this page tells now. */
+/** Shows notifications for news. Returns the finished download that the page itself announces now. */
 function useNews(isOn: boolean, showsText: boolean) {
   const { rockpool, runsEngine, seenPools } = useServices();
   const [downloaded, setDownloaded] = useState<{ readonly name: string }>();
@@ -219,7 +219,7 @@ const windowNotifications: Notifying = {
     [...shown.values()].filter((it) => tag === undefined || it.tag === tag),
 };
 
-// A click on one of them would lead nowhere.
+// Close the notifications with the page, because a click on one would then lead nowhere.
 addEventListener('pagehide', () => {
   for (const notification of shown.values()) notification.close();
 });

@@ -13,7 +13,7 @@ const bytesOf = (buffer: ArrayBuffer | null | undefined) => new Uint8Array(buffe
 /** Rejects if the browser cannot reach its push service, or has none. */
 export async function subscribe(rockpool: Engine, manager: Manager): Promise<PushState> {
   const answer = await rockpool.pushKey();
-  // The subscription that there is may still work.
+  // Keep the existing subscription, which may still work.
   if (!answer.ok) return 'failed';
   if (answer.value === undefined) return unsubscribe(rockpool, manager).then(() => 'unoffered');
   const applicationServerKey = new Uint8Array(answer.value);

@@ -22,7 +22,9 @@ type Permission = NotificationPermission | 'unsupported' | 'uninstalled';
 
 const listeners = new Set<() => void>();
 
-/** Reading it blocks until the browser's own process answers, and React would do that for each new view. */
+/**
+ * The permission is cached: reading it blocks until the browser's main process answers, and React would read it for each view.
+ */
 let knownPermission: Permission | undefined;
 
 function subscribe(onChange: () => void): () => void {
@@ -72,7 +74,7 @@ export function useNotificationSettings() {
   };
 }
 
-/** Only for a click: browsers punish a page that asks by itself. Resolves to whether the person agreed. */
+/** Call this only after a click, because browsers penalise pages that ask unprompted. Resolves to whether the person agreed. */
 export async function turnOn(): Promise<boolean> {
   const isGranted = (await Notification.requestPermission()) === 'granted';
   setSetting('choice', isGranted ? 'on' : 'off');

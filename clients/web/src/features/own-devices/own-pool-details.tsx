@@ -77,7 +77,7 @@ function presenceInWords({ isThis, online, lastSeenMs }: OwnDeviceView): string 
 
 /** Number of transfers shown at first, and added by each press of the button. */
 const TRANSFERS_SHOWN = 20;
-/** The history is no part of the view, so nothing reports a change. */
+/** The history is polled at this interval, because it is not part of the view and nothing reports its changes. */
 const REFRESH_MS = 2_000;
 
 /** The files that the person's devices have sent and received in all pools. */

@@ -145,7 +145,7 @@ const markSeen: MessageAction['run'] = ({ id }, { rockpool, poolId, succeeds }) 
 /** A text is cut to this length, which is more than the widest bar shows. */
 const CHARACTERS_MAX = 300;
 
-/** The newest pinned or important message, and the way to all of them. */
+/** Shows the newest pinned or important message, and leads to the list of all of them. */
 function MarkedBar({ pool }: { readonly pool: PoolView }) {
   const { shown, unconfirmed, waitingForMe } = marksOf(pool);
   const newest = shown[0] ?? unconfirmed[0];

@@ -24,7 +24,7 @@ export function AskDialog({ pool, onClose }: PoolProps & { readonly onClose: () 
     Array.from({ length: OPTIONS_MIN }, (_, id) => ({ id, text: '' })),
   );
   const [isMultiple, setMultiple] = useState(false);
-  // A field that stays empty is no answer, so none needs removing.
+  // Empty fields are ignored, so the form needs no way to remove a field.
   const typed = fields.map(({ text }) => text.trim());
   const options = typed.filter((text) => text !== '');
   const isRepeated = (at: number) => typed[at] !== '' && typed.indexOf(typed[at] ?? '') < at;

@@ -34,7 +34,7 @@ function CreatePoolForm({ onCreated }: { readonly onCreated: (poolId: Id) => voi
         if (!created.ok) return;
         const { poolId } = created.value;
         if (!isKept) await rockpool.keepPool(poolId, false);
-        // A notice tells the person if it does not join.
+        // A notice tells the person if the server's always-on device does not join.
         if (isOnServer) void rockpool.addServerAnchor(poolId);
         onCreated(poolId);
       }}

@@ -44,7 +44,7 @@ export const pools: Feature = {
   detailButtons: [atEnd(MembershipButtons)],
 };
 
-/** It is not among the dialogs, because it keeps the last link while the dialog is closed. */
+/** This component is not in the `dialogs` slot, because it must keep the last link while the dialog is closed. */
 function Inviting({ pool }: PoolProps) {
   const { ownPool } = useView();
   const { isOpen, close } = useDialog('invite', pool.role === 'owner' && pool.id !== ownPool?.id);

@@ -1,4 +1,4 @@
-// Makes the picture of a person or pool from a photo, on this device. It has none of the photo's data, such as its place.
+// Makes the picture of a person or pool from a photo, on this device. The photo's metadata, such as its location, is dropped.
 
 import { PICTURE_BYTES_MAX } from '@rockpool/protocol';
 import { IMAGE_PIXELS_MAX, type ImageFault, imageFault } from '../../ui/shown-images.ts';
@@ -6,7 +6,7 @@ import { bytesInWords } from '../../ui/words.ts';
 import { t } from './texts.ts';
 
 const PHOTO_BYTES_MAX = 100_000_000;
-/** Side in pixels and JPEG quality, the best first. Even noise fits with the last. */
+/** Pairs of the side in pixels and the JPEG quality, the best first. The last pair makes even an image of noise small enough. */
 const ATTEMPTS = [
   [192, 0.85],
   [192, 0.65],
@@ -26,7 +26,7 @@ export function refusalInWords(refusal: Refusal) {
   return { message: t(`refused.${refusal}`), remedy: t('chooseOther', limits) };
 }
 
-/** The square in the middle of the photo. */
+/** Crops the photo to its central square, and scales it down. */
 export async function smallPicture(file: File): Promise<SmallPicture | Refusal> {
   if (file.size > PHOTO_BYTES_MAX) return 'tooManyBytes';
   const fault = await imageFault(file);

@@ -34,7 +34,9 @@ import './search-dialog.css';
 const WORDS_CHARACTERS_MAX = 200;
 const HITS_MAX = 1_000;
 
-/** The search that was left for one of its hits, so that Back returns to it. Not in the address, which browsers store. */
+/**
+ * The last search from which a hit was opened, so that Back can restore it. It is not put in the address, which browsers store.
+ */
 let interrupted:
   | { readonly from: Id; readonly form: SearchForm; readonly limit: number; readonly entryId: Id }
   | undefined;
@@ -137,7 +139,7 @@ function Fields(props: Parameters<typeof SearchFilters>[0]) {
           icon={<ListFilter />}
           aria-expanded={showsFilters}
           onClick={() => {
-            // Filters that nobody sees would hide messages without a reason.
+            // Hiding the filters resets them. Otherwise they would exclude messages for no visible reason.
             if (showsFilters) onChange(NO_FILTERS);
             setShowsFilters(!showsFilters);
           }}
@@ -155,7 +157,7 @@ function Fields(props: Parameters<typeof SearchFilters>[0]) {
   );
 }
 
-/** The view knows of a deleted message before the search is repeated. */
+/** Leaves out hits that the view shows as deleted, since the view learns of that before the search is repeated. */
 function shownHits(result: SearchResult | undefined, pools: readonly PoolView[]) {
   const entries = pools.flatMap((pool) => [...(pool.earlier?.entries ?? []), ...pool.entries]);
   const deleted = new Set(entries.filter(({ kind }) => kind === 'retracted').map(({ id }) => id));
@@ -176,7 +178,7 @@ function outcomeInWords(form: SearchForm, result: SearchResult | undefined, coun
   return t(result.hasMore ? 'newestHits' : 'allHits', { count });
 }
 
-/** The arrow keys lead from the words through the hits, and Enter to the first one. */
+/** The arrow keys move the focus from the search field through the hits. Enter in the field goes to the first hit. */
 function moveAmongHits(event: KeyboardEvent<HTMLElement>): void {
   const stops = [...event.currentTarget.querySelectorAll<HTMLElement>('[type=search], a')];
   const at = stops.indexOf(event.target as HTMLElement);
@@ -233,7 +235,7 @@ export function SearchFilters(props: {
   );
 }
 
-/** Before each search, so that fast typing causes few of them, and the page is drawn between two. */
+/** The pause before each search, so that fast typing causes few searches and the page can render between them. */
 const PAUSE_MS = 30;
 /** After this time without an answer, the person is told that the search still runs. */
 const SLOW_MS = 300;
@@ -247,7 +249,7 @@ interface Answer {
   readonly error?: ActionError;
 }
 
-/** Searches again and again, without a long pause until all stored messages are read. */
+/** Repeats the search: quickly until all stored messages are read, and then with long pauses. */
 export function useSearch(query: SearchQuery) {
   const { rockpool } = useServices();
   const [answer, setAnswer] = useState<Answer>();

@@ -69,7 +69,7 @@ export function authorOptions(members: readonly Author[]) {
     .sort((a, b) => a.text.localeCompare(b.text));
 }
 
-/** By the clock of this device, on which a day may have 23 or 25 hours. Undefined if it is no day. */
+/** The start of a day in local time, in which a day may have 23 or 25 hours. Undefined if `day` is not a valid date. */
 export function startOfDay(day: string, daysLater = 0): number | undefined {
   const date = new Date(`${day}T00:00`);
   const timeMs = date.setDate(date.getDate() + daysLater);

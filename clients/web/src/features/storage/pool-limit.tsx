@@ -13,7 +13,7 @@ const t = texts('storage', english);
 
 const AS_OTHERS = -1;
 
-/** Up to which size the files of one pool come to this device by themselves. */
+/** Sets the size up to which the files of one pool are downloaded to this device automatically. */
 export function PoolLimit({ poolId }: { readonly poolId: Id }) {
   const { rockpool, isBorrowed } = useServices();
   const { storage, error, change } = useStorage();
@@ -68,7 +68,7 @@ function including(sizes: readonly number[], current: number): readonly number[]
   return [...new Set([...sizes, current])].sort((a, b) => a - b);
 }
 
-/** Use and settings are no part of the view. They are read again after each `change`, and every `refreshMs`. */
+/** Storage use and settings are not part of the view. They are read again after each `change`, and every `refreshMs`. */
 export function useStorage(refreshMs?: number) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();

@@ -123,7 +123,9 @@ function PoolUses({ storage, pools, onFree }: UseProps & { readonly pools: reado
   );
 }
 
-/** A limit below the use deletes files, so it needs a second step: an arrow key passes through every option. */
+/**
+ * A limit below the current use deletes files. It must be confirmed, because the arrow keys select every option that they pass.
+ */
 function Limits(props: {
   readonly storage: StorageView;
   readonly onSet: (settings: Partial<FileSettings>) => void;

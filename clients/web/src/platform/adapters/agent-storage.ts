@@ -1,4 +1,4 @@
-// What a page keeps in the browser, a window gets from its agent: the contents of files, drafts and small settings.
+// Storage for an agent's window: file contents, drafts and small settings are kept by the agent instead of the browser.
 
 import type { Guest } from '@rockpool/client-core/remote';
 import { WINDOW_FILES_PATH } from '@rockpool/client-core/window';
@@ -34,7 +34,10 @@ type Change = readonly [key: string, value?: string | undefined];
 export class AgentValues implements PageStorage {
   readonly #values: Map<string, string>;
   readonly #onChangedElsewhere: () => void;
-  /** By key: changes that the agent has not confirmed. They count over those of other windows, which it got earlier. */
+  /**
+   * The changes that the agent has not confirmed, by key. They override changes from other windows, which reached the agent
+   * earlier.
+   */
   readonly #unsaved = new Map<string, Change>();
   #agent: Pick<Guest, 'call'> | undefined;
 
@@ -83,7 +86,7 @@ export class AgentValues implements PageStorage {
   #change(change: Change): void {
     if (!this.#apply(...change)) return;
     this.#unsaved.set(change[0], change);
-    // A draft is removed before it is set, and other windows must not see it empty.
+    // A draft is removed just before it is set again. Send only the last change, so that other windows never see it empty.
     queueMicrotask(() => this.#send(change));
   }
 

@@ -6,7 +6,7 @@ const FILES_BYTES_MAX = 512 * 1024 * 1024;
 class BorrowedBlobs extends MemoryBlobs implements BrowserBlobs {
   override bytesMax = FILES_BYTES_MAX;
 
-  /** No free space for files that nobody asked for. */
+  /** Reports no free space, so that files are downloaded only on request. */
   override async room(): Promise<number> {
     return 0;
   }

@@ -18,7 +18,7 @@ export function pageStorage(): PageStorage {
 
 let lockedStorage: PageStorage | undefined;
 
-/** A locked browser encrypts them, and a window leaves them to its agent. */
+/** Replaces localStorage: a locked browser encrypts settings and drafts, and an agent's window stores them in the agent. */
 export function setPageStorage(storage: PageStorage): void {
   lockedStorage = storage;
 }

@@ -5,7 +5,7 @@ import { texts } from '../language/texts.ts';
 
 const t = texts('adapters', english);
 
-/** The first that fits counts: most browsers name others as well. */
+/** The first match counts, because most user agent strings name other browsers as well. */
 const BROWSERS = [
   ['Edge', /\bEdg/],
   ['Opera', /\bOPR\//],

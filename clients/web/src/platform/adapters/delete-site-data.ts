@@ -26,7 +26,7 @@ export async function deleteSiteData(): Promise<void> {
 export async function openClearedPage(isAccountClosed: boolean): Promise<'reloading' | 'offline'> {
   // The person is told if no server answers.
   const answer = await fetch(CLEARED_PAGE, { method: 'HEAD' }).catch(() => undefined);
-  // An invite is still of use, while the address of a pool is not.
+  // Keep a secret link, such as an invite, which is still of use. Drop the address of a pool.
   const link = isSecretLink(location.hash) ? location.hash : '';
   history.replaceState(null, '', location.pathname + link);
   if (answer?.ok !== true) return 'offline';

@@ -1,4 +1,4 @@
-// Chromium offers a page once, soon after it has loaded, to ask the person for its installation.
+// Soon after a page has loaded, Chromium fires one event with which the page can later prompt the person to install it.
 
 import { logged } from '../log.ts';
 

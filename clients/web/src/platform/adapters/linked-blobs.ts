@@ -14,7 +14,7 @@ export interface Original {
   /** A file, or the archive of a folder. */
   readonly content: File | Pick<FileSource, 'size' | 'read'>;
   readonly handle?: FileSystemFileHandle | undefined;
-  /** A copy has failed. Browsers report more free space than there is. */
+  /** Copying the file has failed. That can happen because browsers report more free space than there is. */
   readonly doesNotFit?: boolean;
 }
 

@@ -54,7 +54,7 @@ async function writeAs(owner: Uint8Array, open: DatabaseConnection, rows: Rows):
   for (const [key, value] of rows) {
     // A failure also rejects `done`, which is awaited below.
     if (value === undefined) transaction.store.delete(key).catch(() => {});
-    // The same holds for a value that is put.
+    // A failed `put` also rejects `done`.
     else transaction.store.put(value, key).catch(() => {});
   }
   await transaction.done;

@@ -40,7 +40,10 @@ export function forgetOriginals(): Promise<void> {
   return deleteDB(DATABASE);
 }
 
-/** If the browser would read an original of this size again after a question, a function that asks it. It needs a click. */
+/**
+ * Returns a function that asks for permission to read the originals of this size, or undefined if none needs it. Call that
+ * function after a click.
+ */
 export async function permissionQuestion(size: number) {
   const asked: Permissions[] = [];
   for (const original of (await storedOriginals.all()).values()) {

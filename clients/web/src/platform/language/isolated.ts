@@ -16,7 +16,7 @@ export function isolated(text: string): string {
   return isSafe ? text : `\u2068${text}\u2069`;
 }
 
-/** For `dir`, whose `auto` would follow an isolated name at the start of an English sentence. */
+/** Returns the `dir` attribute for a line. A plain `auto` would take its direction from an isolated name at the start. */
 export function directionOfLine(line: string): 'ltr' | 'auto' {
   const letter = /\p{L}/u.exec(line.replace(/\u2068[^\u2069]*/g, ''))?.[0];
   return letter === undefined || hasRightToLeft(letter) ? 'auto' : 'ltr';

@@ -14,7 +14,7 @@ export interface Language {
   readonly tag: string;
   /** For dates, numbers and plurals; may name a region. Undefined: that of the system. */
   readonly locale: string | undefined;
-  /** By area. What they lack is said in English. */
+  /** The catalogs by area. A message that they lack is shown in English. */
   readonly catalogs: Readonly<Record<string, Catalog>>;
   /** Made by `engineTranslator`. English needs none. */
   readonly translate?: (text: Text) => string;
@@ -28,7 +28,7 @@ export function language(): Language {
   return current;
 }
 
-/** Texts that were made before stay as they are, so this comes first. */
+/** Call this before any text is made, because existing texts do not change. */
 export function setLanguage(next: Language): void {
   current = next;
 }
@@ -61,7 +61,7 @@ export function bestLanguage(wanted: readonly string[], available: readonly stri
 /** Keeps the person's region, because `en-US` and `en-GB` write dates differently. */
 export function bestLocale(tag: string, wanted: readonly string[]): string {
   const regional = wanted.find((each) => withoutRegion(each) === tag && isLocale(each));
-  // Whoever reads English for want of their own language rarely expects "PM" and the month first.
+  // English defaults to en-GB: people who read it as a fallback rarely expect "PM" and dates with the month first.
   return regional ?? (tag === ENGLISH ? 'en-GB' : tag);
 }
 

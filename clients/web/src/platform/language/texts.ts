@@ -29,7 +29,7 @@ export function texts<Key extends string>(
   return Object.assign((key: Key, values?: Values) => parts(key, values).join(''), { parts });
 }
 
-/** Other values stay as they are, because `select` compares them. */
+/** Isolates right-to-left texts. Other values stay as they are, because `select` compares them. */
 function withIsolatedTexts(values: Readonly<Record<string, unknown>>): Record<string, unknown> {
   const entries = Object.entries(values).map(([name, value]) => [
     name,

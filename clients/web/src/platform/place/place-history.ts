@@ -6,7 +6,7 @@ import { hashOf, isSecretLink, type Place, placeOf } from './place.ts';
 
 /** What is stored with an entry of the history. It lasts over a reload. */
 interface EntryState {
-  /** The fragment of the entry before, if this page has made both. */
+  /** The fragment of the previous history entry, if this page has made both entries. */
   readonly from?: string | undefined;
   /** The message at the top of the screen, or a mark for the end of the conversation. */
   readonly topEntry?: Id | undefined;
@@ -62,7 +62,7 @@ export class PlaceHistory {
     this.#replace(hash, { ...this.#state, topEntry });
   }
 
-  /** Back returns from there. */
+  /** Goes to a place and adds a history entry, so that Back returns to the current place. */
   goTo(place: Place): void {
     this.#change(place, (hash) => {
       const { location, history } = this.#window;
@@ -76,7 +76,7 @@ export class PlaceHistory {
     });
   }
 
-  /** For closing something: Back does not open it again. */
+  /** Goes to a place in order to close something, so that Back does not open it again. */
   returnTo(place: Place): void {
     this.#change(place, (hash) => {
       if (hash === this.#window.location.hash) return;

@@ -3,7 +3,7 @@
 
 import type { Id } from '@rockpool/client-core';
 
-/** With no field, the pool that was open last. */
+/** A place with no field set stands for the pool that was open last. */
 export interface Place {
   readonly poolId?: Id | undefined;
   /** A message of that pool. */

@@ -26,12 +26,12 @@ export function openPool(poolId: Id): void {
 /** Scrolls to a message, also if the address names it already. */
 export function openEntry(poolId: Id, entryId: Id): void {
   const { entryId: before, dialog } = places.current();
-  // The list takes this first step for a dialog that closes, and stays where it is.
+  // Navigate twice: the list treats the first step as only closing the dialog, and does not scroll for it.
   if (before === entryId && dialog !== undefined) flushSync(() => goTo({ poolId, entryId }));
   goTo({ poolId, entryId });
 }
 
-/** It replaces a dialog that is open, so that one step back closes it. */
+/** Opens a dialog. If another is open, its history entry is replaced, so that one step back closes the new dialog. */
 export function openDialog(dialog: string): void {
   const place = places.current();
   if (place.dialog === undefined) places.goTo({ ...place, dialog });

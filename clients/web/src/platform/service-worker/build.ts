@@ -9,7 +9,7 @@ export interface Build {
   readonly files: readonly string[];
 }
 
-/** With the entry's path, the name of a Web Lock that each open page holds. The files of its build are kept meanwhile. */
+/** This prefix and `Build.entry` name a Web Lock that each open page holds. The files of its build are kept while it is held. */
 export const BUILD_LOCK = 'rockpool-build:';
 
 /** From the page. It passes a port for the answer. */
@@ -24,7 +24,7 @@ export interface OpenPlace {
 /** The type of a message to the page: the browser has ended or replaced its subscription to Web Push. */
 export const SUBSCRIPTION_CHANGED = 'subscriptionChanged';
 
-/** Followed by a random name: the address of a file that a page plays. */
+/** The address of a file that a page plays is this prefix and a random name. */
 export const MEDIA_PATH = '/media/';
 
 /** To the page, with a port for the answer: a MediaPart, or undefined if the page cannot read it. */
@@ -37,7 +37,7 @@ export interface MediaQuestion {
 
 export interface MediaPart {
   readonly data: Uint8Array<ArrayBuffer>;
-  /** Of the whole file. */
+  /** The size of the whole file. */
   readonly size: number;
   readonly mediaType: string;
 }

@@ -4,14 +4,14 @@ import type { Id } from '@rockpool/client-core';
 import type { PushPayload } from '@rockpool/protocol/push';
 import { openDB } from 'idb';
 
-/** Has what the worker needs for a push while no page is open. Also the name of the lock. */
+/** The database with what the worker needs for a push while no page is open. A Web Lock has the same name. */
 export const NOTIFICATIONS_DATABASE = 'rockpool-notifications';
 const NOTIFICATIONS_LOCK_WAIT_MS = 2_000;
 const STORE = 'state';
 const APP_NAME = 'Rockpool';
 /** A text is cut to this length, which is more than any system shows. */
 const TEXT_CHARACTERS_MAX = 500;
-/** These would turn the text around them, so that a name or the ending of a file reads as another. */
+/** These characters change the direction of the text around them, which could disguise a name or a file extension. */
 const DIRECTION_CONTROLS = /[\u202a-\u202e\u2066-\u2069]/g;
 
 /** The `data` of a notification. */
@@ -27,7 +27,7 @@ export type NotifiedMessage = Pick<PushPayload, 'kind' | 'poolName' | 'author' |
 
 export interface Preferences {
   readonly showsText: boolean;
-  /** In the person's language. Those for a text and a file have the slots `{author}` and `{text}`. */
+  /** Templates in the person's language. Those for a text and a file have the slots `{author}` and `{text}`. */
   readonly words: Readonly<Record<NotifiedMessage['kind'] | 'hidden', string>>;
   /** Says that pushes have ended. Pages of b3f8dd52 have saved none. */
   readonly paused?: string;
@@ -39,7 +39,7 @@ export interface State extends Preferences {
 
 export type Notifying = Pick<ServiceWorkerRegistration, 'showNotification' | 'getNotifications'>;
 
-/** Without preferences it shows the least. */
+/** Without preferences, the notification reveals as little as possible. */
 export function showMessage(
   worker: Notifying,
   about: About,

@@ -34,7 +34,7 @@ export interface GuestOptions {
   onChange(): void;
 }
 
-/** The request to join, or the first view, may be lost too. */
+/** The link counts as broken after this many checks without a view, because the request to join or the first view may be lost. */
 const CHECKS_WITHOUT_VIEW_MAX = 8;
 
 export class GuestTab extends Guest {
@@ -52,7 +52,7 @@ export class GuestTab extends Guest {
     });
   }
 
-  /** False if a message was lost. The answer to each call of this shows that, even if nothing else has changed since. */
+  /** Pings the host, and returns false if a message was lost. The answer reveals a loss even if nothing else is being sent. */
   check(): boolean {
     if (this.view() === undefined) return ++this.#checksWithoutView <= CHECKS_WITHOUT_VIEW_MAX;
     // The call only tests the link, which closes itself if the other tab has gone.

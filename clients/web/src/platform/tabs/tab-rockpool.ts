@@ -82,7 +82,7 @@ export class TabRockpool<Used extends Backend> {
     return this.#backend;
   }
 
-  /** An engine that has just started would answer that no server can be reached. */
+  /** Also waits until the new engine has tried to connect. Before that, it would answer that no server can be reached. */
   async #takeOver(): Promise<void> {
     const before = this.#backend;
     await this.#options.takeOver();

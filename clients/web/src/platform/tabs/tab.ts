@@ -12,9 +12,12 @@ import { TabRockpool } from './tab-rockpool.ts';
 const ASK_MS = 250;
 /** Unanswered questions are counted, not the time, so that a guest that was busy itself does not blame the host. */
 const UNANSWERED_MAX = 4;
-/** Each time a tab loses the engine, it doubles its patience, up to this. Otherwise two busy tabs would take turns. */
+/**
+ * Each time a tab loses the engine, it doubles its limit of unanswered questions, up to this. Otherwise two busy tabs would keep
+ * taking the engine from each other.
+ */
 const UNANSWERED_MAX_AT_MOST = 64;
-/** A locked tab that reloads is silent for less than this, and should get its engine back. */
+/** A locked tab that reloads misses fewer questions than this, and should get its engine back. */
 const UNANSWERED_IN_RELOAD = 12;
 
 export interface TabEngine extends SharedEngine {
@@ -81,7 +84,7 @@ export class Tab<Engine extends TabEngine> {
     this.#post({ type: 'ask' });
   }
 
-  /** It has a view from the first `ready` on. */
+  /** The engine's API. It has a view once the state has been `ready`. */
   get rockpool(): Rockpool {
     return this.#api.rockpool;
   }
@@ -111,7 +114,7 @@ export class Tab<Engine extends TabEngine> {
     return engine;
   }
 
-  /** Browsers do this when the page ends. */
+  /** Ends this tab's part, as the browser does by itself when the page ends. */
   close(): void {
     this.#isClosed = true;
     clearInterval(this.#timer);
@@ -138,7 +141,7 @@ export class Tab<Engine extends TabEngine> {
 
   #newTerm(): Term<Engine> {
     const [started, ended] = [Promise.withResolvers<Engine>(), Promise.withResolvers<void>()];
-    // Nobody may be waiting for a term that ends early, and those who are get the failure.
+    // Avoid an unhandled rejection if the term ends early while nobody waits for it. Callers that wait still get the failure.
     started.promise.catch(() => {});
     this.#term = { id: crypto.randomUUID(), state: 'starting', started, ended };
     this.#use(undefined);
@@ -190,7 +193,7 @@ export class Tab<Engine extends TabEngine> {
     term?.engine?.stop().catch(() => {});
   }
 
-  /** Only a reload helps. */
+  /** Enters a final state, which only a reload ends. */
   #end(state: TabState<Engine>): void {
     this.close();
     this.#setState(state);
@@ -231,7 +234,7 @@ export class Tab<Engine extends TabEngine> {
     this.#use(isOpen ? new GuestTab({ term: host.term, locks, join, onChange }) : undefined);
   }
 
-  /** Phones suspend hidden tabs, which then keep the lock. */
+  /** Checks that the host still answers, because phones suspend hidden tabs, which then keep the lock. */
   #watchHost(): void {
     if (this.#term !== undefined) return;
     if (!this.#options.isVisible()) {

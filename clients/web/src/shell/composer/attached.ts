@@ -5,7 +5,7 @@ import { ChosenFolder, looseFolder } from './chosen-folder.ts';
 import type { Attachment } from './offer-attachment.ts';
 import type { Transferred } from './transferred-files.ts';
 
-/** More files at once become one folder, unless the person wants a message for each. */
+/** If more files than this are added at once, they become one folder, unless the person wants a message for each. */
 const LOOSE_FILES_MAX = 30;
 
 export function withAdded(attached: Transferred, added: Transferred): Transferred {

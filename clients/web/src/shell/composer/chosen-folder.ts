@@ -80,7 +80,7 @@ export class ChosenFolder {
     await this.#listed;
     const failure = this.failure();
     if (failure !== undefined) return failure;
-    // The order of a listing varies, and the same folder is to give the same file.
+    // Sort, because the order of a listing varies, and the same folder must give the same archive.
     const sorted = this.#found.toSorted((a, b) => (a.path < b.path ? -1 : 1));
     const nowMs = Date.now();
     const newestMs = sorted.reduce((ms, { file }) => Math.max(ms, file?.lastModified ?? 0), 0);

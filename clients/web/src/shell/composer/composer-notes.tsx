@@ -91,7 +91,7 @@ export function WhisperNote({ pool, draft }: NoteProps) {
   );
 }
 
-/** Stands for the field where this person may not write. */
+/** Replaces the message field in a pool in which this person may not write. */
 export function OnlyOwnersWrite(props: NoteProps) {
   return (
     <div className="composer-closed">

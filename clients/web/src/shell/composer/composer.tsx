@@ -49,7 +49,7 @@ import './composer.css';
  */
 const INPUT_METHOD_KEY_CODE = 229;
 
-/** Otherwise the browser stores the text with its open tabs, also if this page encrypts drafts. */
+/** Without `autocomplete="off"`, the browser saves the text with its open tabs, even if this page encrypts drafts. */
 const NOT_IN_BROWSER_FILES = 'off';
 
 interface FieldProps {
@@ -64,7 +64,7 @@ export function Composer(props: FieldProps & { readonly outbox: Outbox }) {
   const hasField = mayWrite(pool) || draft.whisperTo !== undefined;
   const hadField = useRef(hasField);
   useEffect(() => {
-    // Not the button: the person may still be typing, and a space would press it.
+    // Focus the text, not the button: the person may still be typing, and a space would press the button.
     if (hadField.current && !hasField && isFocusLost()) focusFirstOf('.composer-closed p');
     hadField.current = hasField;
   }, [hasField]);
@@ -161,7 +161,7 @@ function Box(props: FieldProps & { readonly sending: Sending }) {
   );
 }
 
-/** The draft may have changed while the system's dialog was open. */
+/** Attaches to the draft as it is now, because it may have changed while the system's file dialog was open. */
 function useAttach(draft: Draft, field: RefObject<HTMLTextAreaElement | null>) {
   return (chosen: Transferred) => {
     draft.to(draft.whisperTo).attach(chosen);
@@ -198,7 +198,7 @@ function Field(
   const attach = useCallback(
     (element: HTMLTextAreaElement | null) => {
       field.current = element;
-      // The person goes on at the end of a draft.
+      // Put the cursor at the end of the draft.
       element?.setSelectionRange(element.value.length, element.value.length);
     },
     [field],
@@ -227,7 +227,7 @@ function Field(
     <>
       {tags.list}
       <textarea
-        // Undo must not bring a whisper into the field for everybody.
+        // The key gives each audience a new field, so that Undo cannot bring a whisper into the field for everybody.
         key={draft.whisperTo}
         {...tags.fieldProps}
         autoComplete={NOT_IN_BROWSER_FILES}

@@ -115,7 +115,7 @@ export class DraftSharing {
     try {
       if (draft !== '') storage.setItem(key, draft);
     } catch {
-      // The text then counts as changed here, so it is kept.
+      // If the agreed draft cannot be stored, the text counts as changed on this device, so it is kept.
     }
   }
 

@@ -30,7 +30,7 @@ export interface Draft extends Transferred {
   detach(attachment: Attachment): void;
   /** Makes one folder of the attached files. */
   group(): void;
-  /** Undoes that. */
+  /** Turns a folder that was made of attached files back into those files. */
   ungroup(folder: ChosenFolder): void;
   reply(entryId: Id | undefined): void;
   tag(userId: Id): void;
@@ -55,7 +55,7 @@ export class Drafts {
   readonly #unstored = new Map<string, string>();
   readonly #attached = new Map<string, Transferred>();
   readonly #edits = new Map<string, Edit>();
-  /** To whom this tab whispers, by pool. Another tab must not change that under the person's fingers. */
+  /** To whom this tab whispers, by pool. It is kept in memory, so that another tab cannot change it while the person types. */
   readonly #partners = new Map<string, Id>();
 
   constructor(storage: Pick<Storage, 'getItem' | 'setItem' | 'removeItem'>) {
@@ -87,7 +87,7 @@ export class Drafts {
       if (newText !== text) this.#store(key, newText);
       if (newText === '') this.#store(`${key}/tagged`, '');
       this.#attached.set(key, newAttached);
-      // For a reload: another tab may have stopped whispering.
+      // Store the partner again for a reload, because another tab may have stopped whispering and cleared it.
       if (whisperTo && whisperTo === this.#partners.get(poolKey))
         this.#store(`${poolKey}/open`, whisperTo);
       onChange(newText !== text && whisperTo === undefined);
@@ -141,7 +141,7 @@ export class Drafts {
     return draft;
   }
 
-  /** Always from the storage, because another tab may have changed the value. */
+  /** Stored values are not cached, because another tab may have changed them. */
   #read(key: string): string {
     return this.#unstored.get(key) ?? this.#storage.getItem(key) ?? '';
   }

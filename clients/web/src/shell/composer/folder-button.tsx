@@ -11,7 +11,7 @@ export function FolderButton(props: {
   readonly disabled: boolean;
   readonly onChosen: (folder: ChosenFolder) => void;
 }) {
-  // Safari forgets the choice of an input to which nothing refers.
+  // Keep a reference to the input, because otherwise Safari loses what was chosen in it.
   const input = useRef<HTMLInputElement>(undefined);
   const choose = async () => {
     // Unlike an input, this way gives empty folders too.

@@ -18,7 +18,7 @@ export interface Offering {
   onRead(bytes: number, size: number): void;
 }
 
-/** Every way of sending a file leads here. Resolves to undefined if the person, asked about a location, holds it back. */
+/** All files are sent through this function. Resolves to undefined if the person declines after a warning about a location. */
 export async function offerAttachment(
   chosen: Attachment,
   { offer, isCancelled, onRead }: Offering,

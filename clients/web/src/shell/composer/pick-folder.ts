@@ -8,7 +8,7 @@ export function canPickFolders(): boolean {
   return (window as FolderPicker).showDirectoryPicker !== undefined;
 }
 
-/** Undefined if the browser cannot ask, or not now. */
+/** Undefined if the browser has no folder picker, or cannot show it now. */
 export async function pickFolder(
   mode: 'read' | 'readwrite',
 ): Promise<FileSystemDirectoryHandle | 'cancelled' | undefined> {

@@ -10,7 +10,7 @@ const TYPED_CHARACTERS_MAX = 64;
 
 export interface TagOffer {
   readonly name: string;
-  /** Omitted for everybody. */
+  /** Omitted in the offer that tags everybody. */
   readonly member?: MemberView;
 }
 
@@ -25,7 +25,7 @@ export function tagOffers(beforeCaret: string, members: readonly MemberView[]) {
   ];
   const wanted = foldText(typed);
   const matching = all.filter(({ name }) => ` ${foldText(name)}`.includes(` ${wanted}`));
-  // Everybody comes last, so that nobody chooses it by mistake.
+  // The tag for everybody comes last, so that nobody chooses it by mistake.
   const offers = matching.filter(({ member }, index) => index < OFFERS_MAX || !member);
   return { start: beforeCaret.length - typed.length - 1, offers };
 }

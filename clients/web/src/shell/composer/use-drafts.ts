@@ -8,7 +8,7 @@ import { usePageVisible } from '../../ui/use-screen.ts';
 import { type Draft, Drafts } from './draft.ts';
 import { DraftSharing } from './draft-sharing.ts';
 
-/** Kept while another tab has the app for itself, so that this one still has its attached files afterwards. */
+/** Kept outside React, so that attached files survive while another tab has exclusive use of the app. */
 let draftsOfTab: Drafts | undefined;
 
 /** The drafts of all pools, in step with the person's other devices. `seenId`: the pool that the person sees. */

@@ -37,7 +37,7 @@ export function fieldState(pool: PoolRights, { edit, whisperTo, replyTo, ...draf
   };
 }
 
-/** Sends the text and then the files. These answer a message only if there is no text that does. */
+/** Sends the text and then the files. The files are sent as the reply only if there is no text. */
 export function sendDraft(
   pool: PoolRights & { readonly id: Id },
   draft: Draft,

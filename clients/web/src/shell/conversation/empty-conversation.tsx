@@ -34,7 +34,7 @@ export function EmptyConversation(props: {
   const isNewDevice = useView().me?.firstSync !== undefined;
   const takesLong = useSettled(props.awaitsHistory, false);
   if (props.awaitsHistory) {
-    // A new device says above what it waits for.
+    // On a new device, a bar above already says what it waits for.
     return (
       <section className="nobody-yet" role="status">
         {takesLong && (

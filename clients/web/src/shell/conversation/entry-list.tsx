@@ -244,7 +244,7 @@ function UnreadButtons(props: {
 // Which message shows its actions: the one under the mouse, or the one that was tapped last. A long press opens its menu.
 
 const LONG_PRESS_MS = 450;
-/** These do something else when they are pressed. */
+/** These elements have their own action when they are pressed. */
 const CONTROLS = 'a, button, input, audio, video';
 
 function usePointedRow(onLongPress: (entryId: Id, row: Element) => void) {

@@ -15,7 +15,7 @@ export function takeFoundWords(entryId: Id): string | undefined {
   return words;
 }
 
-/** The first character of the first of the words in an element. */
+/** Returns a range at the first character of the first search word that occurs in an element. */
 export function rangeOfFound(element: Element, words: string): Range | undefined {
   const walker = document.createTreeWalker(element, NodeFilter.SHOW_TEXT);
   for (let node = walker.nextNode(); node !== null; node = walker.nextNode()) {
@@ -46,7 +46,7 @@ export function foundCharacters(characters: readonly string[], words: string): b
   const characterAt = folded.flatMap((it, index) => Array<number>(it.length).fill(index));
   for (const word of wanted) {
     for (let at = text.indexOf(word); at !== -1; at = text.indexOf(word, at + word.length)) {
-      // Up to the next character that counts, so that an accent stays with its letter.
+      // Mark up to the next character that folding keeps, so that an accent stays with its letter.
       isFound.fill(true, characterAt[at], characterAt[at + word.length]);
       isFound[characterAt[at + word.length - 1] ?? 0] = true;
     }

@@ -2,13 +2,13 @@ import type { Entry, Id, PoolView } from '@rockpool/client-core';
 
 export interface ShownEntries {
   readonly entries: readonly Entry[];
-  /** By the id of the entry that stands for them: how many are hidden. */
+  /** The number of hidden messages, by the id of the entry that stands for them. */
   readonly hidden: ReadonlyMap<Id, number>;
 }
 
 /**
- * Leaves one entry of each row of messages by a person who is blocked or was not allowed to write, unless it is in `opened`.
- * The entry that the address names begins a row, so that the list can scroll to it.
+ * Collapses each run of messages by a person who is blocked or was not allowed to write to its first entry, unless that entry is
+ * in `opened`. The entry that the address names begins a new run, so that the list can scroll to it.
  */
 export function hideBlocked(
   { entries, ignored }: Pick<PoolView, 'entries' | 'ignored'>,

@@ -5,7 +5,7 @@ import type { PoolView } from '@rockpool/client-core';
  * although the pool has other devices.
  */
 export function lacksHistory({ entries, members, hasInventedName, rules }: PoolView): boolean {
-  // A newcomer will never get it.
+  // Under this rule a newcomer never gets the earlier history, so nothing is missing.
   if (rules?.history === 'sinceJoining') return false;
   const hasMessagesOfOthers = entries.some(
     ({ kind, mine }) => !mine && (kind === 'text' || kind === 'file'),

@@ -4,12 +4,12 @@ import type { Delivery, Entry, PoolView } from '@rockpool/client-core';
 
 type Deliveries = Pick<PoolView, 'delivery'>;
 
-/** It says nothing about whispers. */
+/** Whether `PoolView.delivery` covers this entry. It covers the person's own messages, but not whispers. */
 export function isForRecipients(entry: Entry): boolean {
   return entry.mine && (entry.kind === 'text' || entry.kind === 'file') && !entry.whisperTo;
 }
 
-/** Nothing waits for a newcomer who gets no earlier messages, but that does not mean that they have a copy. */
+/** Leaves out newcomers from whom the message is hidden. Nothing waits for them, although they have no copy. */
 export function recipientsOf(entry: Entry, { delivery = [] }: Deliveries): readonly Delivery[] {
   if (!isForRecipients(entry)) return [];
   return delivery.filter(

@@ -42,7 +42,7 @@ export function rowFacts(pool: PoolView, ownDevices: readonly OwnDeviceView[] = 
   };
 }
 
-/** Whoever has only the original does not have the text that is shown. */
+/** Whether the message was edited and no other device has the edit yet. */
 function lacksEdit(entry: Entry): boolean {
   return entry.kind === 'text' && entry.versions !== undefined && entry.heldByOthers === 0;
 }

@@ -10,7 +10,7 @@ import { takeFoundWords } from './found-words.ts';
 
 /** Browsers limit how often a page may change its history. */
 const REMEMBER_DELAY_MS = 300;
-/** Remembered instead of an entry. The address may name a message that the reader has left. */
+/** Stored instead of an entry id when the reader is at the end, because the address may still name an earlier message. */
 export const THE_END = 'end';
 
 /** An entry to scroll to. */
@@ -19,7 +19,7 @@ export interface Target {
   readonly align: 'start' | 'center';
   /** The search words, if a search result led to the entry. */
   readonly words?: string | undefined;
-  /** The line "New messages" goes there. */
+  /** The line "New messages" is placed at this entry. */
   readonly isUnread?: true;
 }
 

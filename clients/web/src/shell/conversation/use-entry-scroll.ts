@@ -119,7 +119,7 @@ export function useEntryScroll(pool: PoolView, onMissing: () => void) {
   };
 }
 
-/** Where the list goes once the older entries up to there are read, unless the person does something else first. */
+/** Holds the target to which the list scrolls once older entries are loaded, unless the person does something else first. */
 function useSought(poolId: Id) {
   const { rockpool } = useServices();
   const [sought, setState] = useState<Sought>();
@@ -251,8 +251,8 @@ function isAtEnd({ scrollTop, scrollHeight, clientHeight }: HTMLElement): boolea
 const NEAR_ROWS = 30;
 
 /**
- * `pool.entries` are those of the list. Returns whether some are missing near the visible rows. Nothing is asked for
- * without these, as while the list is on its way to an entry.
+ * `pool.entries` must be the entries of the list. Returns whether entries are missing near the visible rows. Nothing is requested
+ * while `visible` is undefined, as when the list is scrolling to an entry.
  */
 function useMissingEntries(
   { id, entries, earlier, hasOlder = false }: PoolView,

@@ -18,7 +18,7 @@ export interface Reading {
   readonly next?: Id | undefined;
 }
 
-/** `pool.entries` are those of the list. */
+/** `pool.entries` must be the entries of the list. */
 export function useReading(pool: PoolView, scroll: EntryScroll, isSeen: boolean): Reading {
   const { entries, unreadRuns } = pool;
   const { rockpool } = useServices();
@@ -53,7 +53,7 @@ export function useReading(pool: PoolView, scroll: EntryScroll, isSeen: boolean)
     const shown = isSeen ? unread.filter((at) => first <= at && at <= last) : [];
     const read = screen.lasting(shown.map(idAt));
     if (read.length > 0) rockpool.markShown(pool.id, read);
-    // At the end, the list is on its way to what is below.
+    // A list that follows its end is about to show the messages below, so they do not count as unseen.
     const unseen = unread.find((at) => !isSeen || at < first || (at > last && !atEnd));
     if (unseen !== undefined && !hadUnseen.current) setLine(idAt(unseen));
     hadUnseen.current = unseen !== undefined;

@@ -41,7 +41,7 @@ export function LiveBar(props: {
   );
 }
 
-/** For whatever hides the panels: shows a line for each, so that no microphone is on unseen. */
+/** Shows a line for each panel in views that hide the panels, so that a microphone is never on unnoticed. */
 export function LiveBriefs() {
   return <div className="live-briefs" ref={addBriefPlace} />;
 }
@@ -110,7 +110,7 @@ function focusWhatIsShown(): void {
     if (isFocusLost()) focusPane(pane);
 }
 
-/** The pool of a panel, which need not be the open one. If the person is no longer in it, it is as it was last. */
+/** The pool of a panel, which need not be the open one. If the person is no longer in it, its last view is returned. */
 export function usePool(poolId: Id): { pool: PoolView | undefined; isGone: boolean } {
   const { pools, ownPool } = useView();
   const found = [ownPool, ...pools].find((pool) => pool?.id === poolId);
@@ -144,7 +144,7 @@ export function LiveMenu({ pool }: PoolProps) {
                 key={text}
                 type="button"
                 onClick={() => {
-                  // The focus returns to the control first, and so also after the dialog that may follow.
+                  // Close the menu first, so that its button has the focus and gets it back after any dialog that opens next.
                   flushSync(() => setBeside(undefined));
                   choose();
                 }}

@@ -39,7 +39,7 @@ export async function fileToSend(file: File): Promise<File> {
   return keepsLocation.has(file) ? file : (await findLocation(file)).withoutLocation;
 }
 
-/** The files that may leave only after a question. */
+/** Returns the files that may still contain a location, so that the person must be asked before they are sent. */
 export async function unsureAmong(files: readonly File[]): Promise<readonly File[]> {
   const unsure: File[] = [];
   for (const file of files) {

@@ -87,7 +87,7 @@ export class Region {
     this.#start = start;
   }
 
-  /** Throws unless it lies within this region, as all methods do that take a range. */
+  /** Throws unless the range lies within this region. So do all methods that take a range. */
   part(at: number, length = this.size - at): Region {
     if (!(at >= 0 && length >= 0 && at + length <= this.size)) throw new Doubt('a part is cut off');
     return new Region(this.check, this.#file, this.#start + at, length);
@@ -158,7 +158,7 @@ export class Region {
     return this.attempt(this.check.erasers.embedded);
   }
 
-  /** For metadata that had to be decoded. Resolves to as many bytes, or to undefined if they have no location. */
+  /** Erases in a copy of decoded metadata. Resolves to bytes of the same length, or to undefined if there was no location. */
   async erasedCopy(bytes: Bytes, erase: Eraser): Promise<Bytes | undefined> {
     this.check.spend(COPY_COST_BYTES);
     const copy = new EditedBlob(new Blob([bytes]));

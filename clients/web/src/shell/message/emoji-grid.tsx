@@ -5,7 +5,7 @@ import '../../ui/popup.css';
 
 export function EmojiGrid(props: {
   readonly count?: number | undefined;
-  /** Only buttons that toggle pass this. */
+  /** Given only if the emoji buttons are toggles. */
   readonly isChosen?: (emoji: string) => boolean;
   readonly onChoose: (emoji: string) => void;
 }) {

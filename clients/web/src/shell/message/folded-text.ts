@@ -12,7 +12,7 @@ export function foldedText(text: string): string | undefined {
   if (lines.length <= 2 * FOLDED_LINES && text.length <= 2 * FOLDED_CHARACTERS) return undefined;
   const whole = lines.slice(0, FOLDED_LINES).join('\n');
   const cut = whole.slice(0, FOLDED_CHARACTERS).replace(/\p{Surrogate}$/u, '');
-  // A part of an address would lead somewhere else.
+  // Drop a link at the cut, because a shortened link would lead somewhere else.
   const last = cut === whole ? undefined : splitAtLinks(cut).at(-1);
   const beginning = (last?.href === undefined ? cut : cut.slice(0, last.start)).trimEnd();
   const isInCode = (beginning.match(/^```[\w+#-]*$/gm)?.length ?? 0) % 2 === 1;

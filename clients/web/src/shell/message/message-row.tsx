@@ -249,7 +249,9 @@ function LongText(
 /** The list measures a row and follows its end within this number of frames, also on a busy device. */
 const SETTLE_FRAMES = 12;
 
-/** The list keeps what is below a growing row in view, and so would skip the text. */
+/**
+ * Keeps the top of an unfolding text in place. The list would otherwise keep the rows below in view, and scroll past the text.
+ */
 function keepInPlace(text: HTMLElement | null): void {
   if (text === null) return;
   const { top } = text.getBoundingClientRect();

@@ -22,7 +22,7 @@ export interface TagPart {
   readonly isEverybody?: boolean;
 }
 
-/** Of "Ann" and "Ann Lee", the longer name counts. */
+/** If several names match, such as "Ann" and "Ann Lee", the longest counts. */
 export function splitAtTags(text: string, people: readonly Named[]): readonly TagPart[] {
   if (!text.includes('@')) return [{ text }];
   const names = new Set([EVERYBODY, ...people.map(({ name }) => name.toLowerCase())]);

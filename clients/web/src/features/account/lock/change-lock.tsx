@@ -137,7 +137,7 @@ function Explanation() {
   );
 }
 
-/** The engine has stopped, so only a reload helps. Nothing is lost: both forms exist until the end. */
+/** The engine has stopped, so only a reload helps. No data is lost: the old form is deleted only after it was converted. */
 function Failed() {
   return (
     <Step>
@@ -159,7 +159,7 @@ function Failed() {
 
 const KEYS_CHECK_MS = 1_000;
 
-/** Whether this browser is locked, in the list of devices. Nothing where the browser can have no lock. */
+/** Shows in the list of devices whether this browser is locked. Renders nothing if the browser cannot be locked. */
 export function LockSection({ onChange }: { readonly onChange: () => void }) {
   const { lock } = useServices();
   const { me, server } = useView();

@@ -25,7 +25,7 @@ type State = 'locked' | 'asking' | 'converting' | 'deleting';
 /** The first screen of a locked browser. It shows nothing of the account. */
 export function Unlock(props: {
   readonly record: LockRecord;
-  /** Completes what an earlier page could not. */
+  /** Completes a conversion of the stored data that an earlier page left unfinished. */
   readonly convert: (seal: Lock['seal'], report: OnProgress) => Promise<void>;
   readonly onOpen: (lock: Lock) => void;
   readonly deleteAll: () => Promise<'reloading' | 'offline'>;

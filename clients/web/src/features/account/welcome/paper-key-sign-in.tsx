@@ -15,7 +15,7 @@ export function PaperKeySignIn() {
   const { server, capabilities } = useView();
   const isOnline = server.status === 'online';
   const canMakePasskey = capabilities.thisDevice || capabilities.phone || capabilities.securityKey;
-  // A browser may offer passkeys although the person has no place for one.
+  // Creating a passkey can fail although the browser supports it, if the person has nowhere to store one.
   const [hasFailed, setHasFailed] = useState(false);
   const mayDoWithout = !canMakePasskey || hasFailed;
   const isBusy = busy || !isOnline;

@@ -1,4 +1,4 @@
-// The panels beside the board: its shapes in words, and its keys.
+// The panels beside the board: a text list of its shapes, and its keyboard shortcuts.
 
 import { X } from 'lucide-react';
 import { type KeyboardEvent, type ReactNode, useState } from 'react';
@@ -9,7 +9,7 @@ import { type Editor, TOOLS } from '../edit/editor.ts';
 import { TOOL_KEYS } from '../edit/keyboard-input.ts';
 import { t } from '../texts.ts';
 
-/** Shown at first, and added by each press of the button. */
+/** The number of shapes shown at first, and added by each press of the button. */
 const SHAPES_SHOWN = 50;
 const KEYS = [
   'arrows',
@@ -50,7 +50,7 @@ function Panel(props: {
   );
 }
 
-/** The topmost first. */
+/** Lists the shapes, the topmost first. */
 export function ShapeList(props: { readonly editor: Editor; readonly onClose: () => void }) {
   const { editor } = props;
   const [count, setCount] = useState(SHAPES_SHOWN);

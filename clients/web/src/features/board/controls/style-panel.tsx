@@ -81,7 +81,9 @@ function focusEnd(field: HTMLTextAreaElement | null): void {
   field?.setSelectionRange(field.value.length, field.value.length);
 }
 
-/** Lies where the text will be painted. It is scaled as a whole, because Safari zooms in on a field with a small font. */
+/**
+ * The field lies where the text will be painted. It is scaled as a whole, because Safari zooms in on a field with a small font.
+ */
 export function TextField(props: {
   readonly editor: Editor;
   readonly shape: Shape;

@@ -11,7 +11,7 @@ import { t } from '../texts.ts';
 import { describe } from './describe.ts';
 import { draftOf, type Editor, NO_DRAFT, type Tool } from './editor.ts';
 
-/** The values are listed by the size that the person has chosen. */
+/** The scale of a text, indexed by the size that the person has chosen. */
 const TEXT_SCALES = [0.8, 1.2, 1.8];
 const COPY_OFFSET_PIXELS = 16;
 
@@ -108,7 +108,7 @@ export function type(editor: Editor, text: string): void {
   editor.move({ draft: draftOf([typing]) });
 }
 
-/** A blank text is erased. */
+/** Closes the text field. A blank text is erased. */
 export function endTyping(editor: Editor): void {
   const { typing } = editor.state;
   if (typing?.body.kind !== 'text') return;
@@ -121,7 +121,7 @@ export function endTyping(editor: Editor): void {
   saySelection(editor);
 }
 
-/** Puts the image in the middle of the screen, of which it takes at most half. */
+/** Puts the image in the middle of the screen, scaled to take at most half of the screen. */
 export async function addImage(editor: Editor, file: Blob): Promise<void> {
   const small = await smallImage(file).catch(logged('An image for the board was not made.'));
   if (small === undefined) return editor.set({ problem: 'image' });

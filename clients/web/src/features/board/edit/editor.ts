@@ -14,7 +14,7 @@ import {
 } from '../model/shape.ts';
 import { UndoHistory } from '../model/undo-history.ts';
 
-/** A board with so many takes no further ones from this device. */
+/** This device adds no shapes to a board beyond this number. */
 export const SHAPES_MAX = 50_000;
 export const NO_DRAFT: Draft = new Map();
 
@@ -36,22 +36,22 @@ export interface EditorState {
   readonly tool: Tool;
   readonly style: Style;
   readonly camera: Camera;
-  /** Ids, also of shapes that are erased by now. */
+  /** The ids of the selected shapes. Some of these may have been erased since. */
   readonly selection: ReadonlySet<string>;
   /** The text in the text field. */
   readonly typing?: Shape | undefined;
   readonly mayWrite: boolean;
-  /** For screen readers. */
+  /** The text that screen readers announce. */
   readonly said: string;
   readonly problem?: 'full' | 'image' | 'export' | undefined;
 }
 
-/** What only the canvas shows, and changes with each move of the pointer. */
+/** The state that changes with each move of the pointer. Only the canvas shows it. */
 export interface Motion {
   readonly draft: Draft;
-  /** On the board. */
+  /** The pointer's position in board coordinates. */
   readonly pointer?: Point | undefined;
-  /** The keys have moved it, so no mouse pointer shows where it is. */
+  /** The pointer was moved with the keyboard, so no mouse pointer shows where it is. */
   readonly isKeyboard?: boolean;
   /** The other corner of the area that is being selected. */
   readonly selectingFrom?: Point | undefined;
@@ -95,18 +95,18 @@ export class Editor {
     for (const listener of this.#listeners) listener();
   }
 
-  /** A screen reader repeats no text that stays the same. */
+  /** Announces a text. A repeated text gets a trailing space, because screen readers skip a text that has not changed. */
   say(text: string): void {
     this.set({ said: text === this.state.said ? `${text}\u00a0` : text });
   }
 
-  /** Those who may only look select and pan. */
+  /** The tool in effect. People who may not write can only select and pan. */
   get tool(): Tool {
     const { tool, mayWrite } = this.state;
     return mayWrite || tool === 'select' ? tool : 'hand';
   }
 
-  /** From the bottom to the top, as they are stored. */
+  /** The selected shapes in their stored state, from the bottom to the top. */
   get selected(): readonly Shape[] {
     const shapes = [...this.state.selection].flatMap((id) => this.model.shape(id) ?? []);
     return shapes.sort((a, b) => a.layer - b.layer);
@@ -122,7 +122,7 @@ export class Editor {
     return Math.min(LAYER_MAX, (this.model.sorted.at(-1)?.layer ?? 0) + 1 + offset);
   }
 
-  /** The topmost one within these pixels of the screen. */
+  /** The topmost shape within `pixels` screen pixels of the point. */
   shapeAt(point: Point, pixels: number): Shape | undefined {
     return this.model.sorted.findLast((it) => touches(it, point, pixels / this.state.camera.zoom));
   }

@@ -1,4 +1,4 @@
-// What each tool does between pressing and lifting, whether a mouse, a finger, a pen or the keys lead it.
+// What each tool does from press to release, whether the input is a mouse, a finger, a pen or the keyboard.
 
 import {
   between,
@@ -28,10 +28,10 @@ import { beginSelecting, type Gesture, type Press } from './selecting.ts';
 const PLACED_PIXELS = 120;
 const DRAG_PIXELS_MIN = 4;
 const ERASER_CHECKS_MAX = 32;
-/** For one move. Where thousands of strokes overlap, the lower ones are left for the next. */
+/** The eraser's time limit for one move. Where thousands of strokes overlap, the lower ones are left for the next move. */
 const ERASER_MS_MAX = 50;
 
-/** Undefined for the hand, which moves the camera. */
+/** Returns undefined for the hand tool, which moves the camera. */
 export function beginGesture(editor: Editor, press: Press): Gesture | undefined {
   const { tool } = editor;
   switch (tool) {
@@ -131,7 +131,7 @@ function asSquare(across: number, down: number): Point {
   return [across < 0 ? -side : side, down < 0 ? -side : side];
 }
 
-/** In steps of 15 degrees. */
+/** Rounds the direction of a vector to a multiple of 15 degrees. */
 function inWholeAngles(across: number, down: number): Point {
   const angle = (Math.round((Math.atan2(down, across) * 12) / Math.PI) * Math.PI) / 12;
   const length = Math.hypot(across, down);
@@ -145,7 +145,7 @@ function beginErasing(editor: Editor, first: Press): Gesture {
   const move: Gesture['move'] = (moves) => {
     const to = moves.at(-1)?.point ?? from;
     const [x, y, across, down] = between(from, to);
-    // A fast pointer jumps over thin lines.
+    // Check several points along the way, because a fast pointer jumps over thin lines.
     const count = Math.min(ERASER_CHECKS_MAX, Math.ceil(Math.hypot(across, down) / radius) || 1);
     const points = Array.from({ length: count }, (_, at): Point => {
       return [x + (across * (at + 1)) / count, y + (down * (at + 1)) / count];

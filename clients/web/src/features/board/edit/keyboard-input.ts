@@ -1,4 +1,5 @@
-// The board by keys alone. The arrows move the selection or, without one, a cursor; Enter presses and lifts the tool there.
+// Keyboard control of the board. The arrow keys move the selection, or a cursor if nothing is selected. Enter presses and
+// releases the tool at the cursor.
 
 import { singleKeysOff } from '../../../shell/use-keyboard.ts';
 import { panned, showing, zoomed } from '../model/camera.ts';
@@ -53,7 +54,7 @@ export class KeyboardInput {
   #gesture: Gesture | undefined;
   #stepsTimer: ReturnType<typeof setTimeout> | undefined;
 
-  /** `root` also has the buttons, on which all keys count but those that a button needs. */
+  /** `root` also contains the buttons. Shortcuts work while a button has the focus, except for the keys that it needs itself. */
   constructor(editor: Editor, surface: HTMLElement, root: HTMLElement, signal: AbortSignal) {
     this.#editor = editor;
     this.#surface = surface;
@@ -82,7 +83,7 @@ export class KeyboardInput {
     return this.#gesture !== undefined;
   }
 
-  /** Stores what the keys have begun. */
+  /** Ends and stores the move or gesture that was begun with the keyboard. */
   finish(): void {
     const [gesture, timer] = [this.#gesture, this.#stepsTimer];
     this.#gesture = undefined;
@@ -155,7 +156,7 @@ export class KeyboardInput {
     return commands[key.toLowerCase()];
   }
 
-  /** With nothing to drop, Escape is left to the dialog. */
+  /** If there is nothing to cancel, Escape is left to the dialog. */
   #onEscape(): boolean {
     const editor = this.#editor;
     if (this.#gesture !== undefined) {

@@ -38,7 +38,7 @@ export class PointerInput {
     on('keydown', (event) => this.#onKeyDown(event));
     on('wheel', (event) => this.#onWheel(event));
     on('dblclick', (event) => this.#onDoubleClick(event));
-    // After a tap, it would take the focus from the text field that has just opened.
+    // After a tap, the default action of `mousedown` would take the focus from the text field that has just opened.
     on('mousedown', (event) => event.preventDefault());
     on('contextmenu', (event) => event.preventDefault());
   }
@@ -61,7 +61,7 @@ export class PointerInput {
 
   #onDown(event: PointerEvent): void {
     const editor = this.#editor;
-    // The hand that rests beside a pen.
+    // Ignore touches while a pen is down: they come from the hand that rests on the screen.
     if (this.#isPenDown && event.pointerType === 'touch') return;
     const wasTyping = editor.state.typing !== undefined;
     endTyping(editor);
@@ -96,7 +96,7 @@ export class PointerInput {
     editor.move({ pointer: toBoard(editor.state.camera, now), isKeyboard: false });
   }
 
-  /** What is under the fingers stays under them. */
+  /** Pans and zooms so that the points of the board under the fingers stay under them. */
   #moveCamera(before: Point, now: Point, other: Point | undefined): void {
     const [from, to] = [between(other ?? before, before), between(other ?? now, now)];
     const [, , across, down] = between(middleOf(to), middleOf(from));
@@ -116,7 +116,7 @@ export class PointerInput {
     }
   }
 
-  /** Escape drops what the pointer has begun, and other keys wait until it is lifted. */
+  /** During a gesture, Escape cancels it, and other keys are ignored. */
   #onKeyDown(event: KeyboardEvent): void {
     if (this.#gesture === undefined) return;
     event.preventDefault();

@@ -15,9 +15,9 @@ import { saySelection, selectionFrame } from './commands.ts';
 import { draftOf, type Editor } from './editor.ts';
 
 export interface Press {
-  /** On the board. */
+  /** The position in board coordinates. */
   readonly point: Point;
-  /** How far it reaches, in pixels of the screen. */
+  /** The distance within which the press hits a shape, in screen pixels. */
   readonly radius: number;
   /** From 0 to 1, if a pen reports it. */
   readonly pressure?: number | undefined;
@@ -31,12 +31,15 @@ export interface Gesture {
   end(): void;
 }
 
-/** Between the selected shapes and their frame, on the screen. */
+/** The gap between the selected shapes and their frame, in screen pixels. */
 export const FRAME_GAP_PIXELS = 8;
 const DRAG_PIXELS_MIN = 3;
 const SIDE_MIN = 4;
 
-/** The ends of a single line, else the corners of the frame. Bit 1 of the index means right, and bit 2 below. */
+/**
+ * Returns the handles: the two ends of a single line, or else the corners of the frame. In a corner's number, the bit of value 1
+ * means right, and the bit of value 2 means bottom.
+ */
 export function handlesOf(shapes: readonly Shape[], frame: Box, zoom: number): readonly Point[] {
   const [only] = shapes;
   const isOneLine = only !== undefined && shapes.length === 1 && isLine(only);

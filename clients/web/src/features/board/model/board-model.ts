@@ -6,13 +6,13 @@ import * as Y from 'yjs';
 import { idOf, isPieceKey, isSameShape, type Patch, type Shape, shapeOf } from './shape.ts';
 import { asClient, decodePatch, ROOT, splitPatch } from './updates.ts';
 
-/** Records of the same order that count. Each takes the next free client. */
+/** At most this many records with the same order are applied. Each takes the next free Yjs client id. */
 const SAME_ORDER_MAX = 256;
 
 export interface ShapeChange {
   readonly before?: Shape | undefined;
   readonly after?: Shape | undefined;
-  /** It is new, and covers all others. */
+  /** The shape is new, and lies above all others. */
   readonly isOnTop?: boolean;
 }
 

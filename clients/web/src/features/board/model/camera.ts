@@ -6,7 +6,7 @@ import type { Box, Point } from './shape.ts';
 
 const ZOOM_MIN = 0.05;
 const ZOOM_MAX = 8;
-/** Of the screen, so that the tools cover nothing. */
+/** The share of the screen that a fitted box fills, so that the toolbars cover none of it. */
 const FITTED_SHARE = 0.75;
 
 export interface Camera {
@@ -14,7 +14,7 @@ export interface Camera {
   readonly x: number;
   readonly y: number;
   readonly zoom: number;
-  /** Of the screen, in CSS pixels. */
+  /** The size of the screen, in CSS pixels. */
   readonly width: number;
   readonly height: number;
 }
@@ -31,14 +31,14 @@ export function areaOf(camera: Camera): Box {
   return [...toBoard(camera, [0, 0]), camera.width / camera.zoom, camera.height / camera.zoom];
 }
 
-/** By pixels of the screen. */
+/** Moves the camera by a distance in screen pixels. */
 export function panned(camera: Camera, across: number, down: number): Camera {
   const onBoard = (value: number) => clamp(value, -BOARD_DISTANCE_MAX, BOARD_DISTANCE_MAX);
   const { x, y, zoom } = camera;
   return { ...camera, x: onBoard(x + across / zoom), y: onBoard(y + down / zoom) };
 }
 
-/** What is at this point of the screen stays there. */
+/** Zooms so that the point of the board at the screen position `at` stays in place. */
 export function zoomed(camera: Camera, factor: number, at?: Point): Camera {
   const next = { ...camera, zoom: clamp(camera.zoom * factor, ZOOM_MIN, ZOOM_MAX) };
   if (at === undefined) return next;
@@ -46,7 +46,7 @@ export function zoomed(camera: Camera, factor: number, at?: Point): Camera {
   return panned(next, x - at[0], y - at[1]);
 }
 
-/** At 100 % if there is room. */
+/** Centres the camera on a box, and zooms to fit it, but not beyond 100 %. */
 export function fittedTo(camera: Camera, box: Box): Camera {
   const [x, y] = middleOf(box);
   const room = Math.min(camera.width / (box[2] || 1), camera.height / (box[3] || 1));

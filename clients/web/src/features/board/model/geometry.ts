@@ -14,7 +14,7 @@ export function clamp(value: number, min: number, max: number): number {
   return Math.min(max, Math.max(min, value));
 }
 
-/** Rounded, and on the board. */
+/** Rounds a box to the stored precision, and clamps it to the limits of the board. */
 export function storedBox([x, y, width, height]: Box): Box {
   const fit = (value: number, max: number) =>
     Math.round(clamp(value, -max, max) * STEPS_PER_PIXEL) / STEPS_PER_PIXEL + 0;
@@ -22,7 +22,7 @@ export function storedBox([x, y, width, height]: Box): Box {
   return [fit(x, near), fit(y, near), fit(width, far), fit(height, far)];
 }
 
-/** With a width and height that are not negative. */
+/** Returns the same box with a width and height that are not negative. */
 export function upright([x, y, width, height]: Box): Box {
   return [Math.min(x, x + width), Math.min(y, y + height), Math.abs(width), Math.abs(height)];
 }
@@ -39,7 +39,7 @@ export function middleOf([x, y, width, height]: Box): Point {
   return [x + width / 2, y + height / 2];
 }
 
-/** Of upright boxes. Undefined for none. */
+/** The smallest box around the given upright boxes. Undefined if there are none. */
 export function unionOf(boxes: Iterable<Box>): Box | undefined {
   let [left, top, right, bottom] = [Infinity, Infinity, -Infinity, -Infinity];
   for (const box of boxes) {
@@ -61,7 +61,7 @@ function marginOf(shape: Shape): number {
   return shape.body.kind === 'arrow' ? arrowHeadOf(shape) : 2 * lineWidthOf(shape);
 }
 
-/** All that a shape paints. */
+/** The box around everything that a shape paints. */
 export function boundsOf(shape: Shape): Box {
   return grown(upright(shape.box), marginOf(shape));
 }
@@ -83,7 +83,7 @@ export function contains([x, y, width, height]: Box, inner: Box): boolean {
   return left >= x && top >= y && left + innerWidth <= x + width && top + innerHeight <= y + height;
 }
 
-/** The points of a stroke, from the corner of a box of this size. */
+/** The points of a stroke, stretched to a box of this size and relative to its corner. */
 export function pointsOf(steps: readonly number[], width: number, height: number): Point[] {
   const points: Point[] = [[0, 0]];
   let [x, y] = [0, 0];
@@ -100,7 +100,7 @@ export function pointsOf(steps: readonly number[], width: number, height: number
   ]);
 }
 
-/** The line of a shape, from x and y of its box. */
+/** The points of a shape's line, relative to the x and y of its box. */
 function lineOf({ body, box: [, , width, height] }: Shape): readonly Point[] {
   if (body.kind === 'pen') return pointsOf(body.steps, width, height);
   if (body.kind === 'ellipse') {
@@ -137,7 +137,7 @@ function distanceTo(point: Point, from: Point, to: Point): number {
   return Math.hypot(x + part * across - point[0], y + part * down - point[1]);
 }
 
-/** The shape as it is when the frame around it becomes another one. */
+/** Moves and scales a shape as the frame around it changes from `from` to `to`. */
 export function fitted(shape: Shape, from: Box, to: Box): Shape {
   const [x, y, width, height] = shape.box;
   const [across, down] = [from[2] === 0 ? 1 : to[2] / from[2], from[3] === 0 ? 1 : to[3] / from[3]];

@@ -40,9 +40,9 @@ const length = within(2 * BOARD_DISTANCE_MAX);
 const body = union('kind', {
   pen: map({
     kind: oneOf('pen'),
-    /** x and y from each point to the next. The points are stretched to fill the box. */
+    /** The differences in x and y from each point to the next. The points are stretched to fill the box. */
     steps: array(within(2 * BOARD_DISTANCE_MAX * STEPS_PER_PIXEL), 2 * POINTS_MAX),
-    /** One for each point, or none if the speed stands for the pressure. */
+    /** One pressure for each point. Empty if the pressure is simulated from the speed. */
     pressures: array(uint(PRESSURE_MAX), POINTS_MAX),
   }),
   rectangle: map({ kind: oneOf('rectangle') }),
@@ -57,7 +57,7 @@ const style = tuple(uint(COLORS.length - 1), uint(SIZES.length - 1), oneOf(0, 1)
 
 export type Body = ShapeType<typeof body>;
 export type Point = readonly [x: number, y: number];
-/** A line or arrow runs from x and y by width and height, which may be negative. */
+/** A line or arrow runs from (x, y) to (x + width, y + height). Width and height may be negative. */
 export type Box = readonly [x: number, y: number, width: number, height: number];
 export type Style = readonly [color: number, size: number, fill: 0 | 1];
 
@@ -66,7 +66,7 @@ export interface Shape {
   readonly body: Body;
   readonly box: Box;
   readonly style: Style;
-  /** Higher ones cover lower ones. */
+  /** Shapes with a higher layer cover those with a lower one. */
   readonly layer: number;
 }
 
@@ -107,7 +107,7 @@ export function shapeOf(id: string, get: (key: string) => unknown): Shape | unde
   return { id, body, box, style, layer } as Shape;
 }
 
-/** Only the fields that differ. */
+/** Returns a patch with only those fields of the draft that differ from the stored shapes. */
 export function patchOf(draft: Draft, stored: (id: string) => Shape | undefined): Patch {
   const patch = new Map<string, unknown>();
   for (const [id, shape] of draft) {

@@ -44,7 +44,7 @@ export class UndoHistory {
     return this.#reverse(this.#undone, this.#done);
   }
 
-  /** Skips steps of which nothing is left. */
+  /** Skips a step if all of its fields have been changed since. */
   #reverse(from: Step[], to: Step[]): Patch {
     for (let step = from.pop(); step !== undefined; step = from.pop()) {
       const left = [...step].filter(([key, [, after]]) => isSame(this.#valueOf(key), after));

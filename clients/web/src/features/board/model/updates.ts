@@ -8,7 +8,7 @@ import { idOf, isValid, type Patch } from './shape.ts';
 
 export const ROOT = 'b';
 
-/** One update, however large. */
+/** Encodes a patch as one update, without a limit on its size. */
 export function encodePatch(patch: Patch): Uint8Array {
   const doc = new Y.Doc();
   doc.clientID = 0;
@@ -19,7 +19,7 @@ export function encodePatch(patch: Patch): Uint8Array {
   return Y.encodeStateAsUpdate(doc);
 }
 
-/** Parts that each fit into a record. The fields of a shape stay together. */
+/** Splits a patch into parts that each fit into a record. The fields of a shape stay together. */
 export function splitPatch(patch: Patch): readonly (readonly [Patch, Uint8Array])[] {
   if (patch.size === 0) return [];
   const update = encodePatch(patch);
@@ -39,7 +39,7 @@ export function splitPatch(patch: Patch): readonly (readonly [Patch, Uint8Array]
 export function decodePatch(update: Uint8Array): Patch | undefined {
   if (update.length > BOARD_UPDATE_BYTES_MAX || clientAt(update) === undefined) return undefined;
   try {
-    // A copy, because the decoder would read on into the buffer behind a view.
+    // Decode a copy, because the decoder would read past the end of a view into its underlying buffer.
     const { structs, ds } = Y.decodeUpdate(new Uint8Array(update));
     const patch = new Map<string, unknown>();
     for (const item of structs) {
@@ -58,7 +58,7 @@ export function decodePatch(update: Uint8Array): Patch | undefined {
   }
 }
 
-/** The same update of another client. For those that `decodePatch` accepts. */
+/** Rewrites an update to have another Yjs client id. The update must be one that `decodePatch` accepts. */
 export function asClient(update: Uint8Array, client: number): Uint8Array {
   const at = clientAt(update) ?? 0;
   const head = [...update.subarray(0, at)];

@@ -27,7 +27,7 @@ function pageOf(shapes: readonly Shape[]): Box {
   return grown(unionOf(shapes.map(boundsOf)) ?? [0, 0, 0, 0], MARGIN_PIXELS);
 }
 
-/** Lets the page go on between them. */
+/** Yields the shapes, and pauses from time to time so that the page stays responsive. */
 async function* inTurns(shapes: readonly Shape[]): AsyncIterable<Shape> {
   let untilMs = performance.now() + WORK_MS_MAX;
   for (const shape of shapes) {

@@ -8,7 +8,9 @@ type ImageBody = Extract<Body, { kind: 'image' }>;
 
 export const IMAGE_FILE_BYTES_MAX = 100_000_000;
 const SIDE_PIXELS_MAX = 1_600;
-/** The longer side in pixels, and the quality; the best first. Even noise fits with the last. */
+/**
+ * Pairs of the longer side in pixels and the quality, the best first. The last pair makes even an image of noise small enough.
+ */
 const ATTEMPTS = [
   [SIDE_PIXELS_MAX, 0.85],
   [SIDE_PIXELS_MAX, 0.65],
@@ -23,7 +25,7 @@ export interface SmallImage {
   readonly height: number;
 }
 
-/** It has none of the file's data, such as the place of a photo. Undefined if the file is no image, or too large. */
+/** The result has none of the file's metadata, such as a location. Undefined if the file is no image, or too large. */
 export async function smallImage(file: Blob): Promise<SmallImage | undefined> {
   if (file.size > IMAGE_FILE_BYTES_MAX || (await imageFault(file)) !== undefined) return undefined;
   // The person is told that the file is no usable image.

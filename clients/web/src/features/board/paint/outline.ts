@@ -10,7 +10,7 @@ export const PALETTES = {
   dark: ['#e6f0ee', '#ff9479', '#f5c35b', '#4ade9a', '#7db8ff', '#c3adff'],
 } as const;
 export const FILL_OPACITY = 0.18;
-/** An SVG file is mostly opened without Inter, and Arial is no wider. */
+/** An exported SVG file is usually opened where Inter is missing. The fallback is Arial, because it is no wider. */
 export const FONT_FAMILY = 'Inter, Arial, sans-serif';
 /** Text is set at this size, and scaled to its box. */
 export const FONT_PIXELS = 20;
@@ -21,7 +21,7 @@ const CORNER_RADIUS = 12;
 
 export const rounded = (value: number): number => Math.round(value * 100) / 100;
 
-/** The SVG path of a shape, from x and y of its box. That of a pen is filled, the others are stroked. */
+/** The SVG path of a shape, relative to the x and y of its box. A pen's path is filled; all others are stroked. */
 export function pathOf(shape: Shape): string {
   const [, , width, height] = shape.box;
   switch (shape.body.kind) {

@@ -16,12 +16,12 @@ import {
 } from './outline.ts';
 
 const FONT = `${FONT_PIXELS}px ${FONT_FAMILY}`;
-/** A shape that is smaller on the screen is painted as a dot. */
+/** A shape that is smaller than this on the screen is painted as a dot. */
 const DOT_PIXELS = 4;
-/** A stroke that is thinner on the screen is painted as a plain line, which takes far less time than its outline. */
+/** A stroke that is thinner than this on the screen is painted as a plain line, which is far faster than its outline. */
 const HAIRLINE_PIXELS = 0.75;
 
-/** By body, which a shape keeps while it is moved. */
+/** Caches the paths of pen strokes. The key is the body, which stays the same object while a shape is moved. */
 const penPaths = new WeakMap<Body, { readonly size: string; readonly path: Path2D }>();
 
 export interface Look {
@@ -38,7 +38,7 @@ export function aim(context: CanvasRenderingContext2D, camera: Camera): void {
   Object.assign(context, { lineCap: 'round', lineJoin: 'round', font: FONT, direction: 'ltr' });
 }
 
-/** Empties a canvas, and gives it the pixels of the screen. */
+/** Clears a canvas, and sizes it to the screen in device pixels. */
 export function clear(context: CanvasRenderingContext2D, camera: Camera): void {
   const { canvas } = context;
   const width = Math.round(camera.width * devicePixelRatio);
@@ -53,7 +53,7 @@ function isDot({ box }: Shape, zoom: number): boolean {
   return Math.max(Math.abs(box[2]), Math.abs(box[3]), 8) * zoom < DOT_PIXELS;
 }
 
-/** Roughly the work of painting it, in rectangles. A canvas does most of that later, where no clock can measure it. */
+/** Estimates the cost of painting a shape; a rectangle costs 1. Timing would not work, as a canvas defers most of the work. */
 export function costOf(shape: Shape, zoom: number): number {
   const { body } = shape;
   if (isDot(shape, zoom)) return 0.1;
@@ -136,7 +136,7 @@ function penPathOf(shape: Shape): Path2D {
 
 let measuring: CanvasRenderingContext2D | null | undefined;
 
-/** [width, height] before it is scaled. */
+/** Returns the width and height of a text before scaling. */
 export function measureText(text: string): readonly [number, number] {
   measuring ??= document.createElement('canvas').getContext('2d');
   if (measuring) measuring.font = FONT;

@@ -8,14 +8,14 @@ import { boundsOf, grown, reaches, unionOf } from '../model/geometry.ts';
 import type { Box, Shape } from '../model/shape.ts';
 import { clear, costOf, type Look, paint } from './painter.ts';
 
-/** The work of one frame, by `costOf` and by the clock. */
+/** The limits on the work in one frame: in units of `costOf`, and in milliseconds. */
 export const FRAME_COST_MAX = 1_000;
 const FRAME_MS_MAX = 8;
 
 export interface Scene {
   readonly camera: Camera;
   readonly shapes: readonly Shape[];
-  /** The ids of those that are painted elsewhere. */
+  /** The ids of shapes that this layer leaves out, because they are painted elsewhere. */
   readonly hidden: ReadonlySet<string>;
   readonly look: Look;
 }
@@ -25,14 +25,14 @@ interface Job {
   readonly shapes: readonly Shape[];
   readonly count: number;
   next: number;
-  /** Since it began. */
+  /** The changes since this job began. */
   changes: readonly ShapeChange[];
 }
 
 export class StillLayer {
   #front: CanvasRenderingContext2D;
   #back: CanvasRenderingContext2D;
-  /** Of the picture in front. */
+  /** The camera with which the visible picture was painted. */
   #camera: Camera | undefined;
   #job: Job | undefined;
   #changes: ShapeChange[] = [];
@@ -44,7 +44,7 @@ export class StillLayer {
     back.canvas.style.opacity = '0';
   }
 
-  /** Without a change, everything is painted again. */
+  /** If no `change` is given, everything is painted again. */
   invalidate(change?: ShapeChange): void {
     if (change === undefined || this.#changes.length > FRAME_COST_MAX) this.#isStale = true;
     else this.#changes.push(change);
@@ -117,7 +117,7 @@ export class StillLayer {
     this.#front.restore();
   }
 
-  /** An edge inside a pixel would leave a seam. */
+  /** Aligns a box to whole pixels, because an edge inside a pixel would leave a seam. */
   #wholePixels(camera: Camera, box: Box): Box {
     const { a: scale, e: left, f: top } = this.#front.getTransform();
     const [x, y, width, height] = grown(box, 2 / camera.zoom);

@@ -13,7 +13,7 @@ const t = texts('folders', english);
 const ROW_PX = 48;
 /** A shorter list needs no search. */
 const FILTER_ROWS_MIN = 8;
-/** Sorting more would block the page. They keep the sender's order. */
+/** Longer lists keep the sender's order, because sorting them would block the page. */
 const SORTED_ROWS_MAX = 50_000;
 
 /** The files of a folder, and its empty folders. Only the rows in view are rendered. */

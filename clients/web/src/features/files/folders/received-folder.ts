@@ -38,7 +38,7 @@ export async function openReceived(
   const first = await open();
   if (!first.ok) return first;
   let source = first.value;
-  // An opened file ends with its engine, which may move to another tab.
+  // An opened file becomes invalid when the engine moves to another tab, so a failed read opens it again.
   const read: FileSource['read'] = (offset, length) =>
     source.read(offset, length).catch(async (cause) => {
       const again = await open();

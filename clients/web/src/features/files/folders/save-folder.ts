@@ -49,7 +49,8 @@ export async function saveAll(
   const name = safeFileName(fileName(entry));
   const parent = options.as === 'folder' ? await pickFolder('readwrite') : undefined;
   if (parent === 'cancelled') return { ok: true, value: undefined };
-  // Reads alone would download a few blocks at a time. It begins with the first one, after the person has chosen a place.
+  // Reads alone would download only a few blocks at a time, so the whole file is fetched. The fetch starts with the first bytes,
+  // after the person has chosen where to save.
   let isFetched = entry.transfer.state === 'complete';
   let toldMs = 0;
   const onBytes = (bytes: number) => {

@@ -61,7 +61,9 @@ export function ImagePreview(props: {
 
 // Makes HEIC images, the photos of iPhones, displayable. Only Safari shows them by itself.
 
-/** A conversion takes about a second, and a card is drawn again whenever it scrolls into view. */
+/**
+ * The number of converted images to cache. A conversion takes about a second, and a card renders whenever it scrolls into view.
+ */
 const CONVERTED_MAX = 24;
 const CONVERSION_MS_MAX = 60_000;
 
@@ -87,7 +89,7 @@ function displayableHeic(entryId: Id, read: () => Promise<Blob>): Promise<Blob |
   return result;
 }
 
-/** A new worker for each image returns its memory, and can be ended if a damaged file makes it hang. */
+/** Each image gets a new worker. Ending the worker frees its memory, and stops it if a damaged file makes it hang. */
 async function convert(image: Blob): Promise<Blob | ImageFault> {
   const worker = new Worker(trustedWorkerUrl(workerUrl), { type: 'module' });
   const { promise, resolve } = Promise.withResolvers<Blob | ImageFault>();

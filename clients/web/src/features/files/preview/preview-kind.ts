@@ -4,7 +4,7 @@ import type { FileEntry } from '@rockpool/client-core';
 
 export type PreviewKind = 'image' | 'video' | 'audio' | 'pdf' | 'text';
 
-/** These are read into memory. */
+/** Images and PDFs are read into memory, so their size is limited. */
 const IMAGE_BYTES_MAX = 50_000_000;
 const PDF_BYTES_MAX = 200_000_000;
 

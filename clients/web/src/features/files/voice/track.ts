@@ -111,7 +111,7 @@ export class Track {
     audio.currentTime = this.#state.seconds;
     audio.playbackRate = this.#state.speed;
     audio.ontimeupdate = () => this.#change({ seconds: audio.currentTime });
-    // The keys and the lock screen of the system play and pause too.
+    // Media keys and the system's lock screen can also play and pause the element.
     audio.onplay = () => !audio.paused && this.play();
     audio.onpause = () => this.#change({ isPlaying: !audio.paused });
     audio.onended = () => this.seek(0);

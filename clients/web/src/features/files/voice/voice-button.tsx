@@ -22,7 +22,9 @@ const TICK_MS = 250;
 /** The limit is shown for this long before it is reached. */
 const LIMIT_NOTICE_MS = 60_000;
 
-/** By audience. A recording ends when the person goes elsewhere, and waits there to be sent or discarded. */
+/**
+ * The unsent recordings by audience. A recording stops when the person goes elsewhere, and is kept until it is sent or discarded.
+ */
 const unsent = new Map<string, Recording>();
 
 /**

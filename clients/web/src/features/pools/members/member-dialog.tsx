@@ -61,7 +61,7 @@ function OwnerChoices(props: {
     .filter((it) => !it.isMe && it !== member && it.devices.some(({ isOlder }) => isOlder))
     .map((it) => it.name);
   const caution = isRemovable ? updateFirst(pool, 'membership') : undefined;
-  // An owner may have made or know any of them.
+  // An owner may have made or seen any of the open invites, so the dialog warns that they will end.
   const invitesEnd = role === 'owner' && pool.invites.length > 0 ? t('role.invitesEnd') : '';
   const change = async (to: 'owner' | 'member') => {
     const changed = await run(() => rockpool.setRole(pool.id, userId, to));

@@ -150,7 +150,7 @@ function Trouble({ trouble }: { readonly trouble: NonNullable<DeviceView['troubl
 function pathInWords(device: DeviceView, relays: readonly MemberView[]): string {
   if (device.isThis) return t('path.this');
 
-  // It may be running, and keep other pools only.
+  // An always-on device that is offline in this pool may be running, but only for other pools.
   if (device.path === 'offline' && device.kind === 'anchor') return t('path.elsewhere');
   const through = findMemberDevice(relays, device.throughDeviceId);
   const way =

@@ -74,7 +74,7 @@ export function KeptField(props: {
   );
 }
 
-/** Below the edge of the dialog, the question would be missed, and the choice would seem to count. */
+/** Scrolls the question into view. Otherwise the person could miss it, and think that the choice had taken effect. */
 function reveal(question: HTMLElement | null): void {
   question?.scrollIntoView({ block: 'nearest' });
 }

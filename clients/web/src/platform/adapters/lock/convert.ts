@@ -26,7 +26,7 @@ export interface RowsAndKeys {
 
 export interface LockPlaces {
   readonly open: RowsAndKeys;
-  /** Rows are encrypted; keys are those that cannot be. */
+  /** The storage of a locked browser: its encrypted rows, and the keys that cannot be encrypted. */
   readonly locked: RowsAndKeys;
   readonly blobs: Blobs;
   readonly page: { read(): PageValues; write(values: PageValues): void; clear(): void };
@@ -37,7 +37,7 @@ export interface Lock {
   readonly seal: Seal;
 }
 
-/** From 0 to 1. */
+/** Reports progress as a share from 0 to 1. */
 export type OnProgress = (share: number) => void;
 
 export async function turnLockOn(
@@ -63,7 +63,7 @@ export async function turnLockOn(
   await finishLocking(places, lock.seal, report);
 }
 
-/** Deletes and encrypts what the lock has left open. Call this at every start of a locked browser. */
+/** Deletes or encrypts the data that is still unencrypted. Call this at every start of a locked browser. */
 export async function finishLocking(
   places: LockPlaces,
   seal: Seal,
@@ -115,7 +115,7 @@ export async function turnLockOff(
 /** Undoes an attempt to turn the lock off that has failed, for example on a full disk. */
 async function stayLocked({ open, blobs }: LockPlaces, record: LockRecord): Promise<void> {
   const { sealed, plain } = await storedNames(blobs);
-  // The copies that are not complete. With the lock on, they would count.
+  // Remove the incomplete decrypted copies. With the lock on, they would replace the encrypted files.
   for (const name of plain) if (sealed.includes(name)) await blobs.remove(name);
   await clear(open);
   await open.rows.write([[LOCK_ROW, encodeLock({ ...record, isEnding: false })]]);
@@ -138,7 +138,7 @@ async function clear({ rows, keys }: RowsAndKeys): Promise<void> {
 
 type Files = Pick<Blobs, 'size' | 'read' | 'write' | 'flush' | 'remove'>;
 
-/** Each file is deleted at the source once its copy is safe, so that the disk holds one of them twice at most. */
+/** Each file is deleted at the source once its copy is safe, so that at most one file is on the disk twice. */
 async function copyFiles(
   names: readonly string[],
   from: Files,

@@ -8,14 +8,14 @@ const VERSION = 2;
 export const SALT_BYTES = 32;
 const KEY_AT = 2 + SALT_BYTES;
 const RP_ID_AT = KEY_AT + KEY_BYTES + SEAL_BYTES;
-/** The secret of a passkey is used for nothing else under this name. */
+/** The label for deriving a key from the passkey's secret. Nothing else uses this label. */
 const PURPOSE = 'rockpool/web/lock/v1';
 const KEY_NAME = 'lock';
 
 export interface LockRecord {
   /** The passkey that opens the lock. */
   readonly credential: Bytes;
-  /** The host name to which the passkey is bound. After a move it is not that of the page. */
+  /** The host name to which the passkey is bound. It differs from the page's host after the servers have moved. */
   readonly rpId: string;
   /** The passkey makes its secret from these bytes. */
   readonly salt: Bytes;

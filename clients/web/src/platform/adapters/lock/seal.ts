@@ -18,12 +18,12 @@ export interface Seal {
   open(name: string, sealed: Bytes): Promise<Bytes>;
 }
 
-/** For a random key. Pieces with a random nonce may number 2^32 (NIST SP 800-38D, section 8.3). */
+/** Encrypts with a random key. With random nonces, one key may encrypt up to 2^32 pieces (NIST SP 800-38D, section 8.3). */
 export async function sealWithKey(key: Bytes): Promise<Seal> {
   return sealWith(await crypto.subtle.importKey('raw', own(key), 'AES-GCM', false, USAGES));
 }
 
-/** For a secret of which a key is derived for this purpose only (HKDF, RFC 5869). */
+/** Encrypts with a key that is derived from the secret for this purpose only (HKDF, RFC 5869). */
 export async function sealWithSecret(secret: Bytes, purpose: string): Promise<Seal> {
   const derived = {
     name: 'HKDF',

@@ -49,7 +49,7 @@ export async function sealedKeyNames(store: StorePort): Promise<readonly string[
 }
 
 async function importPair(name: string, row: Uint8Array): Promise<CryptoKeyPair> {
-  // The engine's names end in the purpose of the pair.
+  // The engine's name for a key pair ends in the pair's purpose.
   const algorithm = {
     name: name.endsWith(':ecdh') ? 'ECDH' : 'ECDSA',
     namedCurve: 'P-256',

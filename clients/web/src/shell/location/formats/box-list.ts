@@ -11,7 +11,7 @@ export interface Box {
 /** The version and flags with which the content of many boxes begins. */
 export const VERSION_BYTES = 4;
 
-/** The boxes up to the first thing that is none, and where that begins. */
+/** Returns the boxes at the start of a region, and the offset of the first data that is not a box. */
 export async function leadingBoxes(region: Region): Promise<{ boxes: Box[]; end: number }> {
   const boxes: Box[] = [];
   let end = 0;

@@ -104,7 +104,7 @@ async function eraseInMeta(meta: Region, file: Region): Promise<void> {
   await eraseInItems(boxes, file);
 }
 
-/** Every reader skips a box of this type. */
+/** Clears a box and changes its type to `free`, which every reader skips. */
 function free({ whole, content }: Box): void {
   whole.write(4, bytesOf('free'));
   content.clear();

@@ -45,7 +45,7 @@ function eraserOf(description: string): Eraser | undefined {
   return ['mime', 'uri ', 'jpeg'].includes(type) ? (item) => item.eraseEmbedded() : undefined;
 }
 
-/** It begins with the distance to its header. JPEG XL has the same form. */
+/** An Exif item begins with the offset of its header. JPEG XL uses the same form. */
 export async function eraseInExifItem(item: Region): Promise<void> {
   await eraseInExif(item.part(4 + (await item.number(0, 4))));
 }

@@ -11,7 +11,7 @@ const IPTC_MARK = 0x1c;
 const APPLICATION_RECORD = 2;
 /** The code and name of a location, city, sublocation, province, and the code and name of the country. */
 const IPTC_PLACE = [26, 27, 90, 92, 95, 100, 101];
-/** A length from this on counts the bytes of the real length. */
+/** A length field of this value or more gives the number of bytes in which the real length follows. */
 const EXTENDED_LENGTH = 0x8000;
 
 const RESOURCES = new Map<number, Eraser>([

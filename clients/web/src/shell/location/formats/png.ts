@@ -134,7 +134,7 @@ function inProfile(erase: Eraser): Eraser {
   };
 }
 
-/** It holds what the segment of that name holds in a JPEG. */
+/** An APP1 profile has the same content as the APP1 segment of a JPEG. */
 async function eraseInApp1(segment: Region): Promise<void> {
   const isXmp = (await segment.text(0, XMP_PREFIX.length)) === XMP_PREFIX;
   await (isXmp ? eraseInXmp(segment.part(XMP_PREFIX.length)) : eraseInExif(segment));

@@ -64,7 +64,7 @@ export async function eraseInTiff(region: Region): Promise<void> {
   const { tiff, first } = await open(region);
   // A set also visits what is added to it meanwhile, and nothing twice.
   const directories = new Set([first]);
-  // Some writers leave out the pointer to a next directory after these, because it means nothing there.
+  // Some writers leave out the pointer to a next directory after an Exif directory, because it means nothing there.
   const exifDirectories = new Set<number>();
   const makerNotes = new Map<number, Entry>();
   let hadPosition = false;

@@ -9,7 +9,7 @@ export const XMP_PREFIX = 'http://ns.adobe.com/xap/1.0/\0';
 /** These names mean a place in any vocabulary. Drones of DJI write "Longtitude". */
 const PLACE =
   /^(?:(?:gps(?:dest)?|decimal|verbatim)?(?:latitude|longt?itude)|(?:gps|absolute)altitude|gps(?:areainformation|coordinates|position)|location(?:created|shown)|shotlocation)$/i;
-/** These do so only in their own vocabulary. */
+/** These names mean a place only in their own namespace. */
 const PLACE_BY_NAMESPACE = new Map([
   ['http://ns.adobe.com/photoshop/1.0/', ['City', 'State', 'Country']],
   ['http://iptc.org/std/Iptc4xmpCore/1.0/xmlns/', ['Location', 'CountryCode']],
