@@ -28,6 +28,8 @@ export interface Feature {
   /** The screen of an account without pools. */
   readonly withoutPools?: readonly FunctionComponent[];
 
+  /** Says what is going on in a pool. The list of pools shows the first such line in place of the newest message. */
+  readonly railLines?: readonly ((pool: PoolView) => string | undefined)[];
   /** Below the list of pools. */
   readonly railNotes?: readonly FunctionComponent<PoolsProps>[];
   /** Above the person's name. */
@@ -207,6 +209,7 @@ export function collectSlots(features: readonly Feature[]): Slots {
     pageParts: all('pageParts'),
     panels: all('panels'),
     withoutPools: all('withoutPools'),
+    railLines: all('railLines'),
     railNotes: all('railNotes'),
     railFoot: all('railFoot'),
     tools: all('tools'),

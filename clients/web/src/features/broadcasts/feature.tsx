@@ -34,6 +34,7 @@ const BroadcastDialog = dialogOnUse(async () => {
 export const broadcasts: Feature = {
   dialogs: { broadcast: inPool(BroadcastDialog) },
   panels: [Panels],
+  railLines: [(pool) => pool.broadcasts && t('inList')],
   liveChoices: [broadcastChoice],
   poolBars: [OwnBroadcastBar, BroadcastBars],
 };

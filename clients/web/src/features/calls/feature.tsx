@@ -24,6 +24,7 @@ const callCode = loadedSoon(async () => {
 
 export const calls: Feature = {
   panels: [Panel],
+  railLines: [({ callers }) => callers && t('inList')],
   liveChoices: [callChoice],
   poolBars: [CallBar],
 };

@@ -169,8 +169,10 @@ export function PoolItem(props: {
   const unread = useLasting(pool.unread, props.active);
   // A message that has come late is not the last one.
   const previewed = unread > 0 ? pool.entries.findLast(({ id }) => isUnread(pool, id)) : undefined;
-  const live = pool.callers ? 'call' : pool.broadcasts && 'live';
-  const mark = live ?? (draft === '' ? undefined : 'draft');
+  const live = useSlots()
+    .railLines.map((lineOf) => lineOf(pool))
+    .find(Boolean);
+  const mark = live ?? (draft === '' ? undefined : t('draft'));
   const online = pool.members.some((member) => !member.isMe && isPresent(member));
   const line = live ? '' : draft || entryInWords(previewed ?? newest, pool, isOwn);
   return (
@@ -192,7 +194,7 @@ export function PoolItem(props: {
         </span>
         <span className="pool-rail-line soft small">
           <span className="pool-rail-newest" dir={mark ? 'auto' : directionOfLine(line)}>
-            {mark && <span className="pool-rail-draft">{t(mark)} </span>}
+            {mark && <span className="pool-rail-draft">{mark} </span>}
             {line}
           </span>
           {unread > 0 && (
