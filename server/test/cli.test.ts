@@ -47,7 +47,8 @@ t.test('help lists all commands, and invalid arguments print the usage', async (
   t.match(await run(['help', 'node']), { code: 0, out: /ROCKPOOL_HOST .*\[7400\]/s });
   t.match(await run(['status', '--help']), { code: 0, out: /--json/ });
   t.match(await run(['dance']), { code: 2, errors: /no command "dance"/ });
-  t.match(await run(['node', '--port', '1']), { code: 2, errors: /takes no options/ });
+  t.match(await run(['node', '--port', '1']), { code: 2, errors: /There is no option --port/ });
+  t.match(await run(['node', 'one']), { code: 2, errors: /argument/ });
   t.match(await run(['invite']), { code: 2, errors: /--first-admin/ });
   t.match(await run(['restore', 'file', '--grace', '169']), { code: 2, errors: /from 0 to 168/ });
   t.match(await run(['recover', '--grace', 'day']), { code: 2, errors: /--grace takes hours/ });
