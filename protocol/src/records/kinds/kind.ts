@@ -8,7 +8,7 @@ export interface SecondKindRules {
   readonly isNote?: true;
   /** It has words, files or drawings of a person. It expires, and a pool may hide it from newcomers. */
   readonly isContent?: true;
-  /** It counts however old it is, so a device reads it at each start. */
+  /** Records of this kind stay in force however old they are, so a device reads them at each start. */
   readonly isState?: true;
 }
 

@@ -82,7 +82,7 @@ export const fileLinks = {
       onDevice<(poolId: Id, entryId: Id, options: FileLinkOptions) => Acted<FileLinkView>>(),
     /** The links of all the person's devices that still work. */
     fileLinks: onDevice<() => Acted<readonly FileLinkView[]>>(),
-    /** Also ends the downloads that use the link. The link of another device ends when that one learns of it. */
+    /** Also ends the downloads that use the link. If another device serves it, it ends once that device is told. */
     revokeFileLink: onDevice<(id: Id) => Acted>(),
   },
 } as const;

@@ -42,7 +42,7 @@ class Receipts implements PoolPartOf<typeof receipts> {
   readonly #room: PoolRoom;
   readonly #sharesSeen: () => boolean;
   readonly #seen = new SeenLengths();
-  /** What the person has read and the pool has not been told, by log. */
+  /** For each log, how far the person has read, until that is announced to the pool. */
   readonly #due = new Map<string, number>();
   readonly #telling: Soon;
 

@@ -66,7 +66,7 @@ export class Keeping {
   readonly #host: KeepingHost;
   /** The time before which this device's own limit deletes. It never goes back, so that what was deleted is not fetched again. */
   #hereBeforeMs = 0;
-  /** The time before which the pool's limit or this device's deletes. */
+  /** Entries older than this time are deleted, by the time limit of the pool or of this device. */
   #deletedBeforeMs = 0;
   #pauses = 0;
   #done = new Map<string, number>();

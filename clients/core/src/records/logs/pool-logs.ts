@@ -79,7 +79,7 @@ export interface PoolLogsHost
   onEndsChanged(isShownChanged: boolean): void;
   /** Records could not be read or hidden after an end had changed. */
   onEndsFailed(cause: unknown): void;
-  /** PoolLogs has written a `closed`, `name` or `moved` record by itself, which peers must be sent. */
+  /** Called when PoolLogs itself writes a `closed`, `name` or `moved` record. The listener sends it to peers. */
   onWritten(logKey: string): void;
 }
 

@@ -84,7 +84,7 @@ export class Tab<Engine extends TabEngine> {
     this.#post({ type: 'ask' });
   }
 
-  /** The engine's API. It has a view once the state has been `ready`. */
+  /** The engine's API. Its view exists only after this tab has reached the state `ready`. */
   get rockpool(): Rockpool {
     return this.#api.rockpool;
   }
