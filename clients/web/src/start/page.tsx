@@ -13,7 +13,7 @@ import { type AppServices, ServicesContext, useServices, useView } from '../plat
 import { Button } from '../ui/button.tsx';
 import { CopyReport, Failure } from '../ui/failure.tsx';
 import { Notices } from '../ui/notices.tsx';
-import { contentOnUse, onUse } from '../ui/on-use.tsx';
+import { contentOnUse, type Loading, onUse } from '../ui/on-use.tsx';
 import { WelcomeFrame } from '../ui/welcome-frame.tsx';
 
 const t = texts('page', english);
@@ -78,7 +78,18 @@ export type PageState =
   | { readonly kind: 'outdated' }
   | { readonly kind: 'failed'; readonly cause: unknown };
 
-const SignedIn = screenOnUse(async () => (await import('./home.tsx')).SignedIn);
+const panes = new LoadedOnUse<FunctionComponent>(async () => (await import('./home.tsx')).SignedIn);
+
+/**
+ * Loads the panes while the engine still reads its store. Only a browser in which somebody has signed in has the service worker,
+ * so a first visit does not pay for this.
+ */
+export function loadPanesEarly(): void {
+  // A failure has been logged, and the panes are tried again when they are shown.
+  if (navigator.serviceWorker?.controller) panes.load().catch(() => {});
+}
+
+const SignedIn = onUse(panes, ScreenPlaceholder);
 const AccountClosed = screenOnUse(
   async () => (await import('../features/account/welcome/account-closed.tsx')).AccountClosed,
 );
@@ -128,9 +139,11 @@ function Stage({ view }: { readonly view: ClientView }) {
 }
 
 function screenOnUse(load: () => Promise<FunctionComponent>): FunctionComponent {
-  return onUse(new LoadedOnUse(load), ({ hasFailed, retry }) =>
-    hasFailed ? <Incomplete retry={retry} /> : <Opening />,
-  );
+  return onUse(new LoadedOnUse(load), ScreenPlaceholder);
+}
+
+function ScreenPlaceholder({ hasFailed, retry }: Loading) {
+  return hasFailed ? <Incomplete retry={retry} /> : <Opening />;
 }
 
 /**

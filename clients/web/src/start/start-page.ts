@@ -15,7 +15,7 @@ import type { OpenPlace } from '../platform/service-worker/build.ts';
 import type { AppServices } from '../platform/services.ts';
 import { Tab } from '../platform/tabs/tab.ts';
 import { ownError } from '../ui/own-error.ts';
-import type { PageState } from './page.tsx';
+import { loadPanesEarly, type PageState } from './page.tsx';
 import { pagePlatform, type StoredEngine, startStored } from './start-app.ts';
 
 const t = texts('page', english);
@@ -34,6 +34,7 @@ export async function startPage(show: (state: PageState) => void): Promise<void>
   const by = await findMissingFeature();
   if (by !== undefined) return show({ kind: 'blocked', by });
   holdPageBuild();
+  loadPanesEarly();
   if (!isBorrowedComputer) return startTab(show);
   // That page shares nothing with other tabs.
   const { startBorrowed } = await import('./start-borrowed.ts');
