@@ -208,6 +208,37 @@ export const PUSH_SEALED_BYTES_MAX = 1280;
 /** Muted and blocked people in one pool whose pushes the nodes drop. */
 export const PUSH_IGNORED_MAX = 64;
 
+/** How long a ticket for the mailbox lasts. A removed device can reach its box until then, but opens nothing new. */
+export const MAILBOX_TICKET_LIFE_MS = 10 * 60 * 1000;
+export const MAILBOX_TICKET_BYTES_MAX = 320;
+/** Tickets in one frame, and boxes in one `wait`: a person's pools and their own. */
+export const MAILBOX_TICKETS_MAX = USER_POOLS_MAX + 1;
+/** How long the mailbox keeps an item. */
+export const MAILBOX_ITEM_LIFE_MAX_MS = 30 * 24 * 3600 * 1000;
+/** How long it keeps grants. A key seals for 30 days, so its grants outlive its last item. */
+export const MAILBOX_KEY_LIFE_MAX_MS = 61 * 24 * 3600 * 1000;
+/** One item in the mailbox. A sealed block with its proof fits. */
+export const MAILBOX_ITEM_BYTES_MAX = 320 * 1024;
+/** The numbers that one item covers. */
+export const MAILBOX_ITEM_SPAN_MAX = 256;
+export const MAILBOX_ITEMS_PER_PUT_MAX = 256;
+/** The items of one `put` together. The request may be 128 KiB longer. */
+export const MAILBOX_PUT_BYTES_MAX = 2 * 1024 * 1024;
+/** The items of one answer to `read` together. */
+export const MAILBOX_READ_BYTES_MAX = 4 * 1024 * 1024;
+/** Any answer of the mailbox. */
+export const MAILBOX_ANSWER_BYTES_MAX = 8 * 1024 * 1024;
+/** The name of a stream in the mailbox. */
+export const MAILBOX_NAME_BYTES_MAX = 160;
+/** Streams in one box. Above this the mailbox evicts, as for a full quota. */
+export const MAILBOX_STREAMS_MAX = 16_384;
+/** Ranges that the mailbox lists for one stream. It lists the last ones. */
+export const MAILBOX_RANGES_MAX = 256;
+/** Parts in one `read` or `drop`. */
+export const MAILBOX_PARTS_MAX = 256;
+/** How long the mailbox holds a `wait`. Proxies end idle requests after 30 seconds or more. */
+export const MAILBOX_WAIT_MAX_MS = 25_000;
+
 /** Files are hashed and transferred in blocks of this size. The last block may be shorter. */
 export const BLOCK_BYTES = 256 * 1024;
 /** Hashes of blocks in one frame. A power of two, so that they form a subtree. */

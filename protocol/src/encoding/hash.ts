@@ -23,7 +23,10 @@ export type SignTag =
   | 'folder'
   | 'admit'
   | 'nearby'
-  | 'notify';
+  | 'notify'
+  | 'mailboxticket'
+  | 'mailboxkey'
+  | 'mailboxstatus';
 export type HashTag =
   | 'link'
   | 'register'
@@ -38,8 +41,9 @@ export type HashTag =
   | 'handcommit'
   | 'handcheck'
   | 'meetcommit'
-  | 'meetdigits';
-export type MacTag = 'meetmac';
+  | 'meetdigits'
+  | 'mailboxkey';
+export type MacTag = 'meetmac' | 'mailbox';
 
 /**
  * The bytes that a signature covers. With the tag enrol, their hash is the WebAuthn challenge that a passkey

@@ -23,6 +23,7 @@ import {
   ENVELOPE_BYTES_MAX,
   FRAME_BYTES_MAX,
   HAND_OVER_CODE_DIGITS,
+  MAILBOX_TICKETS_MAX,
   OFFER_EVIDENCE_LINKS_MAX,
   OFFER_LINKS_MAX,
   PAIRING_BODY_BYTES_MAX,
@@ -137,6 +138,8 @@ export const clientFrameShape = union('type', {
   pools: map({ type: oneOf('pools'), re }),
   /** Asks for the TURN servers and credentials for them. Only for authenticated devices. */
   relays: map({ type: oneOf('relays'), re }),
+  /** Level 2: asks for the mailbox's tickets for these pools. Only for full devices. */
+  tickets: map({ type: oneOf('tickets'), re, pools: array(refShape, MAILBOX_TICKETS_MAX, 1) }),
   /** Subscribes to presence and chain changes of these pools. Replaces the previous list. */
   watch: map({
     type: oneOf('watch'),

@@ -24,6 +24,8 @@ import {
   CHAIN_PAGE_LINKS_MAX,
   ENVELOPE_BYTES_MAX,
   FRAME_BYTES_MAX,
+  MAILBOX_TICKET_BYTES_MAX,
+  MAILBOX_TICKETS_MAX,
   ONLINE_DEVICES_PER_FRAME_MAX,
   PAIRING_BODY_BYTES_MAX,
   PAIRING_CODE_CHARS,
@@ -130,6 +132,12 @@ export const serverFrameShape = union('type', {
     },
     { expiry: uint() },
   ),
+  /** A ticket for each pool of the request, in its order. It has no bytes for a pool of which the user is no member. */
+  tickets: map({
+    type: oneOf('tickets'),
+    re,
+    tickets: array(bytesUpTo(MAILBOX_TICKET_BYTES_MAX), MAILBOX_TICKETS_MAX),
+  }),
   /** Level 1: all devices that are online in a pool. Sent after watch and after every change. */
   presence: map({
     type: oneOf('presence'),

@@ -102,6 +102,7 @@ function costsOf(session: Session, frame: Request): readonly Cost[] {
     case 'anchor':
     case 'pools':
     case 'relays':
+    case 'tickets':
     case 'watch':
       return [['reads', device]];
     case 'visit':

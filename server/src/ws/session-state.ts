@@ -50,6 +50,7 @@ export function refusalFor(state: SessionState, frame: ClientFrame): ErrorCode |
       return state.device !== undefined || mayAccess(state, frame) ? undefined : 'AUTH_REQUIRED';
     case 'pools':
     case 'relays':
+    case 'tickets':
     case 'watch':
     case 'signal':
     case 'meet':

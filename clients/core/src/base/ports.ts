@@ -74,6 +74,27 @@ export interface SocketPort {
   readonly origin: string;
 }
 
+export interface HttpRequest {
+  /** Below the public origin. */
+  readonly path: string;
+  /** With a body, which is CBOR, it is a POST. Otherwise it is a GET. */
+  readonly body?: Bytes;
+  readonly authorization?: string;
+  readonly timeoutMs: number;
+  readonly answerBytesMax: number;
+}
+
+export interface HttpExchange {
+  /** Undefined if no whole answer came in time, it was too long, or the request was cancelled. Never rejects. */
+  readonly answer: Promise<{ readonly status: number; readonly body: Bytes } | undefined>;
+  cancel(): void;
+}
+
+/** Requests to the public origin whose refusals the engine must tell apart. It follows no redirect. */
+export interface HttpPort {
+  send(request: HttpRequest): HttpExchange;
+}
+
 export interface ChannelEvents {
   onOpen(): void;
   /** The handler owns the frame, and may free it. */
@@ -314,6 +335,8 @@ export interface Platform {
   readonly clock: Clock;
   readonly random: Random;
   readonly sockets: SocketPort;
+  /** A platform without it uses no mailbox. */
+  readonly http?: HttpPort;
   readonly peers: PeerConnectionPort;
   /** Browsers have none. */
   readonly direct?: TlsPort;

@@ -1,0 +1,22 @@
+// What devices, nodes and mailboxes share. It is an entry of its own, so that a page loads it only with the feature.
+
+export { mergeRanges, type Range, rangesWithout } from './ranges.ts';
+export {
+  MAILBOX_PATH,
+  MAILBOX_REQUESTS,
+  type MailboxAnswer,
+  type MailboxInfo,
+  type MailboxItem,
+  type MailboxPart,
+  type MailboxRequest,
+  type MailboxRequestName,
+  type MailboxStream,
+  mailboxInfoShape,
+} from './requests.ts';
+export {
+  decodeMailboxTicket,
+  encodeMailboxTicket,
+  MAILBOX_KEY_PATH,
+  type MailboxTicket,
+  mailboxKeyShape,
+} from './ticket.ts';

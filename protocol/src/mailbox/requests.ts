@@ -1,0 +1,106 @@
+// What a device asks a mailbox, and what it gets back (docs/protocol/mailbox.md). The mailbox reads no name and no item.
+
+import {
+  array,
+  bytes,
+  bytesUpTo,
+  map,
+  oneOf,
+  type ShapeType,
+  tuple,
+  uint,
+} from '../encoding/shape.ts';
+import {
+  MAILBOX_ITEM_BYTES_MAX,
+  MAILBOX_ITEMS_PER_PUT_MAX,
+  MAILBOX_NAME_BYTES_MAX,
+  MAILBOX_PARTS_MAX,
+  MAILBOX_RANGES_MAX,
+  MAILBOX_STREAMS_MAX,
+  MAILBOX_TICKET_BYTES_MAX,
+  MAILBOX_TICKETS_MAX,
+  MAILBOX_WAIT_MAX_MS,
+} from '../limits.ts';
+
+export const MAILBOX_PATH = '/mailbox';
+
+const v = oneOf(1);
+const flag = oneOf(0, 1);
+const account = bytes(32);
+const cursor = bytesUpTo(32, 1);
+const data = bytesUpTo(MAILBOX_ITEM_BYTES_MAX, 1);
+const named = {
+  kind: oneOf('key', 'status', 'records', 'file'),
+  name: bytesUpTo(MAILBOX_NAME_BYTES_MAX, 1),
+};
+/** The numbers from `from` up to, but without, `to`. */
+const range = { from: uint(), to: uint() };
+const switchShape = map({ on: flag, ms: uint() });
+
+export const mailboxInfoShape = map({ v, fileBytesMax: uint(), usedPercent: uint(100) });
+export type MailboxInfo = ShapeType<typeof mailboxInfoShape>;
+
+const streamShape = map({
+  account,
+  ...named,
+  /** Ascending, and neither touching nor overlapping. */
+  ranges: array(tuple(uint(), uint()), MAILBOX_RANGES_MAX, 1),
+  /** Differs after each change of the stream. */
+  version: uint(),
+});
+export type MailboxStream = ShapeType<typeof streamShape>;
+
+const partShape = map({ account, ...named, ...range });
+export type MailboxPart = ShapeType<typeof partShape>;
+const parts = array(partShape, MAILBOX_PARTS_MAX, 1);
+
+const itemShape = map({ ...named, ...range, lifeMs: uint(), data }, { reader: account });
+export type MailboxItem = ShapeType<typeof itemShape>;
+
+/** By the last part of their path. */
+export const MAILBOX_REQUESTS = {
+  look: {
+    request: map({ v }, { cursor }),
+    /** With `whole: 0`, the streams that are not listed are as they were at the cursor. */
+    answer: map(
+      { v, cursor, whole: flag, streams: array(streamShape, MAILBOX_STREAMS_MAX) },
+      { switch: switchShape },
+    ),
+  },
+  read: {
+    request: map({ v, parts }),
+    /** Each item is [the place of its part, from, to, data]. With `more: 1`, further items did not fit. */
+    answer: map({
+      v,
+      items: array(tuple(uint(), uint(), uint(), data), MAILBOX_STREAMS_MAX),
+      more: flag,
+    }),
+  },
+  put: {
+    request: map({ v, items: array(itemShape, MAILBOX_ITEMS_PER_PUT_MAX, 1) }),
+    answer: map({ v }),
+  },
+  drop: { request: map({ v, parts }), answer: map({ v }) },
+  switch: { request: map({ v, on: flag, ms: uint() }), answer: map({ v }) },
+  wait: {
+    request: map({
+      v,
+      boxes: array(
+        map({ ticket: bytesUpTo(MAILBOX_TICKET_BYTES_MAX) }, { cursor }),
+        MAILBOX_TICKETS_MAX,
+        1,
+      ),
+      waitMs: uint(MAILBOX_WAIT_MAX_MS),
+    }),
+    /**
+     * The places of the boxes that have changed since their cursor, or whose ticket is not valid. A box without a cursor
+     * counts as changed if it has a stream.
+     */
+    answer: map({ v, changed: array(uint(), MAILBOX_TICKETS_MAX) }),
+  },
+} as const;
+
+type Requests = typeof MAILBOX_REQUESTS;
+export type MailboxRequestName = keyof Requests;
+export type MailboxRequest<Name extends MailboxRequestName> = ShapeType<Requests[Name]['request']>;
+export type MailboxAnswer<Name extends MailboxRequestName> = ShapeType<Requests[Name]['answer']>;

@@ -1,0 +1,42 @@
+// [BOX-1] A node's word that a device belongs to a pool. The mailbox has no directory of its own.
+
+import { type Bytes, concatBytes } from '../encoding/bytes.ts';
+import { decodeCbor, encodeCbor } from '../encoding/cbor.ts';
+import { signInput } from '../encoding/hash.ts';
+import { bytes, map, oneOf, type ShapeType, uint } from '../encoding/shape.ts';
+import { MAILBOX_TICKET_BYTES_MAX } from '../limits.ts';
+
+/** Where a node gives out the public key of its tickets. */
+export const MAILBOX_KEY_PATH = '/mailbox-key';
+export const mailboxKeyShape = map({ v: oneOf(1), key: bytes(65) });
+
+const SIGNATURE_BYTES = 64;
+const id = bytes(32);
+const ticketShape = map({
+  v: oneOf(1),
+  pool: id,
+  user: id,
+  device: id,
+  owner: oneOf(0, 1),
+  expiry: uint(),
+});
+export type MailboxTicket = ShapeType<typeof ticketShape>;
+
+/** `sign` makes an ES256 signature of 64 bytes. */
+export function encodeMailboxTicket(ticket: MailboxTicket, sign: (message: Bytes) => Bytes): Bytes {
+  const encoded = encodeCbor(ticket);
+  return concatBytes(encoded, sign(signInput('mailboxticket', encoded)));
+}
+
+/** The caller must verify the signature over `message`, and the expiry. */
+export function decodeMailboxTicket(
+  signed: Bytes,
+):
+  | { readonly ticket: MailboxTicket; readonly message: Bytes; readonly signature: Bytes }
+  | undefined {
+  const encoded = signed.slice(0, -SIGNATURE_BYTES);
+  const ticket = decodeCbor(encoded, ticketShape, MAILBOX_TICKET_BYTES_MAX);
+  if (!ticket.ok) return undefined;
+  const message = signInput('mailboxticket', encoded);
+  return { ticket: ticket.value, message, signature: signed.slice(-SIGNATURE_BYTES) };
+}
