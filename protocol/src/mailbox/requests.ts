@@ -35,7 +35,8 @@ const named = {
 };
 /** The numbers from `from` up to, but without, `to`. */
 const range = { from: uint(), to: uint() };
-const switchShape = map({ on: flag, ms: uint() });
+/** [BOX-5] `setting` is the CBOR of a signed record, which the mailbox does not read. */
+const switched = { on: flag, setting: bytesUpTo(1024, 1) };
 
 export const mailboxInfoShape = map({ v, fileBytesMax: uint(), usedPercent: uint(100) });
 export type MailboxInfo = ShapeType<typeof mailboxInfoShape>;
@@ -64,7 +65,7 @@ export const MAILBOX_REQUESTS = {
     /** With `whole: 0`, the streams that are not listed are as they were at the cursor. */
     answer: map(
       { v, cursor, whole: flag, streams: array(streamShape, MAILBOX_STREAMS_MAX) },
-      { switch: switchShape },
+      { switch: map(switched) },
     ),
   },
   read: {
@@ -81,7 +82,7 @@ export const MAILBOX_REQUESTS = {
     answer: map({ v }),
   },
   drop: { request: map({ v, parts }), answer: map({ v }) },
-  switch: { request: map({ v, on: flag, ms: uint() }), answer: map({ v }) },
+  switch: { request: map({ v, ...switched }), answer: map({ v }) },
   wait: {
     request: map({
       v,
@@ -94,7 +95,7 @@ export const MAILBOX_REQUESTS = {
     }),
     /**
      * The places of the boxes that have changed since their cursor, or whose ticket is not valid. A box without a cursor
-     * counts as changed if it has a stream.
+     * counts as changed if it has a stream or a switch.
      */
     answer: map({ v, changed: array(uint(), MAILBOX_TICKETS_MAX) }),
   },
