@@ -360,6 +360,16 @@ export class PoolSync {
     return result;
   }
 
+  /**
+   * Adds records that came by no connection: from the mailbox, or in a push. They are verified like those of a device, count as
+   * unread, and are passed on. Resolves once they are durable.
+   */
+  async receive(wires: readonly WireRecord[]): Promise<RecordsResult> {
+    const result = await this.#add(wires, 'peer');
+    this.#announceStored(result.stored);
+    return result;
+  }
+
   async #add(records: readonly WireRecord[], from: 'peer' | 'export'): Promise<RecordsResult> {
     const { log } = this.#host;
     let result = await log.addFromPeer(records, from);
