@@ -6,6 +6,7 @@ import { createDeviceKeys, type Platform } from '@rockpool/client-core';
 import { fileBlobs } from './adapters/blobs.ts';
 import { systemClock, systemRandom } from './adapters/clock.ts';
 import { nodeCrypto, subtle } from './adapters/crypto.ts';
+import { nodeHttp } from './adapters/http.ts';
 import { sealedKeyStore } from './adapters/key-store.ts';
 import { type MasterKeySources, openMasterKey } from './adapters/master-key.ts';
 import { nodeNetwork } from './adapters/network.ts';
@@ -59,6 +60,7 @@ export async function openDesktopPlatform(
         clock: systemClock,
         random: systemRandom,
         sockets,
+        http: nodeHttp(options.origin),
         peers,
         ...(port === 'off' ? {} : { direct: tlsPort({ port }) }),
         network: nodeNetwork(systemClock),

@@ -15,6 +15,7 @@ import type { BrowserStorage, OpenedLock } from '../platform/adapters/browser-st
 import { browserClock, browserRandom } from '../platform/adapters/clock.ts';
 import { LOCK_ROW, openDatabase } from '../platform/adapters/database.ts';
 import { deleteSiteData, openClearedPage } from '../platform/adapters/delete-site-data.ts';
+import { browserHttp } from '../platform/adapters/http.ts';
 import { browserKeyStore } from '../platform/adapters/key-store.ts';
 import { linkedBlobs } from '../platform/adapters/linked-blobs.ts';
 import { browserNetwork } from '../platform/adapters/network.ts';
@@ -98,6 +99,7 @@ export function pagePlatform(): Omit<Platform, 'store' | 'blobs' | 'keys'> {
     clock: browserClock,
     random: browserRandom,
     sockets: browserSockets,
+    http: browserHttp,
     peers: browserPeers,
     network: { ...browserNetwork, isBatteryLow: watchBattery(navigator) },
     crypto: createWebCrypto(crypto.subtle),

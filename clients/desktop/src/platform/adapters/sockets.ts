@@ -5,8 +5,9 @@ import type { LookupFunction } from 'node:net';
 import type { SocketPort } from '@rockpool/client-core';
 import { FRAME_BYTES_MAX } from '@rockpool/protocol';
 import { WebSocket } from 'ws';
-import { httpRequest } from './http-request.ts';
+import { nodeHttp, plainBytes } from './http.ts';
 
+const REQUEST_LIMITS = { timeoutMs: 5_000, answerBytesMax: 4096 };
 const HANDSHAKE_TIMEOUT_MS = 20_000;
 /** The largest frame that a node sends. */
 const PAYLOAD_BYTES_MAX = 2 * FRAME_BYTES_MAX;
@@ -16,9 +17,13 @@ export function nodeSockets(origin: string, lookup?: LookupFunction): SocketPort
   const { origin: own, protocol } = new URL(origin);
   if (protocol !== 'http:' && protocol !== 'https:')
     throw new TypeError(`not a web origin: ${origin}`);
+  const http = nodeHttp(own);
   return {
     origin: own,
-    request: (path, body) => httpRequest(own + path, body),
+    async request(path, body) {
+      const answer = await http.send({ path, ...(body && { body }), ...REQUEST_LIMITS }).answer;
+      return answer && answer.status < 300 ? answer.body : undefined;
+    },
     open(path, events) {
       const socket = new WebSocket(own.replace(/^http/, 'ws') + path, {
         origin: own,
@@ -45,9 +50,4 @@ export function nodeSockets(origin: string, lookup?: LookupFunction): SocketPort
       };
     },
   };
-}
-
-/** Returns a plain Uint8Array: the slice() of a Buffer shares its memory instead of copying. */
-function plainBytes(buffer: Buffer): Uint8Array {
-  return new Uint8Array(buffer.buffer, buffer.byteOffset, buffer.byteLength);
 }

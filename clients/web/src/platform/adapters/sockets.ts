@@ -1,22 +1,16 @@
 import type { SocketPort } from '@rockpool/client-core';
+import { browserHttp } from './http.ts';
 
-const REQUEST_TIMEOUT_MS = 5_000;
+const REQUEST_LIMITS = { timeoutMs: 5_000, answerBytesMax: 4096 };
 
 /** WebSockets to the page's own origin, where the reverse proxy forwards them to the nodes. */
 export const browserSockets: SocketPort = {
   origin: location.origin,
-  request: (path, body) =>
-    fetch(path, {
-      ...(body && {
-        method: 'POST',
-        headers: { 'content-type': 'application/cbor' },
-        body: body as Uint8Array<ArrayBuffer>,
-      }),
-      signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
-    })
-      .then(async (answer) => (answer.ok ? new Uint8Array(await answer.arrayBuffer()) : undefined))
-      // No answer is usual while the device is offline, and the engine asks again.
-      .catch(() => undefined),
+  async request(path, body) {
+    const answer = await browserHttp.send({ path, ...(body && { body }), ...REQUEST_LIMITS })
+      .answer;
+    return answer && answer.status < 300 ? answer.body : undefined;
+  },
   open(path, events) {
     const socket = new WebSocket(location.origin.replace(/^http/, 'ws') + path);
     socket.binaryType = 'arraybuffer';
