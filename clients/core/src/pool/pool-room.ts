@@ -206,11 +206,7 @@ export class PoolRoom {
       isNews: (entry): entry is Entry =>
         (entry?.kind === 'text' || entry?.kind === 'file' || entry?.kind === 'unreadable') &&
         (members.isOwn ? entry.deviceId !== this.deviceId : ignored.isNews(entry)),
-      lengths: () =>
-        [...this.logs.logs()]
-          .filter(({ key }) => !this.logs.isSecond(key))
-          .map(({ key, length }) => [key, length]),
-      lengthOf: (logKey) => this.logs.log(logKey)?.length ?? 0,
+      logs: () => this.logs,
       onRead: (lengths) => {
         for (const part of this.parts.values()) part.onRead?.(lengths);
       },
@@ -277,7 +273,8 @@ export class PoolRoom {
       onCut: (logKey, length) => {
         for (const reader of [...this.#readers, entries]) reader.cut?.(logKey, length);
         // A log that is only read again keeps its length, and its unread messages.
-        unread.remove(logKey, [this.logs.log(logKey)?.length ?? 0, Infinity]);
+        const firstLoose = this.logs.looseOf(logKey)[0]?.header.seq ?? Infinity;
+        unread.remove(logKey, [this.logs.log(logKey)?.length ?? 0, firstLoose]);
       },
     } satisfies Partial<PoolLogsHost>;
   }
@@ -507,6 +504,8 @@ export class PoolRoom {
   /** The record of an entry; undefined if it comes from the pool's chain. */
   async record(entry: string): Promise<HeldRecord | undefined> {
     const [logKey, seq] = recordPlace(entry);
+    const loose = this.logs.looseAt([logKey, seq]);
+    if (loose?.wire.body !== undefined) return loose;
     return (
       this.logs.early.at(logKey, seq) ?? (await this.logs.reader.read(logKey, seq, seq + 1))[0]
     );

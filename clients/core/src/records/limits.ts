@@ -28,6 +28,10 @@ export const PAGE_TIMEOUT_MS = 30_000;
 export const EARLY_RECORDS_PER_LOG_MAX = 256;
 /** Bytes of early records in memory, for each pool. Above this, the device asks for no more. */
 export const EARLY_BYTES_MAX = 8 * 1024 * 1024;
+/** Bytes of loose records in a pool, for each kind of log. Further ones are refused until gaps have closed. */
+export const LOOSE_BYTES_MAX = 8 * 1024 * 1024;
+/** One person's share of that, which is enough for some thousand messages. */
+export const LOOSE_BYTES_PER_AUTHOR_MAX = 2 * 1024 * 1024;
 /** Logs per pool. Each device of each member has one, and logs of expired devices stay. */
 export const RECORD_LOGS_MAX = 16_384;
 /** A device starts another log only after its store was rolled back or its clock was far ahead. */

@@ -14,6 +14,9 @@ const digits = (n: number) => n.toString().padStart(DIGITS, '0');
 export interface LogKeys {
   readonly records: string;
   record(logKey: string, seq: number): string;
+  /** Records beyond a gap. Earlier releases take a log's last row for its length, so these have rows of another name. */
+  readonly looseRecords: string;
+  looseRecord(logKey: string, seq: number): string;
   readonly ownLog: string;
   /** Positions of the records with current names. Only the first release writes them. */
   readonly names: string;
@@ -43,6 +46,8 @@ export function logKeys(pool: Bytes, log: 'first' | 'second'): LogKeys {
   return {
     records,
     record: (logKey, seq) => `${records}${logKey}/${digits(seq)}`,
+    looseRecords: `${named('loose')}/`,
+    looseRecord: (logKey, seq) => `${named('loose')}/${logKey}/${digits(seq)}`,
     ownLog: named('log'),
     names: named('names'),
     hidden: (logKey) => `hidden/${toHex(pool)}/${logKey}`,

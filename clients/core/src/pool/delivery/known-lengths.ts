@@ -17,7 +17,7 @@ export interface KnownLengthsHost {
   readonly platform: Platform;
   readonly writer: RowWriter;
   readonly pool: Ref;
-  logs(): Pick<PoolLogs, 'log' | 'endOf' | 'isSecond' | 'missingBodies'>;
+  logs(): PoolLogs;
 }
 
 export class KnownLengths {
@@ -51,6 +51,11 @@ export class KnownLengths {
       const lacking = length - (logs.log(logKey)?.length ?? 0);
       if (lacking > 0) missing += lacking;
       else if (this.#lengths.delete(logKey)) this.#saveSoon();
+    }
+    for (const logKey of logs.logsWithGaps()) {
+      const counted = Math.max(this.#lengths.get(logKey) ?? 0, logs.log(logKey)?.length ?? 0);
+      const here = logs.looseOf(logKey).filter((it) => it.wire.body || logs.isDeleted(it));
+      missing += Math.max(0, logs.reachOf(logKey) - counted) - here.length;
     }
     return missing;
   }

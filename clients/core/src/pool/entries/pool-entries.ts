@@ -109,7 +109,9 @@ export class PoolEntries {
       lengthOf: (logKey) => this.#lengthOf(logKey),
       read: (logKey, from, to) => logs().reader.showOlder(logKey, from, to),
       startMs: () => host.keeping.startMs,
-      isKept: (entry) => this.marks.isKept(entry),
+      // The window could not read a loose message again.
+      isKept: (entry) =>
+        this.marks.isKept(entry) || logs().looseAt(recordPlace(entry.id)) !== undefined,
       onDropped: (id) => this.#forget(id),
       changed: host.changed,
       failed: host.failed,
@@ -402,7 +404,7 @@ export class PoolEntries {
     let isSecondHeld = false;
     const [openingLog, openingSeq = -1] = this.#host.rules.opened ?? [];
     this.holders.update(device, lengths, (logKey, from, to) => {
-      const end = Math.min(to, this.#lengthOf(logKey));
+      const end = Math.min(to, this.#host.logs().reachOf(logKey));
       stepsLeft -= Math.max(0, end - from);
       // The device has got the record that opened the history, so it may now count as holding all earlier messages.
       if (logKey === openingLog && from <= openingSeq && openingSeq < to) stepsLeft = -1;

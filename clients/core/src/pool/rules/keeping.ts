@@ -226,6 +226,7 @@ export class Keeping {
     const { logs, device } = this.#host;
     const join = this.#hiddenAbsences(device).at(-1)?.joined;
     if ((join !== undefined) === this.#done.has(DONE_WITHHELD)) return;
+    await logs().deleteLoose();
     for (const { key } of [...logs().logs()]) {
       for (let [from, to] = [-1, 0]; join !== undefined && from < to; ) {
         if (this.#isStopped) return;
@@ -241,6 +242,7 @@ export class Keeping {
     const { logs } = this.#host;
     const done = this.#done;
     await this.#save();
+    await logs().deleteLoose();
     for (const { key } of [...logs().logs()]) {
       const name = DONE_VERSION + key;
       for (let from = -1; !this.#isStopped && from < (done.get(name) ?? 0); ) {

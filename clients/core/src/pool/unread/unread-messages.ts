@@ -6,6 +6,7 @@ import type { Platform } from '../../base/ports.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { RowWriter } from '../../base/store/row-writer.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
+import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import type { Entry } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
 import { type Lengths, type MarkValues, ReadMarks } from './read-marks.ts';
@@ -19,10 +20,7 @@ export interface UnreadMessagesHost {
   readonly writer: RowWriter;
   readonly pool: Ref;
   readonly values: MarkValues;
-  /** The lengths of the first logs that are stored here. */
-  lengths(): Lengths;
-  /** How many records of this log are stored here. Unlike `lengths`, it also covers second logs, which have the whispers. */
-  lengthOf(logKey: string): number;
+  logs(): PoolLogs;
   /** Whether an entry counts as unread until it is shown. */
   isNews(entry: Entry | undefined): entry is Entry;
   changed(): void;
@@ -86,7 +84,7 @@ export class UnreadMessages {
 
   #add(id: string): void {
     const [logKey, seq] = recordPlace(id);
-    if (this.#onScreen) this.#read(logKey, [0, seq + 1]);
+    if (this.#onScreen) this.#readUpTo(logKey, [seq, seq + 1]);
     if (has(this.#marks.of(logKey), seq)) return;
     this.#set(logKey, withRun(this.#byLog.get(logKey) ?? [], [seq, seq + 1]));
   }
@@ -105,14 +103,25 @@ export class UnreadMessages {
 
   /** In "My devices", what a device has written is news on the others until it is shown there, or the pool is opened here again. */
   markLogs(logKeys: readonly string[]): void {
-    for (const logKey of logKeys) this.#read(logKey, [0, this.#host.lengthOf(logKey)]);
+    for (const logKey of logKeys) this.#read(logKey, [0, this.#lengthOf(logKey)]);
+  }
+
+  #lengthOf(logKey: string): number {
+    return this.#host.logs().log(logKey)?.length ?? 0;
   }
 
   markAll(): void {
     if (this.#former !== undefined) this.#forgetFormer();
-    for (const [logKey, length] of this.#host.lengths()) this.#read(logKey, [0, length]);
+    const logs = this.#host.logs();
+    for (const { key, length } of logs.logs())
+      if (!logs.isSecond(key)) this.#read(key, [0, length]);
     // Whispers are in second logs, and the newest messages may be here before they are stored.
-    for (const [logKey, runs] of this.#byLog) this.#read(logKey, [0, runs.at(-1)?.[1] ?? 0]);
+    for (const [logKey, runs] of this.#byLog) for (const run of runs) this.#readUpTo(logKey, run);
+  }
+
+  /** Also reads all earlier messages, except those in the gap before a loose record: they are news when they come. */
+  #readUpTo(logKey: string, [from, to]: Run): void {
+    this.#read(logKey, [this.#host.logs().looseAt([logKey, to - 1]) ? from : 0, to]);
   }
 
   /** For programs that do not say which entries they show: while the pool is on their screen, all of it is read. */
@@ -174,13 +183,13 @@ export class UnreadMessages {
 
   /** If the store is full, the next change tries again. */
   save(): void {
-    const { writer, lengthOf, onRead } = this.#host;
+    const { writer, logs, onRead } = this.#host;
     const [, pool] = this.#host.pool;
     this.#cancelSave?.();
     this.#cancelSave = undefined;
     // What is not stored yet arrives again after a restart.
     const stored = [...this.#byLog]
-      .map(([key, runs]) => [key, withoutRun(runs, [lengthOf(key), Infinity])] as const)
+      .map(([key, runs]) => [key, withoutRun(runs, [logs().reachOf(key), Infinity])] as const)
       .filter(([, runs]) => runs.length > 0);
     const writes = [writer.put(rowKeys.unreadRuns(pool), unreadRow(stored))];
     if (this.#hasFormerRows && this.#former === undefined) {
@@ -192,7 +201,9 @@ export class UnreadMessages {
     // The store logs its failure, and the next change writes these rows again.
     void Promise.allSettled(writes);
     const withoutNews = (key: string) =>
-      this.needsMigration ? 0 : Math.min(lengthOf(key), this.#byLog.get(key)?.[0]?.[0] ?? Infinity);
+      this.needsMigration
+        ? 0
+        : Math.min(this.#lengthOf(key), this.#byLog.get(key)?.[0]?.[0] ?? Infinity);
     onRead(this.#marks.share(withoutNews));
   }
 }

@@ -81,3 +81,7 @@ export function positionOf({ logKey, header }: HeldRecord): Position {
 export function positionsIn(logKey: string, from: number, to: number): readonly Position[] {
   return Array.from({ length: to - from }, (_, at) => [logKey, from + at]);
 }
+
+export function sizeOf({ wire }: HeldRecord): number {
+  return wire.record.length + (wire.body?.length ?? 0);
+}

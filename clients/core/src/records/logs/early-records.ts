@@ -14,7 +14,7 @@ import {
   type WireRecord,
 } from '@rockpool/protocol';
 import { EARLY_BYTES_MAX, EARLY_RECORDS_PER_LOG_MAX } from '../limits.ts';
-import { type DeviceLog, type HeldRecord, logKeyOf } from './device-log.ts';
+import { type DeviceLog, type HeldRecord, logKeyOf, sizeOf } from './device-log.ts';
 import type { PoolLogHost } from './pool-log-host.ts';
 import { arrivalOf, isSigned } from './received-records.ts';
 import { validateInPool } from './validate-record.ts';
@@ -198,8 +198,4 @@ function continues(record: HeldRecord | undefined, next: HeldRecord | undefined)
     next.header.poolSeq >= record.header.poolSeq &&
     equalBytes(next.header.previous, record.id)
   );
-}
-
-function sizeOf({ wire }: HeldRecord): number {
-  return wire.record.length + (wire.body?.length ?? 0);
 }

@@ -16,6 +16,9 @@ export interface KeptBodiesHost extends MissingBodiesHost {
   /** The member who owns the device (hex). */
   userOf(device: Bytes): string | undefined;
   isByOwner(record: HeldRecord): boolean;
+  /** The loose record in the place of this one. */
+  looseAt(record: HeldRecord): HeldRecord | undefined;
+  lengthOf(logKey: string): number;
   /** The record is older than this device keeps bodies. */
   isExpired(record: HeldRecord): boolean;
   /** Others do not send its body here, because it is from before this person joined. */
@@ -52,6 +55,8 @@ export class KeptBodies {
     const { header, wire } = record;
     if (isLasting(record)) return true;
     if (this.isDeleted(record)) return false;
+    // Its body was charged to the budget when it became loose.
+    if (this.#host.looseAt(record) === record) return true;
     const author = this.#host.userOf(header.device) ?? toHex(header.device);
     const isKept = this.#budget.take(author, header.ms, wire.body?.length ?? 0);
     if (!isKept && this.#refused.size < MISSING_BODIES_MAX) this.#refused.add(toHex(record.id));
@@ -69,7 +74,8 @@ export class KeptBodies {
       // Expired and withheld bodies are not deleted here, but a page at a time by `deleteBefore`.
       if (isDeleted && this.isRetracted(record)) this.#host.deleteBodies([position]);
     } else if (this.isMissing(record) && !this.#refused.has(toHex(record.id))) {
-      this.missing.add(record, isNew);
+      // The body of a loose record comes with the rest of its log.
+      if (record.header.seq < this.#host.lengthOf(record.logKey)) this.missing.add(record, isNew);
     }
     return !isDeleted;
   }

@@ -16,6 +16,9 @@ import type { MovedRecords } from './moved-records.ts';
 import type { Proof } from './proofs.ts';
 import type { RecordContext } from './validate-record.ts';
 
+/** Where records come from. `unconnected` is the mailbox or a push; only their records may become loose. */
+export type RecordSource = 'peer' | 'export' | 'unconnected';
+
 export interface PoolLogHost {
   readonly platform: Platform;
   readonly writer: RowWriter;
@@ -32,8 +35,15 @@ export interface PoolLogHost {
   recordContext(): RecordContext;
   /** Signing key of a member's device, expired or not, because earlier records stay valid. */
   signingPoint(device: Bytes): Bytes | undefined;
-  /** A new record was verified and stored. Called in log order. Records from an export are not new to the person. */
-  onStored(record: HeldRecord, from?: 'peer' | 'export'): void;
+  /** The member (hex) who owns the device. */
+  userOf(device: Bytes): string | undefined;
+  /**
+   * A new record was verified and stored: in the order of its log, unless it is `loose`. It is not new to the person if it is from
+   * an export, or has `joined` its log after it was shown as a loose record.
+   */
+  onStored(record: HeldRecord, how?: RecordSource | 'loose' | 'joined'): void;
+  /** A loose record does not count any more. */
+  onLooseDropped(record: HeldRecord): void;
   /** A record is replaced, because its body or its time has changed. `onStored` follows. */
   onRemoved(record: HeldRecord): void;
   /**
@@ -73,6 +83,8 @@ export interface ReceivedRecord {
 
 export interface RecordsResult {
   readonly stored: readonly HeldRecord[];
+  /** Records that have become loose, or were loose and have got their bodies. */
+  readonly loose: readonly HeldRecord[];
   /** A record can only be validated after the chains are read again. */
   readonly needsChains: boolean;
   readonly refused: readonly ErrorCode[];

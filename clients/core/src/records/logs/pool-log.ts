@@ -13,16 +13,18 @@ import {
 import { HeldLogs } from './held-logs.ts';
 import type { End } from './log-ends.ts';
 import type { Summaries } from './log-summaries.ts';
+import { LooseRecords } from './loose-records.ts';
 import { OwnLog } from './own-log.ts';
-import type { PoolLogHost, RecordsResult } from './pool-log-host.ts';
+import type { PoolLogHost, RecordSource, RecordsResult } from './pool-log-host.ts';
 import { ReceivedRecords } from './received-records.ts';
-import type { Mark } from './record-index.ts';
+import { type Mark, markOf } from './record-index.ts';
 
 const APPENDS_PER_TURN = 16;
 
 type Use = (records: readonly HeldRecord[]) => void;
 
 export class PoolLog {
+  readonly loose: LooseRecords;
   readonly #host: PoolLogHost;
   readonly #held: HeldLogs;
   readonly #own: OwnLog;
@@ -36,13 +38,15 @@ export class PoolLog {
     this.#host = host;
     this.#held = new HeldLogs(host);
     this.#own = new OwnLog(host, this.#held);
-    this.#received = new ReceivedRecords(host, this.#held, this.#own);
+    this.loose = new LooseRecords(host, (key) => this.log(key)?.length ?? 0);
+    this.#received = new ReceivedRecords(host, this.#held, this.#own, this.loose);
   }
 
   /** Reads the newest record of each log. */
   async load(): Promise<void> {
     await this.#own.load();
     await this.#held.load();
+    await this.loose.load();
   }
 
   logs(): Iterable<DeviceLog> {
@@ -93,22 +97,27 @@ export class PoolLog {
     });
   }
 
-  /** Returns the records at these positions that are held. */
+  /** Returns the records at these positions that are held, in their logs or loose. */
   readAt(positions: readonly Position[], use?: Use): Promise<readonly HeldRecord[]> {
     return this.#reading(() => this.#at(positions), use);
   }
 
   /** The record with this id and its edits. An outdated index may yield other records. */
   find(id: Bytes): Promise<readonly HeldRecord[]> {
-    return this.#reading(async () => this.#at(await this.#held.index.find(id)));
+    return this.#reading(async () => this.#at(await this.#find(id)));
+  }
+
+  async #find(id: Bytes): Promise<readonly Position[]> {
+    return [...(await this.#held.index.find(id)), ...this.loose.find(id)];
   }
 
   /** The positions of the notes on these messages. An outdated index may yield other positions. */
   notesOn(ids: readonly Bytes[]): Promise<readonly Position[]> {
     const { index } = this.#held;
-    return this.#enqueue(async () =>
-      (await Promise.all(ids.map((id) => index.notesOn(id)))).flat(),
-    );
+    return this.#enqueue(async () => [
+      ...(await Promise.all(ids.map((id) => index.notesOn(id)))).flat(),
+      ...this.loose.notesOn(ids),
+    ]);
   }
 
   marked(mark: Mark): Promise<readonly Position[]> {
@@ -118,6 +127,10 @@ export class PoolLog {
       return [
         ...(await index.marked(mark)),
         ...(lacksNames ? await index.firstReleaseNames() : []),
+        ...this.loose
+          .shown()
+          .filter((it) => markOf(it) === mark)
+          .map(positionOf),
       ];
     });
   }
@@ -152,7 +165,7 @@ export class PoolLog {
   }
 
   /** Validates and stores a peer's records. */
-  addFromPeer(wires: readonly WireRecord[], from?: 'peer' | 'export'): Promise<RecordsResult> {
+  addFromPeer(wires: readonly WireRecord[], from?: RecordSource): Promise<RecordsResult> {
     return this.#enqueue(() => this.#received.add(wires, from));
   }
 
@@ -176,13 +189,15 @@ export class PoolLog {
     isDeleted: (record: HeldRecord) => boolean,
   ): Promise<void> {
     return this.#enqueue(async () => {
-      const found = id === undefined ? [] : await this.#held.index.find(id);
+      const found = id === undefined ? [] : await this.#find(id);
       const records = await this.#at([...positions, ...found]);
       const due = records.filter((it) => isDeleted(it) && it.wire.body !== undefined);
       const once = new Map(due.map((record) => [positionOf(record).join(), record]));
       await Promise.all(
         [...once.values()].map((it) =>
-          this.#held.replace(it, { wire: { record: it.wire.record } }),
+          this.loose.at(positionOf(it))
+            ? this.loose.deleteBody(it)
+            : this.#held.replace(it, { wire: { record: it.wire.record } }),
         ),
       );
     });
@@ -210,6 +225,7 @@ export class PoolLog {
         }
         if (log.length < before) this.#host.onShortened(log);
       }
+      await this.loose.drop();
     });
   }
 
@@ -217,6 +233,7 @@ export class PoolLog {
   hideBeyond(endOf: (logKey: string) => End | undefined): Promise<void> {
     return this.#enqueue(async () => {
       for (const log of [...this.logs()]) await this.#held.hideBeyond(log, endOf(log.key));
+      await this.loose.drop();
     });
   }
 
@@ -226,7 +243,8 @@ export class PoolLog {
   }
 
   async #at(positions: readonly Position[]): Promise<readonly HeldRecord[]> {
-    return (await this.#held.at(positions)).filter((record) => record !== undefined);
+    const held = await this.#held.at(positions);
+    return positions.flatMap((position, at) => held[at] ?? this.loose.at(position) ?? []);
   }
 
   #reading(read: () => Promise<readonly HeldRecord[]>, use?: Use): Promise<readonly HeldRecord[]> {

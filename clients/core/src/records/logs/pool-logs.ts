@@ -41,7 +41,7 @@ import { LogReader } from './log-reader.ts';
 import type { MissingBodies } from './missing-bodies.ts';
 import { MovedRecords, NO_LOG } from './moved-records.ts';
 import { PoolLog } from './pool-log.ts';
-import type { PoolLogHost, RecordsResult } from './pool-log-host.ts';
+import type { PoolLogHost, RecordSource, RecordsResult } from './pool-log-host.ts';
 import { UnconfirmedRecords } from './unconfirmed-records.ts';
 import type { RecordContext } from './validate-record.ts';
 
@@ -57,11 +57,12 @@ export interface PoolLogsHost
       | 'onMoved'
       | 'onDropped'
       | 'onStored'
+      | 'onLooseDropped'
       | 'recordContext'
     >,
     LogEndsHost,
     Pick<EarlyRecordsHost, 'onEarly' | 'onEarlyRemoved'>,
-    Pick<KeptBodiesHost, 'userOf' | 'isByOwner' | 'isExpired' | 'isWithheld' | 'onAwaitedChanged'> {
+    Pick<KeptBodiesHost, 'isByOwner' | 'isExpired' | 'isWithheld' | 'onAwaitedChanged'> {
   /** Whether this device has a time before which it keeps no messages. */
   hasStart(): boolean;
   /** A record that no action waits for could not be stored. */
@@ -112,6 +113,8 @@ export class PoolLogs {
       ...host,
       moved: this.#moved,
       deleteBodies: (positions, id) => this.#deleteBodies(positions, id),
+      looseAt: (record) => this.looseAt(positionOf(record)),
+      lengthOf: (key) => this.log(key)?.length ?? 0,
     });
     this.#bodies = bodies;
     this.early = new EarlyRecords({
@@ -119,7 +122,10 @@ export class PoolLogs {
       recordContext: () => this.#recordContext(),
       log: (key) => this.log(key),
       onEarly: (record) => {
-        if (!bodies.isDeleted(record)) host.onEarly(record);
+        if (!bodies.isDeleted(record) && !this.#isShownLoose(record)) host.onEarly(record);
+      },
+      onEarlyRemoved: (record) => {
+        if (!this.#isShownLoose(record)) host.onEarlyRemoved(record);
       },
     });
     const clock = new HybridClock();
@@ -146,12 +152,16 @@ export class PoolLogs {
       isClosed: (logKey) => this.ends.closingOf(deviceOf(logKey)) !== undefined,
       keepsBody: (record) => bodies.keeps(record),
       recordContext: () => this.#recordContext(),
-      onStored: (record, from) => {
-        const wasEarly = this.early.onStored(record);
+      onStored: (record, how) => {
+        const wasEarly = how === 'loose' ? this.#hideEarly(record) : this.early.onStored(record);
         bodies.add(record, true);
-        if (from === 'export') host.onRead([record]);
+        if (how === 'export' || how === 'joined') host.onRead([record]);
         else host.onStored(record, wasEarly);
         this.#readEnds([record]);
+      },
+      onLooseDropped: (record) => {
+        host.onRemoved(record);
+        this.#undoRetraction(record, true).catch(host.onEndsFailed);
       },
       onRemoved: (record) => {
         if (record.wire.body === undefined) this.filledBodies++;
@@ -160,7 +170,7 @@ export class PoolLogs {
       onCut: (logKey, length) => {
         bodies.missing.cut(logKey, length);
         this.unconfirmed.onCut(logKey, length);
-        host.onCut(logKey, length);
+        this.#cut(logKey, length);
       },
       onMoved: (records, { header: { incarnation, seq } }) =>
         void this.#writeMoved(records, [incarnation, seq]).catch(host.onWriteFailed),
@@ -169,6 +179,55 @@ export class PoolLogs {
           host.onWriteFailed,
         ),
     });
+  }
+
+  /** Readers forget all that follows in a log, so its loose records are shown again. */
+  #cut(logKey: string, length: number): void {
+    this.#host.onCut(logKey, length);
+    this.reader.show(this.#shownLoose().filter((record) => record.logKey === logKey));
+  }
+
+  #shownLoose(): readonly HeldRecord[] {
+    return [...this.#second.loose.shown(), ...this.#first.loose.shown()];
+  }
+
+  #isShownLoose(record: HeldRecord): boolean {
+    return this.looseAt(positionOf(record))?.wire.body !== undefined;
+  }
+
+  /** A loose record is shown instead of the early one in its place. Returns whether there is one. */
+  #hideEarly(loose: HeldRecord): boolean {
+    const early = this.early.at(...positionOf(loose));
+    if (early !== undefined && loose.wire.body !== undefined) this.#host.onEarlyRemoved(early);
+    return early !== undefined;
+  }
+
+  looseAt(position: Position): HeldRecord | undefined {
+    return this.#first.loose.at(position) ?? this.#second.loose.at(position);
+  }
+
+  /** The loose records of a log, in its order. */
+  looseOf(logKey: string): readonly HeldRecord[] {
+    return [...this.#first.loose.of(logKey), ...this.#second.loose.of(logKey)];
+  }
+
+  /** The keys of the first logs that have loose records. */
+  logsWithGaps(): Iterable<string> {
+    return this.#first.loose.logKeys();
+  }
+
+  /** The length of a log up to its newest record here, which may be a loose one. */
+  reachOf(logKey: string): number {
+    return (this.looseOf(logKey).at(-1)?.header.seq ?? (this.log(logKey)?.length ?? 0) - 1) + 1;
+  }
+
+  /** Deletes the expired and withheld bodies of loose records. */
+  async deleteLoose(): Promise<void> {
+    await this.#deleteNotesOn(this.#first.loose.shown());
+    for (const log of [this.#first, this.#second]) {
+      const positions = log.loose.shown().map(positionOf);
+      await log.deleteBodies(positions, undefined, (it) => this.isDeleted(it));
+    }
   }
 
   #recordContext(): RecordContext {
@@ -190,7 +249,9 @@ export class PoolLogs {
     await this.unconfirmed.update();
     await this.#hideBeyondEnds();
     const counts = ({ logKey, header }: HeldRecord) => header.seq < (this.log(logKey)?.length ?? 0);
-    this.reader.show([...state.filter(counts), ...this.reader.newest()]);
+    this.reader.show([...state.filter(counts), ...this.reader.newest(), ...this.#shownLoose()]);
+    // An earlier release may have closed a gap.
+    await this.addFromPeer([]).catch(this.#host.onWriteFailed);
   }
 
   #readEnds(records: readonly HeldRecord[]): void {
@@ -358,7 +419,7 @@ export class PoolLogs {
   async #showAgain([logKey, from]: Position): Promise<void> {
     const { reader } = this;
     const author = (key: string) => this.#host.userOf(logIdOf(key)[0]);
-    if (this.isSecond(logKey)) this.#host.onCut(logKey, from);
+    if (this.isSecond(logKey)) this.#cut(logKey, from);
     for (const { key, length } of [...this.#second.logs()]) {
       if (author(key) !== author(logKey)) continue;
       const isDue = (record: HeldRecord) =>
@@ -400,7 +461,7 @@ export class PoolLogs {
   }
 
   isSecond(key: string): boolean {
-    return this.#second.log(key) !== undefined;
+    return this.#second.log(key) !== undefined || this.#second.loose.has(key);
   }
 
   /** Keys of the logs that this device currently writes. */
@@ -480,16 +541,13 @@ export class PoolLogs {
   }
 
   /** Validates and stores a peer's records. Known records are skipped; signatures are verified in parallel. */
-  async addFromPeer(
-    wires: readonly WireRecord[],
-    from?: 'peer' | 'export',
-  ): Promise<RecordsResult> {
+  async addFromPeer(wires: readonly WireRecord[], from?: RecordSource): Promise<RecordsResult> {
     const ofSecond = wires.filter(({ record }) => isOfSecondLog(record));
     const ofFirst = wires.filter((wire) => !ofSecond.includes(wire));
     const first = await this.#first.addFromPeer(ofFirst, from);
     const second = await this.#second.addFromPeer(await this.withoutOrphans(ofSecond), from);
     // Notes may have come before their messages.
-    await this.#deleteNotesOn(first.stored);
+    await this.#deleteNotesOn([...first.stored, ...first.loose]);
     const rolledBack = [...first.rolledBack, ...second.rolledBack];
     // The former keys have closed their logs without knowing all of them.
     const closing = rolledBack.map(({ key }) => this.ends.closingOf(deviceOf(key))).find(Boolean);
@@ -499,6 +557,7 @@ export class PoolLogs {
     if (stored.some(({ logKey }) => this.#moved.hasMoved(logKey))) await this.#dropMoved();
     return {
       stored,
+      loose: [...first.loose, ...second.loose],
       needsChains: first.needsChains || second.needsChains,
       refused: [...first.refused, ...second.refused],
       contradicting: [...first.contradicting, ...second.contradicting],

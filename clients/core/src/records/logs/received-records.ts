@@ -21,36 +21,56 @@ import {
 } from './device-log.ts';
 import type { HeldLogs } from './held-logs.ts';
 import { isFarAhead } from './hybrid-clock.ts';
+import type { BeyondGap, LooseRecords } from './loose-records.ts';
 import { isHeld } from './own-conflict.ts';
 import type { OwnLog } from './own-log.ts';
-import type { PoolLogHost, ReceivedRecord, RecordsResult } from './pool-log-host.ts';
+import type { PoolLogHost, ReceivedRecord, RecordSource, RecordsResult } from './pool-log-host.ts';
 import { validateBody, validateRecord } from './validate-record.ts';
 
 export class ReceivedRecords {
   readonly #host: PoolLogHost;
   readonly #held: HeldLogs;
   readonly #own: OwnLog;
+  readonly #loose: LooseRecords;
 
-  constructor(host: PoolLogHost, held: HeldLogs, own: OwnLog) {
+  constructor(host: PoolLogHost, held: HeldLogs, own: OwnLog, loose: LooseRecords) {
     this.#host = host;
     this.#held = held;
     this.#own = own;
+    this.#loose = loose;
   }
 
   /** Known records are skipped; signatures are verified in parallel. If the store fails, none counts as stored. */
-  async add(wires: readonly WireRecord[], from?: 'peer' | 'export'): Promise<RecordsResult> {
+  async add(wires: readonly WireRecord[], from?: RecordSource): Promise<RecordsResult> {
+    const result = await this.#add(wires, from);
+    const due = new Set(this.#loose.due());
+    if (due.size === 0) return result;
+    const joined = await this.#add([...due].map(({ wire }) => wire));
+    // Those that are still loose contradict their log.
+    await this.#loose.drop((record) => due.has(record));
+    return { ...result, stored: [...result.stored, ...joined.stored] };
+  }
+
+  async #add(wires: readonly WireRecord[], from?: RecordSource): Promise<RecordsResult> {
     const refused: ErrorCode[] = [];
     const received = await this.#unknownAmong(wires, refused);
+    if (from === 'unconnected') received.sort((a, b) => a.signed.header.seq - b.signed.header.seq);
     const pairs = received.flatMap(({ held, wire }) => (held ? [[held, wire] as const] : []));
     const rolledBack = await this.#own.recoverFromRollback(received);
     const signatures = await Promise.all(received.map(({ isSignatureValid }) => isSignatureValid));
     const context = this.#host.recordContext();
     const stored: HeldRecord[] = [];
+    const beyond: BeyondGap[] = [];
     /** Copies of the logs, as they will be once the records are stored. */
     const grown = new Map<string, DeviceLog>();
     for (const [at, { signed, wire, logKey }] of received.entries()) {
-      const { header, headerBytes } = signed;
+      const { header } = signed;
       const log = grown.get(logKey) ?? this.#copyOfLog(logKey, header, grown);
+      if (from === 'unconnected' && log !== undefined && this.#mayBeLoose(header, log)) {
+        const record = this.#recordOf(signed, wire, logKey);
+        beyond.push({ signed, record, isSigned: signatures[at] === true });
+        continue;
+      }
       const valid = log && validateRecord(signed, wire, log, context);
       if (log === undefined || !valid?.ok) {
         refused.push(valid?.ok === false ? valid.code : 'LIMIT_RATE');
@@ -59,9 +79,8 @@ export class ReceivedRecords {
       } else if (!signatures[at]) {
         refused.push('RECORD_SIGNATURE');
       } else {
-        const arrivedMs = arrivalOf(this.#host, header);
-        const whole = { id: recordLink(headerBytes), header, wire, logKey, arrivedMs };
-        const isKept = wire.body === undefined || this.#host.keepsBody(whole);
+        const whole = this.#recordOf(signed, wire, logKey);
+        const isKept = whole.wire.body === undefined || this.#host.keepsBody(whole);
         const record = isKept ? whole : { ...whole, wire: { record: wire.record } };
         setNewest(log, record);
         grown.set(logKey, log);
@@ -69,11 +88,16 @@ export class ReceivedRecords {
       }
     }
     await this.#held.append(stored);
-    for (const record of stored) this.#host.onStored(record, from);
+    for (const record of stored) {
+      this.#host.onStored(record, this.#loose.onStored(record) ? 'joined' : from);
+    }
+    await this.#loose.release(stored);
+    const loose = await this.#loose.add(beyond);
     return {
       stored,
-      needsChains: refused.includes('RECORD_CHAIN'),
-      refused,
+      loose: loose.added,
+      needsChains: loose.needsChains || refused.includes('RECORD_CHAIN'),
+      refused: [...refused, ...loose.refused],
       contradicting: pairs.map(([held]) => held),
       conflicts: pairs.map(([{ header, wire }, { record }]) => ({
         signer: header.device,
@@ -88,11 +112,28 @@ export class ReceivedRecords {
     };
   }
 
+  /** [CLI-22] What this device lacks of its own logs is recovered by CLI-3. */
+  #mayBeLoose({ device, seq, poolSeq, pool }: AnyHeader, log: DeviceLog): boolean {
+    const isOwn = equalBytes(device, this.#host.self) || this.#host.isFormerSelf(device);
+    return (
+      !isOwn && seq > log.length && poolSeq >= log.poolSeq && equalBytes(pool, this.#host.pool)
+    );
+  }
+
+  /** A record that is loose keeps its time, and its body if it comes again without one. */
+  #recordOf(signed: SignedRecord<AnyHeader>, wire: WireRecord, logKey: string): HeldRecord {
+    const { header, headerBytes } = signed;
+    const loose = this.#loose.at([logKey, header.seq]);
+    if (loose && isHeld(loose, headerBytes)) return loose.wire.body ? loose : { ...loose, wire };
+    const arrivedMs = arrivalOf(this.#host, header);
+    return { id: recordLink(headerBytes), header, wire, logKey, arrivedMs };
+  }
+
   /** Takes missing bodies from the records that are held already, and returns the others unless they were moved. */
   async #unknownAmong(
     wires: readonly WireRecord[],
     refused: ErrorCode[],
-  ): Promise<readonly ReceivedRecord[]> {
+  ): Promise<ReceivedRecord[]> {
     const decoded = wires.flatMap((wire) => {
       const signed = decodeAnyRecord(wire.record);
       if (!signed.ok) refused.push(signed.code);
@@ -108,7 +149,9 @@ export class ReceivedRecords {
       const held = found[at];
       if (this.#isMoved(logKey, signed)) continue;
       if (held === undefined || !isHeld(held, signed.headerBytes)) {
-        const isSignatureValid = isSigned(this.#host, signed);
+        const loose = this.#loose.at([logKey, signed.header.seq]);
+        const isVerified = loose !== undefined && equalBytes(loose.wire.record, wire.record);
+        const isSignatureValid = isVerified ? Promise.resolve(true) : isSigned(this.#host, signed);
         unknown.push({ signed, wire, logKey, held, isSignatureValid });
       } else if (held.wire.body === undefined) {
         withoutBody.set(`${logKey}/${held.header.seq}`, [held, signed, wire]);

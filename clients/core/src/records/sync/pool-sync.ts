@@ -29,7 +29,7 @@ import {
   type Position,
   shownTime,
 } from '../logs/device-log.ts';
-import type { RecordsResult } from '../logs/pool-log-host.ts';
+import type { RecordSource, RecordsResult } from '../logs/pool-log-host.ts';
 import type { PoolLogs } from '../logs/pool-logs.ts';
 import { EarlyPages } from './early-pages.ts';
 import { PeerSync } from './peer-sync.ts';
@@ -362,15 +362,15 @@ export class PoolSync {
 
   /**
    * Adds records that came by no connection: from the mailbox, or in a push. They are verified like those of a device, count as
-   * unread, and are passed on. Resolves once they are durable.
+   * unread, and are passed on. Those beyond a gap become loose (CLI-22). Resolves once they are durable.
    */
   async receive(wires: readonly WireRecord[]): Promise<RecordsResult> {
-    const result = await this.#add(wires, 'peer');
+    const result = await this.#add(wires, 'unconnected');
     this.#announceStored(result.stored);
     return result;
   }
 
-  async #add(records: readonly WireRecord[], from: 'peer' | 'export'): Promise<RecordsResult> {
+  async #add(records: readonly WireRecord[], from: RecordSource): Promise<RecordsResult> {
     const { log } = this.#host;
     let result = await log.addFromPeer(records, from);
     if (result.needsChains) {
@@ -378,7 +378,8 @@ export class PoolSync {
       if (this.#stopped) return result;
       const again = await log.addFromPeer(records, from);
       const rolledBack = [...result.rolledBack, ...again.rolledBack];
-      result = { ...again, rolledBack, stored: [...result.stored, ...again.stored] };
+      const loose = [...result.loose, ...again.loose];
+      result = { ...again, rolledBack, loose, stored: [...result.stored, ...again.stored] };
     }
     if (result.rolledBack.length > 0) this.onWritten(log.ownKeys);
     for (const lost of result.rolledBack) this.requestLost(lost);

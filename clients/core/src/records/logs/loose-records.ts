@@ -1,0 +1,291 @@
+// [CLI-22] Verified records that lie beyond a gap in their log. A push or the mailbox brings them, and nobody may be online to
+// send what is missing. They have rows of their own, and are all in memory. Calls that change them must not overlap.
+
+import {
+  type AnyHeader,
+  type Bytes,
+  decodeAnyRecord,
+  decodeCbor,
+  type ErrorCode,
+  encodeCbor,
+  equalBytes,
+  map,
+  oneOf,
+  recordLink,
+  type SignedRecord,
+  toHex,
+  uint,
+  type WireRecord,
+  wireRecordShape,
+} from '@rockpool/protocol';
+import { logOf } from '../../base/log.ts';
+import { type LogKeys, logKeys } from '../../base/store/row-keys.ts';
+import { LOOSE_BYTES_MAX, LOOSE_BYTES_PER_AUTHOR_MAX } from '../limits.ts';
+import { type HeldRecord, logKeyOf, type Position, positionOf, sizeOf } from './device-log.ts';
+import { messageOf } from './expiring-notes.ts';
+import type { PoolLogHost } from './pool-log-host.ts';
+import { validateInPool } from './validate-record.ts';
+
+const rowShape = map({ v: oneOf(1), wire: wireRecordShape }, { arrivedMs: uint() });
+const ROW_BYTES_MAX = 64 * 1024;
+/** These kinds change which other records count, which only a whole log can justify. They wait unread until the gap closes. */
+const WAITING_KINDS = ['closed', 'moved', 'ruling'];
+
+/** A record beyond a gap, whose signature is valid if its author is known. */
+export interface BeyondGap {
+  readonly signed: SignedRecord<AnyHeader>;
+  readonly record: HeldRecord;
+  readonly isSigned: boolean;
+}
+
+export interface LooseResult {
+  readonly added: readonly HeldRecord[];
+  readonly refused: readonly ErrorCode[];
+  readonly needsChains: boolean;
+}
+
+interface Loose {
+  readonly record: HeldRecord;
+  /** The user (hex) whose share it takes. */
+  readonly author: string;
+  /** The id of the message, if the record is a note. */
+  readonly about: Bytes | undefined;
+}
+
+export class LooseRecords {
+  readonly #host: PoolLogHost;
+  readonly #keys: LogKeys;
+  readonly #lengthOf: (logKey: string) => number;
+  /** By log, then by seq. */
+  readonly #byLog = new Map<string, Map<number, Loose>>();
+  readonly #bytesOf = new Map<string, number>();
+  #bytes = 0;
+
+  constructor(host: PoolLogHost, lengthOf: (logKey: string) => number) {
+    this.#host = host;
+    this.#keys = logKeys(host.pool, host.which);
+    this.#lengthOf = lengthOf;
+  }
+
+  /** Needs the stored logs. They may have grown past a row, because an earlier release has run, or this one was interrupted. */
+  async load(): Promise<void> {
+    const stale: string[] = [];
+    for (const [key, row] of await this.#host.platform.store.list(this.#keys.looseRecords)) {
+      const decoded = decodeCbor(row, rowShape, ROW_BYTES_MAX);
+      const record = decoded.ok ? recordIn(decoded.value) : undefined;
+      if (record && record.header.seq >= this.#lengthOf(record.logKey)) this.#keep(record);
+      // A row of a newer version is left to that version.
+      else if (decoded.ok || !decoded.isNewer) stale.push(key);
+    }
+    await this.#erase(stale);
+  }
+
+  at([logKey, seq]: Position): HeldRecord | undefined {
+    return this.#byLog.get(logKey)?.get(seq)?.record;
+  }
+
+  has(logKey: string): boolean {
+    return this.#byLog.has(logKey);
+  }
+
+  logKeys(): Iterable<string> {
+    return this.#byLog.keys();
+  }
+
+  /** The records of one log, in its order. */
+  of(logKey: string): readonly HeldRecord[] {
+    const records = [...(this.#byLog.get(logKey)?.values() ?? [])].map(({ record }) => record);
+    return records.sort((a, b) => a.header.seq - b.header.seq);
+  }
+
+  /** All records that may be read. */
+  shown(): readonly HeldRecord[] {
+    return [...this.logKeys()].flatMap((logKey) => this.of(logKey).filter(isShownLoose));
+  }
+
+  /** The positions of the record with this id, and of its edits. */
+  find(id: Bytes): readonly Position[] {
+    return this.#where(({ record, about }) =>
+      record.header.kind === 'edit' && about !== undefined && equalBytes(about, id)
+        ? true
+        : isShownLoose(record) && equalBytes(record.id, id),
+    );
+  }
+
+  notesOn(ids: readonly Bytes[]): readonly Position[] {
+    return this.#where(({ about }) => ids.some((id) => about && equalBytes(about, id)));
+  }
+
+  #where(isWanted: (loose: Loose) => boolean): readonly Position[] {
+    const all = [...this.#byLog.values()].flatMap((log) => [...log.values()]);
+    return all.filter(isWanted).map(({ record }) => positionOf(record));
+  }
+
+  /** Stores and shows those that are valid and new, or bring a missing body. They must be in the order of their logs. */
+  async add(beyond: readonly BeyondGap[]): Promise<LooseResult> {
+    const context = this.#host.recordContext();
+    const refused: ErrorCode[] = [];
+    const added: { record: HeldRecord; before: HeldRecord | undefined }[] = [];
+    let needsChains = false;
+    // The newest come first, because in a log that has ended each record vouches for the one before it.
+    for (const { signed, record: whole, isSigned } of beyond.toReversed()) {
+      const valid = validateInPool(signed, whole.wire, whole.logKey, context);
+      needsChains ||= !valid.ok && valid.code === 'RECORD_CHAIN';
+      const before = this.at(positionOf(whole));
+      const code = valid.ok ? this.#refusalOf(whole, isSigned, before) : valid.code;
+      if (code !== undefined) refused.push(code);
+      if (code !== undefined || before?.wire.body !== undefined) continue;
+      const isKept = whole.wire.body !== undefined && this.#host.keepsBody(whole);
+      if (before !== undefined && !isKept) continue;
+      const record = isKept ? whole : { ...whole, wire: { record: whole.wire.record } };
+      this.#keep(record);
+      added.push({ record, before });
+    }
+    try {
+      await Promise.all(added.map(({ record }) => this.#write(record)));
+    } catch (cause) {
+      for (const { record, before } of added.toReversed()) {
+        if (before === undefined) this.#forget(record);
+        else this.#keep(before);
+      }
+      throw cause;
+    }
+    added.reverse();
+    for (const { record, before } of added) this.#show(record, before);
+    return { added: added.map(({ record }) => record), refused, needsChains };
+  }
+
+  #refusalOf(record: HeldRecord, isSigned: boolean, before?: HeldRecord): ErrorCode | undefined {
+    if (!isSigned) return 'RECORD_SIGNATURE';
+    if (before !== undefined && !equalBytes(before.id, record.id)) return 'RECORD_CHAIN';
+    if (!this.#isWithinEnd(record)) return 'RECORD_CHAIN';
+    const more = sizeOf(record) - (before === undefined ? 0 : sizeOf(before));
+    const ofAuthor = this.#bytesOf.get(this.#authorOf(record)) ?? 0;
+    const fits =
+      this.#bytes + more <= LOOSE_BYTES_MAX && ofAuthor + more <= LOOSE_BYTES_PER_AUTHOR_MAX;
+    return fits ? undefined : 'LIMIT_RATE';
+  }
+
+  /** A removed device can still sign a record for any place in its log, so only the chain from the end shows what it wrote before. */
+  #isWithinEnd({ id, logKey, header }: HeldRecord): boolean {
+    const { endOf, mayGrow, joinedSeq } = this.#host.recordContext();
+    const end = endOf(logKey);
+    if (end === undefined)
+      return joinedSeq(header.device) === undefined || mayGrow(header.device, header.ms);
+    if (header.seq + 1 >= end.count) return header.seq < end.count && equalBytes(id, end.id);
+    const next = this.at([logKey, header.seq + 1]);
+    return next !== undefined && equalBytes(next.header.previous, id);
+  }
+
+  /** The records whose gap has closed, in the order of their logs. */
+  due(): readonly HeldRecord[] {
+    const due: HeldRecord[] = [];
+    for (const logKey of this.logKeys()) {
+      let next = this.at([logKey, this.#lengthOf(logKey)]);
+      for (; next !== undefined; next = this.at([logKey, next.header.seq + 1])) due.push(next);
+    }
+    return due;
+  }
+
+  async deleteBody(before: HeldRecord): Promise<void> {
+    const record = { ...before, wire: { record: before.wire.record } };
+    await this.#write(record);
+    this.#keep(record);
+    this.#show(record, before);
+  }
+
+  /** To be called for each record that its log has stored. Returns whether the same has been shown as a loose record. */
+  onStored(record: HeldRecord): boolean {
+    const loose = this.at(positionOf(record));
+    if (loose === undefined || !isShownLoose(loose)) return false;
+    if (!equalBytes(loose.id, record.id)) this.#host.onLooseDropped(loose);
+    else if (sizeOf(loose) === sizeOf(record)) return true;
+    else this.#host.onRemoved(loose);
+    return false;
+  }
+
+  /** Forgets the records in whose places these are stored now. */
+  release(stored: readonly HeldRecord[]): Promise<void> {
+    const replaced = stored.flatMap((record) => this.at(positionOf(record)) ?? []);
+    for (const record of replaced) this.#forget(record);
+    return this.#erase(replaced.map((record) => this.#keyOf(record)));
+  }
+
+  /** Removes the records for which `isDropped` holds, those that were moved, and those that the end of their log excludes. */
+  async drop(isDropped = (_: HeldRecord) => false): Promise<void> {
+    const dropped: HeldRecord[] = [];
+    for (const record of [...this.logKeys()].flatMap((logKey) => this.of(logKey).toReversed())) {
+      const isMoved = this.#host.moved.copiesOf(record.logKey, record.id).length > 0;
+      if (!isMoved && !isDropped(record) && this.#isWithinEnd(record)) continue;
+      this.#forget(record);
+      dropped.push(record);
+    }
+    for (const record of dropped.filter(isShownLoose)) this.#host.onLooseDropped(record);
+    await this.#erase(dropped.map((record) => this.#keyOf(record)));
+  }
+
+  #show(record: HeldRecord, before: HeldRecord | undefined): void {
+    if (!isShownLoose(record)) return;
+    if (before !== undefined) this.#host.onRemoved(before);
+    this.#host.onStored(record, 'loose');
+  }
+
+  #keep(record: HeldRecord): void {
+    this.#forget(record);
+    const loose = { record, author: this.#authorOf(record), about: messageOf(record) };
+    const log = this.#byLog.get(record.logKey) ?? new Map<number, Loose>();
+    this.#byLog.set(record.logKey, log.set(record.header.seq, loose));
+    this.#count(loose, 1);
+  }
+
+  #forget({ logKey, header }: HeldRecord): void {
+    const log = this.#byLog.get(logKey);
+    const loose = log?.get(header.seq);
+    if (log === undefined || loose === undefined) return;
+    log.delete(header.seq);
+    if (log.size === 0) this.#byLog.delete(logKey);
+    this.#count(loose, -1);
+  }
+
+  #count({ record, author }: Loose, sign: 1 | -1): void {
+    this.#bytes += sign * sizeOf(record);
+    this.#bytesOf.set(author, (this.#bytesOf.get(author) ?? 0) + sign * sizeOf(record));
+  }
+
+  #authorOf({ header }: HeldRecord): string {
+    return this.#host.userOf(header.device) ?? toHex(header.device);
+  }
+
+  #keyOf(record: HeldRecord): string {
+    return this.#keys.looseRecord(...positionOf(record));
+  }
+
+  #write(record: HeldRecord): Promise<void> {
+    const { wire, arrivedMs } = record;
+    const row = encodeCbor({ v: 1, wire, ...(arrivedMs !== undefined && { arrivedMs }) });
+    const isDeletion = this.at(positionOf(record))?.wire.body !== wire.body;
+    return this.#host.writer[isDeletion ? 'erase' : 'put'](this.#keyOf(record), row);
+  }
+
+  /** The rows must leave the store's files, because a later retraction would not reach them there. */
+  async #erase(keys: readonly string[]): Promise<void> {
+    await Promise.all(keys.map((key) => this.#host.writer.erase(key))).catch(
+      logOf(this.#host.platform, 'records').warning('Loose records stay until the next start.'),
+    );
+  }
+}
+
+function isShownLoose({ header }: HeldRecord): boolean {
+  return !WAITING_KINDS.includes(header.kind);
+}
+
+function recordIn(row: {
+  readonly wire: WireRecord;
+  readonly arrivedMs?: number;
+}): HeldRecord | undefined {
+  const signed = decodeAnyRecord(row.wire.record);
+  if (!signed.ok) return undefined;
+  const { header, headerBytes } = signed.value;
+  const logKey = logKeyOf(header.device, header.incarnation);
+  return { id: recordLink(headerBytes), header, wire: row.wire, logKey, arrivedMs: row.arrivedMs };
+}
