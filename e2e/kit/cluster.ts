@@ -6,6 +6,8 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freeTcpPort } from '@rockpool/server';
+import { ClusterMailbox } from './cluster-mailbox.ts';
+import { OutputLog } from './output-log.ts';
 import type { Servers } from './servers.ts';
 
 const ROCKPOOL = [process.execPath, join(import.meta.dirname, '..', '..', 'bin', 'rockpool.cjs')];
@@ -15,7 +17,6 @@ const READY_TIMEOUT_MS = 120_000;
 const PASTED_TIMEOUT_MS = 600_000;
 const RESTART_TIMEOUT_MS = 30_000;
 const STOP_TIMEOUT_MS = 20_000;
-const OUTPUT_CHARACTERS_MAX = 4_000_000;
 
 const READY = /Rockpool is ready at (http:\/\/localhost:\d+)/;
 const FIRST_ADMIN = /(http:\/\/localhost:\d+\/\S*#\S+)/;
@@ -32,6 +33,8 @@ export interface ClusterOptions {
   readonly rockpool?: readonly string[];
   /** A loopback address that stands for the machine's address on the local network. */
   readonly phoneAddress?: string;
+  /** Runs the mailbox too. Its sizes are variables in `env`. */
+  readonly mailbox?: boolean;
   /** Further variables for the launcher. */
   readonly env?: Readonly<Record<string, string>>;
 }
@@ -41,6 +44,8 @@ export class RunningCluster implements Servers {
   readonly trustedKeys = [];
   readonly origin: string;
   readonly dataDirectory: string;
+  /** Only of use with the option `mailbox`. */
+  readonly mailbox: ClusterMailbox;
   readonly #ownsDirectory: boolean;
   readonly #nodes: number;
   readonly #command: readonly string[];
@@ -59,6 +64,7 @@ export class RunningCluster implements Servers {
     this.#nodes = nodes;
     this.origin = running.origin;
     this.dataDirectory = directory.path;
+    this.mailbox = new ClusterMailbox(directory.path, () => this.#log);
     this.#ownsDirectory = directory.own;
   }
 
@@ -71,6 +77,7 @@ export class RunningCluster implements Servers {
       const port = options.port ?? (await freeTcpPort());
       const command = [...(options.rockpool ?? ROCKPOOL), 'up', '--nodes', String(nodes)];
       if (options.phoneAddress) command.push('--phone-address', options.phoneAddress);
+      if (options.mailbox) command.push('--mailbox');
       const variables = Object.entries(options.env ?? {}).map((pair) => pair.join('='));
       if (variables.length > 0) command.unshift('env', ...variables);
       const running = await launch(command, port, path, options.readyTimeoutMs);
@@ -229,56 +236,5 @@ async function stopLauncher({ launcher, log, signal }: Omit<Launch, 'origin'>): 
   } catch {
     signal('SIGKILL');
     throw new Error(`the cluster did not stop within ${STOP_TIMEOUT_MS} ms\n${log.tail()}`);
-  }
-}
-
-/** Collects the output of a process, and lets callers wait for a text in it. */
-class OutputLog {
-  text = '';
-  #ended = false;
-  readonly #waiting = new Set<() => void>();
-
-  constructor(child: ChildProcess) {
-    const append = (chunk: Buffer): void => {
-      this.text = (this.text + chunk.toString('utf8')).slice(-OUTPUT_CHARACTERS_MAX);
-      for (const check of this.#waiting) check();
-    };
-    child.stdout?.on('data', append);
-    child.stderr?.on('data', append);
-    child.once('close', () => {
-      this.#ended = true;
-      for (const check of this.#waiting) check();
-    });
-  }
-
-  tail(): string {
-    return this.text.slice(-4000);
-  }
-
-  /** Calls `check` now and after each output, until the returned function is called. */
-  watch(check: () => void): () => void {
-    this.#waiting.add(check);
-    check();
-    return () => void this.#waiting.delete(check);
-  }
-
-  waitFor<Found>(find: (text: string) => Found | null, timeoutMs: number): Promise<Found> {
-    return new Promise((resolve, reject) => {
-      const finish = (conclude: () => void): void => {
-        clearTimeout(timer);
-        this.#waiting.delete(check);
-        conclude();
-      };
-      const check = (): void => {
-        const found = find(this.text);
-        if (found !== null) finish(() => resolve(found));
-        else if (this.#ended) finish(() => reject(new Error(`the launcher ended\n${this.tail()}`)));
-      };
-      const timer = setTimeout(() => {
-        finish(() => reject(new Error(`not printed within ${timeoutMs} ms\n${this.tail()}`)));
-      }, timeoutMs);
-      this.#waiting.add(check);
-      check();
-    });
   }
 }

@@ -34,6 +34,7 @@ import { originsRoute } from './http/origins-route.ts';
 import { webClient } from './http/web-client.ts';
 import { type Allowances, RateLimits } from './limits/rate-limits.ts';
 import { LiveSettings } from './live-settings.ts';
+import { TicketIssuer } from './mailbox/ticket-issuer.ts';
 import { CutOffWatch } from './neighbours/cut-off-watch.ts';
 import { MachineAddresses } from './neighbours/machine-addresses.ts';
 import { bytesOf, connectedPeers, FRAME_NODES_MAX, nodeStates } from './node-states.ts';
@@ -91,6 +92,7 @@ interface Parts {
   readonly clock: ClusterClock;
   readonly addresses: MachineAddresses;
   readonly pushSecret: PushSecret;
+  readonly tickets: TicketIssuer;
   readonly watch: ServiceWatch;
 }
 
@@ -107,11 +109,8 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     ...(options.timing === undefined ? {} : { timing: options.timing }),
     ...(options.onFatal === undefined ? {} : { onFatal: options.onFatal }),
   });
-  const pushSecret = new PushSecret(cluster, config.dataDir, (err) => {
-    app.log.debug({ err }, 'the check of the push key failed and will be repeated');
-  });
   const watch = new ServiceWatch(settings, cluster.identity.clusterId, networkView(options.env));
-  const parts = { ...compose(options, app, cluster, settings), pushSecret, watch };
+  const parts = { ...compose(options, app, cluster, settings), watch };
   const greetAnew = () => parts.gateway.greetAnew(cluster.identity.name);
   cluster.onLevel((level) => {
     app.log.info({ clusterLevel: level }, 'the level of the cluster has risen');
@@ -124,7 +123,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     () => cluster.stop(),
     parts.clock.start(greetAnew),
     parts.addresses.start(cluster),
-    pushSecret.start(),
+    parts.pushSecret.start(),
     new CutOffWatch(cluster, () => parts.gateway.sendToFrontDoor()).start(),
   ];
   try {
@@ -146,7 +145,7 @@ function compose(
   app: FastifyInstance,
   cluster: Cluster,
   settings: LiveSettings,
-): Omit<Parts, 'pushSecret' | 'watch'> {
+): Omit<Parts, 'watch'> {
   const { config } = settings;
   const metrics = new Metrics();
   const clock = new ClusterClock(cluster);
@@ -172,11 +171,15 @@ function compose(
   const signaling = createSignaling({ cluster, view, metrics, log: app.log, nowMs, report });
   const { hub, pairings } = signaling;
   const limits = new RateLimits(options.allowances);
+  const pushSecret = new PushSecret(cluster, config.dataDir, (err) => {
+    app.log.debug({ err }, 'the check of the push key failed and will be repeated');
+  });
+  const tickets = new TicketIssuer(commands, pushSecret);
   const gateway = new Gateway({
     hub,
     pairings,
     route: createRoute(
-      { commands, hub, pairings, administration, nodeId: ids.node, relays },
+      { commands, hub, pairings, administration, tickets, nodeId: ids.node, relays },
       limits,
     ),
     log: app.log,
@@ -207,7 +210,7 @@ function compose(
     },
   });
   const forClients = { signaling, gateway, limits, administration, clock, addresses };
-  return { settings, app, cluster, metrics, view, commands, ...forClients };
+  return { settings, app, cluster, metrics, view, commands, pushSecret, tickets, ...forClients };
 }
 
 async function startServices(
@@ -320,6 +323,7 @@ async function listenHttp(parts: Parts, health: HealthOptions): Promise<void> {
     addressOf: (request) => parts.addresses.visitorOf(request),
     counted: (outcome) => metrics.pushed(outcome),
   });
+  parts.tickets.addRoutes(app);
   await app.register(webClient, { webDir: config.webDir, keptDir: resolve(config.dataDir, 'web') });
   limitConnections(app.server, { log: app.log, refused: () => metrics.connectionRefused() });
   await app.listen({ host: config.http.address, port: config.http.port, backlog: LISTEN_BACKLOG });

@@ -57,6 +57,8 @@ export const OPERATOR_ERRORS = {
     'Add --print to print it anyway.',
   ),
   CLI_NODE_PORT_IN_USE: entry('Another program uses a port of this node.'),
+  MAILBOX_PORT: entry('The mailbox cannot listen.', 'Choose another --port or --address.'),
+  MAILBOX_DATA: entry('The mailbox cannot use its directory.', 'Name another one with --data.'),
   TURN_SECRET_FILE: entry(
     'The file with the secret or password of the TURN server cannot be used.',
   ),

@@ -25,6 +25,7 @@ export type {
   LastBatchFile as BatchPlaces,
 } from './last-batch-file.ts';
 export { type LevelStore, openLevelStore } from './level-store.ts';
+export { shortageOf } from './shortage.ts';
 export type { FailWith, StoreFailureCode } from './store-failure.ts';
 export { decodeStoredValue, encodeStoredValue } from './stored-value.ts';
 export type { SyncFigures } from './sync-times.ts';

@@ -91,6 +91,12 @@ const FOLDER_RULES: readonly FolderRule[] = [
     node: false,
   },
   {
+    path: 'server/src/mailbox/catalog',
+    files: ['server/src/mailbox/catalog'],
+    packages: [PROTOCOL],
+    node: false,
+  },
+  {
     path: 'server/src',
     files: ['server/src'],
     packages: [
@@ -98,6 +104,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
       CLI,
       '@rockpool/auth',
       '@rockpool/cluster',
+      '@rockpool/storage',
       '@rockpool/stun',
       '@fastify/static',
       '@fastify/websocket',

@@ -11,6 +11,7 @@ import { graceCommand } from './grace-command.ts';
 import { initCommand } from './init-command.ts';
 import { inviteCommand } from './invite-command.ts';
 import { joinCommand } from './join-command.ts';
+import { mailboxCommand } from './mailbox-command.ts';
 import { mayStopCommand } from './may-stop-command.ts';
 import { neighboursCommand } from './neighbours-command.ts';
 import { nodeCommand } from './node-command.ts';
@@ -53,6 +54,7 @@ export const serverCommands: CommandGroup = {
     graceCommand,
     branchesCommand,
     auditCommand,
+    mailboxCommand,
     stunCommand,
     notifyCommand,
     neighboursCommand,

@@ -6,7 +6,9 @@ import { LAUNCHER_OPTIONS, readLauncherOptions } from '../launcher/launcher-opti
 export const upCommand = command({
   name: 'up',
   summary: 'runs a complete Rockpool on this machine, to try it out',
-  forms: ['[--nodes] [--port] [--data] [--host [--authority]] [--phone] [--fresh] [--demo]'],
+  forms: [
+    '[--nodes] [--port] [--data] [--host [--authority]] [--phone] [--mailbox] [--fresh] [--demo]',
+  ],
   options: LAUNCHER_OPTIONS,
   notes: 'Everything runs on this machine, so it is not highly available (docs/operations.md).',
   async run({ args, env, stopped }) {

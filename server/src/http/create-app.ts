@@ -2,7 +2,7 @@
 
 import { Writable } from 'node:stream';
 import { securityHeaders } from '@rockpool/cli';
-import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { FastifyInstance, FastifyRequest, FastifyServerOptions } from 'fastify';
 import Fastify, { LogController } from 'fastify';
 import { type Config, pageOrigins } from '../config.ts';
 import { pinoFormat } from '../observability/log-format.ts';
@@ -19,7 +19,11 @@ export type AppSettings = Pick<
   'logLevel' | 'logFormat' | 'trustedProxies' | 'origins' | 'phoneOrigin'
 >;
 
-export function createApp(config: AppSettings, logSink?: LogSink): FastifyInstance {
+export function createApp(
+  config: AppSettings,
+  logSink?: LogSink,
+  more: Pick<FastifyServerOptions, 'requestTimeout' | 'connectionTimeout'> = {},
+): FastifyInstance {
   const app = Fastify({
     logger: {
       level: config.logLevel,
@@ -34,6 +38,7 @@ export function createApp(config: AppSettings, logSink?: LogSink): FastifyInstan
     // By default a plugin or hook that needs 10 s ends the start, as on a busy disk.
     pluginTimeout: 0,
     forceCloseConnections: true,
+    ...more,
   });
   const headers = securityHeaders(...pageOrigins(config));
   app.addHook('onRequest', async (_request, reply) => {

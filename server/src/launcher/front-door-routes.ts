@@ -34,6 +34,10 @@ export function routeRequest(
   return { kind: 'node', name: node[1], path: node[2] ?? '/' };
 }
 
+export function isMailboxPath(path: string): boolean {
+  return /^\/mailbox([/?]|$)/.test(path);
+}
+
 function hostName(host: string): string {
   return host.replace(/:\d+$/, '').toLowerCase();
 }

@@ -1,7 +1,7 @@
 // A proxy that gives the nodes of `rockpool up` one public origin. It is not a node, so it keeps working when a node is killed.
 // /n/NAME/… goes to the node with that name; other requests go to a ready node, and to the next one if that cannot be reached.
 // Sockets take the ready nodes in turn. Pages and their scripts all come from the first one: during an upgrade, other nodes may
-// not have the same files.
+// not have the same files. /mailbox goes to the mailbox, if there is one.
 
 import {
   createServer,
@@ -14,7 +14,12 @@ import { createServer as createTlsServer, type Server as TlsServer } from 'node:
 import { createConnection, type Socket } from 'node:net';
 import { createProxyServer, proxyUpgrade } from 'httpxy';
 import type { KeyAndCertificate } from './certificate.ts';
-import { AUTHORITY_PATH, type FrontDoorRoute, routeRequest } from './front-door-routes.ts';
+import {
+  AUTHORITY_PATH,
+  type FrontDoorRoute,
+  isMailboxPath,
+  routeRequest,
+} from './front-door-routes.ts';
 import { NO_NODE_PAGE } from './no-node-page.ts';
 import type { PhoneCertificate } from './phone-certificate.ts';
 
@@ -26,6 +31,9 @@ const HTTPS_PORT = 443;
 const PROBE_EVERY_MS = 500;
 const PROBE_TIMEOUT_MS = 1000;
 const UPGRADE_TIMEOUT_MS = 5000;
+
+/** The mailbox's name for `ready`. No node can have it. */
+export const MAILBOX_UPSTREAM = '/mailbox';
 
 export interface Upstream {
   readonly name: string;
@@ -46,6 +54,7 @@ export interface FrontDoor {
 export interface FrontDoorOptions {
   readonly port: number;
   readonly upstreams: readonly Upstream[];
+  readonly mailboxPort?: number | undefined;
   /** The name under which other machines reach Rockpool. Without it only this machine does, as localhost. */
   readonly host?: string | undefined;
   /** Answers on port 80. With it, the front door itself speaks HTTPS. */
@@ -183,6 +192,9 @@ class NodeProxy implements FrontDoor {
     }
     request.url = route.path;
     removeForwardingHeaders(request);
+    const { mailboxPort } = this.#options;
+    if (mailboxPort !== undefined && route.kind === 'any' && isMailboxPath(route.path))
+      return this.#serveMailbox(request, response, mailboxPort);
     for (const upstream of this.#candidates(route)) {
       try {
         const target = `http://127.0.0.1:${upstream.port}`;
@@ -195,6 +207,21 @@ class NodeProxy implements FrontDoor {
     }
     if (!response.headersSent) answerNotReady(response);
     else response.destroy();
+  }
+
+  async #serveMailbox(
+    request: IncomingMessage,
+    response: ServerResponse,
+    port: number,
+  ): Promise<void> {
+    try {
+      await this.#proxy.web(request, response, { target: `http://127.0.0.1:${port}` });
+    } catch {
+      // The mailbox is down, which the launcher shows. Its devices are told by the status.
+      if (response.headersSent) response.destroy();
+      else response.writeHead(502, { 'content-type': 'text/plain' }).end('The mailbox is down.\n');
+      request.resume();
+    }
   }
 
   async #upgrade(
@@ -245,8 +272,11 @@ class NodeProxy implements FrontDoor {
   }
 
   async #probeAll(): Promise<void> {
+    const { upstreams, mailboxPort } = this.#options;
+    const mailbox =
+      mailboxPort === undefined ? [] : [{ name: MAILBOX_UPSTREAM, port: mailboxPort }];
     await Promise.all(
-      this.#options.upstreams.map(async ({ name, port }) => {
+      [...upstreams, ...mailbox].map(async ({ name, port }) => {
         const signal = AbortSignal.timeout(PROBE_TIMEOUT_MS);
         const answer = fetch(`http://127.0.0.1:${port}/readyz`, { signal });
         const ok = await answer.then(

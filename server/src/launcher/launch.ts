@@ -9,7 +9,7 @@ import { confirmFresh } from './confirm-fresh.ts';
 import { DemoProcess, whyNoDemo } from './demo-process.ts';
 import type { LauncherOptions } from './launcher-options.ts';
 import { type LocalCluster, startLocalCluster } from './local-cluster.ts';
-import { NodeBoard, renderNodeLine } from './node-board.ts';
+import { NodeBoard, renderMailboxLine, renderNodeLine } from './node-board.ts';
 import { PHONE_HINT, phoneLines } from './phone-lines.ts';
 import { Wake } from './wake.ts';
 import { buildWebClient } from './web-build.ts';
@@ -76,7 +76,8 @@ async function supervise(
   while (!wake.stopped) {
     const lines = await cluster.lines();
     if (wake.stopped) return;
-    board.show(lines.map(renderNodeLine));
+    const mailbox = cluster.mailboxLine();
+    board.show([...lines.map(renderNodeLine), ...(mailbox ? [renderMailboxLine(mailbox)] : [])]);
     if (!announced && mayAnnounce(cluster, startedMs)) {
       announced = true;
       const unclaimed = lines.some(({ status }) => status?.unclaimed === true);
@@ -90,7 +91,8 @@ async function supervise(
 function mayAnnounce(cluster: LocalCluster, startedMs: number): boolean {
   const ready = cluster.readyNodes();
   const waitsForAll = performance.now() - startedMs < ALL_READY_WAIT_MS;
-  return waitsForAll ? ready === cluster.nodes.length : ready > 0;
+  const hasAll = ready === cluster.nodes.length && cluster.mailboxLine()?.isReady !== false;
+  return waitsForAll ? hasAll : ready > 0;
 }
 
 async function announce(

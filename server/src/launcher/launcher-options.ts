@@ -11,6 +11,7 @@ import {
   UsageError,
 } from '@rockpool/cli';
 import { isLocalhost, readHostName } from '../host-name.ts';
+import { readMailboxSizes } from '../mailbox/settings.ts';
 import { findPhoneAddress, isPhoneAddress } from './phone-address.ts';
 
 export interface LauncherOptions {
@@ -19,6 +20,7 @@ export interface LauncherOptions {
   readonly dataDir: string;
   readonly fresh: boolean;
   readonly demo: boolean;
+  readonly mailbox?: boolean;
   /** The name under which people of other machines open this Rockpool. */
   readonly host?: string;
   /** URL of the ACME directory of the authority that certifies this name. */
@@ -56,6 +58,10 @@ export const LAUNCHER_OPTIONS = {
     value: 'IP',
     help: 'the same at this address, if the machine is on several networks',
   },
+  mailbox: {
+    help: 'also runs the mailbox, which keeps sealed messages and files for devices that are away',
+    default: false,
+  },
   fresh: { help: 'deletes the data directory first (asks at a terminal)', default: false },
   demo: { help: 'opens two browser windows as two people, with virtual passkeys', default: false },
 } as const;
@@ -78,6 +84,8 @@ export function readLauncherOptions(args: readonly string[], env: Environment): 
   if (hasPhones && host !== undefined) {
     throw new UsageError('With --host, phones open that name. Leave out --phone.');
   }
+  // A mistake in the mailbox's variables should be told here, and not only in its log.
+  if (values.mailbox) readMailboxSizes(env);
   const usualPort = host === undefined || isLocalhost(host) ? '8080' : '443';
   return {
     nodes,
@@ -85,6 +93,7 @@ export function readLauncherOptions(args: readonly string[], env: Environment): 
     dataDir: resolve(values.data ?? launcherData(env)),
     fresh,
     demo,
+    ...(values.mailbox ? { mailbox: true } : {}),
     ...(host === undefined ? {} : { host, authority }),
     ...(hasPhones ? { phoneAddress: readPhoneAddress(values['phone-address']) } : {}),
   };

@@ -10,11 +10,12 @@ import type { NodeStatus } from '../control/control-messages.ts';
 import { mayBeRunning } from '../control/start-signal.ts';
 import { formerClusterSign } from '../former-cluster.ts';
 import { isLocalhost } from '../host-name.ts';
+import { MAILBOX_VARIABLES } from '../mailbox/settings.ts';
 import { isNodeDirectory, nodeDirectory } from '../node-directory.ts';
 import { OperatorFailure } from '../operator-errors.ts';
 import { Certificate } from './certificate.ts';
-import { LOOPBACK } from './free-ports.ts';
-import { type FrontDoor, openFrontDoor } from './front-door.ts';
+import { freeTcpPort, LOOPBACK } from './free-ports.ts';
+import { type FrontDoor, MAILBOX_UPSTREAM, openFrontDoor } from './front-door.ts';
 import {
   isLauncherDirectory,
   type LocalNode,
@@ -23,7 +24,7 @@ import {
 } from './launcher-file.ts';
 import type { LauncherOptions } from './launcher-options.ts';
 import { choosePorts, STUN_PORT_SHARED } from './local-ports.ts';
-import type { NodeLine } from './node-board.ts';
+import type { MailboxLine, NodeLine } from './node-board.ts';
 import { NodeProcess } from './node-process.ts';
 import { phoneCertificate } from './phone-certificate.ts';
 import type { PhoneAccess } from './phone-lines.ts';
@@ -37,6 +38,8 @@ export interface LocalCluster {
   /** The number of nodes that are ready. */
   readyNodes(): number;
   lines(): Promise<readonly NodeLine[]>;
+  /** Undefined without a mailbox. */
+  mailboxLine(): MailboxLine | undefined;
   stop(): Promise<void>;
 }
 
@@ -62,16 +65,46 @@ export async function startLocalCluster(options: LocalClusterOptions): Promise<L
   const nodes = await choosePorts(count, former?.nodes ?? []);
   // Open the port first: do not create a cluster that nobody can reach.
   const certificate = certificateFor(options);
-  const door = await openPublicPort(options, nodes, certificate);
+  const mailboxPort = options.mailbox ? await otherPort(nodes) : undefined;
+  const door = await openPublicPort({ ...options, mailboxPort }, nodes, certificate);
   try {
     await initialise(options, nodes);
     await certificate?.open((next) => door.useCertificate(next));
     const phone = await openForPhones(options, door);
-    return new RunningLocalCluster(options, nodes, door, certificate, phone);
+    return new RunningLocalCluster({ ...options, mailboxPort }, nodes, door, certificate, phone);
   } catch (error) {
     await door.close();
     throw error;
   }
+}
+
+type PlacedOptions = LocalClusterOptions & { readonly mailboxPort: number | undefined };
+
+/** A free port that none of the nodes is about to take. */
+async function otherPort(nodes: readonly LocalNode[]): Promise<number> {
+  const port = await freeTcpPort();
+  return nodes.some((node) => Object.values(node).includes(port)) ? otherPort(nodes) : port;
+}
+
+function mailboxProcess(
+  { dataDir, mailboxPort, changed }: PlacedOptions,
+  nodes: readonly LocalNode[],
+): NodeProcess | undefined {
+  if (mailboxPort === undefined) return undefined;
+  const urls = nodes.map(({ httpPort }) => `http://${LOOPBACK}:${httpPort}`).join();
+  const sizes = Object.values(MAILBOX_VARIABLES).map((name) => [name, process.env[name] ?? '']);
+  return new NodeProcess({
+    name: 'mailbox',
+    args: [
+      'mailbox',
+      `--data=${join(dataDir, 'mailbox')}`,
+      `--nodes=${urls}`,
+      `--port=${mailboxPort}`,
+    ],
+    settings: Object.fromEntries(sizes),
+    logPath: join(dataDir, 'logs', 'mailbox.log'),
+    changed,
+  });
 }
 
 class RunningLocalCluster implements LocalCluster {
@@ -84,9 +117,10 @@ class RunningLocalCluster implements LocalCluster {
   readonly #door: FrontDoor;
   readonly #certificate: Certificate | undefined;
   readonly #processes: readonly NodeProcess[];
+  readonly #mailbox: NodeProcess | undefined;
 
   constructor(
-    options: LocalClusterOptions,
+    options: PlacedOptions,
     nodes: readonly LocalNode[],
     door: FrontDoor,
     certificate: Certificate | undefined,
@@ -109,6 +143,8 @@ class RunningLocalCluster implements LocalCluster {
       });
     });
     for (const process of this.#processes) process.start();
+    this.#mailbox = mailboxProcess(options, nodes);
+    this.#mailbox?.start();
   }
 
   dataDirOf(node: LocalNode): string {
@@ -130,9 +166,15 @@ class RunningLocalCluster implements LocalCluster {
     );
   }
 
+  mailboxLine(): MailboxLine | undefined {
+    if (this.#mailbox === undefined) return undefined;
+    const { pid, lastEndReason } = this.#mailbox;
+    return { pid, lastEndReason, isReady: this.#door.ready(MAILBOX_UPSTREAM) };
+  }
+
   async stop(): Promise<void> {
     this.#certificate?.close();
-    await Promise.all(this.#processes.map((process) => process.stop()));
+    await Promise.all([...this.#processes, this.#mailbox].map((process) => process?.stop()));
     await this.#door.close();
   }
 
@@ -190,13 +232,20 @@ async function openForPhones(
 }
 
 async function openPublicPort(
-  { port, host, changed }: LocalClusterOptions,
+  { port, host, changed, mailboxPort }: PlacedOptions,
   nodes: readonly LocalNode[],
   certificate: Certificate | undefined,
 ): Promise<FrontDoor> {
   const upstreams = nodes.map(({ name, httpPort }) => ({ name, port: httpPort }));
   try {
-    return await openFrontDoor({ port, host, upstreams, changed, plain: certificate?.serve });
+    return await openFrontDoor({
+      port,
+      host,
+      upstreams,
+      mailboxPort,
+      changed,
+      plain: certificate?.serve,
+    });
   } catch (error) {
     const code = error instanceof Error && 'code' in error ? error.code : undefined;
     const isTaken = code === 'EADDRINUSE';

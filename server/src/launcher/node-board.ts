@@ -24,6 +24,16 @@ export function renderNodeLine({ name, pid, lastEndReason, status }: NodeLine): 
   return `${head}  leads ${leads} of ${groups.length} groups  ${sockets} socket${plural}${state}`;
 }
 
+export interface MailboxLine extends Pick<NodeLine, 'pid' | 'lastEndReason'> {
+  readonly isReady: boolean;
+}
+
+export function renderMailboxLine({ pid, lastEndReason, isReady }: MailboxLine): string {
+  if (pid === undefined)
+    return `mailbox  stopped (${lastEndReason ?? 'not started'}), restarting soon`;
+  return `mailbox  pid ${pid}${isReady ? '' : '  starting'}`;
+}
+
 export interface BoardOutput {
   readonly isTTY: boolean;
   /** Width of the terminal. Lines are cut to it, because a wrapped line could not be redrawn in place. */

@@ -1,4 +1,4 @@
-// Runs one node as a child process, and restarts it five seconds after it ends.
+// Runs one node, or the mailbox, as a child process, and restarts it five seconds after it ends.
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { COMMAND_PATH } from '@rockpool/cli';
@@ -25,6 +25,8 @@ const LAST_OUTPUT_CHARACTERS_MAX = 300;
 
 export interface NodeProcessOptions {
   readonly name: string;
+  /** The arguments of `rockpool`; by default those of a node. */
+  readonly args?: readonly string[];
   /** The ROCKPOOL_ settings of the node. It inherits only those of its disk, log, backups and pushes from the launcher. */
   readonly settings: Readonly<Record<string, string>>;
   readonly logPath: string;
@@ -53,7 +55,7 @@ export class NodeProcess {
   }
 
   start(): void {
-    const child = spawn(process.execPath, [COMMAND_PATH, 'node'], {
+    const child = spawn(process.execPath, [COMMAND_PATH, ...(this.#options.args ?? ['node'])], {
       env: { ...inheritedEnvironment(), ...this.#options.settings },
       // The IPC channel closes when the launcher ends, which stops the node.
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],

@@ -37,6 +37,10 @@ export const RATE_LIMITS = {
   notifyDevices: { points: 240, seconds: 60 },
   /** Pushes, by the browser that gets them. */
   pushes: { points: 60, seconds: 60 },
+  /** Requests to the mailbox, by address. */
+  mailboxAddresses: { points: 10_000, seconds: 10 },
+  /** The same, by the device in the ticket. That is enough to upload 400 MB a second. */
+  mailboxDevices: { points: 2000, seconds: 10 },
 } as const satisfies Readonly<Record<string, Allowance>>;
 
 export type RateLimitName = keyof typeof RATE_LIMITS;
@@ -58,9 +62,9 @@ export class RateLimits {
   }
 
   /** Undefined if the request is allowed, else the milliseconds to wait. */
-  async take(name: RateLimitName, key: string): Promise<number | undefined> {
+  async take(name: RateLimitName, key: string, points = 1): Promise<number | undefined> {
     try {
-      await this.#limiters.get(name)?.consume(key);
+      await this.#limiters.get(name)?.consume(key, points);
       return undefined;
     } catch (refusal) {
       if (refusal instanceof RateLimiterRes) return Math.max(1, refusal.msBeforeNext);

@@ -12,7 +12,7 @@ export interface MetricsListener {
 
 export async function listenMetrics(
   listen: ListenAddress,
-  metrics: Metrics,
+  metrics: Pick<Metrics, 'text' | 'contentType'>,
 ): Promise<MetricsListener> {
   const server = createServer((request, response) => {
     if (request.method !== 'GET' || request.url !== '/metrics') {

@@ -12,6 +12,18 @@ const MISNAMED = [
 ];
 const COMMIT_BUCKETS_SECONDS = [0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10];
 
+/** What every program of Rockpool reports. */
+export function processMetrics(registry: Registry): void {
+  collectDefaultMetrics({ register: registry });
+  for (const name of MISNAMED) registry.removeSingleMetric(name);
+  new Gauge({
+    name: 'rockpool_build_info',
+    help: 'Always 1; its label is the version of Rockpool that this program runs',
+    labelNames: ['version'],
+    registers: [registry],
+  }).set({ version: VERSION }, 1);
+}
+
 export class Metrics {
   readonly #registry = new Registry();
   /** Plain sums, which the counters read when they are collected: `inc` for each frame would take a tenth of a signal's time. */
@@ -29,14 +41,7 @@ export class Metrics {
 
   constructor() {
     const registers = [this.#registry];
-    collectDefaultMetrics({ register: this.#registry });
-    for (const name of MISNAMED) this.#registry.removeSingleMetric(name);
-    new Gauge({
-      name: 'rockpool_build_info',
-      help: 'Always 1; its label is the version of Rockpool that this node runs',
-      labelNames: ['version'],
-      registers,
-    }).set({ version: VERSION }, 1);
+    processMetrics(this.#registry);
     const sums = this.#sums;
     const sumOf = (name: keyof typeof sums) =>
       function (this: Counter) {

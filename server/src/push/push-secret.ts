@@ -1,4 +1,5 @@
-// The cluster's secret for Web Push. The first node that needs it makes it. A node that cannot open a copy names its public
+// The cluster's secret for Web Push and the mailbox's tickets.
+// The first node that needs it makes it. A node that cannot open a copy names its public
 // key in the row, and one that can seals a copy to that. If no listed node has one, as after a restore, a new secret is made.
 
 import { createPrivateKey, randomBytes } from 'node:crypto';

@@ -19,7 +19,7 @@ export interface KeyPair {
 }
 
 /** A P-256 key for one purpose. */
-export function deriveKeyPair(secret: Bytes, purpose: 'vapid' | 'seal'): KeyPair {
+export function deriveKeyPair(secret: Bytes, purpose: 'vapid' | 'seal' | 'ticket'): KeyPair {
   const wide = Buffer.from(hkdfSync('sha256', secret, '', `rockpool/push-${purpose}-key/v1`, 48));
   const scalar = (BigInt(`0x${wide.toString('hex')}`) % (P256_ORDER - 1n)) + 1n;
   return keyPairOf(Buffer.from(scalar.toString(16).padStart(64, '0'), 'hex'));

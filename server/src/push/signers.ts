@@ -4,6 +4,7 @@
 import { sign } from 'node:crypto';
 import { type Bytes, decodeKnownFields, encodeCbor, toBase64url, utf8 } from '@rockpool/protocol';
 import { type ForwardRequest, NOTIFY_PATH, notifyKeysShape } from '@rockpool/protocol/push';
+import { readShortBody } from '../http/short-body.ts';
 import { deriveKeyPair } from './seals.ts';
 
 export const CBOR_TYPE = 'application/cbor';
@@ -94,14 +95,9 @@ export function serviceSigner(origin: string, request = fetch): Signer {
 const limits = () => ({ redirect: 'manual', signal: AbortSignal.timeout(TIMEOUT_MS) }) as const;
 
 async function serviceKey(request: typeof fetch, url: string): Promise<Bytes | undefined> {
-  const chunks: Uint8Array[] = [];
-  for await (const chunk of (await request(url, limits())).body ?? []) {
-    chunks.push(chunk);
-    if (Buffer.concat(chunks).length > SERVICE_ANSWER_BYTES_MAX) return undefined;
-  }
-  const answer = new Uint8Array(Buffer.concat(chunks));
-  const keys = decodeKnownFields(answer, notifyKeysShape, SERVICE_ANSWER_BYTES_MAX);
-  return keys.ok ? keys.value.vapid : undefined;
+  const answer = await readShortBody(await request(url, limits()), SERVICE_ANSWER_BYTES_MAX);
+  const keys = answer && decodeKnownFields(answer, notifyKeysShape, SERVICE_ANSWER_BYTES_MAX);
+  return keys?.ok ? keys.value.vapid : undefined;
 }
 
 /** Drops errors, because their messages may contain the endpoint. */

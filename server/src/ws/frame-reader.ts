@@ -28,6 +28,7 @@ const LEVEL_2_FRAMES: ReadonlySet<string> = new Set<ClientFrame['type']>([
   'visitAnswer',
   'handOver',
   'takeOver',
+  'tickets',
 ]);
 
 /** Fields that this node does not know are ignored on sockets of level 2 and higher. Never throws. */

@@ -156,6 +156,8 @@ function handle(
       return handleAnchorInvite(context, session, frame);
     case 'relays':
       return { type: 'relays', ...context.relays() };
+    case 'tickets':
+      return context.tickets.answer(session, frame.pools);
     case 'watch':
       return context.hub.watch(session, frame.pools).then(outcomeOf);
     case 'signal': {

@@ -2,6 +2,7 @@
 
 import type { Administration } from '../../admin/administration.ts';
 import type { CommandContext } from '../../commands/command-context.ts';
+import type { TicketIssuer } from '../../mailbox/ticket-issuer.ts';
 import type { Pairings } from '../../pairing/pairings.ts';
 import type { SignalingHub } from '../../signaling/signaling-hub.ts';
 import type { RelayAccess } from '../../turn/relay-access.ts';
@@ -11,6 +12,7 @@ export interface GatewayContext {
   readonly hub: SignalingHub;
   readonly pairings: Pairings;
   readonly administration: Administration;
+  readonly tickets: TicketIssuer;
   readonly nodeId: Uint8Array;
   /** TURN servers and new credentials for them. */
   readonly relays: () => RelayAccess;

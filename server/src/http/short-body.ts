@@ -1,0 +1,16 @@
+import type { Bytes } from '@rockpool/protocol';
+
+/** Undefined if the body is longer. The rest is then not read. */
+export async function readShortBody(
+  answer: Response,
+  bytesMax: number,
+): Promise<Bytes | undefined> {
+  const chunks: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const chunk of answer.body ?? []) {
+    chunks.push(chunk);
+    bytes += chunk.length;
+    if (bytes > bytesMax) return undefined;
+  }
+  return new Uint8Array(Buffer.concat(chunks));
+}

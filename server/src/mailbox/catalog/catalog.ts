@@ -1,0 +1,228 @@
+// [BOX-2] The boxes, streams and items of a mailbox, and what each request means for them. Pure: the store keeps the disk equal to it.
+
+import { MAILBOX_ITEM_SPAN_MAX, MAILBOX_RANGES_MAX } from '@rockpool/protocol/limits';
+import { mergeRanges, type Range } from '@rockpool/protocol/mailbox';
+import {
+  type Box,
+  count,
+  ID_END,
+  type Item,
+  type ItemRow,
+  noAmounts,
+  placeOf,
+  type Scope,
+  type Stream,
+  type StreamName,
+  type Switch,
+  streamKey,
+} from './entries.ts';
+import { makeRoom, type Quotas } from './make-room.ts';
+
+export type Cursor = readonly [incarnation: number, changes: number];
+
+export interface Part extends StreamName {
+  readonly from: number;
+  readonly to: number;
+}
+
+export interface PutPlan {
+  /** Without those that a later row of the same `put` replaces. */
+  readonly rows: readonly ItemRow[];
+  readonly replaced: ReadonlySet<Item>;
+  readonly evicted: readonly Item[];
+}
+
+export interface Listing {
+  readonly cursor: Cursor;
+  readonly isWhole: boolean;
+  readonly streams: readonly Stream[];
+  readonly switch: Switch | undefined;
+}
+
+export class Catalog {
+  readonly all: Scope = { total: noAmounts(), holdings: new Map() };
+  readonly boxes = new Map<string, Box>();
+  readonly #quotas: Quotas;
+  readonly #newId: () => number;
+  readonly #cursorOfNothing: Cursor;
+
+  constructor(quotas: Quotas, newId: () => number) {
+    this.#quotas = quotas;
+    this.#newId = newId;
+    this.#cursorOfNothing = [newId(), 0];
+  }
+
+  cursor(pool: string): Cursor {
+    const box = this.boxes.get(pool);
+    return box === undefined ? this.#cursorOfNothing : [box.incarnation, box.changes];
+  }
+
+  look(pool: string, viewer: string, [incarnation, changes]: Cursor = [-1, 0]): Listing {
+    const box = this.boxes.get(pool);
+    const isWhole =
+      box?.incarnation !== incarnation || changes < box.goneAt || changes > box.changes;
+    const streams = [...(box?.streams.values() ?? [])].filter(
+      (stream) => (isWhole || stream.changedAt > changes) && existsFor(viewer, stream),
+    );
+    return { cursor: this.cursor(pool), isWhole, streams, switch: box?.switch };
+  }
+
+  /** The items that overlap a part, in ascending order. */
+  *find(pool: string, viewer: string, part: Part): Generator<Item> {
+    const stream = this.boxes.get(pool)?.streams.get(streamKey(part));
+    if (stream === undefined || !existsFor(viewer, stream) || part.to <= part.from) return;
+    for (const item of beginningIn(stream, [part.from - MAILBOX_ITEM_SPAN_MAX, part.to])) {
+      if (item.to > part.from) yield item;
+    }
+  }
+
+  /** The items that overlap any of the parts. Parts that repeat each other cost no further work. */
+  findAll(pool: string, viewer: string, parts: readonly Part[]): ReadonlySet<Item> {
+    const found = new Set<Item>();
+    for (const same of Map.groupBy(parts, streamKey).values()) {
+      for (const [from, to] of mergeRanges(same.map((part) => [part.from, part.to]))) {
+        for (const item of this.find(pool, viewer, { ...same[0]!, from, to })) found.add(item);
+      }
+    }
+    return found;
+  }
+
+  /** All rows are of this pool and account. */
+  planPut(
+    pool: string,
+    account: string,
+    given: readonly ItemRow[],
+  ): PutPlan | 'off' | 'otherReader' | 'full' {
+    const box = this.boxes.get(pool) ?? this.#newBox(pool);
+    if (box.switch?.on === 0) return 'off';
+    const replaced = new Set<Item>();
+    const superseded = new Set<ItemRow>();
+    for (const [key, same] of Map.groupBy(given, streamKey)) {
+      const stream = box.streams.get(key);
+      for (const [place, row] of same.entries()) {
+        if (row.reader !== (stream ?? same[0])?.reader) return 'otherReader';
+        const covers = ({ from, to }: ItemRow) => from <= row.from && row.to <= to;
+        if (same.slice(place + 1).some(covers)) superseded.add(row);
+        for (const item of stream ? beginningIn(stream, [row.from, row.to]) : []) {
+          if (item.to <= row.to) replaced.add(item);
+        }
+      }
+    }
+    const rows = given.filter((row) => !superseded.has(row));
+    const evicted = makeRoom({ all: this.all, box, account, rows, replaced }, this.#quotas);
+    return evicted === undefined ? 'full' : { rows, replaced, evicted };
+  }
+
+  /** Rows must come in their `order`, which is that of eviction. */
+  add(row: ItemRow): void {
+    const { pool, account, kind, name, reader, id, from, to, bytes, expiryMs, order } = row;
+    const box = this.#open(pool);
+    const key = streamKey(row);
+    let stream = box.streams.get(key);
+    if (stream === undefined) {
+      const empty = { items: [], version: 0, changedAt: 0, ranges: undefined };
+      stream = { box, account, kind, name, reader, ...empty };
+      box.streams.set(key, stream);
+    }
+    const item = { id, from, to, bytes, expiryMs, order, stream };
+    stream.items.splice(placeOf(stream.items, from, to), 0, item);
+    box.nextExpiryMs = Math.min(box.nextExpiryMs, expiryMs);
+    this.#count(item, 1, stream.items.length === 1);
+  }
+
+  remove(items: Iterable<Item>): void {
+    for (const [stream, list] of Map.groupBy(items, (item) => item.stream)) {
+      const { box } = stream;
+      const gone = new Set(list);
+      stream.items = stream.items.filter((item) => !gone.has(item));
+      const isEmpty = stream.items.length === 0;
+      for (const item of gone) this.#count(item, -1, isEmpty && item === list[0]);
+      if (!isEmpty) continue;
+      box.streams.delete(streamKey(stream));
+      box.goneAt = box.changes;
+      if (box.streams.size === 0 && box.switch === undefined) this.boxes.delete(box.pool);
+    }
+  }
+
+  has(item: Item): boolean {
+    const { items } = item.stream;
+    return items.includes(item, placeOf(items, item.from, item.to));
+  }
+
+  setSwitch(pool: string, value: Switch): void {
+    const box = this.#open(pool);
+    box.switch = value;
+    box.changes += 1;
+  }
+
+  itemsOf(pool: string): readonly Item[] {
+    return [...(this.boxes.get(pool)?.streams.values() ?? [])].flatMap(({ items }) => items);
+  }
+
+  /** Removes the items of a box that have ended, and returns them. */
+  expire(pool: string, nowMs: number): readonly Item[] {
+    const box = this.boxes.get(pool);
+    if (box === undefined || nowMs < box.nextExpiryMs) return [];
+    const ended: Item[] = [];
+    box.nextExpiryMs = Number.POSITIVE_INFINITY;
+    for (const { items } of box.streams.values()) {
+      for (const item of items) {
+        if (item.expiryMs <= nowMs) ended.push(item);
+        else box.nextExpiryMs = Math.min(box.nextExpiryMs, item.expiryMs);
+      }
+    }
+    this.remove(ended);
+    return ended;
+  }
+
+  #count(item: Item, sign: 1 | -1, isOnly: boolean): void {
+    const { stream } = item;
+    const { box } = stream;
+    count(box, item, sign, isOnly);
+    count(this.all, item, sign, isOnly);
+    box.changes += 1;
+    stream.changedAt = box.changes;
+    stream.version = (stream.version + (sign === 1 ? item.id : ID_END - item.id)) % ID_END;
+    stream.ranges = undefined;
+  }
+
+  #open(pool: string): Box {
+    const box = this.boxes.get(pool) ?? this.#newBox(pool);
+    this.boxes.set(pool, box);
+    return box;
+  }
+
+  #newBox(pool: string): Box {
+    return {
+      pool,
+      incarnation: this.#newId(),
+      total: noAmounts(),
+      holdings: new Map(),
+      streams: new Map(),
+      switch: undefined,
+      changes: 0,
+      goneAt: 0,
+      nextExpiryMs: Number.POSITIVE_INFINITY,
+    };
+  }
+}
+
+/** What `look` lists of a stream. */
+export function rangesOf(stream: Stream): readonly Range[] {
+  stream.ranges ??= mergeRanges(stream.items.map(({ from, to }) => [from, to])).slice(
+    -MAILBOX_RANGES_MAX,
+  );
+  return stream.ranges;
+}
+
+function existsFor(viewer: string, { reader, account }: Stream): boolean {
+  return reader === undefined || viewer === reader || viewer === account;
+}
+
+function* beginningIn({ items }: Stream, [from, to]: Range): Generator<Item> {
+  for (let place = placeOf(items, from, 0); place < items.length; place += 1) {
+    const item = items[place];
+    if (item === undefined || item.from >= to) return;
+    yield item;
+  }
+}

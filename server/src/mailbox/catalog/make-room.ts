@@ -1,0 +1,158 @@
+// [BOX-3] Chooses the items that a `put` evicts. It changes nothing, because a `put` that finds no room must evict nothing.
+
+import {
+  type Amounts,
+  type Box,
+  costOf,
+  type Item,
+  type ItemRow,
+  type Measure,
+  noAmounts,
+  type Scope,
+  type Stream,
+  streamKey,
+} from './entries.ts';
+
+export interface Quotas {
+  readonly diskBytes: number;
+  readonly boxBytes: number;
+  readonly accountBytes: number;
+  readonly items: number;
+  readonly boxItems: number;
+  readonly boxStreams: number;
+}
+
+export interface Arrival {
+  readonly all: Scope;
+  readonly box: Box;
+  readonly account: string;
+  readonly rows: readonly ItemRow[];
+  readonly replaced: ReadonlySet<Item>;
+}
+
+/** Undefined if there is no room, whatever may be evicted. */
+export function makeRoom(arrival: Arrival, quotas: Quotas): readonly Item[] | undefined {
+  const plan = new Plan(arrival);
+  const { all, box } = arrival;
+  // The narrow quotas come first, because what they evict also makes room in the wider ones.
+  const fits =
+    plan.shrinkAccount(quotas.accountBytes) &&
+    plan.shrink(box, 'streams', quotas.boxStreams) &&
+    plan.shrink(box, 'bytes', quotas.boxBytes) &&
+    plan.shrink(box, 'items', quotas.boxItems) &&
+    plan.shrink(all, 'bytes', quotas.diskBytes) &&
+    plan.shrink(all, 'items', quotas.items);
+  return fits ? [...plan.evicted] : undefined;
+}
+
+const TOTAL = '';
+
+class Plan {
+  readonly evicted = new Set<Item>();
+  readonly #arrival: Arrival;
+  readonly #hasFile: boolean;
+  /** The streams that get items. */
+  readonly #growing = new Set<Stream>();
+  /** By how much the plan changes each scope: for each account, and under TOTAL. */
+  readonly #changes = new Map<Scope, Map<string, Amounts>>();
+
+  constructor(arrival: Arrival) {
+    const { box, account, rows, replaced } = arrival;
+    this.#arrival = arrival;
+    this.#hasFile = rows.some(({ kind }) => kind === 'file');
+    for (const { kind, bytes } of rows) {
+      this.#change(box, account, { bytes: costOf(kind, bytes), items: 1, streams: 0 });
+    }
+    for (const key of new Set(rows.map(streamKey))) {
+      const stream = box.streams.get(key);
+      if (stream === undefined) this.#change(box, account, { ...noAmounts(), streams: 1 });
+      else this.#growing.add(stream);
+    }
+    for (const item of replaced) this.#countOut(item);
+  }
+
+  shrinkAccount(bytesMax: number): boolean {
+    const { all, account } = this.#arrival;
+    const own = this.#evictable(all, account, 'bytes');
+    while (this.#amount(all, account, 'bytes') > bytesMax) {
+      const { value } = own.next();
+      if (value === undefined) return false;
+      this.#evict(value);
+    }
+    return true;
+  }
+
+  /** Evicts from the account that has most, but from no other account that is within its equal share or has less than the uploader. */
+  shrink(scope: Scope, measure: Measure, max: number): boolean {
+    const amount = (account: string) => this.#amount(scope, account, measure);
+    if (amount(TOTAL) <= max) return true;
+    const uploader = this.#arrival.account;
+    const accounts = new Set([uploader, ...scope.holdings.keys()]);
+    const share = max / accounts.size;
+    const candidates = new Map<string, Iterator<Item, undefined>>();
+    for (const account of accounts) {
+      if (account === uploader || amount(account) > share)
+        candidates.set(account, this.#evictable(scope, account, measure));
+    }
+    while (amount(TOTAL) > max) {
+      let [largest, most] = [uploader, amount(uploader)];
+      for (const account of candidates.keys()) {
+        const has = amount(account);
+        if (has > most && has > share) [largest, most] = [account, has];
+      }
+      const item = candidates.get(largest)?.next().value;
+      if (item === undefined && largest === uploader) return false;
+      if (item === undefined) candidates.delete(largest);
+      else if (measure === 'streams') this.#evictStream(item.stream);
+      else this.#evict(item);
+    }
+    return true;
+  }
+
+  *#evictable(scope: Scope, account: string, measure: Measure): Generator<Item, undefined> {
+    const ranks = scope.holdings.get(account)?.ranks ?? [];
+    // A file that evicted its own beginning would be uploaded for ever.
+    const sparesGrowing = this.#hasFile || measure === 'streams';
+    for (const items of this.#hasFile ? ranks.slice(0, 1) : ranks) {
+      for (const item of items) {
+        const isGone = this.evicted.has(item) || this.#arrival.replaced.has(item);
+        if (!isGone && !(sparesGrowing && this.#growing.has(item.stream))) yield item;
+      }
+    }
+  }
+
+  #evictStream(stream: Stream): void {
+    for (const item of stream.items) if (!this.evicted.has(item)) this.#evict(item);
+    this.#change(stream.box, stream.account, { ...noAmounts(), streams: -1 });
+  }
+
+  #evict(item: Item): void {
+    this.evicted.add(item);
+    this.#countOut(item);
+  }
+
+  #countOut({ stream, bytes }: Item): void {
+    const change = { bytes: -costOf(stream.kind, bytes), items: -1, streams: 0 };
+    this.#change(stream.box, stream.account, change);
+  }
+
+  #change(box: Box, account: string, change: Amounts): void {
+    for (const scope of [box, this.#arrival.all]) {
+      const changes = this.#changes.get(scope) ?? new Map<string, Amounts>();
+      this.#changes.set(scope, changes);
+      for (const key of [account, TOTAL]) {
+        const { bytes, items, streams } = changes.get(key) ?? noAmounts();
+        changes.set(key, {
+          bytes: bytes + change.bytes,
+          items: items + change.items,
+          streams: streams + change.streams,
+        });
+      }
+    }
+  }
+
+  #amount(scope: Scope, account: string, measure: Measure): number {
+    const before = account === TOTAL ? scope.total : scope.holdings.get(account);
+    return (before?.[measure] ?? 0) + (this.#changes.get(scope)?.get(account)?.[measure] ?? 0);
+  }
+}

@@ -1,0 +1,108 @@
+// The mailbox's LevelDB: it loads the rows, and writes changes in their order, several in one synced batch.
+
+import { mkdir, rm } from 'node:fs/promises';
+import {
+  decodeStoredValue,
+  encodeStoredValue,
+  type KeyRange,
+  type LevelStore,
+  type Operation,
+  openLevelStore,
+  type StoreFailureCode,
+} from '@rockpool/storage';
+import { asBuffer, FORMAT, FORMAT_KEY } from './rows.ts';
+
+const ROWS_PER_READ = 4096;
+
+export class DatabaseFailure extends Error {
+  readonly code: StoreFailureCode;
+
+  constructor(code: StoreFailureCode, detail: string, options?: ErrorOptions) {
+    super(detail, options);
+    this.code = code;
+  }
+}
+
+export class Database {
+  readonly level: LevelStore;
+  #next: { readonly operations: Operation[]; readonly written: Promise<void> } | undefined;
+  #last: Promise<void> = Promise.resolve();
+
+  private constructor(level: LevelStore) {
+    this.level = level;
+  }
+
+  /** Rejects with a DatabaseFailure. */
+  static async open(dir: string): Promise<Database> {
+    await mkdir(dir, { recursive: true, mode: 0o700 });
+    const level = await openLevelStore(dir, (...failure) => new DatabaseFailure(...failure));
+    const database = new Database(level);
+    try {
+      const [format] = await database.get([FORMAT_KEY]);
+      if (format === undefined)
+        await database.write([{ key: FORMAT_KEY, payload: Uint8Array.of(FORMAT) }]);
+      else if (format[0] !== FORMAT) throw new DatabaseFailure('STORE_VERSION', dir);
+      return database;
+    } catch (error) {
+      await level.close();
+      throw error;
+    }
+  }
+
+  static destroy(dir: string): Promise<void> {
+    return rm(dir, { recursive: true, force: true });
+  }
+
+  /** A damaged row counts as missing. */
+  async get(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]> {
+    const values = await this.level.getMany(keys);
+    return keys.map((key, place) => payloadOf(key, values[place]));
+  }
+
+  /** The payload of a damaged row is undefined. */
+  async each(
+    range: KeyRange,
+    visit: (key: Buffer, payload: Buffer | undefined) => void,
+  ): Promise<void> {
+    const cursor = this.level.cursor(range);
+    try {
+      let rows = await cursor.next(ROWS_PER_READ);
+      for (; rows.length > 0; rows = await cursor.next(ROWS_PER_READ)) {
+        for (const [key, value] of rows) {
+          const payload = payloadOf(key, value);
+          visit(asBuffer(key), payload && asBuffer(payload));
+        }
+      }
+    } finally {
+      await cursor.close();
+    }
+  }
+
+  /** Resolves when the operations are durable. After one failure all writes fail, because LevelDB's log may have a gap. */
+  write(operations: readonly Operation[]): Promise<void> {
+    if (this.#next === undefined) {
+      const batch: Operation[] = [];
+      const before = this.#last.finally(() => {
+        this.#next = undefined;
+      });
+      this.#last = before.then(() => this.level.write(batch.map(stored)));
+      this.#next = { operations: batch, written: this.#last };
+    }
+    for (const operation of operations) this.#next.operations.push(operation);
+    return this.#next.written;
+  }
+
+  async close(): Promise<void> {
+    await Promise.allSettled([this.#last]);
+    await this.level.close();
+  }
+}
+
+function stored({ key, payload }: Operation) {
+  return { key, value: payload && encodeStoredValue(key, payload) };
+}
+
+function payloadOf(key: Uint8Array, value: Uint8Array | undefined): Uint8Array | undefined {
+  const decoded = value && decodeStoredValue(key, value);
+  return decoded?.ok ? decoded.payload : undefined;
+}

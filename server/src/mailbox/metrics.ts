@@ -1,0 +1,51 @@
+// The metrics of a mailbox. No label names a pool, an account or an address.
+
+import { Counter, Gauge, Histogram, Registry } from 'prom-client';
+import { processMetrics } from '../observability/metrics.ts';
+import type { StoreKeeper } from './store-keeper.ts';
+import type { Waits } from './waits.ts';
+
+const PUT_BUCKETS_SECONDS = [0.005, 0.02, 0.1, 0.5, 2, 10, 60];
+
+export class MailboxMetrics {
+  readonly #registry = new Registry();
+  readonly contentType = this.#registry.contentType;
+  readonly requests = new Counter({
+    name: 'rockpool_mailbox_requests_total',
+    help: 'Requests that were answered, by their name and HTTP status',
+    labelNames: ['request', 'status'],
+    registers: [this.#registry],
+  });
+  readonly ended = new Counter({
+    name: 'rockpool_mailbox_items_ended_total',
+    help: 'Items that were replaced, evicted, dropped, expired, or lost by damage',
+    labelNames: ['reason'],
+    registers: [this.#registry],
+  });
+  readonly putSeconds = new Histogram({
+    name: 'rockpool_mailbox_put_seconds',
+    help: 'Time from the beginning of an upload until it is durable',
+    buckets: PUT_BUCKETS_SECONDS,
+    registers: [this.#registry],
+  });
+
+  observe(keeper: StoreKeeper, waits: Waits, quotaBytes: number): void {
+    processMetrics(this.#registry);
+    const gauge = (name: string, help: string, read: () => number) => {
+      const registers = [this.#registry];
+      const made: Gauge = new Gauge({ name, help, registers, collect: () => made.set(read()) });
+    };
+    gauge('rockpool_mailbox_bytes', 'What the items count in the quota', () => keeper.total.bytes);
+    gauge('rockpool_mailbox_quota_bytes', 'The quota for all items', () => quotaBytes);
+    gauge('rockpool_mailbox_items', 'Stored items', () => keeper.total.items);
+    gauge('rockpool_mailbox_boxes', 'Pools with items or a switch', () => keeper.total.boxes);
+    gauge('rockpool_mailbox_waits', 'Devices that wait for a change', () => waits.size);
+    gauge('rockpool_mailbox_disk_free_bytes', 'Free space of its disk', () => keeper.freeBytes);
+    const used = 'How full it is: of its quota, or of the room on its disk if that is less';
+    gauge('rockpool_mailbox_used_ratio', used, () => keeper.usedPercent / 100);
+  }
+
+  text(): Promise<string> {
+    return this.#registry.metrics();
+  }
+}

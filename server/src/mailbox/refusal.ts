@@ -1,0 +1,28 @@
+// [BOX-4] Why the mailbox refuses a request. Devices go by the status; the sentence is for people who try it by hand.
+
+const REFUSALS = {
+  malformed: [400, 'The request cannot be read.'],
+  otherReader: [400, 'The items of one stream must name the same reader.'],
+  ticket: [401, 'The ticket is missing, has expired, or is not from this cluster.'],
+  forbidden: [403, 'Only an owner of the pool may do this.'],
+  unknown: [404, 'The mailbox has no such request.'],
+  off: [409, 'An owner has switched the mailbox off for this pool.'],
+  tooLarge: [413, 'The request, or the file, is too large.'],
+  tooMany: [429, 'Too many requests. Wait a moment.'],
+  failed: [500, 'The mailbox has failed. Its log says why.'],
+  noKey: [503, 'The mailbox reaches no node, so it cannot check tickets.'],
+  noDisk: [503, 'The mailbox cannot use its disk.'],
+  full: [507, 'The mailbox is full.'],
+} as const;
+
+export class Refusal extends Error {
+  readonly status: number;
+  readonly retryAfterMs: number | undefined;
+
+  constructor(reason: keyof typeof REFUSALS, retryAfterMs?: number) {
+    const [status, words] = REFUSALS[reason];
+    super(words);
+    this.status = status;
+    this.retryAfterMs = retryAfterMs;
+  }
+}

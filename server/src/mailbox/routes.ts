@@ -1,0 +1,215 @@
+// [BOX-2] [BOX-4] The mailbox's requests over HTTP. All that can be refused without the body is refused before it is read.
+
+import { decodeKnownFields, encodeCbor, fromBase64url, type Shape } from '@rockpool/protocol';
+import {
+  BLOCK_BYTES,
+  MAILBOX_ITEM_SPAN_MAX,
+  MAILBOX_PUT_BYTES_MAX,
+} from '@rockpool/protocol/limits';
+import {
+  MAILBOX_PATH,
+  MAILBOX_REQUESTS,
+  type MailboxItem,
+  type MailboxRequest,
+  type MailboxRequestName,
+  type MailboxTicket,
+} from '@rockpool/protocol/mailbox';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { addressKey, type RateLimitName, type RateLimits } from '../limits/rate-limits.ts';
+import { acceptOnlyCbor } from '../push/cbor-routes.ts';
+import { CBOR_TYPE } from '../push/signers.ts';
+import { MemoryBudget } from './memory-budget.ts';
+import { Refusal } from './refusal.ts';
+import { asBuffer } from './rows.ts';
+import { hex, type Store } from './store.ts';
+import type { StoreKeeper } from './store-keeper.ts';
+import type { TicketChecker } from './ticket-checker.ts';
+import type { Waits } from './waits.ts';
+
+const BODY_BYTES_MAX = {
+  look: 1024,
+  read: 128 * 1024,
+  put: MAILBOX_PUT_BYTES_MAX + 128 * 1024,
+  drop: 128 * 1024,
+  switch: 2048,
+  wait: 32 * 1024,
+} as const;
+/** A refused body up to this size is discarded as it arrives. Closing the connection instead would hide the status from a browser. */
+const DISCARDED_BYTES_MAX = 16 * 1024 * 1024;
+/** In the rate limits, a ticket that does not fit and a hundred listed streams each count like this many requests. */
+const POINTS = { badTicket: 5, hundredStreams: 1 } as const;
+const DONE = { v: 1 } as const;
+
+export interface RouteParts {
+  readonly keeper: StoreKeeper;
+  readonly tickets: TicketChecker;
+  readonly waits: Waits;
+  readonly limits: RateLimits;
+  readonly fileBytesMax: number;
+}
+
+/** A request that was let in. */
+interface Visit {
+  readonly ticket: MailboxTicket;
+  /** Counts bytes against the budget until the answer is sent. */
+  hold(bytes: number): void;
+}
+
+export async function mailboxRoutes(app: FastifyInstance, parts: RouteParts): Promise<void> {
+  const { keeper, tickets, limits, fileBytesMax } = parts;
+  const budget = new MemoryBudget();
+  const visits = new WeakMap<FastifyRequest, Visit>();
+
+  const admit = async (name: MailboxRequestName, request: FastifyRequest, reply: FastifyReply) => {
+    const bytes = announcedBytes(name, request);
+    const [, text] = /^Ticket ([\w-]{1,1024})$/.exec(request.headers.authorization ?? '') ?? [];
+    const signed = text === undefined ? undefined : fromBase64url(text);
+    const ticket = signed && (await tickets.check(signed));
+    if (ticket === undefined) {
+      await limits.take('mailboxAddresses', addressKey(request.ip), POINTS.badTicket);
+      throw new Refusal('ticket');
+    }
+    await pay(limits, 'mailboxDevices', hex(ticket.device));
+    if (name === 'switch' && !ticket.owner) throw new Refusal('forbidden');
+    const hold = (more: number) => whenClosed(reply, budget.take(hex(ticket.user), more));
+    hold(bytes);
+    visits.set(request, { ticket, hold });
+  };
+  const route = <Name extends Exclude<MailboxRequestName, 'wait'>>(
+    name: Name,
+    answer: (body: MailboxRequest<Name>, visit: Visit) => Promise<object>,
+  ) => {
+    const onRequest = (request: FastifyRequest, reply: FastifyReply) => admit(name, request, reply);
+    const options = { bodyLimit: BODY_BYTES_MAX[name], onRequest };
+    app.post(`${MAILBOX_PATH}/${name}`, options, async (request, reply) =>
+      send(reply, await answer(bodyOf(name, request), visits.get(request)!)),
+    );
+  };
+
+  acceptOnlyCbor(app);
+  app.addHook('onRequest', async (request) => {
+    await pay(limits, 'mailboxAddresses', addressKey(request.ip));
+    if (request.is404) throw new Refusal('unknown');
+  });
+  app.setErrorHandler(refuse);
+  // This gives unknown paths the hook above, which refuses them before their body is read.
+  app.setNotFoundHandler((request, reply) => refuse(new Refusal('unknown'), request, reply));
+  app.get('/readyz', async () => ({ status: 'ready' }));
+  app.get(MAILBOX_PATH, async (_request, reply) =>
+    send(reply, { v: 1, fileBytesMax, usedPercent: keeper.usedPercent }),
+  );
+  route('look', async ({ cursor }, { ticket, hold }) => {
+    const answer = await keeper.use(false, (store) => store.look(ticket, cursor));
+    const points = POINTS.hundredStreams * Math.floor(answer.streams.length / 100);
+    if (points > 0) await limits.take('mailboxDevices', hex(ticket.device), points);
+    const encoded = encodeCbor(answer);
+    hold(encoded.length);
+    return encoded;
+  });
+  route('read', (body, { ticket, hold }) =>
+    keeper.use(false, (store) => store.read(ticket, body.parts, hold)),
+  );
+  route('put', async ({ items }, { ticket }) => {
+    const hasFile = items.some(({ kind }) => kind === 'file');
+    keeper.takeSpace(checkedBytes(items, fileBytesMax), hasFile);
+    await keeper.use(true, (store) => store.put(ticket, items));
+    return DONE;
+  });
+  route('drop', async (body, { ticket }) => {
+    await keeper.use(true, (store) => store.drop(ticket, body.parts));
+    return DONE;
+  });
+  route('switch', async (body, { ticket }) => {
+    await keeper.use(true, (store) => store.switch(ticket, body));
+    return DONE;
+  });
+  // Its tickets are in its body, so it needs none in its header.
+  const onRequest = async (request: FastifyRequest) => void announcedBytes('wait', request);
+  const options = { bodyLimit: BODY_BYTES_MAX.wait, onRequest };
+  app.post(`${MAILBOX_PATH}/wait`, options, async (request, reply) =>
+    send(reply, { v: 1, changed: await wait(parts, request, reply) }),
+  );
+}
+
+async function wait(
+  { keeper, tickets, waits, limits }: RouteParts,
+  request: FastifyRequest,
+  reply: FastifyReply,
+): Promise<readonly number[]> {
+  const { boxes, waitMs } = bodyOf('wait', request);
+  const address = addressKey(request.ip);
+  const checked = await Promise.all(boxes.map(({ ticket }) => tickets.check(ticket)));
+  const valid = checked.filter((ticket) => ticket !== undefined);
+  const points = POINTS.badTicket * (checked.length - valid.length);
+  if (points > 0) await limits.take('mailboxAddresses', address, points);
+  const changedIn = (store: Store) =>
+    checked.flatMap((ticket, place) =>
+      ticket === undefined || store.hasChanged(ticket, boxes[place]?.cursor) ? [place] : [],
+    );
+  const gone = new AbortController();
+  whenClosed(reply, () => gone.abort());
+  const pools = valid.map(({ pool }) => hex(pool));
+  // The wait begins in the same turn as the check, so that no change falls between them.
+  await keeper.use(false, (store) =>
+    changedIn(store).length > 0 ? undefined : waits.until(pools, address, waitMs, gone.signal),
+  );
+  return keeper.use(false, changedIn);
+}
+
+/** The most that the body can have. */
+function announcedBytes(name: MailboxRequestName, { headers }: FastifyRequest): number {
+  const bytes = Number(headers['content-length'] ?? BODY_BYTES_MAX[name]);
+  if (bytes > BODY_BYTES_MAX[name]) throw new Refusal('tooLarge');
+  return bytes;
+}
+
+function bodyOf<Name extends MailboxRequestName>(name: Name, { body }: FastifyRequest) {
+  const shape = MAILBOX_REQUESTS[name].request as Shape<MailboxRequest<Name>>;
+  const read = decodeKnownFields(body instanceof Buffer ? body : Buffer.of(), shape, Infinity);
+  if (!read.ok) throw new Refusal('malformed');
+  return read.value;
+}
+
+/** The size of the items together. */
+function checkedBytes(items: readonly MailboxItem[], fileBytesMax: number): number {
+  let bytes = 0;
+  for (const { kind, from, to, data } of items) {
+    if (to <= from || to - from > MAILBOX_ITEM_SPAN_MAX) throw new Refusal('malformed');
+    if (kind === 'file' && to > Math.ceil(fileBytesMax / BLOCK_BYTES))
+      throw new Refusal('tooLarge');
+    bytes += data.length;
+  }
+  if (bytes > MAILBOX_PUT_BYTES_MAX) throw new Refusal('tooLarge');
+  return bytes;
+}
+
+async function pay(limits: RateLimits, name: RateLimitName, key: string): Promise<void> {
+  const waitMs = await limits.take(name, key);
+  if (waitMs !== undefined) throw new Refusal('tooMany', waitMs);
+}
+
+function whenClosed({ raw }: FastifyReply, then: () => void): void {
+  if (raw.closed) then();
+  else raw.once('close', then);
+}
+
+function send(reply: FastifyReply, answer: object): FastifyReply {
+  const bytes = answer instanceof Uint8Array ? answer : encodeCbor(answer);
+  return reply.type(CBOR_TYPE).header('cache-control', 'no-store').send(asBuffer(bytes));
+}
+
+function refuse(error: Error, request: FastifyRequest, reply: FastifyReply): void {
+  const { status, message, retryAfterMs } = refusalFor(error, request);
+  if (retryAfterMs !== undefined) reply.header('retry-after', Math.ceil(retryAfterMs / 1000));
+  const { 'content-length': bytes = 0, 'transfer-encoding': endless } = request.headers;
+  if (endless || Number(bytes) > DISCARDED_BYTES_MAX) reply.header('connection', 'close');
+  reply.code(status).type('text/plain').header('cache-control', 'no-store').send(`${message}\n`);
+}
+
+function refusalFor(error: Error & { statusCode?: number }, { log }: FastifyRequest): Refusal {
+  if (error instanceof Refusal) return error;
+  if (error.statusCode === 413) return new Refusal('tooLarge');
+  if (error.statusCode !== undefined && error.statusCode < 500) return new Refusal('malformed');
+  log.error({ err: error }, 'a request failed');
+  return new Refusal('failed');
+}

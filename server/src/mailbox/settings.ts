@@ -1,0 +1,134 @@
+// The settings of `rockpool mailbox`. Its sizes have variables too, so that they can be set where another program starts it.
+
+import { type Environment, type OptionValues, UsageError } from '@rockpool/cli';
+import type { ListenAddress } from '../config.ts';
+import {
+  type LogFormat,
+  type LogLevel,
+  Problem,
+  parseAddress,
+  parseLogFormat,
+  parseLogLevel,
+  parseMegabytes,
+  parsePath,
+  parsePort,
+  parseProxies,
+  splitList,
+} from '../setting-values.ts';
+
+export interface MailboxSettings {
+  readonly dataDir: string;
+  readonly nodes: readonly string[];
+  readonly http: ListenAddress;
+  /** Port 0 turns them off. */
+  readonly metrics: ListenAddress;
+  readonly trustedProxies: readonly string[];
+  readonly diskBytes: number;
+  readonly boxBytes: number;
+  readonly accountBytes: number;
+  readonly fileBytesMax: number;
+  readonly freeBytesMin: number;
+  readonly logLevel: LogLevel;
+  readonly logFormat: LogFormat;
+}
+
+/** By their options. No node may get one of these: a released node refuses to start with a variable that it does not know. */
+export const MAILBOX_VARIABLES = {
+  quota: 'ROCKPOOL_MAILBOX_QUOTA',
+  'pool-quota': 'ROCKPOOL_MAILBOX_POOL_QUOTA',
+  'account-quota': 'ROCKPOOL_MAILBOX_ACCOUNT_QUOTA',
+  'file-max': 'ROCKPOOL_MAILBOX_FILE_MAX',
+  'free-min': 'ROCKPOOL_MAILBOX_FREE_MIN',
+} as const;
+
+const DEFAULT_BYTES = { quota: 20e9, file: 1e9, free: 1e9 };
+const NODES_MAX = 16;
+
+export const MAILBOX_OPTIONS = {
+  data: { value: 'DIR', help: 'where it keeps its items; made if it is missing' },
+  nodes: {
+    value: 'URLS',
+    help: 'where it reads the key of the tickets: the public origin, or those of nodes, separated by commas',
+  },
+  address: {
+    value: 'IP',
+    help: 'IP address to listen on, behind the proxy of the public origin (default: 127.0.0.1)',
+    default: '127.0.0.1',
+  },
+  port: { value: 'PORT', help: 'port to listen on (default: 8060)', default: '8060' },
+  'metrics-port': {
+    value: 'PORT',
+    help: 'port for Prometheus, at the same address (default: none)',
+    default: '0',
+  },
+  'trusted-proxies': {
+    value: 'LIST',
+    help: 'addresses or networks of proxies whose X-Forwarded-For is used (default: loopback)',
+    default: 'loopback',
+  },
+  quota: { value: 'MB', help: 'megabytes for all items (default: 20000)' },
+  'pool-quota': { value: 'MB', help: 'for those of one pool (default: half of --quota)' },
+  'account-quota': {
+    value: 'MB',
+    help: 'for those of one account (default: a quarter of --quota)',
+  },
+  'file-max': { value: 'MB', help: 'the largest file; 0 for no files (default: 1000)' },
+  'free-min': {
+    value: 'MB',
+    help: 'free space below which it takes no files; below half of it, nothing (default: 1000)',
+  },
+} as const;
+
+type Options = OptionValues<typeof MAILBOX_OPTIONS>;
+
+/** Throws a UsageError. */
+export function readMailboxSettings(options: Options, env: Environment): MailboxSettings {
+  if (!options.data) throw new UsageError('--data must name a directory for the items');
+  const address = valid('--address', parseAddress(options.address));
+  return {
+    dataDir: valid('--data', parsePath(options.data)),
+    nodes: readNodes(options.nodes ?? ''),
+    http: { address, port: valid('--port', parsePort(options.port)) },
+    metrics: { address, port: valid('--metrics-port', parsePort(options['metrics-port'])) },
+    trustedProxies: valid('--trusted-proxies', parseProxies(options['trusted-proxies'])),
+    ...readMailboxSizes(env, options),
+    logLevel: valid('ROCKPOOL_LOG_LEVEL', parseLogLevel(env['ROCKPOOL_LOG_LEVEL'] || 'info')),
+    logFormat: valid('ROCKPOOL_LOG_FORMAT', parseLogFormat(env['ROCKPOOL_LOG_FORMAT'] || 'json')),
+  };
+}
+
+/** An option wins over its variable. Throws a UsageError. */
+export function readMailboxSizes(env: Environment, options: Partial<Options> = {}) {
+  const size = (option: keyof typeof MAILBOX_VARIABLES, initial: number) => {
+    const variable = MAILBOX_VARIABLES[option];
+    const name = options[option] === undefined ? variable : `--${option}`;
+    const text = options[option] ?? (env[variable] || undefined);
+    const bytes = text === undefined ? initial : valid(name, parseMegabytes(text));
+    if (bytes === 0 && option.endsWith('quota')) throw new UsageError(`${name} must be at least 1`);
+    return bytes;
+  };
+  const diskBytes = size('quota', DEFAULT_BYTES.quota);
+  return {
+    diskBytes,
+    boxBytes: size('pool-quota', diskBytes / 2),
+    accountBytes: size('account-quota', diskBytes / 4),
+    fileBytesMax: size('file-max', DEFAULT_BYTES.file),
+    freeBytesMin: size('free-min', DEFAULT_BYTES.free),
+  };
+}
+
+function readNodes(text: string): readonly string[] {
+  const origins = splitList(text).map((item) => {
+    const url = URL.parse(item);
+    return url !== null && /^https?:$/.test(url.protocol) ? url.origin : '';
+  });
+  if (origins.length > 0 && origins.length <= NODES_MAX && !origins.includes('')) return origins;
+  throw new UsageError(
+    `--nodes must be 1 to ${NODES_MAX} URLs such as https://pool.example.org or http://127.0.0.1:8080`,
+  );
+}
+
+function valid<T>(name: string, value: T | Problem): T {
+  if (value instanceof Problem) throw new UsageError(`${name} ${value.words}`);
+  return value;
+}

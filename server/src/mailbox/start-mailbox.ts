@@ -1,0 +1,95 @@
+// Assembles `rockpool mailbox`: the store, the check of tickets, HTTP and metrics.
+
+import type { AddressInfo } from 'node:net';
+import { VERSION } from '@rockpool/cli';
+import { MAILBOX_STREAMS_MAX } from '@rockpool/protocol/limits';
+import type { FastifyInstance } from 'fastify';
+import { LISTEN_BACKLOG, limitConnections } from '../http/connections-max.ts';
+import { createApp, type LogSink } from '../http/create-app.ts';
+import { type Allowances, RateLimits } from '../limits/rate-limits.ts';
+import { listenMetrics } from '../observability/metrics-listener.ts';
+import { MailboxMetrics } from './metrics.ts';
+import { mailboxRoutes } from './routes.ts';
+import type { MailboxSettings } from './settings.ts';
+import { StoreKeeper } from './store-keeper.ts';
+import { TicketChecker } from './ticket-checker.ts';
+import { Waits } from './waits.ts';
+
+/**
+ * `items` bounds the memory. A box lists at most one range for each item, so with `boxItems` and `boxStreams` a `look` fits
+ * into MAILBOX_ANSWER_BYTES_MAX.
+ */
+export const COUNTS_MAX = { items: 1_000_000, boxItems: 200_000, boxStreams: MAILBOX_STREAMS_MAX };
+/** The part of a quota that a file can fill, since its blocks grow by proofs and padding. */
+const FILE_SHARE_MAX = 0.85;
+/** A full `put` takes this long at 60 kbit/s. */
+const REQUEST_TIMEOUT_MS = 300_000;
+/** Longer than a `wait`. */
+const SILENCE_TIMEOUT_MS = 60_000;
+
+export interface MailboxOptions extends MailboxSettings {
+  readonly logSink?: LogSink;
+  readonly allowances?: Partial<Allowances>;
+  readonly nowMs?: () => number;
+}
+
+export interface RunningMailbox {
+  readonly port: number;
+  stop(): Promise<void>;
+}
+
+/** Rejects with a DatabaseFailure, or the error of a port or directory. */
+export async function startMailbox(options: MailboxOptions): Promise<RunningMailbox> {
+  const { dataDir, nodes, diskBytes, boxBytes, accountBytes, nowMs = Date.now } = options;
+  const app = createApp({ ...options, origins: [], phoneOrigin: undefined }, options.logSink, {
+    requestTimeout: REQUEST_TIMEOUT_MS,
+    connectionTimeout: SILENCE_TIMEOUT_MS,
+  });
+  const { log } = app;
+  log.info({ version: VERSION }, 'the mailbox starts');
+  const metrics = new MailboxMetrics();
+  const waits = new Waits();
+  const keeper = await StoreKeeper.open({
+    ...{ dataDir, log, nowMs, freeBytesMin: options.freeBytesMin },
+    quotas: { ...COUNTS_MAX, diskBytes, boxBytes, accountBytes },
+    changed: (pool) => waits.wake(pool),
+    reopened: () => waits.wake(),
+    ended: (reason, items) => metrics.ended.inc({ reason }, items),
+  });
+  metrics.observe(keeper, waits, diskBytes);
+  countRequests(app, metrics);
+  const fileRoom = Math.floor(FILE_SHARE_MAX * Math.min(diskBytes, boxBytes, accountBytes));
+  await app.register(mailboxRoutes, {
+    ...{ keeper, waits, fileBytesMax: Math.min(options.fileBytesMax, fileRoom) },
+    tickets: new TicketChecker({ nodes, log, nowMs }),
+    limits: new RateLimits(options.allowances),
+  });
+  const refused = () => metrics.requests.inc({ request: 'other', status: 'refused' });
+  limitConnections(app.server, { log, refused });
+  let closeMetrics: (() => Promise<void>) | undefined;
+  const stop = async () => {
+    waits.close();
+    // The waits are answered before their connections are closed.
+    await new Promise(setImmediate);
+    await Promise.all([app.close(), closeMetrics?.()]);
+    await keeper.close();
+  };
+  try {
+    if (options.metrics.port !== 0)
+      closeMetrics = (await listenMetrics(options.metrics, metrics)).close;
+    const { address: host, port } = options.http;
+    await app.listen({ host, port, backlog: LISTEN_BACKLOG });
+  } catch (error) {
+    await stop();
+    throw error;
+  }
+  return { port: (app.server.address() as AddressInfo).port, stop };
+}
+
+function countRequests(app: FastifyInstance, metrics: MailboxMetrics): void {
+  app.addHook('onResponse', async ({ routeOptions }, { statusCode: status, elapsedTime }) => {
+    const request = routeOptions.url?.split('/').at(-1) ?? 'other';
+    metrics.requests.inc({ request, status });
+    if (request === 'put' && status === 200) metrics.putSeconds.observe(elapsedTime / 1000);
+  });
+}

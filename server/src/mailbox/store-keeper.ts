@@ -1,0 +1,111 @@
+// Keeps the store of a mailbox usable: it opens it anew after a failed write, sweeps it, and watches the free space of its disk.
+
+import { freeBytesAt } from '@rockpool/cluster';
+import { shortageOf } from '@rockpool/storage';
+import { Refusal } from './refusal.ts';
+import { Store, type StoreOptions } from './store.ts';
+
+const SWEEP_EVERY_MS = 1000;
+
+export interface KeeperOptions extends StoreOptions {
+  /** Files are refused below this much free space, and other items below half of it. */
+  readonly freeBytesMin: number;
+  /** The store was opened anew, so that no cursor fits any more. */
+  reopened(): void;
+}
+
+export class StoreKeeper {
+  /** As of the last sweep, less what has been accepted since. */
+  freeBytes = 0;
+  readonly #options: KeeperOptions;
+  #store: Store;
+  #timer: NodeJS.Timeout | undefined;
+  #sweeping: Promise<void> | undefined;
+  #isWarned = false;
+
+  private constructor(options: KeeperOptions, store: Store) {
+    this.#options = options;
+    this.#store = store;
+  }
+
+  static async open(options: KeeperOptions): Promise<StoreKeeper> {
+    const keeper = new StoreKeeper(options, await Store.open(options));
+    await keeper.#sweep();
+    keeper.#timer = setInterval(() => void keeper.#tick(), SWEEP_EVERY_MS);
+    return keeper;
+  }
+
+  get total() {
+    return { ...this.#store.catalog.all.total, boxes: this.#store.catalog.boxes.size };
+  }
+
+  /** Of the quota, or of what the disk has room for if that is less. */
+  get usedPercent(): number {
+    const { quotas, freeBytesMin } = this.#options;
+    const { bytes, items } = this.total;
+    const room = this.freeBytes - freeBytesMin;
+    if (room <= 0 || this.#store.hasFailed) return 100;
+    const share = Math.max(bytes / Math.min(quotas.diskBytes, bytes + room), items / quotas.items);
+    return Math.min(100, Math.floor(100 * share));
+  }
+
+  /** Runs a request. One that `writes` is told of a disk that is full. */
+  async use<T>(writes: boolean, request: (store: Store) => Promise<T> | T): Promise<T> {
+    if (this.#store.hasFailed) throw new Refusal(writes ? 'full' : 'noDisk');
+    const store = this.#store;
+    try {
+      return await request(store);
+    } catch (err) {
+      if (err instanceof Refusal || !(store.hasFailed || shortageOf(err))) throw err;
+      this.#warn(err);
+      throw new Refusal(writes ? 'full' : 'noDisk');
+    }
+  }
+
+  /** Nodes may share the disk, and must not find it full. Nothing is evicted for that, since others may have filled it. */
+  takeSpace(bytes: number, isFile: boolean): void {
+    const { freeBytesMin } = this.#options;
+    if (this.freeBytes - bytes < (isFile ? freeBytesMin : freeBytesMin / 2))
+      throw new Refusal('full');
+    this.freeBytes -= bytes;
+  }
+
+  async close(): Promise<void> {
+    clearInterval(this.#timer);
+    await this.#sweeping;
+    await this.#store.close();
+  }
+
+  async #tick(): Promise<void> {
+    // A compaction can take minutes, in which the free space must still be known.
+    if (this.#sweeping !== undefined) return this.#measure().catch((err) => this.#warn(err));
+    this.#sweeping = this.#sweep();
+    await this.#sweeping;
+    this.#sweeping = undefined;
+  }
+
+  async #sweep(): Promise<void> {
+    try {
+      await this.#measure();
+      if (this.#store.hasFailed) {
+        await this.#store.close();
+        this.#store = await Store.open(this.#options);
+        this.#isWarned = false;
+        this.#options.reopened();
+      }
+      await this.#store.sweep();
+    } catch (err) {
+      this.#warn(err);
+    }
+  }
+
+  async #measure(): Promise<void> {
+    this.freeBytes = await freeBytesAt(this.#options.dataDir);
+  }
+
+  /** Only once until the store is opened anew, because a full disk fails each request. */
+  #warn(err: unknown): void {
+    if (!this.#isWarned) this.#options.log.warn({ err }, 'the mailbox cannot use its disk');
+    this.#isWarned = true;
+  }
+}

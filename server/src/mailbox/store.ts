@@ -1,0 +1,335 @@
+// The open data directory of a mailbox. A change goes into the catalog at once and to the disk with the next batch, and no answer shows
+// it before it is durable. After a failed write the catalog is ahead of the disk, so the store must be opened anew.
+
+import { randomBytes } from 'node:crypto';
+import { join } from 'node:path';
+import {
+  MAILBOX_ITEM_LIFE_MAX_MS,
+  MAILBOX_KEY_LIFE_MAX_MS,
+  MAILBOX_READ_BYTES_MAX,
+  MAILBOX_STREAMS_MAX,
+} from '@rockpool/protocol/limits';
+import type {
+  MailboxAnswer,
+  MailboxItem,
+  MailboxPart,
+  MailboxRequest,
+  MailboxTicket,
+} from '@rockpool/protocol/mailbox';
+import type { Operation } from '@rockpool/storage';
+import { BlockFiles } from './block-files.ts';
+import { Catalog, type Cursor, type Part, type PutPlan, rangesOf } from './catalog/catalog.ts';
+import type { Item, ItemRow } from './catalog/entries.ts';
+import type { Quotas } from './catalog/make-room.ts';
+import { Database, DatabaseFailure } from './database.ts';
+import { loadCatalog } from './load-catalog.ts';
+import { Refusal } from './refusal.ts';
+import { asBuffer, encodeItem, encodeSwitch, rowKey, rowRange } from './rows.ts';
+
+/** Switches never expire, so their number needs a limit of its own. */
+const BOXES_MAX = 100_000;
+/** How often a `read` chooses anew because items were replaced or found damaged meanwhile. */
+const READ_TRIES_MAX = 8;
+/** LevelDB frees the space of deleted rows only in a compaction. One is asked for when this much, and a quarter of the tables, is deleted. */
+const GARBAGE_BYTES_MIN = 64_000_000;
+
+export type Asker = Pick<MailboxTicket, 'pool' | 'user' | 'owner'>;
+export type Ending = 'replaced' | 'evicted' | 'dropped' | 'expired' | 'lost';
+
+export interface StoreOptions {
+  readonly dataDir: string;
+  readonly quotas: Quotas;
+  readonly log: Record<'info' | 'warn', (details: object, message: string) => void>;
+  nowMs(): number;
+  /** A change of this pool's box has become durable. The pool is in hex. */
+  changed(pool: string): void;
+  ended(why: Ending, items: number): void;
+}
+
+export class Store {
+  readonly catalog: Catalog;
+  hasFailed = false;
+  readonly #options: StoreOptions;
+  readonly #database: Database;
+  readonly #blocks: BlockFiles;
+  /** By pool: its newest write, until that is durable. */
+  readonly #writes = new Map<string, Promise<void>>();
+  #lastOrder = 0;
+  #garbageBytes = 0;
+
+  private constructor(options: StoreOptions, database: Database) {
+    this.#options = options;
+    this.#database = database;
+    this.#blocks = new BlockFiles(join(options.dataDir, 'blocks'));
+    this.catalog = new Catalog(options.quotas, newId);
+  }
+
+  /** A damaged database is replaced by an empty one: devices upload again what is missing. */
+  static async open(options: StoreOptions): Promise<Store> {
+    const dir = join(options.dataDir, 'mailbox.leveldb');
+    try {
+      return await Store.#load(options, dir);
+    } catch (err) {
+      if (!(err instanceof DatabaseFailure && err.code === 'STORE_DAMAGED')) throw err;
+      options.log.warn({ err }, 'the database is damaged, so the mailbox starts empty');
+      await Database.destroy(dir);
+      return Store.#load(options, dir);
+    }
+  }
+
+  static async #load(options: StoreOptions, dir: string): Promise<Store> {
+    const store = new Store(options, await Database.open(dir));
+    try {
+      const { catalog } = store;
+      const { lastOrder, ...removed } = await loadCatalog(catalog, store.#database, store.#blocks);
+      store.#lastOrder = lastOrder;
+      options.ended('lost', removed.lost);
+      options.log.info({ ...catalog.all.total, ...removed }, 'the items are loaded');
+      return store;
+    } catch (error) {
+      await store.close();
+      throw error;
+    }
+  }
+
+  async look(asker: Asker, cursor?: Uint8Array): Promise<MailboxAnswer<'look'>> {
+    const pool = this.#current(asker);
+    const listing = this.catalog.look(pool, hex(asker.user), decodeCursor(cursor));
+    const streams = listing.streams.map((stream) => ({
+      account: Buffer.from(stream.account, 'hex'),
+      kind: stream.kind,
+      name: Buffer.from(stream.name, 'hex'),
+      ranges: rangesOf(stream),
+      version: stream.version,
+    }));
+    await this.#writes.get(pool);
+    const switched = listing.switch && { switch: listing.switch };
+    const whole = listing.isWhole ? 1 : 0;
+    return { v: 1, cursor: encodeCursor(listing.cursor), whole, streams, ...switched };
+  }
+
+  hasChanged(asker: Asker, cursor?: Uint8Array): boolean {
+    const pool = this.#current(asker);
+    if (cursor === undefined) return this.catalog.boxes.has(pool);
+    return !encodeCursor(this.catalog.cursor(pool)).equals(cursor);
+  }
+
+  /** `reserve` is told the size of the answer before it is read, and may throw. */
+  async read(
+    asker: Asker,
+    parts: readonly MailboxPart[],
+    reserve: (bytes: number) => void = () => {},
+  ): Promise<MailboxAnswer<'read'>> {
+    for (let tries = 1; ; tries += 1) {
+      const pool = this.#current(asker);
+      const { chosen, bytes, more } = this.#choose(pool, hex(asker.user), parts.map(partOf));
+      reserve(bytes);
+      await this.#writes.get(pool);
+      const data = await this.#dataOf(chosen.map(([, item]) => item));
+      const items = chosen.flatMap(([place, item]) => {
+        const found = data.get(item);
+        return found === undefined ? [] : [[place, item.from, item.to, found] as const];
+      });
+      if (items.length === chosen.length) return { v: 1, items, more };
+      const lost = [...data.keys()].filter((item) => !data.get(item) && this.catalog.has(item));
+      if (lost.length > 0) this.#options.log.warn({ items: lost.length }, 'items were damaged');
+      await this.#remove('lost', lost);
+      if (tries === READ_TRIES_MAX) return { v: 1, items, more: 1 };
+    }
+  }
+
+  async put(asker: Asker, items: readonly MailboxItem[]): Promise<void> {
+    const data = new Map(items.map((item) => [this.#rowOf(asker, item), item.data]));
+    const plan = () => {
+      const planned = this.catalog.planPut(this.#current(asker), hex(asker.user), [...data.keys()]);
+      if (typeof planned === 'string') throw new Refusal(planned);
+      return planned;
+    };
+    let planned = plan();
+    const files = planned.rows.filter(({ kind }) => kind === 'file');
+    if (files.length > 0) {
+      try {
+        await this.#blocks.write(files.map((row) => [row.id, data.get(row)!]));
+        // Other requests may have changed the box meanwhile.
+        planned = plan();
+      } catch (error) {
+        await this.#blocks.remove(files.map(({ id }) => id));
+        throw error;
+      }
+    }
+    await this.#apply(hex(asker.pool), planned, data);
+  }
+
+  async drop(asker: Asker, parts: readonly MailboxPart[]): Promise<void> {
+    const [pool, user, named] = [this.#current(asker), hex(asker.user), parts.map(partOf)];
+    if (!asker.owner && named.some(({ account }) => account !== user))
+      throw new Refusal('forbidden');
+    await this.#remove('dropped', [...this.catalog.findAll(pool, user, named)]);
+    // Another request may have dropped the same items a moment ago.
+    await this.#writes.get(pool);
+  }
+
+  async switch(asker: Asker, { on, setting }: MailboxRequest<'switch'>): Promise<void> {
+    const pool = hex(asker.pool);
+    const { boxes } = this.catalog;
+    if (!asker.owner) throw new Refusal('forbidden');
+    if (!boxes.has(pool) && boxes.size >= BOXES_MAX) throw new Refusal('full');
+    const value = { on, setting: new Uint8Array(setting) };
+    this.catalog.setSwitch(pool, value);
+    const gone = on ? [] : this.catalog.itemsOf(pool);
+    this.catalog.remove(gone);
+    this.#options.ended('dropped', gone.length);
+    await this.#commit(gone, [{ key: rowKey('s', pool), payload: encodeSwitch(value) }], pool);
+    if (gone.length > 0) this.#inBackground(this.#compact(pool));
+  }
+
+  /** Deletes what has expired in boxes that nobody asks for, and frees the space of deleted rows. */
+  async sweep(): Promise<void> {
+    for (const pool of [...this.catalog.boxes.keys()]) this.#expire(pool);
+    if (this.#garbageBytes < GARBAGE_BYTES_MIN) return;
+    if (this.#garbageBytes < (await this.#database.level.tableBytes(rowRange('d'))) / 4) return;
+    this.#garbageBytes = 0;
+    await this.#compact();
+  }
+
+  close(): Promise<void> {
+    return this.#database.close();
+  }
+
+  /** The asker's pool in hex. No item that has ended is left in its box. */
+  #current(asker: Asker): string {
+    const pool = hex(asker.pool);
+    this.#expire(pool);
+    return pool;
+  }
+
+  #expire(pool: string): void {
+    const ended = this.catalog.expire(pool, this.#options.nowMs());
+    if (ended.length === 0) return;
+    this.#options.ended('expired', ended.length);
+    this.#inBackground(this.#commit(ended));
+  }
+
+  #choose(pool: string, viewer: string, parts: readonly Part[]) {
+    const chosen: (readonly [place: number, Item])[] = [];
+    let bytes = 0;
+    for (const [place, part] of parts.entries()) {
+      for (const item of this.catalog.find(pool, viewer, part)) {
+        if (bytes + item.bytes > MAILBOX_READ_BYTES_MAX || chosen.length === MAILBOX_STREAMS_MAX)
+          return { chosen, bytes, more: 1 } as const;
+        chosen.push([place, item]);
+        bytes += item.bytes;
+      }
+    }
+    return { chosen, bytes, more: 0 } as const;
+  }
+
+  async #dataOf(items: readonly Item[]): Promise<Map<Item, Uint8Array | undefined>> {
+    const inRows = items.filter(({ stream }) => stream.kind !== 'file');
+    const inFiles = new Set(items.filter(({ stream }) => stream.kind === 'file'));
+    const keys = inRows.map(({ stream, id }) => rowKey('d', stream.box.pool, id));
+    const [rows, files] = await Promise.all([
+      this.#database.get(keys),
+      Promise.all([...inFiles].map(({ id, bytes }) => this.#blocks.read(id, bytes))),
+    ]);
+    const found = [...rows, ...files];
+    return new Map([...inRows, ...inFiles].map((item, place) => [item, found[place]]));
+  }
+
+  #rowOf({ pool, user }: Asker, item: MailboxItem): ItemRow {
+    const { kind, from, to } = item;
+    const lifeMaxMs = kind === 'key' ? MAILBOX_KEY_LIFE_MAX_MS : MAILBOX_ITEM_LIFE_MAX_MS;
+    return {
+      ...{ pool: hex(pool), account: hex(user), kind, name: hex(item.name), from, to },
+      reader: item.reader && hex(item.reader),
+      id: newId(),
+      bytes: item.data.length,
+      expiryMs: this.#options.nowMs() + Math.min(item.lifeMs, lifeMaxMs),
+      order: 0,
+    };
+  }
+
+  #apply(pool: string, plan: PutPlan, data: ReadonlyMap<ItemRow, Uint8Array>): Promise<void> {
+    const operations: Operation[] = [];
+    for (const given of plan.rows) {
+      this.#lastOrder += 1;
+      const row = { ...given, order: this.#lastOrder };
+      this.catalog.add(row);
+      operations.push({ key: rowKey('i', pool, row.id), payload: encodeItem(row) });
+      if (row.kind !== 'file')
+        operations.push({ key: rowKey('d', pool, row.id), payload: data.get(given)! });
+    }
+    // The new items come first, so that a stream whose only item is replaced does not count as gone.
+    const gone = [...plan.replaced, ...plan.evicted];
+    this.catalog.remove(gone);
+    this.#options.ended('replaced', plan.replaced.size);
+    this.#options.ended('evicted', plan.evicted.length);
+    return this.#commit(gone, operations, pool);
+  }
+
+  async #remove(why: Ending, items: readonly Item[]): Promise<void> {
+    if (items.length === 0) return;
+    this.catalog.remove(items);
+    this.#options.ended(why, items.length);
+    await this.#commit(items);
+  }
+
+  /** Writes what the catalog has just been told: `gone` was removed, and the `operations` are of the box of `pool`. */
+  async #commit(gone: readonly Item[], operations: Operation[] = [], pool?: string): Promise<void> {
+    const pools = new Set(pool === undefined ? [] : [pool]);
+    const files: number[] = [];
+    for (const { stream, id, bytes } of gone) {
+      const { kind, box } = stream;
+      pools.add(box.pool);
+      operations.push({ key: rowKey('i', box.pool, id), payload: null });
+      if (kind === 'file') files.push(id);
+      else operations.push({ key: rowKey('d', box.pool, id), payload: null });
+      if (kind !== 'file') this.#garbageBytes += bytes;
+    }
+    const written = this.#database.write(operations);
+    for (const changed of pools) this.#writes.set(changed, written);
+    await written.catch((error: unknown) => {
+      this.hasFailed = true;
+      throw error;
+    });
+    for (const changed of pools) {
+      if (this.#writes.get(changed) === written) this.#writes.delete(changed);
+      this.#options.changed(changed);
+    }
+    // Files that a crash leaves here are removed at the next start.
+    await this.#blocks.remove(files);
+  }
+
+  async #compact(pool?: string): Promise<void> {
+    for (const { from, to } of [rowRange('d', pool), rowRange('i', pool)]) {
+      await this.#database.level.compact(from, to);
+    }
+  }
+
+  #inBackground(work: Promise<void>): void {
+    work.catch((err: unknown) => this.#options.log.warn({ err }, 'items could not be deleted'));
+  }
+}
+
+export function hex(bytes: Uint8Array): string {
+  return asBuffer(bytes).toString('hex');
+}
+
+function partOf({ account, kind, name, from, to }: MailboxPart): Part {
+  return { account: hex(account), kind, name: hex(name), from, to };
+}
+
+/** 52 random bits. */
+function newId(): number {
+  return Number(randomBytes(8).readBigUInt64BE() >> 12n);
+}
+
+function encodeCursor(cursor: Cursor): Buffer {
+  return Buffer.from(Float64Array.from(cursor).buffer);
+}
+
+function decodeCursor(bytes: Uint8Array | undefined): Cursor | undefined {
+  if (bytes?.length !== 16) return undefined;
+  const [incarnation = -1, changes = -1] = new Float64Array(new Uint8Array(bytes).buffer);
+  return Number.isInteger(changes) ? [incarnation, changes] : undefined;
+}

@@ -1,0 +1,86 @@
+// [BOX-1] Checks tickets with the key that the nodes give out. A restored cluster has a new key, so a signature that does not fit makes
+// the mailbox ask again.
+
+import { createSignatureVerifier } from '@rockpool/auth';
+import { type Bytes, decodeKnownFields, equalBytes } from '@rockpool/protocol';
+import {
+  decodeMailboxTicket,
+  MAILBOX_KEY_PATH,
+  type MailboxTicket,
+  mailboxKeyShape,
+} from '@rockpool/protocol/mailbox';
+import { readShortBody } from '../http/short-body.ts';
+import { Refusal } from './refusal.ts';
+
+/** A node is asked at most this often, however many tickets do not fit. */
+const ASK_EVERY_MS = 1000;
+const ASK_TIMEOUT_MS = 3000;
+const ANSWER_BYTES_MAX = 1024;
+/** The tickets of a thousand devices with many pools each are verified only once. */
+const VERIFIED_MAX = 65_536;
+
+export interface CheckerOptions {
+  /** The origins of nodes. */
+  readonly nodes: readonly string[];
+  readonly log: Record<'info' | 'warn', (details: object, message: string) => void>;
+  nowMs(): number;
+}
+
+export class TicketChecker {
+  readonly #options: CheckerOptions;
+  readonly #verify = createSignatureVerifier({ cacheEntriesMax: VERIFIED_MAX });
+  readonly #answers = new Map<string, Promise<Bytes>>();
+  /** The nodes whose last failure is logged. */
+  readonly #failing = new Set<string>();
+  #key: Bytes | undefined;
+
+  constructor(options: CheckerOptions) {
+    this.#options = options;
+  }
+
+  /** Undefined if the ticket is not valid. Throws a Refusal if no node has ever told its key. */
+  async check(signed: Bytes): Promise<MailboxTicket | undefined> {
+    const decoded = decodeMailboxTicket(signed);
+    if (decoded === undefined || decoded.ticket.expiry <= this.#options.nowMs()) return undefined;
+    const { ticket, message, signature } = decoded;
+    const fits = (point: Bytes) => this.#verify([{ kind: 'p256', point, message, signature }]);
+    const known = this.#key;
+    if (known !== undefined && fits(known)) return ticket;
+    const tries = this.#options.nodes.map(async (node) => {
+      const key = await this.#keyOf(node);
+      this.#key ??= key;
+      if ((known !== undefined && equalBytes(key, known)) || !fits(key))
+        throw new Refusal('ticket');
+      this.#key = key;
+      return ticket;
+    });
+    // The first node whose key fits is enough. Those that do not answer are logged by #keyOf.
+    const checked = await Promise.any(tries).catch(() => undefined);
+    if (this.#key === undefined) throw new Refusal('noKey');
+    return checked;
+  }
+
+  #keyOf(node: string): Promise<Bytes> {
+    const known = this.#answers.get(node);
+    if (known !== undefined) return known;
+    const answer = askForKey(node);
+    this.#answers.set(node, answer);
+    const failed = (err: unknown) => {
+      if (!this.#failing.has(node)) this.#options.log.warn({ node, err }, 'a node gave no key');
+      this.#failing.add(node);
+    };
+    void answer
+      .then(() => this.#failing.delete(node), failed)
+      .then(() => setTimeout(() => this.#answers.delete(node), ASK_EVERY_MS).unref());
+    return answer;
+  }
+}
+
+async function askForKey(node: string): Promise<Bytes> {
+  const signal = AbortSignal.timeout(ASK_TIMEOUT_MS);
+  const answer = await fetch(node + MAILBOX_KEY_PATH, { signal, redirect: 'manual' });
+  const body = await readShortBody(answer, ANSWER_BYTES_MAX);
+  const read = body && decodeKnownFields(body, mailboxKeyShape, ANSWER_BYTES_MAX);
+  if (!read?.ok) throw new Error(`its answer to ${MAILBOX_KEY_PATH} has status ${answer.status}`);
+  return read.value.key;
+}

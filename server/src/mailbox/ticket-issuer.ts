@@ -1,0 +1,79 @@
+// [BOX-1] A node's part in the mailbox: it signs tickets, and gives out their public key. It never talks to the mailbox.
+
+import { createPrivateKey, type KeyObject, sign } from 'node:crypto';
+import { type Bytes, equalRefs, type Ref, refuse, toHex } from '@rockpool/protocol';
+import { MAILBOX_TICKET_LIFE_MS } from '@rockpool/protocol/limits';
+import { encodeMailboxTicket, MAILBOX_KEY_PATH, MAILBOX_PATH } from '@rockpool/protocol/mailbox';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import type { CommandContext } from '../commands/command-context.ts';
+import { sendError } from '../http/error-answer.ts';
+import { sendCbor } from '../push/cbor-routes.ts';
+import type { PushSecret } from '../push/push-secret.ts';
+import { deriveKeyPair } from '../push/seals.ts';
+import type { Outcome, Session } from '../ws/session.ts';
+
+interface TicketKey {
+  readonly secret: Bytes;
+  readonly point: Bytes;
+  readonly key: KeyObject;
+}
+
+export class TicketIssuer {
+  readonly #commands: CommandContext;
+  readonly #secret: PushSecret;
+  #last: TicketKey | undefined;
+
+  constructor(commands: CommandContext, secret: PushSecret) {
+    this.#commands = commands;
+    this.#secret = secret;
+  }
+
+  async answer({ state, user, device }: Session, pools: readonly Ref[]): Promise<Outcome> {
+    if (state.device?.entry.capability !== 'full')
+      return refuse('CHAIN_AUTHORITY', 'a temporary device gets no tickets');
+    const key = (await this.#key())?.key;
+    if (key === undefined) return refuse('CLUSTER_UNAVAILABLE', 'this node has no ticket key yet');
+    const signed = (message: Bytes) => sign('sha256', message, { key, dsaEncoding: 'ieee-p1363' });
+    const roles = await Promise.all(pools.map((pool) => this.#roleIn(pool, user)));
+    const expiry = Math.floor(this.#commands.nowMs()) + MAILBOX_TICKET_LIFE_MS;
+    const tickets = pools.map(([, pool], place) => {
+      if (roles[place] === undefined) return new Uint8Array();
+      const owner = roles[place] === 'owner' ? 1 : 0;
+      return encodeMailboxTicket({ v: 1, pool, user: user[1], device, owner, expiry }, signed);
+    });
+    return { type: 'tickets', tickets };
+  }
+
+  addRoutes(app: FastifyInstance): void {
+    app.get(MAILBOX_KEY_PATH, async (_request, reply) => {
+      const key = (await this.#key())?.point;
+      return key === undefined ? sendError(reply, 'CLUSTER_UNAVAILABLE') : sendCbor(reply, { key });
+    });
+    // The proxy sends these paths to the mailbox if there is one. Without this route, a node would answer with the web page.
+    const none = async (_request: FastifyRequest, reply: FastifyReply) =>
+      reply.code(404).header('cache-control', 'no-store').send('This cluster has no mailbox.\n');
+    // As a hook it answers before a body is read, which would be refused with another status.
+    for (const path of [MAILBOX_PATH, `${MAILBOX_PATH}/*`])
+      app.all(path, { onRequest: none }, none);
+  }
+
+  async #roleIn(pool: Ref, user: Ref): Promise<'owner' | 'member' | undefined> {
+    if (equalRefs(pool, user)) return 'owner';
+    const { view } = this.#commands;
+    const isMember = async () => (await view.poolMembers(pool))?.has(toHex(user[1])) === true;
+    // The user may have joined through another node a moment ago.
+    if (!(await isMember())) await view.catchUp(pool);
+    if (!(await isMember())) return undefined;
+    return (await view.pool(pool))?.members.find((member) => equalRefs(member.user, user))?.role;
+  }
+
+  async #key(): Promise<TicketKey | undefined> {
+    const secret = await this.#secret.get();
+    if (secret === undefined) return undefined;
+    if (secret !== this.#last?.secret) {
+      const { point, jwk } = deriveKeyPair(secret, 'ticket');
+      this.#last = { secret, point, key: createPrivateKey({ key: jwk, format: 'jwk' }) };
+    }
+    return this.#last;
+  }
+}
