@@ -21,7 +21,7 @@ ARG TARGETARCH
 WORKDIR /image/app
 RUN cpu=$(echo "${TARGETARCH:-$(node --print process.arch)}" | sed s/amd/x/) \
  && npm install --ignore-scripts --os=linux --libc=glibc --cpu="$cpu" /source/rockpool-*.tgz
-# A fresh volume takes over the owner of the directory it is mounted on: /data in a node, /nodes/* and /relay in `init`, /backups in node 1,
+# A fresh volume takes over the owner of the directory it is mounted on: /data in a node and the mailbox, /nodes/* and /relay in `init`, /backups in node 1,
 # /data and /key in `always-on`.
 RUN mkdir -p ../usr/local/bin \
  && ln -s /app/node_modules/.bin/rockpool ../usr/local/bin/ \

@@ -1,5 +1,5 @@
-# Rockpool on one machine: three nodes, a front door with TLS, STUN, and a relay and an always-on member where they are
-# wanted. deploy/README.md walks through it.
+# Rockpool on one machine: three nodes, a front door with TLS, STUN, and a mailbox, a relay and an always-on member
+# where they are wanted. deploy/README.md walks through it.
 #
 #   cd deploy && echo 'ROCKPOOL_HOST=pool.example.org' >.env && docker compose up --detach
 #
@@ -73,6 +73,21 @@ x-always-on: &always-on
   ROCKPOOL_ALWAYS_ON_FOR_EVERYBODY: ${ROCKPOOL_ALWAYS_ON_FOR_EVERYBODY:-yes}
   ROCKPOOL_AGENT_DISK_LIMIT: ${ROCKPOOL_AGENT_DISK_LIMIT:-10GB}
 
+# The same for the mailbox (docs/mailbox-server.md). Nodes must not get these: one of an earlier release would refuse them.
+x-mailbox-place: &mailbox-place
+  ROCKPOOL_MAILBOX: ${ROCKPOOL_MAILBOX:-}
+  ROCKPOOL_MAILBOX_MACHINE: ${ROCKPOOL_MAILBOX_MACHINE:-}
+  # The file `guard` gives the accepted ones only to services with this name.
+  WITH_MAILBOX_SETTINGS: "yes"
+
+x-mailbox: &mailbox
+  <<: *mailbox-place
+  ROCKPOOL_MAILBOX_QUOTA: ${ROCKPOOL_MAILBOX_QUOTA:-}
+  ROCKPOOL_MAILBOX_POOL_QUOTA: ${ROCKPOOL_MAILBOX_POOL_QUOTA:-}
+  ROCKPOOL_MAILBOX_ACCOUNT_QUOTA: ${ROCKPOOL_MAILBOX_ACCOUNT_QUOTA:-}
+  ROCKPOOL_MAILBOX_FILE_MAX: ${ROCKPOOL_MAILBOX_FILE_MAX:-}
+  ROCKPOOL_MAILBOX_FREE_MIN: ${ROCKPOOL_MAILBOX_FREE_MIN:-}
+
 # The same for the front door. docs/proxies.md says when they are of use.
 x-front-door: &front-door
   FRONT_DOOR_SCHEME: ${FRONT_DOOR_SCHEME:-https}
@@ -113,7 +128,7 @@ services:
     entrypoint: [bash, /deploy/guard, settings]
     command: [config, --dotenv, /deploy/.env]
     environment:
-      <<: [*settings, *relay-secret, *backup, *always-on, *front-door]
+      <<: [*settings, *relay-secret, *backup, *always-on, *mailbox, *front-door]
     restart: "no"
     network_mode: none
     # For an .env that only its owner may read.
@@ -125,7 +140,7 @@ services:
   init:
     <<: *rockpool
     environment:
-      <<: [*settings, *relay-secret, *front-door]
+      <<: [*settings, *relay-secret, *mailbox, *front-door]
       ROCKPOOL_BACKUP_DIR: /backups
       MACHINE_TOKEN: ${MACHINE_TOKEN:-}
     depends_on:
@@ -205,10 +220,12 @@ services:
         done
         export FRONT_DOOR_PROXIES="$$(echo "$$ROCKPOOL_TRUSTED_PROXIES" | sed 's|linklocal|169.254.0.0/16,fe80::/10|' |
           tr ', ' '\n\n' | grep -ixE '[0-9a-f.:/]+' | tr '\n' ' ')"
+        ! echo "$$ROCKPOOL_MAILBOX" | grep -qixE 'yes|true|on|1' || export FRONT_DOOR_MAILBOX=here
+        [ -z "$$ROCKPOOL_MAILBOX_MACHINE" ] || export FRONT_DOOR_MAILBOX=elsewhere
         cp /etc/caddy/Caddyfile /etc/caddy/*.caddy /config/ 2>/dev/null
         exec caddy run --config /etc/caddy/Caddyfile --adapter caddyfile
     environment:
-      <<: *front-door
+      <<: [*front-door, *mailbox-place]
       ROCKPOOL_HOST: ${ROCKPOOL_HOST}
       ROCKPOOL_FORMER_HOSTS: ${ROCKPOOL_FORMER_HOSTS:-}
       ROCKPOOL_TRUSTED_PROXIES: ${ROCKPOOL_TRUSTED_PROXIES:-}
@@ -288,6 +305,36 @@ services:
       timeout: 30s
       retries: 3
 
+  # Keeps sealed messages and files for devices that are away, if ROCKPOOL_MAILBOX=yes; else it waits.
+  mailbox:
+    <<: *rockpool
+    entrypoint:
+      - bash
+      - -c
+      - |
+        [ ! -e /settings/fallback ] || . /settings/fallback
+        if [ -n "$$ROCKPOOL_MAILBOX_MACHINE" ]; then
+          echo "The mailbox is on the machine $$ROCKPOOL_MAILBOX_MACHINE."
+        elif [[ $${ROCKPOOL_MAILBOX,,} =~ ^(yes|true|on|1)$$ ]]; then
+          exec rockpool mailbox --data /data --address 0.0.0.0 --metrics-port "$${MAILBOX_METRICS_PORT:-0}" \
+            --trusted-proxies "$$ROCKPOOL_TRUSTED_PROXIES" "$$@"
+        else
+          echo 'No mailbox is wanted: ROCKPOOL_MAILBOX=yes in .env starts it.'
+        fi
+        trap exit TERM
+        sleep infinity & wait
+      - bash
+    command: [--nodes, "http://node-1:8080,http://node-2:8080,http://node-3:8080"]
+    environment:
+      <<: *mailbox
+      ROCKPOOL_TRUSTED_PROXIES: uniquelocal,${ROCKPOOL_TRUSTED_PROXIES:-}
+      ROCKPOOL_LOG_FORMAT: ${ROCKPOOL_LOG_FORMAT:-}
+      ROCKPOOL_LOG_LEVEL: ${ROCKPOOL_LOG_LEVEL:-}
+    depends_on:
+      init: { condition: service_completed_successfully }
+    networks: { front: {} }
+    volumes: [mailbox:/data, settings:/settings:ro]
+
   # Makes `docker compose up` fail for refused settings, once the services above run.
   settings-accepted:
     <<: *rockpool
@@ -304,6 +351,7 @@ services:
       front-door: *started
       stun: *started
       relay: *started
+      mailbox: *started
     restart: "no"
     network_mode: none
     volumes: [settings:/settings:ro]
@@ -346,7 +394,7 @@ networks:
   edge: {}
   # From the nodes to the push services of browsers, and to STUN and relay. It has no published port.
   push: {}
-  # From the front door to the nodes.
+  # From the front door to the nodes and the mailbox.
   front: { internal: true }
   # Among the nodes.
   peers: { internal: true }
@@ -359,6 +407,7 @@ volumes:
   node-1: { name: rockpool-node-1 }
   node-2: { name: rockpool-node-2 }
   node-3: { name: rockpool-node-3 }
+  mailbox: { name: rockpool-mailbox }
   always-on: { name: rockpool-always-on }
   always-on-key: { name: rockpool-always-on-key }
   caddy-data: { name: rockpool-caddy-data }

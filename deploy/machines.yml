@@ -48,6 +48,13 @@ services:
       FRONT_DOOR_NEIGHBOURS: neighbours:8090
     volumes: ["./machines.caddy:/etc/caddy/machines.caddy:ro"]
 
+  # It also asks the other machines for the key of the tickets, and believes them whose requests they pass on.
+  mailbox:
+    command:
+      - --nodes=http://node-1:8080,https://${ROCKPOOL_HOST}
+      - --machines=${ROCKPOOL_HOST}
+    networks: { edge: {} }
+
   # Leads visitors to another machine while no node of this one is ready.
   neighbours:
     image: rockpool

@@ -30,6 +30,10 @@ services:
   node-2: *node
   node-3: *node
 
+  mailbox:
+    environment: { MAILBOX_METRICS_PORT: "9464" }
+    networks: { metrics: {} }
+
   prometheus:
     <<: *service
     image: prom/prometheus:v3.5.0
@@ -61,7 +65,7 @@ services:
       - grafana:/var/lib/grafana
 
 networks:
-  # From Prometheus to the nodes.
+  # From Prometheus to the nodes and the mailbox.
   metrics: { internal: true }
   boards: {}
 

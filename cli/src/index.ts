@@ -20,6 +20,7 @@ export {
 export { type CommandInput, command } from './declare-command.ts';
 export { COMMAND_PATH, INSTALLATION, IS_CLONE, VERSION } from './installation.ts';
 export { installationCommands } from './installation-commands.ts';
+export { mailboxVerdict } from './mailbox-verdict.ts';
 export { qrCode } from './qr-code.ts';
 export {
   type OptionValues,

@@ -49,6 +49,7 @@ function machineIn(t: Test, facts: Partial<Machine> = {}) {
 }
 
 const NODE_UNIT = 'etc/systemd/system/rockpool-node.service';
+const MAILBOX_UNIT = 'etc/systemd/system/rockpool-mailbox.service';
 const AGENT_UNIT = 'config/systemd/user/rockpool-agent.service';
 
 t.test('root installs a node, and removes it again', async (t) => {
@@ -70,6 +71,20 @@ t.test('root installs a node, and removes it again', async (t) => {
   t.notOk(existsSync(unit));
   t.ok(existsSync(settings), 'settings stay');
   t.match(await run('remove node'), { code: 1, text: /^There is no / });
+});
+
+t.test('root installs a mailbox, whose variables no node gets', async (t) => {
+  const { run, directory } = machineIn(t);
+  const env = { ROCKPOOL_HOST: 'pool.example.org', ROCKPOOL_MAILBOX_QUOTA: '500' };
+  const read = (path: string) => readFileSync(join(directory, path), 'utf8');
+  t.match(await run('install mailbox', env, { isRoot: false }), { code: 1, text: /as root/ });
+  t.match(await run('install mailbox', env), { text: /systemctl enable --now rockpool-mailbox\n/ });
+  await run('install node', env);
+  t.match(read('etc/rockpool/mailbox.env'), /^#.*\nMAILBOX_OPTIONS=--nodes \S+\n\w+_QUOTA=500\n$/);
+  t.notMatch(read('etc/rockpool/node.env'), /MAILBOX/);
+  t.match(read(MAILBOX_UNIT), / mailbox --data \/var\/lib\/rockpool-mailbox \$MAILBOX_OPTIONS\n/);
+  t.match(read(MAILBOX_UNIT), '\nStateDirectory=rockpool-mailbox\n');
+  t.match(await run('remove mailbox'), { code: 0, text: /rockpool-mailbox are still there/ });
 });
 
 t.test('everybody installs an agent of their own, with the variables set now', async (t) => {
@@ -137,8 +152,8 @@ if (spawnSync('systemd-analyze', ['--version']).error === undefined) {
     for (const command of ['/usr/lib/rockpool.cjs', '/opt/My 100% "$HOME"/rockpool.cjs']) {
       // systemd checks that the program exists.
       const { run, directory } = machineIn(t, { node: '/bin/sh', command });
-      for (const unit of [NODE_UNIT, AGENT_UNIT]) {
-        t.match(await run(`install ${unit === NODE_UNIT ? 'node' : 'agent'}`), { code: 0 });
+      for (const unit of [NODE_UNIT, MAILBOX_UNIT, AGENT_UNIT]) {
+        t.match(await run(`install ${/(\w+)\.service/.exec(unit)?.[1]}`), { code: 0 });
         const args = ['verify', '--system', '--man=no', join(directory, unit)];
         const { status, stderr } = spawnSync('systemd-analyze', args, { encoding: 'utf8' });
         t.same({ status, stderr }, { status: 0, stderr: '' }, `${unit} ${command}`);

@@ -168,3 +168,19 @@ tests:
           - { value: 1, labels: '{alertname="RockpoolFrontDoorDown"}' }
           - { value: 1, labels: '{alertname="RockpoolRelayDown"}' }
           - { value: 1, labels: '{alertname="RockpoolStunDown"}' }
+
+  - name: a mailbox restarts and is full for a moment; later one fills up and one stops
+    interval: 1m
+    input_series:
+      - { series: 'rockpool_ready{instance="node-1"}', values: "1x120" }
+      - series: 'rockpool_mailbox_quota_bytes{instance="stops"}'
+        values: "9x20 stale _x2 9x60 stale"
+      - series: 'rockpool_mailbox_used_ratio{instance="fills"}'
+        values: "0.5x20 0.95x10 0.89x40 0.9x50"
+    promql_expr_test:
+      - { expr: 'count_over_time(ALERTS{alertstate="firing"}[80m])', eval_time: 80m, exp_samples: [] }
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 2h
+        exp_samples:
+          - { value: 1, labels: '{alertname="RockpoolMailboxDown"}' }
+          - { value: 1, labels: '{alertname="RockpoolMailboxFull"}' }

@@ -162,3 +162,20 @@ groups:
         annotations:
           summary: "{{ $labels.url }} does not answer, so devices without a direct path may not connect"
           next_step: Start the relay, or read its log.
+
+      # A mailbox that is not wanted has no metrics either, so this ends after six hours.
+      - alert: RockpoolMailboxDown
+        expr: last_over_time(rockpool_mailbox_quota_bytes[6h]) unless rockpool_mailbox_quota_bytes
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The mailbox does not answer, so messages arrive only while people are online together
+          next_step: Start the mailbox, or read its log. Ignore this if you have just turned it off.
+
+      - alert: RockpoolMailboxFull
+        expr: rockpool_mailbox_used_ratio >= 0.9
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: The mailbox is nearly full, so it deletes items early or refuses them
+          next_step: Raise ROCKPOOL_MAILBOX_QUOTA, or free space on its disk.

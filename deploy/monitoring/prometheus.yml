@@ -17,3 +17,7 @@ scrape_configs:
       - { names: [node-1, node-2, node-3], type: A, port: 9464, refresh_interval: 15s }
     relabel_configs:
       - { source_labels: [__meta_dns_name], target_label: instance, replacement: "$1:9464" }
+
+  # It answers only on the machine that has the mailbox.
+  - job_name: rockpool-mailbox
+    static_configs: [{ targets: ["mailbox:9464"] }]

@@ -9,6 +9,7 @@ import {
   checkChangedSetting,
   checkContainers,
   checkFrontDoor,
+  checkMailbox,
   checkMetricsAndStun,
   checkNothingWritten,
 } from '../kit/deployment-checks.ts';
@@ -106,12 +107,14 @@ async function makeMistakes(test: Test, ada: Person, ben: Person): Promise<void>
     await checkUpFallsBack(cluster, { ROCKPOOL_HOST: 'rockpol.localhost' }, /CLI_HOST_CHANGED/);
     await reconnect([ada, ben]);
     await sendText(ada, [ben]);
+    assert.equal((await cluster.ask({ path: '/mailbox' })).status, 200);
   });
 }
 
 async function changeSettings(test: Test, ada: Person): Promise<void> {
   const { cluster } = test;
   const page = 'docs/relay-and-stun.md';
+  await test.step('one setting starts the mailbox', () => checkMailbox(cluster));
   await test.step('a relay and other ports restart one node after another', async () => {
     const lines = blockOf(page, 'Beside a coturn') + inlineOf(page, '**In containers**');
     await checkChangedSetting(cluster, settingsOf(lines));

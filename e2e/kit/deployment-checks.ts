@@ -1,7 +1,10 @@
 // Checks what deploy/README.md promises about the containers.
 import assert from 'node:assert/strict';
-import type { Deployment } from './deployment.ts';
+import { toBase64url } from '@rockpool/protocol';
+import { encodeMailboxTicket } from '@rockpool/protocol/mailbox';
+import { type Deployment, waitUntil } from './deployment.ts';
 import type { Settings } from './operator.ts';
+import { inlineOf, settingsOf } from './page-commands.ts';
 import { stunReturnsOurPort } from './stun-request.ts';
 
 const STUN_PORT = 3478;
@@ -9,6 +12,7 @@ const METRICS_PORT = 9464;
 /** Long enough for a busy machine. */
 const ANSWER_TIMEOUT_MS = 60_000;
 const HSTS_SECONDS_MIN = 15_552_000;
+const ID = new Uint8Array(32);
 const SAFE_HEADERS = {
   'x-content-type-options': 'nosniff',
   'referrer-policy': 'no-referrer',
@@ -86,6 +90,26 @@ export async function checkContainers(cluster: Deployment): Promise<void> {
   }
 }
 
+/** Starts the mailbox, and checks what the front door answers before, with it, and while it is down. */
+export async function checkMailbox(cluster: Deployment): Promise<void> {
+  const answers = (status: number) =>
+    waitUntil(`/mailbox answers ${status}`, ANSWER_TIMEOUT_MS, async () => {
+      return (await cluster.ask({ path: '/mailbox' }).catch(() => undefined))?.status === status;
+    });
+  await answers(404);
+  await cluster.change(settingsOf(inlineOf('deploy/README.md', '**Mailbox:**')));
+  await answers(200);
+  // The mailbox says 503 instead if it gets the key from no node.
+  const ticket = { v: 1, pool: ID, user: ID, device: ID, owner: 1, expiry: 2 * Date.now() } as const;
+  const unsigned = toBase64url(encodeMailboxTicket(ticket, () => new Uint8Array(64)));
+  const headers = { authorization: `Ticket ${unsigned}` };
+  assert.equal((await cluster.ask({ path: '/mailbox/look', method: 'POST', headers })).status, 401);
+  await cluster.operator.compose('kill', 'mailbox');
+  await answers(502);
+  await cluster.operator.compose('restart', 'mailbox');
+  await answers(200);
+}
+
 /** Checks that a changed setting restarts each node only after the previous one is ready. */
 export function checkChangedSetting(cluster: Deployment, settings: Settings): Promise<void> {
   return checkRestartsInTurn(cluster, () => cluster.change(settings));
@@ -107,7 +131,7 @@ export async function checkRestartsInTurn(
 
 /** The services that run permanently. */
 function permanentServices({ nodes }: Deployment): readonly string[] {
-  return [...nodes.map((node) => `node-${node}`), 'stun', 'relay', 'front-door'];
+  return [...nodes.map((node) => `node-${node}`), 'stun', 'relay', 'mailbox', 'front-door'];
 }
 
 /** Checks that containers wrote only to volumes. `mounts`: paths that the engine creates as mount points. */

@@ -11,6 +11,7 @@ export async function checkApplyRefuses({ operator }: Deployment): Promise<void>
   await once(other, 'listening');
   const mistakes: readonly [Settings, RegExp][] = [
     [{ ROCKPOOL_RELAY: 'y' }, /must be yes or no/],
+    [{ ROCKPOOL_MAILBOX_QUOTA: '5GB' }, /whole number of megabytes/],
     [{ RELAY_SECRT: 'secret' }, /Did you mean RELAY_SECRET/],
     [{ ROCKPOOL_HOST: 'rockpol.localhost' }, /CLI_HOST_CHANGED/],
     [{ ROCKPOOL_BACKUP_DIR: './not-mounted' }, /No backup can be written/],
@@ -42,5 +43,7 @@ export async function checkUpFallsBack(
   assert.match(await operator.compose('logs', 'settings', 'init'), words);
   await cluster.isHealthy();
   for (const node of cluster.nodes) assert.ok(await cluster.isReady(node));
+  const variables = await cluster.exec('node-1', 'cat', '/proc/1/environ');
+  assert.doesNotMatch(variables, /ROCKPOOL_MAILBOX/, 'a node of an earlier release would not start');
   await undo();
 }

@@ -8,6 +8,7 @@ const BODY_BYTES_MAX = 1024 * 1024;
 
 export interface FrontDoorRequest {
   readonly path: string;
+  readonly method?: 'POST';
   readonly scheme?: 'http' | 'https';
   readonly headers?: Readonly<Record<string, string>>;
 }
@@ -24,10 +25,11 @@ export async function askFrontDoor(
   authority: string,
   asked: FrontDoorRequest,
 ): Promise<FrontDoorResponse> {
-  const { path, scheme = 'https', headers = {} } = asked;
+  const { path, method = 'GET', scheme = 'https', headers = {} } = asked;
   const options = {
     host: '127.0.0.1',
     path,
+    method,
     headers: { host, ...headers },
     agent: false,
     signal: AbortSignal.timeout(ANSWER_TIMEOUT_MS),

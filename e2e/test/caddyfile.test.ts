@@ -3,11 +3,13 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import { createServer, request } from 'node:http';
+import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import { freeTcpPort } from '@rockpool/server';
+import { generate } from 'selfsigned';
 import t, { type Test } from 'tap';
 import { isOnPath } from '../kit/is-on-path.ts';
 
@@ -43,23 +45,27 @@ async function openNode(name: string) {
   return node;
 }
 
-/** Starts Caddy with the front door of deploy/ before these nodes. Resolves to its port. */
+/** Starts Caddy with the front door of deploy/ before these nodes; a fourth one is the mailbox. Resolves to its port. */
 async function openFrontDoor(
   t: Test,
   nodes: readonly { readonly port: number }[],
   settings: Readonly<Record<string, string>> = {},
+  trusted = '',
 ): Promise<number> {
   const dir = t.testdir();
   const port = await freeTcpPort();
   const written = await readFile(CADDYFILE, 'utf8');
   const config = written
     .replace('{\n', '{\n\tadmin off\n\tdefault_bind 127.0.0.1\n')
-    .replace(/node-(\d):8080/g, (_, name) => `127.0.0.1:${nodes[Number(name) - 1]?.port}`);
+    .replace(/node-(\d):8080/g, (_, name) => `127.0.0.1:${nodes[Number(name) - 1]?.port}`)
+    .replace('mailbox:8060', `127.0.0.1:${nodes[3]?.port}`)
+    .replace('MACHINE}:443', `MACHINE}:${nodes[3]?.port}`);
   await writeFile(join(dir, 'Caddyfile'), config);
+  await writeFile(join(dir, 'trusted'), trusted);
   const own = { FRONT_DOOR_SCHEME: 'http', ROCKPOOL_HOST: `localhost:${port}`, HOME: dir };
   const caddy = spawn(PROGRAM, ['run', '--config', join(dir, 'Caddyfile')], {
     stdio: 'ignore',
-    env: { ...process.env, ...own, ...settings },
+    env: { ...process.env, ...own, ...settings, SSL_CERT_FILE: join(dir, 'trusted') },
   });
   t.teardown(async () => {
     caddy.kill();
@@ -136,4 +142,42 @@ t.test('a machine without a ready node leads to another one', async (t) => {
   t.equal(await socketOf(t, port, '/ws'), 'elsewhere');
   elsewhere.refuses = true;
   await untilPage(port, '1');
+});
+
+t.test('/mailbox goes to the mailbox, and to no node while that is down', async (t) => {
+  const nodes = await Promise.all(['1', '2', '3', 'mailbox'].map(openNode));
+  t.teardown(() => {
+    for (const node of nodes) node.close();
+  });
+  const port = await openFrontDoor(t, nodes, { FRONT_DOOR_MAILBOX: 'here' });
+  const read = async (path: string) => (await fetch(`http://localhost:${port}${path}`)).text();
+  await untilPage(port, '1');
+  const paths = ['/mailbox', '/mailbox/put', '/mailbox-key'];
+  t.same(await Promise.all(paths.map(read)), ['mailbox', 'mailbox', '1']);
+  nodes[3]!.close();
+  const asked = paths.map(async (path) => (await fetch(`http://localhost:${port}${path}`)).status);
+  t.same(await Promise.all(asked), [502, 502, 200]);
+});
+
+t.test('a mailbox on another machine is reached by HTTPS, and told the visitor', async (t) => {
+  const nodes = await Promise.all(['1', '2', '3'].map(openNode));
+  const { private: key, cert } = await generate([{ name: 'commonName', value: 'localhost' }], {
+    algorithm: 'sha256',
+    extensions: [{ name: 'subjectAltName', altNames: [{ type: 2, value: 'localhost' }] }],
+  });
+  const other = createTlsServer({ key, cert }, ({ headers }, answer) => {
+    answer.end(`${headers.host} ${headers['rockpool-visitor']}`);
+  });
+  await once(other.listen(0, '127.0.0.1'), 'listening');
+  t.teardown(() => {
+    for (const node of nodes) node.close();
+    other.close().closeAllConnections();
+  });
+  const settings = { FRONT_DOOR_MAILBOX: 'elsewhere', ROCKPOOL_MAILBOX_MACHINE: '127.0.0.1' };
+  const port = await openFrontDoor(t, [...nodes, other.address() as AddressInfo], settings, cert);
+  await untilPage(port, '1');
+  const ask = (headers: Record<string, string>) =>
+    fetch(`http://localhost:${port}/mailbox`, { headers });
+  t.equal(await (await ask({ 'rockpool-visitor': '192.0.2.9' })).text(), 'localhost 127.0.0.1');
+  t.equal((await ask({ 'rockpool-asked': 'yes' })).status, 502, 'it is passed on only once');
 });

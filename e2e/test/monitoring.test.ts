@@ -1,6 +1,7 @@
 // The alert rules and the Grafana board of deploy/monitoring, checked by promtool against the metrics of a real node.
 
-import { spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -12,6 +13,7 @@ import { freeTcpPorts, freeUdpPort, readConfig, startNode } from '@rockpool/serv
 import t, { type Test } from 'tap';
 
 const MONITORING = join(import.meta.dirname, '../../deploy/monitoring');
+const COMMAND = join(import.meta.dirname, '../../bin/rockpool.cjs');
 const BOARD = join(MONITORING, 'grafana/dashboards/rockpool.json');
 
 interface Board {
@@ -76,6 +78,24 @@ async function readMetrics(t: Test): Promise<string> {
   return (await fetch(`http://127.0.0.1:${metrics}/metrics`)).text();
 }
 
+async function readMailboxMetrics(t: Test): Promise<string> {
+  const [port, metrics] = await freeTcpPorts(2);
+  const places = ['--port', `${port}`, '--metrics-port', `${metrics}`, '--data', t.testdir()];
+  const args = [COMMAND, 'mailbox', '--nodes', `http://127.0.0.1:${port}`, ...places];
+  const mailbox = spawn(process.execPath, args, { stdio: 'ignore' });
+  const ended = once(mailbox, 'exit');
+  try {
+    while (mailbox.exitCode === null) {
+      const answer = await fetch(`http://127.0.0.1:${metrics}/metrics`).catch(() => pause(50));
+      if (answer !== undefined) return await answer.text();
+    }
+    throw new Error('the mailbox has ended');
+  } finally {
+    mailbox.kill();
+    await ended;
+  }
+}
+
 t.test('the alerts fire when a person is needed, and only then', async (t) => {
   t.equal(promtool(['test', 'rules', join(MONITORING, 'alerts.test.yml')]), '');
   t.equal(rules.match(/^ +summary: .+\n +next_step: ./gm)?.length, alerts.length);
@@ -89,9 +109,10 @@ t.test('each expression of the board can be parsed', async (t) => {
   t.equal(promtool(['check', 'rules', file]), '');
 });
 
-t.test('a node serves well-formed metrics, with all that alerts and board need', async (t) => {
-  const metrics = await readMetrics(t);
-  t.equal(promtool(['check', 'metrics'], metrics), '');
+t.test('node and mailbox serve well-formed metrics, with all that alerts and board need', async (t) => {
+  const texts = await Promise.all([readMetrics(t), readMailboxMetrics(t)]);
+  for (const text of texts) t.equal(promtool(['check', 'metrics'], text), '');
+  const metrics = texts.join('\n');
   const served = new Set(Array.from(metrics.matchAll(/^# TYPE (\S+)/gm), ([, name]) => name));
   for (const { title, expr } of [...shown, ...alerts]) {
     for (const [name] of expr.matchAll(/\b(?:rockpool|process|nodejs)_\w+/g)) {

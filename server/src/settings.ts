@@ -87,6 +87,8 @@ export function gatherSettings(env: Environment, file: unknown): Settings {
   }
   for (const [name, value] of Object.entries(env)) {
     if (!name.startsWith(VARIABLE_PREFIX) || CLIENT_SETTINGS.includes(name)) continue;
+    // The mailbox may run beside a node too.
+    if (name.startsWith('ROCKPOOL_MAILBOX')) continue;
     if (value === undefined || isServiceLink(name, value, env)) continue;
     const text = normalise(value);
     if (!isVariable(name)) problems.push(`${name} is not a setting of Rockpool`);

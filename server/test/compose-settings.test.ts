@@ -116,3 +116,15 @@ t.test('a wrong host name is not blamed on a setting that is made from it', asyn
   const problems: string[] = JSON.parse(printed).problems;
   t.same([...new Set(problems.map((it) => it.split(' ')[0]))], ['ROCKPOOL_HOST']);
 });
+
+t.test('the mailbox’s settings are checked, and a node ignores them', async (t) => {
+  const problemsOf = (env: Environment) => composeProblems('/none/.env', env);
+  const right = { ROCKPOOL_MAILBOX: 'yes', ROCKPOOL_MAILBOX_QUOTA: '500' };
+  t.same(problemsOf(right), []);
+  t.same(configOf(right), configOf({}));
+  t.match(problemsOf({ ROCKPOOL_MAILBOX: 'y' }), [/must be yes or no/]);
+  t.match(problemsOf({ ROCKPOOL_MAILBOX_QUOTA: '5GB' }), [/whole number of megabytes/]);
+  const elsewhere = { ROCKPOOL_MAILBOX_MACHINE: '192.0.2.2' };
+  t.match(problemsOf(elsewhere), [/only for a cluster of several/]);
+  t.same(problemsOf({ ...elsewhere, MACHINE_ADDRESS: '192.0.2.1' }), []);
+});

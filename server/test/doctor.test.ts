@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import type { RequestListener } from 'node:http';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
+import { encodeCbor } from '@rockpool/protocol';
 import { startStunServer } from '@rockpool/stun';
 import { generate } from 'selfsigned';
 import t, { type Test } from 'tap';
@@ -23,7 +24,7 @@ function surroundings(ca?: string, addresses = ['127.0.0.2', '127.0.0.3']): Surr
   return { isIsolated: false, addressesOf: async () => addresses, ...(ca && { ca }) };
 }
 
-type Served = { cluster?: string; origins?: string[] };
+type Served = { cluster?: string; origins?: string[]; mailbox?: { name: string; usedPercent: number } | 'down' };
 
 /** A front door at both MACHINES whose certificate is in the middle of its life, or has `daysLeft` of 90 days. */
 async function frontDoor(
@@ -41,10 +42,15 @@ async function frontDoor(
       { name: 'subjectAltName', altNames: [{ type: 2, value: HOST }] },
     ],
   });
-  const answer: RequestListener = ({ socket }, response) => {
-    const { cluster = '', origins } = served(socket.localAddress!);
+  const answer: RequestListener = ({ socket, url }, response) => {
+    const { cluster = '', origins, mailbox } = served(socket.localAddress!);
+    if (url === '/mailbox') {
+      if (typeof mailbox !== 'object') return response.writeHead(mailbox ? 502 : 404).end();
+      const info = encodeCbor({ v: 1, fileBytesMax: 1e9, usedPercent: mailbox.usedPercent });
+      return response.writeHead(200, { 'rockpool-mailbox': mailbox.name }).end(info);
+    }
     const date = new Date(Date.now() + aheadMs).toUTCString();
-    response.writeHead(200, { date, 'rockpool-cluster': cluster }).end(JSON.stringify({ origins }));
+    return response.writeHead(200, { date, 'rockpool-cluster': cluster }).end(JSON.stringify({ origins }));
   };
   const server = createServer({ key, cert }, answer);
   const second = createServer({ key, cert }, answer);
@@ -106,6 +112,27 @@ t.test('machines with different clusters or names are a problem', async (t) => {
     { check: 'passkeys', words: /different names/, remedy: /ROCKPOOL_FORMER_HOSTS/ },
     { check: 'address', words: 'also served as https://old.example: old.example has no address' },
   ]);
+});
+
+t.test('the mailbox is on, missing, down, nearly full, or not the same everywhere', async (t) => {
+  let both: Served['mailbox'][] = [];
+  const served = (address: string) => {
+    const mailbox = both[MACHINES.indexOf(address)];
+    return mailbox === undefined ? {} : { mailbox };
+  };
+  const { origin, cert } = await frontDoor(t, 45, 0, served);
+  const said = async (...mailboxes: Served['mailbox'][]) => {
+    both = mailboxes;
+    const found = await publicFindings({ origin, stunUrls: [] }, surroundings(cert, MACHINES));
+    return found.flatMap(({ check, tone, words }) => (check === 'mailbox' ? `${tone} ${words}` : [])).join();
+  };
+  const [on, full] = [5, 90].map((usedPercent) => ({ name: 'a', usedPercent }));
+  t.equal(await said(on, on), 'good the mailbox is on and 5 % full, and takes files of up to 1000 MB');
+  t.match(await said(), /^good there is no mailbox/);
+  t.equal(await said(on, 'down'), 'bad the mailbox is down');
+  t.match(await said(full, full), /^bad the mailbox is nearly full \(90 %\)/);
+  t.match(await said(on), /^bad .* the same mailbox/);
+  t.match(await said(on, { name: 'b', usedPercent: 5 }), /^bad .* the same mailbox/);
 });
 
 t.test('a first cluster is made only under a name that leads to no other machine', async (t) => {

@@ -1,4 +1,4 @@
-// `rockpool service`: lets systemd run a node or an agent.
+// `rockpool service`: lets systemd run a node, a mailbox or an agent.
 
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -19,13 +19,14 @@ const HIDDEN_FROM_NODE = /^\/(home|root|run\/user|tmp|var\/tmp)\//;
 export function serviceCommand(machineOf = thisMachine): Subcommand {
   return command({
     name: 'service',
-    summary: 'starts a node or an agent with this machine (systemd)',
+    summary: 'starts a node, a mailbox or an agent with this machine (systemd)',
     forms: [
-      'install|remove [node|agent] [--always-on] [--no-always-on] [--for-everybody] [--disk-limit]',
+      'install|remove [node|mailbox|agent] [--always-on] [--no-always-on] [--for-everybody] [--disk-limit]',
     ],
     terms: {
       agent: 'a service of yours, which runs as you (the default)',
       node: 'a service of the system, with a user of its own; only root installs it (the default for root)',
+      mailbox: 'a service of the system too',
     },
     options: {
       ...ALWAYS_ON_DECLARATIONS,
@@ -41,8 +42,8 @@ export function serviceCommand(machineOf = thisMachine): Subcommand {
       if (action !== 'install' && action !== 'remove') {
         throw new UsageError('say install or remove');
       }
-      if ((kind !== 'node' && kind !== 'agent') || more.length > 0) {
-        throw new UsageError('say which service: node or agent');
+      if ((kind !== 'node' && kind !== 'mailbox' && kind !== 'agent') || more.length > 0) {
+        throw new UsageError('say which service: node, mailbox or agent');
       }
       if (Object.keys(chosen).length > 0 && (action !== 'install' || kind !== 'agent')) {
         throw new UsageError('these options belong to: rockpool service install agent');
@@ -66,8 +67,8 @@ export function serviceCommand(machineOf = thisMachine): Subcommand {
 }
 
 function problemWith({ kind, unit }: Service, machine: Machine): string | undefined {
-  if (kind === 'node' && !machine.isRoot) {
-    return 'A node is a service of the system: run this command as root.';
+  if (kind !== 'agent' && !machine.isRoot) {
+    return `A ${kind} is a service of the system: run this command as root.`;
   }
   if (stateOf(unit) === 'changed') {
     return `${unit} has been changed since Rockpool wrote it, and stays as it is. Rename or delete it, then repeat this command.`;
@@ -91,7 +92,7 @@ function install(
     return `npx keeps ${command} only for a while. Install Rockpool with "npm install --global" first.`;
   }
   const hidden = [node, command].find((path) => HIDDEN_FROM_NODE.test(path));
-  if (kind === 'node' && hidden !== undefined) {
+  if (kind !== 'agent' && hidden !== undefined) {
     return `A service of the system cannot use ${hidden}. Install it for all users, for example in /usr/local or /opt.`;
   }
   if (!existsSync(settingsFile)) {

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import type { Machine } from './machine.ts';
-import { NODE_DATA, type ServiceKind, START_TARGETS } from './units.ts';
+import { MAILBOX_DATA, NODE_DATA, type ServiceKind, START_TARGETS } from './units.ts';
 
 export interface Service {
   readonly kind: ServiceKind;
@@ -16,9 +16,9 @@ export interface Service {
 }
 
 export function serviceOf(kind: ServiceKind, { systemSettings, userSettings }: Machine): Service {
-  const settings = kind === 'node' ? systemSettings : userSettings;
-  const scope = kind === 'node' ? [] : ['--user'];
-  const units = join(settings, 'systemd', kind === 'node' ? 'system' : 'user');
+  const settings = kind === 'agent' ? userSettings : systemSettings;
+  const scope = kind === 'agent' ? ['--user'] : [];
+  const units = join(settings, 'systemd', kind === 'agent' ? 'user' : 'system');
   const name = `rockpool-${kind}`;
   const settingsFile = join(settings, 'rockpool', `${kind}.env`);
   const file = `${name}.service`;
@@ -35,9 +35,9 @@ export function stepsAfterInstall(service: Service, command: string): string {
     `Wrote ${unit}.`,
     `Its settings are in ${settingsFile}.`,
     '',
-    ...(kind === 'node' ? beforeNode(command) : beforeAgent(command)),
+    ...{ node: beforeNode, mailbox: beforeMailbox, agent: beforeAgent }[kind](command),
     `  ${systemctl} enable --now ${name}`,
-    ...(kind === 'node'
+    ...(kind !== 'agent'
       ? []
       : ['  loginctl enable-linger   # also runs it while you are not logged in']),
     '',
@@ -52,6 +52,10 @@ const beforeNode = (command: string) => [
   `  ${command} init --data ${NODE_DATA}`,
 ];
 
+const beforeMailbox = () => [
+  'Check there that --nodes leads to a node. Let your proxy send /mailbox and /mailbox/* to 127.0.0.1:8060, and start the mailbox:',
+];
+
 const beforeAgent = (command: string) => [
   'If this device is not in your account yet, first run this in a terminal, and stop it when it is:',
   `  ${command} agent`,
@@ -60,6 +64,7 @@ const beforeAgent = (command: string) => [
 ];
 
 export function stepsAfterRemove({ kind, name, unit, settingsFile }: Service): string {
-  const data = kind === 'node' ? `the data in ${NODE_DATA}` : 'the data of the agent';
+  const directory = kind === 'node' ? NODE_DATA : MAILBOX_DATA;
+  const data = kind === 'agent' ? 'the data of the agent' : `the data in ${directory}`;
   return `${name} no longer runs, and ${unit} was deleted. ${settingsFile} and ${data} are still there.`;
 }

@@ -7,11 +7,14 @@ import type { ServiceKind } from './units.ts';
 const PATH_SETTING = /_(CONFIG|DATA|DIR|FILE)$/;
 /** The settings that can contain the public host name of a node. */
 const NAMES_HOST = /^ROCKPOOL_(HOST|PUBLIC_ORIGIN|CONFIG)=/;
+const OF_MAILBOX = /^ROCKPOOL_(MAILBOX|LOG)_/;
 const PLAIN = /[\w/.:,=@+~-]/;
 
 export function settingsText(kind: ServiceKind, env: Environment): string {
   const settings = Object.entries(env).flatMap(([name, value]) => {
     if (!name.startsWith('ROCKPOOL_') || !value) return [];
+    // A node of an earlier release refuses the mailbox's variables, and the mailbox needs none of a node.
+    if (kind === 'mailbox' ? !OF_MAILBOX.test(name) : name.startsWith('ROCKPOOL_MAILBOX')) return [];
     // systemd chooses the data directory of the node.
     if (kind === 'node' && name === 'ROCKPOOL_DATA') return [];
     return [`${name}=${escaped(PATH_SETTING.test(name) ? absolute(value) : value)}`];
@@ -20,6 +23,7 @@ export function settingsText(kind: ServiceKind, env: Environment): string {
   return [
     `# Settings of the service rockpool-${kind}: "rockpool help ${kind}" explains them.`,
     ...(isHostMissing ? ['ROCKPOOL_HOST='] : []),
+    ...(kind === 'mailbox' ? ['MAILBOX_OPTIONS=--nodes http://127.0.0.1:8080'] : []),
     ...settings,
     '',
   ].join('\n');

@@ -1,6 +1,6 @@
 // The systemd units that `rockpool service install` writes. Pure.
 
-export type ServiceKind = 'node' | 'agent';
+export type ServiceKind = 'node' | 'mailbox' | 'agent';
 
 export interface UnitFacts {
   /** The `node` program. It may be older than Node 24: rockpool.cjs then finds a newer one. */
@@ -12,17 +12,19 @@ export interface UnitFacts {
 
 /** Where systemd keeps the data of the node. */
 export const NODE_DATA = '/var/lib/rockpool';
+export const MAILBOX_DATA = '/var/lib/rockpool-mailbox';
 
 /** What starts a service once it is enabled. */
 export const START_TARGETS: Readonly<Record<ServiceKind, string>> = {
   node: 'multi-user.target',
+  mailbox: 'multi-user.target',
   agent: 'default.target',
 };
 
 const SYSTEM_PATH = ['/usr/local/bin', '/usr/bin', '/bin'];
 
 export function unitText(kind: ServiceKind, facts: UnitFacts): string {
-  return kind === 'node' ? nodeUnit(facts) : agentUnit(facts);
+  return { node: nodeUnit, mailbox: mailboxUnit, agent: agentUnit }[kind](facts);
 }
 
 function commandOf({ node, command }: UnitFacts): string {
@@ -30,12 +32,12 @@ function commandOf({ node, command }: UnitFacts): string {
 }
 
 /** Restarts do not help against invalid settings (exit code 2). */
-function serviceLines(kind: ServiceKind, facts: UnitFacts): string {
+function serviceLines(kind: ServiceKind, facts: UnitFacts, options = ''): string {
   const { node, settingsFile } = facts;
   const path = new Set([node.replace(/\/[^/]*$/, ''), ...SYSTEM_PATH]);
   return `[Service]
 Type=exec
-ExecStart=${commandOf(facts)} ${kind}
+ExecStart=${commandOf(facts)} ${kind}${options}
 Environment=${quoted(`PATH=${[...path].join(':')}`)}
 EnvironmentFile=-${escaped(settingsFile)}
 Restart=on-failure
@@ -46,7 +48,6 @@ RestartPreventExitStatus=2`;
 /**
  * systemd gives the node a user of its own, and its data to that user. It does so only if the directory itself belongs to somebody else,
  * so files that root has added there, for example with `rockpool recover`, are given to that user before each start.
- * JavaScript needs memory that is writable and executable.
  */
 function nodeUnit(facts: UnitFacts): string {
   return `[Unit]
@@ -59,13 +60,37 @@ ExecStartPre=+/bin/chown --recursive --no-dereference --reference=${NODE_DATA}/ 
 # systemd reads the settings anew for this command, which passes them on.
 ExecReload=${commandOf(facts)} reload --environment
 Environment=ROCKPOOL_DATA=${NODE_DATA}
-# For the Node that Rockpool fetches if that of the system is too old.
-Environment=HOME=/var/cache/rockpool
+${confinement('rockpool')}
+
+[Install]
+WantedBy=${START_TARGETS.node}
+`;
+}
+
+/** systemd splits the value of `$MAILBOX_OPTIONS` into words. */
+function mailboxUnit(facts: UnitFacts): string {
+  return `[Unit]
+Description=Rockpool mailbox
+Wants=network-online.target
+After=network-online.target
+
+${serviceLines('mailbox', facts, ` --data ${MAILBOX_DATA} $MAILBOX_OPTIONS`)}
+${confinement('rockpool-mailbox')}
+
+[Install]
+WantedBy=${START_TARGETS.mailbox}
+`;
+}
+
+/** A user and directories of its own, and few rights. JavaScript needs memory that is writable and executable. */
+function confinement(name: string): string {
+  return `# For the Node that Rockpool fetches if that of the system is too old.
+Environment=HOME=/var/cache/${name}
 
 DynamicUser=yes
-StateDirectory=rockpool
+StateDirectory=${name}
 StateDirectoryMode=0700
-CacheDirectory=rockpool
+CacheDirectory=${name}
 CacheDirectoryMode=0700
 UMask=0077
 CapabilityBoundingSet=
@@ -86,11 +111,7 @@ RestrictRealtime=yes
 SystemCallArchitectures=native
 SystemCallErrorNumber=EPERM
 SystemCallFilter=@system-service
-SystemCallFilter=~@privileged
-
-[Install]
-WantedBy=${START_TARGETS.node}
-`;
+SystemCallFilter=~@privileged`;
 }
 
 function agentUnit(facts: UnitFacts): string {

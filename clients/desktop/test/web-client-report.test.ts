@@ -1,10 +1,12 @@
 // `rockpool doctor URL`: what a server delivers, compared with a release.
 
+import { once } from 'node:events';
 import { createServer } from 'node:http';
+import { encodeCbor } from '@rockpool/protocol';
 import type { AddressInfo } from 'node:net';
 import { brotliCompressSync, gzipSync } from 'node:zlib';
 import t, { type Test } from 'tap';
-import { compareWebClient, webClientInWords } from '../src/features/doctor/web-client-report.ts';
+import { askMailbox, compareWebClient, webClientInWords } from '../src/features/doctor/web-client-report.ts';
 import { runCommand } from '../testing/index.ts';
 
 const PAGE =
@@ -87,4 +89,19 @@ t.test('the command takes one address, or --network', async (t) => {
   const env = { ROCKPOOL_DATA: t.testdir() };
   const server = await runCommand(['doctor'], { env });
   t.match(server, { code: 1, errors: /NODE_UNREACHABLE/ }, 'else it checks a server');
+});
+
+t.test('the answer to GET /mailbox tells whether there is one, and how it is', async (t) => {
+  const info = (usedPercent: number) => encodeCbor({ v: 1, fileBytesMax: 0, usedPercent });
+  const answers = [[200, info(3)], [200, info(95)], [404, 'none'], [502, 'down']] as const;
+  let asked = 0;
+  const server = createServer((_request, response) => {
+    const [status, body] = answers[asked++]!;
+    response.writeHead(status).end(body);
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.teardown(() => void server.close().closeAllConnections());
+  const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  for (const state of ['on', 'nearlyFull', 'none', 'down'])
+    t.match(await askMailbox(origin, new AbortController().signal), { state: new RegExp(`^${state}$`) });
 });

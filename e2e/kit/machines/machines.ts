@@ -23,7 +23,9 @@ const OVERRIDE = 'docker-compose.override.yml';
 
 /** Lets the containers trust the authority of the test, and the test set their clock. */
 const TRUST = `services:
-  front-door: { volumes: ["./authority.crt:/etc/caddy/authority.crt:ro"] }
+  front-door:
+    environment: { SSL_CERT_FILE: /etc/caddy/authority.crt }
+    volumes: ["./authority.crt:/etc/caddy/authority.crt:ro"]
   node-1: &clock
     environment: { NODE_OPTIONS: --import=/clock/main.mts }
     volumes: ["./clock:/clock:ro"]
@@ -31,9 +33,10 @@ const TRUST = `services:
   node-3: *clock
 `;
 const NEIGHBOURS_TRUST = `services:
-  neighbours:
+  neighbours: &trust
     environment: { NODE_EXTRA_CA_CERTS: /authority.crt }
     volumes: ["./authority.crt:/authority.crt:ro"]
+  mailbox: *trust
 `;
 
 export class Machines implements Servers {
@@ -155,6 +158,17 @@ export class Machines implements Servers {
     await this.all[machine]!.paste(inlineOf(PAGE, 'and this `.env`. Then run'));
     await this.all[machine]!.becomesReady();
     await this.serves(machine);
+  }
+
+  /** Starts the mailbox on one machine, and lets the present others lead to it. */
+  async placeMailbox(place: number): Promise<void> {
+    const address = { '198.51.100.1': this.#network.addressOf(place) };
+    const elsewhere = settingsOf(blockOf('docs/mailbox-server.md', '**With [several', address));
+    for (const machine of this.members) {
+      await this.all[machine]!.configure(machine === place ? { ROCKPOOL_MAILBOX: 'yes' } : elsewhere);
+      await this.all[machine]!.apply();
+    }
+    for (const machine of this.members) await this.serves(machine, HOST, '/mailbox');
   }
 
   /** Takes a machine with these nodes out of the cluster for good. */

@@ -13,6 +13,7 @@ import {
   UsageError,
 } from '@rockpool/cli';
 import { readHostName } from '../host-name.ts';
+import { readMailboxSizes } from '../mailbox/settings.ts';
 import { isPort, Problem, parseYesNo, splitList } from '../setting-values.ts';
 import { isSecret, SECRET_FORM } from '../turn/relay-access.ts';
 import { composeFilesOf, nameProblems } from './dotenv-names.ts';
@@ -38,7 +39,20 @@ export function composeProblems(dotenv: string, env: Environment): readonly stri
     ...(content === '' ? [] : nameProblems(content, env, ownComposeFiles(dirname(dotenv)))),
     ...ignoredOverride(content, dirname(dotenv)),
     ...values,
+    ...mailboxProblems(env),
   ];
+}
+
+function mailboxProblems(env: Environment): readonly string[] {
+  if (env['ROCKPOOL_MAILBOX_MACHINE'] && env['MACHINE_ADDRESS'] === undefined)
+    return ['ROCKPOOL_MAILBOX_MACHINE is only for a cluster of several machines (docs/machines.md)'];
+  try {
+    readMailboxSizes(env);
+    return [];
+  } catch (error) {
+    if (error instanceof UsageError) return [error.message];
+    throw error;
+  }
 }
 
 /** Compose reads that file by itself only as long as COMPOSE_FILE is not set. */
@@ -74,6 +88,11 @@ const SHARED_VALUES: Readonly<Record<string, (value: string) => string | undefin
   ROCKPOOL_HOST: hostProblem,
   ROCKPOOL_FORMER_HOSTS: (value) => splitList(value).map(hostProblem).find(Boolean),
   ROCKPOOL_RELAY: yesOrNoProblem,
+  ROCKPOOL_MAILBOX: yesOrNoProblem,
+  ROCKPOOL_MAILBOX_MACHINE: (value) =>
+    isIP(value) === 4
+      ? undefined
+      : `"${value}" and must be the public IPv4 address of the machine with the mailbox`,
   ROCKPOOL_ALWAYS_ON: yesOrNoProblem,
   ROCKPOOL_ALWAYS_ON_FOR_EVERYBODY: yesOrNoProblem,
   ROCKPOOL_AGENT_DISK_LIMIT: (value) =>

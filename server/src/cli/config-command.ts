@@ -15,7 +15,7 @@ const PROBLEMS_PRINTED_MAX = 10;
 const PROBLEM_CHARACTERS_MAX = 300;
 
 export interface SettingInForce {
-  readonly name: VariableName;
+  readonly name: string;
   readonly value: string;
   readonly source: 'environment' | 'file' | 'default';
 }
@@ -44,7 +44,7 @@ export const configCommand = command({
     const problems = [...new Set(found)].filter(
       (it) => !isHostWrong || !it.startsWith('ROCKPOOL_STUN_URLS '),
     );
-    const settings = settingsInForce(env, loaded.ok ? loaded.config : undefined).filter(
+    const settings = [...settingsInForce(env, loaded.ok ? loaded.config : undefined), ...mailboxSettings(env)].filter(
       // The compose file may give the nodes other values than these defaults.
       ({ name }) => dotenv === undefined || env[name] !== undefined,
     );
@@ -94,6 +94,13 @@ function settingsInForce(env: Environment, config: Config | undefined): readonly
     const source = setting?.source ?? 'default';
     return value === '' ? [] : [{ name, value: withoutPassword(value), source }];
   });
+}
+
+/** A node ignores them. They are shown because one file often has the settings of both. */
+function mailboxSettings(env: Environment): readonly SettingInForce[] {
+  return Object.entries(env).flatMap(([name, value]) =>
+    name.startsWith('ROCKPOOL_MAILBOX') && value ? [{ name, value, source: 'environment' }] : [],
+  );
 }
 
 /** Settings that a node derives or normalises, with the value that it uses. */

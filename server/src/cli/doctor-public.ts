@@ -11,6 +11,7 @@ import {
 } from '../health/ask-front-door.ts';
 import { addressesByDns } from '../neighbours/other-machines.ts';
 import { durationOf } from '../phrases.ts';
+import { mailboxFindings } from './doctor-mailbox.ts';
 
 /** Nodes tolerate 5 s, and the Date header has whole seconds. */
 const CLOCK_OFF_MAX_MS = 6_000;
@@ -39,7 +40,7 @@ export async function publicFindings(
   service: PublicService,
   surroundings: Surroundings,
 ): Promise<readonly Finding[]> {
-  const { findings, origins } = await checkName(service, surroundings);
+  const { findings, origins, trusted } = await checkName(service, surroundings);
   const isReached = findings.some(({ check, tone }) => check !== 'address' && tone === 'good');
   if (surroundings.isIsolated && !isReached) return [notFromHere(service)];
   const others = [...new Set(origins)].filter((origin) => origin !== service.origin);
@@ -47,17 +48,25 @@ export async function publicFindings(
     const { findings } = await checkName({ origin, stunUrls: [] }, surroundings);
     return findings.map((each) => ({ ...each, words: `also served as ${origin}: ${each.words}` }));
   });
-  return [...findings, ...(await Promise.all(ofOthers)).flat()];
+  const more = await Promise.all([...ofOthers, mailboxFindings(trusted, surroundings.ca)]);
+  return [...findings, ...more.flat()];
 }
 
-/** `origins`: all that its nodes serve, among them those of former host names. */
+interface NameCheck {
+  readonly findings: readonly Finding[];
+  /** All that its nodes serve, among them those of former host names. */
+  readonly origins: readonly string[];
+  /** Where browsers accept the certificate. */
+  readonly trusted: readonly Place[];
+}
+
 async function checkName(
   { origin, stunUrls }: PublicService,
   { ca, addressesOf = addressesByDns }: Surroundings,
-): Promise<{ readonly findings: readonly Finding[]; readonly origins: readonly string[] }> {
+): Promise<NameCheck> {
   const { hostname } = new URL(origin);
   const addresses = (await addressesOf(hostname).catch(() => [])).slice(0, ADDRESSES_MAX);
-  if (addresses.length === 0) return { findings: [noAddress(hostname)], origins: [] };
+  if (addresses.length === 0) return { findings: [noAddress(hostname)], origins: [], trusted: [] };
   const places = placesOf(origin, addresses);
   const [asked, stun] = await Promise.all([
     Promise.all(places.map((place) => askFrontDoor(place, ca))),
@@ -72,6 +81,7 @@ async function checkName(
       ...stun,
     ],
     origins: answers.flatMap(({ certificate, origins }) => (certificate.refusal ? [] : origins)),
+    trusted: answers.flatMap(({ certificate, place }) => (certificate.refusal ? [] : place)),
   };
 }
 

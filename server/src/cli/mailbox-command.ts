@@ -13,7 +13,7 @@ export const mailboxCommand = command({
   name: 'mailbox',
   summary: 'runs the mailbox, which keeps sealed messages and files for devices that are away',
   forms: [
-    '--data --nodes [--address] [--port] [--metrics-port] [--trusted-proxies] [--quota] [--pool-quota] [--account-quota] [--file-max] [--free-min]',
+    '--data --nodes [--address] [--port] [--metrics-port] [--trusted-proxies] [--machines] [--quota] [--pool-quota] [--account-quota] [--file-max] [--free-min]',
   ],
   options: MAILBOX_OPTIONS,
   notes: [

@@ -12,6 +12,7 @@ export interface Finding {
     | 'address'
     | 'certificate'
     | 'cluster'
+    | 'mailbox'
     | 'relay'
     | 'stun'
     | 'outside'

@@ -93,6 +93,21 @@ const OPENAPI = {
         },
       },
     },
+    '/mailbox-key': {
+      get: {
+        summary: 'The public key of the tickets for the mailbox (docs/protocol/mailbox.md)',
+        responses: {
+          200: cbor('`{v, key}`'),
+          503: errorAnswer('CLUSTER_UNAVAILABLE: this node does not have the key yet'),
+        },
+      },
+    },
+    '/mailbox': {
+      get: {
+        summary: 'Reaches a node only if the cluster has no mailbox',
+        responses: { 404: { description: 'there is no mailbox' } },
+      },
+    },
     '/api/openapi.json': {
       get: {
         summary: 'This OpenAPI description',

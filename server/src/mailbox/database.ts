@@ -53,9 +53,12 @@ export class Database {
     return rm(dir, { recursive: true, force: true });
   }
 
-  /** A damaged row counts as missing. */
+  /** A damaged row counts as missing, and so do all if one is in a table that cannot be read. */
   async get(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]> {
-    const values = await this.level.getMany(keys);
+    const values = await this.level.getMany(keys).catch((error: unknown) => {
+      if (error instanceof DatabaseFailure && error.code === 'STORE_DAMAGED') return [];
+      throw error;
+    });
     return keys.map((key, place) => payloadOf(key, values[place]));
   }
 

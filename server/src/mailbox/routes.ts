@@ -1,5 +1,6 @@
 // [BOX-2] [BOX-4] The mailbox's requests over HTTP. All that can be refused without the body is refused before it is read.
 
+import { randomUUID } from 'node:crypto';
 import { decodeKnownFields, encodeCbor, fromBase64url, type Shape } from '@rockpool/protocol';
 import {
   BLOCK_BYTES,
@@ -15,12 +16,13 @@ import {
   type MailboxTicket,
 } from '@rockpool/protocol/mailbox';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { addressKey, type RateLimitName, type RateLimits } from '../limits/rate-limits.ts';
+import type { RateLimitName, RateLimits } from '../limits/rate-limits.ts';
 import { acceptOnlyCbor } from '../push/cbor-routes.ts';
 import { CBOR_TYPE } from '../push/signers.ts';
 import { MemoryBudget } from './memory-budget.ts';
 import { Refusal } from './refusal.ts';
 import { asBuffer } from './rows.ts';
+import { INSTANCE_HEADER } from './settings.ts';
 import { hex, type Store } from './store.ts';
 import type { StoreKeeper } from './store-keeper.ts';
 import type { TicketChecker } from './ticket-checker.ts';
@@ -46,6 +48,8 @@ export interface RouteParts {
   readonly waits: Waits;
   readonly limits: RateLimits;
   readonly fileBytesMax: number;
+  /** The key of a request in the limits by address. */
+  addressOf(request: FastifyRequest): string;
 }
 
 /** A request that was let in. */
@@ -56,7 +60,8 @@ interface Visit {
 }
 
 export async function mailboxRoutes(app: FastifyInstance, parts: RouteParts): Promise<void> {
-  const { keeper, tickets, limits, fileBytesMax } = parts;
+  const { keeper, tickets, limits, fileBytesMax, addressOf } = parts;
+  const instance = randomUUID();
   const budget = new MemoryBudget();
   const visits = new WeakMap<FastifyRequest, Visit>();
 
@@ -66,7 +71,7 @@ export async function mailboxRoutes(app: FastifyInstance, parts: RouteParts): Pr
     const signed = text === undefined ? undefined : fromBase64url(text);
     const ticket = signed && (await tickets.check(signed));
     if (ticket === undefined) {
-      await limits.take('mailboxAddresses', addressKey(request.ip), POINTS.badTicket);
+      await limits.take('mailboxAddresses', addressOf(request), POINTS.badTicket);
       throw new Refusal('ticket');
     }
     await pay(limits, 'mailboxDevices', hex(ticket.device));
@@ -88,7 +93,7 @@ export async function mailboxRoutes(app: FastifyInstance, parts: RouteParts): Pr
 
   acceptOnlyCbor(app);
   app.addHook('onRequest', async (request) => {
-    await pay(limits, 'mailboxAddresses', addressKey(request.ip));
+    await pay(limits, 'mailboxAddresses', addressOf(request));
     if (request.is404) throw new Refusal('unknown');
   });
   app.setErrorHandler(refuse);
@@ -96,7 +101,7 @@ export async function mailboxRoutes(app: FastifyInstance, parts: RouteParts): Pr
   app.setNotFoundHandler((request, reply) => refuse(new Refusal('unknown'), request, reply));
   app.get('/readyz', async () => ({ status: 'ready' }));
   app.get(MAILBOX_PATH, async (_request, reply) =>
-    send(reply, { v: 1, fileBytesMax, usedPercent: keeper.usedPercent }),
+    send(reply.header(INSTANCE_HEADER, instance), { v: 1, fileBytesMax, usedPercent: keeper.usedPercent }),
   );
   route('look', async ({ cursor }, { ticket, hold }) => {
     const answer = await keeper.use(false, (store) => store.look(ticket, cursor));
@@ -132,12 +137,12 @@ export async function mailboxRoutes(app: FastifyInstance, parts: RouteParts): Pr
 }
 
 async function wait(
-  { keeper, tickets, waits, limits }: RouteParts,
+  { keeper, tickets, waits, limits, addressOf }: RouteParts,
   request: FastifyRequest,
   reply: FastifyReply,
 ): Promise<readonly number[]> {
   const { boxes, waitMs } = bodyOf('wait', request);
-  const address = addressKey(request.ip);
+  const address = addressOf(request);
   const checked = await Promise.all(boxes.map(({ ticket }) => tickets.check(ticket)));
   const valid = checked.filter((ticket) => ticket !== undefined);
   const points = POINTS.badTicket * (checked.length - valid.length);

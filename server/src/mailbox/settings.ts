@@ -23,6 +23,8 @@ export interface MailboxSettings {
   /** Port 0 turns them off. */
   readonly metrics: ListenAddress;
   readonly trustedProxies: readonly string[];
+  /** The host name that leads to all machines of a cluster of several. */
+  readonly machinesHost: string | undefined;
   readonly diskBytes: number;
   readonly boxBytes: number;
   readonly accountBytes: number;
@@ -40,6 +42,9 @@ export const MAILBOX_VARIABLES = {
   'file-max': 'ROCKPOOL_MAILBOX_FILE_MAX',
   'free-min': 'ROCKPOOL_MAILBOX_FREE_MIN',
 } as const;
+
+/** Differs for each running mailbox, so that `rockpool doctor` notices two under one host name. */
+export const INSTANCE_HEADER = 'rockpool-mailbox';
 
 const DEFAULT_BYTES = { quota: 20e9, file: 1e9, free: 1e9 };
 const NODES_MAX = 16;
@@ -66,6 +71,10 @@ export const MAILBOX_OPTIONS = {
     help: 'addresses or networks of proxies whose X-Forwarded-For is used (default: loopback)',
     default: 'loopback',
   },
+  machines: {
+    value: 'NAME',
+    help: 'with several machines: their public host name, so that the visitors whom they pass on are limited each alone',
+  },
   quota: { value: 'MB', help: 'megabytes for all items (default: 20000)' },
   'pool-quota': { value: 'MB', help: 'for those of one pool (default: half of --quota)' },
   'account-quota': {
@@ -91,6 +100,7 @@ export function readMailboxSettings(options: Options, env: Environment): Mailbox
     http: { address, port: valid('--port', parsePort(options.port)) },
     metrics: { address, port: valid('--metrics-port', parsePort(options['metrics-port'])) },
     trustedProxies: valid('--trusted-proxies', parseProxies(options['trusted-proxies'])),
+    machinesHost: options.machines,
     ...readMailboxSizes(env, options),
     logLevel: valid('ROCKPOOL_LOG_LEVEL', parseLogLevel(env['ROCKPOOL_LOG_LEVEL'] || 'info')),
     logFormat: valid('ROCKPOOL_LOG_FORMAT', parseLogFormat(env['ROCKPOOL_LOG_FORMAT'] || 'json')),

@@ -6,7 +6,8 @@ import { MAILBOX_STREAMS_MAX } from '@rockpool/protocol/limits';
 import type { FastifyInstance } from 'fastify';
 import { LISTEN_BACKLOG, limitConnections } from '../http/connections-max.ts';
 import { createApp, type LogSink } from '../http/create-app.ts';
-import { type Allowances, RateLimits } from '../limits/rate-limits.ts';
+import { type Allowances, addressKey, RateLimits } from '../limits/rate-limits.ts';
+import { LOOKUP_EVERY_MS, MachineAddresses } from '../neighbours/machine-addresses.ts';
 import { listenMetrics } from '../observability/metrics-listener.ts';
 import { MailboxMetrics } from './metrics.ts';
 import { mailboxRoutes } from './routes.ts';
@@ -59,7 +60,13 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
   metrics.observe(keeper, waits, diskBytes);
   countRequests(app, metrics);
   const fileRoom = Math.floor(FILE_SHARE_MAX * Math.min(diskBytes, boxBytes, accountBytes));
+  const { machinesHost } = options;
+  const machines = new MachineAddresses(machinesHost ?? '');
+  const lookUp = () => void (machinesHost === undefined || machines.lookUp());
+  const lookUps = setInterval(lookUp, LOOKUP_EVERY_MS);
+  lookUp();
   await app.register(mailboxRoutes, {
+    addressOf: (request) => addressKey(machines.visitorOf(request)),
     ...{ keeper, waits, fileBytesMax: Math.min(options.fileBytesMax, fileRoom) },
     tickets: new TicketChecker({ nodes, log, nowMs }),
     limits: new RateLimits(options.allowances),
@@ -68,6 +75,7 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
   limitConnections(app.server, { log, refused });
   let closeMetrics: (() => Promise<void>) | undefined;
   const stop = async () => {
+    clearInterval(lookUps);
     waits.close();
     // The waits are answered before their connections are closed.
     await new Promise(setImmediate);

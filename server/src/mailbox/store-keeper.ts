@@ -6,6 +6,7 @@ import { Refusal } from './refusal.ts';
 import { Store, type StoreOptions } from './store.ts';
 
 const SWEEP_EVERY_MS = 1000;
+const WARN_EVERY_MS = 60_000;
 
 export interface KeeperOptions extends StoreOptions {
   /** Files are refused below this much free space, and other items below half of it. */
@@ -21,7 +22,7 @@ export class StoreKeeper {
   #store: Store;
   #timer: NodeJS.Timeout | undefined;
   #sweeping: Promise<void> | undefined;
-  #isWarned = false;
+  #warnedAtMs = Number.NEGATIVE_INFINITY;
 
   private constructor(options: KeeperOptions, store: Store) {
     this.#options = options;
@@ -90,7 +91,6 @@ export class StoreKeeper {
       if (this.#store.hasFailed) {
         await this.#store.close();
         this.#store = await Store.open(this.#options);
-        this.#isWarned = false;
         this.#options.reopened();
       }
       await this.#store.sweep();
@@ -103,9 +103,10 @@ export class StoreKeeper {
     this.freeBytes = await freeBytesAt(this.#options.dataDir);
   }
 
-  /** Only once until the store is opened anew, because a full disk fails each request. */
+  /** Not each time, because a full disk fails each request. */
   #warn(err: unknown): void {
-    if (!this.#isWarned) this.#options.log.warn({ err }, 'the mailbox cannot use its disk');
-    this.#isWarned = true;
+    if (performance.now() - this.#warnedAtMs < WARN_EVERY_MS) return;
+    this.#warnedAtMs = performance.now();
+    this.#options.log.warn({ err }, 'the mailbox cannot use its disk');
   }
 }

@@ -6,7 +6,7 @@ import { isIP, isIPv4 } from 'node:net';
 import { type Cluster, parseAddress } from '@rockpool/cluster';
 import { addressesByDns, VISITOR_HEADER } from './other-machines.ts';
 
-const LOOKUP_EVERY_MS = 15_000;
+export const LOOKUP_EVERY_MS = 15_000;
 /** One of two outlives the loss of any machine, and each further one costs every connection a request. */
 const NAMED_ADDRESSES = 2;
 /** What fits into a frame. */

@@ -25,7 +25,7 @@ export const doctorCommand = command({
   summary: 'tests the network and connections of this device, or the web client of a server',
   forms: ['--network [--stun] [--json]', 'URL [--json]'],
   terms: {
-    URL: 'compare the web client that this server delivers with the one of this release',
+    URL: 'compare the web client that this server delivers with the one of this release, and tell whether it has a mailbox',
   },
   options: {
     network: { help: 'test the network and the connections of the running agent' },

@@ -1,8 +1,10 @@
-// `rockpool doctor URL`: compares the web client that a server delivers with the one of this release.
+// `rockpool doctor URL`: compares the web client that a server delivers with the one of this release, and asks for its mailbox.
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type CommandContext, INSTALLATION, readSeconds, UsageError, VERSION } from '@rockpool/cli';
+import { type CommandContext, INSTALLATION, mailboxVerdict, readSeconds, UsageError, VERSION } from '@rockpool/cli';
+import { decodeKnownFields } from '@rockpool/protocol';
+import { MAILBOX_PATH, mailboxInfoShape } from '@rockpool/protocol/mailbox';
 import { type AgentOptions, EXIT, showFailure } from '../../cli/with-agent.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { failureOf } from '../../platform/failure.ts';
@@ -122,6 +124,21 @@ function namesIn(page: string, origin: string): readonly string[] {
   return [...new Set(names)];
 }
 
+const INFO_BYTES_MAX = 1024;
+
+/** Rejects with the reason of `signal`. */
+export async function askMailbox(origin: string, signal: AbortSignal) {
+  try {
+    const got = await download(new URL(MAILBOX_PATH, origin), INFO_BYTES_MAX, signal);
+    const body = got instanceof Buffer ? got : Buffer.of();
+    const info = decodeKnownFields(body, mailboxInfoShape, INFO_BYTES_MAX);
+    return mailboxVerdict(true, info.ok ? info.value : undefined);
+  } catch (error) {
+    if (error instanceof AgentError) return mailboxVerdict(false, undefined);
+    throw error;
+  }
+}
+
 const SECONDS_MAX = 120;
 
 export async function doctorServer(
@@ -141,7 +158,9 @@ export async function doctorServer(
   const signal = AbortSignal.any([interrupted.signal, timeOver]);
   try {
     const report = await compareWebClient(origin, { version: VERSION, directory }, signal);
-    terminal.out(json ? jsonLine({ event: 'webClient', ...report }) : webClientInWords(report));
+    const { state, words, remedy = '' } = await askMailbox(origin, signal);
+    const text = `${webClientInWords(report)}\nAt ${origin} ${words}. ${remedy}`.trimEnd();
+    terminal.out(json ? jsonLine({ event: 'webClient', ...report, mailbox: state }) : text);
     return report.exact ? EXIT.done : EXIT.failed;
   } catch (error) {
     if (interrupted.signal.aborted) return EXIT.interrupted;

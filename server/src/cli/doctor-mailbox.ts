@@ -1,0 +1,56 @@
+// Asks each address of the public host name for its mailbox. Devices come by any of them, so all must lead to the same one.
+
+import { get } from 'node:https';
+import { mailboxVerdict } from '@rockpool/cli';
+import { decodeKnownFields } from '@rockpool/protocol';
+import { MAILBOX_PATH, mailboxInfoShape } from '@rockpool/protocol/mailbox';
+import type { Finding } from '../findings/finding.ts';
+import type { Place } from '../health/ask-front-door.ts';
+import { INSTANCE_HEADER } from '../mailbox/settings.ts';
+
+const TIMEOUT_MS = 5000;
+const ANSWER_BYTES_MAX = 1024;
+
+interface Answer {
+  readonly status?: number | undefined;
+  readonly instance?: string | string[] | undefined;
+  readonly body: Uint8Array;
+}
+
+export async function mailboxFindings(
+  places: readonly Place[],
+  ca?: string,
+): Promise<readonly Finding[]> {
+  const check = 'mailbox';
+  const answers = await Promise.all(places.map((place) => ask(place, ca)));
+  const verdicts = answers.map(({ status = 502, body }) => {
+    const info = decodeKnownFields(body, mailboxInfoShape, ANSWER_BYTES_MAX);
+    return mailboxVerdict(status < 500 && status !== 429, info.ok ? info.value : undefined);
+  });
+  const living = answers.filter((_, place) => verdicts[place]?.state !== 'down');
+  if (new Set(living.map(({ instance }) => instance)).size > 1) {
+    const words = 'the machines do not all lead to the same mailbox';
+    const remedy = 'Set ROCKPOOL_MAILBOX=yes on one, and ROCKPOOL_MAILBOX_MACHINE on all others.';
+    return [{ check, tone: 'bad', words, remedy }];
+  }
+  const worst = verdicts.find(({ remedy }) => remedy !== undefined) ?? verdicts[0];
+  if (worst === undefined) return [];
+  const { state: _, ...said } = worst;
+  return [{ check, tone: said.remedy === undefined ? 'good' : 'bad', ...said }];
+}
+
+function ask({ address, port, hostname }: Place, ca: string | undefined): Promise<Answer> {
+  const where = { host: address, port, servername: hostname, headers: { host: hostname } };
+  const signal = AbortSignal.timeout(TIMEOUT_MS);
+  return new Promise((resolve) => {
+    get({ ...where, path: MAILBOX_PATH, agent: false, signal, ca }, (response) => {
+      const { statusCode: status, headers } = response;
+      let body = Buffer.of();
+      response.on('data', (chunk: Buffer) => {
+        body = Buffer.concat([body, chunk]);
+        if (body.length > ANSWER_BYTES_MAX) response.destroy();
+      });
+      response.on('close', () => resolve({ status, instance: headers[INSTANCE_HEADER], body }));
+    }).on('error', () => resolve({ body: Buffer.of() }));
+  });
+}

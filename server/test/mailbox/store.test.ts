@@ -1,0 +1,259 @@
+// The store against a simple model, and the rules of eviction.
+import { readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { encodeCbor } from '@rockpool/protocol';
+import { MAILBOX_ANSWER_BYTES_MAX, MAILBOX_NAME_BYTES_MAX } from '@rockpool/protocol/limits';
+import { type MailboxItem, type MailboxStream, mergeRanges } from '@rockpool/protocol/mailbox';
+import t, { type Test } from 'tap';
+import type { Quotas } from '../../src/mailbox/catalog/make-room.ts';
+import { COUNTS_MAX } from '../../src/mailbox/start-mailbox.ts';
+import { type Asker, Store } from '../../src/mailbox/store.ts';
+import { DAY_MS, id, item, part } from './kit.ts';
+
+const KINDS = ['key', 'status', 'records', 'file'] as const;
+const ROOMY = { ...COUNTS_MAX, diskBytes: 1e9, boxBytes: 1e9, accountBytes: 1e9 };
+const setting = Uint8Array.of(9);
+
+const as = (user: number, pool = 100): Asker => ({
+  pool: id(pool),
+  user: id(user),
+  owner: user === 1 ? 1 : 0,
+});
+
+async function openStore(t: Test, quotas: Partial<Quotas> = {}) {
+  const dataDir = t.testdir();
+  const options = {
+    ...{ dataDir, quotas: { ...ROOMY, ...quotas }, log: { info() {}, warn() {} }, ended() {} },
+    nowMs: () => made.nowMs,
+    changed: (pool: string) => void made.woken.add(Number.parseInt(pool.slice(0, 2), 16)),
+  };
+  const made = {
+    nowMs: 0,
+    woken: new Set<number>(),
+    store: undefined as unknown as Store,
+    dataDir,
+    blocks: () => readdirSync(join(dataDir, 'blocks')),
+    async restart(meanwhile = () => {}) {
+      await made.store.close();
+      meanwhile();
+      made.store = await Store.open(options);
+    },
+    /** Each stream as "user kind name: ranges". */
+    async listed(pool = 100) {
+      return (await made.store.look(as(1, pool))).streams.map(textOf).sort();
+    },
+  };
+  made.store = await Store.open(options);
+  t.teardown(() => made.store.close());
+  return made;
+}
+
+const nameOf = ({ account, kind, name }: Pick<MailboxStream, 'account' | 'kind' | 'name'>) =>
+  `${account[0]} ${kind} ${name[0]}`;
+const textOf = (stream: MailboxStream) => `${nameOf(stream)}: ${stream.ranges.join(' ')}`;
+
+/** An item that counts exactly 10,000 bytes in the quotas. */
+function unit(kind: MailboxItem['kind'], from: number, name = 1): MailboxItem {
+  const data = new Uint8Array(10_000 - (kind === 'file' ? 4096 : 512));
+  return item(from, from + 1, { kind, name: Uint8Array.of(name), data });
+}
+const units = (kind: MailboxItem['kind'], count: number, name = 1) =>
+  Array.from({ length: count }, (_, from) => unit(kind, from, name));
+
+type Held = MailboxItem & { pool: number; account: Uint8Array; endMs: number };
+
+for (const seed of [1, 2, 3]) {
+  t.test(`[BOX-2] random requests give what a list of items would (seed ${seed})`, async (t) => {
+    const box = await openStore(t);
+    let state = seed;
+    const below = (end: number) => {
+      state = (state * 48_271) % 2_147_483_647;
+      return state % end;
+    };
+    const anyRange = () => {
+      const [kind, name, from] = [KINDS[below(4)]!, Uint8Array.of(below(2)), below(8)];
+      return { kind, name, from, to: from + 1 + below(5) };
+    };
+    let held: Held[] = [];
+    const off = new Set<number>();
+    const sees = (user: number, pool: number) =>
+      held.filter((it) => it.pool === pool && [it.reader?.[0] ?? user, it.account[0]].includes(user));
+    /** What user 2 knows of pool 100 from looks with a cursor, with the content at each version. */
+    const known = { cursor: undefined as Uint8Array | undefined, streams: new Map<string, MailboxStream>() };
+    const contents = new Map<string, string>();
+    const faults: string[] = [];
+    const expect = (what: string, found: unknown, wanted: unknown) => {
+      if (JSON.stringify(found) !== JSON.stringify(wanted)) faults.push(`${what}: ${found} / ${wanted}`);
+    };
+
+    for (let step = 0; step < 400 && faults.length === 0; step += 1) {
+      const [user, pool, action] = [1 + below(3), 100 + below(2), below(40)];
+      const asker = as(user, pool);
+      const before = JSON.stringify(held.filter((it) => it.pool === 100));
+      box.woken.clear();
+      if (action < 24) {
+        const items = Array.from({ length: 1 + below(3) }, (_, place) => {
+          const range = anyRange();
+          const data = Uint8Array.of(step >> 8, step & 255, place);
+          return { ...range, data, lifeMs: 1 + below(300), ...(range.name[0] && { reader: id(3) }) };
+        });
+        const status = await box.store.put(asker, items).then(() => 200, ({ status }) => status);
+        expect('put', status, off.has(pool) ? 409 : 200);
+        for (const put of off.has(pool) ? [] : items) {
+          const added = { ...put, pool, account: id(user), endMs: box.nowMs + put.lifeMs };
+          const isWithin = (it: Held) =>
+            it.pool === pool && nameOf(it) === nameOf(added) && it.from >= put.from && it.to <= put.to;
+          held = [...held.filter((it) => !isWithin(it)), added];
+        }
+      } else if (action < 31) {
+        const named = { account: id(user === 1 ? 1 + below(3) : user), ...anyRange() };
+        await box.store.drop(asker, [named, named]);
+        const hit = sees(user, pool).filter(
+          (it) => nameOf(it) === nameOf(named) && it.from < named.to && it.to > named.from,
+        );
+        held = held.filter((it) => !hit.includes(it));
+      } else if (action < 36) {
+        box.nowMs += below(30);
+        await box.store.sweep();
+        held = held.filter(({ endMs }) => endMs > box.nowMs);
+      } else if (action < 39) {
+        const on = off.delete(pool) || below(5) > 0 ? 1 : 0;
+        await box.store.switch(as(1, pool), { v: 1, on, setting });
+        if (!on) off.add(pool);
+        held = held.filter((it) => !off.has(it.pool));
+      } else {
+        await box.restart();
+        if (known.cursor) expect('a former cursor', box.store.hasChanged(as(2), known.cursor), true);
+      }
+
+      const hasChanged = before !== JSON.stringify(held.filter((it) => it.pool === 100));
+      if (hasChanged) expect('the cursor', box.store.hasChanged(as(2), known.cursor), true);
+      const look = await box.store.look(as(2), known.cursor);
+      if (hasChanged) expect('woken', box.woken.has(100), true);
+      known.cursor = look.cursor;
+      if (look.whole) known.streams.clear();
+      for (const stream of look.streams) known.streams.set(nameOf(stream), stream);
+      const wanted = [...Map.groupBy(sees(2, 100), nameOf)].map(([name, items]) => {
+        const content = JSON.stringify(items.map(({ data }) => data.join()).sort());
+        const version = `${name} ${known.streams.get(name)?.version}`;
+        expect('one content for each version', contents.get(version) ?? content, content);
+        contents.set(version, content);
+        return `${name}: ${mergeRanges(items.map(({ from, to }) => [from, to])).join(' ')}`;
+      });
+      expect('look', [...known.streams.values()].map(textOf).sort(), wanted.sort());
+
+      const parts = [0, 1, 2].map(() => ({ account: id(1 + below(3)), ...anyRange() }));
+      const read = parts.flatMap((named, place) =>
+        sees(user, pool)
+          .filter((it) => nameOf(it) === nameOf(named) && it.from < named.to && it.to > named.from)
+          .sort((a, b) => a.from - b.from || a.to - b.to)
+          .map(({ from, to, data }) => [place, from, to, ...data]),
+      );
+      const { items } = await box.store.read(asker, parts);
+      expect('read', items.map(([place, from, to, data]) => [place, from, to, ...data]), read);
+    }
+    t.same(faults, []);
+    t.ok(contents.size > 50, 'streams have changed often');
+    await box.restart();
+    t.equal(box.store.catalog.all.total.items, held.length);
+    t.equal(box.blocks().length, held.filter(({ kind }) => kind === 'file').length);
+  });
+}
+
+t.test('[BOX-3] an item ends after its life, at most 30 days, or 61 for a key', async (t) => {
+  const box = await openStore(t);
+  const lifeMs = 100 * DAY_MS;
+  await box.store.put(as(1), [item(0, 1, { lifeMs }), item(0, 1, { lifeMs, kind: 'key' })]);
+  const countAt = async (nowMs: number) => {
+    box.nowMs = nowMs;
+    return (await box.listed()).length;
+  };
+  const counts = [];
+  for (const days of [30, 61]) counts.push(await countAt(days * DAY_MS - 1), await countAt(days * DAY_MS));
+  t.same(counts, [2, 1, 1, 0]);
+  t.equal(box.store.catalog.boxes.size, 0, 'neither that nor a look leaves a box');
+});
+
+t.test('[BOX-3] an account loses files first, keys last, and the oldest first', async (t) => {
+  const box = await openStore(t, { accountBytes: 50_000 });
+  for (const put of [unit('key', 0), unit('records', 7), unit('records', 3), unit('file', 0)])
+    await box.store.put(as(1), [put]);
+  await box.restart();
+  await box.store.put(as(1, 101), units('status', 2));
+  t.same(await box.listed(), ['1 key 1: 0,1', '1 records 1: 3,4 7,8']);
+  t.same(box.blocks(), []);
+  await box.store.put(as(1, 101), [unit('status', 2)]);
+  t.same(await box.listed(), ['1 key 1: 0,1', '1 records 1: 3,4']);
+  await box.store.put(as(1, 101), units('status', 4, 2));
+  t.same([await box.listed(), await box.listed(101)], [['1 key 1: 0,1'], ['1 status 2: 0,4']]);
+});
+
+for (const [name, quotas, pool] of [
+  ['a box', { boxBytes: 100_000 }, 100],
+  ['the disk', { diskBytes: 100_000 }, 101],
+  ['the items of a box', { boxItems: 10 }, 100],
+  ['all items', { items: 10 }, 101],
+] as const) {
+  t.test(`[BOX-3] the quota for ${name} evicts from whoever is over their share`, async (t) => {
+    const box = await openStore(t, quotas);
+    const all = async () => [...new Set([...(await box.listed()), ...(await box.listed(pool))])].sort();
+    await box.store.put(as(1), units('file', 2));
+    await box.store.put(as(2), units('records', 8));
+    await box.store.put(as(3, pool), units('records', 2));
+    t.same(await all(), ['1 file 1: 0,2', '2 records 1: 2,8', '3 records 1: 0,2']);
+    await box.store.put(as(2), units('records', 6, 2));
+    t.same(await all(), ['1 file 1: 0,2', '2 records 2: 0,6', '3 records 1: 0,2']);
+    const before = await all();
+    await t.rejects(box.store.put(as(3, pool), [unit('file', 0)]), { status: 507 }, 'no records');
+    await t.rejects(box.store.put(as(1), [unit('file', 2)]), { status: 507 }, 'nor its own start');
+    await t.rejects(box.store.put(as(2), units('key', 7)), { status: 507 }, 'nor small accounts');
+    t.same([await all(), box.blocks().length], [before, 2], 'a refused put evicts nothing');
+    await box.store.put(as(1), [unit('file', 0, 2)]);
+    t.same((await all()).slice(0, 2), ['1 file 1: 1,2', '1 file 2: 0,1']);
+  });
+}
+
+t.test('[BOX-3] streams are shared out too, and the largest look fits', async (t) => {
+  const box = await openStore(t, { boxStreams: 4 });
+  await box.store.put(as(1), units('records', 9));
+  for (const name of [1, 2, 3, 4, 5]) await box.store.put(as(2), units('records', 2, name));
+  await box.store.put(as(3), [unit('key', 0)]);
+  const kept = ['1 records 1: 0,9', '2 records 4: 0,2', '2 records 5: 0,2', '3 key 1: 0,1'];
+  t.same(await box.listed(), kept);
+
+  const gaps = (start: number) => Array.from({ length: 200 }, (_, n) => item(start + 2 * n, start + 2 * n + 1));
+  for (const start of [0, 400]) await box.store.put(as(1, 101), gaps(start));
+  const [{ ranges } = { ranges: [] }] = (await box.store.look(as(1, 101))).streams;
+  t.same([ranges.length, ranges.at(-1)], [256, [798, 799]]);
+
+  const large = Number.MAX_SAFE_INTEGER;
+  const name = new Uint8Array(MAILBOX_NAME_BYTES_MAX);
+  // Three bytes are the longest head of a list of ranges.
+  const stream = 3 + encodeCbor({ account: id(1), kind: 'records', name, ranges: [], version: large }).length;
+  const bytes = COUNTS_MAX.boxStreams * stream + COUNTS_MAX.boxItems * encodeCbor([large, large]).length;
+  t.ok(bytes + 2048 < MAILBOX_ANSWER_BYTES_MAX, `${bytes} bytes, and the switch`);
+});
+
+t.test('files without a row, rows without a file, and a damaged database are dropped', async (t) => {
+  const box = await openStore(t);
+  const path = (name = '') => join(box.dataDir, 'blocks', name);
+  await box.store.put(as(1), [...units('file', 3), item(0, 1)]);
+  const [missing, cut] = box.blocks();
+  await box.restart(() => {
+    rmSync(path(missing));
+    for (const name of [cut, '17.block', 'notes.txt']) writeFileSync(path(name), 'x');
+  });
+  t.equal(box.store.catalog.all.total.items, 3);
+  const { items, more } = await box.store.read(as(1), [part(1, { kind: 'file' })]);
+  t.same([items.length, more, box.store.catalog.all.total.items, box.blocks().length], [1, 0, 2, 2]);
+  await box.restart(() => writeFileSync(join(box.dataDir, 'mailbox.leveldb', 'CURRENT'), 'x'));
+  t.same([await box.listed(), box.blocks()], [[], ['notes.txt']]);
+});
+
+t.test('[BOX-2] a switch to off also stops a file that is being written', async (t) => {
+  const box = await openStore(t);
+  const refused = t.rejects(box.store.put(as(2), units('file', 3)), { status: 409 });
+  await box.store.switch(as(1), { v: 1, on: 0, setting });
+  await refused;
+  t.same([await box.listed(), box.blocks()], [[], []]);
+});
