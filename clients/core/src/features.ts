@@ -14,6 +14,7 @@ import { fileLinks } from './features/file-links/api.ts';
 import { files } from './features/files/api.ts';
 import { handOver } from './features/hand-over/api.ts';
 import { lateChanges } from './features/late-changes/api.ts';
+import { mailbox } from './features/mailbox/api.ts';
 import { messages } from './features/messages/api.ts';
 import { moderation } from './features/moderation/api.ts';
 import { notifications } from './features/notifications/api.ts';
@@ -49,6 +50,7 @@ export const FEATURES = [
   withAccount(search, () => import('./features/search/search.ts')),
   withAccount(ownDevices, () => import('./features/own-devices/own-devices.ts')),
   withAccount(notifications, () => import('./features/notifications/notifications.ts')),
+  withAccount(mailbox, () => import('./features/mailbox/mailbox.ts')),
   withAccount(alwaysOn, () => import('./features/always-on/always-on.ts')),
   withAccount(board, () => import('./features/board/board.ts')),
   withAccount(broadcasts, () => import('./features/broadcasts/broadcasts.ts')),

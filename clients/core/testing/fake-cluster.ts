@@ -30,6 +30,7 @@ import {
   validateUserLink,
 } from '@rockpool/protocol';
 import { type FakeCrypto, REAL_CRYPTO } from './fake-crypto.ts';
+import { FakeMailbox } from './fake-mailbox.ts';
 import { FakeNotify } from './fake-notify.ts';
 import { FakePairing } from './fake-pairing.ts';
 import { FakeRecoveryWindow } from './fake-recovery-window.ts';
@@ -87,6 +88,7 @@ export class FakeCluster {
   readonly sockets = new Set<ClusterSocket>();
   readonly pairing = new FakePairing();
   readonly notify = new FakeNotify();
+  readonly mailbox: FakeMailbox;
   recovery: FakeRecoveryWindow | undefined;
   claimed = false;
   /** Who may create an account, if not everybody with an invite. */
@@ -108,6 +110,7 @@ export class FakeCluster {
   constructor(time: VirtualTime, nodeCount = 3, crypto = REAL_CRYPTO) {
     this.time = time;
     this.crypto = crypto;
+    this.mailbox = new FakeMailbox(time);
     this.realm = crypto.bytes(32);
     this.id = crypto.bytes(16);
     this.adminToken = crypto.bytes(32);
@@ -233,6 +236,14 @@ export class FakeCluster {
     if (equalRefs(pool, user)) return this.level >= 2;
     const chain = this.pools.get(toHex(pool[1]));
     return chain !== undefined && this.#has(chain, user);
+  }
+
+  /** [BOX-1] It has no bytes unless the user is a member. */
+  ticketFor(pool: Ref, user: Ref, device: Bytes): Bytes {
+    if (!this.isMember(pool, user)) return new Uint8Array(0);
+    const state = this.pools.get(toHex(pool[1]))?.states.at(-1);
+    const owner = state === undefined || findMember(state, user)?.role === 'owner' ? 1 : 0;
+    return this.mailbox.ticket({ pool: pool[1], user: user[1], device, owner });
   }
 
   isOrWasMember(pool: Ref, user: Ref): boolean {

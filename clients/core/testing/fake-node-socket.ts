@@ -226,6 +226,12 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
         return this.user === undefined
           ? refusal('AUTH_REQUIRED')
           : { type: 'relays', ...this.#cluster.relays() };
+      case 'tickets': {
+        const { user, device } = this;
+        if (user === undefined || device === undefined) return refusal('AUTH_REQUIRED');
+        const tickets = frame.pools.map((pool) => this.#cluster.ticketFor(pool, user, device));
+        return { type: 'tickets', tickets };
+      }
       case 'watch': {
         const { user } = this;
         if (user === undefined) return refusal('AUTH_REQUIRED');

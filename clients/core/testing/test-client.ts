@@ -100,6 +100,7 @@ export class TestDevice {
       },
       random: { bytes: pooledRandomBytes },
       sockets: fakeSockets(cluster, owner),
+      http: cluster.mailbox.port(() => !cluster.isKeptOut(owner)),
       peers: peers.port(owner, this.level),
       ...(this.hasDirectPort ? { direct: this.world.direct.port(owner) } : {}),
       network: this.network,

@@ -42,7 +42,8 @@ export type HashTag =
   | 'handcheck'
   | 'meetcommit'
   | 'meetdigits'
-  | 'mailboxkey';
+  | 'mailboxkey'
+  | 'mailboxsecret';
 export type MacTag = 'meetmac' | 'mailbox';
 
 /**

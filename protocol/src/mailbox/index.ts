@@ -1,5 +1,6 @@
 // What devices, nodes and mailboxes share. It is an entry of its own, so that a page loads it only with the feature.
 
+export { taggedMac } from '../encoding/hash.ts';
 export { mergeRanges, type Range, rangesWithout } from './ranges.ts';
 export {
   MAILBOX_PATH,

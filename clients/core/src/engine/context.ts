@@ -34,6 +34,8 @@ export interface EngineContext extends PoolRoomHost, AccountContext {
   isKnownDevice(account: Account): Promise<boolean>;
   /** Whether the pool is open and the person is a member. */
   isMemberOf(pool: Ref): boolean;
+  /** Undefined unless the person is a member, and this device is online in the pool. */
+  connectedRoom(pool: Ref): PoolRoom | undefined;
   /** Opens a pool whose chain is stored here, and subscribes to its events. */
   openPool(ref: Ref): Promise<PoolRoom>;
   /** Resolves once the pools' chains say what follows from removals, as far as that is possible now. */

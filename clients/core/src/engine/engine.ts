@@ -215,7 +215,6 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     this.signedIn?.pools.setActive(poolId);
   }
 
-  /** Undefined unless the person is a member, and this device is online in the pool. */
   connectedRoom(pool: Ref): PoolRoom | undefined {
     const room = this.rooms.get(toHex(pool[1]));
     return room && this.signedIn?.pools.has(room) ? room : undefined;
@@ -447,6 +446,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     await this.signedIn?.followUp.run();
     await this.names.shareDevice();
     await this.#follower.readMembersOfSmallPools();
+    if (refused === undefined) for (const part of this.features.parts()) part.onMembersRead?.();
     // Without a connection no retry is needed: the next authentication runs all this again.
     return refused === 'offline' ? undefined : refused;
   }

@@ -129,6 +129,8 @@ export interface DevicePart {
   onOnline?(): void;
   /** That node has named the person's pools, and they are open. */
   onPoolsRead?(): void;
+  /** After that, the members' chains of small pools are read too, so this device knows who has lost a device. */
+  onMembersRead?(): void;
   /** A node has sent a frame without a request. */
   onServerFrame?(frame: ServerFrame): void;
   /** Shared values have changed, here or on the device (hex) `from`. */

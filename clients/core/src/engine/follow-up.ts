@@ -8,6 +8,7 @@ import { isTemporaryDevice } from '../identity/temporary-device.ts';
 import { isPassing } from '../net/session/next-try.ts';
 import type { PoolDevice } from '../pool/members/members.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
+import { catchUp } from '../pool/removal/catch-up.ts';
 import type { EngineContext } from './context.ts';
 import { FOLLOW_UP_DELAY_MS, LOG_END_WAIT_MS, RETRY_MAX_MS } from './limits.ts';
 
@@ -65,8 +66,10 @@ export class RemovalFollowUp {
     const engine = this.#engine;
     const ownDevices = [...(room.members.all().get(room.userId)?.devices.values() ?? [])];
     const invites = room.members.openInvites(engine.session.nowMs());
+    const ends = ownDevices.map((device) => () => endOfLogs(engine, room, device));
+    if (ends.some((end) => end() !== undefined)) await catchUp(room);
     const changes = [
-      ...ownDevices.map((device) => () => endOfLogs(engine, room, device)),
+      ...ends,
       ...invites.map(
         ({ id }) =>
           () =>

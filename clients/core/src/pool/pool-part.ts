@@ -24,6 +24,8 @@ export interface PoolPart {
   isBusy?(): boolean;
   /** A device has connected. The handlers get its events before the pool does. */
   onPeer?(peer: Peer): PartHandlers | undefined;
+  /** Fetches the records that wait for this device elsewhere than on connected devices. */
+  catchUp?(): Promise<unknown>;
   /** The newest entries are loaded. */
   onOpened?(): void;
   /** The chain of the pool or of a member has grown. */

@@ -23,6 +23,8 @@ export interface NewestRule<Value> {
   changed?(value: Value, name: string): void;
   /** Of two records with the same time, that with the greater id counts. Otherwise the order of the timeline decides. */
   readonly breaksTiesById?: true;
+  /** The record that cites the later link of the pool's chain counts, so that a former owner cannot overrule a later change. */
+  readonly ordersByLink?: true;
 }
 
 interface Newest<Value> {
@@ -31,6 +33,7 @@ interface Newest<Value> {
   /** Hex. */
   readonly id: string;
   readonly position: Position;
+  readonly poolSeq: number;
 }
 
 /**
@@ -59,7 +62,13 @@ export class NewestRecords<Value> implements RecordReader {
     const read = this.#rule.read(record);
     if (read === undefined) return;
     const [name, value] = read;
-    const added = { value, key: keyOf(record), id: toHex(record.id), position: positionOf(record) };
+    const added = {
+      value,
+      key: keyOf(record),
+      id: toHex(record.id),
+      position: positionOf(record),
+      poolSeq: record.header.poolSeq,
+    };
     const before = this.#newest.get(name);
     if (before !== undefined && !this.#isLater(added, before)) return;
     this.#newest.set(name, added);
@@ -85,6 +94,7 @@ export class NewestRecords<Value> implements RecordReader {
   }
 
   #isLater(a: Newest<Value>, b: Newest<Value>): boolean {
+    if (this.#rule.ordersByLink && a.poolSeq !== b.poolSeq) return a.poolSeq > b.poolSeq;
     const isTie = a.key.ms === b.key.ms && a.key.counter === b.key.counter;
     return isTie && this.#rule.breaksTiesById ? a.id > b.id : compareKeys(a.key, b.key) > 0;
   }

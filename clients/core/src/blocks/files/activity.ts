@@ -32,11 +32,13 @@ export class TransferActivity {
     this.#cancel = undefined;
     const now = this.#clock.nowMs();
     for (const fileState of [...this.#active]) {
-      const { download, file, sentSpeed } = fileState;
+      const { download, otherWay, file, sentSpeed } = fileState;
       sentSpeed.sample(now);
       download?.speed.sample(now);
+      otherWay?.speed.sample(now);
       download?.checkSilence();
-      if (download?.receiving === true || sentSpeed.active) this.markActive(fileState);
+      if (download?.receiving || otherWay?.speed.active || sentSpeed.active)
+        this.markActive(fileState);
       else this.#active.delete(fileState);
       this.#onChanged(file.id);
     }

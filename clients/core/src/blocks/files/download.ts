@@ -337,8 +337,7 @@ export class Download {
       await file.write(block, data);
       if (length === BLOCK_BYTES) this.#freeBuffers.push(buffer);
     } catch (cause) {
-      const full = cause instanceof Error && cause.name === 'QuotaExceededError';
-      this.failure = full ? 'STORE_FULL' : 'DEVICE_FAILED';
+      this.failure = failureOf(cause);
       this.#host.onFailed?.(this, cause);
       return;
     }
@@ -384,4 +383,11 @@ export class Download {
   #now(): number {
     return this.#host.platform.clock.nowMs();
   }
+}
+
+/** Why a block could not be stored. */
+export function failureOf(cause: unknown): 'STORE_FULL' | 'DEVICE_FAILED' {
+  return cause instanceof Error && cause.name === 'QuotaExceededError'
+    ? 'STORE_FULL'
+    : 'DEVICE_FAILED';
 }

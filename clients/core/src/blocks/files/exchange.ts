@@ -1,14 +1,14 @@
 // Exchanges blocks with the connected devices: who has which, downloads, and uploads. A device can download only files offered
 // in the pool of its connection. A pool may also be a smaller audience (audience.ts).
 
-import type { Bytes, ChannelFrame } from '@rockpool/protocol';
+import { type Bytes, blockLength, type ChannelFrame, leafInput } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
 import type { FileConnection, Peer } from '../../net/mesh/peer.ts';
 import { FILES_SOUGHT_MAX, UNREADABLE_PAUSE_MS } from '../limits.ts';
 import { TransferActivity } from './activity.ts';
 import { audienceAmong, audiencesOf } from './audience.ts';
 import { BlockReuse, type ReuseHost } from './block-reuse.ts';
-import { Download, type DownloadHost } from './download.ts';
+import { Download, type DownloadHost, failureOf } from './download.ts';
 import { DownloadQueue } from './download-queue.ts';
 import type { FileRegistry } from './file-registry.ts';
 import { type FileState, partialBlocksOf } from './file-state.ts';
@@ -24,6 +24,7 @@ import { FileSeeker } from './seeker.ts';
 import { SentDrafts } from './sent-drafts.ts';
 import { type ServingHost, servedBlock } from './served-block.ts';
 import type { SharedFile } from './shared-file.ts';
+import { Speed } from './speed.ts';
 import { Upload } from './upload.ts';
 
 export interface ExchangeHost
@@ -35,6 +36,12 @@ export interface ExchangeHost
   onDownloaded(id: string): void;
   /** Replaces the file with this id if its original is lost. */
   checkOriginal(id: string): Promise<void>;
+}
+
+interface ProvenBlock {
+  readonly block: number;
+  readonly data: Bytes;
+  readonly proof: readonly Bytes[];
 }
 
 interface PeerState {
@@ -56,6 +63,7 @@ export class BlockExchange {
   readonly #paused: PausedFiles;
   readonly #serving: ServingHost;
   readonly #requests: Pick<DownloadHost, 'platform' | 'request' | 'cancel'>;
+  #isStopped = false;
 
   constructor(host: ExchangeHost) {
     const { platform, accepts, newBlobName } = host;
@@ -91,6 +99,7 @@ export class BlockExchange {
   }
 
   stop(): void {
+    this.#isStopped = true;
     this.#activity.stop();
     this.#reuse.stop();
     this.#paused.stop();
@@ -199,7 +208,69 @@ export class BlockExchange {
     this.#tell(file, [haveNothing(file.root)]);
   }
 
+  /** A device (hex) that is not connected has all of the file. */
+  addHolder(id: string, device: string): void {
+    const fileState = this.#registry.get(id);
+    if (fileState === undefined || fileState.completeOn.has(device)) return;
+    fileState.completeOn.add(device);
+    this.#host.onChanged(id);
+  }
+
+  /** The blocks that somebody waits for, the most urgent first. There are none while a connected device sends the file. */
+  *unservedBlocks(id: string): Iterable<number> {
+    const { file, download, otherWay, reads } = this.#registry.get(id) ?? {};
+    if (file === undefined || reads === undefined || file.isLost || (!file.wanted && reads.isEmpty))
+      return;
+    if (download?.receiving || download?.isQueued || (download ?? otherWay)?.failure) return;
+    // No other block is written before the blocks of a draft are proven.
+    if (file.draft !== undefined) return yield file.draft.leaves.length;
+    for (const block of reads.blocks()) if (!file.held.has(block)) yield block;
+    for (let block = 0; file.wanted && block < file.blocks; block++)
+      if (!file.held.has(block)) yield block;
+  }
+
+  /**
+   * Stores a block that has come by another way, for these audiences. Resolves with false if it is not valid. A failure of the store
+   * is shown with the file.
+   */
+  async addBlock(
+    id: string,
+    audiences: readonly string[],
+    { block, data, proof }: ProvenBlock,
+  ): Promise<boolean> {
+    const { platform, onChanged } = this.#host;
+    const fileState = this.#registry.get(id);
+    if (fileState === undefined) return true;
+    const { file } = fileState;
+    const isWanted = () =>
+      !this.#isStopped && this.#registry.get(id)?.file === file && !file.held.has(block);
+    if (block >= file.blocks || data.length !== blockLength(file.size, block)) return false;
+    fileState.otherWay ??= { speed: new Speed(this.#now()), failure: undefined };
+    const { otherWay } = fileState;
+    try {
+      const leaf =
+        platform.crypto.leafHash?.(data) ?? (await platform.crypto.sha256(leafInput(data)));
+      if (isWanted() && !(await file.verifyLeaf(block, leaf, proof))) return false;
+      if (isWanted()) await file.write(block, data);
+    } catch (cause) {
+      logOf(platform, 'files').error('A block could not be stored.', cause);
+      otherWay.failure = failureOf(cause);
+      fileState.reads.cancel();
+      onChanged(id);
+      return true;
+    }
+    if (!isWanted()) return true;
+    file.held.set(block);
+    for (const audience of audiences) file.servedPools.add(audience);
+    otherWay.speed.add(data.length);
+    this.#activity.markActive(fileState);
+    this.#onProgress(fileState, () => this.announce(file));
+    if (file.complete) this.#onComplete(fileState);
+    return true;
+  }
+
   endDownload(fileState: FileState): void {
+    fileState.otherWay = undefined;
     if (fileState.download === undefined) return;
     fileState.download.stop();
     this.#downloads.remove(fileState.download);

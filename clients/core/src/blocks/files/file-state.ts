@@ -14,6 +14,8 @@ export interface FileState {
   readonly pools: Set<string>;
   file: SharedFile;
   download: Download | undefined;
+  /** Set while blocks come by another way than from a connected device. */
+  otherWay: Pick<Download, 'speed' | 'failure'> | undefined;
   /** Devices (hex) that reported the complete file. */
   readonly completeOn: Set<string>;
   /** If the file is complete here: the blocks that connected devices (hex) reported or were sent. */
@@ -38,6 +40,7 @@ export function createFileState(file: SharedFile, nowMs: number): FileState {
     pools: new Set(),
     file,
     download: undefined,
+    otherWay: undefined,
     completeOn: new Set(),
     partlyOn: new Map(),
     connectedHolders: new Set(),
@@ -65,9 +68,9 @@ export function partialBlocksOf(peer: Peer, fileState: FileState): Bitfield | un
 }
 
 /** Whether only the free space of this device keeps the file from coming. */
-export function lacksRoom({ file, download, wasTooLargeForDisk }: FileState): boolean {
+export function lacksRoom({ file, download, otherWay, wasTooLargeForDisk }: FileState): boolean {
   if (file.complete) return false;
-  if (file.wanted) return download?.failure === 'STORE_FULL';
+  if (file.wanted) return (download ?? otherWay)?.failure === 'STORE_FULL';
   return wasTooLargeForDisk && !file.use.isDeclined;
 }
 
@@ -99,8 +102,8 @@ export interface TransferFacts {
 }
 
 export function transferFacts(fileState: FileState): TransferFacts {
-  const { file, download, completeOn, partlyOn, bytesSent, sentSpeed } = fileState;
-  const speed = file.complete ? sentSpeed : download?.speed;
+  const { file, download, otherWay, completeOn, partlyOn, bytesSent, sentSpeed } = fileState;
+  const speed = file.complete ? sentSpeed : (download ?? otherWay)?.speed;
   const missing = file.size - file.bytesHeld;
   return {
     state: stateOf(fileState),
@@ -116,7 +119,7 @@ export function transferFacts(fileState: FileState): TransferFacts {
     partlyOn,
     withoutRoom: fileState.withoutRoom,
     bytesSent,
-    failure: download?.failure,
+    failure: (download ?? otherWay)?.failure,
     offers: file.use.offers,
     marks: transferFlagsOf(fileState),
   };
@@ -136,8 +139,8 @@ function transferFlagsOf(fileState: FileState): TransferFacts['marks'] {
   };
 }
 
-function stateOf({ file, download }: FileState): TransferFacts['state'] {
+function stateOf({ file, download, otherWay }: FileState): TransferFacts['state'] {
   if (file.complete) return 'complete';
-  if (download?.failure !== undefined) return 'failed';
-  return file.wanted && download?.receiving === true ? 'receiving' : 'waiting';
+  if ((download ?? otherWay)?.failure !== undefined) return 'failed';
+  return file.wanted && (download?.receiving || otherWay?.speed.active) ? 'receiving' : 'waiting';
 }

@@ -265,7 +265,7 @@ export class Swarm {
     file.use.usedMs = this.#host.platform.clock.nowMs();
     this.#registry.awaited.update(fileState);
     for (const peer of fileState.connectedHolders) peer.score?.endRest('source');
-    if (download?.hasUsableSource === false) this.exchange.endDownload(fileState);
+    if (download?.hasUsableSource !== true) this.exchange.endDownload(fileState);
     this.exchange.seek(pool, [fileState]);
     this.#host.onChanged(file.id);
     // Remember the request across restarts, unless the disk is full.
@@ -349,6 +349,8 @@ export class Swarm {
     else {
       this.exchange.endDownload(fileState);
       for (const pool of fileState.pools) this.exchange.seek(pool, [fileState]);
+      // A feature may have another way to get the blocks.
+      this.#host.onChanged(fileState.file.id);
     }
   }
 

@@ -6,6 +6,7 @@ import { succeeded } from '../../base/result.ts';
 import type { EngineContext } from '../../engine/context.ts';
 import { changePool, resultOf, type Submitted } from '../../identity/submit-link.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
+import { catchUp } from '../../pool/removal/catch-up.ts';
 import type { Id } from '../../view/entries.ts';
 import { failed } from './api.ts';
 
@@ -17,6 +18,7 @@ export async function endMembership(
 ): Promise<ActionResult> {
   if (!room.members.all().has(userId)) return failed('CHAIN_UNKNOWN');
   if (isOnlyOwner(engine, room, userId)) return failed('POOL_ONLY_OWNER');
+  await catchUp(room);
   const submitted = await changePool(engine, room.ref, () => {
     const member = room.members.all().get(userId);
     if (member === undefined) return undefined;

@@ -52,6 +52,10 @@ export class WhisperReaders {
     return this.#opened.values();
   }
 
+  keyOf(position: Position): Bytes | undefined {
+    return this.#opened.get(position.join())?.key;
+  }
+
   /** The whisper at this position itself, and the grants of its key. */
   sealsOf(position: Position): readonly Seal[] {
     const whisper = this.#opened.get(position.join());

@@ -1,6 +1,6 @@
 // Turns the whispers that this person can read into entries, and says where their own have arrived.
 
-import type { Ref } from '@rockpool/protocol';
+import type { Bytes, Ref } from '@rockpool/protocol';
 import { toHex } from '@rockpool/protocol';
 import type { WhisperContent } from '@rockpool/protocol/conversation';
 import type { Log } from '../../base/log.ts';
@@ -123,6 +123,10 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
   async contentOf(record: HeldRecord): Promise<WhisperContent | undefined> {
     const content = await this.#keys.open(record);
     return content === 'newer' ? undefined : content;
+  }
+
+  keyOf(position: Position): Bytes | undefined {
+    return this.#keys.readers.keyOf(position);
   }
 
   endOf(logKey: string): number {

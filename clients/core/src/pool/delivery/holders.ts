@@ -136,8 +136,13 @@ export class RecordHolders {
 
   /** Whether the device (hex) has said that it stores the record. */
   has(device: string, logKey: string, seq: number): boolean {
+    return seq < this.lengthOn(device, logKey);
+  }
+
+  /** How much of the log the device (hex) has said that it stores. */
+  lengthOn(device: string, logKey: string): number {
     const vector = this.#vectors.get(device);
-    return seq < (vector?.lengths[vector.indexOf.get(logKey) ?? -1] ?? 0);
+    return vector?.lengths[vector.indexOf.get(logKey) ?? -1] ?? 0;
   }
 
   /** The devices (hex) that have said that they store the record, whether they are in use or not. */

@@ -1,6 +1,6 @@
 // Turns a pool's records and joins into its entries, its name, and the names of its people.
 
-import { equalRefs, type Ref, toHex } from '@rockpool/protocol';
+import { type Bytes, equalRefs, type Ref, toHex } from '@rockpool/protocol';
 import type { WhisperContent } from '@rockpool/protocol/conversation';
 import { logOf } from '../../base/log.ts';
 import type { Platform } from '../../base/ports.ts';
@@ -43,6 +43,8 @@ export interface PrivateMessages {
   write(to: Ref, content: Omit<WhisperContent, 'v' | 'to'>): Promise<Id | undefined>;
   /** Undefined unless the record is such a message, and this person can read it. */
   contentOf(record: HeldRecord): Promise<WhisperContent | undefined>;
+  /** The key of such a message that this person has opened. */
+  keyOf(position: Position): Bytes | undefined;
   /** On how many devices the recipient (hex) can read this person's message. */
   copiesOf(position: Position, to: string): number;
   /** The length of a log up to its newest record that such a message needs. */

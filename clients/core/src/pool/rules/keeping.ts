@@ -261,7 +261,8 @@ export class Keeping {
   }
 }
 
-function hasContent({ header: { kind } }: HeldRecord): boolean {
+/** Whether the body has a person's words, as opposed to names, rules and notes. */
+export function hasContent({ header: { kind } }: HeldRecord): boolean {
   return kind === 'text' || kind === 'file' || SECOND_KINDS.get(kind)?.isContent === true;
 }
 

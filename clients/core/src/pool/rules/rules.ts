@@ -91,6 +91,11 @@ export class Rules {
     return before.at(-1)?.after.history === 'sinceJoining';
   }
 
+  /** Whether an owner has opened the history, knowing of the link with this seq. */
+  wasOpenedSince(seq: number): boolean {
+    return this.#changes.some(({ rule, poolSeq }) => rule.history === 'all' && poolSeq >= seq);
+  }
+
   /** Reads a record of any kind. */
   add(record: HeldRecord): void {
     const body = record.header.kind === 'setting' ? secondBodyOf(record) : undefined;

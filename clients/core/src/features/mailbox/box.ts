@@ -1,0 +1,175 @@
+// [BOX-2] One pool's box: what the mailbox has listed, and the requests that read and change it. Nothing here is trusted.
+
+import { type Bytes, type Ref, toHex } from '@rockpool/protocol';
+import { MAILBOX_PARTS_MAX } from '@rockpool/protocol/limits';
+import {
+  type MailboxAnswer,
+  type MailboxItem,
+  type MailboxPart,
+  type MailboxRequest,
+  type MailboxStream,
+  mergeRanges,
+  type Range,
+} from '@rockpool/protocol/mailbox';
+import type { Place } from './cipher.ts';
+import type { MailboxService } from './service.ts';
+
+export interface Stream extends MailboxStream {
+  /** Unique in the box. */
+  readonly id: string;
+}
+
+/** A range of a stream to read or drop. */
+export interface Part {
+  readonly stream: Stream;
+  readonly range: Range;
+}
+
+export interface Item extends Place {
+  readonly data: Bytes;
+}
+
+export interface PartAnswer<P> {
+  readonly part: P;
+  readonly items: readonly Item[];
+  /** False if further items of the part did not fit into the answer. */
+  readonly isWhole: boolean;
+}
+
+/** The version of a stream that this device has changed and not seen listed since. */
+const UNLISTED = -1;
+
+export class Box {
+  streams = new Map<string, Stream>();
+  switch: MailboxAnswer<'look'>['switch'];
+  /** Undefined until the first look. */
+  cursor: Bytes | undefined;
+  readonly #service: MailboxService;
+  readonly #pool: Ref;
+  readonly #account: Bytes;
+  #looking: Promise<unknown> = Promise.resolve();
+  /** What was put while a look was under way, whose answer may not list it. */
+  #putMeanwhile: MailboxItem[] | undefined;
+
+  constructor(service: MailboxService, pool: Ref, account: Bytes) {
+    this.#service = service;
+    this.#pool = pool;
+    this.#account = account;
+  }
+
+  /** The stream of this account with that name. */
+  own(kind: Stream['kind'], name: Bytes): Stream | undefined {
+    return this.streams.get(idOf({ account: this.#account, kind, name }));
+  }
+
+  ofKind(kind: Stream['kind']): readonly Stream[] {
+    return [...this.streams.values()].filter((stream) => stream.kind === kind);
+  }
+
+  look(): Promise<void> {
+    const looked = this.#looking.then(() => this.#look());
+    // The caller gets the failure.
+    this.#looking = looked.catch(() => {});
+    return looked;
+  }
+
+  async #look(): Promise<void> {
+    const { cursor } = this;
+    const meanwhile: MailboxItem[] = [];
+    this.#putMeanwhile = meanwhile;
+    const answer = await this.#service
+      .ask(this.#pool, 'look', { v: 1, ...(cursor && { cursor }) })
+      .finally(() => {
+        this.#putMeanwhile = undefined;
+      });
+    if (answer.whole === 1) this.streams = new Map();
+    for (const stream of answer.streams) {
+      const id = idOf(stream);
+      this.streams.set(id, { ...stream, id, ranges: mergeRanges(stream.ranges) });
+    }
+    this.#list(meanwhile);
+    this.switch = answer.switch;
+    this.cursor = answer.cursor;
+  }
+
+  /** One request. It answers at least the first part, or some of it. */
+  async read<P extends Part>(all: readonly P[]): Promise<readonly PartAnswer<P>[]> {
+    const parts = all.slice(0, MAILBOX_PARTS_MAX);
+    const { items, more } = await this.#service.ask(this.#pool, 'read', {
+      v: 1,
+      parts: parts.map(partOf),
+    });
+    const byPart = Map.groupBy(items, ([place]) => place);
+    const last = more === 1 ? (items.at(-1)?.[0] ?? 0) : parts.length;
+    return parts.slice(0, last + 1).map((part, place) => {
+      const { kind, name } = part.stream;
+      const inRange = (byPart.get(place) ?? [])
+        .map(([, from, to, data]) => ({ kind, name, from, to, data }))
+        .filter(({ from, to }) => from < to && from < part.range[1] && to > part.range[0]);
+      // Without an item the part counts as whole, so that no answer can make its reader ask for ever.
+      return { part, items: inRange, isWhole: place < last || inRange.length === 0 };
+    });
+  }
+
+  /** Yields all items of these streams. It is meant for small ones. */
+  async *readAll(streams: readonly Stream[]): AsyncIterable<readonly [Stream, readonly Item[]]> {
+    let parts = streams.map(wholeOf);
+    while (parts.length > 0) {
+      const answers = await this.read(parts);
+      const rest: Part[] = [];
+      for (const { part, items, isWhole } of answers) {
+        yield [part.stream, items];
+        const from = Math.max(...items.map(({ to }) => to));
+        if (!isWhole && from < part.range[1]) rest.push({ ...part, range: [from, part.range[1]] });
+      }
+      parts = [...rest, ...parts.slice(answers.length)];
+    }
+  }
+
+  async put(items: readonly MailboxItem[]): Promise<void> {
+    await this.#service.ask(this.#pool, 'put', { v: 1, items });
+    this.#putMeanwhile?.push(...items);
+    this.#list(items);
+  }
+
+  async drop(parts: readonly Part[]): Promise<void> {
+    for (let at = 0; at < parts.length; at += MAILBOX_PARTS_MAX) {
+      const some = parts.slice(at, at + MAILBOX_PARTS_MAX).map(partOf);
+      await this.#service.ask(this.#pool, 'drop', { v: 1, parts: some });
+    }
+    // Only the mailbox knows how far the dropped items reached.
+    await this.look();
+  }
+
+  async setSwitch(request: MailboxRequest<'switch'>): Promise<void> {
+    await this.#service.ask(this.#pool, 'switch', request);
+    await this.look();
+  }
+
+  /** Lists what this device has put, so that the view can say so without another request. */
+  #list(items: readonly MailboxItem[]): void {
+    for (const { kind, name, from, to } of items) {
+      const stream = { account: this.#account, kind, name };
+      const id = idOf(stream);
+      const ranges = mergeRanges([...(this.streams.get(id)?.ranges ?? []), [from, to]]);
+      this.streams.set(id, { ...stream, id, ranges, version: UNLISTED });
+    }
+  }
+}
+
+export function wholeOf(stream: Stream): Part {
+  return { stream, range: [0, endOf(stream)] };
+}
+
+/** The number after the stream's last item; 0 without a stream. */
+export function endOf(stream: Stream | undefined): number {
+  return stream?.ranges.at(-1)?.[1] ?? 0;
+}
+
+function idOf({ account, kind, name }: Pick<Stream, 'account' | 'kind' | 'name'>): string {
+  return `${toHex(account)}/${kind}/${toHex(name)}`;
+}
+
+function partOf({ stream: { account, kind, name }, range: [from, to] }: Part): MailboxPart {
+  return { account, kind, name, from, to };
+}

@@ -1,0 +1,129 @@
+// [BOX-13] Takes out of the box what a retraction or a shorter time limit has deleted, and what this device has moved to another
+// log. What is due is stored, because the mailbox may be reached only after a restart.
+
+import {
+  array,
+  type Bytes,
+  bytes,
+  encodeCbor,
+  map,
+  oneOf,
+  type ShapeType,
+  toHex,
+} from '@rockpool/protocol';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
+import { entryId } from '../../records/logs/entry-id.ts';
+import { secondBodyOf } from '../../records/logs/second-body.ts';
+import { type Part, wholeOf } from './box.ts';
+import { decoded } from './forms.ts';
+import { DUE_DROPS_MAX } from './limits.ts';
+import type { UploadHost } from './upload-records.ts';
+
+/** `isOwn`: this device has written the record that makes it due. `of` is the id of a retracted record. */
+const dueShape = map(
+  { what: oneOf('retracted', 'moved', 'all'), isOwn: oneOf(0, 1) },
+  { of: bytes(32) },
+);
+const rowShape = map({ v: oneOf(1), due: array(dueShape, DUE_DROPS_MAX) });
+type Due = ShapeType<typeof dueShape>;
+
+export class Drops {
+  readonly #host: UploadHost;
+  readonly #room: PoolRoom;
+  readonly #rowKey: string;
+  #due: readonly Due[] = [];
+
+  constructor(host: UploadHost) {
+    this.#host = host;
+    this.#room = host.room;
+    this.#rowKey = `mailboxDrops/${host.room.id}`;
+  }
+
+  async load(): Promise<void> {
+    const row = decoded(await this.#room.host.platform.store.get(this.#rowKey), rowShape);
+    this.#add(row?.due ?? []);
+  }
+
+  /** Reads a new record of any kind. Returns whether it has made something due. */
+  onRecord(record: HeldRecord): boolean {
+    const due = dueAfter(record, deviceOf(record.logKey) === this.#room.deviceId ? 1 : 0);
+    if (due === undefined) return false;
+    this.#add([due]);
+    this.#save();
+    return true;
+  }
+
+  #add(due: readonly Due[]): void {
+    const all = [...this.#due, ...due];
+    const isOwn = all.some((it) => it.isOwn === 1) ? 1 : 0;
+    this.#due = all.length > DUE_DROPS_MAX ? [{ what: 'all', isOwn }] : all;
+  }
+
+  /** Resolves with whether it has dropped something. */
+  async carryOut(): Promise<boolean> {
+    const { box, needs, contents } = this.#host;
+    const due = this.#due;
+    if (due.length === 0) return false;
+    const parts: Part[] = [];
+    for (const it of due) {
+      // Each account drops its own items. Only the owner who has acted drops those of others, who may be away for long.
+      const mayDrop = ({ stream }: Part) =>
+        (it.isOwn && this.#room.isOwner) || toHex(stream.account) === this.#room.userId;
+      parts.push(...(await this.#partsFor(it)).filter(mayDrop));
+    }
+    const dropped = new Set(parts.map(({ stream }) => stream.id));
+    for (const logKey of contents.logKeys()) {
+      const streams = contents.ofLog(logKey).filter(({ stream }) => dropped.has(stream.id));
+      for (const { stream } of streams) needs.refill(logKey, stream.ranges[0]?.[0] ?? 0);
+    }
+    if (parts.length > 0) await box.drop(parts);
+    this.#due = this.#due.filter((it) => !due.includes(it));
+    this.#save();
+    return parts.length > 0;
+  }
+
+  async #partsFor({ what, of }: Due): Promise<readonly Part[]> {
+    const { box, contents, needs } = this.#host;
+    if (of !== undefined) return this.#partsWith(of);
+    if (what === 'all') return [...box.ofKind('records'), ...box.ofKind('file')].map(wholeOf);
+    // The box would go on listing the moved records in places where the others hold different ones.
+    const earlier = contents
+      .logKeys()
+      .filter((key) => needs.isOwn(key) && !this.#room.logs.ownKeys.includes(key));
+    const streams = earlier.flatMap((logKey) => contents.ofLog(logKey)).map(({ stream }) => stream);
+    return streams.filter(({ account }) => toHex(account) === this.#room.userId).map(wholeOf);
+  }
+
+  async #partsWith(id: Bytes): Promise<readonly Part[]> {
+    const { logs } = this.#room;
+    const { contents } = this.#host;
+    const deleted = (await logs.findWithEdits(id)).filter((record) => logs.isDeleted(record));
+    return deleted.flatMap(({ logKey, header: { seq } }): Part[] => [
+      ...contents.ofFile(entryId(logKey, seq)).map(({ stream }) => wholeOf(stream)),
+      ...contents
+        .ofLog(logKey)
+        .filter(
+          ({ layer, stream }) =>
+            layer === 'whole' && stream.ranges.some(([from, to]) => from <= seq && seq < to),
+        )
+        .map(({ stream }): Part => ({ stream, range: [seq, seq + 1] })),
+    ]);
+  }
+
+  /** If the store fails and this device stops too, the items stay until they end. */
+  #save(): void {
+    const row = this.#due.length > 0 ? encodeCbor({ v: 1, due: this.#due }) : undefined;
+    this.#room.host.writer.putUnawaited(this.#rowKey, row);
+  }
+}
+
+function dueAfter(record: HeldRecord, isOwn: 0 | 1): Due | undefined {
+  const body = ['retract', 'moved', 'setting'].includes(record.header.kind)
+    ? secondBodyOf(record)
+    : undefined;
+  if (body?.kind === 'retract') return { what: 'retracted', isOwn, of: body.of };
+  if (body?.kind === 'moved' && isOwn) return { what: 'moved', isOwn };
+  const isLimit = body?.kind === 'setting' && body.key === 'keptDays' && body.value !== '0';
+  return isLimit && isOwn ? { what: 'all', isOwn } : undefined;
+}

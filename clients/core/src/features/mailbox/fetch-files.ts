@@ -1,0 +1,135 @@
+// [BOX-17] Downloads from the box the blocks that somebody here waits for, and that no connected device sends.
+
+import { BLOCK_BYTES, type Bytes } from '@rockpool/protocol';
+import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
+import { mergeRanges, type Range } from '@rockpool/protocol/mailbox';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Box, Part, PartAnswer } from './box.ts';
+import type { Contents, Source } from './contents.ts';
+import { READ_BLOCKS_MAX } from './limits.ts';
+import { cipherFor, type Offer, type Offers, openBlock, Pace } from './offers.ts';
+
+type FilePart = Part & Source & { readonly offer: Offer };
+
+/** One answer is verified and stored while the next one comes. */
+const REQUESTS_AT_ONCE = 2;
+
+export class FileFetcher {
+  readonly #room: PoolRoom;
+  readonly #box: Box;
+  readonly #contents: Contents;
+  readonly #offers: Offers;
+  readonly #pace: Pace;
+  /** By stream: the blocks that did not come or were not valid, and its version then. */
+  readonly #failed = new Map<
+    string,
+    { readonly version: number; readonly ranges: readonly Range[] }
+  >();
+  /** The blocks that are on their way, as `FILE/BLOCK`. */
+  readonly #coming = new Set<string>();
+
+  constructor(room: PoolRoom, box: Box, contents: Contents, offers: Offers) {
+    this.#room = room;
+    this.#box = box;
+    this.#contents = contents;
+    this.#offers = offers;
+    this.#pace = new Pace(room.host.platform.clock, READ_BLOCKS_MAX);
+  }
+
+  /** For this device's status: the tags of recent files that it has, of those that it waits for, and of those that have failed. */
+  tags(): Record<'has' | 'wants' | 'failed', readonly Bytes[]> {
+    const sinceMs = this.#room.host.session.nowMs() - MAILBOX_ITEM_LIFE_MAX_MS;
+    const offers = this.#offers.all().toReversed();
+    const wanted = offers.filter(({ file }) => file.wanted && !file.complete);
+    const hasFailed = ({ stream }: Source) => this.#failedIn(stream).length > 0;
+    const tagsOf = (some: readonly Offer[]) => some.map(({ tag }) => tag);
+    return {
+      has: tagsOf(offers.filter(({ entry, file }) => file.complete && entry.timeMs > sinceMs)),
+      wants: tagsOf(wanted),
+      failed: tagsOf(wanted.filter(({ entry }) => this.#contents.ofFile(entry.id).some(hasFailed))),
+    };
+  }
+
+  /** Resolves with whether it has asked for anything. */
+  async fetch(): Promise<boolean> {
+    for (const id of this.#failed.keys()) if (!this.#box.streams.has(id)) this.#failed.delete(id);
+    const results = await Promise.allSettled(
+      Array.from({ length: REQUESTS_AT_ONCE }, () => this.#fetchAll()),
+    );
+    for (const result of results) if (result.status === 'rejected') throw result.reason;
+    return results.some((result) => result.status === 'fulfilled' && result.value);
+  }
+
+  async #fetchAll(): Promise<boolean> {
+    for (let hasAsked = false; ; hasAsked = true) {
+      const parts = this.#nextParts();
+      if (parts.length === 0) return hasAsked;
+      const blocks = parts.flatMap(({ offer, range: [from, to] }) =>
+        Array.from({ length: to - from }, (_, at) => `${offer.file.id}/${from + at}`),
+      );
+      for (const block of blocks) this.#coming.add(block);
+      try {
+        await this.#room.host.platform.transferLimits?.turn('down', blocks.length * BLOCK_BYTES);
+        const answers = await this.#pace.time(() => this.#box.read(parts));
+        await Promise.all(answers.map((answer) => this.#store(answer)));
+      } finally {
+        for (const block of blocks) this.#coming.delete(block);
+      }
+    }
+  }
+
+  /** The blocks for one request. The smallest files come first, so that a photo does not wait behind a film. */
+  #nextParts(): readonly FilePart[] {
+    if (this.#contents.fileEntries().length === 0) return [];
+    const offers = this.#offers
+      .all()
+      .filter(({ entry, file }) => !file.complete && this.#contents.ofFile(entry.id).length > 0);
+    const parts: FilePart[] = [];
+    let count = 0;
+    for (const offer of offers.sort((a, b) => a.file.size - b.file.size)) {
+      const sources = this.#contents.ofFile(offer.entry.id);
+      for (const block of this.#room.host.swarm.exchange.unservedBlocks(offer.file.id)) {
+        if (count >= this.#pace.blocks) return parts;
+        const source = sources.find(
+          ({ stream }) => has(stream.ranges, block) && !has(this.#failedIn(stream), block),
+        );
+        if (source === undefined || this.#coming.has(`${offer.file.id}/${block}`)) continue;
+        const last = parts.at(-1);
+        if (last?.stream === source.stream && last.range[1] === block)
+          parts[parts.length - 1] = { ...last, range: [last.range[0], block + 1] };
+        else parts.push({ ...source, offer, range: [block, block + 1] });
+        count++;
+      }
+    }
+    return parts;
+  }
+
+  #failedIn({ id, version }: Source['stream']): readonly Range[] {
+    const failed = this.#failed.get(id);
+    return failed?.version === version ? failed.ranges : [];
+  }
+
+  async #store({ part, items, isWhole }: PartAnswer<FilePart>): Promise<void> {
+    const { offer, stream, key, range } = part;
+    const { files, host } = this.#room;
+    const { entry, file } = offer;
+    const cipher = cipherFor(offer, key);
+    const audiences = files.audiences(
+      entry.whisperTo && { from: entry.author.userId, to: entry.whisperTo.userId },
+    );
+    const end = isWhole ? range[1] : Math.min(range[1], Math.max(...items.map(({ to }) => to)));
+    const store = async (block: number) => {
+      const item = items.find(({ from }) => from === block);
+      const opened = item && (await openBlock(cipher, item, item.data));
+      if (opened && (await host.swarm.exchange.addBlock(file.id, audiences, { block, ...opened })))
+        return;
+      const ranges = mergeRanges([...this.#failedIn(stream), [block, block + 1]]);
+      this.#failed.set(stream.id, { version: stream.version, ranges });
+    };
+    await Promise.all(Array.from({ length: end - range[0] }, (_, at) => store(range[0] + at)));
+  }
+}
+
+function has(ranges: readonly Range[], block: number): boolean {
+  return ranges.some(([from, to]) => from <= block && block < to);
+}

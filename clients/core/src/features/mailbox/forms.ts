@@ -1,0 +1,94 @@
+// What devices put into the mailbox's items (docs/protocol/mailbox.md). Any member can put any bytes there.
+
+import {
+  array,
+  type Bytes,
+  bytes,
+  bytesUpTo,
+  decodeCbor,
+  headShape,
+  map,
+  oneOf,
+  POOL_MEMBERS_MAX,
+  RECORD_HEADER_BYTES_MAX,
+  refShape,
+  type Shape,
+  type ShapeType,
+  tuple,
+  uint,
+  wireRecordShape,
+} from '@rockpool/protocol';
+import { MAILBOX_ITEM_BYTES_MAX, MAILBOX_ITEM_SPAN_MAX } from '@rockpool/protocol/limits';
+import {
+  GRANTS_PER_ITEM_MAX,
+  STATUS_FAULTS_MAX,
+  STATUS_FILES_MAX,
+  STATUS_LOGS_MAX,
+} from './limits.ts';
+
+/** The id of a key, and the beginning of a device's id or a link's hash. */
+export const SHORT_ID_BYTES = 16;
+export const TAG_BYTES = 8;
+
+const v = oneOf(1);
+const id = bytes(32);
+const shortId = bytes(SHORT_ID_BYTES);
+const tag = bytes(TAG_BYTES);
+const content = bytesUpTo(MAILBOX_ITEM_BYTES_MAX, 1);
+const signature = bytes(64);
+
+/** [BOX-6] */
+export const statementShape = map({
+  v,
+  pool: id,
+  /** The hash of the key. */
+  secret: id,
+  user: refShape,
+  device: id,
+  ms: uint(),
+  head: headShape,
+  before: uint(),
+  /** Each is [member, seq, the beginning of that link's hash]. */
+  endings: array(tuple(id, uint(), shortId), POOL_MEMBERS_MAX),
+});
+export type KeyStatement = ShapeType<typeof statementShape>;
+
+/** [BOX-8] Each grant is [the beginning of the device's id, the sealed key]. */
+export const grantsShape = map({
+  v,
+  statement: content,
+  sig: signature,
+  grants: array(tuple(shortId, bytesUpTo(256)), GRANTS_PER_ITEM_MAX),
+});
+
+/** What a stream has: [layer, device, incarnation, seq]. The seq is that of a file's offer, and 0 for records. */
+export const labelShape = tuple(oneOf('whole', 'headers', 'file'), id, bytes(16), uint());
+export type Label = ShapeType<typeof labelShape>;
+export type Layer = Exclude<Label[0], 'file'>;
+
+export const recordsShape = array(wireRecordShape, MAILBOX_ITEM_SPAN_MAX, 1);
+
+/** [BOX-15] A device that has no key yet leaves out `sealed`. */
+export const statusItemShape = map(
+  { v, lacks: array(shortId, STATUS_FAULTS_MAX) },
+  { sealed: tuple(shortId, content) },
+);
+export const signedStatusShape = tuple(content, signature);
+export const statusShape = map({
+  v,
+  pool: id,
+  ms: uint(),
+  /** Each is [tag, length, the beginning of the newest id, the length up to the first awaited body]. */
+  logs: array(tuple(tag, uint(), tag, uint()), STATUS_LOGS_MAX),
+  failed: array(tag, STATUS_FAULTS_MAX),
+  contradicting: array(bytesUpTo(RECORD_HEADER_BYTES_MAX + 64), STATUS_FAULTS_MAX),
+  has: array(tag, STATUS_FILES_MAX),
+  wants: array(tag, STATUS_FILES_MAX),
+});
+export type Status = ShapeType<typeof statusShape>;
+
+/** Undefined unless the bytes have this form. */
+export function decoded<T>(data: Bytes | undefined, shape: Shape<T>): T | undefined {
+  const result = data && decodeCbor(data, shape, MAILBOX_ITEM_BYTES_MAX);
+  return result?.ok ? result.value : undefined;
+}

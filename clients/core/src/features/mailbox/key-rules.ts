@@ -1,0 +1,124 @@
+// [BOX-6] to [BOX-9] What the chains and rules say about a key: whether it may seal, and who may get it. An instance is a snapshot,
+// which is replaced when a chain or a rule changes.
+
+import { type Bytes, encodeCbor, equalBytes, toHex } from '@rockpool/protocol';
+import type { Member, PoolDevice } from '../../pool/members/members.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Written } from '../../pool/rules/rules.ts';
+import { type KeyStatement, SHORT_ID_BYTES } from './forms.ts';
+
+/** The `before` of a key that all present members may get. */
+export const FOR_ALL = Number.POSITIVE_INFINITY;
+
+export class KeyRules {
+  readonly endings: KeyStatement['endings'];
+  /** A removal may have happened that the chains here do not show, so no key can cover it. */
+  readonly isInDoubt: boolean;
+  readonly #room: PoolRoom;
+  readonly #encodedEndings: Bytes;
+  /** The late members (hex), with the seq and time of their last join. */
+  readonly #late = new Map<string, { readonly seq: number; readonly ms: number }>();
+  readonly #covering = new WeakMap<KeyStatement, boolean>();
+
+  constructor(room: PoolRoom) {
+    const { members, rules, authors, host } = room;
+    const all = [...members.all()];
+    this.#room = room;
+    this.endings = all.flatMap(([, member]) => this.#endingOf(member));
+    this.#encodedEndings = encodeCbor(this.endings);
+    const isSuspended = ([id, { ending }]: [string, PoolDevice]) =>
+      !ending && members.isRemoved(id);
+    this.isInDoubt =
+      members.isNewer ||
+      host.chains.isNewer('pool', room.ref) ||
+      all.some(([, { devices }]) => [...devices].some(isSuspended));
+    for (const [user, { entry }] of all) {
+      const seq = entry.joinedSeq;
+      // The invite counts too, because the setting that hides the history may not be here yet.
+      const wasTold = authors.wasInvitedWithoutHistory(seq) && !rules.wasOpenedSince(seq);
+      const isLate = wasTold || rules.hidesHistoryFrom(seq) === true;
+      if (isLate) this.#late.set(user, { seq, ms: this.#states[seq]?.timeMs ?? 0 });
+    }
+  }
+
+  get #states() {
+    return this.#room.host.chains.pool(this.#room.ref)?.states ?? [];
+  }
+
+  #endingOf({ entry: { user }, devices }: Member): KeyStatement['endings'] {
+    const full = [...devices.values()].filter(({ entry }) => entry.capability === 'full');
+    const seq = Math.max(...full.map(({ ending }) => ending?.seq ?? -1));
+    const hash = this.#room.host.chains.user(user)?.states[seq]?.head;
+    return hash === undefined ? [] : [[user[1], seq, hash.slice(0, SHORT_ID_BYTES)]];
+  }
+
+  get hasLateMembers(): boolean {
+    return this.#late.size > 0;
+  }
+
+  /** The highest `before` of a key that may seal what was written then. */
+  beforeFor({ poolSeq, ms }: Written): number {
+    const later = [...this.#late.values()].filter((join) => poolSeq < join.seq && ms < join.ms);
+    return Math.min(FOR_ALL, ...later.map(({ seq }) => seq));
+  }
+
+  /** Whether a member (hex) may get keys with this `before`. */
+  admits(user: string, before: number): boolean {
+    return (this.#late.get(user)?.seq ?? -1) < before;
+  }
+
+  /** Whether the key reaches exactly the members that a key with this `before` would reach. */
+  reaches(key: KeyStatement, before: number): boolean {
+    return [...this.#late.values()].every(({ seq }) => seq < key.before === seq < before);
+  }
+
+  /** [BOX-7] Whether the key is safe from all who have ended, as far as this device knows. */
+  isCovering(key: KeyStatement): boolean {
+    const isCovering = this.#covering.get(key) ?? this.#isCovering(key);
+    this.#covering.set(key, isCovering);
+    return isCovering;
+  }
+
+  #isCovering(key: KeyStatement): boolean {
+    const { members } = this.#room;
+    const maker = members.device(toHex(key.device));
+    const endedThen = this.#states[key.head[0]]?.former?.length ?? 0;
+    return (
+      maker !== undefined &&
+      maker.ending === undefined &&
+      members.has(maker.user) &&
+      // Its maker has the key, whatever `before` says.
+      this.admits(toHex(maker.user[1]), key.before) &&
+      this.hasHead(key) &&
+      endedThen === (members.state.former?.length ?? 0) &&
+      equalBytes(encodeCbor(key.endings), this.#encodedEndings)
+    );
+  }
+
+  hasHead({ head: [seq, hash] }: KeyStatement): boolean {
+    const state = this.#states[seq];
+    return state !== undefined && equalBytes(state.head, hash);
+  }
+
+  /** The members for whom the key names an ending that their chain here does not have. */
+  unknownEndings(key: KeyStatement): readonly Member[] {
+    const { members, host } = this.#room;
+    return key.endings.flatMap(([user, seq, hash]) => {
+      const member = members.all().get(toHex(user));
+      const head = member && host.chains.user(member.entry.user)?.states[seq]?.head;
+      const isKnown = head !== undefined && equalBytes(head.subarray(0, SHORT_ID_BYTES), hash);
+      return member === undefined || isKnown ? [] : [member];
+    });
+  }
+
+  /** [BOX-8] The devices that may get the key. A device that is behind must not give it to one that its maker has left out. */
+  recipientsOf(key: KeyStatement): readonly PoolDevice[] {
+    if (!this.hasHead(key)) return [];
+    const unknown = new Set(this.unknownEndings(key));
+    return [...this.#room.members.all()]
+      .filter(([user, member]) => !unknown.has(member) && this.admits(user, key.before))
+      .flatMap(([, { devices }]) => [...devices])
+      .filter(([id, { entry }]) => entry.capability === 'full' && this.#room.device(id))
+      .map(([, device]) => device);
+  }
+}

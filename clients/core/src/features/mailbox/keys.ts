@@ -1,0 +1,391 @@
+// [BOX-6] to [BOX-8] The mailbox keys of one pool: opens those granted to this device, makes new ones, and grants them. None is
+// stored, because the box has the grants.
+
+import {
+  type Bytes,
+  CLOCK_SKEW_MAX_MS,
+  concatBytes,
+  encodeCbor,
+  equalBytes,
+  type Ref,
+  signInput,
+  taggedHash,
+  toHex,
+  utf8,
+} from '@rockpool/protocol';
+import { MAILBOX_KEY_LIFE_MAX_MS } from '@rockpool/protocol/limits';
+import { loadRetiredKeys } from '../../identity/retired-keys.ts';
+import { isPassing } from '../../net/session/next-try.ts';
+import type { PoolDevice } from '../../pool/members/members.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import { type Box, endOf, type Stream } from './box.ts';
+import { Cipher } from './cipher.ts';
+import {
+  decoded,
+  grantsShape,
+  type KeyStatement,
+  SHORT_ID_BYTES,
+  statementShape,
+} from './forms.ts';
+import { KeyRules } from './key-rules.ts';
+import { NotNow } from './lane.ts';
+import {
+  CHAIN_FRESH_MS,
+  CHAINS_AT_ONCE_MAX,
+  GRANTS_PER_ITEM_MAX,
+  KEY_SEALS_MS,
+  KEYS_PER_ACCOUNT_MAX,
+} from './limits.ts';
+
+interface Key {
+  readonly id: Bytes;
+  readonly statement: KeyStatement;
+  readonly signed: { readonly statement: Bytes; readonly sig: Bytes };
+  /** Undefined while its maker is unknown here. */
+  isSigned?: boolean;
+  /** Grants for this device that have not been tried. */
+  readonly untried: (readonly [Holder, Bytes])[];
+  secret?: Bytes;
+  cipher?: Cipher;
+}
+
+export type OpenKey = Key & { readonly secret: Bytes; readonly cipher: Cipher };
+
+/** This device with its present or its former keys. */
+interface Holder {
+  readonly device: Bytes;
+  readonly keys: string;
+}
+
+export interface KeysHost {
+  readonly room: PoolRoom;
+  readonly box: Box;
+  /** Whether the switch and the connection allow sealing now. */
+  maySeal(): boolean;
+  /** Whether a node tells this device of the pool's new links. A phone is online in only some of its pools. */
+  isFollowed(): boolean;
+}
+
+const SECRET_BYTES = 32;
+
+export class Keys {
+  readonly #host: KeysHost;
+  /** By id (hex). */
+  readonly #keys = new Map<string, Key>();
+  /** By stream: its key (hex), and the devices (hex, short) for which it has a grant. */
+  readonly #grants = new Map<string, { version: number; key: string; devices: Set<string> }>();
+  /** By key (hex): the devices (hex, short) which say that their grant has not opened. */
+  readonly #askedFor = new Map<string, Set<string>>();
+  /** The keys of which all recipients have a grant. It spares each message a pass over all devices. */
+  #granted = new WeakSet<Key>();
+  #rules: KeyRules | undefined;
+  /** By user or pool (hex). */
+  readonly #chainReadMs = new Map<string, number>();
+  #turn: Promise<unknown> = Promise.resolve();
+
+  constructor(host: KeysHost) {
+    this.#host = host;
+  }
+
+  get rules(): KeyRules {
+    this.#rules ??= new KeyRules(this.#host.room);
+    return this.#rules;
+  }
+
+  /** To be called when a chain or a rule has changed. */
+  outdate(): void {
+    this.#rules = undefined;
+    this.#granted = new WeakSet();
+  }
+
+  /** The key with which a stream's name, or a sealed status, begins. Undefined unless it is open here. */
+  of(name: Bytes): OpenKey | undefined {
+    const key = this.#keys.get(shortHex(name));
+    return key && isOpen(key) ? key : undefined;
+  }
+
+  /** The keys that this device should have, and cannot open. */
+  lacking(): readonly Bytes[] {
+    const { userId } = this.#host.room;
+    return this.#inUse()
+      .filter((key) => !isOpen(key) && this.rules.admits(userId, key.statement.before))
+      .map(({ id }) => id);
+  }
+
+  /** A device's (hex) status says that it lacks these keys. */
+  onLacking(device: string, ids: readonly Bytes[]): void {
+    for (const id of ids.map(toHex).filter((it) => this.#keys.has(it))) {
+      const short = device.slice(0, 2 * SHORT_ID_BYTES);
+      this.#askedFor.set(id, (this.#askedFor.get(id) ?? new Set()).add(short));
+      this.#granted = new WeakSet();
+    }
+  }
+
+  /** Reads the grants that are new in the box. */
+  async read(): Promise<void> {
+    const { box, room } = this.#host;
+    const changed = box
+      .ofKind('key')
+      .filter((it) => this.#grants.get(it.id)?.version !== it.version);
+    const gone = [...this.#grants.keys()].filter((id) => !box.streams.has(id));
+    for (const id of gone) this.#grants.delete(id);
+    const retired = changed.length > 0 && (await loadRetiredKeys(room.host.platform.store));
+    const holders = retired ? [room.self, retired] : [room.self];
+    const found = new Map<Stream, Set<string>>();
+    for await (const [stream, items] of box.readAll(changed)) {
+      const devices = items.flatMap(({ data }) => this.#addGrants(stream, data, holders));
+      found.set(stream, new Set([...(found.get(stream) ?? []), ...devices]));
+    }
+    for (const [{ id, version, name }, devices] of found) {
+      this.#grants.set(id, { version, key: shortHex(name), devices });
+    }
+    if (changed.length + gone.length > 0) this.#granted = new WeakSet();
+    for (const key of this.#keys.values()) await this.#verify(key);
+    for (const key of this.#valid()) await this.#open(key);
+  }
+
+  /** Returns the devices (hex, short) for which the item has a grant. */
+  #addGrants(stream: Stream, data: Bytes, holders: readonly Holder[]): readonly string[] {
+    const item = decoded(data, grantsShape);
+    const statement = decoded(item?.statement, statementShape);
+    if (item === undefined || statement === undefined) return [];
+    const id = idOf(item.statement);
+    if (toHex(id) !== shortHex(stream.name)) return [];
+    const signed = { statement: item.statement, sig: item.sig };
+    const known = this.#keys.get(toHex(id));
+    // Anybody can copy a statement, and put a wrong signature beside it.
+    const isKept = known !== undefined && known.isSigned !== false;
+    const key: Key = isKept
+      ? known
+      : { id, statement, signed, untried: [...(known?.untried ?? [])] };
+    this.#keys.set(toHex(id), key);
+    for (const [device, sealed] of isOpen(key) ? [] : item.grants) {
+      const holder = holders.find((it) => shortHex(it.device) === toHex(device));
+      if (holder !== undefined) key.untried.push([holder, sealed]);
+    }
+    return item.grants.map(([device]) => toHex(device));
+  }
+
+  async #verify(key: Key): Promise<void> {
+    if (key.isSigned !== undefined) return;
+    const { members, host, ref } = this.#host.room;
+    const { user, device, pool } = key.statement;
+    if (members.device(toHex(device)) === undefined) await this.#readChains([user]);
+    const maker = members.device(toHex(device));
+    if (maker === undefined) return;
+    const message = signInput('mailboxkey', key.signed.statement);
+    key.isSigned =
+      equalBytes(pool, ref[1]) &&
+      equalBytes(maker.user[1], user[1]) &&
+      maker.entry.capability === 'full' &&
+      (await host.platform.crypto.verifyP256(maker.sign, message, key.signed.sig));
+  }
+
+  async #open(key: Key): Promise<void> {
+    const { platform } = this.#host.room.host;
+    for (const [{ keys, device }, sealed] of key.untried.splice(0)) {
+      if (isOpen(key)) return;
+      const secret = await platform.keys.open(keys, sealed, grantInfo(key.id, device));
+      // Anybody can seal to this device. Only the key that the signed statement names counts.
+      if (secret === undefined || !equalBytes(hashOf(secret), key.statement.secret)) continue;
+      Object.assign(key, { secret, cipher: new Cipher(platform, key.id, secret) });
+    }
+  }
+
+  /** The signed keys whose items may still exist, the newest first. */
+  #valid(): readonly Key[] {
+    const nowMs = this.#host.room.host.session.nowMs();
+    const isAlive = ({ ms }: KeyStatement) =>
+      ms < nowMs + CLOCK_SKEW_MAX_MS && nowMs < ms + MAILBOX_KEY_LIFE_MAX_MS;
+    const keys = [...this.#keys.values()].filter((it) => it.isSigned && isAlive(it.statement));
+    keys.sort((a, b) => b.statement.ms - a.statement.ms);
+    const byAccount = Map.groupBy(keys, ({ statement }) => toHex(statement.user[1]));
+    const counted = new Set(
+      [...byAccount.values()].flatMap((it) => it.slice(0, KEYS_PER_ACCOUNT_MAX)),
+    );
+    return keys.filter((key) => counted.has(key));
+  }
+
+  /** The keys with which records or files in the box are sealed. */
+  #inUse(): readonly Key[] {
+    const { box } = this.#host;
+    const sealed = [...box.ofKind('records'), ...box.ofKind('file')];
+    const used = new Set(sealed.map(({ name }) => shortHex(name)));
+    return this.#valid().filter(({ id }) => used.has(toHex(id)));
+  }
+
+  /** Grants the keys that are in use to the devices that lack them. */
+  async grantAll(): Promise<void> {
+    for (const key of this.#inUse().filter(isOpen)) await this.#inTurn(() => this.#grant(key));
+  }
+
+  /**
+   * A key for what is written with this `before`, of which all recipients have a grant. The caller must call `checkSealing`
+   * right before it uploads.
+   */
+  forSealing(before: number): Promise<OpenKey> {
+    return this.#inTurn(async () => {
+      this.#checkAllowed();
+      if (!this.#host.isFollowed()) await this.#readChains([this.#host.room.ref]);
+      const key = this.#find(before) ?? (await this.#findOrMake(before));
+      await this.#grant(key);
+      return key;
+    });
+  }
+
+  /** Throws if this device has learned of an ending since it chose these keys. */
+  checkSealing(keys: Iterable<OpenKey>): void {
+    this.#checkAllowed();
+    for (const { statement } of keys)
+      if (!this.rules.isCovering(statement)) throw new NotNow('later');
+  }
+
+  #checkAllowed(): void {
+    const { room, maySeal } = this.#host;
+    if (!maySeal() || room.isSendingPaused || this.rules.isInDoubt) throw new NotNow('later');
+  }
+
+  #find(before: number): OpenKey | undefined {
+    const nowMs = this.#host.room.host.session.nowMs();
+    const fits = ({ statement }: Key) =>
+      nowMs < statement.ms + KEY_SEALS_MS &&
+      this.rules.isCovering(statement) &&
+      this.rules.reaches(statement, before);
+    // The oldest, so that all devices come to use the same one.
+    return this.#valid().filter(isOpen).findLast(fits);
+  }
+
+  async #findOrMake(before: number): Promise<OpenKey> {
+    const { room } = this.#host;
+    await this.#readChains([room.ref]);
+    // Another device may have made a key for an ending that is not known here yet.
+    await this.#readChains(this.#valid().flatMap((key) => this.#unknownChains(key)));
+    const found = this.#find(before);
+    if (found !== undefined) return found;
+    await this.#readChains([...room.members.all().values()].map(({ entry }) => entry.user));
+    return this.#find(before) ?? this.#make(before);
+  }
+
+  #unknownChains({ statement }: Key): readonly Ref[] {
+    return this.rules.unknownEndings(statement).map(({ entry }) => entry.user);
+  }
+
+  async #make(before: number): Promise<OpenKey> {
+    const { host, ref, self, head } = this.#host.room;
+    const secret = host.platform.random.bytes(SECRET_BYTES);
+    const statement: KeyStatement = {
+      ...{ v: 1, pool: ref[1], secret: hashOf(secret), user: self.user, device: self.device, head },
+      ms: Math.floor(host.session.nowMs()),
+      before: Math.min(before, head[0] + 1),
+      endings: this.rules.endings,
+    };
+    const encoded = encodeCbor(statement);
+    const signed = { statement: encoded, sig: await host.sign(signInput('mailboxkey', encoded)) };
+    const id = idOf(encoded);
+    const cipher = new Cipher(host.platform, id, secret);
+    const key = { id, statement, signed, isSigned: true, untried: [], secret, cipher };
+    this.#keys.set(toHex(id), key);
+    return key;
+  }
+
+  async #grant(key: OpenKey): Promise<void> {
+    if (this.#granted.has(key)) return;
+    const { room } = this.#host;
+    const isBehind = !this.rules.hasHead(key.statement);
+    await this.#readChains([...(isBehind ? [room.ref] : []), ...this.#unknownChains(key)]);
+    await this.#readChains(this.#withoutGrant(key).map(({ user }) => user));
+    const [granted, devices] = [this.#granted, this.#withoutGrant(key)];
+    for (let at = 0; at < devices.length; at += GRANTS_PER_ITEM_MAX) {
+      await this.#putGrants(key, devices.slice(at, at + GRANTS_PER_ITEM_MAX));
+    }
+    this.#askedFor.delete(toHex(key.id));
+    granted.add(key);
+  }
+
+  #withoutGrant({ id, statement }: Key): readonly PoolDevice[] {
+    const grants = [...this.#grants.values()].filter(({ key }) => key === toHex(id));
+    const asking = this.#askedFor.get(toHex(id));
+    const lacks = (device: string) =>
+      asking?.has(device) || !grants.some((it) => it.devices.has(device));
+    return this.rules.recipientsOf(statement).filter(({ device }) => lacks(shortHex(device)));
+  }
+
+  async #putGrants(key: OpenKey, devices: readonly PoolDevice[]): Promise<void> {
+    const { box, room } = this.#host;
+    const { platform, session } = room.host;
+    const grants = await Promise.all(
+      devices.map(async ({ device, ecdh }) => {
+        const sealing = platform.crypto.seal(ecdh, key.secret, grantInfo(key.id, device));
+        // A member may have published an invalid key. The grant without bytes keeps others from trying too.
+        const sealed = await sealing.catch(() => new Uint8Array(0));
+        return [device.subarray(0, SHORT_ID_BYTES), sealed] as const;
+      }),
+    );
+    this.#checkAllowed();
+    if (!devices.every(({ device }) => room.device(toHex(device)))) throw new NotNow('later');
+    const name = concatBytes(key.id, room.self.device);
+    const from = endOf(box.own('key', name));
+    const ageMs = Math.max(0, Math.floor(session.nowMs()) - key.statement.ms);
+    const data = encodeCbor({ v: 1, ...key.signed, grants });
+    await box.put([
+      { kind: 'key', name, from, to: from + 1, lifeMs: MAILBOX_KEY_LIFE_MAX_MS - ageMs, data },
+    ]);
+    const { id = '', version = 0 } = box.own('key', name) ?? {};
+    const all = [
+      ...(this.#grants.get(id)?.devices ?? []),
+      ...grants.map(([device]) => toHex(device)),
+    ];
+    this.#grants.set(id, { version, key: toHex(key.id), devices: new Set(all) });
+  }
+
+  /** Reads the chains of these members, or of the pool, unless that was done a moment ago. */
+  async #readChains(refs: readonly Ref[]): Promise<void> {
+    const { host, id: poolId, members } = this.#host.room;
+    const nowMs = host.platform.clock.nowMs();
+    const due = [...new Map(refs.map((ref) => [toHex(ref[1]), ref]))].filter(([id, ref]) => {
+      const isFresh = nowMs < (this.#chainReadMs.get(id) ?? -Infinity) + CHAIN_FRESH_MS;
+      return !isFresh && (id === poolId || members.has(ref));
+    });
+    const read = async ([id, ref]: readonly [string, Ref]) => {
+      const result = await (id === poolId
+        ? host.chains.refreshPool(ref)
+        : host.chains.refreshUser(ref));
+      // A lasting refusal, as for a closed account, must not keep everybody else from the mailbox.
+      if (result === 'offline' || (typeof result === 'object' && isPassing(result.code)))
+        throw new NotNow('later');
+      this.#chainReadMs.set(id, host.platform.clock.nowMs());
+    };
+    for (let at = 0; at < due.length; at += CHAINS_AT_ONCE_MAX) {
+      await Promise.all(due.slice(at, at + CHAINS_AT_ONCE_MAX).map(read));
+    }
+  }
+
+  /** Records and files are uploaded side by side, and must not each make a key. */
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const done = this.#turn.then(work);
+    // The caller gets the failure.
+    this.#turn = done.catch(() => {});
+    return done;
+  }
+}
+
+function isOpen(key: Key): key is OpenKey {
+  return key.cipher !== undefined;
+}
+
+function shortHex(bytes: Bytes): string {
+  return toHex(bytes.subarray(0, SHORT_ID_BYTES));
+}
+
+/** The id covers the whole statement, so nobody can pass a key off under other conditions. */
+function idOf(statement: Bytes): Bytes {
+  return taggedHash('mailboxkey', statement).slice(0, SHORT_ID_BYTES);
+}
+
+function hashOf(secret: Bytes): Bytes {
+  return taggedHash('mailboxsecret', secret);
+}
+
+function grantInfo(keyId: Bytes, device: Bytes): Bytes {
+  return concatBytes(utf8('rockpool/mailbox-grant/v1\0'), keyId, device);
+}

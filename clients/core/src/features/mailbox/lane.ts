@@ -1,0 +1,72 @@
+// Work with the mailbox that many events ask for. It never runs twice at once, and is tried again after a failure.
+
+import { backoffMs } from '../../base/backoff.ts';
+import { logOf } from '../../base/log.ts';
+import type { Platform } from '../../base/ports.ts';
+import { RETRY_PAUSES } from './limits.ts';
+
+/** An expected reason why the work cannot go on now. Whoever throws it has put it into the view, if people should know. */
+export class NotNow extends Error {
+  /** `later`: a limit on requests, a node that does not answer, or a chain that is not here yet. */
+  readonly reason: 'down' | 'full' | 'off' | 'later';
+
+  constructor(reason: NotNow['reason']) {
+    super(`the mailbox cannot be used now: ${reason}`);
+    this.reason = reason;
+  }
+}
+
+export class Lane {
+  readonly #platform: Platform;
+  readonly #work: () => Promise<void>;
+  #running: Promise<void> | undefined;
+  #timer: { readonly dueMs: number; cancel(): void } | undefined;
+  #isDue = false;
+  #failures = 0;
+  #isStopped = false;
+
+  constructor(platform: Platform, work: () => Promise<void>) {
+    this.#platform = platform;
+    this.#work = work;
+  }
+
+  /** Runs the work now, or once more after the run that is under way. Resolves when that has ended or failed. */
+  run(): Promise<void> {
+    this.#isDue = true;
+    this.#running ??= Promise.resolve().then(() => this.#runWhileDue());
+    return this.#running;
+  }
+
+  /** Runs the work within this time. */
+  runAfter(delayMs: number): void {
+    const { clock } = this.#platform;
+    const dueMs = clock.nowMs() + delayMs;
+    if (this.#isStopped || (this.#timer !== undefined && this.#timer.dueMs <= dueMs)) return;
+    this.#timer?.cancel();
+    const cancel = clock.after(delayMs, () => {
+      this.#timer = undefined;
+      void this.run();
+    });
+    this.#timer = { dueMs, cancel };
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#timer?.cancel();
+  }
+
+  async #runWhileDue(): Promise<void> {
+    try {
+      while (this.#isDue && !this.#isStopped) {
+        this.#isDue = false;
+        await this.#work();
+        this.#failures = 0;
+      }
+    } catch (cause) {
+      if (!(cause instanceof NotNow || this.#isStopped))
+        logOf(this.#platform, 'mailbox').warn('Work with the mailbox has failed.', cause);
+      this.runAfter(backoffMs(RETRY_PAUSES, this.#failures++, this.#platform.random));
+    }
+    this.#running = undefined;
+  }
+}

@@ -1,0 +1,280 @@
+// The servers' mailbox as this device reaches it: whether there is one, the tickets, and one request that waits for news in all
+// pools.
+
+import {
+  type Bytes,
+  decodeKnownFields,
+  encodeCbor,
+  type Ref,
+  type Shape,
+  toBase64url,
+  toHex,
+} from '@rockpool/protocol';
+import {
+  MAILBOX_ANSWER_BYTES_MAX,
+  MAILBOX_TICKETS_MAX,
+  MAILBOX_WAIT_MAX_MS,
+} from '@rockpool/protocol/limits';
+import {
+  MAILBOX_PATH,
+  MAILBOX_REQUESTS,
+  type MailboxAnswer,
+  type MailboxRequest,
+  type MailboxRequestName,
+  mailboxInfoShape,
+} from '@rockpool/protocol/mailbox';
+import type { HttpExchange, HttpRequest } from '../../base/ports.ts';
+import { reuseIfSameFields } from '../../base/reuse-if-equal.ts';
+import type { EngineContext } from '../../engine/context.ts';
+import { isTemporaryDevice } from '../../identity/temporary-device.ts';
+import type { MailboxOffer } from './api.ts';
+import { Lane, NotNow } from './lane.ts';
+import {
+  INFO_RENEWAL_MS,
+  REQUEST_TIMEOUT_MS,
+  TICKET_RENEWAL_MS,
+  TRANSFER_TIMEOUT_MS,
+  WAIT_PAUSE_MS,
+} from './limits.ts';
+
+/** A pool as the service sees it. */
+export interface Watched {
+  readonly ref: Ref;
+  readonly isMember: boolean;
+  /** The pool needs a look, whatever `wait` would say. */
+  readonly needsLook: boolean;
+  readonly cursor: Bytes | undefined;
+  look(): Promise<void>;
+  /** The mailbox has come, gone, or answers again. */
+  onServiceChanged(): void;
+}
+
+const TIMEOUTS_MS: Partial<Record<MailboxRequestName, number>> = {
+  read: TRANSFER_TIMEOUT_MS,
+  put: TRANSFER_TIMEOUT_MS,
+  wait: MAILBOX_WAIT_MAX_MS + REQUEST_TIMEOUT_MS,
+};
+const REFUSALS: Readonly<Record<number, NotNow['reason']>> = {
+  409: 'off',
+  429: 'later',
+  507: 'full',
+};
+
+export class MailboxService {
+  /** `none`: these servers have no mailbox. Undefined until they have said. */
+  offer: MailboxOffer | 'none' | undefined;
+  /** [BOX-7] The chains have been read since this device last connected to a node. */
+  hasReadChains = false;
+  readonly #engine: EngineContext;
+  readonly #pools = new Set<Watched>();
+  readonly #watching: Lane;
+  readonly #exchanges = new Set<HttpExchange>();
+  /** By pool (hex). A pool in which the node sees no membership has a ticket without bytes. */
+  #tickets = new Map<string, { readonly sinceMs: number; readonly bytes: Promise<Bytes> }>();
+  #infoMs = Number.NEGATIVE_INFINITY;
+  #waiting: HttpExchange | undefined;
+  #hasReadPools = false;
+  #isStopped = false;
+
+  constructor(engine: EngineContext) {
+    this.#engine = engine;
+    this.#watching = new Lane(engine.platform, () => this.#watch());
+  }
+
+  /** Whether requests may be made. They may still fail. */
+  get isUsable(): boolean {
+    return typeof this.offer === 'object' && this.#hasReadPools && this.#engine.session.online;
+  }
+
+  get isDown(): boolean {
+    return this.offer === 'none' || this.offer?.isDown === true;
+  }
+
+  add(pool: Watched): void {
+    this.#pools.add(pool);
+    this.watchAgain();
+  }
+
+  remove(pool: Watched): void {
+    this.#pools.delete(pool);
+  }
+
+  onOnline(): void {
+    this.hasReadChains = false;
+    this.#hasReadPools = false;
+    this.#infoMs = Number.NEGATIVE_INFINITY;
+    this.#tickets = new Map();
+    this.watchAgain();
+  }
+
+  /** Only now does this device know who was removed while it was away. */
+  onPoolsRead(): void {
+    this.#hasReadPools = true;
+    this.watchAgain();
+  }
+
+  /** To be called when a pool needs a look, or its membership has changed. */
+  watchAgain(): void {
+    this.#cancel(this.#waiting);
+    void this.#watching.run();
+  }
+
+  /** The person's role is in the ticket. */
+  forgetTicket(pool: Ref): void {
+    this.#tickets.delete(toHex(pool[1]));
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#watching.stop();
+    for (const exchange of this.#exchanges) this.#cancel(exchange);
+  }
+
+  /** Throws `NotNow` unless the mailbox has done it. */
+  async ask<Name extends Exclude<MailboxRequestName, 'wait'>>(
+    pool: Ref,
+    name: Name,
+    request: MailboxRequest<Name>,
+  ): Promise<MailboxAnswer<Name>> {
+    const [ticket] = await this.#ticketsFor([pool]);
+    if (!ticket?.length) throw new NotNow('later');
+    const answer = await this.#post(name, request, ticket);
+    if (answer === undefined) throw new NotNow('later');
+    return answer;
+  }
+
+  /** Resolves once it is known whether these servers have a mailbox. */
+  async readInfo(): Promise<void> {
+    const { platform } = this.#engine;
+    const isFresh = platform.clock.nowMs() < this.#infoMs + INFO_RENEWAL_MS;
+    if (isFresh || platform.http === undefined || isTemporaryDevice(this.#engine)) return;
+    const answer = await this.#send({ path: MAILBOX_PATH, timeoutMs: REQUEST_TIMEOUT_MS }).answer;
+    if (answer === undefined || answer.status === 429 || answer.status >= 500) {
+      // A proxy answers with such a status for a mailbox that is set up and does not run.
+      if (answer !== undefined) this.offer ??= { fileBytesMax: 0, usedPercent: 0 };
+      throw this.#failed(answer?.status);
+    }
+    // A released node answers with its page, or with 404.
+    const info = decodeKnownFields(answer.body, mailboxInfoShape, MAILBOX_ANSWER_BYTES_MAX);
+    this.#infoMs = platform.clock.nowMs();
+    if (!info.ok) this.#setOffer('none');
+    else
+      this.#setOffer({
+        fileBytesMax: info.value.fileBytesMax,
+        usedPercent: info.value.usedPercent,
+      });
+  }
+
+  /** One round: looks at the pools that need it, or else waits for news. */
+  async #watch(): Promise<void> {
+    const { session, platform } = this.#engine;
+    if (!session.online) return;
+    await this.readInfo();
+    if (!this.isUsable) return this.#watching.runAfter(INFO_RENEWAL_MS);
+    const startMs = platform.clock.nowMs();
+    const all = [...this.#pools].filter(({ isMember }) => isMember).slice(0, MAILBOX_TICKETS_MAX);
+    const tickets = await this.#ticketsFor(all.map(({ ref }) => ref));
+    const boxes = all.flatMap((pool, at) =>
+      tickets[at]?.length ? [{ pool, ticket: tickets[at] }] : [],
+    );
+    const due = boxes.filter(({ pool }) => pool.needsLook);
+    const changed = due.length > 0 ? due : await this.#wait(boxes);
+    await Promise.all(changed.map(({ pool }) => pool.look()));
+    const pauseMs = boxes.length > 0 ? WAIT_PAUSE_MS : TICKET_RENEWAL_MS;
+    this.#watching.runAfter(startMs + pauseMs - platform.clock.nowMs());
+  }
+
+  async #wait<Box extends { pool: Watched; ticket: Bytes }>(all: readonly Box[]) {
+    const [first] = all;
+    if (first === undefined) return [];
+    const boxes = all.map(({ pool: { cursor }, ticket }) => ({
+      ticket,
+      ...(cursor && { cursor }),
+    }));
+    // After a failure the answer is wanted at once, because it tells that the mailbox is back.
+    const waitMs = this.isDown ? 0 : MAILBOX_WAIT_MAX_MS;
+    const answer = await this.#post('wait', { v: 1, boxes, waitMs }, first.ticket);
+    return all.filter((_, at) => answer?.changed.includes(at));
+  }
+
+  #ticketsFor(pools: readonly Ref[]): Promise<readonly (Bytes | undefined)[]> {
+    const { platform, session } = this.#engine;
+    const [tickets, nowMs] = [this.#tickets, platform.clock.nowMs()];
+    const ticketOf = (pool: Ref) => tickets.get(toHex(pool[1]));
+    const due = pools.filter(
+      (it) => nowMs >= (ticketOf(it)?.sinceMs ?? -Infinity) + TICKET_RENEWAL_MS,
+    );
+    if (due.length > 0) {
+      const answered = session.request({ type: 'tickets', pools: due }).then((answer) => {
+        if (answer !== 'offline' && answer.ok && answer.value.type === 'tickets')
+          return answer.value.tickets;
+        for (const pool of due) tickets.delete(toHex(pool[1]));
+        throw new NotNow('later');
+      });
+      for (const [at, pool] of due.entries()) {
+        const bytes = answered.then((all) => all[at] ?? new Uint8Array(0));
+        tickets.set(toHex(pool[1]), { sinceMs: nowMs, bytes });
+      }
+    }
+    return Promise.all(pools.map((pool) => ticketOf(pool)?.bytes));
+  }
+
+  /** Undefined if the request was cancelled here. */
+  async #post<Name extends MailboxRequestName>(
+    name: Name,
+    request: MailboxRequest<Name>,
+    ticket: Bytes,
+  ): Promise<MailboxAnswer<Name> | undefined> {
+    const exchange = this.#send({
+      path: `${MAILBOX_PATH}/${name}`,
+      body: encodeCbor(request as object),
+      authorization: `Ticket ${toBase64url(ticket)}`,
+      timeoutMs: TIMEOUTS_MS[name] ?? REQUEST_TIMEOUT_MS,
+    });
+    if (name === 'wait') this.#waiting = exchange;
+    this.#exchanges.add(exchange);
+    const answer = await exchange.answer;
+    if (!this.#exchanges.delete(exchange)) return undefined;
+    const shape = MAILBOX_REQUESTS[name].answer as Shape<MailboxAnswer<Name>>;
+    const read =
+      answer?.status === 200 && decodeKnownFields(answer.body, shape, MAILBOX_ANSWER_BYTES_MAX);
+    if (!read || !read.ok) throw this.#failed(answer?.status);
+    this.#setDown(false);
+    return read.value;
+  }
+
+  #send(request: Omit<HttpRequest, 'answerBytesMax'>): HttpExchange {
+    const { http } = this.#engine.platform;
+    if (http === undefined || this.#isStopped) throw new NotNow('later');
+    return http.send({ ...request, answerBytesMax: MAILBOX_ANSWER_BYTES_MAX });
+  }
+
+  #cancel(exchange: HttpExchange | undefined): void {
+    if (exchange !== undefined && this.#exchanges.delete(exchange)) exchange.cancel();
+  }
+
+  #failed(status: number | undefined): NotNow {
+    const reason = REFUSALS[status ?? 0] ?? 'down';
+    if (status === 401 || status === 403) this.#tickets = new Map();
+    // The mailbox may have been taken away, or come back with other limits.
+    if (status === 404 || status === 413) this.#infoMs = Number.NEGATIVE_INFINITY;
+    // Without a node it is this device that is offline, which the page says already.
+    if (reason === 'down' && this.#engine.session.online) this.#setDown(true);
+    return new NotNow(reason);
+  }
+
+  #setDown(isDown: boolean): void {
+    if (typeof this.offer !== 'object' || isDown === this.isDown) return;
+    const { fileBytesMax, usedPercent } = this.offer;
+    this.#setOffer({ fileBytesMax, usedPercent, ...(isDown && { isDown }) });
+  }
+
+  #setOffer(offer: MailboxOffer | 'none'): void {
+    const before = this.offer;
+    const areObjects = typeof offer === 'object' && typeof before === 'object';
+    this.offer = areObjects ? reuseIfSameFields(before, offer) : offer;
+    if (this.offer === before) return;
+    for (const pool of this.#pools) pool.onServiceChanged();
+    this.#engine.changed();
+  }
+}

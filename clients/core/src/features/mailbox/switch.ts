@@ -1,0 +1,78 @@
+// [BOX-5] Whether an owner has turned the mailbox on. Only a signed setting counts; the box merely carries the newest one.
+
+import { type Bytes, encodeCbor, equalBytes, wireRecordShape } from '@rockpool/protocol';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import { secondBodyOf } from '../../records/logs/second-body.ts';
+import type { NewestRecords } from '../../records/readers.ts';
+import type { Box } from './box.ts';
+import { decoded } from './forms.ts';
+import { SWITCH_PAUSE_MS } from './limits.ts';
+
+const KEY = 'mailbox';
+
+interface Setting {
+  readonly on: 0 | 1;
+  /** The CBOR of its record. */
+  readonly setting: Bytes;
+}
+
+export class Switch {
+  readonly #room: PoolRoom;
+  readonly #box: Box;
+  readonly #settings: NewestRecords<Setting>;
+  /** The box's setting that the pool has been given. */
+  #received: Bytes | undefined;
+  #sent: { readonly setting: Setting; readonly ms: number } | undefined;
+
+  constructor(room: PoolRoom, box: Box, changed: () => void) {
+    this.#room = room;
+    this.#box = box;
+    this.#settings = room.newestRecords<Setting>({
+      ordersByLink: true,
+      changed,
+      read: (record) => {
+        const body = record.header.kind === 'setting' ? secondBodyOf(record) : undefined;
+        if (body?.kind !== 'setting' || body.key !== KEY || !room.authors.isByOwner(record))
+          return undefined;
+        return [KEY, { on: body.value === 'on' ? 1 : 0, setting: encodeCbor(record.wire) }];
+      },
+    });
+  }
+
+  get isOn(): boolean {
+    return this.#settings.of(KEY)?.on === 1;
+  }
+
+  /** Whether an owner has ever chosen, so that the box may have something of this device. */
+  get wasChosen(): boolean {
+    return this.#settings.size > 0;
+  }
+
+  async set(isOn: boolean): Promise<void> {
+    if (isOn !== this.isOn)
+      await this.#room.writeSecond('setting', { v: 1, key: KEY, value: isOn ? 'on' : 'off' });
+  }
+
+  /** Hands the box's setting to the pool. Resolves with false if it must be tried again once the chains have grown. */
+  async read(): Promise<boolean> {
+    const { setting } = this.#box.switch ?? {};
+    if (setting === undefined || (this.#received && equalBytes(setting, this.#received)))
+      return true;
+    const wire = decoded(setting, wireRecordShape);
+    if (wire !== undefined && (await this.#room.peers.sync.receive([wire])).needsChains)
+      return false;
+    this.#received = setting;
+    return true;
+  }
+
+  /** An owner's device gives the box the newest setting. `read` must have run, because the box may have a newer one. */
+  async write(): Promise<void> {
+    const [setting, there] = [this.#settings.of(KEY), this.#box.switch];
+    if (setting === undefined || !this.#room.isOwner) return;
+    if (there?.on === setting.on && equalBytes(there.setting, setting.setting)) return;
+    const nowMs = this.#room.host.platform.clock.nowMs();
+    if (there && this.#sent?.setting === setting && nowMs < this.#sent.ms + SWITCH_PAUSE_MS) return;
+    await this.#box.setSwitch({ v: 1, ...setting });
+    this.#sent = { setting, ms: nowMs };
+  }
+}

@@ -1,0 +1,226 @@
+// [BOX-11] [BOX-12] Uploads the records that another device lacks and the box does not have.
+
+import { encodeCbor, toHex, type WireRecord } from '@rockpool/protocol';
+import {
+  MAILBOX_ITEM_LIFE_MAX_MS,
+  MAILBOX_ITEM_SPAN_MAX,
+  MAILBOX_ITEMS_PER_PUT_MAX,
+} from '@rockpool/protocol/limits';
+import {
+  type MailboxItem,
+  mergeRanges,
+  type Range,
+  rangesWithout,
+} from '@rockpool/protocol/mailbox';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import { hasContent } from '../../pool/rules/keeping.ts';
+import { DAY_MS } from '../../pool/rules/rules.ts';
+import { type HeldRecord, logIdOf } from '../../records/logs/device-log.ts';
+import { isExpiringNote } from '../../records/logs/expiring-notes.ts';
+import { secondBodyOf } from '../../records/logs/second-body.ts';
+import type { Box } from './box.ts';
+import type { Contents, Source } from './contents.ts';
+import type { Layer } from './forms.ts';
+import { FOR_ALL } from './key-rules.ts';
+import type { Keys, OpenKey } from './keys.ts';
+import { RECORD_ITEM_BYTES, RECORD_PUT_BYTES } from './limits.ts';
+import type { Need, Needs } from './needs.ts';
+import { UploadCounts } from './upload-counts.ts';
+
+export interface UploadHost {
+  readonly room: PoolRoom;
+  readonly box: Box;
+  readonly keys: Keys;
+  readonly contents: Contents;
+  readonly needs: Needs;
+}
+
+/** Consecutive records that become one item. */
+interface Run {
+  readonly logKey: string;
+  readonly layer: Layer;
+  readonly before: number;
+  readonly records: readonly HeldRecord[];
+}
+
+/** The bytes of a record beside its body. */
+const RECORD_OVERHEAD_BYTES = 400;
+
+/** How long the box may keep what was written at this time: 30 days, or until the pool's time limit. */
+export function lifeOf({ rules, host }: PoolRoom, writtenMs: number): number {
+  const { keptDays } = rules.current;
+  const leftMs = keptDays === 0 ? Infinity : writtenMs + keptDays * DAY_MS - host.session.nowMs();
+  return Math.floor(Math.min(MAILBOX_ITEM_LIFE_MAX_MS, leftMs));
+}
+
+export class RecordUploader {
+  readonly #host: UploadHost;
+  readonly #counts: UploadCounts;
+  /** By log: the records that this device cannot or need not upload with their bodies. */
+  readonly #skipped = new Map<string, readonly Range[]>();
+
+  constructor(host: UploadHost) {
+    this.#host = host;
+    this.#counts = new UploadCounts(host.room.host.platform.clock);
+  }
+
+  /** To be called when other records may be needed, or this device has got bodies. */
+  reconsider(): void {
+    this.#skipped.clear();
+  }
+
+  /** A reader could not open the items of this log. */
+  distrust(logKey: string): void {
+    for (const layer of ['whole', 'headers']) this.#counts.distrust(`${layer}/${logKey}`);
+  }
+
+  /** Makes one request for these logs. Resolves with the ranges that it has uploaded with bodies, or undefined if nothing was due. */
+  async uploadSome(
+    logKeys: readonly string[],
+  ): Promise<readonly (readonly [string, Range])[] | undefined> {
+    const { box, keys, contents } = this.#host;
+    const runs: Run[] = [];
+    let bytes = 0;
+    for (const logKey of logKeys) {
+      if (bytes >= RECORD_PUT_BYTES || runs.length >= MAILBOX_ITEMS_PER_PUT_MAX) break;
+      const run = await this.#nextRun(logKey);
+      if (run !== undefined) runs.push(run);
+      bytes += run?.records.reduce((sum, record) => sum + sizeOf(record), 0) ?? 0;
+    }
+    if (runs.length === 0) return undefined;
+    const sealed = await Promise.all(runs.map((run) => this.#seal(run)));
+    keys.checkSealing(sealed.map(({ key }) => key));
+    await box.put(sealed.map(({ item }) => item));
+    await contents.update();
+    for (const run of runs) this.#counts.add(`${run.layer}/${run.logKey}`, rangeOf(run));
+    return runs.filter(({ layer }) => layer === 'whole').map((run) => [run.logKey, rangeOf(run)]);
+  }
+
+  /** The newest records that are due. They matter most, and a new message must not wait behind history. */
+  async #nextRun(logKey: string): Promise<Run | undefined> {
+    const { room, needs } = this.#host;
+    const length = room.logs.confirmedLength(logKey);
+    const lacking = (await needs.of(logKey)).filter(({ from }) => from < length);
+    if (lacking.length === 0) return undefined;
+    const needed: Range = [Math.min(...lacking.map(({ from }) => from)), length];
+    for (;;) {
+      const missing = this.#missing(logKey, 'whole', needed).flatMap((it) =>
+        rangesWithout(it, this.#skipped.get(logKey) ?? []),
+      );
+      const records = await this.#newestOf(logKey, missing);
+      if (records.length === 0) break;
+      const befores = await Promise.all(records.map((record) => this.#beforeFor(record, lacking)));
+      const before = befores.at(-1);
+      const same = records.slice(befores.findLastIndex((it) => it !== before) + 1);
+      if (before !== undefined) return { logKey, layer: 'whole', before, records: same };
+      const skipped = [...(this.#skipped.get(logKey) ?? []), rangeOf({ records: same })];
+      this.#skipped.set(logKey, mergeRanges(skipped));
+    }
+    const records = await this.#newestOf(logKey, this.#missing(logKey, 'headers', needed));
+    return records.length === 0
+      ? undefined
+      : { logKey, layer: 'headers', before: FOR_ALL, records };
+  }
+
+  #missing(logKey: string, layer: Layer, needed: Range): readonly Range[] {
+    const { room, contents, keys, needs } = this.#host;
+    // Another member's stream may be junk, and the author must be able to say that a message is there.
+    const isTrusted = ({ stream }: Source) =>
+      !needs.isOwn(logKey) || toHex(stream.account) === room.userId;
+    const hasHeaders = (source: Source) =>
+      keys.rules.reaches(source.key.statement, FOR_ALL) &&
+      (source.layer === 'headers' || !this.#endsEarly);
+    const sources = contents.ofLog(logKey).filter(isTrusted);
+    const listed = sources.filter((it) =>
+      layer === 'whole' ? it.layer === 'whole' : hasHeaders(it),
+    );
+    return this.#counts.missing(
+      `${layer}/${logKey}`,
+      needed,
+      listed.flatMap(({ stream }) => stream.ranges),
+    );
+  }
+
+  get #endsEarly(): boolean {
+    return this.#host.room.rules.current.keptDays > 0;
+  }
+
+  /** As many records from the end of these ranges as fit into an item. */
+  async #newestOf(logKey: string, ranges: readonly Range[]): Promise<readonly HeldRecord[]> {
+    const [from, to] = ranges.at(-1) ?? [0, 0];
+    if (from === to) return [];
+    const records = await this.#host.room.logs.reader.read(
+      logKey,
+      Math.max(from, to - MAILBOX_ITEM_SPAN_MAX),
+      to,
+    );
+    let bytes = 0;
+    const full = records.findLastIndex((record) => {
+      bytes += sizeOf(record);
+      return bytes >= RECORD_ITEM_BYTES;
+    });
+    return records.slice(Math.max(0, full));
+  }
+
+  /** [BOX-9] The `before` of the key for a record with its body. Undefined if it goes only into the layer `headers`. */
+  async #beforeFor(record: HeldRecord, lacking: readonly Need[]): Promise<number | undefined> {
+    const { room, keys, needs } = this.#host;
+    const { header, wire, logKey } = record;
+    // Somebody else may have the body. A retracted one nobody needs, and one that its author lacks will not come.
+    if (wire.body === undefined && !needs.isOwn(logKey) && !room.logs.showsRetraction(record))
+      return undefined;
+    if (wire.body !== undefined && expires(record) && lifeOf(room, header.ms) <= 0)
+      return undefined;
+    if (!keys.rules.hasLateMembers) return FOR_ALL;
+    const body = secondBodyOf(record);
+    const edited = body?.kind === 'edit' ? await room.logs.reader.find(body.of) : undefined;
+    const before = Math.min(
+      keys.rules.beforeFor(header),
+      keys.rules.beforeFor((edited ?? record).header),
+    );
+    const isNeeded = lacking.some(
+      ({ user, from }) => from <= header.seq && keys.rules.admits(user, before),
+    );
+    return isNeeded && keys.rules.admits(room.userId, before) ? before : undefined;
+  }
+
+  async #seal(run: Run): Promise<{ readonly key: OpenKey; readonly item: MailboxItem }> {
+    const { logKey, layer, before, records } = run;
+    const { room, keys } = this.#host;
+    const key = await keys.forSealing(before);
+    const [from, to] = rangeOf(run);
+    const place = {
+      kind: 'records',
+      name: await key.cipher.nameOf([layer, ...logIdOf(logKey), 0]),
+      from,
+      to,
+    } as const;
+    const isLeftOut = (record: HeldRecord) =>
+      layer === 'headers' && (hasContent(record) || (this.#endsEarly && expires(record)));
+    const wires = records.map(
+      (it): WireRecord => (isLeftOut(it) ? { record: it.wire.record } : it.wire),
+    );
+    const expiring = records.filter(
+      (it) => expires(it) && it.wire.body !== undefined && !isLeftOut(it),
+    );
+    const lifeMs = Math.max(1, lifeOf(room, Math.min(...expiring.map(({ header }) => header.ms))));
+    return {
+      key,
+      item: { ...place, lifeMs, data: await key.cipher.seal(place, [encodeCbor(wires)]) },
+    };
+  }
+}
+
+/** Whether the pool's time limit deletes the record's body. */
+function expires(record: HeldRecord): boolean {
+  return hasContent(record) || isExpiringNote(record);
+}
+
+function sizeOf({ wire }: HeldRecord): number {
+  return RECORD_OVERHEAD_BYTES + (wire.body?.length ?? 0);
+}
+
+function rangeOf({ records }: Pick<Run, 'records'>): Range {
+  const from = records[0]?.header.seq ?? 0;
+  return [from, from + records.length];
+}

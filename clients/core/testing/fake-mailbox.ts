@@ -1,0 +1,286 @@
+// The mailbox of the fake cluster (BOX-1 to BOX-4), with the faults of a real or a hostile one. Its tickets have no signature.
+
+import {
+  type Bytes,
+  decodeCbor,
+  encodeCbor,
+  fromBase64url,
+  type Shape,
+  toHex,
+} from '@rockpool/protocol';
+import {
+  MAILBOX_ITEM_SPAN_MAX,
+  MAILBOX_PUT_BYTES_MAX,
+  MAILBOX_READ_BYTES_MAX,
+  MAILBOX_TICKET_LIFE_MS,
+} from '@rockpool/protocol/limits';
+import {
+  decodeMailboxTicket,
+  encodeMailboxTicket,
+  MAILBOX_PATH,
+  MAILBOX_REQUESTS,
+  type MailboxAnswer,
+  type MailboxItem,
+  type MailboxPart,
+  type MailboxRequest,
+  type MailboxRequestName,
+  type MailboxTicket,
+  mergeRanges,
+} from '@rockpool/protocol/mailbox';
+import type { HttpExchange, HttpPort, HttpRequest } from '../src/base/ports.ts';
+import type { VirtualTime } from './virtual-time.ts';
+
+export interface StoredItem extends MailboxItem {
+  /** Hex. */
+  readonly pool: string;
+  readonly account: Bytes;
+  readonly endMs: number;
+  readonly version: number;
+}
+
+/** All that the mailbox has on its disk. */
+export interface MailboxDisk {
+  readonly items: readonly StoredItem[];
+  /** By pool (hex). */
+  readonly switches: ReadonlyMap<string, NonNullable<MailboxAnswer<'look'>['switch']>>;
+}
+
+type Answer = Awaited<HttpExchange['answer']>;
+
+export class FakeMailbox {
+  /** `none`: the cluster has no mailbox. `silent`: it takes requests and never answers. */
+  state: 'none' | 'up' | 'down' | 'full' | 'silent' = 'none';
+  fileBytesMax = 1e9;
+  roundTripMs = 0;
+  /** Changes or withholds an item that is read. */
+  lie: (item: StoredItem) => readonly StoredItem[] = (item) => [item];
+  /** Each request that has arrived, with its device (hex). */
+  readonly requests: { readonly name: string; readonly device: string; readonly body: Bytes }[] =
+    [];
+  #disk: MailboxDisk = { items: [], switches: new Map() };
+  #version = 0;
+  readonly #time: VirtualTime;
+  /** Each answers a `wait` if one of its boxes has changed. */
+  readonly #waiting = new Set<() => void>();
+
+  constructor(time: VirtualTime) {
+    this.#time = time;
+  }
+
+  /** It never changes afterwards, so it is also a backup. */
+  get disk(): MailboxDisk {
+    const { items, switches } = this.#disk;
+    return { items: items.filter(({ endMs }) => endMs > this.#time.nowMs()), switches };
+  }
+
+  /** Without a backup, it is emptied. */
+  restore(disk: MailboxDisk = { items: [], switches: new Map() }): void {
+    this.#change({
+      ...disk,
+      items: disk.items.map((item) => ({ ...item, version: ++this.#version })),
+    });
+  }
+
+  ticket(ticket: Omit<MailboxTicket, 'v' | 'expiry'>): Bytes {
+    const expiry = Math.floor(this.#time.nowMs()) + MAILBOX_TICKET_LIFE_MS;
+    return encodeMailboxTicket({ v: 1, ...ticket, expiry }, () => new Uint8Array(64));
+  }
+
+  /** `isReachable` is asked when a request is sent, and when its answer comes. */
+  port(isReachable = () => true): HttpPort {
+    return {
+      send: (request) => {
+        const { promise: answer, resolve } = Promise.withResolvers<Answer>();
+        const ends = [this.#time.after(request.timeoutMs, () => finish(undefined))];
+        const finish = (result: Answer) => {
+          for (const end of ends) end();
+          resolve(isReachable() ? result : undefined);
+        };
+        const later = (run: () => void) => ends.push(this.#time.after(this.roundTripMs / 2, run));
+        later(() => {
+          if (!isReachable()) finish(undefined);
+          else
+            this.#handle(
+              request,
+              (result) => later(() => finish(result)),
+              (end) => ends.push(end),
+            );
+        });
+        return { answer, cancel: () => finish(undefined) };
+      },
+    };
+  }
+
+  #handle(
+    request: HttpRequest,
+    send: (answer: Answer) => void,
+    onEnd: (end: () => void) => void,
+  ): void {
+    const answer = (value: number | object) =>
+      send(
+        typeof value === 'number'
+          ? { status: value, body: new Uint8Array(0) }
+          : { status: 200, body: encodeCbor({ v: 1, ...value }) },
+      );
+    if (this.state === 'silent') return;
+    if (this.state === 'none' || this.state === 'down')
+      return answer(this.state === 'none' ? 404 : 502);
+    if (request.body === undefined)
+      return answer({
+        fileBytesMax: this.fileBytesMax,
+        usedPercent: this.state === 'full' ? 100 : 0,
+      });
+    const ticket = this.#validTicket(fromBase64url(request.authorization?.split(' ')[1] ?? ''));
+    if (ticket === undefined) return answer(401);
+    const name = request.path.slice(MAILBOX_PATH.length + 1) as MailboxRequestName;
+    const read = decodeCbor(
+      request.body,
+      MAILBOX_REQUESTS[name].request as Shape<never>,
+      2 * MAILBOX_PUT_BYTES_MAX,
+    );
+    if (!read.ok) throw new Error(`a malformed ${name}: ${read.detail}`);
+    this.requests.push({ name, device: toHex(ticket.device), body: request.body });
+    if (name === 'wait') onEnd(this.#wait(read.value, answer));
+    else answer(this.#answers[name](read.value, ticket));
+  }
+
+  #validTicket(bytes: Bytes | undefined): MailboxTicket | undefined {
+    const { ticket } = (bytes && decodeMailboxTicket(bytes)) ?? {};
+    return ticket && ticket.expiry > this.#time.nowMs() ? ticket : undefined;
+  }
+
+  readonly #answers = {
+    look: (_: MailboxRequest<'look'>, ticket: MailboxTicket) => {
+      const streams = [...Map.groupBy(this.#visibleTo(ticket), streamOf).values()].flatMap(
+        (items) => {
+          const ranges = mergeRanges(items.map(({ from, to }) => [from, to]));
+          const version = items.reduce((sum, item) => sum + item.version, 0);
+          return items
+            .slice(0, 1)
+            .map(({ account, kind, name }) => ({ account, kind, name, ranges, version }));
+        },
+      );
+      return {
+        cursor: this.#cursorOf(ticket),
+        whole: 1,
+        streams,
+        switch: this.#disk.switches.get(toHex(ticket.pool)),
+      };
+    },
+    read: ({ parts }: MailboxRequest<'read'>, ticket: MailboxTicket) => {
+      const byStream = Map.groupBy(this.#visibleTo(ticket), streamOf);
+      const all = parts.flatMap((part, place) => {
+        const items = (byStream.get(streamOf(part)) ?? []).filter((item) => overlaps(item, part));
+        return items
+          .sort((a, b) => a.from - b.from)
+          .flatMap(this.lie)
+          .map(({ from, to, data }) => [place, from, to, data] as const);
+      });
+      let bytes = 0;
+      const items = all.filter(([, , , data]) => {
+        bytes += data.length;
+        return bytes <= MAILBOX_READ_BYTES_MAX;
+      });
+      return { items, more: Number(items.length < all.length) };
+    },
+    put: ({ items }: MailboxRequest<'put'>, { pool, user: account }: MailboxTicket) => {
+      if (items.reduce((sum, { data }) => sum + data.length, 0) > MAILBOX_PUT_BYTES_MAX)
+        throw new Error('a put is too large');
+      if (items.some(({ from, to }) => to <= from || to - from > MAILBOX_ITEM_SPAN_MAX))
+        throw new Error('an item has a wrong range');
+      if (this.#disk.switches.get(toHex(pool))?.on === 0) return 409;
+      if (this.state === 'full') return 507;
+      const added = items.map((item) => ({
+        ...item,
+        pool: toHex(pool),
+        account,
+        endMs: this.#time.nowMs() + item.lifeMs,
+        version: ++this.#version,
+      }));
+      const replaces = (item: StoredItem, old: StoredItem) =>
+        item.from <= old.from &&
+        old.to <= item.to &&
+        item.pool === old.pool &&
+        streamOf(item) === streamOf(old);
+      this.#change({
+        items: [
+          ...this.disk.items.filter((old) => !added.some((it) => replaces(it, old))),
+          ...added,
+        ],
+      });
+      return {};
+    },
+    drop: ({ parts }: MailboxRequest<'drop'>, ticket: MailboxTicket) => {
+      if (ticket.owner === 0 && parts.some(({ account }) => toHex(account) !== toHex(ticket.user)))
+        return 403;
+      const dropped = this.#visibleTo(ticket).filter((item) =>
+        parts.some((it) => streamOf(it) === streamOf(item) && overlaps(item, it)),
+      );
+      this.#change({ items: this.disk.items.filter((item) => !dropped.includes(item)) });
+      return {};
+    },
+    switch: ({ on, setting }: MailboxRequest<'switch'>, { pool, owner }: MailboxTicket) => {
+      if (owner === 0) return 403;
+      const items = this.disk.items.filter((item) => on === 1 || item.pool !== toHex(pool));
+      this.#change({
+        items,
+        switches: new Map(this.#disk.switches).set(toHex(pool), { on, setting }),
+      });
+      return {};
+    },
+  };
+
+  /** Returns a function that ends the waiting. */
+  #wait({ boxes, waitMs }: MailboxRequest<'wait'>, answer: (value: object) => void): () => void {
+    const hasChanged = ({ ticket: bytes, cursor }: (typeof boxes)[number]) => {
+      const ticket = this.#validTicket(bytes);
+      if (ticket === undefined) return true;
+      if (cursor !== undefined) return toHex(cursor) !== toHex(this.#cursorOf(ticket));
+      return this.#visibleTo(ticket).length > 0 || this.#disk.switches.has(toHex(ticket.pool));
+    };
+    const check = (isOver = false) => {
+      const changed = boxes.flatMap((box, place) => (hasChanged(box) ? [place] : []));
+      if (changed.length === 0 && !isOver) return;
+      end();
+      answer({ changed });
+    };
+    const cancel = this.#time.after(waitMs, () => check(true));
+    const end = () => {
+      cancel();
+      this.#waiting.delete(check);
+    };
+    this.#waiting.add(check);
+    check();
+    return end;
+  }
+
+  #visibleTo({ pool, user }: MailboxTicket): readonly StoredItem[] {
+    const id = toHex(pool);
+    const mayRead = ({ reader, account }: StoredItem) =>
+      reader === undefined || [reader, account].map(toHex).includes(toHex(user));
+    return this.disk.items.filter((item) => item.pool === id && mayRead(item));
+  }
+
+  #cursorOf(ticket: MailboxTicket): Bytes {
+    const items = this.#visibleTo(ticket);
+    const setting = this.#disk.switches.get(toHex(ticket.pool))?.setting.subarray(-8) ?? 0;
+    return encodeCbor([
+      items.length,
+      items.reduce((sum, { version }) => sum + version, 0),
+      setting,
+    ]);
+  }
+
+  #change(changed: Partial<MailboxDisk>): void {
+    this.#disk = { ...this.#disk, ...changed };
+    for (const check of [...this.#waiting]) check();
+  }
+}
+
+function streamOf({ account, kind, name }: Pick<MailboxPart, 'account' | 'kind' | 'name'>): string {
+  return `${toHex(account)}/${kind}/${toHex(name)}`;
+}
+
+function overlaps(item: MailboxItem, { from, to }: MailboxPart): boolean {
+  return item.from < to && from < item.to;
+}
