@@ -28,6 +28,7 @@ export function mailboxVerdict(
     const remedy = 'Raise ROCKPOOL_MAILBOX_QUOTA, or free space on its disk.';
     return { state: 'nearlyFull', words, remedy };
   }
-  const files = fileBytesMax === 0 ? 'no files' : `files of up to ${Math.floor(fileBytesMax / 1e6)} MB`;
+  const files =
+    fileBytesMax === 0 ? 'no files' : `files of up to ${Math.floor(fileBytesMax / 1e6)} MB`;
   return { state: 'on', words: `the mailbox is on and ${usedPercent} % full, and takes ${files}` };
 }

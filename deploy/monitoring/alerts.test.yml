@@ -178,7 +178,11 @@ tests:
       - series: 'rockpool_mailbox_used_ratio{instance="fills"}'
         values: "0.5x20 0.95x10 0.89x40 0.9x50"
     promql_expr_test:
-      - { expr: 'count_over_time(ALERTS{alertstate="firing"}[80m])', eval_time: 80m, exp_samples: [] }
+      - {
+          expr: 'count_over_time(ALERTS{alertstate="firing"}[80m])',
+          eval_time: 80m,
+          exp_samples: [],
+        }
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 2h
         exp_samples:

@@ -44,7 +44,8 @@ async function run(test: Test): Promise<void> {
     assert.match(await second.compose('logs', 'settings'), /COMPOSE_FILE=\S+further-machine.yml/);
   });
   for (const machine of [SECOND, THIRD]) await addMachine(test, machine);
-  await test.step('all machines lead to the mailbox on the second', () => cluster.placeMailbox(SECOND));
+  await test.step('all machines lead to the mailbox on the second', () =>
+    cluster.placeMailbox(SECOND));
   for (const machine of [FIRST, SECOND, THIRD]) await loseMachine(test, machine, people);
   await test.step('a machine without its node leads visitors on', async () => {
     await cluster.all[SECOND]!.compose('stop', 'node-1');

@@ -100,7 +100,14 @@ export async function checkMailbox(cluster: Deployment): Promise<void> {
   await cluster.change(settingsOf(inlineOf('deploy/README.md', '**Mailbox:**')));
   await answers(200);
   // The mailbox says 503 instead if it gets the key from no node.
-  const ticket = { v: 1, pool: ID, user: ID, device: ID, owner: 1, expiry: 2 * Date.now() } as const;
+  const ticket = {
+    v: 1,
+    pool: ID,
+    user: ID,
+    device: ID,
+    owner: 1,
+    expiry: 2 * Date.now(),
+  } as const;
   const unsigned = toBase64url(encodeMailboxTicket(ticket, () => new Uint8Array(64)));
   const headers = { authorization: `Ticket ${unsigned}` };
   assert.equal((await cluster.ask({ path: '/mailbox/look', method: 'POST', headers })).status, 401);

@@ -44,6 +44,10 @@ export async function checkUpFallsBack(
   await cluster.isHealthy();
   for (const node of cluster.nodes) assert.ok(await cluster.isReady(node));
   const variables = await cluster.exec('node-1', 'cat', '/proc/1/environ');
-  assert.doesNotMatch(variables, /ROCKPOOL_MAILBOX/, 'a node of an earlier release would not start');
+  assert.doesNotMatch(
+    variables,
+    /ROCKPOOL_MAILBOX/,
+    'a node of an earlier release would not start',
+  );
   await undo();
 }

@@ -109,14 +109,17 @@ t.test('each expression of the board can be parsed', async (t) => {
   t.equal(promtool(['check', 'rules', file]), '');
 });
 
-t.test('node and mailbox serve well-formed metrics, with all that alerts and board need', async (t) => {
-  const texts = await Promise.all([readMetrics(t), readMailboxMetrics(t)]);
-  for (const text of texts) t.equal(promtool(['check', 'metrics'], text), '');
-  const metrics = texts.join('\n');
-  const served = new Set(Array.from(metrics.matchAll(/^# TYPE (\S+)/gm), ([, name]) => name));
-  for (const { title, expr } of [...shown, ...alerts]) {
-    for (const [name] of expr.matchAll(/\b(?:rockpool|process|nodejs)_\w+/g)) {
-      t.ok(served.has(name.replace(/_bucket$/, '')), `${name} in "${title}"`);
+t.test(
+  'node and mailbox serve well-formed metrics, with all that alerts and board need',
+  async (t) => {
+    const texts = await Promise.all([readMetrics(t), readMailboxMetrics(t)]);
+    for (const text of texts) t.equal(promtool(['check', 'metrics'], text), '');
+    const metrics = texts.join('\n');
+    const served = new Set(Array.from(metrics.matchAll(/^# TYPE (\S+)/gm), ([, name]) => name));
+    for (const { title, expr } of [...shown, ...alerts]) {
+      for (const [name] of expr.matchAll(/\b(?:rockpool|process|nodejs)_\w+/g)) {
+        t.ok(served.has(name.replace(/_bucket$/, '')), `${name} in "${title}"`);
+      }
     }
-  }
-});
+  },
+);

@@ -24,7 +24,11 @@ function surroundings(ca?: string, addresses = ['127.0.0.2', '127.0.0.3']): Surr
   return { isIsolated: false, addressesOf: async () => addresses, ...(ca && { ca }) };
 }
 
-type Served = { cluster?: string; origins?: string[]; mailbox?: { name: string; usedPercent: number } | 'down' };
+type Served = {
+  cluster?: string;
+  origins?: string[];
+  mailbox?: { name: string; usedPercent: number } | 'down';
+};
 
 /** A front door at both MACHINES whose certificate is in the middle of its life, or has `daysLeft` of 90 days. */
 async function frontDoor(
@@ -50,7 +54,9 @@ async function frontDoor(
       return response.writeHead(200, { 'rockpool-mailbox': mailbox.name }).end(info);
     }
     const date = new Date(Date.now() + aheadMs).toUTCString();
-    return response.writeHead(200, { date, 'rockpool-cluster': cluster }).end(JSON.stringify({ origins }));
+    return response
+      .writeHead(200, { date, 'rockpool-cluster': cluster })
+      .end(JSON.stringify({ origins }));
   };
   const server = createServer({ key, cert }, answer);
   const second = createServer({ key, cert }, answer);
@@ -124,10 +130,15 @@ t.test('the mailbox is on, missing, down, nearly full, or not the same everywher
   const said = async (...mailboxes: Served['mailbox'][]) => {
     both = mailboxes;
     const found = await publicFindings({ origin, stunUrls: [] }, surroundings(cert, MACHINES));
-    return found.flatMap(({ check, tone, words }) => (check === 'mailbox' ? `${tone} ${words}` : [])).join();
+    return found
+      .flatMap(({ check, tone, words }) => (check === 'mailbox' ? `${tone} ${words}` : []))
+      .join();
   };
   const [on, full] = [5, 90].map((usedPercent) => ({ name: 'a', usedPercent }));
-  t.equal(await said(on, on), 'good the mailbox is on and 5 % full, and takes files of up to 1000 MB');
+  t.equal(
+    await said(on, on),
+    'good the mailbox is on and 5 % full, and takes files of up to 1000 MB',
+  );
   t.match(await said(), /^good there is no mailbox/);
   t.equal(await said(on, 'down'), 'bad the mailbox is down');
   t.match(await said(full, full), /^bad the mailbox is nearly full \(90 %\)/);

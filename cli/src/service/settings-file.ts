@@ -14,7 +14,8 @@ export function settingsText(kind: ServiceKind, env: Environment): string {
   const settings = Object.entries(env).flatMap(([name, value]) => {
     if (!name.startsWith('ROCKPOOL_') || !value) return [];
     // A node of an earlier release refuses the mailbox's variables, and the mailbox needs none of a node.
-    if (kind === 'mailbox' ? !OF_MAILBOX.test(name) : name.startsWith('ROCKPOOL_MAILBOX')) return [];
+    if (kind === 'mailbox' ? !OF_MAILBOX.test(name) : name.startsWith('ROCKPOOL_MAILBOX'))
+      return [];
     // systemd chooses the data directory of the node.
     if (kind === 'node' && name === 'ROCKPOOL_DATA') return [];
     return [`${name}=${escaped(PATH_SETTING.test(name) ? absolute(value) : value)}`];

@@ -2,11 +2,15 @@
 
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { encodeCbor } from '@rockpool/protocol';
 import type { AddressInfo } from 'node:net';
 import { brotliCompressSync, gzipSync } from 'node:zlib';
+import { encodeCbor } from '@rockpool/protocol';
 import t, { type Test } from 'tap';
-import { askMailbox, compareWebClient, webClientInWords } from '../src/features/doctor/web-client-report.ts';
+import {
+  askMailbox,
+  compareWebClient,
+  webClientInWords,
+} from '../src/features/doctor/web-client-report.ts';
 import { runCommand } from '../testing/index.ts';
 
 const PAGE =
@@ -93,7 +97,12 @@ t.test('the command takes one address, or --network', async (t) => {
 
 t.test('the answer to GET /mailbox tells whether there is one, and how it is', async (t) => {
   const info = (usedPercent: number) => encodeCbor({ v: 1, fileBytesMax: 0, usedPercent });
-  const answers = [[200, info(3)], [200, info(95)], [404, 'none'], [502, 'down']] as const;
+  const answers = [
+    [200, info(3)],
+    [200, info(95)],
+    [404, 'none'],
+    [502, 'down'],
+  ] as const;
   let asked = 0;
   const server = createServer((_request, response) => {
     const [status, body] = answers[asked++]!;
@@ -103,5 +112,7 @@ t.test('the answer to GET /mailbox tells whether there is one, and how it is', a
   t.teardown(() => void server.close().closeAllConnections());
   const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   for (const state of ['on', 'nearlyFull', 'none', 'down'])
-    t.match(await askMailbox(origin, new AbortController().signal), { state: new RegExp(`^${state}$`) });
+    t.match(await askMailbox(origin, new AbortController().signal), {
+      state: new RegExp(`^${state}$`),
+    });
 });

@@ -165,7 +165,9 @@ export class Machines implements Servers {
     const address = { '198.51.100.1': this.#network.addressOf(place) };
     const elsewhere = settingsOf(blockOf('docs/mailbox-server.md', '**With [several', address));
     for (const machine of this.members) {
-      await this.all[machine]!.configure(machine === place ? { ROCKPOOL_MAILBOX: 'yes' } : elsewhere);
+      await this.all[machine]!.configure(
+        machine === place ? { ROCKPOOL_MAILBOX: 'yes' } : elsewhere,
+      );
       await this.all[machine]!.apply();
     }
     for (const machine of this.members) await this.serves(machine, HOST, '/mailbox');

@@ -45,7 +45,9 @@ export function composeProblems(dotenv: string, env: Environment): readonly stri
 
 function mailboxProblems(env: Environment): readonly string[] {
   if (env['ROCKPOOL_MAILBOX_MACHINE'] && env['MACHINE_ADDRESS'] === undefined)
-    return ['ROCKPOOL_MAILBOX_MACHINE is only for a cluster of several machines (docs/machines.md)'];
+    return [
+      'ROCKPOOL_MAILBOX_MACHINE is only for a cluster of several machines (docs/machines.md)',
+    ];
   try {
     readMailboxSizes(env);
     return [];

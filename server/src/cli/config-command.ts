@@ -44,7 +44,10 @@ export const configCommand = command({
     const problems = [...new Set(found)].filter(
       (it) => !isHostWrong || !it.startsWith('ROCKPOOL_STUN_URLS '),
     );
-    const settings = [...settingsInForce(env, loaded.ok ? loaded.config : undefined), ...mailboxSettings(env)].filter(
+    const settings = [
+      ...settingsInForce(env, loaded.ok ? loaded.config : undefined),
+      ...mailboxSettings(env),
+    ].filter(
       // The compose file may give the nodes other values than these defaults.
       ({ name }) => dotenv === undefined || env[name] !== undefined,
     );

@@ -86,9 +86,11 @@ export async function mailboxRoutes(app: FastifyInstance, parts: RouteParts): Pr
   ) => {
     const onRequest = (request: FastifyRequest, reply: FastifyReply) => admit(name, request, reply);
     const options = { bodyLimit: BODY_BYTES_MAX[name], onRequest };
-    app.post(`${MAILBOX_PATH}/${name}`, options, async (request, reply) =>
-      send(reply, await answer(bodyOf(name, request), visits.get(request)!)),
-    );
+    app.post(`${MAILBOX_PATH}/${name}`, options, async (request, reply) => {
+      const visit = visits.get(request);
+      if (visit === undefined) throw new Error('a request was not admitted');
+      return send(reply, await answer(bodyOf(name, request), visit));
+    });
   };
 
   acceptOnlyCbor(app);
@@ -101,7 +103,11 @@ export async function mailboxRoutes(app: FastifyInstance, parts: RouteParts): Pr
   app.setNotFoundHandler((request, reply) => refuse(new Refusal('unknown'), request, reply));
   app.get('/readyz', async () => ({ status: 'ready' }));
   app.get(MAILBOX_PATH, async (_request, reply) =>
-    send(reply.header(INSTANCE_HEADER, instance), { v: 1, fileBytesMax, usedPercent: keeper.usedPercent }),
+    send(reply.header(INSTANCE_HEADER, instance), {
+      v: 1,
+      fileBytesMax,
+      usedPercent: keeper.usedPercent,
+    }),
   );
   route('look', async ({ cursor }, { ticket, hold }) => {
     const answer = await keeper.use(false, (store) => store.look(ticket, cursor));

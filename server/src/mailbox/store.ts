@@ -36,6 +36,8 @@ const GARBAGE_BYTES_MIN = 64_000_000;
 export type Asker = Pick<MailboxTicket, 'pool' | 'user' | 'owner'>;
 export type Ending = 'replaced' | 'evicted' | 'dropped' | 'expired' | 'lost';
 
+type NewRow = ItemRow & { readonly data: Uint8Array };
+
 export interface StoreOptions {
   readonly dataDir: string;
   readonly quotas: Quotas;
@@ -139,9 +141,9 @@ export class Store {
   }
 
   async put(asker: Asker, items: readonly MailboxItem[]): Promise<void> {
-    const data = new Map(items.map((item) => [this.#rowOf(asker, item), item.data]));
+    const rows = items.map((item) => this.#rowOf(asker, item));
     const plan = () => {
-      const planned = this.catalog.planPut(this.#current(asker), hex(asker.user), [...data.keys()]);
+      const planned = this.catalog.planPut(this.#current(asker), hex(asker.user), rows);
       if (typeof planned === 'string') throw new Refusal(planned);
       return planned;
     };
@@ -149,7 +151,7 @@ export class Store {
     const files = planned.rows.filter(({ kind }) => kind === 'file');
     if (files.length > 0) {
       try {
-        await this.#blocks.write(files.map((row) => [row.id, data.get(row)!]));
+        await this.#blocks.write(files);
         // Other requests may have changed the box meanwhile.
         planned = plan();
       } catch (error) {
@@ -157,7 +159,7 @@ export class Store {
         throw error;
       }
     }
-    await this.#apply(hex(asker.pool), planned, data);
+    await this.#apply(hex(asker.pool), planned);
   }
 
   async drop(asker: Asker, parts: readonly MailboxPart[]): Promise<void> {
@@ -236,20 +238,21 @@ export class Store {
     return new Map([...inRows, ...inFiles].map((item, place) => [item, found[place]]));
   }
 
-  #rowOf({ pool, user }: Asker, item: MailboxItem): ItemRow {
-    const { kind, from, to } = item;
+  #rowOf({ pool, user }: Asker, item: MailboxItem): NewRow {
+    const { kind, from, to, data } = item;
     const lifeMaxMs = kind === 'key' ? MAILBOX_KEY_LIFE_MAX_MS : MAILBOX_ITEM_LIFE_MAX_MS;
     return {
       ...{ pool: hex(pool), account: hex(user), kind, name: hex(item.name), from, to },
       reader: item.reader && hex(item.reader),
       id: newId(),
-      bytes: item.data.length,
+      data,
+      bytes: data.length,
       expiryMs: this.#options.nowMs() + Math.min(item.lifeMs, lifeMaxMs),
       order: 0,
     };
   }
 
-  #apply(pool: string, plan: PutPlan, data: ReadonlyMap<ItemRow, Uint8Array>): Promise<void> {
+  #apply(pool: string, plan: PutPlan<NewRow>): Promise<void> {
     const operations: Operation[] = [];
     for (const given of plan.rows) {
       this.#lastOrder += 1;
@@ -257,7 +260,7 @@ export class Store {
       this.catalog.add(row);
       operations.push({ key: rowKey('i', pool, row.id), payload: encodeItem(row) });
       if (row.kind !== 'file')
-        operations.push({ key: rowKey('d', pool, row.id), payload: data.get(given)! });
+        operations.push({ key: rowKey('d', pool, row.id), payload: row.data });
     }
     // The new items come first, so that a stream whose only item is replaced does not count as gone.
     const gone = [...plan.replaced, ...plan.evicted];

@@ -1,7 +1,7 @@
 // [BOX-1] A node's part in the mailbox: it signs tickets, and gives out their public key. It never talks to the mailbox.
 
 import { createPrivateKey, type KeyObject, sign } from 'node:crypto';
-import { type Bytes, equalRefs, type Ref, refuse, toHex } from '@rockpool/protocol';
+import { accept, type Bytes, type DeviceEntry, equalRefs, type Ref, type Result, refuse, toHex } from '@rockpool/protocol';
 import { MAILBOX_TICKET_LIFE_MS } from '@rockpool/protocol/limits';
 import { encodeMailboxTicket, MAILBOX_KEY_PATH, MAILBOX_PATH } from '@rockpool/protocol/mailbox';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
@@ -10,7 +10,11 @@ import { sendError } from '../http/error-answer.ts';
 import { sendCbor } from '../push/cbor-routes.ts';
 import type { PushSecret } from '../push/push-secret.ts';
 import { deriveKeyPair } from '../push/seals.ts';
-import type { Outcome, Session } from '../ws/session.ts';
+
+interface Asker {
+  readonly user: Ref;
+  readonly entry: Pick<DeviceEntry, 'id' | 'capability'>;
+}
 
 interface TicketKey {
   readonly secret: Bytes;
@@ -28,9 +32,11 @@ export class TicketIssuer {
     this.#secret = secret;
   }
 
-  async answer({ state, user, device }: Session, pools: readonly Ref[]): Promise<Outcome> {
-    if (state.device?.entry.capability !== 'full')
+  /** A ticket for each pool; an empty one where the user is no member. */
+  async issue(asker: Asker | undefined, pools: readonly Ref[]): Promise<Result<readonly Bytes[]>> {
+    if (asker?.entry.capability !== 'full')
       return refuse('CHAIN_AUTHORITY', 'a temporary device gets no tickets');
+    const [user, device] = [asker.user, asker.entry.id];
     const key = (await this.#key())?.key;
     if (key === undefined) return refuse('CLUSTER_UNAVAILABLE', 'this node has no ticket key yet');
     const signed = (message: Bytes) => sign('sha256', message, { key, dsaEncoding: 'ieee-p1363' });
@@ -41,7 +47,7 @@ export class TicketIssuer {
       const owner = roles[place] === 'owner' ? 1 : 0;
       return encodeMailboxTicket({ v: 1, pool, user: user[1], device, owner, expiry }, signed);
     });
-    return { type: 'tickets', tickets };
+    return accept(tickets);
   }
 
   addRoutes(app: FastifyInstance): void {

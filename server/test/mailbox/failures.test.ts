@@ -41,7 +41,9 @@ t.test('[BOX-2] after a kill, each answered put is there, and no put in part', a
   const upload = async () => {
     for (;;) {
       const at = next++;
-      await caller.ask('put', { items: [item(at, at + 1, { kind: 'file', data }), item(at, at + 1)] });
+      await caller.ask('put', {
+        items: [item(at, at + 1, { kind: 'file', data }), item(at, at + 1)],
+      });
       if (answered.push(at) === 20) child.kill('SIGKILL');
     }
   };
@@ -81,11 +83,20 @@ if (spawnSync(IN_NAMESPACE[0]!, [...IN_NAMESPACE.slice(1), 'true']).status === 0
       await untilStored(kind, 2);
     }
     const { streams } = await caller.ask('look', {});
-    t.same(streams.map(({ ranges }) => ranges.join(' ')), ['0,1 2,3', '0,1 2,3']);
+    t.same(
+      streams.map(({ ranges }) => ranges.join(' ')),
+      ['0,1 2,3', '0,1 2,3'],
+    );
   });
 }
 
 t.test('wrong options are named', async (t) => {
-  t.match(await run('mailbox', '--nodes', 'http://127.0.0.1:1'), { code: 2, errors: /--data must/ });
-  t.match(await run('mailbox', '--data', 'x', '--nodes', 'node-1:8080'), { code: 2, errors: /--nodes must/ });
+  t.match(await run('mailbox', '--nodes', 'http://127.0.0.1:1'), {
+    code: 2,
+    errors: /--data must/,
+  });
+  t.match(await run('mailbox', '--data', 'x', '--nodes', 'node-1:8080'), {
+    code: 2,
+    errors: /--nodes must/,
+  });
 });

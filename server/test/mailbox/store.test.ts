@@ -77,13 +77,19 @@ for (const seed of [1, 2, 3]) {
     let held: Held[] = [];
     const off = new Set<number>();
     const sees = (user: number, pool: number) =>
-      held.filter((it) => it.pool === pool && [it.reader?.[0] ?? user, it.account[0]].includes(user));
+      held.filter(
+        (it) => it.pool === pool && [it.reader?.[0] ?? user, it.account[0]].includes(user),
+      );
     /** What user 2 knows of pool 100 from looks with a cursor, with the content at each version. */
-    const known = { cursor: undefined as Uint8Array | undefined, streams: new Map<string, MailboxStream>() };
+    const known = {
+      cursor: undefined as Uint8Array | undefined,
+      streams: new Map<string, MailboxStream>(),
+    };
     const contents = new Map<string, string>();
     const faults: string[] = [];
     const expect = (what: string, found: unknown, wanted: unknown) => {
-      if (JSON.stringify(found) !== JSON.stringify(wanted)) faults.push(`${what}: ${found} / ${wanted}`);
+      if (JSON.stringify(found) !== JSON.stringify(wanted))
+        faults.push(`${what}: ${found} / ${wanted}`);
     };
 
     for (let step = 0; step < 400 && faults.length === 0; step += 1) {
@@ -95,14 +101,25 @@ for (const seed of [1, 2, 3]) {
         const items = Array.from({ length: 1 + below(3) }, (_, place) => {
           const range = anyRange();
           const data = Uint8Array.of(step >> 8, step & 255, place);
-          return { ...range, data, lifeMs: 1 + below(300), ...(range.name[0] && { reader: id(3) }) };
+          return {
+            ...range,
+            data,
+            lifeMs: 1 + below(300),
+            ...(range.name[0] && { reader: id(3) }),
+          };
         });
-        const status = await box.store.put(asker, items).then(() => 200, ({ status }) => status);
+        const status = await box.store.put(asker, items).then(
+          () => 200,
+          ({ status }) => status,
+        );
         expect('put', status, off.has(pool) ? 409 : 200);
         for (const put of off.has(pool) ? [] : items) {
           const added = { ...put, pool, account: id(user), endMs: box.nowMs + put.lifeMs };
           const isWithin = (it: Held) =>
-            it.pool === pool && nameOf(it) === nameOf(added) && it.from >= put.from && it.to <= put.to;
+            it.pool === pool &&
+            nameOf(it) === nameOf(added) &&
+            it.from >= put.from &&
+            it.to <= put.to;
           held = [...held.filter((it) => !isWithin(it)), added];
         }
       } else if (action < 31) {
@@ -123,7 +140,8 @@ for (const seed of [1, 2, 3]) {
         held = held.filter((it) => !off.has(it.pool));
       } else {
         await box.restart();
-        if (known.cursor) expect('a former cursor', box.store.hasChanged(as(2), known.cursor), true);
+        if (known.cursor)
+          expect('a former cursor', box.store.hasChanged(as(2), known.cursor), true);
       }
 
       const hasChanged = before !== JSON.stringify(held.filter((it) => it.pool === 100));
@@ -150,7 +168,11 @@ for (const seed of [1, 2, 3]) {
           .map(({ from, to, data }) => [place, from, to, ...data]),
       );
       const { items } = await box.store.read(asker, parts);
-      expect('read', items.map(([place, from, to, data]) => [place, from, to, ...data]), read);
+      expect(
+        'read',
+        items.map(([place, from, to, data]) => [place, from, to, ...data]),
+        read,
+      );
     }
     t.same(faults, []);
     t.ok(contents.size > 50, 'streams have changed often');
@@ -169,7 +191,8 @@ t.test('[BOX-3] an item ends after its life, at most 30 days, or 61 for a key', 
     return (await box.listed()).length;
   };
   const counts = [];
-  for (const days of [30, 61]) counts.push(await countAt(days * DAY_MS - 1), await countAt(days * DAY_MS));
+  for (const days of [30, 61])
+    counts.push(await countAt(days * DAY_MS - 1), await countAt(days * DAY_MS));
   t.same(counts, [2, 1, 1, 0]);
   t.equal(box.store.catalog.boxes.size, 0, 'neither that nor a look leaves a box');
 });
@@ -196,7 +219,8 @@ for (const [name, quotas, pool] of [
 ] as const) {
   t.test(`[BOX-3] the quota for ${name} evicts from whoever is over their share`, async (t) => {
     const box = await openStore(t, quotas);
-    const all = async () => [...new Set([...(await box.listed()), ...(await box.listed(pool))])].sort();
+    const all = async () =>
+      [...new Set([...(await box.listed()), ...(await box.listed(pool))])].sort();
     await box.store.put(as(1), units('file', 2));
     await box.store.put(as(2), units('records', 8));
     await box.store.put(as(3, pool), units('records', 2));
@@ -204,9 +228,9 @@ for (const [name, quotas, pool] of [
     await box.store.put(as(2), units('records', 6, 2));
     t.same(await all(), ['1 file 1: 0,2', '2 records 2: 0,6', '3 records 1: 0,2']);
     const before = await all();
-    await t.rejects(box.store.put(as(3, pool), [unit('file', 0)]), { status: 507 }, 'no records');
-    await t.rejects(box.store.put(as(1), [unit('file', 2)]), { status: 507 }, 'nor its own start');
-    await t.rejects(box.store.put(as(2), units('key', 7)), { status: 507 }, 'nor small accounts');
+    await t.rejects(box.store.put(as(3, pool), [unit('file', 0)]), /is full/, 'no records');
+    await t.rejects(box.store.put(as(1), [unit('file', 2)]), /is full/, 'nor its own start');
+    await t.rejects(box.store.put(as(2), units('key', 7)), /is full/, 'nor small accounts');
     t.same([await all(), box.blocks().length], [before, 2], 'a refused put evicts nothing');
     await box.store.put(as(1), [unit('file', 0, 2)]);
     t.same((await all()).slice(0, 2), ['1 file 1: 1,2', '1 file 2: 0,1']);
@@ -221,7 +245,8 @@ t.test('[BOX-3] streams are shared out too, and the largest look fits', async (t
   const kept = ['1 records 1: 0,9', '2 records 4: 0,2', '2 records 5: 0,2', '3 key 1: 0,1'];
   t.same(await box.listed(), kept);
 
-  const gaps = (start: number) => Array.from({ length: 200 }, (_, n) => item(start + 2 * n, start + 2 * n + 1));
+  const gaps = (start: number) =>
+    Array.from({ length: 200 }, (_, n) => item(start + 2 * n, start + 2 * n + 1));
   for (const start of [0, 400]) await box.store.put(as(1, 101), gaps(start));
   const [{ ranges } = { ranges: [] }] = (await box.store.look(as(1, 101))).streams;
   t.same([ranges.length, ranges.at(-1)], [256, [798, 799]]);
@@ -229,30 +254,38 @@ t.test('[BOX-3] streams are shared out too, and the largest look fits', async (t
   const large = Number.MAX_SAFE_INTEGER;
   const name = new Uint8Array(MAILBOX_NAME_BYTES_MAX);
   // Three bytes are the longest head of a list of ranges.
-  const stream = 3 + encodeCbor({ account: id(1), kind: 'records', name, ranges: [], version: large }).length;
-  const bytes = COUNTS_MAX.boxStreams * stream + COUNTS_MAX.boxItems * encodeCbor([large, large]).length;
+  const stream =
+    3 + encodeCbor({ account: id(1), kind: 'records', name, ranges: [], version: large }).length;
+  const bytes =
+    COUNTS_MAX.boxStreams * stream + COUNTS_MAX.boxItems * encodeCbor([large, large]).length;
   t.ok(bytes + 2048 < MAILBOX_ANSWER_BYTES_MAX, `${bytes} bytes, and the switch`);
 });
 
-t.test('files without a row, rows without a file, and a damaged database are dropped', async (t) => {
-  const box = await openStore(t);
-  const path = (name = '') => join(box.dataDir, 'blocks', name);
-  await box.store.put(as(1), [...units('file', 3), item(0, 1)]);
-  const [missing, cut] = box.blocks();
-  await box.restart(() => {
-    rmSync(path(missing));
-    for (const name of [cut, '17.block', 'notes.txt']) writeFileSync(path(name), 'x');
-  });
-  t.equal(box.store.catalog.all.total.items, 3);
-  const { items, more } = await box.store.read(as(1), [part(1, { kind: 'file' })]);
-  t.same([items.length, more, box.store.catalog.all.total.items, box.blocks().length], [1, 0, 2, 2]);
-  await box.restart(() => writeFileSync(join(box.dataDir, 'mailbox.leveldb', 'CURRENT'), 'x'));
-  t.same([await box.listed(), box.blocks()], [[], ['notes.txt']]);
-});
+t.test(
+  'files without a row, rows without a file, and a damaged database are dropped',
+  async (t) => {
+    const box = await openStore(t);
+    const path = (name = '') => join(box.dataDir, 'blocks', name);
+    await box.store.put(as(1), [...units('file', 3), item(0, 1)]);
+    const [missing, cut] = box.blocks();
+    await box.restart(() => {
+      rmSync(path(missing));
+      for (const name of [cut, '17.block', 'notes.txt']) writeFileSync(path(name), 'x');
+    });
+    t.equal(box.store.catalog.all.total.items, 3);
+    const { items, more } = await box.store.read(as(1), [part(1, { kind: 'file' })]);
+    t.same(
+      [items.length, more, box.store.catalog.all.total.items, box.blocks().length],
+      [1, 0, 2, 2],
+    );
+    await box.restart(() => writeFileSync(join(box.dataDir, 'mailbox.leveldb', 'CURRENT'), 'x'));
+    t.same([await box.listed(), box.blocks()], [[], ['notes.txt']]);
+  },
+);
 
 t.test('[BOX-2] a switch to off also stops a file that is being written', async (t) => {
   const box = await openStore(t);
-  const refused = t.rejects(box.store.put(as(2), units('file', 3)), { status: 409 });
+  const refused = t.rejects(box.store.put(as(2), units('file', 3)), /switched the mailbox off/);
   await box.store.switch(as(1), { v: 1, on: 0, setting });
   await refused;
   t.same([await box.listed(), box.blocks()], [[], []]);

@@ -25,9 +25,9 @@ export interface Part extends StreamName {
   readonly to: number;
 }
 
-export interface PutPlan {
+export interface PutPlan<Row> {
   /** Without those that a later row of the same `put` replaces. */
-  readonly rows: readonly ItemRow[];
+  readonly rows: readonly Row[];
   readonly replaced: ReadonlySet<Item>;
   readonly evicted: readonly Item[];
 }
@@ -80,19 +80,21 @@ export class Catalog {
   findAll(pool: string, viewer: string, parts: readonly Part[]): ReadonlySet<Item> {
     const found = new Set<Item>();
     for (const same of Map.groupBy(parts, streamKey).values()) {
+      const [first] = same;
+      if (first === undefined) continue;
       for (const [from, to] of mergeRanges(same.map((part) => [part.from, part.to]))) {
-        for (const item of this.find(pool, viewer, { ...same[0]!, from, to })) found.add(item);
+        for (const item of this.find(pool, viewer, { ...first, from, to })) found.add(item);
       }
     }
     return found;
   }
 
   /** All rows are of this pool and account. */
-  planPut(
+  planPut<Row extends ItemRow>(
     pool: string,
     account: string,
-    given: readonly ItemRow[],
-  ): PutPlan | 'off' | 'otherReader' | 'full' {
+    given: readonly Row[],
+  ): PutPlan<Row> | 'off' | 'otherReader' | 'full' {
     const box = this.boxes.get(pool) ?? this.#newBox(pool);
     if (box.switch?.on === 0) return 'off';
     const replaced = new Set<Item>();

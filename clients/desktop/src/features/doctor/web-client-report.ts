@@ -2,7 +2,14 @@
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type CommandContext, INSTALLATION, mailboxVerdict, readSeconds, UsageError, VERSION } from '@rockpool/cli';
+import {
+  type CommandContext,
+  INSTALLATION,
+  mailboxVerdict,
+  readSeconds,
+  UsageError,
+  VERSION,
+} from '@rockpool/cli';
 import { decodeKnownFields } from '@rockpool/protocol';
 import { MAILBOX_PATH, mailboxInfoShape } from '@rockpool/protocol/mailbox';
 import { type AgentOptions, EXIT, showFailure } from '../../cli/with-agent.ts';
