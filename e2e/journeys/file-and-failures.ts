@@ -55,7 +55,7 @@ async function runSteps(test: ClusterTest, directory: string): Promise<void> {
     await ada.createPool(names.pool);
     await ada.rename(names.ada);
     await ada.attach(earlyPath);
-    await ada.fileCardSays(earlyName, /On this device, ready for other devices/);
+    await ada.fileCardSays(earlyName, /On this device/);
   });
   await test.step('a new member receives the file', async () => {
     await ben.joinAsNewcomer(await ada.invite());

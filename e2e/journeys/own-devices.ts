@@ -55,7 +55,7 @@ async function run(test: ClusterTest, agent: AgentDevice): Promise<void> {
     await phone.reads(`${NAME} in ${TIDES}: low water at six`);
     await phone.reads('milk and bread');
     await phone.previews('ticket.png');
-    await laptop.list('Messages').getByText('have your messages.').waitFor();
+    await laptop.list('Messages').locator('[data-mark=withAll]').last().waitFor();
     await laptop.list('Devices').getByText('Phone · online').waitFor();
     await laptop.list('Sent and received').getByText('Received on').first().waitFor();
   });
@@ -87,7 +87,7 @@ async function run(test: ClusterTest, agent: AgentDevice): Promise<void> {
     await openPool(laptop, BOOKS);
     await phone.say('buy stamps');
     await listed(laptop, OWN).getByText('1 unread').waitFor();
-    await phone.list('Messages').getByText('have your messages.').waitFor();
+    await phone.list('Messages').locator('[data-mark=withAll]').last().waitFor();
   });
   await test.step('a phone that changes pools is connected at once', async () => {
     await laptop.say('chapter three');

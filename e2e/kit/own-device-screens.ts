@@ -24,7 +24,11 @@ export async function ownDeviceFaults(
   await check('pool-list', 'Draft: Shall I bring the', 'All pools');
 
   await visit.show('always-on');
-  await page.getByRole('list').getByText('3 messages wait for Quiet Heron.').waitFor();
+  await page
+    .getByRole('list')
+    .getByText('Delivered to Brave Puffin · waits for Quiet Heron')
+    .last()
+    .waitFor();
   const tabStop = page.locator('[aria-label="Message actions"][tabindex="0"]');
   await tabStop.press('ArrowUp');
   await page.keyboard.press('ArrowUp');

@@ -159,6 +159,7 @@ export { SEARCH_HITS } from './features/search/limits.ts';
 export { loadAccount } from './identity/account.ts';
 export { isNewerStore } from './identity/store-version.ts';
 export { Sender } from './net/sender.ts';
+export { type DeliveryMark, deliveryMark } from './pool/delivery/delivery-mark.ts';
 export { CONFIRMATIONS_MAX, KEPT_DAYS_MAX } from './pool/limits.ts';
 export type { LivePeer } from './pool/live/topic.ts';
 export { isUnread } from './pool/unread/is-unread.ts';

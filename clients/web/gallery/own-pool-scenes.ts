@@ -3,7 +3,7 @@
 import type { ClientView, Entry, PoolView, Transfer } from '@rockpool/client-core';
 import { ada, leo, members } from './example-members.ts';
 import { DAY_MS, me, NOW_MS } from './own-devices.ts';
-import { idAt } from './unread.ts';
+import { idAt, LOG } from './unread.ts';
 
 export const emptyOwnPool: PoolView = {
   id: me.userId,
@@ -81,8 +81,8 @@ export function ownPoolScenes(home: ClientView, pool: PoolView, second: PoolView
         : { ...member, picture: member.isMe ? PICTURE : BROKEN_PICTURE },
     ),
     delivery: [
-      { id: leo.userId, name: leo.name, waiting: 3 },
-      { id: ada.userId, name: ada.name, waiting: 0 },
+      { id: leo.userId, name: leo.name, waiting: 3, lengths: { [LOG]: 3 } },
+      { id: ada.userId, name: ada.name, waiting: 0, lengths: { [LOG]: 99 } },
     ],
   };
   return {

@@ -5,6 +5,7 @@ import { ada, leo, members, relayed, unreachable, withoutRelay } from './example
 import { NEW_DEVICE_CODE } from './fake-rockpool.ts';
 import { fileScenes } from './file-scenes.ts';
 import { liveScenes } from './live-scenes.ts';
+import { mailboxScenes } from './mailbox-scenes.ts';
 import { messageScenes } from './message-scenes.ts';
 import { notificationScenes } from './notification-scenes.ts';
 import { DAY_MS, me, NOW_MS } from './own-devices.ts';
@@ -220,6 +221,7 @@ export const scenes: Readonly<Record<string, ClientView>> = {
   },
   conversation: home,
   ...messageScenes(home, pool),
+  ...mailboxScenes(home, pool),
   ...ownPoolScenes(home, pool, second),
   ...notificationScenes(home),
   ...appScenes(home),

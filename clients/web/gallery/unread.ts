@@ -1,5 +1,8 @@
 import { isUnread, type PoolView, type Rockpool } from '@rockpool/client-core';
 
+/** The key of the log that has all example entries. */
+export const LOG = 'device/log';
+
 /** The engine finds unread entries by the position in their id. */
 export const idAt = (seq: number) => `device-log-${seq}`;
 
@@ -8,7 +11,7 @@ export function withUnread<Pool extends Pick<PoolView, 'entries'>>(pool: Pool, u
   return {
     ...pool,
     unread,
-    unreadRuns: { 'device/log': seqs.map((seq) => [seq, seq + 1] as const) },
+    unreadRuns: { [LOG]: seqs.map((seq) => [seq, seq + 1] as const) },
   };
 }
 

@@ -12,6 +12,7 @@ import { files } from './features/files/feature.tsx';
 import { handOver } from './features/hand-over/feature.tsx';
 import { help } from './features/help/feature.tsx';
 import { install } from './features/install/feature.tsx';
+import { mailbox } from './features/mailbox/feature.tsx';
 import { messages } from './features/messages/feature.tsx';
 import { moderation } from './features/moderation/feature.tsx';
 import { notifications } from './features/notifications/feature.tsx';
@@ -44,6 +45,7 @@ export const FEATURES: readonly Feature[] = [
   help,
   notifications,
   storage,
+  mailbox,
   alwaysOn,
   doctor,
   admin,

@@ -19,7 +19,6 @@ import {
   translated,
 } from '../src/platform/language/language.ts';
 import { changeInWords } from '../src/shell/conversation/change-in-words.ts';
-import { deliveryInWords } from '../src/shell/conversation/delivery-in-words.ts';
 import { deviceInWords } from '../src/ui/device-words.ts';
 import { bytesInWords, dayInWords, listInWords } from '../src/ui/words.ts';
 
@@ -160,8 +159,6 @@ t.test('in English, the web client describes values as the command line does', a
   const count = fc.oneof(fc.nat(2), fc.nat(99));
   const counts = (...names: string[]) => Object.fromEntries(names.map((name) => [name, count]));
   const name = fc.constantFrom('Ada', 'Ben');
-  const recipients = fc.array(fc.record({ name, waiting: count }), { maxLength: 9 });
-  same(recipients, deliveryInWords, core.deliveryInWords);
   const report = counts('messages', 'files', 'present', 'refusedMessages', 'refusedFiles');
   const pools = counts('foreignPools', 'damagedPools');
   same(fc.record({ ...report, ...pools }), importInWords, core.importInWords);

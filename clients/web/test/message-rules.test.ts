@@ -34,41 +34,28 @@ t.test('in scripts without spaces, a word may follow the name directly', async (
   t.same(taggedIn('@สมชาย์ @Борисов', people, []), []);
 });
 
-t.test('who has the messages is not said of a whisper', async (t) => {
-  const entries = [message(me), message(me, { whisperTo: ann })];
-  const delivery = [{ id: 'ann', name: 'Ann', waiting: 0 }];
-  const facts = rowFacts({ members, entries, delivery } as unknown as PoolView);
-  t.same(
-    entries.map(facts.of).map((it) => [it.delivery !== undefined, it.isDelivered]),
-    [
-      [true, true],
-      [false, false],
-    ],
+/** The words of the mark of an own message, if Ann and Ann Lee have so many records of its log. */
+function markWords(lengths: readonly number[], more: object = {}, mailbox?: object) {
+  const entry = message(me, { id: 'd-i-0', timeMs: 1, heldByOthers: 0, ...more });
+  const delivery = ['ann2', 'lee'].map((id, at) => ({ id, lengths: { 'd/i': lengths[at] } }));
+  const people = members.map((it) => ({ ...it, devices: [{}, {}] }));
+  const pool = { members: people, entries: [entry], delivery, mailbox } as unknown as PoolView;
+  return rowFacts(pool).newestMark;
+}
+
+t.test('the mark of a message names who has it, and for whom it waits where', async (t) => {
+  const mailbox = { left: { 'd/i': [[0, 1]] }, files: {} };
+  t.equal(markWords([0, 0]), 'Only on this device · waits for ann ANN2 and Ann Lee');
+  t.match(markWords([0, 0], { heldByOthers: 1 }), /^Only on your devices · waits/);
+  t.equal(markWords([0, 0], {}, mailbox), 'Left in the mailbox for ann ANN2 and Ann Lee');
+  t.equal(markWords([0, 1]), 'Delivered to Ann Lee · waits for ann ANN2');
+  t.equal(
+    markWords([0, 1], {}, mailbox),
+    'Delivered to Ann Lee · left in the mailbox for ann ANN2',
   );
-});
-
-t.test('a newcomer who gets no earlier messages is not said to have them', async (t) => {
-  const shown = (timeMs: number, waiting: number) => {
-    const entry = message(me, { timeMs });
-    const delivery = [
-      { id: 'ann', name: 'Ann', waiting: 0, hiddenBeforeMs: 100 },
-      { id: 'lee', name: 'Ann Lee', waiting },
-    ];
-    const facts = rowFacts({ members: [], entries: [entry], delivery } as unknown as PoolView).of(
-      entry,
-    );
-    return [facts.delivery, facts.isDelivered];
-  };
-  t.same(shown(99, 1), ['1 message waits for Ann Lee.', false]);
-  t.same(shown(99, 0), ['Ann Lee has your messages.', true]);
-  t.same(shown(100, 0), ['Ann and Ann Lee have your messages.', true]);
-});
-
-t.test('an edit that nobody has is not said to be delivered', async (t) => {
-  const entry = message(me, { heldByOthers: 0, versions: [] });
-  const delivery = [{ id: 'ann', name: 'Ann', waiting: 0 }];
-  const facts = rowFacts({ members, entries: [entry], delivery } as unknown as PoolView).of(entry);
-  t.same([facts.delivery, facts.isDelivered], [undefined, false]);
+  t.equal(markWords([1, 1], { seenBy: ['lee'] }), 'Seen by Ann Lee');
+  t.equal(markWords([1, 1], { whisperTo: ann }), 'Not delivered yet · waits for Ann ANN');
+  t.equal(markWords([1, 1], { versions: [] }), 'Only on this device', 'nobody has the edit');
 });
 
 t.test(
@@ -83,12 +70,6 @@ t.test(
   },
 );
 
-t.test('people with the same name are told apart in reactions, seen and delivery', async (t) => {
+t.test('people with the same name are told apart in reactions and marks', async (t) => {
   t.equal(namesInWords(['ann2', 'lee'], members), 'ann ANN2 and Ann Lee');
-  const delivery = [
-    { id: 'ann', name: 'Ann', waiting: 1 },
-    { id: 'ann2', name: 'ann', waiting: 0 },
-  ];
-  const pool = { members, entries: [], delivery } as unknown as PoolView;
-  t.match(rowFacts(pool).delivery, /waits for Ann ANN\. ann ANN2 has/);
 });

@@ -45,8 +45,10 @@ t.test('a message that has reached a member through another one is not unsent', 
   await b.stop();
   await a.sendText('passed on');
   await a.world.time.pass(1_000);
+  const logs = Object.keys(a.pool.delivery?.[0]?.lengths ?? {});
+  const lengths = Object.fromEntries(logs.map((log) => [log, 99]));
   const reported = (more: object) => [
-    { ...a.pool, delivery: [{ id: '', name: '', waiting: 0, ...more }] },
+    { ...a.pool, delivery: [{ id: '', name: '', waiting: 0, lengths, ...more }] },
   ];
   t.equal(unsentIn(reported({})).texts, 0);
   t.equal(

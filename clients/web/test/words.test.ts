@@ -121,7 +121,7 @@ t.test('the question before a download says who has the file', async (t) => {
 t.test('a file of this person shows how much others have received', async (t) => {
   const own = (transfer: Partial<FileEntry['transfer']>) =>
     transferWords({ ...file({ state: 'complete', ...transfer }), mine: true });
-  t.match(own({}), /On this device, ready/);
+  t.equal(own({}), 'On this device');
   const bytesSent = 1_000_000;
   t.equal(own({ bytesSent, bytesPerSecond: 9 }), 'Sending · 1.0 MB of 210 MB');
   t.match(own({ bytesSent }), /^1\.0 MB of 210 MB sent; continues when/, 'the other side has gone');

@@ -62,6 +62,8 @@ export interface TextEntry extends EntryBase, MessageMarks {
   readonly text: string;
   /** If it was edited: the original and the newest edits, oldest first. The last one is `text`. */
   readonly versions?: readonly TextVersion[];
+  /** If this person has edited it: the record of the newest edit, written like the id of an entry. */
+  readonly editId?: Id;
 }
 
 /** A text or file that its author or an owner has deleted. */

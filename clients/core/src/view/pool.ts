@@ -123,6 +123,8 @@ export interface Delivery {
   readonly name: string;
   /** Texts and offers of files that no device of the recipient is known to have. */
   readonly waiting: number;
+  /** For each log in which this person wrote one of the newest entries: how many of its records the recipient has. */
+  readonly lengths?: Readonly<Record<string, number>>;
   /** The pool's rules may hide messages from before this time from the recipient, also if none of them waits. */
   readonly hiddenBeforeMs?: number;
 }

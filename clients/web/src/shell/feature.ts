@@ -124,10 +124,8 @@ export interface MessageBody {
 }
 
 export interface MessageBodyProps extends MessageProps {
-  /** Says who has the message, if it is the person's own. */
+  /** Says how far the message has come, if it is the person's own. */
   readonly mark: ReactNode;
-  /** The mark names the people who have seen the message. */
-  readonly isSeen: boolean;
 }
 
 export interface MessageAction {

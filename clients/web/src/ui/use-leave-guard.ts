@@ -3,20 +3,21 @@ import { useEffect } from 'react';
 let guards = 0;
 let isReleased = false;
 
-/** While `active`, the browser asks for confirmation before the page is closed or reloaded. */
-export function useLeaveGuard(active: boolean): void {
+/** While `active`, the browser asks for confirmation before the page is closed or reloaded. `leaving` says what that would do. */
+export function useLeaveGuard(active: boolean, leaving: 'loses' | 'delays' = 'loses'): void {
   useEffect(() => {
     if (!active) return;
     const guard = (event: BeforeUnloadEvent) => {
       if (!isReleased) event.preventDefault();
     };
-    guards++;
+    const counted = leaving === 'loses' ? 1 : 0;
+    guards += counted;
     window.addEventListener('beforeunload', guard);
     return () => {
-      guards--;
+      guards -= counted;
       window.removeEventListener('beforeunload', guard);
     };
-  }, [active]);
+  }, [active, leaving]);
 }
 
 /** Whether closing the page now would lose something. */

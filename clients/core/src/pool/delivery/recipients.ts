@@ -75,12 +75,14 @@ export class Recipients {
     const delivery = this.#others(members).flatMap(({ number, ...recipient }) => {
       if (number === undefined) return [];
       let waiting = 0;
+      const lengths: Record<string, number> = {};
       for (const [logKey, descending] of written) {
         const length = deliveries.lengthAt(number, logKey);
+        lengths[logKey] = length;
         waiting += countBefore(descending, (seq) => seq >= length);
       }
       const hiddenBeforeMs = hiding.beforeMs(recipient.id);
-      return [{ ...recipient, waiting, ...(hiddenBeforeMs && { hiddenBeforeMs }) }];
+      return [{ ...recipient, waiting, lengths, ...(hiddenBeforeMs && { hiddenBeforeMs }) }];
     });
     this.#last = { members, basis, delivery: reuseIfEqual(this.#last?.delivery, delivery) };
     return this.#last.delivery;

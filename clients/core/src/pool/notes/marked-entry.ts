@@ -3,7 +3,7 @@
 import { toHex } from '@rockpool/protocol';
 import { isBlank } from '../../base/text/clean-text.ts';
 import type { Position } from '../../records/logs/device-log.ts';
-import { recordPlace } from '../../records/logs/entry-id.ts';
+import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import { compareKeys, type TimelineKey } from '../../records/timeline.ts';
 import type {
   Entry,
@@ -97,6 +97,7 @@ const MARKS = [
   'isUnpermitted',
   'isUnconfirmed',
   'versions',
+  'editId',
   'by',
   'unreached',
 ];
@@ -160,6 +161,7 @@ function messageMarks(entry: Message, origin: Origin, context: MarkContext) {
   const marks = {
     ...(text !== undefined && { text: lastEdit?.value ?? text }),
     ...(lastEdit && { versions: [{ text, timeMs }, ...versions] }),
+    ...(lastEdit && entry.mine && { editId: entryId(...lastEdit.position) }),
     ...(answers !== undefined && { replyTo: context.quote(answers, id) }),
     ...(mentions && { mentions }),
     ...(!isPermitted && { isUnpermitted: true as const }),

@@ -126,6 +126,8 @@ async function say(
   return {
     ...(entryId !== undefined && { entryId, shortId: shortMessageId(entryId) }),
     ...(reader && { whisperTo: { id: reader.userId, name: reader.name } }),
-    waitsFor: offline.filter(({ id }) => id === (options.whisperTo ?? id)),
+    waitsFor: offline
+      .filter(({ id }) => id === (options.whisperTo ?? id))
+      .map(({ lengths: _, ...recipient }) => recipient),
   };
 }

@@ -1,5 +1,5 @@
-import type { Entry, FileEntry, PoolView } from '@rockpool/client-core';
-import { isDelivered, isForRecipients, recipientsOf } from '../../shell/conversation/recipients.ts';
+import { deliveryMark, type FileEntry, type PoolView } from '@rockpool/client-core';
+import type { Message } from '../../shell/rights.ts';
 
 export interface Unsent {
   readonly texts: number;
@@ -7,33 +7,25 @@ export interface Unsent {
   readonly files: readonly FileEntry[];
 }
 
-type Pool = Pick<PoolView, 'entries' | 'files' | 'delivery'>;
-
 /** What this person has sent, and would be lost without this device, or without all of their devices. */
-export function unsentIn(pools: readonly Pool[], without: 'device' | 'person' = 'device'): Unsent {
+export function unsentIn(
+  pools: readonly PoolView[],
+  without: 'device' | 'person' = 'device',
+): Unsent {
   const unsent = pools.map((pool) => {
-    const waiting = new Set(without === 'person' ? waitingForAll(pool) : []);
-    const isUnsent = (entry: Entry) =>
-      waiting.has(entry.id) ||
-      (entry.mine && entry.heldByOthers === 0 && !isDelivered(entry, pool));
+    const isUnsent = (entry: Message) => {
+      const mark = deliveryMark(entry, pool);
+      if (mark?.state !== 'here') return false;
+      if (entry.kind === 'file' && entry.transfer.isUnsent) return true;
+      return entry.heldByOthers === 0 || (without === 'person' && mark.awaited.length > 0);
+    };
     return {
       texts: pool.entries.filter((entry) => entry.kind === 'text' && isUnsent(entry)),
-      files: pool.files.filter((file) => file.transfer.isUnsent || isUnsent(file)),
+      files: pool.files.filter(isUnsent),
     };
   });
   return {
     texts: unsent.flatMap((it) => it.texts).length,
     files: unsent.flatMap((it) => it.files),
   };
-}
-
-/** The ids of the person's newest messages that no recipient has. */
-function waitingForAll(pool: Pool): readonly string[] {
-  const newestFirst = pool.delivery ? pool.entries.filter(isForRecipients).reverse() : [];
-  return newestFirst.flatMap((entry, newer) => {
-    const recipients = recipientsOf(entry, pool);
-    return recipients.length > 0 && recipients.every(({ waiting }) => newer < waiting)
-      ? entry.id
-      : [];
-  });
 }

@@ -6,6 +6,7 @@ import { copyText } from '../../ui/copy-text.ts';
 import { Failure } from '../../ui/failure.tsx';
 import { ToneMark } from '../../ui/tone-mark.tsx';
 import { timeInWords } from '../../ui/words.ts';
+import { MailboxState } from '../mailbox/mailbox-state.tsx';
 import { AccountLimits } from './account-limits.tsx';
 import { AccountList } from './account-list.tsx';
 import { figuresOf, NODE_TONES, reportOf, sentence, summaryOf } from './admin-words.ts';
@@ -35,6 +36,7 @@ export function AdminPage() {
         <>
           <FurtherFindings overview={overview} />
           <Nodes overview={overview} />
+          <MailboxState className="admin-finding" isForAdmin />
           <AccountLimits settings={overview.settings} onSaved={refresh} />
           <AccountList />
         </>

@@ -2,6 +2,7 @@
 
 import type { PoolView } from '@rockpool/client-core';
 import { useServices, useView } from '../../platform/services.ts';
+import { usesMailbox } from '../../shell/conversation/only-here.ts';
 import type { Feature } from '../../shell/feature.ts';
 import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
@@ -24,7 +25,7 @@ function AlwaysOn({ pool }: { readonly pool: PoolView }) {
   const hasAnchor = pool.members.some(({ devices }) =>
     devices.some(({ kind }) => kind === 'anchor'),
   );
-  const canAdd = useServerAnchor(pool.role === 'owner' && !hasAnchor);
+  const canAdd = useServerAnchor(pool.role === 'owner' && !hasAnchor && !usesMailbox(pool));
   if (words === undefined && !canChoose && !canAdd) return null;
   return (
     <section>

@@ -12,6 +12,7 @@ import { Dialog } from '../../ui/dialog.tsx';
 import { CopyReport, Failure } from '../../ui/failure.tsx';
 import { ToneMark } from '../../ui/tone-mark.tsx';
 import { useAction } from '../../ui/use-action.ts';
+import { MailboxState } from '../mailbox/mailbox-state.tsx';
 import { figuresInWords } from './peer-words.ts';
 import './connection-dialog.css';
 
@@ -85,6 +86,7 @@ function Report({ report }: { readonly report: ConnectionReport }) {
           </ul>
         )}
       </section>
+      <MailboxState className="connection-row" />
       <SupportDetails report={report} />
     </>
   );

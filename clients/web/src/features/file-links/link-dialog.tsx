@@ -4,7 +4,7 @@ import { useState } from 'react';
 import english from '../../../messages/en/file-links.json' with { type: 'json' };
 import { isAtPhoneAddress, isOnLocalhost } from '../../platform/address-kind.ts';
 import { texts } from '../../platform/language/texts.ts';
-import { useServices } from '../../platform/services.ts';
+import { useServices, useView } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
 import { copyText } from '../../ui/copy-text.ts';
@@ -38,6 +38,8 @@ export function LinkDialog(props: {
 }) {
   const { rockpool } = useServices();
   const { poolId, entry } = props;
+  const { pools, ownPool } = useView();
+  const hasMailbox = [ownPool, ...pools].some((it) => it?.id === poolId && it.mailbox?.isOn);
   const { links: all, refresh } = useFileLinks();
   const links = all.filter((it) => it.poolId === poolId && it.entryId === entry.id);
   const [terms, setTerms] = useState<Terms>('once');
@@ -74,7 +76,10 @@ export function LinkDialog(props: {
           </Button>
         </Step>
       )}
-      <Caution>{t(entry.transfer.isOriginal ? 'stayOpenOriginal' : 'stayOpen')}</Caution>
+      <Caution>
+        {t(entry.transfer.isOriginal ? 'stayOpenOriginal' : 'stayOpen')}{' '}
+        {t(hasMailbox ? 'notFromMailbox' : 'notStored')}
+      </Caution>
       <LinkList links={links} onShow={setShownId} onRevoked={refresh} />
     </Dialog>
   );

@@ -63,13 +63,13 @@ export const files: Feature = {
   detailSections: [FileList],
 };
 
-function FileBody({ entry, mark, isSeen }: MessageBodyProps) {
-  const { poolId } = useMessageContext();
+function FileBody({ entry, mark }: MessageBodyProps) {
+  const { poolId, hasMailbox } = useMessageContext();
   return (
     entry.kind === 'file' && (
       <>
-        <FileCard entry={entry} poolId={poolId} />
-        {isSeen && mark}
+        <FileCard {...{ entry, poolId, hasMailbox }} />
+        {mark}
       </>
     )
   );

@@ -50,7 +50,12 @@ function iconOf({ mediaType, name, folder }: FileEntry) {
   return ICONS.get(mediaType.split('/')[0] ?? '') ?? byName ?? FileIcon;
 }
 
-export function FileCard({ entry, poolId }: { readonly entry: FileEntry; readonly poolId: Id }) {
+export function FileCard(props: {
+  readonly entry: FileEntry;
+  readonly poolId: Id;
+  readonly hasMailbox?: boolean;
+}) {
+  const { entry, poolId, hasMailbox = false } = props;
   const services = useServices();
   const action = useAction();
   const { transfer } = entry;
@@ -58,7 +63,7 @@ export function FileCard({ entry, poolId }: { readonly entry: FileEntry; readonl
   const here = services.rockpool.view().me?.devices.find(({ isThis }) => isThis);
   const hereThen = here?.formerIds?.find((id) => id === entry.deviceId) ?? here?.deviceId;
   const path = pathWords(entry, poolId === entry.author.userId, hereThen);
-  const note = noteWords(entry);
+  const note = noteWords(entry, hasMailbox);
   const name = fileName(entry);
   const Icon = iconOf(entry);
   return (
@@ -74,7 +79,7 @@ export function FileCard({ entry, poolId }: { readonly entry: FileEntry; readonl
               {transfer.state === 'receiving' ? (
                 <Phrases text={transferWords(entry)} />
               ) : (
-                transferWords(entry)
+                transferWords(entry, hasMailbox)
               )}
             </span>
           </p>

@@ -4,12 +4,13 @@ import type { FileEntry, Id } from '@rockpool/client-core';
 import { bytesInWords, secondsInWords, withCommas } from '../../ui/words.ts';
 import { t } from './texts.ts';
 
-export function transferWords(entry: FileEntry): string {
+export function transferWords(entry: FileEntry, hasMailbox = false): string {
   const { transfer } = entry;
   switch (transfer.state) {
     case 'waiting':
       if (transfer.queued) return t('queued');
-      return transfer.onRequest ? requestWords(entry) : t('waiting');
+      if (transfer.onRequest) return requestWords(entry);
+      return t(hasMailbox ? 'waitingWithMailbox' : 'waiting');
     case 'receiving': {
       const parts = [
         t('partOf', { part: bytesInWords(transfer.bytesHeld), size: bytesInWords(entry.size) }),
@@ -42,10 +43,12 @@ export function factWords({ folder, size, transfer }: FileEntry): string {
 }
 
 /** What helps to decide on the next step. */
-export function noteWords({ transfer, mine }: FileEntry): string | undefined {
+export function noteWords({ transfer, mine }: FileEntry, hasMailbox = false): string | undefined {
   const { peopleOnline: count = 0, isOriginal, isUnsent, isOriginalLost, isKept } = transfer;
   if (isOriginalLost && count === 0) return t('attachAgain');
-  if (transfer.onRequest) return transfer.lacksRoom ? t('lacksRoom') : t('peopleOnline', { count });
+  if (transfer.onRequest && transfer.lacksRoom) return t('lacksRoom');
+  if (transfer.onRequest)
+    return count === 0 && hasMailbox ? t('mayBeInMailbox') : t('peopleOnline', { count });
   if (mine && transfer.withoutRoom)
     return t('withoutRoom', { names: withCommas(transfer.withoutRoom) });
   if (isOriginal) return t(isUnsent ? 'originalUnsent' : 'original');

@@ -41,7 +41,7 @@ export function Transfers({ pools }: { readonly pools: readonly PoolView[] }) {
           <ProgressBar label={t('progress', { name })} value={bytes} max={Math.max(1, size)} />
         </li>
       </ul>
-      <KeepOpenNote filesAre="moving" />
+      <KeepOpenNote reason="moving" />
     </section>
   );
 }

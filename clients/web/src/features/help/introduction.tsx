@@ -85,6 +85,8 @@ function Screens(props: { readonly onEnd: () => void; readonly look: 'primary' |
     isAtPhoneAddress() || me?.devices.some((it) => it.isThis && it.kind === 'phone');
   const canAdd = me?.temporaryUntilMs === undefined && !isOnPhone;
   const screens = SCREENS.filter(({ name }) => canAdd || name !== 'phone');
+  const textOf = (name: (typeof SCREENS)[number]['name']) =>
+    me?.mailbox === undefined || name === 'phone' ? name : (`${name}.mailbox` as const);
   const hasAddress = useOriginForPhone() !== undefined;
   const [at, setAt] = useState(0);
   const heading = useRef<HTMLHeadingElement>(null);
@@ -106,11 +108,11 @@ function Screens(props: { readonly onEnd: () => void; readonly look: 'primary' |
               <div>
                 <p className="soft small">{t('place', { at: index + 1, count: screens.length })}</p>
                 <h2 ref={index === at ? heading : undefined} tabIndex={-1} data-first>
-                  {t(`${name}.title`)}
+                  {t(`${textOf(name)}.title`)}
                 </h2>
               </div>
             </div>
-            <p>{t(`${name}.text`)}</p>
+            <p>{t(`${textOf(name)}.text`)}</p>
             {name === 'phone' && <PhoneAddress />}
             {name === 'phone' && hasAddress && <p>{t('phone.then')}</p>}
           </div>

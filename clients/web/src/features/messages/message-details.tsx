@@ -1,7 +1,9 @@
-import type { Id } from '@rockpool/client-core';
+import { deliveryMark, type Id } from '@rockpool/client-core';
 import type { ReactNode } from 'react';
 import english from '../../../messages/en/message-details.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
+import { useView } from '../../platform/services.ts';
+import { rowFacts } from '../../shell/conversation/row-facts.ts';
 import { useMessageContext } from '../../shell/message/message-context.ts';
 import { deviceOf, namesInWords, notSeenBy } from '../../shell/message/people-in-words.ts';
 import type { Message } from '../../shell/rights.ts';
@@ -22,7 +24,7 @@ export function MessageDetails(props: { readonly entry: Message; readonly onClos
   const device = deviceOf(entry, members);
   const kind = device && DEVICE_KINDS[device.kind].name;
   const names = (ids: readonly Id[]) => namesInWords(ids, members, ids.length);
-  const notSeen = entry.mine || importance ? notSeenBy(entry, members) : [];
+  const notSeen = (entry.mine || importance) && !entry.whisperTo ? notSeenBy(entry, members) : [];
   return (
     <Dialog title={t('details.title')} onClose={props.onClose}>
       <dl className="message-facts">
@@ -38,9 +40,7 @@ export function MessageDetails(props: { readonly entry: Message; readonly onClos
           )}
           {kind ?? t('details.formerDevice')}
         </Fact>
-        <Fact name={t('details.delivery')}>
-          {t('details.copies', { count: entry.heldByOthers })}
-        </Fact>
+        <DeliveryFacts entry={entry} />
         {supporters.length > 0 && <Fact name={t('details.markedBy')}>{names(supporters)}</Fact>}
         {seenBy.length > 0 && <Fact name={t('details.seenBy')}>{names(seenBy)}</Fact>}
         {notSeen.length > 0 && <Fact name={t('details.notSeenBy')}>{names(notSeen)}</Fact>}
@@ -77,6 +77,31 @@ export function MessageDetails(props: { readonly entry: Message; readonly onClos
         </section>
       )}
     </Dialog>
+  );
+}
+
+/** Where the message is, and for an own one what its mark means. */
+function DeliveryFacts({ entry }: { readonly entry: Message }) {
+  const { poolId } = useMessageContext();
+  const { me, pools, ownPool } = useView();
+  const pool = [ownPool, ...pools].find((it) => it?.id === poolId);
+  if (pool === undefined) return null;
+  const { namesOf } = rowFacts(pool, pool === ownPool ? me?.devices : undefined);
+  const mark = deliveryMark(entry, pool);
+  const { reached = [], awaited = [], copies = entry.heldByOthers } = mark ?? {};
+  return (
+    <>
+      {mark && <Fact name={t('details.state')}>{t(`details.state.${mark.state}`)}</Fact>}
+      {reached.length > 0 && (
+        <Fact name={t('details.reached')}>{namesOf(reached, reached.length)}</Fact>
+      )}
+      {awaited.length > 0 && (
+        <Fact name={t(mark?.isLeft ? 'details.leftFor' : 'details.awaited')}>
+          {namesOf(awaited, awaited.length)}
+        </Fact>
+      )}
+      <Fact name={t('details.delivery')}>{t('details.copies', { count: copies })}</Fact>
+    </>
   );
 }
 

@@ -21,13 +21,13 @@ export function pollOf(entry: Message): Poll | undefined {
   return entry.kind === 'text' ? entry.poll : undefined;
 }
 
-export function PollCard({ entry, tabIndex, mark, isSeen }: MessageBodyProps) {
+export function PollCard({ entry, tabIndex, mark }: MessageBodyProps) {
   const poll = pollOf(entry);
   return (
     poll && (
       <>
         <Voting entryId={entry.id} poll={poll} tabIndex={tabIndex} />
-        {isSeen && mark}
+        {mark}
       </>
     )
   );

@@ -20,7 +20,9 @@ function CreatePoolForm({ onCreated }: { readonly onCreated: (poolId: Id) => voi
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
   const [name, setName] = useState('');
-  const hasOwnAnchor = useView().me?.devices.some(({ kind }) => kind === 'anchor') === true;
+  const { me } = useView();
+  const [hasMailbox, setHasMailbox] = useState(false);
+  const hasOwnAnchor = me?.devices.some(({ kind }) => kind === 'anchor') === true;
   const [isKept, setIsKept] = useState(true);
   const hasServerAnchor = useServerAnchor();
   const [isOnServer, setIsOnServer] = useState(false);
@@ -34,8 +36,10 @@ function CreatePoolForm({ onCreated }: { readonly onCreated: (poolId: Id) => voi
         if (!created.ok) return;
         const { poolId } = created.value;
         if (!isKept) await rockpool.keepPool(poolId, false);
+        // If this fails, the mailbox is offered again at the first message that waits.
+        if (hasMailbox) await rockpool.setMailbox(poolId, true);
         // A notice tells the person if the server's always-on device does not join.
-        if (isOnServer) void rockpool.addServerAnchor(poolId);
+        if (isOnServer && !hasMailbox) void rockpool.addServerAnchor(poolId);
         onCreated(poolId);
       }}
     >
@@ -46,12 +50,17 @@ function CreatePoolForm({ onCreated }: { readonly onCreated: (poolId: Id) => voi
         bytesMax={POOL_NAME_BYTES_MAX}
         onChange={(event) => setName(event.target.value)}
       />
+      {me?.mailbox !== undefined && (
+        <Choice isChosen={hasMailbox} onChange={setHasMailbox}>
+          {t('useMailbox')}
+        </Choice>
+      )}
       {hasOwnAnchor && (
         <Choice isChosen={isKept} onChange={setIsKept}>
           {t('keepOnOwn')}
         </Choice>
       )}
-      {hasServerAnchor && (
+      {hasServerAnchor && !hasMailbox && (
         <Choice isChosen={isOnServer} onChange={setIsOnServer}>
           {t('keepOnServer')} {serverAnchorInWords()}
         </Choice>

@@ -19,6 +19,7 @@ import { Caution } from '../../ui/caution.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { Popup } from '../../ui/popup.tsx';
 import { isTouchScreen } from '../../ui/touch.ts';
+import { useOnlyHere } from '../conversation/use-only-here.ts';
 import { focusFirstOf, isFocusLost } from '../focus.ts';
 import { EmojiGrid } from '../message/emoji-grid.tsx';
 import { mayWrite } from '../rights.ts';
@@ -70,7 +71,7 @@ export function Composer(props: FieldProps & { readonly outbox: Outbox }) {
   }, [hasField]);
   return (
     <div className="composer">
-      <FilesNote pool={pool} outbox={outbox} />
+      <StayNote pool={pool} outbox={outbox} />
       <OutgoingList
         items={outbox.items.filter(({ poolId }) => poolId === pool.id)}
         outbox={outbox}
@@ -250,9 +251,11 @@ function Field(
   );
 }
 
-function FilesNote({ pool, outbox }: { readonly pool: PoolView; readonly outbox: Outbox }) {
-  if (outbox.items.some(isBeingPrepared)) return <KeepOpenNote filesAre="prepared" />;
-  return pool.files.some(isMoving) && <KeepOpenNote filesAre="moving" />;
+function StayNote({ pool, outbox }: { readonly pool: PoolView; readonly outbox: Outbox }) {
+  const { isLasting } = useOnlyHere([pool]);
+  if (outbox.items.some(isBeingPrepared)) return <KeepOpenNote reason="prepared" />;
+  if (pool.files.some(isMoving)) return <KeepOpenNote reason="moving" />;
+  return isLasting && <KeepOpenNote reason="onlyHere" />;
 }
 
 function isConfirmingWord({ nativeEvent, keyCode }: KeyboardEvent): boolean {

@@ -5,12 +5,12 @@ import { t } from './texts.ts';
 import './composer.css';
 
 /** Phones put a page to sleep as soon as it is not on the screen. */
-export function KeepOpenNote({ filesAre }: { readonly filesAre: 'moving' | 'prepared' }) {
+export function KeepOpenNote({ reason }: { readonly reason: 'moving' | 'prepared' | 'onlyHere' }) {
   if (!isTouchScreen()) return null;
   return (
     <p className="keep-open soft small">
       <Sun aria-hidden="true" />
-      {t(`keepOpen.${filesAre}`)}
+      {t(`keepOpen.${reason}`)}
     </p>
   );
 }

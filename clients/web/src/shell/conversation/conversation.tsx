@@ -25,6 +25,7 @@ import {
 } from './empty-conversation.tsx';
 import { EntryList } from './entry-list.tsx';
 import { lacksHistory } from './lacks-history.ts';
+import { usesMailbox } from './only-here.ts';
 import { rowFacts } from './row-facts.ts';
 import { t } from './texts.ts';
 import { UnheardNote } from './unheard-note.tsx';
@@ -50,11 +51,12 @@ export function Conversation(props: {
   const isOwn = pool.id === ownPool?.id;
   const ownDevices = isOwn ? me?.devices : undefined;
   const facts = useMemo(() => rowFacts(pool, ownDevices), [pool, ownDevices]);
-  const announced = useSettled(facts.delivery, facts.delivery);
+  const announced = useSettled(facts.newestMark, facts.newestMark);
   const isNarrow = useMediaQuery(NARROW_PHONE);
   const placeholder = isNarrow ? t('message') : t('messagePlaceholder', { pool: pool.name });
   const mayInvite = pool.role === 'owner' && !isOwn;
   const { poolButtons, poolBars } = useSlots();
+  const hasMailbox = usesMailbox(pool);
   const invite = () => openDialog('invite');
   const isEmpty = pool.members.length === 1 && pool.entries.length === 0;
   const isWritten = pool.entries.some(({ kind }) => kind === 'text' || kind === 'file');
@@ -72,6 +74,7 @@ export function Conversation(props: {
             {ownDevices
               ? devicesSummary(ownDevices, knowsPresence)
               : onlineSummary(pool.members, { isShort: isNarrow, knowsPresence })}
+            {hasMailbox && ` · ${t('mailboxOn')}`}
           </p>
         </div>
         {drawAll(poolButtons, { pool })}
@@ -97,14 +100,14 @@ export function Conversation(props: {
         <EmptyConversation pool={pool} awaitsHistory={awaitsHistory} onInvite={invite} />
       ) : (
         <>
-          {awaitsHistory && me?.firstSync === undefined && <HistoryMissing />}
+          {awaitsHistory && me?.firstSync === undefined && <HistoryMissing pool={pool} />}
           <EntryList pool={pool} factsOf={facts.of} draft={draft} isSeen={props.isSeen} />
         </>
       )}
       <p className="visually-hidden" aria-live="polite">
         {announced}
       </p>
-      {!awaitsHistory && <UnheardNote pool={pool} />}
+      {!awaitsHistory && !hasMailbox && <UnheardNote pool={pool} />}
       <Composer
         pool={pool}
         placeholder={isOwn ? t('notePlaceholder') : placeholder}

@@ -7,10 +7,12 @@ import { Button } from '../../ui/button.tsx';
 import { PoolAvatar } from '../../ui/pool-avatar.tsx';
 import { awaitsOwnDevice } from '../../ui/presence.ts';
 import { useSettled } from '../../ui/use-settled.ts';
+import { usesMailbox } from './only-here.ts';
 import { t } from './texts.ts';
 
 /** Shown above the person's own messages while the others' are missing. */
-export function HistoryMissing() {
+export function HistoryMissing({ pool }: { readonly pool: PoolView }) {
+  if (pool.mailbox?.isFetching || pool.mailbox?.waitsForKey) return null;
   return (
     <p className="history-missing soft small" role="status">
       {t('historyComes')}
@@ -41,7 +43,9 @@ export function EmptyConversation(props: {
           <>
             <h2>{t('nothingYet')}</h2>
             <p className="soft">
-              {isNewDevice ? t('onMembersDevices') : t('historyComes')} {t('noServerKeeps')}
+              {props.pool.mailbox !== undefined
+                ? t(props.pool.mailbox.isFetching ? 'fetching' : 'historyComes')
+                : `${isNewDevice ? t('onMembersDevices') : t('historyComes')} ${t('noServerKeeps')}`}
             </p>
           </>
         )}
@@ -52,7 +56,7 @@ export function EmptyConversation(props: {
     <section className="nobody-yet">
       <PoolAvatar pool={props.pool} isOwn={false} />
       <h2>{t('nobodyYet')}</h2>
-      <p className="soft">{t('inviteHint')}</p>
+      <p className="soft">{t(usesMailbox(props.pool) ? 'inviteHint.mailbox' : 'inviteHint')}</p>
       {props.pool.role === 'owner' && (
         <Button look="primary" icon={<UserPlus aria-hidden="true" />} onClick={props.onInvite}>
           {t('inviteSomebody')}

@@ -144,7 +144,6 @@ function Rows(props: {
               followsHidden={hidden.has(before?.id ?? '')}
               onOpen={props.onOpen}
               isFirstUnread={entry.id === props.firstUnread}
-              isNewest={item.index === entries.length - 1}
               isNameShared={sharesName(entry.author, pool.members)}
               isTabStop={item === tabStop}
               isPointed={entry.id === (props.actedOn ?? pointed)}

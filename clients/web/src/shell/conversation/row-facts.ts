@@ -1,8 +1,16 @@
-import type { Entry, OwnDeviceView, PoolView } from '@rockpool/client-core';
+import {
+  type DeliveryMark,
+  deliveryMark,
+  type Entry,
+  type Id,
+  type OwnDeviceView,
+  type PoolView,
+} from '@rockpool/client-core';
 import { ownDeviceName } from '../../ui/device-words.ts';
-import { distinctName } from '../../ui/distinct-name.ts';
-import { deliveryInWords } from './delivery-in-words.ts';
-import { isDelivered, isForRecipients, recipientsOf } from './recipients.ts';
+import { listInWords } from '../../ui/words.ts';
+import { markInWords } from '../message/mark-in-words.ts';
+import { namesInWords } from '../message/people-in-words.ts';
+import type { Message } from '../rights.ts';
 import { t } from './texts.ts';
 
 /** What a row shows beyond its entry. Plain values, so that an unchanged row is not rendered again. */
@@ -10,10 +18,11 @@ export interface RowFacts {
   readonly picture: string | undefined;
   /** In "My devices": the device that wrote the entry. */
   readonly deviceName: string | undefined;
-  /** For the person's newest message: who has it. */
-  readonly delivery: string | undefined;
-  /** Some recipient has all of the person's messages, maybe on a device that this one has never met. */
-  readonly isDelivered: boolean;
+  /** How far the person's own message has come. `withAll`: it is delivered to every recipient. */
+  readonly mark?: DeliveryMark['state'] | 'withAll';
+  readonly markWords?: string;
+  /** The words are shown, and not only the icon. */
+  readonly isMarkSpelled?: boolean;
 }
 
 /** `ownDevices` is given only for "My devices". */
@@ -24,25 +33,34 @@ export function rowFacts(pool: PoolView, ownDevices: readonly OwnDeviceView[] = 
       [it.deviceId, ...(it.formerIds ?? [])].map((id) => [id, ownDeviceName(it, ownDevices).full]),
     ),
   );
-  const newestOwn = pool.delivery && pool.entries.findLast(isForRecipients);
-  const delivery = deliveryInWords(
-    (newestOwn ? recipientsOf(newestOwn, pool) : (pool.delivery ?? [])).map((it) => ({
-      ...it,
-      name: names.get(it.id) ?? distinctName({ userId: it.id, name: it.name }, pool.members),
-    })),
-  );
+  const deviceName = (id: Id) => names.get(id) ?? t('formerDevice');
+  const namesOf = (ids: readonly Id[], namesMax?: number) =>
+    names.size === 0 ? namesInWords(ids, pool.members, namesMax) : listInWords(ids.map(deviceName));
+  const newestOwn = pool.entries.findLast((entry) => entry.mine && isMessage(entry));
+  const markOf = (entry: Entry | undefined): Partial<RowFacts> => {
+    if (entry === undefined || !isMessage(entry)) return {};
+    const mark = deliveryMark(entry, pool);
+    if (mark === undefined) return {};
+    const file = pool.mailbox?.files[entry.id];
+    return {
+      mark: mark.state === 'delivered' && mark.isWithAll ? 'withAll' : mark.state,
+      markWords: markInWords(entry, mark, file, namesOf),
+      // A file can stay behind while later texts arrive.
+      isMarkSpelled: entry === newestOwn || (entry.kind === 'file' && mark.state === 'here'),
+    };
+  };
   return {
-    delivery,
+    /** The mark of the person's newest message, for screen readers. */
+    newestMark: markOf(newestOwn).markWords,
+    namesOf,
     of: (entry: Entry): RowFacts => ({
       picture: pictures.get(entry.author.userId),
-      deviceName: names.size === 0 ? undefined : (names.get(entry.deviceId) ?? t('formerDevice')),
-      isDelivered: isDelivered(entry, pool),
-      delivery: entry === newestOwn && delivery !== '' && !lacksEdit(entry) ? delivery : undefined,
+      deviceName: names.size === 0 ? undefined : deviceName(entry.deviceId),
+      ...markOf(entry),
     }),
   };
 }
 
-/** Whether the message was edited and no other device has the edit yet. */
-function lacksEdit(entry: Entry): boolean {
-  return entry.kind === 'text' && entry.versions !== undefined && entry.heldByOthers === 0;
+function isMessage(entry: Entry): entry is Message {
+  return entry.kind === 'text' || entry.kind === 'file';
 }

@@ -1,7 +1,7 @@
 // A message in the conversation: its author, its body, and the marks around it.
 
 import { type Id, isMentioned, type PersonView } from '@rockpool/client-core';
-import { Check, CheckCheck, Clock3, Eye, Lock, Megaphone, Pin } from 'lucide-react';
+import { Check, CheckCheck, Clock3, Eye, Lock, Mailbox, Megaphone, Pin } from 'lucide-react';
 import { type ComponentProps, useState } from 'react';
 import { rich } from '../../platform/language/rich.ts';
 import { hashOf } from '../../platform/place/place.ts';
@@ -19,7 +19,7 @@ import { ActionBar } from './action-menu.tsx';
 import { foldedText } from './folded-text.ts';
 import { useMessageContext } from './message-context.ts';
 import { MessageText } from './message-text.tsx';
-import { deviceOf, namesInWords } from './people-in-words.ts';
+import { deviceOf } from './people-in-words.ts';
 import { QuoteLine } from './quote.tsx';
 import { t } from './texts.ts';
 import './message-row.css';
@@ -29,7 +29,6 @@ import './message-marks.css';
 const NOBODY: readonly Id[] = [];
 
 export interface RowState extends RowFacts {
-  readonly isNewest: boolean;
   /** Somebody else in the pool has the author's name. */
   readonly isNameShared: boolean;
   readonly isTabStop: boolean;
@@ -40,7 +39,7 @@ export interface RowState extends RowFacts {
 type MessageRowProps = RowState & { readonly entry: Message; readonly startsGroup: boolean };
 
 export function MessageRow(props: MessageRowProps) {
-  const { entry, startsGroup, isTabStop, isPointed, delivery } = props;
+  const { entry, startsGroup, isTabStop, isPointed } = props;
   const { poolId, me } = useMessageContext();
   const { messageParts } = useSlots();
   const { author, importance } = entry;
@@ -68,7 +67,6 @@ export function MessageRow(props: MessageRowProps) {
         {entry.replyTo && <QuoteLine quote={entry.replyTo} isTabStop={isTabStop} />}
         <Content {...props} />
         {drawAll(messageParts, { entry, tabIndex })}
-        {delivery !== undefined && <p className="entry-recipients soft small">{delivery}</p>}
       </div>
       <ActionBar entry={entry} isPointed={isPointed} isTabStop={isTabStop} />
     </article>
@@ -117,21 +115,13 @@ function TimeLink(props: {
   );
 }
 
-function Content({ entry, isNewest, isDelivered, isTabStop, delivery }: MessageRowProps) {
+function Content(props: MessageRowProps) {
+  const { entry, isTabStop } = props;
   const { members, run } = useMessageContext();
   const { messageBodies } = useSlots();
-  // An important message names those who have seen it on a line of its own.
-  const isSeen = (entry.seenBy?.length ?? 0) > 0 && entry.importance?.missing !== 0;
-  const mark = entry.mine && (
-    <DeliveryMark
-      entry={entry}
-      copies={Math.max(entry.heldByOthers, Number(isDelivered))}
-      inWords={delivery === undefined ? isNewest : isSeen}
-    />
-  );
+  const mark = <DeliveryMark {...props} />;
   const Body = messageBodies.find(({ takes }) => takes(entry))?.Body;
-  if (Body !== undefined)
-    return <Body {...{ entry, mark, isSeen }} tabIndex={isTabStop ? 0 : -1} />;
+  if (Body !== undefined) return <Body {...{ entry, mark }} tabIndex={isTabStop ? 0 : -1} />;
   if (entry.kind === 'file') return <p className="entry-text">{fileName(entry)}</p>;
   const shown = { text: entry.text, members, mentions: entry.whisperTo ? NOBODY : entry.mentions };
   const folded = foldedText(entry.text);
@@ -195,24 +185,31 @@ function WhisperTo({ person }: { readonly person: PersonView }) {
   return <span>{rich(t, 'whisperTo', { name: <PersonName {...{ person, isShared }} /> })}</span>;
 }
 
-/** Who has seen an own message, or else how many other devices store it, because no server does. */
-function DeliveryMark(props: {
-  readonly entry: Message;
-  readonly copies: number;
-  readonly inWords: boolean;
-}) {
-  const { copies } = props;
-  const { seenBy = [] } = props.entry;
-  const { members } = useMessageContext();
-  const stored = copies === 0 ? t('waitingForDevice') : t('onOtherDevices', { count: copies });
-  const isSeen = seenBy.length > 0;
-  const words = isSeen ? t('seenBy', { names: namesInWords(seenBy, members) }) : stored;
-  const Icon = isSeen ? Eye : copies === 0 ? Clock3 : copies === 1 ? Check : CheckCheck;
+const MARK_ICONS = {
+  here: Clock3,
+  left: Mailbox,
+  delivered: Check,
+  withAll: CheckCheck,
+  seen: Eye,
+};
+
+/** How far an own message has come. It opens the details, which the keyboard reaches in the message's menu. */
+function DeliveryMark({ entry, mark, markWords, isMarkSpelled }: MessageRowProps) {
+  const { run } = useMessageContext();
+  if (mark === undefined) return null;
+  const Icon = MARK_ICONS[mark];
   return (
-    <span className="entry-delivery small" title={words} data-seen={isSeen}>
+    <button
+      type="button"
+      className="entry-delivery small"
+      data-mark={mark}
+      tabIndex={-1}
+      title={markWords}
+      onClick={({ currentTarget }) => run('details', entry, currentTarget)}
+    >
       <Icon aria-hidden="true" />
-      <span className={props.inWords ? undefined : 'visually-hidden'}>{words}</span>
-    </span>
+      <span className={isMarkSpelled ? undefined : 'visually-hidden'}>{markWords}</span>
+    </button>
   );
 }
 

@@ -15,6 +15,7 @@ import { openDialog, places } from '../../platform/place/use-place.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { failedUnexpectedly } from '../../ui/own-error.ts';
 import type { Draft } from '../composer/draft.ts';
+import { usesMailbox } from '../conversation/only-here.ts';
 import type { ActionHost, PopupProps } from '../feature.ts';
 import { focusFirstOf, MESSAGE_FIELD } from '../focus.ts';
 import { useSlots } from '../slots.ts';
@@ -53,18 +54,33 @@ export function useMessageActions(pool: PoolView, draft: Draft) {
   const { userId = '', name = '', sharesSeen = false } = me ?? {};
   const { id: poolId, role, rules, alarm, members, ignored } = pool;
   const own = ownPool === undefined ? 'none' : ownPool.id === poolId ? 'this' : 'other';
+  const hasMailbox = usesMailbox(pool);
   const context = useMemo((): MessageContextValue => {
     const rights = { role, rules, alarm, members, userId, ownPool: own } as const;
     return {
       poolId,
       me: { userId, name },
       sharesSeen,
+      hasMailbox,
       members,
       ignored,
       allowed: (entry) => messageActions.filter((action) => action.isAllowed(entry, rights)),
       run: (...request) => latestRun.current(...request),
     };
-  }, [poolId, userId, name, sharesSeen, members, ignored, role, rules, alarm, own, messageActions]);
+  }, [
+    poolId,
+    userId,
+    name,
+    sharesSeen,
+    hasMailbox,
+    members,
+    ignored,
+    role,
+    rules,
+    alarm,
+    own,
+    messageActions,
+  ]);
   const notices = notice === undefined ? [] : [notice];
   return { context, popup, close: () => setPopup(undefined), notices, tell };
 }

@@ -1,0 +1,106 @@
+// How far a message of this person has come. It claims only what the view proves.
+
+import { recordPlace } from '../../records/logs/entry-id.ts';
+import type { FileEntry, Id, TextEntry } from '../../view/entries.ts';
+import type { PoolView } from '../../view/pool.ts';
+import { has } from '../unread/runs.ts';
+
+export interface DeliveryMark {
+  /**
+   * - `here`: no recipient is known to have it, and it is not in the mailbox.
+   * - `left`: all of it is in the mailbox.
+   * - `delivered`: at least one recipient has all of it.
+   * - `seen`: it is delivered, and somebody has said that they have seen it.
+   */
+  readonly state: 'here' | 'left' | 'delivered' | 'seen';
+  /** The recipients who are known to have it: members or, in "My devices", devices. */
+  readonly reached: readonly Id[];
+  /** Those for whom it waits. Somebody of whom nothing is known is in neither list, as is everybody in a pool of over 100. */
+  readonly awaited: readonly Id[];
+  /** No recipient is missing from `reached`. */
+  readonly isWithAll: boolean;
+  /** All of it is in the mailbox, also if some have it already. */
+  readonly isLeft: boolean;
+  /** The number of other devices that are known to have all of it, including the person's own. */
+  readonly copies: number;
+}
+
+type Message = TextEntry | FileEntry;
+type Pool = Pick<PoolView, 'id' | 'members' | 'delivery' | 'mailbox'>;
+type Reach = Pick<DeliveryMark, 'reached' | 'awaited' | 'copies'> & {
+  readonly isDelivered: boolean;
+  /** The number of recipients. */
+  readonly all: number;
+};
+
+/** Undefined for the messages of others, and for a file of which only the device that has offered it knows more. */
+export function deliveryMark(entry: Message, pool: Pool): DeliveryMark | undefined {
+  if (!entry.mine) return undefined;
+  const ofRecord = recordReach(entry, pool);
+  const { isDelivered, all, ...reach } =
+    entry.kind === 'file' ? contentReach(entry, pool, ofRecord) : ofRecord;
+  const isLeft = isInMailbox(entry, pool);
+  const isKnown = entry.kind === 'text' || entry.transfer.isUnsent || !ofRecord.isDelivered;
+  if (!isDelivered && !isLeft && !isKnown) return undefined;
+  // Whoever has seen the card of a file, or a text before its edit, may still lack the message.
+  const isSeen = isDelivered && (entry.seenBy?.length ?? 0) > 0;
+  const state = isSeen ? 'seen' : isDelivered ? 'delivered' : isLeft ? 'left' : 'here';
+  return { state, ...reach, isWithAll: all > 0 && reach.reached.length === all, isLeft };
+}
+
+/** Who has the text with its newest edit, or the card of the file. */
+function recordReach(entry: Message, { id, members, delivery = [] }: Pool): Reach {
+  const copies = entry.heldByOthers;
+  if (entry.whisperTo !== undefined) {
+    const to = [entry.whisperTo.userId];
+    const [reached, awaited] = copies > 0 ? [to, []] : [[], to];
+    return { reached, awaited, copies, all: 1, isDelivered: copies > 0 };
+  }
+  const [logKey, seq] = recordPlace(entry.id);
+  // A newcomer from whom the message is hidden stores its header only, and is no recipient.
+  const recipients = delivery.filter(({ hiddenBeforeMs = 0 }) => entry.timeMs >= hiddenBeforeMs);
+  const idsWhere = (isHeld: boolean) =>
+    recipients.flatMap(({ id, lengths }) => {
+      const length = lengths?.[logKey];
+      if (length === undefined) return [];
+      return (isHeld ? seq < length : seq >= length) ? id : [];
+    });
+  // The lengths say nothing of an edit, which is in another log.
+  const isEdited = entry.kind === 'text' && entry.versions !== undefined;
+  const reached = isEdited ? [] : idsWhere(true);
+  const isOwnPool = id === entry.author.userId;
+  const ownDevices = members.find(({ isMe }) => isMe)?.devices.length ?? 1;
+  // More copies than the person has other devices prove that somebody else has one.
+  const isDelivered = reached.length > 0 || copies > (isOwnPool ? 0 : ownDevices - 1);
+  const isSeen = !isEdited && (entry.seenBy?.length ?? 0) > 0;
+  const awaited = idsWhere(false).filter((it) => !entry.seenBy?.includes(it));
+  return { reached, awaited, copies, all: recipients.length, isDelivered: isDelivered || isSeen };
+}
+
+/** Who has the card and the content of the file. */
+function contentReach({ transfer }: FileEntry, { members }: Pool, card: Reach): Reach {
+  const { holders = [], delivery } = transfer;
+  const hasContent = (id: Id) =>
+    holders.includes(id) ||
+    members.some(
+      ({ userId, devices }) => userId === id && devices.some((it) => holders.includes(it.deviceId)),
+    );
+  const isDelivered = card.isDelivered && delivery.devices > 0;
+  return {
+    isDelivered,
+    all: card.all,
+    reached: isDelivered ? card.reached.filter((id) => card.all === 1 || hasContent(id)) : [],
+    // After a start, a device knows that somebody has had the content, but not who.
+    awaited: isDelivered ? card.awaited : [...card.reached, ...card.awaited],
+    copies: holders.length,
+  };
+}
+
+function isInMailbox(entry: Message, { mailbox }: Pool): boolean {
+  const hasRecord = (id: Id) => {
+    const [logKey, seq] = recordPlace(id);
+    return has(mailbox?.left[logKey] ?? [], seq);
+  };
+  if (entry.kind === 'text') return hasRecord(entry.editId ?? entry.id);
+  return hasRecord(entry.id) && mailbox?.files[entry.id]?.state === 'left';
+}

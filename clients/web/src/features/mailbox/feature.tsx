@@ -1,0 +1,21 @@
+// Delivery without being online together: the owner's switch, and what members see of the mailbox.
+
+import { useView } from '../../platform/services.ts';
+import type { Feature, PoolProps } from '../../shell/feature.ts';
+import { partOnUse } from '../../ui/on-use.tsx';
+import { LeaveWarning } from './leave-warning.tsx';
+import { MailboxBar } from './mailbox-bar.tsx';
+
+const Section = partOnUse(async () => (await import('./mailbox-switch.tsx')).MailboxSection);
+
+export const mailbox: Feature = {
+  poolBars: [MailboxBar],
+  railNotes: [LeaveWarning],
+  detailSections: [MailboxDetails],
+  ownDetailSections: [MailboxDetails],
+};
+
+function MailboxDetails({ pool }: PoolProps) {
+  const { me } = useView();
+  return (pool.mailbox?.isOn || me?.mailbox !== undefined) && <Section pool={pool} />;
+}

@@ -1,0 +1,40 @@
+import { useEffect, useState } from 'react';
+import { logged } from '../../platform/log.ts';
+import { useServices } from '../../platform/services.ts';
+import { ENGINE_LOCK } from '../../platform/tabs/messages.ts';
+import { KeepOpenNote } from '../../shell/composer/keep-open-note.tsx';
+import { useOnlyHere } from '../../shell/conversation/use-only-here.ts';
+import type { PoolsProps } from '../../shell/feature.ts';
+import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
+import { useWakeLock } from '../../ui/use-wake-lock.ts';
+
+/** Nothing reports that another tab has been opened or closed. */
+const TABS_POLL_MS = 1_000;
+
+/** Warns of closing the page while a message is only here. Phones never ask before they close a page, so they get a note. */
+export function LeaveWarning({ pools }: PoolsProps) {
+  const { runsEngine, isBorrowed } = useServices();
+  const { isOnlyHere, isLasting } = useOnlyHere(pools);
+  const hasOtherTab = useOtherTab(isOnlyHere && runsEngine && !isBorrowed);
+  useLeaveGuard(isOnlyHere && runsEngine && !hasOtherTab, 'delays');
+  const files = pools.flatMap(({ mailbox }) => Object.values(mailbox?.files ?? {}));
+  useWakeLock(files.some(({ state }) => state === 'uploading'));
+  return isLasting && <KeepOpenNote reason="onlyHere" />;
+}
+
+/** Whether another tab waits in line to run the engine. */
+function useOtherTab(isWanted: boolean): boolean {
+  const [hasOther, setHasOther] = useState(false);
+  useEffect(() => {
+    if (!isWanted) return;
+    const look = () =>
+      navigator.locks
+        .query()
+        .then(({ pending = [] }) => setHasOther(pending.some(({ name }) => name === ENGINE_LOCK)))
+        .catch(logged('The other tabs could not be counted.'));
+    void look();
+    const timer = setInterval(look, TABS_POLL_MS);
+    return () => clearInterval(timer);
+  }, [isWanted]);
+  return isWanted && hasOther;
+}

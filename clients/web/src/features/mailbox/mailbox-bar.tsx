@@ -1,0 +1,83 @@
+import { deliveryMark, type PoolView } from '@rockpool/client-core';
+import { Mailbox, X } from 'lucide-react';
+import { useState } from 'react';
+import { useServices, useView } from '../../platform/services.ts';
+import type { PoolProps } from '../../shell/feature.ts';
+import { focusPane } from '../../shell/focus.ts';
+import { Button, IconButton } from '../../ui/button.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { useAction } from '../../ui/use-action.ts';
+import { useSettled } from '../../ui/use-settled.ts';
+import { declined, whomToAsk } from './offer.ts';
+import { t } from './texts.ts';
+import './mailbox.css';
+
+/** Names what is wrong with the mailbox, or offers it while a message waits. What passes in a moment is not shown. */
+export function MailboxBar({ pool }: PoolProps) {
+  const { me, server } = useView();
+  const { isOn, trouble, waitsForKey } = pool.mailbox ?? {};
+  // The page says elsewhere that no server answers.
+  const named = trouble === 'down' && server.status !== 'online' ? undefined : trouble;
+  const isOffered = !isOn && me?.mailbox !== undefined && !me.mailbox.isDown && isWaiting(pool);
+  const topic = named ?? (waitsForKey ? 'waitsForKey' : isOffered ? 'offer' : undefined);
+  const shown = useSettled(topic, undefined) === topic ? topic : undefined;
+  return (
+    <div role="status">
+      {shown === 'offer' && <Offer pool={pool} />}
+      {shown !== undefined && shown !== 'offer' && (
+        <div className="mailbox-bar" data-trouble={shown !== 'waitsForKey'}>
+          <Mailbox aria-hidden="true" />
+          <p>{t(`bar.${shown}`)}</p>
+        </div>
+      )}
+    </div>
+  );
+}
+
+/** Whether the person's newest message waits for somebody who is away. */
+function isWaiting(pool: PoolView): boolean {
+  const newest = pool.entries.findLast(
+    (it) => it.mine && (it.kind === 'text' || it.kind === 'file'),
+  );
+  if (newest?.kind !== 'text' && newest?.kind !== 'file') return false;
+  const online = pool.members.flatMap(({ userId, devices }) =>
+    devices.flatMap(({ deviceId, path }) => (path === 'offline' ? [] : [userId, deviceId])),
+  );
+  const mark = deliveryMark(newest, pool);
+  // A pool of over 100 people does not say who is awaited.
+  if (pool.members.length > 1 && mark?.state === 'here' && mark.awaited.length === 0) return true;
+  return mark?.awaited.some((id) => !online.includes(id)) === true;
+}
+
+function Offer({ pool }: PoolProps) {
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  const [isDeclined, setDeclined] = useState(declined(pool.id).isSet);
+  if (isDeclined) return null;
+  // Both buttons disappear.
+  const decline = () => {
+    declined(pool.id).set(true);
+    setDeclined(true);
+    focusPane('conversation');
+  };
+  const turnOn = async () => {
+    if ((await run(() => rockpool.setMailbox(pool.id, true))).ok) focusPane('conversation');
+  };
+  return (
+    <div className="mailbox-bar">
+      <Mailbox aria-hidden="true" />
+      <div>
+        <p>
+          {t('offer')} {pool.role !== 'owner' && whomToAsk(pool)}
+        </p>
+        {pool.role === 'owner' && (
+          <Button busy={busy} onClick={turnOn}>
+            {t('turnOn')}
+          </Button>
+        )}
+        {error !== undefined && <Failure error={error} />}
+      </div>
+      <IconButton label={t('decline')} icon={<X />} onClick={decline} />
+    </div>
+  );
+}

@@ -1,0 +1,34 @@
+import english from '../../../messages/en/mailbox-settings.json' with { type: 'json' };
+import { rich } from '../../platform/language/rich.ts';
+import { texts } from '../../platform/language/texts.ts';
+import { useView } from '../../platform/services.ts';
+import { isFullDevice } from '../../shell/rights.ts';
+import { ToneMark } from '../../ui/tone-mark.tsx';
+import { bytesInWords } from '../../ui/words.ts';
+
+const t = texts('mailbox-settings', english);
+
+const ALMOST_FULL_PERCENT = 90;
+
+/** The servers' mailbox in one line. `isForAdmin` adds what whoever runs them can do. `className` lays out the line. */
+export function MailboxState(props: { readonly className: string; readonly isForAdmin?: true }) {
+  const view = useView();
+  // A borrowed computer does not ask for the mailbox.
+  if (!isFullDevice(view)) return null;
+  const mailbox = view.me?.mailbox;
+  const { usedPercent = 0, fileBytesMax = 0 } = mailbox ?? {};
+  const state = mailbox === undefined ? 'none' : mailbox.isDown ? 'down' : 'on';
+  const tone = state === 'down' ? 'bad' : usedPercent >= ALMOST_FULL_PERCENT ? 'fair' : 'good';
+  return (
+    <section>
+      <h3>{t('title')}</h3>
+      <div className={props.className}>
+        {state !== 'none' && <ToneMark tone={tone} />}
+        <p>
+          {t(`state.${state}`, { percent: usedPercent, size: bytesInWords(fileBytesMax) })}{' '}
+          {props.isForAdmin && state !== 'on' && rich(t, `remedy.${state}`, {})}
+        </p>
+      </div>
+    </section>
+  );
+}
