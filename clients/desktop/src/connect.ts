@@ -10,6 +10,7 @@ import { Connections } from './library/connections.ts';
 export type * from './agent/pool-events.ts';
 export type * from './features/broadcasts/api.ts';
 export type * from './features/files/api.ts';
+export type * from './features/mailbox/api.ts';
 export type * from './features/messages/api.ts';
 export type * from './features/pools/api.ts';
 export type { FolderStatus, Folders } from './features/shared-folders/api.ts';

@@ -18,6 +18,7 @@ export function loadFeatures(): Promise<readonly Feature[]> {
     import('./features/messages/index.ts'),
     import('./features/polls/index.ts'),
     import('./features/files/index.ts'),
+    import('./features/mailbox/index.ts'),
     import('./features/nearby/index.ts'),
     import('./features/limits/index.ts'),
     import('./features/shared-folders/index.ts'),

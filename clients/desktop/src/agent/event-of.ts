@@ -96,7 +96,7 @@ function messageFacts(
   for (const it of events)
     Object.assign(
       facts,
-      it.fieldsOf?.(entry, (person) => named(pool, person)),
+      it.fieldsOf?.(entry, (person) => named(pool, person), pool),
     );
   return facts;
 }

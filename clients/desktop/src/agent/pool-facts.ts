@@ -23,6 +23,8 @@ export interface PoolSummary {
   readonly devices: number;
   /** Whether the person's always-on devices take part; omitted if there is none. */
   readonly kept?: boolean;
+  /** The pool's mailbox is on. */
+  readonly hasMailbox?: true;
   /** For owners: devices that have provably broken the rules. Omitted if there are none. */
   readonly reports?: readonly ReportSummary[];
 }
@@ -77,6 +79,7 @@ export function poolSummary(pool: PoolView): PoolSummary {
     members: pool.members.length,
     online: pool.members.filter(({ isMe, online }) => online && !isMe).length,
     devices: countOnlineDevices(pool),
+    ...(pool.mailbox?.isOn && { hasMailbox: true }),
     ...(pool.reports && { reports: reportsOf(pool) }),
   };
 }

@@ -29,6 +29,7 @@ import {
   nobodyOnlineMessage,
   noRoomMessage,
   offeredMessage,
+  refusedMessage,
 } from './send-messages.ts';
 
 /** Errors that concern only one file; the other files are still sent. */
@@ -44,9 +45,11 @@ interface Offer extends Omit<OfferedItem, 'file' | 'original'> {
   original: OfferedItem['original'];
   readonly file: FileToSend | undefined;
   isUnreadable?: boolean;
+  /** The person was told that the mailbox does not take the file. */
+  isRefused?: boolean;
   /** The people who were already reported as lacking room for the file. */
   toldWithoutRoom?: Set<string>;
-  state: 'offered' | 'lost' | 'delivered' | 'failed';
+  state: 'offered' | 'lost' | 'left' | 'delivered' | 'failed';
 }
 
 export interface SenderOptions {
@@ -116,14 +119,19 @@ export class FileSender {
   }
 
   async waitForDelivery(): Promise<void> {
-    const { id: pool, device } = this.#pool;
+    const { id: pool, device, hasMailbox } = this.#pool;
     for (;;) {
       const offers = this.#offersIn('offered').slice(0, DELIVERIES_MAX);
       if (offers.length === 0) return;
       const entries = offers.map(({ entryId }) => entryId);
       await this.#agent.request(
         FILES.delivery,
-        { pool, entries, ...(device && { device: device.id }) },
+        {
+          pool,
+          entries,
+          ...(device && { device: device.id }),
+          ...(hasMailbox && { orMailbox: true }),
+        },
         { onProgress: (progress) => this.#showProgress(progress) },
       );
       for (const offer of this.#offersIn('lost')) await this.#replaceOriginal(offer);
@@ -131,11 +139,13 @@ export class FileSender {
   }
 
   /**
-   * Gives the agent copies if the command ends before the delivery, since the person may delete the originals next. Never
-   * rejects.
+   * Gives the agent copies if the command ends before the delivery, since the person may delete the originals next. That
+   * includes files in the mailbox, which may lose them. Never rejects.
    */
   async leaveCopies(onProgress?: () => void): Promise<void> {
-    const offers = this.#offersIn('offered', 'lost').filter((it) => it.original !== undefined);
+    const offers = this.#offersIn('offered', 'lost', 'left').filter(
+      (it) => it.original !== undefined,
+    );
     if (offers.length === 0) return;
     const onRead: OfferOptions['onRead'] = (progress) => {
       onProgress?.();
@@ -149,11 +159,13 @@ export class FileSender {
         const state = await stateOfOffer(agent, this.#pool.id, offer.entryId);
         if (state !== 'original' && state !== 'originalLost') continue;
         this.#tell(
-          `Copying ${offer.path} to the agent, which delivers it later. Ctrl-C skips this.`,
+          offer.state === 'left'
+            ? `Copying ${offer.path} to the agent, in case the mailbox loses it. Ctrl-C skips this.`
+            : `Copying ${offer.path} to the agent, which delivers it later. Ctrl-C skips this.`,
         );
         if (await copyOriginal(agent, offer, { ...this.#options, onRead }))
           offer.original = undefined;
-        else if (!(await this.#failIfChanged(agent, offer)))
+        else if (offer.state === 'left' || !(await this.#failIfChanged(agent, offer)))
           this.#tell(`${offer.path} cannot be copied now.`);
         else if (this.#offers.size === 1)
           this.#tell(`${offer.path} has changed and cannot be delivered.`);
@@ -232,14 +244,22 @@ export class FileSender {
   #showProgress(progress: AgentProgress): void {
     const offer = this.#offers.get(progress.entry);
     if (offer?.state !== 'offered') return;
-    const { entry, devices, withoutRoom = [] } = progress;
+    const { entry, devices, mailbox, withoutRoom = [] } = progress;
+    if ((mailbox === 'tooLarge' || mailbox === 'noRoom') && !offer.isRefused) {
+      offer.isRefused = true;
+      this.#tell(refusedMessage(offer.name, mailbox));
+    }
     if (devices === 0) for (const person of withoutRoom) this.#tellNoRoom(offer, person);
     if (devices > 0) {
       offer.state = 'delivered';
       this.#printEvent('delivered', offer.path, { entry, devices });
       this.#tell(deliveredMessage(offer.name, devices, this.#pool));
+    } else if (mailbox === 'left') {
+      offer.state = 'left';
+      this.#printEvent('leftInMailbox', offer.path, { entry });
+      this.#tell(`${offer.name} is left in the mailbox of ${this.#pool.name}.`);
     } else if (progress.isOriginalLost) offer.state = 'lost';
-    else if (progress.online === 0 && progress.bytes === 0) {
+    else if (progress.online === 0 && progress.bytes === 0 && mailbox !== 'uploading') {
       const { device, name } = this.#pool;
       this.#line.show(plainLine(`Waiting for ${device?.name ?? `somebody in ${name}`}`));
       if (this.#hasWarnedNobodyOnline) return;

@@ -13,7 +13,8 @@ export function limitedProgress(clock: Clock, caller: Caller): (event: AgentProg
     const isLast =
       event.bytes === event.size ||
       event.isOriginalLost === true ||
-      event.withoutRoom !== undefined;
+      event.withoutRoom !== undefined ||
+      (event.mailbox ?? 'uploading') !== 'uploading';
     const isTooSoon = last !== undefined && clock.nowMs() - last.atMs < PROGRESS_INTERVAL_MS;
     if (isTooSoon && !isLast) return;
     const json = JSON.stringify(event);

@@ -79,9 +79,12 @@ export const FILES = requestTable({
     map({ ...offer, recordBytes: uint(RECORD_BYTES_MAX), isInPlace: flag }, offerOptions),
     takeOriginal,
   ),
-  /** Waits until a recipient's device, or the named one of the person, has all of each file, or until an original is lost. */
+  /**
+   * Waits until a recipient's device, or the named one of the person, has all of each file, or until an original is lost.
+   * With `orMailbox`, a file in the mailbox counts too. Commands of earlier releases would wait for such a file without end.
+   */
   delivery: request(
-    map({ pool: anyId, entries: array(anyId, DELIVERIES_MAX) }, { device: anyId }),
+    map({ pool: anyId, entries: array(anyId, DELIVERIES_MAX) }, { device: anyId, orMailbox: flag }),
     waitForDelivery,
   ),
   /**

@@ -16,7 +16,7 @@ import { unfinishedMessage } from './send-messages.ts';
 
 export const sendCommand = command({
   name: 'send',
-  summary: 'offers files and folders in a pool and waits until a recipient has them',
+  summary: 'offers files and folders in a pool and waits until a recipient or the mailbox has them',
   forms: ['FILE… --to [--no-wait] [--again] [--copy] [--in-place] [--preserve] [--name]'],
   terms: {
     FILE: 'a file, a folder, a pipe, or - for standard input',

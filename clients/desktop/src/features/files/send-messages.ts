@@ -46,6 +46,14 @@ export function deliveredMessage(
   return plainLine(`${file} is on ${where} in ${name}.`);
 }
 
+export function refusedMessage(file: string, why: 'tooLarge' | 'noRoom'): string {
+  const reason =
+    why === 'tooLarge'
+      ? `${file} is too large for the mailbox`
+      : `The mailbox has no room for ${file}`;
+  return `${reason}, so it goes directly, while a recipient is online.`;
+}
+
 export function noRoomMessage(file: string, person: string): string {
   return `A device of ${person} has too little free space for ${file}. The file waits until somebody makes room there and asks for it.`;
 }

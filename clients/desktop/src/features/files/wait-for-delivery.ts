@@ -1,11 +1,12 @@
 // Waits until recipients have the files that a command has offered, and watches their originals meanwhile.
 
-import type { FileEntry, Id, PoolView } from '@rockpool/client-core';
+import { deliveryMark, type FileEntry, type Id, type PoolView } from '@rockpool/client-core';
 import type { AgentProgress } from '../../agent/control-messages.ts';
 import { allPools, fileEntries, recipients } from '../../agent/pool-facts.ts';
 import type { RequestContext } from '../../agent/request.ts';
 import { waitForView } from '../../agent/wait-for-view.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
+import { isRefusing } from '../mailbox/requests.ts';
 import { limitedProgress } from './limited-progress.ts';
 import { checkOriginals } from './lost-originals.ts';
 
@@ -17,7 +18,12 @@ const CHECK_PAUSE_FACTOR = 20;
 
 /** Resolves when a recipient's device has all of each file, or as soon as the original of one is lost. Reports progress. */
 export async function waitForDelivery(
-  request: { readonly pool: Id; readonly entries: readonly Id[]; readonly device?: Id },
+  request: {
+    readonly pool: Id;
+    readonly entries: readonly Id[];
+    readonly device?: Id;
+    readonly orMailbox?: boolean;
+  },
   { rockpool, clock, caller }: RequestContext,
 ): Promise<null> {
   const pending = new Set(request.entries);
@@ -37,17 +43,33 @@ export async function waitForDelivery(
       const files = pendingIn(pool);
       if (pool === undefined || files.length < pending.size) throw new AgentError('ENTRY_UNKNOWN');
       const awaited = recipients(pool, request.device);
-      const progress = files.map((entry) => ({ ...sent(entry, request.device), ...awaited }));
+      const progress = files.map((entry) => ({
+        ...sent(entry, request.device),
+        ...awaited,
+        ...(request.orMailbox && inMailbox(entry, pool, awaited.online)),
+      }));
       for (const event of progress) {
         onProgress(event);
-        if (event.devices > 0) pending.delete(event.entry);
+        if (event.devices > 0 || event.mailbox === 'left') pending.delete(event.entry);
       }
-      return pending.size === 0 || progress.some((it) => it.isOriginalLost) ? null : undefined;
+      return pending.size === 0 || progress.some((it) => it.isOriginalLost && pending.has(it.entry))
+        ? null
+        : undefined;
     });
   } finally {
     pending.clear();
     cancelCheck();
   }
+}
+
+/** While no recipient is online, the bytes are those that the mailbox has. */
+function inMailbox(entry: FileEntry, pool: PoolView, online: number): Partial<AgentProgress> {
+  if (deliveryMark(entry, pool)?.isLeft) return { mailbox: 'left' };
+  const file = pool.mailbox?.files[entry.id];
+  if (file?.state === 'tooLarge' || file?.state === 'noRoom') return { mailbox: file.state };
+  const isAlone = pool.members.flatMap(({ devices }) => devices).length === 1;
+  if (online > 0 || isAlone || isRefusing(pool)) return {};
+  return { mailbox: 'uploading', ...(file?.state === 'uploading' && { bytes: file.bytes }) };
 }
 
 function sent(entry: FileEntry, device?: Id): Omit<AgentProgress, 'online'> {

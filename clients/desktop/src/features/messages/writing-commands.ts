@@ -21,6 +21,7 @@ import {
 import { AgentError } from '../../platform/agent-errors.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
 import { waitForSignals } from '../../platform/sending/end-of-input.ts';
+import { MAILBOX } from '../mailbox/requests.ts';
 import { MESSAGES } from './requests.ts';
 
 export const TEXT_HELP = 'the message, also without quotes; `-` reads it from standard input';
@@ -38,7 +39,9 @@ export const sayCommand = command({
       value: 'PERSON',
       help: 'only this member of the pool can read it; a name, or the beginning of a name or id',
     },
-    'no-wait': { help: 'do not wait until the one device that --to names has the message' },
+    'no-wait': {
+      help: 'do not wait until the mailbox, or the one device that --to names, has the message',
+    },
     ...AGENT_OPTIONS,
   },
   notes: EXIT_CODES,
@@ -55,9 +58,11 @@ export const sayCommand = command({
       const pool = await recipientOf(agent, to);
       const reader =
         whisper === undefined ? {} : { whisperTo: await readerOf(task, pool, whisper) };
-      const said = await sayText(context, task, { to: pool, words: positionals, json, ...reader });
+      const waits = options['no-wait'] !== true;
+      const saying = { to: pool, words: positionals, json, waits, ...reader };
+      const { isLeft, ...said } = await sayText(context, task, saying);
       const { device } = pool;
-      if (device === undefined || options['no-wait'] === true) return;
+      if (device === undefined || !waits || isLeft) return;
       unfinished = `The agent delivers the message when ${device.name} comes online.`;
       await agent.request(MESSAGES.textDelivery, { device: device.id });
       terminal.error(plainLine(`${device.name} has it.`));
@@ -71,6 +76,8 @@ interface Saying {
   readonly to: Recipient;
   readonly words: readonly string[];
   readonly json: boolean | undefined;
+  /** Whether to wait until the text is in the mailbox, if somebody is away. Default: yes. */
+  readonly waits?: boolean;
   readonly replyTo?: string;
   readonly whisperTo?: string;
 }
@@ -79,20 +86,34 @@ interface Saying {
 export async function sayText(
   { terminal }: CommandContext,
   { agent, signal }: AgentTask,
-  { to: { id, name, devices, device }, words, json, ...addressing }: Saying,
+  { to, words, json, waits = true, ...addressing }: Saying,
 ) {
+  const { id, name, devices, device, hasMailbox } = to;
   const text = await textOf(words, terminal.input, signal);
   const sent = await agent.request(MESSAGES.say, { pool: id, text, ...addressing });
   const { entryId: entry, shortId, whisperTo, waitsFor = [] } = sent;
   if (entry === undefined) throw new AgentError('TEXT_EMPTY');
   const awaited = waitsFor.filter((recipient) => recipient.id === (device ?? recipient).id);
+  const isAway = awaited.length > 0 || devices === 0 || whisperTo !== undefined;
+  // The text is sent, so an interruption of this wait is no failure: a script would send it again.
+  const isLeft =
+    hasMailbox === true &&
+    waits &&
+    isAway &&
+    (await agent.request(MAILBOX.textLeft, { pool: id, entry }).catch((error) => {
+      if (signal.aborted) return false;
+      throw error;
+    }));
   const whispered = whisperTo && `Whispered to ${whisperTo.name} in ${name}.`;
-  terminal.error(plainLine(whispered ?? sentMessage(name, devices)));
-  if (awaited.length > 0) terminal.error(plainLine(deliveryInWords(awaited)));
+  if (isLeft)
+    terminal.error(plainLine(`${whispered ?? `Sent to ${name}.`} It is left in the mailbox.`));
+  else terminal.error(plainLine(whispered ?? sentMessage(name, devices)));
+  if (awaited.length > 0 && !isLeft) terminal.error(plainLine(deliveryInWords(awaited)));
   const said = { pool: { id, name }, entry };
   const facts = { shortId, whisperTo, devices, ...(awaited.length > 0 && { waitsFor: awaited }) };
-  if (json === true) terminal.out(jsonLine({ event: 'said', ...said, ...facts }));
-  return said;
+  if (json === true)
+    terminal.out(jsonLine({ event: 'said', ...said, ...facts, ...(isLeft && { isLeft }) }));
+  return { ...said, isLeft };
 }
 
 /** The words of the command line, or standard input for `-`. */

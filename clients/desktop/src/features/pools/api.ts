@@ -9,6 +9,8 @@ export interface Pool extends Named {
   readonly online: number;
   /** Other devices that are online, including the person's own. */
   readonly devices: number;
+  /** The pool's mailbox is on. */
+  readonly hasMailbox?: true;
   /** For owners: devices that have provably broken the rules. Omitted if there are none. */
   readonly reports?: readonly ReportSummary[];
 }

@@ -18,6 +18,8 @@ import {
 } from '../../cli/with-agent.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
+import { mailboxAction } from '../mailbox/mailbox-action.ts';
+import { MAILBOX } from '../mailbox/requests.ts';
 import { connectionRow, faultInWords } from './pool-words.ts';
 import { POOLS } from './requests.ts';
 
@@ -29,6 +31,7 @@ export const poolsCommand = command({
     'new NAME [--no-keep] [--on-server]',
     'keep POOL [--on-server]',
     'drop POOL',
+    'mailbox POOL [on|off]',
     'join LINK',
     'show|leave POOL',
     'rename POOL NAME',
@@ -41,6 +44,8 @@ export const poolsCommand = command({
   terms: {
     show: 'lists the members, how their devices are connected, and the open invites',
     'keep, drop': 'says whether your always-on devices take part in a pool; at first they do',
+    mailbox:
+      'shows whether messages wait on the server, which cannot read them; an owner turns that on, or off, which deletes what waits; POOL can be me',
     invite: 'prints a link with which one person can join, or N people',
     withdraw: 'makes an open invite useless',
     remove: 'ends a membership and withdraws the open invites; what the person wrote stays',
@@ -68,7 +73,8 @@ export const poolsCommand = command({
     if (action === undefined) {
       throw new UsageError(`rockpool pools takes ${Object.keys(POOL_ACTIONS).join(', ')}`);
     }
-    if (given.length !== action.takes.length) {
+    const needed = action.takes.filter((name) => !name.startsWith('['));
+    if (given.length < needed.length || given.length > action.takes.length) {
       throw new UsageError(`rockpool pools ${word} takes ${action.takes.join(' ')}`);
     }
     const run = action.prepare(given, options);
@@ -95,16 +101,28 @@ function listPools(context: CommandContext, options: PoolOptions): Promise<numbe
 
 export function poolTable(pools: readonly PoolSummary[]): string {
   const hasKept = pools.some(({ kept }) => kept !== undefined);
-  const rows = pools.map(({ id, name, members, online, kept }) => {
+  const anyMailbox = pools.some(({ hasMailbox }) => hasMailbox);
+  const rows = pools.map(({ id, name, members, online, kept, hasMailbox }) => {
     return [
       name,
       shortId(id),
       String(members),
       String(online),
       ...(hasKept ? [kept ? 'yes' : 'no'] : []),
+      ...(anyMailbox ? [hasMailbox ? 'on' : 'off'] : []),
     ];
   });
-  return textTable(['pool', 'id', 'people', 'online', ...(hasKept ? ['kept'] : [])], rows);
+  return textTable(
+    [
+      'pool',
+      'id',
+      'people',
+      'online',
+      ...(hasKept ? ['kept'] : []),
+      ...(anyMailbox ? ['mailbox'] : []),
+    ],
+    rows,
+  );
 }
 
 interface PoolOptions extends AgentOptions {
@@ -122,6 +140,7 @@ interface Use {
 }
 
 interface PoolAction {
+  /** The names of its arguments. One in brackets may be left out. */
   readonly takes: readonly string[];
   /** Throws UsageError if the arguments are wrong. Returns what to do with the agent. */
   prepare(given: readonly string[], options: PoolOptions): (use: Use) => Promise<void>;
@@ -157,7 +176,8 @@ const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
         report(use, options, { event: 'pool', id, name }, 'The pool is ready. You are its owner.');
         if (options['no-keep'] === true) await setKept(use, { id, name }, false, options);
         if (options['on-server'] === true) await keepOnServer(use, { id, name }, options);
-        else if (options.json !== true) await mentionServerAnchor(use, id);
+        else if (options.json !== true && !(await mentionMailbox(use, id)))
+          await mentionServerAnchor(use, id);
       };
     },
   },
@@ -167,6 +187,7 @@ const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
       : setKept(use, pool, true, options),
   ),
   drop: inPool([], (use, pool, _, options) => setKept(use, pool, false, options)),
+  mailbox: mailboxAction,
   join: {
     takes: ['LINK'],
     prepare([link = ''], options) {
@@ -285,6 +306,17 @@ async function keepOnServer(use: Use, { id, name }: Named, options: PoolOptions)
   await use.agent.request(POOLS.addServerAnchor, { pool: id });
   const text = `The always-on device of whoever runs the server is a member of ${name} now. It can read everything that it keeps.`;
   report(use, options, { event: 'keptOnServer', id, name }, text);
+}
+
+/** Resolves to false if the servers have no mailbox. */
+async function mentionMailbox({ agent, terminal }: Use, pool: string): Promise<boolean> {
+  // An agent of an older version refuses the question.
+  const state = await agent.request(MAILBOX.mailbox, { pool }).catch(() => undefined);
+  if (state?.server === undefined) return false;
+  terminal.error(
+    `With the mailbox, messages arrive although people are not online together. The server cannot read them. To turn it on: rockpool pools mailbox ${shortId(pool)} on`,
+  );
+  return true;
 }
 
 async function mentionServerAnchor({ agent, terminal }: Use, pool: string): Promise<void> {

@@ -13,6 +13,7 @@ import {
   AGENT_OPTIONS,
   type AgentTask,
   EXIT_CODES,
+  recipientOf,
   sourceOf,
   withAgent,
 } from '../../cli/with-agent.ts';
@@ -154,8 +155,10 @@ export const foldersCommand = command({
       if (word === 'share') await warnOfNamesake(context, agent, request);
       if (request.action === 'unpause') await requirePaused(agent, request);
       if (word === 'wait' && terminal.interactive) terminal.error('Waiting for a second copy…');
-      const pool = word === 'share' ? await poolFor(agent, options.to) : {};
+      const pool: { pool?: string } = word === 'share' ? await poolFor(agent, options.to) : {};
       const rows = await askAboutFolders(agent, { ...request, ...pool });
+      if (pool.pool !== undefined && (await recipientOf(agent, pool.pool)).hasMailbox)
+        terminal.error('Shared folders do not use the mailbox: devices must be online together.');
       const [inWords, none] = SHOWN[request.action] ?? [folderLines, NO_FOLDERS];
       if (options.json) for (const row of rows) terminal.out(jsonLine(row));
       else if (rows.length === 0) terminal.error(none);

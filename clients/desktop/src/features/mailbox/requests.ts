@@ -1,0 +1,51 @@
+// The requests that show a pool's mailbox, and wait until a text is in it.
+
+import { type ClientView, deliveryMark, type Id, type PoolView } from '@rockpool/client-core';
+import { map } from '@rockpool/protocol';
+import { allPools } from '../../agent/pool-facts.ts';
+import { anyId, request, requestTable } from '../../agent/request.ts';
+import { waitForViewUpTo } from '../../agent/wait-for-view.ts';
+import { AgentError } from '../../platform/agent-errors.ts';
+import type { MailboxState } from './api.ts';
+
+/** A command that has written a text does not wait longer for a mailbox that is slow. */
+const LEAVING_MS = 10_000;
+
+export const MAILBOX = requestTable({
+  mailbox: request(map({ pool: anyId }), ({ pool }, { view }): MailboxState => {
+    const { id, name, mailbox } = poolIn(view, pool);
+    const { isOn = false, trouble, waitsForKey } = mailbox ?? {};
+    const offer = view.me?.mailbox;
+    return {
+      pool: { id, name },
+      isOn,
+      ...(offer && {
+        server: { fileBytesMax: offer.fileBytesMax, usedPercent: offer.usedPercent },
+      }),
+      ...(trouble && { trouble }),
+      ...(waitsForKey && { waitsForKey }),
+    };
+  }),
+  /** Resolves to true once the text is in the mailbox. False if all have it without that, or the mailbox does not take it soon. */
+  textLeft: request(map({ pool: anyId, entry: anyId }), async (text, context) => {
+    const isLeft = await waitForViewUpTo(LEAVING_MS, context, context.gone, (view) => {
+      const pool = poolIn(view, text.pool);
+      const entry = pool.entries.findLast(({ id }) => id === text.entry);
+      const mark = entry?.kind === 'text' ? deliveryMark(entry, pool) : undefined;
+      if (mark?.isLeft) return true;
+      return mark === undefined || mark.isWithAll || isRefusing(pool) ? false : undefined;
+    });
+    return isLeft ?? false;
+  }),
+});
+
+/** Whether there is no point in waiting for the mailbox. */
+export function isRefusing({ mailbox }: PoolView): boolean {
+  return !mailbox?.isOn || mailbox.trouble === 'down' || mailbox.trouble === 'full';
+}
+
+function poolIn(view: ClientView, poolId: Id): PoolView {
+  const pool = allPools(view).find(({ id }) => id === poolId);
+  if (pool === undefined) throw new AgentError('POOL_UNKNOWN');
+  return pool;
+}

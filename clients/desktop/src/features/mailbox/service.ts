@@ -1,0 +1,18 @@
+// Names the mailbox's troubles in the agent's output and in `rockpool status --agent`.
+
+import { allPools } from '../../agent/pool-facts.ts';
+import { warningAbout } from '../../agent/pool-warnings.ts';
+import type { Service } from '../../agent/running-features.ts';
+import { troublesInWords } from './mailbox-words.ts';
+
+export function start(): Service {
+  return {
+    warnings(view) {
+      // The agent says elsewhere that no server answers.
+      if (view.server.status !== 'online') return [];
+      return allPools(view).flatMap((pool) =>
+        troublesInWords(pool.mailbox ?? {}).map((words) => warningAbout(view, pool, words, false)),
+      );
+    },
+  };
+}
