@@ -181,7 +181,7 @@ export class MailboxService {
     const changed = due.length > 0 ? due : await this.#wait(boxes);
     await Promise.all(changed.map(({ pool }) => pool.look()));
     const pauseMs = boxes.length > 0 ? WAIT_PAUSE_MS : TICKET_RENEWAL_MS;
-    this.#watching.runAfter(startMs + pauseMs - platform.clock.nowMs());
+    this.#watching.runAfter(Math.max(0, startMs + pauseMs - platform.clock.nowMs()));
   }
 
   async #wait<Box extends { pool: Watched; ticket: Bytes }>(all: readonly Box[]) {
