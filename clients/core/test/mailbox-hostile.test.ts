@@ -57,7 +57,7 @@ function changeRecords(
 t.test('[BOX-10] no text, name or hash of a file is in the requests or on the disk', async (t) => {
   const { mailbox, a, b } = await threeApart();
   const root = await visit(a, async (client) => {
-    await client.succeeds(client.rockpool.rename('Marguerite'));
+    await client.succeeds(client.rockpool.renameMe('Marguerite', 20));
     await say(client, 'Under the third stone');
     await offer(client, fileOf('treasure-map.txt', utf8('North of the lighthouse')));
     return client.engine.swarm.files()[0]?.root ?? new Uint8Array(0);

@@ -11,6 +11,7 @@ import {
 import { act, messageAt, say, threeInAPool } from '../testing/conversation.ts';
 import { furtherDevice, textsOf } from '../testing/own-devices.ts';
 import { TestWorld, twoInAPool } from '../testing/test-client.ts';
+import { writtenMembers } from '../testing/written-members.ts';
 
 const putsOf = (world: TestWorld) =>
   world.cluster.mailbox.requests.filter(({ name }) => name === 'put');
@@ -240,3 +241,48 @@ t.test('[BOX-18] a removal keeps what the removed had left a moment before', asy
   mailbox.roundTripMs = 0;
   t.same(await textsAt(b), ['My last word']);
 });
+
+t.test('a released device gets from a current one what that has from the mailbox', async (t) => {
+  const { world, a, b, c } = await threeApart();
+  await visit(a, (client) => say(client, 'Passed on'));
+  await visit(b);
+  world.cluster.mailbox.state = 'none';
+  c.level = 1;
+  t.same(await visit(b, () => textsAt(c)), ['Passed on']);
+});
+
+t.test('a mailbox that loses everything gets a record three times a day', async (t) => {
+  const { world, mailbox, a } = await threeApart();
+  await visit(a, async (client) => {
+    const id = await say(client, 'Again');
+    const left = [];
+    while (left.length < 4) {
+      mailbox.restore();
+      await world.time.pass(5_000);
+      left.push(isLeft(client, id));
+    }
+    t.same(left, [true, true, false, false]);
+  });
+});
+
+t.test(
+  '[BOX-12] [BOX-15] in a large pool, a message is one item and needs no status',
+  async (t) => {
+    const world = new TestWorld();
+    const { mailbox } = world.cluster;
+    mailbox.state = 'up';
+    const [owner, member] = (await writtenMembers(world, 101)).devices;
+    if (owner === undefined || member === undefined) throw new Error('the pool has no members');
+    await visit(owner, async (client) => {
+      await act(client, (rockpool, poolId) => rockpool.setMailbox(poolId, true));
+      const before = putsOf(world).length;
+      t.ok(isLeft(client, await say(client, 'To a hundred')));
+      t.equal(putsOf(world).length, before + 1);
+    });
+    t.equal((await textsAt(member)).at(-1), 'To a hundred');
+    t.same(
+      mailbox.disk.items.filter(({ kind }) => kind === 'status'),
+      [],
+    );
+  },
+);

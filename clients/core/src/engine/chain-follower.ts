@@ -23,6 +23,8 @@ type Changed = Extract<ServerFrame, { type: 'changed' }>;
 
 const REFRESH_PAUSE_MS = 2_000;
 const MEMBERS_PAUSE_MS = 60_000;
+/** Nothing goes to a mailbox before the members' chains are read, so they are not read one by one. */
+const CHAINS_AT_ONCE = 8;
 /** Maximum number of chains whose last refresh is remembered. */
 const REFRESHES_REMEMBERED_MAX = 1_000;
 
@@ -116,8 +118,12 @@ export class ChainFollower {
     );
     const members = new Map(small.flatMap((room) => [...room.members.all()]));
     members.delete(toHex(this.#engine.account()?.user[1] ?? new Uint8Array()));
-    for (const { entry } of members.values())
-      if (session.online) await this.#refreshUser(entry.user);
+    const users = [...members.values()].map(({ entry }) => entry.user);
+    for (let at = 0; at < users.length && session.online; at += CHAINS_AT_ONCE) {
+      await Promise.all(
+        users.slice(at, at + CHAINS_AT_ONCE).map((user) => this.#refreshUser(user)),
+      );
+    }
   }
 
   /** Nodes report only what happens while this device is online. Former members may have added devices before they left. */

@@ -73,6 +73,7 @@ export class MailboxService {
   #tickets = new Map<string, { readonly sinceMs: number; readonly bytes: Promise<Bytes> }>();
   #infoMs = Number.NEGATIVE_INFINITY;
   #waiting: HttpExchange | undefined;
+  #unanswered = 0;
   #hasReadPools = false;
   #isStopped = false;
 
@@ -104,6 +105,7 @@ export class MailboxService {
     this.#hasReadPools = false;
     this.#infoMs = Number.NEGATIVE_INFINITY;
     this.#tickets = new Map();
+    this.#unanswered = 0;
     this.watchAgain();
   }
 
@@ -154,7 +156,7 @@ export class MailboxService {
       if (answer !== undefined) this.offer ??= { fileBytesMax: 0, usedPercent: 0 };
       throw this.#failed(answer?.status);
     }
-    // A released node answers with its page, or with 404.
+    // Servers without a mailbox answer with no content, and released ones with their page or with 404.
     const info = decodeKnownFields(answer.body, mailboxInfoShape, MAILBOX_ANSWER_BYTES_MAX);
     this.#infoMs = platform.clock.nowMs();
     if (!info.ok) this.#setOffer('none');
@@ -192,7 +194,7 @@ export class MailboxService {
       ...(cursor && { cursor }),
     }));
     // After a failure the answer is wanted at once, because it tells that the mailbox is back.
-    const waitMs = this.isDown ? 0 : MAILBOX_WAIT_MAX_MS;
+    const waitMs = this.isDown || this.#unanswered > 0 ? 0 : MAILBOX_WAIT_MAX_MS;
     const answer = await this.#post('wait', { v: 1, boxes, waitMs }, first.ticket);
     return all.filter((_, at) => answer?.changed.includes(at));
   }
@@ -239,6 +241,7 @@ export class MailboxService {
     const read =
       answer?.status === 200 && decodeKnownFields(answer.body, shape, MAILBOX_ANSWER_BYTES_MAX);
     if (!read || !read.ok) throw this.#failed(answer?.status);
+    this.#unanswered = 0;
     this.#setDown(false);
     return read.value;
   }
@@ -258,8 +261,9 @@ export class MailboxService {
     if (status === 401 || status === 403) this.#tickets = new Map();
     // The mailbox may have been taken away, or come back with other limits.
     if (status === 404 || status === 413) this.#infoMs = Number.NEGATIVE_INFINITY;
-    // Without a node it is this device that is offline, which the page says already.
-    if (reason === 'down' && this.#engine.session.online) this.#setDown(true);
+    // A single request without an answer is usual on a phone. Without a node it is this device that is offline.
+    const isCertain = status !== undefined || ++this.#unanswered > 1;
+    if (reason === 'down' && isCertain && this.#engine.session.online) this.#setDown(true);
     return new NotNow(reason);
   }
 

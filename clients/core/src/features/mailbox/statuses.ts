@@ -141,6 +141,8 @@ export class Statuses {
       return undefined;
     }
     this.#keys.onLacking(device, lacks);
+    // Nothing can be concluded from a status that is sealed with a key that this device lacks.
+    if (sealed !== undefined && !isSigned) return undefined;
     const read = isSigned ? deviceStatusOf(status) : WITHOUT_KEY;
     // A restored mailbox may have an earlier one.
     if (read.ms < (this.all.get(device)?.ms ?? 0)) return undefined;

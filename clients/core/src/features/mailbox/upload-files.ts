@@ -107,7 +107,8 @@ export class FileUploader {
     const { room, statuses, needs } = this.#host;
     const { entry, file, tagHex } = offer;
     if (!file.complete || lifeOf(room, entry.timeMs) <= 0) return 'none';
-    const wanting = [...statuses.all].filter(
+    // Any member can ask for any file, which must not cost this person money.
+    const wanting = (room.host.platform.network.isMetered?.() ? [] : [...statuses.all]).filter(
       ([device, { wants }]) => wants.has(tagHex) && room.device(device),
     );
     const isRecent = room.host.session.nowMs() < entry.timeMs + MAILBOX_ITEM_LIFE_MAX_MS;

@@ -166,9 +166,11 @@ export class RecordUploader {
   async #beforeFor(record: HeldRecord, lacking: readonly Need[]): Promise<number | undefined> {
     const { room, keys, needs } = this.#host;
     const { header, wire, logKey } = record;
-    // Somebody else may have the body. A retracted one nobody needs, and one that its author lacks will not come.
-    if (wire.body === undefined && !needs.isOwn(logKey) && !room.logs.showsRetraction(record))
-      return undefined;
+    // Somebody else may have a missing body. A retracted one nobody needs, and one that its author has deleted will not come.
+    const isGone = needs.isOwn(logKey)
+      ? room.logs.isDeleted(record)
+      : room.logs.showsRetraction(record);
+    if (wire.body === undefined && !isGone) return undefined;
     if (wire.body !== undefined && expires(record) && lifeOf(room, header.ms) <= 0)
       return undefined;
     if (!keys.rules.hasLateMembers) return FOR_ALL;
