@@ -29,7 +29,9 @@ export class BlockFiles {
   }
 
   /** Resolves when all are durable. If it rejects, no write is still under way. */
-  async write(blocks: readonly { readonly id: number; readonly data: Uint8Array }[]): Promise<void> {
+  async write(
+    blocks: readonly { readonly id: number; readonly data: Uint8Array }[],
+  ): Promise<void> {
     const how = { flag: 'wx', mode: 0o600, flush: true };
     const writes = blocks.map(({ id, data }) =>
       this.#changes.run(() => writeFile(this.#path(id), data, how)),

@@ -1,7 +1,16 @@
 // [BOX-1] A node's part in the mailbox: it signs tickets, and gives out their public key. It never talks to the mailbox.
 
 import { createPrivateKey, type KeyObject, sign } from 'node:crypto';
-import { accept, type Bytes, type DeviceEntry, equalRefs, type Ref, type Result, refuse, toHex } from '@rockpool/protocol';
+import {
+  accept,
+  type Bytes,
+  type DeviceEntry,
+  equalRefs,
+  type Ref,
+  type Result,
+  refuse,
+  toHex,
+} from '@rockpool/protocol';
 import { MAILBOX_TICKET_LIFE_MS } from '@rockpool/protocol/limits';
 import { encodeMailboxTicket, MAILBOX_KEY_PATH, MAILBOX_PATH } from '@rockpool/protocol/mailbox';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';

@@ -157,7 +157,9 @@ function handle(
     case 'relays':
       return { type: 'relays', ...context.relays() };
     case 'tickets':
-      return context.tickets.issue(session.state.device, frame.pools).then((issued) => (issued.ok ? { type: 'tickets', tickets: issued.value } : issued));
+      return context.tickets
+        .issue(session.state.device, frame.pools)
+        .then((issued) => (issued.ok ? { type: 'tickets', tickets: issued.value } : issued));
     case 'watch':
       return context.hub.watch(session, frame.pools).then(outcomeOf);
     case 'signal': {
