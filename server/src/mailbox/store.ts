@@ -16,7 +16,7 @@ import type {
   MailboxRequest,
   MailboxTicket,
 } from '@rockpool/protocol/mailbox';
-import type { Operation } from '@rockpool/storage';
+import type { KeyRange, Operation } from '@rockpool/storage';
 import { BlockFiles } from './block-files.ts';
 import { Catalog, type Cursor, type Part, type PutPlan, rangesOf } from './catalog/catalog.ts';
 import type { Item, ItemRow } from './catalog/entries.ts';
@@ -24,7 +24,15 @@ import type { Quotas } from './catalog/make-room.ts';
 import { Database, DatabaseFailure } from './database.ts';
 import { loadCatalog } from './load-catalog.ts';
 import { Refusal } from './refusal.ts';
-import { asBuffer, encodeItem, encodeSwitch, rowKey, rowRange } from './rows.ts';
+import {
+  asBuffer,
+  dataKey,
+  encodeItem,
+  encodeSwitch,
+  itemKey,
+  rowRange,
+  switchKey,
+} from './rows.ts';
 
 /** Switches never expire, so their number needs a limit of its own. */
 const BOXES_MAX = 100_000;
@@ -32,6 +40,8 @@ const BOXES_MAX = 100_000;
 const READ_TRIES_MAX = 8;
 /** LevelDB frees the space of deleted rows only in a compaction. One is asked for when this much, and a quarter of the tables, is deleted. */
 const GARBAGE_BYTES_MIN = 64_000_000;
+/** About what the row of an item and its deletion take. */
+const ROW_BYTES = 300;
 
 export type Asker = Pick<MailboxTicket, 'pool' | 'user' | 'owner'>;
 export type Ending = 'replaced' | 'evicted' | 'dropped' | 'expired' | 'lost';
@@ -181,8 +191,8 @@ export class Store {
     const gone = on ? [] : this.catalog.itemsOf(pool);
     this.catalog.remove(gone);
     this.#options.ended('dropped', gone.length);
-    await this.#commit(gone, [{ key: rowKey('s', pool), payload: encodeSwitch(value) }], pool);
-    if (gone.length > 0) this.#inBackground(this.#compact(pool));
+    await this.#commit(gone, [{ key: switchKey(pool), payload: encodeSwitch(value) }], pool);
+    if (gone.length > 0) this.#inBackground(this.#compact(rowRange('d', pool)));
   }
 
   /** Deletes what has expired in boxes that nobody asks for, and frees the space of deleted rows. */
@@ -191,7 +201,7 @@ export class Store {
     if (this.#garbageBytes < GARBAGE_BYTES_MIN) return;
     if (this.#garbageBytes < (await this.#database.level.tableBytes(rowRange('d'))) / 4) return;
     this.#garbageBytes = 0;
-    await this.#compact();
+    for (const table of ['d', 'i'] as const) await this.#compact(rowRange(table));
   }
 
   close(): Promise<void> {
@@ -229,7 +239,7 @@ export class Store {
   async #dataOf(items: readonly Item[]): Promise<Map<Item, Uint8Array | undefined>> {
     const inRows = items.filter(({ stream }) => stream.kind !== 'file');
     const inFiles = new Set(items.filter(({ stream }) => stream.kind === 'file'));
-    const keys = inRows.map(({ stream, id }) => rowKey('d', stream.box.pool, id));
+    const keys = inRows.map(({ stream, id }) => dataKey(stream.box.pool, id));
     const [rows, files] = await Promise.all([
       this.#database.get(keys),
       Promise.all([...inFiles].map(({ id, bytes }) => this.#blocks.read(id, bytes))),
@@ -258,9 +268,8 @@ export class Store {
       this.#lastOrder += 1;
       const row = { ...given, order: this.#lastOrder };
       this.catalog.add(row);
-      operations.push({ key: rowKey('i', pool, row.id), payload: encodeItem(row) });
-      if (row.kind !== 'file')
-        operations.push({ key: rowKey('d', pool, row.id), payload: row.data });
+      operations.push({ key: itemKey(pool, row), payload: encodeItem(row) });
+      if (row.kind !== 'file') operations.push({ key: dataKey(pool, row.id), payload: row.data });
     }
     // The new items come first, so that a stream whose only item is replaced does not count as gone.
     const gone = [...plan.replaced, ...plan.evicted];
@@ -281,13 +290,14 @@ export class Store {
   async #commit(gone: readonly Item[], operations: Operation[] = [], pool?: string): Promise<void> {
     const pools = new Set(pool === undefined ? [] : [pool]);
     const files: number[] = [];
-    for (const { stream, id, bytes } of gone) {
+    for (const item of gone) {
+      const { stream, id, bytes } = item;
       const { kind, box } = stream;
       pools.add(box.pool);
-      operations.push({ key: rowKey('i', box.pool, id), payload: null });
+      operations.push({ key: itemKey(box.pool, item), payload: null });
       if (kind === 'file') files.push(id);
-      else operations.push({ key: rowKey('d', box.pool, id), payload: null });
-      if (kind !== 'file') this.#garbageBytes += bytes;
+      else operations.push({ key: dataKey(box.pool, id), payload: null });
+      this.#garbageBytes += ROW_BYTES + (kind === 'file' ? 0 : bytes);
     }
     const written = this.#database.write(operations);
     for (const changed of pools) this.#writes.set(changed, written);
@@ -303,10 +313,8 @@ export class Store {
     await this.#blocks.remove(files);
   }
 
-  async #compact(pool?: string): Promise<void> {
-    for (const { from, to } of [rowRange('d', pool), rowRange('i', pool)]) {
-      await this.#database.level.compact(from, to);
-    }
+  #compact({ from, to }: KeyRange): Promise<void> {
+    return this.#database.level.compact(from, to);
   }
 
   #inBackground(work: Promise<void>): void {

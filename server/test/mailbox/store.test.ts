@@ -1,5 +1,5 @@
 // The store against a simple model, and the rules of eviction.
-import { readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { encodeCbor } from '@rockpool/protocol';
 import { MAILBOX_ANSWER_BYTES_MAX, MAILBOX_NAME_BYTES_MAX } from '@rockpool/protocol/limits';
@@ -282,6 +282,23 @@ t.test(
     t.same([await box.listed(), box.blocks()], [[], ['notes.txt']]);
   },
 );
+
+t.test('the space of deleted items is freed without further requests', async (t) => {
+  const box = await openStore(t);
+  const data = new Uint8Array(300_000);
+  for (let from = 0; from < 220; from += 1)
+    await box.store.put(as(1), [item(from, from + 1, { data })]);
+  const dir = join(box.dataDir, 'mailbox.leveldb');
+  const onDisk = () =>
+    readdirSync(dir).reduce(
+      (sum, name) => sum + (statSync(join(dir, name), { throwIfNoEntry: false })?.size ?? 0),
+      0,
+    );
+  t.ok(onDisk() > 66e6);
+  await box.store.drop(as(1), [part(1)]);
+  await box.store.sweep();
+  t.ok(onDisk() < 1e6, `${onDisk()} bytes`);
+});
 
 t.test('[BOX-2] a switch to off also stops a file that is being written', async (t) => {
   const box = await openStore(t);
