@@ -60,6 +60,8 @@ export class FakeMailbox {
   #disk: MailboxDisk = { items: [], switches: new Map() };
   #version = 0;
   readonly #time: VirtualTime;
+  /** By pool and device: what its last `look` has seen. */
+  readonly #looks = new Map<string, { cursor: string; versions: Map<string, number> }>();
   /** Each answers a `wait` if one of its boxes has changed. */
   readonly #waiting = new Set<() => void>();
 
@@ -99,49 +101,45 @@ export class FakeMailbox {
         const later = (run: () => void) => ends.push(this.#time.after(this.roundTripMs / 2, run));
         later(() => {
           if (!isReachable()) finish(undefined);
-          else
-            this.#handle(
-              request,
-              (result) => later(() => finish(result)),
-              (end) => ends.push(end),
-            );
+          else ends.push(this.#handle(request, (result) => later(() => finish(result))));
         });
         return { answer, cancel: () => finish(undefined) };
       },
     };
   }
 
-  #handle(
-    request: HttpRequest,
-    send: (answer: Answer) => void,
-    onEnd: (end: () => void) => void,
-  ): void {
+  /** Returns a function that ends the work on the request. */
+  #handle(request: HttpRequest, send: (answer: Answer) => void): () => void {
     const answer = (value: number | object) =>
       send(
         typeof value === 'number'
           ? { status: value, body: new Uint8Array(0) }
           : { status: 200, body: encodeCbor({ v: 1, ...value }) },
       );
-    if (this.state === 'silent') return;
-    if (this.state === 'none' || this.state === 'down')
-      return answer(this.state === 'none' ? 404 : 502);
-    if (request.body === undefined)
-      return answer({
-        fileBytesMax: this.fileBytesMax,
-        usedPercent: this.state === 'full' ? 100 : 0,
-      });
-    const ticket = this.#validTicket(fromBase64url(request.authorization?.split(' ')[1] ?? ''));
-    if (ticket === undefined) return answer(401);
-    const name = request.path.slice(MAILBOX_PATH.length + 1) as MailboxRequestName;
+    const result = this.state === 'silent' ? undefined : this.#answerTo(request);
+    if (typeof result === 'object' && 'waitMs' in result)
+      return this.#wait(result as MailboxRequest<'wait'>, answer);
+    if (result !== undefined) answer(result);
+    return () => {};
+  }
+
+  /** A status, an answer, or for `wait` the request itself. */
+  #answerTo({ path, body, authorization }: HttpRequest): number | object {
+    if (this.state === 'down') return 502;
+    if (this.state === 'none') return body === undefined ? 204 : 404;
+    if (body === undefined)
+      return { fileBytesMax: this.fileBytesMax, usedPercent: this.state === 'full' ? 100 : 0 };
+    const ticket = this.#validTicket(fromBase64url(authorization?.split(' ')[1] ?? ''));
+    if (ticket === undefined) return 401;
+    const name = path.slice(MAILBOX_PATH.length + 1) as MailboxRequestName;
     const read = decodeCbor(
-      request.body,
+      body,
       MAILBOX_REQUESTS[name].request as Shape<never>,
       2 * MAILBOX_PUT_BYTES_MAX,
     );
     if (!read.ok) throw new Error(`a malformed ${name}: ${read.detail}`);
-    this.requests.push({ name, device: toHex(ticket.device), body: request.body });
-    if (name === 'wait') onEnd(this.#wait(read.value, answer));
-    else answer(this.#answers[name](read.value, ticket));
+    this.requests.push({ name, device: toHex(ticket.device), body });
+    return name === 'wait' ? read.value : this.#answers[name](read.value, ticket);
   }
 
   #validTicket(bytes: Bytes | undefined): MailboxTicket | undefined {
@@ -150,7 +148,7 @@ export class FakeMailbox {
   }
 
   readonly #answers = {
-    look: (_: MailboxRequest<'look'>, ticket: MailboxTicket) => {
+    look: ({ cursor }: MailboxRequest<'look'>, ticket: MailboxTicket) => {
       const streams = [...Map.groupBy(this.#visibleTo(ticket), streamOf).values()].flatMap(
         (items) => {
           const ranges = mergeRanges(items.map(({ from, to }) => [from, to]));
@@ -160,10 +158,23 @@ export class FakeMailbox {
             .map(({ account, kind, name }) => ({ account, kind, name, ranges, version }));
         },
       );
+      const now = {
+        cursor: toHex(this.#cursorOf(ticket)),
+        versions: new Map(streams.map((it) => [streamOf(it), it.version])),
+      };
+      const lookKey = toHex(ticket.pool) + toHex(ticket.device);
+      const before = this.#looks.get(lookKey);
+      this.#looks.set(lookKey, now);
+      const isPartial =
+        cursor &&
+        before?.cursor === toHex(cursor) &&
+        [...before.versions.keys()].every((it) => now.versions.has(it));
       return {
         cursor: this.#cursorOf(ticket),
-        whole: 1,
-        streams,
+        whole: isPartial ? 0 : 1,
+        streams: streams.filter(
+          (it) => !isPartial || before.versions.get(streamOf(it)) !== it.version,
+        ),
         switch: this.#disk.switches.get(toHex(ticket.pool)),
       };
     },

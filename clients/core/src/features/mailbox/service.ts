@@ -239,8 +239,10 @@ export class MailboxService {
     if (!this.#exchanges.delete(exchange)) return undefined;
     const shape = MAILBOX_REQUESTS[name].answer as Shape<MailboxAnswer<Name>>;
     const read =
-      answer?.status === 200 && decodeKnownFields(answer.body, shape, MAILBOX_ANSWER_BYTES_MAX);
-    if (!read || !read.ok) throw this.#failed(answer?.status);
+      answer?.status === 200
+        ? decodeKnownFields(answer.body, shape, MAILBOX_ANSWER_BYTES_MAX)
+        : undefined;
+    if (!read?.ok) throw this.#failed(answer?.status);
     this.#unanswered = 0;
     this.#setDown(false);
     return read.value;
