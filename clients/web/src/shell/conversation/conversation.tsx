@@ -1,5 +1,13 @@
 import type { Alarm, MemberView, OwnDeviceView, PoolView } from '@rockpool/client-core';
-import { ArrowLeft, Info, OctagonAlert, PanelRight, RefreshCw, UserPlus } from 'lucide-react';
+import {
+  ArrowLeft,
+  Info,
+  Mailbox,
+  OctagonAlert,
+  PanelRight,
+  RefreshCw,
+  UserPlus,
+} from 'lucide-react';
 import { useMemo } from 'react';
 import { fromEngine } from '../../platform/language/language.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
@@ -71,6 +79,7 @@ export function Conversation(props: {
         <div className="conversation-title">
           <h1>{poolName(pool)}</h1>
           <p className="soft small">
+            {hasMailbox && <Mailbox aria-hidden="true" />}
             {ownDevices
               ? devicesSummary(ownDevices, knowsPresence)
               : onlineSummary(pool.members, { isShort: isNarrow, knowsPresence })}

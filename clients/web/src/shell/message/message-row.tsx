@@ -203,6 +203,7 @@ function DeliveryMark({ entry, mark, markWords, isMarkSpelled }: MessageRowProps
       type="button"
       className="entry-delivery small"
       data-mark={mark}
+      data-spelled={isMarkSpelled}
       tabIndex={-1}
       title={markWords}
       onClick={({ currentTarget }) => run('details', entry, currentTarget)}
