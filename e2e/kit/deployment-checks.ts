@@ -96,7 +96,7 @@ export async function checkMailbox(cluster: Deployment): Promise<void> {
     waitUntil(`/mailbox answers ${status}`, ANSWER_TIMEOUT_MS, async () => {
       return (await cluster.ask({ path: '/mailbox' }).catch(() => undefined))?.status === status;
     });
-  await answers(404);
+  await answers(204);
   await cluster.change(settingsOf(inlineOf('deploy/README.md', '**Mailbox:**')));
   await answers(200);
   // The mailbox says 503 instead if it gets the key from no node.

@@ -49,7 +49,7 @@ async function frontDoor(
   const answer: RequestListener = ({ socket, url }, response) => {
     const { cluster = '', origins, mailbox } = served(socket.localAddress!);
     if (url === '/mailbox') {
-      if (typeof mailbox !== 'object') return response.writeHead(mailbox ? 502 : 404).end();
+      if (typeof mailbox !== 'object') return response.writeHead(mailbox ? 502 : 204).end();
       const info = encodeCbor({ v: 1, fileBytesMax: 1e9, usedPercent: mailbox.usedPercent });
       return response.writeHead(200, { 'rockpool-mailbox': mailbox.name }).end(info);
     }

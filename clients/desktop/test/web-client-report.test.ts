@@ -100,7 +100,8 @@ t.test('the answer to GET /mailbox tells whether there is one, and how it is', a
   const answers = [
     [200, info(3)],
     [200, info(95)],
-    [404, 'none'],
+    [204, ''],
+    [404, 'from an earlier release'],
     [502, 'down'],
   ] as const;
   let asked = 0;
@@ -111,7 +112,7 @@ t.test('the answer to GET /mailbox tells whether there is one, and how it is', a
   await once(server.listen(0, '127.0.0.1'), 'listening');
   t.teardown(() => void server.close().closeAllConnections());
   const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  for (const state of ['on', 'nearlyFull', 'none', 'down'])
+  for (const state of ['on', 'nearlyFull', 'none', 'none', 'down'])
     t.match(await askMailbox(origin, new AbortController().signal), {
       state: new RegExp(`^${state}$`),
     });

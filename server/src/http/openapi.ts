@@ -105,7 +105,7 @@ const OPENAPI = {
     '/mailbox': {
       get: {
         summary: 'Reaches a node only if the cluster has no mailbox',
-        responses: { 404: { description: 'there is no mailbox' } },
+        responses: { 204: { description: 'there is no mailbox' } },
       },
     },
     '/api/openapi.json': {

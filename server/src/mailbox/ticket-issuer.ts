@@ -64,12 +64,15 @@ export class TicketIssuer {
       const key = (await this.#key())?.point;
       return key === undefined ? sendError(reply, 'CLUSTER_UNAVAILABLE') : sendCbor(reply, { key });
     });
-    // The proxy sends these paths to the mailbox if there is one. Without this route, a node would answer with the web page.
+    // The proxy sends these paths to the mailbox if there is one. Without these routes, a node would answer with the web page.
+    // Every page asks this, and browsers would log a 404 as an error.
+    app.get(MAILBOX_PATH, async (_request, reply) =>
+      reply.code(204).header('cache-control', 'no-store').send(),
+    );
     const none = async (_request: FastifyRequest, reply: FastifyReply) =>
-      reply.code(404).header('cache-control', 'no-store').send('This cluster has no mailbox.\n');
+      reply.code(404).send('This cluster has no mailbox.\n');
     // As a hook it answers before a body is read, which would be refused with another status.
-    for (const path of [MAILBOX_PATH, `${MAILBOX_PATH}/*`])
-      app.all(path, { onRequest: none }, none);
+    app.all(`${MAILBOX_PATH}/*`, { onRequest: none }, none);
   }
 
   async #roleIn(pool: Ref, user: Ref): Promise<'owner' | 'member' | undefined> {

@@ -61,6 +61,6 @@ t.test('[BOX-1] members get tickets that the mailbox takes, also without Web Pus
   });
 
   const page = await fetch(`${node}/mailbox`, { headers: { accept: 'text/html' } });
-  t.same([page.status, await page.text()], [404, 'This cluster has no mailbox.\n'], '[BOX-2]');
+  t.same([page.status, await page.text()], [204, ''], '[BOX-2]');
   t.equal(await new Caller(node, signed).status('put', { items: [item(0, 1)] }), 404);
 });
