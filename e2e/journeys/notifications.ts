@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { decodePush } from '@rockpool/protocol/push';
 import { PushServiceStub } from '@rockpool/protocol/testing';
 import { AgentDevice } from '../kit/agent-device.ts';
 import { openProfile } from '../kit/browser.ts';
@@ -61,6 +62,7 @@ async function run(test: ClusterTest, stub: PushServiceStub, directory: string):
   await whileOpen(scene);
   const agent = await AgentDevice.create();
   const pushed = await whileClosed(scene, agent).finally(() => agent.leave());
+  await afterSenderHasGone(scene);
   await whileDiscreet(scene, pushed);
   await test.step('signing out ends the subscription', async () => {
     await ben.press('Your devices and account');
@@ -194,7 +196,7 @@ async function whileOpen({ test, stub, directory, ada, ben, browser }: Scene): P
 async function whileClosed(
   { test, stub, ada, ben, browser }: Scene,
   agent: AgentDevice,
-): Promise<string> {
+): Promise<Uint8Array> {
   const { origin } = test.cluster;
   const pushed = await test.step('a closed browser gets a push that only it can read', async () => {
     await ben.open('about:blank');
@@ -205,8 +207,8 @@ async function whileClosed(
     assert.equal(status, 201);
     assert.ok(!Buffer.from(body).includes('tide') && !test.cluster.output.includes('/send/'));
     const badge = await browser.watchWorkerBadge();
-    const payload = Buffer.from(browser.subscription?.decrypt(body) ?? []).toString();
-    await browser.deliver(payload);
+    const payload = browser.subscription?.decrypt(body) ?? new Uint8Array();
+    await browser.deliverBytes(payload);
     await browser.shows('Harbour | Ada: @Ben the tide is turning');
     assert.equal(await badge(), 1);
     return payload;
@@ -218,10 +220,11 @@ async function whileClosed(
     await agent.waitForMessage('for the agent');
     await agent.sendMessage('@Ben from the desk', 'Harbour');
     const { body } = await stub.next();
-    assert.match(Buffer.from(browser.subscription?.decrypt(body) ?? []).toString(), /the desk"/);
+    assert.match(Buffer.from(browser.subscription?.decrypt(body) ?? []).toString(), /the desk/);
   });
   await test.step('a push that is none shows nothing of itself', async () => {
-    await browser.deliver(pushed.replace('"entry":"', '"entry":"?dialog=leave'));
+    const firstForm = JSON.stringify(decodePush(pushed)?.message);
+    await browser.deliver(firstForm.replace('"entry":"', '"entry":"?dialog=leave'));
     await browser.shows('Harbour | Ada: @Ben the tide is turning', 'Rockpool | New message');
   });
   await test.step('the next visit closes them, and keeps the subscription', async () => {
@@ -247,7 +250,52 @@ async function whileClosed(
   return pushed;
 }
 
-async function whileDiscreet({ test, ada, ben, browser }: Scene, pushed: string): Promise<void> {
+async function afterSenderHasGone({ test, stub, ada, ben, browser }: Scene): Promise<void> {
+  const { origin } = test.cluster;
+  const pushes = await test.step('a sender writes to a closed browser, and goes', async () => {
+    await ben.open(origin);
+    await ada.list('Members').locator('[data-path=direct]').first().waitFor();
+    await ada.say('while he is here');
+    await ben.page.getByRole('navigation').getByText('while he is here').waitFor();
+    await ben.open('about:blank');
+    await ada.list('Members').locator('[data-path=direct]').first().waitFor({ state: 'detached' });
+    await ada.say(`too long for a push ${'x '.repeat(1_000)}`);
+    const bodies: Uint8Array[] = [];
+    for (const text of ['@Ben the key is under the mat', '@Ben and feed the cat']) {
+      await ada.say(text);
+      bodies.push(browser.subscription?.decrypt((await stub.next()).body) ?? new Uint8Array());
+    }
+    await ada.open('about:blank');
+    return bodies;
+  });
+  const [first = new Uint8Array(), second = first] = pushes;
+  await test.step('the message is there after the tap, also without a network', async () => {
+    await browser.deliverBytes(first);
+    await browser.shows('Harbour | Ada: @Ben the key is under the mat');
+    assert.equal(await browser.keptPushes(), 1);
+    const { pool, entry } = decodePush(first)?.message ?? {};
+    await ben.page.context().setOffline(true);
+    await ben.open(`${origin}/#/pools/${pool}/messages/${entry}`);
+    await ben.reads('@Ben the key is under the mat');
+    await browser.shows();
+    assert.equal(await browser.keptPushes(), 0);
+    await ben.screenshot('/tmp/m/push-shot.png');
+    await ben.page.context().setOffline(false);
+  });
+  await test.step('an open tab shows a pushed message, and the rest follows', async () => {
+    await browser.deliverBytes(second);
+    await ben.reads('@Ben and feed the cat');
+    await ada.open(origin);
+    await ben.page.getByText('too long for a push').waitFor();
+    await browser.shows();
+    await choosePool(ben, 'My devices');
+  });
+}
+
+async function whileDiscreet(
+  { test, ada, ben, browser }: Scene,
+  pushed: Uint8Array,
+): Promise<void> {
   await test.step('names and text can be left out', async () => {
     const choose = () => ben.page.getByRole('switch', { name: 'Show names' }).click();
     await inDialog(ben, choose);
@@ -262,8 +310,9 @@ async function whileDiscreet({ test, ada, ben, browser }: Scene, pushed: string)
     await ben.press('Lock this browser');
     await ben.press('Lock with your passkey');
     await ben.button('Unlock with your passkey').waitFor();
-    await browser.deliver(pushed);
+    await browser.deliverBytes(pushed);
     await browser.shows('Rockpool | New message');
+    assert.equal(await browser.keptPushes(), 0);
     await ben.press('Unlock with your passkey');
     await choosePool(ben, 'Harbour');
     await browser.shows();

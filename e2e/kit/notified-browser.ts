@@ -25,6 +25,7 @@ interface Bindings {
 interface Scope extends EventTarget {
   readonly registration: ServiceWorkerRegistration;
   readonly NotificationEvent: new (type: string, init: object) => Event;
+  readonly PushEvent: new (type: string, init: object) => Event;
 }
 
 export class NotifiedBrowser {
@@ -85,6 +86,33 @@ export class NotifiedBrowser {
     const message = { origin: this.#origin, registrationId: await registered, data };
     await session.send('ServiceWorker.deliverPushMessage', message);
     await page.close();
+  }
+
+  /** Like `deliver`, for bytes that are no text, which the browser's developer tools cannot pass. */
+  async deliverBytes(data: Uint8Array): Promise<void> {
+    await this.#worker.evaluate(
+      async (bytes) => {
+        const scope = globalThis as unknown as Scope;
+        const event = new scope.PushEvent('push', { data: Uint8Array.from(bytes) });
+        // Only the browser's own events may be extended.
+        await new Promise((waitUntil) => scope.dispatchEvent(Object.assign(event, { waitUntil })));
+      },
+      [...data],
+    );
+  }
+
+  /** The number of pushes whose records the service worker keeps. */
+  keptPushes(): Promise<number> {
+    return this.#worker.evaluate(async () => {
+      const resultOf = <T>(request: IDBRequest<T>) =>
+        new Promise<T>((resolve) =>
+          request.addEventListener('success', () => resolve(request.result)),
+        );
+      const database = await resultOf(indexedDB.open('rockpool-notifications'));
+      const state = await resultOf(database.transaction('state').objectStore('state').get('state'));
+      database.close();
+      return state.pushed?.length ?? 0;
+    });
   }
 
   /** Waits until exactly these notifications are shown, each as `TITLE | BODY`. */

@@ -201,6 +201,8 @@ export const PUSHES_PER_REQUEST_MAX = 32;
 export const PUSH_PAYLOAD_BYTES = 2048;
 /** The beginning of a message in a push. */
 export const PUSH_TEXT_BYTES_MAX = 512;
+/** Records in one push. No more would fit. */
+export const PUSH_RECORDS_MAX = 8;
 /** The URL at which a push service takes messages for one browser. */
 export const PUSH_ENDPOINT_BYTES_MAX = 1024;
 /** Each part of a `push` record that only nodes can open. */

@@ -1,11 +1,14 @@
 import fc from 'fast-check';
 import t from 'tap';
+import { encodeCbor } from '../src/index.ts';
 import {
+  decodePush,
   decodePushPart,
   decodePushPayload,
   defaultNotifyLevel,
   encodePushPart,
   encodePushPayload,
+  encodePushWithRecords,
   isQuiet,
   isWanted,
   PUSH_IGNORED_MAX,
@@ -81,3 +84,32 @@ t.test('[PUSH-5] the longest payload fits, and anything else is refused', async 
   const json = fc.json().map((text) => new TextEncoder().encode(text));
   fc.assert(fc.property(fc.oneof(fc.uint8Array(), json), (bytes) => !decodePushPayload(bytes)));
 });
+
+t.test(
+  '[PUSH-10] a push with records takes its text from the first, and has a size limit',
+  async (t) => {
+    const [pool, entry] = ['a'.repeat(64), `${'b'.repeat(64)}-${'c'.repeat(32)}-7`];
+    const message = {
+      pool,
+      entry,
+      count: 1,
+      kind: 'text',
+      poolName: 'Bay',
+      author: 'Ada',
+    } as const;
+    const saying = (text: string) => [
+      { record: new Uint8Array(280), salt: new Uint8Array(32), body: encodeCbor({ v: 1, text }) },
+    ];
+    const read = (push: Parameters<typeof encodePushWithRecords>[0]) =>
+      decodePush(encodePushWithRecords(push) ?? new Uint8Array());
+    const records = saying('hi');
+    t.same(read({ message, records }), { message: { ...message, v: 1, text: 'hi' }, records });
+    t.equal(read({ message: { ...message, text: 'long…' }, records })?.message.text, 'long…');
+    t.equal(read({ message, records: [] }), undefined);
+    t.equal(read({ message: { ...message, entry: '?dialog=leave' }, records }), undefined);
+    t.equal(encodePushWithRecords({ message, records: saying('x'.repeat(1600)) }), undefined);
+    const whole = encodePushWithRecords({ message, records }) ?? new Uint8Array();
+    const changed = fc.tuple(fc.nat(whole.length - 1), fc.nat(255)).map((it) => whole.with(...it));
+    fc.assert(fc.property(fc.oneof(fc.uint8Array(), changed), (bytes) => void decodePush(bytes)));
+  },
+);

@@ -158,6 +158,20 @@ t.test('[CLI-22] a loose message expires', async (t) => {
   await b.stop();
 });
 
+t.test('[CON-4] a loose message from before a join stays hidden', async (t) => {
+  const { a, world } = await withGap();
+  const earlier = await written(a, () => say(a, 'not for newcomers'));
+  await act(a, (it, pool) => it.setRules(pool, { history: 'sinceJoining' }));
+  const invite = await a.inviteFragment();
+  await a.stop();
+  const place = world.device();
+  const newcomer = place.open(invite);
+  await newcomer.succeeds(newcomer.rockpool.createAccount());
+  t.same([(await receive(newcomer, earlier)).loose.length, newcomer.texts], [1, []]);
+  t.notMatch(await storedText(place.store), 'not for newcomers');
+  await newcomer.stop();
+});
+
 t.test('[CLI-22] a loose record that its log contradicts goes', async (t) => {
   const { a, placeA, placeB, gap } = await withGap();
   await a.stop();

@@ -2,7 +2,7 @@
 
 import { webcrypto } from 'node:crypto';
 import { fromBase64url, toBase64url, toHex, utf8 } from '@rockpool/protocol';
-import { decodePushPayload } from '@rockpool/protocol/push';
+import { decodePush, decodePushPayload } from '@rockpool/protocol/push';
 import { createTestSubscription } from '@rockpool/protocol/testing';
 import t from 'tap';
 import { encryptPush } from '../src/features/notifications/encrypt-push.ts';
@@ -11,7 +11,7 @@ import type { PushRecord } from '../src/features/notifications/push-records.ts';
 import { pushRecordIn } from '../src/features/notifications/push-records.ts';
 import type { SendOptions } from '../src/index.ts';
 import { compareKeys } from '../src/records/timeline.ts';
-import { join, say, userOf } from '../testing/conversation.ts';
+import { act, join, messageAt, say, storedText, userOf } from '../testing/conversation.ts';
 import type { TestClient } from '../testing/index.ts';
 import { fileOf, furtherDevice, reopen, stopAll, twoInAPool } from '../testing/index.ts';
 
@@ -43,7 +43,7 @@ async function subscribed() {
   };
   const texts = () => payloads().map(({ text }) => text);
   const ben = b.view.me!;
-  return { ...place, ben, subscription, notify, payloads, texts, settle, benLeaves, says };
+  return { ...place, browser, ben, subscription, notify, payloads, texts, settle, benLeaves, says };
 }
 
 t.test('[PUSH-5] encryption gives the example of RFC 8291', async (t) => {
@@ -271,3 +271,80 @@ t.test('wrong wishes are refused, and servers may offer no pushes', async (t) =>
   t.equal(await b.succeeds(b.rockpool.pushKey()), undefined);
   await stopAll(a, b);
 });
+
+/** Ben's browser keeps pushed records, and is closed. */
+async function keepingRecords() {
+  const scene = await subscribed();
+  const { a, b, subscription, notify, browser, placeB } = scene;
+  await b.succeeds(b.rockpool.setPushSubscription({ ...subscription, keepsRecords: true }));
+  await scene.benLeaves();
+  const plain = (at = -1) => browser.decrypt(notify.pushes.at(at)!.body);
+  /** Ada goes, and Ben opens his page with these pushes. */
+  const benOpens = async (...places: number[]) => {
+    await a.stop();
+    const ben = await reopen(placeB);
+    const records = places.flatMap((at) => decodePush(plain(at))!.records);
+    await ben.succeeds(ben.rockpool.receivePushed(ben.pool.id, records));
+    return ben;
+  };
+  return { ...scene, plain, benOpens };
+}
+
+t.test('[PUSH-10] a push carries its message, its notes and earlier ones', async (t) => {
+  const { a, ben, notify, plain, benOpens, settle, says } = await keepingRecords();
+  await says('x'.repeat(3000));
+  t.match(decodePush(plain()), { message: { text: /^x{509}…$/ }, records: { length: 0 } });
+  const question = await say(a, 'Low tide?');
+  await settle(PUSH_PAUSE_MS);
+  const answer = await say(a, 'At six', { replyTo: question, mentions: [ben.userId] });
+  await settle(PUSH_PAUSE_MS);
+  t.match(decodePush(plain())?.message, { entry: answer, author: 'Ada', text: 'At six' });
+  t.equal(
+    Buffer.from(plain()).toString('latin1').split('At six').length,
+    2,
+    'the text is in it once',
+  );
+  t.same([...new Set(notify.pushes.map(({ body }) => body.length))], [2150]);
+  const b = await benOpens(-1);
+  t.same([b.texts, b.pool.unread, b.pool.missing], [['Low tide?', 'At six'], 2, 1]);
+  t.match(messageAt(b, answer), { replyTo: { entryId: question }, mentions: [ben.userId] });
+  await b.stop();
+});
+
+t.test('[PUSH-10] polls, edits and retractions are carried, and whispers are not', async (t) => {
+  const { a, ben, placeB, plain, benOpens, settle } = await keepingRecords();
+  const mistake = await say(a, 'A mistake');
+  await act(a, (it, pool) => it.retract(pool, mistake));
+  const typo = await say(a, 'Hgih tide');
+  await act(a, (it, pool) => it.editText(pool, typo, 'High tide'));
+  await settle(2 * PUSH_PAUSE_MS);
+  t.equal(decodePush(plain())?.message.text, 'High tide');
+  await a.succeeds(
+    a.rockpool.createPoll(a.pool.id, { question: 'When?', options: ['Now', 'Later'] }),
+  );
+  await settle(2 * PUSH_PAUSE_MS);
+  await say(a, 'psst', { whisperTo: ben.userId });
+  await settle(PUSH_PAUSE_MS);
+  t.equal(decodePush(plain())?.message.text, 'psst');
+  const b = await benOpens(0, 1, 2, 3);
+  t.match([b.texts.length, b.texts[0], b.pool.entries.at(-1)], [2, 'High tide', { poll: Object }]);
+  t.notMatch(await storedText(placeB.store), 'A mistake');
+  await b.stop();
+});
+
+t.test(
+  '[PUSH-10] a browser that has written a newer push record gets the first form',
+  async (t) => {
+    const { a, placeB, subscription, plain, says, settle } = await keepingRecords();
+    await says('new form');
+    t.equal(decodePushPayload(plain()), undefined);
+    // This is what a release does that knows nothing of records in pushes.
+    const b = await reopen(placeB);
+    await b.succeeds(b.rockpool.setPushSubscription(subscription));
+    await settle(5_000);
+    await b.stop();
+    await says('first form');
+    t.equal(decodePushPayload(plain())?.text, 'first form');
+    await a.stop();
+  },
+);

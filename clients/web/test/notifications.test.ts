@@ -8,7 +8,13 @@ import {
   withdrawnIds,
 } from '../src/features/notifications/news.ts';
 import { subscribe } from '../src/features/notifications/push-subscription.ts';
-import { showMessage, showNews } from '../src/platform/service-worker/notifications.ts';
+import { takePushed } from '../src/features/notifications/pushed-records.ts';
+import {
+  type State,
+  showMessage,
+  showNews,
+  withPush,
+} from '../src/platform/service-worker/notifications.ts';
 
 const START_MS = 1_000_000;
 const ada = { userId: 'ada', name: 'Ada', hue: 0 };
@@ -207,4 +213,46 @@ t.test('the browser subscribes anew when the servers have another key', async (t
   t.same(await visit(), ['on', 'unsubscribe', 'tell']);
   key = undefined;
   t.same(await visit(), ['unoffered', 'take back', 'unsubscribe']);
+});
+
+const STATE: State = { showsText: true, words: { text: '', file: '', hidden: '' }, unread: 0 };
+const pushOf = (id: string, pool = 'p') => ({ id, pool, records: [{ record: Uint8Array.of(1) }] });
+
+t.test('[PUSH-10] the worker keeps the newest pushes, and none while locked', async (t) => {
+  t.same(withPush(STATE, 1, pushOf('a')), { ...STATE, unread: 1 });
+  let state: State = { ...STATE, pushed: [] };
+  for (let at = 0; at < 300; at++) state = withPush(state, 1, pushOf(`${at}`));
+  t.same([state.unread, state.pushed?.length, state.pushed?.at(-1)?.id], [300, 256, '299']);
+});
+
+t.test('[PUSH-10] a page deletes the pushes that the engine has judged', async (t) => {
+  let state: State | undefined = {
+    ...STATE,
+    pushed: [pushOf('a'), pushOf('b'), pushOf('unjudged', 'q'), pushOf('left', 'r')],
+  };
+  let status = 'offline';
+  const received: number[] = [];
+  const rockpool = {
+    view: () => ({ pools: [{ id: 'p' }, { id: 'q' }], server: { status } }),
+    receivePushed: async (poolId: string, records: readonly unknown[]) => {
+      if (received.push(records.length) === 1) state = state && withPush(state, 1, pushOf('new'));
+      return { ok: poolId === 'p' || status === 'online' };
+    },
+  } as unknown as Parameters<typeof takePushed>[0];
+  const take = async () => {
+    await takePushed(rockpool, async (change) => {
+      state = change(state);
+      return state;
+    });
+    return state?.pushed?.map(({ id }) => id);
+  };
+  t.same(
+    [await take(), received],
+    [
+      ['unjudged', 'left', 'new'],
+      [2, 1],
+    ],
+  );
+  status = 'online';
+  t.same(await take(), []);
 });

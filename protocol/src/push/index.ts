@@ -39,3 +39,4 @@ export {
   type QuietHours,
   quietHoursShape,
 } from './wishes.ts';
+export { decodePush, encodePushWithRecords } from './with-records.ts';

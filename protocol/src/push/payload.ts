@@ -15,8 +15,7 @@ function id(pattern: RegExp): Shape<string> {
 }
 
 /** The newest of `count` messages. For a file, `text` is its name. */
-const payloadShape = map({
-  v: oneOf(1),
+export const payloadFields = {
   pool: id(/^[0-9a-f]{64}$/),
   entry: id(/^[0-9a-f]{64}-[0-9a-f]{32}-\d{1,16}$/),
   count: uint(),
@@ -24,7 +23,8 @@ const payloadShape = map({
   poolName: text(POOL_NAME_BYTES_MAX),
   author: text(DISPLAY_NAME_BYTES_MAX),
   text: lines(PUSH_TEXT_BYTES_MAX),
-});
+};
+const payloadShape = map({ v: oneOf(1), ...payloadFields });
 export type PushPayload = ShapeType<typeof payloadShape>;
 
 export function encodePushPayload(payload: PushPayload): Bytes {

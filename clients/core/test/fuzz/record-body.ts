@@ -37,6 +37,7 @@ const RECORDS = [
   ['poll', { v: 1, of: true, multiple: 1 }],
   ['vote', { v: 1, of: true, choices: [0, 1] }],
   ['mention', { v: 1, of: true, users: [new Uint8Array(32)] }],
+  ['pushRecords', { v: 1, push: new Uint8Array(32) }],
   ['alias', { v: 1, name: 'Kim' }],
   ['picture', { v: 1, image: Uint8Array.of(0xff, 0xd8) }],
   ['seen', { v: 1, upTo: [[new Uint8Array(32), new Uint8Array(16), 1]] }],

@@ -2,7 +2,7 @@
 
 import { bytes, bytesUpTo, map, oneOf, uint } from '../../encoding/shape.ts';
 import { PUSH_SEALED_BYTES_MAX } from '../../limits.ts';
-import { v } from './kind.ts';
+import { id, v } from './kind.ts';
 
 const sealed = bytesUpTo(PUSH_SEALED_BYTES_MAX, 1);
 export const notifyLevelShape = oneOf('all', 'mentions', 'none');
@@ -22,4 +22,6 @@ export const NOTIFICATIONS_KINDS = {
     ),
     isState: true,
   },
+  /** The browser of the device's record `push` with this id reads pushes that carry records. */
+  pushRecords: { body: map({ v, push: id }), isState: true },
 } as const;

@@ -1,5 +1,6 @@
 // What a person wants to be told of, and waking their closed browsers for it.
 
+import type { WireRecord } from '@rockpool/protocol';
 import type { NotifyLevel, QuietHours } from '@rockpool/protocol/push';
 import type { Acted } from '../../engine/feature.ts';
 import { inPool, onDevice } from '../../engine/feature.ts';
@@ -13,6 +14,8 @@ export interface BrowserSubscription {
   readonly auth: Uint8Array;
   /** The browser's IANA time zone, for quiet hours. */
   readonly zone: string;
+  /** Its service worker keeps the records in a push for `receivePushed`. */
+  readonly keepsRecords?: true;
 }
 
 declare module '../../view/account.ts' {
@@ -40,5 +43,7 @@ export const notifications = {
     pushKey: onDevice<() => Acted<Uint8Array | undefined>>(),
     /** Tells the person's pools where this device can be woken, or that it cannot. Call it at each start. */
     setPushSubscription: onDevice<(subscription?: BrowserSubscription) => Acted>(),
+    /** Verifies and stores the records that pushes have carried. Fails with OFFLINE if some can only be judged with a node. */
+    receivePushed: inPool<(poolId: Id, records: readonly WireRecord[]) => Acted>({ isLocal: true }),
   },
 } as const;

@@ -11,3 +11,9 @@ export const PUSH_WAIT_MAX_MS = 10 * 60_000;
 export const PUSH_UPDATE_DELAY_MS = 500;
 export const PUSH_RETRY_MS = 30_000;
 export const NOTIFY_ANSWER_BYTES_MAX = 4096;
+/** Earlier messages of this device that are tried for the room that is left in a push. */
+export const PUSH_EARLIER_MESSAGES_MAX = 8;
+/** A push carries retractions from among this many of the newest records of this device's second log. */
+export const PUSH_RETRACTIONS_LOOKBACK_RECORDS = 32;
+/** A push carries at most this many retractions, so that room is left for messages. */
+export const PUSH_RETRACTIONS_MAX = 2;

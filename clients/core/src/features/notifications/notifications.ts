@@ -5,8 +5,7 @@ import type { PartOf } from '../../engine/feature.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
 import type { BrowserSubscription, notifications } from './api.ts';
 import { OwnPush } from './own-push.ts';
-import type { PushRecords } from './push-records.ts';
-import { notifyLevelOf, pushRecordIn, quietHoursOf } from './push-records.ts';
+import { notifyLevelOf, PushRecords, quietHoursOf } from './push-records.ts';
 import { PushSender } from './push-sender.ts';
 
 /** The sections of the shared values that a `push` record repeats. */
@@ -40,7 +39,7 @@ export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof 
       return quietHours ? { quietHours } : {};
     },
     pool: (room) => {
-      records.set(room, room.newestRecords({ read: pushRecordIn }));
+      records.set(room, new PushRecords(room));
       const sender = senders.get(room.id) ?? new PushSender(engine, room.id, recordsOf);
       senders.set(room.id, sender);
       return {
@@ -49,6 +48,11 @@ export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof 
             if (level !== undefined && notifyLevelShape(level)) return failed('PROTOCOL_MALFORMED');
             await values.set('notify', room.id, level);
             return succeeded();
+          },
+          receivePushed: async (wires) => {
+            const wasOnline = engine.session.online;
+            const { needsChains } = await room.peers.sync.receive(wires);
+            return needsChains && !wasOnline ? failed('OFFLINE') : succeeded();
           },
         },
         view: () => {

@@ -127,18 +127,23 @@ export class OwnPush {
       .slice(0, PUSH_IGNORED_MAX);
     const rules = { ignored, ...(quiet && { quiet }) };
     const own = typeof this.#subscription === 'object' ? this.#subscription : undefined;
-    // Sealing gives different bytes each time, so a digest of the inputs is compared instead of the record.
+    // Sealing gives different bytes each time, so a digest of the inputs is compared instead of the record. It covers
+    // `keepsRecords`, so after a rollback the earlier release writes a new record, which ends the announcement below.
     const digest = sha256Bytes(encodeCbor({ device, point, level, version, rules, own }));
     const row = encodeCbor({ v: 1, digest });
     const written = await platform.store.get(rowKeys.push(pool));
-    if (written && equalBytes(written, row) && this.#recordsOf(room)?.of(toHex(device))) return;
+    const records = this.#recordsOf(room);
+    const isTold = own?.keepsRecords
+      ? records?.keepsRecords(toHex(device))
+      : records?.of(toHex(device));
+    if (written && equalBytes(written, row) && isTold) return;
     const sealAddress = ({ endpoint, zone }: PushAddress) =>
       platform.crypto.seal(
         point,
         encodePushPart('address', { endpoint, zone }),
         pushSealInfo('address', pool, device),
       );
-    await room.writeSecond('push', {
+    const entryId = await room.writeSecond('push', {
       v: 1,
       service: sha256Bytes(point).slice(0, 8),
       version,
@@ -150,6 +155,8 @@ export class OwnPush {
       ...(level && { level }),
       ...(own && { target: { address: await sealAddress(own), key: own.key, auth: own.auth } }),
     });
+    const record = own?.keepsRecords && (await room.record(entryId));
+    if (record) await room.writeSecond('pushRecords', { v: 1, push: record.id });
     await writer.put(rowKeys.push(pool), row);
   }
 }

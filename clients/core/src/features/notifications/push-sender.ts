@@ -1,7 +1,6 @@
 // Wakes the devices of other members that do not get a message of this device otherwise (docs/protocol/push.md).
 
 import {
-  type Bytes,
   DISPLAY_NAME_BYTES_MAX,
   decodeKnownFields,
   encodeCbor,
@@ -19,6 +18,7 @@ import {
   PUSH_TEXT_BYTES_MAX,
   PUSHES_PER_REQUEST_MAX,
   type Push,
+  type PushPayload,
 } from '@rockpool/protocol/push';
 import type { Log } from '../../base/log.ts';
 import { logOf } from '../../base/log.ts';
@@ -30,6 +30,7 @@ import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { FileEntry, PersonView, TextEntry } from '../../view/entries.ts';
 import { isMentioned } from '../../view/mentions.ts';
 import type { Path } from '../../view/pool.ts';
+import { CarriedRecords } from './carried-records.ts';
 import { encryptPush } from './encrypt-push.ts';
 import { NOTIFY_ANSWER_BYTES_MAX, PUSH_PAUSE_MS, PUSH_WAIT_MAX_MS } from './limits.ts';
 import type { PushRecord, PushRecords } from './push-records.ts';
@@ -165,10 +166,11 @@ export class PushSender {
   async #send(room: PoolRoom, ready: readonly (readonly [Target, Due])[]): Promise<void> {
     const { platform, session } = this.#engine;
     const account = this.#engine.account();
+    const carried = new CarriedRecords(room);
     const all = await Promise.all(
       ready.map(async ([target, due]) => {
         // A member may have published an invalid key.
-        const push = await this.#pushFor(room, target, due).catch(() => undefined);
+        const push = await this.#pushFor(room, target, due, carried).catch(() => undefined);
         return push === undefined ? [] : [{ target, due, push }];
       }),
     );
@@ -187,7 +189,12 @@ export class PushSender {
     if (!answer?.ok) this.#roundLater(platform.clock.nowMs());
   }
 
-  async #pushFor(room: PoolRoom, target: Target, due: Due): Promise<Push | undefined> {
+  async #pushFor(
+    room: PoolRoom,
+    target: Target,
+    due: Due,
+    carried: CarriedRecords,
+  ): Promise<Push | undefined> {
     const { platform } = this.#engine;
     const entry = room.entry(due.entryId);
     const owner = room.device(target.deviceId);
@@ -198,7 +205,13 @@ export class PushSender {
       salt: platform.random.bytes(16),
       paddedBytes: PUSH_PAYLOAD_BYTES,
     };
-    const payload = payloadOf(room, entry, due.count);
+    const told = payloadOf(room, entry, due.count);
+    const withRecords = this.#recordsOf(room)?.keepsRecords(target.deviceId)
+      ? await carried
+          .payloadFor(target.deviceId, entry, told)
+          .catch(this.#log.warning('A push goes without its records.'))
+      : undefined;
+    const payload = withRecords ?? encodePushPayload(told);
     const body = await platform.crypto.withSubtle?.((subtle) =>
       encryptPush(subtle, payload, options),
     );
@@ -212,10 +225,10 @@ function isHeldBy({ entries }: PoolRoom, device: string, entryId: string): boole
   return entries.holders.has(device, ...recordPlace(entryId));
 }
 
-function payloadOf(room: PoolRoom, entry: TextEntry | FileEntry, count: number): Bytes {
+function payloadOf(room: PoolRoom, entry: TextEntry | FileEntry, count: number): PushPayload {
   const whole = entry.kind === 'text' ? entry.text.trim() : (entry.folder?.name ?? entry.name);
   const start = truncate(whole, PUSH_TEXT_BYTES_MAX - utf8('…').length);
-  return encodePushPayload({
+  return {
     v: 1,
     pool: room.id,
     entry: entry.id,
@@ -224,5 +237,5 @@ function payloadOf(room: PoolRoom, entry: TextEntry | FileEntry, count: number):
     poolName: truncate(room.view().name, POOL_NAME_BYTES_MAX),
     author: truncate(entry.author.name, DISPLAY_NAME_BYTES_MAX),
     text: start === whole ? whole : `${start}…`,
-  });
+  };
 }

@@ -18,7 +18,16 @@ export interface UnconfirmedRecordsHost {
 }
 
 /** The kinds that a program writes by itself. No person is asked to rule on a log that has only these beyond its end. */
-const BOOKKEEPING = ['seen', 'acknowledge', 'push', 'device', 'grant', 'closed', 'report'];
+const BOOKKEEPING = [
+  'seen',
+  'acknowledge',
+  'push',
+  'pushRecords',
+  'device',
+  'grant',
+  'closed',
+  'report',
+];
 
 interface Tail {
   readonly from: number;

@@ -1,9 +1,9 @@
-import { closeNotifications, notifyingWorker } from '../../platform/adapters/notifications.ts';
+import { closeNotifications } from '../../platform/adapters/notifications.ts';
 import { changeState } from '../../platform/service-worker/notifications.ts';
 
 /** Called when the browser is being locked, because a push may arrive before anybody opens the page again. */
 export async function hideNotificationTexts(): Promise<void> {
-  if ((await notifyingWorker()) === undefined) return;
-  await changeState((before) => before && { ...before, showsText: false });
+  // Pushed records may be kept from a time when the browser still had the permission.
+  await changeState((before) => before && { ...before, showsText: false, pushed: undefined });
   await closeNotifications();
 }

@@ -6,12 +6,14 @@ import { createPortal } from 'react-dom';
 import english from '../../../messages/en/notifications.json' with { type: 'json' };
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import { closeNotifications, notifyingWorker } from '../../platform/adapters/notifications.ts';
+import { keepsPushedRecords } from '../../platform/adapters/service-worker.ts';
 import { texts } from '../../platform/language/texts.ts';
 import { logged } from '../../platform/log.ts';
 import { goTo, usePlace } from '../../platform/place/use-place.ts';
-import { SUBSCRIPTION_CHANGED } from '../../platform/service-worker/build.ts';
+import { RECORDS_PUSHED, SUBSCRIPTION_CHANGED } from '../../platform/service-worker/build.ts';
 import {
   type About,
+  changeState,
   type Notifying,
   type Preferences,
   saveState,
@@ -26,6 +28,7 @@ import { useLasting } from '../../ui/use-lasting.ts';
 import { usePageInUse } from '../../ui/use-screen.ts';
 import { hasExpired, isQuietNow, levelOf, NewsWatcher, unreadCount, withdrawnIds } from './news.ts';
 import { subscribe, unsubscribe } from './push-subscription.ts';
+import { takePushed } from './pushed-records.ts';
 import { type PushState, setSetting, useNotificationSettings } from './settings.ts';
 
 const t = texts('notifications', english);
@@ -41,22 +44,24 @@ function OwnNotifier() {
   const { lock, runsEngine } = useServices();
   const view = useView();
   const { isOn, hidesText } = useNotificationSettings();
-  const showsText = isOn && !hidesText && lock === undefined;
+  const hasNoLock = lock === undefined;
+  const showsText = isOn && !hidesText && hasNoLock;
   const isInUse = usePageInUse();
   const unread = useLasting(unreadCount(view), isInUse);
   const { poolId, pane } = usePlace();
   const shown = [view.ownPool, ...view.pools].find((pool) => poolId && pool?.id === poolId);
   // The browser's history keeps titles, where no lock protects them.
   useTitle(unread, lock === undefined ? shown && poolName(shown) : undefined);
-  usePush(isOn);
+  usePush(isOn, hasNoLock);
+  usePushedRecords(view);
   useClosing(isOn, view, isInUse && pane === undefined ? shown?.id : undefined);
   useEffect(() => {
     if (runsEngine && isOn)
-      saveState({ ...preferences(showsText), unread }).catch(
+      saveState({ ...preferences(showsText), unread }, hasNoLock).catch(
         logged('The state for notifications was not stored.'),
       );
     if (runsEngine) setBadge(unread);
-  }, [runsEngine, isOn, showsText, unread]);
+  }, [runsEngine, isOn, showsText, unread, hasNoLock]);
   const downloaded = useNews(isOn, showsText);
   const notices = document.querySelector('.notices');
   if (downloaded === undefined || notices === null) return null;
@@ -162,7 +167,7 @@ const RETRY_MAX_MS = 10 * 60_000;
 let changing: Promise<unknown> = Promise.resolve();
 
 /** Subscribes at each new connection, because the servers may have another key by then. */
-function usePush(isOn: boolean): void {
+function usePush(isOn: boolean, hasNoLock: boolean): void {
   const { rockpool, runsEngine } = useServices();
   const { status, level } = useView().server;
   const levelIfOnline = status === 'online' ? level : undefined;
@@ -173,8 +178,11 @@ function usePush(isOn: boolean): void {
     const change = async (retryMs: number) => {
       if (!isCurrent) return;
       if (!isOn) return unsubscribe(rockpool, (await notifyingWorker())?.pushManager);
-      const { pushManager } = await navigator.serviceWorker.ready;
-      const state = await subscribe(rockpool, pushManager).catch((): PushState => 'failed');
+      const worker = await navigator.serviceWorker.ready;
+      const keepsRecords = hasNoLock && (await keepsPushedRecords(worker));
+      const state = await subscribe(rockpool, worker.pushManager, keepsRecords).catch(
+        (): PushState => 'failed',
+      );
       setSetting('push', state);
       if (state === 'failed')
         timer = setTimeout(() => changeInTurn(Math.min(4 * retryMs, RETRY_MAX_MS)), retryMs);
@@ -187,14 +195,34 @@ function usePush(isOn: boolean): void {
     const onMessage = ({ data }: MessageEvent) => {
       if (data.type === SUBSCRIPTION_CHANGED) changeInTurn(RETRY_FIRST_MS);
     };
+    const onNewWorker = () => changeInTurn(RETRY_FIRST_MS);
     navigator.serviceWorker?.addEventListener('message', onMessage);
+    navigator.serviceWorker?.addEventListener('controllerchange', onNewWorker);
     changeInTurn(RETRY_FIRST_MS);
     return () => {
+      navigator.serviceWorker?.removeEventListener('controllerchange', onNewWorker);
       navigator.serviceWorker?.removeEventListener('message', onMessage);
       isCurrent = false;
       clearTimeout(timer);
     };
-  }, [rockpool, runsEngine, isOn, levelIfOnline]);
+  }, [rockpool, runsEngine, isOn, hasNoLock, levelIfOnline]);
+}
+
+/** Takes the records of pushes when pools have opened, when a node is reached, and when the worker has kept more. */
+function usePushedRecords({ me, pools, server }: ClientView): void {
+  const { rockpool, runsEngine } = useServices();
+  const { hasAnswered } = useNotificationSettings();
+  const mayHaveSome = runsEngine && hasAnswered && !isAgentWindow;
+  const state = mayHaveSome && me !== undefined && `${pools.length} ${server.status}`;
+  useEffect(() => {
+    if (!state) return;
+    const take = () =>
+      takePushed(rockpool, changeState).catch(logged('Pushed records were not read.'));
+    const onMessage = ({ data }: MessageEvent) => data.type === RECORDS_PUSHED && void take();
+    navigator.serviceWorker?.addEventListener('message', onMessage);
+    void take();
+    return () => navigator.serviceWorker?.removeEventListener('message', onMessage);
+  }, [rockpool, state]);
 }
 
 // Shows notifications in the agent's window, which has no service worker (ADR 0045). They end with the page.

@@ -42,14 +42,22 @@ export function takeShared(): Promise<Shared | undefined> {
   return ask({ type: 'shared' });
 }
 
-function ask<Answer>(question: WorkerQuestion): Promise<Answer | undefined> {
+/** Whether the worker that gets the pushes keeps their records. It may be of an earlier build than this page. */
+export async function keepsPushedRecords({ active }: ServiceWorkerRegistration): Promise<boolean> {
+  return (await ask({ type: 'entry', aboutPushes: true }, active)) === true;
+}
+
+function ask<Answer>(
+  question: WorkerQuestion,
+  worker = workers?.controller,
+): Promise<Answer | undefined> {
   return new Promise((resolve) => {
-    if (!workers?.controller) return resolve(undefined);
+    if (!worker) return resolve(undefined);
     const { port1, port2 } = new MessageChannel();
     port1.onmessage = ({ data }) => {
       port1.close();
       resolve(data);
     };
-    workers.controller.postMessage(question, [port2]);
+    worker.postMessage(question, [port2]);
   });
 }

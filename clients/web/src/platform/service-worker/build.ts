@@ -12,8 +12,13 @@ export interface Build {
 /** This prefix and `Build.entry` name a Web Lock that each open page holds. The files of its build are kept while it is held. */
 export const BUILD_LOCK = 'rockpool-build:';
 
-/** From the page. It passes a port for the answer. */
-export type WorkerQuestion = { readonly type: 'entry' } | { readonly type: 'shared' };
+/**
+ * From the page. It passes a port for the answer. A worker that keeps pushed records answers `aboutPushes` with true. That is a
+ * field of `entry`, because the worker of b3f8dd52 would never answer a question of a new type.
+ */
+export type WorkerQuestion =
+  | { readonly type: 'entry'; readonly aboutPushes?: true }
+  | { readonly type: 'shared' };
 
 /** To the page: the person has chosen a notification. */
 export interface OpenPlace {
@@ -23,6 +28,9 @@ export interface OpenPlace {
 
 /** The type of a message to the page: the browser has ended or replaced its subscription to Web Push. */
 export const SUBSCRIPTION_CHANGED = 'subscriptionChanged';
+
+/** The type of a message to the page: the worker has kept the records of a push. */
+export const RECORDS_PUSHED = 'recordsPushed';
 
 /** The address of a file that a page plays is this prefix and a random name. */
 export const MEDIA_PATH = '/media/';

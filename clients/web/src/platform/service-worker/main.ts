@@ -31,9 +31,9 @@ self.addEventListener('fetch', (event) => {
 });
 
 self.addEventListener('message', ({ data, ports: [port] }) => {
-  const { type } = data as WorkerQuestion;
-  if (type === 'entry') port?.postMessage(BUILD.entry);
-  if (type === 'shared') port?.postMessage(takeShared());
+  const question = data as WorkerQuestion;
+  if (question.type === 'entry') port?.postMessage(question.aboutPushes ?? BUILD.entry);
+  if (question.type === 'shared') port?.postMessage(takeShared());
 });
 
 handlePush(self);

@@ -1,6 +1,7 @@
 // Shows notifications, for pages and for the worker, and keeps what the worker must know while no page is open.
 
 import type { Id } from '@rockpool/client-core';
+import type { WireRecord } from '@rockpool/protocol';
 import type { PushPayload } from '@rockpool/protocol/push';
 import { openDB } from 'idb';
 
@@ -8,6 +9,10 @@ import { openDB } from 'idb';
 export const NOTIFICATIONS_DATABASE = 'rockpool-notifications';
 const NOTIFICATIONS_LOCK_WAIT_MS = 2_000;
 const STORE = 'state';
+/** One push adds at most this much to the number on the icon. */
+const COUNT_MAX = 99;
+/** Half a megabyte. The oldest go first; their messages still come from other devices. */
+const KEPT_PUSHES_MAX = 256;
 const APP_NAME = 'Rockpool';
 /** A text is cut to this length, which is more than any system shows. */
 const TEXT_CHARACTERS_MAX = 500;
@@ -35,6 +40,27 @@ export interface Preferences {
 
 export interface State extends Preferences {
   readonly unread: number;
+  /** The pushes whose records no page has taken yet. Undefined if none may be kept, because this browser is locked. */
+  readonly pushed?: readonly KeptPush[] | undefined;
+}
+
+/** [PUSH-10] Its records are not verified. */
+export interface KeptPush {
+  /** Random. */
+  readonly id: string;
+  readonly pool: Id;
+  readonly records: readonly WireRecord[];
+}
+
+/** Counts a push, and keeps its records. */
+export function withPush(state: State, count: number, push: KeptPush): State {
+  const { unread, pushed } = state;
+  const isKept = pushed !== undefined && push.records.length > 0;
+  return {
+    ...state,
+    unread: unread + Math.min(count, COUNT_MAX),
+    ...(isKept && { pushed: [...pushed, push].slice(-KEPT_PUSHES_MAX) }),
+  };
 }
 
 export type Notifying = Pick<ServiceWorkerRegistration, 'showNotification' | 'getNotifications'>;
@@ -99,8 +125,11 @@ export function setBadge(count: number): void {
   navigator.setAppBadge?.(count).catch(() => {});
 }
 
-export async function saveState(state: State): Promise<void> {
-  await changeState(() => state);
+export async function saveState(state: State, keepsRecords: boolean): Promise<void> {
+  await changeState((before) => ({
+    ...state,
+    pushed: keepsRecords ? (before?.pushed ?? []) : undefined,
+  }));
 }
 
 /** Returns the new state. There is none until a page has turned notifications on. */

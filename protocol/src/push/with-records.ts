@@ -1,0 +1,50 @@
+// [PUSH-10] The form of a push that carries signed records. It is CBOR, because as text a quarter less would fit.
+
+import type { Bytes } from '../encoding/bytes.ts';
+import { decodeCbor, encodeCbor } from '../encoding/cbor.ts';
+import { array, map, oneOf } from '../encoding/shape.ts';
+import { PUSH_PAYLOAD_BYTES, PUSH_RECORDS_MAX } from '../limits.ts';
+import { type WireRecord, wireRecordShape } from '../peer/channel-frames.ts';
+import { decodeRecordBody } from '../records/bodies.ts';
+import { MESSAGES_KINDS } from '../records/kinds/messages.ts';
+import { decodePushPayload, type PushPayload, payloadFields } from './payload.ts';
+
+const { text, ...fields } = payloadFields;
+const shape = map(
+  { ...fields, v: oneOf(2), records: array(wireRecordShape, PUSH_RECORDS_MAX) },
+  { text },
+);
+
+export interface PushWithRecords {
+  /** Without `text`, the first record has it: the message, or its newest edit. */
+  readonly message: Omit<PushPayload, 'v' | 'text'> & { readonly text?: string };
+  readonly records: readonly WireRecord[];
+}
+
+/** Undefined if it does not fit into a push, whose padding takes at least one byte. */
+export function encodePushWithRecords({ message, records }: PushWithRecords): Bytes | undefined {
+  const bytes = encodeCbor({ ...message, v: 2, records });
+  return bytes.length < PUSH_PAYLOAD_BYTES && records.length <= PUSH_RECORDS_MAX
+    ? bytes
+    : undefined;
+}
+
+/** Reads a push of either form, and verifies nothing. Any member can send any bytes. Never throws. */
+export function decodePush(
+  bytes: Bytes,
+): { readonly message: PushPayload; readonly records: readonly WireRecord[] } | undefined {
+  const message = decodePushPayload(bytes);
+  if (message !== undefined) return { message, records: [] };
+  const decoded = decodeCbor(bytes, shape, PUSH_PAYLOAD_BYTES);
+  if (!decoded.ok) return undefined;
+  const { records, text = textIn(decoded.value.kind, records[0]), ...rest } = decoded.value;
+  return text === undefined ? undefined : { message: { ...rest, v: 1, text }, records };
+}
+
+function textIn(kind: PushPayload['kind'], wire: WireRecord | undefined): string | undefined {
+  if (wire?.body === undefined) return undefined;
+  const edit = decodeCbor(wire.body, MESSAGES_KINDS.edit.body, PUSH_PAYLOAD_BYTES);
+  const body = edit.ok ? edit : decodeRecordBody(kind, wire.body);
+  if (!body.ok) return undefined;
+  return 'text' in body.value ? body.value.text.trim() : body.value.name;
+}
