@@ -222,8 +222,10 @@ async function whileClosed(
     const { body } = await stub.next();
     assert.match(Buffer.from(browser.subscription?.decrypt(body) ?? []).toString(), /the desk/);
   });
-  await test.step('a push that is none shows nothing of itself', async () => {
+  await test.step('a push of the first form is shown, and one that is none is not', async () => {
     const firstForm = JSON.stringify(decodePush(pushed)?.message);
+    await browser.deliver(firstForm);
+    await browser.shows('Harbour | Ada: @Ben the tide is turning');
     await browser.deliver(firstForm.replace('"entry":"', '"entry":"?dialog=leave'));
     await browser.shows('Harbour | Ada: @Ben the tide is turning', 'Rockpool | New message');
   });
@@ -253,12 +255,10 @@ async function whileClosed(
 async function afterSenderHasGone({ test, stub, ada, ben, browser }: Scene): Promise<void> {
   const { origin } = test.cluster;
   const pushes = await test.step('a sender writes to a closed browser, and goes', async () => {
-    await ben.open(origin);
-    await ada.list('Members').locator('[data-path=direct]').first().waitFor();
     await ada.say('while he is here');
     await ben.page.getByRole('navigation').getByText('while he is here').waitFor();
     await ben.open('about:blank');
-    await ada.list('Members').locator('[data-path=direct]').first().waitFor({ state: 'detached' });
+    await ada.list('Members').locator('[data-path=direct]').nth(1).waitFor({ state: 'detached' });
     await ada.say(`too long for a push ${'x '.repeat(1_000)}`);
     const bodies: Uint8Array[] = [];
     for (const text of ['@Ben the key is under the mat', '@Ben and feed the cat']) {
