@@ -259,7 +259,7 @@ async function afterSenderHasGone({ test, stub, ada, ben, browser }: Scene): Pro
     await ben.page.getByRole('navigation').getByText('while he is here').waitFor();
     await ben.open('about:blank');
     await ada.list('Members').locator('[data-path=direct]').nth(1).waitFor({ state: 'detached' });
-    await ada.say(`too long for a push ${'x '.repeat(1_000)}`);
+    await ada.say(`too long for a push ${'…'.repeat(500)}`);
     const bodies: Uint8Array[] = [];
     for (const text of ['@Ben the key is under the mat', '@Ben and feed the cat']) {
       await ada.say(text);
@@ -279,7 +279,7 @@ async function afterSenderHasGone({ test, stub, ada, ben, browser }: Scene): Pro
     await ben.reads('@Ben the key is under the mat');
     await browser.shows();
     assert.equal(await browser.keptPushes(), 0);
-    await ben.screenshot('/tmp/m/push-shot.png');
+    assert.equal(await ben.page.getByText('This message is not on this device').count(), 0);
     await ben.page.context().setOffline(false);
   });
   await test.step('an open tab shows a pushed message, and the rest follows', async () => {
@@ -287,6 +287,9 @@ async function afterSenderHasGone({ test, stub, ada, ben, browser }: Scene): Pro
     await ben.reads('@Ben and feed the cat');
     await ada.open(origin);
     await ben.page.getByText('too long for a push').waitFor();
+    await hasReadAll(ben);
+    const complaints = ben.complaints.splice(0);
+    ben.complaints.push(...complaints.filter((it) => !it.includes('ERR_INTERNET_DISCONNECTED')));
     await browser.shows();
     await choosePool(ben, 'My devices');
   });

@@ -10,6 +10,8 @@ import { takeFoundWords } from './found-words.ts';
 
 /** Browsers limit how often a page may change its history. */
 const REMEMBER_DELAY_MS = 300;
+/** A page that was opened by a notification gets its message a moment later, from the push or the mailbox. */
+const ARRIVAL_WAIT_MS = 2_000;
 /** Stored instead of an entry id when the reader is at the end, because the address may still name an earlier message. */
 export const THE_END = 'end';
 
@@ -41,7 +43,15 @@ export function useShowFrom(
   useEffect(() => {
     if (target === undefined) return;
     let isWanted = true;
-    void show(target).then((isThere) => isWanted && !isThere && giveUp(target));
+    const seek = async () => {
+      if (await show(target)) return;
+      if (target.align === 'center') {
+        await new Promise((resolve) => setTimeout(resolve, ARRIVAL_WAIT_MS));
+        if (isWanted && (await show(target))) return;
+      }
+      if (isWanted) giveUp(target);
+    };
+    void seek();
     return () => {
       isWanted = false;
     };
