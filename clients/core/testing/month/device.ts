@@ -54,6 +54,7 @@ export class Device {
 
   /** Resolves once it shows all that it has stored. */
   async start(fragment = ''): Promise<void> {
+    await this.#world.beforeStart();
     this.#tab = {};
     if (this.isCutOff) this.#world.cluster.keepOut(this.#tab);
     const rockpool = createRockpool(this.#platform(fragment));
@@ -90,7 +91,7 @@ export class Device {
 
   #platform(arrivalFragment: string): Platform {
     const { time, cluster, peers } = this.#world;
-    const dice = this.#dice;
+    const [dice, tab] = [this.#dice, this.#tab];
     return {
       clock: {
         nowMs: () => time.nowMs() + this.clockAheadMs,
@@ -98,6 +99,7 @@ export class Device {
       },
       random: dice,
       sockets: fakeSockets(cluster, this.#tab),
+      http: cluster.mailbox.port(() => !cluster.isKeptOut(tab)),
       peers: peers.port(this.#tab),
       network: new FakeNetwork(),
       store: this.disk.store,

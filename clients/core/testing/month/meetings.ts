@@ -8,11 +8,11 @@ import { checkNewestDraft } from './model/drafts.ts';
 import { checkGone, checkGoneFromDisk } from './model/gone.ts';
 import { EXPIRY_PAUSE_MS, mayPauseExpiry } from './model/limits.ts';
 import { checkSame } from './model/same.ts';
-import type { Screens } from './model/screen.ts';
+import type { Screen, Screens } from './model/screen.ts';
 import { Violation } from './model/violation.ts';
 import { POOL_STEPS } from './pool-steps.ts';
 import type { Scene } from './scene.ts';
-import { personOf } from './steps.ts';
+import { FOUNDER, MAILBOX_MODES, personOf } from './steps.ts';
 
 /** A phone looks into a pool every 48 seconds, and may have just missed its turn. */
 const IN_STEP_MS = 60_000;
@@ -20,6 +20,22 @@ const IN_STEP_MS = 60_000;
 const PEOPLE_PER_GROUP = 6;
 /** An answer may bring further records, about which the person is asked again. */
 const RULING_ROUNDS_MAX = 4;
+/** A device's turn at the mailbox. It is longer than the pause before a changed status is written. */
+const TURN_MS = 15_000;
+/** A new device needs a key, then the history, then the keys of whispers, then files; and then its receipts must come back. */
+const TURNS = 6;
+
+/** The servers get a mailbox, and the founder turns it on. */
+export async function useMailbox(scene: Scene, mode: string): Promise<void> {
+  const founder = scene.devices.get(FOUNDER);
+  scene.mailboxMode = MAILBOX_MODES.find((it) => it === mode);
+  if (!founder || !scene.mailboxMode) throw new Error(`the modes are: ${MAILBOX_MODES.join(', ')}`);
+  scene.mailbox.happen('up');
+  await scene.stop(founder);
+  await scene.start(founder);
+  await scene.world.time.pass(TURN_MS);
+  await scene.succeed(founder.rockpool.setMailbox(founder.pool?.id ?? '', true));
+}
 
 /** Returns the screens of the remaining devices that reach the servers, and so each other. */
 export async function meet(scene: Scene): Promise<Screens> {
@@ -65,6 +81,7 @@ export async function gather(scene: Scene): Promise<void> {
   for (const device of scene.running) await scene.stop(device);
   world.cluster.startAll();
   const remaining = [...scene.devices.values()].filter(({ name }) => facts.remains(name));
+  if (scene.mailboxMode === 'apart') return takeTurns(scene, remaining);
   const [hub = [], ...others] = Map.groupBy(remaining, ({ name }) => personOf(name)).values();
   const groups = [others.splice(0, PEOPLE_PER_GROUP).flat()];
   while (others.length > 0) groups.push(others.splice(0, PEOPLE_PER_GROUP).flat());
@@ -78,6 +95,33 @@ export async function gather(scene: Scene): Promise<void> {
       for (const device of group) await scene.stop(device);
     }
   }
+}
+
+/** Like a meeting of everybody, but each device is online alone. Drafts and read marks do not travel through the mailbox. */
+async function takeTurns(scene: Scene, devices: readonly Device[]): Promise<void> {
+  const { world, facts } = scene;
+  const last = new Map<string, Screen>();
+  scene.mailbox.happen('up');
+  for (let turn = 1; turn <= TURNS; turn++) {
+    for (const device of devices) {
+      await scene.start(device);
+      await world.time.pass(TURN_MS);
+      const { ownPool } = device.rockpool.view();
+      if (ownPool && !ownPool.mailbox?.isOn) {
+        await scene.succeed(device.rockpool.setMailbox(ownPool.id, true));
+      }
+      await answerQuestions(scene);
+      const screen = scene.screenOf(device);
+      if (screen !== undefined) last.set(device.name, screen);
+      if (turn === TURNS) await checkFiles(scene, device);
+    }
+  }
+  for (const device of facts.mendable()) device.setBackTo = undefined;
+  checkSame(facts, last, 'apart');
+  for (const { name, disk } of devices)
+    checkGoneFromDisk(facts, name, last, await tracesOnDisk(disk));
+  // The first sync of a new device is about those values, so it goes on waiting.
+  for (const [name, screen] of last) checkNothingWaits(facts, name, { ...screen, isNew: false });
 }
 
 async function answerQuestions(scene: Scene): Promise<void> {

@@ -5,7 +5,8 @@ import { type Outcome, play, type Watcher } from './play.ts';
 import { parsePlan, type Step } from './steps.ts';
 
 /** The engine loads parts of itself when it first needs them. That takes real time, which would change the order of events. */
-const WARM_UP = 'a1 invite i1 1; b1 join i1; a1 file m1; a1 whisper m2 b; a1 draft m3; a1 export';
+const WARM_UP =
+  'use-mailbox together; a1 invite i1 1; b1 join i1; a1 file m1; a1 whisper m2 b; a1 draft m3; a1 export';
 
 let warmedUp: Promise<unknown> | undefined;
 

@@ -2,7 +2,7 @@
 
 import { parseArgs } from 'node:util';
 import { MUTANTS } from './mutants/all-mutants.ts';
-import { parsePlan } from './steps.ts';
+import { MAILBOX_MODES, parsePlan } from './steps.ts';
 
 /** Throws with a sentence for the person if they are wrong. */
 export function readOptions() {
@@ -13,6 +13,7 @@ export function readOptions() {
       seeds: number(1),
       people: number(4),
       days: number(120),
+      mailbox: { type: 'string' },
       steps: { type: 'string' },
       shrink: { type: 'boolean' },
       trace: { type: 'boolean' },
@@ -30,7 +31,11 @@ export function readOptions() {
   if (values.mutant !== undefined && mutant === undefined) {
     throw new Error(`The mutants are: ${MUTANTS.map(({ id }) => id).join(', ')}.`);
   }
-  return { ...values, seed, seeds, people, days, steps, mutant };
+  const mailbox = MAILBOX_MODES.find((mode) => mode === values.mailbox);
+  if (values.mailbox !== undefined && mailbox === undefined) {
+    throw new Error(`--mailbox takes ${MAILBOX_MODES.join(' or ')}.`);
+  }
+  return { ...values, mailbox, seed, seeds, people, days, steps, mutant };
 }
 
 export type Options = ReturnType<typeof readOptions>;

@@ -5,11 +5,19 @@ import type { Dice } from '../mesh/dice.ts';
 import { KINDS } from './device-steps.ts';
 import type { Screen } from './model/screen.ts';
 import type { Scene } from './scene.ts';
-import { FOUNDER, parseStep, personOf, type Step } from './steps.ts';
+import {
+  FOUNDER,
+  MAILBOX_EVENTS,
+  type MailboxMode,
+  parseStep,
+  personOf,
+  type Step,
+} from './steps.ts';
 
 export interface PlanOptions {
   readonly people: number;
   readonly days: number;
+  readonly mailbox?: MailboxMode | undefined;
 }
 
 type Steps = Generator<string, void>;
@@ -40,7 +48,8 @@ class Planner {
   }
 
   *steps(): Steps {
-    const { people, days } = this.#options;
+    const { people, days, mailbox } = this.#options;
+    if (mailbox) yield `use-mailbox ${mailbox}`;
     yield `${FOUNDER} invite i0 ${people - 1}`;
     while (this.#people < people) {
       const device = this.#newPerson();
@@ -54,11 +63,19 @@ class Planner {
     for (const pause of pauses) {
       yield* this.#leave();
       yield `hours ${Math.ceil(pause * hoursEach)}`;
+      if (mailbox) yield* this.#changeMailbox();
       yield* this.#visit();
+      if (mailbox) yield* this.#changeMailbox();
       // Only a meeting of everybody shows whether a device that was set back has mended its logs.
       if (this.#scene.facts.mendable().length > 0 && this.#dice.chance(0.15)) yield 'gather';
     }
     yield 'gather';
+  }
+
+  *#changeMailbox(): Steps {
+    const isUp = this.#scene.world.cluster.mailbox.state === 'up';
+    if (!isUp && this.#dice.chance(0.6)) yield 'mailbox up';
+    if (this.#dice.chance(0.2)) yield `mailbox ${this.#dice.pick(MAILBOX_EVENTS)}`;
   }
 
   *#visit(): Steps {

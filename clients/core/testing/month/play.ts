@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { toBase64url } from '@rockpool/protocol';
 import { ARRIVAL_STEPS, DEVICE_STEPS, signUp } from './device-steps.ts';
-import { checkExport, gather, meet } from './meetings.ts';
+import { checkExport, gather, meet, useMailbox } from './meetings.ts';
 import { MESSAGE_STEPS, type PoolStep } from './message-steps.ts';
 import { Violation } from './model/violation.ts';
 import { POOL_STEPS } from './pool-steps.ts';
@@ -32,6 +32,8 @@ const WORLD_STEPS: Record<WorldVerb, (scene: Scene, argument: string) => unknown
   'stop-servers': ({ world }) => world.cluster.stopAll(),
   'start-servers': ({ world }) => world.cluster.startAll(),
   'drop-connections': ({ world }) => world.peers.closeAll(),
+  'use-mailbox': useMailbox,
+  mailbox: ({ mailbox }, event) => mailbox.happen(event),
   meet: (scene) => meet(scene),
   gather,
 };

@@ -11,13 +11,13 @@ type Print = (line: string) => void;
 
 /** Resolves with the number of seeds that have failed. */
 export async function runSeeds(options: Options, print: Print): Promise<number> {
-  const { people, days, steps } = options;
+  const { people, days, steps, mailbox } = options;
   const watch = options.trace ? tracer(print) : undefined;
   let failed = 0;
   for (let seed = options.seed; seed < options.seed + options.seeds; seed++) {
     const outcome = await (steps
       ? replay(seed, steps, watch)
-      : simulateMonth({ seed, people, days }, watch));
+      : simulateMonth({ seed, people, days, mailbox }, watch));
     if (outcome.violation === undefined) {
       print(`ok    seed ${seed}  ${JSON.stringify({ ...outcome.counts, trace: outcome.trace })}`);
       continue;
@@ -31,11 +31,11 @@ export async function runSeeds(options: Options, print: Print): Promise<number> 
 }
 
 function failureOf({ violation, steps }: Outcome, options: Options): string {
-  const { seed, people, days, mutant } = options;
+  const { seed, people, days, mutant, mailbox } = options;
   const again =
     options.shrink || options.steps
       ? `--trace --steps '${steps.map(textOf).join('; ')}'`
-      : `--people ${people} --days ${days} --shrink`;
+      : `--people ${people} --days ${days} ${mailbox ? `--mailbox ${mailbox} ` : ''}--shrink`;
   return [
     violation && PROPERTIES[violation.property],
     `After ${steps.length} steps: ${violation?.message}`,

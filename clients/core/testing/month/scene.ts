@@ -12,7 +12,8 @@ import { checkStays } from './model/stays.ts';
 import { checkUnread } from './model/unread.ts';
 import { Violation } from './model/violation.ts';
 import { readScreen } from './read-screen.ts';
-import { personOf } from './steps.ts';
+import { type MailboxMode, personOf } from './steps.ts';
+import { WatchedMailbox } from './watched-mailbox.ts';
 import { World } from './world.ts';
 
 export interface Invite {
@@ -24,6 +25,9 @@ export interface Invite {
 export class Scene {
   readonly world: World;
   readonly facts: Facts;
+  readonly mailbox: WatchedMailbox;
+  /** Undefined while the servers have no mailbox. */
+  mailboxMode: MailboxMode | undefined;
   readonly devices = new Map<string, Device>();
   readonly invites = new Map<string, Invite>();
   /** By person. */
@@ -33,6 +37,10 @@ export class Scene {
   constructor(seed: number) {
     this.world = new World(seed);
     this.facts = new Facts(() => this.world.time.nowMs());
+    this.mailbox = new WatchedMailbox(this.world.cluster.mailbox);
+    this.world.beforeStart = async () => {
+      if (this.mailboxMode === 'apart') for (const device of this.running) await this.stop(device);
+    };
   }
 
   get running(): readonly Device[] {
@@ -104,6 +112,10 @@ export class Scene {
       const screen = this.#see(device);
       if (!facts.remains(name)) checkRemoved(facts, name, await tracesOnDisk(disk));
       else if (screen !== undefined) screens.set(name, screen);
+    }
+    this.mailbox.look();
+    for (const [name, device] of this.devices) {
+      if (!facts.remains(name)) checkRemoved(facts, name, this.mailbox.tracesFor(device));
     }
     for (const [name, screen] of screens) {
       checkStays(facts, name, screen);

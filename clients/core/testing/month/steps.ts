@@ -50,9 +50,17 @@ export const WORLD_VERBS = {
   'stop-servers': '',
   'start-servers': '',
   'drop-connections': '',
+  'use-mailbox': 'together|apart',
+  mailbox: 'EVENT',
   meet: '',
   gather: '',
 } as const;
+
+/** `apart`: no two devices are ever online together. */
+export const MAILBOX_MODES = ['together', 'apart'] as const;
+export type MailboxMode = (typeof MAILBOX_MODES)[number];
+
+export const MAILBOX_EVENTS = ['up', 'down', 'full', 'silent', 'empty', 'copy', 'restore'] as const;
 
 export type DeviceVerb = keyof typeof DEVICE_VERBS;
 export type WorldVerb = keyof typeof WORLD_VERBS;

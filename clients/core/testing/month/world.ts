@@ -12,6 +12,8 @@ export class World {
   readonly time = new VirtualTime();
   readonly cluster: FakeCluster;
   readonly peers: FakePeerNetwork;
+  /** Runs before any device starts. */
+  beforeStart = async (): Promise<void> => {};
   readonly #seed: number;
   readonly #authenticators = new Map<string, FakeAuthenticator>();
 

@@ -8,7 +8,8 @@ import { type Property, Violation } from './violation.ts';
 
 type Described = readonly (readonly [who: string, what: unknown])[];
 
-export function checkSame(facts: Facts, screens: Screens): void {
+/** With `apart`, the devices of a person have not exchanged their drafts and read marks. */
+export function checkSame(facts: Facts, screens: Screens, how?: 'apart'): void {
   const all = [...screens];
   const isSettled = (act: Act) => !mayBeForked(facts, act);
   const compare = (subject: string, among: typeof all, describe: (screen: Screen) => unknown) =>
@@ -17,7 +18,8 @@ export function checkSame(facts: Facts, screens: Screens): void {
       subject,
       among.map(([device, screen]) => [device, describe(screen)]),
     );
-  const ofOnePerson = (among: typeof all) => Map.groupBy(among, ([it]) => personOf(it)).values();
+  const ofOnePerson = (among: typeof all) =>
+    how === 'apart' ? [] : Map.groupBy(among, ([it]) => personOf(it)).values();
 
   compare('the members', all, ({ members }) => members);
   for (const own of ofOnePerson(all)) compare('the draft', own, ({ draft }) => draft);
