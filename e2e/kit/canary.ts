@@ -18,13 +18,17 @@ export interface CanarySearch {
 /** Contents to search in addition to the files, by name. */
 export type Places = Readonly<Record<string, string | Buffer>>;
 
-/** Searches for the canaries in all files of the directory and in `places`. */
+/** Searches for the canaries in all files of the directory and in `places`. A Buffer is searched for as it is. */
 export async function searchCanaries(
-  canaries: readonly string[],
+  canaries: readonly (string | Buffer)[],
   directory: string,
   places: Places,
 ): Promise<CanarySearch> {
-  const needles = canaries.flatMap((text) => encodings(text).map((bytes) => ({ text, bytes })));
+  const needles = canaries.flatMap((it) =>
+    typeof it === 'string'
+      ? encodings(it).map((bytes) => ({ text: it, bytes }))
+      : { text: it.toString('hex'), bytes: it },
+  );
   const finds: string[] = [];
   let bytesRead = 0;
   const search = (place: string, bytes: Buffer): void => {

@@ -23,7 +23,7 @@ export class TestNode {
   /** Starts a cluster of one node. `more`: additional settings. */
   static async start(dir: string, more: Readonly<Record<string, string>> = {}): Promise<TestNode> {
     const [http, peer] = [await freeTcpPort(), await freeTcpPort()];
-    const origin = `http://localhost:${http}`;
+    const origin = more['ROCKPOOL_PUBLIC_ORIGIN'] ?? `http://localhost:${http}`;
     const env = {
       ROCKPOOL_DATA: join(dir, 'node'),
       ROCKPOOL_PUBLIC_ORIGIN: origin,

@@ -1,0 +1,35 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { freeTcpPorts, openFrontDoor } from '@rockpool/server';
+import { COMMAND, TestNode } from '../../testing/index.ts';
+
+const READY_POLL_MS = 50;
+
+/** A node and a mailbox behind one origin. Unlike `rockpool up`, it does not build the web client. */
+export async function startNodeWithMailbox(dir: string, ...mailboxOptions: readonly string[]) {
+  const [port = 0, nodePort = 0, mailboxPort = 0] = await freeTcpPorts(3);
+  const upstreams = [{ name: '1', port: nodePort }];
+  const door = await openFrontDoor({ port, upstreams, mailboxPort });
+  const args = [
+    ...[COMMAND, 'mailbox', `--data=${join(dir, 'mailbox')}`, `--port=${mailboxPort}`],
+    ...[`--nodes=http://127.0.0.1:${nodePort}`, '--free-min=1', ...mailboxOptions],
+  ];
+  const mailbox = spawn(process.execPath, args, { stdio: ['ignore', 'ignore', 'inherit'] });
+  const ended = once(mailbox, 'exit');
+  process.once('exit', () => mailbox.kill('SIGKILL'));
+  const node = await TestNode.start(dir, {
+    ROCKPOOL_PUBLIC_ORIGIN: door.origin,
+    ROCKPOOL_HTTP_PORT: `${nodePort}`,
+  });
+  while (!(await fetch(`${door.origin}/mailbox`)).ok) {
+    if (mailbox.exitCode !== null) throw new Error(`the mailbox ended with ${mailbox.exitCode}`);
+    await setTimeout(READY_POLL_MS);
+  }
+  const stop = async () => {
+    mailbox.kill('SIGTERM');
+    await Promise.all([ended, node.stop(), door.close()]);
+  };
+  return { origin: node.origin, adminFragment: () => node.adminFragment(), stop };
+}

@@ -1,0 +1,37 @@
+// Records what pages and the mailbox send each other, in both directions.
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Request } from 'playwright-core';
+import type { Person } from './person.ts';
+
+/** Longer than a page delays its receipts. */
+const QUIET_MS = 1_200;
+
+export function recordTraffic(people: readonly Person[]) {
+  const bodies: Buffer[] = [];
+  const lastMs = new Map<Person, number>();
+  for (const person of people) {
+    const isToMailbox = (request: Request) =>
+      new URL(request.url()).pathname.startsWith('/mailbox');
+    person.page.on('request', (request) => {
+      if (!isToMailbox(request)) return;
+      lastMs.set(person, performance.now());
+      const head = Buffer.from(request.url() + JSON.stringify(request.headers()));
+      bodies.push(head, request.postDataBuffer() ?? Buffer.alloc(0));
+    });
+    person.page.on('response', async (response) => {
+      if (!isToMailbox(response.request())) return;
+      lastMs.set(person, performance.now());
+      // The body is gone if the page has been closed meanwhile.
+      bodies.push(await response.body().catch(() => Buffer.alloc(0)));
+    });
+  }
+  return {
+    bodies,
+    /** No screen says that a receipt or a key has been left, so this waits as a person does who looks at the page for a moment. */
+    async isQuiet(person: Person, quietMs = QUIET_MS): Promise<void> {
+      lastMs.set(person, performance.now());
+      const leftMs = () => (lastMs.get(person) ?? 0) + quietMs - performance.now();
+      while (leftMs() > 0) await sleep(leftMs());
+    },
+  };
+}
