@@ -156,3 +156,22 @@ t.test('an evicted file goes again only when somebody wants it', async (t) => {
   for (const place of [b, a]) await visit(place);
   t.match(await visit(b, (client) => transferOf(client, first)), { state: 'complete' });
 });
+
+t.test(
+  'a download that the disk refuses fails, and goes on when it is asked for again',
+  async (t) => {
+    const { world, mailbox, a, b } = await threeApart();
+    const id = await visit(a, (client) => offer(client, fileOf('crab.jpg', contentOf(3))));
+    const write = b.blobs.write.bind(b.blobs);
+    b.blobs.write = () => Promise.reject(new DOMException('full', 'QuotaExceededError'));
+    await visit(b, async (client) => {
+      t.match(transferOf(client, id), { state: 'failed', failure: 'STORE_FULL' });
+      const before = mailbox.requests.length;
+      await world.time.pass(20_000);
+      t.ok(mailbox.requests.length - before < 5);
+      b.blobs.write = write;
+      await client.succeeds(client.rockpool.fetchFile(client.pool.id, id));
+      await untilComplete(client, id);
+    });
+  },
+);

@@ -274,3 +274,37 @@ t.test('a mailbox that never answers slows no direct message, file or removal', 
   t.ok(world.time.nowMs() - startMs < 6_000);
   await Promise.all([a.stop(), b.stop()]);
 });
+
+t.test('[BOX-13] deleting several messages of one item leaves the others there', async (t) => {
+  const { mailbox, a, b } = await threeApart();
+  mailbox.state = 'down';
+  await visit(a, async (client) => {
+    const ids = [];
+    for (const text of ['1', '2', '3', '4', 'Stays']) ids.push(await say(client, text));
+    mailbox.state = 'up';
+    await client.until('it answers', () => client.pool.mailbox?.trouble === undefined);
+    for (const id of ids.slice(0, 4))
+      await act(client, (rockpool, poolId) => rockpool.retract(poolId, id));
+  });
+  t.same(await textsAt(b), ['Stays']);
+});
+
+t.test('[BOX-13] a full mailbox still loses what is deleted', async (t) => {
+  const { mailbox, a, c } = await threeApart();
+  const steal = await thiefWith(c);
+  const id = await visit(a, (client) => say(client, 'A mistake'));
+  mailbox.state = 'full';
+  await visit(a, (client) => act(client, (rockpool, poolId) => rockpool.retract(poolId, id)));
+  t.notMatch(await steal(mailbox.disk.items), 'A mistake');
+});
+
+t.test('[BOX-6] a copy of a statement with a wrong signature hides no key', async (t) => {
+  const { mailbox, a, b } = await threeApart();
+  await visit(a, (client) => say(client, 'Still readable'));
+  const copies = grantsIn(mailbox.disk.items).map(({ item, statement }) => {
+    const data = encodeCbor({ v: 1, statement, sig: new Uint8Array(64), grants: [] });
+    return { ...item, account: new Uint8Array(32), data };
+  });
+  mailbox.restore({ ...mailbox.disk, items: [...copies, ...mailbox.disk.items] });
+  t.same(await textsAt(b), ['Still readable']);
+});

@@ -136,7 +136,7 @@ export interface DevicePart {
   /** Shared values have changed, here or on the device (hex) `from`. */
   onValuesChanged?(section: string, keys: readonly string[], from: string | undefined): void;
   /** The state of a file has changed; it is complete now; or a device in a pool (hex) has got all of it. */
-  onFileChanged?(): void;
+  onFileChanged?(fileId: string): void;
   onDownloaded?(fileId: string): void;
   onUploaded?(fileId: string, pool: string): void;
   /** A message or file may have been deleted. A copy of its name must not outlast it. */

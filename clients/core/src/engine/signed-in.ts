@@ -33,7 +33,7 @@ export function createSwarm(engine: SignedInHost): Swarm {
     },
     onChanged: (id) => {
       for (const room of rooms.values()) room.files.changed(id);
-      for (const part of features.parts()) part.onFileChanged?.();
+      for (const part of features.parts()) part.onFileChanged?.(id);
     },
     onDownloaded: (id) => {
       for (const part of features.parts()) part.onDownloaded?.(id);

@@ -221,7 +221,7 @@ export class BlockExchange {
     const { file, download, otherWay, reads } = this.#registry.get(id) ?? {};
     if (file === undefined || reads === undefined || file.isLost || (!file.wanted && reads.isEmpty))
       return;
-    if (download?.receiving || download?.isQueued || (download ?? otherWay)?.failure) return;
+    if (download?.receiving || download?.isQueued || download?.failure || otherWay?.failure) return;
     // No other block is written before the blocks of a draft are proven.
     if (file.draft !== undefined) return yield file.draft.leaves.length;
     for (const block of reads.blocks()) if (!file.held.has(block)) yield block;

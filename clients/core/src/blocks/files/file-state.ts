@@ -70,7 +70,7 @@ export function partialBlocksOf(peer: Peer, fileState: FileState): Bitfield | un
 /** Whether only the free space of this device keeps the file from coming. */
 export function lacksRoom({ file, download, otherWay, wasTooLargeForDisk }: FileState): boolean {
   if (file.complete) return false;
-  if (file.wanted) return (download ?? otherWay)?.failure === 'STORE_FULL';
+  if (file.wanted) return (download?.failure ?? otherWay?.failure) === 'STORE_FULL';
   return wasTooLargeForDisk && !file.use.isDeclined;
 }
 
@@ -103,7 +103,7 @@ export interface TransferFacts {
 
 export function transferFacts(fileState: FileState): TransferFacts {
   const { file, download, otherWay, completeOn, partlyOn, bytesSent, sentSpeed } = fileState;
-  const speed = file.complete ? sentSpeed : (download ?? otherWay)?.speed;
+  const speed = file.complete ? sentSpeed : (otherWay?.speed.active ? otherWay : download)?.speed;
   const missing = file.size - file.bytesHeld;
   return {
     state: stateOf(fileState),
@@ -119,7 +119,7 @@ export function transferFacts(fileState: FileState): TransferFacts {
     partlyOn,
     withoutRoom: fileState.withoutRoom,
     bytesSent,
-    failure: (download ?? otherWay)?.failure,
+    failure: download?.failure ?? otherWay?.failure,
     offers: file.use.offers,
     marks: transferFlagsOf(fileState),
   };
@@ -141,6 +141,6 @@ function transferFlagsOf(fileState: FileState): TransferFacts['marks'] {
 
 function stateOf({ file, download, otherWay }: FileState): TransferFacts['state'] {
   if (file.complete) return 'complete';
-  if ((download ?? otherWay)?.failure !== undefined) return 'failed';
+  if ((download?.failure ?? otherWay?.failure) !== undefined) return 'failed';
   return file.wanted && (download?.receiving || otherWay?.speed.active) ? 'receiving' : 'waiting';
 }

@@ -258,14 +258,15 @@ export class Swarm {
   async fetch(pool: string, root: Bytes, size: number): Promise<void> {
     const fileState = await this.register(pool, root, size);
     if (fileState === undefined || fileState.file.complete) return;
-    const { file, download } = fileState;
+    const { file, download, otherWay } = fileState;
     file.wanted = true;
     file.use.isDeclined = false;
     file.use.isPaused = false;
     file.use.usedMs = this.#host.platform.clock.nowMs();
     this.#registry.awaited.update(fileState);
     for (const peer of fileState.connectedHolders) peer.score?.endRest('source');
-    if (download?.hasUsableSource !== true) this.exchange.endDownload(fileState);
+    if (download?.hasUsableSource !== true || otherWay?.failure)
+      this.exchange.endDownload(fileState);
     this.exchange.seek(pool, [fileState]);
     this.#host.onChanged(file.id);
     // Remember the request across restarts, unless the disk is full.

@@ -1,18 +1,22 @@
 // [BOX-2] One pool's box: what the mailbox has listed, and the requests that read and change it. Nothing here is trusted.
 
 import { type Bytes, type Ref, toHex } from '@rockpool/protocol';
-import { MAILBOX_PARTS_MAX } from '@rockpool/protocol/limits';
+import { MAILBOX_PARTS_MAX, MAILBOX_STREAMS_MAX } from '@rockpool/protocol/limits';
 import {
   type MailboxAnswer,
   type MailboxItem,
   type MailboxPart,
   type MailboxRequest,
+  type MailboxRequestName,
   type MailboxStream,
   mergeRanges,
   type Range,
 } from '@rockpool/protocol/mailbox';
+import type { PoolRoom } from '../../pool/pool-room.ts';
 import type { Place } from './cipher.ts';
+import { READ_PAGES_MAX } from './limits.ts';
 import type { MailboxService } from './service.ts';
+import { NotNow } from './task.ts';
 
 export interface Stream extends MailboxStream {
   /** Unique in the box. */
@@ -33,7 +37,7 @@ export interface PartAnswer<P> {
   readonly part: P;
   readonly items: readonly Item[];
   /** False if further items of the part did not fit into the answer. */
-  readonly isWhole: boolean;
+  readonly isComplete: boolean;
 }
 
 /** The version of a stream that this device has changed and not seen listed since. */
@@ -47,14 +51,31 @@ export class Box {
   readonly #service: MailboxService;
   readonly #pool: Ref;
   readonly #account: Bytes;
+  readonly #onLooked: () => void;
+  #isStopped = false;
   #looking: Promise<unknown> = Promise.resolve();
   /** What was put while a look was under way, whose answer may not list it. */
   #putMeanwhile: MailboxItem[] | undefined;
 
-  constructor(service: MailboxService, pool: Ref, account: Bytes) {
+  constructor(service: MailboxService, room: PoolRoom, onLooked: () => void) {
     this.#service = service;
-    this.#pool = pool;
-    this.#account = account;
+    this.#pool = room.ref;
+    this.#account = room.self.user[1];
+    this.#onLooked = onLooked;
+  }
+
+  /** Makes all work fail at its next request or answer, because the pool is closed. */
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  async #ask<Name extends Exclude<MailboxRequestName, 'wait'>>(
+    name: Name,
+    request: MailboxRequest<Name>,
+  ) {
+    const answer = this.#isStopped ? undefined : await this.#service.ask(this.#pool, name, request);
+    if (answer === undefined || this.#isStopped) throw new NotNow('later');
+    return answer;
   }
 
   /** The stream of this account with that name. */
@@ -77,25 +98,26 @@ export class Box {
     const { cursor } = this;
     const meanwhile: MailboxItem[] = [];
     this.#putMeanwhile = meanwhile;
-    const answer = await this.#service
-      .ask(this.#pool, 'look', { v: 1, ...(cursor && { cursor }) })
-      .finally(() => {
-        this.#putMeanwhile = undefined;
-      });
-    if (answer.whole === 1) this.streams = new Map();
+    const answer = await this.#ask('look', { v: 1, ...(cursor && { cursor }) }).finally(() => {
+      this.#putMeanwhile = undefined;
+    });
+    // No honest mailbox lists more streams than that.
+    if (answer.whole === 1 || this.streams.size > MAILBOX_STREAMS_MAX) this.streams = new Map();
     for (const stream of answer.streams) {
       const id = idOf(stream);
       this.streams.set(id, { ...stream, id, ranges: mergeRanges(stream.ranges) });
     }
     this.#list(meanwhile);
     this.switch = answer.switch;
-    this.cursor = answer.cursor;
+    // With the earlier cursor, the next look says what has really become of the items that were put meanwhile.
+    if (meanwhile.length === 0) this.cursor = answer.cursor;
+    this.#onLooked();
   }
 
   /** One request. It answers at least the first part, or some of it. */
   async read<P extends Part>(all: readonly P[]): Promise<readonly PartAnswer<P>[]> {
     const parts = all.slice(0, MAILBOX_PARTS_MAX);
-    const { items, more } = await this.#service.ask(this.#pool, 'read', {
+    const { items, more } = await this.#ask('read', {
       v: 1,
       parts: parts.map(partOf),
     });
@@ -107,27 +129,28 @@ export class Box {
         .map(([, from, to, data]) => ({ kind, name, from, to, data }))
         .filter(({ from, to }) => from < to && from < part.range[1] && to > part.range[0]);
       // Without an item the part counts as whole, so that no answer can make its reader ask for ever.
-      return { part, items: inRange, isWhole: place < last || inRange.length === 0 };
+      return { part, items: inRange, isComplete: place < last || inRange.length === 0 };
     });
   }
 
   /** Yields all items of these streams. It is meant for small ones. */
   async *readAll(streams: readonly Stream[]): AsyncIterable<readonly [Stream, readonly Item[]]> {
-    let parts = streams.map(wholeOf);
-    while (parts.length > 0) {
+    let parts = streams.map(allItemsOf);
+    for (let page = 0; parts.length > 0 && page < READ_PAGES_MAX; page++) {
       const answers = await this.read(parts);
       const rest: Part[] = [];
-      for (const { part, items, isWhole } of answers) {
+      for (const { part, items, isComplete } of answers) {
         yield [part.stream, items];
         const from = Math.max(...items.map(({ to }) => to));
-        if (!isWhole && from < part.range[1]) rest.push({ ...part, range: [from, part.range[1]] });
+        if (!isComplete && from < part.range[1])
+          rest.push({ ...part, range: [from, part.range[1]] });
       }
       parts = [...rest, ...parts.slice(answers.length)];
     }
   }
 
   async put(items: readonly MailboxItem[]): Promise<void> {
-    await this.#service.ask(this.#pool, 'put', { v: 1, items });
+    await this.#ask('put', { v: 1, items });
     this.#putMeanwhile?.push(...items);
     this.#list(items);
   }
@@ -135,14 +158,14 @@ export class Box {
   async drop(parts: readonly Part[]): Promise<void> {
     for (let at = 0; at < parts.length; at += MAILBOX_PARTS_MAX) {
       const some = parts.slice(at, at + MAILBOX_PARTS_MAX).map(partOf);
-      await this.#service.ask(this.#pool, 'drop', { v: 1, parts: some });
+      await this.#ask('drop', { v: 1, parts: some });
     }
     // Only the mailbox knows how far the dropped items reached.
     await this.look();
   }
 
   async setSwitch(request: MailboxRequest<'switch'>): Promise<void> {
-    await this.#service.ask(this.#pool, 'switch', request);
+    await this.#ask('switch', request);
     await this.look();
   }
 
@@ -157,7 +180,7 @@ export class Box {
   }
 }
 
-export function wholeOf(stream: Stream): Part {
+export function allItemsOf(stream: Stream): Part {
   return { stream, range: [0, endOf(stream)] };
 }
 

@@ -15,7 +15,7 @@ import type { PoolRoom } from '../../pool/pool-room.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
 import { entryId } from '../../records/logs/entry-id.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
-import { type Part, wholeOf } from './box.ts';
+import { allItemsOf, type Part } from './box.ts';
 import { decoded } from './forms.ts';
 import { DUE_DROPS_MAX } from './limits.ts';
 import type { UploadHost } from './upload-records.ts';
@@ -62,7 +62,7 @@ export class Drops {
 
   /** Resolves with whether it has dropped something. */
   async carryOut(): Promise<boolean> {
-    const { box, needs, contents } = this.#host;
+    const { box, needs, index } = this.#host;
     const due = this.#due;
     if (due.length === 0) return false;
     const parts: Part[] = [];
@@ -73,8 +73,8 @@ export class Drops {
       parts.push(...(await this.#partsFor(it)).filter(mayDrop));
     }
     const dropped = new Set(parts.map(({ stream }) => stream.id));
-    for (const logKey of contents.logKeys()) {
-      const streams = contents.ofLog(logKey).filter(({ stream }) => dropped.has(stream.id));
+    for (const logKey of index.logKeys()) {
+      const streams = index.ofLog(logKey).filter(({ stream }) => dropped.has(stream.id));
       for (const { stream } of streams) needs.refill(logKey, stream.ranges[0]?.[0] ?? 0);
     }
     if (parts.length > 0) await box.drop(parts);
@@ -84,24 +84,24 @@ export class Drops {
   }
 
   async #partsFor({ what, of }: Due): Promise<readonly Part[]> {
-    const { box, contents, needs } = this.#host;
+    const { box, index, needs } = this.#host;
     if (of !== undefined) return this.#partsWith(of);
-    if (what === 'all') return [...box.ofKind('records'), ...box.ofKind('file')].map(wholeOf);
+    if (what === 'all') return [...box.ofKind('records'), ...box.ofKind('file')].map(allItemsOf);
     // The box would go on listing the moved records in places where the others hold different ones.
-    const earlier = contents
+    const earlier = index
       .logKeys()
       .filter((key) => needs.isOwn(key) && !this.#room.logs.ownKeys.includes(key));
-    const streams = earlier.flatMap((logKey) => contents.ofLog(logKey)).map(({ stream }) => stream);
-    return streams.filter(({ account }) => toHex(account) === this.#room.userId).map(wholeOf);
+    const streams = earlier.flatMap((logKey) => index.ofLog(logKey)).map(({ stream }) => stream);
+    return streams.filter(({ account }) => toHex(account) === this.#room.userId).map(allItemsOf);
   }
 
   async #partsWith(id: Bytes): Promise<readonly Part[]> {
     const { logs } = this.#room;
-    const { contents } = this.#host;
+    const { index } = this.#host;
     const deleted = (await logs.findWithEdits(id)).filter((record) => logs.isDeleted(record));
     return deleted.flatMap(({ logKey, header: { seq } }): Part[] => [
-      ...contents.ofFile(entryId(logKey, seq)).map(({ stream }) => wholeOf(stream)),
-      ...contents
+      ...index.ofFile(entryId(logKey, seq)).map(({ stream }) => allItemsOf(stream)),
+      ...index
         .ofLog(logKey)
         .filter(
           ({ layer, stream }) =>

@@ -5,11 +5,11 @@ import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import { mergeRanges, type Range } from '@rockpool/protocol/mailbox';
 import type { PoolRoom } from '../../pool/pool-room.ts';
 import type { Box, Part, PartAnswer } from './box.ts';
-import type { Contents, Source } from './contents.ts';
 import { READ_BLOCKS_MAX } from './limits.ts';
-import { cipherFor, type Offer, type Offers, openBlock, Pace } from './offers.ts';
+import { cipherFor, type OfferedFile, type Offers, openBlock, Pace } from './offers.ts';
+import type { Source, StreamIndex } from './stream-index.ts';
 
-type FilePart = Part & Source & { readonly offer: Offer };
+type FilePart = Part & Source & { readonly offer: OfferedFile };
 
 /** One answer is verified and stored while the next one comes. */
 const REQUESTS_AT_ONCE = 2;
@@ -17,7 +17,7 @@ const REQUESTS_AT_ONCE = 2;
 export class FileFetcher {
   readonly #room: PoolRoom;
   readonly #box: Box;
-  readonly #contents: Contents;
+  readonly #index: StreamIndex;
   readonly #offers: Offers;
   readonly #pace: Pace;
   /** By stream: the blocks that did not come or were not valid, and its version then. */
@@ -28,26 +28,30 @@ export class FileFetcher {
   /** The blocks that are on their way, as `FILE/BLOCK`. */
   readonly #coming = new Set<string>();
 
-  constructor(room: PoolRoom, box: Box, contents: Contents, offers: Offers) {
+  constructor(room: PoolRoom, box: Box, index: StreamIndex, offers: Offers) {
     this.#room = room;
     this.#box = box;
-    this.#contents = contents;
+    this.#index = index;
     this.#offers = offers;
     this.#pace = new Pace(room.host.platform.clock, READ_BLOCKS_MAX);
   }
 
-  /** For this device's status: the tags of recent files that it has, of those that it waits for, and of those that have failed. */
-  tags(): Record<'has' | 'wants' | 'failed', readonly Bytes[]> {
+  /** For this device's status: the tags of the recent files that it has, and of those that it waits for. The newest come first. */
+  tags(): Record<'has' | 'wants', readonly Bytes[]> {
     const sinceMs = this.#room.host.session.nowMs() - MAILBOX_ITEM_LIFE_MAX_MS;
     const offers = this.#offers.all().toReversed();
-    const wanted = offers.filter(({ file }) => file.wanted && !file.complete);
-    const hasFailed = ({ stream }: Source) => this.#failedIn(stream).length > 0;
-    const tagsOf = (some: readonly Offer[]) => some.map(({ tag }) => tag);
     return {
       has: tagsOf(offers.filter(({ entry, file }) => file.complete && entry.timeMs > sinceMs)),
-      wants: tagsOf(wanted),
-      failed: tagsOf(wanted.filter(({ entry }) => this.#contents.ofFile(entry.id).some(hasFailed))),
+      wants: tagsOf(offers.filter(isWanted)),
     };
+  }
+
+  /** The tags of the wanted files of which the box lists a block that did not come, or was not valid. */
+  failedTags(): readonly Bytes[] {
+    if (this.#failed.size === 0) return [];
+    const hasFailed = ({ entry }: OfferedFile) =>
+      this.#index.ofFile(entry.id).some(({ stream }) => this.#failedIn(stream).length > 0);
+    return tagsOf(this.#offers.all().filter(isWanted).filter(hasFailed));
   }
 
   /** Resolves with whether it has asked for anything. */
@@ -80,14 +84,14 @@ export class FileFetcher {
 
   /** The blocks for one request. The smallest files come first, so that a photo does not wait behind a film. */
   #nextParts(): readonly FilePart[] {
-    if (this.#contents.fileEntries().length === 0) return [];
+    if (this.#index.fileEntries().length === 0) return [];
     const offers = this.#offers
       .all()
-      .filter(({ entry, file }) => !file.complete && this.#contents.ofFile(entry.id).length > 0);
+      .filter(({ entry, file }) => !file.complete && this.#index.ofFile(entry.id).length > 0);
     const parts: FilePart[] = [];
     let count = 0;
     for (const offer of offers.sort((a, b) => a.file.size - b.file.size)) {
-      const sources = this.#contents.ofFile(offer.entry.id);
+      const sources = this.#index.ofFile(offer.entry.id);
       for (const block of this.#room.host.swarm.exchange.unservedBlocks(offer.file.id)) {
         if (count >= this.#pace.blocks) return parts;
         const source = sources.find(
@@ -109,7 +113,7 @@ export class FileFetcher {
     return failed?.version === version ? failed.ranges : [];
   }
 
-  async #store({ part, items, isWhole }: PartAnswer<FilePart>): Promise<void> {
+  async #store({ part, items, isComplete }: PartAnswer<FilePart>): Promise<void> {
     const { offer, stream, key, range } = part;
     const { files, host } = this.#room;
     const { entry, file } = offer;
@@ -117,7 +121,7 @@ export class FileFetcher {
     const audiences = files.audiences(
       entry.whisperTo && { from: entry.author.userId, to: entry.whisperTo.userId },
     );
-    const end = isWhole ? range[1] : Math.min(range[1], Math.max(...items.map(({ to }) => to)));
+    const end = isComplete ? range[1] : Math.min(range[1], Math.max(...items.map(({ to }) => to)));
     const store = async (block: number) => {
       const item = items.find(({ from }) => from === block);
       const opened = item && (await openBlock(cipher, item, item.data));
@@ -132,4 +136,12 @@ export class FileFetcher {
 
 function has(ranges: readonly Range[], block: number): boolean {
   return ranges.some(([from, to]) => from <= block && block < to);
+}
+
+function isWanted({ file }: OfferedFile): boolean {
+  return file.wanted && !file.complete;
+}
+
+function tagsOf(offers: readonly OfferedFile[]): readonly Bytes[] {
+  return offers.map(({ tag }) => tag);
 }

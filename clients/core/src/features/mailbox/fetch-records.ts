@@ -13,9 +13,9 @@ import { mergeRanges, type Range, rangesWithout } from '@rockpool/protocol/mailb
 import type { PoolRoom } from '../../pool/pool-room.ts';
 import { deviceOf, type HeldRecord, logKeyOf } from '../../records/logs/device-log.ts';
 import { type Box, endOf, type Part, type PartAnswer } from './box.ts';
-import type { Contents, Source } from './contents.ts';
 import { decoded, recordsShape } from './forms.ts';
 import { STATUS_FAULTS_MAX } from './limits.ts';
+import type { Source, StreamIndex } from './stream-index.ts';
 
 type LogPart = Part & Source & { readonly logKey: string };
 
@@ -33,7 +33,7 @@ export class RecordFetcher {
   readonly contradicting = new Map<string, HeldRecord>();
   readonly #room: PoolRoom;
   readonly #box: Box;
-  readonly #contents: Contents;
+  readonly #index: StreamIndex;
   /** By stream. */
   readonly #asked = new Map<string, Asked>();
   /** The streams with this device's logs that have been compared with them. */
@@ -41,19 +41,19 @@ export class RecordFetcher {
   /** The streams whose records could not be verified, because a chain lacks links. */
   readonly #unverified = new Set<string>();
 
-  constructor(room: PoolRoom, box: Box, contents: Contents) {
+  constructor(room: PoolRoom, box: Box, index: StreamIndex) {
     this.#room = room;
     this.#box = box;
-    this.#contents = contents;
+    this.#index = index;
   }
 
   /** [BOX-14] A restored backup may have written as many new records as it lost, so the lengths alone show nothing. */
   async compareOwnLogs(): Promise<void> {
     const ownIds = this.#room.logs.idsOf(this.#room.deviceId);
-    let parts = this.#contents
+    let parts = this.#index
       .logKeys()
       .filter((logKey) => ownIds.includes(deviceOf(logKey)))
-      .flatMap((logKey) => this.#contents.ofLog(logKey).map((source) => ({ ...source, logKey })))
+      .flatMap((logKey) => this.#index.ofLog(logKey).map((source) => ({ ...source, logKey })))
       .filter(({ stream }) => !this.#compared.has(stream.id))
       .map((it): LogPart => ({ ...it, range: [endOf(it.stream) - 1, endOf(it.stream)] }));
     while (parts.length > 0) {
@@ -113,17 +113,17 @@ export class RecordFetcher {
         failed.ranges.some(([, to]) => to > this.#neededFrom(logKey))
       );
     };
-    const logKeys = this.#contents.logKeys();
-    return logKeys.filter((key) => this.#contents.ofLog(key).some((it) => hasFailed(it, key)));
+    const logKeys = this.#index.logKeys();
+    return logKeys.filter((key) => this.#index.ofLog(key).some((it) => hasFailed(it, key)));
   }
 
   /** Whether the box has records of a log that are beyond a gap here. */
   get hasGap(): boolean {
     const isShort = (logKey: string) =>
-      this.#contents
+      this.#index
         .ofLog(logKey)
         .some(({ stream }) => this.#lengthOf(logKey) < this.#endOf(logKey, endOf(stream)));
-    return this.#contents.logKeys().some(isShort);
+    return this.#index.logKeys().some(isShort);
   }
 
   #lengthOf(logKey: string): number {
@@ -140,8 +140,8 @@ export class RecordFetcher {
 
   /** For each log the earliest range that has not been asked for, so that it grows in order. */
   #nextParts(): readonly LogPart[] {
-    return this.#contents.logKeys().flatMap((logKey) => {
-      const sources = this.#contents.ofLog(logKey);
+    return this.#index.logKeys().flatMap((logKey) => {
+      const sources = this.#index.ofLog(logKey);
       const partsOf = (layer: Source['layer'], from: number, without: readonly Range[]) =>
         sources
           .filter((source) => source.layer === layer)
@@ -199,12 +199,13 @@ export class RecordFetcher {
 
   /** Opens an answer, and notes which part of its range is done with. */
   async #take(answer: PartAnswer<LogPart>): Promise<readonly [LogPart, readonly WireRecord[]]> {
-    const { part, items, isWhole } = answer;
+    const { part, items, isComplete } = answer;
     const { records, ranges } = await this.#open(answer);
     const [from, to] = part.range;
+    // An answer in which nothing opens ends the whole part, so that junk cannot keep this device asking.
     const answered: Range = [
       from,
-      isWhole ? to : Math.min(to, Math.max(...items.map((it) => it.to))),
+      isComplete || ranges.length === 0 ? to : Math.min(to, Math.max(...items.map((it) => it.to))),
     ];
     const asked = this.#askedOf(part.stream.id, part.logKey);
     const { version } = part.stream;

@@ -13,12 +13,12 @@ export const FOR_ALL = Number.POSITIVE_INFINITY;
 export class KeyRules {
   readonly endings: KeyStatement['endings'];
   /** A removal may have happened that the chains here do not show, so no key can cover it. */
-  readonly isInDoubt: boolean;
+  readonly mayMissRemoval: boolean;
   readonly #room: PoolRoom;
   readonly #encodedEndings: Bytes;
   /** The late members (hex), with the seq and time of their last join. */
   readonly #late = new Map<string, { readonly seq: number; readonly ms: number }>();
-  readonly #covering = new WeakMap<KeyStatement, boolean>();
+  readonly #excluding = new WeakMap<KeyStatement, boolean>();
 
   constructor(room: PoolRoom) {
     const { members, rules, authors, host } = room;
@@ -28,7 +28,7 @@ export class KeyRules {
     this.#encodedEndings = encodeCbor(this.endings);
     const isSuspended = ([id, { ending }]: [string, PoolDevice]) =>
       !ending && members.isRemoved(id);
-    this.isInDoubt =
+    this.mayMissRemoval =
       members.isNewer ||
       host.chains.isNewer('pool', room.ref) ||
       all.some(([, { devices }]) => [...devices].some(isSuspended));
@@ -68,18 +68,18 @@ export class KeyRules {
   }
 
   /** Whether the key reaches exactly the members that a key with this `before` would reach. */
-  reaches(key: KeyStatement, before: number): boolean {
+  hasSameAudience(key: KeyStatement, before: number): boolean {
     return [...this.#late.values()].every(({ seq }) => seq < key.before === seq < before);
   }
 
   /** [BOX-7] Whether the key is safe from all who have ended, as far as this device knows. */
-  isCovering(key: KeyStatement): boolean {
-    const isCovering = this.#covering.get(key) ?? this.#isCovering(key);
-    this.#covering.set(key, isCovering);
-    return isCovering;
+  excludesAllEnded(key: KeyStatement): boolean {
+    const excludesAllEnded = this.#excluding.get(key) ?? this.#excludesAllEnded(key);
+    this.#excluding.set(key, excludesAllEnded);
+    return excludesAllEnded;
   }
 
-  #isCovering(key: KeyStatement): boolean {
+  #excludesAllEnded(key: KeyStatement): boolean {
     const { members } = this.#room;
     const maker = members.device(toHex(key.device));
     const endedThen = this.#states[key.head[0]]?.former?.length ?? 0;

@@ -28,23 +28,27 @@ import {
   statementShape,
 } from './forms.ts';
 import { KeyRules } from './key-rules.ts';
-import { NotNow } from './lane.ts';
 import {
   CHAIN_FRESH_MS,
   CHAINS_AT_ONCE_MAX,
   GRANTS_PER_ITEM_MAX,
+  GRANTS_TRIED_MAX,
   KEY_SEALS_MS,
   KEYS_PER_ACCOUNT_MAX,
 } from './limits.ts';
+import { NotNow } from './task.ts';
 
 interface Key {
   readonly id: Bytes;
   readonly statement: KeyStatement;
-  readonly signed: { readonly statement: Bytes; readonly sig: Bytes };
-  /** Undefined while its maker is unknown here. */
-  isSigned?: boolean;
-  /** Grants for this device that have not been tried. */
-  readonly untried: (readonly [Holder, Bytes])[];
+  readonly encoded: Bytes;
+  /** Set once a signature of the statement has been verified. */
+  sig?: Bytes;
+  /** By stream: what it has for this device and has not been tried. Anybody can copy a statement, and put junk beside it. */
+  readonly untried: Map<
+    string,
+    { readonly sig: Bytes; readonly grants: readonly (readonly [Holder, Bytes])[] }
+  >;
   secret?: Bytes;
   cipher?: Cipher;
 }
@@ -79,6 +83,7 @@ export class Keys {
   /** The keys of which all recipients have a grant. It spares each message a pass over all devices. */
   #granted = new WeakSet<Key>();
   #rules: KeyRules | undefined;
+  #hasReadEndings = false;
   /** By user or pool (hex). */
   readonly #chainReadMs = new Map<string, number>();
   #turn: Promise<unknown> = Promise.resolve();
@@ -140,8 +145,11 @@ export class Keys {
       this.#grants.set(id, { version, key: shortHex(name), devices });
     }
     if (changed.length + gone.length > 0) this.#granted = new WeakSet();
+    const listed = new Set([...this.#grants.values()].map(({ key }) => key));
+    for (const [id, key] of this.#keys) if (!isOpen(key) && !listed.has(id)) this.#keys.delete(id);
     for (const key of this.#keys.values()) await this.#verify(key);
     for (const key of this.#valid()) await this.#open(key);
+    if (changed.length > 0) this.#hasReadEndings = false;
   }
 
   /** Returns the devices (hex, short) for which the item has a grant. */
@@ -151,39 +159,48 @@ export class Keys {
     if (item === undefined || statement === undefined) return [];
     const id = idOf(item.statement);
     if (toHex(id) !== shortHex(stream.name)) return [];
-    const signed = { statement: item.statement, sig: item.sig };
-    const known = this.#keys.get(toHex(id));
-    // Anybody can copy a statement, and put a wrong signature beside it.
-    const isKept = known !== undefined && known.isSigned !== false;
-    const key: Key = isKept
-      ? known
-      : { id, statement, signed, untried: [...(known?.untried ?? [])] };
+    const key: Key = this.#keys.get(toHex(id)) ?? {
+      id,
+      statement,
+      encoded: item.statement,
+      untried: new Map(),
+    };
+    const own = item.grants.flatMap(([device, sealed]) =>
+      holders
+        .filter((it) => shortHex(it.device) === toHex(device))
+        .map((it) => [it, sealed] as const),
+    );
+    const grants = [...(key.untried.get(stream.id)?.grants ?? []), ...own].slice(-GRANTS_TRIED_MAX);
+    if (!isOpen(key)) key.untried.set(stream.id, { sig: item.sig, grants });
     this.#keys.set(toHex(id), key);
-    for (const [device, sealed] of isOpen(key) ? [] : item.grants) {
-      const holder = holders.find((it) => shortHex(it.device) === toHex(device));
-      if (holder !== undefined) key.untried.push([holder, sealed]);
-    }
     return item.grants.map(([device]) => toHex(device));
   }
 
   async #verify(key: Key): Promise<void> {
-    if (key.isSigned !== undefined) return;
+    if (key.sig !== undefined || key.untried.size === 0) return;
     const { members, host, ref } = this.#host.room;
     const { user, device, pool } = key.statement;
     if (members.device(toHex(device)) === undefined) await this.#readChains([user]);
     const maker = members.device(toHex(device));
     if (maker === undefined) return;
-    const message = signInput('mailboxkey', key.signed.statement);
-    key.isSigned =
+    const mayMake =
       equalBytes(pool, ref[1]) &&
       equalBytes(maker.user[1], user[1]) &&
-      maker.entry.capability === 'full' &&
-      (await host.platform.crypto.verifyP256(maker.sign, message, key.signed.sig));
+      maker.entry.capability === 'full';
+    const message = signInput('mailboxkey', key.encoded);
+    for (const [stream, { sig }] of key.untried) {
+      if (mayMake && (await host.platform.crypto.verifyP256(maker.sign, message, sig)))
+        key.sig = sig;
+      if (key.sig !== undefined) return;
+      key.untried.delete(stream);
+    }
   }
 
   async #open(key: Key): Promise<void> {
     const { platform } = this.#host.room.host;
-    for (const [{ keys, device }, sealed] of key.untried.splice(0)) {
+    const grants = [...key.untried.values()].flatMap((it) => it.grants);
+    key.untried.clear();
+    for (const [{ keys, device }, sealed] of grants) {
       if (isOpen(key)) return;
       const secret = await platform.keys.open(keys, sealed, grantInfo(key.id, device));
       // Anybody can seal to this device. Only the key that the signed statement names counts.
@@ -197,7 +214,7 @@ export class Keys {
     const nowMs = this.#host.room.host.session.nowMs();
     const isAlive = ({ ms }: KeyStatement) =>
       ms < nowMs + CLOCK_SKEW_MAX_MS && nowMs < ms + MAILBOX_KEY_LIFE_MAX_MS;
-    const keys = [...this.#keys.values()].filter((it) => it.isSigned && isAlive(it.statement));
+    const keys = [...this.#keys.values()].filter((it) => it.sig && isAlive(it.statement));
     keys.sort((a, b) => b.statement.ms - a.statement.ms);
     const byAccount = Map.groupBy(keys, ({ statement }) => toHex(statement.user[1]));
     const counted = new Set(
@@ -227,6 +244,10 @@ export class Keys {
     return this.#inTurn(async () => {
       this.#checkAllowed();
       if (!this.#host.isFollowed()) await this.#readChains([this.#host.room.ref]);
+      // Another device may have made a key for an ending that is not known here yet.
+      if (!this.#hasReadEndings)
+        await this.#readChains(this.#valid().flatMap((it) => this.#unknownChains(it)));
+      this.#hasReadEndings = true;
       const key = this.#find(before) ?? (await this.#findOrMake(before));
       await this.#grant(key);
       return key;
@@ -237,20 +258,20 @@ export class Keys {
   checkSealing(keys: Iterable<OpenKey>): void {
     this.#checkAllowed();
     for (const { statement } of keys)
-      if (!this.rules.isCovering(statement)) throw new NotNow('later');
+      if (!this.rules.excludesAllEnded(statement)) throw new NotNow('later');
   }
 
   #checkAllowed(): void {
     const { room, maySeal } = this.#host;
-    if (!maySeal() || room.isSendingPaused || this.rules.isInDoubt) throw new NotNow('later');
+    if (!maySeal() || room.isSendingPaused || this.rules.mayMissRemoval) throw new NotNow('later');
   }
 
   #find(before: number): OpenKey | undefined {
     const nowMs = this.#host.room.host.session.nowMs();
     const fits = ({ statement }: Key) =>
       nowMs < statement.ms + KEY_SEALS_MS &&
-      this.rules.isCovering(statement) &&
-      this.rules.reaches(statement, before);
+      this.rules.excludesAllEnded(statement) &&
+      this.rules.hasSameAudience(statement, before);
     // The oldest, so that all devices come to use the same one.
     return this.#valid().filter(isOpen).findLast(fits);
   }
@@ -258,8 +279,6 @@ export class Keys {
   async #findOrMake(before: number): Promise<OpenKey> {
     const { room } = this.#host;
     await this.#readChains([room.ref]);
-    // Another device may have made a key for an ending that is not known here yet.
-    await this.#readChains(this.#valid().flatMap((key) => this.#unknownChains(key)));
     const found = this.#find(before);
     if (found !== undefined) return found;
     await this.#readChains([...room.members.all().values()].map(({ entry }) => entry.user));
@@ -280,10 +299,10 @@ export class Keys {
       endings: this.rules.endings,
     };
     const encoded = encodeCbor(statement);
-    const signed = { statement: encoded, sig: await host.sign(signInput('mailboxkey', encoded)) };
+    const sig = await host.sign(signInput('mailboxkey', encoded));
     const id = idOf(encoded);
     const cipher = new Cipher(host.platform, id, secret);
-    const key = { id, statement, signed, isSigned: true, untried: [], secret, cipher };
+    const key = { id, statement, encoded, sig, untried: new Map(), secret, cipher };
     this.#keys.set(toHex(id), key);
     return key;
   }
@@ -326,7 +345,7 @@ export class Keys {
     const name = concatBytes(key.id, room.self.device);
     const from = endOf(box.own('key', name));
     const ageMs = Math.max(0, Math.floor(session.nowMs()) - key.statement.ms);
-    const data = encodeCbor({ v: 1, ...key.signed, grants });
+    const data = encodeCbor({ v: 1, statement: key.encoded, sig: key.sig, grants });
     await box.put([
       { kind: 'key', name, from, to: from + 1, lifeMs: MAILBOX_KEY_LIFE_MAX_MS - ageMs, data },
     ]);

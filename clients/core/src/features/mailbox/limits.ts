@@ -2,11 +2,13 @@
 
 const DAY_MS = 24 * 3600 * 1000;
 
-/** How long a key seals. Expiry is no ending, so this is what shuts out a device that has expired. */
+/** A device that has expired still has its keys, so a key stops sealing after this time. */
 export const KEY_SEALS_MS = 30 * DAY_MS;
 /** Keys of one account that are opened and granted. One is needed after each removal, and after each join of a late member. */
 export const KEYS_PER_ACCOUNT_MAX = 32;
 export const GRANTS_PER_ITEM_MAX = 1024;
+/** The newest grants for this device that are tried in each stream. Each costs a key exchange, and may be junk. */
+export const GRANTS_TRIED_MAX = 4;
 /** A chain that was read this recently is not read again before a grant. */
 export const CHAIN_FRESH_MS = 10_000;
 export const CHAINS_AT_ONCE_MAX = 16;
@@ -24,6 +26,8 @@ export const STATUS_FILES_MAX = 512;
 /** Contradicting records, and logs or files whose items did not open, in one status. */
 export const STATUS_FAULTS_MAX = 64;
 
+/** Requests for all grants or all statuses of a box. A lying mailbox could offer further pages without end. */
+export const READ_PAGES_MAX = 128;
 /** An item takes no further record above this size. */
 export const RECORD_ITEM_BYTES = 192 * 1024;
 /** A request takes no further item above this size, so that a new message never waits long behind history. */

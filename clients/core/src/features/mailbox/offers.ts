@@ -11,7 +11,7 @@ import type { OpenKey } from './keys.ts';
 import { QUICK_REQUEST_MS } from './limits.ts';
 import { tagOf } from './statuses.ts';
 
-export interface Offer {
+export interface OfferedFile {
   readonly entry: FileEntry;
   readonly file: SharedFile;
   readonly tag: Bytes;
@@ -25,14 +25,14 @@ const HASH_BYTES = 32;
 export class Offers {
   readonly #room: PoolRoom;
   /** By entry. */
-  readonly #tags = new Map<string, Pick<Offer, 'tag' | 'tagHex'>>();
+  readonly #tags = new Map<string, Pick<OfferedFile, 'tag' | 'tagHex'>>();
 
   constructor(room: PoolRoom) {
     this.#room = room;
   }
 
   /** Oldest first. */
-  all(): readonly Offer[] {
+  all(): readonly OfferedFile[] {
     const { entries, files, host, privateMessages } = this.#room;
     const all = entries.fileEntries();
     if (this.#tags.size > 2 * all.length) this.#tags.clear();
@@ -44,7 +44,7 @@ export class Offers {
     });
   }
 
-  #tagOf(entryId: string, whisperKey: Bytes | undefined): Pick<Offer, 'tag' | 'tagHex'> {
+  #tagOf(entryId: string, whisperKey: Bytes | undefined): Pick<OfferedFile, 'tag' | 'tagHex'> {
     const known = this.#tags.get(entryId);
     if (known !== undefined) return known;
     const tag = tagOf(entryId, whisperKey);
@@ -53,7 +53,7 @@ export class Offers {
   }
 }
 
-export function cipherFor({ whisperKey }: Offer, { cipher }: OpenKey): Cipher {
+export function cipherFor({ whisperKey }: OfferedFile, { cipher }: OpenKey): Cipher {
   return whisperKey === undefined ? cipher : cipher.withWhisper(whisperKey);
 }
 

@@ -28,7 +28,6 @@ import { reuseIfSameFields } from '../../base/reuse-if-equal.ts';
 import type { EngineContext } from '../../engine/context.ts';
 import { isTemporaryDevice } from '../../identity/temporary-device.ts';
 import type { MailboxOffer } from './api.ts';
-import { Lane, NotNow } from './lane.ts';
 import {
   INFO_RENEWAL_MS,
   REQUEST_TIMEOUT_MS,
@@ -36,6 +35,7 @@ import {
   TRANSFER_TIMEOUT_MS,
   WAIT_PAUSE_MS,
 } from './limits.ts';
+import { NotNow, Task } from './task.ts';
 
 /** A pool as the service sees it. */
 export interface Watched {
@@ -45,8 +45,11 @@ export interface Watched {
   readonly needsLook: boolean;
   readonly cursor: Bytes | undefined;
   look(): Promise<void>;
-  /** The mailbox has come, gone, or answers again. */
+  /** A node has accepted this device, which may have been away. */
+  onOnline(): void;
+  /** The mailbox has come or gone, answers again, or may now be written to. */
   onServiceChanged(): void;
+  onFileChanged(fileId: string): void;
 }
 
 const TIMEOUTS_MS: Partial<Record<MailboxRequestName, number>> = {
@@ -67,7 +70,7 @@ export class MailboxService {
   hasReadChains = false;
   readonly #engine: EngineContext;
   readonly #pools = new Set<Watched>();
-  readonly #watching: Lane;
+  readonly #watching: Task;
   readonly #exchanges = new Set<HttpExchange>();
   /** By pool (hex). A pool in which the node sees no membership has a ticket without bytes. */
   #tickets = new Map<string, { readonly sinceMs: number; readonly bytes: Promise<Bytes> }>();
@@ -79,7 +82,7 @@ export class MailboxService {
 
   constructor(engine: EngineContext) {
     this.#engine = engine;
-    this.#watching = new Lane(engine.platform, () => this.#watch());
+    this.#watching = new Task(engine.platform, () => this.#watch());
   }
 
   /** Whether requests may be made. They may still fail. */
@@ -101,6 +104,7 @@ export class MailboxService {
   }
 
   onOnline(): void {
+    for (const pool of this.#pools) pool.onOnline();
     this.hasReadChains = false;
     this.#hasReadPools = false;
     this.#infoMs = Number.NEGATIVE_INFINITY;
@@ -115,15 +119,25 @@ export class MailboxService {
     this.watchAgain();
   }
 
-  /** To be called when a pool needs a look, or its membership has changed. */
+  onMembersRead(): void {
+    this.hasReadChains = true;
+    for (const pool of this.#pools) pool.onServiceChanged();
+  }
+
+  onFileChanged(fileId: string): void {
+    for (const pool of this.#pools) pool.onFileChanged(fileId);
+  }
+
+  /** To be called when a pool needs a look. */
   watchAgain(): void {
     this.#cancel(this.#waiting);
     void this.#watching.run();
   }
 
-  /** The person's role is in the ticket. */
-  forgetTicket(pool: Ref): void {
+  /** To be called when the person's role has changed, which the ticket names. */
+  renewTicket(pool: Ref): void {
     this.#tickets.delete(toHex(pool[1]));
+    this.watchAgain();
   }
 
   stop(): void {

@@ -5,7 +5,7 @@ import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import { taggedMac } from '@rockpool/protocol/mailbox';
 import type { PoolRoom } from '../../pool/pool-room.ts';
 import { deviceOf, type HeldRecord, type LogLength } from '../../records/logs/device-log.ts';
-import { type Box, type Item, type Stream, wholeOf } from './box.ts';
+import { allItemsOf, type Box, type Item, type Stream } from './box.ts';
 import {
   decoded,
   type Status,
@@ -49,10 +49,10 @@ const WITHOUT_KEY: DeviceStatus = {
   has: new Set(),
   wants: new Set(),
 };
-const NO_SECRET = new Uint8Array(0);
+const NO_BYTES = new Uint8Array(0);
 
 /** Names a log or the offer of a file. Without `secret`, every member can work it out. */
-export function tagOf(name: string, secret: Bytes = NO_SECRET): Bytes {
+export function tagOf(name: string, secret: Bytes = NO_BYTES): Bytes {
   return taggedMac('mailbox', secret, utf8(`tag\0${name}`)).slice(0, TAG_BYTES);
 }
 
@@ -114,7 +114,7 @@ export class Statuses {
     const device = toHex(stream.name);
     const user = members.all().get(toHex(stream.account))?.entry.user;
     // In a large pool, this is how the others learn of a member's new device.
-    if (user && members.device(device) === undefined) await host.chains.refreshUser(user);
+    if (user && members.device(device) === undefined) await host.refreshChains(ref, user);
     const { lacks = [], sealed } = decoded(item.data, statusItemShape) ?? {};
     const key = sealed && this.#keys.of(sealed[0]);
     this.#read.set(stream.id, {
@@ -206,13 +206,13 @@ export class Statuses {
       lacks.length + status.failed.length + status.wants.length + status.contradicting.length;
     const stream = this.#box.own('status', self.device);
     if (!this.isSmallPool && needs === 0 && !news.hasGap) {
-      if (stream !== undefined) await this.#box.drop([wholeOf(stream)]);
+      if (stream !== undefined) await this.#box.drop([allItemsOf(stream)]);
       return;
     }
     const content = contentOf(status, lacks);
     const isThere = stream && this.#own && status.ms < this.#own.ms + STATUS_RENEWAL_MS;
     if (
-      (isThere && equalBytes(this.#own?.content ?? NO_SECRET, content)) ||
+      (isThere && equalBytes(this.#own?.content ?? NO_BYTES, content)) ||
       !(maySeal || lacks.length > 0)
     )
       return;

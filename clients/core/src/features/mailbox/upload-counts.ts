@@ -29,6 +29,12 @@ export class UploadCounts {
     if (since !== undefined) this.#sinceFailure.set(name, mergeRanges([...since, range]));
   }
 
+  clear(): void {
+    this.#sinceMs = this.#clock.nowMs();
+    this.#counts.clear();
+    this.#sinceFailure.clear();
+  }
+
   /** A reader could not open what the box lists under this name. */
   distrust(name: string): void {
     this.#sinceFailure.set(name, []);
@@ -36,11 +42,7 @@ export class UploadCounts {
 
   /** The parts of a range that are to be uploaded, if the box lists these ranges. */
   missing(name: string, range: Range, listed: readonly Range[]): readonly Range[] {
-    if (this.#clock.nowMs() >= this.#sinceMs + UPLOADS_COUNTED_MS) {
-      this.#sinceMs = this.#clock.nowMs();
-      this.#counts.clear();
-      this.#sinceFailure.clear();
-    }
+    if (this.#clock.nowMs() >= this.#sinceMs + UPLOADS_COUNTED_MS) this.clear();
     const since = this.#sinceFailure.get(name);
     const trusted = since?.flatMap((it) => rangesWithout(it, rangesWithout(it, listed))) ?? listed;
     return rangesWithout(range, [...trusted, ...(this.#counts.get(name)?.at(-1) ?? [])]);

@@ -6,11 +6,11 @@ import { type MailboxItem, type Range, rangesWithout } from '@rockpool/protocol/
 import { logIdOf } from '../../records/logs/device-log.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { MailboxFile } from './api.ts';
-import { NotNow } from './lane.ts';
-import type { Left } from './left.ts';
 import { PUT_BLOCKS_MAX, TROUBLE_SHOWN_MS } from './limits.ts';
-import { cipherFor, type Offer, type Offers, Pace, sealBlock } from './offers.ts';
+import { cipherFor, type OfferedFile, type Offers, Pace, sealBlock } from './offers.ts';
+import type { OwnItems } from './own-items.ts';
 import type { DeviceStatus, Statuses } from './statuses.ts';
+import { NotNow } from './task.ts';
 import { UploadCounts } from './upload-counts.ts';
 import { lifeOf, type UploadHost } from './upload-records.ts';
 
@@ -18,7 +18,7 @@ export interface FileUploadHost extends UploadHost {
   readonly statuses: Statuses;
   readonly offers: Offers;
   fileBytesMax(): number;
-  readonly left: Left;
+  readonly left: OwnItems;
 }
 
 /** `online`: all who lack it are here, and get it directly unless they leave. */
@@ -74,7 +74,7 @@ export class FileUploader {
   }
 
   /** A status that has one of this person's files is its receipt. */
-  #countReceipts(offers: readonly Offer[]): void {
+  #countReceipts(offers: readonly OfferedFile[]): void {
     const { room, statuses } = this.#host;
     for (const [device, { has }] of statuses.all) {
       if (has.size === 0 || room.device(device) === undefined) continue;
@@ -88,9 +88,9 @@ export class FileUploader {
    * A file that is gone while another one stays has been evicted. It goes again only when a status wants it, or two files would
    * keep evicting each other.
    */
-  #noteEvictions(offers: readonly Offer[]): void {
+  #noteEvictions(offers: readonly OfferedFile[]): void {
     const { left } = this.#host;
-    const isListed = (offer: Offer) =>
+    const isListed = (offer: OfferedFile) =>
       rangesWithout([0, offer.file.blocks], this.#listed(offer)).length === 0;
     const gone = offers.filter(
       (offer) => left.files[offer.entry.id]?.state === 'left' && !isListed(offer),
@@ -103,7 +103,7 @@ export class FileUploader {
     for (const { entry } of gone) left.evicted.add(entry.id);
   }
 
-  #demandFor(offer: Offer): Demand {
+  #demandFor(offer: OfferedFile): Demand {
     const { room, statuses, needs } = this.#host;
     const { entry, file, tagHex } = offer;
     if (!file.complete || lifeOf(room, entry.timeMs) <= 0) return 'none';
@@ -124,7 +124,7 @@ export class FileUploader {
   }
 
   /** The devices (hex) of each recipient of whom no device is known to have the file. In "My devices", each device is one. */
-  #recipientsWithout({ entry, tagHex }: Offer): readonly (readonly string[])[] {
+  #recipientsWithout({ entry, tagHex }: OfferedFile): readonly (readonly string[])[] {
     const { room, statuses, needs } = this.#host;
     const isRecipient = (user: string) =>
       entry.whisperTo ? user === entry.whisperTo.userId : room.isOwn || user !== room.userId;
@@ -137,11 +137,11 @@ export class FileUploader {
       .filter((all) => !all.some(hasIt));
   }
 
-  #fits({ file }: Offer): boolean {
+  #fits({ file }: OfferedFile): boolean {
     return file.size <= this.#host.fileBytesMax();
   }
 
-  #staysEvicted({ entry, tagHex }: Offer): boolean {
+  #staysEvicted({ entry, tagHex }: OfferedFile): boolean {
     const { left, statuses } = this.#host;
     return (
       left.evicted.has(entry.id) &&
@@ -149,25 +149,25 @@ export class FileUploader {
     );
   }
 
-  #wasRefused({ entry }: Offer): boolean {
+  #wasRefused({ entry }: OfferedFile): boolean {
     const nowMs = this.#host.room.host.platform.clock.nowMs();
     return nowMs < (this.#refusedMs.get(entry.id) ?? -Infinity) + TROUBLE_SHOWN_MS;
   }
 
   /** The blocks that the box lists. For this person's files, only the streams of their own account count. */
-  #listed({ entry }: Offer): readonly Range[] {
-    const { contents, room } = this.#host;
-    const sources = contents
+  #listed({ entry }: OfferedFile): readonly Range[] {
+    const { index, room } = this.#host;
+    const sources = index
       .ofFile(entry.id)
       .filter(({ stream }) => !entry.mine || toHex(stream.account) === room.userId);
     return sources.flatMap(({ stream }) => stream.ranges);
   }
 
-  #missing(offer: Offer): readonly Range[] {
+  #missing(offer: OfferedFile): readonly Range[] {
     return this.#counts.missing(offer.entry.id, [0, offer.file.blocks], this.#listed(offer));
   }
 
-  #stateOf(offer: Offer, demand: Demand): readonly (readonly [string, MailboxFile])[] {
+  #stateOf(offer: OfferedFile, demand: Demand): readonly (readonly [string, MailboxFile])[] {
     const { entry, file } = offer;
     if (!entry.mine) return [];
     const unlisted = rangesWithout([0, file.blocks], this.#listed(offer));
@@ -180,8 +180,8 @@ export class FileUploader {
     return [[entry.id, { state: 'uploading', bytes: Math.min(file.size, blocks * BLOCK_BYTES) }]];
   }
 
-  async #upload(offer: Offer): Promise<void> {
-    const { room, box, keys, contents } = this.#host;
+  async #upload(offer: OfferedFile): Promise<void> {
+    const { room, box, keys, index } = this.#host;
     const { entry, file } = offer;
     const [[from, end] = [0, 0]] = this.#missing(offer);
     const to = Math.min(end, from + this.#pace.blocks);
@@ -216,7 +216,7 @@ export class FileUploader {
     );
     keys.checkSealing([key]);
     await this.#pace.time(() => box.put(items));
-    await contents.update();
+    await index.update();
     this.#counts.add(entry.id, [from, to]);
     this.#refusedMs.delete(entry.id);
     // The message was deleted while these blocks were on their way, and its other blocks have been dropped.

@@ -19,19 +19,19 @@ import { type HeldRecord, logIdOf } from '../../records/logs/device-log.ts';
 import { isExpiringNote } from '../../records/logs/expiring-notes.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import type { Box } from './box.ts';
-import type { Contents, Source } from './contents.ts';
 import type { Layer } from './forms.ts';
 import { FOR_ALL } from './key-rules.ts';
 import type { Keys, OpenKey } from './keys.ts';
 import { RECORD_ITEM_BYTES, RECORD_PUT_BYTES } from './limits.ts';
 import type { Need, Needs } from './needs.ts';
+import type { Source, StreamIndex } from './stream-index.ts';
 import { UploadCounts } from './upload-counts.ts';
 
 export interface UploadHost {
   readonly room: PoolRoom;
   readonly box: Box;
   readonly keys: Keys;
-  readonly contents: Contents;
+  readonly index: StreamIndex;
   readonly needs: Needs;
 }
 
@@ -64,9 +64,14 @@ export class RecordUploader {
     this.#counts = new UploadCounts(host.room.host.platform.clock);
   }
 
-  /** To be called when other records may be needed, or this device has got bodies. */
+  /** To be called when a status or the members have changed, so that other records may be needed. */
   reconsider(): void {
     this.#skipped.clear();
+  }
+
+  /** The uploads so far were deleted on purpose, so repeating them is no waste. */
+  forgetUploads(): void {
+    this.#counts.clear();
   }
 
   /** A reader could not open the items of this log. */
@@ -78,7 +83,7 @@ export class RecordUploader {
   async uploadSome(
     logKeys: readonly string[],
   ): Promise<readonly (readonly [string, Range])[] | undefined> {
-    const { box, keys, contents } = this.#host;
+    const { box, keys, index } = this.#host;
     const runs: Run[] = [];
     let bytes = 0;
     for (const logKey of logKeys) {
@@ -91,7 +96,7 @@ export class RecordUploader {
     const sealed = await Promise.all(runs.map((run) => this.#seal(run)));
     keys.checkSealing(sealed.map(({ key }) => key));
     await box.put(sealed.map(({ item }) => item));
-    await contents.update();
+    await index.update();
     for (const run of runs) this.#counts.add(`${run.layer}/${run.logKey}`, rangeOf(run));
     return runs.filter(({ layer }) => layer === 'whole').map((run) => [run.logKey, rangeOf(run)]);
   }
@@ -123,14 +128,14 @@ export class RecordUploader {
   }
 
   #missing(logKey: string, layer: Layer, needed: Range): readonly Range[] {
-    const { room, contents, keys, needs } = this.#host;
+    const { room, index, keys, needs } = this.#host;
     // Another member's stream may be junk, and the author must be able to say that a message is there.
     const isTrusted = ({ stream }: Source) =>
       !needs.isOwn(logKey) || toHex(stream.account) === room.userId;
     const hasHeaders = (source: Source) =>
-      keys.rules.reaches(source.key.statement, FOR_ALL) &&
-      (source.layer === 'headers' || !this.#endsEarly);
-    const sources = contents.ofLog(logKey).filter(isTrusted);
+      keys.rules.hasSameAudience(source.key.statement, FOR_ALL) &&
+      (source.layer === 'headers' || !this.#hasTimeLimit);
+    const sources = index.ofLog(logKey).filter(isTrusted);
     const listed = sources.filter((it) =>
       layer === 'whole' ? it.layer === 'whole' : hasHeaders(it),
     );
@@ -141,7 +146,7 @@ export class RecordUploader {
     );
   }
 
-  get #endsEarly(): boolean {
+  get #hasTimeLimit(): boolean {
     return this.#host.room.rules.current.keptDays > 0;
   }
 
@@ -198,7 +203,7 @@ export class RecordUploader {
       to,
     } as const;
     const isLeftOut = (record: HeldRecord) =>
-      layer === 'headers' && (hasContent(record) || (this.#endsEarly && expires(record)));
+      layer === 'headers' && (hasContent(record) || (this.#hasTimeLimit && expires(record)));
     const wires = records.map(
       (it): WireRecord => (isLeftOut(it) ? { record: it.wire.record } : it.wire),
     );

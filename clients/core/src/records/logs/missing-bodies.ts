@@ -34,6 +34,7 @@ export class MissingBodies {
   readonly #all = new Map<string, { readonly id: Bytes; readonly position: Position }>();
   /** A part of `#all`. */
   readonly #awaited = new Map<string, Position>();
+  #first: ReadonlyMap<string, number> | undefined;
   #firstAwaited: ReadonlyMap<string, number> | undefined;
 
   constructor(host: MissingBodiesHost) {
@@ -49,6 +50,7 @@ export class MissingBodies {
       this.#all.set(toHex(id), { id, position: position.value });
       this.#awaited.set(toHex(id), position.value);
     }
+    this.#first = undefined;
     this.#firstAwaited = undefined;
   }
 
@@ -58,8 +60,10 @@ export class MissingBodies {
 
   /** The seq of a log's first record whose body is missing; infinite if there is none. */
   first(logKey: string): number {
-    const places = [...this.#all.values()].map(({ position }) => position);
-    return Math.min(...places.filter(([key]) => key === logKey).map(([, seq]) => seq));
+    this.#first ??= new Map(
+      [...this.#all.values()].map(({ position }) => position).sort(([, a], [, b]) => b - a),
+    );
+    return this.#first.get(logKey) ?? Number.POSITIVE_INFINITY;
   }
 
   /** By log key: the seq of the first record whose body is awaited. Returns the same map until that may have changed. */
@@ -77,13 +81,16 @@ export class MissingBodies {
     if (this.#all.size >= MISSING_BODIES_MAX) return;
     const [id, position] = [toHex(record.id), positionOf(record)];
     this.#all.set(id, { id: record.id, position });
+    this.#first = undefined;
     if (!isNew || !AWAITED_KINDS.includes(record.header.kind)) return;
     this.#awaited.set(id, position);
     this.#changed(this.#host.writer.put(this.#rowKey(id), encodeCbor(position)));
   }
 
   delete(id: Bytes): void {
-    if (this.#all.size > 0 && this.#all.delete(toHex(id))) this.#endWait(toHex(id));
+    if (this.#all.size === 0 || !this.#all.delete(toHex(id))) return;
+    this.#first = undefined;
+    this.#endWait(toHex(id));
   }
 
   /** The records of a log from seq `length` on do not count any more. */

@@ -365,7 +365,8 @@ export class PoolSync {
    * unread, and are passed on. Those beyond a gap become loose (CLI-22). Resolves once they are durable.
    */
   async receive(wires: readonly WireRecord[]): Promise<RecordsResult> {
-    const result = await this.#add(wires, 'unconnected');
+    // After a renewal, another room has opened the same rows.
+    const result = await this.#add(this.#stopped ? [] : wires, 'unconnected');
     this.#announceStored(result.stored);
     return result;
   }

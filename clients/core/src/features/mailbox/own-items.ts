@@ -7,8 +7,8 @@ import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
 import type { PoolMailbox } from './api.ts';
-import type { Contents } from './contents.ts';
 import { decoded } from './forms.ts';
+import type { StreamIndex } from './stream-index.ts';
 
 const NAMES_STORED_MAX = 512;
 const name = text(128);
@@ -20,7 +20,7 @@ const rowShape = map({
   evicted: array(name, NAMES_STORED_MAX),
 });
 
-export class Left {
+export class OwnItems {
   logs: PoolMailbox['left'] = {};
   files: PoolMailbox['files'] = {};
   /** The entries whose files were left, and had to make room for others. */
@@ -53,11 +53,11 @@ export class Left {
   }
 
   /** Takes over what the box lists. */
-  updateLogs(contents: Contents): void {
+  updateLogs(index: StreamIndex): void {
     const { authors, userId } = this.#room;
-    const own = contents.logKeys().filter((logKey) => authors.userOf(deviceOf(logKey)) === userId);
+    const own = index.logKeys().filter((logKey) => authors.userOf(deviceOf(logKey)) === userId);
     const logs = own.sort().flatMap((logKey) => {
-      const whole = contents
+      const whole = index
         .ofLog(logKey)
         .filter((it) => it.layer === 'whole' && toHex(it.stream.account) === userId);
       const ranges = mergeRanges(whole.flatMap(({ stream }) => stream.ranges)).slice(

@@ -16,7 +16,7 @@ export class NotNow extends Error {
   }
 }
 
-export class Lane {
+export class Task {
   readonly #platform: Platform;
   readonly #work: () => Promise<void>;
   #running: Promise<void> | undefined;
@@ -35,6 +35,17 @@ export class Lane {
     this.#isDue = true;
     this.#running ??= Promise.resolve().then(() => this.#runWhileDue());
     return this.#running;
+  }
+
+  get isWaiting(): boolean {
+    return this.#timer !== undefined;
+  }
+
+  /** Runs the work after this time, and not for an earlier `runAfter`. */
+  postpone(delayMs: number): void {
+    this.#timer?.cancel();
+    this.#timer = undefined;
+    this.runAfter(delayMs);
   }
 
   /** Runs the work within this time. */

@@ -13,13 +13,13 @@ export interface Source {
 }
 
 /** By log key or entry id, and then by stream. */
-type Index = Map<string, Map<string, Omit<Source, 'stream'>>>;
+type ByName = Map<string, Map<string, Omit<Source, 'stream'>>>;
 
-export class Contents {
+export class StreamIndex {
   readonly #box: Box;
   readonly #keys: Keys;
-  readonly #logs: Index = new Map();
-  readonly #files: Index = new Map();
+  readonly #logs: ByName = new Map();
+  readonly #files: ByName = new Map();
   /** By stream: the reading of its label. */
   readonly #labelled = new Map<string, Promise<void>>();
 
@@ -33,10 +33,10 @@ export class Contents {
     const { streams } = this.#box;
     const gone = [...this.#labelled.keys()].filter((id) => !streams.has(id));
     for (const id of gone) this.#labelled.delete(id);
-    for (const index of gone.length > 0 ? [this.#logs, this.#files] : []) {
-      for (const [name, sources] of index) {
+    for (const byName of gone.length > 0 ? [this.#logs, this.#files] : []) {
+      for (const [name, sources] of byName) {
         for (const id of sources.keys()) if (!streams.has(id)) sources.delete(id);
-        if (sources.size === 0) index.delete(name);
+        if (sources.size === 0) byName.delete(name);
       }
     }
     for (const stream of streams.values()) {
@@ -53,9 +53,9 @@ export class Contents {
     if (label === undefined || (label[0] === 'file') !== (kind === 'file')) return;
     const [layer, device, incarnation, seq] = label;
     const logKey = logKeyOf(device, incarnation);
-    const [index, of] =
+    const [byName, of] =
       layer === 'file' ? [this.#files, entryId(logKey, seq)] : [this.#logs, logKey];
-    index.set(of, (index.get(of) ?? new Map()).set(id, { layer, key }));
+    byName.set(of, (byName.get(of) ?? new Map()).set(id, { layer, key }));
   }
 
   logKeys(): readonly string[] {
@@ -75,8 +75,8 @@ export class Contents {
     return this.#sources(this.#files, entry);
   }
 
-  #sources(index: Index, name: string): readonly Source[] {
-    return [...(index.get(name) ?? [])].flatMap(([id, source]) => {
+  #sources(byName: ByName, name: string): readonly Source[] {
+    return [...(byName.get(name) ?? [])].flatMap(([id, source]) => {
       const stream = this.#box.streams.get(id);
       return stream === undefined ? [] : [{ ...source, stream }];
     });

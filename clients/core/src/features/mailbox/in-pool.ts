@@ -1,0 +1,191 @@
+// The mailbox in one open pool: turns the pool's events into reading and writing, and makes the view.
+
+import type { Bytes, Ref } from '@rockpool/protocol';
+import { logOf } from '../../base/log.ts';
+import { failed, succeeded } from '../../base/result.ts';
+import { reuseIfSameFields } from '../../base/reuse-if-equal.ts';
+import type { EngineContext } from '../../engine/context.ts';
+import type { Acted, PoolPartOf } from '../../engine/feature.ts';
+import type { Peer } from '../../net/mesh/peer.ts';
+import type { PartHandlers } from '../../pool/pool-part.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
+import type { PoolView } from '../../view/pool.ts';
+import type { mailbox, PoolMailbox } from './api.ts';
+import { CONFIRMATION_WAIT_MS, FILES_DELAY_MS, GATHER_MS, STATUS_DELAY_MS } from './limits.ts';
+import { createParts, type Parts } from './parts.ts';
+import { Reader } from './reader.ts';
+import type { MailboxService, Watched } from './service.ts';
+import { Writer } from './writer.ts';
+
+export class MailboxInPool implements PoolPartOf<typeof mailbox>, Watched {
+  readonly actions = { setMailbox: (isOn: boolean) => this.#set(isOn) };
+  readonly readers = [
+    { add: (record: HeldRecord, isNew: boolean) => this.#onRecord(record, isNew) },
+  ];
+  readonly ref: Ref;
+  readonly #parts: Parts;
+  readonly #reader: Reader;
+  readonly #writer: Writer;
+  #role: 'none' | 'member' | 'owner' = 'none';
+  #view: PoolMailbox | undefined;
+
+  constructor(engine: EngineContext, service: MailboxService, room: PoolRoom) {
+    this.ref = room.ref;
+    this.#parts = createParts(engine, service, room, {
+      maySeal: () => this.#writer.isReady,
+      onLooked: () => {
+        this.#reader.isStale = false;
+        void this.#reader.tasks.records.run();
+      },
+      onSwitched: () => this.#onSwitched(),
+    });
+    this.#reader = new Reader(this.#parts, {
+      onListed: (isFirst) => {
+        const { own } = this.#writer.tasks;
+        // While the task waits, the devices that are online still have time to confirm a new record.
+        if (isFirst || !own.isWaiting) void own.run();
+      },
+      onFetched: (hasNews) => {
+        this.#writer.tasks.upkeep.runAfter(hasNews ? 0 : CONFIRMATION_WAIT_MS);
+        this.#writer.tasks.files.runAfter(0);
+      },
+    });
+    this.#writer = new Writer(this.#parts, this.#reader);
+  }
+
+  get isMember(): boolean {
+    return this.#parts.room.isMember;
+  }
+
+  get cursor(): Bytes | undefined {
+    return this.#parts.box.cursor;
+  }
+
+  get needsLook(): boolean {
+    return this.#reader.isStale || (this.#parts.switch.wasChosen && this.cursor === undefined);
+  }
+
+  onOpened(): void {
+    const { room, service, left, drops } = this.#parts;
+    const loaded = Promise.all([left.load(), drops.load()]);
+    logOf(room.host.platform, 'mailbox').spawn(
+      loaded,
+      'What was left in the mailbox was not read.',
+    );
+    service.add(this);
+  }
+
+  stop(): void {
+    this.#parts.service.remove(this);
+    this.#parts.box.stop();
+    for (const task of [this.#reader, this.#writer].flatMap(({ tasks }) => Object.values(tasks)))
+      task.stop();
+  }
+
+  look(): Promise<void> {
+    return this.#parts.box.look();
+  }
+
+  /** [BOX-18] */
+  async catchUp(): Promise<void> {
+    await this.#parts.service.readInfo();
+    if (!this.#reader.isUsable) return;
+    await this.look();
+    await this.#reader.tasks.records.run();
+  }
+
+  onOnline(): void {
+    this.#reader.stage = 'unread';
+    this.#reader.isStale = this.cursor !== undefined;
+  }
+
+  onServiceChanged(): void {
+    this.#parts.room.changed();
+    if (this.#parts.service.isDown) return;
+    if (this.#reader.stage === 'unread') void this.#reader.tasks.records.run();
+    this.#writer.runAllAfter(0);
+  }
+
+  onFileChanged(fileId: string): void {
+    const { room, needs } = this.#parts;
+    const [entry] = room.files.entriesOf(fileId);
+    if (entry === undefined || this.#reader.stage === 'unread' || !this.#parts.switch.isOn) return;
+    this.#reader.tasks.files.runAfter(FILES_DELAY_MS);
+    this.#writer.tasks.files.runAfter(FILES_DELAY_MS);
+    this.#writer.tasks.upkeep.runAfter(
+      needs.isAnybodyAway ? CONFIRMATION_WAIT_MS : STATUS_DELAY_MS,
+    );
+  }
+
+  onMembersChanged(): void {
+    const { room, service, keys, recordUploader } = this.#parts;
+    const role = room.isOwner ? 'owner' : room.isMember ? 'member' : 'none';
+    keys.outdate();
+    recordUploader.reconsider();
+    if (role !== this.#role) service.renewTicket(this.ref);
+    this.#role = role;
+    if (this.#reader.stage !== 'unread') this.#reader.tasks.records.runAfter(GATHER_MS);
+  }
+
+  onPeer({ device }: Peer): PartHandlers {
+    const { needs } = this.#parts;
+    needs.onConnected(device, true);
+    return {
+      onClosed: () => {
+        needs.onConnected(device, false);
+        this.#writer.runAllAfter(CONFIRMATION_WAIT_MS);
+      },
+    };
+  }
+
+  onSent(): void {
+    if (!this.#parts.switch.isOn) return;
+    this.#writer.tasks.own.runAfter(this.#parts.needs.isAnybodyAway ? 0 : CONFIRMATION_WAIT_MS);
+    this.#writer.tasks.files.runAfter(0);
+  }
+
+  #onRecord(record: HeldRecord, isNew: boolean): void {
+    const { room, keys, drops, needs } = this.#parts;
+    const { own, upkeep } = this.#writer.tasks;
+    if (record.header.kind === 'setting') keys.outdate();
+    if (!isNew || !this.#parts.switch.isOn) return;
+    if (drops.onRecord(record)) upkeep.runAfter(GATHER_MS);
+    if (deviceOf(record.logKey) !== room.deviceId) upkeep.runAfter(STATUS_DELAY_MS);
+    else own.runAfter(needs.isAnybodyAway ? GATHER_MS : CONFIRMATION_WAIT_MS);
+  }
+
+  async #set(isOn: boolean): Acted {
+    if (!this.#parts.room.isOwner) return failed('POOL_OWNERS_ONLY');
+    await this.#parts.switch.set(isOn === true);
+    return succeeded();
+  }
+
+  #onSwitched(): void {
+    const { room, service, left, recordUploader } = this.#parts;
+    if (!this.#parts.switch.isOn) {
+      left.forgetEarlier();
+      recordUploader.forgetUploads();
+    }
+    room.changed();
+    if (this.needsLook) service.watchAgain();
+    this.#writer.runAllAfter(0);
+  }
+
+  view(): Partial<PoolView> {
+    const { service, left } = this.#parts;
+    const { isOn } = this.#parts.switch;
+    const { waitsForKey, isFetching, isFaulty } = this.#reader;
+    if (!isOn && !waitsForKey && !isFetching) return {};
+    const trouble = service.isDown ? 'down' : isFaulty ? 'faulty' : this.#writer.trouble;
+    this.#view = reuseIfSameFields<PoolMailbox>(this.#view, {
+      isOn,
+      left: left.logs,
+      files: left.files,
+      ...(waitsForKey && { waitsForKey }),
+      ...(isFetching && { isFetching }),
+      ...(trouble && { trouble }),
+    });
+    return { mailbox: this.#view };
+  }
+}

@@ -1,0 +1,51 @@
+// Makes the parts that work with the box of one pool.
+
+import type { EngineContext } from '../../engine/context.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import { Box } from './box.ts';
+import { Drops } from './drops.ts';
+import { FileFetcher } from './fetch-files.ts';
+import { RecordFetcher } from './fetch-records.ts';
+import { Keys } from './keys.ts';
+import { Needs } from './needs.ts';
+import { Offers } from './offers.ts';
+import { OwnItems } from './own-items.ts';
+import type { MailboxService } from './service.ts';
+import { Statuses } from './statuses.ts';
+import { StreamIndex } from './stream-index.ts';
+import { Switch } from './switch.ts';
+import { FileUploader } from './upload-files.ts';
+import { RecordUploader } from './upload-records.ts';
+
+export type Parts = ReturnType<typeof createParts>;
+
+interface PartEvents {
+  maySeal(): boolean;
+  onLooked(): void;
+  onSwitched(): void;
+}
+
+export function createParts(
+  engine: EngineContext,
+  service: MailboxService,
+  room: PoolRoom,
+  events: PartEvents,
+) {
+  const box = new Box(service, room, events.onLooked);
+  const isFollowed = () => engine.connectedRoom(room.ref) !== undefined;
+  const keys = new Keys({ room, box, isFollowed, maySeal: events.maySeal });
+  const index = new StreamIndex(box, keys);
+  const statuses = new Statuses(room, box, keys);
+  const [needs, offers, left] = [new Needs(room, statuses), new Offers(room), new OwnItems(room)];
+  const common = { room, service, box, keys, index, statuses, needs, offers, left };
+  const fileBytesMax = () => (typeof service.offer === 'object' ? service.offer.fileBytesMax : 0);
+  return {
+    ...common,
+    switch: new Switch(room, box, events.onSwitched),
+    drops: new Drops(common),
+    recordFetcher: new RecordFetcher(room, box, index),
+    recordUploader: new RecordUploader(common),
+    fileFetcher: new FileFetcher(room, box, index, offers),
+    fileUploader: new FileUploader({ ...common, fileBytesMax }),
+  };
+}

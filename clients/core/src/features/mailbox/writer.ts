@@ -1,0 +1,135 @@
+// Writes to the box. Each kind of work is a task of its own, so that one which is slow or keeps failing holds up no other.
+
+import type { MailboxTrouble } from './api.ts';
+import { RECIPIENTS_CHECK_MS, TROUBLE_SHOWN_MS } from './limits.ts';
+import type { Parts } from './parts.ts';
+import type { Reader } from './reader.ts';
+import { tagOf } from './statuses.ts';
+import { NotNow, Task } from './task.ts';
+
+export class Writer {
+  /** What has gone wrong a moment ago. */
+  trouble: MailboxTrouble | undefined;
+  /** `own`: the switch and this device's records. `upkeep`: drops, grants, the status, and other devices' records. */
+  readonly tasks: Readonly<Record<'own' | 'upkeep' | 'files' | 'endTrouble', Task>>;
+  readonly #parts: Parts;
+  readonly #reader: Reader;
+  #turn: Promise<unknown> = Promise.resolve();
+
+  constructor(parts: Parts, reader: Reader) {
+    const { platform } = parts.room.host;
+    this.#parts = parts;
+    this.#reader = reader;
+    this.tasks = {
+      own: new Task(platform, () => this.#repeat(() => this.#writeOwn())),
+      upkeep: new Task(platform, () => this.#repeat(() => this.#keepUp())),
+      files: new Task(platform, () => this.#uploadFiles()),
+      endTrouble: new Task(platform, async () => this.#show(undefined)),
+    };
+  }
+
+  get isReady(): boolean {
+    const reader = this.#reader;
+    return reader.isUsable && reader.stage !== 'unread' && this.#parts.service.hasReadChains;
+  }
+
+  runAllAfter(delayMs: number): void {
+    if (!this.#parts.switch.wasChosen && this.#parts.box.streams.size === 0) return;
+    for (const task of [this.tasks.own, this.tasks.upkeep, this.tasks.files])
+      task.runAfter(delayMs);
+  }
+
+  /** Repeats a step until it says that nothing more is due. */
+  async #repeat(step: () => Promise<boolean>): Promise<void> {
+    try {
+      for (let hasMore = true; hasMore && this.isReady; ) hasMore = await step();
+    } catch (cause) {
+      const reason = cause instanceof NotNow ? cause.reason : undefined;
+      if (reason === 'full') this.#show('full');
+      if (reason === 'off') await this.#onRefusedAsOff();
+      throw cause;
+    }
+  }
+
+  /** Another look should bring the setting of the owner who has turned it off. Otherwise the mailbox refuses wrongly. */
+  async #onRefusedAsOff(): Promise<void> {
+    await this.#parts.box.look();
+    await this.#reader.tasks.records.run();
+    if (this.#parts.switch.isOn) this.#show('faulty');
+  }
+
+  async #writeOwn(): Promise<boolean> {
+    await this.#parts.switch.write();
+    return this.#uploadRecords((logKey) => this.#parts.needs.isOwn(logKey));
+  }
+
+  async #keepUp(): Promise<boolean> {
+    const { box, keys, needs, drops, left, index, recordUploader } = this.#parts;
+    if (this.#reader.stage !== 'fetched') return false;
+    if (await this.#inTurn(() => drops.carryOut())) {
+      left.forgetEarlier();
+      left.updateLogs(index);
+      recordUploader.forgetUploads();
+      void this.tasks.own.run();
+    }
+    if (box.switch?.on === 0) return false;
+    await keys.grantAll();
+    await this.#writeStatus();
+    const hasUploaded = await this.#uploadRecords((logKey) => !needs.isOwn(logKey));
+    if (!hasUploaded) needs.onRefilled();
+    return hasUploaded;
+  }
+
+  async #writeStatus(): Promise<void> {
+    const { room, statuses, recordFetcher, fileFetcher } = this.#parts;
+    await room.allEntries();
+    const news = {
+      ...fileFetcher.tags(),
+      failed: [
+        ...recordFetcher.failedLogs().map((logKey) => tagOf(logKey)),
+        ...fileFetcher.failedTags(),
+      ],
+      contradicting: [...recordFetcher.contradicting.values()],
+      hasGap: recordFetcher.hasGap,
+    };
+    await statuses.write(news, this.#parts.switch.isOn);
+  }
+
+  /** Makes one request, if one is due. Resolves with whether it was. */
+  async #uploadRecords(isAmong: (logKey: string) => boolean): Promise<boolean> {
+    const { room, left, index, recordUploader } = this.#parts;
+    if (!this.#parts.switch.isOn) return false;
+    const logKeys = [...room.logs.logs()].map(({ key }) => key).filter(isAmong);
+    const uploaded = await this.#inTurn(() => recordUploader.uploadSome(logKeys));
+    if (uploaded === undefined) return false;
+    if (uploaded.some(([logKey, range]) => left.wasLeft(logKey, range))) this.#show('emptied');
+    else if (this.trouble === 'full') this.#show(undefined);
+    left.updateLogs(index);
+    return true;
+  }
+
+  async #uploadFiles(): Promise<void> {
+    const { room, left, fileUploader } = this.#parts;
+    await room.allEntries();
+    while (this.isReady && this.#parts.switch.isOn) {
+      const result = await fileUploader.uploadSome();
+      if (result === 'waiting') this.tasks.files.runAfter(RECIPIENTS_CHECK_MS);
+      if (result !== 'uploaded') return;
+    }
+    if (!this.#parts.switch.isOn) left.updateFiles({});
+  }
+
+  /** A drop waits for the records that are on their way, because the retracted body may be among them. */
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const done = this.#turn.then(work);
+    // The caller gets the failure.
+    this.#turn = done.catch(() => {});
+    return done;
+  }
+
+  #show(trouble: MailboxTrouble | undefined): void {
+    this.trouble = trouble;
+    if (trouble !== undefined) this.tasks.endTrouble.postpone(TROUBLE_SHOWN_MS);
+    this.#parts.room.changed();
+  }
+}
