@@ -1,5 +1,5 @@
-// Sends the content of files on one connection: blocks of a pool, reads of a file link, or what a program sends itself. Whatever
-// the format, it obeys the person's transfer limits, and reports when the connection's buffer is full.
+// Sends the content of files on one connection: blocks of a pool, reads of a file link, parts of a shared folder, or slices for
+// a machine nearby. Whatever the format, it obeys the person's transfer limits, and reports when the buffer is full.
 
 import type { Bytes } from '@rockpool/protocol';
 import { BLOCK_FRAME_PAYLOAD_BYTES } from '@rockpool/protocol';
@@ -12,11 +12,14 @@ export interface Outlet {
   bufferedBytes(): number;
 }
 
+/** `send` needs `turn`, and `maySend` needs `take`. */
+type Limits = Partial<Pick<TransferLimitPort, 'turn' | 'take'>>;
+
 export class Sender {
   readonly #outlet: Outlet;
-  readonly #limits: TransferLimitPort | undefined;
+  readonly #limits: Limits | undefined;
 
-  constructor(outlet: Outlet, limits: TransferLimitPort | undefined) {
+  constructor(outlet: Outlet, limits: Limits | undefined) {
     this.#outlet = outlet;
     this.#limits = limits;
   }
@@ -34,7 +37,7 @@ export class Sender {
     for (let offset = 0; offset < content.length; offset += BLOCK_FRAME_PAYLOAD_BYTES) {
       const piece = content.subarray(offset, offset + BLOCK_FRAME_PAYLOAD_BYTES);
       // The limit is applied to each piece, so that a device whose block is waiting does not take this device for silent.
-      const turn = this.#limits?.turn('up', piece.length);
+      const turn = this.#limits?.turn?.('up', piece.length);
       if (turn !== undefined) await turn;
       if (!this.#outlet.send(frameOf(piece, offset))) return false;
     }
@@ -43,6 +46,6 @@ export class Sender {
 
   /** For a caller that cannot wait. Counts these bytes if they may go now; the limits' `watch` tells when to ask again. */
   maySend(bytes: number): boolean {
-    return this.#limits?.take('up', bytes) !== false;
+    return this.#limits?.take?.('up', bytes) !== false;
   }
 }

@@ -3,6 +3,7 @@
 
 import { createHash } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
+import { Sender } from '@rockpool/client-core';
 import type { Bytes } from '@rockpool/protocol';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { encodeMessage, encodeSlice, type Frame, FrameReader } from '../../platform/frames.ts';
@@ -14,9 +15,6 @@ export const TLS = { minVersion: 'TLSv1.3', ciphers: 'TLS_AES_128_GCM_SHA256' } 
 export const LONG_WAIT_MS = 5 * 60_000;
 /** How long a side waits for anything else. */
 export const SILENCE_MS = 30_000;
-
-/** A slice leaves in pieces, so that a low rate is spread evenly. */
-const PIECE_BYTES = 64 * 1024;
 
 /** Resolves when the person's limits let these bytes of a file move. Rejects with NEARBY_PAUSED, because the other side would not wait. */
 export type Pace = (direction: 'up' | 'down', bytes: number) => Promise<void>;
@@ -46,14 +44,15 @@ export class Wire {
   }
 
   async sendSlice(bytes: Bytes, pace?: Pace): Promise<void> {
-    const frame = encodeSlice(bytes);
-    for (let at = 0; at < frame.length; at += PIECE_BYTES) {
-      const piece = frame.subarray(at, at + PIECE_BYTES);
-      await this.#paced(pace?.('up', piece.length));
-      // A receiver with a low rate empties the system's buffers only slowly.
-      if (at + PIECE_BYTES >= frame.length) await this.#write(piece, LONG_WAIT_MS);
-      else this.#socket.write(piece);
-    }
+    const send = (piece: Bytes) => {
+      this.#socket.write(piece);
+      return !this.closed.aborted;
+    };
+    const outlet = { send, bufferedBytes: () => this.#socket.writableLength };
+    const sender = new Sender(outlet, { turn: (...args) => this.#paced(pace?.(...args)) });
+    await sender.send(encodeSlice(bytes));
+    // This resolves when the slice has left. A receiver with a low rate empties the system's buffers only slowly.
+    await this.#write(new Uint8Array(0), LONG_WAIT_MS);
   }
 
   /** Rejects with the reason if the other side has sent `refusal`. */

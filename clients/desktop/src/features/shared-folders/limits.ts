@@ -91,7 +91,6 @@ export const WAITING_REQUESTS_MAX = 4 * OPEN_REQUESTS_MAX;
 export const DIRECT_FROM_BYTES = 2 ** 20;
 /** Requests fail if the device sends nothing for this long. */
 export const SILENCE_MS = 20_000;
-export const SENT_BUFFER_HIGH_BYTES = 2 ** 20;
 export const BATCHES_AT_ONCE_MAX = 32;
 /** At most this many missed batches of one device are requested again. Any others come with the next connection. */
 export const MISSED_BATCHES_MAX = 4_096;

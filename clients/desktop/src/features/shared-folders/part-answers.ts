@@ -1,7 +1,7 @@
 // Answers the requests of one device: batches first, then the beginnings of files, so that small files pass large ones,
 // then further blocks. All of it leaves through `send`. Small parts share a frame.
 
-import type { ProgramTopicHost, TransferLimitPort } from '@rockpool/client-core';
+import { type ProgramTopicHost, Sender, type TransferLimitPort } from '@rockpool/client-core';
 import { BLOCK_FRAME_PAYLOAD_BYTES, type Bytes } from '@rockpool/protocol';
 import {
   FOLDER_PART,
@@ -10,7 +10,7 @@ import {
   type FolderFrame,
   writeFolderPiece,
 } from '@rockpool/protocol/live';
-import { SENT_BUFFER_HIGH_BYTES, TURN_MS, WAITING_REQUESTS_MAX } from './limits.ts';
+import { TURN_MS, WAITING_REQUESTS_MAX } from './limits.ts';
 
 type Asked = Extract<FolderFrame, { type: 'get' }>['parts'][number];
 type Connection = Pick<AnswersHost['files'], 'sendBulk' | 'bulkOpen' | 'bulkBufferedBytes'>;
@@ -71,7 +71,12 @@ export class PartAnswers {
     const connections = files.extra?.preferred ?? [files];
     const via = connections.reduce((a, b) => (b.bulkBufferedBytes < a.bulkBufferedBytes ? b : a));
     const endMs = performance.now() + TURN_MS;
-    while (via.bulkOpen && via.bulkBufferedBytes < SENT_BUFFER_HIGH_BYTES && this.#sendNext(via)) {
+    const outlet = {
+      send: (bytes: Bytes) => via.sendBulk(bytes),
+      bufferedBytes: () => via.bulkBufferedBytes,
+    };
+    const sender = new Sender(outlet, this.#host.limits);
+    while (via.bulkOpen && sender.hasRoom && this.#sendNext(via, sender)) {
       if (performance.now() < endMs) continue;
       setImmediate(() => this.send());
       break;
@@ -81,14 +86,14 @@ export class PartAnswers {
   }
 
   /** False if nothing more can be sent now. */
-  #sendNext(via: Connection): boolean {
+  #sendNext(via: Connection, sender: Sender): boolean {
     const batch = this.#batches.shift();
     if (batch !== undefined) return this.#write(via, this.#answerTo(batch)) === undefined;
     const asked =
       this.#held === undefined ? (this.#beginnings.shift() ?? this.#further.shift()) : undefined;
     const answer = asked === undefined ? this.#held : this.#answerTo(asked);
     if (answer === undefined) return false;
-    const rest = this.#write(via, answer, this.#host.limits);
+    const rest = this.#write(via, answer, sender);
     // What was read is valid only until the next reading.
     this.#held = rest && asked ? { ...rest, content: Buffer.from(rest.content) } : rest;
     return rest === undefined;
@@ -98,16 +103,15 @@ export class PartAnswers {
     return { request, content: this.#host.read(...names) ?? NOTHING, offset: 0 };
   }
 
-  /** Returns the rest of the answer if the limits hold it back. */
-  #write(via: Connection, answer: Answer, limits?: TransferLimitPort): Answer | undefined {
+  /** Returns the rest of the answer if the sender's limits hold it back. Batches have no sender, because no limit applies to them. */
+  #write(via: Connection, answer: Answer, sender?: Sender): Answer | undefined {
     const { request, content } = answer;
     let { offset } = answer;
     do {
       if (this.#filled + FOLDER_PIECE_HEADER_BYTES >= frame.length) this.#flush(via);
       const room = frame.length - this.#filled - FOLDER_PIECE_HEADER_BYTES;
       const data = content.subarray(offset, offset + room);
-      if (data.length > 0 && limits?.take('up', data.length) === false)
-        return { ...answer, offset };
+      if (data.length > 0 && sender?.maySend(data.length) === false) return { ...answer, offset };
       this.#filled = writeFolderPiece(frame, this.#filled, {
         request,
         size: content.length,
