@@ -200,6 +200,20 @@ t.test('[BOX-11] items end at the time limit, and the log stays whole', async (t
   t.equal(await visit(a, waitingFor), 1, 'its receipt covers the later message');
 });
 
+t.test('[BOX-11] an edit ends with its message', async (t) => {
+  const { world, a, b } = await threeApart({ keptDays: 1 });
+  const id = await visit(a, (client) => say(client, 'Expires'));
+  world.time.jump(0.9 * DAY_MS);
+  const before = recordsIn(world).length;
+  await visit(a, (client) => act(client, (it, pool) => it.editText(pool, id, 'Expires too')));
+  const ends = recordsIn(world)
+    .slice(before)
+    .map(({ endMs }) => endMs - world.time.nowMs());
+  t.ok(Math.min(...ends) < 0.2 * DAY_MS);
+  world.time.jump(0.2 * DAY_MS);
+  t.same(await textsAt(b), []);
+});
+
 t.test(
   '[BOX-14] a restored backup writes its new messages again, and calls none delivered',
   async (t) => {

@@ -179,16 +179,18 @@ export class RecordUploader {
     if (wire.body !== undefined && expires(record) && lifeOf(room, header.ms) <= 0)
       return undefined;
     if (!keys.rules.hasLateMembers) return FOR_ALL;
-    const body = secondBodyOf(record);
-    const edited = body?.kind === 'edit' ? await room.logs.reader.find(body.of) : undefined;
-    const before = Math.min(
-      keys.rules.beforeFor(header),
-      keys.rules.beforeFor((edited ?? record).header),
-    );
+    const edited = await this.#editedBy(record);
+    const before = Math.min(keys.rules.beforeFor(header), keys.rules.beforeFor(edited.header));
     const isNeeded = lacking.some(
       ({ user, from }) => from <= header.seq && keys.rules.admits(user, before),
     );
     return isNeeded && keys.rules.admits(room.userId, before) ? before : undefined;
+  }
+
+  /** The message that a record edits, or else the record itself. An edit expires with its message, and is hidden with it. */
+  async #editedBy(record: HeldRecord): Promise<HeldRecord> {
+    const body = record.header.kind === 'edit' ? secondBodyOf(record) : undefined;
+    return (body?.kind === 'edit' && (await this.#host.room.logs.reader.find(body.of))) || record;
   }
 
   async #seal(run: Run): Promise<{ readonly key: OpenKey; readonly item: MailboxItem }> {
@@ -210,7 +212,10 @@ export class RecordUploader {
     const expiring = records.filter(
       (it) => expires(it) && it.wire.body !== undefined && !isLeftOut(it),
     );
-    const lifeMs = Math.max(1, lifeOf(room, Math.min(...expiring.map(({ header }) => header.ms))));
+    const timesMs = await Promise.all(
+      expiring.map(async (it) => (await this.#editedBy(it)).header.ms),
+    );
+    const lifeMs = Math.max(1, lifeOf(room, Math.min(...timesMs)));
     return {
       key,
       item: { ...place, lifeMs, data: await key.cipher.seal(place, [encodeCbor(wires)]) },
