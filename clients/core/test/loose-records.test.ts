@@ -196,11 +196,12 @@ t.test('[CLI-22] in a log that has ended, only the chain from its end counts', a
   const { a, b, c, placeA, placeB, world } = await threeInAPool();
   const removed = userOf(c);
   await b.stop();
-  await say(c, 'in the gap');
+  const gap = await written(c, () => say(c, 'in the gap'));
   const inner = await written(c, () => say(c, 'inner'));
   const last = await written(c, () => say(c, 'last'));
   await a.stop();
   const after = await written(c, () => say(c, 'after the end'));
+  const later = await written(c, () => say(c, 'later still'));
   await c.stop();
   let reader = await reopen(placeB);
   await receive(reader, after);
@@ -211,11 +212,21 @@ t.test('[CLI-22] in a log that has ended, only the chain from its end counts', a
   await owner.stop();
   reader = await reopen(placeB);
   await world.time.pass(5_000);
-  t.same([reader.texts, reader.pool.unread], [[], 0]);
-  const { refused } = await receive(reader, [...inner, ...after]);
-  t.same([refused, reader.texts], [['RECORD_FOREIGN', 'RECORD_CHAIN'], []]);
+  const shown = () =>
+    reader.pool.entries
+      .filter((it) => it.kind === 'text')
+      .map((it) => it.text + (it.isUnconfirmed ? '?' : ''));
+  t.same(shown(), ['after the end?']);
+  const { refused } = await receive(reader, [...inner, ...later]);
+  t.same([refused, shown()], [['RECORD_FOREIGN', 'RECORD_CHAIN'], ['after the end?']]);
   await receive(reader, [...inner, ...last]);
-  t.same(reader.texts, ['inner', 'last']);
+  t.same(shown(), ['inner', 'last', 'after the end?']);
+  await receive(reader, gap);
+  reader = await restart(reader, placeB);
+  t.same(
+    [shown(), reader.pool.missing],
+    [['in the gap', 'inner', 'last', 'after the end?'], undefined],
+  );
   await reader.stop();
 });
 

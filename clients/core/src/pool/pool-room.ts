@@ -118,9 +118,7 @@ export class PoolRoom {
       suspensions.has(pool, user, device),
     );
     this.members = members;
-    const authors = new RecordAuthors(chains, pool, members, ([logKey, seq]) => {
-      return seq >= this.logs.unconfirmed.from(logKey);
-    });
+    const authors = new RecordAuthors(chains, pool, members, (at) => this.logs.isUnconfirmed(at));
     this.authors = authors;
     this.ignored = new IgnoredPeople(this.values);
     this.recipients = new Recipients(chains, members);

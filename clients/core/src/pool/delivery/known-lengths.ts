@@ -55,7 +55,8 @@ export class KnownLengths {
     for (const logKey of logs.logsWithGaps()) {
       const counted = Math.max(this.#lengths.get(logKey) ?? 0, logs.log(logKey)?.length ?? 0);
       const here = logs.looseOf(logKey).filter((it) => it.wire.body || logs.isDeleted(it));
-      missing += Math.max(0, logs.reachOf(logKey) - counted) - here.length;
+      const reach = Math.min(logs.reachOf(logKey), logs.endOf(logKey)?.count ?? Infinity);
+      missing += Math.max(0, reach - counted) - here.filter((it) => it.header.seq < reach).length;
     }
     return missing;
   }

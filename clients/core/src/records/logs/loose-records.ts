@@ -31,6 +31,9 @@ const ROW_BYTES_MAX = 64 * 1024;
 /** These kinds change which other records count, which only a whole log can justify. They wait unread until the gap closes. */
 const WAITING_KINDS = ['closed', 'moved', 'ruling'];
 
+/** A message, and what its author says about it. */
+const MESSAGE_KINDS = ['text', 'file', 'whisper', 'edit', 'reply', 'mention', 'poll'];
+
 /** A record beyond a gap, whose signature is valid if its author is known. */
 export interface BeyondGap {
   readonly signed: SignedRecord<AnyHeader>;
@@ -59,6 +62,8 @@ export class LooseRecords {
   /** By log, then by seq. */
   readonly #byLog = new Map<string, Map<number, Loose>>();
   readonly #bytesOf = new Map<string, number>();
+  /** By position. */
+  readonly #unconfirmed = new Set<string>();
   #bytes = 0;
 
   constructor(host: PoolLogHost, lengthOf: (logKey: string) => number) {
@@ -152,13 +157,14 @@ export class LooseRecords {
     }
     added.reverse();
     for (const { record, before } of added) this.#show(record, before);
+    if (added.length > 0 && this.#unconfirmed.size > 0) await this.judge();
     return { added: added.map(({ record }) => record), refused, needsChains };
   }
 
   #refusalOf(record: HeldRecord, isSigned: boolean, before?: HeldRecord): ErrorCode | undefined {
     if (!isSigned) return 'RECORD_SIGNATURE';
     if (before !== undefined && !equalBytes(before.id, record.id)) return 'RECORD_CHAIN';
-    if (!this.#isWithinEnd(record)) return 'RECORD_CHAIN';
+    if (before === undefined && !this.#isWithinEnd(record)) return 'RECORD_CHAIN';
     const more = sizeOf(record) - (before === undefined ? 0 : sizeOf(before));
     const ofAuthor = this.#bytesOf.get(this.#authorOf(record)) ?? 0;
     const fits =
@@ -174,7 +180,8 @@ export class LooseRecords {
       return joinedSeq(header.device) === undefined || mayGrow(header.device, header.ms);
     if (header.seq + 1 >= end.count) return header.seq < end.count && equalBytes(id, end.id);
     const next = this.at([logKey, header.seq + 1]);
-    return next !== undefined && equalBytes(next.header.previous, id);
+    if (next === undefined || this.isUnconfirmed(positionOf(next))) return false;
+    return equalBytes(next.header.previous, id);
   }
 
   /** The records whose gap has closed, in the order of their logs. */
@@ -184,7 +191,8 @@ export class LooseRecords {
       let next = this.at([logKey, this.#lengthOf(logKey)]);
       for (; next !== undefined; next = this.at([logKey, next.header.seq + 1])) due.push(next);
     }
-    return due;
+    const { endOf } = this.#host.recordContext();
+    return due.filter(({ logKey, header }) => header.seq < (endOf(logKey)?.count ?? Infinity));
   }
 
   async deleteBody(before: HeldRecord): Promise<void> {
@@ -207,21 +215,40 @@ export class LooseRecords {
   /** Forgets the records in whose places these are stored now. */
   release(stored: readonly HeldRecord[]): Promise<void> {
     const replaced = stored.flatMap((record) => this.at(positionOf(record)) ?? []);
+    const wasUnconfirmed = replaced.some((record) => this.isUnconfirmed(positionOf(record)));
     for (const record of replaced) this.#forget(record);
+    if (wasUnconfirmed) this.#host.onLooseJudged();
     return this.#erase(replaced.map((record) => this.#keyOf(record)));
   }
 
-  /** Removes the records for which `isDropped` holds, those that were moved, and those that the end of their log excludes. */
-  async drop(isDropped = (_: HeldRecord) => false): Promise<void> {
+  /**
+   * Removes the records for which `isDropped` holds, and those that were moved. Of those that the end of their log does not vouch
+   * for, messages stay as unconfirmed (REC-15) unless they are disowned, because the person may have read them.
+   */
+  async judge(isDropped = (_: HeldRecord) => false): Promise<void> {
+    const { moved, isDisowned } = this.#host;
     const dropped: HeldRecord[] = [];
+    let isChanged = false;
     for (const record of [...this.logKeys()].flatMap((logKey) => this.of(logKey).toReversed())) {
-      const isMoved = this.#host.moved.copiesOf(record.logKey, record.id).length > 0;
-      if (!isMoved && !isDropped(record) && this.#isWithinEnd(record)) continue;
-      this.#forget(record);
-      dropped.push(record);
+      const { id, logKey, header } = record;
+      const isWithin = this.#isWithinEnd(record);
+      const mayStay = isWithin || (MESSAGE_KINDS.includes(header.kind) && !isDisowned(logKey));
+      if (!mayStay || isDropped(record) || moved.copiesOf(logKey, id).length > 0) {
+        this.#forget(record);
+        dropped.push(record);
+      } else if (isWithin === this.isUnconfirmed(positionOf(record))) {
+        isChanged = true;
+        if (isWithin) this.#unconfirmed.delete(positionOf(record).join());
+        else this.#unconfirmed.add(positionOf(record).join());
+      }
     }
     for (const record of dropped.filter(isShownLoose)) this.#host.onLooseDropped(record);
+    if (isChanged) this.#host.onLooseJudged();
     await this.#erase(dropped.map((record) => this.#keyOf(record)));
+  }
+
+  isUnconfirmed(position: Position): boolean {
+    return this.#unconfirmed.size > 0 && this.#unconfirmed.has(position.join());
   }
 
   #show(record: HeldRecord, before: HeldRecord | undefined): void {
@@ -231,7 +258,8 @@ export class LooseRecords {
   }
 
   #keep(record: HeldRecord): void {
-    this.#forget(record);
+    const before = this.#byLog.get(record.logKey)?.get(record.header.seq);
+    if (before !== undefined) this.#count(before, -1);
     const loose = { record, author: this.#authorOf(record), about: messageOf(record) };
     const log = this.#byLog.get(record.logKey) ?? new Map<number, Loose>();
     this.#byLog.set(record.logKey, log.set(record.header.seq, loose));
@@ -243,6 +271,7 @@ export class LooseRecords {
     const loose = log?.get(header.seq);
     if (log === undefined || loose === undefined) return;
     log.delete(header.seq);
+    this.#unconfirmed.delete([logKey, header.seq].join());
     if (log.size === 0) this.#byLog.delete(logKey);
     this.#count(loose, -1);
   }

@@ -42,6 +42,10 @@ export interface PoolLogHost {
    * an export, or has `joined` its log after it was shown as a loose record.
    */
   onStored(record: HeldRecord, how?: RecordSource | 'loose' | 'joined'): void;
+  /** Whether a ruling has said that what lies beyond the end of the log is a thief's. */
+  isDisowned(logKey: string): boolean;
+  /** Loose records have become unconfirmed, or confirmed. */
+  onLooseJudged(): void;
   /** A loose record does not count any more. */
   onLooseDropped(record: HeldRecord): void;
   /** A record is replaced, because its body or its time has changed. `onStored` follows. */

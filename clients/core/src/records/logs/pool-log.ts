@@ -225,7 +225,7 @@ export class PoolLog {
         }
         if (log.length < before) this.#host.onShortened(log);
       }
-      await this.loose.drop();
+      await this.loose.judge();
     });
   }
 
@@ -233,7 +233,7 @@ export class PoolLog {
   hideBeyond(endOf: (logKey: string) => End | undefined): Promise<void> {
     return this.#enqueue(async () => {
       for (const log of [...this.logs()]) await this.#held.hideBeyond(log, endOf(log.key));
-      await this.loose.drop();
+      await this.loose.judge();
     });
   }
 

@@ -58,6 +58,8 @@ export interface PoolLogsHost
       | 'onDropped'
       | 'onStored'
       | 'onLooseDropped'
+      | 'onLooseJudged'
+      | 'isDisowned'
       | 'recordContext'
     >,
     LogEndsHost,
@@ -159,9 +161,11 @@ export class PoolLogs {
         else host.onStored(record, wasEarly);
         this.#readEnds([record]);
       },
+      isDisowned: (logKey) => this.ends.isDisowned(logKey),
+      onLooseJudged: () => host.onEndsChanged(true),
       onLooseDropped: (record) => {
         host.onRemoved(record);
-        this.#undoRetraction(record, true).catch(host.onEndsFailed);
+        this.#undoRetraction(record, this.ends.isDisowned(record.logKey)).catch(host.onEndsFailed);
       },
       onRemoved: (record) => {
         if (record.wire.body === undefined) this.filledBodies++;
@@ -204,6 +208,12 @@ export class PoolLogs {
 
   looseAt(position: Position): HeldRecord | undefined {
     return this.#first.loose.at(position) ?? this.#second.loose.at(position);
+  }
+
+  /** [REC-15] */
+  isUnconfirmed(position: Position): boolean {
+    const isLoose = [this.#first, this.#second].some(({ loose }) => loose.isUnconfirmed(position));
+    return isLoose || position[1] >= this.unconfirmed.from(position[0]);
   }
 
   /** The loose records of a log, in its order. */

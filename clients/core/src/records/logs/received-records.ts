@@ -47,7 +47,7 @@ export class ReceivedRecords {
     if (due.size === 0) return result;
     const joined = await this.#add([...due].map(({ wire }) => wire));
     // Those that are still loose contradict their log.
-    await this.#loose.drop((record) => due.has(record));
+    await this.#loose.judge((record) => due.has(record));
     return { ...result, stored: [...result.stored, ...joined.stored] };
   }
 
