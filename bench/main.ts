@@ -19,6 +19,7 @@ import { historyBench } from './src/history/history-bench.ts';
 import { identityBench } from './src/identity/identity-bench.ts';
 import { liveBench } from './src/live/live-bench.ts';
 import { loadBench } from './src/load/load-bench.ts';
+import { mailboxBench } from './src/mailbox/mailbox-bench.ts';
 import { meshBench } from './src/mesh/mesh-bench.ts';
 import { needsBench } from './src/needs/needs-bench.ts';
 import { raftBench } from './src/raft/raft-bench.ts';
@@ -43,6 +44,7 @@ const BENCHES: readonly Bench[] = [
   joinBench,
   liveBench,
   loadBench,
+  mailboxBench,
   meshBench,
   needsBench,
   reconnectBench,

@@ -51,6 +51,8 @@ export interface BrowserOptions {
   readonly hidesLocalAddresses?: boolean;
   /** For pages that run for only a second: no optimizing compilers, and no new frame for each document. */
   readonly hasBriefPages?: boolean;
+  /** The URL of a proxy for all connections, also those to loopback. */
+  readonly proxy?: string;
 }
 
 /** Starts a headless Chromium. The caller closes it. */
@@ -92,6 +94,7 @@ async function headlessOptions(options: BrowserOptions) {
       '--use-fake-device-for-media-stream',
       ...(hidesLocalAddresses ? [disabled(features)] : shownAddresses(features)),
     ],
+    ...(options.proxy && { proxy: { server: options.proxy, bypass: '<-loopback>' } }),
     timeout: LAUNCH_TIMEOUT_MS,
     env: { ...process.env, ...env },
   };

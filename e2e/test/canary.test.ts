@@ -21,6 +21,9 @@ t.test('a canary is found in files and logs, in all encodings', async (t) => {
   }
   const printed = await searchCanaries([secret], t.testdir(), { 'the log': `log: ${secret}\n` });
   t.same(printed.finds, [`"${secret}" in the log`]);
+  const hash = Buffer.of(0xff, 0, 0xfe);
+  const binary = await searchCanaries([hash], t.testdir(), { row: Buffer.of(1, ...hash) });
+  t.same(binary.finds, ['"ff00fe" in row']);
 });
 
 t.test('a missing canary is not found', async (t) => {

@@ -60,7 +60,7 @@ export const membersWorkload: Workload = {
   },
 };
 
-class LargePool {
+export class LargePool {
   readonly #node: TargetNode;
   readonly #owner: SignedInPerson;
   readonly #chain: TestPool;
@@ -98,6 +98,13 @@ class LargePool {
         this.#members.push({ person, socket });
       }
     }
+  }
+
+  /** Closes the sockets of `addMembers`. Returns what a device needs to go on as the owner's. */
+  async leave() {
+    const { realm } = await this.#owner.socket.hello;
+    for (const { socket } of [this.#owner, this.#inviter, ...this.#members]) socket.terminate();
+    return { owner: this.#owner.person, realm };
   }
 
   /** Opens a socket for every member that watches the pool. */

@@ -20,6 +20,8 @@ export interface NodeAddress {
   readonly port: number;
   /** The value of the Origin header. */
   readonly origin: string;
+  /** The value of the Host header, which the front door needs. */
+  readonly host?: string;
 }
 
 /** A device that can sign. */
@@ -51,12 +53,18 @@ export class RockpoolSocket {
 
   /** Resolves when the node's hello frame has arrived. */
   static async open(
-    { port, origin }: NodeAddress,
+    { port, origin, host }: NodeAddress,
     localAddress: string,
     level = 1,
   ): Promise<RockpoolSocket> {
     const address = `ws://${LOOPBACK}:${port}/ws?level=${level}`;
-    const socket = new WebSocket(address, { origin, localAddress, perMessageDeflate: false });
+    const headers = host === undefined ? {} : { host };
+    const socket = new WebSocket(address, {
+      origin,
+      headers,
+      localAddress,
+      perMessageDeflate: false,
+    });
     const opened = new RockpoolSocket(socket, origin);
     await opened.#greeted.promise;
     return opened;

@@ -26,5 +26,5 @@ export { addDeviceTo } from './two-devices.ts';
 export { VirtualTime } from './virtual-time.ts';
 export { writtenConversation } from './written-conversation.ts';
 export { writtenHistory } from './written-history.ts';
-export { writtenMembers } from './written-members.ts';
+export { signInAs, writtenMembers } from './written-members.ts';
 export { writtenPool } from './written-pool.ts';

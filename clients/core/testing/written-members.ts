@@ -4,9 +4,10 @@
 import { webcrypto } from 'node:crypto';
 import { type Bytes, encodeCbor, toHex } from '@rockpool/protocol';
 import { createTestPerson, type TestKey, type TestPerson } from '@rockpool/protocol/testing';
-import type { Platform } from '../src/base/ports.ts';
+import type { Platform, StorePort } from '../src/base/ports.ts';
 import { logKeys, rowKeys } from '../src/base/store/row-keys.ts';
 import { type Row, RowWriter } from '../src/base/store/row-writer.ts';
+import type { KeyStore } from '../src/base/webcrypto/device-keys.ts';
 import { Engine } from '../src/engine/engine.ts';
 import { saveAccount } from '../src/identity/account.ts';
 import { Chains } from '../src/identity/chains/chains.ts';
@@ -35,7 +36,7 @@ export async function writtenMembers(world: TestWorld, count: number) {
     const device = world.device();
     // The copies share the bytes of their rows.
     device.store = common.copy();
-    await signIn(device, person);
+    await signInAs(device, world.cluster.realm, person);
     devices.push(device);
   }
   const chains = await loadedChains(world);
@@ -87,10 +88,14 @@ async function indexRows(store: MemoryStore, pool: Bytes): Promise<readonly Row[
   ]);
 }
 
-async function signIn(place: TestDevice, { ref: user, device, state }: TestPerson): Promise<void> {
+/** Writes what an engine needs to start as the person's first device. */
+export async function signInAs(
+  place: { readonly store: StorePort; readonly keys: KeyStore },
+  realm: Bytes,
+  { ref: user, device, state }: TestPerson,
+): Promise<void> {
   await place.keys.put(`${KEYS_NAME}:sign`, await pairOf(device.signing, 'ECDSA'));
   await place.keys.put(`${KEYS_NAME}:ecdh`, await pairOf(device.ecdh, 'ECDH'));
-  const { realm } = place.world.cluster;
   const expiry = state.devices[0]?.expiry;
   if (expiry === undefined) throw new Error(`${toHex(user[1])} has no device`);
   const account = { realm, user, device: device.id, keys: KEYS_NAME, expiry };

@@ -1,6 +1,7 @@
 // Runs `rockpool` commands, nodes and other servers as processes, for the tests of all packages. Needs Node.
 
 export { systemClock } from '../src/platform/adapters/clock.ts';
+export { nodeHttp } from '../src/platform/adapters/http.ts';
 export { nodeSockets } from '../src/platform/adapters/sockets.ts';
 export { AgentProcess } from './agent-process.ts';
 export { originalSource } from './original-source.ts';

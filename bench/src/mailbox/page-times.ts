@@ -1,0 +1,73 @@
+// How soon a page behind the slow link shows what has waited, and how soon its own text is safe.
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { openProfile, Person } from '@rockpool/e2e';
+import type { Sample } from '../harness/bench.ts';
+import { spreadOf } from '../harness/spread.ts';
+import { ownerWithMailbox, startSetting } from './setting.ts';
+
+const WAITING = 1_000;
+const DEPOSITS = 9;
+/** A person does not write faster. */
+const PAUSE_MS = 1_000;
+
+export async function pageTimes(): Promise<Sample> {
+  await using running = new AsyncDisposableStack();
+  const setting = await startSetting(running);
+  const { owner, invite } = await ownerWithMailbox(setting);
+  const proxy = `socks5://127.0.0.1:${setting.link.socksPort}`;
+  const context = await openProfile(join(setting.directory, 'profile'), { proxy });
+  running.defer(() => context.close());
+  const joining = await Person.in(context, 'reader');
+  await joining.joinAsNewcomer(invite);
+  await owner.say('welcome');
+  await joining.reads('welcome');
+  await joining.page.waitForFunction(() => navigator.serviceWorker.controller !== null);
+  const address = joining.page.url();
+  await joining.page.close();
+
+  for (let at = 1; at <= WAITING; at++) await owner.say(`waiting #${at}.`);
+  await owner.untilLeft();
+  await owner.stop();
+  const reader = await Person.in(context, 'reader');
+  await reader.page.addInitScript(watchForAll, WAITING);
+  await reader.open(address);
+  const catchUpMs = await reader.page.evaluate(() => globalThis.openedMs);
+
+  const times: number[] = [];
+  for (let at = 0; at < DEPOSITS; at++) {
+    await reader.messageField.fill(`answer ${at}`);
+    await sleep(PAUSE_MS);
+    times.push(await reader.button('Send').evaluate(pressAndWait, `answer ${at}`));
+  }
+  const { median, max } = spreadOf(times);
+  return { depositMs: median, slowestDepositMs: max, catchUpMs };
+}
+
+/** Runs in the page, before its scripts. The list draws only some rows, but each says how many there are. */
+function watchForAll(count: number): void {
+  globalThis.openedMs = new Promise((resolve) => {
+    new MutationObserver(() => {
+      const row = document.querySelector('.entry-list [aria-setsize]');
+      const hasNewest = document.body.textContent.includes(`#${count}.`);
+      if (hasNewest && Number(row?.ariaSetSize) >= count)
+        requestAnimationFrame(() => resolve(performance.now()));
+    }).observe(document, { childList: true, subtree: true, characterData: true, attributes: true });
+  });
+}
+
+/** Runs in the page. Resolves to the time until the text is marked as left. */
+function pressAndWait(button: HTMLElement | SVGElement, text: string): Promise<number> {
+  const startMs = performance.now();
+  (button as HTMLElement).click();
+  return new Promise((resolve, reject) => {
+    setTimeout(() => reject(new Error(`${text} is not left`)), 60_000);
+    const observer = new MutationObserver(() => {
+      const rows = [...document.querySelectorAll('.entry:has([data-mark=left])')];
+      if (!rows.some(({ textContent }) => textContent.includes(text))) return;
+      observer.disconnect();
+      resolve(performance.now() - startMs);
+    });
+    observer.observe(document, { childList: true, subtree: true, attributes: true });
+  });
+}
