@@ -10,6 +10,11 @@ const parts = new Map<string, Command>([
   ['sim', ['npm', 'run', 'sim', '--', '--seeds', '2000']],
   ['sim:mesh', ['npm', 'run', 'sim:mesh', '--', '--seeds', '500']],
   ['sim:month', ['npm', 'run', 'sim:month', '--', '--seeds', '200']],
+  [
+    'sim:month-mailbox',
+    ['npm', 'run', 'sim:month', '--', '--seeds', '50', '--mailbox', 'together'],
+  ],
+  ['sim:month-apart', ['npm', 'run', 'sim:month', '--', '--seeds', '50', '--mailbox', 'apart']],
   ['sim:month-large', ['npm', 'run', 'sim:month', '--', '--people', '50']],
   ['sim:month-mutants', ['npm', 'run', 'sim:month', '--', '--mutants']],
   ['sim:folders', ['env', 'FOLDER_SEEDS=1-200', 'FOLDER_STEPS=300', 'node', FOLDERS]],

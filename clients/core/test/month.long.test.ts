@@ -17,6 +17,34 @@ t.test('people who come at different times for 120 days break no property', asyn
   for (const verb of verbs) t.ok(done.has(verb), verb);
 });
 
+t.test(
+  'with a mailbox that fails at times, also devices that never meet get everything',
+  async (t) => {
+    for (const [mailbox, seed] of [
+      ['together', 1],
+      ['apart', 1],
+      ['apart', 2],
+    ] as const) {
+      const { violation, counts } = await simulateMonth({ seed, people: 3, days: 40, mailbox });
+      const command = `npm run sim:month -- --seed ${seed} --people 3 --days 40 --mailbox ${mailbox}`;
+      t.equal(violation?.message, undefined, command);
+      t.ok(counts['mailbox'] && counts['send']);
+    }
+  },
+);
+
+t.test('devices that never meet differ without the mailbox', async (t) => {
+  const run = async (last: string) => {
+    const plan = `use-mailbox apart; a1 invite i1 1; b1 join i1; a1 send m1; seconds 3; ${last}; b1 come; seconds 3`;
+    let shown: unknown;
+    await replay(1, parsePlan(plan), (_step, _wasPossible, scene) => {
+      shown = scene.running.map((it) => scene.screenOf(it)?.messages.map(({ label }) => label));
+    });
+    return shown;
+  };
+  t.same([await run('a1 go'), await run('a1 go; mailbox empty')], [[['m1']], [[]]]);
+});
+
 t.test('a seed decides the whole run, and its steps repeat it', async (t) => {
   const options = { seed: 4, people: 3, days: 7 };
   const first = await simulateMonth(options);

@@ -14,6 +14,8 @@ export interface Disk {
   readonly store: MemoryStore;
   readonly blobs: MemoryBlobs;
   readonly keys: StoredKeys;
+  /** The ids whose keys it has had. A backup lacks the later ones. */
+  readonly ids: Set<string>;
 }
 
 export class Device {
@@ -21,7 +23,12 @@ export class Device {
   readonly kind: Platform['deviceKind'];
   /** All ids that it has had. */
   readonly ids = new Set<string>();
-  disk: Disk = { store: new MemoryStore(), blobs: new MemoryBlobs(), keys: new Map() };
+  disk: Disk = {
+    store: new MemoryStore(),
+    blobs: new MemoryBlobs(),
+    keys: new Map(),
+    ids: new Set(),
+  };
   backup: Disk | undefined;
   /** These two last until it stops. */
   clockAheadMs = 0;
@@ -114,8 +121,13 @@ export class Device {
   }
 }
 
-export async function copyOf({ store, blobs, keys }: Disk): Promise<Disk> {
-  const copy = { store: store.copy(), blobs: new MemoryBlobs(), keys: new Map(keys) };
+export async function copyOf({ store, blobs, keys, ids }: Disk): Promise<Disk> {
+  const copy = {
+    store: store.copy(),
+    blobs: new MemoryBlobs(),
+    keys: new Map(keys),
+    ids: new Set(ids),
+  };
   for (const name of await blobs.names()) {
     await copy.blobs.write(name, 0, await blobs.read(name, 0, Number.POSITIVE_INFINITY));
   }

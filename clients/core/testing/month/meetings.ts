@@ -43,8 +43,8 @@ export async function meet(scene: Scene): Promise<Screens> {
   await world.time.pass(IN_STEP_MS);
   // A sign-in that has expired while the device was running needs its person.
   const expired = scene.running.filter(({ rockpool }) => rockpool.view().stage === 'signedOut');
-  for (const { name, rockpool } of expired) {
-    if (facts.remains(name) && (await scene.attempt(rockpool.signIn())))
+  for (const device of expired) {
+    if (facts.remains(device.name) && (await scene.signInAgain(device)))
       await world.time.pass(IN_STEP_MS);
   }
   if (mayPauseExpiry(facts, await scene.look())) await world.time.pass(EXPIRY_PAUSE_MS);

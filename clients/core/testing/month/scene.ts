@@ -73,7 +73,13 @@ export class Scene {
     await device.start();
     const isExpired = device.rockpool.view().stage === 'signedOut';
     if (!isExpired || !this.facts.remains(device.name)) return;
-    await this.attempt(device.rockpool.signIn());
+    await this.signInAgain(device);
+  }
+
+  async signInAgain({ name, rockpool }: Device): Promise<boolean> {
+    const isSignedIn = await this.attempt(rockpool.signIn());
+    if (isSignedIn) this.facts.device(name).signedInAgain = this.facts.act(name);
+    return isSignedIn;
   }
 
   async stop(device: Device, how?: 'powerFailure'): Promise<void> {
@@ -115,7 +121,7 @@ export class Scene {
     }
     this.mailbox.look();
     for (const [name, device] of this.devices) {
-      if (!facts.remains(name)) checkRemoved(facts, name, this.mailbox.tracesFor(device));
+      if (!facts.remains(name)) checkRemoved(facts, name, this.mailbox.tracesFor(device.disk));
     }
     for (const [name, screen] of screens) {
       checkStays(facts, name, screen);
@@ -130,6 +136,7 @@ export class Scene {
     const id = device.rockpool.view().me?.deviceId;
     if (id !== undefined) {
       device.ids.add(id);
+      device.disk.ids.add(id);
       this.facts.noteKeys(device.name, id);
     }
     const screen = this.screenOf(device);

@@ -3,7 +3,7 @@
 import { toHex } from '@rockpool/protocol';
 import { decoded, grantsShape, SHORT_ID_BYTES } from '../../src/features/mailbox/forms.ts';
 import type { FakeMailbox, MailboxDisk } from '../fake-mailbox.ts';
-import type { Device } from './device.ts';
+import type { Disk } from './device.ts';
 import { labelsIn } from './labels.ts';
 import type { Traces } from './model/screen.ts';
 import { MAILBOX_EVENTS } from './steps.ts';
@@ -47,8 +47,8 @@ export class WatchedMailbox {
     }
   }
 
-  /** The texts under keys that were granted to any id of this device. */
-  tracesFor({ ids }: Device): Traces {
+  /** The texts under keys that were granted to any id of this disk. */
+  tracesFor({ ids }: Disk): Traces {
     const shortIds = [...ids].map((id) => id.slice(0, 2 * SHORT_ID_BYTES));
     const keys = [...this.#keys.values()].filter((it) => shortIds.some((id) => it.devices.has(id)));
     const labels = keys.flatMap((key) => [...key.labels]);

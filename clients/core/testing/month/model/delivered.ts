@@ -2,7 +2,7 @@
 
 import { personOf } from '../steps.ts';
 import type { Facts, Message } from './facts.ts';
-import { mayBeForked, mayBeWithheld, mayHaveExpired } from './limits.ts';
+import { isOfExpiredSignIn, mayBeForked, mayBeWithheld, mayHaveExpired } from './limits.ts';
 import type { Screen } from './screen.ts';
 import { Violation } from './violation.ts';
 
@@ -34,6 +34,7 @@ export function checkDelivered(facts: Facts, device: string, screen: Screen): vo
   for (const [person, waiting] of Object.entries(screen.waiting)) {
     const lacks = (message: Message) =>
       message.written.device === device &&
+      !isOfExpiredSignIn(facts, message.written) &&
       !mayBeWithheld(facts, message, person) &&
       ![...message.shownOn.values()].some((other) => personOf(other) === person);
     const lacking = open.filter(lacks).map(({ label }) => label);

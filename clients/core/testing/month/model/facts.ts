@@ -58,6 +58,8 @@ export interface DeviceFacts {
   keys: string;
   backup: Moment | undefined;
   restores: number;
+  /** When its person last signed in because its keys had expired. */
+  signedInAgain?: Moment;
   /** The backup to which it was set back, until it has met everybody with the keys of that time. */
   setBackTo: Moment | undefined;
   /** It has renewed those keys first, and can mend only the logs of its present ones. */

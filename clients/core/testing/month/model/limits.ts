@@ -74,3 +74,8 @@ export function mayKeepName(facts: Facts, message: Message, device: string, met:
   const isOnOwn = [...shownOn.values()].some((other) => personOf(other) === personOf(device));
   return isFile && mayNotCome && isOnOwn && !shownOn.has(facts.lifeOf(device));
 }
+
+/** After its keys have expired, a device is a new one, and does not count its earlier messages as waiting until it hears of them. */
+export function isOfExpiredSignIn(facts: Facts, { device, order }: Act): boolean {
+  return order < (facts.device(device).signedInAgain?.order ?? 0);
+}
