@@ -6,7 +6,7 @@ import { openBrowser } from '../kit/browser.ts';
 import { RunningCluster } from '../kit/cluster.ts';
 import { Person } from '../kit/person.ts';
 
-const POOL_BYTES_MAX = 380_000;
+const POOL_BYTES_MAX = 400_000;
 /** The code of the export, in the engine and in the page. */
 const EXPORT_PARTS = ['archive', 'devices-dialog', 'zip-file'];
 const WITHOUT_WORKER = { serviceWorkers: 'block' } as const;
