@@ -88,3 +88,17 @@ t.test('an edited message counts only the devices that have the edit', async (t)
   t.equal(messageAt(author, price).heldByOthers, 1);
   await stopAll(author, member);
 });
+
+t.test('the newest message of an opened history is there after a restart', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  await say(b, 'earlier words');
+  await act(a, (it, pool) => it.setRules(pool, { history: 'sinceJoining' }));
+  const place = world.device();
+  let newcomer = await join(a, place);
+  await settle(a);
+  await act(a, (it, pool) => it.setRules(pool, { history: 'all' }));
+  await settle(a);
+  newcomer = await restart(newcomer, place);
+  t.same(newcomer.texts, ['earlier words']);
+  await stopAll(a, b, newcomer);
+});

@@ -259,7 +259,9 @@ export class PoolLogs {
     await this.unconfirmed.update();
     await this.#hideBeyondEnds();
     const counts = ({ logKey, header }: HeldRecord) => header.seq < (this.log(logKey)?.length ?? 0);
-    this.reader.show([...state.filter(counts), ...this.reader.newest(), ...this.#shownLoose()]);
+    // The rules come first, because they say which messages are hidden.
+    this.reader.show(state.filter(counts));
+    this.reader.show([...this.reader.newest(), ...this.#shownLoose()]);
     // An earlier release may have closed a gap.
     await this.addFromPeer([]).catch(this.#host.onWriteFailed);
   }
