@@ -2,7 +2,7 @@
 
 import { personOf } from '../steps.ts';
 import type { Act, Facts, Message } from './facts.ts';
-import { isContested, isExpiring, mayBeForked, mayBeWithheld } from './limits.ts';
+import { hasExpired, isContested, isExpiring, mayBeForked, mayBeWithheld } from './limits.ts';
 import { find, type Screen, type Screens, type Shown } from './screen.ts';
 import { type Property, Violation } from './violation.ts';
 
@@ -29,10 +29,13 @@ export function checkSame(facts: Facts, screens: Screens, how?: 'apart'): void {
 
   compare('the members', all, ({ members }) => members);
   for (const own of ofOnePerson(all)) compare('the draft', own, ({ draft }) => draft);
-  if (facts.settings.every(isSettled)) compare('the settings', all, settingsOf);
+  const hasSameRules = facts.settings.every(isSettled);
+  if (hasSameRules) compare('the settings', all, settingsOf);
   for (const message of facts.messages.values()) {
     const { label, acts } = message;
-    const isDue = ([, { keptDays }]: (typeof all)[number]) => isExpiring(facts, message, keptDays);
+    const isDue = ([, { keptDays }]: (typeof all)[number]) =>
+      isExpiring(facts, message, keptDays) ||
+      (how === 'apart' && !hasSameRules && hasExpired(facts, message, keptDays));
     if (!acts.every(isSettled) || all.some(isDue)) continue;
     const among = all.filter(([device, screen]) => mustAgree(facts, message, device, screen));
     compare(label, among, (screen) => marksOf(find(screen, label)));
