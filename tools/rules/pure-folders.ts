@@ -8,6 +8,7 @@ const PURE_FOLDERS = [
   'cluster/src/core/',
   'stun/src/codec/',
   'server/src/directory/',
+  'server/src/mailbox/catalog/',
   'protocol/src/',
 ];
 

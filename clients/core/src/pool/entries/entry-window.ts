@@ -110,7 +110,9 @@ export class EntryWindow {
 
   /** Whether every record from this time on has been read from the store. */
   covers(key: TimelineKey): boolean {
-    return this.#next === undefined || compareKeys(key, this.#next.newest) >= 0;
+    // Before `open`, no log is known to have more, although nothing has been read.
+    if (this.#next === undefined) return this.#state !== 'opening';
+    return compareKeys(key, this.#next.newest) >= 0;
   }
 
   onArrived(item: TimelineItem): void {
