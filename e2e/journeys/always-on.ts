@@ -13,7 +13,7 @@ const AWAY = 'about:blank';
 
 export const journey: Journey = {
   name: 'always-on',
-  tier: 'ci',
+  tier: 'nightly',
   summary:
     'two people who are never online together talk and share a file through the always-on member',
   runOnCluster: async (test) => {

@@ -5,7 +5,7 @@ import type { Journey } from '../kit/journey.ts';
 
 export const journey: Journey = {
   name: 'board',
-  tier: 'ci',
+  tier: 'nightly',
   summary: 'two people draw on a whiteboard, see each other, draw while they are apart, and merge',
   runOnCluster: async (test) => {
     const ada = await test.person('ada');

@@ -15,7 +15,7 @@ const HOME = { nat: 'port-restricted' } as const;
 
 export const journey: Journey = {
   name: 'nearby',
-  tier: 'ci',
+  tier: 'nightly',
   summary: 'machines on one network find each other and hand over files while no server runs',
   missingRequirement: () => NatLab.missingRequirement(),
   async runStandalone(_options, report) {
