@@ -149,6 +149,7 @@ export class MailboxInPool implements PoolPartOf<typeof mailbox>, Watched {
     const { room, keys, drops, needs } = this.#parts;
     const { own, upkeep } = this.#writer.tasks;
     if (record.header.kind === 'setting') keys.outdate();
+    if (isNew && ['retract', 'setting'].includes(record.header.kind)) this.#writer.onDeletion();
     if (!isNew || !this.#parts.switch.isOn) return;
     if (drops.onRecord(record)) upkeep.runAfter(GATHER_MS);
     if (deviceOf(record.logKey) !== room.deviceId) upkeep.runAfter(STATUS_DELAY_MS);

@@ -2,13 +2,15 @@
 
 import { array, encodeCbor, map, oneOf, text, toHex, tuple, uint } from '@rockpool/protocol';
 import { MAILBOX_ITEM_LIFE_MAX_MS, MAILBOX_RANGES_MAX } from '@rockpool/protocol/limits';
-import { mergeRanges, type Range, rangesWithout } from '@rockpool/protocol/mailbox';
+import { mergeRanges } from '@rockpool/protocol/mailbox';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
-import { deviceOf } from '../../records/logs/device-log.ts';
+import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
 import type { PoolMailbox } from './api.ts';
 import { decoded } from './forms.ts';
+import { ITEM_LIFE_SHARE_MIN } from './limits.ts';
 import type { StreamIndex } from './stream-index.ts';
+import { lifeOf } from './upload-records.ts';
 
 const NAMES_STORED_MAX = 512;
 const name = text(128);
@@ -78,10 +80,12 @@ export class OwnItems {
     this.#use(this.logs, files);
   }
 
-  /** Whether some of these records were left before, so that the mailbox must have lost them. */
-  wasLeft(logKey: string, range: Range): boolean {
-    const [rest] = rangesWithout(range, this.#before[logKey] ?? []);
-    return rest?.[0] !== range[0] || rest[1] !== range[1];
+  /** Whether this record was left before, and is too young for its item to have ended. */
+  shouldBeThere({ logKey, header: { seq, ms }, wire }: HeldRecord): boolean {
+    const wasLeft = this.#before[logKey]?.some(([from, to]) => from <= seq && seq < to) === true;
+    const ageMs = this.#room.host.session.nowMs() - ms;
+    const lifeMs = lifeOf(this.#room, this.#room.host.session.nowMs());
+    return wasLeft && wire.body !== undefined && ageMs < ITEM_LIFE_SHARE_MIN * lifeMs;
   }
 
   /** What goes now is not lost: it was dropped, or the switch was turned off. */

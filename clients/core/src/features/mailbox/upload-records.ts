@@ -22,7 +22,7 @@ import type { Box } from './box.ts';
 import type { Layer } from './forms.ts';
 import { FOR_ALL } from './key-rules.ts';
 import type { Keys, OpenKey } from './keys.ts';
-import { RECORD_ITEM_BYTES, RECORD_PUT_BYTES } from './limits.ts';
+import { ITEM_LIFE_SHARE_MIN, RECORD_ITEM_BYTES, RECORD_PUT_BYTES } from './limits.ts';
 import type { Need, Needs } from './needs.ts';
 import type { Source, StreamIndex } from './stream-index.ts';
 import { UploadCounts } from './upload-counts.ts';
@@ -79,10 +79,8 @@ export class RecordUploader {
     for (const layer of ['whole', 'headers']) this.#counts.distrust(`${layer}/${logKey}`);
   }
 
-  /** Makes one request for these logs. Resolves with the ranges that it has uploaded with bodies, or undefined if nothing was due. */
-  async uploadSome(
-    logKeys: readonly string[],
-  ): Promise<readonly (readonly [string, Range])[] | undefined> {
+  /** Makes one request for these logs. Resolves with the records that it has uploaded with bodies, or undefined if nothing was due. */
+  async uploadSome(logKeys: readonly string[]): Promise<readonly HeldRecord[] | undefined> {
     const { box, keys, index } = this.#host;
     const runs: Run[] = [];
     let bytes = 0;
@@ -98,7 +96,7 @@ export class RecordUploader {
     await box.put(sealed.map(({ item }) => item));
     await index.update();
     for (const run of runs) this.#counts.add(`${run.layer}/${run.logKey}`, rangeOf(run));
-    return runs.filter(({ layer }) => layer === 'whole').map((run) => [run.logKey, rangeOf(run)]);
+    return runs.flatMap(({ layer, records }) => (layer === 'whole' ? records : []));
   }
 
   /** The newest records that are due. They matter most, and a new message must not wait behind history. */
@@ -117,7 +115,8 @@ export class RecordUploader {
       const befores = await Promise.all(records.map((record) => this.#beforeFor(record, lacking)));
       const before = befores.at(-1);
       const same = records.slice(befores.findLastIndex((it) => it !== before) + 1);
-      if (before !== undefined) return { logKey, layer: 'whole', before, records: same };
+      if (before !== undefined)
+        return { logKey, layer: 'whole', before, records: await this.#endingTogether(same) };
       const skipped = [...(this.#skipped.get(logKey) ?? []), rangeOf({ records: same })];
       this.#skipped.set(logKey, mergeRanges(skipped));
     }
@@ -167,6 +166,25 @@ export class RecordUploader {
     return records.slice(Math.max(0, full));
   }
 
+  /** The newest of these records that expire at about the same time. An item ends with its first body, and takes the others along. */
+  async #endingTogether(records: readonly HeldRecord[]): Promise<readonly HeldRecord[]> {
+    if (!this.#hasTimeLimit) return records;
+    const lives = await Promise.all(records.map((record) => this.#lifeOfBody(record)));
+    let [shortest, longest] = [Infinity, 0];
+    const apart = lives.findLastIndex((lifeMs) => {
+      if (lifeMs === undefined) return false;
+      [shortest, longest] = [Math.min(shortest, lifeMs), Math.max(longest, lifeMs)];
+      return shortest < ITEM_LIFE_SHARE_MIN * longest;
+    });
+    return records.slice(apart + 1);
+  }
+
+  /** Undefined if the record has no body that a time limit deletes. */
+  async #lifeOfBody(record: HeldRecord): Promise<number | undefined> {
+    if (record.wire.body === undefined || !expires(record)) return undefined;
+    return Math.max(1, lifeOf(this.#host.room, (await this.#editedBy(record)).header.ms));
+  }
+
   /** [BOX-9] The `before` of the key for a record with its body. Undefined if it goes only into the layer `headers`. */
   async #beforeFor(record: HeldRecord, lacking: readonly Need[]): Promise<number | undefined> {
     const { room, keys, needs } = this.#host;
@@ -195,7 +213,7 @@ export class RecordUploader {
 
   async #seal(run: Run): Promise<{ readonly key: OpenKey; readonly item: MailboxItem }> {
     const { logKey, layer, before, records } = run;
-    const { room, keys } = this.#host;
+    const { keys } = this.#host;
     const key = await keys.forSealing(before);
     const [from, to] = rangeOf(run);
     const place = {
@@ -209,13 +227,10 @@ export class RecordUploader {
     const wires = records.map(
       (it): WireRecord => (isLeftOut(it) ? { record: it.wire.record } : it.wire),
     );
-    const expiring = records.filter(
-      (it) => expires(it) && it.wire.body !== undefined && !isLeftOut(it),
+    const lives = await Promise.all(
+      records.filter((it) => !isLeftOut(it)).map((it) => this.#lifeOfBody(it)),
     );
-    const timesMs = await Promise.all(
-      expiring.map(async (it) => (await this.#editedBy(it)).header.ms),
-    );
-    const lifeMs = Math.max(1, lifeOf(room, Math.min(...timesMs)));
+    const lifeMs = Math.min(MAILBOX_ITEM_LIFE_MAX_MS, ...lives.filter((it) => it !== undefined));
     return {
       key,
       item: { ...place, lifeMs, data: await key.cipher.seal(place, [encodeCbor(wires)]) },

@@ -1,7 +1,12 @@
 // Writes to the box. Each kind of work is a task of its own, so that one which is slow or keeps failing holds up no other.
 
 import type { MailboxTrouble } from './api.ts';
-import { RECIPIENTS_CHECK_MS, TROUBLE_SHOWN_MS } from './limits.ts';
+import {
+  CONFIRMATION_WAIT_MS,
+  DELETION_EXPLAINS_MS,
+  RECIPIENTS_CHECK_MS,
+  TROUBLE_SHOWN_MS,
+} from './limits.ts';
 import type { Parts } from './parts.ts';
 import type { Reader } from './reader.ts';
 import { tagOf } from './statuses.ts';
@@ -15,6 +20,9 @@ export class Writer {
   readonly #parts: Parts;
   readonly #reader: Reader;
   #turn: Promise<unknown> = Promise.resolve();
+  /** Records had to be uploaded again. Only what waits in the box can tell whether somebody has deleted them on purpose. */
+  #mayHaveLost = false;
+  #deletionMs = -Infinity;
 
   constructor(parts: Parts, reader: Reader) {
     const { platform } = parts.room.host;
@@ -37,6 +45,17 @@ export class Writer {
     if (!this.#parts.switch.wasChosen && this.#parts.box.streams.size === 0) return;
     for (const task of [this.tasks.own, this.tasks.upkeep, this.tasks.files])
       task.runAfter(delayMs);
+  }
+
+  /** Somebody has deleted a message or changed a setting, and may have dropped this device's items for that. */
+  onDeletion(): void {
+    this.#deletionMs = this.#parts.room.host.platform.clock.nowMs();
+  }
+
+  #nameLoss(): void {
+    const sinceMs = this.#parts.room.host.platform.clock.nowMs() - this.#deletionMs;
+    if (this.#mayHaveLost && sinceMs > DELETION_EXPLAINS_MS) this.#show('emptied');
+    this.#mayHaveLost = false;
   }
 
   /** Repeats a step until it says that nothing more is due. */
@@ -66,6 +85,7 @@ export class Writer {
   async #keepUp(): Promise<boolean> {
     const { box, keys, needs, drops, left, index, recordUploader } = this.#parts;
     if (this.#reader.stage !== 'fetched') return false;
+    this.#nameLoss();
     if (await this.#inTurn(() => drops.carryOut())) {
       left.forgetEarlier();
       left.updateLogs(index);
@@ -102,8 +122,11 @@ export class Writer {
     const logKeys = [...room.logs.logs()].map(({ key }) => key).filter(isAmong);
     const uploaded = await this.#inTurn(() => recordUploader.uploadSome(logKeys));
     if (uploaded === undefined) return false;
-    if (uploaded.some(([logKey, range]) => left.wasLeft(logKey, range))) this.#show('emptied');
-    else if (this.trouble === 'full') this.#show(undefined);
+    if (uploaded.some((record) => left.shouldBeThere(record))) {
+      this.#mayHaveLost = true;
+      this.tasks.upkeep.runAfter(CONFIRMATION_WAIT_MS);
+    }
+    if (this.trouble === 'full') this.#show(undefined);
     left.updateLogs(index);
     return true;
   }
