@@ -117,3 +117,12 @@ t.test('the answer to GET /mailbox tells whether there is one, and how it is', a
       state: new RegExp(`^${state}$`),
     });
 });
+
+t.test('a mailbox that hangs counts as down', async (t) => {
+  const server = createServer(() => {});
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.teardown(() => void server.close().closeAllConnections());
+  const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  t.match(await askMailbox(origin, new AbortController().signal, 50), { state: 'down' });
+  await t.rejects(askMailbox(origin, AbortSignal.abort()), 'an interruption is no verdict');
+});

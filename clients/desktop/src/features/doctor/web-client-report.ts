@@ -132,16 +132,21 @@ function namesIn(page: string, origin: string): readonly string[] {
 }
 
 const INFO_BYTES_MAX = 1024;
+/** A mailbox that hangs is down, and must not cost the rest of the report. */
+const INFO_TIMEOUT_MS = 5000;
 
 /** Rejects with the reason of `signal`. */
-export async function askMailbox(origin: string, signal: AbortSignal) {
+export async function askMailbox(origin: string, signal: AbortSignal, timeoutMs = INFO_TIMEOUT_MS) {
+  const timeOver = AbortSignal.timeout(timeoutMs);
   try {
-    const got = await download(new URL(MAILBOX_PATH, origin), INFO_BYTES_MAX, signal);
+    const either = AbortSignal.any([signal, timeOver]);
+    const got = await download(new URL(MAILBOX_PATH, origin), INFO_BYTES_MAX, either);
     const body = got instanceof Buffer ? got : Buffer.of();
     const info = decodeKnownFields(body, mailboxInfoShape, INFO_BYTES_MAX);
     return mailboxVerdict(true, info.ok ? info.value : undefined);
   } catch (error) {
-    if (error instanceof AgentError) return mailboxVerdict(false, undefined);
+    signal.throwIfAborted();
+    if (error instanceof AgentError || timeOver.aborted) return mailboxVerdict(false, undefined);
     throw error;
   }
 }
