@@ -13,6 +13,7 @@ import {
 import { createServer as createTlsServer, type Server as TlsServer } from 'node:https';
 import { createConnection, type Socket } from 'node:net';
 import { createProxyServer, proxyUpgrade } from 'httpxy';
+import { DISCARDED_BYTES_MAX, Refusal } from '../mailbox/refusal.ts';
 import type { KeyAndCertificate } from './certificate.ts';
 import {
   AUTHORITY_PATH,
@@ -214,6 +215,13 @@ class NodeProxy implements FrontDoor {
     response: ServerResponse,
     port: number,
   ): Promise<void> {
+    // The mailbox would close the connection, which looks from here as if it were down.
+    if (Number(request.headers['content-length']) > DISCARDED_BYTES_MAX) {
+      const { status, message } = new Refusal('tooLarge');
+      response.writeHead(status, { 'content-type': 'text/plain', connection: 'close' });
+      response.end(`${message}\n`);
+      return;
+    }
     try {
       await this.#proxy.web(request, response, { target: `http://127.0.0.1:${port}` });
     } catch {

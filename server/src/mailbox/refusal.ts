@@ -1,5 +1,8 @@
 // [BOX-4] Why the mailbox refuses a request. Devices go by the status; the sentence is for people who try it by hand.
 
+/** A refused body up to this size is discarded as it arrives. Closing the connection instead would hide the status from a browser. */
+export const DISCARDED_BYTES_MAX = 16 * 1024 * 1024;
+
 const REFUSALS = {
   malformed: [400, 'The request cannot be read.'],
   otherReader: [400, 'The items of one stream must name the same reader.'],
