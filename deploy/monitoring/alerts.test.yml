@@ -188,3 +188,15 @@ tests:
         exp_samples:
           - { value: 1, labels: '{alertname="RockpoolMailboxDown"}' }
           - { value: 1, labels: '{alertname="RockpoolMailboxFull"}' }
+
+  - name: a mailbox runs, and reaches no node
+    interval: 1m
+    input_series:
+      - { series: 'rockpool_ready{instance="node-1"}', values: "1x10" }
+      - { series: 'rockpool_mailbox_quota_bytes{instance="alone"}', values: "9x10" }
+      - { series: 'rockpool_mailbox_has_key{instance="alone"}', values: "0x10" }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - { value: 1, labels: '{alertname="RockpoolMailboxDown"}' }

@@ -165,7 +165,7 @@ groups:
 
       # A mailbox that is not wanted has no metrics either, so this ends after six hours.
       - alert: RockpoolMailboxDown
-        expr: last_over_time(rockpool_mailbox_quota_bytes[6h]) unless rockpool_mailbox_quota_bytes
+        expr: last_over_time(rockpool_mailbox_quota_bytes[6h]) unless (rockpool_mailbox_quota_bytes unless rockpool_mailbox_has_key == 0)
         for: 5m
         labels: { severity: warning }
         annotations:

@@ -11,7 +11,7 @@ export async function checkApplyRefuses({ operator }: Deployment): Promise<void>
   await once(other, 'listening');
   const mistakes: readonly [Settings, RegExp][] = [
     [{ ROCKPOOL_RELAY: 'y' }, /must be yes or no/],
-    [{ ROCKPOOL_MAILBOX_QUOTA: '5GB' }, /whole number of megabytes/],
+    [{ ROCKPOOL_MAILBOX_QUOTA: 'plenty' }, /whole number of megabytes/],
     [{ RELAY_SECRT: 'secret' }, /Did you mean RELAY_SECRET/],
     [{ ROCKPOOL_HOST: 'rockpol.localhost' }, /CLI_HOST_CHANGED/],
     [{ ROCKPOOL_BACKUP_DIR: './not-mounted' }, /No backup can be written/],

@@ -101,7 +101,7 @@ export function gatherSettings(env: Environment, file: unknown): Settings {
  * Kubernetes and Docker's links describe other services in variables that begin with their names, which may be `rockpool` or
  * `rockpool-metrics`.
  */
-function isServiceLink(name: string, value: string, env: Environment): boolean {
+export function isServiceLink(name: string, value: string, env: Environment): boolean {
   if (name.endsWith('_PORT') && LINK_URL.test(value)) return true;
   if (isVariable(name)) return false;
   if (LINK_NAME.test(name)) return true;
@@ -118,7 +118,7 @@ function isPlain(name: VariableName, value: unknown): boolean {
  * Removes the quotes and carriage returns that some programs pass on when they read a file of variables, and replaces ~/ by the home
  * directory as a shell would. A path that really starts with a directory named ~ is kept.
  */
-function normalise(text: string): string {
+export function normalise(text: string): string {
   const trimmed = text.trim();
   const isQuoted = /^(?:(["']).*\1|“.*”|„.*[“”]|‘.*’|«.*»)$/s.test(trimmed) && trimmed.length > 1;
   const value = isQuoted ? trimmed.slice(1, -1) : trimmed;

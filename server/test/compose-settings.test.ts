@@ -123,7 +123,7 @@ t.test('the mailbox’s settings are checked, and a node ignores them', async (t
   t.same(problemsOf(right), []);
   t.same(configOf(right), configOf({}));
   t.match(problemsOf({ ROCKPOOL_MAILBOX: 'y' }), [/must be yes or no/]);
-  t.match(problemsOf({ ROCKPOOL_MAILBOX_QUOTA: '5GB' }), [/whole number of megabytes/]);
+  t.match(problemsOf({ ROCKPOOL_MAILBOX_QUOTA: 'plenty' }), [/whole number of megabytes/]);
   const elsewhere = { ROCKPOOL_MAILBOX_MACHINE: '192.0.2.2' };
   t.match(problemsOf(elsewhere), [/only for a cluster of several/]);
   t.same(problemsOf({ ...elsewhere, MACHINE_ADDRESS: '192.0.2.1' }), []);

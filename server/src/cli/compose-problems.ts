@@ -13,7 +13,7 @@ import {
   UsageError,
 } from '@rockpool/cli';
 import { readHostName } from '../host-name.ts';
-import { readMailboxSizes } from '../mailbox/settings.ts';
+import { mailboxProblems } from '../mailbox/settings.ts';
 import { isPort, Problem, parseYesNo, splitList } from '../setting-values.ts';
 import { isSecret, SECRET_FORM } from '../turn/relay-access.ts';
 import { composeFilesOf, nameProblems } from './dotenv-names.ts';
@@ -39,22 +39,17 @@ export function composeProblems(dotenv: string, env: Environment): readonly stri
     ...(content === '' ? [] : nameProblems(content, env, ownComposeFiles(dirname(dotenv)))),
     ...ignoredOverride(content, dirname(dotenv)),
     ...values,
-    ...mailboxProblems(env),
+    ...composeMailboxProblems(env),
   ];
 }
 
-function mailboxProblems(env: Environment): readonly string[] {
+function composeMailboxProblems(env: Environment): readonly string[] {
   if (env['ROCKPOOL_MAILBOX_MACHINE'] && env['MACHINE_ADDRESS'] === undefined)
     return [
       'ROCKPOOL_MAILBOX_MACHINE is only for a cluster of several machines (docs/machines.md)',
     ];
-  try {
-    readMailboxSizes(env);
-    return [];
-  } catch (error) {
-    if (error instanceof UsageError) return [error.message];
-    throw error;
-  }
+  // SHARED_VALUES has the stricter check of the switch.
+  return mailboxProblems({ ...env, ROCKPOOL_MAILBOX: '' });
 }
 
 /** Compose reads that file by itself only as long as COMPOSE_FILE is not set. */

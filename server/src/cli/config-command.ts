@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { command, type Environment, type Terminal } from '@rockpool/cli';
 import { type Config, loadConfig } from '../config.ts';
 import { VARIABLES, type VariableName } from '../config-variables.ts';
+import { mailboxProblems } from '../mailbox/settings.ts';
 import { OperatorFailure, operatorMessage } from '../operator-errors.ts';
 import { withoutPassword } from '../setting-values.ts';
 import { gatherSettings, readSettingsFile } from '../settings.ts';
@@ -31,12 +32,12 @@ export const configCommand = command({
       help: 'the .env beside a compose file: shows only the settings that the compose file passes on, and also reports names that it does not pass on, and values that the front door or the relay cannot use',
     },
   },
-  notes: 'Starts nothing. Exit code 1 if a node would refuse the settings.',
+  notes: 'Starts nothing. Exit code 1 if a node or the mailbox would refuse the settings.',
   async run({ env, terminal, options: { json = false, dotenv } }) {
     // Not called "--env-file", because Node would take that option for itself in any position.
     const loaded = loadConfig(env);
     const found = [
-      ...(dotenv === undefined ? [] : composeProblems(dotenv, env)),
+      ...(dotenv === undefined ? mailboxProblems(env) : composeProblems(dotenv, env)),
       ...(loaded.ok ? relayProblems(loaded.config, env, dotenv) : loaded.problems),
     ];
     // The compose file builds a STUN address from the host name, so a wrong name would count twice.

@@ -11,7 +11,7 @@ import {
   UsageError,
 } from '@rockpool/cli';
 import { isLocalhost, readHostName } from '../host-name.ts';
-import { readMailboxSizes } from '../mailbox/settings.ts';
+import { isMailboxWanted, readMailboxSizes } from '../mailbox/settings.ts';
 import { findPhoneAddress, isPhoneAddress } from './phone-address.ts';
 
 export interface LauncherOptions {
@@ -84,8 +84,9 @@ export function readLauncherOptions(args: readonly string[], env: Environment): 
   if (hasPhones && host !== undefined) {
     throw new UsageError('With --host, phones open that name. Leave out --phone.');
   }
+  const hasMailbox = values.mailbox || isMailboxWanted(env);
   // A mistake in the mailbox's variables should be told here, and not only in its log.
-  if (values.mailbox) readMailboxSizes(env);
+  if (hasMailbox) readMailboxSizes(env);
   const usualPort = host === undefined || isLocalhost(host) ? '8080' : '443';
   return {
     nodes,
@@ -93,7 +94,7 @@ export function readLauncherOptions(args: readonly string[], env: Environment): 
     dataDir: resolve(values.data ?? launcherData(env)),
     fresh,
     demo,
-    ...(values.mailbox ? { mailbox: true } : {}),
+    ...(hasMailbox ? { mailbox: true } : {}),
     ...(host === undefined ? {} : { host, authority }),
     ...(hasPhones ? { phoneAddress: readPhoneAddress(values['phone-address']) } : {}),
   };

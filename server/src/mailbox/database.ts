@@ -1,6 +1,7 @@
 // The mailbox's LevelDB: it loads the rows, and writes changes in their order, several in one synced batch.
 
-import { mkdir, rm } from 'node:fs/promises';
+import { mkdir, rm, stat } from 'node:fs/promises';
+import { join } from 'node:path';
 import {
   decodeStoredValue,
   encodeStoredValue,
@@ -28,16 +29,21 @@ export class Database {
   #next: { readonly operations: Operation[]; readonly written: Promise<void> } | undefined;
   #last: Promise<void> = Promise.resolve();
 
-  private constructor(level: LevelStore) {
+  readonly #dir: string;
+  #lockId: bigint | undefined;
+
+  private constructor(level: LevelStore, dir: string) {
     this.level = level;
+    this.#dir = dir;
   }
 
   /** Rejects with a DatabaseFailure. */
   static async open(dir: string): Promise<Database> {
     await mkdir(dir, { recursive: true, mode: 0o700 });
     const level = await openLevelStore(dir, (...failure) => new DatabaseFailure(...failure));
-    const database = new Database(level);
+    const database = new Database(level, dir);
     try {
+      database.#lockId = await lockIdIn(dir);
       const [format] = await database.get([FORMAT_KEY]);
       if (format === undefined)
         await database.write([{ key: FORMAT_KEY, payload: Uint8Array.of(FORMAT) }]);
@@ -51,6 +57,12 @@ export class Database {
 
   static destroy(dir: string): Promise<void> {
     return rm(dir, { recursive: true, force: true });
+  }
+
+  /** Its directory was deleted or replaced. LevelDB does not notice, and goes on writing to files that no longer have a name. */
+  async isGone(): Promise<boolean> {
+    const lockId = await lockIdIn(this.#dir);
+    return lockId === undefined || lockId !== this.#lockId;
   }
 
   /** A damaged row counts as missing, and so do all if one is in a table that cannot be read. */
@@ -98,6 +110,16 @@ export class Database {
   async close(): Promise<void> {
     await Promise.allSettled([this.#last]);
     await this.level.close();
+  }
+}
+
+/** LevelDB holds this file open, so no other file can get its number. */
+async function lockIdIn(dir: string): Promise<bigint | undefined> {
+  try {
+    return (await stat(join(dir, 'LOCK'), { bigint: true })).ino;
+  } catch (error) {
+    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
+    throw error;
   }
 }
 

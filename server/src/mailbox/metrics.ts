@@ -2,8 +2,7 @@
 
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { processMetrics } from '../observability/metrics.ts';
-import type { StoreKeeper } from './store-keeper.ts';
-import type { Waits } from './waits.ts';
+import type { RouteParts } from './routes.ts';
 
 const PUT_BUCKETS_SECONDS = [0.005, 0.02, 0.1, 0.5, 2, 10, 60];
 
@@ -29,11 +28,19 @@ export class MailboxMetrics {
     registers: [this.#registry],
   });
 
-  observe(keeper: StoreKeeper, waits: Waits, quotaBytes: number): void {
+  observe(
+    { keeper, waits, tickets }: Pick<RouteParts, 'keeper' | 'waits' | 'tickets'>,
+    quotaBytes: number,
+  ): void {
     processMetrics(this.#registry);
-    const gauge = (name: string, help: string, read: () => number) => {
+    const gauge = (name: string, help: string, read: () => number | Promise<number>) => {
       const registers = [this.#registry];
-      const made: Gauge = new Gauge({ name, help, registers, collect: () => made.set(read()) });
+      const made: Gauge = new Gauge({
+        name,
+        help,
+        registers,
+        collect: async () => made.set(await read()),
+      });
     };
     gauge('rockpool_mailbox_bytes', 'What the items count in the quota', () => keeper.total.bytes);
     gauge('rockpool_mailbox_quota_bytes', 'The quota for all items', () => quotaBytes);
@@ -41,6 +48,9 @@ export class MailboxMetrics {
     gauge('rockpool_mailbox_boxes', 'Pools with items or a switch', () => keeper.total.boxes);
     gauge('rockpool_mailbox_waits', 'Devices that wait for a change', () => waits.size);
     gauge('rockpool_mailbox_disk_free_bytes', 'Free space of its disk', () => keeper.freeBytes);
+    const hasKey =
+      '1 once a node has told the key of the tickets; until then every device is refused';
+    gauge('rockpool_mailbox_has_key', hasKey, async () => Number(await tickets.hasKey()));
     const used = 'How full it is: of its quota, or of the room on its disk if that is less';
     gauge('rockpool_mailbox_used_ratio', used, () => keeper.usedPercent / 100);
   }

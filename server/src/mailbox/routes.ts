@@ -20,7 +20,7 @@ import type { RateLimitName, RateLimits } from '../limits/rate-limits.ts';
 import { acceptOnlyCbor } from '../push/cbor-routes.ts';
 import { CBOR_TYPE } from '../push/signers.ts';
 import { MemoryBudget } from './memory-budget.ts';
-import { Refusal } from './refusal.ts';
+import { DISCARDED_BYTES_MAX, Refusal } from './refusal.ts';
 import { asBuffer } from './rows.ts';
 import { INSTANCE_HEADER } from './settings.ts';
 import { hex, type Store } from './store.ts';
@@ -36,8 +36,6 @@ const BODY_BYTES_MAX = {
   switch: 2048,
   wait: 32 * 1024,
 } as const;
-/** A refused body up to this size is discarded as it arrives. Closing the connection instead would hide the status from a browser. */
-const DISCARDED_BYTES_MAX = 16 * 1024 * 1024;
 /** In the rate limits, a ticket that does not fit and a hundred listed streams each count like this many requests. */
 const POINTS = { badTicket: 5, hundredStreams: 1 } as const;
 const DONE = { v: 1 } as const;
@@ -102,13 +100,12 @@ export async function mailboxRoutes(app: FastifyInstance, parts: RouteParts): Pr
   // This gives unknown paths the hook above, which refuses them before their body is read.
   app.setNotFoundHandler((request, reply) => refuse(new Refusal('unknown'), request, reply));
   app.get('/readyz', async () => ({ status: 'ready' }));
-  app.get(MAILBOX_PATH, async (_request, reply) =>
-    send(reply.header(INSTANCE_HEADER, instance), {
-      v: 1,
-      fileBytesMax,
-      usedPercent: keeper.usedPercent,
-    }),
-  );
+  app.get(MAILBOX_PATH, async (_request, reply) => {
+    // Otherwise `rockpool doctor` would call a mailbox well that refuses every device.
+    if (!(await tickets.hasKey())) throw new Refusal('noKey');
+    const { usedPercent } = keeper;
+    return send(reply.header(INSTANCE_HEADER, instance), { v: 1, fileBytesMax, usedPercent });
+  });
   route('look', async ({ cursor }, { ticket, hold }) => {
     const answer = await keeper.use(false, (store) => store.look(ticket, cursor));
     const points = POINTS.hundredStreams * Math.floor(answer.streams.length / 100);

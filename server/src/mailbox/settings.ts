@@ -1,6 +1,6 @@
 // The settings of `rockpool mailbox`. Its sizes have variables too, so that they can be set where another program starts it.
 
-import { type Environment, type OptionValues, UsageError } from '@rockpool/cli';
+import { type Environment, type OptionValues, parseSize, UsageError } from '@rockpool/cli';
 import type { ListenAddress } from '../config.ts';
 import {
   type LogFormat,
@@ -13,8 +13,10 @@ import {
   parsePath,
   parsePort,
   parseProxies,
+  parseYesNo,
   splitList,
 } from '../setting-values.ts';
+import { isServiceLink, normalise } from '../settings.ts';
 
 export interface MailboxSettings {
   readonly dataDir: string;
@@ -48,6 +50,9 @@ export const INSTANCE_HEADER = 'rockpool-mailbox';
 
 const DEFAULT_BYTES = { quota: 20e9, file: 1e9, free: 1e9 };
 const NODES_MAX = 16;
+const MEGABYTE = 1e6;
+/** These tell `rockpool up` and the compose file whether and where to start it. */
+const PLACE_VARIABLES = ['ROCKPOOL_MAILBOX', 'ROCKPOOL_MAILBOX_MACHINE'];
 
 export const MAILBOX_OPTIONS = {
   data: { value: 'DIR', help: 'where it keeps its items; made if it is missing' },
@@ -102,19 +107,44 @@ export function readMailboxSettings(options: Options, env: Environment): Mailbox
     trustedProxies: valid('--trusted-proxies', parseProxies(options['trusted-proxies'])),
     machinesHost: options.machines,
     ...readMailboxSizes(env, options),
-    logLevel: valid('ROCKPOOL_LOG_LEVEL', parseLogLevel(env['ROCKPOOL_LOG_LEVEL'] || 'info')),
-    logFormat: valid('ROCKPOOL_LOG_FORMAT', parseLogFormat(env['ROCKPOOL_LOG_FORMAT'] || 'json')),
+    logLevel: valid(
+      'ROCKPOOL_LOG_LEVEL',
+      parseLogLevel(variableIn(env, 'ROCKPOOL_LOG_LEVEL') ?? 'info'),
+    ),
+    logFormat: valid(
+      'ROCKPOOL_LOG_FORMAT',
+      parseLogFormat(variableIn(env, 'ROCKPOOL_LOG_FORMAT') ?? 'json'),
+    ),
   };
+}
+
+/** What a mailbox would refuse in these variables. */
+export function mailboxProblems(env: Environment): readonly string[] {
+  try {
+    isMailboxWanted(env);
+    readMailboxSizes(env);
+    return [];
+  } catch (error) {
+    if (error instanceof UsageError) return [error.message];
+    throw error;
+  }
+}
+
+/** Throws a UsageError. */
+export function isMailboxWanted(env: Environment): boolean {
+  return valid('ROCKPOOL_MAILBOX', parseYesNo(variableIn(env, 'ROCKPOOL_MAILBOX') ?? 'no'));
 }
 
 /** An option wins over its variable. Throws a UsageError. */
 export function readMailboxSizes(env: Environment, options: Partial<Options> = {}) {
+  refuseUnknownVariables(env);
   const size = (option: keyof typeof MAILBOX_VARIABLES, initial: number) => {
     const variable = MAILBOX_VARIABLES[option];
     const name = options[option] === undefined ? variable : `--${option}`;
-    const text = options[option] ?? (env[variable] || undefined);
-    const bytes = text === undefined ? initial : valid(name, parseMegabytes(text));
-    if (bytes === 0 && option.endsWith('quota')) throw new UsageError(`${name} must be at least 1`);
+    const text = options[option] ?? variableIn(env, variable);
+    const bytes = text === undefined ? initial : valid(name, parseMailboxSize(text));
+    if (text !== undefined && bytes < MEGABYTE && option.endsWith('quota'))
+      throw new UsageError(`${name} must be at least 1 MB`);
     return bytes;
   };
   const diskBytes = size('quota', DEFAULT_BYTES.quota);
@@ -125,6 +155,28 @@ export function readMailboxSizes(env: Environment, options: Partial<Options> = {
     fileBytesMax: size('file-max', DEFAULT_BYTES.file),
     freeBytesMin: size('free-min', DEFAULT_BYTES.free),
   };
+}
+
+/** A misspelt quota would silently become the default. */
+function refuseUnknownVariables(env: Environment): void {
+  const sizes: readonly string[] = Object.values(MAILBOX_VARIABLES);
+  for (const [name, value] of Object.entries(env)) {
+    if (!name.startsWith('ROCKPOOL_MAILBOX') || !value || isServiceLink(name, value, env)) continue;
+    if (!sizes.includes(name) && !PLACE_VARIABLES.includes(name))
+      throw new UsageError(
+        `${name} is not a setting of the mailbox, which has ${sizes.join(', ')}`,
+      );
+  }
+}
+
+/** Reads it as a node reads its own. Undefined if it is empty. */
+function variableIn(env: Environment, name: string): string | undefined {
+  return normalise(env[name] ?? '') || undefined;
+}
+
+function parseMailboxSize(text: string): number | Problem {
+  const bytes = parseSize(text) ?? parseMegabytes(text);
+  return bytes instanceof Problem ? new Problem(`${bytes.words}, or a size such as 20GB`) : bytes;
 }
 
 function readNodes(text: string): readonly string[] {

@@ -47,7 +47,7 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
     connectionTimeout: SILENCE_TIMEOUT_MS,
   });
   const { log } = app;
-  log.info({ version: VERSION }, 'the mailbox starts');
+  log.info({ version: VERSION, nodes, diskBytes }, 'the mailbox starts');
   const metrics = new MailboxMetrics();
   const waits = new Waits();
   const keeper = await StoreKeeper.open({
@@ -57,7 +57,8 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
     reopened: () => waits.wake(),
     ended: (reason, items) => metrics.ended.inc({ reason }, items),
   });
-  metrics.observe(keeper, waits, diskBytes);
+  const tickets = new TicketChecker({ nodes, log, nowMs });
+  metrics.observe({ keeper, waits, tickets }, diskBytes);
   countRequests(app, metrics);
   const fileRoom = Math.floor(FILE_SHARE_MAX * Math.min(diskBytes, boxBytes, accountBytes));
   const { machinesHost } = options;
@@ -68,7 +69,7 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
   await app.register(mailboxRoutes, {
     addressOf: (request) => addressKey(machines.visitorOf(request)),
     ...{ keeper, waits, fileBytesMax: Math.min(options.fileBytesMax, fileRoom) },
-    tickets: new TicketChecker({ nodes, log, nowMs }),
+    tickets,
     limits: new RateLimits(options.allowances),
   });
   const refused = () => metrics.requests.inc({ request: 'other', status: 'refused' });
@@ -91,6 +92,8 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
     await stop();
     throw error;
   }
+  // A wrong --nodes should be in the log before the first device comes.
+  void tickets.hasKey();
   return { port: (app.server.address() as AddressInfo).port, stop };
 }
 

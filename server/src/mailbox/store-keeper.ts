@@ -1,4 +1,4 @@
-// Keeps the store of a mailbox usable: it opens it anew after a failed write, sweeps it, and watches the free space of its disk.
+// Keeps the store of a mailbox usable: it opens it anew after a failed write or a lost directory, sweeps it, and watches the free space of its disk.
 
 import { freeBytesAt } from '@rockpool/cluster';
 import { shortageOf } from '@rockpool/storage';
@@ -87,16 +87,22 @@ export class StoreKeeper {
 
   async #sweep(): Promise<void> {
     try {
-      await this.#measure();
-      if (this.#store.hasFailed) {
-        await this.#store.close();
-        this.#store = await Store.open(this.#options);
-        this.#options.reopened();
-      }
+      await this.#reopenIfNeeded().finally(() => this.#measure());
       await this.#store.sweep();
     } catch (err) {
       this.#warn(err);
     }
+  }
+
+  async #reopenIfNeeded(): Promise<void> {
+    if (!this.#store.hasFailed && (await this.#store.isGone())) {
+      this.#options.log.warn({}, 'the directory was emptied or replaced, so it is opened anew');
+      this.#store.hasFailed = true;
+    }
+    if (!this.#store.hasFailed) return;
+    await this.#store.close();
+    this.#store = await Store.open(this.#options);
+    this.#options.reopened();
   }
 
   async #measure(): Promise<void> {

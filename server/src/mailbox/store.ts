@@ -204,6 +204,10 @@ export class Store {
     for (const table of ['d', 'i'] as const) await this.#compact(rowRange(table));
   }
 
+  isGone(): Promise<boolean> {
+    return this.#database.isGone();
+  }
+
   close(): Promise<void> {
     return this.#database.close();
   }

@@ -18,6 +18,7 @@ const ASK_TIMEOUT_MS = 3000;
 const ANSWER_BYTES_MAX = 1024;
 /** The tickets of a thousand devices with many pools each are verified only once. */
 const VERIFIED_MAX = 65_536;
+const NO_KEY = 'a node gave no key: check that it runs, and that --nodes names it';
 
 export interface CheckerOptions {
   /** The origins of nodes. */
@@ -36,6 +37,16 @@ export class TicketChecker {
 
   constructor(options: CheckerOptions) {
     this.#options = options;
+  }
+
+  /** Asks the nodes unless one has told its key before. Without a key no device can be served. */
+  async hasKey(): Promise<boolean> {
+    if (this.#key !== undefined) return true;
+    // Those that do not answer are logged by #keyOf.
+    const told = Promise.any(this.#options.nodes.map((node) => this.#keyOf(node)));
+    const key = await told.catch(() => undefined);
+    this.#key ??= key;
+    return this.#key !== undefined;
   }
 
   /** Undefined if the ticket is not valid. Throws a Refusal if no node has ever told its key. */
@@ -65,12 +76,16 @@ export class TicketChecker {
     if (known !== undefined) return known;
     const answer = askForKey(node);
     this.#answers.set(node, answer);
+    const { log } = this.#options;
     const failed = (err: unknown) => {
-      if (!this.#failing.has(node)) this.#options.log.warn({ node, err }, 'a node gave no key');
+      if (!this.#failing.has(node)) log.warn({ node, err }, NO_KEY);
       this.#failing.add(node);
     };
+    const answered = () => {
+      if (this.#failing.delete(node)) log.info({ node }, 'the node has given its key');
+    };
     void answer
-      .then(() => this.#failing.delete(node), failed)
+      .then(answered, failed)
       .then(() => setTimeout(() => this.#answers.delete(node), ASK_EVERY_MS).unref());
     return answer;
   }

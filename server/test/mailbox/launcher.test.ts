@@ -1,5 +1,7 @@
 // The mailbox as a process of `rockpool up --mailbox`, behind its front door.
+import { once } from 'node:events';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -14,7 +16,7 @@ import { Caller, id } from './kit.ts';
 t.test('the front door leads to the mailbox, and says 502 while it is down', async (t) => {
   const dataDir = join(await mkdtemp(join(tmpdir(), 'rockpool-up-')), 'data');
   const args = ['--mailbox', '--nodes', '1', '--data', dataDir, '--port', `${await freeTcpPort()}`];
-  const wrong = { ROCKPOOL_MAILBOX_QUOTA: '5GB' };
+  const wrong = { ROCKPOOL_MAILBOX_QUOTA: 'plenty' };
   t.throws(() => readLauncherOptions(args, wrong), /ROCKPOOL_MAILBOX_QUOTA must be a whole number/);
   process.env['ROCKPOOL_MAILBOX_FILE_MAX'] = '7';
   const options = { ...readLauncherOptions(args, {}), webDir: dataDir, changed() {} };
@@ -36,5 +38,10 @@ t.test('the front door leads to the mailbox, and says 502 while it is down', asy
   while (cluster.mailboxLine()?.pid !== undefined) await sleep(10);
   t.equal((await fetch(`${cluster.origin}/mailbox`)).status, 502);
   t.equal(await stranger.status('put', new Uint8Array(2e6)), 502);
+  const headers = { 'content-length': 30e6 };
+  const huge = request(`${cluster.origin}/mailbox/put`, { method: 'POST', headers });
+  huge.flushHeaders();
+  const [refused] = await once(huge, 'response');
+  t.equal(refused.resume().statusCode, 413, 'the front door itself refuses a huge body');
   t.equal(cluster.readyNodes(), 1);
 });
