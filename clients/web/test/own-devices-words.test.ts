@@ -49,7 +49,7 @@ t.test('a device was last seen at a time, or on an earlier date', async (t) => {
 
 t.test('a note names its device, also after new keys, and says if that is gone', async (t) => {
   const devices = [{ deviceId: 'new', formerIds: ['old'], name: 'Desk', kind: 'desktop' }];
-  const { of } = rowFacts({ members: [] } as unknown as PoolView, devices as never);
+  const { of } = rowFacts({ members: [], entries: [] } as unknown as PoolView, devices as never);
   const nameOf = (deviceId: string) => of({ deviceId, author: {} } as Entry).deviceName;
   t.same(['new', 'old', 'lost'].map(nameOf), ['Desk', 'Desk', 'A former device']);
 });
