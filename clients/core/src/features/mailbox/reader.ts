@@ -50,9 +50,7 @@ export class Reader {
     const isSwitchRead = await this.#parts.switch.read();
     await keys.read();
     await index.update();
-    await recordFetcher.compareOwnLogs();
-    const newStatuses = await statuses.read();
-    for (const status of newStatuses) this.#onStatus(status);
+    const [hasStatuses] = await Promise.all([this.#readStatuses(), recordFetcher.compareOwnLogs()]);
     await statuses.count();
     left.updateLogs(index);
     if (this.isStale) return;
@@ -64,11 +62,16 @@ export class Reader {
     if (this.isStale) return;
     this.stage = 'fetched';
     const wasEmptied = box.switch === undefined;
-    this.#events.onFetched(
-      isFirst || isBehind || newStatuses.length > 0 || this.waitsForKey || wasEmptied,
-    );
+    this.#events.onFetched(isFirst || isBehind || hasStatuses || this.waitsForKey || wasEmptied);
     void this.tasks.files.run();
     if (!isSwitchRead || !isFetched) throw new NotNow('later');
+  }
+
+  /** Resolves with whether any was new. */
+  async #readStatuses(): Promise<boolean> {
+    const all = await this.#parts.statuses.read();
+    for (const status of all) this.#onStatus(status);
+    return all.length > 0;
   }
 
   #onStatus(status: DeviceStatus): void {

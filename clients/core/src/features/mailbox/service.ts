@@ -85,7 +85,7 @@ export class MailboxService {
     this.#watching = new Task(engine.platform, () => this.#watch());
   }
 
-  /** Whether requests may be made. They may still fail. */
+  /** Whether records and files may be fetched. The requests may still fail. */
   get isUsable(): boolean {
     return typeof this.offer === 'object' && this.#hasReadPools && this.#engine.session.online;
   }
@@ -116,7 +116,7 @@ export class MailboxService {
   /** Only now does this device know who was removed while it was away. */
   onPoolsRead(): void {
     this.#hasReadPools = true;
-    this.watchAgain();
+    for (const pool of this.#pools) pool.onServiceChanged();
   }
 
   onMembersRead(): void {
@@ -186,7 +186,8 @@ export class MailboxService {
     const { session, platform } = this.#engine;
     if (!session.online) return;
     await this.readInfo();
-    if (!this.isUsable) return this.#watching.runAfter(INFO_RENEWAL_MS);
+    // Tickets and looks need not wait for the chains. Only taking in what is listed does.
+    if (typeof this.offer !== 'object') return this.#watching.runAfter(INFO_RENEWAL_MS);
     const startMs = platform.clock.nowMs();
     const all = [...this.#pools].filter(({ isMember }) => isMember).slice(0, MAILBOX_TICKETS_MAX);
     const tickets = await this.#ticketsFor(all.map(({ ref }) => ref));
