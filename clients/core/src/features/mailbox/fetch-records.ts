@@ -4,7 +4,6 @@ import {
   decodeAnyRecord,
   equalBytes,
   isOfSecondLog,
-  RECORDS_PER_FRAME_MAX,
   recordLink,
   toHex,
   type WireRecord,
@@ -14,7 +13,7 @@ import type { PoolRoom } from '../../pool/pool-room.ts';
 import { deviceOf, type HeldRecord, logKeyOf } from '../../records/logs/device-log.ts';
 import { type Box, endOf, type Part, type PartAnswer } from './box.ts';
 import { decoded, recordsShape } from './forms.ts';
-import { STATUS_FAULTS_MAX } from './limits.ts';
+import { RECORDS_STORED_AT_ONCE, STATUS_FAULTS_MAX } from './limits.ts';
 import type { Source, StreamIndex } from './stream-index.ts';
 
 type LogPart = Part & Source & { readonly logKey: string };
@@ -237,8 +236,8 @@ export class RecordFetcher {
 
   async #receive({ stream, logKey, layer }: LogPart, all: readonly WireRecord[]): Promise<void> {
     const { peers, logs, authors } = this.#room;
-    for (let at = 0; at < all.length; at += RECORDS_PER_FRAME_MAX) {
-      const result = await peers.sync.receive(all.slice(at, at + RECORDS_PER_FRAME_MAX));
+    for (let at = 0; at < all.length; at += RECORDS_STORED_AT_ONCE) {
+      const result = await peers.sync.receive(all.slice(at, at + RECORDS_STORED_AT_ONCE));
       if (result.needsChains) this.#unverified.add(stream.id);
       const [held] = result.contradicting;
       if (held && this.contradicting.size < STATUS_FAULTS_MAX)

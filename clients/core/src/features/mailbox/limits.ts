@@ -28,6 +28,8 @@ export const STATUS_FAULTS_MAX = 64;
 
 /** Requests for all grants or all statuses of a box. A lying mailbox could offer further pages without end. */
 export const READ_PAGES_MAX = 128;
+/** Fetched records that are verified and stored together. Each such batch costs a write to the disk, and a new view. */
+export const RECORDS_STORED_AT_ONCE = 512;
 /** An item takes no further record above this size. */
 export const RECORD_ITEM_BYTES = 192 * 1024;
 /** A request takes no further item above this size, so that a new message never waits long behind history. */
