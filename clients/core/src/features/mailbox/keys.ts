@@ -64,7 +64,7 @@ interface Holder {
 export interface KeysHost {
   readonly room: PoolRoom;
   readonly box: Box;
-  /** Whether the switch and the connection allow sealing now. */
+  /** Whether this device is online, and has read the box and the chains since it connected. */
   maySeal(): boolean;
   /** Whether a node tells this device of the pool's new links. A phone is online in only some of its pools. */
   isFollowed(): boolean;

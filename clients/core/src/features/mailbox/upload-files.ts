@@ -187,7 +187,7 @@ export class FileUploader {
     const to = Math.min(end, from + this.#pace.blocks);
     const record = await room.record(entry.id);
     const before = record && keys.rules.beforeFor(record.header);
-    // A late member may have the file, but no key of theirs may seal it.
+    // A member who joined after this offer gets no key that may seal its file, and so cannot upload it.
     if (before === undefined || !keys.rules.admits(room.userId, before))
       return this.#counts.add(entry.id, [0, file.blocks]);
     await room.host.platform.transferLimits?.turn('up', (to - from) * BLOCK_BYTES);
