@@ -31,7 +31,7 @@ async function runSteps(test: ClusterTest): Promise<void> {
     await ada.createPool(canary('Pool'));
     await ben.joinAsNewcomer(await ada.invite());
     await Promise.all([ada.isConnectedTo(1), ben.isConnectedTo(1)]);
-    await ben.press('Your devices and account');
+    await ben.openSetting('Account');
     id = (await ben.page.locator('.account-id code').textContent()) ?? '';
     await ben.page.keyboard.press('Escape');
     assert.match(await accounts(), new RegExp(`^${id}  1 +1 `, 'm'));
@@ -72,8 +72,10 @@ interface Known {
 async function administer(test: ClusterTest, { ada, ben, id, accounts }: Known): Promise<void> {
   const { page } = ada;
   await test.step('only the administrator has the page, and finds and suspends an account there', async () => {
-    assert.equal(await ben.page.getByRole('button', { name: 'Administration' }).count(), 0);
-    await ada.press('Administration');
+    await ben.openSetting();
+    assert.equal(await ben.button('Administration').count(), 0);
+    await ben.press('Close');
+    await ada.openSetting('Administration');
     await page.getByText('3 accounts', { exact: true }).waitFor();
     await page.getByLabel('Find by id').fill('Ben');
     await page.getByText('No account has such an id.').waitFor();

@@ -52,7 +52,7 @@ async function runSteps(test: ClusterTest, directory: string): Promise<void> {
     await ada.press('Sign out');
     await ada.press('Sign out and delete');
     await ada.press('Sign in with a passkey');
-    await ada.button('Your devices and account').waitFor();
+    await ada.button('Settings').waitFor();
     assert.equal(await ada.page.getByText(text).count(), 0);
     await openArchive(ada);
     await ada.page.getByLabel('Import a ZIP file').setInputFiles(zip);
@@ -88,6 +88,6 @@ async function unpack(zip: Uint8Array<ArrayBuffer>, folder: string): Promise<voi
 }
 
 async function openArchive(person: Person): Promise<void> {
-  await person.press('Your devices and account');
+  await person.openSetting('Account');
   await person.press('Export or import everything');
 }

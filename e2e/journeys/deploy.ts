@@ -130,7 +130,7 @@ async function changeSettings(test: Test, ada: Person): Promise<void> {
     await usesRelay(cluster, ada);
   });
   await test.step('Administration is all well, and names a killed STUN server and relay', async () => {
-    await ada.press('Administration');
+    await ada.openSetting('Administration');
     await shows(ada, /Everything works/);
     for (const [service, words] of [
       ['stun', /The STUN server stun:\S+ does not answer/],

@@ -126,7 +126,7 @@ async function controlDownload(test: ClusterTest, { ada, ben, directory }: Scene
     await ben.fileCardSays('film.bin', /^Complete/);
   });
   await test.step('freeing space deletes the folder, but not the kept file', async () => {
-    await ben.press('Storage for files');
+    await ben.openSetting('Storage for files');
     await ben.press('Free up 1.1 MB');
     await ben.page.getByText('3.0 MB of 20.0 GB used by 1 file').waitFor();
     await ben.press('Close');

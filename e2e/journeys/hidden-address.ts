@@ -109,7 +109,7 @@ async function openPerson(browser: Browser, name: string): Promise<Person> {
 }
 
 async function hideAddress(person: Person): Promise<void> {
-  await person.press('Your devices and account');
+  await person.openSetting();
   const name = 'Hide my address';
   await person.page.getByRole('switch', { name }).click();
   await person.page.getByRole('switch', { name, checked: true }).waitFor();

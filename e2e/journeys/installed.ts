@@ -92,7 +92,7 @@ async function onIphone(test: Test, ada: Person, directory: string): Promise<voi
         .first()
         .waitFor(),
     ]);
-    await safari.press('Install the app');
+    await safari.openSetting('Install the app');
     await safari.page.getByText('Add to Home Screen').waitFor();
     assert.deepEqual(await accessibilityFaults(safari.page), []);
     await safari.press('Export everything');

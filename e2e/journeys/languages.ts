@@ -15,14 +15,14 @@ const SCENES_PER_STEP = 20;
 
 /** Screens behind a button that differ from scene to scene: the scene, then its buttons. */
 const VARIANTS = [
-  ['hidden-no-relay', 'Your devices and account'],
-  ['browser-locked-by-removed-passkey', 'Your devices and account'],
-  ['before-upgrade', 'Your devices and account'],
-  ['admin-trouble', 'Administration'],
-  ['unreachable&report=good', 'Connection check'],
-  ['unreachable&report=strict', 'Connection check'],
-  ['unreachable&report=blocked', 'Connection check'],
-  ['unreachable&report=offline', 'Connection check'],
+  ['hidden-no-relay', 'Settings'],
+  ['browser-locked-by-removed-passkey', 'Settings', 'Account'],
+  ['before-upgrade', 'Settings', 'Account'],
+  ['admin-trouble', 'Settings', 'Administration'],
+  ['unreachable&report=good', 'Settings', 'Connection check'],
+  ['unreachable&report=strict', 'Settings', 'Connection check'],
+  ['unreachable&report=blocked', 'Settings', 'Connection check'],
+  ['unreachable&report=offline', 'Settings', 'Connection check'],
   ['unreachable', 'Members and files'],
   ['always-on', 'Members and files'],
   ['people-ignored', 'Members and files'],

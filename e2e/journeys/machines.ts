@@ -172,7 +172,8 @@ async function moveToNewName(test: Test, ada: Person, ben: Person): Promise<void
   });
   await test.step('the old passkey locks the browser there', async () => {
     for (const button of [
-      'Your devices and account',
+      'Settings',
+      'Account',
       'Lock this browser',
       'Lock with your passkey',
       'Unlock with your passkey',

@@ -65,7 +65,7 @@ async function run(test: ClusterTest, stub: PushServiceStub, directory: string):
   await afterSenderHasGone(scene);
   await whileDiscreet(scene, pushed);
   await test.step('signing out ends the subscription', async () => {
-    await ben.press('Your devices and account');
+    await ben.openSetting('Account');
     await ben.press('Sign out');
     await ben.press('Sign out and delete');
     await ben.button('Sign in with a passkey').waitFor();
@@ -87,7 +87,7 @@ function setVisibility({ page }: Person, state: DocumentVisibilityState): Promis
 }
 
 async function inDialog(person: Person, change: () => Promise<unknown>): Promise<void> {
-  await person.press('Notifications');
+  await person.openSetting('Notifications');
   await change();
   await person.page.keyboard.press('Escape');
 }
@@ -309,7 +309,7 @@ async function whileDiscreet(
     await browser.shows();
   });
   await test.step('a locked browser shows neither, open or closed', async () => {
-    await ben.press('Your devices and account');
+    await ben.openSetting('Account');
     await ben.press('Lock this browser');
     await ben.press('Lock with your passkey');
     await ben.button('Unlock with your passkey').waitFor();

@@ -147,7 +147,10 @@ async function changePanes(phone: Person): Promise<void> {
   await hasFocus(page.getByRole('button', { name: POOL }));
   await assertBetween(phone.button('New pool'), height / 2, height);
   await assertFitsPhone(phone);
-  await phone.button('Your devices and account').tap();
+  await phone.button('Settings').tap();
+  await phone.button('Account').waitFor();
+  await assertFitsPhone(phone);
+  await phone.button('Account').tap();
   const sheet = page.getByRole('dialog');
   await sheet.getByText('Passkeys do not work at this address').waitFor();
   await assertFitsPhone(phone);
@@ -164,7 +167,7 @@ async function zoom(ada: Person): Promise<void> {
   await assertBetween(ada.messageField, ZOOMED.height * 0.7, ZOOMED.height);
   assert.deepEqual(await page.evaluate(findHorizontalScrolling), []);
   await ada.press('All pools');
-  await ada.press('Help and keys');
+  await ada.openSetting('Help and keys');
   await ada.press('Show the introduction');
   await page.getByRole('dialog', { name: 'Introduction' }).waitFor();
   assert.equal(await page.evaluate(() => document.getAnimations().length), 0, 'nothing moves');

@@ -55,8 +55,8 @@ async function addresses(test: ClusterTest, ada: Person): Promise<void> {
     await hasDraft(ada, 'half a thought');
   });
   await test.step('a dialog stays after a reload, and Back closes it', async () => {
-    const dialog = page.getByRole('dialog', { name: 'Your devices and account' });
-    await ada.press('Your devices and account');
+    const dialog = page.getByRole('dialog', { name: 'Account' });
+    await ada.openSetting('Account');
     await ada.reload();
     await dialog.waitFor();
     await page.goBack();

@@ -39,13 +39,15 @@ interface DialogCase {
   readonly title: string | RegExp;
   /** The scene in which it is opened. Default: 'conversation'. */
   readonly scene?: string;
-  /** The buttons that open it. All but the last are skipped if the last one is already visible. */
+  /** The buttons that open it. The first of several is skipped if the second is already visible. */
   readonly buttons: readonly (string | RegExp)[];
   /** The button that gets the focus back, if the last one was in a menu that has closed. */
   readonly menu?: string;
 }
 
-const TO_DEVICES = ['All pools', 'Your devices and account'] as const;
+/** The way to a row of Settings. */
+const inSettings = (row: string) => ({ buttons: ['All pools', 'Settings', row], menu: 'Settings' });
+const TO_SETTINGS = ['All pools', 'Settings'] as const;
 
 const DIALOGS: readonly DialogCase[] = [
   { name: 'invite', title: /^Invite to/, buttons: ['Invite'] },
@@ -56,39 +58,40 @@ const DIALOGS: readonly DialogCase[] = [
     scene: 'always-on',
     buttons: ['All pools', /Change name or picture/],
   },
-  { name: 'install', title: 'Install Rockpool', buttons: ['All pools', 'Install the app'] },
-  { name: 'help', title: 'Help and keys', buttons: ['All pools', 'Help and keys'] },
-  { name: 'connection', title: 'Connection check', buttons: ['All pools', 'Connection check'] },
-  { name: 'devices', title: 'Your devices and account', buttons: TO_DEVICES },
+  { name: 'settings', title: 'Settings', scene: 'admin', buttons: TO_SETTINGS },
+  { name: 'install', title: 'Install Rockpool', ...inSettings('Install the app') },
+  { name: 'help', title: 'Help and keys', ...inSettings('Help and keys') },
+  { name: 'connection', title: 'Connection check', ...inSettings('Connection check') },
+  { name: 'devices', title: 'Account', ...inSettings('Account') },
   {
-    name: 'devices-hidden',
-    title: 'Your devices and account',
+    name: 'settings-hidden',
+    title: 'Settings',
     scene: 'hidden',
-    buttons: TO_DEVICES,
+    buttons: TO_SETTINGS,
   },
   {
-    name: 'devices-no-relay',
-    title: 'Your devices and account',
+    name: 'settings-no-relay',
+    title: 'Settings',
     scene: 'hidden-no-relay',
-    buttons: TO_DEVICES,
+    buttons: TO_SETTINGS,
   },
   {
     name: 'devices-locked',
-    title: 'Your devices and account',
+    title: 'Account',
     scene: 'browser-locked',
-    buttons: TO_DEVICES,
+    ...inSettings('Account'),
   },
   {
     name: 'devices-locked-by-removed-passkey',
-    title: 'Your devices and account',
+    title: 'Account',
     scene: 'browser-locked-by-removed-passkey',
-    buttons: TO_DEVICES,
+    ...inSettings('Account'),
   },
   {
     name: 'devices-before-upgrade',
-    title: 'Your devices and account',
+    title: 'Account',
     scene: 'before-upgrade',
-    buttons: TO_DEVICES,
+    ...inSettings('Account'),
   },
   {
     name: 'add-own',
@@ -100,11 +103,11 @@ const DIALOGS: readonly DialogCase[] = [
     name: `notifications-${state}`,
     title: 'Notifications',
     scene: `notifications-${state}`,
-    buttons: ['All pools', 'Notifications'],
+    ...inSettings('Notifications'),
   })),
   { name: 'rename', title: 'Rename this pool', buttons: ['Members and files', 'Rename this pool'] },
   { name: 'folder', title: 'Island', scene: 'files', buttons: ['Show the files'] },
-  { name: 'storage', title: 'Storage for files', buttons: ['All pools', 'Storage for files'] },
+  { name: 'storage', title: 'Storage for files', ...inSettings('Storage for files') },
   { name: 'reports', title: 'Reports', scene: 'reaching', buttons: ['See why'] },
   { name: 'unconfirmed', title: 'Keep these messages?', scene: 'removal', buttons: ['Review'] },
   {
@@ -124,7 +127,7 @@ const DIALOGS: readonly DialogCase[] = [
   { name: 'search', title: 'Search', buttons: ['Search this pool'] },
   { name: 'marked', title: /^Pinned/, scene: 'marked', buttons: ['1 to confirm'] },
   {
-    name: 'settings',
+    name: 'pool-settings',
     title: 'Pool settings',
     scene: 'marked',
     buttons: ['Members and files', 'Pool settings'],
@@ -249,10 +252,9 @@ async function openDialog(
   const { page } = visit;
   await visit.show(scene);
   const opener = page.getByRole('button', { name: buttons.at(-1) ?? '', exact: true });
-  for (const step of buttons.slice(0, -1)) {
-    if (!(await opener.isVisible())) await page.getByRole('button', { name: step }).click();
-  }
-  await opener.click();
+  const steps = buttons.map((step) => page.getByRole('button', { name: step, exact: true }));
+  if (await steps[1]?.isVisible()) steps.shift();
+  for (const step of steps) await step.click();
   const dialog = page.getByRole('dialog', { name: title });
   await dialog.waitFor();
   const faults = (await visit.faults()).map((fault) => `${name}: ${fault}`);
@@ -268,7 +270,8 @@ async function openDialog(
   }
   await page.keyboard.press('Escape');
   await dialog.waitFor({ state: 'detached' });
-  const before = menu === undefined ? opener : page.getByRole('button', { name: menu });
+  const before =
+    menu === undefined ? opener : page.getByRole('button', { name: menu, exact: true });
   const back = await before.evaluate((element) => element === document.activeElement);
   if (!back) faults.push(`${name}: the focus does not return to the button`);
   return faults;

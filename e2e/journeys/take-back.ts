@@ -277,6 +277,6 @@ async function inProfile<T>(
 }
 
 async function openDevices(person: Person): Promise<void> {
-  await person.press('Your devices and account');
+  await person.openSetting('Account');
   await person.list('Your devices').waitFor();
 }

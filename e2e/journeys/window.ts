@@ -188,11 +188,11 @@ async function leadElsewhere({ test, shoot }: Scene, window: Person): Promise<vo
   const dialog = page.getByRole('dialog');
   await test.step('invites and passkeys lead to the servers, and nothing is installed', async () => {
     assert.equal(new URL(await window.invite()).origin, origin);
-    for (const [button, name] of [
-      ['Served by this computer', 'note'],
-      ['Your devices and account', 'devices'],
+    for (const [open, name] of [
+      [() => window.press('Served by this computer'), 'note'],
+      [() => window.openSetting('Account'), 'devices'],
     ] as const) {
-      await window.press(button);
+      await open();
       const href = await dialog.getByRole('link').getAttribute('href');
       assert.match(href ?? '', new RegExp(`^${origin}/#/\\?dialog=`));
       assert.deepEqual(await accessibilityFaults(page), []);
@@ -247,7 +247,7 @@ async function notify({ test, ben, shoot }: Scene, window: Person): Promise<void
     await page.evaluate(() => dispatchEvent(new Event('focus')));
     await page.evaluate(keepNotifications);
     await window.press('Turn on notifications');
-    await window.press('Notifications');
+    await window.openSetting('Notifications');
     await page.getByText('While a window is open.').waitFor();
     assert.deepEqual(await accessibilityFaults(page), []);
     await shoot(window, 'notifications');
@@ -271,7 +271,7 @@ async function notify({ test, ben, shoot }: Scene, window: Person): Promise<void
 async function stop({ test, desk, open, shoot }: Scene, window: Person): Promise<void> {
   await test.step('the window says that the agent has stopped, and the next one has draft and language', async () => {
     await window.messageField.fill('for later');
-    await window.press('Your devices and account');
+    await window.openSetting();
     const reloaded = window.page.waitForEvent('load');
     await window.page.getByRole('combobox', { name: 'Language' }).selectOption('de');
     await reloaded;

@@ -8,7 +8,8 @@ export async function adminFaults(
   const { page } = visit;
   const button = (name: string) => page.getByRole('button', { name });
   await visit.show('admin');
-  if (!(await button('Administration').isVisible())) await button('All pools').click();
+  if (await button('All pools').isVisible()) await button('All pools').click();
+  await page.getByRole('button', { name: 'Settings', exact: true }).press('Enter');
   await button('Administration').press('Enter');
   await page.getByText('All is well.').waitFor();
   await button('Next page').waitFor();

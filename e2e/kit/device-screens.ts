@@ -18,7 +18,9 @@ export async function deviceFaults(
   await visit.show('conversation');
   const allPools = page.getByRole('button', { name: 'All pools' });
   if (await allPools.isVisible()) await allPools.click();
-  await page.getByRole('button', { name: 'Your devices and account' }).press('Enter');
+  for (const name of ['Settings', 'Account']) {
+    await page.getByRole('button', { name, exact: true }).press('Enter');
+  }
   await dialog.getByRole('list', { name: 'Your devices' }).waitFor();
   // Each step focuses its first control.
   await page.keyboard.press('Enter');

@@ -23,12 +23,7 @@ export async function poolListFaults(visit: GalleryVisit): Promise<string[]> {
     const found = [...(await visit.faults()), ...(await page.evaluate(coveredParts))];
     faults.push(...found.map((fault) => `${size.width} × ${size.height}: ${fault}`));
   }
-  await page.setViewportSize({ width: 1100, height: 760 });
-  await visit.show('admin');
-  const tools = page.locator('.pool-rail-tools button');
-  await tools.nth(5).waitFor();
-  const tops = await tools.evaluateAll((all) => all.map((it) => it.getBoundingClientRect().top));
-  return new Set(tops).size === 1 ? faults : [...faults, 'the six tools take several rows'];
+  return faults;
 }
 
 /** Runs in the page. */

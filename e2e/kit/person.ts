@@ -100,6 +100,20 @@ export class Person {
     await this.#leavesDialog();
   }
 
+  /** Opens Settings, and there the row of this name, such as "Account". Closing its dialog returns to the pools. */
+  async openSetting(row?: string): Promise<void> {
+    // Released pages have a button for each row below the list of pools.
+    const released = this.page.locator('.pool-rail-devices');
+    await this.button('Settings').or(released).waitFor();
+    if (await released.isVisible()) {
+      return row === undefined || row === 'Account' ? released.click() : this.press(row);
+    }
+    await this.press('Settings');
+    const settings = this.page.getByRole('dialog', { name: 'Settings', exact: true });
+    await settings.waitFor();
+    if (row !== undefined) await settings.getByRole('button', { name: row, exact: true }).click();
+  }
+
   /** Creates an invite for the open pool and returns its link. */
   async invite(): Promise<string> {
     await this.press('Invite');
@@ -205,11 +219,19 @@ export class Person {
     await bar.and(this.page.locator(':not([value="0"])')).waitFor();
   }
 
-  /** Waits for this text in the status line about the servers, and returns the whole line. */
+  /** Waits for this text in what the page says about the servers, and returns all of it. */
   async hearsOfServers(words: RegExp): Promise<string> {
-    const line = this.page.getByRole('status', { name: 'Servers' }).filter({ hasText: words });
-    await line.waitFor();
-    return (await line.textContent()) ?? '';
+    // The status line leaves the nodes to Settings, and has those words in an attribute. Released pages show them.
+    const heard = await this.page.waitForFunction(
+      (pattern) => {
+        const line = document.querySelector<HTMLElement>('.server-status');
+        const text = line?.dataset['details'] ?? line?.textContent ?? '';
+        return pattern.test(text) && text;
+      },
+      words,
+      { polling: 50 },
+    );
+    return String(await heard.jsonValue());
   }
 
   /** The number of the node to which this page is connected. */

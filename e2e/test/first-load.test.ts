@@ -54,7 +54,7 @@ t.test('parts that failed to load are tried again, and the report names them', a
   await ada.button('Create pool').waitFor();
   await ada.createPool('Harbour');
 
-  await ada.press('Connection check');
+  await ada.openSetting('Connection check');
   await ada.page.getByText('This part of the page could not be loaded.').waitFor();
   await ada.page.unrouteAll();
   await ada.press('Try again');
@@ -77,7 +77,7 @@ t.test('a page that has been open for a moment exports without servers', async (
   }, EXPORT_PARTS);
   await cluster.stop();
   await ada.hearsOfServers(/No server answers/);
-  await ada.press('Your devices and account');
+  await ada.openSetting('Account');
   await ada.press('Export or import everything');
   const download = ada.page.waitForEvent('download');
   await ada.page.getByRole('button', { name: /^Export \(about/ }).click();
@@ -108,7 +108,7 @@ t.test('whoever closes their account reads what remains and how to begin anew', 
   await replaceCluster();
   const ada = await Person.arrive(browser, 'Ada');
   await ada.createAccount(await cluster.firstAdminLink());
-  await ada.press('Your devices and account');
+  await ada.openSetting('Account');
   await ada.press('Close my account');
   // The first button led to the question.
   await ada.page.getByText('You leave all pools').waitFor();

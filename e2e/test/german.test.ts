@@ -25,8 +25,10 @@ t.test('a German browser gets German from sign-up to the first message', async (
   await page.getByRole('button', { name: /^Meine Geräte/ }).waitFor();
   t.equal(await page.locator('html').getAttribute('lang'), 'de');
 
-  await ada.press('Geräte und Konto');
+  await ada.press('Einstellungen');
+  await ada.press('Konto');
   await page.getByRole('dialog').getByText('Chrome auf Linux').first().waitFor();
+  await ada.press('Zurück zu den Einstellungen');
   await page.getByLabel('Sprache').selectOption('English');
   await page.getByPlaceholder('Message Hafen').waitFor();
   t.equal(await page.locator('html').getAttribute('lang'), 'en');

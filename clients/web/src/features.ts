@@ -23,6 +23,7 @@ import { pools } from './features/pools/feature.tsx';
 import { profiles } from './features/profiles/feature.tsx';
 import { reactions } from './features/reactions/feature.tsx';
 import { search } from './features/search/feature.tsx';
+import { settings } from './features/settings/feature.tsx';
 import { storage } from './features/storage/feature.tsx';
 import { window } from './features/window/feature.tsx';
 import type { Feature } from './shell/feature.ts';
@@ -52,5 +53,6 @@ export const FEATURES: readonly Feature[] = [
   install,
   window,
   profiles,
+  settings,
   polls,
 ];

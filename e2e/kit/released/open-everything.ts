@@ -174,7 +174,7 @@ async function importFrom(ada: Person, field: string, path: string): Promise<voi
   // An import leaves out the pools that a new device has not learned of yet.
   const pools = ada.page.locator('.pool-rail-item');
   await pools.nth(POOLS_OF_ADA - 1).waitFor();
-  await ada.press('Your devices and account');
+  await ada.openSetting('Account');
   await ada.press('Export or import everything');
   await ada.page.getByLabel(field).setInputFiles(path);
   await ada.page.getByText(/^Imported \d+ messages and \d+ files\./).waitFor();

@@ -166,7 +166,7 @@ async function chooseSettings({ test, ada, ben, desk, keeper }: Scene): Promise<
 }
 
 async function safeguard({ ada, ben, desk, more }: Scene): Promise<void> {
-  await ada.press('Your devices and account');
+  await ada.openSetting('Account');
   const unplug = await ada.passkeys.plugInSecurityKey();
   await ada.press('Add a passkey');
   await ada.page.getByText('The new passkey is ready.').waitFor();
@@ -187,11 +187,11 @@ async function safeguard({ ada, ben, desk, more }: Scene): Promise<void> {
   await run(desk, 'export', join(more, 'export'));
 
   // Locking replaces the keys of the device, and ends the former ones.
-  await ben.press('Your devices and account');
+  await ben.openSetting('Account');
   await ben.press('Lock this browser');
   await ben.press('Lock with your passkey');
   await ben.press('Unlock with your passkey');
-  await ben.press('Your devices and account');
+  await ben.openSetting('Account');
   await ben.page.getByText('This browser is locked').waitFor();
   await ben.page.getByText('are still valid').waitFor({ state: 'detached' });
   await ben.press('Close');

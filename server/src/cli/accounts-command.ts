@@ -23,8 +23,7 @@ export const accountsCommand = command({
     'suspend|resume|promote|demote ID…',
     'settings [--register] [--devices] [--pools] [--json]',
   ],
-  about:
-    'Servers know no names: people find the id of their account under "Your devices and account".',
+  about: 'Servers know no names: people find the id of their account under "Settings > Account".',
   terms: {
     suspend:
       'no node lets the devices of the account in. What is on them stays, and conversations that are open between devices go on',

@@ -170,7 +170,7 @@ async function endDevice(context: CommandContext, start: AgentStart): Promise<vo
   context.terminal.out('This device is signed out, and its data is deleted.');
   if (!isKnownToServers) {
     context.terminal.error(
-      'No server answered, so it stays in your list of devices. Remove it there, in “Your devices and account”.',
+      'No server answered, so it stays in your list of devices. Remove it there, in “Settings > Account”.',
     );
   }
 }

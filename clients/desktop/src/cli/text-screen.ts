@@ -96,7 +96,7 @@ export class TextScreen implements AgentScreen {
     } else {
       this.#line.printMessage('This device belongs to no account yet. On a device where you use');
       this.#line.printMessage(
-        `Rockpool, open ${this.#origin} and choose Your devices and account > Add a device.`,
+        `Rockpool, open ${this.#origin} and choose Settings > Account > Add a device.`,
       );
     }
     const { isVisible, columns, rows } = this.#line;

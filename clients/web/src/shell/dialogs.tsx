@@ -1,12 +1,18 @@
 // The dialog that the address names, and the usual conditions of dialogs.
 
 import type { FileEntry, Id } from '@rockpool/client-core';
-import type { FunctionComponent } from 'react';
-import { closeDialog, usePlace } from '../platform/place/use-place.ts';
+import { type FunctionComponent, useState } from 'react';
+import { closeDialog, openDialog, usePlace } from '../platform/place/use-place.ts';
 import { useView } from '../platform/services.ts';
+import { DialogBack } from '../ui/dialog.tsx';
 import type { DialogProps, PoolProps } from './feature.ts';
 import { isFullDevice } from './rights.ts';
 import { useSlots } from './slots.ts';
+
+/** The address `settings` belongs to the settings of a pool. */
+export const SETTINGS_DIALOG = 'preferences';
+
+const toSettings = () => openDialog(SETTINGS_DIALOG);
 
 /** Dialogs are rendered outside the panes, so that they stay open when rotating the screen changes the number of panes. */
 export function Dialogs(props: Omit<DialogProps, 'id' | 'onClose'>) {
@@ -14,7 +20,13 @@ export function Dialogs(props: Omit<DialogProps, 'id' | 'onClose'>) {
   const { dialog = '' } = usePlace();
   const [name = '', id] = dialog.split('/');
   const Named = Object.hasOwn(dialogs, name) ? dialogs[name] : undefined;
-  return Named && <Named {...props} id={id} onClose={() => closeDialog(dialog)} />;
+  const [shown, setShown] = useState({ dialog, before: '' });
+  if (shown.dialog !== dialog) setShown({ dialog, before: shown.dialog });
+  return (
+    <DialogBack value={shown.before === SETTINGS_DIALOG ? toSettings : undefined}>
+      {Named && <Named {...props} id={id} onClose={() => closeDialog(dialog)} />}
+    </DialogBack>
+  );
 }
 
 /** A dialog about the open pool, which may be "My devices". */

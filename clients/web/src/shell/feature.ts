@@ -34,8 +34,11 @@ export interface Feature {
   readonly railNotes?: readonly FunctionComponent<PoolsProps>[];
   /** Above the person's name. */
   readonly railFoot?: readonly FunctionComponent[];
-  /** The icons below the person's name. */
-  readonly tools?: readonly Tool[];
+
+  /** The rows of Settings, each of which opens a dialog. */
+  readonly settings?: readonly SettingsRow[];
+  /** The switches under "Privacy" in Settings. */
+  readonly privacySettings?: readonly FunctionComponent[];
 
   /** In the header of a conversation. */
   readonly poolButtons?: readonly FunctionComponent<PoolProps>[];
@@ -83,10 +86,12 @@ export interface DialogProps extends PoolsProps {
   readonly onClose: () => void;
 }
 
-export interface Tool {
+export interface SettingsRow {
   readonly dialog: string;
   readonly Icon: LucideIcon;
   label(): string;
+  /** Says in a few words what is found there. */
+  hint(): string;
   /** Default: always. */
   isOffered?(view: ClientView): boolean;
 }
@@ -210,7 +215,8 @@ export function collectSlots(features: readonly Feature[]): Slots {
     railLines: all('railLines'),
     railNotes: all('railNotes'),
     railFoot: all('railFoot'),
-    tools: all('tools'),
+    settings: all('settings'),
+    privacySettings: all('privacySettings'),
     poolButtons: all('poolButtons'),
     liveChoices: all('liveChoices'),
     poolBars: all('poolBars'),

@@ -1,11 +1,22 @@
-import { X } from 'lucide-react';
-import { type ReactNode, useEffect, useId, useLayoutEffect, useRef } from 'react';
+import { ArrowLeft, X } from 'lucide-react';
+import {
+  createContext,
+  type ReactNode,
+  useContext,
+  useEffect,
+  useId,
+  useLayoutEffect,
+  useRef,
+} from 'react';
 import { createPortal } from 'react-dom';
 import { IconButton } from './button.tsx';
 import { focusFirst } from './focus-first.ts';
 import { t } from './texts.ts';
 import { isTouchScreen } from './touch.ts';
 import './dialog.css';
+
+/** Returns to Settings, in a dialog that was chosen there. */
+export const DialogBack = createContext<(() => void) | undefined>(undefined);
 
 /**
  * A modal dialog with the native dialog element, which keeps the focus inside and closes with Escape. It is not inside
@@ -18,6 +29,7 @@ export function Dialog(props: {
 }) {
   const element = useRef<HTMLDialogElement>(null);
   const titleId = useId();
+  const back = useContext(DialogBack);
   useEffect(() => {
     const dialog = element.current;
     if (dialog === null || dialog.open) return;
@@ -42,12 +54,15 @@ export function Dialog(props: {
       onClose={({ target, currentTarget }) => target === currentTarget && props.onClose()}
     >
       <header className="dialog-header">
+        {back && <IconButton label={t('back')} icon={<ArrowLeft />} onClick={back} />}
         <h2 id={titleId} tabIndex={-1}>
           {props.title}
         </h2>
         <IconButton label={t('close')} icon={<X />} onClick={() => element.current?.close()} />
       </header>
-      <div className="dialog-body">{props.children}</div>
+      <div className="dialog-body">
+        <DialogBack value={undefined}>{props.children}</DialogBack>
+      </div>
     </dialog>,
     document.body,
   );

@@ -4,7 +4,6 @@ import { Check, Copy, Pencil, Plus } from 'lucide-react';
 import { useEffect, useEffectEvent, useState } from 'react';
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import { isAtPhoneAddress } from '../../platform/address-kind.ts';
-import { fromEngine } from '../../platform/language/language.ts';
 import { rich } from '../../platform/language/rich.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
@@ -14,9 +13,7 @@ import { DEVICE_KINDS, ownDeviceName } from '../../ui/device-words.ts';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';
-import { LanguageField } from '../../ui/language-field.tsx';
 import { Step } from '../../ui/step.tsx';
-import { Switch } from '../../ui/switch.tsx';
 import { tooLongInWords } from '../../ui/too-long.ts';
 import { useAction } from '../../ui/use-action.ts';
 import { dateInWords, lastSeenInWords, timeInWords } from '../../ui/words.ts';
@@ -140,10 +137,7 @@ function DeviceList({ onStep }: { readonly onStep: (step: DevicesStep) => void }
         <WaysBack me={me} onCreatePaperKey={() => onStep('paperKey')} />
       )}
       {takeStorage && hasPasskeys && <LockSection onChange={() => onStep('lock')} />}
-      <HideAddress />
       <RelayingSection />
-      {/* Changing the language needs a reload, which would end the sign-in on a borrowed computer. */}
-      {!isTemporary && <LanguageField />}
       {me !== undefined && <AccountId id={me.accountId} />}
       {!isTemporary && (
         <div className="dialog-actions account-actions">
@@ -185,30 +179,6 @@ export function AccountId({ id }: { readonly id: string }) {
         {copied ? t('copied') : t('copy')}
       </Button>
     </div>
-  );
-}
-
-/** The setting that hides this device's address: others then reach it through a relay only. */
-export function HideAddress() {
-  const { rockpool } = useServices();
-  const { me } = useView();
-  const { busy, error, run } = useAction();
-  if (me === undefined) return null;
-  return (
-    <section className="dialog-section" aria-label={t('address.section')}>
-      <Switch
-        label={t('address.hide')}
-        isOn={me.hidesAddress}
-        busy={busy}
-        onChange={(isOn) => run(() => rockpool.hideAddress(isOn))}
-      >
-        {t('address.explanation')}
-      </Switch>
-      <div role="status">
-        {me.cannotConnect !== undefined && <Caution>{fromEngine(me, 'cannotConnect')}</Caution>}
-      </div>
-      {error !== undefined && <Failure error={error} />}
-    </section>
   );
 }
 

@@ -1,6 +1,7 @@
 // The person's account and devices. What comes before signing in is in `welcome/` and `lock/`.
 
 import type { ClientView } from '@rockpool/client-core';
+import { KeyRound } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
 import english from '../../../messages/en/account-bars.json' with { type: 'json' };
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
@@ -13,7 +14,7 @@ import { useServices, useView } from '../../platform/services.ts';
 import { notBorrowed } from '../../shell/dialogs.tsx';
 import type { DialogProps, Feature } from '../../shell/feature.ts';
 import { Button } from '../../ui/button.tsx';
-import { dialogOnUse } from '../../ui/on-use.tsx';
+import { dialogOnUse, partOnUse } from '../../ui/on-use.tsx';
 import { dayInWords, timeInWords } from '../../ui/words.ts';
 import type { RefusalReason } from './bar-dialogs.tsx';
 import type { DevicesStep } from './devices-dialog.tsx';
@@ -29,6 +30,7 @@ const FinishRemovalDialog = dialogOnUse(
 const StartAnewDialog = dialogOnUse(
   async () => (await import('./bar-dialogs.tsx')).StartAnewDialog,
 );
+const HideAddress = partOnUse(async () => (await import('./hide-address.tsx')).HideAddress);
 
 export const account: Feature = {
   dialogs: {
@@ -40,6 +42,10 @@ export const account: Feature = {
       <DevicesDialog first="archive" onClose={onClose} />
     )),
   },
+  settings: [
+    { dialog: 'devices', Icon: KeyRound, label: () => t('tool'), hint: () => t('toolHint') },
+  ],
+  privacySettings: [HideAddress],
   pageBars: [AccountBars],
   pageParts: [DevicesFromLink],
 };

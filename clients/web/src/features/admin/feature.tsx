@@ -14,11 +14,12 @@ const AdminPage = contentOnUse(async () => (await import('./admin-page.tsx')).Ad
 
 export const admin: Feature = {
   dialogs: { admin: AdminDialog },
-  tools: [
+  settings: [
     {
       dialog: 'admin',
       Icon: Server,
       label: () => t('tool'),
+      hint: () => t('toolHint'),
       isOffered: ({ server }) => server.isAdmin === true,
     },
   ],

@@ -14,5 +14,7 @@ const ConnectionDialog = dialogOnUse(
 
 export const doctor: Feature = {
   dialogs: { connection: ConnectionDialog },
-  tools: [{ dialog: 'connection', Icon: Wifi, label: () => t('tool') }],
+  settings: [
+    { dialog: 'connection', Icon: Wifi, label: () => t('tool'), hint: () => t('toolHint') },
+  ],
 };

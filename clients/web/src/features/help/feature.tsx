@@ -17,7 +17,9 @@ export const help: Feature = {
   dialogs: { help: HelpDialog, introduction: IntroductionDialog },
   withoutPools: [FirstIntroduction],
   railNotes: [OfferAfterInvite],
-  tools: [atEnd({ dialog: 'help', Icon: CircleHelp, label: () => t('tool') })],
+  settings: [
+    atEnd({ dialog: 'help', Icon: CircleHelp, label: () => t('tool'), hint: () => t('toolHint') }),
+  ],
 };
 
 function OfferAfterInvite() {

@@ -30,11 +30,12 @@ export const install: Feature = {
     [SHARE_DIALOG]: ShareDialog,
   },
   pageBars: isBorrowedComputer || isAgentWindow ? [] : [UpdateBar],
-  tools: [
+  settings: [
     {
       dialog: 'install',
       Icon: MonitorDown,
       label: () => t('tool'),
+      hint: () => t('toolHint'),
       isOffered: (view) => !isInstalled() && !isAgentWindow && isFullDevice(view),
     },
   ],

@@ -30,7 +30,15 @@ export const notifications: Feature = {
   dialogs: { notifications: notBorrowed<DialogProps>(NotificationsDialog) },
   pageParts: [Notifier],
   railNotes: [NotificationsOffer],
-  tools: [{ dialog: 'notifications', Icon: Bell, label: () => t('tool'), isOffered: isFullDevice }],
+  settings: [
+    {
+      dialog: 'notifications',
+      Icon: Bell,
+      label: () => t('tool'),
+      hint: () => t('toolHint'),
+      isOffered: isFullDevice,
+    },
+  ],
   detailSections: [PoolLevel],
 };
 

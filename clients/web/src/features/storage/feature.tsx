@@ -13,6 +13,8 @@ const StorageDialog = dialogOnUse(async () => (await import('./storage-dialog.ts
 
 export const storage: Feature = {
   dialogs: { storage: StorageDialog },
-  tools: [{ dialog: 'storage', Icon: HardDrive, label: () => t('tool') }],
+  settings: [
+    { dialog: 'storage', Icon: HardDrive, label: () => t('tool'), hint: () => t('toolHint') },
+  ],
   detailSections: [({ pool }) => <PoolLimit key={pool.id} poolId={pool.id} />],
 };

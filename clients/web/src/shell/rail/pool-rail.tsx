@@ -1,15 +1,7 @@
-import {
-  clockText,
-  type Entry,
-  type Id,
-  isUnread,
-  type PoolView,
-  type ServerView,
-} from '@rockpool/client-core';
+import { type Entry, type Id, isUnread, type PoolView } from '@rockpool/client-core';
 import { Pencil, Plus, Search, Settings, X } from 'lucide-react';
 import english from '../../../messages/en/rail.json' with { type: 'json' };
 import { directionOfLine } from '../../platform/language/isolated.ts';
-import { translated } from '../../platform/language/language.ts';
 import { rich } from '../../platform/language/rich.ts';
 import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
@@ -25,12 +17,13 @@ import { useLasting } from '../../ui/use-lasting.ts';
 import { ONE_PANE, useMediaQuery } from '../../ui/use-screen.ts';
 import { dateInWords, shortTimeInWords } from '../../ui/words.ts';
 import { changeInWords } from '../conversation/change-in-words.ts';
+import { SETTINGS_DIALOG } from '../dialogs.tsx';
 import { focusPane } from '../focus.ts';
 import { withoutMarks } from '../message/markdown.ts';
 import { isFullDevice } from '../rights.ts';
 import { drawAll, useSlots } from '../slots.ts';
+import { ServerStatus } from './server-status.tsx';
 import './pool-rail.css';
-import './server-status.css';
 
 const t = texts('rail', english);
 
@@ -47,7 +40,7 @@ export function PoolRail(props: {
 }) {
   const view = useView();
   const isOnlyPane = useMediaQuery(ONE_PANE);
-  const { railNotes, railFoot, tools } = useSlots();
+  const { railNotes, railFoot } = useSlots();
   const Pane = isOnlyPane ? 'main' : 'nav';
   return (
     <Pane className="pool-rail" aria-label={t('pools')}>
@@ -104,28 +97,14 @@ export function PoolRail(props: {
           <ServerStatus server={view.server} />
         </div>
         {view.me !== undefined && (
-          <div>
-            <button
-              type="button"
-              className="pool-rail-item pool-rail-devices"
-              onClick={() => openDialog('devices')}
-            >
-              <Settings aria-hidden="true" />
-              {t('tool.devices')}
-            </button>
-            <div className="pool-rail-tools">
-              {tools
-                .filter((tool) => tool.isOffered?.(view) ?? true)
-                .map(({ dialog, Icon, label }) => (
-                  <IconButton
-                    key={dialog}
-                    label={label()}
-                    icon={<Icon />}
-                    onClick={() => openDialog(dialog)}
-                  />
-                ))}
-            </div>
-          </div>
+          <button
+            type="button"
+            className="pool-rail-item pool-rail-settings"
+            onClick={() => openDialog(SETTINGS_DIALOG)}
+          >
+            <Settings aria-hidden="true" />
+            {t('settings')}
+          </button>
         )}
       </footer>
     </Pane>
@@ -222,48 +201,4 @@ function entryInWords(entry: Entry | undefined, pool: PoolView, isOwn: boolean):
   return isOwn
     ? content
     : t(entry.mine ? 'newestOwn' : 'newest', { name: entry.author.name, content });
-}
-
-/** The servers' state in one line: never by colour alone, and with its consequence for the person. */
-export function ServerStatus({ server }: { readonly server: ServerView }) {
-  const stopped = server.nodes.flatMap(({ name, up }) => (up ? [] : name));
-  const back = server.nodes.flatMap(({ name, justBack }) => (justBack ? name : []));
-  const { tone, text } = wordsFor(server, stopped, back);
-  return (
-    <p className="server-status" data-tone={tone} role="status" aria-label={t('servers')}>
-      <span className="server-status-dot" aria-hidden="true" />
-      {text}
-    </p>
-  );
-}
-
-function wordsFor(server: ServerView, stopped: readonly string[], back: readonly string[]) {
-  if (server.isOtherCluster) {
-    return { tone: 'bad', text: t('otherCluster') };
-  }
-  if (server.isDeviceUnknown) {
-    return { tone: 'bad', text: t('signedOut') };
-  }
-  if (server.isSuspended) {
-    return { tone: 'bad', text: t('suspended') };
-  }
-  if (server.status === 'offline') {
-    return { tone: 'bad', text: t('offline') };
-  }
-  if (server.clockAheadMs !== undefined) {
-    return { tone: 'bad', text: translated(clockText(server.clockAheadMs)) };
-  }
-  if (server.status === 'connecting') return { tone: 'warn', text: t('connecting') };
-  if (server.mayLackMajority) {
-    return { tone: 'bad', text: t('tooFewNodes', { names: stopped.join(', ') }) };
-  }
-  if (stopped.length > 0) {
-    return { tone: 'warn', text: t('nodesStopped', { names: stopped.join(', ') }) };
-  }
-  if (server.graceEndsMs !== undefined) {
-    const text = t('restored', { time: dateInWords(server.graceEndsMs, 'weekdayAndTime') });
-    return { tone: 'warn', text };
-  }
-  if (back.length > 0) return { tone: 'good', text: t('nodesBack', { names: back.join(', ') }) };
-  return { tone: 'good', text: t('connected', { name: server.node ?? '?' }) };
 }

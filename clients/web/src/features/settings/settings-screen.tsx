@@ -1,0 +1,85 @@
+import { ChevronRight } from 'lucide-react';
+import { type ReactNode, useId } from 'react';
+import english from '../../../messages/en/settings.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
+import { openDialog } from '../../platform/place/use-place.ts';
+import { useView } from '../../platform/services.ts';
+import { serversInWords } from '../../shell/rail/server-status.tsx';
+import { drawAll, useSlots } from '../../shell/slots.ts';
+import { Avatar } from '../../ui/avatar.tsx';
+import { Dialog } from '../../ui/dialog.tsx';
+import { LanguageField } from '../../ui/language-field.tsx';
+import './settings-screen.css';
+
+const t = texts('settings', english);
+
+export function SettingsScreen({ onClose }: { readonly onClose: () => void }) {
+  const view = useView();
+  const { me } = view;
+  const { settings, privacySettings } = useSlots();
+  const privacyId = useId();
+  if (me === undefined) return null;
+  return (
+    <Dialog title={t('title')} onClose={onClose}>
+      <ul className="settings-rows">
+        <Row
+          dialog="profile"
+          icon={<Avatar name={me.name} hue={me.hue} picture={me.picture} />}
+          label={t('profile')}
+          hint={me.name}
+        />
+        {settings
+          .filter((row) => row.isOffered?.(view) ?? true)
+          .map(({ dialog, Icon, label, hint }) => (
+            <Row
+              key={dialog}
+              dialog={dialog}
+              icon={<Icon aria-hidden="true" />}
+              label={label()}
+              hint={hint()}
+            />
+          ))}
+      </ul>
+      <section className="dialog-section" aria-labelledby={privacyId}>
+        <h3 id={privacyId}>{t('privacy')}</h3>
+        {drawAll(privacySettings, {})}
+      </section>
+      {/* Changing the language needs a reload, which would end the sign-in on a borrowed computer. */}
+      {me.temporaryUntilMs === undefined && (
+        <div className="dialog-section">
+          <LanguageField />
+        </div>
+      )}
+      <p className="dialog-section soft small">{serversInWords(view.server)}</p>
+    </Dialog>
+  );
+}
+
+function Row(props: {
+  readonly dialog: string;
+  readonly icon: ReactNode;
+  readonly label: string;
+  readonly hint: string;
+}) {
+  const id = useId();
+  return (
+    <li>
+      <button
+        type="button"
+        className="settings-row"
+        aria-labelledby={id}
+        aria-describedby={`${id}-hint`}
+        onClick={() => openDialog(props.dialog)}
+      >
+        {props.icon}
+        <span className="settings-row-words">
+          <strong id={id}>{props.label}</strong>
+          <span id={`${id}-hint`} className="soft small">
+            {props.hint}
+          </span>
+        </span>
+        <ChevronRight aria-hidden="true" />
+      </button>
+    </li>
+  );
+}

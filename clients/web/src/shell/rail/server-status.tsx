@@ -1,0 +1,56 @@
+import { clockText, type ServerView } from '@rockpool/client-core';
+import english from '../../../messages/en/rail.json' with { type: 'json' };
+import { translated } from '../../platform/language/language.ts';
+import { texts } from '../../platform/language/texts.ts';
+import { dateInWords } from '../../ui/words.ts';
+import './server-status.css';
+
+const t = texts('rail', english);
+
+/** The servers' state in one line: never by colour alone, and with its consequence for the person. */
+export function ServerStatus({ server }: { readonly server: ServerView }) {
+  const trouble = troubleOf(server);
+  return (
+    <p
+      className="server-status"
+      data-tone={trouble?.tone ?? 'good'}
+      role="status"
+      aria-label={t('servers')}
+      data-details={serversInWords(server)}
+    >
+      <span className="server-status-dot" aria-hidden="true" />
+      {trouble?.text ?? t('connected')}
+    </p>
+  );
+}
+
+/** The same, but with what the nodes do even while that changes nothing for the person. */
+export function serversInWords(server: ServerView): string {
+  return troubleOf(server)?.text ?? nodesInWords(server);
+}
+
+function troubleOf(server: ServerView) {
+  const bad = (text: string) => ({ tone: 'bad', text });
+  if (server.isOtherCluster) return bad(t('otherCluster'));
+  if (server.isDeviceUnknown) return bad(t('signedOut'));
+  if (server.isSuspended) return bad(t('suspended'));
+  if (server.status === 'offline') return bad(t('offline'));
+  if (server.clockAheadMs !== undefined) return bad(translated(clockText(server.clockAheadMs)));
+  if (server.status === 'connecting') return { tone: 'warn', text: t('connecting') };
+  if (server.mayLackMajority) return bad(t('tooFewNodes', { names: stoppedNodes(server) }));
+  if (server.graceEndsMs === undefined) return undefined;
+  const time = dateInWords(server.graceEndsMs, 'weekdayAndTime');
+  return { tone: 'warn', text: t('restored', { time }) };
+}
+
+function nodesInWords(server: ServerView): string {
+  const stopped = stoppedNodes(server);
+  if (stopped !== '') return t('nodesStopped', { names: stopped });
+  const back = server.nodes.flatMap(({ name, justBack }) => (justBack ? name : []));
+  if (back.length > 0) return t('nodesBack', { names: back.join(', ') });
+  return t('throughNode', { name: server.node ?? '?' });
+}
+
+function stoppedNodes({ nodes }: ServerView): string {
+  return nodes.flatMap(({ name, up }) => (up ? [] : name)).join(', ');
+}
