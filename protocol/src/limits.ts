@@ -167,6 +167,12 @@ export const SETTING_KEY_BYTES_MAX = 32;
 export const SETTING_VALUE_BYTES_MAX = 4096;
 /** A person's picture, as JPEG. */
 export const PICTURE_BYTES_MAX = 16 * 1024;
+/** The small image that travels with the offer of a photo or video. */
+export const PREVIEW_IMAGE_BYTES_MAX = 10 * 1024;
+/** The bars that show the loudness of a voice message. */
+export const WAVEFORM_BARS_MAX = 64;
+/** Photos and videos in one album. */
+export const ALBUM_FILES_MAX = 100;
 export const MOVED_RECORDS_MAX = 1024;
 export const CLOSED_LOGS_MAX = 128;
 /** Logs that one ruling on unconfirmed records names. */

@@ -142,7 +142,14 @@ export {
 export type { FileLinkOptions, FileLinkView } from './features/file-links/api.ts';
 export { FILE_LINK_LIFE_MAX_MS } from './features/file-links/limits.ts';
 export { type LinkedFile, openFileLink } from './features/file-links/open-file-link.ts';
-export type { FileOffer, StorageUse, StorageView, Transfer } from './features/files/api.ts';
+export type {
+  AlbumPlace,
+  FileOffer,
+  FilePreview,
+  StorageUse,
+  StorageView,
+  Transfer,
+} from './features/files/api.ts';
 export type { Handed, HandOver, HandOverEvents } from './features/hand-over/api.ts';
 export { takeOver } from './features/hand-over/hand-over.ts';
 export type { Report } from './features/moderation/api.ts';

@@ -12,6 +12,7 @@ import { NOTIFICATIONS_KINDS } from './kinds/notifications.ts';
 import { PINS_KINDS } from './kinds/pins.ts';
 import { POLLS_KINDS } from './kinds/polls.ts';
 import { POOL_KINDS } from './kinds/pool.ts';
+import { PREVIEWS_KINDS } from './kinds/previews.ts';
 import { PROFILES_KINDS } from './kinds/profiles.ts';
 import { REACTIONS_KINDS } from './kinds/reactions.ts';
 import { RECEIPTS_KINDS } from './kinds/receipts.ts';
@@ -22,6 +23,7 @@ const KINDS = {
   ...REACTIONS_KINDS,
   ...PINS_KINDS,
   ...POLLS_KINDS,
+  ...PREVIEWS_KINDS,
   ...RECEIPTS_KINDS,
   ...WHISPERS_KINDS,
   ...PROFILES_KINDS,

@@ -1,9 +1,10 @@
 // What a whisper contains, and where each device finds the key. Whispers look alike whoever they are for: all slots are
 // filled, and the content has one of four lengths.
 
+import { fromBase64url, toBase64url } from '../encoding/base64url.ts';
 import { type Bytes, concatBytes, utf8 } from '../encoding/bytes.ts';
 import { decodeCbor, encodeCbor } from '../encoding/cbor.ts';
-import type { Result } from '../encoding/result.ts';
+import { accept, type Result } from '../encoding/result.ts';
 import {
   array,
   bytes,
@@ -17,6 +18,7 @@ import {
 } from '../encoding/shape.ts';
 import { MESSAGE_TEXT_BYTES_MAX, USER_DEVICES_MAX } from '../limits.ts';
 import { bodyShapes } from './bodies.ts';
+import { type Preview, previewShape } from './kinds/previews.ts';
 
 export const WHISPER_KEY_BYTES = 32;
 /** HPKE's encapsulated key, the content key, and the tag. */
@@ -33,7 +35,7 @@ const contentShape = map(
   { v: oneOf(1), to: bytes(32) },
   { text: lines(MESSAGE_TEXT_BYTES_MAX), file: bodyShapes.file, replyTo: bytes(32) },
 );
-export type WhisperContent = ShapeType<typeof contentShape>;
+export type WhisperContent = ShapeType<typeof contentShape> & { readonly preview?: Preview };
 
 /** They fill the longest size of a whisper. */
 export const GRANT_KEYS_MAX = 512;
@@ -63,17 +65,35 @@ export function whisperContext(pool: Bytes, device: Bytes): Bytes {
   return concatBytes(utf8('rockpool/whisper/v1'), pool, device);
 }
 
-/** Padded as in ISO/IEC 7816-4: the byte 0x80, then zeros. */
-export function encodeWhisperContent(content: WhisperContent | GrantContent): Bytes {
-  const encoded = encodeCbor(content);
-  const padded = new Uint8Array(PADDED_BYTES.find((it) => it > encoded.length) ?? LONGEST_BYTES);
+/**
+ * Padded as in ISO/IEC 7816-4: the byte 0x80, then zeros. A preview stands between the two, where released versions do not
+ * look. It is written in base64url, because they take the last 0x80 for the end of the content.
+ */
+export function encodeWhisperContent(whole: WhisperContent | GrantContent): Bytes {
+  const { preview, ...content }: { readonly v: 1; readonly preview?: Preview } = whole;
+  const encoded = concatBytes(
+    encodeCbor(content),
+    Uint8Array.of(END_OF_CONTENT),
+    utf8(preview === undefined ? '' : toBase64url(encodeCbor(preview))),
+  );
+  const padded = new Uint8Array(PADDED_BYTES.find((it) => it >= encoded.length) ?? LONGEST_BYTES);
   padded.set(encoded);
-  padded[encoded.length] = END_OF_CONTENT;
   return padded;
 }
 
 export function decodeWhisperContent(padded: Bytes): Result<WhisperContent> {
-  return decodePadded(padded, contentShape);
+  const content = decodePadded(padded, contentShape);
+  const preview = content.ok && content.value.file ? previewIn(padded) : undefined;
+  return content.ok && preview ? accept({ ...content.value, preview }) : content;
+}
+
+/** A preview that is damaged or newer is left out, because the file is complete without it. */
+function previewIn(padded: Bytes): Preview | undefined {
+  const rest = padded.subarray(padded.lastIndexOf(END_OF_CONTENT) + 1);
+  const letters = rest.subarray(0, rest.includes(0) ? rest.indexOf(0) : rest.length);
+  const encoded = fromBase64url(Array.from(letters, (it) => String.fromCharCode(it)).join(''));
+  const decoded = encoded?.length ? decodeCbor(encoded, previewShape, LONGEST_BYTES) : undefined;
+  return decoded?.ok ? decoded.value : undefined;
 }
 
 export function decodeGrantContent(padded: Bytes): Result<GrantContent> {

@@ -3,6 +3,7 @@
 
 import type { Bytes } from '@rockpool/protocol';
 import { type FileBody, fromHex } from '@rockpool/protocol';
+import type { Preview } from '@rockpool/protocol/conversation';
 import type { ActionResult, EngineErrorCode, Failure } from '../base/result.ts';
 import { failed, succeeded } from '../base/result.ts';
 import type { HeldRecord } from '../records/logs/device-log.ts';
@@ -21,7 +22,7 @@ export interface SendOptions {
   readonly whisperTo?: Id;
 }
 
-type Content = { readonly text: string } | { readonly file: FileBody };
+type Content = { readonly text: string } | { readonly file: FileBody; readonly preview?: Preview };
 
 /** Writes the message, and resolves with the id of its entry. Other devices get the note from `writeNote` before the message. */
 export type WriteMessage = (
@@ -54,10 +55,12 @@ export async function prepareMessage(
       return entryId === undefined ? failed('WHISPER_NO_RECIPIENT') : sent(entryId);
     }
     const users = taggedUsers(room, 'text' in content ? content.text : '', mentions);
+    const preview = 'file' in content ? content.preview : undefined;
     const writeNotes = ({ id: of }: HeldRecord) =>
       Promise.all([
         to && room.writeSecond('reply', { v: 1, of, to }),
         users && room.writeSecond('mention', { v: 1, of, users }),
+        preview && room.writeSecond('preview', { ...preview, of }),
         writeNote?.(of),
       ]);
     const entryId = await ('text' in content

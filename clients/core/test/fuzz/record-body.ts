@@ -35,6 +35,7 @@ const RECORDS = [
   ['edit', { v: 1, of: true, text: 'Where?' }],
   ['reaction', { v: 1, of: true, emoji: '👍', on: 1 }],
   ['poll', { v: 1, of: true, multiple: 1 }],
+  ['preview', { v: 1, of: true, size: [4, 3], album: [new Uint8Array(8), 0, 2], caption: 1 }],
   ['vote', { v: 1, of: true, choices: [0, 1] }],
   ['mention', { v: 1, of: true, users: [new Uint8Array(32)] }],
   ['pushRecords', { v: 1, push: new Uint8Array(32) }],

@@ -24,6 +24,39 @@ export interface StorageView extends StorageUse {
   readonly pools: readonly (StorageUse & { readonly poolId: Id })[];
 }
 
+/** What travels with the offer of a photo, video or recording. Its sender states it, so it may not match the file. */
+export interface FilePreview {
+  /** In pixels. */
+  readonly width?: number;
+  readonly height?: number;
+  readonly durationMs?: number;
+  /** The loudness of a voice message in equal parts of its duration, from 0 to 255. */
+  readonly waveform?: readonly number[];
+  /** WebP or JPEG. */
+  readonly image?: Uint8Array;
+}
+
+/** Photos and videos that were sent together. Each is an entry of its own. */
+export interface AlbumPlace {
+  /** 16 random hex digits. Only files of one device and for the same readers form an album. */
+  readonly id: string;
+  /** From 0. */
+  readonly index: number;
+  /** How many files its sender has chosen. Some may never come. */
+  readonly count: number;
+  /** The text that the same device has sent before them. */
+  readonly captionId?: Id;
+}
+
+declare module '../../view/entries.ts' {
+  interface MessageMarks {
+    /** Only of a file. `readPreview` has the image. */
+    readonly preview?: Omit<FilePreview, 'image'>;
+    /** Only of a file. */
+    readonly album?: AlbumPlace;
+  }
+}
+
 export interface FileOffer {
   readonly entryId: Id;
   /** The offer existed already. */
@@ -85,6 +118,8 @@ export const files = {
              * new one.
              */
             readonly once?: boolean;
+            readonly preview?: FilePreview;
+            readonly album?: AlbumPlace;
           },
         ) => Acted<FileOffer>
       >(),
@@ -95,6 +130,8 @@ export const files = {
     openFile: inPool<
       (poolId: Id, entryId: Id, options?: { readonly isEarly?: boolean }) => Acted<FileSource>
     >({ isLocal: true }),
+    /** The preview of a file, however old its entry is. It has no fields if there is none. */
+    readPreview: inPool<(poolId: Id, entryId: Id) => Acted<FilePreview>>({ isLocal: true }),
     /** Starts, continues or retries the download of a file. */
     fetchFile: inPool<(poolId: Id, entryId: Id) => Acted>({ isLocal: true }),
     /** Stops a download until `fetchFile` is called. What has arrived stays. */

@@ -7,6 +7,7 @@ import type { files } from './api.ts';
 import { failed } from './api.ts';
 import { FileCache } from './file-cache.ts';
 import { offerFile, openFile } from './offer-file.ts';
+import { previewMarker, readPreview } from './previews.ts';
 import { OwnTransfers } from './transfer-history.ts';
 
 export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof files> {
@@ -57,10 +58,12 @@ function poolPart(
     return succeeded();
   }
   return {
+    marker: previewMarker,
     onSent: (entryId) => void history.note(room, entryId, { direction: 'sent' }),
     actions: {
       offerFile: (source, options) => offerFile(engine, room, { ...options, source }),
       openFile: (entryId, options) => openFile(engine, room, entryId, options),
+      readPreview: async (entryId) => succeeded((await readPreview(room, entryId)) ?? {}),
       fetchFile: async (entryId) =>
         (await room.files.fetch(entryId)) ? succeeded() : failed('CHAIN_UNKNOWN'),
       pauseFile: (entryId) => withFile(entryId, (id) => swarm.pause(id, true)),

@@ -7,6 +7,7 @@ import {
   toCleanLine,
   utf8,
 } from '@rockpool/protocol';
+import { previewShape } from '@rockpool/protocol/conversation';
 import { logOf } from '../../base/log.ts';
 import type { ActionResult } from '../../base/result.ts';
 import { succeeded } from '../../base/result.ts';
@@ -19,12 +20,20 @@ import type { PoolRoom } from '../../pool/pool-room.ts';
 import type { SendOptions } from '../../pool/write-message.ts';
 import { prepareMessage } from '../../pool/write-message.ts';
 import type { Id } from '../../view/entries.ts';
-import type { FileOffer } from './api.ts';
+import type { AlbumPlace, FileOffer, FilePreview } from './api.ts';
 import { failed } from './api.ts';
+import { previewToSend } from './previews.ts';
 
 const PLAIN_MEDIA_TYPE = 'application/octet-stream';
 
 type Source = FileSource | StreamSource;
+
+interface Offer extends SendOptions {
+  readonly source: Source;
+  readonly once?: boolean;
+  readonly preview?: FilePreview;
+  readonly album?: AlbumPlace;
+}
 
 class SourceChanged extends Error {}
 class SourceTooLarge extends Error {}
@@ -32,10 +41,12 @@ class SourceTooLarge extends Error {}
 export async function offerFile(
   engine: Pick<EngineContext, 'swarm' | 'platform'>,
   room: PoolRoom,
-  { source, once = false, ...options }: SendOptions & { source: Source; once?: boolean },
+  { source, once = false, ...options }: Offer,
 ): Promise<ActionResult<FileOffer>> {
   const { swarm } = engine;
   if ((source.size ?? 0) > FILE_BYTES_MAX) return failed('FILE_TOO_LARGE');
+  const preview = previewToSend(room, options.preview, options.album);
+  if (preview && previewShape(preview) !== undefined) return failed('PROTOCOL_MALFORMED');
   const write = await prepareMessage(room, options);
   if (!write.ok) return write;
   const { whisperTo: to, replyTo } = options;
@@ -57,7 +68,10 @@ export async function offerFile(
       const restore = markUnsent(swarm.file(id), offerKey(room.id, to));
       try {
         await swarm.file(id)?.save();
-        result = await write.value({ file: { v: 1, hash: 'sha256', root, size, type, name } });
+        result = await write.value({
+          file: { v: 1, hash: 'sha256', root, size, type, name },
+          ...(preview && { preview }),
+        });
         return result;
       } finally {
         if (!result?.ok) restore();

@@ -39,6 +39,8 @@ export interface PoolMailbox {
   readonly left: Readonly<Record<string, readonly (readonly [from: number, to: number])[]>>;
   /** This person's files by the id of their entry, as far as the mailbox has to do with them. */
   readonly files: Readonly<Record<Id, MailboxFile>>;
+  /** The entries of everybody whose files are there, at least in part. Omitted if there are none. */
+  readonly listed?: readonly Id[];
 }
 
 declare module '../../view/account.ts' {

@@ -3,7 +3,7 @@
 import type { Bytes, Ref } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
 import { failed, succeeded } from '../../base/result.ts';
-import { reuseIfSameFields } from '../../base/reuse-if-equal.ts';
+import { reuseIfEqual, reuseIfSameFields } from '../../base/reuse-if-equal.ts';
 import type { EngineContext } from '../../engine/context.ts';
 import type { Acted, PoolPartOf } from '../../engine/feature.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
@@ -174,15 +174,17 @@ export class MailboxInPool implements PoolPartOf<typeof mailbox>, Watched {
   }
 
   view(): Partial<PoolView> {
-    const { service, left } = this.#parts;
+    const { service, left, index } = this.#parts;
     const { isOn } = this.#parts.switch;
     const { waitsForKey, isFetching, isFaulty } = this.#reader;
     if (!isOn && !waitsForKey && !isFetching) return {};
     const trouble = service.isDown ? 'down' : isFaulty ? 'faulty' : this.#writer.trouble;
+    const listed = reuseIfEqual(this.#view?.listed, index.fileEntries());
     this.#view = reuseIfSameFields<PoolMailbox>(this.#view, {
       isOn,
       left: left.logs,
       files: left.files,
+      ...(listed.length > 0 && { listed }),
       ...(waitsForKey && { waitsForKey }),
       ...(isFetching && { isFetching }),
       ...(trouble && { trouble }),

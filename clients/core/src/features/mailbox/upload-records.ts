@@ -16,8 +16,7 @@ import type { PoolRoom } from '../../pool/pool-room.ts';
 import { hasContent } from '../../pool/rules/keeping.ts';
 import { DAY_MS } from '../../pool/rules/rules.ts';
 import { type HeldRecord, logIdOf } from '../../records/logs/device-log.ts';
-import { isExpiringNote } from '../../records/logs/expiring-notes.ts';
-import { secondBodyOf } from '../../records/logs/second-body.ts';
+import { isExpiringNote, wholeOf } from '../../records/logs/expiring-notes.ts';
 import type { Box } from './box.ts';
 import type { Layer } from './forms.ts';
 import { FOR_ALL } from './key-rules.ts';
@@ -205,10 +204,10 @@ export class RecordUploader {
     return isNeeded && keys.rules.admits(room.userId, before) ? before : undefined;
   }
 
-  /** The message that a record edits, or else the record itself. An edit expires with its message, and is hidden with it. */
+  /** The message of an edit or preview, or else the record itself. Both expire with their message, and are hidden with it. */
   async #editedBy(record: HeldRecord): Promise<HeldRecord> {
-    const body = record.header.kind === 'edit' ? secondBodyOf(record) : undefined;
-    return (body?.kind === 'edit' && (await this.#host.room.logs.reader.find(body.of))) || record;
+    const whole = wholeOf(record);
+    return (whole && (await this.#host.room.logs.reader.find(whole))) || record;
   }
 
   async #seal(run: Run): Promise<{ readonly key: OpenKey; readonly item: MailboxItem }> {

@@ -303,7 +303,9 @@ export class PoolEntries {
   }
 
   #originOf(record: HeldRecord, entry: BareEntry['entry'], whisper?: WhisperContent): Origin {
+    const { image: _image, ...preview } = whisper?.preview ?? { v: 1 };
     return {
+      ...(whisper?.preview && { preview }),
       id: toHex(record.id),
       formerId: this.#host.logs().formerId(record),
       key: keyOf(record),

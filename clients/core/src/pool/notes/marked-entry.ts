@@ -1,6 +1,7 @@
 // Puts into an entry what later records and the pool's rules say about its message. Pure.
 
 import { toHex } from '@rockpool/protocol';
+import type { Preview } from '@rockpool/protocol/conversation';
 import { isBlank } from '../../base/text/clean-text.ts';
 import type { Position } from '../../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
@@ -33,6 +34,8 @@ export interface Origin {
   readonly text: string | undefined;
   /** The record id (hex) that a whisper answers. Other messages have a note for that. */
   readonly answers: string | undefined;
+  /** The preview in a whisper, without its image. Other files have a note for that. */
+  readonly preview?: Preview;
 }
 
 /** A message as a marker sees it. */

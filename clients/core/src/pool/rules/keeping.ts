@@ -20,9 +20,8 @@ import type { RowWriter } from '../../base/store/row-writer.ts';
 import type { Session } from '../../net/session/session.ts';
 import { RECORD_LOGS_MAX } from '../../records/limits.ts';
 import { type HeldRecord, shownTime } from '../../records/logs/device-log.ts';
-import { isExpiringNote } from '../../records/logs/expiring-notes.ts';
+import { isExpiringNote, wholeOf } from '../../records/logs/expiring-notes.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
-import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { EXPIRY_CHECK_MS, EXPIRY_PAUSE_MS, EXPIRY_PAUSES_MAX } from '../limits.ts';
 import type { Absence, RecordAuthors } from '../members/record-authors.ts';
 import { DAY_MS, type Rules, type Written } from './rules.ts';
@@ -151,9 +150,9 @@ export class Keeping {
   async sentTo(device: string, records: readonly HeldRecord[]): Promise<readonly HeldRecord[]> {
     if (this.#hiddenAbsences(device).length === 0) return records;
     const sent = records.map(async (record) => {
-      const body = record.header.kind === 'edit' ? secondBodyOf(record) : undefined;
-      const edited = body?.kind === 'edit' && (await this.#host.logs().reader.find(body.of));
-      const isWithheld = [record, edited].some((it) => it && this.isWithheld(it, device));
+      const whole = wholeOf(record);
+      const message = whole && (await this.#host.logs().reader.find(whole));
+      const isWithheld = [record, message].some((it) => it && this.isWithheld(it, device));
       return isWithheld ? { ...record, wire: { record: record.wire.record } } : record;
     });
     return Promise.all(sent);

@@ -15,3 +15,14 @@ export function messageOf(record: Pick<HeldRecord, 'header' | 'wire'>): Bytes | 
   const body = isExpiringNote(record) ? secondBodyOf(record) : undefined;
   return body !== undefined && 'of' in body && typeof body.of !== 'string' ? body.of : undefined;
 }
+
+/** Whether notes of this kind have content of their message, as edits and previews do. They are deleted and withheld with it. */
+export function isPartOfMessage(kind: string): boolean {
+  const { isNote, isContent } = SECOND_KINDS.get(kind) ?? {};
+  return isNote === true && isContent === true;
+}
+
+/** The id of the message of which a record is such a part. */
+export function wholeOf(record: Pick<HeldRecord, 'header' | 'wire'>): Bytes | undefined {
+  return isPartOfMessage(record.header.kind) ? messageOf(record) : undefined;
+}

@@ -1,11 +1,12 @@
-// Which bodies of records this device keeps, and which it lacks. A retraction deletes the body of a record, of its edits,
-// and of what its author wrote again in another log. Expired and withheld bodies are deleted in the same way.
+// Which bodies of records this device keeps, and which it lacks. A retraction deletes the body of a record, of its edits and
+// previews, and of what its author wrote again in another log. Expired and withheld bodies are deleted in the same way.
 
 import { type Bytes, type SecondBodies, type SecondBody, toHex } from '@rockpool/protocol';
 import type { StorePort } from '../../base/ports.ts';
 import { MISSING_BODIES_MAX } from '../limits.ts';
 import { BodyBudget } from './body-budget.ts';
 import { type HeldRecord, type Position, positionOf } from './device-log.ts';
+import { wholeOf } from './expiring-notes.ts';
 import { MissingBodies, type MissingBodiesHost } from './missing-bodies.ts';
 import type { MovedRecords } from './moved-records.ts';
 import { Retractions } from './retractions.ts';
@@ -140,9 +141,8 @@ export class KeptBodies {
     const isRule = record.header.kind === 'setting';
     if (this.#retractions.isEmpty || isLasting(record) || isRule) return false;
     const author = this.#host.userOf(record.header.device);
-    const body = secondBodyOf(record);
-    const edited = body?.kind === 'edit' ? toHex(body.of) : undefined;
-    return [toHex(record.id), this.#host.moved.formerId(record), edited].some(
+    const whole = wholeOf(record);
+    return [toHex(record.id), this.#host.moved.formerId(record), whole && toHex(whole)].some(
       (id) => id !== undefined && this.#retractions.has(id, author),
     );
   }

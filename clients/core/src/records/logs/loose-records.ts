@@ -22,7 +22,7 @@ import { logOf } from '../../base/log.ts';
 import { type LogKeys, logKeys } from '../../base/store/row-keys.ts';
 import { LOOSE_BYTES_MAX, LOOSE_BYTES_PER_AUTHOR_MAX } from '../limits.ts';
 import { type HeldRecord, logKeyOf, type Position, positionOf, sizeOf } from './device-log.ts';
-import { messageOf } from './expiring-notes.ts';
+import { isPartOfMessage, messageOf } from './expiring-notes.ts';
 import type { PoolLogHost } from './pool-log-host.ts';
 import { validateInPool } from './validate-record.ts';
 
@@ -32,7 +32,7 @@ const ROW_BYTES_MAX = 64 * 1024;
 const WAITING_KINDS = ['closed', 'moved', 'ruling'];
 
 /** A message, and what its author says about it. */
-const MESSAGE_KINDS = ['text', 'file', 'whisper', 'edit', 'reply', 'mention', 'poll'];
+const MESSAGE_KINDS = ['text', 'file', 'whisper', 'edit', 'reply', 'mention', 'poll', 'preview'];
 
 /** A record beyond a gap, whose signature is valid if its author is known. */
 export interface BeyondGap {
@@ -111,7 +111,7 @@ export class LooseRecords {
   /** The positions of the record with this id, and of its edits. */
   find(id: Bytes): readonly Position[] {
     return this.#where(({ record, about }) =>
-      record.header.kind === 'edit' && about !== undefined && equalBytes(about, id)
+      isPartOfMessage(record.header.kind) && about !== undefined && equalBytes(about, id)
         ? true
         : isShownLoose(record) && equalBytes(record.id, id),
     );

@@ -33,7 +33,7 @@ import {
   shownTime,
 } from './device-log.ts';
 import { EarlyRecords, type EarlyRecordsHost } from './early-records.ts';
-import { isExpiringNote, messageOf } from './expiring-notes.ts';
+import { isExpiringNote, isPartOfMessage, messageOf, wholeOf } from './expiring-notes.ts';
 import { HybridClock } from './hybrid-clock.ts';
 import { KeptBodies, type KeptBodiesHost } from './kept-bodies.ts';
 import { type End, LogEnds, type LogEndsHost } from './log-ends.ts';
@@ -308,12 +308,14 @@ export class PoolLogs {
   }
 
   /**
-   * When a message is withheld, only its edits are withheld with it. Other devices cannot tell that a newcomer does not
+   * When a message is withheld, only its edits and previews are withheld with it. Other devices cannot tell that a newcomer does not
    * want its other notes.
    */
   #goesWith(message: HeldRecord | undefined, noteKind: string): boolean {
     if (message === undefined) return false;
-    return this.#host.isExpired(message) || (noteKind === 'edit' && this.#host.isWithheld(message));
+    return (
+      this.#host.isExpired(message) || (isPartOfMessage(noteKind) && this.#host.isWithheld(message))
+    );
   }
 
   async #deleteNotesOn(records: readonly HeldRecord[]): Promise<void> {
@@ -369,6 +371,12 @@ export class PoolLogs {
         ? found.filter((it) => !edits.includes(it))
         : await this.reader.readAt(this.#moved.claimedCopies(id));
     return record === undefined ? [] : [record, ...edits];
+  }
+
+  /** The edits or previews of the message with this record id, as far as they have their bodies. */
+  async partsOf(id: Bytes): Promise<readonly HeldRecord[]> {
+    const found = await this.reader.findAll(id);
+    return found.filter((record) => equalBytes(wholeOf(record) ?? new Uint8Array(0), id));
   }
 
   /** All stored notes about the message with this record id. */
@@ -505,6 +513,9 @@ export class PoolLogs {
   async retract(record: HeldRecord): Promise<readonly HeldRecord[]> {
     const former = this.#moved.formerId(record);
     const ids = [record.id, ...(former === undefined ? [] : [fromHex(former) ?? record.id])];
+    // [CON-10] Released versions store previews without knowing that they go with their file.
+    if (record.header.kind === 'file')
+      ids.push(...(await this.partsOf(record.id)).map(({ id }) => id));
     return Promise.all(ids.map((of) => this.writeSecond('retract', { v: 1, of })));
   }
 

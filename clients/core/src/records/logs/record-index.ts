@@ -17,7 +17,7 @@ import type { StorePort } from '../../base/ports.ts';
 import { type LogKeys, positionIn } from '../../base/store/row-keys.ts';
 import type { Row } from '../../base/store/row-writer.ts';
 import { type HeldRecord, logKeyOf, type Position, positionOf } from './device-log.ts';
-import { messageOf } from './expiring-notes.ts';
+import { isPartOfMessage, messageOf } from './expiring-notes.ts';
 import { KINDS_VERSION } from './second-body.ts';
 
 /**
@@ -88,7 +88,7 @@ export class RecordIndex {
     const rows: Row[] = [[this.#keys.byId(id), position]];
     const message = messageOf(record);
     if (message !== undefined) rows.push([this.#keys.noteOn(message, id), position]);
-    if (message !== undefined && header.kind === 'edit')
+    if (message !== undefined && isPartOfMessage(header.kind))
       rows.push([this.#keys.byId(message, id), position]);
     const mark = markOf(record);
     if (mark !== undefined) rows.push([this.#keys.mark(mark, ...positionOf(record)), MARK_ROW]);
@@ -113,7 +113,7 @@ export class RecordIndex {
     return new Set(rows.map(([key]) => positionIn(key)[1]));
   }
 
-  /** The record with this id, and its edits. */
+  /** The record with this id, and its edits or previews. */
   find(id: Bytes): Promise<readonly Position[]> {
     return this.#positionsAt(this.#keys.byId(id));
   }

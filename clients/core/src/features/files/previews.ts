@@ -1,0 +1,105 @@
+// [CON-10] The previews and albums of files. Entries have all of a preview but its image, which is read from the store when
+// somebody looks at it. So the memory does not grow with the number of photos.
+
+import { fromHex, toHex } from '@rockpool/protocol';
+import type { Preview } from '@rockpool/protocol/conversation';
+import type { Marker, NotedMessage } from '../../pool/notes/marked-entry.ts';
+import { noteKind } from '../../pool/notes/notes.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
+import { secondBodyOf } from '../../records/logs/second-body.ts';
+import { compareKeys, keyOf } from '../../records/timeline.ts';
+import type { Id } from '../../view/entries.ts';
+import type { AlbumPlace, FilePreview } from './api.ts';
+import { PREVIEW_IMAGES_PER_DAY_MAX } from './limits.ts';
+
+const DAY_MS = 24 * 3600 * 1000;
+
+type PlainPreview = ReturnType<typeof plain>;
+
+/** The result has no bytes of the record, because they would keep all of it in memory. */
+function plain({ size, ms, wave, album, caption }: Preview) {
+  const [width = 0, height = 0] = size ?? [];
+  const facts = {
+    ...(width > 0 && height > 0 && { width, height }),
+    ...(ms !== undefined && { durationMs: ms }),
+    ...(wave && { waveform: [...wave] }),
+  };
+  const place = album && { id: toHex(album[0]), index: album[1], count: album[2] };
+  return { facts, place, caption };
+}
+
+const PREVIEW = noteKind('preview', { read: plain, countsUnconfirmed: true });
+
+export const previewMarker: Marker = {
+  notes: [PREVIEW],
+  fields: ['preview', 'album'],
+  mark(message) {
+    const { facts, place, caption } = previewIn(message) ?? {};
+    // In a log that was written again, the seq would name another message.
+    const hasCaption = caption !== undefined && message.origin.formerId === undefined;
+    const captionId = hasCaption && entryId(recordPlace(message.entry.id)[0], caption);
+    return {
+      ...(facts && { preview: facts }),
+      ...(place && { album: { ...place, ...(captionId && { captionId }) } }),
+    };
+  },
+};
+
+function previewIn({ entry, origin, notes }: NotedMessage): PlainPreview | undefined {
+  if (entry.kind !== 'file') return undefined;
+  if (origin.preview !== undefined) return plain(origin.preview);
+  return notes.filter(PREVIEW.has).findLast(({ user }) => user === entry.author.userId)?.value;
+}
+
+/** Undefined if there is nothing to say. The caller checks the result against the protocol's shape. */
+export function previewToSend(
+  room: PoolRoom,
+  preview: FilePreview | undefined,
+  album: AlbumPlace | undefined,
+): Preview | undefined {
+  if (preview === undefined && album === undefined) return undefined;
+  const { width, height, durationMs, waveform, image } = preview ?? {};
+  return {
+    v: 1,
+    ...(width !== undefined && height !== undefined && { size: [width, height] as const }),
+    ...(durationMs !== undefined && { ms: durationMs }),
+    ...(waveform && { wave: Uint8Array.from(waveform) }),
+    ...(image && mayAddImage(room) && { image }),
+    ...(album && {
+      album: [fromHex(album.id) ?? new Uint8Array(0), album.index, album.count] as const,
+    }),
+    ...(album?.captionId !== undefined && { caption: recordPlace(album.captionId)[1] }),
+  };
+}
+
+/** [REC-9] Images must leave room for the person's texts in what other devices take from one author in a day. */
+function mayAddImage({ entries, host }: PoolRoom): boolean {
+  const sinceMs = host.session.nowMs() - DAY_MS;
+  const recent = entries.fileEntries().filter(({ mine, timeMs }) => mine && timeMs > sinceMs);
+  return recent.length < PREVIEW_IMAGES_PER_DAY_MAX;
+}
+
+/** Undefined if the entry is no file, or has no preview. */
+export async function readPreview(room: PoolRoom, id: Id): Promise<FilePreview | undefined> {
+  const preview = await storedPreview(room, id);
+  return (
+    preview && { ...plain(preview).facts, ...(preview.image && { image: preview.image.slice() }) }
+  );
+}
+
+async function storedPreview(room: PoolRoom, id: Id): Promise<Preview | undefined> {
+  const entry = room.entry(id);
+  const record = entry?.kind === 'file' ? await room.record(id) : undefined;
+  if (entry?.kind !== 'file' || record === undefined) return undefined;
+  if (entry.whisperTo) return (await room.privateMessages?.contentOf(record))?.preview;
+  const ids = [record.id, fromHex(room.logs.formerId(record) ?? '')].flatMap((it) =>
+    it?.length ? [it] : [],
+  );
+  const notes = (await Promise.all(ids.map((of) => room.logs.partsOf(of)))).flat();
+  return notes
+    .filter((note) => room.authors.authorOf(note) === entry.author.userId)
+    .sort((a, b) => compareKeys(keyOf(a), keyOf(b)))
+    .map(secondBodyOf)
+    .findLast((body) => body?.kind === 'preview');
+}
