@@ -9,6 +9,7 @@ import { archive } from './features/archive/api.ts';
 import { board } from './features/board/api.ts';
 import { broadcasts } from './features/broadcasts/api.ts';
 import { calls } from './features/calls/api.ts';
+import { chats } from './features/chats/api.ts';
 import { doctor } from './features/doctor/api.ts';
 import { fileLinks } from './features/file-links/api.ts';
 import { files } from './features/files/api.ts';
@@ -51,6 +52,7 @@ export const FEATURES = [
   withAccount(ownDevices, () => import('./features/own-devices/own-devices.ts')),
   withAccount(notifications, () => import('./features/notifications/notifications.ts')),
   withAccount(mailbox, () => import('./features/mailbox/mailbox.ts')),
+  withAccount(chats, () => import('./features/chats/chats.ts')),
   withAccount(alwaysOn, () => import('./features/always-on/always-on.ts')),
   withAccount(board, () => import('./features/board/board.ts')),
   withAccount(broadcasts, () => import('./features/broadcasts/broadcasts.ts')),

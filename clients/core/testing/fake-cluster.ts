@@ -25,6 +25,7 @@ import {
   type ServerFrame,
   type StoredLink,
   toHex,
+  USER_POOLS_MAX,
   type UserState,
   validatePoolLink,
   validateUserLink,
@@ -84,6 +85,8 @@ export class FakeCluster {
   level = LEVEL;
   readonly users = new Map<string, StoredChain<UserState>>();
   readonly pools = new Map<string, StoredChain<PoolState>>();
+  /** The operator's limit of pools for each account. */
+  poolsMax = USER_POOLS_MAX;
   readonly #keptOut = new Set<object>();
   readonly sockets = new Set<ClusterSocket>();
   readonly pairing = new FakePairing();
@@ -222,8 +225,11 @@ export class FakeCluster {
     if (!checked.ok) return checked;
     if (!this.crypto.verifyChecks(checked.value.checks))
       return refuse('CHAIN_SIGNATURE', 'a signature is invalid');
-    this.pools.set(id, chain);
     const isJoin = peeked.value.statement.kind === 'pool.join';
+    const isNewMember = isJoin || chain.links.length === 0;
+    if (isNewMember && this.poolsOf(author.user).length >= this.poolsMax)
+      return refuse('CHAIN_QUOTA', 'the user is in too many pools');
+    this.pools.set(id, chain);
     const evidence = isJoin ? (this.users.get(toHex(author.user[1]))?.links ?? []) : [];
     return this.#append('pool', chain, checked.value, { envelope, time }, evidence);
   }

@@ -8,7 +8,7 @@ import { failed } from '../base/result.ts';
 import type { ClientView } from '../view/client.ts';
 import type { Id } from '../view/entries.ts';
 import type { Engine } from './engine.ts';
-import type { Action, ActionInput, Feature } from './feature.ts';
+import type { Action, ActionInput, Feature, PoolCall } from './feature.ts';
 
 /** What every user interface has of the engine, beside the actions of the features. */
 export interface EngineBasics {
@@ -81,11 +81,24 @@ class ActionRunner {
   }
 
   async #inPool(declared: Declared, [poolId, ...args]: unknown[]): Promise<Result> {
-    const { feature, name, action } = declared;
+    const { name } = declared;
     const engine = this.#engine;
     await this.#started;
     await engine.replacing;
-    const room = engine.rooms.get(poolId as Id);
+    const call = { action: name, poolId: poolId as Id, args };
+    for (const part of engine.features.parts()) {
+      const redirected = part.redirect?.(call);
+      if (redirected === undefined) continue;
+      const instead = await redirected.catch(this.#failure(declared));
+      return instead.ok ? this.#inRoom(declared, instead.value) : this.#finish(instead);
+    }
+    return this.#inRoom(declared, call);
+  }
+
+  async #inRoom(declared: Declared, { poolId, args }: PoolCall): Promise<Result> {
+    const { feature, name, action } = declared;
+    const engine = this.#engine;
+    const room = engine.rooms.get(poolId);
     if (!room?.isMember) return failed('CHAIN_UNKNOWN');
     if (!action.isLocal && room.isSendingPaused) return failed('CHAIN_FORK');
     if (action.isNotForOwnPool && room.isOwn) return this.#finish(failed('POOL_IS_OWN'));
@@ -96,11 +109,16 @@ class ActionRunner {
     });
   }
 
-  #inOrder({ feature, name, action }: Declared, run: () => Promise<unknown>): Promise<Result> {
-    const fail = (cause: unknown) => {
+  #failure({ feature, name }: Declared) {
+    return (cause: unknown) => {
       logOf(this.#engine.platform, feature.api.name).error(`${name} has failed.`, cause);
       return failed(codeOf(cause));
     };
+  }
+
+  #inOrder(declared: Declared, run: () => Promise<unknown>): Promise<Result> {
+    const { action } = declared;
+    const fail = this.#failure(declared);
     const running = (action.order === undefined ? this.#started : this.#last).then(run);
     const done = running
       .catch(fail)

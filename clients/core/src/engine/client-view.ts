@@ -19,7 +19,7 @@ import type { DevicePart } from './feature.ts';
 
 export interface ViewInput {
   readonly engine: EngineContext;
-  readonly parts: Iterable<DevicePart>;
+  readonly parts: readonly DevicePart[];
   readonly signInWarning: Text | undefined;
   readonly stage: Stage;
   readonly capabilities: Capabilities;
@@ -43,9 +43,10 @@ export function clientView(before: ClientView, input: ViewInput): ClientView {
   const { engine, stage, notices, signInEndedMs } = input;
   const me = reuseIfEqual(before.me, stage === 'signedIn' ? meView(input) : undefined);
   const rooms = stage === 'signedIn' ? [...engine.rooms.values()] : [];
-  const pools = rooms
+  let pools: ClientView['pools'] = rooms
     .filter((room) => room.isMember && !room.isOwn)
     .map((room) => room.publishView());
+  for (const part of stage === 'signedIn' ? input.parts : []) pools = part.pools?.(pools) ?? pools;
   const ownPool = rooms.find((room) => room.isOwn)?.publishView();
   const samePools =
     pools.length === before.pools.length && pools.every((pool, i) => pool === before.pools[i]);

@@ -110,7 +110,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     this.#publisher = new Publisher(platform.clock, (before) =>
       clientView(before, {
         engine: this,
-        parts: this.features.parts(),
+        parts: [...this.features.parts()],
         signInWarning: this.#expiry.warning,
         stage: this.#isSigningIn && this.#stage === 'signedIn' ? 'signedOut' : this.#stage,
         capabilities: this.#capabilities,

@@ -7,6 +7,9 @@ export const say = textsOf({
   'storeBlocked.remedy': 'Free some space, allow storage for this page, and reload it.',
   storeNewer: 'A newer version of Rockpool has stored the data on this device. Nothing is lost.',
   invalidHistory: 'A server sent an invalid history of a pool. This device ignored it.',
+  poolLimit: 'You have as many pools and private chats as this server allows: {count}.',
+  'poolLimit.remedy':
+    'Leave a pool or a chat that you no longer need. Archiving one does not free its place.',
   signInExpired: 'The sign-in of this device has expired. Sign in again to go on.',
   signInEnds: 'This device could not renew its sign-in, which ends on {day}.',
   signInEnded: 'This device could not renew its sign-in, which ended on {day}.',

@@ -34,6 +34,8 @@ export interface PoolPart {
   onValuesChanged?(): void;
   /** The person has written this message on this device. */
   onSent?(entryId: Id): void;
+  /** The person has these entries of the pool's view on the screen, or wants all to count as read. */
+  onShown?(entryIds: readonly Id[] | 'all'): void;
   /** The person has read these logs up to these lengths on this device. */
   onRead?(lengths: Lengths): void;
   /** Records of a device (hex) were refused. */

@@ -19,9 +19,10 @@ export function start({ rooms }: EngineContext): PartOf<typeof messages> {
     actions: {
       showOlder: (poolId) => rooms.get(poolId)?.entries.window.showOlder(),
       markShown: (poolId, entryIds) => {
-        const unread = rooms.get(poolId)?.unread;
-        if (entryIds === 'all') unread?.markAll();
-        else unread?.markShown(entryIds);
+        const room = rooms.get(poolId);
+        if (entryIds === 'all') room?.unread.markAll();
+        else room?.unread.markShown(entryIds);
+        for (const part of room?.parts.values() ?? []) part.onShown?.(entryIds);
       },
     },
     pool: (room) => ({

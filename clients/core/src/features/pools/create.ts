@@ -4,6 +4,7 @@ import { encodeCbor, encodeInviteLink, linkHash, poolRef, toHex } from '@rockpoo
 import type { ActionResult } from '../../base/result.ts';
 import { failed, failedBy, succeeded } from '../../base/result.ts';
 import type { EngineContext } from '../../engine/context.ts';
+import { withLimitExplained } from '../../engine/pool-limit.ts';
 import { newestState } from '../../identity/chains/held-chain.ts';
 import { ownAuthor, signStatement, submitPoolLink } from '../../identity/submit-link.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
@@ -15,10 +16,10 @@ const TRIES_MAX = 3;
 export async function createPool(
   engine: EngineContext,
   name: string,
+  salt = engine.platform.random.bytes(16),
 ): Promise<ActionResult<{ readonly poolId: string }>> {
   const account = engine.account();
   if (account === undefined) return failed('AUTH_REQUIRED');
-  const salt = engine.platform.random.bytes(16);
   for (let tries = 0; tries < TRIES_MAX; tries++) {
     const statement = encodeCbor({ v: 1, kind: 'pool.genesis', salt, author: ownAuthor(engine) });
     const envelope = await signStatement(engine, statement);
@@ -34,7 +35,7 @@ export async function createPool(
       if (name !== '') await room.write('pool', { v: 1, name });
       return succeeded({ poolId: toHex(pool[1]) });
     }
-    if (answer.code !== 'CHAIN_STALE') return failedBy(answer);
+    if (answer.code !== 'CHAIN_STALE') return withLimitExplained(engine, failedBy(answer));
     await engine.chains.refreshUser(account.user);
   }
   return failed('CHAIN_STALE');
@@ -44,6 +45,7 @@ export async function createInvite(
   engine: EngineContext,
   room: PoolRoom,
   uses = 1,
+  role: 'member' | 'owner' = 'member',
 ): Promise<ActionResult<InviteView>> {
   const account = engine.account();
   if (account === undefined) return failed('AUTH_REQUIRED');
@@ -62,7 +64,7 @@ export async function createInvite(
       time,
       author: ownAuthor(engine),
       key: pub,
-      role: 'member',
+      role,
       uses,
       expiry,
       approval: 0,

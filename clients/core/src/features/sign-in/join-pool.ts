@@ -7,10 +7,12 @@ import {
   equalBytes,
   type InviteLink,
   inviteProofBytes,
+  POOL_MEMBERS_MAX,
   type Refusal,
   type Result,
   refuse,
   SOCKET_PROOF_LIFE_MAX_MS,
+  type StoredLink,
   signInput,
   toHex,
 } from '@rockpool/protocol';
@@ -18,6 +20,7 @@ import type { ActionResult } from '../../base/result.ts';
 import { failedBy, reworded, succeeded } from '../../base/result.ts';
 import { textIn } from '../../base/text/wording.ts';
 import type { EngineContext } from '../../engine/context.ts';
+import { withLimitExplained } from '../../engine/pool-limit.ts';
 import { fetchLinks } from '../../identity/chains/fetch-links.ts';
 import { ownAuthor } from '../../identity/submit-link.ts';
 import type { NodeConnection } from '../../net/session/node-connection.ts';
@@ -32,7 +35,7 @@ export async function proveInvite(
   engine: EngineContext,
   connection: NodeConnection,
   invite: InviteLink,
-): Promise<Result<InvitePreview> | 'offline'> {
+): Promise<Result<InvitePreview & { readonly links: readonly StoredLink[] }> | 'offline'> {
   const { hello } = connection;
   if (hello === undefined) return 'offline';
   if (!equalBytes(hello.realm, invite.realm)) {
@@ -54,7 +57,9 @@ export async function proveInvite(
   };
   const links = await fetchLinks(ask, 'pool', pool, 0, shown.value);
   if (links === 'offline' || !links.ok) return links;
-  return previewInvite(links.value, invite, engine.account()?.user, engine.session.nowMs());
+  const user = engine.account()?.user;
+  const preview = previewInvite(links.value, invite, user, engine.session.nowMs());
+  return preview.ok ? { ok: true, value: { ...preview.value, links: links.value } } : preview;
 }
 
 export async function joinPool(
@@ -85,7 +90,10 @@ export async function joinPool(
       // This person may have used the invite: on another device, or in an attempt whose response was lost.
       const opened = await openJoinedPool(engine, invite, tries === 0 ? 1 : TRIES_MAX);
       if (opened.ok) return opened;
-      return last === preview ? inviteRefused(last) : failedBy(last);
+      if (preview === 'offline' || !preview.ok) return inviteRefused(last);
+      // A pool that is full is refused with the same code, but its chain has more links than this.
+      const mayBeFull = preview.value.links.length > POOL_MEMBERS_MAX;
+      return mayBeFull ? failedBy(last) : withLimitExplained(engine, failedBy(last));
     }
     const account = engine.account();
     if (account !== undefined) await engine.chains.refreshUser(account.user);

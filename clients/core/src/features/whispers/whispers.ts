@@ -33,6 +33,7 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
   readonly #log: Log;
   /** The whispers and grants that are being opened, by entry id. */
   readonly #opening = new Map<string, HeldRecord>();
+  #lastWrite: Promise<unknown> = Promise.resolve();
 
   constructor(room: PoolRoom) {
     this.#room = room;
@@ -56,7 +57,15 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
     if (unlocked.length > 0) logs.reader.showAt(unlocked).catch(onReadFailed);
   }
 
-  async write(to: Ref, content: Omit<WhisperContent, 'v' | 'to'>): Promise<Id | undefined> {
+  /** Whispers are written in the order of the calls, although a node may answer the second one first. */
+  write(to: Ref, content: Omit<WhisperContent, 'v' | 'to'>): Promise<Id | undefined> {
+    const written = this.#lastWrite.then(() => this.#write(to, content));
+    // The caller gets the failure.
+    this.#lastWrite = written.catch(() => {});
+    return written;
+  }
+
+  async #write(to: Ref, content: Omit<WhisperContent, 'v' | 'to'>): Promise<Id | undefined> {
     const { chains, session } = this.#room.host;
     // Nodes report a member's new and removed devices only to devices that are online at that moment.
     if (session.online) await chains.refreshUser(to);

@@ -1,0 +1,14 @@
+// Explains a refusal to make or join a pool. Its code is shared by all limits, and operators may set a lower one than the protocol's.
+
+import { type Failure, reworded } from '../base/result.ts';
+import type { EngineContext } from './context.ts';
+import { say } from './texts.ts';
+
+export function withLimitExplained({ rooms }: EngineContext, failure: Failure): Failure {
+  const count = [...rooms.values()].filter((room) => room.isMember && !room.isOwn).length;
+  if (failure.error.code !== 'CHAIN_QUOTA' || count === 0) return failure;
+  return reworded(failure, {
+    message: say('poolLimit', { count }),
+    remedy: say('poolLimit.remedy'),
+  });
+}

@@ -1,0 +1,62 @@
+// Private chats: pools of two people, shown by the other one's name. docs/protocol/chats.md has the rules.
+
+import { failuresOf } from '../../base/result.ts';
+import type { Acted } from '../../engine/feature.ts';
+import { inPool } from '../../engine/feature.ts';
+import type { Id, PersonView } from '../../view/entries.ts';
+
+export interface ChatView {
+  readonly partner: PersonView;
+  /**
+   * - `starting`: nothing of the partner has come through this pool yet, so messages travel as whispers in a shared pool.
+   * - `open`: messages travel in this pool.
+   * - `ended`: the partner is not in it, and there is no shared pool through which they could be invited.
+   */
+  readonly state: 'starting' | 'open' | 'ended';
+  /** The other pools of the same two people. They are not listed, and this chat shows their messages. */
+  readonly replaces: readonly Id[];
+}
+
+declare module '../../view/pool.ts' {
+  interface PoolView {
+    /** The pool is a private chat. Its name, colour and picture are those of the partner. */
+    readonly chat?: ChatView;
+  }
+}
+
+declare module '../../view/entries.ts' {
+  interface MessageMarks {
+    /** The whisper invites its recipient to a private chat. `startChat` with its author accepts. */
+    readonly isChatInvite?: true;
+  }
+}
+
+const ERRORS = {
+  CHAT_ENDED: {
+    message: 'This person is not in the chat, and there is no pool in which you can reach them.',
+    remedy: 'Invite them to one of your pools.',
+  },
+} as const;
+
+declare module '../../base/errors.ts' {
+  interface ErrorTables {
+    readonly chats: typeof ERRORS;
+  }
+}
+
+export const failed = failuresOf(ERRORS);
+
+export const chats = {
+  name: 'chats',
+  errors: ERRORS,
+  actions: {
+    /**
+     * Resolves with the private chat with a member of this pool. If there is none, it accepts their invite, or makes a new chat.
+     * The member learns of a new chat with its first message.
+     */
+    startChat: inPool<(poolId: Id, userId: Id) => Acted<{ readonly poolId: Id }>>({
+      isNotForOwnPool: true,
+      order: 'inTurn',
+    }),
+  },
+} as const;

@@ -1,0 +1,133 @@
+import { succeeded } from '../../base/result.ts';
+import type { EngineContext } from '../../engine/context.ts';
+import type { Acted, PartOf, PoolCall } from '../../engine/feature.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import { failedFinally, type SendOptions } from '../../pool/write-message.ts';
+import { recordPlace } from '../../records/logs/entry-id.ts';
+import type { Id } from '../../view/entries.ts';
+import { type chats, failed } from './api.ts';
+import { type Chat, ChatList } from './chat-list.ts';
+import { FollowUp, type InTurn } from './follow-up.ts';
+import { acceptChat, createChat, invitePartner } from './membership.ts';
+import { ShownChats } from './shown-chats.ts';
+import { newestInvite } from './threads.ts';
+
+/** The actions that send a message. Their second argument is a `SendOptions`. */
+const SENDING = new Set(['sendText', 'offerFile']);
+
+export function start(engine: EngineContext): PartOf<typeof chats> {
+  const list = new ChatList(engine.rooms);
+  const shown = new ShownChats();
+  let last: Promise<unknown> = Promise.resolve();
+  const inTurn: InTurn = (step) => {
+    const done = last.then(step);
+    // The caller gets the failure.
+    last = done.catch(() => {});
+    return done;
+  };
+  const followUp = new FollowUp(engine, list, inTurn);
+  return {
+    stop: () => followUp.stop(),
+    pool: (room) => ({
+      marker: list.add(room).marker,
+      actions: { startChat: (userId) => inTurn(() => startChat(engine, list, room, userId)) },
+      onShown: (entryIds) => {
+        const chat = list.of(room.id);
+        for (const [source, ids] of chat ? guestsOf(engine, chat) : [])
+          source.unread.markShown(entryIds === 'all' ? ids : entryIds);
+      },
+    }),
+    pools: (pools) => {
+      const threads = list.threads();
+      const all = list.chats(threads);
+      followUp.onChanged(all);
+      return shown.show(pools, {
+        threads,
+        isBlocked: (userId) => list.isBlocked(userId),
+        wasWhisper: (poolId, entryId) =>
+          engine.rooms.get(poolId)?.logs.isSecond(recordPlace(entryId)[0]) === true,
+        chats: all.map(({ main: { room }, partner, state, others }) => ({
+          poolId: room.id,
+          partner: room.people.person(partner),
+          state,
+          replaces: others.map((it) => it.room.id),
+        })),
+      });
+    },
+    redirect: (call) => {
+      const chat = list.of(call.poolId);
+      if (chat === undefined) return undefined;
+      if (!SENDING.has(call.action)) {
+        const source = sourceOf(engine, chat, call.args[0]);
+        return source && Promise.resolve(succeeded({ ...call, poolId: source.id }));
+      }
+      const isSimple = chat.state === 'open' && !sourceOf(engine, chat, optionsOf(call).replyTo);
+      if (isSimple) return Promise.resolve(succeeded({ ...call, poolId: chat.main.room.id }));
+      return inTurn(() => send(engine, list.of(call.poolId) ?? chat, call));
+    },
+  };
+}
+
+async function startChat(
+  engine: EngineContext,
+  list: ChatList,
+  shared: PoolRoom,
+  userId: Id,
+): Acted<{ readonly poolId: Id }> {
+  await shared.allEntries();
+  list.chosenIn.set(userId, shared.id);
+  const existing = list.with(userId);
+  if (existing !== undefined) return succeeded({ poolId: existing.main.room.id });
+  const role = shared.members.all().get(userId)?.entry.role;
+  if (role === undefined || userId === shared.userId) return failedFinally('WHISPER_NO_RECIPIENT');
+  const threads = list.threads().filter(({ partner }) => partner === userId);
+  const invite = newestInvite(threads, false);
+  const accepted = invite && (await acceptChat(engine, shared, invite));
+  if (accepted !== undefined) return accepted;
+  return list.reaches(shared, userId)
+    ? createChat(engine, shared, userId)
+    : failed('POOL_OWNERS_WRITE');
+}
+
+/** The other pools that store messages of the chat, each with the ids of those messages. */
+function guestsOf({ rooms }: EngineContext, { threads, others }: Chat) {
+  const whispered = threads.map((it) => [rooms.get(it.poolId), it.messages] as const);
+  const replaced = others.map(({ room }) => [room, room.entries.newest()] as const);
+  return [...whispered, ...replaced].flatMap(([room, entries]) =>
+    room?.isMember ? [[room, entries.map(({ id }) => id)] as const] : [],
+  );
+}
+
+/** The pool that stores this entry of the chat, unless that is the chat's own. */
+function sourceOf(engine: EngineContext, chat: Chat, entryId: unknown): PoolRoom | undefined {
+  return guestsOf(engine, chat).find(([, ids]) => ids.includes(entryId as Id))?.[0];
+}
+
+function optionsOf({ args }: PoolCall): SendOptions {
+  return args[1] ?? {};
+}
+
+/** [CHAT-3] Decides where a message goes while the chat is not open, or if it answers a message in another pool. */
+async function send(engine: EngineContext, chat: Chat, call: PoolCall): Acted<PoolCall> {
+  const { main, through, partner, threads } = chat;
+  const { replyTo, ...options } = optionsOf(call);
+  const to = (room: PoolRoom, more: SendOptions) =>
+    succeeded({ ...call, poolId: room.id, args: [call.args[0], { ...options, ...more }] });
+  const thread = threads.find(({ poolId }) => poolId === through?.room.id);
+  const answered = thread?.messages.find(({ id }) => id === replyTo)?.id;
+  const answersOwn = replyTo !== undefined && main.room.entry(replyTo) !== undefined;
+  // A record can only answer one in its own pool. If that is impossible, the message goes without its quote.
+  if (chat.state === 'open' && answered === undefined) return to(main.room, {});
+  if (main.hasPartner && answersOwn) return to(main.room, { replyTo });
+  if (through === undefined) return failed('CHAT_ENDED');
+  let invite = thread?.invites.at(-1)?.id;
+  if (!main.hasPartner && (invite === undefined || !main.hasOpenInvite)) {
+    const invited = await invitePartner(engine, chat);
+    // Without a server, the message still travels beside an earlier invite, which is renewed later.
+    if (!invited.ok && invite === undefined) return invited;
+    if (invited.ok) invite = invited.value.entryId;
+  }
+  // The invite that the partner has used is gone, if it has expired as a message or was sent in another pool.
+  if (invite === undefined) return to(main.room, {});
+  return to(through.room, { whisperTo: partner, replyTo: answered ?? invite });
+}

@@ -1,0 +1,94 @@
+// Brings two people into one chat: makes its pool, invites the partner, or joins theirs.
+
+import { POOL_NAME_BYTES_MAX, toHex } from '@rockpool/protocol';
+import { type ActionResult, failedBy, succeeded } from '../../base/result.ts';
+import { nameFailure } from '../../base/text/name-failure.ts';
+import type { EngineContext } from '../../engine/context.ts';
+import type { Acted, PoolPartOf } from '../../engine/feature.ts';
+import { isTextOrFile } from '../../pool/notes/marked-entry.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import { prepareMessage } from '../../pool/write-message.ts';
+import type { Id, TextEntry } from '../../view/entries.ts';
+import type { mailbox } from '../mailbox/api.ts';
+import { createInvite, createPool } from '../pools/create.ts';
+import { endMembership } from '../pools/take-back.ts';
+import { joinPool, proveInvite } from '../sign-in/join-pool.ts';
+import { failed } from './api.ts';
+import { chatSalt, peopleOfChat, SALT_RANDOM_BYTES } from './chat-chain.ts';
+import type { Chat } from './chat-list.ts';
+import { PARTNER_KEY } from './chat-room.ts';
+import { inviteIn, inviteText } from './threads.ts';
+
+type Started = Acted<{ readonly poolId: Id }>;
+
+/** Makes a chat with a member of `shared`, whose mailbox switch it takes over. */
+export async function createChat(engine: EngineContext, shared: PoolRoom, partner: Id): Started {
+  // Released clients show this name, and so do all once a third person has joined.
+  const name = [shared.userId, partner].map((id) => shared.people.person(id).name).join(' & ');
+  const salt = chatSalt(engine.platform.random.bytes(SALT_RANDOM_BYTES));
+  const made = await createPool(engine, nameFailure(name, POOL_NAME_BYTES_MAX) ? '' : name, salt);
+  const room = made.ok ? engine.rooms.get(made.value.poolId) : undefined;
+  if (room === undefined) return made;
+  await room.writeSecond('setting', { v: 1, key: PARTNER_KEY, value: partner });
+  await takeOverAlias(shared, room);
+  const switchOf = room.parts.get('mailbox') as PoolPartOf<typeof mailbox> | undefined;
+  if (shared.view().mailbox?.isOn) await switchOf?.actions.setMailbox(true);
+  return made;
+}
+
+/** The partner knows this person by the name that they have in the shared pool. */
+async function takeOverAlias(shared: PoolRoom, chat: PoolRoom): Promise<void> {
+  const name = shared.people.aliases.of(shared.userId);
+  if (name !== undefined) await chat.writeSecond('alias', { v: 1, name });
+}
+
+/** Whispers a new invite to the partner, and resolves with the id of that whisper. */
+export async function invitePartner(
+  engine: EngineContext,
+  { main, through, partner }: Chat,
+): Acted<{ readonly entryId: Id }> {
+  if (through === undefined) return failed('CHAT_ENDED');
+  const write = await prepareMessage(through.room, { whisperTo: partner });
+  if (!write.ok) return write;
+  const invite = await createInvite(engine, main.room, 1, 'owner');
+  return invite.ok ? write.value({ text: inviteText(invite.value.link) }) : invite;
+}
+
+export function invitedPoolId({ text }: TextEntry): Id | undefined {
+  const invite = inviteIn(text);
+  return invite && toHex(invite.pool[1]);
+}
+
+/** [CHAT-4] Joins the chat to which a whisper in `shared` invites. Resolves to undefined if that invite cannot be used. */
+export async function acceptChat(
+  engine: EngineContext,
+  shared: PoolRoom,
+  whisper: TextEntry,
+): Promise<Awaited<Started> | undefined> {
+  const invite = inviteIn(whisper.text);
+  if (invite === undefined) return undefined;
+  const connection = await engine.session.connection('auth');
+  const preview = connection ? await proveInvite(engine, connection, invite) : 'offline';
+  if (preview === 'offline' || (!preview.ok && !preview.code.startsWith('CHAIN_')))
+    return failedBy(preview);
+  // Anybody can whisper these words with an invite to any pool.
+  const people = preview.ok ? peopleOfChat(preview.value.links) : undefined;
+  const two = [whisper.author.userId, shared.userId];
+  if (!people?.every((id) => two.includes(id))) return undefined;
+  const joined = await joinPool(engine, invite);
+  const room = joined.ok ? engine.rooms.get(joined.value.poolId) : undefined;
+  if (room !== undefined) await takeOverAlias(shared, room);
+  return joined;
+}
+
+/** Leaves the pools that a chat has replaced and that hold nothing, because each counts towards the person's limit. */
+export async function leaveUnused(engine: EngineContext, { others }: Chat): Promise<ActionResult> {
+  for (const { room, wasJoined } of others) {
+    if (!room.isMember || wasJoined) continue;
+    const { window } = await room.allEntries();
+    if (window.hasOlder || window.newest().some(isTextOrFile)) continue;
+    const left = await endMembership(engine, room, room.userId);
+    if (!left.ok) return left;
+  }
+  return succeeded();
+}

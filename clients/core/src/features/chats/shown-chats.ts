@@ -1,0 +1,183 @@
+// Turns the views of pools into what a person sees. A chat has its partner's name and all messages between the two, wherever they
+// are stored. The pools through which some of them have travelled do not show them.
+
+import { reuseIfEqual, reuseIfSameFields } from '../../base/reuse-if-equal.ts';
+import { isTextOrFile, type Message } from '../../pool/notes/marked-entry.ts';
+import { isUnread } from '../../pool/unread/is-unread.ts';
+import type { Entry, Id } from '../../view/entries.ts';
+import type { MemberView, PoolView } from '../../view/pool.ts';
+import type { ChatView } from './api.ts';
+import type { Thread } from './threads.ts';
+
+export interface ChatFacts extends Pick<ChatView, 'state' | 'replaces'> {
+  readonly poolId: Id;
+  /** The partner, as the chat's own pool knows them. */
+  readonly partner: ChatView['partner'];
+}
+
+export interface Facts {
+  readonly chats: readonly ChatFacts[];
+  readonly threads: readonly Thread[];
+  isBlocked(userId: Id): boolean;
+  /** Whether the entry was a whisper, which a deleted one does not say itself. */
+  wasWhisper(poolId: Id, entryId: Id): boolean;
+}
+
+/** Messages that a chat shows, with the pool that stores them. */
+type Guests = readonly (readonly [source: PoolView, entries: readonly Entry[]])[];
+
+export class ShownChats {
+  /** The last views by pool id, so that unchanged parts keep their identity. */
+  #last = new Map<Id, PoolView>();
+  readonly #unquoted = new WeakMap<Entry, Entry>();
+
+  show(pools: readonly PoolView[], facts: Facts): readonly PoolView[] {
+    const { chats, threads } = facts;
+    if (chats.length + threads.length === 0) return pools;
+    const replaced = new Set(chats.flatMap((it) => it.replaces));
+    const shown = pools
+      .filter(({ id }) => !replaced.has(id))
+      .map((pool) => {
+        const chat = chats.find(({ poolId }) => poolId === pool.id);
+        const next = chat ? this.#chat(pool, chat, pools, threads) : this.#sharedPool(pool, facts);
+        return next === pool ? pool : reuseParts(this.#last.get(pool.id), next);
+      });
+    this.#last = new Map(shown.map((pool) => [pool.id, pool]));
+    return shown;
+  }
+
+  /** Keeps the whispers of somebody with whom there is no chat yet, and their newest invite. */
+  #sharedPool(pool: PoolView, { chats, threads, isBlocked, wasWhisper }: Facts): PoolView {
+    const own = threads.filter(({ poolId }) => poolId === pool.id);
+    if (own.length === 0) return pool;
+    const hidden = own.flatMap(({ partner, invites, messages }): readonly Entry[] => {
+      if (chats.some((it) => it.partner.userId === partner)) return [...invites, ...messages];
+      const offered = isBlocked(partner) ? undefined : invites.findLast(({ mine }) => !mine);
+      return invites.filter((it) => it !== offered);
+    });
+    const ids = new Set(hidden.map(({ id }) => id));
+    // A message that is deleted in a chat must leave no trace in the shared pool.
+    const isHidden = ({ id, kind }: Entry) =>
+      ids.has(id) || (kind === 'retracted' && wasWhisper(pool.id, id));
+    const rest = <E extends Entry>(entries: readonly E[]) =>
+      this.#withoutQuotes(
+        entries.filter((it) => !isHidden(it)),
+        own,
+      );
+    const { earlier, late } = pool;
+    return {
+      ...pool,
+      entries: rest(pool.entries),
+      files: rest(pool.files),
+      ...(late && { late: rest(late) }),
+      ...(earlier && { earlier: { ...earlier, entries: rest(earlier.entries) } }),
+      unread: pool.unread - countUnread(pool, hidden),
+    };
+  }
+
+  #chat(pool: PoolView, facts: ChatFacts, pools: readonly PoolView[], all: readonly Thread[]) {
+    const { state, replaces } = facts;
+    const { userId } = facts.partner;
+    const threads = all.filter(({ partner }) => partner === userId);
+    const guests: Guests = pools.flatMap((source) => {
+      if (replaces.includes(source.id)) return [[source, source.entries.filter(isTextOrFile)]];
+      const isBlocked = source.ignored[userId]?.how === 'blocked';
+      const messages = threads.find(({ poolId }) => poolId === source.id)?.messages ?? [];
+      const wanted = messages.filter(({ mine }) => mine || !isBlocked);
+      return wanted.length > 0 ? [[source, this.#withoutQuotes(wanted, threads)]] : [];
+    });
+    const known = knownPartner(facts.partner, [pool, ...guests.map(([it]) => it), ...pools]);
+    const { name, hue, hasInventedName, picture } = known;
+    const partner = { userId, name, hue, ...(hasInventedName && { hasInventedName }) };
+    const { picture: _picture, hasInventedName: _isInvented, ...merged } = withGuests(pool, guests);
+    return {
+      ...merged,
+      ...{ name, hue, ...(hasInventedName && { hasInventedName }), ...(picture && { picture }) },
+      chat: reuseIfEqual(this.#last.get(pool.id)?.chat, { partner, state, replaces }),
+    };
+  }
+
+  /** A message answers the invite only to show that it belongs to the chat, so that answer is not shown as a quote. */
+  #withoutQuotes<E extends Entry>(entries: readonly E[], threads: readonly Thread[]): readonly E[] {
+    const invites = new Set(threads.flatMap((it) => it.invites.map(({ id }) => id)));
+    return entries.map((entry) => {
+      if (!isTextOrFile(entry) || !invites.has(entry.replyTo?.entryId ?? '')) return entry;
+      const { replyTo: _replyTo, ...unquoted }: Message = entry;
+      if (!this.#unquoted.has(entry)) this.#unquoted.set(entry, unquoted);
+      return this.#unquoted.get(entry) as E;
+    });
+  }
+}
+
+/** The partner's name and picture come through the chat's pool only after both have used it. Until then, other pools have them. */
+function knownPartner(
+  partner: ChatView['partner'],
+  pools: readonly PoolView[],
+): Pick<MemberView, 'name' | 'hue' | 'hasInventedName' | 'picture'> {
+  for (const { members } of pools) {
+    const member = members.find(({ userId }) => userId === partner.userId);
+    if (member !== undefined && !member.hasInventedName) return member;
+  }
+  return partner;
+}
+
+function withGuests(pool: PoolView, guests: Guests): PoolView {
+  const own = pool.entries.filter(({ kind }) => kind !== 'joined');
+  const added = guests.flatMap(([, entries]) => entries);
+  // Guests that are older than the loaded part of a long history would stand before a gap.
+  const fromMs = pool.hasOlder ? (pool.entries[0]?.timeMs ?? 0) : 0;
+  const views = [pool, ...guests.map(([source]) => source)];
+  const unread = guests.reduce((sum, [it, entries]) => sum + countUnread(it, entries), pool.unread);
+  const mailboxes = views.flatMap(({ mailbox }) => mailbox ?? []);
+  return {
+    ...pool,
+    entries: byTime(
+      added.filter(({ timeMs }) => timeMs >= fromMs),
+      own,
+    ),
+    files: byTime(
+      added.filter((it) => it.kind === 'file'),
+      pool.files,
+    ),
+    unread,
+    ...(unread > 0 && { unreadRuns: Object.assign({}, ...views.map((it) => it.unreadRuns)) }),
+    ...(mailboxes.length > 0 && {
+      mailbox: {
+        isOn: false,
+        ...pool.mailbox,
+        left: Object.assign({}, ...mailboxes.map((it) => it.left)),
+        files: Object.assign({}, ...mailboxes.map((it) => it.files)),
+      },
+    }),
+  };
+}
+
+function byTime<E extends Entry>(added: readonly E[], own: readonly E[]): readonly E[] {
+  return added.length === 0 ? own : [...added, ...own].sort((a, b) => a.timeMs - b.timeMs);
+}
+
+function countUnread(pool: PoolView, entries: readonly Entry[]): number {
+  return entries.filter(({ id }) => isUnread(pool, id)).length;
+}
+
+/** Returns `next` with those parts of `before` that have not changed, or `before` itself if nothing has. */
+function reuseParts(before: PoolView | undefined, next: PoolView): PoolView {
+  if (before === undefined) return next;
+  const { earlier, mailbox, unreadRuns } = next;
+  const earlierEntries = reuseItems(before.earlier?.entries, earlier?.entries ?? []);
+  return reuseIfSameFields(before, {
+    ...next,
+    entries: reuseItems(before.entries, next.entries),
+    files: reuseItems(before.files, next.files),
+    ...(earlier && {
+      earlier: reuseIfSameFields(before.earlier, { ...earlier, entries: earlierEntries }),
+    }),
+    ...(next.chat && mailbox && { mailbox: reuseIfEqual(before.mailbox, mailbox) }),
+    ...(next.chat && unreadRuns && { unreadRuns: reuseIfEqual(before.unreadRuns, unreadRuns) }),
+  });
+}
+
+function reuseItems<T>(before: readonly T[] | undefined, next: readonly T[]): readonly T[] {
+  const isSame = before?.length === next.length && next.every((it, at) => it === before[at]);
+  return isSame ? before : next;
+}

@@ -1,0 +1,58 @@
+// [CHAT-2] The whispers that belong to a private chat: its invites, and all that answer one, directly or through other answers.
+
+import { decodeInviteLink, type InviteLink } from '@rockpool/protocol';
+import type { Message } from '../../pool/notes/marked-entry.ts';
+import type { Id, TextEntry } from '../../view/entries.ts';
+
+/** Released clients show this text with its link, so it is a sentence. It is part of the protocol, and is never translated. */
+const INVITE_WORDS = 'I would like to chat with you privately: ';
+
+export function inviteText(link: string): string {
+  return INVITE_WORDS + link;
+}
+
+/** Undefined unless the text invites to a private chat. */
+export function inviteIn(text: string): InviteLink | undefined {
+  if (!text.startsWith(INVITE_WORDS)) return undefined;
+  const decoded = decodeInviteLink(text.slice(text.indexOf('#') + 1));
+  return decoded.ok ? decoded.value : undefined;
+}
+
+/** The whispers of a private chat in one pool, each list oldest first. */
+export interface Thread {
+  readonly poolId: Id;
+  readonly partner: Id;
+  readonly invites: readonly TextEntry[];
+  readonly messages: readonly Message[];
+}
+
+export function threadsIn(poolId: Id, whispers: readonly Message[]): readonly Thread[] {
+  const threads = new Map<Id, Thread & { invites: TextEntry[]; messages: Message[] }>();
+  const included = new Set<Id | undefined>();
+  // An answer is never older than what it answers, but it may have the same time.
+  const inOrder = (a: Message, b: Message) =>
+    a.timeMs - b.timeMs ||
+    Number(a.replyTo?.entryId === b.id) - Number(b.replyTo?.entryId === a.id);
+  for (const entry of whispers.toSorted(inOrder)) {
+    const partner = (entry.mine ? entry.whisperTo : entry.author)?.userId;
+    const isInvite = entry.kind === 'text' && entry.isChatInvite;
+    if (partner === undefined) continue;
+    // A deleted whisper no longer says what it has answered, but the answers to it must stay in the chat.
+    const answersDeleted = entry.replyTo?.kind === 'retracted' && threads.has(partner);
+    if (!isInvite && !answersDeleted && !included.has(entry.replyTo?.entryId)) continue;
+    const thread = threads.get(partner) ?? { poolId, partner, invites: [], messages: [] };
+    threads.set(partner, thread);
+    included.add(entry.id);
+    if (isInvite) thread.invites.push(entry);
+    else thread.messages.push(entry);
+  }
+  return [...threads.values()];
+}
+
+/** The newest invite in these threads that this person has written (`isMine`), or else the partner. */
+export function newestInvite(threads: readonly Thread[], isMine: boolean): TextEntry | undefined {
+  return threads
+    .flatMap(({ invites }) => invites.filter(({ mine }) => mine === isMine))
+    .sort((a, b) => a.timeMs - b.timeMs)
+    .at(-1);
+}
