@@ -12,11 +12,31 @@ export const journey: Journey = {
     const ben = await test.person('ben');
 
     await test.step('the first account is made with one prompt', async () => {
-      await ada.createAccount(await test.cluster.firstAdminLink());
+      await ada.createAccount(await test.cluster.firstAdminLink(), 'Ada');
     });
     await test.step('a pool is created', () => ada.createPool('Tide tables'));
     const link = await test.step('an invite link is made', () => ada.invite());
-    await test.step('a second person joins by the link', () => ben.joinAsNewcomer(link));
+    await test.step('the link says who invites to what, and asks for a name', async () => {
+      await ada.open('about:blank');
+      await ben.open(link);
+      const title = /Ada.* invites you to “.*Tide tables.*”/;
+      await ben.page.getByRole('heading', { name: title }).waitFor();
+      assert.deepEqual(await accessibilityFaults(ben.page), []);
+      await ben.page.getByRole('textbox', { name: 'Your name' }).fill('Ben');
+      await ben.page.keyboard.press('Enter');
+    });
+    await test.step('while nobody else is online, no name is made up', async () => {
+      await ben.page.getByRole('heading', { name: 'Tide tables', level: 1 }).waitFor();
+      await ben
+        .list('Members')
+        .getByText(/^Member \W?[0-9A-F]{4}\W?$/)
+        .waitFor();
+    });
+    await test.step('the names arrive when the inviter is back', async () => {
+      await ada.open(test.cluster.origin);
+      await ben.list('Members').getByText('Ada', { exact: true }).waitFor();
+      await ada.list('Members').getByText('Ben', { exact: true }).waitFor();
+    });
     await test.step('both see each other', async () => {
       await Promise.all([ada.seesOnline(2), ben.seesOnline(2)]);
     });

@@ -160,7 +160,7 @@ async function exchange(
   await test.step('devices of both versions join a pool of the current page', async () => {
     await eva.person.createPool('Shells');
     for (const device of [ben, cam]) {
-      await device.joinAnother(await eva.person.invite());
+      await device.joinAnother(await eva.person.invite({ hasNames: !isLevel1 }));
       await device.say(`${device.name} is here`);
     }
     await eva.person.say('welcome');
@@ -169,7 +169,7 @@ async function exchange(
   });
   await test.step('the released page is updated, and keeps its messages', async () => {
     if (!isLevel1) await ada.updatePage(current);
-    await ada.person.joinAsMember(await eva.person.invite());
+    await ada.person.joinAsMember(await eva.person.invite({ hasNames: !isLevel1 }));
     await ada.person.reads('welcome');
     assert.ok(await ada.pageIsOf(current));
     await ada.person.page.getByText(POOL).first().click();

@@ -66,12 +66,18 @@ export class Person {
     await this.page.reload();
   }
 
-  async createAccount(link: string): Promise<void> {
-    await this.open(link);
-    await this.press('Create account');
+  /** Without a name, the person gets a generated one. */
+  async createAccount(link: string, name?: string): Promise<void> {
+    await this.#signUp(link, name);
     // A narrow window shows either the list of pools with this button, or the form.
     const inside = this.button('New pool').or(this.poolNameField);
     await inside.filter({ visible: true }).first().waitFor();
+  }
+
+  async #signUp(link: string, name: string | undefined): Promise<void> {
+    await this.open(link);
+    if (name !== undefined) await this.page.getByRole('textbox', { name: 'Your name' }).fill(name);
+    await this.press('Create account');
   }
 
   /** Signs in on another device with an existing passkey. */
@@ -114,11 +120,12 @@ export class Person {
     if (row !== undefined) await settings.getByRole('button', { name: row, exact: true }).click();
   }
 
-  /** Creates an invite for the open pool and returns its link. */
-  async invite(): Promise<string> {
+  /** Creates an invite for the open pool and returns its link. Programs of level 1 read only links without names. */
+  async invite({ hasNames = true } = {}): Promise<string> {
     await this.press('Invite');
     const field = this.page.getByRole('textbox', { name: 'Invite link' });
     await field.waitFor();
+    if (!hasNames) await this.page.getByRole('switch', { name: 'Say who invites' }).uncheck();
     const link = await field.inputValue();
     await this.page.keyboard.press('Escape');
     await this.#leavesDialog();
@@ -131,9 +138,8 @@ export class Person {
   }
 
   /** Joins by an invite link without an account: creates one, with one passkey prompt. */
-  async joinAsNewcomer(link: string): Promise<void> {
-    await this.open(link);
-    await this.press('Create account');
+  async joinAsNewcomer(link: string, name?: string): Promise<void> {
+    await this.#signUp(link, name);
     await this.messageField.waitFor();
   }
 

@@ -1,8 +1,8 @@
 import type { PersonView, PoolView } from '@rockpool/client-core';
 import { DISPLAY_NAME_BYTES_MAX } from '@rockpool/protocol';
 import t from 'tap';
-import { lacksHistory } from '../src/shell/conversation/lacks-history.ts';
 import { sharesName } from '../src/ui/distinct-name.ts';
+import { lacksHistory } from '../src/ui/lacks-history.ts';
 import { tooLongInWords } from '../src/ui/too-long.ts';
 
 t.test('a name that is too long is reported with the number of letters that fit', async (t) => {

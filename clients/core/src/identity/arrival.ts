@@ -9,10 +9,11 @@ import {
   fromHex,
   type InviteLink,
   type PairingLink,
+  toCleanLine,
   toHex,
 } from '@rockpool/protocol';
 import { type Text, textIn, type Worded, worded } from '../base/text/wording.ts';
-import type { Arrival } from '../view/client.ts';
+import type { Arrival, InviteNames } from '../view/client.ts';
 import { possibleSecrets } from './link-secrets.ts';
 import { say } from './texts.ts';
 
@@ -92,7 +93,14 @@ export function arrivalView(secret: ArrivalSecret): Arrival {
     case 'invite': {
       if (secret.refusal !== undefined) return broken(textIn(secret, 'refusal'));
       const [, id] = secret.invite.pool;
-      return { kind: 'invite', poolId: toHex(id) };
+      const names = namesOfInvite(secret.invite);
+      return { kind: 'invite', poolId: toHex(id), ...(names && { names }) };
     }
   }
+}
+
+/** Undefined if the link has no name that can be shown. */
+export function namesOfInvite(link: Pick<InviteLink, 'name' | 'by'>): InviteNames | undefined {
+  const [pool, by] = [toCleanLine(link.name ?? ''), toCleanLine(link.by ?? '')];
+  return pool || by ? { ...(pool && { pool }), ...(by && { by }) } : undefined;
 }

@@ -21,7 +21,7 @@ export type Stage =
 export type Arrival =
   | { readonly kind: 'none' }
   | { readonly kind: 'firstAdmin' }
-  | { readonly kind: 'invite'; readonly poolId: Id }
+  | { readonly kind: 'invite'; readonly poolId: Id; readonly names?: InviteNames }
   /** The QR code of a new device was scanned. The device waits to be added to this account. */
   | { readonly kind: 'newDevice' }
   /** A command asks for a change of the account. `deviceId`: the device to remove. */
@@ -95,4 +95,10 @@ export interface ClientView {
   readonly notices: readonly Notice[];
   /** When the keys of this device expired, if that ended the sign-in. */
   readonly signInEndedMs?: number;
+}
+
+/** What an invite link calls the pool and who made it. Anybody can change a link, so nobody has checked these names. */
+export interface InviteNames {
+  readonly pool?: string;
+  readonly by?: string;
 }

@@ -11,6 +11,8 @@ export interface PersonView {
   readonly hue: number;
   /** The name is generated from the id, because the person has chosen none or it has not arrived yet. */
   readonly hasInventedName?: boolean;
+  /** The name has not arrived yet. */
+  readonly isNameUnknown?: boolean;
 }
 
 interface EntryBase {

@@ -1,3 +1,4 @@
+import type { PersonView } from '@rockpool/client-core';
 import { type ReactNode, useState } from 'react';
 import './avatar.css';
 
@@ -50,4 +51,12 @@ export function Avatar(props: {
       {props.online === true && <span className="avatar-online" />}
     </span>
   );
+}
+
+export function PersonAvatar(props: {
+  readonly person: PersonView & { readonly picture?: string };
+  readonly online?: boolean;
+}) {
+  const { name, hue, picture, isNameUnknown } = props.person;
+  return <Avatar name={isNameUnknown ? '?' : name} {...{ hue, picture }} online={props.online} />;
 }

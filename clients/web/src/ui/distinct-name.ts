@@ -1,6 +1,7 @@
 import { type PersonView, sharesNameWith } from '@rockpool/client-core';
+import { t } from './texts.ts';
 
-type Person = Pick<PersonView, 'userId' | 'name'>;
+type Person = Pick<PersonView, 'userId' | 'name' | 'isNameUnknown'>;
 
 /**
  * Caches the test for each list, because every reaction in every row checks the same list, which may have hundreds of members.
@@ -14,9 +15,16 @@ export function sharesName(person: Person, people: readonly Person[]): boolean {
   return test(person);
 }
 
+/** The name, or a placeholder that nobody takes for one while it has not arrived. */
+export function shownName(person: Person): string {
+  if (!person.isNameUnknown) return person.name;
+  return t('unknownPerson', { fingerprint: fingerprint(person) });
+}
+
 /** For plain text, as `PersonName` shows it: with the fingerprint if another of these people has the same name. */
 export function distinctName(person: Person, people: readonly Person[]): string {
-  return sharesName(person, people) ? `${person.name} ${fingerprint(person)}` : person.name;
+  const isShared = !person.isNameUnknown && sharesName(person, people);
+  return isShared ? `${person.name} ${fingerprint(person)}` : shownName(person);
 }
 
 /** Four letters of a person's id, which nobody can choose. */

@@ -1,5 +1,5 @@
 import type { PersonView } from '@rockpool/client-core';
-import { fingerprint } from './distinct-name.ts';
+import { fingerprint, shownName } from './distinct-name.ts';
 import { t } from './texts.ts';
 import './person-name.css';
 
@@ -15,9 +15,11 @@ export function PersonName(props: {
     fingerprint: fingerprint(person),
   });
   return (
-    <span className="person-name" title={title}>
-      <bdi data-invented={person.hasInventedName === true}>{person.name}</bdi>
-      {props.isShared && <span className="soft small"> {fingerprint(person)}</span>}
+    <span className="person-name" title={person.isNameUnknown ? t('nameUnknown') : title}>
+      <bdi data-invented={person.hasInventedName === true}>{shownName(person)}</bdi>
+      {props.isShared && !person.isNameUnknown && (
+        <span className="soft small"> {fingerprint(person)}</span>
+      )}
     </span>
   );
 }

@@ -100,6 +100,8 @@ export const rowKeys = {
   firstSync: (user: Bytes) => `firstSync/${toHex(user)}`,
   /** Prefix that is followed by the id of a pool that this device joined because it offers itself to everybody. */
   keptForOthers: 'keptForOthers/',
+  /** Prefix that is followed by the id of a pool whose name is known only from an invite link. */
+  invitedAs: 'invitedAs/',
   /** The hash of what this device's newest `push` record says. */
   push: (pool: Bytes) => `push/${toHex(pool)}`,
   keeping: (pool: Bytes) => `keeping/${toHex(pool)}`,

@@ -16,6 +16,8 @@ declare module '../../view/account.ts' {
   interface Me {
     /** Set while this device is new in the account and lacks what the others have. */
     readonly firstSync?: FirstSync;
+    /** This device is new in the account, and the servers have not named the person's pools yet. */
+    readonly isReadingPools?: boolean;
     /** A copy of this agent runs with the same keys. */
     readonly copyWarning?: string;
   }

@@ -23,6 +23,7 @@ export class FirstSyncState {
   #done = new Set<string>();
   /** The node has named the person's pools, and they are open. */
   #knowsPools = false;
+  #hasBegun = false;
 
   constructor(host: Host, account: Account) {
     this.#host = host;
@@ -35,6 +36,11 @@ export class FirstSyncState {
     return this.#isRunning && !this.#done.has(pool);
   }
 
+  /** Whether this device is new, and may lack pools of the person. */
+  get isReadingPools(): boolean {
+    return (this.#hasBegun || this.#isRunning) && !this.#knowsPools;
+  }
+
   async load(): Promise<void> {
     const row = await this.#host.platform.store.get(this.#key);
     const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
@@ -44,6 +50,7 @@ export class FirstSyncState {
 
   /** This device has just come into the account. */
   begin(): void {
+    this.#hasBegun = true;
     this.#done.clear();
     this.#setRunning(true);
   }

@@ -69,6 +69,7 @@ class OwnDevices implements PartOf<typeof ownDevices> {
     const [firstSync, copyWarning] = [this.#firstSync.check(), this.#copies.warning];
     return {
       ...(firstSync && { firstSync }),
+      ...(this.#firstSync.isReadingPools && { isReadingPools: true }),
       ...(copyWarning && {
         copyWarning: copyWarning.english,
         wording: { ...wording, copyWarning: copyWarning.wording },

@@ -3,6 +3,7 @@
 import { failuresOf } from '../../base/result.ts';
 import type { Acted } from '../../engine/feature.ts';
 import { atOnce, inPool, onDevice } from '../../engine/feature.ts';
+import type { InviteNames } from '../../view/client.ts';
 import type { Id } from '../../view/entries.ts';
 import type { PoolRules } from '../../view/pool.ts';
 
@@ -10,6 +11,8 @@ export interface InviteView {
   /** The id that the invite has in its OpenInviteView. */
   readonly id: Id;
   readonly link: string;
+  /** The same invite with the names of the pool and of the person. Programs of level 1 cannot read this link. */
+  readonly namedLink?: string;
   readonly expiryMs: number;
 }
 
@@ -25,6 +28,13 @@ declare module '../../view/account.ts' {
   interface Me {
     /** The pools from which the person was removed, until `dismissRemoval`; omitted if there is none. */
     readonly removedFrom?: readonly RemovalNote[];
+  }
+}
+
+declare module '../../view/pool.ts' {
+  interface PoolView {
+    /** What the invite link said, as long as `hasInventedName` is set. */
+    readonly invitedAs?: InviteNames;
   }
 }
 

@@ -1,6 +1,15 @@
 // Creates pools and invites.
 
-import { encodeCbor, encodeInviteLink, linkHash, poolRef, toHex } from '@rockpool/protocol';
+import {
+  DISPLAY_NAME_BYTES_MAX,
+  encodeCbor,
+  encodeInviteLink,
+  type InviteLink,
+  linkHash,
+  poolRef,
+  toHex,
+  utf8,
+} from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
 import { failed, failedBy, succeeded } from '../../base/result.ts';
 import type { EngineContext } from '../../engine/context.ts';
@@ -13,10 +22,12 @@ import type { InviteView } from './api.ts';
 
 const TRIES_MAX = 3;
 
+/** `naming` has the name, by the pool's id, while the pool is open but its name is not written yet. */
 export async function createPool(
   engine: EngineContext,
   name: string,
   salt = engine.platform.random.bytes(16),
+  naming = new Map<string, string>(),
 ): Promise<ActionResult<{ readonly poolId: string }>> {
   const account = engine.account();
   if (account === undefined) return failed('AUTH_REQUIRED');
@@ -24,6 +35,8 @@ export async function createPool(
     const statement = encodeCbor({ v: 1, kind: 'pool.genesis', salt, author: ownAuthor(engine) });
     const envelope = await signStatement(engine, statement);
     const pool = poolRef(linkHash(statement));
+    const poolId = toHex(pool[1]);
+    if (name !== '') naming.set(poolId, name);
     const request = { type: 'statement' as const, chain: 'pool' as const, ref: pool, envelope };
     const answer = await engine.session.request(request);
     if (answer === 'offline') return failed('OFFLINE');
@@ -33,8 +46,10 @@ export async function createPool(
       await engine.chains.addAcceptedLink('pool', pool, { envelope, time: logTime });
       const room = await engine.openPool(pool);
       if (name !== '') await room.write('pool', { v: 1, name });
-      return succeeded({ poolId: toHex(pool[1]) });
+      naming.delete(poolId);
+      return succeeded({ poolId });
     }
+    naming.delete(poolId);
     if (answer.code !== 'CHAIN_STALE') return withLimitExplained(engine, failedBy(answer));
     await engine.chains.refreshUser(account.user);
   }
@@ -74,11 +89,25 @@ export async function createInvite(
   });
   if (submitted === 'offline') return failed('OFFLINE');
   if (!submitted.ok) return failedBy(submitted);
-  const { realm } = account;
-  const fragment = encodeInviteLink({ v: 1, realm, pool: room.ref, priv, pub });
+  const secret = { realm: account.realm, pool: room.ref, priv, pub };
+  const urlOf = (link: InviteLink) =>
+    `${engine.platform.sockets.origin}/#${encodeInviteLink(link)}`;
+  // While the cluster is at level 1, a node may still serve a page that cannot read names.
+  const hasNames = engine.session.view().level !== 1;
   return succeeded({
     id,
-    link: `${engine.platform.sockets.origin}/#${fragment}`,
+    link: urlOf({ v: 1, ...secret }),
+    ...(hasNames && { namedLink: urlOf({ v: 2, ...secret, ...namesIn(room) }) }),
     expiryMs: expiry,
   });
+}
+
+/** A name for this pool alone may be too long for a link. The usual name must not stand in, because it may be a secret. */
+function namesIn(room: PoolRoom): Pick<InviteLink, 'name' | 'by'> {
+  const [pool, me] = [room.view(), room.people.person(room.userId)];
+  const fits = utf8(me.name).length <= DISPLAY_NAME_BYTES_MAX;
+  return {
+    ...(!pool.hasInventedName && { name: pool.name }),
+    ...(!me.hasInventedName && fits && { by: me.name }),
+  };
 }

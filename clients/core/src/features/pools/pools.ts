@@ -10,18 +10,25 @@ import type { PoolRules } from '../../view/pool.ts';
 import type { pools } from './api.ts';
 import { failed } from './api.ts';
 import { createInvite, createPool } from './create.ts';
+import { invitedNamesOf } from './invited-names.ts';
 import { RemovalNotes } from './removal-notes.ts';
 import { endMembership, setRole, withdrawInvite } from './take-back.ts';
 import { say } from './texts.ts';
 
 export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof pools> {
   const notes = new RemovalNotes(values, (cause) => engine.fail('A removal was not noted.', cause));
+  const naming = new Map<string, string>();
+  const invited = invitedNamesOf(engine);
   return {
+    load: () => invited.load(),
     actions: {
       createPool: (typed) => {
         // A pool without a name shows a generated one.
         const name = toCleanLine(typed);
-        return (name !== '' && nameFailure(name, POOL_NAME_BYTES_MAX)) || createPool(engine, name);
+        return (
+          (name !== '' && nameFailure(name, POOL_NAME_BYTES_MAX)) ||
+          createPool(engine, name, undefined, naming)
+        );
       },
       dismissRemoval: (poolId) => notes.dismiss(poolId),
     },
@@ -41,11 +48,22 @@ export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof 
           setRules: (rules) => setRules(room, rules),
           setKeptDaysHere: (days) => setKeptDaysHere(room, days),
         },
+        view: ({ hasInventedName }) => {
+          if (!hasInventedName) return {};
+          const [name, invitedAs] = [naming.get(room.id), invited.of(room.id)];
+          return name ? { name, hasInventedName: false } : invitedAs ? { invitedAs } : {};
+        },
+        onPublished: ({ hasInventedName }) => {
+          if (!hasInventedName) invited.forget(room.id);
+        },
         onMembersChanged: () => {
           if (wasMember === room.isMember) return;
           wasMember = room.isMember;
           if (room.isMember) notes.dismiss(room.id);
-          else tellOfRemoval(engine, room, notes);
+          else {
+            invited.forget(room.id);
+            tellOfRemoval(engine, room, notes);
+          }
         },
       };
     },

@@ -64,6 +64,7 @@ export async function createAccount(
   engine: EngineContext,
   connection: NodeConnection,
   admission: Admission,
+  name: string,
 ): Promise<ActionResult> {
   const { platform, session } = engine;
   const { hello } = connection;
@@ -71,7 +72,7 @@ export async function createAccount(
   const draft = unusedDrafts.get(engine) ?? (await createDraft(engine));
   const { keys, points, salt } = draft;
   const handle = userHandle(points.sign, salt);
-  const me = friendlyName(handle);
+  const me = { ...friendlyName(handle), ...(name !== '' && { name }) };
   const registration = await platform.passkeys.register({
     rpId: hello.rpId,
     challenge: registrationChallenge(hello.nonce, handle),
@@ -123,8 +124,7 @@ export async function createAccount(
   const time = answer !== 'closed' && answer.ok && 'time' in answer.value && answer.value.time;
   const logTime = time || session.nowMs();
   await engine.chains.addAcceptedLink('user', user, { envelope: genesis, time: logTime });
-  // The authenticator lists the account under the name generated from its handle, so the account starts with
-  // that name.
+  // The authenticator lists the account under this name, so the account starts with it.
   await saveProfile(engine.writer, me);
   await engine.adoptAccount(account);
   return succeeded();

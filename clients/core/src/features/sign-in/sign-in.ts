@@ -1,9 +1,18 @@
 // The actions with which a person or a device arrives: a new account, a sign-in, an invite, a new device.
 
-import { ERRORS, equalBytes, type InviteLink, type Refusal, toHex } from '@rockpool/protocol';
+import {
+  DISPLAY_NAME_BYTES_MAX,
+  ERRORS,
+  equalBytes,
+  type InviteLink,
+  type Refusal,
+  toCleanLine,
+  toHex,
+} from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
 import type { ActionResult } from '../../base/result.ts';
 import { failureText, reworded, succeeded } from '../../base/result.ts';
+import { nameFailure } from '../../base/text/name-failure.ts';
 import type { EngineContext } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
 import { type ArrivalSecret, readArrival } from '../../identity/arrival.ts';
@@ -16,6 +25,7 @@ import { signOut } from '../../identity/sign-out.ts';
 import type { NodeConnection } from '../../net/session/node-connection.ts';
 import { openNodeConnection } from '../../net/session/open-node-connection.ts';
 import type { Id } from '../../view/entries.ts';
+import { invitedNamesOf } from '../pools/invited-names.ts';
 import { addDevice } from './add-device.ts';
 import type { signIn } from './api.ts';
 import { failed } from './api.ts';
@@ -31,7 +41,8 @@ export function start(engine: EngineContext): PartOf<typeof signIn> {
     onStarted: () =>
       logOf(engine.platform, 'sign-in').spawn(checkInvite(engine), 'An invite was not checked.'),
     actions: {
-      createAccount: () => engine.whileSigningIn(() => registerAccount(engine)),
+      createAccount: (name = '') =>
+        engine.whileSigningIn(() => registerAccount(engine, toCleanLine(name))),
       signIn: (lifeMs) => signInBy(engine, () => signInWithPasskey(engine, lifeMs)),
       acceptInvite: (fragment) => acceptInvite(engine, fragment),
       dismissArrival: () => arrival.forget(),
@@ -84,7 +95,9 @@ function isOfOtherCluster({ session }: EngineContext, { realm }: InviteLink): bo
   return session.hello !== undefined && !equalBytes(session.hello.realm, realm);
 }
 
-async function registerAccount(engine: EngineContext): Promise<ActionResult> {
+async function registerAccount(engine: EngineContext, name: string): Promise<ActionResult> {
+  const badName = name !== '' && nameFailure(name, DISPLAY_NAME_BYTES_MAX);
+  if (badName) return badName;
   const arrival = engine.arrival.secret;
   if (await pairedMeanwhile(engine)) return succeeded();
   const isAdmitted = arrival.kind === 'firstAdmin' || arrival.kind === 'invite';
@@ -94,7 +107,7 @@ async function registerAccount(engine: EngineContext): Promise<ActionResult> {
   const connection = await openNodeConnection(engine.platform);
   if (connection === undefined) return failed('OFFLINE');
   try {
-    return await registerWithConnection(engine, connection, arrival);
+    return await registerWithConnection(engine, connection, arrival, name);
   } finally {
     connection.close();
   }
@@ -109,17 +122,28 @@ async function registerWithConnection(
   engine: EngineContext,
   connection: NodeConnection,
   arrival: ArrivalSecret,
+  name: string,
 ): Promise<ActionResult> {
   if (arrival.kind === 'firstAdmin') {
-    const created = await createAccount(engine, connection, { by: 'token', token: arrival.token });
+    const created = await createAccount(
+      engine,
+      connection,
+      { by: 'token', token: arrival.token },
+      name,
+    );
     if (created.ok) engine.arrival.forget();
     return !created.ok && created.error.code === 'AUTH_ADMISSION' ? FIRST_ADMIN_REFUSED : created;
   }
-  if (arrival.kind !== 'invite') return createAccount(engine, connection, { by: 'nobody' });
+  if (arrival.kind !== 'invite') return createAccount(engine, connection, { by: 'nobody' }, name);
   // Check the invite before asking for a passkey.
   const preview = await proveInvite(engine, connection, arrival.invite);
   if (preview === 'offline' || !preview.ok) return inviteFailed(engine, arrival.invite, preview);
-  const created = await createAccount(engine, connection, { by: 'invite', invite: arrival.invite });
+  const created = await createAccount(
+    engine,
+    connection,
+    { by: 'invite', invite: arrival.invite },
+    name,
+  );
   return created.ok ? withoutValue(await acceptInvite(engine)) : created;
 }
 
@@ -176,9 +200,12 @@ async function acceptInvite(
   if (isOfOtherCluster(engine, arrival.invite)) return failed('INVITE_ELSEWHERE');
   const { pool } = arrival.invite;
   if (engine.isMemberOf(pool)) await engine.chains.refreshPool(pool);
+  if (!engine.isMemberOf(pool)) invitedNamesOf(engine).keep(arrival.invite);
   const done = engine.isMemberOf(pool)
     ? succeeded({ poolId: toHex(pool[1]) })
     : await joinPool(engine, arrival.invite);
   if (done.ok) engine.arrival.forget();
+  // Without an answer the join may have succeeded all the same.
+  else if (done.error.code !== 'OFFLINE') invitedNamesOf(engine).forget(toHex(pool[1]));
   return done;
 }

@@ -21,7 +21,14 @@ export class People {
     if (held !== undefined) return held;
     const { name: usual, hue } = this.usual(userId);
     const name = this.aliases.of(userId) ?? usual;
-    const view = { userId, name, hue, ...(isFriendlyName(name) && { hasInventedName: true }) };
+    const isNameUnknown = !this.#tags.has(userId) && name === usual;
+    const view = {
+      userId,
+      name,
+      hue,
+      ...(isFriendlyName(name) && { hasInventedName: true }),
+      ...(isNameUnknown && { isNameUnknown }),
+    };
     this.#views.set(userId, view);
     return view;
   }

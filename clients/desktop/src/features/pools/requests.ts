@@ -29,7 +29,10 @@ export const POOLS = requestTable({
   ),
   invite: request(
     map({ pool: anyId, uses: uint(INVITE_USES_MAX) }),
-    async ({ pool, uses }, { rockpool }) => unwrap(await rockpool.invite(pool, uses)),
+    async ({ pool, uses }, { rockpool }) => {
+      const { namedLink, ...invite } = unwrap(await rockpool.invite(pool, uses));
+      return { ...invite, link: namedLink ?? invite.link };
+    },
   ),
   withdraw: request(map({ pool: anyId, invite: anyId }), async ({ pool, invite }, { rockpool }) =>
     unwrap(await rockpool.withdrawInvite(pool, invite)),

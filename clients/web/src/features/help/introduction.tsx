@@ -30,7 +30,8 @@ const seen = pageFlag('rockpool-introduction-seen');
 /** The introduction as part of a new account's first screen, where it interrupts nothing. */
 export function FirstIntroduction() {
   const [isSeen, setIsSeen] = useState(seen.isSet);
-  if (isSeen) return null;
+  const { me } = useView();
+  if (isSeen || me?.isReadingPools) return null;
   const end = () => {
     seen.set(true);
     setIsSeen(true);

@@ -52,7 +52,6 @@ function FirstSyncNote() {
   const { rockpool } = useServices();
   const { me, pools } = useView();
   const takesLong = useSettled(me?.firstSync !== undefined, false);
-  const isMadeUp = me?.hasInventedName === true || pools.some((pool) => pool.hasInventedName);
   const stopWaiting = () => {
     rockpool.stopWaiting();
     // The button disappears.
@@ -64,7 +63,6 @@ function FirstSyncNote() {
         <div className="first-sync">
           <p>
             <strong>{t('isNew')}</strong> {firstSyncInWords(me.firstSync, me.devices, pools)}
-            {isMadeUp && ` ${t('madeUpNames')}`}
           </p>
           {me.temporaryUntilMs === undefined && (
             <Button onClick={() => openDialog('archive')}>{t('importExport')}</Button>

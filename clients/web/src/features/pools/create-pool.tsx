@@ -47,6 +47,7 @@ function CreatePoolForm({ onCreated }: { readonly onCreated: (poolId: Id) => voi
         label={t('name')}
         hint={t('nameHint')}
         value={name}
+        required
         bytesMax={POOL_NAME_BYTES_MAX}
         onChange={(event) => setName(event.target.value)}
       />
@@ -107,7 +108,8 @@ export function CreatePoolDialog(props: { readonly onClose: () => void }) {
 
 /** The first screen of a new account: explains pools and creates one. */
 export function NoPools() {
-  const { ownPool } = useView();
+  const { ownPool, me } = useView();
+  if (me?.isReadingPools) return <h1 className="soft">{t('reading')}</h1>;
   return (
     <>
       <h1>{t('first.title')}</h1>

@@ -1,4 +1,4 @@
-import { useEffect } from 'react';
+import { useEffect, useState } from 'react';
 import english from '../../../messages/en/pools.json' with { type: 'json' };
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import { fromEngine } from '../../platform/language/language.ts';
@@ -8,6 +8,8 @@ import { useServices, useView } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
+import { invitationInWords } from '../../ui/invitation.ts';
+import { NameField, UncheckedNames } from '../../ui/joining.tsx';
 import { useAction } from '../../ui/use-action.ts';
 
 const t = texts('pools', english);
@@ -15,7 +17,8 @@ const t = texts('pools', english);
 /** Asks a signed-in person who opened an invite link whether to join; opens the pool for a member. */
 export function JoinInvitedPool() {
   const { rockpool } = useServices();
-  const { server, arrival } = useView();
+  const { server, arrival, me } = useView();
+  const [name, setName] = useState('');
   const { busy, error, run } = useAction();
   useEffect(() => {
     if (arrival.kind !== 'member') return;
@@ -42,13 +45,18 @@ export function JoinInvitedPool() {
     );
   }
   const join = async () => {
+    if (me && name.trim() !== '' && !(await run(() => rockpool.renameMe(name, me.hue))).ok) return;
     const joined = await run(() => rockpool.acceptInvite());
     if (joined.ok) openPool(joined.value.poolId);
   };
   return (
-    <Dialog title={t('invited.title')} onClose={close}>
+    <Dialog title={invitationInWords(arrival.names)} onClose={close}>
+      <UncheckedNames names={arrival.names} />
       {/* A link can open a window while the person types, so Enter must not join there. */}
       <p {...(isAgentWindow && { 'data-first': true, tabIndex: -1 })}>{t('invited.text')}</p>
+      {me?.hasInventedName && me.firstSync === undefined && (
+        <NameField name={name} onChange={setName} />
+      )}
       {error !== undefined && <Failure error={error} />}
       <div className="dialog-actions">
         <Button onClick={close}>{t('notNow')}</Button>

@@ -6,7 +6,7 @@ import { type ReactNode, useEffect, useState } from 'react';
 import { flushSync } from 'react-dom';
 import { rich } from '../../platform/language/rich.ts';
 import { places } from '../../platform/place/use-place.ts';
-import { Avatar } from '../../ui/avatar.tsx';
+import { PersonAvatar } from '../../ui/avatar.tsx';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { sharesName } from '../../ui/distinct-name.ts';
 import { PersonName } from '../../ui/person-name.tsx';
@@ -138,7 +138,7 @@ export function WhisperButton({ pool, draft }: NoteProps) {
                   })
                 }
               >
-                <Avatar name={member.name} hue={member.hue} picture={member.picture} />
+                <PersonAvatar person={member} />
                 <PersonName person={member} isShared={sharesName(member, pool.members)} />
               </button>
             ))}

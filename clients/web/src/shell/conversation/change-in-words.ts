@@ -1,16 +1,17 @@
 import type { Entry, FileEntry, MembershipEntry, TextEntry } from '@rockpool/client-core';
+import { shownName } from '../../ui/distinct-name.ts';
 import { t } from './texts.ts';
 
 /** Describes an entry that has no text and no file. */
 export function changeInWords(entry: Exclude<Entry, TextEntry | FileEntry>): string {
-  const values = { mine: entry.mine, name: entry.author.name };
+  const values = { mine: entry.mine, name: shownName(entry.author) };
   switch (entry.kind) {
     case 'unreadable':
       return t('change.unreadable', values);
     case 'retracted':
       return entry.by === undefined
         ? t('change.retracted', values)
-        : t('change.retractedBy', { ...values, owner: entry.by.name });
+        : t('change.retractedBy', { ...values, owner: shownName(entry.by) });
     case 'joined':
       return t('change.joined', values);
     case 'membership':
@@ -20,8 +21,9 @@ export function changeInWords(entry: Exclude<Entry, TextEntry | FileEntry>): str
   }
 }
 
-function membershipInWords({ change, by, mine, author: { name } }: MembershipEntry): string {
+function membershipInWords({ change, by, mine, author }: MembershipEntry): string {
+  const name = shownName(author);
   if (by === undefined) return t(`byThemselves.${change}`, { mine, name });
   const who = mine ? 'toMe' : by.isMe ? 'byMe' : 'other';
-  return t(`byOwner.${change}`, { who, name, owner: by.name });
+  return t(`byOwner.${change}`, { who, name, owner: shownName(by) });
 }

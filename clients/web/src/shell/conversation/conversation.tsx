@@ -13,6 +13,8 @@ import { fromEngine } from '../../platform/language/language.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useView } from '../../platform/services.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
+import { shownName } from '../../ui/distinct-name.ts';
+import { lacksHistory } from '../../ui/lacks-history.ts';
 import { PoolAvatar } from '../../ui/pool-avatar.tsx';
 import { poolName } from '../../ui/pool-name.ts';
 import { isPresent } from '../../ui/presence.ts';
@@ -32,7 +34,6 @@ import {
   HistoryMissing,
 } from './empty-conversation.tsx';
 import { EntryList } from './entry-list.tsx';
-import { lacksHistory } from './lacks-history.ts';
 import { usesMailbox } from './only-here.ts';
 import { rowFacts } from './row-facts.ts';
 import { t } from './texts.ts';
@@ -61,7 +62,8 @@ export function Conversation(props: {
   const facts = useMemo(() => rowFacts(pool, ownDevices), [pool, ownDevices]);
   const announced = useSettled(facts.newestMark, facts.newestMark);
   const isNarrow = useMediaQuery(NARROW_PHONE);
-  const placeholder = isNarrow ? t('message') : t('messagePlaceholder', { pool: pool.name });
+  const placeholder =
+    isNarrow || pool.hasInventedName ? t('message') : t('messagePlaceholder', { pool: pool.name });
   const mayInvite = pool.role === 'owner' && !isOwn;
   const { poolButtons, poolBars } = useSlots();
   const hasMailbox = usesMailbox(pool);
@@ -77,7 +79,7 @@ export function Conversation(props: {
         </span>
         <PoolAvatar pool={pool} isOwn={isOwn} />
         <div className="conversation-title">
-          <h1>{poolName(pool)}</h1>
+          <h1 data-invented={pool.hasInventedName}>{poolName(pool)}</h1>
           <p className="soft small">
             {hasMailbox && <Mailbox aria-hidden="true" />}
             {ownDevices
@@ -141,7 +143,7 @@ function onlineSummary(
   if (online.length === 0 && !knowsPresence) return t('presenceUnknown', { count });
   if (online.length === 0) return isShort ? t('short.nobodyOnline') : t('nobodyOnline', { count });
   if (others.length === 0) return t('onlyAlwaysOnOnline', { count });
-  const names = others.slice(0, NAMED_MAX).map(({ name }) => name);
+  const names = others.slice(0, NAMED_MAX).map(shownName);
   if (others.length > NAMED_MAX) names.push(t('morePeople', { count: others.length - NAMED_MAX }));
   if (isShort) return t('short.peopleOnline', { names: listInWords(names) });
   return t('peopleOnline', { names: listInWords(names), count });

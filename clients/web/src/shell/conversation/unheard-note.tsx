@@ -4,6 +4,7 @@ import { useState } from 'react';
 import { useView } from '../../platform/services.ts';
 import { IconButton } from '../../ui/button.tsx';
 import { DEVICE_KINDS } from '../../ui/device-words.ts';
+import { shownName } from '../../ui/distinct-name.ts';
 import { useSettled } from '../../ui/use-settled.ts';
 import { listInWords } from '../../ui/words.ts';
 import { t } from './texts.ts';
@@ -20,11 +21,15 @@ export function UnheardNote({ pool }: { readonly pool: PoolView }) {
   const { server } = useView();
   const [isClosed, setClosed] = useState(closedIn.has(pool.id));
   const unheard = new Set(pool.unheard);
-  const names = pool.members.flatMap(({ name, isMe, devices }) =>
-    devices
+  const names = pool.members.flatMap((member) =>
+    member.devices
       .filter(({ deviceId }) => unheard.has(deviceId))
       .map((it) => it.name ?? DEVICE_KINDS[it.kind].name)
-      .map((device) => (isMe ? t('unheard.mine', { device }) : t('unheard.of', { name, device }))),
+      .map((device) =>
+        member.isMe
+          ? t('unheard.mine', { device })
+          : t('unheard.of', { name: shownName(member), device }),
+      ),
   );
   const isConnecting =
     server.status === 'connecting' ||

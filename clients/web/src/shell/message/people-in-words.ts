@@ -12,6 +12,9 @@ export function namesInWords(
   members: readonly MemberView[],
   namesMax = NAMES_SHOWN,
 ): string {
+  const unknown = members.filter(({ isNameUnknown }) => isNameUnknown).map(({ userId }) => userId);
+  if (userIds.length > 0 && userIds.every((id) => unknown.includes(id)))
+    return t('members', { count: userIds.length });
   const shown = userIds.length > namesMax ? userIds.slice(0, namesMax - 1) : userIds;
   const names = shown.map((id) => {
     const member = members.find(({ userId }) => userId === id);

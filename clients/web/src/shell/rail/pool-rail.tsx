@@ -41,6 +41,7 @@ export function PoolRail(props: {
   const view = useView();
   const isOnlyPane = useMediaQuery(ONE_PANE);
   const { railNotes, railFoot } = useSlots();
+  const isNameAwaited = view.me?.hasInventedName && view.me.firstSync !== undefined;
   const Pane = isOnlyPane ? 'main' : 'nav';
   return (
     <Pane className="pool-rail" aria-label={t('pools')}>
@@ -88,8 +89,14 @@ export function PoolRail(props: {
               title={t('changeProfile')}
               onClick={() => openDialog('profile')}
             >
-              <Avatar name={view.me.name} hue={view.me.hue} picture={view.me.picture} />
-              <span className="pool-rail-name">{view.me.name}</span>
+              <Avatar
+                name={isNameAwaited ? '?' : view.me.name}
+                hue={view.me.hue}
+                picture={view.me.picture}
+              />
+              <span className="pool-rail-name" data-invented={view.me.hasInventedName}>
+                {isNameAwaited ? t('you') : view.me.name}
+              </span>
               <Pencil aria-hidden="true" />
               <span className="visually-hidden">{t('changeProfile')}</span>
             </button>
@@ -164,7 +171,9 @@ export function PoolItem(props: {
       <PoolAvatar pool={pool} isOwn={isOwn} online={online} />
       <span className="pool-rail-words">
         <span className="pool-rail-line">
-          <span className="pool-rail-name">{poolName(pool)}</span>
+          <span className="pool-rail-name" data-invented={pool.hasInventedName}>
+            {poolName(pool)}
+          </span>
           {newest !== undefined && (
             <span className="pool-rail-time soft small">
               {shortTimeInWords(newest.timeMs, Date.now())}

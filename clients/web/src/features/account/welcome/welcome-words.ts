@@ -2,6 +2,7 @@
 
 import type { Arrival, ClientView, ServerView } from '@rockpool/client-core';
 import { fromEngine } from '../../../platform/language/language.ts';
+import { invitationInWords } from '../../../ui/invitation.ts';
 import { t } from './texts.ts';
 
 interface WelcomeWords {
@@ -51,7 +52,7 @@ function wordsFor(arrival: Arrival, server: ServerView): WelcomeWords {
       };
     case 'invite':
       return {
-        title: t('invited.title'),
+        title: invitationInWords(arrival.names),
         lead: server.register === 'admin' ? t('invited.closed') : t('invited.lead'),
       };
     case 'newDevice':

@@ -6,6 +6,7 @@ import { BORROWED_PAGE } from '../../../platform/place/place.ts';
 import { useServices, useView } from '../../../platform/services.ts';
 import { Button } from '../../../ui/button.tsx';
 import { Failure } from '../../../ui/failure.tsx';
+import { NameField, UncheckedNames } from '../../../ui/joining.tsx';
 import { LanguageField } from '../../../ui/language-field.tsx';
 import { useAction } from '../../../ui/use-action.ts';
 import { WelcomeFrame } from '../../../ui/welcome-frame.tsx';
@@ -22,6 +23,7 @@ export function Welcome(props: {
   const { rockpool, isStartedAnew } = useServices();
   const { busy, error, run, forgetError } = useAction();
   const [usesPaper, setUsesPaper] = useState<boolean>();
+  const [name, setName] = useState('');
   const { arrival, server } = view;
   const mayCreate = canCreate(arrival, server);
   const waiting = server.status !== 'online';
@@ -46,6 +48,7 @@ export function Welcome(props: {
   return (
     <WelcomeFrame title={title}>
       {isStartedAnew && <p role="status">{t('deleted')}</p>}
+      {arrival.kind === 'invite' && <UncheckedNames names={arrival.names} />}
       <p>{words.lead}</p>
       {error !== undefined && error.code !== 'LINK_CANCELLED' && <Failure error={error} />}
       {server.clockAheadMs !== undefined && (
@@ -58,14 +61,23 @@ export function Welcome(props: {
       )}
       <div className="welcome-actions">
         {mayCreate && (
-          <Button
-            look={signsIn ? 'plain' : 'primary'}
-            icon={<KeyRound aria-hidden="true" />}
-            busy={busy || waiting}
-            onClick={() => run(() => rockpool.createAccount())}
+          <form
+            className="welcome-name"
+            onSubmit={(event) => {
+              event.preventDefault();
+              if (!busy && !waiting) void run(() => rockpool.createAccount(name));
+            }}
           >
-            {t('createAccount')}
-          </Button>
+            <NameField name={name} onChange={setName} />
+            <Button
+              type="submit"
+              look={signsIn ? 'plain' : 'primary'}
+              icon={<KeyRound aria-hidden="true" />}
+              busy={busy || waiting}
+            >
+              {t('createAccount')}
+            </Button>
+          </form>
         )}
         {!server.unclaimed && (
           <Button

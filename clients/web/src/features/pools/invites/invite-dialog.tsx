@@ -12,8 +12,10 @@ import { copyText } from '../../../ui/copy-text.ts';
 import { Dialog } from '../../../ui/dialog.tsx';
 import { Failure } from '../../../ui/failure.tsx';
 import { TextField } from '../../../ui/field.tsx';
+import { poolName } from '../../../ui/pool-name.ts';
 import { QrCode } from '../../../ui/qr-code.tsx';
 import { SelectField } from '../../../ui/select-field.tsx';
+import { Switch } from '../../../ui/switch.tsx';
 import { useAction } from '../../../ui/use-action.ts';
 import { dateInWords } from '../../../ui/words.ts';
 import { updateFirst } from '../members/older-versions.ts';
@@ -56,7 +58,7 @@ export function InviteDialog(props: {
   const caution = updateFirst(props.pool, 'invite');
   const isSpent = invite === undefined && error === undefined && asked.current && !busy;
   return (
-    <Dialog title={t('title', { pool: props.pool.name })} onClose={props.onClose}>
+    <Dialog title={t('title', { pool: poolName(props.pool) })} onClose={props.onClose}>
       {error !== undefined && <Failure error={error} />}
       {isSpent && <p role="status">{t('spent')}</p>}
       {(isSpent || error !== undefined) && (
@@ -101,7 +103,9 @@ function ShownLink(props: {
   /** Whether this link was made for the number of people that is selected in the dialog. */
   readonly isChosen: boolean;
 }) {
-  const { link, usesLeft, expiryMs } = props.invite;
+  const { namedLink, usesLeft, expiryMs } = props.invite;
+  const [hasNames, setHasNames] = useState(true);
+  const link = (hasNames && namedLink) || props.invite.link;
   const [copied, setCopied] = useState<boolean>();
   return (
     <>
@@ -127,6 +131,21 @@ function ShownLink(props: {
       >
         {copied === true ? t('copied') : t('copy')}
       </Button>
+      {namedLink !== undefined && (
+        <div>
+          <Switch
+            label={t('withNames')}
+            isOn={hasNames}
+            busy={false}
+            onChange={(isOn) => {
+              setHasNames(isOn);
+              setCopied(undefined);
+            }}
+          >
+            {t('withNamesHint')}
+          </Switch>
+        </div>
+      )}
     </>
   );
 }

@@ -5,6 +5,7 @@ import { isOnlyOwner } from '../../../shell/rights.ts';
 import { Button } from '../../../ui/button.tsx';
 import { Dialog } from '../../../ui/dialog.tsx';
 import { Failure } from '../../../ui/failure.tsx';
+import { poolName } from '../../../ui/pool-name.ts';
 import { SelectField } from '../../../ui/select-field.tsx';
 import { useAction } from '../../../ui/use-action.ts';
 import { UnsentCaution } from '../../account/unsent-caution.tsx';
@@ -25,7 +26,7 @@ export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: 
     if (left.ok) onClose();
   };
   return (
-    <Dialog title={t('leaving.title', { pool: pool.name })} onClose={onClose}>
+    <Dialog title={t('leaving.title', { pool: poolName(pool) })} onClose={onClose}>
       <p>{others.length === 0 ? t('leaving.last') : t('leaving.effect')}</p>
       {others.length > 0 && <UnsentCaution pools={[pool]} without="person" />}
       {needsOwner && (

@@ -6,10 +6,10 @@ import { openDialog } from '../../../platform/place/use-place.ts';
 import { useView } from '../../../platform/services.ts';
 import type { PoolProps } from '../../../shell/feature.ts';
 import { isFullDevice } from '../../../shell/rights.ts';
-import { Avatar } from '../../../ui/avatar.tsx';
+import { PersonAvatar } from '../../../ui/avatar.tsx';
 import { Button, IconButton } from '../../../ui/button.tsx';
 import { DEVICE_KINDS, deviceInWords, troubleToExplain } from '../../../ui/device-words.ts';
-import { sharesName } from '../../../ui/distinct-name.ts';
+import { sharesName, shownName } from '../../../ui/distinct-name.ts';
 import { PersonName } from '../../../ui/person-name.tsx';
 import { Phrases } from '../../../ui/phrases.tsx';
 import { onlineFirst, presenceOf } from '../../../ui/presence.ts';
@@ -72,12 +72,7 @@ const Member = memo(function Member({
   const isToldByDevices = presence !== 'away' && member.devices.length > 0;
   return (
     <li className="details-member">
-      <Avatar
-        name={member.name}
-        hue={member.hue}
-        picture={member.picture}
-        online={presence === 'online'}
-      />
+      <PersonAvatar person={member} online={presence === 'online'} />
       <div className="details-member-words">
         <p>
           <strong className="two-lines">
@@ -102,7 +97,7 @@ const Member = memo(function Member({
         <IconButton label={t('alias')} icon={<Pencil />} onClick={() => openDialog('alias')} />
       ) : (
         <IconButton
-          label={t(isOwner ? 'manage' : 'muteOrBlock', { name: member.name })}
+          label={t(isOwner ? 'manage' : 'muteOrBlock', { name: shownName(member) })}
           icon={<Ellipsis />}
           onClick={() => openDialog(`member/${member.userId}`)}
         />

@@ -7,8 +7,8 @@ import {
 import english from '../../../../messages/en/rules.json' with { type: 'json' };
 import { texts } from '../../../platform/language/texts.ts';
 import { useServices } from '../../../platform/services.ts';
-import { lacksHistory } from '../../../shell/conversation/lacks-history.ts';
 import { Failure } from '../../../ui/failure.tsx';
+import { lacksHistory } from '../../../ui/lacks-history.ts';
 import { SelectField } from '../../../ui/select-field.tsx';
 import { useAction } from '../../../ui/use-action.ts';
 import { KeptField, keptInWords } from './kept-field.tsx';

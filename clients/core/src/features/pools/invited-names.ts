@@ -1,0 +1,68 @@
+// The names that an invite link has brought. They are kept until the pool's own name arrives, which can take days.
+
+import {
+  DISPLAY_NAME_BYTES_MAX,
+  decodeCbor,
+  encodeCbor,
+  type InviteLink,
+  map,
+  oneOf,
+  POOL_NAME_BYTES_MAX,
+  text,
+  toHex,
+} from '@rockpool/protocol';
+import { rowKeys } from '../../base/store/row-keys.ts';
+import type { EngineContext } from '../../engine/context.ts';
+import { namesOfInvite } from '../../identity/arrival.ts';
+import type { InviteNames } from '../../view/client.ts';
+
+const ROW_BYTES_MAX = 256;
+const rowShape = map(
+  { v: oneOf(1) },
+  { pool: text(POOL_NAME_BYTES_MAX), by: text(DISPLAY_NAME_BYTES_MAX) },
+);
+
+const kept = new WeakMap<EngineContext, InvitedNames>();
+
+/** Joining keeps the names, and the open pool shows them. */
+export function invitedNamesOf(engine: EngineContext): InvitedNames {
+  const names = kept.get(engine) ?? new InvitedNames(engine);
+  kept.set(engine, names);
+  return names;
+}
+
+class InvitedNames {
+  readonly #engine: EngineContext;
+  readonly #byPool = new Map<string, InviteNames>();
+
+  constructor(engine: EngineContext) {
+    this.#engine = engine;
+  }
+
+  /** A row that is damaged or newer counts as absent: the pool then says that its name is not known. */
+  async load(): Promise<void> {
+    for (const [key, row] of await this.#engine.platform.store.list(rowKeys.invitedAs)) {
+      const decoded = decodeCbor(row, rowShape, ROW_BYTES_MAX);
+      if (!decoded.ok) continue;
+      const { v: _, ...names } = decoded.value;
+      this.#byPool.set(key.slice(rowKeys.invitedAs.length), names);
+    }
+  }
+
+  of(poolId: string): InviteNames | undefined {
+    return this.#byPool.get(poolId);
+  }
+
+  /** Call it before joining, so that the pool is never shown without the names. */
+  keep(link: InviteLink): void {
+    const [poolId, names] = [toHex(link.pool[1]), namesOfInvite(link)];
+    if (names === undefined) return;
+    this.#byPool.set(poolId, names);
+    this.#engine.writer.putUnawaited(rowKeys.invitedAs + poolId, encodeCbor({ v: 1, ...names }));
+  }
+
+  forget(poolId: string): void {
+    if (this.#byPool.delete(poolId))
+      this.#engine.writer.putUnawaited(rowKeys.invitedAs + poolId, undefined);
+  }
+}

@@ -1,0 +1,27 @@
+// Parts of the first screen, for people with and without an account.
+
+import { DISPLAY_NAME_BYTES_MAX } from '@rockpool/protocol';
+import { TextField } from './field.tsx';
+import type { InviteNames } from './invitation.ts';
+import { t } from './texts.ts';
+
+/** Anybody can write any name into a link. */
+export function UncheckedNames({ names }: { readonly names: InviteNames }) {
+  return names && <p className="soft small">{t('invited.unchecked')}</p>;
+}
+
+export function NameField(props: {
+  readonly name: string;
+  readonly onChange: (name: string) => void;
+}) {
+  return (
+    <TextField
+      label={t('yourName')}
+      hint={t('yourNameHint')}
+      value={props.name}
+      bytesMax={DISPLAY_NAME_BYTES_MAX}
+      autoCapitalize="words"
+      onChange={({ target }) => props.onChange(target.value)}
+    />
+  );
+}
