@@ -183,7 +183,7 @@ async function whispers(test: ClusterTest, { ada, ben, cam }: People): Promise<v
     await ada.page.locator('.details-files').getByText('Whisper to you').waitFor();
     await ben.page.locator('.details-files').getByText('Whisper to Ada').waitFor();
     const offered = await offeredActions(ada, 'a secret cake');
-    assert.deepEqual(offered, ['Reply', 'Copy text', 'Send to My devices']);
+    assert.deepEqual(offered, ['Reply', 'Copy text', 'Forward', 'Select']);
   });
   await test.step('the reply to a whisper is a whisper', async () => {
     await act(ada, 'a secret cake', 'Reply');

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { AgentDevice } from '../kit/agent-device.ts';
 import { causesNotice } from '../kit/brief-states.ts';
 import type { ClusterTest, Journey } from '../kit/journey.ts';
-import { act } from '../kit/message-actions.ts';
+import { act, forwardTo } from '../kit/message-actions.ts';
 import type { Person } from '../kit/person.ts';
 import { smallPicture } from '../kit/picture.ts';
 
@@ -47,7 +47,8 @@ async function run(test: ClusterTest, agent: AgentDevice): Promise<void> {
     await laptop.passkeys.copyTo(phone.passkeys);
     await phone.signIn(test.cluster.origin);
     await laptop.list('Messages').getByText('low water at six').hover();
-    await causesNotice(laptop, 'Sent to My devices', () => laptop.press('Send to My devices'));
+    await laptop.press('Forward');
+    await causesNotice(laptop, 'Forwarded to', () => forwardTo(laptop.page, OWN));
     await openPool(laptop, OWN);
     await laptop.say('milk and bread');
     await laptop.drop('ticket.png', 'image/png', smallPicture());

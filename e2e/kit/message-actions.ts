@@ -1,5 +1,5 @@
 // What people do with a message, in a wide window with a mouse unless a name says otherwise.
-import type { Locator } from 'playwright-core';
+import type { Locator, Page } from 'playwright-core';
 import type { Person } from './person.ts';
 
 const LONG_PRESS_MS = 700;
@@ -57,4 +57,11 @@ export async function offeredActions(person: Person, words: string): Promise<str
 export async function whisper(person: Person, text: string): Promise<void> {
   await person.messageField.fill(text);
   await person.press('Send whisper');
+}
+
+/** Fills in the open dialog for forwarding. */
+export async function forwardTo(page: Page, ...pools: readonly string[]): Promise<void> {
+  const dialog = page.getByRole('dialog', { name: /^Forward/ });
+  for (const name of pools) await dialog.getByRole('checkbox', { name }).check();
+  await dialog.getByRole('button', { name: 'Forward' }).click();
 }

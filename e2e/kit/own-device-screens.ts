@@ -1,5 +1,7 @@
 // The screens of a person's own devices that a scene does not show at once.
+
 import type { GalleryVisit, TakeScreenshot } from './gallery.ts';
+import { forwardTo } from './message-actions.ts';
 
 export async function ownDeviceFaults(
   visit: GalleryVisit,
@@ -36,9 +38,11 @@ export async function ownDeviceFaults(
   if (!row?.includes('packing-list.pdf')) faults.push(`the arrow key leads to "${row}"`);
   await page.keyboard.press('Enter');
   await check('message-actions', 'Copy link');
-  // Saving always fails in the gallery.
-  await page.getByRole('dialog').getByRole('button', { name: 'Send to My devices' }).click();
-  await check('not-sent-to-my-devices', 'The servers cannot agree');
+  // Forwarding always fails in the gallery.
+  await page.getByRole('dialog').getByRole('button', { name: 'Forward' }).click();
+  await forwardTo(page, 'My devices');
+  await check('not-forwarded', 'The servers cannot agree');
+  await page.keyboard.press('Escape');
   await check('always-on-details', 'Brave Puffin’s always-on device', 'Members and files');
   return [...faults, ...(await rowButtonFaults(visit))];
 }

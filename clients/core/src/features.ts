@@ -13,6 +13,7 @@ import { chats } from './features/chats/api.ts';
 import { doctor } from './features/doctor/api.ts';
 import { fileLinks } from './features/file-links/api.ts';
 import { files } from './features/files/api.ts';
+import { forwarding } from './features/forwarding/api.ts';
 import { handOver } from './features/hand-over/api.ts';
 import { lateChanges } from './features/late-changes/api.ts';
 import { mailbox } from './features/mailbox/api.ts';
@@ -22,6 +23,7 @@ import { notifications } from './features/notifications/api.ts';
 import { ownDevices } from './features/own-devices/api.ts';
 import { pins } from './features/pins/api.ts';
 import { polls } from './features/polls/api.ts';
+import { poolList } from './features/pool-list/api.ts';
 import { pools } from './features/pools/api.ts';
 import { profiles } from './features/profiles/api.ts';
 import { programTopics } from './features/program-topics/api.ts';
@@ -32,6 +34,7 @@ import { relaying } from './features/relaying/api.ts';
 import { search } from './features/search/api.ts';
 import { signIn } from './features/sign-in/api.ts';
 import { start as startSignIn } from './features/sign-in/sign-in.ts';
+import { typing } from './features/typing/api.ts';
 import { whispers } from './features/whispers/api.ts';
 
 export const FEATURES = [
@@ -48,6 +51,9 @@ export const FEATURES = [
   withAccount(moderation, () => import('./features/moderation/moderation.ts')),
   withAccount(files, () => import('./features/files/files.ts')),
   withAccount(fileLinks, () => import('./features/file-links/file-links.ts')),
+  withAccount(forwarding, () => import('./features/forwarding/forwarding.ts')),
+  withAccount(typing, () => import('./features/typing/typing.ts')),
+  withAccount(poolList, () => import('./features/pool-list/pool-list.ts')),
   withAccount(search, () => import('./features/search/search.ts')),
   withAccount(ownDevices, () => import('./features/own-devices/own-devices.ts')),
   withAccount(notifications, () => import('./features/notifications/notifications.ts')),

@@ -48,6 +48,7 @@ const ignoredActions = {
   showOlder: () => {},
   setActivePool: () => {},
   markShown: () => {},
+  setTyping: () => {},
 };
 
 /**

@@ -9,6 +9,7 @@ import { calls } from './features/calls/feature.tsx';
 import { doctor } from './features/doctor/feature.tsx';
 import { fileLinks } from './features/file-links/feature.tsx';
 import { files } from './features/files/feature.tsx';
+import { forwarding } from './features/forwarding/feature.tsx';
 import { handOver } from './features/hand-over/feature.tsx';
 import { help } from './features/help/feature.tsx';
 import { install } from './features/install/feature.tsx';
@@ -19,18 +20,24 @@ import { notifications } from './features/notifications/feature.tsx';
 import { ownDevices } from './features/own-devices/feature.tsx';
 import { pins } from './features/pins/feature.tsx';
 import { polls } from './features/polls/feature.tsx';
+import { poolList } from './features/pool-list/feature.tsx';
 import { pools } from './features/pools/feature.tsx';
 import { profiles } from './features/profiles/feature.tsx';
 import { reactions } from './features/reactions/feature.tsx';
 import { search } from './features/search/feature.tsx';
+import { selecting } from './features/selecting/feature.tsx';
 import { settings } from './features/settings/feature.tsx';
 import { storage } from './features/storage/feature.tsx';
+import { typing } from './features/typing/feature.tsx';
 import { window } from './features/window/feature.tsx';
 import type { Feature } from './shell/feature.ts';
 
 export const FEATURES: readonly Feature[] = [
   reactions,
   messages,
+  forwarding,
+  selecting,
+  poolList,
   pools,
   account,
   fileLinks,
@@ -55,4 +62,5 @@ export const FEATURES: readonly Feature[] = [
   profiles,
   settings,
   polls,
+  typing,
 ];

@@ -86,13 +86,8 @@ class ActionRunner {
     await this.#started;
     await engine.replacing;
     const call = { action: name, poolId: poolId as Id, args };
-    for (const part of engine.features.parts()) {
-      const redirected = part.redirect?.(call);
-      if (redirected === undefined) continue;
-      const instead = await redirected.catch(this.#failure(declared));
-      return instead.ok ? this.#inRoom(declared, instead.value) : this.#finish(instead);
-    }
-    return this.#inRoom(declared, call);
+    const instead = await engine.redirect(call).catch(this.#failure(declared));
+    return instead.ok ? this.#inRoom(declared, instead.value) : this.#finish(instead);
   }
 
   async #inRoom(declared: Declared, { poolId, args }: PoolCall): Promise<Result> {

@@ -11,6 +11,7 @@ import type { PoolRoom } from '../pool/pool-room.ts';
 import type { PoolRoomHost } from '../pool/pool-room-host.ts';
 import type { ClientView } from '../view/client.ts';
 import type { Id } from '../view/entries.ts';
+import type { Acted, PoolCall } from './feature.ts';
 import type { OwnNames } from './own-names.ts';
 
 export interface EngineContext extends PoolRoomHost, AccountContext {
@@ -40,6 +41,8 @@ export interface EngineContext extends PoolRoomHost, AccountContext {
   openPool(ref: Ref): Promise<PoolRoom>;
   /** Resolves once the pools' chains say what follows from removals, as far as that is possible now. */
   followUpRemovals(): Promise<void>;
+  /** The call that runs for this one. It is the same, unless a feature redirects it. */
+  redirect(call: PoolCall): Acted<PoolCall>;
   /** The entries whose files some feature needs on this device. */
   filesInUse(): readonly Id[];
 }

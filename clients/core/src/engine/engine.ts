@@ -32,7 +32,7 @@ import { ChainFollower } from './chain-follower.ts';
 import { clientView, INITIAL_VIEW } from './client-view.ts';
 import { createMesh } from './create-mesh.ts';
 import { DeviceExpiry, type DeviceExpiryHost } from './device-expiry.ts';
-import type { Feature } from './feature.ts';
+import type { Acted, Feature, PoolCall } from './feature.ts';
 import { FeatureHost } from './feature-host.ts';
 import { ENTRIES_SHOWN } from './limits.ts';
 import { NoticeList } from './notice-list.ts';
@@ -188,6 +188,14 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
 
   onDeleted(): void {
     for (const part of this.features.parts()) part.onDeleted?.();
+  }
+
+  async redirect(call: PoolCall): Acted<PoolCall> {
+    for (const part of this.features.parts()) {
+      const redirected = part.redirect?.(call);
+      if (redirected !== undefined) return redirected;
+    }
+    return { ok: true, value: call };
   }
 
   filesInUse(): readonly Id[] {

@@ -2,10 +2,11 @@
 // what the other devices would ignore.
 
 import type { Bytes } from '@rockpool/protocol';
-import { type FileBody, fromHex } from '@rockpool/protocol';
+import { type FileBody, fromHex, MESSAGE_TEXT_BYTES_MAX, utf8 } from '@rockpool/protocol';
 import type { Preview } from '@rockpool/protocol/conversation';
 import type { ActionResult, EngineErrorCode, Failure } from '../base/result.ts';
 import { failed, succeeded } from '../base/result.ts';
+import { cleanLines } from '../base/text/clean-text.ts';
 import type { HeldRecord } from '../records/logs/device-log.ts';
 import type { Id } from '../view/entries.ts';
 import { mentionedIn } from '../view/mentions.ts';
@@ -68,6 +69,12 @@ export async function prepareMessage(
       : room.write('file', content.file, writeNotes));
     return sent(entryId);
   });
+}
+
+/** A text for "My devices", below a line that says where it is from. That line is left out if both would be too long. */
+export function withSource(source: string, text: string): string {
+  const quoted = cleanLines(`${source}:\n${text}`);
+  return utf8(quoted).length <= MESSAGE_TEXT_BYTES_MAX ? quoted : text;
 }
 
 export function failedFinally(code: EngineErrorCode): Failure {

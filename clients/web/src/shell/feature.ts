@@ -49,6 +49,8 @@ export interface Feature {
   ) => LiveChoice | undefined)[];
   /** Lines below that header. */
   readonly poolBars?: readonly FunctionComponent<PoolProps>[];
+  /** Between the list of messages and the message field. They can use `useMessageContext`. */
+  readonly listParts?: readonly FunctionComponent<ListProps>[];
   /** Between the message field and the button that sends. */
   readonly composerButtons?: readonly FunctionComponent<ComposerProps>[];
 
@@ -100,6 +102,11 @@ export interface LiveChoice {
   readonly text: string;
   readonly icon: ReactNode;
   choose(): void;
+}
+
+export interface ListProps extends PoolProps, Pick<ActionHost, 'tell'> {
+  /** The messages that the list has, oldest first, without hidden ones. */
+  readonly messages: readonly Message[];
 }
 
 export interface ComposerProps extends PoolProps {
@@ -220,6 +227,7 @@ export function collectSlots(features: readonly Feature[]): Slots {
     poolButtons: all('poolButtons'),
     liveChoices: all('liveChoices'),
     poolBars: all('poolBars'),
+    listParts: all('listParts'),
     composerButtons: all('composerButtons'),
     messageBodies: all('messageBodies'),
     messageParts: all('messageParts'),

@@ -22,8 +22,8 @@ import { Dialogs } from './dialogs.tsx';
 import { LiveBriefs } from './live/live-frames.tsx';
 import { LocationQuestion } from './location/location-notes.tsx';
 import { useOpenPool } from './open-pool.ts';
+import { inListOrder } from './rail/list-order.ts';
 import { PoolRail } from './rail/pool-rail.tsx';
-import { recentFirst } from './rail/recent-first.ts';
 import { drawAll, useSlots } from './slots.ts';
 import { useKeyboard } from './use-keyboard.ts';
 import './home.css';
@@ -63,7 +63,7 @@ function Panes() {
   const { rockpool } = useServices();
   const place = usePlace();
   const { ownPool } = view;
-  const pools = useMemo(() => recentFirst(view.pools), [view.pools]);
+  const pools = useMemo(() => inListOrder(view.pools), [view.pools]);
   const listed = useMemo(() => (ownPool ? [ownPool, ...pools] : pools), [ownPool, pools]);
   const open = useOpenPool(pools);
   const active = open === 'missing' ? undefined : open;

@@ -35,14 +35,16 @@ export function actionOf(pressed: Keys, allowsSingleKeys: boolean): ShortcutActi
   return SHORTCUTS.find((it) => it.key === key && it.modifiers.join() === held.join())?.action;
 }
 
-/** The pool that an action opens. The list has no end: the first pool follows the last. */
+/** The pool that an action opens. The list has no end: the first pool follows the last. Archived pools are skipped. */
 export function poolFor(
   action: 'nextPool' | 'previousPool' | 'nextUnread',
-  pools: readonly Pick<PoolView, 'id' | 'unread'>[],
+  pools: readonly Pick<PoolView, 'id' | 'unread' | 'listPlace'>[],
   activeId: Id | undefined,
 ): Id | undefined {
   const at = pools.findIndex(({ id }) => id === activeId);
-  const others = [...pools.slice(at + 1), ...pools.slice(0, Math.max(0, at))];
+  const others = [...pools.slice(at + 1), ...pools.slice(0, Math.max(0, at))].filter(
+    ({ listPlace }) => listPlace !== 'archived',
+  );
   if (action === 'nextUnread') return others.find(({ unread }) => unread > 0)?.id;
   return others.at(action === 'nextPool' ? 0 : -1)?.id;
 }

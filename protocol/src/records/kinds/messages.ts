@@ -15,6 +15,8 @@ export const MESSAGES_KINDS = {
   },
   /** Users who are notified of `of`, whatever names its text has. */
   mention: { body: map({ v, of: id, users: array(id, POOL_MEMBERS_MAX) }), isNote: true },
+  /** The author of `of` passes on what somebody else has sent. */
+  forwarded: { body: map({ v, of: id }), isNote: true },
   /** Deletes the body of `of` on every device. By its author or an owner. */
   retract: { body: map({ v, of: id }) },
 } as const;

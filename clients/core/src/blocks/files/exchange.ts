@@ -369,24 +369,33 @@ export class BlockExchange {
       // A read is waiting, so this download skips the queue.
       if (!reads.isEmpty) fileState.download?.pump();
     } else if (file.complete && all && !audienceAmong(file.servedPools, peer)) {
-      this.#fetchSample(fileState, peer, pool);
+      if (this.#isServedElsewhere(file, peer.device)) this.#serveIn(fileState, pool);
+      else this.#fetchSample(fileState, peer, pool);
     }
     tellIfNoRoom(fileState, [peer]);
     if (before !== shown()) this.#host.onChanged(file.id);
   }
 
+  /** [FILE-5] A device that could download the file from here in another pool has nothing to prove. */
+  #isServedElsewhere({ servedPools }: SharedFile, device: string): boolean {
+    const peers = [...this.#peers.keys()];
+    return peers.some((peer) => peer.device === device && audienceAmong(servedPools, peer));
+  }
+
   #fetchSample(fileState: FileState, peer: Peer, pool: string): void {
-    const { file } = fileState;
     this.endDownload(fileState);
-    const download = this.#startDownload(fileState, sampleOf(file), 0, {
-      onComplete: () => {
-        this.endDownload(fileState);
-        file.servedPools.add(pool);
-        this.announce(file);
-        this.#host.save(file);
-      },
+    const download = this.#startDownload(fileState, sampleOf(fileState.file), 0, {
+      onComplete: () => this.#serveIn(fileState, pool),
     });
     download.addBlocksOf(peer, true, 0, new Uint8Array(0));
+  }
+
+  #serveIn(fileState: FileState, pool: string): void {
+    const { file } = fileState;
+    this.endDownload(fileState);
+    file.servedPools.add(pool);
+    this.announce(file);
+    this.#host.save(file);
   }
 
   #download(fileState: FileState): Download {

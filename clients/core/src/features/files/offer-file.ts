@@ -7,7 +7,7 @@ import {
   toCleanLine,
   utf8,
 } from '@rockpool/protocol';
-import { previewShape } from '@rockpool/protocol/conversation';
+import { type Preview, previewShape } from '@rockpool/protocol/conversation';
 import { logOf } from '../../base/log.ts';
 import type { ActionResult } from '../../base/result.ts';
 import { succeeded } from '../../base/result.ts';
@@ -17,7 +17,7 @@ import { offerKey } from '../../blocks/files/file-use.ts';
 import type { SharedFile } from '../../blocks/files/shared-file.ts';
 import type { EngineContext } from '../../engine/context.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
-import type { SendOptions } from '../../pool/write-message.ts';
+import type { SendOptions, WriteMessage } from '../../pool/write-message.ts';
 import { prepareMessage } from '../../pool/write-message.ts';
 import type { Id } from '../../view/entries.ts';
 import type { AlbumPlace, FileOffer, FilePreview } from './api.ts';
@@ -57,37 +57,61 @@ export async function offerFile(
   try {
     const read = source.size === undefined ? readStream(source) : readUnchanged(source);
     const file = await swarm.importFile({ ...source, read }, audiences);
-    return await swarm.whileOffering(file.id, async () => {
-      const isNew = await swarm.shareFile(audiences, file);
-      const { id, root, size } = file;
-      const isPlain = to === undefined && replyTo === undefined;
-      const earlier = once && isPlain ? await ownOffer(room, id, name) : undefined;
-      if (earlier !== undefined) return succeeded({ entryId: earlier, isEarlier: true });
-      let result: ActionResult<FileOffer> | undefined;
-      swarm.forgetHolders(id);
-      const restore = markUnsent(swarm.file(id), offerKey(room.id, to));
-      try {
-        await swarm.file(id)?.save();
-        result = await write.value({
-          file: { v: 1, hash: 'sha256', root, size, type, name },
-          ...(preview && { preview }),
-        });
-        return result;
-      } finally {
-        if (!result?.ok) restore();
-        if (isNew && !result?.ok)
-          await swarm
-            .withdraw(id, audiences)
-            .catch(
-              logOf(engine.platform, 'files').warning('A file without an offer was not deleted.'),
-            );
-      }
+    const isPlain = to === undefined && replyTo === undefined;
+    return await writeOffer(engine, room, file, {
+      ...{ name, type, to, preview, once: once && isPlain },
+      share: () => swarm.shareFile(audiences, file),
+      write: write.value,
     });
   } catch (cause) {
     if (cause instanceof SourceChanged) return failed('FILE_CHANGED');
     if (cause instanceof SourceTooLarge) return failed('FILE_TOO_LARGE');
     throw cause;
   }
+}
+
+interface ReadyOffer {
+  readonly name: string;
+  readonly type: string;
+  /** The recipient of a whisper. */
+  readonly to?: Id | undefined;
+  readonly preview: Preview | undefined;
+  readonly once: boolean;
+  /** Begins to serve the file. Resolves with true if that must be undone in case no entry is written. */
+  share(): Promise<boolean>;
+  readonly write: WriteMessage;
+}
+
+/** Serves a file that is complete here, and writes its entry. */
+export function writeOffer(
+  { swarm, platform }: Pick<EngineContext, 'swarm' | 'platform'>,
+  room: PoolRoom,
+  { id, root, size }: SharedFile,
+  { name, type, to, preview, once, share, write }: ReadyOffer,
+): Promise<ActionResult<FileOffer>> {
+  const audiences = room.files.audiences(to === undefined ? to : { from: room.userId, to });
+  return swarm.whileOffering(id, async () => {
+    const isNew = await share();
+    const earlier = once ? await ownOffer(room, id, name) : undefined;
+    if (earlier !== undefined) return succeeded({ entryId: earlier, isEarlier: true });
+    let result: ActionResult<FileOffer> | undefined;
+    swarm.forgetHolders(id);
+    const restore = markUnsent(swarm.file(id), offerKey(room.id, to));
+    try {
+      await swarm.file(id)?.save();
+      result = await write({
+        file: { v: 1, hash: 'sha256', root, size, type, name },
+        ...(preview && { preview }),
+      });
+      return result;
+    } finally {
+      if (!result?.ok) restore();
+      if (isNew && !result?.ok)
+        await swarm
+          .withdraw(id, audiences)
+          .catch(logOf(platform, 'files').warning('A file without an offer was not deleted.'));
+    }
+  });
 }
 
 /** The entry with which this device already offers the file under this name, however old. */

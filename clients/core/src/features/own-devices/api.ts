@@ -41,10 +41,6 @@ export const ownDevices = {
   actions: {
     /** Shows an unsent text on the person's other devices, as `draft`. A blank one removes it there. */
     shareDraft: inPool<(poolId: Id, text: string, replyTo?: Id) => Acted>({ isLocal: true }),
-    /** Copies a text, or a file that is complete here, to the person's own pool. */
-    saveEntry: inPool<(poolId: Id, entryId: Id) => Acted<{ readonly entryId: Id }>>({
-      isLocal: true,
-    }),
     /** Ends `me.firstSync`, for example because the other devices are lost. What they have still arrives. */
     stopWaiting: atOnce<() => void>(),
   },

@@ -18,7 +18,7 @@ import { CopyWatch } from './copy-watch.ts';
 import { Drafts } from './drafts.ts';
 import { FirstSyncState } from './first-sync.ts';
 import { LAST_SEEN_INTERVAL_MS } from './limits.ts';
-import { saveDraft, saveEntry } from './own-pool.ts';
+import { saveDraft } from './own-pool.ts';
 import { ValueSync } from './value-sync.ts';
 
 const timeShape = uint();
@@ -86,7 +86,6 @@ class OwnDevices implements PartOf<typeof ownDevices> {
     return {
       actions: {
         shareDraft: (text, replyTo) => drafts.share(room.view(), text, replyTo),
-        saveEntry: (entryId) => saveEntry(this.#engine, room, entryId),
       },
       view: ({ entries }) => drafts.view(entries),
       isBusy: () => this.#firstSync.awaits(room.id),

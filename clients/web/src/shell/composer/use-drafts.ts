@@ -61,7 +61,11 @@ export function useDrafts(
 
   return (poolId) =>
     drafts.of(userId, poolId, (isSharedTextChanged) => {
-      if (isSharedTextChanged) sharing.onEdited(poolId);
+      if (isSharedTextChanged) {
+        sharing.onEdited(poolId);
+        // A whisper has a draft of its own, whose changes never come here.
+        rockpool.setTyping(poolId, drafts.of(userId, poolId, redraw).to(undefined).text !== '');
+      }
       redraw();
     });
 }

@@ -1,5 +1,5 @@
 import type { PoolView } from '@rockpool/client-core';
-import { BookmarkPlus, Plus, UserPlus } from 'lucide-react';
+import { Forward, Plus, UserPlus } from 'lucide-react';
 import { rich } from '../../platform/language/rich.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useView } from '../../platform/services.ts';
@@ -74,7 +74,7 @@ export function EmptyOwnPool({ pool }: { readonly pool: PoolView }) {
       <PoolAvatar pool={pool} isOwn />
       <h2>{t('emptyTitle')}</h2>
       <p className="soft">
-        {rich(t, 'emptyLead', { icon: <BookmarkPlus role="img" aria-label={t('save')} /> })}
+        {rich(t, 'emptyLead', { icon: <Forward role="img" aria-label={t('save')} /> })}
       </p>
       {awaitsOwnDevice(me) && <p className="soft">{t('awaitsDevice')}</p>}
       {me?.devices.length === 1 && (

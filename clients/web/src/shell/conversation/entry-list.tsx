@@ -5,15 +5,7 @@
 import type { Entry, Id, PoolView } from '@rockpool/client-core';
 import type { Virtualizer } from '@tanstack/react-virtual';
 import { ArrowDown, ArrowUp, CheckCheck } from 'lucide-react';
-import {
-  type MouseEvent,
-  type PointerEvent,
-  useCallback,
-  useEffect,
-  useMemo,
-  useRef,
-  useState,
-} from 'react';
+import { type PointerEvent, useCallback, useMemo, useState } from 'react';
 import { usePlace } from '../../platform/place/use-place.ts';
 import { useServices } from '../../platform/services.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
@@ -25,6 +17,8 @@ import { MessagePopup, openMenu } from '../message/action-menu.tsx';
 import { MessageContext, useMessageContext } from '../message/message-context.ts';
 import { useMessageActions } from '../message/use-message-actions.ts';
 import type { Message } from '../rights.ts';
+import { drawAll, useSlots } from '../slots.ts';
+import { useTouch } from '../use-touch.ts';
 import { changeInWords } from './change-in-words.ts';
 import { EntryRow } from './entry-row.tsx';
 import { hideBlocked } from './hide-blocked.ts';
@@ -54,13 +48,18 @@ export function EntryList(props: {
   const scroll = useEntryScroll(pool, () => actions.tell('bad', t('notHere')));
   const { scroller, virtualizer, handlers, readsOlder } = scroll;
   const reading = useReading(pool, scroll, props.isSeen);
+  const { listParts } = useSlots();
+  const messages = useMemo(
+    () => entries.filter((it) => isShownMessage(it, hidden)),
+    [entries, hidden],
+  );
   const newest = entries.at(-1);
   const open = useCallback((id: Id) => setOpened((before) => new Set(before).add(id)), []);
 
   return (
-    <div className="entry-list-frame">
-      {readsOlder && <p className="entry-list-older soft small">{t('readingOlder')}</p>}
-      <MessageContext value={actions.context}>
+    <MessageContext value={actions.context}>
+      <div className="entry-list-frame">
+        {readsOlder && <p className="entry-list-older soft small">{t('readingOlder')}</p>}
         <section
           ref={scroller}
           className="entry-list"
@@ -79,12 +78,20 @@ export function EntryList(props: {
         {actions.popup && (
           <MessagePopup pool={pool} popup={actions.popup} onClose={actions.close} />
         )}
-      </MessageContext>
-      <LastEntryAnnouncement entry={newest && hidden.has(newest.id) ? undefined : newest} />
-      <Notices notices={actions.notices} />
-      <UnreadButtons {...{ pool, scroll, reading }} />
-    </div>
+        <LastEntryAnnouncement entry={newest && hidden.has(newest.id) ? undefined : newest} />
+        <Notices notices={actions.notices} />
+        <UnreadButtons {...{ pool, scroll, reading }} />
+      </div>
+      {drawAll(listParts, { pool, messages, tell: actions.tell })}
+    </MessageContext>
   );
+}
+
+function isShownMessage(
+  entry: Entry | undefined,
+  hidden: ReadonlyMap<Id, number>,
+): entry is Message {
+  return (entry?.kind === 'text' || entry?.kind === 'file') && !hidden.has(entry.id);
 }
 
 function Rows(props: {
@@ -100,20 +107,14 @@ function Rows(props: {
   const { pool, hidden, virtualizer } = props;
   const { entries } = pool;
   const { entryId } = usePlace();
-  const { run } = useMessageContext();
-  const isMessage = (entry: Entry | undefined): entry is Message =>
-    (entry?.kind === 'text' || entry?.kind === 'file') && !hidden.has(entry.id);
-  const { pointed, handlersOf } = usePointedRow((id, pressed) => {
-    const entry = entries.findLast((it) => it.id === id);
-    if (isMessage(entry)) run(openMenu, entry, pressed);
-  });
+  const { pointed, handlersOf } = usePointedRow();
   const rows = virtualizer.getVirtualItems();
   // While a row has the focus, Tab leads out of the list.
   const [focused, setFocused] = useState<Id>();
   const lastInView = virtualizer.range?.endIndex ?? 0;
   const tabStop =
     rows.find(({ key, index }) => key === focused && entries[index]?.kind !== 'retracted') ??
-    rows.findLast(({ index }) => index <= lastInView && isMessage(entries[index]));
+    rows.findLast(({ index }) => index <= lastInView && isShownMessage(entries[index], hidden));
   return (
     <ol
       aria-label={t('messages')}
@@ -134,7 +135,7 @@ function Rows(props: {
             aria-current={entry.id === entryId ? 'location' : undefined}
             onFocus={() => setFocused(entry.id)}
             onBlur={() => setFocused(undefined)}
-            {...handlersOf(entry.id)}
+            {...(isShownMessage(entry, hidden) && handlersOf(entry))}
             style={{ transform: `translateY(${item.start}px)` }}
           >
             <EntryRow
@@ -240,48 +241,31 @@ function UnreadButtons(props: {
   );
 }
 
-// Which message shows its actions: the one under the mouse, or the one that was tapped last. A long press opens its menu.
+/** These elements have their own action when they are tapped. */
+const CONTROLS = 'button, label';
 
-const LONG_PRESS_MS = 450;
-/** These elements have their own action when they are pressed. */
-const CONTROLS = 'a, button, input, audio, video';
-
-function usePointedRow(onLongPress: (entryId: Id, row: Element) => void) {
+/**
+ * Which message shows its actions: the one under the mouse, or the one that was tapped last. A long press opens its menu, and a
+ * swipe replies to it.
+ */
+function usePointedRow() {
+  const { run, allowed } = useMessageContext();
   const [pointed, setPointed] = useState<Id>();
-  const press = useRef<{ timer: ReturnType<typeof setTimeout>; isLong: boolean }>(undefined);
-  const cancel = () => {
-    clearTimeout(press.current?.timer);
-    press.current = undefined;
-  };
-  useEffect(() => () => clearTimeout(press.current?.timer), []);
+  const touchHandlers = useTouch();
   const isMouse = ({ pointerType }: PointerEvent) => pointerType === 'mouse';
-  const handlersOf = (entryId: Id) => ({
-    onPointerEnter: (event: PointerEvent) => isMouse(event) && setPointed(entryId),
+  const handlersOf = (entry: Message) => ({
+    onPointerEnter: (event: PointerEvent) => isMouse(event) && setPointed(entry.id),
     onPointerLeave: (event: PointerEvent) => isMouse(event) && setPointed(undefined),
-    onPointerDown(event: PointerEvent) {
-      cancel();
-      const target = event.target as Element;
-      if (isMouse(event) || target.closest(CONTROLS) !== null) return;
-      const timer = setTimeout(() => {
-        press.current = { timer, isLong: true };
-        setPointed(entryId);
-        onLongPress(entryId, target);
-      }, LONG_PRESS_MS);
-      press.current = { timer, isLong: false };
-    },
-    onPointerUp() {
-      if (press.current?.isLong !== false) return;
-      cancel();
-      setPointed(pointed === entryId ? undefined : entryId);
-    },
-    // The browser cancels a pointer that begins to scroll.
-    onPointerCancel: cancel,
-    // Neither the browser's own menu nor a click may follow a long press.
-    onContextMenu: (event: MouseEvent) => press.current && event.preventDefault(),
-    onTouchEnd(event: { preventDefault(): void }) {
-      if (press.current?.isLong) event.preventDefault();
-      cancel();
-    },
+    ...touchHandlers({
+      onTap: (tapped) =>
+        tapped.closest(CONTROLS) ?? setPointed(pointed === entry.id ? undefined : entry.id),
+      onLongPress: (pressed) => {
+        setPointed(entry.id);
+        run(openMenu, entry, pressed);
+      },
+      canSwipe: () => allowed(entry).some(({ name }) => name === 'reply'),
+      onSwipe: () => run('reply', entry),
+    }),
   });
   return { pointed, handlersOf };
 }

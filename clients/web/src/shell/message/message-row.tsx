@@ -1,7 +1,17 @@
 // A message in the conversation: its author, its body, and the marks around it.
 
 import { type Id, isMentioned, type PersonView } from '@rockpool/client-core';
-import { Check, CheckCheck, Clock3, Eye, Lock, Mailbox, Megaphone, Pin } from 'lucide-react';
+import {
+  Check,
+  CheckCheck,
+  Clock3,
+  Eye,
+  Forward,
+  Lock,
+  Mailbox,
+  Megaphone,
+  Pin,
+} from 'lucide-react';
 import { type ComponentProps, useState } from 'react';
 import { rich } from '../../platform/language/rich.ts';
 import { hashOf } from '../../platform/place/place.ts';
@@ -150,10 +160,11 @@ function Content(props: MessageRowProps) {
 }
 
 function Labels({ entry }: { readonly entry: Message }) {
-  const { whisperTo, isPinned, importance, mine, isUnconfirmed } = entry;
+  const { whisperTo, isPinned, importance, mine, isUnconfirmed, isForwarded } = entry;
   const isImportant = importance?.missing === 0;
   const isFolded = mine && entry.isUnpermitted;
-  if (!whisperTo && !isPinned && !isImportant && !isFolded && !isUnconfirmed) return null;
+  if (!whisperTo && !isPinned && !isImportant && !isFolded && !isUnconfirmed && !isForwarded)
+    return null;
   return (
     <p className="entry-labels small">
       {whisperTo && (
@@ -166,6 +177,12 @@ function Labels({ entry }: { readonly entry: Message }) {
         <span data-label="important">
           <Megaphone aria-hidden="true" />
           {t('important')}
+        </span>
+      )}
+      {isForwarded && (
+        <span>
+          <Forward aria-hidden="true" />
+          {t('forwarded')}
         </span>
       )}
       {isFolded && <span>{t('foldedForOthers')}</span>}

@@ -1,5 +1,6 @@
 import { type Entry, type Id, isUnread, type PoolView } from '@rockpool/client-core';
-import { Pencil, Plus, Search, Settings, X } from 'lucide-react';
+import { Archive, Pencil, Pin, Plus, Search, Settings, X } from 'lucide-react';
+import { type MouseEvent, type ReactNode, useState } from 'react';
 import english from '../../../messages/en/rail.json' with { type: 'json' };
 import { directionOfLine } from '../../platform/language/isolated.ts';
 import { rich } from '../../platform/language/rich.ts';
@@ -18,10 +19,11 @@ import { ONE_PANE, useMediaQuery } from '../../ui/use-screen.ts';
 import { dateInWords, shortTimeInWords } from '../../ui/words.ts';
 import { changeInWords } from '../conversation/change-in-words.ts';
 import { SETTINGS_DIALOG } from '../dialogs.tsx';
-import { focusPane } from '../focus.ts';
+import { focusPane, isDialogOpen } from '../focus.ts';
 import { withoutMarks } from '../message/markdown.ts';
 import { isFullDevice } from '../rights.ts';
 import { drawAll, useSlots } from '../slots.ts';
+import { useTouch } from '../use-touch.ts';
 import { ServerStatus } from './server-status.tsx';
 import './pool-rail.css';
 
@@ -43,6 +45,20 @@ export function PoolRail(props: {
   const { railNotes, railFoot } = useSlots();
   const isNameAwaited = view.me?.hasInventedName && view.me.firstSync !== undefined;
   const Pane = isOnlyPane ? 'main' : 'nav';
+  const [showsArchived, setShowsArchived] = useState(false);
+  const archived = props.pools.filter(({ listPlace }) => listPlace === 'archived');
+  const menuHandlers = useMenuHandlers();
+  const itemOf = (pool: PoolView) => (
+    <li key={pool.id} data-pool={pool.id} {...(pool !== view.ownPool && menuHandlers(pool.id))}>
+      <PoolItem
+        pool={pool}
+        isOwn={pool.id === view.ownPool?.id}
+        draft={props.draftOf(pool.id)}
+        active={pool.id === props.activeId}
+        onOpen={() => props.onOpen(pool.id)}
+      />
+    </li>
+  );
   return (
     <Pane className="pool-rail" aria-label={t('pools')}>
       <header className="pool-rail-head">
@@ -55,17 +71,22 @@ export function PoolRail(props: {
         />
       </header>
       <ul className="pool-rail-list">
-        {props.pools.map((pool) => (
-          <li key={pool.id}>
-            <PoolItem
-              pool={pool}
-              isOwn={pool.id === view.ownPool?.id}
-              draft={props.draftOf(pool.id)}
-              active={pool.id === props.activeId}
-              onOpen={() => props.onOpen(pool.id)}
-            />
+        {props.pools.filter((pool) => !archived.includes(pool)).map(itemOf)}
+        {archived.length > 0 && (
+          <li>
+            <button
+              type="button"
+              className="pool-rail-item pool-rail-archive"
+              aria-expanded={showsArchived}
+              onClick={() => setShowsArchived(!showsArchived)}
+            >
+              <Archive aria-hidden="true" />
+              <span className="pool-rail-newest">{t('archived', { count: archived.length })}</span>
+              <Unread count={archived.reduce((sum, { unread }) => sum + unread, 0)} />
+            </button>
           </li>
-        ))}
+        )}
+        {showsArchived && archived.map(itemOf)}
         <RemovalNotes />
       </ul>
       {isFullDevice(view) && (
@@ -115,6 +136,26 @@ export function PoolRail(props: {
         )}
       </footer>
     </Pane>
+  );
+}
+
+/** The menu of a pool opens with a long press, the right mouse button, or the keyboard's key for menus. */
+function useMenuHandlers() {
+  const touchHandlers = useTouch();
+  return (poolId: Id) => {
+    const open = () => isDialogOpen() || openDialog(`pool-menu/${poolId}`);
+    const onContextMenu = (event: MouseEvent) => {
+      event.preventDefault();
+      open();
+    };
+    return { ...touchHandlers({ onLongPress: open }), onContextMenu };
+  };
+}
+
+function Unread({ count }: { readonly count: number }) {
+  const spoken = (text: ReactNode) => <span className="visually-hidden">{text}</span>;
+  return (
+    count > 0 && <span className="pool-rail-unread">{rich(t, 'unread', { count, spoken })}</span>
   );
 }
 
@@ -185,14 +226,8 @@ export function PoolItem(props: {
             {mark && <span className="pool-rail-draft">{mark} </span>}
             {line}
           </span>
-          {unread > 0 && (
-            <span className="pool-rail-unread">
-              {rich(t, 'unread', {
-                count: unread,
-                spoken: (text) => <span className="visually-hidden">{text}</span>,
-              })}
-            </span>
-          )}
+          {pool.listPlace === 'pinned' && <Pin role="img" aria-label={t('pinned')} />}
+          <Unread count={unread} />
         </span>
       </span>
     </button>

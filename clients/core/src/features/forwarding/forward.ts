@@ -1,0 +1,168 @@
+// [CON-11] A forwarded message is a new one, so it stays when the original is deleted or expires. A file is not read or stored
+// again: the same content is offered in a further pool.
+
+import { toHex } from '@rockpool/protocol';
+import { succeeded } from '../../base/result.ts';
+import type { EngineContext } from '../../engine/context.ts';
+import type { Acted } from '../../engine/feature.ts';
+import type { Message } from '../../pool/notes/marked-entry.ts';
+import { isTextOrFile } from '../../pool/notes/marked-entry.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { SendOptions, WriteMessage } from '../../pool/write-message.ts';
+import { prepareMessage, withSource } from '../../pool/write-message.ts';
+import { recordPlace } from '../../records/logs/entry-id.ts';
+import type { FileEntry, Id } from '../../view/entries.ts';
+import type { AlbumPlace } from '../files/api.ts';
+import { openFile, writeOffer } from '../files/offer-file.ts';
+import { previewToSend, readPreview } from '../files/previews.ts';
+import { failed } from './api.ts';
+
+const ALBUM_ID_BYTES = 8;
+
+interface Original<Kind extends Message = Message> {
+  readonly entry: Kind;
+  /** The pool that stores it. For a private chat, that may be another one than the one that shows it. */
+  readonly room: PoolRoom;
+}
+
+/** Where and how one copy is written. */
+interface Target {
+  readonly room: PoolRoom;
+  readonly whisperTo: Id | undefined;
+  readonly write: WriteMessage;
+}
+
+export async function forward(
+  engine: EngineContext,
+  poolId: Id,
+  entryIds: readonly Id[],
+  toPoolId: Id,
+): Acted<{ readonly entryIds: readonly Id[] }> {
+  const isToOwn = engine.rooms.get(toPoolId)?.isOwn === true;
+  const originals: Original[] = [];
+  for (const entryId of new Set(entryIds)) {
+    const found = await findOriginal(engine, poolId, entryId, isToOwn);
+    if (!found.ok) return found;
+    originals.push(found.value);
+  }
+  const albums = newAlbums(engine, originals);
+  /** The ids of the copies, by those of their originals. */
+  const copies = new Map<Id, Id>();
+  for (const { entry, room } of originals) {
+    const target = await findTarget(engine, toPoolId, entry);
+    if (!target.ok) return target;
+    const captionId = copies.get(entry.album?.captionId ?? '');
+    const copy = await (entry.kind === 'file'
+      ? offerAgain(engine, { entry, room }, target.value, albums.get(entry.id), captionId)
+      : target.value.write({
+          text: isToOwn ? withSource(sourceOf(engine, poolId, entry), entry.text) : entry.text,
+        }));
+    if (!copy.ok) return copy;
+    copies.set(entry.id, copy.value.entryId);
+  }
+  return succeeded({ entryIds: [...copies.values()] });
+}
+
+export async function saveEntry(
+  engine: EngineContext,
+  poolId: Id,
+  entryId: Id,
+): Acted<{ readonly entryId: Id }> {
+  const own = [...engine.rooms.values()].find(({ isOwn }) => isOwn);
+  if (own === undefined) return failed('DEVICE_BORROWED');
+  const result = await forward(engine, poolId, [entryId], own.id);
+  return result.ok ? succeeded({ entryId: result.value.entryIds[0] ?? '' }) : result;
+}
+
+/** Fails unless the entry may be forwarded. Anything may go to the person's own pool. */
+async function findOriginal(
+  engine: EngineContext,
+  poolId: Id,
+  entryId: Id,
+  isToOwn: boolean,
+): Acted<Original> {
+  const call = await engine.redirect({ action: 'saveEntry', poolId, args: [entryId] });
+  if (!call.ok) return call;
+  const room = engine.rooms.get(call.value.poolId);
+  const entry = (await room?.message(entryId))?.entry;
+  if (room === undefined || !isTextOrFile(entry)) return failed('MESSAGE_UNKNOWN');
+  // The whispers with which a private chat begins are its ordinary messages.
+  if (entry.whisperTo && room.id === poolId && !isToOwn) return failed('FORWARD_WHISPER');
+  if (entry.kind === 'text') return succeeded({ entry, room });
+  await room.allEntries();
+  const opened = await openFile(engine, room, entryId);
+  if (!opened.ok && opened.error.code !== 'FILE_BLOCK') return opened;
+  // [FILE-5] A member could name the root of a file that is here from another pool, and get it by having it forwarded.
+  const { servedPools } = engine.swarm.file(room.files.ofEntry(entryId)?.id ?? '') ?? {};
+  const whispered = entry.whisperTo && { from: entry.author.userId, to: entry.whisperTo.userId };
+  const hasCome = isToOwn || room.files.audiences(whispered).some((it) => servedPools?.has(it));
+  return opened.ok && hasCome ? succeeded({ entry, room }) : failed('FORWARD_FILE_MISSING');
+}
+
+/** A copy takes the way of a text that the person sends now. */
+async function findTarget(engine: EngineContext, poolId: Id, original: Message): Acted<Target> {
+  // Names in the text were meant for another pool, so it tags nobody.
+  const call = await engine.redirect({ action: 'sendText', poolId, args: ['', { mentions: [] }] });
+  if (!call.ok) return call;
+  const room = engine.rooms.get(call.value.poolId);
+  if (!room?.isMember) return failed('CHAIN_UNKNOWN');
+  if (room.isSendingPaused) return failed('CHAIN_FORK');
+  const options: SendOptions = call.value.args[1] ?? {};
+  const prepared = await prepareMessage(room, options);
+  if (!prepared.ok) return prepared;
+  const isMarked = !room.isOwn && (!original.mine || original.isForwarded === true);
+  const write: WriteMessage = (content) =>
+    prepared.value(content, async (of) => isMarked && room.writeSecond('forwarded', { v: 1, of }));
+  return succeeded({ room, whisperTo: options.whisperTo, write });
+}
+
+function sourceOf(engine: EngineContext, poolId: Id, { author }: Message): string {
+  const pool = engine.view().pools.find(({ id }) => id === poolId);
+  return pool === undefined || pool.chat ? author.name : `${author.name} in ${pool.name}`;
+}
+
+/** The places of the copies in new albums, by the ids of their originals. A single file of an album gets none. */
+function newAlbums({ platform }: EngineContext, originals: readonly Original[]) {
+  const places = new Map<Id, AlbumPlace>();
+  const files = originals.flatMap(({ entry }) => (entry.album ? [entry] : []));
+  for (const album of Map.groupBy(files, (it) => `${it.deviceId}/${it.album?.id}`).values()) {
+    const id = toHex(platform.random.bytes(ALBUM_ID_BYTES));
+    const hasCaption = originals.some(({ entry }) => entry.id === album[0]?.album?.captionId);
+    if (album.length === 1 && !hasCaption) continue;
+    for (const [index, entry] of album.entries())
+      places.set(entry.id, { id, index, count: album.length });
+  }
+  return places;
+}
+
+async function offerAgain(
+  engine: EngineContext,
+  { entry, room: from }: Original<FileEntry>,
+  { room, whisperTo: to, write }: Target,
+  place: AlbumPlace | undefined,
+  captionId: Id | undefined,
+): Acted<{ readonly entryId: Id }> {
+  const { swarm } = engine;
+  // A caption must be in the log of its files. It is not if a private chat has opened in between.
+  const isWhispered = (id: Id) => room.logs.isSecond(recordPlace(id)[0]);
+  const hasCaption = captionId !== undefined && isWhispered(captionId) === (to !== undefined);
+  const album = place && { ...place, ...(hasCaption && { captionId }) };
+  const preview = previewToSend(room, await readPreview(from, entry.id), album);
+  const opened = await openFile(engine, from, entry.id);
+  if (!opened.ok) return opened;
+  const file = swarm.file(from.files.ofEntry(entry.id)?.id ?? '');
+  if (file === undefined) return failed('MESSAGE_UNKNOWN');
+  const audiences = room.files.audiences(to === undefined ? to : { from: room.userId, to });
+  return writeOffer(engine, room, file, {
+    ...{ name: entry.name, type: entry.mediaType, to, preview, write },
+    once: room.isOwn && album === undefined,
+    share: async () => {
+      const isNew = !audiences.some((audience) => file.servedPools.has(audience));
+      // What a person keeps for themselves must outlast an original that is read in place.
+      if (room.isOwn && file.use.isInPlace)
+        await swarm.shareFile(audiences, await swarm.importFile(opened.value));
+      else for (const audience of audiences) swarm.serve(file.id, audience);
+      return isNew;
+    },
+  });
+}

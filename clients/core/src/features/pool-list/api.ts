@@ -1,0 +1,25 @@
+// Pinning and archiving pools in a person's list. docs/conversation.md says how people see it.
+
+import type { Acted } from '../../engine/feature.ts';
+import { inPool } from '../../engine/feature.ts';
+import type { Id } from '../../view/entries.ts';
+
+type ListPlace = 'pinned' | 'archived';
+
+declare module '../../view/pool.ts' {
+  interface PoolView {
+    /** Where the person has put the pool in their list. No other member learns it. */
+    readonly listPlace?: ListPlace;
+  }
+}
+
+export const poolList = {
+  name: 'pool-list',
+  actions: {
+    /** Pins or archives a pool on all devices of the person, or undoes that. */
+    setListPlace: inPool<(poolId: Id, place: ListPlace | 'usual') => Acted>({
+      isLocal: true,
+      isNotForOwnPool: true,
+    }),
+  },
+} as const;

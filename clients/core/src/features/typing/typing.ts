@@ -1,0 +1,92 @@
+import { decodeCbor, encodeCbor, map, oneOf } from '@rockpool/protocol';
+import { succeeded } from '../../base/result.ts';
+import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
+import type { EngineContext, SignIn } from '../../engine/context.ts';
+import type { PartOf } from '../../engine/feature.ts';
+import type { Topic, TopicHost } from '../../pool/live/topic.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Id } from '../../view/entries.ts';
+import type { typing } from './api.ts';
+import { TYPING_IDLE_MS, TYPING_MEMBERS_MAX } from './limits.ts';
+
+const BODY_BYTES_MAX = 16;
+const bodyShape = map({ v: oneOf(1) });
+
+export function start({ rooms }: EngineContext, { values }: SignIn): PartOf<typeof typing> {
+  const isShared = () => values.get('privacy', 'typing', oneOf(0, 1)) !== 0;
+  const topics = new WeakMap<PoolRoom, Typing>();
+  return {
+    actions: {
+      setTyping: (poolId, isTyping) => {
+        const room = rooms.get(poolId);
+        if (room !== undefined) topics.get(room)?.set(isTyping);
+      },
+      shareTyping: (isOn) => values.set('privacy', 'typing', isOn ? 1 : 0).then(() => succeeded()),
+    },
+    me: () => (isShared() ? {} : { hidesTyping: true }),
+    onValuesChanged: (section) => {
+      if (section === 'privacy') for (const room of rooms.values()) room.changed();
+    },
+    pool: (room) => {
+      const isOn = () => isShared() && !room.isOwn && room.members.all().size <= TYPING_MEMBERS_MAX;
+      const topic = room.topics.add('typing', (host) => new Typing(host, room, isOn));
+      topics.set(room, topic);
+      return { view: () => topic.view(), onSent: () => topic.stop() };
+    },
+  };
+}
+
+/** [LIVE-3] */
+class Typing implements Topic {
+  readonly #host: TopicHost;
+  readonly #room: PoolRoom;
+  readonly #isOn: () => boolean;
+  #users: readonly Id[] = [];
+  /** Set while this device announces that its person is typing. */
+  #cancelEnd: (() => void) | undefined;
+
+  constructor(host: TopicHost, room: PoolRoom, isOn: () => boolean) {
+    this.#host = host;
+    this.#room = room;
+    this.#isOn = isOn;
+  }
+
+  set(isTyping: boolean): void {
+    const host = this.#host;
+    if (isTyping && this.#isOn() && host.mayWrite(host.self)) {
+      this.#cancelEnd?.();
+      this.#cancelEnd = host.clock.after(TYPING_IDLE_MS, () => this.stop());
+      host.announce(encodeCbor({ v: 1 }));
+    } else this.stop();
+  }
+
+  stop(): void {
+    if (this.#cancelEnd === undefined) return;
+    this.#cancelEnd();
+    this.#cancelEnd = undefined;
+    this.#host.announce();
+  }
+
+  view(): { readonly typing?: readonly Id[] } {
+    const { announced, mayWrite, isBlocked } = this.#host;
+    const { authors, userId } = this.#room;
+    const users = [...announced()]
+      .filter(([device]) => mayWrite(device) && !isBlocked(device))
+      .filter(([, body]) => decodeCbor(body, bodyShape, BODY_BYTES_MAX).ok)
+      .flatMap(([device]) => authors.userOf(device) ?? [])
+      .filter((user) => user !== userId);
+    this.#users = reuseIfEqual(this.#users, [...new Set(users)]);
+    return users.length > 0 && this.#isOn() ? { typing: this.#users } : {};
+  }
+
+  onAnnounced(): void {
+    this.#host.changed();
+  }
+
+  /** The topic has announcements only. */
+  onFrame(): void {}
+
+  wanted(): readonly string[] {
+    return [];
+  }
+}

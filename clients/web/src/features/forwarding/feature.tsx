@@ -1,0 +1,31 @@
+// Forwarding a message to other pools, and to "My devices".
+
+import { Forward } from 'lucide-react';
+import english from '../../../messages/en/message-actions.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
+import type { Feature } from '../../shell/feature.ts';
+import { dialogOnUse } from '../../ui/on-use.tsx';
+
+const t = texts('message-actions', english);
+
+const ForwardDialog = dialogOnUse(async () => (await import('./forward-dialog.tsx')).ForwardDialog);
+
+export const forwarding: Feature = {
+  messageActions: [
+    {
+      name: 'forward',
+      Icon: Forward,
+      label: () => t('action.forward'),
+      isInBar: true,
+      isAllowed: ({ whisperTo }, { ownPool }) => whisperTo === undefined || ownPool === 'other',
+      run: (_entry, { open, poolId, tell }) =>
+        open(({ entry, onClose }) => (
+          <ForwardDialog
+            {...{ poolId, onClose }}
+            messages={[entry]}
+            onDone={(words) => tell('good', words)}
+          />
+        )),
+    },
+  ],
+};

@@ -1,0 +1,136 @@
+// Asks to which pools some messages go, and forwards them.
+
+import { type ActionResult, foldText, type Id, type PoolView } from '@rockpool/client-core';
+import { type FormEvent, useState } from 'react';
+import { useServices, useView } from '../../platform/services.ts';
+import { beginningOf } from '../../shell/message/quote.tsx';
+import { inListOrder } from '../../shell/rail/list-order.ts';
+import { type Message, maySend, mayWrite } from '../../shell/rights.ts';
+import { Button } from '../../ui/button.tsx';
+import { Dialog } from '../../ui/dialog.tsx';
+import { shownName } from '../../ui/distinct-name.ts';
+import { Failure } from '../../ui/failure.tsx';
+import { TextField } from '../../ui/field.tsx';
+import { PoolAvatar } from '../../ui/pool-avatar.tsx';
+import { poolName } from '../../ui/pool-name.ts';
+import { useAction } from '../../ui/use-action.ts';
+import { listInWords } from '../../ui/words.ts';
+import { t } from './texts.ts';
+import './forward-dialog.css';
+
+/** A longer list gets a field for searching. */
+const POOLS_UNFILTERED_MAX = 7;
+
+export function ForwardDialog(props: {
+  readonly poolId: Id;
+  /** Oldest first. */
+  readonly messages: readonly Message[];
+  /** Gets the sentence that says where they have gone. */
+  readonly onDone: (words: string) => void;
+  readonly onClose: () => void;
+}) {
+  const { poolId, messages } = props;
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  const hasWhisper = messages.some(({ whisperTo }) => whisperTo !== undefined);
+  const targets = useTargets(poolId, hasWhisper);
+  const [chosen, setChosen] = useState<readonly Id[]>([]);
+  const [isNoneChosen, setNoneChosen] = useState(false);
+  // After a failure, another try must not send to these pools again.
+  const [reached, setReached] = useState<readonly Id[]>([]);
+  const to = targets.filter(({ id }) => chosen.includes(id));
+
+  async function forwardToAll(): Promise<ActionResult<unknown>> {
+    const entryIds = messages.map(({ id }) => id);
+    for (const { id } of to.filter((pool) => !reached.includes(pool.id))) {
+      const result = await rockpool.forward(poolId, entryIds, id);
+      if (!result.ok) return result;
+      setReached((before) => [...before, id]);
+    }
+    return { ok: true, value: undefined };
+  }
+  async function submit(event: FormEvent) {
+    event.preventDefault();
+    setNoneChosen(to.length === 0);
+    if (busy || to.length === 0 || !(await run(forwardToAll)).ok) return;
+    props.onClose();
+    props.onDone(t('done', { pools: listInWords(to.map(poolName)) }));
+  }
+
+  const [only] = messages.length === 1 ? messages : [];
+  return (
+    <Dialog title={t('title', { count: messages.length })} onClose={props.onClose}>
+      <form className="forward" onSubmit={submit}>
+        {only && (
+          <p className="popup-about soft">
+            <bdi>{shownName(only.author)}</bdi>: <bdi>{beginningOf(only)}</bdi>
+          </p>
+        )}
+        {hasWhisper && <p>{t('whisper')}</p>}
+        <Targets {...{ targets, chosen, reached }} onChange={setChosen} />
+        {isNoneChosen && to.length === 0 && <p role="alert">{t('chooseOne')}</p>}
+        {error !== undefined && <Failure error={error} />}
+        <div className="dialog-actions">
+          <Button type="submit" look="primary" busy={busy}>
+            {t('forward')}
+          </Button>
+        </div>
+      </form>
+    </Dialog>
+  );
+}
+
+/** The pools in which the person may write. Their order is fixed, so that none moves under the finger. */
+function useTargets(fromId: Id, hasWhisper: boolean): readonly PoolView[] {
+  const { pools, ownPool } = useView();
+  const [order] = useState(() => inListOrder(pools).map(({ id }) => id));
+  const shared = hasWhisper ? [] : order.flatMap((id) => pools.filter((pool) => pool.id === id));
+  return [...(ownPool ? [ownPool] : []), ...shared].filter(
+    (pool) => pool.id !== fromId && maySend(pool) && mayWrite(pool),
+  );
+}
+
+function Targets(props: {
+  readonly targets: readonly PoolView[];
+  readonly chosen: readonly Id[];
+  readonly reached: readonly Id[];
+  readonly onChange: (chosen: readonly Id[]) => void;
+}) {
+  const { targets, chosen, reached } = props;
+  const { ownPool } = useView();
+  const [filter, setFilter] = useState('');
+  // A chosen pool is never hidden, so that nothing goes where the person does not see it.
+  const shown = targets.filter(
+    (pool) => chosen.includes(pool.id) || foldText(poolName(pool)).includes(foldText(filter)),
+  );
+  const toggle = (id: Id) =>
+    props.onChange(chosen.includes(id) ? chosen.filter((it) => it !== id) : [...chosen, id]);
+  return (
+    <>
+      {targets.length > POOLS_UNFILTERED_MAX && (
+        <TextField
+          label={t('find')}
+          type="search"
+          value={filter}
+          onChange={({ currentTarget }) => setFilter(currentTarget.value)}
+        />
+      )}
+      <fieldset className="forward-targets">
+        <legend className="visually-hidden">{t('to')}</legend>
+        {shown.map((pool) => (
+          <label key={pool.id}>
+            <PoolAvatar pool={pool} isOwn={pool.id === ownPool?.id} />
+            <bdi>{poolName(pool)}</bdi>
+            <input
+              type="checkbox"
+              checked={chosen.includes(pool.id)}
+              disabled={reached.includes(pool.id)}
+              onChange={() => toggle(pool.id)}
+            />
+          </label>
+        ))}
+        {shown.length === 0 && <p className="soft">{t('noPools')}</p>}
+      </fieldset>
+    </>
+  );
+}

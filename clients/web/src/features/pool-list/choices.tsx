@@ -1,0 +1,72 @@
+import type { PoolView } from '@rockpool/client-core';
+import { Archive, ArchiveRestore, Pin, PinOff } from 'lucide-react';
+import { useState } from 'react';
+import english from '../../../messages/en/pool-list.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
+import { useServices, useView } from '../../platform/services.ts';
+import type { DialogProps, PoolProps } from '../../shell/feature.ts';
+import { Button } from '../../ui/button.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { poolName } from '../../ui/pool-name.ts';
+import { Popup } from '../../ui/popup.tsx';
+import { useAction } from '../../ui/use-action.ts';
+
+const t = texts('pool-list', english);
+
+function useChoices({ id, listPlace }: PoolView) {
+  const { rockpool } = useServices();
+  const { error, run } = useAction();
+  const choices = [
+    listPlace === 'pinned'
+      ? ({ label: t('unpin'), Icon: PinOff, place: 'usual' } as const)
+      : ({ label: t('pin'), Icon: Pin, place: 'pinned' } as const),
+    listPlace === 'archived'
+      ? ({ label: t('unarchive'), Icon: ArchiveRestore, place: 'usual' } as const)
+      : ({ label: t('archive'), Icon: Archive, place: 'archived' } as const),
+  ].map(({ place, ...shown }, key) => ({
+    ...shown,
+    // A button keeps the focus when its label changes.
+    key,
+    choose: () => run(() => rockpool.setListPlace(id, place)),
+  }));
+  return { choices, failure: error && <Failure error={error} /> };
+}
+
+export function PlaceButtons({ pool }: PoolProps) {
+  const { choices, failure } = useChoices(pool);
+  return (
+    <>
+      {choices.map(({ key, label, choose }) => (
+        <Button key={key} look="quiet" onClick={choose}>
+          {label}
+        </Button>
+      ))}
+      {failure}
+    </>
+  );
+}
+
+export function PoolMenu({ id, onClose }: DialogProps) {
+  const pool = useView().pools.find((it) => it.id === id);
+  return pool && <Menu pool={pool} onClose={onClose} />;
+}
+
+function Menu({ pool, onClose }: PoolProps & Pick<DialogProps, 'onClose'>) {
+  const { choices, failure } = useChoices(pool);
+  const [beside] = useState(() =>
+    document.querySelector(`.pool-rail [data-pool="${pool.id}"]`)?.getBoundingClientRect(),
+  );
+  return (
+    <Popup title={poolName(pool)} beside={beside} onClose={onClose}>
+      <div className="popup-choices">
+        {choices.map(({ key, label, Icon, choose }) => (
+          <button key={key} type="button" onClick={async () => (await choose()).ok && onClose()}>
+            <Icon aria-hidden="true" />
+            {label}
+          </button>
+        ))}
+      </div>
+      {failure}
+    </Popup>
+  );
+}

@@ -1,0 +1,29 @@
+// What a press does to the selection, and what is copied of it.
+
+import type { Id } from '@rockpool/client-core';
+import type { Selection } from './selection.ts';
+
+/** Toggles a message. With `listed`, the ids of all messages in order, those since the last one get the same state. */
+export function toggled({ ids, lastId }: Selection, id: Id, listed: readonly Id[] = []): Selection {
+  const ends = [listed.indexOf(lastId), listed.indexOf(id)];
+  const range = ends.includes(-1) ? [id] : listed.slice(Math.min(...ends), Math.max(...ends) + 1);
+  const after = new Set(ids);
+  for (const it of range) {
+    if (ids.has(id)) after.delete(it);
+    else after.add(it);
+  }
+  return { ids: after, lastId: id };
+}
+
+export interface CopiedLine {
+  readonly time: string;
+  readonly name: string;
+  readonly text: string;
+}
+
+/** Of one message only the text is copied. Several say who has written each, and when. */
+export function copiedText(lines: readonly CopiedLine[]): string {
+  const shown = ({ time, name, text }: CopiedLine) =>
+    lines.length === 1 ? text : `[${time}] ${name}: ${text}`;
+  return lines.map(shown).join('\n');
+}

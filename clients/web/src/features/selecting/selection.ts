@@ -1,0 +1,11 @@
+import type { Id } from '@rockpool/client-core';
+import { Held } from '../../ui/held.ts';
+
+export interface Selection {
+  readonly ids: ReadonlySet<Id>;
+  /** The message that was selected or deselected last. With Shift, a range begins there. */
+  readonly lastId: Id;
+}
+
+/** The selected messages of the open pool; undefined unless the person is selecting. */
+export const selection = new Held<Selection | undefined>(undefined);
