@@ -185,6 +185,17 @@ async function whispers(test: ClusterTest, { ada, ben, cam }: People): Promise<v
     const offered = await offeredActions(ada, 'a secret cake');
     assert.deepEqual(offered, ['Reply', 'Copy text', 'Forward', 'Select']);
   });
+  await test.step('what follows an unanswered whisper goes to everybody only after a question', async () => {
+    await ada.page.getByText('This goes to everybody.').waitFor();
+    await ada.messageField.fill('a secret answer');
+    await ada.messageField.press('Enter');
+    await ada.page.getByRole('dialog', { name: 'Send this to everybody?' }).waitFor();
+    assert.deepEqual(await accessibilityFaults(ada.page), []);
+    await ada.page.keyboard.press('Enter');
+    await ada.page.getByText('Only Ben can read this').waitFor();
+    await hasDraft(ada, 'a secret answer');
+    await ada.press('Stop whispering');
+  });
   await test.step('the reply to a whisper is a whisper', async () => {
     await act(ada, 'a secret cake', 'Reply');
     await whisper(ada, 'secret candles');

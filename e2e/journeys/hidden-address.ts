@@ -73,7 +73,8 @@ async function runSteps({ turn, node, browser, agent }: Setup, report: Report): 
 
   // After the reload, pages receive signals only from devices that hide their addresses.
   for (const person of [ada, ben]) await person.reload();
-  for (const person of [ada, ben]) await devicesReached(person, 'relayed').nth(1).waitFor();
+  for (const person of [ada, ben])
+    await devicesReached(person, 'relayed').nth(1).waitFor({ state: 'attached' });
   await ada.say('nobody knows where from');
   await Promise.all([
     ben.reads('nobody knows where from'),

@@ -89,7 +89,7 @@ export const journey: Journey = {
     await turn(cam, 'Cam gets the text and the photo', async () => {
       await cam.reads(QUESTION);
       await cam.previews(PHOTO.name);
-      await cam.page.getByText(/mailbox on$/).waitFor();
+      await cam.page.getByRole('img', { name: 'Mailbox on' }).waitFor();
     });
     await turn(ben, 'Ben gets them too, answers, and whispers to Ada', async () => {
       await ben.reads(QUESTION);

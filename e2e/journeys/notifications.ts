@@ -215,7 +215,7 @@ async function whileClosed(
   });
   await test.step('an agent that was added later wakes it too', async () => {
     await agent.joinAccount(ada, 2);
-    await ada.list('Members').locator('[data-path=direct]').nth(1).waitFor();
+    await ada.list('Members').locator('[data-path=direct]').nth(1).waitFor({ state: 'attached' });
     await ada.say('for the agent');
     await agent.waitForMessage('for the agent');
     await agent.sendMessage('@Ben from the desk', 'Harbour');

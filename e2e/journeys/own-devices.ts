@@ -61,7 +61,7 @@ async function run(test: ClusterTest, agent: AgentDevice): Promise<void> {
     await laptop.list('Sent and received').getByText('Received on').first().waitFor();
   });
   await test.step('a link of the phone is listed on the laptop, and revoked there', async () => {
-    await act(phone, 'ticket.png', 'Share by link, without an account');
+    await act(phone, 'ticket.png', 'Link for non-members');
     await phone.press('Create a link');
     await laptop.page.getByText(/^Works while Rockpool is open on/).waitFor();
     const { shotsDirectory } = test.options;

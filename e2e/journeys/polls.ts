@@ -54,7 +54,7 @@ export const journey: Journey = {
       assert.ok(await ben.page.getByRole('radio', { name: 'Sunday' }).isDisabled());
     });
     await test.step('a phone asks for several answers, and a vote is taken back', async () => {
-      await ben.press('Together, live');
+      await ben.press('Call and more');
       await ben.press('Start a poll');
       await fillIn(ben, WHAT, ['A bucket', 'A net']);
       await ben.page.getByRole('switch', { name: 'Allow several answers' }).check();

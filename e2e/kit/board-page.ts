@@ -15,7 +15,7 @@ export class BoardPage {
 
   /** By the header of the pool that is open. */
   async open(): Promise<void> {
-    await this.page.getByRole('button', { name: 'Together, live' }).click();
+    await this.page.getByRole('button', { name: 'Call and more' }).click();
     await this.page.getByRole('button', { name: 'Whiteboard', exact: true }).click();
     await this.isRead();
   }

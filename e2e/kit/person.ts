@@ -152,7 +152,14 @@ export class Person {
 
   async say(text: string): Promise<void> {
     await this.messageField.fill(text);
+    await this.#send();
+  }
+
+  /** After a whisper, the page asks whether the message is meant for everybody. */
+  async #send(): Promise<void> {
     await this.press('Send');
+    const toAll = this.page.locator('dialog[open]').getByText('Send to everybody', { exact: true });
+    if (await toAll.isVisible()) await toAll.click();
   }
 
   /** Waits until the conversation shows the text. */
@@ -179,7 +186,7 @@ export class Person {
     const devices = this.list('Members').locator('[data-path=direct]', {
       hasNotText: 'this device',
     });
-    await devices.nth(count - 1).waitFor({ timeout: timeoutMs });
+    await devices.nth(count - 1).waitFor({ state: 'attached', timeout: timeoutMs });
   }
 
   /** Sends files with the attach button. */
@@ -188,7 +195,7 @@ export class Person {
     const chooser = this.page.waitForEvent('filechooser');
     await this.press('Attach files');
     await (await chooser).setFiles(paths);
-    await this.press('Send');
+    await this.#send();
   }
 
   /** Attaches files and folders of this computer, as if they were dragged from its file manager. */
@@ -207,7 +214,7 @@ export class Person {
     const dropped = { name, mediaType, base64: Buffer.from(content).toString('base64') };
     await this.messageField.evaluate(dropFile, dropped);
     await this.button(`Remove ${name}`).waitFor();
-    await this.press('Send');
+    await this.#send();
   }
 
   /** Waits until the conversation shows the preview of a picture. */

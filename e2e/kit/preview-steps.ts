@@ -96,7 +96,7 @@ export async function earlyPlayStep(test: ClusterTest, sender: Person, viewer: P
 /** Shares the film of `earlyPlayStep`. */
 export async function visitorStep(test: ClusterTest, sender: Person) {
   await test.step('somebody without an account gets the film, once', async () => {
-    await act(sender, 'film.webm', 'Share by link, without an account');
+    await act(sender, 'film.webm', 'Link for non-members');
     await sender.press('Create a link');
     const field = sender.page.getByRole('textbox', { name: 'Link to the file', exact: true });
     const visitor = await test.person('visitor');

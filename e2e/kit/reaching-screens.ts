@@ -34,6 +34,7 @@ export async function reachingFaults(
 
   const members = page.getByRole('list', { name: 'Members' });
   if (!(await members.isVisible())) await button('Members and files').click();
+  await button('Connection details').click();
   await members.getByText('connected through Brave Puffin (Laptop), 64 ms').waitFor();
   await members.getByText('connected through your always-on device, 64 ms').waitFor();
   await members.getByText('reached through others').waitFor();

@@ -126,6 +126,27 @@ const pool: PoolView = {
   ignored: {},
   invites: [{ id: 'i1', usesLeft: 1, expiryMs: NOW_MS + 5 * DAY_MS }],
 };
+const names = { pool: pool.name, by: ada.name };
+/** Nobody else has been online since the person joined. */
+const justJoined: PoolView = {
+  ...pool,
+  hasInventedName: true,
+  invitedAs: names,
+  role: 'member',
+  members: pool.members.map((it) =>
+    it.isMe
+      ? it
+      : {
+          ...it,
+          hasInventedName: true,
+          isNameUnknown: true,
+          online: false,
+          devices: it.devices.map((device) => ({ ...device, path: 'offline' })),
+        },
+  ),
+  entries: [says(me, 1, 'Hello, everybody!', 0)],
+  files: [],
+};
 const second: PoolView = {
   ...pool,
   id: 'p2',
@@ -189,6 +210,7 @@ export const scenes: Readonly<Record<string, ClientView>> = {
   'first-admin': { ...unclaimed, arrival: { kind: 'firstAdmin' } },
   'first-admin-used': { ...blank, arrival: { kind: 'firstAdmin' } },
   invited: { ...blank, arrival: { kind: 'invite', poolId: 'p2' } },
+  'invited-by-name': { ...blank, arrival: { kind: 'invite', poolId: 'p2', names } },
   broken: {
     ...blank,
     arrival: {
@@ -317,7 +339,22 @@ export const scenes: Readonly<Record<string, ClientView>> = {
   },
   'join-another': {
     ...home,
-    arrival: { kind: 'invite', poolId: 'p9' },
+    arrival: { kind: 'invite', poolId: 'p9', names },
+  },
+  newcomer: { ...home, pools: [justJoined] },
+  'reading-pools': { ...home, me: { ...me, isReadingPools: true }, pools: [] },
+  whispered: {
+    ...home,
+    pools: [
+      {
+        ...pool,
+        files: [],
+        entries: [
+          says(me, 9, 'Who brings a cake?'),
+          { ...says(ada, 2, 'I do, but it is a surprise'), whisperTo: me } as Entry,
+        ],
+      },
+    ],
   },
   'add-scanned': { ...home, arrival: { kind: 'newDevice' } },
   'add-finding': accountDeviceView({ step: 'finding' }),

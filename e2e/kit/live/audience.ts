@@ -8,7 +8,7 @@ export interface Viewer {
 }
 
 export async function chooseLive(person: Person, choice: string): Promise<void> {
-  await person.press('Together, live');
+  await person.press('Call and more');
   await person.press(choice);
 }
 

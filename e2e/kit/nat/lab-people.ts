@@ -96,10 +96,12 @@ export class LabPeople {
     const end = row.and(this.ada.page.locator(`[data-path=${wanted}]`));
     for (;;) {
       const spentMs = performance.now() - startedMs;
-      const came = await end.waitFor({ timeout: Math.max(1, OUTCOME_TIMEOUT_MS - spentMs) }).then(
-        () => true,
-        () => false,
-      );
+      const came = await end
+        .waitFor({ state: 'attached', timeout: Math.max(1, OUTCOME_TIMEOUT_MS - spentMs) })
+        .then(
+          () => true,
+          () => false,
+        );
       const { path, trouble } = await stateOf(row);
       // The state may have changed since, because connections are retried.
       if (came && path !== wanted) continue;

@@ -21,6 +21,7 @@ export async function throughMember(lab: NatLab, servers: LabServers, people: La
   }
   await people.reload();
   await seesBoth(people, 'member');
+  await ada.press('Connection details');
   await ada
     .list('Members')
     .getByText(/connected through Cleo/)

@@ -124,6 +124,7 @@ export async function assertAllArrives({ name, ada, eva, ...devices }: MixedPool
 
 /** Current devices say which others cannot show everything, and raise no false alarm. */
 export async function assertOlderAreNamed({ eva, cam, eli, isLevel1 }: MixedPool): Promise<void> {
+  await eva.person.press('Connection details');
   const note = eva.person.list('Members').getByText('older version').first();
   await note.waitFor({ state: isLevel1 ? 'visible' : 'detached' });
   for (const device of [cam, eli]) {

@@ -13,6 +13,7 @@ import type { LucideIcon } from 'lucide-react';
 import type { FunctionComponent, ReactNode } from 'react';
 import type { Draft } from './composer/draft.ts';
 import type { Outbox } from './composer/outbox.ts';
+import type { PoolNote } from './conversation/ranked-notes.ts';
 import type { Message, PoolRights } from './rights.ts';
 
 export interface Feature {
@@ -42,7 +43,7 @@ export interface Feature {
 
   /** In the header of a conversation. */
   readonly poolButtons?: readonly FunctionComponent<PoolProps>[];
-  /** In the header's menu "Together, live". Each is asked when the menu is drawn, and undefined offers nothing. */
+  /** In the header's menu "Call and more". Each is asked when the menu is drawn, and undefined offers nothing. */
   readonly liveChoices?: readonly ((
     pool: PoolView,
     rockpool: Rockpool,
@@ -51,6 +52,8 @@ export interface Feature {
   readonly poolBars?: readonly FunctionComponent<PoolProps>[];
   /** Between the list of messages and the message field. They can use `useMessageContext`. */
   readonly listParts?: readonly FunctionComponent<ListProps>[];
+  /** Hooks that may offer a note for above the message field. Only one of all notes is shown. */
+  readonly poolNotes?: readonly ((pool: PoolView) => PoolNote | undefined)[];
   /** Between the message field and the button that sends. */
   readonly composerButtons?: readonly FunctionComponent<ComposerProps>[];
 
@@ -61,10 +64,11 @@ export interface Feature {
   /** In the menu of a message. */
   readonly messageActions?: readonly MessageAction[];
 
-  /** In the details of a pool with members. */
-  readonly detailSections?: readonly FunctionComponent<DetailProps>[];
-  /** The row of buttons below the `detailSections`. */
+  /** The buttons and settings at the top of the details of a pool with members. */
   readonly detailButtons?: readonly FunctionComponent<PoolProps>[];
+  readonly detailControls?: readonly FunctionComponent<PoolProps>[];
+  /** Below those. A list that grows without end goes `atEnd`. */
+  readonly detailSections?: readonly FunctionComponent<DetailProps>[];
   /** In the details of "My devices". */
   readonly ownDetailSections?: readonly FunctionComponent<DetailProps>[];
 }
@@ -228,12 +232,14 @@ export function collectSlots(features: readonly Feature[]): Slots {
     liveChoices: all('liveChoices'),
     poolBars: all('poolBars'),
     listParts: all('listParts'),
+    poolNotes: all('poolNotes'),
     composerButtons: all('composerButtons'),
     messageBodies: all('messageBodies'),
     messageParts: all('messageParts'),
     messageActions: all('messageActions'),
     detailSections: all('detailSections'),
     detailButtons: all('detailButtons'),
+    detailControls: all('detailControls'),
     ownDetailSections: all('ownDetailSections'),
   };
 }

@@ -2,7 +2,7 @@
 // details.
 
 import type { Id, PoolView } from '@rockpool/client-core';
-import { SlidersHorizontal, X } from 'lucide-react';
+import { X } from 'lucide-react';
 import { useEffect, useMemo, useState, useSyncExternalStore } from 'react';
 import english from '../../messages/en/shell.json' with { type: 'json' };
 import type { StorageWarnings } from '../platform/adapters/storage-warnings.ts';
@@ -181,7 +181,7 @@ function Details(props: {
 }) {
   const { pool } = props;
   const isOwn = pool.id === useView().ownPool?.id;
-  const { detailSections, detailButtons, ownDetailSections } = useSlots();
+  const { detailSections, detailButtons, detailControls, ownDetailSections } = useSlots();
   // On a narrow screen, this pane is the page's main content.
   const isOnlyPane = useMediaQuery(ONE_PANE);
   const Pane = isOnlyPane ? 'main' : 'aside';
@@ -190,17 +190,20 @@ function Details(props: {
       <header className="details-head">
         {isOnlyPane && <h1 className="visually-hidden">{t('details')}</h1>}
         <h2>{poolName(pool)}</h2>
-        {!isOwn && (
-          <IconButton
-            label={t('settings')}
-            icon={<SlidersHorizontal />}
-            onClick={() => openDialog('settings')}
-          />
-        )}
         <IconButton label={t('closeDetails')} icon={<X />} onClick={props.onClose} />
       </header>
+      {!isOwn && (
+        <>
+          <div className="details-actions">
+            <Button look="quiet" onClick={() => openDialog('settings')}>
+              {t('settings')}
+            </Button>
+            {drawAll(detailButtons, { pool })}
+          </div>
+          {drawAll(detailControls, { pool })}
+        </>
+      )}
       {drawAll(isOwn ? ownDetailSections : detailSections, { pool, onShow: props.onShow })}
-      {!isOwn && <div className="details-actions">{drawAll(detailButtons, { pool })}</div>}
     </Pane>
   );
 }

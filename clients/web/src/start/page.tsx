@@ -113,7 +113,7 @@ export function App() {
       <ErrorBoundary>
         <Stage view={view} />
       </ErrorBoundary>
-      <Notices notices={view.notices} />
+      <Notices notices={view.notices} isAdmin={view.server.isAdmin} />
     </>
   );
 }

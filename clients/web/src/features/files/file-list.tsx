@@ -1,5 +1,5 @@
 import type { FileEntry, Id, PoolView } from '@rockpool/client-core';
-import { Download, FolderOpen, Lock } from 'lucide-react';
+import { Download, Ear, FolderOpen } from 'lucide-react';
 import { memo, useState } from 'react';
 import { useServices } from '../../platform/services.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
@@ -69,7 +69,7 @@ const FileItem = memo(function FileItem(props: {
         </span>
         {file.whisperTo && (
           <span className="details-file-whisper small">
-            <Lock aria-hidden="true" />
+            <Ear aria-hidden="true" />
             {file.mine
               ? t('files.whisperTo', { name: distinctName(file.whisperTo, props.members) })
               : t('files.whisperToMe')}

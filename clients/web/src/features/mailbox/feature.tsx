@@ -4,12 +4,12 @@ import { useView } from '../../platform/services.ts';
 import type { Feature, PoolProps } from '../../shell/feature.ts';
 import { partOnUse } from '../../ui/on-use.tsx';
 import { LeaveWarning } from './leave-warning.tsx';
-import { MailboxBar } from './mailbox-bar.tsx';
+import { useMailboxNote } from './mailbox-bar.tsx';
 
 const Section = partOnUse(async () => (await import('./mailbox-switch.tsx')).MailboxSection);
 
 export const mailbox: Feature = {
-  poolBars: [MailboxBar],
+  poolNotes: [useMailboxNote],
   railNotes: [LeaveWarning],
   detailSections: [MailboxDetails],
   ownDetailSections: [MailboxDetails],

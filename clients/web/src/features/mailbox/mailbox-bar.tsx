@@ -2,6 +2,7 @@ import { deliveryMark, type PoolView } from '@rockpool/client-core';
 import { Mailbox, X } from 'lucide-react';
 import { useState } from 'react';
 import { useServices, useView } from '../../platform/services.ts';
+import type { PoolNote } from '../../shell/conversation/ranked-notes.ts';
 import type { PoolProps } from '../../shell/feature.ts';
 import { focusPane } from '../../shell/focus.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
@@ -13,25 +14,29 @@ import { t } from './texts.ts';
 import './mailbox.css';
 
 /** Names what is wrong with the mailbox, or offers it while a message waits. What passes in a moment is not shown. */
-export function MailboxBar({ pool }: PoolProps) {
+export function useMailboxNote(pool: PoolView): PoolNote | undefined {
   const { me, server } = useView();
   const { isOn, trouble, waitsForKey } = pool.mailbox ?? {};
   // The page says elsewhere that no server answers.
   const named = trouble === 'down' && server.status !== 'online' ? undefined : trouble;
-  const isOffered = !isOn && me?.mailbox !== undefined && !me.mailbox.isDown && isWaiting(pool);
-  const topic = named ?? (waitsForKey ? 'waitsForKey' : isOffered ? 'offer' : undefined);
-  const shown = useSettled(topic, undefined) === topic ? topic : undefined;
-  return (
-    <div role="status">
-      {shown === 'offer' && <Offer pool={pool} />}
-      {shown !== undefined && shown !== 'offer' && (
-        <div className="mailbox-bar" data-trouble={shown !== 'waitsForKey'}>
-          <Mailbox aria-hidden="true" />
-          <p>{t(`bar.${shown}`)}</p>
-        </div>
-      )}
+  const [isDeclined, setDeclined] = useState(declined(pool.id).isSet);
+  const isOffered =
+    !isOn && !isDeclined && me?.mailbox !== undefined && !me.mailbox.isDown && isWaiting(pool);
+  const state = named ?? (waitsForKey ? 'waitsForKey' : isOffered ? 'offer' : undefined);
+  if (useSettled(state, undefined) !== state || state === undefined) return undefined;
+  if (state === 'offer') {
+    return {
+      topic: 'deliveryOffer',
+      content: <Offer pool={pool} onDeclined={() => setDeclined(true)} />,
+    };
+  }
+  const content = (
+    <div className="mailbox-bar" data-trouble={named !== undefined}>
+      <Mailbox aria-hidden="true" />
+      <p>{t(`bar.${state}`)}</p>
     </div>
   );
+  return { topic: named ? 'deliveryTrouble' : 'waitsForKey', content };
 }
 
 /** Whether the person's newest message waits for somebody who is away. */
@@ -49,15 +54,13 @@ function isWaiting(pool: PoolView): boolean {
   return mark?.awaited.some((id) => !online.includes(id)) === true;
 }
 
-function Offer({ pool }: PoolProps) {
+function Offer({ pool, onDeclined }: PoolProps & { readonly onDeclined: () => void }) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
-  const [isDeclined, setDeclined] = useState(declined(pool.id).isSet);
-  if (isDeclined) return null;
   // Both buttons disappear.
   const decline = () => {
     declined(pool.id).set(true);
-    setDeclined(true);
+    onDeclined();
     focusPane('conversation');
   };
   const turnOn = async () => {

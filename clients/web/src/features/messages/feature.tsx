@@ -1,7 +1,7 @@
 // What people do with any message: answer, edit, copy, inspect and delete it.
 
 import type { Id } from '@rockpool/client-core';
-import { Copy, Info, Link, Lock, Pencil, Reply, Trash2 } from 'lucide-react';
+import { Copy, Ear, Info, Link, Pencil, Reply, Trash2 } from 'lucide-react';
 import english from '../../../messages/en/message-actions.json' with { type: 'json' };
 import { publicOrigin } from '../../platform/adapters/agent-window.ts';
 import { texts } from '../../platform/language/texts.ts';
@@ -55,7 +55,7 @@ export const messages: Feature = {
     },
     {
       name: 'whisper',
-      Icon: Lock,
+      Icon: Ear,
       label: () => t('action.whisper'),
       isAllowed: ({ whisperTo, author }, rights) =>
         maySend(rights) && whisperTo === undefined && reaches(author.userId, rights),

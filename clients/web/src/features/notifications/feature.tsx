@@ -39,7 +39,7 @@ export const notifications: Feature = {
       isOffered: isFullDevice,
     },
   ],
-  detailSections: [PoolLevel],
+  detailControls: [PoolLevel],
 };
 
 /** Asks once, as soon as there is somebody who could write. */

@@ -54,9 +54,6 @@ export function OwnPoolDetails(props: {
         </ul>
         {server.level === 1 && <p className="details-no-files soft small">{t('afterUpgrade')}</p>}
       </section>
-      <LinkList links={links} onRevoked={refresh} />
-      <FileList pool={props.pool} onShow={props.onShow} />
-
       <div className="own-pool-kept">
         <KeptField
           where="own"
@@ -64,6 +61,8 @@ export function OwnPoolDetails(props: {
           onChange={(days) => rockpool.setKeptDaysHere(props.pool.id, days)}
         />
       </div>
+      <LinkList links={links} onRevoked={refresh} />
+      <FileList pool={props.pool} onShow={props.onShow} />
       <TransferHistory />
     </>
   );

@@ -1,7 +1,7 @@
 // The lines above the message field that say what sending will do.
 
 import type { Entry, PoolView } from '@rockpool/client-core';
-import { Lock, Megaphone, Pencil, Reply, X } from 'lucide-react';
+import { Ear, Megaphone, Pencil, Reply, X } from 'lucide-react';
 import { type ReactNode, useEffect, useState } from 'react';
 import { flushSync } from 'react-dom';
 import { rich } from '../../platform/language/rich.ts';
@@ -78,7 +78,7 @@ export function WhisperNote({ pool, draft }: NoteProps) {
   const isShared = member !== undefined && sharesName(member, pool.members);
   return (
     <div className="composer-note composer-whisper small">
-      <Lock aria-hidden="true" />
+      <Ear aria-hidden="true" />
       <p>
         {member === undefined
           ? t('whisper.gone')
@@ -111,7 +111,7 @@ export function WhisperButton({ pool, draft }: NoteProps) {
   const partners = whisperPartners(pool);
   if (partners.length === 0 || pool.alarm?.level === 'stop') return null;
   const opener = {
-    icon: <Lock aria-hidden="true" />,
+    icon: <Ear aria-hidden="true" />,
     'aria-haspopup': 'dialog',
     onClick: (event: { currentTarget: Element }) =>
       setBeside(event.currentTarget.getBoundingClientRect()),

@@ -19,7 +19,6 @@ import { Caution } from '../../ui/caution.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { Popup } from '../../ui/popup.tsx';
 import { isTouchScreen } from '../../ui/touch.ts';
-import { useOnlyHere } from '../conversation/use-only-here.ts';
 import { focusFirstOf, isFocusLost } from '../focus.ts';
 import { EmojiGrid } from '../message/emoji-grid.tsx';
 import { mayWrite } from '../rights.ts';
@@ -35,13 +34,13 @@ import {
 } from './composer-notes.tsx';
 import type { Draft } from './draft.ts';
 import { FolderButton } from './folder-button.tsx';
-import { isMoving, KeepOpenNote } from './keep-open-note.tsx';
-import { isBeingPrepared, type Outbox } from './outbox.ts';
+import type { Outbox } from './outbox.ts';
 import { OutgoingList } from './outgoing-list.tsx';
 import { t } from './texts.ts';
 import { pastedFiles, type Transferred } from './transferred-files.ts';
 import { type Sending, useSending } from './use-sending.ts';
 import { useTagList } from './use-tag-list.tsx';
+import { useWhisperGuard } from './whisper-guard.tsx';
 import './composer.css';
 
 /**
@@ -71,7 +70,6 @@ export function Composer(props: FieldProps & { readonly outbox: Outbox }) {
   }, [hasField]);
   return (
     <div className="composer">
-      <StayNote pool={pool} outbox={outbox} />
       <OutgoingList
         items={outbox.items.filter(({ poolId }) => poolId === pool.id)}
         outbox={outbox}
@@ -102,7 +100,8 @@ export function Composer(props: FieldProps & { readonly outbox: Outbox }) {
 
 /** The field, with its buttons and the notes about what it will send. */
 function Box(props: FieldProps & { readonly sending: Sending }) {
-  const { pool, draft, sending } = props;
+  const { pool, draft } = props;
+  const { sending, note } = useWhisperGuard(pool, draft, props.sending);
   const field = useRef<HTMLTextAreaElement>(null);
   const notesId = useId();
   const { composerButtons } = useSlots();
@@ -117,6 +116,7 @@ function Box(props: FieldProps & { readonly sending: Sending }) {
   return (
     <div className="composer-box" data-whisper={isWhisper}>
       <div id={notesId}>
+        {note}
         {draft.edit && <EditNote draft={draft} />}
         {isWhisper && <WhisperNote pool={pool} draft={draft} />}
         {draft.replyTo && !draft.edit && <ReplyNote draft={draft} original={sending.original} />}
@@ -129,7 +129,7 @@ function Box(props: FieldProps & { readonly sending: Sending }) {
             onChosen={(folder) => attach({ files: [], folders: [folder] })}
           />
         </span>
-        <Field {...props} field={field} describedBy={notesId} />
+        <Field {...props} sending={sending} field={field} describedBy={notesId} />
         {isTouchScreen() && <PictureButtons hidden={sending.text !== ''} {...choice} />}
         {/* The keyboard of a touch screen has all emoji. */}
         {!isTouchScreen() && (
@@ -249,13 +249,6 @@ function Field(
       />
     </>
   );
-}
-
-function StayNote({ pool, outbox }: { readonly pool: PoolView; readonly outbox: Outbox }) {
-  const { isLasting } = useOnlyHere([pool]);
-  if (outbox.items.some(isBeingPrepared)) return <KeepOpenNote reason="prepared" />;
-  if (pool.files.some(isMoving)) return <KeepOpenNote reason="moving" />;
-  return isLasting && <KeepOpenNote reason="onlyHere" />;
 }
 
 function isConfirmingWord({ nativeEvent, keyCode }: KeyboardEvent): boolean {

@@ -1,6 +1,6 @@
 import type { ActionError } from '@rockpool/client-core';
 import { ERRORS, isErrorCode } from '@rockpool/protocol';
-import { Lock, X } from 'lucide-react';
+import { Ear, X } from 'lucide-react';
 import { useRef } from 'react';
 import { fromEngine } from '../../platform/language/language.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
@@ -34,7 +34,7 @@ function OutgoingItem({ item, outbox }: { readonly item: Outgoing; readonly outb
   const name = item.kind === 'text' ? item.text : item.file.name;
   return (
     <li className="outgoing-item small" data-failed={item.error !== undefined}>
-      {item.options?.whisperTo !== undefined && <Lock role="img" aria-label={t('whisper.label')} />}
+      {item.options?.whisperTo !== undefined && <Ear role="img" aria-label={t('whisper.label')} />}
       <div className="outgoing-words">
         <p className="outgoing-name" dir="auto">
           {name}

@@ -87,7 +87,7 @@ export function useSending(pool: PoolView, draft: Draft, outbox: Outbox) {
       if (edit) draft.setEdit({ ...edit, text: newText });
       else draft.write(newText);
     },
-    send() {
+    send(): void {
       if (!canSend) return;
       if (edit) return void saveEdit(edit.entryId);
       sendDraft(pool, draft, outbox);

@@ -27,22 +27,18 @@ import { DropTarget } from '../composer/drop-target.tsx';
 import type { Outbox } from '../composer/outbox.ts';
 import { LiveMenu } from '../live/live-frames.tsx';
 import { drawAll, useSlots } from '../slots.ts';
-import {
-  EmptyConversation,
-  EmptyOwnPool,
-  EntriesMissing,
-  HistoryMissing,
-} from './empty-conversation.tsx';
+import { EmptyConversation, EmptyOwnPool } from './empty-conversation.tsx';
 import { EntryList } from './entry-list.tsx';
 import { usesMailbox } from './only-here.ts';
+import { NoteOfPool } from './pool-note.tsx';
 import { rowFacts } from './row-facts.ts';
 import { t } from './texts.ts';
-import { UnheardNote } from './unheard-note.tsx';
 import './conversation.css';
 import './alarm-banner.css';
 
-/** Here the header and the message field have room for a few words only. */
-const NARROW_PHONE = '(max-width: 480px) and (pointer: coarse)';
+/** Here the header has room for a few words only, and with the buttons of a touch screen so has the message field. */
+const NARROW = '(max-width: 480px)';
+const NARROW_PHONE = `${NARROW} and (pointer: coarse)`;
 
 export function Conversation(props: {
   readonly pool: PoolView;
@@ -62,6 +58,7 @@ export function Conversation(props: {
   const facts = useMemo(() => rowFacts(pool, ownDevices), [pool, ownDevices]);
   const announced = useSettled(facts.newestMark, facts.newestMark);
   const isNarrow = useMediaQuery(NARROW_PHONE);
+  const isShort = useMediaQuery(NARROW);
   const placeholder =
     isNarrow || pool.hasInventedName ? t('message') : t('messagePlaceholder', { pool: pool.name });
   const mayInvite = pool.role === 'owner' && !isOwn;
@@ -81,17 +78,24 @@ export function Conversation(props: {
         <div className="conversation-title">
           <h1 data-invented={pool.hasInventedName}>{poolName(pool)}</h1>
           <p className="soft small">
-            {hasMailbox && <Mailbox aria-hidden="true" />}
+            {hasMailbox && (
+              <span title={t('mailboxOn')}>
+                <Mailbox role="img" aria-label={t('mailboxOn')} />
+              </span>
+            )}
             {ownDevices
               ? devicesSummary(ownDevices, knowsPresence)
-              : onlineSummary(pool.members, { isShort: isNarrow, knowsPresence })}
-            {hasMailbox && ` · ${t('mailboxOn')}`}
+              : onlineSummary(pool.members, { isShort, knowsPresence, hasMailbox })}
           </p>
         </div>
         {drawAll(poolButtons, { pool })}
         <LiveMenu pool={pool} />
         {mayInvite && (
-          <Button icon={<UserPlus aria-hidden="true" />} onClick={invite}>
+          <Button
+            className="conversation-invite"
+            icon={<UserPlus aria-hidden="true" />}
+            onClick={invite}
+          >
             {t('invite')}
           </Button>
         )}
@@ -104,21 +108,17 @@ export function Conversation(props: {
       </header>
       {pool.alarm !== undefined && <AlarmBanner alarm={pool.alarm} />}
       {drawAll(poolBars, { pool })}
-      <EntriesMissing count={pool.missing} />
       {isOwn && !isWritten && !pool.hasOlder ? (
         <EmptyOwnPool pool={pool} />
       ) : isEmpty || (awaitsHistory && !isWritten) ? (
         <EmptyConversation pool={pool} awaitsHistory={awaitsHistory} onInvite={invite} />
       ) : (
-        <>
-          {awaitsHistory && me?.firstSync === undefined && <HistoryMissing pool={pool} />}
-          <EntryList pool={pool} factsOf={facts.of} draft={draft} isSeen={props.isSeen} />
-        </>
+        <EntryList pool={pool} factsOf={facts.of} draft={draft} isSeen={props.isSeen} />
       )}
       <p className="visually-hidden" aria-live="polite">
         {announced}
       </p>
-      {!awaitsHistory && !hasMailbox && <UnheardNote pool={pool} />}
+      <NoteOfPool {...{ pool, awaitsHistory }} outbox={props.outbox} hasMessages={isWritten} />
       <Composer
         pool={pool}
         placeholder={isOwn ? t('notePlaceholder') : placeholder}
@@ -135,11 +135,18 @@ const NAMED_MAX = 2;
 /** "Mia and Ben online · 4 members" */
 function onlineSummary(
   members: readonly MemberView[],
-  { isShort, knowsPresence }: { readonly isShort: boolean; readonly knowsPresence: boolean },
+  {
+    isShort,
+    knowsPresence,
+    hasMailbox,
+  }: Record<'isShort' | 'knowsPresence' | 'hasMailbox', boolean>,
 ): string {
   const count = members.length;
   const online = members.filter((member) => member.online && !member.isMe);
   const others = online.filter(isPresent);
+  // With the mailbox it does not matter that nobody is online.
+  if (others.length === 0 && hasMailbox)
+    return isShort ? t('mailboxOn') : t('withMailbox', { count });
   if (online.length === 0 && !knowsPresence) return t('presenceUnknown', { count });
   if (online.length === 0) return isShort ? t('short.nobodyOnline') : t('nobodyOnline', { count });
   if (others.length === 0) return t('onlyAlwaysOnOnline', { count });

@@ -10,23 +10,6 @@ import { useSettled } from '../../ui/use-settled.ts';
 import { usesMailbox } from './only-here.ts';
 import { t } from './texts.ts';
 
-/** Shown above the person's own messages while the others' are missing. */
-export function HistoryMissing({ pool }: { readonly pool: PoolView }) {
-  if (pool.mailbox?.isFetching || pool.mailbox?.waitsForKey) return null;
-  return (
-    <p className="history-missing soft small" role="status">
-      {t('historyComes')}
-    </p>
-  );
-}
-
-/** Shown while a part of a long history is missing, unless that is over in a moment. */
-export function EntriesMissing({ count }: { readonly count: number | undefined }) {
-  const takesLong = useSettled(count !== undefined, false);
-  if (!takesLong || count === undefined) return null;
-  return <p className="history-missing soft small">{t('entriesMissing', { count })}</p>;
-}
-
 /** Explains why a conversation is empty, and offers the next step. */
 export function EmptyConversation(props: {
   readonly pool: PoolView;

@@ -7,6 +7,7 @@ import { DEVICE_KINDS } from '../../ui/device-words.ts';
 import { shownName } from '../../ui/distinct-name.ts';
 import { useSettled } from '../../ui/use-settled.ts';
 import { listInWords } from '../../ui/words.ts';
+import type { PoolNote } from './ranked-notes.ts';
 import { t } from './texts.ts';
 import './unheard-note.css';
 
@@ -17,7 +18,7 @@ const NAMED_MAX = 2;
 const closedIn = new Set<Id>();
 
 /** Says which devices may have messages that this one could not get. */
-export function UnheardNote({ pool }: { readonly pool: PoolView }) {
+export function useUnheardNote(pool: PoolView): PoolNote | undefined {
   const { server } = useView();
   const [isClosed, setClosed] = useState(closedIn.has(pool.id));
   const unheard = new Set(pool.unheard);
@@ -39,9 +40,9 @@ export function UnheardNote({ pool }: { readonly pool: PoolView }) {
   const [wasSettled, setWasSettled] = useState(false);
   if (isSettled && !wasSettled) setWasSettled(true);
   if (names.length === 0 && wasSettled && !isSettled) setWasSettled(false);
-  if (isClosed || !wasSettled || names.length === 0) return null;
+  if (isClosed || !wasSettled || names.length === 0) return undefined;
   const values = { count: names.length, names: listInWords(names) };
-  return (
+  const content = (
     <div className="unheard soft small">
       {names.length <= NAMED_MAX ? (
         <p>{t('unheard.named', values)}</p>
@@ -61,4 +62,5 @@ export function UnheardNote({ pool }: { readonly pool: PoolView }) {
       />
     </div>
   );
+  return { topic: 'unheard', content };
 }

@@ -1,14 +1,14 @@
 // The bars, panels and menu in which calls, broadcasts and the board appear.
 
 import type { Id, PoolView } from '@rockpool/client-core';
-import { Radio } from 'lucide-react';
+import { Phone } from 'lucide-react';
 import { type ReactNode, useEffect, useLayoutEffect, useRef, useState } from 'react';
 import { createPortal, flushSync } from 'react-dom';
 import english from '../../../messages/en/live.json' with { type: 'json' };
 import { isolated } from '../../platform/language/isolated.ts';
 import { texts } from '../../platform/language/texts.ts';
 import { useServices, useView } from '../../platform/services.ts';
-import { IconButton } from '../../ui/button.tsx';
+import { Button } from '../../ui/button.tsx';
 import { distinctName } from '../../ui/distinct-name.ts';
 import { Held, useHeld } from '../../ui/held.ts';
 import { ownError } from '../../ui/own-error.ts';
@@ -130,12 +130,15 @@ export function LiveMenu({ pool }: PoolProps) {
   if (offered.length === 0) return null;
   return (
     <>
-      <IconButton
-        label={t('menu')}
-        icon={<Radio />}
+      <Button
+        aria-label={t('menu')}
+        title={t('menu')}
+        icon={<Phone aria-hidden="true" />}
         aria-haspopup="dialog"
         onClick={({ currentTarget }) => setBeside(currentTarget.getBoundingClientRect())}
-      />
+      >
+        {t('call')}
+      </Button>
       {beside && (
         <Popup title={t('menu')} beside={beside} onClose={() => setBeside(undefined)}>
           <div className="popup-choices">

@@ -7,7 +7,7 @@ import {
   Clock3,
   Eye,
   Forward,
-  Lock,
+  Ear,
   Mailbox,
   Megaphone,
   Pin,
@@ -99,7 +99,7 @@ function Heading({ entry, deviceName, isNameShared, isTabStop }: MessageRowProps
       {entry.mine && deviceName === undefined && <span className="soft">{t('you')}</span>}
       <TimeLink entry={entry} poolId={poolId} tabIndex={isTabStop ? 0 : -1} />
       {kind && (
-        <span className="entry-device soft small" title={kind.name}>
+        <span className="entry-device soft small">
           <kind.Icon aria-hidden="true" />
           <bdi>{device.name ?? kind.name}</bdi>
         </span>
@@ -169,7 +169,7 @@ function Labels({ entry }: { readonly entry: Message }) {
     <p className="entry-labels small">
       {whisperTo && (
         <span data-label="whisper">
-          <Lock aria-hidden="true" />
+          <Ear aria-hidden="true" />
           {mine ? <WhisperTo person={whisperTo} /> : t('whisperToMe')}
         </span>
       )}

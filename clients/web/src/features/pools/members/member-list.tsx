@@ -1,6 +1,6 @@
 import { type DeviceView, findMemberDevice, type MemberView } from '@rockpool/client-core';
 import { Ellipsis, LoaderCircle, Pencil, Unplug } from 'lucide-react';
-import { memo } from 'react';
+import { memo, useState } from 'react';
 import { fromEngine } from '../../../platform/language/language.ts';
 import { openDialog } from '../../../platform/place/use-place.ts';
 import { useView } from '../../../platform/services.ts';
@@ -18,8 +18,9 @@ import '../../../ui/two-lines.css';
 
 const NOBODY: readonly MemberView[] = [];
 
-/** The pool's members with the connections to their devices. */
+/** The pool's members, and on request the connections to their devices. */
 export function MemberList({ pool }: PoolProps) {
+  const [hasDevices, setHasDevices] = useState(false);
   return (
     <section>
       <h3>{t('members')}</h3>
@@ -28,12 +29,21 @@ export function MemberList({ pool }: PoolProps) {
           <Member
             key={member.userId}
             member={member}
+            hasDevices={hasDevices}
             isOwner={pool.role === 'owner'}
             isShared={sharesName(member, pool.members)}
             relays={member.devices.some((it) => it.throughDeviceId) ? pool.members : NOBODY}
           />
         ))}
       </ul>
+      <Button
+        look="quiet"
+        className="details-connections"
+        aria-expanded={hasDevices}
+        onClick={() => setHasDevices(!hasDevices)}
+      >
+        {t('connections')}
+      </Button>
     </section>
   );
 }
@@ -57,11 +67,13 @@ export function MembershipButtons() {
 /** Memoized: unchanged members keep their object identity, so only changed ones are rendered again. */
 const Member = memo(function Member({
   member,
+  hasDevices,
   isShared,
   isOwner,
   relays,
 }: {
   readonly member: MemberView;
+  readonly hasDevices: boolean;
   readonly isShared: boolean;
   /** Whether the person who looks at the list is an owner. */
   readonly isOwner: boolean;
@@ -69,7 +81,6 @@ const Member = memo(function Member({
   readonly relays: readonly MemberView[];
 }) {
   const presence = presenceOf(member);
-  const isToldByDevices = presence !== 'away' && member.devices.length > 0;
   return (
     <li className="details-member">
       <PersonAvatar person={member} online={presence === 'online'} />
@@ -81,12 +92,13 @@ const Member = memo(function Member({
           {member.isMe && ` ${t('isYou')}`}{' '}
           {member.role === 'owner' && <span className="details-role">{t('owner')}</span>}
         </p>
-        <p className={isToldByDevices ? 'visually-hidden' : 'soft small'}>{t(presence)}</p>
+        <p className="soft small">{t(presence)}</p>
         <ul>
           {member.devices.map((device) => (
             <Device
               key={device.deviceId}
               device={device}
+              isShown={hasDevices}
               path={pathInWords(device, relays)}
               trouble={troubleToExplain(device, member.devices)}
             />
@@ -108,6 +120,7 @@ const Member = memo(function Member({
 
 function Device(props: {
   readonly device: DeviceView;
+  readonly isShown: boolean;
   readonly path: string;
   readonly trouble: DeviceView['trouble'];
 }) {
@@ -116,6 +129,8 @@ function Device(props: {
   return (
     <li
       className="details-device small"
+      // A device that cannot connect concerns the person, because messages do not reach it.
+      hidden={!props.isShown && trouble === undefined}
       data-path={device.isThis ? 'direct' : device.path}
       data-trouble={device.trouble?.code}
     >

@@ -1,0 +1,70 @@
+// The one note between the messages and the message field.
+
+import type { PoolView } from '@rockpool/client-core';
+import { useView } from '../../platform/services.ts';
+import { isTouchScreen } from '../../ui/touch.ts';
+import { useSettled } from '../../ui/use-settled.ts';
+import { isMoving, KeepOpenNote } from '../composer/keep-open-note.tsx';
+import { isBeingPrepared, type Outbox } from '../composer/outbox.ts';
+import { useSlots } from '../slots.ts';
+import { usesMailbox } from './only-here.ts';
+import { firstNote, type PoolNote } from './ranked-notes.ts';
+import { t } from './texts.ts';
+import { useUnheardNote } from './unheard-note.tsx';
+import { useOnlyHere } from './use-only-here.ts';
+
+export function NoteOfPool(props: {
+  readonly pool: PoolView;
+  readonly outbox: Outbox;
+  readonly awaitsHistory: boolean;
+  /** Without messages, the empty conversation says itself what it waits for. */
+  readonly hasMessages: boolean;
+}) {
+  const { pool, awaitsHistory } = props;
+  const unheard = useUnheardNote(pool);
+  const note = firstNote([
+    // The parts of a slot never change, so these hooks always run in the same order.
+    ...useSlots().poolNotes.map((useNote) => useNote(pool)),
+    useKeepOpenNote(pool, props.outbox),
+    useHistoryNote(pool, awaitsHistory && props.hasMessages),
+    awaitsHistory || usesMailbox(pool) ? undefined : unheard,
+  ]);
+  return (
+    <div className="pool-note" role="status">
+      {note?.content}
+    </div>
+  );
+}
+
+function useKeepOpenNote(pool: PoolView, outbox: Outbox): PoolNote | undefined {
+  const { isLasting } = useOnlyHere([pool]);
+  if (!isTouchScreen()) return undefined;
+  const isPrepared = outbox.items.some(isBeingPrepared);
+  if (isPrepared || pool.files.some(isMoving)) {
+    return {
+      topic: 'filesMove',
+      content: <KeepOpenNote reason={isPrepared ? 'prepared' : 'moving'} />,
+    };
+  }
+  return isLasting ? { topic: 'onlyHere', content: <KeepOpenNote reason="onlyHere" /> } : undefined;
+}
+
+function useHistoryNote({ mailbox, missing }: PoolView, lacksAll: boolean): PoolNote | undefined {
+  // On a new device, a bar above all panes says what it waits for.
+  const isNewDevice = useView().me?.firstSync !== undefined;
+  const takesLong = useSettled(missing !== undefined, false);
+  if (lacksAll && !isNewDevice && !mailbox?.isFetching && !mailbox?.waitsForKey) {
+    return {
+      topic: 'historyMissing',
+      content: <p className="history-missing soft small">{t('historyComes')}</p>,
+    };
+  }
+  if (!takesLong || missing === undefined) return undefined;
+  // The number changes all the time, so it is not read out.
+  const content = (
+    <p className="history-missing soft small" aria-live="off">
+      {t('entriesMissing', { count: missing })}
+    </p>
+  );
+  return { topic: 'entriesMissing', content };
+}

@@ -1,0 +1,24 @@
+// Decides which of a conversation's notes is shown. Several in a row would outweigh what people have said.
+
+import type { ReactNode } from 'react';
+
+/** What the person must do now comes first, then what they can do, and then what only explains. */
+const TOPICS = [
+  'filesMove',
+  'deliveryTrouble',
+  'deliveryOffer',
+  'onlyHere',
+  'waitsForKey',
+  'historyMissing',
+  'entriesMissing',
+  'unheard',
+] as const;
+
+export interface PoolNote {
+  readonly topic: (typeof TOPICS)[number];
+  readonly content: ReactNode;
+}
+
+export function firstNote(notes: readonly (PoolNote | undefined)[]): PoolNote | undefined {
+  return TOPICS.map((topic) => notes.find((note) => note?.topic === topic)).find(Boolean);
+}
