@@ -72,7 +72,10 @@ export function fakeRockpool(view: () => ClientView, report?: ConnectionReport |
       return { ok: true, value: { deviceIds: ['d8'], passkeyIds: ['02'], isKeyKnown: true } };
     },
     dismissArrival: () => {},
-    invite: async () => ({ ok: true, value: { id: 'i1', link: LINK, expiryMs: INVITE_EXPIRY_MS } }),
+    invite: async () => ({
+      ok: true,
+      value: { id: 'i1', link: LINK, namedLink: LINK, expiryMs: INVITE_EXPIRY_MS },
+    }),
     hasServerAnchor: async () => true,
     transfers: () => transfers,
     offerFile: (_pool, file) =>

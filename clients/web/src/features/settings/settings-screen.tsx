@@ -63,23 +63,17 @@ function Row(props: {
 }) {
   const id = useId();
   return (
-    <li>
-      <button
-        type="button"
-        className="settings-row"
-        aria-labelledby={id}
-        aria-describedby={`${id}-hint`}
-        onClick={() => openDialog(props.dialog)}
-      >
-        {props.icon}
-        <span className="settings-row-words">
-          <strong id={id}>{props.label}</strong>
-          <span id={`${id}-hint`} className="soft small">
-            {props.hint}
-          </span>
+    <li className="settings-row">
+      {props.icon}
+      <div className="settings-row-words">
+        <button type="button" aria-describedby={id} onClick={() => openDialog(props.dialog)}>
+          {props.label}
+        </button>
+        <span id={id} className="soft small">
+          {props.hint}
         </span>
-        <ChevronRight aria-hidden="true" />
-      </button>
+      </div>
+      <ChevronRight aria-hidden="true" />
     </li>
   );
 }

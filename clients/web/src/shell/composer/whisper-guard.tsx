@@ -1,7 +1,7 @@
 // Keeps the answer to a whisper from going to everybody by mistake.
 
 import type { Id, PoolView } from '@rockpool/client-core';
-import { Ear, X } from 'lucide-react';
+import { Users, X } from 'lucide-react';
 import { useState } from 'react';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
@@ -33,9 +33,9 @@ export function useWhisperGuard(pool: PoolView, draft: Draft, sending: Sending) 
     sending.send();
   };
   const note = (
-    <div className="composer-note composer-whisper small">
-      <Ear aria-hidden="true" />
-      <p>{t('guard.note', { name })}</p>
+    <div className="composer-note small">
+      <Users aria-hidden="true" />
+      <p>{t('guard.note')}</p>
       <Button look="quiet" onClick={whisperBack}>
         {t('guard.back')}
       </Button>
