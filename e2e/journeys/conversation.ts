@@ -301,6 +301,7 @@ async function isAddressed(person: Person, words: string): Promise<void> {
 }
 
 async function copy(person: Person, words: string, what: 'text' | 'link'): Promise<string> {
-  await causesNotice(person, `The ${what} is copied`, () => act(person, words, `Copy ${what}`));
+  const action = what === 'text' ? 'Copy text' : 'Copy link for members';
+  await causesNotice(person, `The ${what} is copied`, () => act(person, words, action));
   return person.page.evaluate(() => navigator.clipboard.readText());
 }
