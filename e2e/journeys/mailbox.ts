@@ -15,8 +15,8 @@ import { PHONE, touchFaults } from '../kit/touch-checks.ts';
 
 const POOL_ADDRESS = /[0-9a-f]{64}$/;
 const AWAY = 'about:blank';
-/** A page tells that a message was seen after two seconds. */
-const SEEN_TOLD_MS = 3_000;
+/** A page tells that a message was seen two seconds after it has stored its read mark. */
+const SEEN_TOLD_MS = 4_000;
 const CALM_PHONE = { ...PHONE, reducedMotion: 'reduce' } as const;
 const [POOL, ADA, BEN, CAM] = [canary('Pool'), canary('Ada'), canary('Ben'), canary('Cam')];
 const [QUESTION, ANSWER] = [canary('question'), canary('answer')];
@@ -155,6 +155,7 @@ export const journey: Journey = {
       for (const text of [QUESTION, ANSWER, LATER, WELCOME]) await newPhone.reads(text);
       await newPhone.previews(PHOTO.name);
       await newPhone.goToEnd();
+      await newPhone.page.waitForFunction(() => !/^\(\d+\)/.test(document.title));
       await traffic.isQuiet(newPhone, SEEN_TOLD_MS);
     });
     await turn(ada, 'Ada sees who has it', async () => {

@@ -101,7 +101,7 @@ t.test(
     await world.time.pass(1_000);
     t.match(lastOf(c), { reactions: [{ emoji: '👍' }] });
     t.notOk(textsIn(chatOf(c))?.includes('Hello'));
-  t.notOk(groupOf(c).entries.some(({ kind }) => kind === 'retracted'));
+    t.notOk(groupOf(c).entries.some(({ kind }) => kind === 'retracted'));
 
     const before = chatOf(c);
     await a.succeeds(a.rockpool.sendText(a.pool.id, 'For all'));
@@ -143,7 +143,8 @@ t.test(
     await write(b, 'Let me in');
     await world.time.pass(10_000);
     t.same([invitesIn(groupOf(c)), textsIn(chatOf(c)), textsIn(groupOf(c))], [[], [], []]);
-    t.same([chatOf(b).members.length, chatOf(c).unread, groupOf(c).unread], [1, 0, 0]);
+    t.same([chatOf(b).invites.length, chatOf(c).unread, groupOf(c).unread], [1, 0, 0]);
+    t.equal(b.engine.rooms.get(chatOf(b).id)?.members.all().size, 1);
 
     await c.succeeds(c.rockpool.ignore(groupOf(c).id, userOf(b), undefined));
     const { poolId } = await a.succeeds(a.rockpool.createPool('Sales'));
@@ -232,8 +233,10 @@ t.test(
     t.same([await invitesAfter(8), await invitesAfter(8)], [1, 0]);
     await visit(c, (it) => open(it, userB).then(() => write(it, 'Sorry, I was away')));
     for (const place of [b, c]) {
-      const chat = await visit(place, chatOf);
-      t.same([textsIn(chat), chat.members.length], [['Hello', 'Sorry, I was away'], 2]);
+      await visit(place, (it) => {
+        t.same(textsIn(chatOf(it)), ['Hello', 'Sorry, I was away']);
+        t.equal(it.engine.rooms.get(chatOf(it).id)?.members.all().size, 2);
+      });
     }
   },
 );

@@ -6,6 +6,7 @@ import { alwaysOn } from './features/always-on/feature.tsx';
 import { board } from './features/board/feature.tsx';
 import { broadcasts } from './features/broadcasts/feature.tsx';
 import { calls } from './features/calls/feature.tsx';
+import { chats } from './features/chats/feature.tsx';
 import { doctor } from './features/doctor/feature.tsx';
 import { fileLinks } from './features/file-links/feature.tsx';
 import { files } from './features/files/feature.tsx';
@@ -39,6 +40,7 @@ export const FEATURES: readonly Feature[] = [
   selecting,
   poolList,
   pools,
+  chats,
   account,
   fileLinks,
   ownDevices,

@@ -5,6 +5,7 @@ import type {
   ActionResult,
   ClientView,
   Id,
+  MemberView,
   Notice,
   PoolView,
   Rockpool,
@@ -69,12 +70,19 @@ export interface Feature {
   readonly detailControls?: readonly FunctionComponent<PoolProps>[];
   /** Below those. A list that grows without end goes `atEnd`. */
   readonly detailSections?: readonly FunctionComponent<DetailProps>[];
+  /** Beside each other member in the list of members. */
+  readonly memberButtons?: readonly FunctionComponent<MemberProps>[];
   /** In the details of "My devices". */
   readonly ownDetailSections?: readonly FunctionComponent<DetailProps>[];
 }
 
 export interface PoolProps {
   readonly pool: PoolView;
+}
+
+export interface MemberProps {
+  readonly poolId: Id;
+  readonly member: MemberView;
 }
 
 export interface PoolsProps {
@@ -238,6 +246,7 @@ export function collectSlots(features: readonly Feature[]): Slots {
     messageParts: all('messageParts'),
     messageActions: all('messageActions'),
     detailSections: all('detailSections'),
+    memberButtons: all('memberButtons'),
     detailButtons: all('detailButtons'),
     detailControls: all('detailControls'),
     ownDetailSections: all('ownDetailSections'),

@@ -20,7 +20,11 @@ export function useOpenPool(pools: readonly PoolView[]): PoolView | 'missing' | 
   const [known] = useState(() => new Set<Id>());
   const [lastId, setLastId] = useState(() => pageStorage().getItem(OPEN_POOL));
   const find = (id: Id | null | undefined) =>
-    id === OWN_POOL ? ownPool : [ownPool, ...pools].find((pool) => pool?.id === id);
+    id === OWN_POOL
+      ? ownPool
+      : [ownPool, ...pools].find(
+          (pool) => pool?.id === id || pool?.chat?.replaces.includes(id ?? ''),
+        );
   const named = poolId === undefined ? undefined : find(poolId);
   const isMissing = poolId !== undefined && named === undefined && !known.has(poolId);
   const open = isMissing ? undefined : (named ?? find(lastId) ?? pools[0]);

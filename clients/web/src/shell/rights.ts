@@ -14,6 +14,7 @@ export type Message = TextEntry | FileEntry;
 export type PoolRights = Pick<PoolView, 'role' | 'members'> & {
   readonly rules?: PoolView['rules'] | undefined;
   readonly alarm?: PoolView['alarm'] | undefined;
+  readonly chat?: PoolView['chat'] | undefined;
 };
 
 /** Who may write may also start a call, broadcast and draw. */
@@ -21,14 +22,26 @@ export function mayWrite({ role, rules }: PoolRights): boolean {
   return role === 'owner' || rules?.writers !== 'owners';
 }
 
-/** The members to whom this person may whisper. */
+/** A private chat carries only texts and files until both people have used its own pool. */
+export function hasAllFeatures({ chat }: PoolRights): boolean {
+  return chat === undefined || chat.state === 'open';
+}
+
+/** The members to whom this person may whisper. A private chat has nobody to hide a message from. */
 export function whisperPartners(pool: PoolRights): readonly MemberView[] {
+  if (pool.chat !== undefined) return [];
   return pool.members.filter(({ isMe, role }) => !isMe && (mayWrite(pool) || role === 'owner'));
 }
 
+/** The recipient of a message that is shown as a whisper. Those with which a private chat begins look like its other messages. */
+export function whisperedTo({ whisperTo, isInChat }: Message): Message['whisperTo'] {
+  return isInChat ? undefined : whisperTo;
+}
+
 /** The other person of a whisper. */
-export function partnerOf({ whisperTo, mine, author }: Message): Id | undefined {
-  return whisperTo && (mine ? whisperTo : author).userId;
+export function partnerOf(entry: Message): Id | undefined {
+  const to = whisperedTo(entry);
+  return to && (entry.mine ? to : entry.author).userId;
 }
 
 export function mayEdit(entry: Message, pool: PoolRights): entry is TextEntry {

@@ -17,7 +17,7 @@ export function PoolAvatar(props: {
       hue={props.pool.hue}
       picture={props.pool.picture}
       online={props.online}
-      square
+      square={props.pool.chat === undefined}
       {...look}
     />
   );

@@ -19,7 +19,7 @@ export interface ChatView {
 
 declare module '../../view/pool.ts' {
   interface PoolView {
-    /** The pool is a private chat. Its name, colour and picture are those of the partner. */
+    /** The pool is a private chat. Its name, colour and picture are those of the partner, who is in `members` while it starts. */
     readonly chat?: ChatView;
   }
 }
@@ -28,6 +28,8 @@ declare module '../../view/entries.ts' {
   interface MessageMarks {
     /** The whisper invites its recipient to a private chat. `startChat` with its author accepts. */
     readonly isChatInvite?: true;
+    /** The whisper is shown in a private chat, where it need not be told from other messages. It still takes no notes. */
+    readonly isInChat?: true;
   }
 }
 

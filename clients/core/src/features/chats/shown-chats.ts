@@ -29,7 +29,7 @@ type Guests = readonly (readonly [source: PoolView, entries: readonly Entry[]])[
 export class ShownChats {
   /** The last views by pool id, so that unchanged parts keep their identity. */
   #last = new Map<Id, PoolView>();
-  readonly #unquoted = new WeakMap<Entry, Entry>();
+  readonly #copies = { chat: new WeakMap<Entry, Entry>(), pool: new WeakMap<Entry, Entry>() };
 
   show(pools: readonly PoolView[], facts: Facts): readonly PoolView[] {
     const { chats, threads } = facts;
@@ -60,10 +60,7 @@ export class ShownChats {
     const isHidden = ({ id, kind }: Entry) =>
       ids.has(id) || (kind === 'retracted' && wasWhisper(pool.id, id));
     const rest = <E extends Entry>(entries: readonly E[]) =>
-      this.#withoutQuotes(
-        entries.filter((it) => !isHidden(it)),
-        own,
-      );
+      entries.filter((it) => !isHidden(it)).map((it) => this.#shown(it, own, 'pool'));
     const { earlier, late } = pool;
     return {
       ...pool,
@@ -84,41 +81,60 @@ export class ShownChats {
       const isBlocked = source.ignored[userId]?.how === 'blocked';
       const messages = threads.find(({ poolId }) => poolId === source.id)?.messages ?? [];
       const wanted = messages.filter(({ mine }) => mine || !isBlocked);
-      return wanted.length > 0 ? [[source, this.#withoutQuotes(wanted, threads)]] : [];
+      return wanted.length > 0
+        ? [[source, wanted.map((it) => this.#shown(it, threads, 'chat'))]]
+        : [];
     });
-    const known = knownPartner(facts.partner, [pool, ...guests.map(([it]) => it), ...pools]);
-    const { name, hue, hasInventedName, picture } = known;
-    const partner = { userId, name, hue, ...(hasInventedName && { hasInventedName }) };
+    const known = memberIn([pool, ...guests.map(([it]) => it), ...pools], userId);
+    const { name, hue, hasInventedName, isNameUnknown } = known ?? facts.partner;
+    const unsure = {
+      ...(hasInventedName && { hasInventedName }),
+      ...(isNameUnknown && { isNameUnknown }),
+    };
     const { picture: _picture, hasInventedName: _isInvented, ...merged } = withGuests(pool, guests);
+    const last = this.#last.get(pool.id);
     return {
       ...merged,
-      ...{ name, hue, ...(hasInventedName && { hasInventedName }), ...(picture && { picture }) },
-      chat: reuseIfEqual(this.#last.get(pool.id)?.chat, { partner, state, replaces }),
+      ...{ name, hue, ...(known?.picture && { picture: known.picture }) },
+      ...(state === 'starting' &&
+        known && { members: reuseIfEqual(last?.members, withPartner(pool.members, known)) }),
+      chat: reuseIfEqual(last?.chat, {
+        partner: { userId, name, hue, ...unsure },
+        state,
+        replaces,
+      }),
     };
   }
 
   /** A message answers the invite only to show that it belongs to the chat, so that answer is not shown as a quote. */
-  #withoutQuotes<E extends Entry>(entries: readonly E[], threads: readonly Thread[]): readonly E[] {
-    const invites = new Set(threads.flatMap((it) => it.invites.map(({ id }) => id)));
-    return entries.map((entry) => {
-      if (!isTextOrFile(entry) || !invites.has(entry.replyTo?.entryId ?? '')) return entry;
-      const { replyTo: _replyTo, ...unquoted }: Message = entry;
-      if (!this.#unquoted.has(entry)) this.#unquoted.set(entry, unquoted);
-      return this.#unquoted.get(entry) as E;
-    });
+  #shown<E extends Entry>(entry: E, threads: readonly Thread[], where: 'chat' | 'pool'): E {
+    if (!isTextOrFile(entry) || entry.whisperTo === undefined) return entry;
+    const { replyTo, ...rest }: Message = entry;
+    const isQuoted = !threads.some(({ invites }) =>
+      invites.some(({ id }) => id === replyTo?.entryId),
+    );
+    if (isQuoted && where === 'pool') return entry;
+    const copies = this.#copies[where];
+    if (!copies.has(entry))
+      copies.set(entry, {
+        ...(isQuoted ? entry : rest),
+        ...(where === 'chat' && { isInChat: true }),
+      });
+    return copies.get(entry) as E;
   }
 }
 
 /** The partner's name and picture come through the chat's pool only after both have used it. Until then, other pools have them. */
-function knownPartner(
-  partner: ChatView['partner'],
-  pools: readonly PoolView[],
-): Pick<MemberView, 'name' | 'hue' | 'hasInventedName' | 'picture'> {
+function memberIn(pools: readonly PoolView[], userId: Id): MemberView | undefined {
   for (const { members } of pools) {
-    const member = members.find(({ userId }) => userId === partner.userId);
-    if (member !== undefined && !member.hasInventedName) return member;
+    const member = members.find((it) => it.userId === userId);
+    if (member !== undefined && !member.isNameUnknown) return member;
   }
-  return partner;
+  return undefined;
+}
+
+function withPartner(members: readonly MemberView[], partner: MemberView): readonly MemberView[] {
+  return [...members.filter(({ isMe }) => isMe), { ...partner, role: 'owner', isRemovable: false }];
 }
 
 function withGuests(pool: PoolView, guests: Guests): PoolView {

@@ -4,6 +4,7 @@ import { Forward } from 'lucide-react';
 import english from '../../../messages/en/message-actions.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 import type { Feature } from '../../shell/feature.ts';
+import { whisperedTo } from '../../shell/rights.ts';
 import { dialogOnUse } from '../../ui/on-use.tsx';
 
 const t = texts('message-actions', english);
@@ -17,7 +18,7 @@ export const forwarding: Feature = {
       Icon: Forward,
       label: () => t('action.forward'),
       isInBar: true,
-      isAllowed: ({ whisperTo }, { ownPool }) => whisperTo === undefined || ownPool === 'other',
+      isAllowed: (entry, { ownPool }) => whisperedTo(entry) === undefined || ownPool === 'other',
       run: (_entry, { open, poolId, tell }) =>
         open(({ entry, onClose }) => (
           <ForwardDialog

@@ -32,7 +32,7 @@ export function ForwardDialog(props: {
   const { poolId, messages } = props;
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
-  const hasWhisper = messages.some(({ whisperTo }) => whisperTo !== undefined);
+  const hasWhisper = messages.some(({ whisperTo, isInChat }) => whisperTo && !isInChat);
   const targets = useTargets(poolId, hasWhisper);
   const [chosen, setChosen] = useState<readonly Id[]>([]);
   const [isNoneChosen, setNoneChosen] = useState(false);

@@ -41,6 +41,8 @@ export function useMailboxNote(pool: PoolView): PoolNote | undefined {
 
 /** Whether the person's newest message waits for somebody who is away. */
 function isWaiting(pool: PoolView): boolean {
+  // Until then, messages travel through another pool, which this pool's mailbox would not help.
+  if (!hasAllFeatures(pool)) return false;
   const newest = pool.entries.findLast(
     (it) => it.mine && (it.kind === 'text' || it.kind === 'file'),
   );

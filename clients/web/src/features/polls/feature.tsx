@@ -7,7 +7,7 @@ import { useView } from '../../platform/services.ts';
 import { inSharedPool } from '../../shell/dialogs.tsx';
 import type { ComposerProps, Feature, PopupProps } from '../../shell/feature.ts';
 import { ConfirmAtMessage } from '../../shell/message/action-menu.tsx';
-import { maySend, mayWrite } from '../../shell/rights.ts';
+import { hasAllFeatures, maySend, mayWrite } from '../../shell/rights.ts';
 import { IconButton } from '../../ui/button.tsx';
 import { dialogOnUse } from '../../ui/on-use.tsx';
 import { PollCard, pollOf } from './poll-card.tsx';
@@ -49,7 +49,7 @@ export const polls: Feature = {
 };
 
 function mayAsk(pool: PoolView, { ownPool }: ClientView): boolean {
-  return pool.id !== ownPool?.id && mayWrite(pool) && maySend(pool);
+  return pool.id !== ownPool?.id && mayWrite(pool) && maySend(pool) && hasAllFeatures(pool);
 }
 
 /** A poll is for everybody, so it cannot be whispered. */

@@ -134,7 +134,7 @@ export class Drafts {
         set(`${poolKey}/open`, whisperTo);
       },
       whisper: (userId) => {
-        if (whisperTo === undefined) moveDraft(draft, userId);
+        if (whisperTo === undefined) moveDraft(draft, () => draft.to(userId));
         draft.to(userId).open();
       },
     };
@@ -158,10 +158,11 @@ export class Drafts {
   }
 }
 
-function moveDraft(from: Draft, userId: Id): void {
-  const to = from.to(userId);
+/** `target` is asked again after each change, because a draft is a snapshot. */
+export function moveDraft(from: Draft, target: () => Draft): void {
+  const to = target();
   to.write([to.text, from.text].filter(Boolean).join('\n'));
-  from.to(userId).attach(from);
+  target().attach(from);
   if (from.replyTo !== undefined) to.reply(from.replyTo);
   from.clear();
 }

@@ -5,7 +5,7 @@ import { browserClock } from '../../platform/adapters/clock.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { usePageVisible } from '../../ui/use-screen.ts';
-import { type Draft, Drafts } from './draft.ts';
+import { type Draft, Drafts, moveDraft } from './draft.ts';
 import { DraftSharing } from './draft-sharing.ts';
 
 /** Kept outside React, so that attached files survive while another tab has exclusive use of the app. */
@@ -53,6 +53,14 @@ export function useDrafts(
   useEffect(() => {
     if (isVisible) for (const { id, draft = '' } of pools) sharing.onShared(id, draft);
   }, [sharing, pools, isVisible]);
+  // If both people have started a private chat, one's pool is replaced, perhaps while they write in it.
+  useEffect(() => {
+    for (const { id, chat } of pools) {
+      const replaced = chat?.replaces.map((it) => drafts.of(userId, it, redraw)) ?? [];
+      for (const from of replaced.filter((it) => it.text || it.files.length + it.folders.length))
+        moveDraft(from, () => drafts.of(userId, id, redraw));
+    }
+  }, [drafts, userId, pools]);
   useEffect(() => {
     addEventListener('storage', redraw);
     return () => removeEventListener('storage', redraw);

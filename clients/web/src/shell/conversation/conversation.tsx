@@ -26,6 +26,7 @@ import type { Draft } from '../composer/draft.ts';
 import { DropTarget } from '../composer/drop-target.tsx';
 import type { Outbox } from '../composer/outbox.ts';
 import { LiveMenu } from '../live/live-frames.tsx';
+import { hasAllFeatures } from '../rights.ts';
 import { drawAll, useSlots } from '../slots.ts';
 import { EmptyConversation, EmptyOwnPool } from './empty-conversation.tsx';
 import { EntryList } from './entry-list.tsx';
@@ -61,11 +62,11 @@ export function Conversation(props: {
   const isShort = useMediaQuery(NARROW);
   const placeholder =
     isNarrow || pool.hasInventedName ? t('message') : t('messagePlaceholder', { pool: pool.name });
-  const mayInvite = pool.role === 'owner' && !isOwn;
+  const mayInvite = pool.role === 'owner' && !isOwn && pool.chat === undefined;
   const { poolButtons, poolBars } = useSlots();
   const hasMailbox = usesMailbox(pool);
   const invite = () => openDialog('invite');
-  const isEmpty = pool.members.length === 1 && pool.entries.length === 0;
+  const isEmpty = (pool.chat || pool.members.length === 1) && pool.entries.length === 0;
   const isWritten = pool.entries.some(({ kind }) => kind === 'text' || kind === 'file');
   const awaitsHistory = lacksHistory(pool) || me?.firstSync?.poolIds.includes(pool.id) === true;
   return (
@@ -85,11 +86,13 @@ export function Conversation(props: {
             )}
             {ownDevices
               ? devicesSummary(ownDevices, knowsPresence)
-              : onlineSummary(pool.members, { isShort, knowsPresence, hasMailbox })}
+              : pool.chat
+                ? chatSummary(pool)
+                : onlineSummary(pool.members, { isShort, knowsPresence, hasMailbox })}
           </p>
         </div>
         {drawAll(poolButtons, { pool })}
-        <LiveMenu pool={pool} />
+        {hasAllFeatures(pool) && <LiveMenu pool={pool} />}
         {mayInvite && (
           <Button
             className="conversation-invite"
@@ -154,6 +157,11 @@ function onlineSummary(
   if (others.length > NAMED_MAX) names.push(t('morePeople', { count: others.length - NAMED_MAX }));
   if (isShort) return t('short.peopleOnline', { names: listInWords(names) });
   return t('peopleOnline', { names: listInWords(names), count });
+}
+
+function chatSummary({ chat, members }: PoolView): string {
+  if (chat?.state === 'ended') return t('chat.ended');
+  return members.some((it) => !it.isMe && isPresent(it)) ? t('chat.online') : t('chat');
 }
 
 /** "2 of 3 devices online" */

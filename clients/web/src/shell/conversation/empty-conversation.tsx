@@ -5,6 +5,7 @@ import { openDialog } from '../../platform/place/use-place.ts';
 import { useView } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { PoolAvatar } from '../../ui/pool-avatar.tsx';
+import { poolName } from '../../ui/pool-name.ts';
 import { awaitsOwnDevice } from '../../ui/presence.ts';
 import { useSettled } from '../../ui/use-settled.ts';
 import { usesMailbox } from './only-here.ts';
@@ -32,6 +33,14 @@ export function EmptyConversation(props: {
             </p>
           </>
         )}
+      </section>
+    );
+  }
+  if (props.pool.chat !== undefined) {
+    return (
+      <section className="nobody-yet">
+        <PoolAvatar pool={props.pool} isOwn={false} />
+        <p className="soft">{t('chat.empty', { name: poolName(props.pool) })}</p>
       </section>
     );
   }

@@ -173,7 +173,7 @@ function announcementOf(entry: Entry): string {
   if (entry.kind !== 'text' && entry.kind !== 'file') return changeInWords(entry);
   const { name } = entry.author;
   const text = entry.kind === 'text' ? entry.text : fileName(entry);
-  if (entry.whisperTo !== undefined) return t('announceWhisper', { name, text });
+  if (entry.whisperTo && !entry.isInChat) return t('announceWhisper', { name, text });
   return entry.kind === 'text'
     ? t('announceText', { name, text })
     : t('announceFile', { name, file: text });

@@ -5,6 +5,7 @@ import { dayInWords, timeInWords } from '../../ui/words.ts';
 import { useMessageContext } from '../message/message-context.ts';
 import { MessageRow, type RowState } from '../message/message-row.tsx';
 import type { Message } from '../rights.ts';
+import { whisperedTo } from '../rights.ts';
 import { changeInWords } from './change-in-words.ts';
 import { t } from './texts.ts';
 import './entry-row.css';
@@ -53,7 +54,7 @@ function continues(entry: Message, before: Entry): boolean {
     (before.kind === 'text' || before.kind === 'file') &&
     before.author.userId === entry.author.userId &&
     before.deviceId === entry.deviceId &&
-    before.whisperTo?.userId === entry.whisperTo?.userId &&
+    whisperedTo(before)?.userId === whisperedTo(entry)?.userId &&
     entry.importance?.missing !== 0 &&
     entry.timeMs - before.timeMs <= GROUP_MS
   );

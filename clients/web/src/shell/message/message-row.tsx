@@ -23,7 +23,7 @@ import { fileName } from '../../ui/file-name.ts';
 import { PersonName } from '../../ui/person-name.tsx';
 import { timeInWords } from '../../ui/words.ts';
 import type { RowFacts } from '../conversation/row-facts.ts';
-import type { Message } from '../rights.ts';
+import { type Message, whisperedTo } from '../rights.ts';
 import { drawAll, useSlots } from '../slots.ts';
 import { ActionBar } from './action-menu.tsx';
 import { foldedText } from './folded-text.ts';
@@ -55,7 +55,7 @@ export function MessageRow(props: MessageRowProps) {
   const { author, importance } = entry;
   const tabIndex = isTabStop ? 0 : -1;
   const tagsMe = !entry.whisperTo && isMentioned(entry, me);
-  const look = entry.whisperTo ? 'whisper' : importance?.missing === 0 ? 'important' : undefined;
+  const look = whisperedTo(entry) ? 'whisper' : importance?.missing === 0 ? 'important' : undefined;
   return (
     <article
       className="entry"
@@ -160,7 +160,8 @@ function Content(props: MessageRowProps) {
 }
 
 function Labels({ entry }: { readonly entry: Message }) {
-  const { whisperTo, isPinned, importance, mine, isUnconfirmed, isForwarded } = entry;
+  const whisperTo = whisperedTo(entry);
+  const { isPinned, importance, mine, isUnconfirmed, isForwarded } = entry;
   const isImportant = importance?.missing === 0;
   const isFolded = mine && entry.isUnpermitted;
   if (!whisperTo && !isPinned && !isImportant && !isFolded && !isUnconfirmed && !isForwarded)

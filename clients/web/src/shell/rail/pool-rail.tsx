@@ -238,6 +238,8 @@ function entryInWords(entry: Entry | undefined, pool: PoolView, isOwn: boolean):
   if (entry === undefined) return isOwn ? t('notes') : t('noMessages');
   if (entry.kind !== 'text' && entry.kind !== 'file') return changeInWords(entry);
   const content = entry.kind === 'file' ? fileName(entry) : withoutMarks(entry.text);
+  if (entry.isChatInvite) return t('chatInvite', { name: entry.author.name });
+  if (pool.chat) return entry.mine ? t('newestOwn', { name: entry.author.name, content }) : content;
   if (entry.whisperTo) {
     const name = distinctName(entry.mine ? entry.whisperTo : entry.author, pool.members);
     return t(entry.mine ? 'newestOwnWhisper' : 'newestWhisper', { name, content });

@@ -26,8 +26,17 @@ export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: 
     if (left.ok) onClose();
   };
   return (
-    <Dialog title={t('leaving.title', { pool: poolName(pool) })} onClose={onClose}>
-      <p>{others.length === 0 ? t('leaving.last') : t('leaving.effect')}</p>
+    <Dialog
+      title={t(pool.chat ? 'chat.leaving' : 'leaving.title', { pool: poolName(pool) })}
+      onClose={onClose}
+    >
+      <p>
+        {pool.chat
+          ? t('chat.leavingEffect')
+          : others.length === 0
+            ? t('leaving.last')
+            : t('leaving.effect')}
+      </p>
       {others.length > 0 && <UnsentCaution pools={[pool]} without="person" />}
       {needsOwner && (
         <SelectField
@@ -43,7 +52,7 @@ export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: 
           {t('cancel')}
         </Button>
         <Button look="danger" busy={busy} onClick={leave}>
-          {t('leave')}
+          {t(pool.chat ? 'chat.leave' : 'leave')}
         </Button>
       </div>
     </Dialog>

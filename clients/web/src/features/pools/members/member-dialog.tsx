@@ -34,7 +34,9 @@ export function MemberDialog(props: {
           online={presence === 'online'}
         />
         <p className="soft">{t(presence)}</p>
-        {member.role === 'owner' && <span className="details-role">{t('owner')}</span>}
+        {member.role === 'owner' && !pool.chat && (
+          <span className="details-role">{t('owner')}</span>
+        )}
       </div>
       {keeps !== undefined && (
         <p>
@@ -42,7 +44,7 @@ export function MemberDialog(props: {
         </p>
       )}
       <IgnorePerson pool={pool} member={member} />
-      {pool.role === 'owner' && <OwnerChoices {...props} />}
+      {pool.role === 'owner' && !pool.chat && <OwnerChoices {...props} />}
     </Dialog>
   );
 }

@@ -1,4 +1,4 @@
-import { type DeviceView, findMemberDevice, type MemberView } from '@rockpool/client-core';
+import { type DeviceView, findMemberDevice, type Id, type MemberView } from '@rockpool/client-core';
 import { Ellipsis, LoaderCircle, Pencil, Unplug } from 'lucide-react';
 import { memo, useState } from 'react';
 import { fromEngine } from '../../../platform/language/language.ts';
@@ -6,6 +6,7 @@ import { openDialog } from '../../../platform/place/use-place.ts';
 import { useView } from '../../../platform/services.ts';
 import type { PoolProps } from '../../../shell/feature.ts';
 import { isFullDevice } from '../../../shell/rights.ts';
+import { drawAll, useSlots } from '../../../shell/slots.ts';
 import { PersonAvatar } from '../../../ui/avatar.tsx';
 import { Button, IconButton } from '../../../ui/button.tsx';
 import { DEVICE_KINDS, deviceInWords, troubleToExplain } from '../../../ui/device-words.ts';
@@ -28,9 +29,11 @@ export function MemberList({ pool }: PoolProps) {
         {onlineFirst(pool.members).map((member) => (
           <Member
             key={member.userId}
+            poolId={pool.id}
             member={member}
             hasDevices={hasDevices}
-            isOwner={pool.role === 'owner'}
+            isOwner={pool.role === 'owner' && pool.chat === undefined}
+            hasRoles={pool.chat === undefined}
             isShared={sharesName(member, pool.members)}
             relays={member.devices.some((it) => it.throughDeviceId) ? pool.members : NOBODY}
           />
@@ -48,16 +51,16 @@ export function MemberList({ pool }: PoolProps) {
   );
 }
 
-export function MembershipButtons() {
+export function MembershipButtons({ pool: { chat } }: PoolProps) {
   const mayLeave = isFullDevice(useView());
   return (
     <>
-      <Button look="quiet" onClick={() => openDialog('rename')}>
-        {t('rename')}
+      <Button look="quiet" onClick={() => openDialog(chat ? 'invite' : 'rename')}>
+        {t(chat ? 'chat.addPeople' : 'rename')}
       </Button>
       {mayLeave && (
         <Button look="quiet" className="button-danger-text" onClick={() => openDialog('leave')}>
-          {t('leave')}
+          {t(chat ? 'chat.leave' : 'leave')}
         </Button>
       )}
     </>
@@ -66,14 +69,18 @@ export function MembershipButtons() {
 
 /** Memoized: unchanged members keep their object identity, so only changed ones are rendered again. */
 const Member = memo(function Member({
+  poolId,
   member,
   hasDevices,
+  hasRoles,
   isShared,
   isOwner,
   relays,
 }: {
+  readonly poolId: Id;
   readonly member: MemberView;
   readonly hasDevices: boolean;
+  readonly hasRoles: boolean;
   readonly isShared: boolean;
   /** Whether the person who looks at the list is an owner. */
   readonly isOwner: boolean;
@@ -81,6 +88,7 @@ const Member = memo(function Member({
   readonly relays: readonly MemberView[];
 }) {
   const presence = presenceOf(member);
+  const { memberButtons } = useSlots();
   return (
     <li className="details-member">
       <PersonAvatar person={member} online={presence === 'online'} />
@@ -90,7 +98,9 @@ const Member = memo(function Member({
             <PersonName person={member} isShared={isShared} />
           </strong>
           {member.isMe && ` ${t('isYou')}`}{' '}
-          {member.role === 'owner' && <span className="details-role">{t('owner')}</span>}
+          {hasRoles && member.role === 'owner' && (
+            <span className="details-role">{t('owner')}</span>
+          )}
         </p>
         <p className="soft small">{t(presence)}</p>
         <ul>
@@ -105,6 +115,7 @@ const Member = memo(function Member({
           ))}
         </ul>
       </div>
+      {!member.isMe && drawAll(memberButtons, { poolId, member })}
       {member.isMe ? (
         <IconButton label={t('alias')} icon={<Pencil />} onClick={() => openDialog('alias')} />
       ) : (

@@ -1,0 +1,105 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { accessibilityFaults } from '../kit/accessibility.ts';
+import type { Journey } from '../kit/journey.ts';
+import { inviteGroup } from '../kit/membership.ts';
+import { act, message, messageSays, offeredActions } from '../kit/message-actions.ts';
+import type { Person } from '../kit/person.ts';
+import { PHONE, touchFaults } from '../kit/touch-checks.ts';
+
+export const journey: Journey = {
+  name: 'chats',
+  tier: 'nightly',
+  summary: 'private chats: one tap on a member, an invite, and two people who start one at once',
+  cluster: { nodes: 1 },
+  runOnCluster: async (test) => {
+    const [ada, ben, cam] = [
+      await test.person('ada'),
+      await test.person('ben', { ...PHONE, reducedMotion: 'reduce' }),
+      await test.person('cam'),
+    ];
+    const check = async (person: Person, name: string) => {
+      const { shotsDirectory: shots } = test.options;
+      if (shots) await person.screenshot(join(shots, `chats-${name}.png`));
+      assert.deepEqual(await accessibilityFaults(person.page), []);
+      if (person === ben) assert.deepEqual(await touchFaults(person.page), []);
+    };
+    const isIn = (person: Person, name: string) =>
+      person.page.getByRole('heading', { level: 1, name, exact: true }).waitFor();
+    const listed = ({ page }: Person, name: string) =>
+      page.locator('.pool-rail-list .pool-rail-name').getByText(name, { exact: true });
+    let group = '';
+
+    await test.step('three people are in a pool', async () => {
+      await ada.createAccount(await test.cluster.firstAdminLink(), 'Ada');
+      await ada.createPool('Harbour');
+      group = ada.page.url();
+      const invite = await inviteGroup(ada, 5);
+      await ben.joinAsNewcomer(invite, 'Ben');
+      await cam.joinAsNewcomer(invite, 'Cam');
+      await ben.say('Who has the key?');
+      await Promise.all([ada.reads('Who has the key?'), cam.reads('Who has the key?')]);
+    });
+    await test.step('Ada opens a chat by keyboard, and writes', async () => {
+      await ben.press('All pools');
+      await ada.button('Chat with Ben').press('Enter');
+      await isIn(ada, 'Ben');
+      await check(ada, 'empty');
+      await ada.say('I have it');
+      await messageSays(ada, 'I have it', /Delivered to Ben/);
+      assert.doesNotMatch(await ada.page.getByRole('main').innerText(), /whisper|#/i);
+      await check(ada, 'starting');
+    });
+    await test.step('Ben is asked, accepts, and answers', async () => {
+      await ben.page.getByText('Ada would like to chat with you privately.').waitFor();
+      await check(ben, 'request');
+      await listed(ben, 'Harbour').click();
+      await ben.reads('I have it');
+      await check(ben, 'invite');
+      await ben.page.locator('.entry').getByRole('button', { name: 'Open the chat' }).tap();
+      await isIn(ben, 'Ada');
+      await ben.reads('I have it');
+      await ben.button('Call and more').waitFor();
+      await ben.say('Bring it along');
+      await act(ada, 'I have it', 'Reply');
+      await ada.say('Both keys');
+      await message(ben, 'Both keys').getByText('I have it').waitFor();
+      assert.ok((await offeredActions(ada, 'Bring it along')).includes('Forward'));
+      await check(ben, 'phone');
+      await check(ada, 'open');
+    });
+    await test.step('the pool shows nothing of it, to anybody', async () => {
+      await ada.open(group);
+      for (const person of [ada, cam]) {
+        await person.reads('Who has the key?');
+        assert.doesNotMatch(
+          await person.page.getByRole('main').innerText(),
+          /have it|keys|privately/,
+        );
+      }
+    });
+    await test.step('two who start at once get one chat, and keep their drafts', async () => {
+      const pairs = [
+        [ada, 'Cam'],
+        [cam, 'Ada'],
+      ] as const;
+      for (const [person, other] of pairs) {
+        await person.press(`Chat with ${other}`);
+        await isIn(person, other);
+      }
+      await Promise.all(
+        pairs.map(async ([person, other]) => {
+          await person.say(`Hello ${other}`);
+          await person.messageField.fill('not sent');
+        }),
+      );
+      for (const [person, other] of pairs) {
+        await person.button('Call and more').waitFor();
+        for (const text of ['Hello Ada', 'Hello Cam']) await person.reads(text);
+        assert.equal(await listed(person, other).count(), 1);
+        assert.equal(await person.messageField.inputValue(), 'not sent');
+      }
+      assert.equal(ada.page.url(), cam.page.url());
+    });
+  },
+};
