@@ -1,5 +1,4 @@
 // Records what pages and the mailbox send each other, in both directions.
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Request } from 'playwright-core';
 import type { Person } from './person.ts';
 
@@ -9,15 +8,21 @@ const QUIET_MS = 1_200;
 export function recordTraffic(people: readonly Person[]) {
   const bodies: Buffer[] = [];
   const lastMs = new Map<Person, number>();
+  /** The requests without an answer, except those in which a page waits for news. */
+  const running = new Set<Request>();
   for (const person of people) {
     const isToMailbox = (request: Request) =>
       new URL(request.url()).pathname.startsWith('/mailbox');
     person.page.on('request', (request) => {
       if (!isToMailbox(request)) return;
       lastMs.set(person, performance.now());
+      if (!request.url().endsWith('/wait')) running.add(request);
       const head = Buffer.from(request.url() + JSON.stringify(request.headers()));
       bodies.push(head, request.postDataBuffer() ?? Buffer.alloc(0));
     });
+    person.page.on('requestfinished', (request) => running.delete(request));
+    person.page.on('requestfailed', (request) => running.delete(request));
+    person.page.on('framenavigated', (frame) => frame.url() === 'about:blank' && running.clear());
     person.page.on('response', async (response) => {
       if (!isToMailbox(response.request())) return;
       lastMs.set(person, performance.now());
@@ -31,7 +36,10 @@ export function recordTraffic(people: readonly Person[]) {
     async isQuiet(person: Person, quietMs = QUIET_MS): Promise<void> {
       lastMs.set(person, performance.now());
       const leftMs = () => (lastMs.get(person) ?? 0) + quietMs - performance.now();
-      while (leftMs() > 0) await sleep(leftMs());
+      // The page's own timer is used, because on a busy machine it is as late as those for which this waits.
+      const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
+      while (leftMs() > 0 || running.size > 0)
+        await person.page.evaluate(pause, Math.max(100, leftMs()));
     },
   };
 }

@@ -5,6 +5,7 @@ import { useServices, useView } from '../../platform/services.ts';
 import type { PoolNote } from '../../shell/conversation/ranked-notes.ts';
 import type { PoolProps } from '../../shell/feature.ts';
 import { focusPane } from '../../shell/focus.ts';
+import { hasAllFeatures } from '../../shell/rights.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { useAction } from '../../ui/use-action.ts';
