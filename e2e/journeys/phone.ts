@@ -131,7 +131,7 @@ async function takePhoto(phone: Person): Promise<void> {
   });
   const speedUp = await slowUploads(phone);
   await phone.button('Send').tap();
-  await phone.page.locator('.composer').getByText('files pause until you are back').waitFor();
+  await phone.page.locator('.pool-note').getByText('files pause until you are back').waitFor();
   await speedUp();
 }
 
