@@ -5,6 +5,7 @@ import react from '@vitejs/plugin-react';
 import { defineConfig, type Plugin } from 'vite';
 import { chunkGroups } from './plugins/chunks.ts';
 import { messages } from './plugins/messages.ts';
+import { BUILD_TARGET, tooOldPage } from './plugins/oldest-browsers.ts';
 import { pdfCmaps } from './plugins/pdf-cmaps.ts';
 import { serviceWorker } from './plugins/service-worker.ts';
 
@@ -50,11 +51,19 @@ function nameVersion(): Plugin {
 
 // The page has a strict Content-Security-Policy: nothing inline, nothing from other origins.
 export default defineConfig({
-  plugins: [react(), messages(), nameVersion(), pdfCmaps(), serviceWorker(), precompress()],
+  plugins: [
+    react(),
+    messages(),
+    nameVersion(),
+    tooOldPage(),
+    pdfCmaps(),
+    serviceWorker(),
+    precompress(),
+  ],
   // The test runner installs an older React in the workspace root.
   resolve: { dedupe: ['react', 'react-dom'] },
   build: {
-    target: 'es2023',
+    target: BUILD_TARGET,
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
     sourcemap: true,

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { build, type Plugin, type Rolldown } from 'vite';
 import type { Build } from '../src/platform/service-worker/build.ts';
 import { messages } from './messages.ts';
+import { BUILD_TARGET } from './oldest-browsers.ts';
 
 const ROOT = join(import.meta.dirname, '..');
 const PAGE = 'index.html';
@@ -53,7 +54,7 @@ async function bundleWorker(described: Build): Promise<string> {
     define: { BUILD: JSON.stringify(described) },
     build: {
       write: false,
-      target: 'es2023',
+      target: BUILD_TARGET,
       rolldownOptions: {
         input: join(ROOT, 'src', 'platform', 'service-worker', 'main.ts'),
         output: { format: 'iife' },

@@ -7,16 +7,16 @@ import './ui/tokens.css';
 
 logUncaught(window);
 
+// In a browser that is too old, the script from `plugins/oldest-browsers.ts` has replaced this element.
 const element = document.getElementById('root');
-if (element === null) throw new Error('the page has no root element');
-
-const root = createRoot(element);
-const show = (state: PageState) => root.render(<Page state={state} />);
-
-// No top-level await: a language's file may import this one, and each would wait for the other.
-loadLanguage()
-  .then(() => {
-    show({ kind: 'opening' });
-    return startPage(show);
-  })
-  .catch((cause) => show({ kind: 'failed', cause }));
+if (element !== null) {
+  const root = createRoot(element);
+  const show = (state: PageState) => root.render(<Page state={state} />);
+  // No top-level await: a language's file may import this one, and each would wait for the other.
+  loadLanguage()
+    .then(() => {
+      show({ kind: 'opening' });
+      return startPage(show);
+    })
+    .catch((cause) => show({ kind: 'failed', cause }));
+}

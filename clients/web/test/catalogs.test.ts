@@ -31,7 +31,8 @@ for (const tag of languageTags()) {
 t.test('each area is imported under its own name, and each of its keys is used', async (t) => {
   const engineAreas = Object.keys(readEngineTexts());
   for (const [area, catalog] of Object.entries(english)) {
-    if (engineAreas.includes(area)) continue;
+    // The build reads these.
+    if (engineAreas.includes(area) || area === 'too-old') continue;
     const owners = sources.filter(({ text }) => text.includes(`/messages/en/${area}.json'`));
     t.ok(owners.length > 0, `${area} is imported`);
     for (const { text } of owners) t.match(text, `texts('${area}',`);

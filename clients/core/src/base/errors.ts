@@ -27,6 +27,10 @@ export const ENGINE_ERRORS = {
     message: 'This device is full.',
     remedy: 'Free some space and try again.',
   },
+  STORE_NO_FILES: {
+    message: 'This browser cannot store files.',
+    remedy: 'Messages still work. For files, use a current Safari, Chrome, Edge or Firefox.',
+  },
   DEVICE_FAILED: {
     message: 'An unexpected error occurred on this device.',
     remedy: 'Try again. If it fails again, restart Rockpool on this device.',

@@ -5,6 +5,7 @@ import { CodeNotLoaded } from '../base/load-once.ts';
 import { logOf } from '../base/log.ts';
 import type { ActionResult } from '../base/result.ts';
 import { failed } from '../base/result.ts';
+import { failureOf } from '../base/store/store-failure.ts';
 import type { ClientView } from '../view/client.ts';
 import type { Id } from '../view/entries.ts';
 import type { Engine } from './engine.ts';
@@ -148,7 +149,5 @@ function fitsInput({ input }: Action<unknown>, args: readonly unknown[]): boolea
 }
 
 function codeOf(cause: unknown) {
-  if (cause instanceof CodeNotLoaded) return 'CODE_NOT_LOADED';
-  const isFull = cause instanceof Error && cause.name === 'QuotaExceededError';
-  return isFull ? 'STORE_FULL' : 'DEVICE_FAILED';
+  return cause instanceof CodeNotLoaded ? 'CODE_NOT_LOADED' : failureOf(cause);
 }

@@ -131,7 +131,7 @@ export interface FileEntry extends EntryBase, MessageMarks {
     };
     /** Bytes that this device has sent to others. */
     readonly bytesSent: number;
-    readonly failure?: ErrorCode | 'STORE_FULL' | 'DEVICE_FAILED';
+    readonly failure?: ErrorCode | 'STORE_FULL' | 'STORE_NO_FILES' | 'DEVICE_FAILED';
   };
 }
 

@@ -9,6 +9,7 @@ import {
   type ErrorCode,
 } from '@rockpool/protocol';
 import type { Platform } from '../../base/ports.ts';
+import { failureOf, type StoreFailure } from '../../base/store/store-failure.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 import { BLOCKS_PENDING_MAX } from '../limits.ts';
 import type { Bitfield } from './bitfield.ts';
@@ -59,7 +60,7 @@ export interface DownloadHost {
 export class Download {
   readonly file: DownloadTarget;
   readonly speed: Speed;
-  failure: ErrorCode | 'STORE_FULL' | 'DEVICE_FAILED' | undefined;
+  failure: ErrorCode | StoreFailure | undefined;
   /**
    * Set while blocks are copied from other files: the blocks that are held or may be copied. Only a waiting read requests them.
    */
@@ -383,11 +384,4 @@ export class Download {
   #now(): number {
     return this.#host.platform.clock.nowMs();
   }
-}
-
-/** Why a block could not be stored. */
-export function failureOf(cause: unknown): 'STORE_FULL' | 'DEVICE_FAILED' {
-  return cause instanceof Error && cause.name === 'QuotaExceededError'
-    ? 'STORE_FULL'
-    : 'DEVICE_FAILED';
 }

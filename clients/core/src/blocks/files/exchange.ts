@@ -3,12 +3,13 @@
 
 import { type Bytes, blockLength, type ChannelFrame, leafInput } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
+import { failureOf } from '../../base/store/store-failure.ts';
 import type { FileConnection, Peer } from '../../net/mesh/peer.ts';
 import { FILES_SOUGHT_MAX, UNREADABLE_PAUSE_MS } from '../limits.ts';
 import { TransferActivity } from './activity.ts';
 import { audienceAmong, audiencesOf } from './audience.ts';
 import { BlockReuse, type ReuseHost } from './block-reuse.ts';
-import { Download, type DownloadHost, failureOf } from './download.ts';
+import { Download, type DownloadHost } from './download.ts';
 import { DownloadQueue } from './download-queue.ts';
 import type { FileRegistry } from './file-registry.ts';
 import { type FileState, partialBlocksOf } from './file-state.ts';

@@ -88,7 +88,8 @@ export class Stage {
     };
     const changing = this.#changing();
     const hidden = new Set([...changing.keys()].filter(model.shape));
-    for (const id of hidden.symmetricDifference(this.#hidden)) {
+    for (const id of [...hidden, ...this.#hidden]) {
+      if (hidden.has(id) === this.#hidden.has(id)) continue;
       const shape = model.shape(id);
       if (shape) this.#still.invalidate(hidden.has(id) ? { before: shape } : { after: shape });
     }

@@ -21,6 +21,7 @@ export function transferWords(entry: FileEntry, hasMailbox = false): string {
       return parts.join(' · ');
     }
     case 'failed':
+      if (transfer.failure === 'STORE_NO_FILES') return t('stoppedNoFiles');
       return transfer.failure === 'STORE_FULL' ? t('stoppedFull') : t('stopped');
     case 'complete':
       return entry.mine ? sharedWords(entry) : t('complete');

@@ -23,7 +23,7 @@ export type BlobRequest =
 
 export type BlobAnswer =
   | { readonly id: number; readonly ok: true; readonly data?: Uint8Array; readonly size?: number }
-  | { readonly id: number; readonly ok: false; readonly full: boolean; readonly message: string };
+  | { readonly id: number; readonly ok: false; readonly name: string; readonly message: string };
 
 /** Directory of the origin private file system (OPFS) that contains the blobs. */
 export const BLOB_FOLDER = 'blobs';

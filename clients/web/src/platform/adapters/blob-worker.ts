@@ -36,8 +36,8 @@ async function answer(request: BlobRequest): Promise<void> {
     reply = await run(request);
     if (reply.ok && reply.data !== undefined) transfer.push(reply.data.buffer as ArrayBuffer);
   } catch (cause) {
-    const full = cause instanceof DOMException && cause.name === 'QuotaExceededError';
-    reply = { id: request.id, ok: false, full, message: String(cause) };
+    const name = cause instanceof DOMException ? cause.name : 'Error';
+    reply = { id: request.id, ok: false, name, message: String(cause) };
   }
   self.postMessage(reply, { transfer });
 }
@@ -144,6 +144,8 @@ async function openWithRetries(
   for (let tries = 1; ; tries++) {
     try {
       const file = await (await folder()).getFileHandle(name, { create });
+      if (file.createSyncAccessHandle === undefined)
+        throw new DOMException('this browser has no access handles', 'NotSupportedError');
       const handle = await file.createSyncAccessHandle();
       lockedElsewhere.delete(name);
       return handle;

@@ -11,8 +11,11 @@ export interface BrowserBlobs extends BlobPort {
   close(): void;
 }
 
-/** Name of the error when the disk or the browser's quota is full. */
-const QUOTA_ERROR = 'QuotaExceededError';
+/** The causes that the engine tells apart: a full disk or quota, and a browser that opens files but cannot write them. */
+const ERROR_NAMES: Readonly<Record<string, string>> = {
+  QuotaExceededError: 'QuotaExceededError',
+  NotSupportedError: 'NoFilesError',
+};
 const CLOSED = 'the file storage of this tab was closed';
 
 type WithoutId<T> = T extends unknown ? Omit<T, 'id'> : never;
@@ -40,8 +43,7 @@ export function browserBlobs(): BrowserBlobs {
       const caller = waiting.get(answer.id);
       waiting.delete(answer.id);
       if (answer.ok) caller?.resolve(answer);
-      else if (answer.full) caller?.reject(new DOMException(answer.message, QUOTA_ERROR));
-      else caller?.reject(new Error(answer.message));
+      else caller?.reject(new DOMException(answer.message, ERROR_NAMES[answer.name] ?? 'Error'));
     };
     // The worker failed to load or crashed; the next request starts another one.
     started.onerror = (event) => end(event.message);
