@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { AgentDevice } from '../kit/agent-device.ts';
 import { digest } from '../kit/digest.ts';
 import type { Journey } from '../kit/journey.ts';
+import { fileDetailsSay } from '../kit/message-actions.ts';
 
 const POOL = 'Tide tables';
 const FILE_BYTES = 4 * 1024 * 1024;
@@ -74,7 +75,7 @@ export const journey: Journey = {
           assert.match(received, /from-browser( \(2\))?\.bin$/);
           assert.equal(await digest(received), await digest(path));
         }
-        await ada.fileCardSays('from-browser.bin', /On 2 other devices/);
+        await fileDetailsSay(ada, 'from-browser.bin', /On 2 other devices/);
       });
       await test.step('the browser and the other agent receive a folder that is read in place', async () => {
         const folder = join(desk.directory, 'charts');

@@ -7,6 +7,7 @@ import { BlobReader, Uint8ArrayWriter, ZipReader } from '@zip.js/zip.js';
 import { canary } from '../kit/canary.ts';
 import { digest } from '../kit/digest.ts';
 import type { ClusterTest, Journey } from '../kit/journey.ts';
+import { fileDetailsSay } from '../kit/message-actions.ts';
 import type { Person } from '../kit/person.ts';
 import { openSaveDialogs, savedFile } from '../kit/save-dialog.ts';
 
@@ -40,7 +41,7 @@ async function runSteps(test: ClusterTest, directory: string): Promise<void> {
     await ada.createPool(canary('Pool'));
     await ada.say(text);
     await ada.attach(path);
-    await ada.fileCardSays(file, /On this device/);
+    await fileDetailsSay(ada, file, /On this device/);
     await openArchive(ada);
     const download = ada.page.waitForEvent('download');
     await ada.page.getByRole('button', { name: /^Export \(about 3/ }).click();

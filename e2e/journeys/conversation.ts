@@ -180,10 +180,19 @@ async function whispers(test: ClusterTest, { ada, ben, cam }: People): Promise<v
     await ada.previews('secret.png');
     await ada.page.getByRole('navigation').getByText('Ben whispers: secret.png').waitFor();
     await ben.page.getByRole('navigation').getByText('You whisper to Ada: secret.png').waitFor();
-    await ada.page.locator('.details-files').getByText('Whisper to you').waitFor();
-    await ben.page.locator('.details-files').getByText('Whisper to Ada').waitFor();
+    await messageSays(ada, 'secret.png', 'Whisper to you');
+    await messageSays(ben, 'secret.png', 'Whisper to Ada');
     const offered = await offeredActions(ada, 'a secret cake');
-    assert.deepEqual(offered, ['Reply', 'Copy text', 'Forward', 'Select']);
+    assert.deepEqual(offered, [
+      'Reply',
+      'Copy text',
+      'Forward',
+      'Select',
+      'Save',
+      'Keep on this device',
+      'Delete from this device',
+      'Details',
+    ]);
   });
   await test.step('what follows an unanswered whisper goes to everybody only after a question', async () => {
     await ada.page.getByText('This goes to everybody.').waitFor();

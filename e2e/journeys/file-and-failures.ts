@@ -8,6 +8,7 @@ import { slowUploads } from '../kit/brief-states.ts';
 import { canary } from '../kit/canary.ts';
 import { digest } from '../kit/digest.ts';
 import type { ClusterTest, Journey } from '../kit/journey.ts';
+import { fileDetailsSay } from '../kit/message-actions.ts';
 import { webSocketBytes } from '../kit/node-metrics.ts';
 import { smallPicture } from '../kit/picture.ts';
 import { stunReturnsOurPort } from '../kit/stun-request.ts';
@@ -55,7 +56,7 @@ async function runSteps(test: ClusterTest, directory: string): Promise<void> {
     await ada.createPool(names.pool);
     await ada.rename(names.ada);
     await ada.attach(earlyPath);
-    await ada.fileCardSays(earlyName, /On this device/);
+    await fileDetailsSay(ada, earlyName, /On this device/);
   });
   await test.step('a new member receives the file', async () => {
     await ben.joinAsNewcomer(await ada.invite());
@@ -90,7 +91,7 @@ async function runSteps(test: ClusterTest, directory: string): Promise<void> {
       ada.hearsOfServers(new RegExp(`Node ${home} stopped; no action needed`)),
     ]);
     assert.equal(await digest(saved), await digest(path), 'the file arrives bit for bit');
-    await ben.fileCardSays(names.file, /direct from .* · 0 bytes through the server/);
+    await fileDetailsSay(ben, names.file, /direct from .* · 0 bytes through the server/);
     const through = (await webSocketBytes(cluster.dataDirectory, survivors)) - before;
     assert.ok(through < SERVER_BYTES_MAX, `${through} bytes went through the servers`);
   });

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { BlobReader, TextWriter, ZipReader } from '@zip.js/zip.js';
 import { digest } from '../kit/digest.ts';
 import type { ClusterTest, Journey } from '../kit/journey.ts';
-import { act } from '../kit/message-actions.ts';
+import { act, fileDetailsSay } from '../kit/message-actions.ts';
 import type { Person } from '../kit/person.ts';
 import { earlyPlayStep, locationSteps, previewSteps, visitorStep } from '../kit/preview-steps.ts';
 
@@ -123,7 +123,7 @@ async function controlDownload(test: ClusterTest, { ada, ben, directory }: Scene
     await act(ben, 'film.bin', 'Delete from this device');
     await ben.button('Download film.bin').waitFor();
     await act(ben, 'film.bin', 'Keep on this device');
-    await ben.fileCardSays('film.bin', /^Complete/);
+    await fileDetailsSay(ben, 'film.bin', /^Complete/);
   });
   await test.step('freeing space deletes the folder, but not the kept file', async () => {
     await ben.openSetting('Storage for files');

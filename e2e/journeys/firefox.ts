@@ -47,9 +47,9 @@ export const journey: Journey = {
       await firefox.press('Record a voice message');
       await sleep(RECORDED_MS);
       await firefox.press('Send the voice message');
-      const card = ada.page.getByLabel(/^File Voice message/);
+      const card = ada.page.getByRole('article', { name: 'Voice message' });
       await card.getByRole('button', { name: /^Play/ }).click();
-      await card.getByText(/^0:0\d \/ 0:0\d$/).waitFor();
+      await card.getByRole('slider').and(ada.page.locator(':not([value="0"])')).waitFor();
     });
     await test.step('the nodes answer STUN requests of Firefox', async () => {
       const urls = await stunUrls(cluster.dataDirectory);

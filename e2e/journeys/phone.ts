@@ -56,7 +56,7 @@ export const journey: Journey = {
       openKeyboard(phone));
     await test.step('a photo from the camera arrives', async () => {
       await takePhoto(phone);
-      await ada.button('Save image.jpg').waitFor();
+      await ada.save('image.jpg', 60_000);
     });
     await test.step('panes take the focus, and dialogs are sheets', () => changePanes(phone));
     await test.step('shortcuts work, and those of one key can be turned off', async () => {

@@ -4,9 +4,10 @@ import type { Person } from './person.ts';
 
 const LONG_PRESS_MS = 700;
 
-/** The newest message with these words in its own text, not in a quote. */
+/** The newest message with these words in its own text and not in a quote, or with a picture of this name. */
 export function message(person: Person, words: string): Locator {
-  const has = person.page.locator('.entry-text, .file-card').filter({ hasText: words });
+  const text = person.page.locator('.entry-text, .file-card').filter({ hasText: words });
+  const has = text.or(person.tile(words));
   return person.list('Messages').locator('.entry').filter({ has }).last();
 }
 
@@ -64,4 +65,13 @@ export async function forwardTo(page: Page, ...pools: readonly string[]): Promis
   const dialog = page.getByRole('dialog', { name: /^Forward/ });
   for (const name of pools) await dialog.getByRole('checkbox', { name }).check();
   await dialog.getByRole('button', { name: 'Forward' }).click();
+}
+
+/** Waits for this text in the details of a file's message. */
+export async function fileDetailsSay(person: Person, name: string, says: RegExp): Promise<void> {
+  await act(person, name, 'Details');
+  const details = person.page.getByRole('dialog').locator('.file-facts');
+  await details.getByText(says).first().waitFor();
+  await person.page.keyboard.press('Escape');
+  await details.waitFor({ state: 'detached' });
 }

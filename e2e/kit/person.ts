@@ -256,10 +256,26 @@ export class Person {
   /** Waits until a file is complete, saves it with the button, and returns its path. */
   async save(fileName: string, timeoutMs: number): Promise<string> {
     const button = this.button(`Save ${fileName}`);
+    const tile = this.tile(fileName);
+    await button.or(tile).waitFor({ timeout: timeoutMs });
+    // The button of a photo or video is in the viewer.
+    const isPicture = await tile.isVisible();
+    if (isPicture) await tile.click();
     await button.waitFor({ timeout: timeoutMs });
     const download = this.page.waitForEvent('download');
     await button.click();
-    return (await download).path();
+    const path = await (await download).path();
+    if (isPicture) {
+      await this.press('Close');
+      await this.#leavesDialog();
+    }
+    return path;
+  }
+
+  /** A photo or video in the conversation. */
+  tile(fileName: string): Locator {
+    const named = this.button(`View ${fileName}`).or(this.button(`Play ${fileName}`));
+    return named.and(this.page.locator('.tile'));
   }
 
   /** Waits for this text on the card of a file. */

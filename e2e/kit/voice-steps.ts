@@ -34,12 +34,18 @@ export async function voiceSteps(test: BrowserTest, speaker: Person, listener: P
     await choosePool(speaker, 'Harbour');
     await page.getByText('The recording has ended').waitFor();
     await speaker.press('Send the voice message');
-    await listener.page
-      .getByLabel(/^File Voice message/)
-      .getByText(/^0:(?!00)\d\d$/)
-      .waitFor();
+    const voice = listener.page.getByRole('article', { name: 'Voice message' });
+    await voice.getByRole('slider').waitFor();
+    assert.match((await voice.textContent()) ?? '', /^0:(?!00)\d\d$/, 'it says only its duration');
+    const loudest = voice.locator('.waveform i[style*="height: 100%"]');
+    await loudest.first().waitFor();
+    await listener.press('Play the voice message');
+    await voice.locator('[data-played=true]').first().waitFor();
+    const { shotsDirectory } = test.options;
+    if (shotsDirectory) await listener.screenshot(join(shotsDirectory, 'voice.png'));
+    assert.deepEqual(await accessibilityFaults(listener.page), []);
     assert.deepEqual(await states(), ['ended', 'ended']);
-    assert.equal(await listener.page.getByLabel(/^File Voice message/).count(), 1);
+    assert.equal(await voice.count(), 1);
   });
   await test.step('a narrow window stops recording when it shows the list of pools', async () => {
     const size = page.viewportSize();

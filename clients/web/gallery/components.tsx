@@ -37,13 +37,14 @@ const ERROR = { code: 'OFFLINE', message: 'No server answers.', remedy: 'Try aga
 const FILE = new File(['High water at six'], 'tides.txt');
 const NO_CHANGES = { detach: nothing, group: nothing, ungroup: nothing };
 const OUTGOING: readonly Outgoing[] = [
-  { id: 1, poolId: '', kind: 'file', file: FILE, shareRead: 0.5 },
+  { id: 1, poolId: '', kind: 'file', file: FILE, shareRead: 0.5, batch: { count: 1 } },
+  { id: 4, poolId: '', kind: 'file', file: FILE, shareRead: 0.5, batch: { count: 20 } },
   { id: 2, poolId: '', kind: 'text', text: 'See you there' },
   { id: 3, poolId: '', kind: 'text', text: 'Are you coming?', error: ERROR },
 ];
 const OUTBOX: Outbox = {
   items: [],
-  sendText: nothing,
+  sendText: async () => undefined,
   sendFiles: nothing,
   retry: nothing,
   drop: nothing,

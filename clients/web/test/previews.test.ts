@@ -1,6 +1,6 @@
 import t from 'tap';
 import { decodeText } from '../src/features/files/preview/decode-text.ts';
-import { previewKind, shownType } from '../src/features/files/preview/preview-kind.ts';
+import { previewKind, shownType } from '../src/shell/pictures/preview-kind.ts';
 
 t.test(
   'a file is shown by its media type or its name, and never as SVG or a playlist',

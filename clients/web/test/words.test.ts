@@ -2,7 +2,12 @@ import { countInWords, type FileEntry } from '@rockpool/client-core';
 import fc from 'fast-check';
 import t from 'tap';
 import { fileMenu, nextStep } from '../src/features/files/next-step.ts';
-import { noteWords, pathWords, transferWords } from '../src/features/files/transfer-words.ts';
+import {
+  copyWords,
+  noteWords,
+  pathWords,
+  transferWords,
+} from '../src/features/files/transfer-words.ts';
 import { t as ownPoolTexts } from '../src/features/own-devices/texts.ts';
 import { directionOfLine } from '../src/platform/language/isolated.ts';
 import {
@@ -91,7 +96,9 @@ t.test('a file shows the state of its transfer', async (t) => {
   t.equal(transferWords(queued), 'Waiting for other downloads');
   t.equal(transferWords(file({ state: 'failed' })), 'The download has failed');
   t.match(transferWords(file({ state: 'failed', failure: 'STORE_FULL' })), /device is full/);
-  t.match(transferWords(file({ state: 'complete' })), /checked block by block/);
+  t.equal(transferWords(file({ state: 'waiting' }), true), 'Arrives from the mailbox');
+  t.equal(transferWords(file({ state: 'complete' })), '');
+  t.match(copyWords(file({ state: 'complete' })), /checked block by block/);
 });
 
 t.test('the card offers one step, and the menu those that fit beside it', async (t) => {
@@ -120,7 +127,7 @@ t.test('the question before a download says who has the file', async (t) => {
 
 t.test('a file of this person shows how much others have received', async (t) => {
   const own = (transfer: Partial<FileEntry['transfer']>) =>
-    transferWords({ ...file({ state: 'complete', ...transfer }), mine: true });
+    copyWords({ ...file({ state: 'complete', ...transfer }), mine: true });
   t.equal(own({}), 'On this device');
   const bytesSent = 1_000_000;
   t.equal(own({ bytesSent, bytesPerSecond: 9 }), 'Sending · 1.0 MB of 210 MB');

@@ -1,6 +1,12 @@
 // `@rockpool/protocol/conversation`: what only the conversation of an open pool needs.
 
-export { REACTION_BYTES_MAX, RULING_LOGS_MAX, SEEN_LOGS_MAX } from '../limits.ts';
+export {
+  ALBUM_FILES_MAX,
+  PREVIEW_IMAGE_BYTES_MAX,
+  REACTION_BYTES_MAX,
+  RULING_LOGS_MAX,
+  SEEN_LOGS_MAX,
+} from '../limits.ts';
 export { ALBUM_ID_BYTES, type Preview, previewShape } from './kinds/previews.ts';
 export { SECOND_KINDS } from './second-bodies.ts';
 export {

@@ -62,6 +62,8 @@ export interface Feature {
   readonly messageBodies?: readonly MessageBody[];
   /** Below the body of each message. */
   readonly messageParts?: readonly FunctionComponent<MessageProps>[];
+  /** In the dialog with the details of a message. */
+  readonly messageDetails?: readonly FunctionComponent<Pick<MessageProps, 'entry'>>[];
   /** In the menu of a message. */
   readonly messageActions?: readonly MessageAction[];
 
@@ -150,6 +152,8 @@ export interface MessageBody {
 export interface MessageBodyProps extends MessageProps {
   /** Says how far the message has come, if it is the person's own. */
   readonly mark: ReactNode;
+  /** The text as it is drawn without a body, with that mark. Undefined for a file. */
+  readonly text: ReactNode;
 }
 
 export interface MessageAction {
@@ -244,6 +248,7 @@ export function collectSlots(features: readonly Feature[]): Slots {
     composerButtons: all('composerButtons'),
     messageBodies: all('messageBodies'),
     messageParts: all('messageParts'),
+    messageDetails: all('messageDetails'),
     messageActions: all('messageActions'),
     detailSections: all('detailSections'),
     memberButtons: all('memberButtons'),

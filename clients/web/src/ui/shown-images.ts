@@ -19,8 +19,8 @@ const SIDE_PIXELS_MAX = 30_000;
 /** Browsers report sizes that are far too large as unreadable. */
 export type ImageFault = 'tooManyPixels' | 'unreadable';
 
-/** A browser reads only the header of an image that is not drawn. */
-export async function imageFault(blob: Blob): Promise<ImageFault | undefined> {
+/** Undefined if the image is unreadable. A browser reads only the header of an image that is not drawn. */
+export async function imageSize(blob: Blob) {
   const image = new Image();
   const isRead = await new Promise((resolve) => {
     image.onload = () => resolve(true);
@@ -28,8 +28,13 @@ export async function imageFault(blob: Blob): Promise<ImageFault | undefined> {
     image.src = URL.createObjectURL(blob);
   });
   URL.revokeObjectURL(image.src);
-  if (!isRead) return 'unreadable';
-  const { naturalWidth: width, naturalHeight: height } = image;
+  return isRead ? { width: image.naturalWidth, height: image.naturalHeight } : undefined;
+}
+
+export async function imageFault(blob: Blob): Promise<ImageFault | undefined> {
+  const size = await imageSize(blob);
+  if (size === undefined) return 'unreadable';
+  const { width, height } = size;
   const fits = width * height <= IMAGE_PIXELS_MAX && Math.max(width, height) <= SIDE_PIXELS_MAX;
   return fits ? undefined : 'tooManyPixels';
 }

@@ -5,6 +5,7 @@ import english from '../../../messages/en/file-links.json' with { type: 'json' }
 import { texts } from '../../platform/language/texts.ts';
 import { ofFile } from '../../shell/dialogs.tsx';
 import type { Feature } from '../../shell/feature.ts';
+import { isAlbum } from '../../shell/message/albums.ts';
 import { dialogOnUse } from '../../ui/on-use.tsx';
 
 const t = texts('file-links', english);
@@ -18,7 +19,8 @@ export const fileLinks: Feature = {
       name: 'fileLink',
       Icon: Share2,
       label: () => t('action.fileLink'),
-      isAllowed: (entry) => entry.kind === 'file' && entry.transfer.state === 'complete',
+      isAllowed: (entry) =>
+        !isAlbum(entry) && entry.kind === 'file' && entry.transfer.state === 'complete',
       run: ({ id }, { openDialog }) => openDialog(`file-link/${id}`),
     },
   ],

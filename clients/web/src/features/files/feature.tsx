@@ -1,17 +1,18 @@
 // Files, folders and voice messages in a conversation. Attaching them is part of the composer.
 
-import type { FileEntry, Id, Rockpool } from '@rockpool/client-core';
+import type { ActionResult, FileEntry, Id, Rockpool } from '@rockpool/client-core';
 import {
   CircleX,
   CloudDownload,
+  Download,
   Eraser,
   HardDrive,
   HardDriveDownload,
   type LucideIcon,
 } from 'lucide-react';
-import { ofFile } from '../../shell/dialogs.tsx';
+import { loadedSoon } from '../../platform/loaded-on-use.ts';
+import { inPool, ofFile } from '../../shell/dialogs.tsx';
 import {
-  type ActionHost,
   atEnd,
   type Feature,
   type MessageAction,
@@ -19,14 +20,18 @@ import {
   type PopupProps,
 } from '../../shell/feature.ts';
 import { ConfirmAtMessage } from '../../shell/message/action-menu.tsx';
+import { filesOf, forEachPart } from '../../shell/message/albums.ts';
 import { useMessageContext } from '../../shell/message/message-context.ts';
-import { dialogOnUse } from '../../ui/on-use.tsx';
-import { FileCard } from './file-card.tsx';
-import { FileList } from './file-list.tsx';
-import { fileMenu } from './next-step.ts';
+import { isPicture, isVoice } from '../../shell/pictures/preview-kind.ts';
+import type { Message } from '../../shell/rights.ts';
+import { fileName } from '../../ui/file-name.ts';
+import { dialogOnUse, type Loading, onUse, partOnUse } from '../../ui/on-use.tsx';
+import { withCommas } from '../../ui/words.ts';
+import { fileMenu, nextStep } from './next-step.ts';
+import { SharedButton } from './shared/shared-button.tsx';
 import { t } from './texts.ts';
 import { Transfers } from './transfers.tsx';
-import { PlayingPanel } from './voice/audio-player.tsx';
+import { PlayingPanel } from './voice/playing-panel.tsx';
 import { VoiceInComposer } from './voice/voice-button.tsx';
 
 const FolderDialog = dialogOnUse(
@@ -35,67 +40,101 @@ const FolderDialog = dialogOnUse(
 const ViewerDialog = dialogOnUse(
   async () => (await import('./preview/viewer-dialog.tsx')).ViewerDialog,
 );
+const AlbumViewer = dialogOnUse(async () => (await import('./albums/viewer.tsx')).AlbumViewer);
+const SharedDialog = dialogOnUse(
+  async () => (await import('./shared/shared-dialog.tsx')).SharedDialog,
+);
+const SaveFiles = dialogOnUse(async () => (await import('./save-files.tsx')).SaveFiles);
+const FileFacts = partOnUse(async () => (await import('./file-facts.tsx')).FileFacts);
+const FileBody = onUse(
+  loadedSoon(async () => (await import('./file-body.tsx')).FileBody),
+  NotDrawn,
+);
+
+type FileAct = (rockpool: Rockpool, poolId: Id, entryId: Id) => Promise<ActionResult>;
+
+const deleteHere: FileAct = (rockpool, poolId, id) => rockpool.deleteFileHere(poolId, id);
 
 export const files: Feature = {
   dialogs: {
     folder: ofFile((props) => props.entry.folder && <FolderDialog {...props} />),
-    view: ofFile(ViewerDialog),
+    view: inPool(({ pool, id, onClose }) => {
+      const entry = pool.files.find((file) => file.id === id);
+      if (entry === undefined) return null;
+      if (isPicture(entry)) return <AlbumViewer key={id} {...{ pool, entry, onClose }} />;
+      return <ViewerDialog key={id} poolId={pool.id} {...{ entry, onClose }} />;
+    }),
+    shared: inPool(SharedDialog),
   },
   panels: [PlayingPanel],
   railNotes: [atEnd(Transfers)],
   composerButtons: [VoiceInComposer],
-  messageBodies: [{ takes: ({ kind }) => kind === 'file', Body: FileBody }],
+  messageBodies: [{ takes: (entry) => filesOf(entry).length > 0, Body: FileBody }],
+  messageDetails: [(props) => filesOf(props.entry).length > 0 && <FileFacts {...props} />],
   messageActions: [
-    fileAction('fetch', CloudDownload, ({ id }, { rockpool, poolId, succeeds }) =>
-      succeeds(rockpool.fetchFile(poolId, id)),
+    {
+      name: 'saveFile',
+      Icon: Download,
+      label: (entry) => t(filesOf(entry).length > 1 ? 'action.saveAll' : 'step.save'),
+      // A card has a button for this.
+      isAllowed: (entry) =>
+        filesOf(entry).length > 0 &&
+        filesOf(entry).every((it) => (isPicture(it) || isVoice(it)) && nextStep(it) === 'save'),
+      run: (_entry, { open }) => open(Save),
+    },
+    fileAction('fetch', CloudDownload, (rockpool, poolId, id) => rockpool.fetchFile(poolId, id)),
+    fileAction('keep', HardDriveDownload, (rockpool, poolId, id) =>
+      rockpool.keepFile(poolId, id, true),
     ),
-    fileAction('keep', HardDriveDownload, ({ id }, { rockpool, poolId, succeeds }) =>
-      succeeds(rockpool.keepFile(poolId, id, true)),
-    ),
-    fileAction('unkeep', HardDrive, ({ id }, { rockpool, poolId, succeeds }) =>
-      succeeds(rockpool.keepFile(poolId, id, false)),
-    ),
+    fileAction('unkeep', HardDrive, (rockpool, poolId, id) => rockpool.keepFile(poolId, id, false)),
     fileAction('cancelDownload', CircleX, deleteHere),
-    fileAction('deleteHere', Eraser, (entry, host) =>
-      entry.transfer.completeOn <= 1 ? host.open(DeleteOnlyCopy) : deleteHere(entry, host),
-    ),
+    fileAction('deleteHere', Eraser, deleteHere),
   ],
-  detailSections: [FileList],
+  detailSections: [SharedButton],
 };
 
-function FileBody({ entry, mark }: MessageBodyProps) {
-  const { poolId, hasMailbox } = useMessageContext();
+/** Nothing is shown for the moment in which the code is loaded. */
+function NotDrawn({ entry, text, hasFailed }: MessageBodyProps & Loading) {
+  const names = hasFailed && withCommas(filesOf(entry).map(fileName));
   return (
-    entry.kind === 'file' && (
-      <>
-        <FileCard {...{ entry, poolId, hasMailbox }} />
-        {mark}
-      </>
-    )
+    <>
+      {names && <p className="entry-text">{names}</p>}
+      {text}
+    </>
   );
 }
 
-function fileAction(
-  name: keyof ReturnType<typeof fileMenu>,
-  Icon: LucideIcon,
-  run: (entry: FileEntry, host: ActionHost) => void,
-): MessageAction {
+type MenuName = keyof ReturnType<typeof fileMenu>;
+
+/** In the menu of an album, an action is for all its files that allow it. */
+function filesFor(name: MenuName, entry: Message): readonly FileEntry[] {
+  return filesOf(entry).filter((file) => fileMenu(file)[name]);
+}
+
+function fileAction(name: MenuName, Icon: LucideIcon, act: FileAct): MessageAction {
   return {
     name,
     Icon,
     label: () => t(`action.${name}`),
-    isAllowed: (entry) => entry.kind === 'file' && fileMenu(entry)[name],
-    run: (entry, host) => entry.kind === 'file' && run(entry, host),
+    isAllowed: (entry) => filesFor(name, entry).length > 0,
+    run: (entry, { rockpool, poolId, succeeds, open }) => {
+      const all = filesFor(name, entry);
+      const hasOnlyCopy = all.some(({ transfer }) => transfer.completeOn <= 1);
+      if (name === 'deleteHere' && hasOnlyCopy) open(DeleteOnlyCopy);
+      else void succeeds(forEachPart(all, (id) => act(rockpool, poolId, id)));
+    },
   };
 }
 
-function deleteHere({ id }: FileEntry, { rockpool, poolId, succeeds }: ActionHost): void {
-  void succeeds(rockpool.deleteFileHere(poolId, id));
+function Save({ entry, onClose }: PopupProps) {
+  return <SaveFiles files={filesOf(entry)} poolId={useMessageContext().poolId} onClose={onClose} />;
 }
 
 function DeleteOnlyCopy(props: PopupProps) {
   const remove = async (rockpool: Rockpool, poolId: Id) => {
-    const removed = await rockpool.deleteFileHere(poolId, props.entry.id);
+    const removed = await forEachPart(filesFor('deleteHere', props.entry), (id) =>
+      deleteHere(rockpool, poolId, id),
+    );
     if (removed.ok) props.onClose();
     return removed;
   };

@@ -13,7 +13,7 @@ import {
   Pause,
   RotateCw,
 } from 'lucide-react';
-import { useEffect, useState } from 'react';
+import { useEffect, useState, useSyncExternalStore } from 'react';
 import { permissionQuestion } from '../../platform/adapters/stored-originals.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useServices } from '../../platform/services.ts';
@@ -24,10 +24,11 @@ import { Phrases } from '../../ui/phrases.tsx';
 import { ProgressBar } from '../../ui/progress-bar.tsx';
 import { type ActionState, useAction } from '../../ui/use-action.ts';
 import { nextStep } from './next-step.ts';
-import { CardPreview, ViewButton } from './preview/image-preview.tsx';
+import { playsInCard, ViewButton } from './preview/view-button.tsx';
 import { saveToDisk } from './save-to-disk.ts';
 import { t } from './texts.ts';
-import { factWords, noteWords, pathWords, transferWords } from './transfer-words.ts';
+import { factWords, noteWords, transferWords } from './transfer-words.ts';
+import { AudioPlayer } from './voice/audio-player.tsx';
 import './file-card.css';
 
 const ICONS = new Map([
@@ -50,37 +51,37 @@ function iconOf({ mediaType, name, folder }: FileEntry) {
   return ICONS.get(mediaType.split('/')[0] ?? '') ?? byName ?? FileIcon;
 }
 
-export function FileCard(props: {
-  readonly entry: FileEntry;
-  readonly poolId: Id;
-  readonly hasMailbox?: boolean;
-}) {
-  const { entry, poolId, hasMailbox = false } = props;
-  const services = useServices();
+/** Whether the pool's mailbox works, and has something of this file. Unlike `useView`, it renders only when that changes. */
+export function useIsInMailbox(poolId: Id, entryId: Id | undefined): boolean {
+  const { rockpool } = useServices();
+  return useSyncExternalStore(rockpool.subscribe, () => {
+    if (entryId === undefined) return false;
+    const { ownPool, pools } = rockpool.view();
+    const { listed, trouble } = [ownPool, ...pools].find((it) => it?.id === poolId)?.mailbox ?? {};
+    return trouble !== 'down' && listed?.includes(entryId) === true;
+  });
+}
+
+export function FileCard({ entry, poolId }: { readonly entry: FileEntry; readonly poolId: Id }) {
   const action = useAction();
   const { transfer } = entry;
-  // This does not use `useView`, which would render every card again with each change.
-  const here = services.rockpool.view().me?.devices.find(({ isThis }) => isThis);
-  const hereThen = here?.formerIds?.find((id) => id === entry.deviceId) ?? here?.deviceId;
-  const path = pathWords(entry, poolId === entry.author.userId, hereThen);
-  const note = noteWords(entry, hasMailbox);
+  const isInMailbox = useIsInMailbox(poolId, transfer.state === 'complete' ? undefined : entry.id);
+  const note = noteWords(entry, isInMailbox);
+  const words = transferWords(entry, isInMailbox);
   const name = fileName(entry);
   const Icon = iconOf(entry);
   return (
     <article className="file-card" aria-label={t(entry.folder ? 'folder' : 'file', { name })}>
-      <CardPreview entry={entry} poolId={poolId} />
+      {playsInCard(entry) && <AudioPlayer entry={entry} poolId={poolId} />}
       <div className="file-card-row">
         <Icon aria-hidden="true" className="file-card-icon" />
         <div className="file-card-words">
           <p className="file-card-name">{name}</p>
           <p className="soft small">
             {factWords(entry)}
+            {factWords(entry) && words && ' · '}
             <span data-state={transfer.state}>
-              {transfer.state === 'receiving' ? (
-                <Phrases text={transferWords(entry)} />
-              ) : (
-                transferWords(entry, hasMailbox)
-              )}
+              {transfer.state === 'receiving' ? <Phrases text={words} /> : words}
             </span>
           </p>
         </div>
@@ -94,11 +95,6 @@ export function FileCard(props: {
         />
       )}
       {note !== undefined && <p className="soft small">{note}</p>}
-      {path !== undefined && (
-        <p className="file-card-path small">
-          <Phrases text={path} />
-        </p>
-      )}
       <div className="file-card-more">
         <ViewButton entry={entry} />
         {transfer.isOriginalLost && <AllowOriginal entry={entry} poolId={poolId} action={action} />}
@@ -141,7 +137,7 @@ function AllowOriginal(props: {
   );
 }
 
-const STEP_ICONS = {
+export const STEP_ICONS = {
   save: Download,
   open: FolderOpen,
   download: CloudDownload,

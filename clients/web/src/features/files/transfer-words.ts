@@ -1,16 +1,17 @@
-// Describes a file's transfer for its card and the list of transfers.
+// Describes a file's transfer for its card, the details of its message, and the list of transfers.
 
 import type { FileEntry, Id } from '@rockpool/client-core';
 import { bytesInWords, secondsInWords, withCommas } from '../../ui/words.ts';
 import { t } from './texts.ts';
 
-export function transferWords(entry: FileEntry, hasMailbox = false): string {
+/** Empty if nothing is going on. The delivery mark says how far an own file has come. */
+export function transferWords(entry: FileEntry, isInMailbox = false): string {
   const { transfer } = entry;
   switch (transfer.state) {
     case 'waiting':
       if (transfer.queued) return t('queued');
       if (transfer.onRequest) return requestWords(entry);
-      return t(hasMailbox ? 'waitingWithMailbox' : 'waiting');
+      return t(isInMailbox ? 'fromMailbox' : 'waiting');
     case 'receiving': {
       const parts = [
         t('partOf', { part: bytesInWords(transfer.bytesHeld), size: bytesInWords(entry.size) }),
@@ -24,8 +25,14 @@ export function transferWords(entry: FileEntry, hasMailbox = false): string {
       if (transfer.failure === 'STORE_NO_FILES') return t('stoppedNoFiles');
       return transfer.failure === 'STORE_FULL' ? t('stoppedFull') : t('stopped');
     case 'complete':
-      return entry.mine ? sharedWords(entry) : t('complete');
+      return entry.mine && transfer.bytesPerSecond > 0 ? sendingWords(entry) : '';
   }
+}
+
+/** For the details of a message. */
+export function copyWords(entry: FileEntry): string {
+  if (entry.transfer.state !== 'complete') return transferWords(entry);
+  return entry.mine ? sharedWords(entry) : t('complete');
 }
 
 function requestWords({ transfer, size: bytes }: FileEntry): string {
@@ -40,19 +47,19 @@ export function factWords({ folder, size, transfer }: FileEntry): string {
   const hasSize =
     transfer.state === 'receiving' || (transfer.onRequest && !transfer.isOriginalLost);
   const facts = [folder && t('several', { count: folder.files }), !hasSize && bytesInWords(size)];
-  return facts.map((fact) => (fact ? `${fact} · ` : '')).join('');
+  return facts.filter(Boolean).join(' · ');
 }
 
 /** What helps to decide on the next step. */
-export function noteWords({ transfer, mine }: FileEntry, hasMailbox = false): string | undefined {
+export function noteWords({ transfer, mine }: FileEntry, isInMailbox = false): string | undefined {
   const { peopleOnline: count = 0, isOriginal, isUnsent, isOriginalLost, isKept } = transfer;
   if (isOriginalLost && count === 0) return t('attachAgain');
   if (transfer.onRequest && transfer.lacksRoom) return t('lacksRoom');
   if (transfer.onRequest)
-    return count === 0 && hasMailbox ? t('mayBeInMailbox') : t('peopleOnline', { count });
+    return count === 0 && isInMailbox ? t('inMailbox') : t('peopleOnline', { count });
   if (mine && transfer.withoutRoom)
     return t('withoutRoom', { names: withCommas(transfer.withoutRoom) });
-  if (isOriginal) return t(isUnsent ? 'originalUnsent' : 'original');
+  if (isOriginal && isUnsent) return t('originalUnsent');
   return isKept ? t('kept') : undefined;
 }
 
@@ -63,10 +70,13 @@ function sharedWords(entry: FileEntry): string {
   // After a start, a device knows only that a recipient has had the file, not who has it now.
   if (bytesSent === 0) return t(entry.transfer.delivery.devices > 0 ? 'sent' : 'ready');
   if (bytesSent >= entry.size && bytesPerSecond === 0) return t('sent');
-  const part = bytesInWords(Math.min(bytesSent, entry.size));
+  return sendingWords(entry);
+}
+
+function sendingWords({ size, transfer: { bytesSent, bytesPerSecond } }: FileEntry): string {
   return t(bytesPerSecond > 0 ? 'sending' : 'sendingPaused', {
-    part,
-    size: bytesInWords(entry.size),
+    part: bytesInWords(Math.min(bytesSent, size)),
+    size: bytesInWords(size),
   });
 }
 

@@ -14,6 +14,7 @@ import {
   type PopupProps,
 } from '../../shell/feature.ts';
 import { ConfirmAtMessage } from '../../shell/message/action-menu.tsx';
+import { filesOf, forEachPart, isAlbum, partsOf } from '../../shell/message/albums.ts';
 import {
   mayEdit,
   mayModerate,
@@ -91,13 +92,13 @@ export const messages: Feature = {
       name: 'details',
       Icon: Info,
       label: () => t('action.details'),
-      isAllowed: ({ whisperTo }) => whisperTo === undefined,
+      isAllowed: (entry) => entry.whisperTo === undefined || filesOf(entry).length > 0,
       run: (_entry, { open }) => open(MessageDetails),
     }),
     atEnd<MessageAction>({
       name: 'retract',
       Icon: Trash2,
-      label: ({ kind }) => t(kind === 'file' ? 'retract.confirm' : 'action.retract'),
+      label: (entry) => t(filesOf(entry).length > 0 ? 'retract.confirm' : 'action.retract'),
       isAllowed: (entry, rights) => mayModerate(entry, rights) || (maySend(rights) && entry.mine),
       run: (_entry, { open }) => open(Retract),
     }),
@@ -118,10 +119,16 @@ function Retract(props: PopupProps) {
   return (
     <ConfirmAtMessage
       {...props}
-      title={t('retract.title')}
+      title={
+        isAlbum(props.entry)
+          ? t('retract.album', { count: props.entry.files.length })
+          : t('retract.title')
+      }
       effect={t('retract.effect')}
       confirm={t('retract.confirm')}
-      action={(rockpool, poolId) => rockpool.retract(poolId, props.entry.id)}
+      action={(rockpool, poolId) =>
+        forEachPart(partsOf(props.entry).toReversed(), (id) => rockpool.retract(poolId, id))
+      }
     />
   );
 }

@@ -1,12 +1,13 @@
-import { deliveryMark, type Id } from '@rockpool/client-core';
+import type { Id } from '@rockpool/client-core';
 import type { ReactNode } from 'react';
 import english from '../../../messages/en/message-details.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 import { useView } from '../../platform/services.ts';
-import { rowFacts } from '../../shell/conversation/row-facts.ts';
+import { rowFacts, slowestPart } from '../../shell/conversation/row-facts.ts';
 import { useMessageContext } from '../../shell/message/message-context.ts';
 import { deviceOf, namesInWords, notSeenBy } from '../../shell/message/people-in-words.ts';
 import type { Message } from '../../shell/rights.ts';
+import { drawAll, useSlots } from '../../shell/slots.ts';
 import { DEVICE_KINDS } from '../../ui/device-words.ts';
 import { Dialog } from '../../ui/dialog.tsx';
 import { PersonName } from '../../ui/person-name.tsx';
@@ -18,6 +19,7 @@ const t = texts('message-details', english);
 export function MessageDetails(props: { readonly entry: Message; readonly onClose: () => void }) {
   const { entry } = props;
   const { members } = useMessageContext();
+  const { messageDetails } = useSlots();
   const { reactions = [], moreReactions = 0, seenBy = [], importance } = entry;
   const versions = entry.kind === 'text' ? (entry.versions ?? []) : [];
   const supporters = importance?.userIds ?? [];
@@ -46,6 +48,7 @@ export function MessageDetails(props: { readonly entry: Message; readonly onClos
         {notSeen.length > 0 && <Fact name={t('details.notSeenBy')}>{names(notSeen)}</Fact>}
       </dl>
       {notSeen.length > 0 && <p className="soft small">{t('details.seenHint')}</p>}
+      {drawAll(messageDetails, { entry })}
       {versions.length > 0 && (
         <section className="message-versions">
           <h3>{t('details.versions')}</h3>
@@ -87,7 +90,7 @@ function DeliveryFacts({ entry }: { readonly entry: Message }) {
   const pool = [ownPool, ...pools].find((it) => it?.id === poolId);
   if (pool === undefined) return null;
   const { namesOf } = rowFacts(pool, pool === ownPool ? me?.devices : undefined);
-  const mark = deliveryMark(entry, pool);
+  const mark = slowestPart(entry, pool)?.mark;
   const { reached = [], awaited = [], copies = entry.heldByOthers } = mark ?? {};
   return (
     <>

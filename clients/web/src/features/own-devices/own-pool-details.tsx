@@ -9,7 +9,7 @@ import { DEVICE_KINDS, ownDeviceName } from '../../ui/device-words.ts';
 import { poolName } from '../../ui/pool-name.ts';
 import { bytesInWords, lastSeenInWords, listInWords, shortTimeInWords } from '../../ui/words.ts';
 import { LinkList, useFileLinks } from '../file-links/link-list.tsx';
-import { FileList } from '../files/file-list.tsx';
+import { SharedButton } from '../files/shared/shared-button.tsx';
 import { KeptField } from '../pools/rules/kept-field.tsx';
 import { t } from './texts.ts';
 import '../../ui/two-lines.css';
@@ -62,7 +62,7 @@ export function OwnPoolDetails(props: {
         />
       </div>
       <LinkList links={links} onRevoked={refresh} />
-      <FileList pool={props.pool} onShow={props.onShow} />
+      <SharedButton />
       <TransferHistory />
     </>
   );

@@ -1,6 +1,8 @@
 // Changes of what is attached to a draft.
 
+import { ALBUM_FILES_MAX } from '@rockpool/protocol/conversation';
 import { fileKey } from '../../platform/adapters/file-source.ts';
+import { described, isPicture } from '../pictures/preview-kind.ts';
 import { ChosenFolder, looseFolder } from './chosen-folder.ts';
 import type { Attachment } from './offer-attachment.ts';
 import type { Transferred } from './transferred-files.ts';
@@ -9,7 +11,9 @@ import type { Transferred } from './transferred-files.ts';
 const LOOSE_FILES_MAX = 30;
 
 export function withAdded(attached: Transferred, added: Transferred): Transferred {
-  const { files, folders } = added.files.length > LOOSE_FILES_MAX ? grouped(added) : added;
+  const isAlbum = added.files.map(described).every(isPicture);
+  const isMany = added.files.length > (isAlbum ? ALBUM_FILES_MAX : LOOSE_FILES_MAX);
+  const { files, folders } = isMany ? grouped(added) : added;
   return {
     files: withoutRepeats([...attached.files, ...files]),
     folders: [...attached.folders, ...folders],

@@ -1,13 +1,16 @@
 import { File as FileIcon, Folder, X } from 'lucide-react';
 import { fileKey } from '../../platform/adapters/file-source.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
+import { useHeld } from '../../ui/held.ts';
 import { useShownImage } from '../../ui/shown-images.ts';
 import { bytesInWords } from '../../ui/words.ts';
 import { leavingButton } from '../focus.ts';
 import { LocationChoice } from '../location/location-notes.tsx';
+import { described, previewKind } from '../pictures/preview-kind.ts';
 import type { ChosenFolder } from './chosen-folder.ts';
 import type { Draft } from './draft.ts';
 import { useFolderWords } from './folder-button.tsx';
+import { sendsSmaller } from './photo-size.ts';
 import { t } from './texts.ts';
 import './attachments.css';
 
@@ -23,33 +26,55 @@ export function Attachments({
   if (files.length + folders.length === 0) return null;
   const loose = folders.find((folder) => folder.loose);
   return (
-    <ul className="attachments" aria-label={t('attached')}>
-      {folders.map((folder) => (
-        <AttachedFolder key={folder.key} folder={folder} onRemove={() => draft.detach(folder)} />
-      ))}
-      {files.map((file) => (
-        <li key={fileKey(file)} className="attachment">
-          <Preview file={file} />
-          <div className="attachment-words">
-            <p className="attachment-name">{file.name}</p>
-            <p className="soft small">{bytesInWords(file.size)}</p>
-            <LocationChoice file={file} />
-          </div>
-          <IconButton
-            label={t('removeNamed', { name: file.name })}
-            icon={<X />}
-            onClick={leavingButton(() => draft.detach(file))}
-          />
-        </li>
-      ))}
-      {(loose || files.length >= GROUPED_FILES_MIN) && (
-        <li className="attachments-choice">
+    <>
+      <ul className="attachments" aria-label={t('attached')}>
+        {folders.map((folder) => (
+          <AttachedFolder key={folder.key} folder={folder} onRemove={() => draft.detach(folder)} />
+        ))}
+        {files.map((file) => (
+          <li key={fileKey(file)} className="attachment">
+            <Preview file={file} />
+            <div className="attachment-words">
+              <p className="attachment-name">{file.name}</p>
+              <p className="soft small">{bytesInWords(file.size)}</p>
+              <LocationChoice file={file} />
+            </div>
+            <IconButton
+              label={t('removeNamed', { name: file.name })}
+              icon={<X />}
+              onClick={leavingButton(() => draft.detach(file))}
+            />
+          </li>
+        ))}
+      </ul>
+      <div className="attachments-choices">
+        {files.some((file) => previewKind(described(file)) === 'image') && <PhotoSize />}
+        {(loose || files.length >= GROUPED_FILES_MIN) && (
           <Button look="quiet" onClick={() => (loose ? draft.ungroup(loose) : draft.group())}>
             {t(loose ? 'oneByOne' : 'asFolder')}
           </Button>
-        </li>
-      )}
-    </ul>
+        )}
+      </div>
+    </>
+  );
+}
+
+function PhotoSize() {
+  const isSmaller = useHeld(sendsSmaller);
+  return (
+    <div role="radiogroup" className="photo-size" aria-label={t('size.label')}>
+      {(['original', 'smaller'] as const).map((size) => (
+        <label key={size}>
+          <input
+            type="radio"
+            name="photo-size"
+            checked={isSmaller === (size === 'smaller')}
+            onChange={() => sendsSmaller.set(size === 'smaller')}
+          />
+          {t(`size.${size}`)}
+        </label>
+      ))}
+    </div>
   );
 }
 
@@ -75,5 +100,7 @@ function AttachedFolder(props: { readonly folder: ChosenFolder; readonly onRemov
 function Preview({ file }: { readonly file: File }) {
   const { url } = useShownImage(file);
   if (url === undefined) return <FileIcon aria-hidden="true" className="attachment-icon" />;
-  return <img className="attachment-icon" src={url} alt="" />;
+  return (
+    <img className="attachment-icon" src={url} alt={file.name} loading="lazy" decoding="async" />
+  );
 }

@@ -1,16 +1,17 @@
 // Messages and files that were sent from this page but are not stored on this device yet. They stay when
 // another pool is opened. Closing the page needs confirmation, also for items that failed.
 
-import type { ActionError, Id, Rockpool, SendOptions } from '@rockpool/client-core';
+import type { ActionError, AlbumPlace, Id, Rockpool, SendOptions } from '@rockpool/client-core';
 import { useEffect, useState } from 'react';
 import { useServices } from '../../platform/services.ts';
 import { Held, useHeld } from '../../ui/held.ts';
 import { failedUnexpectedly } from '../../ui/own-error.ts';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { useWakeLock } from '../../ui/use-wake-lock.ts';
+import { albumPlaces } from './album-places.ts';
 import { ChosenFolder } from './chosen-folder.ts';
 import type { Draft } from './draft.ts';
-import { type Attachment, offerAttachment } from './offer-attachment.ts';
+import { type Attachment, offerAttachment, prepared } from './offer-attachment.ts';
 
 interface OutgoingItem {
   readonly id: number;
@@ -31,17 +32,33 @@ export interface OutgoingFile extends OutgoingItem {
   readonly file: Attachment;
   /** From 0 to 1. */
   readonly shareRead: number;
+  readonly batch: Batch;
+  readonly album?: AlbumPlace | undefined;
+}
+
+interface BatchOptions {
+  /** What `sendText` has returned for the text that goes with the files. */
+  readonly caption?: Promise<Id | undefined> | undefined;
+  /** Photos are sent smaller. */
+  readonly isSmaller?: boolean;
+}
+
+/** What the files that were sent together share. */
+export interface Batch extends BatchOptions {
+  readonly count: number;
 }
 
 export type Outgoing = OutgoingText | OutgoingFile;
 
 export interface Outbox {
   readonly items: readonly Outgoing[];
-  sendText(poolId: Id, text: string, options?: SendOptions): void;
+  /** Resolves with the id of the new entry, or undefined if that failed. */
+  sendText(poolId: Id, text: string, options?: SendOptions): Promise<Id | undefined>;
   sendFiles(
     poolId: Id,
     files: readonly Attachment[],
     options?: Omit<SendOptions, 'mentions'>,
+    batch?: BatchOptions,
   ): void;
   /** Retries a failed item. */
   retry(item: Outgoing): void;
@@ -59,7 +76,7 @@ export class SendQueue {
   readonly items = new Held<readonly Outgoing[]>([]);
   readonly #rockpool: Pick<Rockpool, 'sendText' | 'offerFile' | 'retract'>;
   readonly #dropped = new Set<number>();
-  /** Files are read one after another, so that the first ones are available early. */
+  /** Files are read one after another, so that the first ones are available early. They also wait for earlier texts. */
   #lastFile = Promise.resolve();
 
   constructor(rockpool: Pick<Rockpool, 'sendText' | 'offerFile' | 'retract'>) {
@@ -72,11 +89,21 @@ export class SendQueue {
       items: this.items.get(),
       sendText: (poolId, text, options) =>
         this.#send({ id: ++lastId, kind: 'text', poolId, text, options }),
-      sendFiles: (poolId, files, options) => {
-        for (const file of files)
-          this.#send({ id: ++lastId, kind: 'file', poolId, file, options, shareRead: 0 });
+      sendFiles: (poolId, files, options, batchOptions) => {
+        const batch = { ...batchOptions, count: files.length };
+        for (const { file, album } of albumPlaces(files))
+          void this.#send({
+            id: ++lastId,
+            kind: 'file',
+            poolId,
+            file,
+            options,
+            shareRead: 0,
+            batch,
+            album,
+          });
       },
-      retry: ({ error: _error, ...item }) => this.#send(item as Outgoing),
+      retry: ({ error: _error, ...item }) => void this.#send(item as Outgoing),
       drop: (item) => {
         if (item.kind === 'file' && item.file instanceof ChosenFolder) item.file.cancel();
         this.#dropped.add(item.id);
@@ -85,23 +112,31 @@ export class SendQueue {
     };
   }
 
-  #send(item: Outgoing): void {
+  async #send(item: Outgoing): Promise<Id | undefined> {
     this.items.set([...this.items.get().filter(({ id }) => id !== item.id), item]);
-    if (item.kind === 'text') void this.#sendText(item);
-    else this.#lastFile = this.#lastFile.then(() => this.#sendFile(item));
+    const text = item.kind === 'text' ? this.#sendText(item) : undefined;
+    this.#lastFile = this.#lastFile.then(async () => {
+      await (item.kind === 'file' ? this.#sendFile(item) : text);
+    });
+    return text;
   }
 
-  async #sendText({ id, poolId, text, options }: OutgoingText): Promise<void> {
+  async #sendText({ id, poolId, text, options }: OutgoingText): Promise<Id | undefined> {
     const sent = await this.#rockpool.sendText(poolId, text, options).catch(failedUnexpectedly);
     if (sent.ok) this.#remove(id);
     else this.#update(id, { error: sent.error });
+    return sent.ok ? sent.value.entryId : undefined;
   }
 
-  async #sendFile({ id, poolId, file, options }: OutgoingFile): Promise<void> {
+  async #sendFile({ id, poolId, options, batch, ...item }: OutgoingFile): Promise<void> {
     const isCancelled = () => this.#dropped.has(id);
     if (isCancelled()) return;
+    const { file, preview } = await prepared(item.file, batch.isSmaller);
+    const captionId = await batch.caption;
+    const album = item.album && { ...item.album, ...(captionId && { captionId }) };
+    const shown = { ...(preview && { preview }), ...(album && { album }) };
     const offered = await offerAttachment(file, {
-      offer: (source) => this.#rockpool.offerFile(poolId, source, options),
+      offer: (source) => this.#rockpool.offerFile(poolId, source, { ...options, ...shown }),
       isCancelled,
       onRead: (bytes, size) => this.#update(id, { shareRead: bytes / size }),
     }).catch(failedUnexpectedly);

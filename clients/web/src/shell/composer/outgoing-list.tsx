@@ -11,7 +11,7 @@ import { bytesInWords } from '../../ui/words.ts';
 import { leavingButton } from '../focus.ts';
 import { ChosenFolder } from './chosen-folder.ts';
 import { useFolderWords } from './folder-button.tsx';
-import type { Outbox, Outgoing } from './outbox.ts';
+import type { Outbox, Outgoing, OutgoingFile } from './outbox.ts';
 import { t } from './texts.ts';
 import './outgoing-list.css';
 
@@ -23,10 +23,52 @@ export function OutgoingList(props: {
   if (props.items.length === 0) return null;
   return (
     <ul className="outgoing" aria-label={t('outgoing')}>
-      {props.items.map((item) => (
-        <OutgoingItem key={item.id} item={item} outbox={props.outbox} />
-      ))}
+      {props.items.map((item) => {
+        const together = props.items.filter((other) => isSentWith(item, other));
+        if (together.length === 0)
+          return <OutgoingItem key={item.id} item={item} outbox={props.outbox} />;
+        // The last file stays longest, so the row and its focused button stay too.
+        return (
+          item === together.at(-1) && (
+            <OutgoingBatch key={item.id} items={together} outbox={props.outbox} />
+          )
+        );
+      })}
     </ul>
+  );
+}
+
+/** A file that has failed gets a row of its own. */
+function isSentWith(item: Outgoing, other: Outgoing): other is OutgoingFile {
+  if (item.kind !== 'file' || other.kind !== 'file' || item.error || other.error) return false;
+  return item.batch === other.batch && item.batch.count > 1;
+}
+
+/** One progress for the files that were sent together. `items` are those that are left. */
+function OutgoingBatch(props: {
+  readonly items: readonly OutgoingFile[];
+  readonly outbox: Outbox;
+}) {
+  const { items, outbox } = props;
+  const count = items[0]?.batch.count ?? 0;
+  const done = count - items.length;
+  const name = t('several', { count });
+  return (
+    <li className="outgoing-item small">
+      <div className="outgoing-words">
+        <p className="soft">{t('preparingSeveral', { place: done + 1, count })}</p>
+        <ProgressBar
+          label={t('preparingNamed', { name })}
+          value={done + (items[0]?.shareRead ?? 0)}
+          max={count}
+        />
+      </div>
+      <IconButton
+        label={t('cancelNamed', { name })}
+        icon={<X />}
+        onClick={leavingButton(() => items.forEach(outbox.drop))}
+      />
+    </li>
   );
 }
 
@@ -66,7 +108,7 @@ function OutgoingItem({ item, outbox }: { readonly item: Outgoing; readonly outb
             <ChooseAgain
               onChoose={(file) => {
                 outbox.drop(item);
-                outbox.sendFiles(item.poolId, [file], item.options);
+                outbox.sendFiles(item.poolId, [file], item.options, item.batch);
               }}
             />
           )

@@ -9,6 +9,7 @@ import { taggedIn } from '../message/tags.ts';
 import { mayEdit, maySend, mayWrite, type PoolRights, whisperPartners } from '../rights.ts';
 import type { Draft } from './draft.ts';
 import type { Outbox } from './outbox.ts';
+import { sendsSmaller } from './photo-size.ts';
 
 const VISIBLE = /[^\s\p{Cc}\p{Default_Ignorable_Code_Point}]/u;
 
@@ -47,8 +48,11 @@ export function sendDraft(
   const { replyTo: _replyTo, ...audience } = address;
   const hasText = VISIBLE.test(text);
   const tags = draft.whisperTo ? {} : { mentions: taggedIn(text, pool.members, draft.tagged) };
-  if (hasText) outbox.sendText(pool.id, text, { ...address, ...tags });
-  outbox.sendFiles(pool.id, [...draft.files, ...draft.folders], hasText ? audience : address);
+  const caption = hasText ? outbox.sendText(pool.id, text, { ...address, ...tags }) : undefined;
+  outbox.sendFiles(pool.id, [...draft.files, ...draft.folders], hasText ? audience : address, {
+    caption,
+    isSmaller: sendsSmaller.get(),
+  });
   draft.clear();
 }
 

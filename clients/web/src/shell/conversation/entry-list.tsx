@@ -14,6 +14,7 @@ import { fileName } from '../../ui/file-name.ts';
 import { Notices } from '../../ui/notices.tsx';
 import type { Draft } from '../composer/draft.ts';
 import { MessagePopup, openMenu } from '../message/action-menu.tsx';
+import { hasPart, withAlbums } from '../message/albums.ts';
 import { MessageContext, useMessageContext } from '../message/message-context.ts';
 import { useMessageActions } from '../message/use-message-actions.ts';
 import type { Message } from '../rights.ts';
@@ -132,7 +133,7 @@ function Rows(props: {
             aria-posinset={item.index + 1}
             aria-setsize={pool.hasOlder ? -1 : entries.length}
             className="entry-list-item"
-            aria-current={entry.id === entryId ? 'location' : undefined}
+            aria-current={hasPart(entry, entryId) ? 'location' : undefined}
             onFocus={() => setFocused(entry.id)}
             onBlur={() => setFocused(undefined)}
             {...(isShownMessage(entry, hidden) && handlersOf(entry))}
@@ -144,7 +145,7 @@ function Rows(props: {
               hidden={hidden.get(entry.id)}
               followsHidden={hidden.has(before?.id ?? '')}
               onOpen={props.onOpen}
-              isFirstUnread={entry.id === props.firstUnread}
+              isFirstUnread={hasPart(entry, props.firstUnread)}
               isNameShared={sharesName(entry.author, pool.members)}
               isTabStop={item === tabStop}
               isPointed={entry.id === (props.actedOn ?? pointed)}
@@ -181,7 +182,7 @@ function announcementOf(entry: Entry): string {
 
 /** The entries that the list has: those at the place of the last jump, then the newest. */
 function listedEntries({ earlier, entries }: PoolView): readonly Entry[] {
-  return earlier === undefined ? entries : [...earlier.entries, ...entries];
+  return withAlbums(earlier === undefined ? entries : [...earlier.entries, ...entries]);
 }
 
 /** The buttons over the list that lead to unread messages above the screen, and to those below it or the end. */
@@ -200,7 +201,7 @@ function UnreadButtons(props: {
     scroll.scroller.current?.focus({ preventScroll: true });
   };
   const goDown = () => {
-    const lineAt = pool.entries.findLastIndex(({ id }) => id === line);
+    const lineAt = pool.entries.findLastIndex((entry) => hasPart(entry, line));
     const isLineBelow = below > 0 && lineAt > (scroll.virtualizer.range?.endIndex ?? 0);
     if (isLineBelow) scroll.seekUnread(line);
     else if (next !== undefined) scroll.seekUnread(next);

@@ -8,6 +8,7 @@ import {
 } from '@rockpool/client-core';
 import { ownDeviceName } from '../../ui/device-words.ts';
 import { listInWords } from '../../ui/words.ts';
+import { hasPart, partsOf } from '../message/albums.ts';
 import { markInWords } from '../message/mark-in-words.ts';
 import { namesInWords } from '../message/people-in-words.ts';
 import type { Message } from '../rights.ts';
@@ -37,16 +38,17 @@ export function rowFacts(pool: PoolView, ownDevices: readonly OwnDeviceView[] = 
   const namesOf = (ids: readonly Id[], namesMax?: number) =>
     names.size === 0 ? namesInWords(ids, pool.members, namesMax) : listInWords(ids.map(deviceName));
   const newestOwn = pool.entries.findLast((entry) => entry.mine && isMessage(entry));
-  const markOf = (entry: Entry | undefined): Partial<RowFacts> => {
-    if (entry === undefined || !isMessage(entry)) return {};
-    const mark = deliveryMark(entry, pool);
-    if (mark === undefined) return {};
+  const markOf = (row: Entry | undefined): Partial<RowFacts> => {
+    if (row === undefined || !isMessage(row)) return {};
+    const { entry, mark } = slowestPart(row, pool) ?? {};
+    if (entry === undefined || mark === undefined) return {};
     const file = pool.mailbox?.files[entry.id];
     return {
       mark: mark.state === 'delivered' && mark.isWithAll ? 'withAll' : mark.state,
       markWords: markInWords(entry, mark, file, namesOf),
       // A file can stay behind while later texts arrive.
-      isMarkSpelled: entry === newestOwn || (entry.kind === 'file' && mark.state === 'here'),
+      isMarkSpelled:
+        hasPart(row, newestOwn?.id) || (entry.kind === 'file' && mark.state === 'here'),
     };
   };
   return {
@@ -59,6 +61,17 @@ export function rowFacts(pool: PoolView, ownDevices: readonly OwnDeviceView[] = 
       ...markOf(entry),
     }),
   };
+}
+
+const STATES: readonly DeliveryMark['state'][] = ['here', 'left', 'delivered', 'seen'];
+
+/** An album has come only as far as the last of its parts. Undefined if none has a mark. */
+export function slowestPart(row: Message, pool: PoolView) {
+  const marked = partsOf(row).flatMap((entry) => {
+    const mark = deliveryMark(entry, pool);
+    return mark === undefined ? [] : [{ entry, mark, rank: STATES.indexOf(mark.state) }];
+  });
+  return marked.sort((a, b) => a.rank - b.rank || a.mark.reached.length - b.mark.reached.length)[0];
 }
 
 function isMessage(entry: Entry): entry is Message {

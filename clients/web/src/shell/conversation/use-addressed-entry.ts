@@ -6,6 +6,7 @@ import { logged } from '../../platform/log.ts';
 import type { Place } from '../../platform/place/place.ts';
 import { places, usePlace } from '../../platform/place/use-place.ts';
 import { useServices } from '../../platform/services.ts';
+import { hasPart } from '../message/albums.ts';
 import { takeFoundWords } from './found-words.ts';
 
 /** Browsers limit how often a page may change its history. */
@@ -33,7 +34,7 @@ export function useShowFrom(
 ): void {
   const { rockpool } = useServices();
   const show = useEffectEvent(async ({ entryId }: Target) => {
-    if (pool.entries.some(({ id }) => id === entryId)) return true;
+    if (pool.entries.some((entry) => hasPart(entry, entryId))) return true;
     const shown = await rockpool
       .showFrom(pool.id, { entryId })
       .catch(logged('The message in the address was not read.'));

@@ -15,6 +15,7 @@ import {
 } from 'react';
 import { logged } from '../../platform/log.ts';
 import { useServices, useView } from '../../platform/services.ts';
+import { hasPart } from '../message/albums.ts';
 import { rangeOfFound } from './found-words.ts';
 import {
   type Target,
@@ -76,7 +77,7 @@ export function useEntryScroll(pool: PoolView, onMissing: () => void) {
     if (align === 'center') onMissing();
   });
   const soughtAt =
-    typeof sought === 'object' ? entries.findIndex(({ id }) => id === sought.entryId) : -1;
+    typeof sought === 'object' ? entries.findIndex((it) => hasPart(it, sought.entryId)) : -1;
   useSteering({ virtualizer, updateAtEnd, sought, soughtAt, setSought });
   const oldest = sought === 'oldest' ? entries[0] : undefined;
   useEffect(() => {

@@ -3,6 +3,7 @@
 import { type Entry, type Id, isUnread, type PoolView } from '@rockpool/client-core';
 import { useEffect, useEffectEvent, useMemo, useRef, useState } from 'react';
 import { useServices, useView } from '../../platform/services.ts';
+import { partsOf } from '../message/albums.ts';
 import type { EntryScroll } from './use-entry-scroll.ts';
 
 /** Missed messages arrive in several parts, the newest first. After a pause of this length, all have come. */
@@ -23,11 +24,21 @@ export function useReading(pool: PoolView, scroll: EntryScroll, isSeen: boolean)
   const { entries, unreadRuns } = pool;
   const { rockpool } = useServices();
   const { atEnd, sought } = scroll;
-  const unread = useMemo(
+  /** For each row, the ids of its unread entries. An album has several. */
+  const unreadIds = useMemo(
     () =>
-      unreadRuns ? entries.flatMap(({ id }, at) => (isUnread({ unreadRuns }, id) ? at : [])) : [],
+      unreadRuns
+        ? entries.map((row) =>
+            partsOf(row).flatMap(({ id }) => (isUnread({ unreadRuns }, id) ? id : [])),
+          )
+        : [],
     [entries, unreadRuns],
   );
+  const unread = useMemo(
+    () => unreadIds.flatMap((ids, at) => (ids.length > 0 ? at : [])),
+    [unreadIds],
+  );
+  const unlisted = pool.unread - unreadIds.flat().length;
   const screen = useOnScreen();
   const [line, setLine] = useLine(pool, scroll);
   const isMissed = useCatchingUp(pool, scroll, unread);
@@ -46,12 +57,12 @@ export function useReading(pool: PoolView, scroll: EntryScroll, isSeen: boolean)
     const idAt = (at: number) => entries[at]?.id ?? '';
     const missed = unread.find((at) => isMissed(entries[at]));
     if (missed !== undefined && missed < first) {
-      const isFirstUnlisted = missed === 0 && pool.unread > unread.length;
+      const isFirstUnlisted = missed === 0 && unlisted > 0;
       scroll.seekUnread(isFirstUnlisted ? undefined : idAt(missed));
       return false;
     }
-    const shown = isSeen ? unread.filter((at) => first <= at && at <= last) : [];
-    const read = screen.lasting(shown.map(idAt));
+    const shown = isSeen ? unreadIds.slice(first, last + 1).flat() : [];
+    const read = screen.lasting(shown);
     if (read.length > 0) rockpool.markShown(pool.id, read);
     // A list that follows its end is about to show the messages below, so they do not count as unseen.
     const unseen = unread.find((at) => !isSeen || at < first || (at > last && !atEnd));
@@ -73,7 +84,6 @@ export function useReading(pool: PoolView, scroll: EntryScroll, isSeen: boolean)
 
   if (sought !== undefined || screen.rows === undefined) return { line, above: 0, below: 0 };
   const { first, last } = screen.rows;
-  const unlisted = pool.unread - unread.length;
   const isGapBelow = (entries[first]?.timeMs ?? 0) < (pool.earlier?.newerMs ?? 0);
   const below = unread.filter((at) => at > last);
   return {

@@ -13,6 +13,7 @@ import { useAction } from '../../ui/use-action.ts';
 import type { MessageAction, PoolProps, PopupProps } from '../feature.ts';
 import { focusFirstOf, isFocusLost } from '../focus.ts';
 import type { Message } from '../rights.ts';
+import { filesOf, hasPart } from './albums.ts';
 import { useMessageContext } from './message-context.ts';
 import { beginningOf } from './quote.tsx';
 import { t } from './texts.ts';
@@ -25,7 +26,10 @@ export function MessagePopup({
   popup,
   onClose,
 }: PoolProps & { readonly popup: OpenPopup; readonly onClose: () => void }) {
-  const entry = pool.entries.findLast(({ id }) => id === popup.entryId);
+  const row = pool.entries.findLast((it) => hasPart(it, popup.entryId));
+  const entry = popup.isAlbum
+    ? row
+    : ((row && filesOf(row).find(({ id }) => id === popup.entryId)) ?? row);
   const isGone = entry?.kind !== 'text' && entry?.kind !== 'file';
   useEffect(() => {
     if (!isGone) return;

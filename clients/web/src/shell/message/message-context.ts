@@ -8,8 +8,6 @@ export interface MessageContextValue {
   readonly poolId: Id;
   readonly me: Pick<MemberView, 'userId' | 'name'>;
   readonly sharesSeen: boolean;
-  /** The pool's mailbox is on and works. */
-  readonly hasMailbox: boolean;
   readonly members: readonly MemberView[];
   readonly ignored: PoolView['ignored'];
   allowed(entry: Message): readonly MessageAction[];

@@ -1,6 +1,6 @@
 // A message in the conversation: its author, its body, and the marks around it.
 
-import { type Id, isMentioned, type PersonView } from '@rockpool/client-core';
+import { type Id, isMentioned, type PersonView, type TextEntry } from '@rockpool/client-core';
 import {
   Check,
   CheckCheck,
@@ -12,7 +12,7 @@ import {
   Megaphone,
   Pin,
 } from 'lucide-react';
-import { type ComponentProps, useState } from 'react';
+import { type ComponentProps, type ReactNode, useState } from 'react';
 import { rich } from '../../platform/language/rich.ts';
 import { hashOf } from '../../platform/place/place.ts';
 import { usePlace } from '../../platform/place/use-place.ts';
@@ -127,12 +127,21 @@ function TimeLink(props: {
 
 function Content(props: MessageRowProps) {
   const { entry, isTabStop } = props;
-  const { members, run } = useMessageContext();
   const { messageBodies } = useSlots();
   const mark = <DeliveryMark {...props} />;
+  const text = entry.kind === 'text' ? <Text {...{ entry, isTabStop, mark }} /> : undefined;
   const Body = messageBodies.find(({ takes }) => takes(entry))?.Body;
-  if (Body !== undefined) return <Body {...{ entry, mark }} tabIndex={isTabStop ? 0 : -1} />;
-  if (entry.kind === 'file') return <p className="entry-text">{fileName(entry)}</p>;
+  if (Body !== undefined) return <Body {...{ entry, mark, text }} tabIndex={isTabStop ? 0 : -1} />;
+  return entry.kind === 'file' ? <p className="entry-text">{fileName(entry)}</p> : text;
+}
+
+function Text(props: {
+  readonly entry: TextEntry;
+  readonly isTabStop: boolean;
+  readonly mark: ReactNode;
+}) {
+  const { entry, isTabStop, mark } = props;
+  const { members, run } = useMessageContext();
   const shown = { text: entry.text, members, mentions: entry.whisperTo ? NOBODY : entry.mentions };
   const folded = foldedText(entry.text);
   return (

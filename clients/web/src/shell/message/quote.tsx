@@ -1,10 +1,12 @@
-import type { Quote } from '@rockpool/client-core';
+import type { FileEntry, Quote } from '@rockpool/client-core';
 import { Reply } from 'lucide-react';
 import type { MouseEvent } from 'react';
 import { hashOf } from '../../platform/place/place.ts';
 import { goTo } from '../../platform/place/use-place.ts';
 import { fileName } from '../../ui/file-name.ts';
+import { isVoice, previewKind } from '../pictures/preview-kind.ts';
 import type { Message } from '../rights.ts';
+import { isAlbum } from './albums.ts';
 import { withoutMarks } from './markdown.ts';
 import { useMessageContext } from './message-context.ts';
 import { t } from './texts.ts';
@@ -13,9 +15,16 @@ import { t } from './texts.ts';
 const BEGINNING_CHARACTERS = 200;
 
 export function beginningOf(entry: Message): string {
-  return entry.kind === 'file'
-    ? fileName(entry)
-    : withoutMarks(entry.text).slice(0, BEGINNING_CHARACTERS);
+  if (entry.kind === 'text') return withoutMarks(entry.text).slice(0, BEGINNING_CHARACTERS);
+  if (isVoice(entry)) return t('voiceMessage');
+  return isAlbum(entry) ? picturesInWords(entry.files) : fileName(entry);
+}
+
+/** For example "20 photos". */
+export function picturesInWords(files: readonly FileEntry[]): string {
+  const videos = files.filter((file) => previewKind(file) === 'video').length;
+  const kind = videos === 0 ? 'photos' : videos === files.length ? 'videos' : 'mixed';
+  return t(`pictures.${kind}`, { count: files.length });
 }
 
 /** The message that a reply answers, as a link to it. */

@@ -15,10 +15,10 @@ import { openDialog, places } from '../../platform/place/use-place.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { failedUnexpectedly } from '../../ui/own-error.ts';
 import type { Draft } from '../composer/draft.ts';
-import { usesMailbox } from '../conversation/only-here.ts';
 import type { ActionHost, PopupProps } from '../feature.ts';
 import { focusFirstOf, MESSAGE_FIELD } from '../focus.ts';
 import { useSlots } from '../slots.ts';
+import { isAlbum } from './albums.ts';
 import type { MessageContextValue } from './message-context.ts';
 import { t } from './texts.ts';
 
@@ -29,6 +29,8 @@ const NOTICE_MS = { good: 3_000, bad: 10_000 };
 export interface OpenPopup {
   readonly Popup: FunctionComponent<PopupProps>;
   readonly entryId: Id;
+  /** It is for a whole album, which can have the id of its first photo. */
+  readonly isAlbum: boolean;
   readonly beside: DOMRect | undefined;
 }
 
@@ -54,33 +56,18 @@ export function useMessageActions(pool: PoolView, draft: Draft) {
   const { userId = '', name = '', sharesSeen = false } = me ?? {};
   const { id: poolId, role, rules, alarm, members, ignored } = pool;
   const own = ownPool === undefined ? 'none' : ownPool.id === poolId ? 'this' : 'other';
-  const hasMailbox = usesMailbox(pool);
   const context = useMemo((): MessageContextValue => {
     const rights = { role, rules, alarm, members, userId, ownPool: own } as const;
     return {
       poolId,
       me: { userId, name },
       sharesSeen,
-      hasMailbox,
       members,
       ignored,
       allowed: (entry) => messageActions.filter((action) => action.isAllowed(entry, rights)),
       run: (...request) => latestRun.current(...request),
     };
-  }, [
-    poolId,
-    userId,
-    name,
-    sharesSeen,
-    hasMailbox,
-    members,
-    ignored,
-    role,
-    rules,
-    alarm,
-    own,
-    messageActions,
-  ]);
+  }, [poolId, userId, name, sharesSeen, members, ignored, role, rules, alarm, own, messageActions]);
   const notices = notice === undefined ? [] : [notice];
   return { context, popup, close: () => setPopup(undefined), notices, tell };
 }
@@ -112,7 +99,7 @@ function useRun(
       // The focus returns to this button, because the others of a row go away with the pointer.
       const row = opener?.closest('.entry');
       row?.querySelector<HTMLElement>('.entry-more button')?.focus({ preventScroll: true });
-      setPopup({ Popup, entryId: entry.id, beside });
+      setPopup({ Popup, entryId: entry.id, isAlbum: isAlbum(entry), beside });
     };
     const run =
       typeof action === 'string' ? messageActions.find(({ name }) => name === action)?.run : action;

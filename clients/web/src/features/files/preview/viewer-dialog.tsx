@@ -1,4 +1,4 @@
-// Shows an image, a video, a PDF or a text, as large as the window allows.
+// Shows a PDF, a text or a player, as large as the window allows.
 
 import type { ActionResult, FileEntry, FileSource, Id } from '@rockpool/client-core';
 import { useEffect, useRef, useState } from 'react';
@@ -7,15 +7,14 @@ import { texts } from '../../../platform/language/texts.ts';
 import { logged } from '../../../platform/log.ts';
 import { useServices } from '../../../platform/services.ts';
 import { isFocusLost } from '../../../shell/focus.ts';
+import { previewKind, shownType } from '../../../shell/pictures/preview-kind.ts';
 import { Button } from '../../../ui/button.tsx';
 import { Dialog } from '../../../ui/dialog.tsx';
 import { Failure } from '../../../ui/failure.tsx';
 import { bytesInWords } from '../../../ui/words.ts';
 import { decodeText } from './decode-text.ts';
-import { ImagePreview } from './image-preview.tsx';
 import { mediaUrl } from './media-url.ts';
 import { PdfPages } from './pdf-pages.tsx';
-import { previewKind, shownType } from './preview-kind.ts';
 import './preview.css';
 
 const t = texts('preview', english);
@@ -26,22 +25,17 @@ type Props = { readonly entry: FileEntry; readonly poolId: Id };
 
 export function ViewerDialog({ entry, poolId, onClose }: Props & { readonly onClose: () => void }) {
   const kind = previewKind(entry);
-  const isMedia = kind === 'video' || kind === 'audio';
-  if (kind === undefined || !(isMedia || entry.transfer.state === 'complete')) return null;
+  if (kind === undefined || !(kind === 'audio' || entry.transfer.state === 'complete')) return null;
   return (
     <Dialog title={entry.name} onClose={onClose}>
       <div className="viewer" data-kind={kind}>
-        {kind === 'image' ? (
-          <ImagePreview entry={entry} poolId={poolId} />
-        ) : (
-          <Opened entry={entry} poolId={poolId} />
-        )}
+        <Opened entry={entry} poolId={poolId} />
       </div>
     </Dialog>
   );
 }
 
-function Opened({ entry, poolId }: Props) {
+export function Opened({ entry, poolId }: Props) {
   const { rockpool } = useServices();
   const [opened, setOpened] = useState<ActionResult<FileSource>>();
   useEffect(() => {

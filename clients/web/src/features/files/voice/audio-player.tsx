@@ -1,23 +1,66 @@
-import type { FileEntry, Id, PoolView } from '@rockpool/client-core';
-import { Pause, Play, X } from 'lucide-react';
-import { useEffect, useState, useSyncExternalStore } from 'react';
+import type { FileEntry, Id } from '@rockpool/client-core';
+import { Pause, Play } from 'lucide-react';
+import { useState, useSyncExternalStore } from 'react';
 import english from '../../../../messages/en/voice.json' with { type: 'json' };
 import { texts } from '../../../platform/language/texts.ts';
 import { useServices } from '../../../platform/services.ts';
-import { LivePanel } from '../../../shell/live/live-frames.tsx';
+import { WAVEFORM_BARS } from '../../../shell/pictures/waveform.ts';
 import { IconButton } from '../../../ui/button.tsx';
-import { useHeld } from '../../../ui/held.ts';
-import { poolName } from '../../../ui/pool-name.ts';
 import { countdownInWords } from '../../../ui/words.ts';
-import { lastPlayed, stopPlaying, type Track, trackOf } from './track.ts';
+import { Arrival } from '../albums/arrival.tsx';
+import { durationInWords } from './duration.ts';
+import { isPlayable, trackOf } from './track.ts';
 import './audio-player.css';
 
 const t = texts('voice', english);
 
 const SLIDER_KEYS = /^(Arrow|Page|Home|End)/;
 
-/** Plays a complete audio file in its card. */
-export function AudioPlayer({ entry, poolId }: { readonly entry: FileEntry; readonly poolId: Id }) {
+/** The bars of a voice message whose sender has measured none. */
+const EVEN_WAVEFORM: readonly number[] = Array(WAVEFORM_BARS).fill(48);
+
+type Props = { readonly entry: FileEntry; readonly poolId: Id };
+
+export function VoiceMessage({ entry, poolId }: Props) {
+  const isHere = entry.transfer.state === 'complete' && isPlayable(entry);
+  const { waveform = EVEN_WAVEFORM, durationMs } = entry.preview ?? {};
+  return (
+    <article className="voice-message" aria-label={t('voiceMessage')}>
+      {isHere ? (
+        <AudioPlayer entry={entry} poolId={poolId} waveform={waveform} />
+      ) : (
+        <div className="audio-player">
+          <IconButton label={t('playVoice')} icon={<Play />} disabled />
+          <span className="waveform">
+            <Bars waveform={waveform} share={0} />
+          </span>
+          <span className="audio-player-time soft small">
+            {durationMs !== undefined && durationInWords(durationMs)}
+          </span>
+        </div>
+      )}
+      <Arrival files={[entry]} poolId={poolId} />
+    </article>
+  );
+}
+
+/** `share` is the part that has been played, from 0 to 1. */
+function Bars({
+  waveform,
+  share,
+}: {
+  readonly waveform: readonly number[];
+  readonly share: number;
+}) {
+  const bars = waveform.map((level, at) => ({ at, height: `${level / 2.55}%` }));
+  return bars.map(({ at, height }) => (
+    <i key={at} style={{ height }} data-played={at < share * waveform.length} />
+  ));
+}
+
+/** Plays a complete audio file. With a waveform it is a voice message, whose file name says nothing. */
+export function AudioPlayer(props: Props & { readonly waveform?: readonly number[] }) {
+  const { entry, poolId, waveform } = props;
   const { rockpool } = useServices();
   const [track] = useState(() => trackOf(rockpool, poolId, entry));
   const state = useSyncExternalStore(track.subscribe, track.state);
@@ -25,79 +68,46 @@ export function AudioPlayer({ entry, poolId }: { readonly entry: FileEntry; read
   if (state.isBroken) return <p className="soft small">{t('unplayable')}</p>;
   const times = {
     position: countdownInWords(Math.floor(seconds) * 1000),
-    duration: countdownInWords(Math.max(1, Math.floor(durationSeconds ?? 0)) * 1000),
+    duration: durationInWords((durationSeconds ?? 0) * 1000),
   };
+  const hasBegun = isPlaying || seconds > 0;
+  const verb = isPlaying ? 'pause' : 'play';
   return (
     <div className="audio-player">
       <IconButton
-        label={t(isPlaying ? 'pause' : 'play', { name: entry.name })}
+        label={waveform ? t(`${verb}Voice`) : t(verb, { name: entry.name })}
         icon={isPlaying ? <Pause /> : <Play />}
         onClick={() => (isPlaying ? track.pause() : track.play())}
       />
-      <input
-        type="range"
-        aria-label={t('position', { name: entry.name })}
-        aria-valuetext={t('positionOf', times)}
-        max={durationSeconds ?? 1}
-        step="any"
-        value={seconds}
-        disabled={durationSeconds === undefined}
-        // The list of messages would scroll with these keys.
-        onKeyDown={(event) =>
-          SLIDER_KEYS.test(event.key) && !event.altKey && event.stopPropagation()
-        }
-        onChange={({ target }) => track.seek(target.valueAsNumber)}
-      />
+      <span className={waveform ? 'waveform' : 'audio-slider'}>
+        {waveform && <Bars waveform={waveform} share={seconds / (durationSeconds || 1)} />}
+        <input
+          type="range"
+          aria-label={waveform ? t('positionInVoice') : t('position', { name: entry.name })}
+          aria-valuetext={t('positionOf', times)}
+          max={durationSeconds ?? 1}
+          step="any"
+          value={seconds}
+          disabled={durationSeconds === undefined}
+          // The list of messages would scroll with these keys.
+          onKeyDown={(event) =>
+            SLIDER_KEYS.test(event.key) && !event.altKey && event.stopPropagation()
+          }
+          onChange={({ target }) => track.seek(target.valueAsNumber)}
+        />
+      </span>
       {durationSeconds !== undefined && (
         <span className="audio-player-time soft small">
-          {isPlaying || seconds > 0 ? t('times', times) : times.duration}
+          {!hasBegun ? times.duration : waveform ? times.position : t('times', times)}
         </span>
       )}
-      <IconButton
-        label={t('changeSpeed', { speed })}
-        icon={t('speed', { speed })}
-        onClick={() => track.changeSpeed()}
-      />
+      {(hasBegun || !waveform) && (
+        <IconButton
+          label={t('changeSpeed', { speed })}
+          icon={t('speed', { speed })}
+          onClick={() => track.changeSpeed()}
+        />
+      )}
     </div>
-  );
-}
-
-/** Lets a voice message play on while its conversation is not on the screen. Playing ends when its file or pool is gone. */
-export function PlayingPanel(props: {
-  readonly pools: readonly PoolView[];
-  readonly shownId: Id | undefined;
-}) {
-  const track = useHeld(lastPlayed);
-  const pool = props.pools.find(({ id }) => id === track?.poolId);
-  const isGone = track !== undefined && !pool?.files.some(({ id }) => id === track.entry.id);
-  useEffect(() => {
-    if (isGone) stopPlaying();
-  }, [isGone]);
-  useEffect(() => stopPlaying, []);
-  if (track === undefined || pool === undefined || pool.id === props.shownId) return null;
-  return <Playing track={track} pool={pool} />;
-}
-
-function Playing({ track, pool }: { readonly track: Track; readonly pool: PoolView }) {
-  const { isPlaying, seconds } = useSyncExternalStore(track.subscribe, track.state);
-  if (!isPlaying && seconds === 0) return null;
-  const { name, author } = track.entry;
-  const controls = (
-    <>
-      <IconButton
-        label={t(isPlaying ? 'pause' : 'play', { name })}
-        icon={isPlaying ? <Pause /> : <Play />}
-        onClick={() => (isPlaying ? track.pause() : track.play())}
-      />
-      <IconButton label={t('stopPlaying')} icon={<X />} onClick={stopPlaying} />
-    </>
-  );
-  return (
-    <LivePanel
-      title={t('playing', { name: author.name, pool: poolName(pool) })}
-      facts={countdownInWords(Math.floor(seconds) * 1000)}
-      controls={controls}
-      brief={controls}
-    />
   );
 }

@@ -4,6 +4,7 @@ import type { ActionError } from '@rockpool/client-core';
 import english from '../../../../messages/en/voice.json' with { type: 'json' };
 import { texts } from '../../../platform/language/texts.ts';
 import { release } from '../../../shell/live/capture.ts';
+import { recordedVoices } from '../../../shell/pictures/preview-kind.ts';
 import { timeInName } from '../../../ui/file-name.ts';
 import { ownError } from '../../../ui/own-error.ts';
 
@@ -68,7 +69,9 @@ function record(stream: MediaStream, [type, ending]: (typeof FORMATS)[number]): 
       endMs = performance.now();
       clearTimeout(limit);
       release(stream);
-      resolve(new File(parts, name, { type }));
+      const recorded = new File(parts, name, { type });
+      recordedVoices.add(recorded);
+      resolve(recorded);
     };
   });
   return { file, stop, elapsedMs: () => (endMs ?? performance.now()) - startMs };

@@ -6,7 +6,7 @@ import { Held } from '../../../ui/held.ts';
 
 /** A file is played from memory. */
 const PLAYED_BYTES_MAX = 100_000_000;
-/** Smaller files are read when their card appears, so that it can show their duration. */
+/** Smaller files are read when their card appears, if only that tells their duration. */
 const PRELOADED_BYTES_MAX = 5_000_000;
 const AFTER_ANY_END_SECONDS = 1e9;
 const SPEEDS = [1, 1.5, 2];
@@ -44,13 +44,16 @@ export class Track {
   readonly #read: () => Promise<Blob>;
   readonly #isPreloaded: boolean;
   readonly #listeners = new Set<() => void>();
-  #state: TrackState = { isPlaying: false, seconds: 0, speed: 1 };
+  #state: TrackState;
   #audio: HTMLAudioElement | undefined;
 
   constructor(rockpool: Rockpool, poolId: Id, entry: FileEntry) {
     this.poolId = poolId;
     this.entry = entry;
-    this.#isPreloaded = entry.size <= PRELOADED_BYTES_MAX;
+    const durationMs = entry.preview?.durationMs;
+    const known = durationMs !== undefined && { durationSeconds: durationMs / 1000 };
+    this.#state = { isPlaying: false, seconds: 0, speed: 1, ...known };
+    this.#isPreloaded = !known && entry.size <= PRELOADED_BYTES_MAX;
     this.#read = () => readWhole(rockpool, poolId, entry);
   }
 

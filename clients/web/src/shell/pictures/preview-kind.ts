@@ -47,3 +47,23 @@ export function previewKind(file: Described): PreviewKind | undefined {
   if (group === 'application') return file.size <= PDF_BYTES_MAX ? 'pdf' : undefined;
   return group as PreviewKind | undefined;
 }
+
+/** Photos and videos are shown as pictures, and not as cards. */
+export function isPicture(file: Described): boolean {
+  const kind = previewKind(file);
+  return kind === 'image' || kind === 'video';
+}
+
+/** A chosen file as the functions above take it. */
+export function described({ name, size, type }: File): Described {
+  return { name, size, mediaType: type };
+}
+
+/** The files that were recorded as voice messages in this page. */
+export const recordedVoices = new WeakSet<File>();
+
+/** Released versions send no waveform, and the previews of old entries are not in memory. So the name counts too. */
+export function isVoice({ name, mediaType, preview }: FileEntry): boolean {
+  const isNamedSo = /^(Voice message|Sprachnachricht) [\d .-]{19}\.\w+$/.test(name);
+  return mediaType.startsWith('audio/') && (preview?.waveform !== undefined || isNamedSo);
+}

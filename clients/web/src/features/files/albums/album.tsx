@@ -1,0 +1,136 @@
+// Photos and videos in the conversation: one of them, or the grid of an album.
+
+import type { FileEntry, Id } from '@rockpool/client-core';
+import { type CSSProperties, type ReactNode, useEffect, useRef, useState } from 'react';
+import { openDialog } from '../../../platform/place/use-place.ts';
+import { openMenu } from '../../../shell/message/action-menu.tsx';
+import { useMessageContext } from '../../../shell/message/message-context.ts';
+import { picturesInWords } from '../../../shell/message/quote.tsx';
+import { previewKind } from '../../../shell/pictures/preview-kind.ts';
+import { useHeld } from '../../../ui/held.ts';
+import { t as ofFiles } from '../texts.ts';
+import { Arrival } from './arrival.tsx';
+import { t } from './texts.ts';
+import { useThumbnail } from './thumbnails.ts';
+import { Tile, TileWith } from './tile.tsx';
+import { wantedMenu } from './wanted-menu.ts';
+import './albums.css';
+
+/** Room is kept for the rest of an album until its sender has added nothing for this long. They may have cancelled it. */
+const GROWING_MS = 30_000;
+/** Panoramas and screenshots of long pages are cut to these shapes. */
+const RATIO_MIN = 0.66;
+const RATIO_MAX = 2.2;
+const RATIO_UNKNOWN = 4 / 3;
+const EMOJI_ON_TILE_MAX = 3;
+
+const view = ({ id }: FileEntry) => openDialog(`view/${id}`);
+
+export function Album(props: {
+  readonly files: readonly FileEntry[];
+  /** The entry whose reactions the row shows. */
+  readonly leadId: Id;
+  readonly tabIndex: number;
+}) {
+  const { files, leadId, tabIndex } = props;
+  const { poolId } = useMessageContext();
+  const frame = useWantedMenu(files);
+  const coming = useComing(files);
+  const count = files.length + coming;
+  const columns = count <= 4 ? 2 : count <= 9 ? 3 : 4;
+  const [first] = files;
+  if (first === undefined) return null;
+  const reactionsAt = ({ id, reactions = [] }: FileEntry) =>
+    id !== leadId &&
+    reactions.length > 0 && (
+      <span className="tile-reactions">
+        {reactions.slice(0, EMOJI_ON_TILE_MAX).map(({ emoji }) => emoji)}
+      </span>
+    );
+  return (
+    <article
+      ref={frame}
+      className="album"
+      aria-label={count === 1 ? ofFiles('file', { name: first.name }) : picturesInWords(files)}
+    >
+      {count === 1 ? (
+        <Single entry={first} poolId={poolId} tabIndex={tabIndex}>
+          {reactionsAt(first)}
+        </Single>
+      ) : (
+        <div className="album-grid" style={{ '--columns': columns } as CSSProperties}>
+          {files.map((entry) => (
+            <Tile
+              key={entry.id}
+              {...{ entry, poolId }}
+              isLarge={columns === 2}
+              // The viewer's arrow keys lead to the others.
+              tabIndex={entry === first ? tabIndex : -1}
+              onOpen={view}
+            >
+              {reactionsAt(entry)}
+            </Tile>
+          ))}
+          {Array.from({ length: coming }, (_, at) => files.length + at).map((index) => (
+            <span key={index} className="tile" />
+          ))}
+        </div>
+      )}
+      <Arrival files={files} poolId={poolId} tabIndex={tabIndex} />
+    </article>
+  );
+}
+
+function Single(props: {
+  readonly entry: FileEntry;
+  readonly poolId: Id;
+  readonly tabIndex: number;
+  readonly children: ReactNode;
+}) {
+  const { entry } = props;
+  const thumbnail = useThumbnail(props.poolId, entry, true);
+  // Only what has travelled with the entry decides on the shape, so that it does not change when the file arrives.
+  const { width = RATIO_UNKNOWN, height = 1 } = entry.preview ?? {};
+  const ratio = Math.min(RATIO_MAX, Math.max(RATIO_MIN, width / height));
+  const fault = previewKind(entry) === 'image' && thumbnail.fault;
+  return (
+    <>
+      <div className="album-single" style={{ '--ratio': ratio } as CSSProperties}>
+        <TileWith {...props} thumbnail={thumbnail} onOpen={view} />
+      </div>
+      {fault && <p className="soft small">{t(`fault.${fault}`)}</p>}
+    </>
+  );
+}
+
+/** The number of files that the sender is still preparing. */
+function useComing(files: readonly FileEntry[]): number {
+  const { album, timeMs = 0 } = files.at(-1) ?? {};
+  const lacking = album === undefined ? 0 : Math.max(0, album.count - 1 - album.index);
+  const [nowMs, setNowMs] = useState(Date.now);
+  const isGrowing = lacking > 0 && nowMs < timeMs + GROWING_MS;
+  useEffect(() => {
+    if (!isGrowing) return;
+    const timer = setTimeout(() => setNowMs(timeMs + GROWING_MS), GROWING_MS);
+    return () => clearTimeout(timer);
+  }, [isGrowing, timeMs]);
+  return isGrowing ? lacking : 0;
+}
+
+/** Opens the menu of one of these files when the viewer asks for it. Returns a ref for the element beside which it opens. */
+function useWantedMenu(files: readonly FileEntry[]) {
+  const { run } = useMessageContext();
+  const frame = useRef<HTMLElement>(null);
+  const wanted = useHeld(wantedMenu);
+  const entry = files.find(({ id }) => id === wanted);
+  useEffect(() => {
+    if (entry === undefined) return;
+    // The viewer must have closed, and returned the focus.
+    const timer = setTimeout(() => {
+      wantedMenu.set(undefined);
+      run(openMenu, entry, frame.current ?? undefined);
+    });
+    return () => clearTimeout(timer);
+  }, [entry, run]);
+  return frame;
+}

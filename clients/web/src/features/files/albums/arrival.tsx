@@ -1,0 +1,79 @@
+import type { ActionResult, FileEntry, Id } from '@rockpool/client-core';
+import { useServices } from '../../../platform/services.ts';
+import { picturesInWords } from '../../../shell/message/quote.tsx';
+import { Button } from '../../../ui/button.tsx';
+import { Failure } from '../../../ui/failure.tsx';
+import { ProgressBar } from '../../../ui/progress-bar.tsx';
+import { useAction } from '../../../ui/use-action.ts';
+import { bytesInWords } from '../../../ui/words.ts';
+import { FileCard, STEP_ICONS, useIsInMailbox } from '../file-card.tsx';
+import { nextStep } from '../next-step.ts';
+import { t } from '../texts.ts';
+import { noteWords, transferWords } from '../transfer-words.ts';
+import './albums.css';
+
+/** One line for all files of an album, or for a voice message: how much is here, and one button. Nothing once all is here. */
+export function Arrival(props: {
+  readonly files: readonly FileEntry[];
+  readonly poolId: Id;
+  readonly tabIndex?: number;
+}) {
+  const { files, poolId } = props;
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  const lacking = files.filter(({ transfer }) => transfer.state !== 'complete');
+  // What needs the person comes before what goes on by itself.
+  const next =
+    lacking.find(({ transfer }) => transfer.state === 'failed' || transfer.isOriginalLost) ??
+    lacking.find(({ transfer }) => transfer.state === 'receiving') ??
+    lacking.find(({ transfer }) => !transfer.onRequest) ??
+    lacking[0];
+  const isInMailbox = useIsInMailbox(poolId, next?.id);
+  if (next === undefined) {
+    const note = files.map((file) => noteWords(file)).find(Boolean);
+    return note && <p className="soft small">{note}</p>;
+  }
+  // The card has the remedies.
+  if (next.transfer.state === 'failed' || next.transfer.isOriginalLost)
+    return <FileCard entry={next} poolId={poolId} />;
+  const sum = (bytesOf: (file: FileEntry) => number) =>
+    files.reduce((bytes, file) => bytes + bytesOf(file), 0);
+  const size = sum((file) => file.size);
+  const held = sum((it) => (it.transfer.state === 'complete' ? it.size : it.transfer.bytesHeld));
+  const step = nextStep(next);
+  const Icon = STEP_ICONS[step];
+  const name = files.length === 1 ? next.name : picturesInWords(files);
+  const isMoving = next.transfer.state === 'receiving' || next.transfer.queued;
+  const whole = {
+    ...next,
+    size: step === 'download' ? size - held : size,
+    transfer: { ...next.transfer, bytesHeld: held },
+  };
+  const take = async (): Promise<ActionResult> => {
+    const act = step === 'pause' ? rockpool.pauseFile : rockpool.fetchFile;
+    const results = await Promise.all(lacking.map(({ id }) => act(poolId, id)));
+    return results.find(({ ok }) => !ok) ?? { ok: true, value: undefined };
+  };
+  return (
+    <div className="arrival">
+      <div className="arrival-words soft small">
+        {isMoving
+          ? t('partOf', { part: bytesInWords(held), size: bytesInWords(size) })
+          : transferWords(whole, isInMailbox)}
+        {isMoving && <ProgressBar label={t('receiving', { name })} value={held} max={size} />}
+        {next.transfer.lacksRoom && <p>{noteWords(next)}</p>}
+      </div>
+      {(isMoving || step !== 'pause') && (
+        <Button
+          icon={<Icon aria-hidden="true" />}
+          busy={busy}
+          tabIndex={props.tabIndex}
+          aria-label={t(`named.${step}`, { name })}
+          title={t(`step.${step}`)}
+          onClick={() => run(take)}
+        />
+      )}
+      {error !== undefined && <Failure error={error} />}
+    </div>
+  );
+}

@@ -1,0 +1,108 @@
+// PhotoSwipe moves and zooms the slides. Its own controls and contents are not used: it writes them as HTML, which the page's
+// Trusted Types forbid. So it gets an empty element for each slide, which React fills.
+
+import type { Id } from '@rockpool/client-core';
+import PhotoSwipe from 'photoswipe';
+import { useEffect, useEffectEvent, useRef, useState } from 'react';
+import 'photoswipe/style.css';
+
+/** The strip at the lower edge of a video in which browsers show its controls. */
+const VIDEO_CONTROLS_PX = 72;
+
+export interface SlideData {
+  readonly width: number;
+  readonly height: number;
+  readonly isZoomable: boolean;
+}
+
+export interface SlideBox {
+  readonly key: number;
+  readonly id: Id;
+  readonly element: HTMLElement;
+}
+
+let lastKey = 0;
+
+/** `ids` must keep its identity while the slides stay the same. `parent` must be on the screen. */
+export function useSwipe(options: {
+  readonly parent: HTMLElement | null;
+  readonly ids: readonly Id[];
+  readonly shownId: Id;
+  dataOf(id: Id): SlideData;
+  onShown(id: Id): void;
+  onTap(): void;
+  onClose(): void;
+}) {
+  const { parent, ids } = options;
+  const instance = useRef<PhotoSwipe>(undefined);
+  const [boxes, setBoxes] = useState<readonly SlideBox[]>([]);
+  const latest = useEffectEvent(() => options);
+  useEffect(() => {
+    if (parent === null) return;
+    const idAt = (index: number) => ids[index] ?? '';
+    const opened = new PhotoSwipe({
+      dataSource: ids.map(() => ({})),
+      index: Math.max(0, ids.indexOf(latest().shownId)),
+      appendToEl: parent,
+      loop: false,
+      bgOpacity: 1,
+      showHideAnimationType: 'none',
+      preload: [1, 1],
+      tapAction: () => latest().onTap(),
+      imageClickAction: 'zoom',
+      // The dialog around it does these.
+      ...{ escKey: false, trapFocus: false, returnFocus: false },
+      ...{ close: false, zoom: false, counter: false, preloader: false },
+      ...{ arrowPrev: false, arrowNext: false },
+    });
+    opened.addFilter('itemData', (_, index) => latest().dataOf(idAt(index)));
+    opened.addFilter('isContentZoomable', (_, { data }) => data['isZoomable'] === true);
+    opened.on('contentLoad', (event) => {
+      event.preventDefault();
+      const element = document.createElement('div');
+      element.className = 'pswp__img slide';
+      event.content.element = element;
+      const box = { key: ++lastKey, id: idAt(event.content.index), element };
+      setBoxes((before) => [...before, box]);
+    });
+    opened.on('contentDestroy', ({ content }) =>
+      setBoxes((before) => before.filter(({ element }) => element !== content.element)),
+    );
+    opened.on('change', () => latest().onShown(idAt(opened.currIndex)));
+    opened.on('pointerDown', (event) => {
+      if (isOnControl(event.originalEvent)) event.preventDefault();
+    });
+    opened.on('keydown', (event) => {
+      if (event.originalEvent.target instanceof HTMLVideoElement) event.preventDefault();
+    });
+    let isRemoved = false;
+    opened.on('close', () => isRemoved || latest().onClose());
+    opened.init();
+    for (const name of ['role', 'tabindex']) opened.element?.removeAttribute(name);
+    instance.current = opened;
+    return () => {
+      isRemoved = true;
+      opened.destroy();
+      setBoxes([]);
+    };
+  }, [parent, ids]);
+  return {
+    boxes,
+    step: (by: -1 | 1) => instance.current?.goTo(instance.current.potentialIndex + by),
+    toggleZoom: () => instance.current?.toggleZoom(),
+    /** To be called when `dataOf` gives a slide another size. */
+    resize(id: Id): void {
+      const content = instance.current?.contentLoader.getContentByIndex(ids.indexOf(id));
+      const { width, height } = options.dataOf(id);
+      if (content === undefined || (content.width === width && content.height === height)) return;
+      for (const sized of [content, content.slide ?? {}]) Object.assign(sized, { width, height });
+      content.slide?.resize();
+    },
+  };
+}
+
+function isOnControl({ target, clientY }: PointerEvent): boolean {
+  if (target instanceof HTMLVideoElement)
+    return clientY > target.getBoundingClientRect().bottom - VIDEO_CONTROLS_PX;
+  return target instanceof Element && target.closest('button') !== null;
+}

@@ -1,0 +1,105 @@
+// The image that stands for a photo or video: the preview that has travelled with it, or one that is drawn from the file. Only
+// the most recent ones stay in memory.
+
+import type { FileEntry, FilePreview, Id, Rockpool } from '@rockpool/client-core';
+import { useEffect, useState } from 'react';
+import { readWhole } from '../../../platform/adapters/file-source.ts';
+import { logged } from '../../../platform/log.ts';
+import { useServices } from '../../../platform/services.ts';
+import { PREVIEW_SIDE_PIXELS } from '../../../shell/pictures/prepare.ts';
+import { previewKind, shownType } from '../../../shell/pictures/preview-kind.ts';
+import { encoded, stillOf } from '../../../shell/pictures/still.ts';
+import { type ImageFault, imageSize } from '../../../ui/shown-images.ts';
+
+const KEPT_MAX = 200;
+/** A preview is outside input, and ten kilobytes can state millions of pixels. */
+const PREVIEW_SIDE_PIXELS_MAX = 512;
+const SHARP_SIDE_PIXELS = 1024;
+const QUALITY = 0.85;
+/** A file is read into memory to draw it. */
+const DRAWN_BYTES_MAX = 50_000_000;
+/** Pictures that only scroll by are not drawn from their files. */
+const DRAW_DELAY_MS = 150;
+
+export interface Thumbnail extends Omit<FilePreview, 'image'> {
+  readonly url?: string;
+  readonly fault?: ImageFault;
+}
+
+/** The least recently used comes first. */
+const kept = new Map<string, Thumbnail>();
+/** Files are drawn one at a time, because a photo needs some hundred megabytes for a moment. */
+let lastDrawn: Promise<unknown> = Promise.resolve();
+
+/** With `isLarge`, a photo gets sharper once its file is here. */
+export function useThumbnail(poolId: Id, entry: FileEntry, isLarge = false): Thumbnail {
+  const { rockpool } = useServices();
+  const { id, name, size, mediaType } = entry;
+  const isSharp = isLarge && previewKind(entry) === 'image';
+  const canDraw = entry.transfer.state === 'complete' && size <= DRAWN_BYTES_MAX;
+  // The preview can arrive after its file.
+  const previewKey = `${id}/preview/${entry.preview !== undefined}`;
+  const drawnKey = `${id}/drawn/${isSharp}`;
+  const [shown, setShown] = useState(() => kept.get(drawnKey) ?? kept.get(previewKey));
+  useEffect(() => {
+    let isWanted = true;
+    const show = (key: string, thumbnail: Thumbnail) => {
+      const known = keep(key, thumbnail);
+      if (isWanted) setShown((before) => ({ ...before, ...known }));
+    };
+    const load = async () => {
+      const known = kept.get(drawnKey);
+      if (known?.url !== undefined) return show(drawnKey, known);
+      const preview = kept.get(previewKey) ?? (await readPreview(rockpool, poolId, id));
+      show(previewKey, preview);
+      if (!canDraw || (preview.url !== undefined && !isSharp)) return;
+      if (known !== undefined) return show(drawnKey, known);
+      await new Promise((resolve) => setTimeout(resolve, DRAW_DELAY_MS));
+      const file = { id, size, mediaType: shownType({ name, mediaType }) ?? '' };
+      const drawing = lastDrawn.then(async () => {
+        if (isWanted) show(drawnKey, await draw(await readWhole(rockpool, poolId, file), isSharp));
+      });
+      // The next line reports the failure. The next file only waits for its turn.
+      lastDrawn = drawing.catch(() => {});
+      await drawing;
+    };
+    load().catch(logged('A picture was not shown.'));
+    return () => {
+      isWanted = false;
+    };
+  }, [rockpool, poolId, id, name, size, mediaType, previewKey, drawnKey, isSharp, canDraw]);
+  return { ...entry.preview, ...shown };
+}
+
+async function readPreview(rockpool: Rockpool, poolId: Id, id: Id): Promise<Thumbnail> {
+  const read = await rockpool.readPreview(poolId, id);
+  const { image, ...facts } = read.ok ? read.value : {};
+  if (image === undefined) return facts;
+  // Browsers tell the formats of pixels apart by their content. The type keeps them from taking it for SVG.
+  const blob = new Blob([image as Uint8Array<ArrayBuffer>], { type: 'image/webp' });
+  const size = await imageSize(blob);
+  const isSmall = size && Math.max(size.width, size.height) <= PREVIEW_SIDE_PIXELS_MAX;
+  return isSmall ? { ...facts, url: URL.createObjectURL(blob) } : facts;
+}
+
+async function draw(content: Blob, isSharp: boolean): Promise<Thumbnail> {
+  const still = await stillOf(content, isSharp ? SHARP_SIDE_PIXELS : PREVIEW_SIDE_PIXELS);
+  if (typeof still === 'string') return { fault: still };
+  const { canvas, ...facts } = still;
+  const mayMove = isSharp && content.type === 'image/gif';
+  return { ...facts, url: URL.createObjectURL(mayMove ? content : await encoded(canvas, QUALITY)) };
+}
+
+/** Returns the thumbnail that is kept, because two places may have loaded the same one. */
+function keep(key: string, thumbnail: Thumbnail): Thumbnail {
+  const known = kept.get(key) ?? thumbnail;
+  if (known !== thumbnail) URL.revokeObjectURL(thumbnail.url ?? '');
+  kept.delete(key);
+  kept.set(key, known);
+  for (const [oldest, { url = '' }] of kept) {
+    if (kept.size <= KEPT_MAX) break;
+    kept.delete(oldest);
+    URL.revokeObjectURL(url);
+  }
+  return known;
+}

@@ -1,0 +1,76 @@
+import type { ActionError, ActionResult, FileEntry, Id } from '@rockpool/client-core';
+import { useEffect, useEffectEvent, useRef, useState } from 'react';
+import { type AppServices, useServices } from '../../platform/services.ts';
+import { Dialog } from '../../ui/dialog.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { timeInName } from '../../ui/file-name.ts';
+import { failedUnexpectedly } from '../../ui/own-error.ts';
+import { ProgressBar } from '../../ui/progress-bar.tsx';
+import { namesInZip } from './names-in-zip.ts';
+import { saveToDisk, slicesOf } from './save-to-disk.ts';
+import { type SaveOptions, saveZip } from './save-zip.ts';
+import { t } from './texts.ts';
+
+/** Saves one file, or several as a ZIP file, as soon as it is rendered. Closing its dialog cancels that. */
+export function SaveFiles(props: {
+  readonly files: readonly FileEntry[];
+  readonly poolId: Id;
+  readonly onClose: () => void;
+}) {
+  const { files, poolId, onClose } = props;
+  const services = useServices();
+  const [bytes, setBytes] = useState<number>();
+  const [error, setError] = useState<ActionError>();
+  const saving = useRef<AbortController>(undefined);
+  const save = useEffectEvent(async () => {
+    if (saving.current !== undefined) return;
+    saving.current = new AbortController();
+    const options = { signal: saving.current.signal, onBytes: setBytes };
+    const saved = await saveAll(services, poolId, files, options).catch(failedUnexpectedly);
+    if (saved.ok) onClose();
+    else setError(saved.error);
+  });
+  useEffect(() => void save(), []);
+  if (bytes === undefined && error === undefined) return null;
+  const title = t(files.length === 1 ? 'step.save' : 'action.saveAll');
+  const cancel = () => {
+    saving.current?.abort();
+    onClose();
+  };
+  return (
+    <Dialog title={title} onClose={cancel}>
+      {error !== undefined ? (
+        <Failure error={error} />
+      ) : (
+        <ProgressBar label={title} value={bytes ?? 0} max={sizeOf(files)} />
+      )}
+    </Dialog>
+  );
+}
+
+async function saveAll(
+  services: AppServices,
+  poolId: Id,
+  files: readonly FileEntry[],
+  options: SaveOptions,
+): Promise<ActionResult<unknown>> {
+  const [first] = files;
+  if (first === undefined) throw new Error('there is no file to save');
+  if (files.length === 1) return saveToDisk(services, poolId, first);
+  const paths = namesInZip(files.map(({ name }) => name));
+  const entries = files.map(({ id, timeMs }, at) => ({
+    path: paths[at] ?? '',
+    modifiedMs: timeMs,
+    async *content() {
+      const opened = await services.rockpool.openFile(poolId, id);
+      if (!opened.ok) throw new Error(opened.error.message);
+      yield* slicesOf(opened.value);
+    },
+  }));
+  const name = `${t('albumName', { time: timeInName(new Date(first.timeMs)) })}.zip`;
+  return saveZip(services, { name, bytes: sizeOf(files), files: entries }, options);
+}
+
+function sizeOf(files: readonly FileEntry[]): number {
+  return files.reduce((bytes, { size }) => bytes + size, 0);
+}

@@ -1,0 +1,34 @@
+// Makes HEIC images, the photos of iPhones, displayable. Only Safari shows them by itself.
+
+import { trustedWorkerUrl } from '../../platform/adapters/trusted-types.ts';
+import { IMAGE_PIXELS_MAX, type ImageFault, imageFault } from '../../ui/shown-images.ts';
+import workerUrl from './heic-worker.ts?worker&url';
+
+const CONVERSION_MS_MAX = 60_000;
+
+/** Images are converted one at a time, because each needs hundreds of megabytes. */
+let last: Promise<unknown> = Promise.resolve();
+
+/** Resolves with an image that is safe to draw: the same one, or a JPEG of a HEIC image that this browser cannot read. */
+export async function displayable(image: Blob): Promise<Blob | ImageFault> {
+  const fault = await imageFault(image);
+  if (fault !== 'unreadable' || image.type !== 'image/heic') return fault ?? image;
+  const result = last.then(() => convert(image));
+  // The caller gets the failure. The next image only waits for its turn.
+  last = result.catch(() => {});
+  return result;
+}
+
+/** Each image gets a new worker. Ending the worker frees its memory, and stops it if a damaged file makes it hang. */
+async function convert(image: Blob): Promise<Blob | ImageFault> {
+  const worker = new Worker(trustedWorkerUrl(workerUrl), { type: 'module' });
+  const { promise, resolve } = Promise.withResolvers<Blob | ImageFault>();
+  const timer = setTimeout(() => resolve('unreadable'), CONVERSION_MS_MAX);
+  worker.onmessage = ({ data }) => resolve(data);
+  worker.onerror = () => resolve('unreadable');
+  worker.postMessage({ image, pixelsMax: IMAGE_PIXELS_MAX });
+  const result = await promise;
+  clearTimeout(timer);
+  worker.terminate();
+  return result;
+}

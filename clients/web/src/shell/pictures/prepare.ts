@@ -1,0 +1,60 @@
+// What the sender's page makes of a chosen file: its preview, and a smaller photo.
+
+import type { FilePreview } from '@rockpool/client-core';
+import { PREVIEW_IMAGE_BYTES_MAX } from '@rockpool/protocol/conversation';
+import { described, previewKind, recordedVoices, shownType } from './preview-kind.ts';
+import { drawn, encoded, stillOf } from './still.ts';
+import { waveformOf } from './waveform.ts';
+
+export const PREVIEW_SIDE_PIXELS = 320;
+/** A picture with much detail gets the first of these sides and qualities at which it fits. */
+const PREVIEW_ATTEMPTS = [
+  [PREVIEW_SIDE_PIXELS, 0.6],
+  [PREVIEW_SIDE_PIXELS, 0.35],
+  [224, 0.35],
+  [128, 0.35],
+] as const;
+const SMALLER_SIDE_PIXELS = 2048;
+const SMALLER_QUALITY = 0.8;
+/** This is enough to measure loudness, and keeps a long recording small in memory. */
+const SAMPLES_PER_SECOND = 8_000;
+
+/** Undefined if this browser cannot read the file. */
+export async function previewOf(file: File): Promise<FilePreview | undefined> {
+  if (recordedVoices.has(file)) return previewOfVoice(file);
+  const still = await stillOf(typed(file), PREVIEW_SIDE_PIXELS);
+  if (typeof still === 'string') return undefined;
+  const { canvas, ...facts } = still;
+  for (const [side, quality] of PREVIEW_ATTEMPTS) {
+    const image = await encoded(drawn(canvas, canvas, side), quality);
+    if (image.size <= PREVIEW_IMAGE_BYTES_MAX)
+      return { ...facts, image: new Uint8Array(await image.arrayBuffer()) };
+  }
+  return facts;
+}
+
+async function previewOfVoice(file: File): Promise<FilePreview> {
+  const decoder = new OfflineAudioContext(1, 1, SAMPLES_PER_SECOND);
+  const sound = await decoder.decodeAudioData(await file.arrayBuffer());
+  return {
+    durationMs: Math.round(sound.duration * 1000),
+    waveform: waveformOf(sound.getChannelData(0)),
+  };
+}
+
+/** Resolves with the same file if it is no photo, may be animated, cannot be read, or would not get smaller. */
+export async function smallerPhoto(file: File): Promise<File> {
+  const content = typed(file);
+  if (previewKind(described(file)) !== 'image' || content.type === 'image/gif') return file;
+  const still = await stillOf(content, SMALLER_SIDE_PIXELS);
+  if (typeof still === 'string') return file;
+  const options = { type: 'image/jpeg', quality: SMALLER_QUALITY };
+  const jpeg = await still.canvas.convertToBlob(options);
+  if (jpeg.size >= file.size) return file;
+  const name = content.type === jpeg.type ? file.name : `${file.name.replace(/\.\w+$/, '')}.jpg`;
+  return new File([jpeg], name, { type: jpeg.type, lastModified: file.lastModified });
+}
+
+function typed(file: File): Blob {
+  return file.slice(0, file.size, shownType(described(file)));
+}

@@ -1,0 +1,86 @@
+// Draws a photo, or a frame of a video, at a smaller size. The result has none of the file's metadata, such as its location.
+
+import { type ImageFault, imageSize } from '../../ui/shown-images.ts';
+import { displayable } from './heic.ts';
+
+/** Browsers do not load videos in a hidden tab. */
+const VIDEO_WAIT_MS = 5_000;
+/** The very first frame is often black. */
+const FRAME_AT_SECONDS = 0.3;
+
+export interface Still {
+  readonly canvas: OffscreenCanvas;
+  /** The size of the original. */
+  readonly width: number;
+  readonly height: number;
+  readonly durationMs?: number;
+}
+
+/** The type of `content` must be the one under which it is shown. */
+export function stillOf(content: Blob, sidePixelsMax: number): Promise<Still | ImageFault> {
+  return (content.type.startsWith('video/') ? ofVideo : ofPhoto)(content, sidePixelsMax);
+}
+
+async function ofPhoto(content: Blob, sidePixelsMax: number): Promise<Still | ImageFault> {
+  const image = await displayable(content);
+  if (typeof image === 'string') return image;
+  const size = await imageSize(image);
+  if (size === undefined) return 'unreadable';
+  // With these options the browser scales outside the main thread.
+  const options = { resizeWidth: fitted(size, sidePixelsMax)[0], resizeQuality: 'high' } as const;
+  // The header of a damaged image can be intact.
+  const bitmap = await createImageBitmap(image, options).catch(() => undefined);
+  if (bitmap === undefined) return 'unreadable';
+  const canvas = drawn(bitmap, size, sidePixelsMax);
+  bitmap.close();
+  return { canvas, ...size };
+}
+
+async function ofVideo(content: Blob, sidePixelsMax: number): Promise<Still | ImageFault> {
+  const video = document.createElement('video');
+  const { promise, resolve } = Promise.withResolvers<boolean>();
+  const timer = setTimeout(() => resolve(false), VIDEO_WAIT_MS);
+  video.onerror = () => resolve(false);
+  video.onloadedmetadata = () => {
+    video.currentTime = Math.min(FRAME_AT_SECONDS, video.duration / 2);
+  };
+  video.onseeked = () => resolve(true);
+  Object.assign(video, { muted: true, preload: 'auto', src: URL.createObjectURL(content) });
+  try {
+    if (!(await promise) || video.videoWidth === 0) return 'unreadable';
+    const size = { width: video.videoWidth, height: video.videoHeight };
+    const durationMs = Math.round(video.duration * 1000);
+    const canvas = drawn(video, size, sidePixelsMax);
+    return { canvas, ...size, ...(Number.isFinite(durationMs) && { durationMs }) };
+  } finally {
+    clearTimeout(timer);
+    URL.revokeObjectURL(video.src);
+    video.removeAttribute('src');
+    video.load();
+  }
+}
+
+type Size = Pick<Still, 'width' | 'height'>;
+
+function fitted({ width, height }: Size, sidePixelsMax: number): readonly [number, number] {
+  const scale = Math.min(1, sidePixelsMax / Math.max(width, height));
+  return [Math.max(1, Math.round(width * scale)), Math.max(1, Math.round(height * scale))];
+}
+
+export function drawn(source: CanvasImageSource, size: Size, sidePixelsMax: number) {
+  const canvas = new OffscreenCanvas(...fitted(size, sidePixelsMax));
+  const context = canvas.getContext('2d');
+  if (context === null) throw new Error('the browser has no canvas to draw on');
+  // JPEG would make transparent parts black.
+  context.fillStyle = 'white';
+  context.fillRect(0, 0, canvas.width, canvas.height);
+  context.imageSmoothingQuality = 'high';
+  context.drawImage(source, 0, 0, canvas.width, canvas.height);
+  return canvas;
+}
+
+/** As WebP, which is smaller, or as JPEG in Safari, which cannot write that. */
+export async function encoded(canvas: OffscreenCanvas, quality: number): Promise<Blob> {
+  const webp = await canvas.convertToBlob({ type: 'image/webp', quality });
+  return webp.type === 'image/webp' ? webp : canvas.convertToBlob({ type: 'image/jpeg', quality });
+}

@@ -1,0 +1,211 @@
+import assert from 'node:assert/strict';
+import { mkdir, readFile, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { BlobReader, ZipReader } from '@zip.js/zip.js';
+import { accessibilityFaults } from '../kit/accessibility.ts';
+import { findHorizontalScrolling } from '../kit/gallery.ts';
+import type { ClusterTest, Journey } from '../kit/journey.ts';
+import { hasFocus } from '../kit/keyboard-checks.ts';
+import { act, message } from '../kit/message-actions.ts';
+import type { Person } from '../kit/person.ts';
+import { attachPhotos } from '../kit/photos.ts';
+import { PHONE } from '../kit/touch-checks.ts';
+
+const CALM = { reducedMotion: 'reduce' } as const;
+const CAPTION = 'From the ridge, see https://example.org/route';
+const SAVE_TIMEOUT_MS = 60_000;
+
+interface Scene {
+  /** At a computer. */
+  readonly ada: Person;
+  /** On a phone. */
+  readonly ben: Person;
+}
+
+export const journey: Journey = {
+  name: 'albums',
+  tier: 'ci',
+  summary: 'twenty photos are one album on a phone, which is viewed, saved, answered and deleted',
+  cluster: { nodes: 1 },
+  runOnCluster: async (test) => {
+    const ada = await test.person('ada', { ...CALM, viewport: { width: 1280, height: 800 } });
+    const ben = await test.person('ben', { ...CALM, ...PHONE, colorScheme: 'dark' });
+    await test.step('two people meet', async () => {
+      await ada.createAccount(await test.cluster.firstAdminLink(), 'Ada');
+      await ada.createPool('Hill walkers');
+      await ben.joinAsNewcomer(await ada.invite(), 'Ben');
+    });
+    for (const steps of [sendAlbum, viewAlbum, sendOthers, deleteAlbum])
+      await steps(test, { ada, ben });
+    assert.deepEqual([...ada.complaints, ...ben.complaints], []);
+  },
+};
+
+async function sendAlbum(test: ClusterTest, { ada, ben }: Scene): Promise<void> {
+  await test.step('the grid of twenty photos is on one phone screen before their files', async () => {
+    await askBeforeAnyFile(ben);
+    await attachPhotos(ada, { first: 1, count: 20, sidePixels: 800 });
+    await ada.messageField.fill(CAPTION);
+    await looksRight(test, ada, 'attached');
+    await ada.press('Send');
+    await ben.previews('IMG_20.jpg');
+    const row = message(ben, 'From the ridge');
+    assert.equal(await row.locator('.tile img').count(), 20);
+    assert.equal(await ben.list('Messages').locator('.entry').count(), 1);
+    const [whole, list] = [row, ben.page.locator('.entry-list')].map((it) => it.boundingBox());
+    assert.ok(((await whole)?.height ?? Infinity) < ((await list)?.height ?? 0));
+    await looksRight(test, ben, 'before');
+    const grid = await row.locator('.album-grid').boundingBox();
+    await ben.press('Download 20 photos');
+    await row.locator('.arrival').waitFor({ state: 'detached' });
+    assert.equal((await row.locator('.album-grid').boundingBox())?.height, grid?.height);
+  });
+}
+
+async function viewAlbum(test: ClusterTest, { ada, ben }: Scene): Promise<void> {
+  await test.step('one tap and a swipe show the photos, and all are saved', async () => {
+    await ben.button('View IMG_2.jpg').tap();
+    await shows(ben, 'IMG_2.jpg', '2 of 20');
+    await swipeLeft(ben);
+    await shows(ben, 'IMG_3.jpg', '3 of 20');
+    await looksRight(test, ben, 'viewer');
+    const download = ben.page.waitForEvent('download');
+    await ben.press('Save all');
+    const zip = new Blob([await readFile(await (await download).path())]);
+    const names = (await new ZipReader(new BlobReader(zip)).getEntries()).map((it) => it.filename);
+    assert.deepEqual(
+      names,
+      Array.from({ length: 20 }, (_, at) => `IMG_${at + 1}.jpg`),
+    );
+  });
+  await test.step('one photo gets a reaction and a reply, which leads to its album', async () => {
+    await ben.press('Actions for this picture');
+    await ben.press('👍');
+    await ada.button('View IMG_3.jpg').getByText('👍').waitFor();
+    await ben.button('View IMG_5.jpg').tap();
+    await ben.press('Actions for this picture');
+    await ben.page.getByRole('dialog').getByRole('button', { name: 'Reply' }).tap();
+    await ben.say('Which hill is that?');
+    await message(ada, 'Which hill')
+      .getByRole('link', { name: /IMG_5\.jpg/ })
+      .click();
+    await ada.page.locator('[aria-current=location] .album').waitFor();
+  });
+  await test.step('the keyboard opens, turns, zooms and closes', async () => {
+    const { page } = ada;
+    await ada.button('View IMG_1.jpg').press('Enter');
+    await shows(ada, 'IMG_1.jpg', '1 of 20');
+    await page.keyboard.press('ArrowRight');
+    await shows(ada, 'IMG_2.jpg', '2 of 20');
+    await looksRight(test, ada, 'viewer');
+    await page.setViewportSize({ width: 600, height: 400 });
+    await page.locator('.pswp--zoom-allowed').waitFor();
+    await page.keyboard.press('z');
+    await page.locator('.pswp--zoomed-in').waitFor();
+    await page.setViewportSize({ width: 1280, height: 800 });
+    await page.keyboard.press('Escape');
+    await hasFocus(ada.button('View IMG_1.jpg'));
+  });
+}
+
+async function sendOthers(test: ClusterTest, { ada, ben }: Scene): Promise<void> {
+  await test.step('a video has a picture and a duration, and plays before its download', async () => {
+    const film = await readFile(new URL('../media/film.webm', import.meta.url));
+    await ada.drop('film.webm', 'video/webm', film);
+    await ben.previews('film.webm');
+    await ben
+      .button('Play film.webm')
+      .getByText(/^0:0\d$/)
+      .waitFor();
+    await ben.press('Play film.webm');
+    await ben.page.waitForFunction(() => (document.querySelector('video')?.currentTime ?? 0) > 0);
+    await ben.press('Close');
+  });
+  await test.step('a photo is sent smaller', async () => {
+    const photo = { first: 21, count: 1, sidePixels: 2800 };
+    const sentBytes = async (size: string) => {
+      await attachPhotos(ada, photo);
+      await ada.page.getByRole('radio', { name: size }).check();
+      await ada.press('Send');
+      const bytes = (await stat(await ada.save('IMG_21.jpg', SAVE_TIMEOUT_MS))).size;
+      await act(ada, 'IMG_21.jpg', 'Delete for everybody');
+      await ada.press('Delete for everybody');
+      await ada.button('View IMG_21.jpg').waitFor({ state: 'detached' });
+      return bytes;
+    };
+    assert.ok(2 * (await sentBytes('Smaller')) < (await sentBytes('Original')));
+  });
+  await test.step('the details lead to media, files and links', async () => {
+    await ada.drop('route.gpx', 'application/gpx+xml', Buffer.from('<gpx/>'));
+    await ada.fileCard('route.gpx').waitFor();
+    for (const person of [ada, ben]) await looksRight(test, person, 'conversation');
+    await ada.press('Media, files and links');
+    const shared = ada.page.getByRole('dialog', { name: 'Media, files and links' });
+    await shared.getByRole('img', { name: 'IMG_1.jpg' }).waitFor();
+    assert.equal(await shared.locator('.tile').count(), 21);
+    await looksRight(test, ada, 'media');
+    await shared.getByRole('button', { name: 'View IMG_20.jpg' }).click();
+    await shows(ada, 'IMG_20.jpg', '2 of 21');
+    await ada.page.keyboard.press('Escape');
+    await shared.getByRole('button', { name: 'Files' }).click();
+    await shared.getByText('route.gpx').waitFor();
+    assert.equal(await shared.getByRole('listitem').count(), 1);
+    await shared.getByRole('button', { name: 'Links' }).click();
+    assert.equal(await shared.getByRole('link').getAttribute('href'), 'https://example.org/route');
+    await looksRight(test, ada, 'links');
+    await ada.press('Show in the conversation');
+    await shared.waitFor({ state: 'detached' });
+  });
+}
+
+async function deleteAlbum(test: ClusterTest, { ada, ben }: Scene): Promise<void> {
+  await test.step('one photo is deleted, and then the album', async () => {
+    await ada.press('View IMG_1.jpg');
+    await ada.press('Actions for this picture');
+    await ada.press('Delete for everybody');
+    await ada.page.getByRole('dialog', { name: 'Delete this message?' }).waitFor();
+    await ada.press('Delete for everybody');
+    await ben.page.getByRole('article', { name: '19 photos' }).waitFor({ state: 'attached' });
+    await act(ada, 'From the ridge', 'Delete for everybody');
+    await ada.page.getByRole('dialog', { name: 'Delete this album with its 19 files?' }).waitFor();
+    await ada.press('Delete for everybody');
+    await ben.page.getByText('From the ridge').first().waitFor({ state: 'detached' });
+    assert.equal(await ben.page.getByRole('button', { name: /^View IMG/ }).count(), 0);
+  });
+}
+
+async function askBeforeAnyFile(phone: Person): Promise<void> {
+  const { page } = phone;
+  await page.evaluate(() => {
+    location.hash += '/details';
+  });
+  await page.getByLabel('Download without asking').selectOption('Nothing');
+  await page.goBack();
+}
+
+/** Waits until the viewer shows this photo from its file. */
+async function shows({ page }: Person, name: string, place: string): Promise<void> {
+  const viewer = page.getByRole('dialog', { name: 'Photos and videos' });
+  await viewer.getByRole('status').getByText(place).waitFor();
+  await viewer.getByRole('img', { name, exact: true }).waitFor();
+}
+
+async function swipeLeft({ page }: Person): Promise<void> {
+  const devTools = await page.context().newCDPSession(page);
+  for (const [at, x] of [320, 280, 200, 120, 40].entries()) {
+    const type = at === 0 ? 'touchStart' : 'touchMove';
+    await devTools.send('Input.dispatchTouchEvent', { type, touchPoints: [{ x, y: 300 }] });
+    await page.evaluate(() => new Promise(requestAnimationFrame));
+  }
+  await devTools.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
+  await devTools.detach();
+}
+
+async function looksRight({ options }: ClusterTest, person: Person, name: string): Promise<void> {
+  if (options.shotsDirectory !== undefined) {
+    await mkdir(options.shotsDirectory, { recursive: true });
+    await person.screenshot(join(options.shotsDirectory, `albums-${name}-${person.name}.png`));
+  }
+  assert.deepEqual(await accessibilityFaults(person.page), []);
+  assert.deepEqual(await person.page.evaluate(findHorizontalScrolling), []);
+}
