@@ -22,6 +22,7 @@ import { loadBench } from './src/load/load-bench.ts';
 import { mailboxBench } from './src/mailbox/mailbox-bench.ts';
 import { meshBench } from './src/mesh/mesh-bench.ts';
 import { needsBench } from './src/needs/needs-bench.ts';
+import { photosBench } from './src/photos/photos-bench.ts';
 import { raftBench } from './src/raft/raft-bench.ts';
 import { joinBench, reconnectBench } from './src/reconnect/reconnect-bench.ts';
 import { shareBench } from './src/share/share-bench.ts';
@@ -47,6 +48,7 @@ const BENCHES: readonly Bench[] = [
   mailboxBench,
   meshBench,
   needsBench,
+  photosBench,
   reconnectBench,
   shareBench,
   signalBench,
@@ -68,7 +70,7 @@ const USAGE = `usage: npm run bench -- NAME … [--json] [--rounds 5] [--seconds
   --json       print one line of JSON; bench/results gets the result in any case
   --rounds N   the number of measurements of each contestant
   --seconds N  the duration of one measurement; share: N times 256 MiB and 500 files;
-               folder: N times 256 MiB in 2,500 files, and 25,000 watched files
+               folder: N times 256 MiB in 2,500 files, and 25,000 watched files; photos: N times 500 photos
   --kills N    failover: how often a leader is killed (${FAILOVER_DEFAULTS.kills})
   --minutes N  failover: the time under full load in which elections are counted (${FAILOVER_DEFAULTS.minutes})`;
 

@@ -189,7 +189,7 @@ t.test('the command lists the benches and refuses invalid arguments', async (t) 
   t.match(run('--list'), {
     status: 0,
     stdout:
-      /^raft\s.*\nconversation\s.*\nfailover\s.*\nfolder\s.*\ngroups\s.*\ngrowth\s.*\nhistory\s.*\nidentity\s.*\njoin\s.*\nlive\s.*\nload\s.*\nmesh\s.*\nneeds\s.*\nreconnect\s.*\nshare\s.*\nsignal\s.*\nstun\s.*\nswarm\s.*\ntransfer\s.*\nwan\s/,
+      /^raft\s.*\nconversation\s.*\nfailover\s.*\nfolder\s.*\ngroups\s.*\ngrowth\s.*\nhistory\s.*\nidentity\s.*\njoin\s.*\nlive\s.*\nload\s.*\nmailbox\s.*\nmesh\s.*\nneeds\s.*\nphotos\s.*\nreconnect\s.*\nshare\s.*\nsignal\s.*\nstun\s.*\nswarm\s.*\ntransfer\s.*\nwan\s/,
   });
   t.match(run('nothing'), { status: 2, stderr: /no bench is called nothing/ });
   t.match(run('stun', '--rounds', '0'), { status: 2, stderr: /rounds 1 to/ });

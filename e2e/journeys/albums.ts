@@ -113,10 +113,7 @@ async function sendOthers(test: ClusterTest, { ada, ben }: Scene): Promise<void>
     const film = await readFile(new URL('../media/film.webm', import.meta.url));
     await ada.drop('film.webm', 'video/webm', film);
     await ben.previews('film.webm');
-    await ben
-      .button('Play film.webm')
-      .getByText(/^0:0\d$/)
-      .waitFor();
+    assert.match((await ben.tile('film.webm').getAttribute('aria-description')) ?? '', /^0:0\d$/);
     await ben.press('Play film.webm');
     await ben.page.waitForFunction(() => (document.querySelector('video')?.currentTime ?? 0) > 0);
     await ben.press('Close');
@@ -175,12 +172,9 @@ async function deleteAlbum(test: ClusterTest, { ada, ben }: Scene): Promise<void
 }
 
 async function askBeforeAnyFile(phone: Person): Promise<void> {
-  const { page } = phone;
-  await page.evaluate(() => {
-    location.hash += '/details';
-  });
-  await page.getByLabel('Download without asking').selectOption('Nothing');
-  await page.goBack();
+  await phone.press('Members and files');
+  await phone.page.getByLabel('Download without asking').selectOption('Nothing');
+  await phone.press('Close details');
 }
 
 /** Waits until the viewer shows this photo from its file. */

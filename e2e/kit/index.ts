@@ -10,3 +10,4 @@ export { installedIn } from './namespace-browser.ts';
 export { joinBySlowLink } from './nat/slow-link.ts';
 export { NetworkNamespaces } from './network-namespaces.ts';
 export { Person } from './person.ts';
+export { attachPhotos } from './photos.ts';

@@ -134,6 +134,22 @@ t.test('a text is not lost if the engine throws', async (t) => {
   t.equal(outbox().items[0]?.error, DEVICE_FAILURE);
 });
 
+t.test('photos wait for their caption, and name it in their album', async (t) => {
+  t.capture(console, 'warn');
+  const [draft, { outbox, nextCall }] = [newDraft(), newOutbox()];
+  const jpeg = Uint8Array.of(0xff, 0xd8, 0xff, 0xda, 0, 2, 7);
+  draft().write('From the ridge');
+  draft().attach({ files: ['a.jpg', 'b.jpg'].map((it) => new File([jpeg], it)), folders: [] });
+  sendDraft(pool, draft(), outbox());
+  (await nextCall()).resolve({ ok: true, value: { entryId: 'caption' } });
+  const first = await nextCall();
+  const album = { index: 0, count: 2, captionId: 'caption' };
+  t.match(first.args, ['pool', { name: 'a.jpg' }, { album }], 'also without a preview');
+  first.resolve(OFFERED);
+  const { id } = (first.args[2] as { album: { id: string } }).album;
+  t.match((await nextCall()).args[2], { album: { ...album, id, index: 1 } });
+});
+
 t.test('files go one after another, and a cancelled one is skipped or taken back', async (t) => {
   const { outbox, nextCall } = newOutbox();
   outbox().sendFiles('pool', ['a', 'b', 'c'].map(file));

@@ -22,6 +22,7 @@ import {
   showNews,
 } from '../../platform/service-worker/notifications.ts';
 import { useServices, useView } from '../../platform/services.ts';
+import { beginningOf } from '../../shell/message/quote.tsx';
 import { fileName } from '../../ui/file-name.ts';
 import { poolName } from '../../ui/pool-name.ts';
 import { useLasting } from '../../ui/use-lasting.ts';
@@ -126,7 +127,7 @@ function useNews(isOn: boolean, showsText: boolean) {
       : (shownBy ?? (await notifyingWorker()));
     if (worker === undefined) return;
     for (const { pool, entry } of messages.filter(({ pool }) => !seen.includes(pool.id))) {
-      const text = entry.kind === 'text' ? entry.text : fileName(entry);
+      const text = entry.kind === 'text' ? entry.text : beginningOf(entry);
       const message = {
         kind: entry.kind,
         poolName: poolName(pool),

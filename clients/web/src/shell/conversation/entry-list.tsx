@@ -10,12 +10,12 @@ import { usePlace } from '../../platform/place/use-place.ts';
 import { useServices } from '../../platform/services.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { sharesName } from '../../ui/distinct-name.ts';
-import { fileName } from '../../ui/file-name.ts';
 import { Notices } from '../../ui/notices.tsx';
 import type { Draft } from '../composer/draft.ts';
 import { MessagePopup, openMenu } from '../message/action-menu.tsx';
 import { hasPart, withAlbums } from '../message/albums.ts';
 import { MessageContext, useMessageContext } from '../message/message-context.ts';
+import { beginningOf } from '../message/quote.tsx';
 import { useMessageActions } from '../message/use-message-actions.ts';
 import type { Message } from '../rights.ts';
 import { drawAll, useSlots } from '../slots.ts';
@@ -173,7 +173,7 @@ function LastEntryAnnouncement({ entry }: { readonly entry: Entry | undefined })
 function announcementOf(entry: Entry): string {
   if (entry.kind !== 'text' && entry.kind !== 'file') return changeInWords(entry);
   const { name } = entry.author;
-  const text = entry.kind === 'text' ? entry.text : fileName(entry);
+  const text = entry.kind === 'text' ? entry.text : beginningOf(entry);
   if (entry.whisperTo && !entry.isInChat) return t('announceWhisper', { name, text });
   return entry.kind === 'text'
     ? t('announceText', { name, text })

@@ -10,7 +10,6 @@ import { useServices, useView } from '../../platform/services.ts';
 import { Avatar } from '../../ui/avatar.tsx';
 import { IconButton } from '../../ui/button.tsx';
 import { distinctName } from '../../ui/distinct-name.ts';
-import { fileName } from '../../ui/file-name.ts';
 import { PoolAvatar } from '../../ui/pool-avatar.tsx';
 import { poolName } from '../../ui/pool-name.ts';
 import { isPresent } from '../../ui/presence.ts';
@@ -20,7 +19,8 @@ import { dateInWords, shortTimeInWords } from '../../ui/words.ts';
 import { changeInWords } from '../conversation/change-in-words.ts';
 import { SETTINGS_DIALOG } from '../dialogs.tsx';
 import { focusPane, isDialogOpen } from '../focus.ts';
-import { withoutMarks } from '../message/markdown.ts';
+import { hasPart, isAlbum, withAlbums } from '../message/albums.ts';
+import { beginningOf } from '../message/quote.tsx';
 import { isFullDevice } from '../rights.ts';
 import { drawAll, useSlots } from '../slots.ts';
 import { useTouch } from '../use-touch.ts';
@@ -237,7 +237,8 @@ export function PoolItem(props: {
 function entryInWords(entry: Entry | undefined, pool: PoolView, isOwn: boolean): string {
   if (entry === undefined) return isOwn ? t('notes') : t('noMessages');
   if (entry.kind !== 'text' && entry.kind !== 'file') return changeInWords(entry);
-  const content = entry.kind === 'file' ? fileName(entry) : withoutMarks(entry.text);
+  const album = entry.album && withAlbums(pool.entries).findLast((row) => hasPart(row, entry.id));
+  const content = beginningOf(isAlbum(album) ? album : entry);
   if (entry.isChatInvite) return t('chatInvite', { name: entry.author.name });
   if (pool.chat) return entry.mine ? t('newestOwn', { name: entry.author.name, content }) : content;
   if (entry.whisperTo) {

@@ -25,6 +25,7 @@ export function TileWith(props: TileProps & { readonly thumbnail: Thumbnail }) {
   const { entry } = props;
   const { url, fault, durationMs } = props.thumbnail;
   const isVideo = previewKind(entry) === 'video';
+  const duration = isVideo && durationMs !== undefined ? durationInWords(durationMs) : undefined;
   const Missing = fault === undefined ? Image : ImageOff;
   return (
     <button
@@ -32,6 +33,7 @@ export function TileWith(props: TileProps & { readonly thumbnail: Thumbnail }) {
       className="tile"
       tabIndex={props.tabIndex}
       aria-label={t(isVideo ? 'play' : 'view', { name: entry.name })}
+      aria-description={duration}
       onClick={() => props.onOpen(entry)}
     >
       {url !== undefined ? (
@@ -40,9 +42,8 @@ export function TileWith(props: TileProps & { readonly thumbnail: Thumbnail }) {
         !isVideo && <Missing aria-hidden="true" />
       )}
       {isVideo && (
-        <span className="tile-video">
+        <span className="tile-video" data-duration={duration}>
           <Play aria-hidden="true" />
-          {durationMs !== undefined && durationInWords(durationMs)}
         </span>
       )}
       {props.children}

@@ -75,7 +75,7 @@ export function AudioPlayer(props: Props & { readonly waveform?: readonly number
   return (
     <div className="audio-player">
       <IconButton
-        label={waveform ? t(`${verb}Voice`) : t(verb, { name: entry.name })}
+        label={waveform ? t(isPlaying ? 'pauseVoice' : 'playVoice') : t(verb, { name: entry.name })}
         icon={isPlaying ? <Pause /> : <Play />}
         onClick={() => (isPlaying ? track.pause() : track.play())}
       />
