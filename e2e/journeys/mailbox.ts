@@ -70,12 +70,12 @@ export const journey: Journey = {
     await turn(ada, 'her first message waits, so Ada turns the mailbox on', async () => {
       await ada.say(QUESTION);
       await messageSays(ada, QUESTION, /^Only on this device · waits for/);
-      await ada.page
-        .getByRole('main')
-        .getByText(/^A message is only on this device/)
-        .waitFor();
-      assert.equal(await isClosingWarnedOf(ada), true);
       await ada.button('Turn the mailbox on').waitFor();
+      assert.equal(await isClosingWarnedOf(ada), true);
+      const onlyHere = /^A message is only on this device/;
+      await ada.page.locator('.pool-rail').getByText(onlyHere).waitFor({ state: 'attached' });
+      const second = ada.page.getByRole('main').getByText(onlyHere);
+      assert.equal(await second.count(), 0, 'the conversation shows one note at a time');
       assert.deepEqual(
         [...(await accessibilityFaults(ada.page)), ...(await touchFaults(ada.page))],
         [],
