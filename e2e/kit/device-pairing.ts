@@ -19,11 +19,7 @@ export async function scanQrCode(newcomer: Person): Promise<string> {
 
 /** On a device of the account: opens the field for the code. */
 export async function openAddDevice(owner: Person): Promise<void> {
-  // Here and below, released pages have other words.
-  await owner.page
-    .getByRole('button', { name: /^Your devices( and account)?$/ })
-    .first()
-    .click();
+  await owner.openSetting('Account');
   await owner.press('Add a device');
 }
 

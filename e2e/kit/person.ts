@@ -109,7 +109,9 @@ export class Person {
   /** Opens Settings, and there the row of this name, such as "Account". Closing its dialog returns to the pools. */
   async openSetting(row?: string): Promise<void> {
     // Released pages have a button for each row below the list of pools.
-    const released = this.page.locator('.pool-rail-devices');
+    const released = this.page
+      .getByRole('button', { name: /^Your devices( and account)?$/ })
+      .first();
     await this.button('Settings').or(released).waitFor();
     if (await released.isVisible()) {
       return row === undefined || row === 'Account' ? released.click() : this.press(row);
