@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdir, readFile, stat } from 'node:fs/promises';
+import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { BlobReader, ZipReader } from '@zip.js/zip.js';
 import { accessibilityFaults } from '../kit/accessibility.ts';
@@ -13,7 +13,6 @@ import { PHONE } from '../kit/touch-checks.ts';
 
 const CALM = { reducedMotion: 'reduce' } as const;
 const CAPTION = 'From the ridge, see https://example.org/route';
-const SAVE_TIMEOUT_MS = 60_000;
 
 interface Scene {
   /** At a computer. */
@@ -55,10 +54,9 @@ async function sendAlbum(test: ClusterTest, { ada, ben }: Scene): Promise<void> 
     const [whole, list] = [row, ben.page.locator('.entry-list')].map((it) => it.boundingBox());
     assert.ok(((await whole)?.height ?? Infinity) < ((await list)?.height ?? 0));
     await looksRight(test, ben, 'before');
-    const grid = await row.locator('.album-grid').boundingBox();
     await ben.press('Download 20 photos');
     await row.locator('.arrival').waitFor({ state: 'detached' });
-    assert.equal((await row.locator('.album-grid').boundingBox())?.height, grid?.height);
+    assert.equal((await row.boundingBox())?.height, (await whole)?.height, 'nothing jumps');
   });
 }
 
@@ -86,6 +84,7 @@ async function viewAlbum(test: ClusterTest, { ada, ben }: Scene): Promise<void> 
     await ben.press('Actions for this picture');
     await ben.page.getByRole('dialog').getByRole('button', { name: 'Reply' }).tap();
     await ben.say('Which hill is that?');
+    await message(ada, 'Which hill').locator('.quoted-picture img').waitFor();
     await message(ada, 'Which hill')
       .getByRole('link', { name: /IMG_5\.jpg/ })
       .click();
@@ -119,18 +118,13 @@ async function sendOthers(test: ClusterTest, { ada, ben }: Scene): Promise<void>
     await ben.press('Close');
   });
   await test.step('a photo is sent smaller', async () => {
-    const photo = { first: 21, count: 1, sidePixels: 2800 };
-    const sentBytes = async (size: string) => {
-      await attachPhotos(ada, photo);
-      await ada.page.getByRole('radio', { name: size }).check();
-      await ada.press('Send');
-      const bytes = (await stat(await ada.save('IMG_21.jpg', SAVE_TIMEOUT_MS))).size;
-      await act(ada, 'IMG_21.jpg', 'Delete for everybody');
-      await ada.press('Delete for everybody');
-      await ada.button('View IMG_21.jpg').waitFor({ state: 'detached' });
-      return bytes;
-    };
-    assert.ok(2 * (await sentBytes('Smaller')) < (await sentBytes('Original')));
+    await attachPhotos(ada, { first: 22, count: 1, sidePixels: 2400 });
+    await ada.page.getByRole('radio', { name: 'Smaller' }).check();
+    await ada.press('Send');
+    await ada.press('View IMG_22.jpg');
+    const photo = ada.page.getByRole('dialog').getByRole('img', { name: 'IMG_22.jpg' });
+    assert.equal(await photo.evaluate(widthOf), 2048);
+    await ada.press('Close');
   });
   await test.step('the details lead to media, files and links', async () => {
     await ada.drop('route.gpx', 'application/gpx+xml', Buffer.from('<gpx/>'));
@@ -139,10 +133,10 @@ async function sendOthers(test: ClusterTest, { ada, ben }: Scene): Promise<void>
     await ada.press('Media, files and links');
     const shared = ada.page.getByRole('dialog', { name: 'Media, files and links' });
     await shared.getByRole('img', { name: 'IMG_1.jpg' }).waitFor();
-    assert.equal(await shared.locator('.tile').count(), 21);
+    assert.equal(await shared.locator('.tile').count(), 22);
     await looksRight(test, ada, 'media');
     await shared.getByRole('button', { name: 'View IMG_20.jpg' }).click();
-    await shows(ada, 'IMG_20.jpg', '2 of 21');
+    await shows(ada, 'IMG_20.jpg', '3 of 22');
     await ada.page.keyboard.press('Escape');
     await shared.getByRole('button', { name: 'Files' }).click();
     await shared.getByText('route.gpx').waitFor();
@@ -167,7 +161,11 @@ async function deleteAlbum(test: ClusterTest, { ada, ben }: Scene): Promise<void
     await ada.page.getByRole('dialog', { name: 'Delete this album with its 19 files?' }).waitFor();
     await ada.press('Delete for everybody');
     await ben.page.getByText('From the ridge').first().waitFor({ state: 'detached' });
-    assert.equal(await ben.page.getByRole('button', { name: /^View IMG/ }).count(), 0);
+    await ben.page.getByRole('article', { name: /^\d+ photos$/ }).waitFor({ state: 'detached' });
+    await ada.page
+      .getByRole('button', { name: /^View IMG_(1?\d|20)\./ })
+      .first()
+      .waitFor({ state: 'detached' });
   });
 }
 
@@ -202,4 +200,10 @@ async function looksRight({ options }: ClusterTest, person: Person, name: string
   }
   assert.deepEqual(await accessibilityFaults(person.page), []);
   assert.deepEqual(await person.page.evaluate(findHorizontalScrolling), []);
+}
+
+/** Runs in the page. */
+async function widthOf(image: HTMLImageElement): Promise<number> {
+  await image.decode();
+  return image.naturalWidth;
 }

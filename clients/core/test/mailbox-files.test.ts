@@ -29,6 +29,22 @@ t.test('[BOX-16] [BOX-17] a photo and its receipt travel while nobody meets', as
   );
 });
 
+t.test('the view says which of the lacking files are in the mailbox', async (t) => {
+  const { world, a, b } = await threeApart();
+  await visit(b, (client) =>
+    client.succeeds(client.rockpool.setFileSettings({ askAboveBytes: 0 })),
+  );
+  const left = await visit(a, (client) => offer(client, fileOf('left.bin', contentOf(1))));
+  const reader = b.open();
+  await reader.until('it is listed', () => reader.view.pools[0]?.mailbox?.listed !== undefined);
+  t.same(reader.pool.mailbox?.listed, [left]);
+  await reader.succeeds(reader.rockpool.fetchFile(reader.pool.id, left));
+  await untilComplete(reader, left);
+  await world.time.pass(1_000);
+  t.equal(reader.pool.mailbox?.listed, undefined);
+  await reader.stop();
+});
+
 t.test('[BOX-17] an upload and a download go on where they stopped', async (t) => {
   const { world, mailbox, a, b } = await threeApart();
   const content = contentOf(40);

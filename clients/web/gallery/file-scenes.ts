@@ -45,7 +45,28 @@ export function fileScenes(home: ClientView, pool: PoolView): Record<string, Cli
     },
     own,
   ];
+  const photos = [0, 1, 2, 3, 4].map(
+    (index): FileEntry => ({
+      ...like(receiving, `IMG_${index}.${index === 4 ? 'mp4' : 'jpg'}`, {}),
+      mediaType: index === 4 ? 'video/mp4' : 'image/jpeg',
+      size: 2_400_000,
+      transfer: { ...receiving.transfer, bytesHeld: 900_000 },
+      preview: { width: 4000, height: 3000, ...(index === 4 && { durationMs: 83_000 }) },
+      album: { id: 'album', index, count: 5 },
+    }),
+  );
+  const voice: FileEntry = {
+    ...like(asked, 'voice.webm', { bytesHeld: 0 }),
+    mediaType: 'audio/webm',
+    size: 48_000,
+    preview: {
+      durationMs: 12_000,
+      waveform: Array.from({ length: 40 }, (_, at) => (at * 97) % 256),
+    },
+  };
+  const media = [...photos, voice];
   return {
+    album: { ...home, pools: [{ ...pool, entries: media, files: media }, ...home.pools.slice(1)] },
     files: { ...home, pools: [{ ...pool, entries: files, files }, ...home.pools.slice(1)] },
   };
 }

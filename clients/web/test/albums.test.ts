@@ -9,20 +9,38 @@ import { WAVEFORM_BARS, waveformOf } from '../src/shell/pictures/waveform.ts';
 const ALBUM = { id: 'a', index: 0, count: 3 };
 const WHISPER = { whisperTo: { userId: 'ben', name: 'Ben', hue: 0 } };
 
-const entry = (id: string, fields: object) => ({ id, deviceId: 'd', timeMs: 0, ...fields }) as Entry;
+const entry = (id: string, fields: object) =>
+  ({ id, deviceId: 'd', timeMs: 0, ...fields }) as Entry;
 const text = (id: string, fields = {}) => entry(id, { kind: 'text', text: id, ...fields });
 const photo = (id: string, fields: Partial<FileEntry> = {}) =>
   entry(id, { kind: 'file', name: id, size: 1, mediaType: 'image/png', album: ALBUM, ...fields });
 const rowsOf = (...entries: Entry[]) =>
-  withAlbums(entries).map((row) => partsOf(row).map(({ id }) => id).join('+'));
+  withAlbums(entries).map((row) =>
+    partsOf(row)
+      .map(({ id }) => id)
+      .join('+'),
+  );
 
-t.test('[CON-10] an album is one row, with its caption and whatever was said in between', async (t) => {
-  const album = { ...ALBUM, captionId: 'caption' };
-  const entries = [text('caption'), text('hi'), photo('1', { album }), text('oh'), photo('2', { album })];
-  t.same(rowsOf(...entries), ['caption+1+2', 'hi', 'oh']);
-  t.same(rowsOf(...entries.slice(1)), ['hi', '1+2', 'oh']);
-  t.equal(withAlbums(entries)[0], withAlbums([...entries, text('new')])[0], 'it is not drawn again');
-});
+t.test(
+  '[CON-10] an album is one row, with its caption and whatever was said in between',
+  async (t) => {
+    const album = { ...ALBUM, captionId: 'caption' };
+    const entries = [
+      text('caption'),
+      text('hi'),
+      photo('1', { album }),
+      text('oh'),
+      photo('2', { album }),
+    ];
+    t.same(rowsOf(...entries), ['caption+1+2', 'hi', 'oh']);
+    t.same(rowsOf(...entries.slice(1)), ['hi', '1+2', 'oh']);
+    t.equal(
+      withAlbums(entries)[0],
+      withAlbums([...entries, text('new')])[0],
+      'it is not drawn again',
+    );
+  },
+);
 
 t.test('[CON-10] an album has only pictures of one device, for the same readers', async (t) => {
   const others = [
@@ -45,7 +63,10 @@ t.test('a deleted album leaves one line', async (t) => {
 t.test('chosen pictures become albums of up to 100, and go before other files', async (t) => {
   const files = Array.from({ length: 101 }, (_, at) => new File(['x'], `${at}.jpg`));
   const places = albumPlaces([new File(['x'], 'route.gpx'), ...files]);
-  t.match(places.slice(99), [{ album: { index: 99, count: 100 } }, { album: { index: 0, count: 1 } }]);
+  t.match(places.slice(99), [
+    { album: { index: 99, count: 100 } },
+    { album: { index: 0, count: 1 } },
+  ]);
   t.equal(new Set(places.map(({ album }) => album?.id)).size, 3);
   t.same([places[101]?.file.name, places[101]?.album], ['route.gpx', undefined]);
   const attached = (count: number) =>

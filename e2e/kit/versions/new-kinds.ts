@@ -170,7 +170,7 @@ export async function assertQuiet(
   }
 }
 
-/** In a pool that shows newcomers nothing earlier, a released device still shows every later text that it can read. */
+/** In a pool that shows newcomers nothing earlier, a released device still shows every later text and file that it can read. */
 export async function converseWithReleased({ cam, dora, isLevel1 }: MixedPool): Promise<void> {
   const { rockpool } = cam;
   const { poolId } = unwrap(await rockpool.createPool('Notes'));
@@ -190,11 +190,27 @@ export async function converseWithReleased({ cam, dora, isLevel1 }: MixedPool): 
   unwrap(await rockpool.react(poolId, question.id, '👍', true));
   unwrap(await rockpool.markEntry(poolId, answer, 'pin', true));
   await say('a whisper', { whisperTo: question.author.userId });
+  const sendPhoto = async (name: string, index: number, options?: SendOptions) => {
+    const file = { name, size: 1, mediaType: 'image/jpeg', read: async () => Uint8Array.of(index) };
+    const preview = { width: 4, height: 3, image: new Uint8Array(2_000).fill(0x80) };
+    const album = { id: '0123456789abcdef', index, count: 2, captionId: answer };
+    unwrap(await rockpool.offerFile(poolId, file, { preview, album, ...options }));
+  };
+  await sendPhoto('first.jpg', 0);
+  await sendPhoto('second.jpg', 1);
+  await sendPhoto('whispered.jpg', 0, { whisperTo: question.author.userId });
   await say('the end');
   const answers = isLevel1 ? ['an **answer**, @dora'] : ['a better answer', 'a whisper'];
   await dora.reads([...answers, 'the end']);
   const shown = dora.pool.entries.flatMap((entry) => (entry.kind === 'text' ? entry.text : []));
   assert.deepEqual(shown, ['a question', ...answers, 'the end']);
+  const photos = ['first.jpg', 'second.jpg', ...(isLevel1 ? [] : ['whispered.jpg'])];
+  await dora.until('an album is single files', () => dora.pool.files.length === photos.length);
+  assert.deepEqual(
+    dora.pool.files.map(({ name }) => name),
+    photos,
+  );
+  assert.ok(dora.pool.entries.every(({ kind }) => kind !== 'unreadable'));
 }
 
 async function shows({ page }: Person, words: string): Promise<void> {

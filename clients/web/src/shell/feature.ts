@@ -62,6 +62,8 @@ export interface Feature {
   readonly messageBodies?: readonly MessageBody[];
   /** Below the body of each message. */
   readonly messageParts?: readonly FunctionComponent<MessageProps>[];
+  /** Before the words of the message that a reply answers. */
+  readonly quoteParts?: readonly FunctionComponent<{ readonly entryId: Id }>[];
   /** In the dialog with the details of a message. */
   readonly messageDetails?: readonly FunctionComponent<Pick<MessageProps, 'entry'>>[];
   /** In the menu of a message. */
@@ -248,6 +250,7 @@ export function collectSlots(features: readonly Feature[]): Slots {
     composerButtons: all('composerButtons'),
     messageBodies: all('messageBodies'),
     messageParts: all('messageParts'),
+    quoteParts: all('quoteParts'),
     messageDetails: all('messageDetails'),
     messageActions: all('messageActions'),
     detailSections: all('detailSections'),

@@ -39,7 +39,7 @@ export interface PoolMailbox {
   readonly left: Readonly<Record<string, readonly (readonly [from: number, to: number])[]>>;
   /** This person's files by the id of their entry, as far as the mailbox has to do with them. */
   readonly files: Readonly<Record<Id, MailboxFile>>;
-  /** The entries of everybody whose files are there, at least in part. Omitted if there are none. */
+  /** The entries whose files this device lacks, and that are there at least in part. Omitted if there are none. */
   readonly listed?: readonly Id[];
 }
 

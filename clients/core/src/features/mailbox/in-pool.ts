@@ -174,12 +174,14 @@ export class MailboxInPool implements PoolPartOf<typeof mailbox>, Watched {
   }
 
   view(): Partial<PoolView> {
-    const { service, left, index } = this.#parts;
+    const { room, service, left, index } = this.#parts;
     const { isOn } = this.#parts.switch;
     const { waitsForKey, isFetching, isFaulty } = this.#reader;
     if (!isOn && !waitsForKey && !isFetching) return {};
     const trouble = service.isDown ? 'down' : isFaulty ? 'faulty' : this.#writer.trouble;
-    const listed = reuseIfEqual(this.#view?.listed, index.fileEntries());
+    const isLacking = (id: string) =>
+      !room.host.swarm.file(room.files.ofEntry(id)?.id ?? '')?.complete;
+    const listed = reuseIfEqual(this.#view?.listed, index.fileEntries().filter(isLacking));
     this.#view = reuseIfSameFields<PoolMailbox>(this.#view, {
       isOn,
       left: left.logs,

@@ -50,6 +50,10 @@ const FileBody = onUse(
   loadedSoon(async () => (await import('./file-body.tsx')).FileBody),
   NotDrawn,
 );
+const QuotedPicture = onUse(
+  loadedSoon(async () => (await import('./albums/quoted-picture.tsx')).QuotedPicture),
+  () => null,
+);
 
 type FileAct = (rockpool: Rockpool, poolId: Id, entryId: Id) => Promise<ActionResult>;
 
@@ -70,6 +74,7 @@ export const files: Feature = {
   railNotes: [atEnd(Transfers)],
   composerButtons: [VoiceInComposer],
   messageBodies: [{ takes: (entry) => filesOf(entry).length > 0, Body: FileBody }],
+  quoteParts: [QuotedPicture],
   messageDetails: [(props) => filesOf(props.entry).length > 0 && <FileFacts {...props} />],
   messageActions: [
     {

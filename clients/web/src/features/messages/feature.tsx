@@ -127,7 +127,7 @@ function Retract(props: PopupProps) {
       effect={t('retract.effect')}
       confirm={t('retract.confirm')}
       action={(rockpool, poolId) =>
-        forEachPart(partsOf(props.entry).toReversed(), (id) => rockpool.retract(poolId, id))
+        forEachPart(partsOf(props.entry), (id) => rockpool.retract(poolId, id))
       }
     />
   );

@@ -8,7 +8,7 @@ import type { Message } from '../rights.ts';
 export type Album = Message & { readonly files: readonly FileEntry[] };
 
 /** What is left of a deleted album is a run of deleted entries with no more than this between them. */
-const DELETED_RUN_MS = 3_000;
+const DELETED_RUN_MS = 15_000;
 
 export function isAlbum(entry: Entry | undefined): entry is Album {
   return entry !== undefined && 'files' in entry;
@@ -88,14 +88,11 @@ function isDeletedWith(entry: Entry, next: Entry | undefined): boolean {
   );
 }
 
-/** Runs an action for one entry after the other, and stops at the first failure. */
+/** Runs an action for all these entries at once, so that the store writes them together. Resolves with the first failure. */
 export async function forEachPart(
   parts: readonly Entry[],
   act: (entryId: Id) => Promise<ActionResult>,
 ): Promise<ActionResult> {
-  for (const { id } of parts) {
-    const result = await act(id);
-    if (!result.ok) return result;
-  }
-  return { ok: true, value: undefined };
+  const results = await Promise.all(parts.map(({ id }) => act(id)));
+  return results.find(({ ok }) => !ok) ?? { ok: true, value: undefined };
 }

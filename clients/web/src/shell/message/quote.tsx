@@ -6,6 +6,7 @@ import { goTo } from '../../platform/place/use-place.ts';
 import { fileName } from '../../ui/file-name.ts';
 import { isVoice, previewKind } from '../pictures/preview-kind.ts';
 import type { Message } from '../rights.ts';
+import { drawAll, useSlots } from '../slots.ts';
 import { isAlbum } from './albums.ts';
 import { withoutMarks } from './markdown.ts';
 import { useMessageContext } from './message-context.ts';
@@ -31,6 +32,8 @@ export function picturesInWords(files: readonly FileEntry[]): string {
 export function QuoteLine(props: { readonly quote: Quote; readonly isTabStop: boolean }) {
   const { entryId, author, kind, text = '' } = props.quote;
   const { poolId, ignored } = useMessageContext();
+  const { quoteParts } = useSlots();
+  const isBlocked = ignored[author?.userId ?? '']?.how === 'blocked';
   const icon = <Reply role="img" aria-label={t('quote.label')} />;
   if (entryId === undefined || author === undefined || kind === 'retracted') {
     return (
@@ -54,7 +57,8 @@ export function QuoteLine(props: { readonly quote: Quote; readonly isTabStop: bo
       onClick={jump}
     >
       {icon}
-      {ignored[author.userId]?.how === 'blocked' ? (
+      {kind === 'file' && !isBlocked && drawAll(quoteParts, { entryId })}
+      {isBlocked ? (
         <i>{t('quote.blocked')}</i>
       ) : (
         <span>

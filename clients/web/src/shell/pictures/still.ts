@@ -69,7 +69,8 @@ function fitted({ width, height }: Size, sidePixelsMax: number): readonly [numbe
 
 export function drawn(source: CanvasImageSource, size: Size, sidePixelsMax: number) {
   const canvas = new OffscreenCanvas(...fitted(size, sidePixelsMax));
-  const context = canvas.getContext('2d');
+  // The pixels are read at once, so the way through the graphics card would only cost time.
+  const context = canvas.getContext('2d', { willReadFrequently: true });
   if (context === null) throw new Error('the browser has no canvas to draw on');
   // JPEG would make transparent parts black.
   context.fillStyle = 'white';

@@ -1,5 +1,6 @@
-import type { ActionResult, FileEntry, Id } from '@rockpool/client-core';
+import type { FileEntry, Id } from '@rockpool/client-core';
 import { useServices } from '../../../platform/services.ts';
+import { forEachPart } from '../../../shell/message/albums.ts';
 import { picturesInWords } from '../../../shell/message/quote.tsx';
 import { Button } from '../../../ui/button.tsx';
 import { Failure } from '../../../ui/failure.tsx';
@@ -49,11 +50,8 @@ export function Arrival(props: {
     size: step === 'download' ? size - held : size,
     transfer: { ...next.transfer, bytesHeld: held },
   };
-  const take = async (): Promise<ActionResult> => {
-    const act = step === 'pause' ? rockpool.pauseFile : rockpool.fetchFile;
-    const results = await Promise.all(lacking.map(({ id }) => act(poolId, id)));
-    return results.find(({ ok }) => !ok) ?? { ok: true, value: undefined };
-  };
+  const act = step === 'pause' ? 'pauseFile' : 'fetchFile';
+  const take = () => forEachPart(lacking, (id) => rockpool[act](poolId, id));
   return (
     <div className="arrival">
       <div className="arrival-words soft small">
