@@ -47,7 +47,7 @@ async function sendAlbum(test: ClusterTest, { ada, ben }: Scene): Promise<void> 
     await ada.messageField.fill(CAPTION);
     await looksRight(test, ada, 'attached');
     await ada.press('Send');
-    await ben.previews('IMG_20.jpg');
+    await ben.showsPicture('IMG_20.jpg');
     const row = message(ben, 'From the ridge');
     assert.equal(await row.locator('.tile img').count(), 20);
     assert.equal(await ben.list('Messages').locator('.entry').count(), 1);
@@ -111,7 +111,7 @@ async function sendOthers(test: ClusterTest, { ada, ben }: Scene): Promise<void>
   await test.step('a video has a picture and a duration, and plays before its download', async () => {
     const film = await readFile(new URL('../media/film.webm', import.meta.url));
     await ada.drop('film.webm', 'video/webm', film);
-    await ben.previews('film.webm');
+    await ben.showsPicture('film.webm');
     assert.match((await ben.tile('film.webm').getAttribute('aria-description')) ?? '', /^0:0\d$/);
     await ben.press('Play film.webm');
     await ben.page.waitForFunction(() => (document.querySelector('video')?.currentTime ?? 0) > 0);

@@ -178,8 +178,8 @@ async function whispers(test: ClusterTest, { ada, ben, cam }: People): Promise<v
     await ben.press('Send whisper');
     await messageSays(ada, 'a secret cake', 'Whisper to you');
     await ada.previews('secret.png');
-    await ada.page.getByRole('navigation').getByText('Ben whispers: secret.png').waitFor();
-    await ben.page.getByRole('navigation').getByText('You whisper to Ada: secret.png').waitFor();
+    await ada.page.getByRole('navigation').getByText('Ben whispers: a secret cake').waitFor();
+    await ben.page.getByRole('navigation').getByText('You whisper to Ada: a secret cake').waitFor();
     await messageSays(ada, 'secret.png', 'Whisper to you');
     await messageSays(ben, 'secret.png', 'Whisper to Ada');
     const offered = await offeredActions(ada, 'a secret cake');

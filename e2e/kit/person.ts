@@ -219,8 +219,15 @@ export class Person {
     await this.#send();
   }
 
-  /** Waits until the conversation shows the preview of a picture. */
+  /** Waits until the conversation shows a picture, and its file is here. */
   async previews(fileName: string): Promise<void> {
+    await this.showsPicture(fileName);
+    const album = this.page.locator('.album').filter({ has: this.tile(fileName) });
+    await album.locator('.arrival').waitFor({ state: 'detached' });
+  }
+
+  /** Waits until the conversation shows a picture, which may be only its preview. */
+  async showsPicture(fileName: string): Promise<void> {
     const picture = this.list('Messages').getByRole('img', { name: fileName, exact: true });
     await picture.waitFor();
     const isDrawn = (image: HTMLElement | SVGElement) =>

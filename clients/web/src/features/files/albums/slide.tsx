@@ -6,6 +6,7 @@ import { useServices } from '../../../platform/services.ts';
 import { displayable } from '../../../shell/pictures/heic.ts';
 import { previewKind, shownType } from '../../../shell/pictures/preview-kind.ts';
 import { type ImageFault, imageSize } from '../../../ui/shown-images.ts';
+import { canStream } from '../preview/media-url.ts';
 import { Opened } from '../preview/viewer-dialog.tsx';
 import { t } from './texts.ts';
 import { useThumbnail } from './thumbnails.ts';
@@ -23,7 +24,8 @@ export function Slide(props: {
   const { entry, poolId, isShown } = props;
   const isVideo = previewKind(entry) === 'video';
   const { url, width, height } = useThumbnail(poolId, entry);
-  const photo = usePhoto(poolId, entry, !isVideo && entry.transfer.state === 'complete');
+  const isHere = entry.transfer.state === 'complete';
+  const photo = usePhoto(poolId, entry, !isVideo && isHere);
   const size = typeof photo === 'object' ? photo : { width, height };
   const report = useEffectEvent(props.onSize);
   useEffect(() => {
@@ -34,7 +36,7 @@ export function Slide(props: {
       {url !== undefined && <img src={url} alt="" draggable={false} />}
       {typeof photo === 'object' && <img src={photo.url} alt={entry.name} draggable={false} />}
       {typeof photo === 'string' && <p role="status">{t(`fault.${photo}`)}</p>}
-      {isVideo && isShown && <Opened entry={entry} poolId={poolId} />}
+      {isVideo && isShown && (isHere || canStream()) && <Opened entry={entry} poolId={poolId} />}
     </>
   );
 }
