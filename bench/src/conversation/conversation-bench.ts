@@ -2,9 +2,10 @@
 import { join } from 'node:path';
 import type { Bench, Sample } from '../harness/bench.ts';
 import { Child } from '../harness/child.ts';
-import { pageFigures } from './page-figures.ts';
+import { openMsWith, pageFigures } from './page-figures.ts';
 
 const MESSAGES = 100_000;
+const FEW_MESSAGES = 300;
 const SEARCH_MS_MAX = 100;
 const JUMP_MS_MAX = 1_000;
 const POOL_SIZES = [8, 64, 500] as const;
@@ -34,6 +35,7 @@ export const conversationBench: Bench = {
 
 async function measure(): Promise<Sample> {
   const figures = { ...(await pageFigures(MESSAGES)) };
+  figures['openFewMs'] = await openMsWith(FEW_MESSAGES);
   for (const devices of POOL_SIZES) {
     const { first, warm } = await cpuMsPerMessage(devices, MEASURED_MESSAGES, WARM);
     figures[`cpuMsPerMessage.${devices}`] = first;

@@ -25,8 +25,8 @@ declare global {
   var openedMs: Promise<number>;
 }
 
-export async function pageFigures(messages: number): Promise<Sample> {
-  await using running = new AsyncDisposableStack();
+/** Opens a pool with this many messages in a new tab. `running` ends the browser and the servers. */
+async function openFilled(running: AsyncDisposableStack, messages: number) {
   const cluster = running.adopt(await RunningCluster.start({ nodes: 1 }), (it) => it.discard());
   const browser = running.adopt(await openMeasuredBrowser(), (it) => it.close());
   await fillBrowser(browser, cluster, messages);
@@ -35,7 +35,17 @@ export async function pageFigures(messages: number): Promise<Sample> {
   page.setDefaultTimeout(WAIT_MAX_MS);
   await page.addInitScript(watchPage, { newest: NEWEST_TEXT, waitMaxMs: WAIT_MAX_MS });
   await page.goto(cluster.origin);
-  const openMs = await page.evaluate(() => globalThis.openedMs);
+  return { page, openMs: await page.evaluate(() => globalThis.openedMs) };
+}
+
+export async function openMsWith(messages: number): Promise<number> {
+  await using running = new AsyncDisposableStack();
+  return (await openFilled(running, messages)).openMs;
+}
+
+export async function pageFigures(messages: number): Promise<Sample> {
+  await using running = new AsyncDisposableStack();
+  const { page, openMs } = await openFilled(running, messages);
   const frames = await page.evaluate(scrollList, {
     frames: SCROLL_FRAMES,
     px: -SCROLL_PX_PER_FRAME,

@@ -14,7 +14,7 @@ import type { TextEntry } from '../src/view/entries.ts';
 import { openWithSlowWrites } from '../testing/conversation.ts';
 import { TestClient, type TestDevice, twoInAPool } from '../testing/index.ts';
 
-const MESSAGES = 2 * INITIAL_RECORDS;
+const MESSAGES = 10 * INITIAL_RECORDS;
 /** One record of this size fills a frame. */
 const PAGE_BYTES = 40_000;
 const texts = Array.from({ length: MESSAGES }, (_, at) => `message ${at}`);

@@ -1,7 +1,7 @@
 // The limits of this layer. Each name ends with its unit.
 
 /** Newest entries of a pool that are read before the pool is shown. The others in its view are read afterwards. */
-export const INITIAL_RECORDS = 500;
+export const INITIAL_RECORDS = 100;
 /** The most reads for INITIAL_RECORDS. Each finds at least the next older entry, even if every entry has another author. */
 export const INITIAL_READS_MAX = 64;
 /** The most entries that one view reports as late: newly arrived, but older than all that it shows. */

@@ -18,8 +18,12 @@ export async function loadStoredFiles(stores: FileStores): Promise<readonly Shar
   const files: SharedFile[] = [];
   let unread = 0;
   for (const digit of KEY_PAGES) {
-    const uses = new Map(await store.list(rowKeys.fileUse(digit)));
-    for (const [key, row] of await store.list(rowKeys.files + digit)) {
+    const [useRows, rows] = await Promise.all([
+      store.list(rowKeys.fileUse(digit)),
+      store.list(rowKeys.files + digit),
+    ]);
+    const uses = new Map(useRows);
+    for (const [key, row] of rows) {
       const use = uses.get(rowKeys.fileUse(key.slice(rowKeys.files.length)));
       const file = await SharedFile.restore([key, row, use], stores, hasContent);
       if (file === undefined) unread++;

@@ -30,14 +30,19 @@ export async function openStoreAsOwner(database: Database, owner: Uint8Array): P
       }),
     lastOfEach: (prefix) =>
       database.run(async (open) => {
-        const range = IDBKeyRange.bound(prefix, prefix + KEY_RANGE_END);
+        const { store } = beginTransaction(open, 'readonly');
         const rows: (readonly [string, Uint8Array])[] = [];
-        let cursor = await beginTransaction(open, 'readonly').store.openCursor(range, 'prev');
-        while (cursor !== null) {
+        // Each group gets a new cursor, because Chromium moves a backward cursor to a key by visiting every row on the way.
+        for (let end = prefix + KEY_RANGE_END; end > prefix; ) {
+          const cursor = await store.openCursor(
+            IDBKeyRange.bound(prefix, end, false, true),
+            'prev',
+          );
+          if (cursor === null) break;
           const { key, value } = cursor;
           rows.unshift([key, value]);
-          // Skip the other keys of the same group, which all sort after their common prefix.
-          cursor = await cursor.continue(key.slice(0, key.lastIndexOf('/')));
+          // The other keys of the same group all sort after their common prefix.
+          end = key.slice(0, key.lastIndexOf('/') + 1);
         }
         return rows;
       }),
