@@ -17,7 +17,7 @@ const LISTENERS = 8;
 
 export const journey: Journey = {
   name: 'broadcast',
-  tier: 'ci',
+  tier: 'nightly',
   summary: 'one page broadcasts to eight while a page that forwards is killed; recording; a file',
   runOnCluster: async (test) => {
     const { source, others } = await test.step('nine people are in a pool', async () =>

@@ -28,7 +28,7 @@ const POLL_MS = 50;
 
 export const journey: Journey = {
   name: 'shared-folders',
-  tier: 'ci',
+  tier: 'nightly',
   summary: 'two agents keep a folder the same while their cable is pulled and put back',
   missingRequirement: () =>
     NetworkNamespaces.missingRequirement([{ program: 'tc', from: 'iproute2' }]),

@@ -21,7 +21,7 @@ export const TIERS = ['ci', 'nightly'] as const;
 
 interface Named {
   readonly name: string;
-  /** Only a journey that needs containers or port 8080, or takes many minutes, is `nightly`. */
+  /** `nightly` is for journeys that need containers or port 8080, or for which `.ci/run` has no time. */
   readonly tier: (typeof TIERS)[number];
   /** One sentence for `--list`. */
   readonly summary: string;

@@ -192,6 +192,18 @@ t.test('a chat stays readable when the other leaves, and writing invites them ag
   await stopAll(a, b, c);
 });
 
+t.test('a chat goes on, whole, when one of the two is removed from the shared pool', async (t) => {
+  const { a, b, c, placeC, world } = await chatting();
+  await a.succeeds(a.rockpool.endMembership(a.pool.id, userOf(c)));
+  await world.time.pass(5_000);
+  await c.stop();
+  const again = placeC.open();
+  await world.time.pass(5_000);
+  await write(again, 'Still here');
+  for (const client of [b, again]) t.same(textsIn(chatOf(client)), ['Hello', 'Still here']);
+  await stopAll(a, b, again);
+});
+
 t.test('[CHAT-1] a third member makes it an ordinary pool, and gets no whisper', async (t) => {
   const { a, b, c, world } = await chatting();
   const { id } = chatOf(b);

@@ -89,8 +89,9 @@ export class ChatRoom {
 
   threads(): readonly Thread[] {
     const { id, entries, isMember } = this.room;
-    if (!this.#hasHadInvite || !isMember) return [];
-    const texts = entries.privateTexts();
-    return threadsIn(id, [...texts, ...entries.fileEntries().filter((it) => it.whisperTo)]);
+    if (!this.#hasHadInvite) return [];
+    // The texts of a pool that the person has left stay in their chats. Its files cannot be opened any more.
+    const files = isMember ? entries.fileEntries().filter((it) => it.whisperTo) : [];
+    return threadsIn(id, [...entries.privateTexts(), ...files]);
   }
 }

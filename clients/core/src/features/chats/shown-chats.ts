@@ -23,8 +23,9 @@ export interface Facts {
   wasWhisper(poolId: Id, entryId: Id): boolean;
 }
 
+type Source = Pick<PoolView, 'unreadRuns' | 'mailbox'>;
 /** Messages that a chat shows, with the pool that stores them. */
-type Guests = readonly (readonly [source: PoolView, entries: readonly Entry[]])[];
+type Guests = readonly (readonly [source: Source, entries: readonly Entry[]])[];
 
 export class ShownChats {
   /** The last views by pool id, so that unchanged parts keep their identity. */
@@ -76,16 +77,19 @@ export class ShownChats {
     const { state, replaces } = facts;
     const { userId } = facts.partner;
     const threads = all.filter(({ partner }) => partner === userId);
-    const guests: Guests = pools.flatMap((source) => {
-      if (replaces.includes(source.id)) return [[source, source.entries.filter(isTextOrFile)]];
-      const isBlocked = source.ignored[userId]?.how === 'blocked';
-      const messages = threads.find(({ poolId }) => poolId === source.id)?.messages ?? [];
+    const whispered = threads.map(({ poolId, messages }): Guests[number] => {
+      const source = pools.find(({ id }) => id === poolId);
+      const isBlocked = source?.ignored[userId]?.how === 'blocked';
       const wanted = messages.filter(({ mine }) => mine || !isBlocked);
-      return wanted.length > 0
-        ? [[source, wanted.map((it) => this.#shown(it, threads, 'chat'))]]
-        : [];
+      return [source ?? {}, wanted.map((it) => this.#shown(it, threads, 'chat'))];
     });
-    const known = memberIn([pool, ...guests.map(([it]) => it), ...pools], userId);
+    const replaced = pools.filter(({ id }) => replaces.includes(id));
+    const guests: Guests = [
+      ...whispered,
+      ...replaced.map((it) => [it, it.entries.filter(isTextOrFile)] as const),
+    ];
+    const used = pools.filter(({ id }) => threads.some(({ poolId }) => poolId === id));
+    const known = memberIn([pool, ...used, ...pools], userId);
     const { name, hue, hasInventedName, isNameUnknown } = known ?? facts.partner;
     const unsure = {
       ...(hasInventedName && { hasInventedName }),
@@ -172,7 +176,7 @@ function byTime<E extends Entry>(added: readonly E[], own: readonly E[]): readon
   return added.length === 0 ? own : [...added, ...own].sort((a, b) => a.timeMs - b.timeMs);
 }
 
-function countUnread(pool: PoolView, entries: readonly Entry[]): number {
+function countUnread(pool: Source, entries: readonly Entry[]): number {
   return entries.filter(({ id }) => isUnread(pool, id)).length;
 }
 
