@@ -5,7 +5,7 @@ import { findOverflow, findUnmirrored, findUntranslated, useButtons } from './la
 
 /** Accented, a third longer than English, and from right to left. */
 const PSEUDO_LANGUAGE = 'ar-XB';
-const PRESSES_IN_A_ROW_MAX = 4;
+const PRESSES_IN_A_ROW_MAX = 5;
 
 export class PseudoLanguageTour {
   readonly #visit: GalleryVisit;
