@@ -2,6 +2,7 @@
 
 export { systemClock } from '../src/platform/adapters/clock.ts';
 export { nodeHttp } from '../src/platform/adapters/http.ts';
+export { nativePeers } from '../src/platform/adapters/peer-connections.ts';
 export { nodeSockets } from '../src/platform/adapters/sockets.ts';
 export { AgentProcess } from './agent-process.ts';
 export { originalSource } from './original-source.ts';

@@ -7,8 +7,8 @@ const LONG_PRESS_MS = 450;
 const STILL_PX = 10;
 /** A swipe counts if it ends beyond this distance. The item does not follow any further. */
 const SWIPE_PX = 64;
-/** These elements use a long press or a swipe themselves. */
-const OWN_GESTURES = 'a, input, audio, video';
+/** These elements use a long press or a swipe themselves. The bar of a message lies over other messages. */
+const OWN_GESTURES = 'a, input, audio, video, .entry-bar';
 
 export interface Gestures {
   onLongPress(pressed: Element): void;

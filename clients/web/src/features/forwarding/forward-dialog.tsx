@@ -3,6 +3,7 @@
 import { type ActionResult, foldText, type Id, type PoolView } from '@rockpool/client-core';
 import { type FormEvent, useState } from 'react';
 import { useServices, useView } from '../../platform/services.ts';
+import { partsOf } from '../../shell/message/albums.ts';
 import { beginningOf } from '../../shell/message/quote.tsx';
 import { inListOrder } from '../../shell/rail/list-order.ts';
 import { type Message, maySend, mayWrite } from '../../shell/rights.ts';
@@ -41,7 +42,7 @@ export function ForwardDialog(props: {
   const to = targets.filter(({ id }) => chosen.includes(id));
 
   async function forwardToAll(): Promise<ActionResult<unknown>> {
-    const entryIds = messages.map(({ id }) => id);
+    const entryIds = messages.flatMap(partsOf).map(({ id }) => id);
     for (const { id } of to.filter((pool) => !reached.includes(pool.id))) {
       const result = await rockpool.forward(poolId, entryIds, id);
       if (!result.ok) return result;

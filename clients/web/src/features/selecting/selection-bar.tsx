@@ -8,6 +8,7 @@ import { places } from '../../platform/place/use-place.ts';
 import { useServices } from '../../platform/services.ts';
 import type { ListProps } from '../../shell/feature.ts';
 import { isDialogOpen, isTyping } from '../../shell/focus.ts';
+import { forEachPart, partsOf } from '../../shell/message/albums.ts';
 import { useMessageContext } from '../../shell/message/message-context.ts';
 import type { Message } from '../../shell/rights.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
@@ -57,7 +58,7 @@ export function SelectionBar(props: ListProps & { readonly selected: Selection }
     if (words !== undefined) tell('good', words);
   };
   const copy = async () => {
-    const isCopied = await copyText(copiedText(messages.map(lineOf)));
+    const isCopied = await copyText(copiedText(messages.flatMap(partsOf).map(lineOf)));
     if (isCopied) finish(t('copied', { count: messages.length }));
     else tell('bad', t('notCopied'));
   };
@@ -127,12 +128,11 @@ function RetractDialog(props: Parameters<typeof ForwardDialog>[0]) {
   const [messages] = useState(props.messages);
   const count = messages.length;
   async function retractAll(): Promise<ActionResult> {
-    for (const { id } of messages) {
-      const result = await rockpool.retract(props.poolId, id);
-      if (!result.ok) return result;
-    }
-    props.onDone(t('retracted', { count }));
-    return { ok: true, value: undefined };
+    const result = await forEachPart(messages.flatMap(partsOf), (id) =>
+      rockpool.retract(props.poolId, id),
+    );
+    if (result.ok) props.onDone(t('retracted', { count }));
+    return result;
   }
   return (
     <Dialog title={t('retract.title', { count })} onClose={props.onClose}>
