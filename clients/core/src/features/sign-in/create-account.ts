@@ -64,7 +64,7 @@ export async function createAccount(
   engine: EngineContext,
   connection: NodeConnection,
   admission: Admission,
-  name: string,
+  name = '',
 ): Promise<ActionResult> {
   const { platform, session } = engine;
   const { hello } = connection;

@@ -23,7 +23,7 @@ export function NoteOfPool(props: {
   const { pool, awaitsHistory } = props;
   const unheard = useUnheardNote(pool);
   const note = firstNote([
-    // The parts of a slot never change, so these hooks always run in the same order.
+    // biome-ignore lint/correctness/useHookAtTopLevel: the parts of a slot never change, so they always run in the same order.
     ...useSlots().poolNotes.map((useNote) => useNote(pool)),
     useKeepOpenNote(pool, props.outbox),
     useHistoryNote(pool, awaitsHistory && props.hasMessages),
