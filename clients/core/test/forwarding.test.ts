@@ -56,7 +56,7 @@ async function twoPools() {
   return { ...two, b, c, placeC, harbour, cove, forward, sendPhoto, hashAt };
 }
 
-t.test('[CON-11] forwarded texts keep their order, are marked, and tag nobody', async (t) => {
+t.test('[CON-12] forwarded texts keep their order, are marked, and tag nobody', async (t) => {
   const { world, a, b, c, harbour, cove, forward } = await twoPools();
   const send = async (client: TestClient, text: string) =>
     (await client.succeeds(client.rockpool.sendText(harbour, text))).entryId ?? '';
@@ -133,7 +133,7 @@ for (const ending of ['deleted', 'expired', 'deleted where it was forwarded'] as
 }
 
 t.test(
-  '[CON-11] naming the root of a file of another pool neither shows nor gets it',
+  '[CON-12] naming the root of a file of another pool neither shows nor gets it',
   async (t) => {
     const { world, a, b, c, harbour, cove, sendPhoto } = await twoPools();
     const photo = await sendPhoto();

@@ -44,6 +44,8 @@ export function installStandIns(): void {
   const base64 = (bytes: Uint8Array) =>
     btoa(Array.from(bytes, (it) => String.fromCharCode(it)).join(''));
   const bytesOf = (text: string) => Uint8Array.from(atob(text), (it) => it.charCodeAt(0));
+  const callHandler = (target: object, event: string, fields: object) =>
+    (target as Record<string, (fields: object) => void>)[`on${event}`]?.(fields);
 
   class Channel extends EventTarget {
     readyState = 'connecting';
@@ -55,9 +57,9 @@ export function installStandIns(): void {
     constructor(key: string, label: string, protocol: string) {
       super();
       [this.key, this.label, this.protocol] = [key, label, protocol];
-      receivers.set(key, ({ event, value }) => {
+      receivers.set(key, ({ event = '', value }) => {
         if (event !== 'message') this.readyState = event === 'open' ? 'open' : 'closed';
-        Reflect.get(this, `on${event}`)?.({ data: value && bytesOf(String(value)).buffer });
+        callHandler(this, event, { data: value && bytesOf(String(value)).buffer });
       });
     }
 
@@ -80,7 +82,7 @@ export function installStandIns(): void {
         const channel =
           event === 'datachannel' && new Channel(...(value as [string, string, string]));
         this.dispatchEvent(new Event(event));
-        Reflect.get(this, `on${event}`)?.({ channel, candidate: value });
+        callHandler(this, event, { channel, candidate: value });
       });
     }
 

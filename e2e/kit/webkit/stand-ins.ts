@@ -117,7 +117,7 @@ export class StandIns {
   #connect(to: string): void {
     const tell = (event: string, value?: unknown) => this.#reply(to, { to, event, value });
     const connection = this.#peers.create(
-      { stun: [], relayOnly: false },
+      { stun: [], turn: undefined, relayOnly: false },
       {
         onNegotiationNeeded: () => tell('negotiationneeded'),
         onCandidate: (candidate, sdpMid) => tell('icecandidate', { candidate, sdpMid }),

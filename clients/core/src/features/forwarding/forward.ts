@@ -1,4 +1,4 @@
-// [CON-11] A forwarded message is a new one, so it stays when the original is deleted or expires. A file is not read or stored
+// [CON-12] A forwarded message is a new one, so it stays when the original is deleted or expires. A file is not read or stored
 // again: the same content is offered in a further pool.
 
 import { toHex } from '@rockpool/protocol';
