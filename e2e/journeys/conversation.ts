@@ -188,6 +188,7 @@ async function whispers(test: ClusterTest, { ada, ben, cam }: People): Promise<v
       'Copy text',
       'Forward',
       'Select',
+      'Chat privately',
       'Save',
       'Keep on this device',
       'Delete from this device',
