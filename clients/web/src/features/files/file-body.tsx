@@ -4,7 +4,7 @@ import { useMessageContext } from '../../shell/message/message-context.ts';
 import { isPicture, isVoice } from '../../shell/pictures/preview-kind.ts';
 import { Album } from './albums/album.tsx';
 import { FileCard } from './file-card.tsx';
-import { VoiceMessage } from './voice/audio-player.tsx';
+import { VoiceMessage } from './voice/voice-message.tsx';
 
 /** A row with files: pictures with their caption, a voice message, or a card. */
 export function FileBody({ entry, mark, text, tabIndex }: MessageBodyProps) {

@@ -128,22 +128,7 @@ export function Viewer(
         );
         return createPortal(slide, element, key);
       })}
-      {files.length > 1 && (
-        <div className="full-viewer-arrows" dir="ltr">
-          <IconButton
-            label={t('previous')}
-            icon={<ChevronLeft />}
-            aria-disabled={at === 0}
-            onClick={() => swipe.step(-1)}
-          />
-          <IconButton
-            label={t('next')}
-            icon={<ChevronRight />}
-            aria-disabled={at === files.length - 1}
-            onClick={() => swipe.step(1)}
-          />
-        </div>
-      )}
+      {files.length > 1 && <Arrows at={at} count={files.length} onStep={swipe.step} />}
       <footer className="full-viewer-foot" data-kind={previewKind(shown)}>
         {caption?.kind === 'text' && (
           <p className="full-viewer-caption" dir="auto">
@@ -158,6 +143,29 @@ export function Viewer(
       {saved && <SaveFiles files={saved} poolId={pool.id} onClose={() => setSaved(undefined)} />}
     </dialog>,
     document.body,
+  );
+}
+
+function Arrows(props: {
+  readonly at: number;
+  readonly count: number;
+  readonly onStep: (by: -1 | 1) => void;
+}) {
+  return (
+    <div className="full-viewer-arrows" dir="ltr">
+      <IconButton
+        label={t('previous')}
+        icon={<ChevronLeft />}
+        aria-disabled={props.at === 0}
+        onClick={() => props.onStep(-1)}
+      />
+      <IconButton
+        label={t('next')}
+        icon={<ChevronRight />}
+        aria-disabled={props.at === props.count - 1}
+        onClick={() => props.onStep(1)}
+      />
+    </div>
   );
 }
 

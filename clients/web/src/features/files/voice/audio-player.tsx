@@ -4,48 +4,20 @@ import { useState, useSyncExternalStore } from 'react';
 import english from '../../../../messages/en/voice.json' with { type: 'json' };
 import { texts } from '../../../platform/language/texts.ts';
 import { useServices } from '../../../platform/services.ts';
-import { WAVEFORM_BARS } from '../../../shell/pictures/waveform.ts';
 import { IconButton } from '../../../ui/button.tsx';
 import { countdownInWords } from '../../../ui/words.ts';
-import { Arrival } from '../albums/arrival.tsx';
 import { durationInWords } from './duration.ts';
-import { isPlayable, trackOf } from './track.ts';
+import { trackOf } from './track.ts';
 import './audio-player.css';
 
 const t = texts('voice', english);
 
 const SLIDER_KEYS = /^(Arrow|Page|Home|End)/;
 
-/** The bars of a voice message whose sender has measured none. */
-const EVEN_WAVEFORM: readonly number[] = Array(WAVEFORM_BARS).fill(48);
-
 type Props = { readonly entry: FileEntry; readonly poolId: Id };
 
-export function VoiceMessage({ entry, poolId }: Props) {
-  const isHere = entry.transfer.state === 'complete' && isPlayable(entry);
-  const { waveform = EVEN_WAVEFORM, durationMs } = entry.preview ?? {};
-  return (
-    <article className="voice-message" aria-label={t('voiceMessage')}>
-      {isHere ? (
-        <AudioPlayer entry={entry} poolId={poolId} waveform={waveform} />
-      ) : (
-        <div className="audio-player">
-          <IconButton label={t('playVoice')} icon={<Play />} disabled />
-          <span className="waveform">
-            <Bars waveform={waveform} share={0} />
-          </span>
-          <span className="audio-player-time soft small">
-            {durationMs !== undefined && durationInWords(durationMs)}
-          </span>
-        </div>
-      )}
-      <Arrival files={[entry]} poolId={poolId} />
-    </article>
-  );
-}
-
 /** `share` is the part that has been played, from 0 to 1. */
-function Bars({
+export function Bars({
   waveform,
   share,
 }: {

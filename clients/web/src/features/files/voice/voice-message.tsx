@@ -1,0 +1,40 @@
+import type { FileEntry, Id } from '@rockpool/client-core';
+import { Play } from 'lucide-react';
+import english from '../../../../messages/en/voice.json' with { type: 'json' };
+import { texts } from '../../../platform/language/texts.ts';
+import { WAVEFORM_BARS } from '../../../shell/pictures/waveform.ts';
+import { IconButton } from '../../../ui/button.tsx';
+import { Arrival } from '../albums/arrival.tsx';
+import { AudioPlayer, Bars } from './audio-player.tsx';
+import { durationInWords } from './duration.ts';
+import { isPlayable } from './track.ts';
+
+const t = texts('voice', english);
+
+/** The bars of a voice message whose sender has measured none. */
+const EVEN_WAVEFORM: readonly number[] = Array(WAVEFORM_BARS).fill(48);
+
+type Props = { readonly entry: FileEntry; readonly poolId: Id };
+
+export function VoiceMessage({ entry, poolId }: Props) {
+  const isHere = entry.transfer.state === 'complete' && isPlayable(entry);
+  const { waveform = EVEN_WAVEFORM, durationMs } = entry.preview ?? {};
+  return (
+    <article className="voice-message" aria-label={t('voiceMessage')}>
+      {isHere ? (
+        <AudioPlayer entry={entry} poolId={poolId} waveform={waveform} />
+      ) : (
+        <div className="audio-player">
+          <IconButton label={t('playVoice')} icon={<Play />} disabled />
+          <span className="waveform">
+            <Bars waveform={waveform} share={0} />
+          </span>
+          <span className="audio-player-time soft small">
+            {durationMs !== undefined && durationInWords(durationMs)}
+          </span>
+        </div>
+      )}
+      <Arrival files={[entry]} poolId={poolId} />
+    </article>
+  );
+}
