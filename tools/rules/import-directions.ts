@@ -36,6 +36,8 @@ const WEB_PACKAGES = [
   'linkifyjs',
   'lucide-react',
   'pdfjs-dist',
+  'photoswipe',
+  'photoswipe/style.css',
   'perfect-freehand',
   'react',
   'react-dom',
