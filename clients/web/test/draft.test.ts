@@ -67,7 +67,14 @@ t.test('texts that were not stored yet become drafts again, in their order', asy
   const draftOf = (poolId: string) => drafts.of('ada', poolId, ignore);
   draftOf('zoo').write('three');
   const text = { kind: 'text', poolId: 'zoo' } as const;
-  const sent = { id: 3, kind: 'file', poolId: 'zoo', file, shareRead: 0 } as const;
+  const sent = {
+    id: 3,
+    kind: 'file',
+    poolId: 'zoo',
+    file,
+    shareRead: 0,
+    batch: { count: 1 },
+  } as const;
   keepUnsent([{ ...text, id: 1, text: 'one' }, { ...text, id: 2, text: 'two' }, sent], draftOf);
   t.equal(draftOf('zoo').text, 'one\ntwo\nthree');
 });

@@ -109,7 +109,7 @@ t.test('a whisper and its file go to one member, tag nobody, and answer once', a
 
 t.test('a text that was refused stays with its error until a retry succeeds', async (t) => {
   const { outbox, nextCall, changed } = newOutbox();
-  outbox().sendText('pool', 'hi', { replyTo: 'question' });
+  void outbox().sendText('pool', 'hi', { replyTo: 'question' });
   (await nextCall()).resolve(FULL);
   await changed();
   t.equal(outbox().items[0]?.error, FULL.error);
@@ -128,7 +128,7 @@ t.test('a text that was refused stays with its error until a retry succeeds', as
 t.test('a text is not lost if the engine throws', async (t) => {
   t.capture(console, 'warn');
   const { outbox, nextCall, changed } = newOutbox();
-  outbox().sendText('pool', 'hi');
+  void outbox().sendText('pool', 'hi');
   (await nextCall()).reject(new TypeError('a fault'));
   await changed();
   t.equal(outbox().items[0]?.error, DEVICE_FAILURE);

@@ -8,8 +8,9 @@ import { failed } from '../base/result.ts';
 import { failureOf } from '../base/store/store-failure.ts';
 import type { ClientView } from '../view/client.ts';
 import type { Id } from '../view/entries.ts';
+import type { ActionCall } from './context.ts';
 import type { Engine } from './engine.ts';
-import type { Action, ActionInput, Feature, PoolCall } from './feature.ts';
+import type { Action, ActionInput, Feature } from './feature.ts';
 
 /** What every user interface has of the engine, beside the actions of the features. */
 export interface EngineBasics {
@@ -91,7 +92,7 @@ class ActionRunner {
     return instead.ok ? this.#inRoom(declared, instead.value) : this.#finish(instead);
   }
 
-  async #inRoom(declared: Declared, { poolId, args }: PoolCall): Promise<Result> {
+  async #inRoom(declared: Declared, { poolId, args }: ActionCall): Promise<Result> {
     const { feature, name, action } = declared;
     const engine = this.#engine;
     const room = engine.rooms.get(poolId);

@@ -2,6 +2,7 @@
 
 import type { Ref } from '@rockpool/protocol';
 import type { RecentFailures } from '../base/log.ts';
+import type { ActionResult } from '../base/result.ts';
 import type { Account } from '../identity/account.ts';
 import type { AccountContext } from '../identity/context.ts';
 import type { CurrentArrival } from '../identity/current-arrival.ts';
@@ -11,8 +12,14 @@ import type { PoolRoom } from '../pool/pool-room.ts';
 import type { PoolRoomHost } from '../pool/pool-room-host.ts';
 import type { ClientView } from '../view/client.ts';
 import type { Id } from '../view/entries.ts';
-import type { Acted, PoolCall } from './feature.ts';
 import type { OwnNames } from './own-names.ts';
+
+/** A call of an action in a pool. `args` are those after the pool's id. */
+export interface ActionCall {
+  readonly action: string;
+  readonly poolId: Id;
+  readonly args: readonly unknown[];
+}
 
 export interface EngineContext extends PoolRoomHost, AccountContext {
   /** The open pools by id (hex), also the person's own. */
@@ -42,7 +49,7 @@ export interface EngineContext extends PoolRoomHost, AccountContext {
   /** Resolves once the pools' chains say what follows from removals, as far as that is possible now. */
   followUpRemovals(): Promise<void>;
   /** The call that runs for this one. It is the same, unless a feature redirects it. */
-  redirect(call: PoolCall): Acted<PoolCall>;
+  redirect(call: ActionCall): Promise<ActionResult<ActionCall>>;
   /** The entries whose files some feature needs on this device. */
   filesInUse(): readonly Id[];
 }

@@ -30,9 +30,10 @@ import type { ClientView, Notice, Stage } from '../view/client.ts';
 import type { Id } from '../view/entries.ts';
 import { ChainFollower } from './chain-follower.ts';
 import { clientView, INITIAL_VIEW } from './client-view.ts';
+import type { ActionCall } from './context.ts';
 import { createMesh } from './create-mesh.ts';
 import { DeviceExpiry, type DeviceExpiryHost } from './device-expiry.ts';
-import type { Acted, Feature, PoolCall } from './feature.ts';
+import type { Acted, Feature } from './feature.ts';
 import { FeatureHost } from './feature-host.ts';
 import { ENTRIES_SHOWN } from './limits.ts';
 import { NoticeList } from './notice-list.ts';
@@ -190,7 +191,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     for (const part of this.features.parts()) part.onDeleted?.();
   }
 
-  async redirect(call: PoolCall): Acted<PoolCall> {
+  async redirect(call: ActionCall): Acted<ActionCall> {
     for (const part of this.features.parts()) {
       const redirected = part.redirect?.(call);
       if (redirected !== undefined) return redirected;

@@ -11,7 +11,7 @@ import type { PoolRoom } from '../pool/pool-room.ts';
 import type { Me } from '../view/account.ts';
 import type { Id } from '../view/entries.ts';
 import type { PoolView } from '../view/pool.ts';
-import type { EngineContext, SignIn } from './context.ts';
+import type { ActionCall, EngineContext, SignIn } from './context.ts';
 
 export type Acted<Value = undefined> = Promise<ActionResult<Value>>;
 
@@ -110,13 +110,6 @@ export type PartOf<Api extends FeatureApi> = DevicePart &
     ? unknown
     : { pool(room: PoolRoom): PoolPartOf<Api> });
 
-/** A call of an action in a pool. `args` are those after the pool's id. */
-export interface PoolCall {
-  readonly action: string;
-  readonly poolId: Id;
-  readonly args: readonly unknown[];
-}
-
 /** The engine tells its parts of events at once, in the order of the list of features. A part that starts on use gets none. */
 export interface DevicePart {
   /** Reads the store. No pool opens, and no event comes, before this resolves. */
@@ -128,7 +121,7 @@ export interface DevicePart {
   /** Returns what replaces `ClientView.pools`, for a feature that shows entries in another pool than the one that stores them. */
   pools?(pools: readonly PoolView[]): readonly PoolView[];
   /** For the same kind of feature: the call that runs instead of this one. Undefined if the call is not its concern. */
-  redirect?(call: PoolCall): Acted<PoolCall> | undefined;
+  redirect?(call: ActionCall): Acted<ActionCall> | undefined;
   /** Writes into a pool what its members should know of the person, unless that is written already. */
   introduce?(room: PoolRoom): Promise<unknown>;
   /** The entries whose files must stay on this device. */

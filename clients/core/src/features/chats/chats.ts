@@ -1,6 +1,6 @@
 import { succeeded } from '../../base/result.ts';
-import type { EngineContext } from '../../engine/context.ts';
-import type { Acted, PartOf, PoolCall } from '../../engine/feature.ts';
+import type { ActionCall, EngineContext } from '../../engine/context.ts';
+import type { Acted, PartOf } from '../../engine/feature.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
 import { failedFinally, type SendOptions } from '../../pool/write-message.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
@@ -103,12 +103,12 @@ function sourceOf(engine: EngineContext, chat: Chat, entryId: unknown): PoolRoom
   return guestsOf(engine, chat).find(([, ids]) => ids.includes(entryId as Id))?.[0];
 }
 
-function optionsOf({ args }: PoolCall): SendOptions {
+function optionsOf({ args }: ActionCall): SendOptions {
   return args[1] ?? {};
 }
 
 /** [CHAT-3] Decides where a message goes while the chat is not open, or if it answers a message in another pool. */
-async function send(engine: EngineContext, chat: Chat, call: PoolCall): Acted<PoolCall> {
+async function send(engine: EngineContext, chat: Chat, call: ActionCall): Acted<ActionCall> {
   const { main, through, partner, threads } = chat;
   const { replyTo, ...options } = optionsOf(call);
   const to = (room: PoolRoom, more: SendOptions) =>

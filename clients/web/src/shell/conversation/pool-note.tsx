@@ -6,6 +6,7 @@ import { isTouchScreen } from '../../ui/touch.ts';
 import { useSettled } from '../../ui/use-settled.ts';
 import { isMoving, KeepOpenNote } from '../composer/keep-open-note.tsx';
 import { isBeingPrepared, type Outbox } from '../composer/outbox.ts';
+import type { Slots } from '../feature.ts';
 import { useSlots } from '../slots.ts';
 import { usesMailbox } from './only-here.ts';
 import { firstNote, type PoolNote } from './ranked-notes.ts';
@@ -22,18 +23,30 @@ export function NoteOfPool(props: {
 }) {
   const { pool, awaitsHistory } = props;
   const unheard = useUnheardNote(pool);
-  const note = firstNote([
-    // biome-ignore lint/correctness/useHookAtTopLevel: the parts of a slot never change, so they always run in the same order.
-    ...useSlots().poolNotes.map((useNote) => useNote(pool)),
+  const notes = [
     useKeepOpenNote(pool, props.outbox),
     useHistoryNote(pool, awaitsHistory && props.hasMessages),
     awaitsHistory || usesMailbox(pool) ? undefined : unheard,
-  ]);
+  ];
   return (
     <div className="pool-note" role="status">
-      {note?.content}
+      <FirstNote pool={pool} notes={notes} hooks={useSlots().poolNotes} />
     </div>
   );
+}
+
+const useNoNote: Slots['poolNotes'][number] = () => undefined;
+
+/** Shows the first of `notes` and of those from the features' hooks. Each hook gets a component, because none may run in a loop. */
+function FirstNote(props: {
+  readonly pool: PoolView;
+  readonly notes: readonly (PoolNote | undefined)[];
+  readonly hooks: Slots['poolNotes'];
+}) {
+  const [useNote = useNoNote, ...hooks] = props.hooks;
+  const notes = [...props.notes, useNote(props.pool)];
+  if (hooks.length === 0) return firstNote(notes)?.content;
+  return <FirstNote pool={props.pool} notes={notes} hooks={hooks} />;
 }
 
 function useKeepOpenNote(pool: PoolView, outbox: Outbox): PoolNote | undefined {
