@@ -51,7 +51,7 @@ export const journey: Journey = {
       await check(ada, 'starting');
     });
     await test.step('Ben is asked, accepts, and answers', async () => {
-      await ben.page.getByRole('main').getByText('Ada would like to chat with you').waitFor();
+      await ben.page.getByRole('button', { name: 'Ada Would like to chat with you' }).waitFor();
       await check(ben, 'request');
       await listed(ben, 'Harbour').click();
       await ben.reads('I have it');

@@ -193,7 +193,12 @@ t.test('a chat stays readable when the other leaves, and writing invites them ag
 });
 
 t.test('a chat goes on, whole, when one of the two is removed from the shared pool', async (t) => {
-  const { a, b, c, placeC, world } = await chatting();
+  const { a, b, c, placeC, world } = await named();
+  const id = await open(b, userOf(c));
+  await write(b, 'Hello');
+  await b.succeeds(b.rockpool.offerFile(id, fileOf('map.txt', new Uint8Array(9))));
+  await world.time.pass(3_000);
+  await open(c, userOf(b));
   await a.succeeds(a.rockpool.endMembership(a.pool.id, userOf(c)));
   await world.time.pass(5_000);
   await c.stop();
@@ -201,8 +206,46 @@ t.test('a chat goes on, whole, when one of the two is removed from the shared po
   await world.time.pass(5_000);
   await write(again, 'Still here');
   for (const client of [b, again]) t.same(textsIn(chatOf(client)), ['Hello', 'Still here']);
+  const [file] = chatOf(again).files;
+  t.equal((await again.succeeds(again.rockpool.openFile(id, file?.id ?? ''))).size, 9);
   await stopAll(a, b, again);
 });
+
+t.test('[CHAT-6] a removal from the shared pool loses no message that is on its way', async (t) => {
+  const { a, b, c, userB, userC } = await threeApart();
+  await visit(b, async (it) => {
+    const id = await open(it, userC);
+    await write(it, 'Hello');
+    await it.succeeds(it.rockpool.offerFile(id, fileOf('map.txt', new Uint8Array(9))));
+  });
+  await visit(c, (it) => open(it, userB).then(() => write(it, 'Hello to you')));
+  await visit(a, (it) => it.succeeds(it.rockpool.endMembership(it.pool.id, userB)));
+  for (const place of [b, c, b, c]) await visit(place);
+  for (const place of [b, c]) {
+    await visit(place, async (it) => {
+      const { id, files } = chatOf(it);
+      t.same([textsIn(chatOf(it))?.sort(), files.length], [['Hello', 'Hello to you'], 1]);
+      t.equal((await it.succeeds(it.rockpool.openFile(id, files[0]?.id ?? ''))).size, 9);
+    });
+  }
+});
+
+t.test(
+  '[CHAT-2] messages stay in the chat when its invite has expired with the pool',
+  async (t) => {
+    const { world, b, c, userB, userC } = await threeApart({ keptDays: 7 });
+    await visit(b, (it) => open(it, userC).then(() => write(it, 'Hello')));
+    await world.time.pass(6 * DAY_MS);
+    await visit(c, (it) => open(it, userB).then(() => write(it, 'Late')));
+    await world.time.pass(2 * DAY_MS);
+    for (const place of [b, c]) {
+      await visit(place, (it) => {
+        t.same([textsIn(chatOf(it)), textsIn(groupOf(it))], [['Late'], []]);
+        t.equal(lastOf(it).replyTo, undefined);
+      });
+    }
+  },
+);
 
 t.test('[CHAT-1] a third member makes it an ordinary pool, and gets no whisper', async (t) => {
   const { a, b, c, world } = await chatting();

@@ -6,9 +6,9 @@ import { logOf } from '../base/log.ts';
 import type { ActionResult } from '../base/result.ts';
 import { failed } from '../base/result.ts';
 import { failureOf } from '../base/store/store-failure.ts';
+import type { PoolRoom } from '../pool/pool-room.ts';
 import type { ClientView } from '../view/client.ts';
 import type { Id } from '../view/entries.ts';
-import type { ActionCall } from './context.ts';
 import type { Engine } from './engine.ts';
 import type { Action, ActionInput, Feature } from './feature.ts';
 
@@ -89,14 +89,17 @@ class ActionRunner {
     await engine.replacing;
     const call = { action: name, poolId: poolId as Id, args };
     const instead = await engine.redirect(call).catch(this.#failure(declared));
-    return instead.ok ? this.#inRoom(declared, instead.value) : this.#finish(instead);
+    if (!instead.ok) return this.#finish(instead);
+    // A pool may show entries of another one that the person has left, and their files must still open.
+    const mayHaveLeft = declared.action.isLocal && instead.value.poolId !== poolId;
+    const room = engine.rooms.get(instead.value.poolId);
+    if (room === undefined || !(room.isMember || mayHaveLeft)) return failed('CHAIN_UNKNOWN');
+    return this.#inRoom(declared, room, instead.value.args);
   }
 
-  async #inRoom(declared: Declared, { poolId, args }: ActionCall): Promise<Result> {
+  async #inRoom(declared: Declared, room: PoolRoom, args: readonly unknown[]): Promise<Result> {
     const { feature, name, action } = declared;
     const engine = this.#engine;
-    const room = engine.rooms.get(poolId);
-    if (!room?.isMember) return failed('CHAIN_UNKNOWN');
     if (!action.isLocal && room.isSendingPaused) return failed('CHAIN_FORK');
     if (action.isNotForOwnPool && room.isOwn) return this.#finish(failed('POOL_IS_OWN'));
     return this.#inOrder(declared, async () => {

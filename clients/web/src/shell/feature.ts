@@ -32,6 +32,8 @@ export interface Feature {
 
   /** Says what is going on in a pool. The list of pools shows the first such line in place of the newest message. */
   readonly railLines?: readonly ((pool: PoolView) => string | undefined)[];
+  /** Items at the top of the list of pools. */
+  readonly railRows?: readonly FunctionComponent<PoolsProps>[];
   /** Below the list of pools. */
   readonly railNotes?: readonly FunctionComponent<PoolsProps>[];
   /** Above the person's name. */
@@ -238,6 +240,7 @@ export function collectSlots(features: readonly Feature[]): Slots {
     panels: all('panels'),
     withoutPools: all('withoutPools'),
     railLines: all('railLines'),
+    railRows: all('railRows'),
     railNotes: all('railNotes'),
     railFoot: all('railFoot'),
     settings: all('settings'),

@@ -13,7 +13,11 @@ export function PoolAvatar(props: {
   const look = props.isOwn ? { hue: OWN_POOL_HUE, icon: <MonitorSmartphone /> } : {};
   return (
     <Avatar
-      name={props.pool.hasInventedName ? (props.pool.invitedAs?.pool ?? '?') : props.pool.name}
+      name={
+        props.pool.hasInventedName || props.pool.chat?.partner.isNameUnknown
+          ? (props.pool.invitedAs?.pool ?? '?')
+          : props.pool.name
+      }
       hue={props.pool.hue}
       picture={props.pool.picture}
       online={props.online}

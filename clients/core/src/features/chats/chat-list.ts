@@ -44,7 +44,9 @@ export class ChatList {
 
   /** The threads of all pools, also those for which there is no chat yet. */
   threads(): readonly Thread[] {
-    return this.#all().flatMap((it) => it.threads());
+    const all = this.#all();
+    const partners = new Set(all.flatMap((it) => (it.room.isMember && it.partner) || []));
+    return all.flatMap((it) => it.threads(partners));
   }
 
   /** People are blocked pool by pool, but a private chat belongs to no single pool. */

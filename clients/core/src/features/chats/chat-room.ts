@@ -1,7 +1,7 @@
 // What one open pool knows of private chats: whether it is one, and the whispers in it that belong to one.
 
 import { toHex } from '@rockpool/protocol';
-import type { Marker } from '../../pool/notes/marked-entry.ts';
+import type { Marker, Message } from '../../pool/notes/marked-entry.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
@@ -12,30 +12,34 @@ import { inviteIn, type Thread, threadsIn } from './threads.ts';
 
 /** The key of the setting by which the founder names the partner, who is not in the chain until they join. */
 export const PARTNER_KEY = 'chatWith';
+/** The key of the settings that name whispers which their author has written again in this pool. */
+export const COPY_KEY = 'chatCopy';
 
 export class ChatRoom {
   readonly room: PoolRoom;
   readonly marker: Marker = {
     notes: [],
     fields: ['isChatInvite'],
-    mark: ({ entry }) => {
+    mark: ({ entry, origin }) => {
       const isInvite = entry.kind === 'text' && entry.whisperTo && inviteIn(entry.text);
-      if (isInvite) this.#hasHadInvite = true;
+      if (isInvite || origin.answers !== undefined) this.#mayHaveThreads = true;
       return isInvite ? { isChatInvite: true } : {};
     },
   };
-  readonly #named: NewestRecords<string>;
-  /** Pools without an invite are not searched for threads. */
-  #hasHadInvite = false;
+  readonly #settings: NewestRecords<string>;
+  /** Only pools with an invite or with a whispered answer are searched for threads. */
+  #mayHaveThreads = false;
   #people: { readonly head: string; readonly all: readonly Id[] | undefined } | undefined;
 
   constructor(room: PoolRoom) {
     this.room = room;
-    this.#named = room.newestRecords({
+    this.#settings = room.newestRecords({
       read: (record) => {
         const body = record.header.kind === 'setting' ? secondBodyOf(record) : undefined;
-        if (body?.kind !== 'setting' || body.key !== PARTNER_KEY) return undefined;
-        return room.authors.authorOf(record) === room.userId ? [body.key, body.value] : undefined;
+        if (body?.kind !== 'setting') return undefined;
+        const [{ key, value }, author] = [body, room.authors.authorOf(record)];
+        if (key === COPY_KEY) return [`${key}/${author}/${value}`, value];
+        return key === PARTNER_KEY && author === room.userId ? [key, value] : undefined;
       },
       changed: room.changed,
     });
@@ -51,7 +55,7 @@ export class ChatRoom {
     }
     if (this.#people.all === undefined) return undefined;
     const joined = this.#people.all.find((id) => id !== room.userId);
-    const named = this.#named.of(PARTNER_KEY) ?? joined;
+    const named = this.#settings.of(PARTNER_KEY) ?? joined;
     return joined === undefined || joined === named ? named : undefined;
   }
 
@@ -87,11 +91,16 @@ export class ChatRoom {
     return role !== undefined && mayWrite && isUsable;
   }
 
-  threads(): readonly Thread[] {
-    const { id, entries, isMember } = this.room;
-    if (!this.#hasHadInvite) return [];
-    // The texts of a pool that the person has left stay in their chats. Its files cannot be opened any more.
-    const files = isMember ? entries.fileEntries().filter((it) => it.whisperTo) : [];
-    return threadsIn(id, [...entries.privateTexts(), ...files]);
+  /** [CHAT-6] Whether a copy in this pool has taken the place of a whisper. */
+  hasCopyOf({ id, author }: Message): boolean {
+    return this.#settings.of(`${COPY_KEY}/${author.userId}/${id}`) !== undefined;
+  }
+
+  /** Also those of a pool that the person has left, because their chats go on. */
+  threads(partners: ReadonlySet<Id>): readonly Thread[] {
+    const { id, entries } = this.room;
+    if (!this.#mayHaveThreads) return [];
+    const files = entries.fileEntries().filter((it) => it.whisperTo);
+    return threadsIn(id, [...entries.privateTexts(), ...files], partners);
   }
 }

@@ -9,6 +9,7 @@ import { type chats, failed } from './api.ts';
 import { type Chat, ChatList } from './chat-list.ts';
 import { FollowUp, type InTurn } from './follow-up.ts';
 import { acceptChat, createChat, invitePartner } from './membership.ts';
+import { Resender } from './resender.ts';
 import { ShownChats } from './shown-chats.ts';
 import { newestInvite } from './threads.ts';
 
@@ -26,6 +27,7 @@ export function start(engine: EngineContext): PartOf<typeof chats> {
     return done;
   };
   const followUp = new FollowUp(engine, list, inTurn);
+  const resender = new Resender(engine);
   return {
     stop: () => followUp.stop(),
     pool: (room) => ({
@@ -41,14 +43,16 @@ export function start(engine: EngineContext): PartOf<typeof chats> {
       const threads = list.threads();
       const all = list.chats(threads);
       followUp.onChanged(all);
+      resender.onChanged(all);
       return shown.show(pools, {
         threads,
         isBlocked: (userId) => list.isBlocked(userId),
         wasWhisper: (poolId, entryId) =>
           engine.rooms.get(poolId)?.logs.isSecond(recordPlace(entryId)[0]) === true,
-        chats: all.map(({ main: { room }, partner, state, others }) => ({
-          poolId: room.id,
-          partner: room.people.person(partner),
+        chats: all.map(({ main, partner, state, others }) => ({
+          poolId: main.room.id,
+          partner: main.room.people.person(partner),
+          isCopied: (whisper) => main.hasCopyOf(whisper),
           state,
           replaces: others.map((it) => it.room.id),
         })),
@@ -94,7 +98,7 @@ function guestsOf({ rooms }: EngineContext, { threads, others }: Chat) {
   const whispered = threads.map((it) => [rooms.get(it.poolId), it.messages] as const);
   const replaced = others.map(({ room }) => [room, room.entries.newest()] as const);
   return [...whispered, ...replaced].flatMap(([room, entries]) =>
-    room?.isMember ? [[room, entries.map(({ id }) => id)] as const] : [],
+    room ? [[room, entries.map(({ id }) => id)] as const] : [],
   );
 }
 

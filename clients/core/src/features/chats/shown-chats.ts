@@ -13,6 +13,7 @@ export interface ChatFacts extends Pick<ChatView, 'state' | 'replaces'> {
   readonly poolId: Id;
   /** The partner, as the chat's own pool knows them. */
   readonly partner: ChatView['partner'];
+  isCopied(whisper: Message): boolean;
 }
 
 export interface Facts {
@@ -79,8 +80,9 @@ export class ShownChats {
     const threads = all.filter(({ partner }) => partner === userId);
     const whispered = threads.map(({ poolId, messages }): Guests[number] => {
       const source = pools.find(({ id }) => id === poolId);
-      const isBlocked = source?.ignored[userId]?.how === 'blocked';
-      const wanted = messages.filter(({ mine }) => mine || !isBlocked);
+      // An open chat has its own list of blocked people.
+      const isBlocked = state !== 'open' && source?.ignored[userId]?.how === 'blocked';
+      const wanted = messages.filter((it) => (it.mine || !isBlocked) && !facts.isCopied(it));
       return [source ?? {}, wanted.map((it) => this.#shown(it, threads, 'chat'))];
     });
     const replaced = pools.filter(({ id }) => replaces.includes(id));
@@ -110,12 +112,13 @@ export class ShownChats {
     };
   }
 
-  /** A message answers the invite only to show that it belongs to the chat, so that answer is not shown as a quote. */
+  /** A message answers the invite only to show that it belongs to the chat, so the invite is not quoted, even once it has expired. */
   #shown<E extends Entry>(entry: E, threads: readonly Thread[], where: 'chat' | 'pool'): E {
     if (!isTextOrFile(entry) || entry.whisperTo === undefined) return entry;
     const { replyTo, ...rest }: Message = entry;
-    const isQuoted = !threads.some(({ invites }) =>
-      invites.some(({ id }) => id === replyTo?.entryId),
+    const isInvite = ({ id }: Entry) => id === replyTo?.entryId;
+    const isQuoted = !threads.some(({ invites, messages }) =>
+      replyTo?.entryId === undefined ? messages.includes(entry) : invites.some(isInvite),
     );
     if (isQuoted && where === 'pool') return entry;
     const copies = this.#copies[where];
@@ -130,11 +133,8 @@ export class ShownChats {
 
 /** The partner's name and picture come through the chat's pool only after both have used it. Until then, other pools have them. */
 function memberIn(pools: readonly PoolView[], userId: Id): MemberView | undefined {
-  for (const { members } of pools) {
-    const member = members.find((it) => it.userId === userId);
-    if (member !== undefined && !member.isNameUnknown) return member;
-  }
-  return undefined;
+  const found = pools.flatMap(({ members }) => members.find((it) => it.userId === userId) ?? []);
+  return found.find((it) => !it.isNameUnknown) ?? found[0];
 }
 
 function withPartner(members: readonly MemberView[], partner: MemberView): readonly MemberView[] {

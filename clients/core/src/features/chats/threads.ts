@@ -26,7 +26,12 @@ export interface Thread {
   readonly messages: readonly Message[];
 }
 
-export function threadsIn(poolId: Id, whispers: readonly Message[]): readonly Thread[] {
+/** `partners`: those with whom this person has a chat. */
+export function threadsIn(
+  poolId: Id,
+  whispers: readonly Message[],
+  partners: ReadonlySet<Id>,
+): readonly Thread[] {
   const threads = new Map<Id, Thread & { invites: TextEntry[]; messages: Message[] }>();
   const included = new Set<Id | undefined>();
   // An answer is never older than what it answers, but it may have the same time.
@@ -37,9 +42,10 @@ export function threadsIn(poolId: Id, whispers: readonly Message[]): readonly Th
     const partner = (entry.mine ? entry.whisperTo : entry.author)?.userId;
     const isInvite = entry.kind === 'text' && entry.isChatInvite;
     if (partner === undefined) continue;
-    // A deleted whisper no longer says what it has answered, but the answers to it must stay in the chat.
-    const answersDeleted = entry.replyTo?.kind === 'retracted' && threads.has(partner);
-    if (!isInvite && !answersDeleted && !included.has(entry.replyTo?.entryId)) continue;
+    // Answers must stay in the chat when the whisper that they answer is deleted or expires.
+    const isGone = entry.replyTo && (entry.replyTo.kind ?? 'retracted') === 'retracted';
+    const answersGone = isGone && partners.has(partner);
+    if (!isInvite && !answersGone && !included.has(entry.replyTo?.entryId)) continue;
     const thread = threads.get(partner) ?? { poolId, partner, invites: [], messages: [] };
     threads.set(partner, thread);
     included.add(entry.id);

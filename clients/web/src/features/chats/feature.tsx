@@ -1,7 +1,16 @@
 // Private chats: the buttons that open one, and the invite to one.
 
-import { type Id, isUnread, type PoolView, type TextEntry } from '@rockpool/client-core';
+import {
+  type ActionError,
+  type Id,
+  isUnread,
+  type PersonView,
+  type PoolView,
+  type Rockpool,
+  type TextEntry,
+} from '@rockpool/client-core';
 import { MessageCircle } from 'lucide-react';
+import { flushSync } from 'react-dom';
 import english from '../../../messages/en/chats.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 import { openPool } from '../../platform/place/use-place.ts';
@@ -9,18 +18,21 @@ import { useServices, useView } from '../../platform/services.ts';
 import type { Feature, MemberProps, MessageBodyProps, PoolsProps } from '../../shell/feature.ts';
 import { useMessageContext } from '../../shell/message/message-context.ts';
 import { isFullDevice, maySend, whisperPartners } from '../../shell/rights.ts';
+import { PersonAvatar } from '../../ui/avatar.tsx';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { shownName } from '../../ui/distinct-name.ts';
 import { Failure } from '../../ui/failure.tsx';
-import { useAction } from '../../ui/use-action.ts';
+import { Held, useHeld } from '../../ui/held.ts';
+import { failedUnexpectedly } from '../../ui/own-error.ts';
 import './chats.css';
 
 const t = texts('chats', english);
 
 export const chats: Feature = {
   memberButtons: [ChatButton],
-  railNotes: [Requests],
+  pageParts: [Opening],
+  railRows: [Requests],
   messageBodies: [{ takes: ({ isChatInvite }) => isChatInvite === true, Body: Invite }],
   messageActions: [
     {
@@ -29,65 +41,87 @@ export const chats: Feature = {
       label: () => t('action'),
       isAllowed: ({ author }, rights) =>
         maySend(rights) && whisperPartners(rights).some((it) => it.userId === author.userId),
-      async run({ author }, { rockpool, poolId, succeeds }) {
-        const starting = rockpool.startChat(poolId, author.userId);
-        const started = (await succeeds(starting)) ? await starting : undefined;
-        if (started?.ok) openPool(started.value.poolId);
-      },
+      run: ({ author }, { rockpool, poolId }) => void openChat(rockpool, poolId, author),
     },
   ],
 };
 
-/** Opens the chat with a member. `failure` is a dialog that says why that has not worked. */
-function useChat(poolId: Id, userId: Id) {
-  const { rockpool } = useServices();
-  const { busy, error, run, forgetError } = useAction();
-  return {
-    busy,
-    async open() {
-      const started = await run(() => rockpool.startChat(poolId, userId));
-      if (started.ok) openPool(started.value.poolId);
-    },
-    failure: error && (
-      <Dialog title={t('failed')} onClose={forgetError}>
-        <Failure error={error} />
+/** The chat that is being opened. */
+const opening = new Held<{ readonly name: string; readonly error?: ActionError } | undefined>(
+  undefined,
+);
+
+async function openChat(rockpool: Rockpool, poolId: Id, person: PersonView): Promise<void> {
+  const name = shownName(person);
+  opening.set({ name });
+  const started = await rockpool.startChat(poolId, person.userId).catch(failedUnexpectedly);
+  const isAwaited = opening.get() !== undefined;
+  // Closing the dialog gives the focus back to the shared pool, so that must happen before the chat opens.
+  flushSync(() =>
+    opening.set(started.ok || !isAwaited ? undefined : { name, error: started.error }),
+  );
+  if (started.ok && isAwaited) openPool(started.value.poolId);
+}
+
+/** It covers the shared pool until the chat is there, so that nothing private is written into the wrong field. */
+function Opening() {
+  const chat = useHeld(opening);
+  return (
+    chat && (
+      <Dialog title={t('open', { name: chat.name })} onClose={() => opening.set(undefined)}>
+        {chat.error ? <Failure error={chat.error} /> : <p role="status">{t('opening')}</p>}
       </Dialog>
-    ),
-  };
+    )
+  );
 }
 
 function ChatButton({ poolId, member }: MemberProps) {
+  const { rockpool } = useServices();
   const view = useView();
-  const { busy, open, failure } = useChat(poolId, member.userId);
   const pool = view.pools.find(({ id }) => id === poolId);
   if (pool === undefined || !isFullDevice(view) || !whisperPartners(pool).includes(member))
     return null;
-  const label = t('open', { name: shownName(member) });
   return (
-    <>
-      <IconButton label={label} icon={<MessageCircle />} disabled={busy} onClick={open} />
-      {failure}
-    </>
+    <IconButton
+      label={t('open', { name: shownName(member) })}
+      icon={<MessageCircle />}
+      onClick={() => openChat(rockpool, poolId, member)}
+    />
   );
 }
 
 function Invite({ entry: { author }, tabIndex }: MessageBodyProps) {
-  const { busy, open, failure } = useChat(useMessageContext().poolId, author.userId);
+  const { rockpool } = useServices();
+  const { poolId } = useMessageContext();
   return (
     <div className="chat-invite">
       <p>{t('invites', { name: shownName(author) })}</p>
-      <Button look="primary" busy={busy} tabIndex={tabIndex} onClick={open}>
+      <Button look="primary" tabIndex={tabIndex} onClick={() => openChat(rockpool, poolId, author)}>
         {t('accept')}
       </Button>
-      {failure}
     </div>
   );
 }
 
-/** Invites that the person has not seen yet, because they stand among the messages of a pool. */
+/** Rows for the invites that the person has not seen yet, because those stand among the messages of a pool. */
 function Requests({ pools }: PoolsProps) {
+  const { rockpool } = useServices();
   return pools.flatMap((pool) =>
-    unseenInvites(pool).map((entry) => <Request key={entry.id} poolId={pool.id} entry={entry} />),
+    unseenInvites(pool).map(({ id, author }) => (
+      <li key={id}>
+        <button
+          type="button"
+          className="pool-rail-item"
+          onClick={() => openChat(rockpool, pool.id, author)}
+        >
+          <PersonAvatar person={pool.members.find((it) => it.userId === author.userId) ?? author} />
+          <span className="pool-rail-words">
+            <span className="pool-rail-name">{shownName(author)}</span>
+            <span className="chat-request small">{t('request')}</span>
+          </span>
+        </button>
+      </li>
+    )),
   );
 }
 
@@ -95,18 +129,5 @@ function unseenInvites(pool: PoolView): readonly TextEntry[] {
   if (pool.unread === 0) return [];
   return pool.entries.flatMap((it) =>
     it.kind === 'text' && it.isChatInvite && isUnread(pool, it.id) ? it : [],
-  );
-}
-
-function Request({ poolId, entry }: { readonly poolId: Id; readonly entry: TextEntry }) {
-  const { busy, open, failure } = useChat(poolId, entry.author.userId);
-  return (
-    <div className="chat-invite chat-request">
-      <p>{t('invites', { name: shownName(entry.author) })}</p>
-      <Button busy={busy} onClick={open}>
-        {t('accept')}
-      </Button>
-      {failure}
-    </div>
   );
 }

@@ -1,8 +1,6 @@
-import { ArrowLeftRight, Compass, Moon, Smartphone, X } from 'lucide-react';
-import { useRef, useState } from 'react';
-import { flushSync } from 'react-dom';
+import { Compass, X } from 'lucide-react';
+import { useState } from 'react';
 import english from '../../../messages/en/introduction.json' with { type: 'json' };
-import { isAtPhoneAddress, useOriginForPhone } from '../../platform/address-kind.ts';
 import { texts } from '../../platform/language/texts.ts';
 import { pageFlag } from '../../platform/page-flag.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
@@ -10,20 +8,13 @@ import { useView } from '../../platform/services.ts';
 import { focusPane } from '../../shell/focus.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
-import { partOnUse } from '../../ui/on-use.tsx';
+import { dialogOnUse, partOnUse } from '../../ui/on-use.tsx';
 import './introduction.css';
-
-const PhoneAddress = partOnUse(
-  async () => (await import('../account/phone-address.tsx')).PhoneAddress,
-);
 
 const t = texts('introduction', english);
 
-const SCREENS = [
-  { name: 'direct', Icon: ArrowLeftRight },
-  { name: 'awake', Icon: Moon },
-  { name: 'phone', Icon: Smartphone },
-] as const;
+const loadScreens = async () => (await import('./introduction-screens.tsx')).Screens;
+const Screens = partOnUse(loadScreens);
 
 const seen = pageFlag('rockpool-introduction-seen');
 
@@ -71,81 +62,12 @@ export function IntroductionOffer() {
   );
 }
 
-export function IntroductionDialog({ onClose }: { readonly onClose: () => void }) {
-  return (
+/** The dialog opens together with its screens, so that their heading gets the focus. */
+export const IntroductionDialog = dialogOnUse(async () => {
+  const Loaded = await loadScreens();
+  return ({ onClose }: { readonly onClose: () => void }) => (
     <Dialog title={t('title')} onClose={onClose}>
-      <Screens look="primary" onEnd={onClose} />
+      <Loaded look="primary" onEnd={onClose} />
     </Dialog>
   );
-}
-
-function Screens(props: { readonly onEnd: () => void; readonly look: 'primary' | 'plain' }) {
-  const { onEnd, look } = props;
-  const { me } = useView();
-  const isOnPhone =
-    isAtPhoneAddress() || me?.devices.some((it) => it.isThis && it.kind === 'phone');
-  const canAdd = me?.temporaryUntilMs === undefined && !isOnPhone;
-  const screens = SCREENS.filter(({ name }) => canAdd || name !== 'phone');
-  const textOf = (name: (typeof SCREENS)[number]['name']) =>
-    me?.mailbox === undefined || name === 'phone' ? name : (`${name}.mailbox` as const);
-  const hasAddress = useOriginForPhone() !== undefined;
-  const [at, setAt] = useState(0);
-  const heading = useRef<HTMLHeadingElement>(null);
-  const isLast = at >= screens.length - 1;
-  const addsPhone = screens[at]?.name === 'phone' && hasAddress;
-  const endsHere = isLast && !addsPhone;
-  const show = (index: number) => {
-    flushSync(() => setAt(index));
-    heading.current?.focus();
-  };
-  return (
-    <div className="introduction">
-      {screens.map(({ name, Icon }, index) =>
-        // The short screens are stacked, so that the Next button stays in its place.
-        name === 'phone' && index !== at ? null : (
-          <div key={name} className="introduction-screen" inert={index !== at}>
-            <div className="introduction-head">
-              <Icon aria-hidden="true" />
-              <div>
-                <p className="soft small">{t('place', { at: index + 1, count: screens.length })}</p>
-                <h2 ref={index === at ? heading : undefined} tabIndex={-1} data-first>
-                  {t(`${textOf(name)}.title`)}
-                </h2>
-              </div>
-            </div>
-            <p>{t(`${textOf(name)}.text`)}</p>
-            {name === 'phone' && <PhoneAddress />}
-            {name === 'phone' && hasAddress && <p>{t('phone.then')}</p>}
-          </div>
-        ),
-      )}
-      <div className="dialog-actions">
-        {!endsHere && (
-          <Button look="quiet" onClick={onEnd}>
-            {t(isLast ? 'done' : 'skip')}
-          </Button>
-        )}
-        {at > 0 && (
-          <Button look="quiet" onClick={() => show(at - 1)}>
-            {t('back')}
-          </Button>
-        )}
-        {!isLast && (
-          <Button look={look} onClick={() => show(at + 1)}>
-            {t('next')}
-          </Button>
-        )}
-        {addsPhone && (
-          <Button look={look} onClick={() => openDialog('add-device')}>
-            {t('addPhone')}
-          </Button>
-        )}
-        {endsHere && (
-          <Button look={look} onClick={onEnd}>
-            {t('done')}
-          </Button>
-        )}
-      </div>
-    </div>
-  );
-}
+});

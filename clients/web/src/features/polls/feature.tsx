@@ -7,14 +7,14 @@ import { useView } from '../../platform/services.ts';
 import { inSharedPool } from '../../shell/dialogs.tsx';
 import type { ComposerProps, Feature, PopupProps } from '../../shell/feature.ts';
 import { ConfirmAtMessage } from '../../shell/message/action-menu.tsx';
-import { hasAllFeatures, maySend, mayWrite } from '../../shell/rights.ts';
+import { hasAllFeatures, type Message, maySend, mayWrite } from '../../shell/rights.ts';
 import { IconButton } from '../../ui/button.tsx';
-import { dialogOnUse } from '../../ui/on-use.tsx';
-import { PollCard, pollOf } from './poll-card.tsx';
+import { dialogOnUse, partOnUse } from '../../ui/on-use.tsx';
 import { t } from './texts.ts';
 import './polls.css';
 
 const AskDialog = dialogOnUse(async () => (await import('./ask-dialog.tsx')).AskDialog);
+const PollCard = partOnUse(async () => (await import('./poll-card.tsx')).PollCard);
 
 export const polls: Feature = {
   dialogs: {
@@ -47,6 +47,10 @@ export const polls: Feature = {
     },
   ],
 };
+
+function pollOf(entry: Message) {
+  return entry.kind === 'text' ? entry.poll : undefined;
+}
 
 function mayAsk(pool: PoolView, { ownPool }: ClientView): boolean {
   return pool.id !== ownPool?.id && mayWrite(pool) && maySend(pool) && hasAllFeatures(pool);

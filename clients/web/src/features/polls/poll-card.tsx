@@ -5,7 +5,6 @@ import { useId, useRef, useState } from 'react';
 import { useServices } from '../../platform/services.ts';
 import type { MessageBodyProps } from '../../shell/feature.ts';
 import { useMessageContext } from '../../shell/message/message-context.ts';
-import type { Message } from '../../shell/rights.ts';
 import { Button } from '../../ui/button.tsx';
 import { distinctName } from '../../ui/distinct-name.ts';
 import { Failure } from '../../ui/failure.tsx';
@@ -17,12 +16,8 @@ type Poll = NonNullable<TextEntry['poll']>;
 
 const NAMES_SHOWN = 4;
 
-export function pollOf(entry: Message): Poll | undefined {
-  return entry.kind === 'text' ? entry.poll : undefined;
-}
-
 export function PollCard({ entry, tabIndex, mark }: MessageBodyProps) {
-  const poll = pollOf(entry);
+  const poll = entry.kind === 'text' ? entry.poll : undefined;
   return (
     poll && (
       <>

@@ -42,7 +42,7 @@ export function PoolRail(props: {
 }) {
   const view = useView();
   const isOnlyPane = useMediaQuery(ONE_PANE);
-  const { railNotes, railFoot } = useSlots();
+  const { railRows, railNotes, railFoot } = useSlots();
   const isNameAwaited = view.me?.hasInventedName && view.me.firstSync !== undefined;
   const Pane = isOnlyPane ? 'main' : 'nav';
   const [showsArchived, setShowsArchived] = useState(false);
@@ -71,6 +71,7 @@ export function PoolRail(props: {
         />
       </header>
       <ul className="pool-rail-list">
+        {drawAll(railRows, { pools: props.pools })}
         {props.pools.filter((pool) => !archived.includes(pool)).map(itemOf)}
         {archived.length > 0 && (
           <li>

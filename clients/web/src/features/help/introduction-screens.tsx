@@ -1,0 +1,93 @@
+import { ArrowLeftRight, Moon, Smartphone } from 'lucide-react';
+import { useRef, useState } from 'react';
+import { flushSync } from 'react-dom';
+import english from '../../../messages/en/introduction-screens.json' with { type: 'json' };
+import { isAtPhoneAddress, useOriginForPhone } from '../../platform/address-kind.ts';
+import { texts } from '../../platform/language/texts.ts';
+import { openDialog } from '../../platform/place/use-place.ts';
+import { useView } from '../../platform/services.ts';
+import { Button } from '../../ui/button.tsx';
+import { partOnUse } from '../../ui/on-use.tsx';
+
+const PhoneAddress = partOnUse(
+  async () => (await import('../account/phone-address.tsx')).PhoneAddress,
+);
+
+const t = texts('introduction-screens', english);
+
+const SCREENS = [
+  { name: 'direct', Icon: ArrowLeftRight },
+  { name: 'awake', Icon: Moon },
+  { name: 'phone', Icon: Smartphone },
+] as const;
+
+export function Screens(props: { readonly onEnd: () => void; readonly look: 'primary' | 'plain' }) {
+  const { onEnd, look } = props;
+  const { me } = useView();
+  const isOnPhone =
+    isAtPhoneAddress() || me?.devices.some((it) => it.isThis && it.kind === 'phone');
+  const canAdd = me?.temporaryUntilMs === undefined && !isOnPhone;
+  const screens = SCREENS.filter(({ name }) => canAdd || name !== 'phone');
+  const textOf = (name: (typeof SCREENS)[number]['name']) =>
+    me?.mailbox === undefined || name === 'phone' ? name : (`${name}.mailbox` as const);
+  const hasAddress = useOriginForPhone() !== undefined;
+  const [at, setAt] = useState(0);
+  const heading = useRef<HTMLHeadingElement>(null);
+  const isLast = at >= screens.length - 1;
+  const addsPhone = screens[at]?.name === 'phone' && hasAddress;
+  const endsHere = isLast && !addsPhone;
+  const show = (index: number) => {
+    flushSync(() => setAt(index));
+    heading.current?.focus();
+  };
+  return (
+    <div className="introduction">
+      {screens.map(({ name, Icon }, index) =>
+        // The short screens are stacked, so that the Next button stays in its place.
+        name === 'phone' && index !== at ? null : (
+          <div key={name} className="introduction-screen" inert={index !== at}>
+            <div className="introduction-head">
+              <Icon aria-hidden="true" />
+              <div>
+                <p className="soft small">{t('place', { at: index + 1, count: screens.length })}</p>
+                <h2 ref={index === at ? heading : undefined} tabIndex={-1} data-first>
+                  {t(`${textOf(name)}.title`)}
+                </h2>
+              </div>
+            </div>
+            <p>{t(`${textOf(name)}.text`)}</p>
+            {name === 'phone' && <PhoneAddress />}
+            {name === 'phone' && hasAddress && <p>{t('phone.then')}</p>}
+          </div>
+        ),
+      )}
+      <div className="dialog-actions">
+        {!endsHere && (
+          <Button look="quiet" onClick={onEnd}>
+            {t(isLast ? 'done' : 'skip')}
+          </Button>
+        )}
+        {at > 0 && (
+          <Button look="quiet" onClick={() => show(at - 1)}>
+            {t('back')}
+          </Button>
+        )}
+        {!isLast && (
+          <Button look={look} onClick={() => show(at + 1)}>
+            {t('next')}
+          </Button>
+        )}
+        {addsPhone && (
+          <Button look={look} onClick={() => openDialog('add-device')}>
+            {t('addPhone')}
+          </Button>
+        )}
+        {endsHere && (
+          <Button look={look} onClick={onEnd}>
+            {t('done')}
+          </Button>
+        )}
+      </div>
+    </div>
+  );
+}
