@@ -24,7 +24,7 @@ function message(author: MemberView, more: object = {}): Message {
 
 /** A feature with a further action tests that itself. */
 const TESTED =
-  `react reply whisper edit copy copyLink fileLink save fetch keep unkeep cancelDownload deleteHere pin unpin
+  `react reply whisper edit copy copyLink forward fileLink fetch keep unkeep cancelDownload deleteHere pin unpin
   important confirm unmark details retract`.split(/\s+/);
 
 function actions(entry: Message, pool: object = {}): string {
@@ -87,24 +87,24 @@ t.test('each dialog that the source opens by its name exists', async (t) => {
 
 t.test('only allowed actions are offered', async (t) => {
   const [asOwner, announcing] = [{ role: 'owner' }, { rules: { writers: 'owners' } }];
-  t.equal(actions(message(ann)), 'react reply whisper copy copyLink save details');
-  t.equal(actions(message(me)), 'react reply edit copy copyLink save details retract');
-  t.match(actions(message(ann), asOwner), /save pin important details retract$/);
+  t.equal(actions(message(ann)), 'react reply whisper copy copyLink forward details');
+  t.equal(actions(message(me)), 'react reply edit copy copyLink forward details retract');
+  t.match(actions(message(ann), asOwner), /forward pin important details retract$/);
   const proposed = { isPinned: true, importance: { userIds: ['owner'], missing: 1 } };
-  t.match(actions(message(ann, proposed), asOwner), /save unpin confirm unmark details/);
-  t.equal(actions(message(ann, { whisperTo: me }), asOwner), 'reply copy save');
-  t.equal(actions(message(me, { whisperTo: ann })), 'reply copy save retract');
-  t.equal(actions(message(me, { whisperTo: { userId: 'left' } })), 'copy save retract');
-  t.equal(actions(message(owner), announcing), 'react whisper copy copyLink save details');
-  t.equal(actions(message(ann, { whisperTo: me }), announcing), 'copy save');
-  t.equal(actions(message(me), { alarm: { level: 'stop' } }), 'copy copyLink save details');
+  t.match(actions(message(ann, proposed), asOwner), /forward unpin confirm unmark details/);
+  t.equal(actions(message(ann, { whisperTo: me }), asOwner), 'reply copy forward');
+  t.equal(actions(message(me, { whisperTo: ann })), 'reply copy forward retract');
+  t.equal(actions(message(me, { whisperTo: { userId: 'left' } })), 'copy forward retract');
+  t.equal(actions(message(owner), announcing), 'react whisper copy copyLink forward details');
+  t.equal(actions(message(ann, { whisperTo: me }), announcing), 'copy forward');
+  t.equal(actions(message(me), { alarm: { level: 'stop' } }), 'copy copyLink forward details');
 });
 
 t.test('the actions at a file follow from its transfer', async (t) => {
   const file = (transfer: object) =>
     actions(message(ann, { kind: 'file', transfer: { bytesHeld: 0, ...transfer } }));
-  t.match(file({ state: 'complete' }), /copyLink fileLink save keep deleteHere details$/);
-  t.match(file({ state: 'complete', isOriginal: true }), /copyLink fileLink save details$/);
+  t.match(file({ state: 'complete' }), /copyLink forward fileLink keep deleteHere details$/);
+  t.match(file({ state: 'complete', isOriginal: true }), /copyLink forward fileLink details$/);
   t.match(file({ state: 'waiting' }), /copyLink fetch keep cancelDownload details$/);
   t.match(file({ state: 'waiting', onRequest: true, isKept: true }), /copyLink unkeep details$/);
 });
@@ -112,6 +112,6 @@ t.test('the actions at a file follow from its transfer', async (t) => {
 t.test('a text that others answer as it is cannot be edited', async (t) => {
   t.equal(
     actions(message(me, { isFixed: true })),
-    'react reply copy copyLink save details retract',
+    'react reply copy copyLink forward details retract',
   );
 });

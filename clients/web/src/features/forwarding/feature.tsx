@@ -18,7 +18,9 @@ export const forwarding: Feature = {
       Icon: Forward,
       label: () => t('action.forward'),
       isInBar: true,
-      isAllowed: (entry, { ownPool }) => whisperedTo(entry) === undefined || ownPool === 'other',
+      isAllowed: (entry, { ownPool }) =>
+        (entry.kind === 'text' || entry.transfer.state === 'complete') &&
+        (whisperedTo(entry) === undefined || ownPool === 'other'),
       run: (_entry, { open, poolId, tell }) =>
         open(({ entry, onClose }) => (
           <ForwardDialog

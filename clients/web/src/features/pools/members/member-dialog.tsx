@@ -12,7 +12,7 @@ import { withCommas } from '../../../ui/words.ts';
 import { alwaysOnInWords } from '../../always-on/keepers.ts';
 import { IgnorePerson } from './ignored-people.tsx';
 import { updateFirst } from './older-versions.ts';
-import { t } from './texts.ts';
+import { presenceInWords, t } from './texts.ts';
 import '../../../shell/details.css';
 
 /** What this person can change about a member. */
@@ -33,7 +33,7 @@ export function MemberDialog(props: {
           picture={member.picture}
           online={presence === 'online'}
         />
-        <p className="soft">{t(presence)}</p>
+        <p className="soft">{presenceInWords(presence)}</p>
         {member.role === 'owner' && !pool.chat && (
           <span className="details-role">{t('owner')}</span>
         )}

@@ -14,7 +14,7 @@ import { sharesName, shownName } from '../../../ui/distinct-name.ts';
 import { PersonName } from '../../../ui/person-name.tsx';
 import { Phrases } from '../../../ui/phrases.tsx';
 import { onlineFirst, presenceOf } from '../../../ui/presence.ts';
-import { t } from './texts.ts';
+import { presenceInWords, t } from './texts.ts';
 import '../../../ui/two-lines.css';
 
 const NOBODY: readonly MemberView[] = [];
@@ -102,7 +102,7 @@ const Member = memo(function Member({
             <span className="details-role">{t('owner')}</span>
           )}
         </p>
-        <p className="soft small">{t(presence)}</p>
+        <p className="soft small">{presenceInWords(presence)}</p>
         <ul>
           {member.devices.map((device) => (
             <Device
