@@ -279,7 +279,11 @@ export const channelFrame = fc.oneof(
     values: fc.array(fc.tuple(sectionName, uints, upTo(200)), { minLength: 1, maxLength: 20 }),
   }),
   frame('valuesSent', {}),
-  frame('have', { root: id, blocks: uints, from: block, bits: upTo(1000) }),
+  frame(
+    'have',
+    { root: id, blocks: uints, from: block, bits: upTo(1000) },
+    { whispered: fc.constantFrom(0, 1) },
+  ),
   frame('bodies', { ids: fc.array(id, { minLength: 1, maxLength: 20 }) }),
   frame('seek', { roots: fc.array(id, { minLength: 1, maxLength: 20 }) }),
   frame('request', { transfer: re, root: id, block }),

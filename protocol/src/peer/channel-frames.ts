@@ -154,13 +154,11 @@ export const channelFrameShape = union('type', {
   /** In a user's own pool: the answer to `digests` is complete. */
   valuesSent: map({ type: oneOf('valuesSent') }),
   /** The blocks of a file that this side has: their number, and one page of the bitfield. */
-  have: map({
-    type: oneOf('have'),
-    root,
-    blocks: uint(),
-    from: blockIndex,
-    bits: bytesUpTo(32 * 1024),
-  }),
+  have: map(
+    { type: oneOf('have'), root, blocks: uint(), from: blockIndex, bits: bytesUpTo(32 * 1024) },
+    /** Level 2. 1 if this side serves the file here only because of a whisper, 0 if it serves the whole pool. */
+    { whispered: oneOf(0, 1) },
+  ),
   /** Asks which blocks of these files the other side has. */
   seek: map({ type: oneOf('seek'), roots: array(root, 256, 1) }),
   /** Asks for one block. The other side sends it on a bulk channel with this transfer number. */

@@ -12,9 +12,16 @@ import { BlockReuse, type ReuseHost } from './block-reuse.ts';
 import { Download, type DownloadHost } from './download.ts';
 import { DownloadQueue } from './download-queue.ts';
 import type { FileRegistry } from './file-registry.ts';
-import { type FileState, partialBlocksOf } from './file-state.ts';
+import { type FileState, partialBlocksOf, serveIfOffered } from './file-state.ts';
 import { HandedOut } from './handed-out.ts';
-import { haveFrames, haveNothing, newHaveFrames } from './have-frames.ts';
+import {
+  audiencesMeant,
+  type Have,
+  haveFrames,
+  haveNothing,
+  newHaveFrames,
+  sendHave,
+} from './have-frames.ts';
 import { setNoRoom, tellIfNoRoom } from './missing-room.ts';
 import { PausedFiles } from './paused-files.ts';
 import { ReceivedDrafts, type ReceivedDraftsHost } from './received-drafts.ts';
@@ -270,6 +277,17 @@ export class BlockExchange {
     return true;
   }
 
+  /** [FILE-5] Serves a complete file to audiences that have shown that they have it too. */
+  serveProven(id: string, audiences: readonly string[]): void {
+    const fileState = this.#registry.get(id);
+    if (!fileState?.file.complete) return;
+    this.endDownload(fileState);
+    serveIfOffered(fileState, audiences);
+    this.announce(fileState.file);
+    this.#host.save(fileState.file);
+    this.#host.onChanged(id);
+  }
+
   endDownload(fileState: FileState): void {
     fileState.otherWay = undefined;
     if (fileState.download === undefined) return;
@@ -278,19 +296,15 @@ export class BlockExchange {
     fileState.download = undefined;
   }
 
-  #tell({ servedPools }: SharedFile, frames: readonly ChannelFrame[]): void {
-    for (const peer of this.#peers.keys()) {
-      if (audienceAmong(servedPools, peer)) for (const frame of frames) peer.send(frame);
-    }
+  #tell(file: SharedFile, frames: readonly Have[]): void {
+    for (const peer of this.#peers.keys()) sendHave(peer, file, frames);
   }
 
   #answerSeek(peer: Peer, root: Bytes): void {
     setNoRoom(this.#registry.ofRoot(root), peer, false, this.#host);
     for (const { file } of this.#registry.ofRoot(root)) {
       if (!audienceAmong(file.servedPools, peer)) continue;
-      this.#ifStillHere(file, () => {
-        for (const have of haveFrames(file)) peer.send(have);
-      });
+      this.#ifStillHere(file, () => sendHave(peer, file, haveFrames(file)));
     }
   }
 
@@ -346,10 +360,10 @@ export class BlockExchange {
     );
   }
 
-  #onHave(peer: Peer, fileState: FileState, frame: Extract<ChannelFrame, { type: 'have' }>): void {
+  #onHave(peer: Peer, fileState: FileState, frame: Have): void {
     const { file, completeOn, connectedHolders, reads } = fileState;
-    const pool = audienceAmong(fileState.pools, peer);
-    if (pool === undefined) return;
+    const audiences = audiencesMeant(peer, frame, fileState.pools);
+    if (audiences.length === 0) return;
     const all = frame.blocks >= file.blocks;
     const shown = () =>
       [completeOn.size, connectedHolders.size, fileState.download?.isQueued].join();
@@ -366,12 +380,13 @@ export class BlockExchange {
     }
     if (frame.blocks === 0) this.#removeSource(fileState, peer);
     else if (!file.complete && (file.wanted || !reads.isEmpty)) {
+      fileState.audiencesOfSources.set(peer, audiences);
       this.#download(fileState).addBlocksOf(peer, all, frame.from, frame.bits);
       // A read is waiting, so this download skips the queue.
       if (!reads.isEmpty) fileState.download?.pump();
-    } else if (file.complete && all && !audienceAmong(file.servedPools, peer)) {
-      if (this.#isServedElsewhere(file, peer.device)) this.#serveIn(fileState, pool);
-      else this.#fetchSample(fileState, peer, pool);
+    } else if (file.complete && all && audiences.some((it) => !file.servedPools.has(it))) {
+      if (this.#isServedElsewhere(file, peer.device)) this.serveProven(file.id, audiences);
+      else this.#fetchSample(fileState, peer, audiences);
     }
     tellIfNoRoom(fileState, [peer]);
     if (before !== shown()) this.#host.onChanged(file.id);
@@ -383,20 +398,12 @@ export class BlockExchange {
     return peers.some((peer) => peer.device === device && audienceAmong(servedPools, peer));
   }
 
-  #fetchSample(fileState: FileState, peer: Peer, pool: string): void {
+  #fetchSample(fileState: FileState, peer: Peer, audiences: readonly string[]): void {
     this.endDownload(fileState);
     const download = this.#startDownload(fileState, sampleOf(fileState.file), 0, {
-      onComplete: () => this.#serveIn(fileState, pool),
+      onComplete: () => this.serveProven(fileState.file.id, audiences),
     });
     download.addBlocksOf(peer, true, 0, new Uint8Array(0));
-  }
-
-  #serveIn(fileState: FileState, pool: string): void {
-    const { file } = fileState;
-    this.endDownload(fileState);
-    file.servedPools.add(pool);
-    this.announce(file);
-    this.#host.save(file);
   }
 
   #download(fileState: FileState): Download {
@@ -420,8 +427,7 @@ export class BlockExchange {
       wantsAll: () => file.wanted && file.draft === undefined,
       hasOthers: () => this.#peers.size > 1,
       onBlock: (from, bytes) => {
-        const pool = audienceAmong(fileState.pools, from);
-        if (pool !== undefined) file.servedPools.add(pool);
+        serveIfOffered(fileState, fileState.audiencesOfSources.get(from) ?? []);
         file.users.add(from.user);
         file.countPath(from, bytes);
         moved.bytes += bytes;

@@ -12,6 +12,8 @@ import { WaitingReads } from './waiting-reads.ts';
 export interface FileState {
   /** Pools (hex) in which the file was offered; their devices are asked for it. */
   readonly pools: Set<string>;
+  /** For each source of the download: the audiences in which its blocks count. */
+  readonly audiencesOfSources: WeakMap<Peer, readonly string[]>;
   file: SharedFile;
   download: Download | undefined;
   /** Set while blocks come by another way than from a connected device. */
@@ -38,6 +40,7 @@ export interface FileState {
 export function createFileState(file: SharedFile, nowMs: number): FileState {
   return {
     pools: new Set(),
+    audiencesOfSources: new WeakMap(),
     file,
     download: undefined,
     otherWay: undefined,
@@ -65,6 +68,11 @@ export function partialBlocksOf(peer: Peer, fileState: FileState): Bitfield | un
   const part = partlyOn.get(peer.device) ?? new Bitfield(file.blocks);
   partlyOn.set(peer.device, part);
   return part;
+}
+
+/** Serves the file to those of the audiences in which it is still offered. An offer may be deleted while its blocks come. */
+export function serveIfOffered({ file, pools }: FileState, audiences: readonly string[]): void {
+  for (const audience of audiences) if (pools.has(audience)) file.servedPools.add(audience);
 }
 
 /** Whether only the free space of this device keeps the file from coming. */

@@ -1,16 +1,21 @@
 import type { Bytes, ChannelFrame } from '@rockpool/protocol';
+import { knows } from '../../net/mesh/levels.ts';
+import type { Peer } from '../../net/mesh/peer.ts';
+import { audienceAmong, audiencesOf } from './audience.ts';
 import type { SharedFile } from './shared-file.ts';
+
+export type Have = Extract<ChannelFrame, { type: 'have' }>;
 
 const PAGE_BYTES = 32 * 1024;
 /** Changes that are closer together than this share a frame, because one frame is then shorter than two. */
 const GAP_BYTES = 128;
 
 /** The frames that tell another device which blocks of a file are stored here. */
-export function haveFrames({ root, size, held, complete }: SharedFile): readonly ChannelFrame[] {
+export function haveFrames({ root, size, held, complete }: SharedFile): readonly Have[] {
   const blocks = held.count;
   if (blocks === 0 && size > 0) return [];
   if (complete) return [{ type: 'have', root, blocks, from: 0, bits: new Uint8Array(0) }];
-  const frames: ChannelFrame[] = [];
+  const frames: Have[] = [];
   for (let at = 0; at < held.bits.length; at += PAGE_BYTES) {
     const bits = held.bits.slice(at, at + PAGE_BYTES);
     frames.push({ type: 'have', root, blocks, from: at * 8, bits });
@@ -19,8 +24,8 @@ export function haveFrames({ root, size, held, complete }: SharedFile): readonly
 }
 
 /** The frames for the blocks of an incomplete file that are not in `told`. Adds them to `told`. */
-export function newHaveFrames({ root, held }: SharedFile, told: Bytes): readonly ChannelFrame[] {
-  const frames: ChannelFrame[] = [];
+export function newHaveFrames({ root, held }: SharedFile, told: Bytes): readonly Have[] {
+  const frames: Have[] = [];
   const { bits, count } = held;
   for (let first = 0; first < bits.length; first++) {
     if (bits[first] === told[first]) continue;
@@ -38,6 +43,30 @@ export function newHaveFrames({ root, held }: SharedFile, told: Bytes): readonly
 }
 
 /** Says that the file was deleted here. */
-export function haveNothing(root: Bytes): ChannelFrame {
+export function haveNothing(root: Bytes): Have {
   return { type: 'have', root, blocks: 0, from: 0, bits: new Uint8Array(0) };
+}
+
+/** [FILE-19] Sends the frames if the file is served to the device, and says for which audience. */
+export function sendHave(peer: Peer, { servedPools }: SharedFile, frames: readonly Have[]): void {
+  if (!audienceAmong(servedPools, peer)) return;
+  const whispered = servedPools.has(peer.pool) ? 0 : 1;
+  for (const frame of frames) {
+    if (knows(peer, 'whisperedFiles')) peer.send({ ...frame, whispered });
+    else if (whispered === 0) peer.send(frame);
+  }
+}
+
+/**
+ * [FILE-19] Those of the `offered` audiences for which the device has the file. The frame of a whispered file can arrive before
+ * its whisper, and must not count for somebody else's offer of that root to the whole pool.
+ */
+export function audiencesMeant(
+  peer: Peer,
+  { whispered }: Have,
+  offered: ReadonlySet<string>,
+): readonly string[] {
+  const known = audiencesOf(peer).filter((audience) => offered.has(audience));
+  if (whispered === undefined) return known.slice(0, 1);
+  return whispered === 1 ? known.filter((audience) => audience !== peer.pool) : known;
 }

@@ -8,10 +8,15 @@ import type { DownloadTarget } from './download-target.ts';
 import type { SharedFile } from './shared-file.ts';
 
 /** The sample is derived from the secret name of the blob, so a device that lacks one of its blocks gains nothing by retrying. */
+export function sampleBlocks({ blob, blocks }: SharedFile): readonly number[] {
+  const secret = new DataView(sha256Bytes(utf8(blob)).slice().buffer);
+  const sample = Array.from({ length: SAMPLE_BLOCKS }, (_, i) => secret.getUint32(i * 4) % blocks);
+  return [...new Set(sample)];
+}
+
 export function sampleOf(file: SharedFile): DownloadTarget {
   const { root, size, blocks } = file;
-  const secret = new DataView(sha256Bytes(utf8(file.blob)).slice().buffer);
-  const sample = Array.from({ length: SAMPLE_BLOCKS }, (_, i) => secret.getUint32(i * 4) % blocks);
+  const sample = sampleBlocks(file);
   const held = new Bitfield(blocks);
   for (let block = 0; block < blocks; block++) if (!sample.includes(block)) held.set(block);
   return {

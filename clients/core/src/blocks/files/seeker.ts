@@ -4,7 +4,7 @@
 import type { Clock } from '../../base/ports.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 import { FILES_SOUGHT_MAX, SEEK_PAUSE_MS } from '../limits.ts';
-import { audienceAmong } from './audience.ts';
+import { audiencesOf } from './audience.ts';
 import type { FileState } from './file-state.ts';
 
 export class FileSeeker {
@@ -47,10 +47,13 @@ export class FileSeeker {
     while (roots.length < FILES_SOUGHT_MAX) {
       const next = this.#missing.pop() ?? this.#complete.pop();
       if (next === undefined) break;
-      const { file, completeOn } = next;
+      const { file, completeOn, pools } = next;
       // [FILE-5] A file from another pool is served in this one only after a device has said here that it has it.
       const isKnown = file.complete && completeOn.has(this.#peer.device);
-      if (!isKnown || !audienceAmong(file.servedPools, this.#peer)) roots.push(file.root);
+      const isUnproven = audiencesOf(this.#peer).some(
+        (it) => pools.has(it) && !file.servedPools.has(it),
+      );
+      if (!isKnown || isUnproven) roots.push(file.root);
     }
     return roots;
   }

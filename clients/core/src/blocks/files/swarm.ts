@@ -257,8 +257,13 @@ export class Swarm {
   /** Downloads a file on request, even if it is large, was paused or failed before. */
   async fetch(pool: string, root: Bytes, size: number): Promise<void> {
     const fileState = await this.register(pool, root, size);
-    if (fileState === undefined || fileState.file.complete) return;
+    if (fileState === undefined) return;
     const { file, download, otherWay } = fileState;
+    if (file.complete) {
+      // [FILE-5] If it is here from another pool, a feature may have a way to get the sample.
+      if (!file.servedPools.has(pool)) this.#host.onChanged(file.id);
+      return;
+    }
     file.wanted = true;
     file.use.isDeclined = false;
     file.use.isPaused = false;

@@ -93,10 +93,10 @@ async function findOriginal(
   const opened = await openFile(engine, room, entryId);
   if (!opened.ok && opened.error.code !== 'FILE_BLOCK') return opened;
   // [FILE-5] A member could name the root of a file that is here from another pool, and get it by having it forwarded.
-  const { servedPools } = engine.swarm.file(room.files.ofEntry(entryId)?.id ?? '') ?? {};
-  const whispered = entry.whisperTo && { from: entry.author.userId, to: entry.whisperTo.userId };
-  const hasCome = isToOwn || room.files.audiences(whispered).some((it) => servedPools?.has(it));
-  return opened.ok && hasCome ? succeeded({ entry, room }) : failed('FORWARD_FILE_MISSING');
+  if (opened.ok && (isToOwn || room.files.hasCome(entryId))) return succeeded({ entry, room });
+  // A file from another pool looks complete, so the person cannot ask for it themselves.
+  if (opened.ok) await room.files.fetch(entryId);
+  return failed('FORWARD_FILE_MISSING');
 }
 
 /** A copy takes the way of a text that the person sends now. */

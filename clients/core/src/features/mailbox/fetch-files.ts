@@ -1,15 +1,18 @@
 // [BOX-17] Downloads from the box the blocks that somebody here waits for, and that no connected device sends.
+// [BOX-19] Of a file that is here from another pool, it downloads only the sample.
 
-import { BLOCK_BYTES, type Bytes } from '@rockpool/protocol';
+import { BLOCK_BYTES, type Bytes, leafInput } from '@rockpool/protocol';
 import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import { mergeRanges, type Range } from '@rockpool/protocol/mailbox';
+import { sampleBlocks } from '../../blocks/files/sample-blocks.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
 import type { Box, Part, PartAnswer } from './box.ts';
 import { READ_BLOCKS_MAX } from './limits.ts';
 import { cipherFor, type OfferedFile, type Offers, openBlock, Pace } from './offers.ts';
 import type { Source, StreamIndex } from './stream-index.ts';
 
-type FilePart = Part & Source & { readonly offer: OfferedFile };
+type FilePart = Part & Source & { readonly offer: OfferedFile; readonly isSample: boolean };
+type OpenedBlock = NonNullable<Awaited<ReturnType<typeof openBlock>>>;
 
 /** One answer is verified and stored while the next one comes. */
 const REQUESTS_AT_ONCE = 2;
@@ -27,6 +30,8 @@ export class FileFetcher {
   >();
   /** The blocks that are on their way, as `FILE/BLOCK`. */
   readonly #coming = new Set<string>();
+  /** By entry: the valid blocks of a sample that is not whole yet. */
+  readonly #sampled = new Map<string, Set<number>>();
 
   constructor(room: PoolRoom, box: Box, index: StreamIndex, offers: Offers) {
     this.#room = room;
@@ -39,10 +44,11 @@ export class FileFetcher {
   /** For this device's status: the tags of the recent files that it has, and of those that it waits for. The newest come first. */
   tags(): Record<'has' | 'wants', readonly Bytes[]> {
     const sinceMs = this.#room.host.session.nowMs() - MAILBOX_ITEM_LIFE_MAX_MS;
+    const { files } = this.#room;
     const offers = this.#offers.all().toReversed();
     return {
-      has: tagsOf(offers.filter(({ entry, file }) => file.complete && entry.timeMs > sinceMs)),
-      wants: tagsOf(offers.filter(isWanted)),
+      has: tagsOf(offers.filter(({ entry }) => entry.timeMs > sinceMs && files.hasCome(entry.id))),
+      wants: tagsOf(offers.filter((it) => this.#isWanted(it))),
     };
   }
 
@@ -51,7 +57,13 @@ export class FileFetcher {
     if (this.#failed.size === 0) return [];
     const hasFailed = ({ entry }: OfferedFile) =>
       this.#index.ofFile(entry.id).some(({ stream }) => this.#failedIn(stream).length > 0);
-    return tagsOf(this.#offers.all().filter(isWanted).filter(hasFailed));
+    return tagsOf(this.#offers.all().filter((it) => this.#isWanted(it) && hasFailed(it)));
+  }
+
+  /** A file from another pool is wanted like a missing one, or the status would show that it is here. */
+  #isWanted({ entry, file }: OfferedFile): boolean {
+    const { files } = this.#room;
+    return file.complete ? !files.hasCome(entry.id) && files.wouldFetch(entry.id) : file.wanted;
   }
 
   /** Resolves with whether it has asked for anything. */
@@ -87,12 +99,15 @@ export class FileFetcher {
     if (this.#index.fileEntries().length === 0) return [];
     const offers = this.#offers
       .all()
-      .filter(({ entry, file }) => !file.complete && this.#index.ofFile(entry.id).length > 0);
+      .filter(
+        ({ entry }) =>
+          this.#index.ofFile(entry.id).length > 0 && !this.#room.files.hasCome(entry.id),
+      );
     const parts: FilePart[] = [];
     let count = 0;
     for (const offer of offers.sort((a, b) => a.file.size - b.file.size)) {
       const sources = this.#index.ofFile(offer.entry.id);
-      for (const block of this.#room.host.swarm.exchange.unservedBlocks(offer.file.id)) {
+      for (const block of this.#missingBlocks(offer)) {
         if (count >= this.#pace.blocks) return parts;
         const source = sources.find(
           ({ stream }) => has(stream.ranges, block) && !has(this.#failedIn(stream), block),
@@ -101,11 +116,26 @@ export class FileFetcher {
         const last = parts.at(-1);
         if (last?.stream === source.stream && last.range[1] === block)
           parts[parts.length - 1] = { ...last, range: [last.range[0], block + 1] };
-        else parts.push({ ...source, offer, range: [block, block + 1] });
+        else
+          parts.push({
+            ...source,
+            offer,
+            isSample: offer.file.complete,
+            range: [block, block + 1],
+          });
         count++;
       }
     }
     return parts;
+  }
+
+  #missingBlocks({ entry, file }: OfferedFile): Iterable<number> {
+    if (!file.complete) return this.#room.host.swarm.exchange.unservedBlocks(file.id);
+    return this.#missingOfSample(entry.id, file);
+  }
+
+  #missingOfSample(entryId: string, file: OfferedFile['file']): readonly number[] {
+    return sampleBlocks(file).filter((block) => !this.#sampled.get(entryId)?.has(block));
   }
 
   #failedIn({ id, version }: Source['stream']): readonly Range[] {
@@ -114,7 +144,7 @@ export class FileFetcher {
   }
 
   async #store({ part, items, isComplete }: PartAnswer<FilePart>): Promise<void> {
-    const { offer, stream, key, range } = part;
+    const { offer, isSample, stream, key, range } = part;
     const { files, host } = this.#room;
     const { entry, file } = offer;
     const cipher = cipherFor(offer, key);
@@ -125,21 +155,39 @@ export class FileFetcher {
     const store = async (block: number) => {
       const item = items.find(({ from }) => from === block);
       const opened = item && (await openBlock(cipher, item, item.data));
-      if (opened && (await host.swarm.exchange.addBlock(file.id, audiences, { block, ...opened })))
-        return;
+      const isValid =
+        opened &&
+        (await (isSample
+          ? this.#addToSample(offer, audiences, block, opened)
+          : host.swarm.exchange.addBlock(file.id, audiences, { block, ...opened })));
+      if (isValid) return;
       const ranges = mergeRanges([...this.#failedIn(stream), [block, block + 1]]);
       this.#failed.set(stream.id, { version: stream.version, ranges });
     };
     await Promise.all(Array.from({ length: end - range[0] }, (_, at) => store(range[0] + at)));
   }
+
+  /** Resolves with false if the block is not valid. */
+  async #addToSample(
+    { entry, file }: OfferedFile,
+    audiences: readonly string[],
+    block: number,
+    { data, proof }: OpenedBlock,
+  ): Promise<boolean> {
+    const { platform, swarm } = this.#room.host;
+    const leaf = await platform.crypto.sha256(leafInput(data));
+    if (!(await file.verifyLeaf(block, leaf, proof))) return false;
+    this.#sampled.set(entry.id, (this.#sampled.get(entry.id) ?? new Set<number>()).add(block));
+    if (this.#missingOfSample(entry.id, file).length > 0) return true;
+    this.#sampled.delete(entry.id);
+    swarm.exchange.serveProven(file.id, audiences);
+    // An offer that is not served now would have its sample downloaded for ever.
+    return this.#room.files.hasCome(entry.id);
+  }
 }
 
 function has(ranges: readonly Range[], block: number): boolean {
   return ranges.some(([from, to]) => from <= block && block < to);
-}
-
-function isWanted({ file }: OfferedFile): boolean {
-  return file.wanted && !file.complete;
 }
 
 function tagsOf(offers: readonly OfferedFile[]): readonly Bytes[] {

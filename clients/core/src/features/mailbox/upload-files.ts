@@ -118,8 +118,7 @@ export class FileUploader {
       ...(isOffered ? this.#recipientsWithout(offer) : []),
     ];
     // [FILE-5] The offer of a known root must not fetch a file out of another pool.
-    const offered = lacking.length > 0 && room.files.ofEntry(entry.id);
-    if (!offered || !room.files.isServed(offered)) return 'none';
+    if (lacking.length === 0 || !room.files.hasCome(entry.id)) return 'none';
     return lacking.some((devices) => devices.every((it) => needs.isAway(it))) ? 'away' : 'online';
   }
 

@@ -19,6 +19,7 @@ export const FEATURE_LEVELS = {
   leafRequests: 2,
   anyBlock: 2,
   noRoom: 2,
+  whisperedFiles: 2,
 } as const;
 
 export function knows(

@@ -28,6 +28,8 @@ export interface OfferedFile {
   readonly root: Bytes;
   readonly size: number;
   isAutomatic: boolean;
+  /** The person has asked for it in this pool since the start. */
+  isRequested?: boolean;
   /** Ids of the entries that offer it. */
   readonly entries: Set<string>;
 }
@@ -98,6 +100,7 @@ export class PoolFiles {
   async fetch(entryId: string): Promise<boolean> {
     const file = this.#byEntry.get(entryId);
     if (file === undefined) return false;
+    file.isRequested = true;
     for (const audience of this.#audiencesOf(entryId)) {
       await this.#host.swarm.fetch(audience, file.root, file.size);
     }
@@ -133,10 +136,26 @@ export class PoolFiles {
   }
 
   /** Whether the file is complete here, and served as its entries say. */
-  isServed({ id, entries }: OfferedFile): boolean {
-    const file = this.#host.swarm.file(id);
-    const audiences = [...entries].flatMap((entryId) => this.#audiencesOf(entryId));
-    return file?.complete === true && audiences.every((it) => file.servedPools.has(it));
+  isServed({ entries }: OfferedFile): boolean {
+    return [...entries].every((entryId) => this.hasCome(entryId));
+  }
+
+  /** [FILE-5] Whether the file is complete here, and served to the audience of this entry. Anybody can offer a root. */
+  hasCome(entryId: string): boolean {
+    const file = this.#host.swarm.file(this.#byEntry.get(entryId)?.id ?? '');
+    return (
+      file?.complete === true && this.#audiencesOf(entryId).every((it) => file.servedPools.has(it))
+    );
+  }
+
+  /** Whether this device would download the file of an entry, if it did not have it from elsewhere. */
+  wouldFetch(entryId: string): boolean {
+    const file = this.#byEntry.get(entryId);
+    return file !== undefined && (file.isRequested === true || this.#comesByItself(file));
+  }
+
+  #comesByItself({ isAutomatic, size }: OfferedFile): boolean {
+    return isAutomatic && this.#host.swarm.settings.comesByItself(this.#host.pool, size);
   }
 
   /** Adds the content of an offered file, which comes from an export. */
@@ -220,7 +239,7 @@ export class PoolFiles {
   #transfer(file: OfferedFile, whispered?: Whispered): FileEntry['transfer'] {
     const { swarm, pool, self } = this.#host;
     const { id, size } = file;
-    const isAutomatic = file.isAutomatic && swarm.settings.comesByItself(pool, size);
+    const isAutomatic = this.#comesByItself(file);
     const offer = { key: offerKey(pool, whispered?.to), size, isAutomatic };
     const isRecipient = (device: string) => this.#host.userOf(device) === whispered?.to;
     // The card of an own whisper must not say that it went to somebody else.
