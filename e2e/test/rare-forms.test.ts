@@ -65,7 +65,7 @@ async function open(kept: rare.KeptDevice, world = worldOf(kept.cluster)) {
 for (const commit of ReleasedData.commits().filter((name) => name !== FIRST_RELEASE)) {
   const packed = readFileSync(join(RELEASED, commit, rare.RARE_FILE));
   const forms: rare.RareForms = JSON.parse(brotliDecompressSync(packed).toString());
-  const { ben, renewing, renewed, replacing, last } = forms.devices;
+  const { ben, renewing, renewed, replacing, last, everyday } = forms.devices;
 
   t.test(`${commit}: choices, a report and two histories are known without a server`, async (t) => {
     const world = worldOf(last.cluster);
@@ -113,6 +113,24 @@ for (const commit of ReleasedData.commits().filter((name) => name !== FIRST_RELE
     t.strictSame(left, [undefined, undefined], 'the former keys are deleted');
     await stopAll(resumed, finished, replaced);
   });
+
+  if (everyday !== undefined) {
+    t.test(`${commit}: previews, forwarded messages and places in the list stay`, async (t) => {
+      const b = await open(everyday);
+      const places = b.view.pools.map(({ name, listPlace }) => `${name} ${listPlace}`);
+      t.same(places.sort(), ['Cove archived', 'Harbour pinned']);
+      const { id = '', files = [] } = b.view.pools.find(({ name }) => name === 'Harbour') ?? {};
+      const forwarded = files.filter(({ isForwarded }) => isForwarded);
+      t.same(
+        forwarded.map(({ name }) => name),
+        ['original'],
+      );
+      const photo = files.find(({ name }) => name === 'photo');
+      t.has(photo, { album: rare.ALBUM });
+      t.has(await b.succeeds(b.rockpool.readPreview(id, photo?.id ?? '')), rare.PREVIEW);
+      await b.stop();
+    });
+  }
 
   t.test(`${commit}: the page has its language and its devices for calls`, async (t) => {
     rare.fakeLocalStorage(forms.localStorage);

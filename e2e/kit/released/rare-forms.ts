@@ -20,7 +20,10 @@ export interface KeptDevice {
 
 export interface RareForms {
   /** Ben's device, and Ada's at several moments. */
-  readonly devices: Record<'ben' | 'renewing' | 'renewed' | 'replacing' | 'last', KeptDevice>;
+  readonly devices: Record<'ben' | 'renewing' | 'renewed' | 'replacing' | 'last', KeptDevice> & {
+    /** Ben's device with a preview, a forwarded file, a pinned and an archived pool. b3f8dd52 had none of these. */
+    everyday?: KeptDevice;
+  };
   readonly files: HexByName;
   readonly keyring: HexByName;
   readonly localStorage: Record<string, string>;
@@ -32,6 +35,8 @@ export const RARE_FILE = 'rare.json.br';
 export const ORIGINAL = Buffer.from('read in place');
 /** A little more than one block. */
 export const DOWNLOAD = Buffer.from('limpet '.repeat(40_000));
+export const PREVIEW = { width: 4, height: 3, image: Uint8Array.of(7) };
+export const ALBUM = { id: '0123456789abcdef', index: 0, count: 2 };
 export const QUIET_HOURS = { from: 1320, to: 420 };
 export const CALL_DEVICES = { microphone: 'headset', camera: 'front', speaker: 'desk' };
 export const NODES = [{ name: 'a', httpPort: 81, peerPort: 82, metricsPort: 83, stunPort: 84 }];

@@ -108,6 +108,20 @@ await session([ada, ben]);
 await session([ben], (b) => b.succeeds(b.rockpool.sendText(poolId, 'psst', { whisperTo })));
 await ben.keep('ben');
 
+// Ada gets none of this, because Ben stays away from now on.
+await session([ben], async (b) => {
+  const ofAda = b.files.find(({ name }) => name === 'original')?.id ?? '';
+  await b.succeeds(b.rockpool.forward(poolId, [ofAda], poolId));
+  const options = { preview: rare.PREVIEW, album: rare.ALBUM };
+  await b.succeeds(
+    b.rockpool.offerFile(poolId, fileOf('photo', Uint8Array.of(1), 'image/jpeg'), options),
+  );
+  const cove = await b.succeeds(b.rockpool.createPool('Cove'));
+  await b.succeeds(b.rockpool.setListPlace(poolId, 'pinned'));
+  await b.succeeds(b.rockpool.setListPlace(cove.poolId, 'archived'));
+});
+await ben.keep('everyday');
+
 /** Runs Ada's device, and keeps it as if it had lost power right after writing this row. */
 async function interrupt(row: string, as: keyof typeof devices) {
   const write = ada.store.write.bind(ada.store);
