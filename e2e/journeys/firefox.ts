@@ -31,7 +31,7 @@ export const journey: Journey = {
     await test.step('somebody joins in Firefox, with a passkey', async () => {
       await firefox.visit(link);
       await firefox.addAuthenticator();
-      await firefox.press('Create account');
+      await firefox.press('Join with a new account');
     });
     await test.step('they are connected directly', () => ada.isConnectedTo(1));
     await test.step('a message travels each way', async () => {

@@ -90,7 +90,7 @@ async function run(test: Test): Promise<void> {
     await ada.createPool(POOL);
     await webkit.visit(await ada.invite());
     await webkit.type("//input[@id = //label[.='Your name']/@for]", 'Ben');
-    await webkit.press('Create account');
+    await webkit.press('Join with a new account');
     await webkit.sees(FIELD);
   });
   await converse(scene);

@@ -77,7 +77,8 @@ export class Person {
   async #signUp(link: string, name: string | undefined): Promise<void> {
     await this.open(link);
     if (name !== undefined) await this.page.getByRole('textbox', { name: 'Your name' }).fill(name);
-    await this.press('Create account');
+    // Released pages say "Create account" also for an invite.
+    await this.button('Create account').or(this.button('Join with a new account')).click();
   }
 
   /** Signs in on another device with an existing passkey. */

@@ -1,9 +1,9 @@
-import type { Entry, FileEntry } from '@rockpool/client-core';
+import type { Entry, FileEntry, PoolView } from '@rockpool/client-core';
 import t from 'tap';
 import { namesInZip } from '../src/features/files/names-in-zip.ts';
 import { albumPlaces } from '../src/shell/composer/album-places.ts';
 import { withAdded } from '../src/shell/composer/attached.ts';
-import { partsOf, withAlbums } from '../src/shell/message/albums.ts';
+import { partsOf, unreadRows, withAlbums } from '../src/shell/message/albums.ts';
 import { WAVEFORM_BARS, waveformOf } from '../src/shell/pictures/waveform.ts';
 
 const ALBUM = { id: 'a', index: 0, count: 3 };
@@ -84,4 +84,23 @@ t.test('a waveform follows the loudness, also of silence', async (t) => {
   const bars = waveformOf(new Float32Array(4_000).fill(0.1, 0, 2_000).fill(-0.5, 3_000));
   t.same([bars.length, bars[0], bars[25], bars.at(-1)], [WAVEFORM_BARS, 51, 0, 255]);
   t.same(new Set(waveformOf(new Float32Array(0))), new Set([0]));
+});
+
+t.test('a photo whose album is not named yet joins an unfinished one before it', async (t) => {
+  const next = entry('2', { kind: 'file', name: '2', size: 1, mediaType: 'image/png' });
+  t.same(rowsOf(photo('1'), next), ['1+2']);
+  t.same(rowsOf(photo('1', { album: { ...ALBUM, index: 2 } }), next), ['1', '2']);
+  t.same(rowsOf(photo('1', { deviceId: 'other' }), next), ['1', '2']);
+});
+
+t.test('an album and its caption count as one unread message', async (t) => {
+  const album = { ...ALBUM, captionId: 'd-0-1' };
+  const files = ['d-0-2', 'd-0-3', 'd-0-4'].map((id) => photo(id, { album }));
+  const countFrom = (seq: number) =>
+    unreadRows({
+      files,
+      unread: 7 - seq,
+      unreadRuns: { 'd/0': [[seq, 6]] },
+    } as unknown as PoolView);
+  t.same([1, 3, 5].map(countFrom), [3, 3, 2]);
 });

@@ -5,6 +5,7 @@ import t from 'tap';
 import { Drafts } from '../src/shell/composer/draft.ts';
 import { SendQueue } from '../src/shell/composer/outbox.ts';
 import { fieldState, sendDraft } from '../src/shell/composer/use-sending.ts';
+import { recordedVoices } from '../src/shell/pictures/preview-kind.ts';
 import { DEVICE_FAILURE } from '../src/ui/own-error.ts';
 
 const members = [
@@ -159,4 +160,15 @@ t.test('files go one after another, and a cancelled one is skipped or taken back
   first.resolve(OFFERED);
   t.match(await nextCall(), { name: 'retract', args: ['pool', 'entry'] });
   t.match(await nextCall(), { name: 'offerFile', args: ['pool', { name: 'c' }] });
+});
+
+t.test('a voice message does not wait for earlier files', async (t) => {
+  t.capture(console, 'warn');
+  const { outbox, nextCall } = newOutbox();
+  outbox().sendFiles('pool', ['a', 'b'].map(file));
+  t.match((await nextCall()).args[1], { name: 'a' });
+  const voice = file('voice');
+  recordedVoices.add(voice);
+  outbox().sendFiles('pool', [voice]);
+  t.match((await nextCall()).args[1], { name: 'voice' });
 });

@@ -71,9 +71,9 @@ export interface Feature {
   /** In the menu of a message. */
   readonly messageActions?: readonly MessageAction[];
 
-  /** The buttons and settings at the top of the details of a pool with members. */
-  readonly detailButtons?: readonly FunctionComponent<PoolProps>[];
+  /** The details of a pool with members begin with what people use every day. A row of buttons follows. */
   readonly detailControls?: readonly FunctionComponent<PoolProps>[];
+  readonly detailButtons?: readonly FunctionComponent<PoolProps>[];
   /** Below those. A list that grows without end goes `atEnd`. */
   readonly detailSections?: readonly FunctionComponent<DetailProps>[];
   /** Beside each other member in the list of members. */

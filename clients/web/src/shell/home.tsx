@@ -194,13 +194,13 @@ function Details(props: {
       </header>
       {!isOwn && (
         <>
+          {drawAll(detailControls, { pool })}
           <div className="details-actions">
             <Button look="quiet" onClick={() => openDialog('settings')}>
               {t('settings')}
             </Button>
             {drawAll(detailButtons, { pool })}
           </div>
-          {drawAll(detailControls, { pool })}
         </>
       )}
       {drawAll(isOwn ? ownDetailSections : detailSections, { pool, onShow: props.onShow })}

@@ -1,9 +1,18 @@
 import type { Notice } from '@rockpool/client-core';
+import { isOnLocalhost } from '../platform/address-kind.ts';
 import { fromEngine } from '../platform/language/language.ts';
+import { t } from './texts.ts';
 import './notices.css';
 
 /** One node that stops or returns changes nothing for members. They find it in Settings. */
 const FOR_ADMINS = ['nodeStopped', 'nodeBack'];
+
+/** What to say instead of blaming the servers, if this device has no network. A server on the same computer needs none. */
+export function offlineInWords(): string | undefined {
+  return navigator.onLine || isOnLocalhost() ? undefined : t('offline');
+}
+
+const idOf = ({ wording }: Notice) => wording?.text?.[0]?.id ?? '';
 
 /** Short notices. Screen readers announce them without interrupting. */
 export function Notices(props: {
@@ -11,13 +20,14 @@ export function Notices(props: {
   readonly isAdmin?: boolean | undefined;
 }) {
   const notices = props.notices.filter(
-    ({ wording }) => props.isAdmin || !FOR_ADMINS.includes(wording?.text?.[0]?.id ?? ''),
+    (notice) => props.isAdmin || !FOR_ADMINS.includes(idOf(notice)),
   );
   return (
     <div className="notices" role="status" aria-live="polite">
       {notices.map((notice) => (
         <p key={notice.id} className={`notice notice-${notice.tone}`}>
-          {fromEngine(notice, 'text')}
+          {(idOf(notice) === 'serversUnreachable' && offlineInWords()) ||
+            fromEngine(notice, 'text')}
         </p>
       ))}
     </div>

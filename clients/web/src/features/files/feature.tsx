@@ -95,7 +95,7 @@ export const files: Feature = {
     fileAction('cancelDownload', CircleX, deleteHere),
     fileAction('deleteHere', Eraser, deleteHere),
   ],
-  detailSections: [SharedButton],
+  detailControls: [SharedButton],
 };
 
 /** Nothing is shown for the moment in which the code is loaded. */

@@ -11,7 +11,7 @@ const Section = partOnUse(async () => (await import('./mailbox-switch.tsx')).Mai
 export const mailbox: Feature = {
   poolNotes: [useMailboxNote],
   railNotes: [LeaveWarning],
-  detailSections: [MailboxDetails],
+  detailControls: [MailboxDetails],
   ownDetailSections: [MailboxDetails],
 };
 

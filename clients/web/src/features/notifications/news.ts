@@ -12,6 +12,7 @@ import {
   type TextEntry,
 } from '@rockpool/client-core';
 import { defaultNotifyLevel, isQuiet, isWanted, type NotifyLevel } from '@rockpool/protocol/push';
+import { unreadRows } from '../../shell/message/albums.ts';
 
 /** Smaller files download so fast that they get no notification. */
 const TOLD_DOWNLOAD_BYTES_MIN = 5_000_000;
@@ -29,7 +30,7 @@ export function levelOf(pool: PoolView): NotifyLevel {
 /** The number of unread messages for the page title and the app icon. */
 export function unreadCount({ pools, ownPool }: ClientView): number {
   const counted = pools.filter((pool) => levelOf(pool) !== 'none');
-  return counted.reduce((sum, { unread }) => sum + unread, ownPool?.unread ?? 0);
+  return counted.reduce((sum, pool) => sum + unreadRows(pool), ownPool ? unreadRows(ownPool) : 0);
 }
 
 export function timeZone(): string {

@@ -6,6 +6,7 @@ import english from '../../../messages/en/pools.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 import { openPool } from '../../platform/place/use-place.ts';
 import { useServices, useView } from '../../platform/services.ts';
+import { unreadRows } from '../../shell/message/albums.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
@@ -121,7 +122,7 @@ export function NoPools() {
           icon={<MonitorSmartphone aria-hidden="true" />}
           onClick={() => openPool(ownPool.id)}
         >
-          {ownPool.unread > 0 ? t('notesUnread', { count: ownPool.unread }) : t('notes')}
+          {ownPool.unread > 0 ? t('notesUnread', { count: unreadRows(ownPool) }) : t('notes')}
         </Button>
       )}
     </>

@@ -8,7 +8,7 @@ import './composer.css';
 export function KeepOpenNote({ reason }: { readonly reason: 'moving' | 'prepared' | 'onlyHere' }) {
   if (!isTouchScreen()) return null;
   return (
-    <p className="keep-open soft small">
+    <p className="keep-open soft small" data-reason={reason}>
       <Sun aria-hidden="true" />
       {t(`keepOpen.${reason}`)}
     </p>

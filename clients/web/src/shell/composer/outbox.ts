@@ -8,6 +8,7 @@ import { Held, useHeld } from '../../ui/held.ts';
 import { failedUnexpectedly } from '../../ui/own-error.ts';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { useWakeLock } from '../../ui/use-wake-lock.ts';
+import { recordedVoices } from '../pictures/preview-kind.ts';
 import { albumPlaces } from './album-places.ts';
 import { ChosenFolder } from './chosen-folder.ts';
 import type { Draft } from './draft.ts';
@@ -70,6 +71,12 @@ export function isBeingPrepared({ kind, error }: Outgoing): boolean {
   return kind === 'file' && error === undefined;
 }
 
+export function isRecorded(item: Outgoing): boolean {
+  return item.kind === 'file' && item.file instanceof File && recordedVoices.has(item.file);
+}
+
+type Prepared = ReturnType<typeof prepared>;
+
 let lastId = 0;
 
 export class SendQueue {
@@ -77,7 +84,10 @@ export class SendQueue {
   readonly #rockpool: Pick<Rockpool, 'sendText' | 'offerFile' | 'retract'>;
   readonly #dropped = new Set<number>();
   /** Files are read one after another, so that the first ones are available early. They also wait for earlier texts. */
-  #lastFile = Promise.resolve();
+  #lastFile: Promise<unknown> = Promise.resolve();
+  #lastText: Promise<unknown> | undefined;
+  /** Photos are drawn while earlier ones are stored. Only two at a time, because each needs much memory for a moment. */
+  readonly #drawing: (Prepared | undefined)[] = [undefined, undefined];
 
   constructor(rockpool: Pick<Rockpool, 'sendText' | 'offerFile' | 'retract'>) {
     this.#rockpool = rockpool;
@@ -114,11 +124,27 @@ export class SendQueue {
 
   async #send(item: Outgoing): Promise<Id | undefined> {
     this.items.set([...this.items.get().filter(({ id }) => id !== item.id), item]);
-    const text = item.kind === 'text' ? this.#sendText(item) : undefined;
-    this.#lastFile = this.#lastFile.then(async () => {
-      await (item.kind === 'file' ? this.#sendFile(item) : text);
-    });
-    return text;
+    if (item.kind === 'text') {
+      const text = this.#sendText(item);
+      this.#lastText = text;
+      this.#lastFile = this.#lastFile.then(() => text);
+      return text;
+    }
+    if (isRecorded(item)) {
+      // A voice message is part of the talk, so it does not wait for other files.
+      await this.#lastText;
+      await this.#sendFile(item, prepared(item.file));
+    } else {
+      const ready = this.#prepare(item, this.#drawing.shift());
+      this.#drawing.push(ready);
+      this.#lastFile = this.#lastFile.then(() => this.#sendFile(item, ready));
+    }
+    return undefined;
+  }
+
+  async #prepare({ id, file, batch }: OutgoingFile, turn: Prepared | undefined): Prepared {
+    await turn;
+    return this.#dropped.has(id) ? { file } : prepared(file, batch.isSmaller);
   }
 
   async #sendText({ id, poolId, text, options }: OutgoingText): Promise<Id | undefined> {
@@ -128,10 +154,13 @@ export class SendQueue {
     return sent.ok ? sent.value.entryId : undefined;
   }
 
-  async #sendFile({ id, poolId, options, batch, ...item }: OutgoingFile): Promise<void> {
+  async #sendFile(
+    { id, poolId, options, batch, ...item }: OutgoingFile,
+    ready: Prepared,
+  ): Promise<void> {
     const isCancelled = () => this.#dropped.has(id);
+    const { file, preview } = await ready;
     if (isCancelled()) return;
-    const { file, preview } = await prepared(item.file, batch.isSmaller);
     const captionId = await batch.caption;
     const album = item.album && { ...item.album, ...(captionId && { captionId }) };
     const shown = { ...(preview && { preview }), ...(album && { album }) };

@@ -9,9 +9,10 @@ import { isUnexplained } from '../../ui/own-error.ts';
 import { ProgressBar } from '../../ui/progress-bar.tsx';
 import { bytesInWords } from '../../ui/words.ts';
 import { leavingButton } from '../focus.ts';
+import { t as ofMessages } from '../message/texts.ts';
 import { ChosenFolder } from './chosen-folder.ts';
 import { useFolderWords } from './folder-button.tsx';
-import type { Outbox, Outgoing, OutgoingFile } from './outbox.ts';
+import { isRecorded, type Outbox, type Outgoing, type OutgoingFile } from './outbox.ts';
 import { t } from './texts.ts';
 import './outgoing-list.css';
 
@@ -73,7 +74,8 @@ function OutgoingBatch(props: {
 }
 
 function OutgoingItem({ item, outbox }: { readonly item: Outgoing; readonly outbox: Outbox }) {
-  const name = item.kind === 'text' ? item.text : item.file.name;
+  const given = item.kind === 'text' ? item.text : item.file.name;
+  const name = isRecorded(item) ? ofMessages('voiceMessage') : given;
   return (
     <li className="outgoing-item small" data-failed={item.error !== undefined}>
       {item.options?.whisperTo !== undefined && <Ear role="img" aria-label={t('whisper.label')} />}

@@ -11,6 +11,11 @@ import { useSettled } from '../../ui/use-settled.ts';
 import { usesMailbox } from './only-here.ts';
 import { t } from './texts.ts';
 
+/** While somebody is online, it would be wrong to ask the person to wait for that. */
+export function historyInWords({ members }: PoolView): string {
+  return t(members.some((it) => it.online && !it.isMe) ? 'connectingToMembers' : 'historyComes');
+}
+
 /** Explains why a conversation is empty, and offers the next step. */
 export function EmptyConversation(props: {
   readonly pool: PoolView;
@@ -20,6 +25,7 @@ export function EmptyConversation(props: {
   const isNewDevice = useView().me?.firstSync !== undefined;
   const takesLong = useSettled(props.awaitsHistory, false);
   if (props.awaitsHistory) {
+    const comes = historyInWords(props.pool);
     // On a new device, a bar above already says what it waits for.
     return (
       <section className="nobody-yet" role="status">
@@ -28,8 +34,10 @@ export function EmptyConversation(props: {
             <h2>{t('nothingYet')}</h2>
             <p className="soft">
               {props.pool.mailbox !== undefined
-                ? t(props.pool.mailbox.isFetching ? 'fetching' : 'historyComes')
-                : `${isNewDevice ? t('onMembersDevices') : t('historyComes')} ${t('noServerKeeps')}`}
+                ? props.pool.mailbox.isFetching
+                  ? t('fetching')
+                  : comes
+                : `${isNewDevice ? t('onMembersDevices') : comes} ${t('noServerKeeps')}`}
             </p>
           </>
         )}

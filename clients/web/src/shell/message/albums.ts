@@ -1,6 +1,13 @@
 // The photos and videos that were sent together are entries of their own, and so is their caption. The list shows them as one row.
 
-import type { ActionResult, Entry, FileEntry, Id } from '@rockpool/client-core';
+import {
+  type ActionResult,
+  type Entry,
+  type FileEntry,
+  type Id,
+  isUnread,
+  type PoolView,
+} from '@rockpool/client-core';
 import { isPicture } from '../pictures/preview-kind.ts';
 import type { Message } from '../rights.ts';
 
@@ -35,14 +42,31 @@ export function albumKey(entry: Entry): string | undefined {
   return `${entry.deviceId}/${entry.whisperTo?.userId}/${entry.album.id}`;
 }
 
+/** A file is listed a moment before the note that names its album. Meanwhile it joins an unfinished album right before it. */
+function continuedKey(entry: Entry, before: Entry | undefined): string | undefined {
+  if (entry.kind !== 'file' || entry.preview || before?.kind !== 'file' || !before.album)
+    return undefined;
+  const { album } = before;
+  return album.index + 1 < album.count ? albumKey({ ...entry, album }) : undefined;
+}
+
+/** The number of unread messages as the page shows it: an album counts once. */
+export function unreadRows(pool: PoolView): number {
+  if (pool.unreadRuns === undefined) return pool.unread;
+  const files = pool.files.filter((file) => albumKey(file) && isUnread(pool, file.id));
+  const captions = files.flatMap(({ album }) => album?.captionId ?? []);
+  const parts = files.length + new Set(captions.filter((id) => isUnread(pool, id))).size;
+  return pool.unread - parts + new Set(files.map(albumKey)).size;
+}
+
 /** Rows keep their identity while their entries do, so that they are not rendered again. */
 const rows = new WeakMap<Message, Album>();
 
 /** Puts each album in the place of its first entry. */
 export function withAlbums(entries: readonly Entry[]): readonly Entry[] {
   const albums = new Map<string, FileEntry[]>();
-  for (const entry of entries) {
-    const key = albumKey(entry);
+  for (const [at, entry] of entries.entries()) {
+    const key = albumKey(entry) ?? continuedKey(entry, entries[at - 1]);
     if (key === undefined || entry.kind !== 'file') continue;
     if (albums.get(key)?.push(entry) === undefined) albums.set(key, [entry]);
   }

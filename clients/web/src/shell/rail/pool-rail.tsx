@@ -19,7 +19,7 @@ import { dateInWords, shortTimeInWords } from '../../ui/words.ts';
 import { changeInWords } from '../conversation/change-in-words.ts';
 import { SETTINGS_DIALOG } from '../dialogs.tsx';
 import { focusPane, isDialogOpen } from '../focus.ts';
-import { hasPart, isAlbum, withAlbums } from '../message/albums.ts';
+import { hasPart, isAlbum, unreadRows, withAlbums } from '../message/albums.ts';
 import { beginningOf } from '../message/quote.tsx';
 import { isFullDevice } from '../rights.ts';
 import { drawAll, useSlots } from '../slots.ts';
@@ -194,7 +194,7 @@ export function PoolItem(props: {
   const newest = pool.entries.findLast(
     ({ kind, author }) => kind !== 'renamed' && pool.ignored[author.userId]?.how !== 'blocked',
   );
-  const unread = useLasting(pool.unread, props.active);
+  const unread = useLasting(unreadRows(pool), props.active);
   // A message that has come late is not the last one.
   const previewed = unread > 0 ? pool.entries.findLast(({ id }) => isUnread(pool, id)) : undefined;
   const live = useSlots()

@@ -2,6 +2,7 @@ import { clockText, type ServerView } from '@rockpool/client-core';
 import english from '../../../messages/en/rail.json' with { type: 'json' };
 import { translated } from '../../platform/language/language.ts';
 import { texts } from '../../platform/language/texts.ts';
+import { offlineInWords } from '../../ui/notices.tsx';
 import { dateInWords } from '../../ui/words.ts';
 import './server-status.css';
 
@@ -34,7 +35,7 @@ function troubleOf(server: ServerView) {
   if (server.isOtherCluster) return bad(t('otherCluster'));
   if (server.isDeviceUnknown) return bad(t('signedOut'));
   if (server.isSuspended) return bad(t('suspended'));
-  if (server.status === 'offline') return bad(t('offline'));
+  if (server.status === 'offline') return bad(offlineInWords() ?? t('offline'));
   if (server.clockAheadMs !== undefined) return bad(translated(clockText(server.clockAheadMs)));
   if (server.status === 'connecting') return { tone: 'warn', text: t('connecting') };
   if (server.mayLackMajority) return bad(t('tooFewNodes', { names: stoppedNodes(server) }));

@@ -75,14 +75,14 @@ export function Welcome(props: {
               icon={<KeyRound aria-hidden="true" />}
               busy={busy || waiting}
             >
-              {t('createAccount')}
+              {t(arrival.kind === 'invite' ? 'join' : 'createAccount')}
             </Button>
           </form>
         )}
         {!server.unclaimed && (
           <Button
-            look={signsIn ? 'primary' : 'plain'}
-            icon={<KeyRound aria-hidden="true" />}
+            look={signsIn ? 'primary' : 'quiet'}
+            icon={signsIn && <KeyRound aria-hidden="true" />}
             busy={busy || waiting}
             onClick={() => run(() => rockpool.signIn())}
           >

@@ -105,8 +105,10 @@ function Single(props: {
 
 /** The number of files that the sender is still preparing. */
 function useComing(files: readonly FileEntry[]): number {
-  const { album, timeMs = 0 } = files.at(-1) ?? {};
-  const lacking = album === undefined ? 0 : Math.max(0, album.count - 1 - album.index);
+  // The newest file may not know its place yet.
+  const placed = files.findLastIndex((file) => file.album !== undefined);
+  const { album, timeMs = 0 } = files[placed] ?? {};
+  const lacking = album ? Math.max(0, album.count - album.index - (files.length - placed)) : 0;
   const [nowMs, setNowMs] = useState(Date.now);
   const isGrowing = lacking > 0 && nowMs < timeMs + GROWING_MS;
   useEffect(() => {

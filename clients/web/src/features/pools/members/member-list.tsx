@@ -59,7 +59,7 @@ export function MembershipButtons({ pool: { chat } }: PoolProps) {
         {t(chat ? 'chat.addPeople' : 'rename')}
       </Button>
       {mayLeave && (
-        <Button look="quiet" className="button-danger-text" onClick={() => openDialog('leave')}>
+        <Button look="quiet" onClick={() => openDialog('leave')}>
           {t(chat ? 'chat.leave' : 'leave')}
         </Button>
       )}
