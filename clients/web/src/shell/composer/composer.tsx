@@ -13,10 +13,12 @@ import {
   useState,
 } from 'react';
 import { canPickHandles, pickFiles } from '../../platform/adapters/file-handles.ts';
+import { loadedSoon } from '../../platform/loaded-on-use.ts';
 import { places } from '../../platform/place/use-place.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
 import { Failure } from '../../ui/failure.tsx';
+import { onUse } from '../../ui/on-use.tsx';
 import { Popup } from '../../ui/popup.tsx';
 import { isTouchScreen } from '../../ui/touch.ts';
 import { focusFirstOf, isFocusLost } from '../focus.ts';
@@ -35,7 +37,6 @@ import {
 import type { Draft } from './draft.ts';
 import { FolderButton } from './folder-button.tsx';
 import type { Outbox } from './outbox.ts';
-import { OutgoingList } from './outgoing-list.tsx';
 import { t } from './texts.ts';
 import { pastedFiles, type Transferred } from './transferred-files.ts';
 import { type Sending, useSending } from './use-sending.ts';
@@ -52,6 +53,15 @@ const INPUT_METHOD_KEY_CODE = 229;
 /** Without `autocomplete="off"`, the browser saves the text with its open tabs, even if this page encrypts drafts. */
 const NOT_IN_BROWSER_FILES = 'off';
 
+/** Without its code, the person still learns that sending has failed. */
+const OutgoingList = onUse(
+  loadedSoon(async () => (await import('./outgoing-list.tsx')).OutgoingList),
+  ({ items, hasFailed }) => {
+    const error = hasFailed && items.find((item) => item.error)?.error;
+    return error && <Failure error={error} />;
+  },
+);
+
 interface FieldProps {
   readonly pool: PoolView;
   readonly placeholder: string;
@@ -61,6 +71,7 @@ interface FieldProps {
 export function Composer(props: FieldProps & { readonly outbox: Outbox }) {
   const { pool, draft, outbox } = props;
   const sending = useSending(pool, draft, outbox);
+  const outgoing = outbox.items.filter(({ poolId }) => poolId === pool.id);
   const hasField = mayWrite(pool) || draft.whisperTo !== undefined;
   const hadField = useRef(hasField);
   useEffect(() => {
@@ -70,10 +81,7 @@ export function Composer(props: FieldProps & { readonly outbox: Outbox }) {
   }, [hasField]);
   return (
     <div className="composer">
-      <OutgoingList
-        items={outbox.items.filter(({ poolId }) => poolId === pool.id)}
-        outbox={outbox}
-      />
+      {outgoing.length > 0 && <OutgoingList items={outgoing} outbox={outbox} />}
       {sending.isTooLong && (
         <div className="composer-too-long">
           <Caution>{t('tooLong')}</Caution>

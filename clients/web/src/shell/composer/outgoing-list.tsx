@@ -21,7 +21,6 @@ export function OutgoingList(props: {
   readonly items: readonly Outgoing[];
   readonly outbox: Outbox;
 }) {
-  if (props.items.length === 0) return null;
   return (
     <ul className="outgoing" aria-label={t('outgoing')}>
       {props.items.map((item) => {
