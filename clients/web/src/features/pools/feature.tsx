@@ -4,11 +4,10 @@ import { useDialog } from '../../platform/place/use-place.ts';
 import { useView } from '../../platform/services.ts';
 import { inSharedPool, notBorrowed } from '../../shell/dialogs.tsx';
 import { atEnd, type DialogProps, type Feature, type PoolProps } from '../../shell/feature.ts';
-import { dialogOnUse } from '../../ui/on-use.tsx';
+import { dialogOnUse, partOnUse } from '../../ui/on-use.tsx';
 import { CreatePoolDialog, NoPools } from './create-pool.tsx';
 import { useMadeInvite } from './invites/use-made-invite.ts';
 import { JoinInvitedPool } from './join-invited-pool.tsx';
-import { IgnoredPeople } from './members/ignored-people.tsx';
 import { MemberList, MembershipButtons } from './members/member-list.tsx';
 
 const RenamePoolDialog = dialogOnUse(
@@ -26,6 +25,9 @@ const MemberDialog = dialogOnUse(
 const InviteDialog = dialogOnUse(
   async () => (await import('./invites/invite-dialog.tsx')).InviteDialog,
 );
+const IgnoredPeople = partOnUse(
+  async () => (await import('./members/ignored-people.tsx')).IgnoredPeople,
+);
 
 export const pools: Feature = {
   dialogs: {
@@ -40,9 +42,13 @@ export const pools: Feature = {
   },
   pageParts: [({ pool }) => pool && <Inviting key={pool.id} pool={pool} />, JoinInvitedPool],
   withoutPools: [atEnd(NoPools)],
-  detailSections: [MemberList, atEnd(IgnoredPeople)],
+  detailSections: [MemberList, atEnd(Ignoring)],
   detailButtons: [atEnd(MembershipButtons)],
 };
+
+function Ignoring({ pool }: PoolProps) {
+  return Object.keys(pool.ignored).length > 0 && <IgnoredPeople pool={pool} />;
+}
 
 /** This component is not in the `dialogs` slot, because it must keep the last link while the dialog is closed. */
 function Inviting({ pool }: PoolProps) {

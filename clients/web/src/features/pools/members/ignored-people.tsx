@@ -12,7 +12,6 @@ export function IgnoredPeople({ pool }: { readonly pool: PoolView }) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
   const people = Object.values(pool.ignored);
-  if (people.length === 0) return null;
   const everybody = [...pool.members, ...people];
   return (
     <section>
