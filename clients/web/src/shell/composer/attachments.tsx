@@ -23,7 +23,6 @@ export function Attachments({
   readonly draft: Pick<Draft, 'files' | 'folders' | 'detach' | 'group' | 'ungroup'>;
 }) {
   const { files, folders } = draft;
-  if (files.length + folders.length === 0) return null;
   const loose = folders.find((folder) => folder.loose);
   return (
     <>

@@ -18,14 +18,13 @@ import { places } from '../../platform/place/use-place.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
 import { Failure } from '../../ui/failure.tsx';
-import { onUse } from '../../ui/on-use.tsx';
+import { onUse, partOnUse } from '../../ui/on-use.tsx';
 import { Popup } from '../../ui/popup.tsx';
 import { isTouchScreen } from '../../ui/touch.ts';
 import { focusFirstOf, isFocusLost } from '../focus.ts';
 import { EmojiGrid } from '../message/emoji-grid.tsx';
 import { mayWrite } from '../rights.ts';
 import { drawAll, useSlots } from '../slots.ts';
-import { Attachments } from './attachments.tsx';
 import {
   EditNote,
   OnlyOwnersWrite,
@@ -52,6 +51,8 @@ const INPUT_METHOD_KEY_CODE = 229;
 
 /** Without `autocomplete="off"`, the browser saves the text with its open tabs, even if this page encrypts drafts. */
 const NOT_IN_BROWSER_FILES = 'off';
+
+const Attachments = partOnUse(async () => (await import('./attachments.tsx')).Attachments);
 
 /** Without its code, the person still learns that sending has failed. */
 const OutgoingList = onUse(
@@ -96,7 +97,9 @@ export function Composer(props: FieldProps & { readonly outbox: Outbox }) {
         </div>
       )}
       {sending.editError && <Failure error={sending.editError} />}
-      {!draft.edit && <Attachments draft={draft} />}
+      {!draft.edit && draft.files.length + draft.folders.length > 0 && (
+        <Attachments draft={draft} />
+      )}
       {hasField ? (
         <Box {...props} sending={sending} />
       ) : (
