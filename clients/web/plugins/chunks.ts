@@ -9,7 +9,7 @@ import { normalizePath, type Rolldown } from 'vite';
 const ENGINE = dirname(fileURLToPath(import.meta.resolve('@rockpool/client-core')));
 
 const SHARED_WITH_VISITOR =
-  /blocks[\\/]folders[\\/]|(files|hand-over)[\\/]texts\.ts$|pick-folder\.ts$|icons[\\/]download\./;
+  /(files|hand-over)[\\/]texts\.ts$|pick-folder\.ts$|icons[\\/]download\./;
 
 /** The engine's code that is loaded with an account, as its list of features names it. */
 function accountModules(): string[] {
@@ -28,7 +28,7 @@ export function chunkGroups(): Rolldown.CodeSplittingGroup[] {
     { name: 'engine', test: (id) => withAccount.includes(normalizePath(id)) },
     { name: 'ui', test: /web[\\/]src[\\/]ui[\\/](?!qr-code).*\.tsx?$/, minShareCount: 2 },
     // A visitor needs these too, and would otherwise load all panes for them.
-    { name: 'folders', test: SHARED_WITH_VISITOR },
+    { name: 'files', test: SHARED_WITH_VISITOR },
     { name: 'home', test: /start[\\/]home\.tsx$/ },
   ];
 }
