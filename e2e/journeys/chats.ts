@@ -56,6 +56,10 @@ export const journey: Journey = {
       await listed(ben, 'Harbour').click();
       await ben.reads('I have it');
       await check(ben, 'invite');
+      await ben.press('All pools');
+      await ben.button('Hide the request of Ada').tap();
+      assert.equal(await listed(ben, 'Ada').count(), 0);
+      await listed(ben, 'Harbour').click();
       await ben.page.locator('.entry').getByRole('button', { name: 'Open the chat' }).tap();
       await isIn(ben, 'Ada');
       await ben.reads('I have it');

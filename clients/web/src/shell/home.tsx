@@ -197,7 +197,7 @@ function Details(props: {
           {drawAll(detailControls, { pool })}
           <div className="details-actions">
             <Button look="quiet" onClick={() => openDialog('settings')}>
-              {t('settings')}
+              {t(pool.chat ? 'settings.chat' : 'settings')}
             </Button>
             {drawAll(detailButtons, { pool })}
           </div>

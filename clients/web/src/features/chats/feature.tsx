@@ -3,19 +3,26 @@
 import {
   type ActionError,
   type Id,
-  isUnread,
+  type MemberView,
   type PersonView,
-  type PoolView,
   type Rockpool,
-  type TextEntry,
 } from '@rockpool/client-core';
-import { MessageCircle } from 'lucide-react';
+import { MessageCircle, X } from 'lucide-react';
+import { useMemo, useState } from 'react';
 import { flushSync } from 'react-dom';
 import english from '../../../messages/en/chats.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
+import { pageFlag } from '../../platform/page-flag.ts';
 import { openPool } from '../../platform/place/use-place.ts';
 import { useServices, useView } from '../../platform/services.ts';
-import type { Feature, MemberProps, MessageBodyProps, PoolsProps } from '../../shell/feature.ts';
+import type {
+  Feature,
+  MemberProps,
+  MessageBodyProps,
+  PoolProps,
+  PoolsProps,
+} from '../../shell/feature.ts';
+import { focusPane } from '../../shell/focus.ts';
 import { useMessageContext } from '../../shell/message/message-context.ts';
 import { isFullDevice, maySend, whisperPartners } from '../../shell/rights.ts';
 import { PersonAvatar } from '../../ui/avatar.tsx';
@@ -103,31 +110,55 @@ function Invite({ entry: { author }, tabIndex }: MessageBodyProps) {
   );
 }
 
-/** Rows for the invites that the person has not seen yet, because those stand among the messages of a pool. */
+/** A row for each invite until it is accepted or dismissed, because among the messages of a pool it would scroll away. */
 function Requests({ pools }: PoolsProps) {
-  const { rockpool } = useServices();
-  return pools.flatMap((pool) =>
-    unseenInvites(pool).map(({ id, author }) => (
-      <li key={id}>
-        <button
-          type="button"
-          className="pool-rail-item"
-          onClick={() => openChat(rockpool, pool.id, author)}
-        >
-          <PersonAvatar person={pool.members.find((it) => it.userId === author.userId) ?? author} />
-          <span className="pool-rail-words">
-            <span className="pool-rail-name">{shownName(author)}</span>
-            <span className="chat-request small">{t('request')}</span>
-          </span>
-        </button>
-      </li>
-    )),
-  );
+  return pools.map((pool) => <RequestsIn key={pool.id} pool={pool} />);
 }
 
-function unseenInvites(pool: PoolView): readonly TextEntry[] {
-  if (pool.unread === 0) return [];
-  return pool.entries.flatMap((it) =>
-    it.kind === 'text' && it.isChatInvite && isUnread(pool, it.id) ? it : [],
+function RequestsIn({ pool: { id, entries, members } }: PoolProps) {
+  const invites = useMemo(
+    () => entries.filter((it) => it.kind === 'text' && it.isChatInvite),
+    [entries],
+  );
+  return invites.map(({ id: entryId, author }) => (
+    <Request
+      key={entryId}
+      {...{ poolId: id, entryId }}
+      from={members.find(({ userId }) => userId === author.userId)}
+    />
+  ));
+}
+
+/** `from` is undefined if the author has left the pool. */
+function Request(props: {
+  readonly poolId: Id;
+  readonly entryId: Id;
+  readonly from: MemberView | undefined;
+}) {
+  const { poolId, from } = props;
+  const { rockpool } = useServices();
+  const dismissed = pageFlag(`rockpool-chat-dismissed-${props.entryId}`);
+  const [isDismissed, setDismissed] = useState(dismissed.isSet);
+  if (isDismissed || from === undefined) return null;
+  const dismiss = () => {
+    dismissed.set(true);
+    setDismissed(true);
+    focusPane('pools');
+  };
+  return (
+    <li className="chat-request">
+      <button
+        type="button"
+        className="pool-rail-item"
+        onClick={() => openChat(rockpool, poolId, from)}
+      >
+        <PersonAvatar person={from} />
+        <span className="pool-rail-words">
+          <span className="pool-rail-name">{shownName(from)}</span>
+          <span className="chat-request-words small">{t('request')}</span>
+        </span>
+      </button>
+      <IconButton label={t('dismiss', { name: shownName(from) })} icon={<X />} onClick={dismiss} />
+    </li>
   );
 }

@@ -23,7 +23,7 @@ export function SettingsDialog(props: { readonly pool: PoolView; readonly onClos
   const isOwner = pool.role === 'owner';
   const older = pool.members.filter(({ devices }) => devices.some(({ isOlder }) => isOlder));
   return (
-    <Dialog title={t('title')} onClose={props.onClose}>
+    <Dialog title={t(props.pool.chat ? 'title.chat' : 'title')} onClose={props.onClose}>
       {isOwner && <PoolPicture pool={pool} />}
       <section className="dialog-form pool-settings">
         <h3>{t('forAll')}</h3>
