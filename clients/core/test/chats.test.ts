@@ -127,9 +127,10 @@ t.test('[CHAT-4] both start at once, and get one chat with both messages', async
     const user = client.engine.account()?.user;
     t.equal(user && world.cluster.poolsOf(user).length, 2, 'the other pool takes no place');
   }
-  await b.succeeds(b.rockpool.sendText(ids.toSorted()[1] ?? '', 'To the old address'));
+  const [moved, other, oldId] = ids[0] > ids[1] ? [b, c, ids[0]] : [c, b, ids[1]];
+  await moved.succeeds(moved.rockpool.sendText(oldId, 'To the old address'));
   await world.time.pass(1_000);
-  t.equal(lastOf(c).text, 'To the old address');
+  t.equal(lastOf(other).text, 'To the old address');
   await stopAll(a, b, c);
 });
 
