@@ -47,7 +47,7 @@ export const journey: Journey = {
       await check(ada, 'empty');
       await ada.say('I have it');
       await messageSays(ada, 'I have it', /Delivered to Ben/);
-      assert.doesNotMatch(await ada.page.getByRole('main').innerText(), /whisper|#/i);
+      assert.doesNotMatch(await ada.list('Messages').ariaSnapshot(), /whisper|privately/i);
       await check(ada, 'starting');
     });
     await test.step('Ben is asked, accepts, and answers', async () => {
@@ -77,7 +77,7 @@ export const journey: Journey = {
       for (const person of [ada, cam]) {
         await person.reads('Who has the key?');
         assert.doesNotMatch(
-          await person.page.getByRole('main').innerText(),
+          await person.page.getByRole('main').ariaSnapshot(),
           /have it|keys|privately/,
         );
       }

@@ -8,7 +8,7 @@ import { AgentProcess } from '@rockpool/desktop/testing';
 import type { Browser } from 'playwright-core';
 import { AgentDevice } from '../agent-device.ts';
 import { digest } from '../digest.ts';
-import type { Person } from '../person.ts';
+import { Person } from '../person.ts';
 import { eventually } from '../released/sample.ts';
 import type { Program } from './program.ts';
 
@@ -35,11 +35,11 @@ export class Household {
 
   /** A page has the version of the node that serves it. */
   static async arrive(browser: Browser, name: string, program: Program): Promise<Household> {
-    const { Person } = await program.load<typeof import('../person.ts')>('e2e/kit/person.ts');
+    const ofProgram = await program.load<typeof import('../person.ts')>('e2e/kit/person.ts');
     // Keep the name short: the path of a Unix socket has a length limit.
     const directory = await mkdtemp(join(tmpdir(), 'agent-'));
     const agent = await AgentProcess.on(join(directory, 'data'), [], program.rockpool);
-    const person = await Person.arrive(browser, name);
+    const person = await ofProgram.Person.arrive(browser, name);
     const sent = join(directory, 'sent');
     await mkdir(sent);
     return new Household(name, person, AgentDevice.in(directory, agent), sent);
@@ -83,7 +83,8 @@ export class Household {
   async updatePage(program: Program): Promise<void> {
     await eventually(async () => {
       await this.person.reload();
-      await this.person.homeNode();
+      // The class of a release does not know where the current page names its node.
+      await Person.prototype.hearsOfServers.call(this.person, /Connected through node/);
       if (!(await this.pageIsOf(program))) throw new Error('the page keeps its version');
     });
   }
