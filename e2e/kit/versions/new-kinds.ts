@@ -205,11 +205,9 @@ export async function converseWithReleased({ cam, dora, isLevel1 }: MixedPool): 
   const shown = dora.pool.entries.flatMap((entry) => (entry.kind === 'text' ? entry.text : []));
   assert.deepEqual(shown, ['a question', ...answers, 'the end']);
   const photos = ['first.jpg', 'second.jpg', ...(isLevel1 ? [] : ['whispered.jpg'])];
-  await dora.until('an album is single files', () => dora.pool.files.length === photos.length);
-  assert.deepEqual(
-    dora.pool.files.map(({ name }) => name),
-    photos,
-  );
+  const names = () => dora.pool.entries.flatMap((it) => (it.kind === 'file' ? it.name : []));
+  await dora.until('an album is single files', () => names().length === photos.length);
+  assert.deepEqual(names(), photos);
   assert.ok(dora.pool.entries.every(({ kind }) => kind !== 'unreadable'));
 }
 
