@@ -1,12 +1,6 @@
 // Private chats: the buttons that open one, and the invite to one.
 
-import {
-  type ActionError,
-  type Id,
-  type MemberView,
-  type PersonView,
-  type Rockpool,
-} from '@rockpool/client-core';
+import type { ActionError, Id, MemberView, PersonView, Rockpool } from '@rockpool/client-core';
 import { MessageCircle, X } from 'lucide-react';
 import { useMemo, useState } from 'react';
 import { flushSync } from 'react-dom';
