@@ -26,7 +26,7 @@ async function twoPools({ hasMailbox }: { readonly hasMailbox: boolean }) {
   });
   const { harbour, cove, original, offered } = made;
   const { place: d, userId: userD } = await joinApart(world, made.forD);
-  /** `d` offers a file's root in Cove, without having the file. */
+  /** Makes a client offer a file in the pool Cove, knowing only its root hash and size. */
   const guess = async (
     it: TestClient,
     file: { root: Uint8Array; size: number } | undefined = offered,

@@ -392,7 +392,7 @@ export class BlockExchange {
     if (before !== shown()) this.#host.onChanged(file.id);
   }
 
-  /** [FILE-5] A device that could download the file from here in another pool has nothing to prove. */
+  /** [FILE-5] Whether the device may already download the file from here in another pool. Then it need not prove that it has it. */
   #isServedElsewhere({ servedPools }: SharedFile, device: string): boolean {
     const peers = [...this.#peers.keys()];
     return peers.some((peer) => peer.device === device && audienceAmong(servedPools, peer));

@@ -49,7 +49,7 @@ export class ChatList {
     return all.flatMap((it) => it.threads(partners));
   }
 
-  /** People are blocked pool by pool, but a private chat belongs to no single pool. */
+  /** Whether the person has blocked this user in any pool. One block is enough to refuse their invites to a chat. */
   isBlocked(userId: Id): boolean {
     return this.#all().some(({ room }) => room.isMember && room.ignored.isBlocked(userId));
   }
@@ -81,7 +81,7 @@ export class ChatList {
   }
 }
 
-/** [CHAT-4] Both people choose the same pool: of those in which both are, the one with the lowest id. */
+/** [CHAT-4] Sorts pools that both people are in first, and then by id, so that their devices choose the same one. */
 function byRank(a: ChatRoom, b: ChatRoom): number {
   const rank = (it: ChatRoom) => (!it.room.isMember ? 2 : it.hasPartner ? 0 : 1);
   return rank(a) - rank(b) || (a.room.id < b.room.id ? -1 : 1);

@@ -20,7 +20,7 @@ export class FollowUp {
   readonly #engine: EngineContext;
   readonly #list: ChatList;
   readonly #check: Soon;
-  /** The whispers whose invites have not worked. */
+  /** The ids of the whispers whose invites this device has already used or found invalid. They are not tried again. */
   readonly #useless = new Set<Id>();
   #notBeforeMs = 0;
 

@@ -130,7 +130,7 @@ export const files = {
     openFile: inPool<
       (poolId: Id, entryId: Id, options?: { readonly isEarly?: boolean }) => Acted<FileSource>
     >({ isLocal: true }),
-    /** The preview of a file, however old its entry is. It has no fields if there is none. */
+    /** Reads the preview of a file, also of one that is too old to be in the view. Without a preview, the result is `{}`. */
     readPreview: inPool<(poolId: Id, entryId: Id) => Acted<FilePreview>>({ isLocal: true }),
     /** Starts, continues or retries the download of a file. */
     fetchFile: inPool<(poolId: Id, entryId: Id) => Acted>({ isLocal: true }),

@@ -92,7 +92,8 @@ async function findOriginal(
   await room.allEntries();
   const opened = await openFile(engine, room, entryId);
   if (!opened.ok && opened.error.code !== 'FILE_BLOCK') return opened;
-  // [FILE-5] A member could name the root of a file that is here from another pool, and get it by having it forwarded.
+  // [FILE-5] The content must have come through this pool. Otherwise a member could offer just the hash of a file from
+  // another pool, and get its content by asking this person to forward the offer.
   if (opened.ok && (isToOwn || room.files.hasCome(entryId))) return succeeded({ entry, room });
   // A file from another pool looks complete, so the person cannot ask for it themselves.
   if (opened.ok) await room.files.fetch(entryId);

@@ -1,5 +1,5 @@
 // [BOX-17] Downloads from the box the blocks that somebody here waits for, and that no connected device sends.
-// [BOX-19] Of a file that is here from another pool, it downloads only the sample.
+// [BOX-19] If this device has the file from another pool, it downloads only a few blocks, which prove that the sender has it too.
 
 import { BLOCK_BYTES, type Bytes, leafInput } from '@rockpool/protocol';
 import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';

@@ -101,7 +101,7 @@ function rowOf(lead: Message, files: readonly FileEntry[]): Album {
   return row;
 }
 
-/** A deleted entry no longer says which album it was in. One line stands for all of a run. */
+/** Whether two deleted entries share one line. They no longer name their album, so it is guessed from their times. */
 function isDeletedWith(entry: Entry, next: Entry | undefined): boolean {
   return (
     entry.kind === 'retracted' &&

@@ -127,7 +127,7 @@ function useWantedMenu(files: readonly FileEntry[]) {
   const entry = files.find(({ id }) => id === wanted);
   useEffect(() => {
     if (entry === undefined) return;
-    // The viewer must have closed, and returned the focus.
+    // The menu opens in a later task, after the viewer has closed and given the focus back.
     const timer = setTimeout(() => {
       wantedMenu.set(undefined);
       run(openMenu, entry, frame.current ?? undefined);

@@ -14,7 +14,7 @@ import { t } from '../albums/texts.ts';
 
 /** Number of messages that are looked for at first, and added by each press of the button. */
 const MESSAGES_SHOWN = 100;
-/** Each web address has one of these. */
+/** Every web address contains one of these strings, so a search for them finds the messages with links. */
 const BEGINNINGS = ['://', 'www.'];
 
 interface Found {
