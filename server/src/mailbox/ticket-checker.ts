@@ -1,6 +1,7 @@
 // [BOX-1] Checks tickets with the key that the nodes give out. A restored cluster has a new key, so a signature that does not fit makes
 // the mailbox ask again.
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import { createSignatureVerifier } from '@rockpool/auth';
 import { type Bytes, decodeKnownFields, equalBytes } from '@rockpool/protocol';
 import {
@@ -31,8 +32,8 @@ export class TicketChecker {
   readonly #options: CheckerOptions;
   readonly #verify = createSignatureVerifier({ cacheEntriesMax: VERIFIED_MAX });
   readonly #answers = new Map<string, Promise<Bytes>>();
-  /** The nodes whose last failure is logged. */
-  readonly #failing = new Set<string>();
+  /** For each node whose last answer was a failure: resolves when it may be asked again. */
+  readonly #pauses = new Map<string, Promise<void>>();
   #key: Bytes | undefined;
 
   constructor(options: CheckerOptions) {
@@ -71,22 +72,23 @@ export class TicketChecker {
     return checked;
   }
 
+  /** A key is reused until the node may be asked again. A failure is not: the node may have started since. */
   #keyOf(node: string): Promise<Bytes> {
     const known = this.#answers.get(node);
     if (known !== undefined) return known;
-    const answer = askForKey(node);
+    const answer = Promise.resolve(this.#pauses.get(node)).then(() => askForKey(node));
     this.#answers.set(node, answer);
     const { log } = this.#options;
+    const pause = () => sleep(ASK_EVERY_MS, undefined, { ref: false });
     const failed = (err: unknown) => {
-      if (!this.#failing.has(node)) log.warn({ node, err }, NO_KEY);
-      this.#failing.add(node);
+      if (!this.#pauses.has(node)) log.warn({ node, err }, NO_KEY);
+      this.#pauses.set(node, pause());
     };
-    const answered = () => {
-      if (this.#failing.delete(node)) log.info({ node }, 'the node has given its key');
+    const answered = async () => {
+      if (this.#pauses.delete(node)) log.info({ node }, 'the node has given its key');
+      await pause();
     };
-    void answer
-      .then(answered, failed)
-      .then(() => setTimeout(() => this.#answers.delete(node), ASK_EVERY_MS).unref());
+    void answer.then(answered, failed).then(() => this.#answers.delete(node));
     return answer;
   }
 }

@@ -34,7 +34,7 @@ t.test('[BOX-2] a mailbox that has no key for tickets yet answers 503', async (t
   t.equal((await fetch(`${origin}/mailbox`)).status, 503);
   t.match(await metrics(), 'rockpool_mailbox_has_key 0');
   node.isDown = false;
-  while ((await fetch(`${origin}/mailbox`)).status !== 200) await sleep(100);
+  t.equal((await fetch(`${origin}/mailbox`)).status, 200, 'as soon as a node answers');
   t.match(await metrics(), 'rockpool_mailbox_has_key 1');
 });
 
