@@ -272,13 +272,13 @@ async function afterSenderHasGone({ test, stub, ada, ben, browser }: Scene): Pro
   await test.step('the message is there after the tap, also without a network', async () => {
     await browser.deliverBytes(first);
     await browser.shows('Harbour | Ada: @Ben the key is under the mat');
-    assert.equal(await browser.keptPushes(), 1);
+    await browser.keepsPushes(1);
     const { pool, entry } = decodePush(first)?.message ?? {};
     await ben.page.context().setOffline(true);
     await ben.open(`${origin}/#/pools/${pool}/messages/${entry}`);
     await ben.reads('@Ben the key is under the mat');
     await browser.shows();
-    assert.equal(await browser.keptPushes(), 0);
+    await browser.keepsPushes(0);
     assert.equal(await ben.page.getByText('This message is not on this device').count(), 0);
     await ben.page.context().setOffline(false);
   });
@@ -315,7 +315,7 @@ async function whileDiscreet(
     await ben.button('Unlock with your passkey').waitFor();
     await browser.deliverBytes(pushed);
     await browser.shows('Rockpool | New message');
-    assert.equal(await browser.keptPushes(), 0);
+    await browser.keepsPushes(0);
     await ben.press('Unlock with your passkey');
     await choosePool(ben, 'Harbour');
     await browser.shows();

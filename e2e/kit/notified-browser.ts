@@ -1,11 +1,8 @@
 // The parts of a browser that a headless one lacks, or that would contact its maker: the question for the permission, the
 // subscription to Web Push, the icon's badge, and a click on a notification.
-import assert from 'node:assert/strict';
 import type { PushServiceStub, TestSubscription } from '@rockpool/protocol/testing';
 import type { BrowserContext, Worker } from 'playwright-core';
-
-const WAIT_MAX_MS = 60_000;
-const POLL_MS = 50;
+import { becomes } from './becomes.ts';
 
 interface Subscribed {
   readonly endpoint: string;
@@ -101,8 +98,12 @@ export class NotifiedBrowser {
     );
   }
 
-  /** The number of pushes whose records the service worker keeps. */
-  keptPushes(): Promise<number> {
+  /** Waits until the service worker keeps the records of exactly this number of pushes. */
+  keepsPushes(count: number): Promise<void> {
+    return becomes(() => this.#keptPushes(), count);
+  }
+
+  #keptPushes(): Promise<number> {
     return this.#worker.evaluate(async () => {
       const resultOf = <T>(request: IDBRequest<T>) =>
         new Promise<T>((resolve) =>
@@ -116,10 +117,9 @@ export class NotifiedBrowser {
   }
 
   /** Waits until exactly these notifications are shown, each as `TITLE | BODY`. */
-  async shows(...expected: string[]): Promise<void> {
-    const deadline = performance.now() + WAIT_MAX_MS;
-    for (;;) {
-      const shown = await this.#worker.evaluate(async () => {
+  shows(...expected: string[]): Promise<void> {
+    const shown = () =>
+      this.#worker.evaluate(async () => {
         const { registration } = globalThis as unknown as Scope;
         // As withNotifications of the web client, for the same reason.
         const all = await navigator.locks.request('rockpool-notifications', () =>
@@ -127,10 +127,7 @@ export class NotifiedBrowser {
         );
         return all.map(({ title, body }) => `${title} | ${body}`).sort();
       });
-      if (shown.join() === expected.join() || performance.now() > deadline)
-        return assert.deepEqual(shown, expected);
-      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
-    }
+    return becomes(shown, expected);
   }
 
   /** Returns a function that reads the badge, as the worker sets it from now on. */
@@ -164,10 +161,7 @@ export class NotifiedBrowser {
 
   /** Waits until a page has subscribed. */
   async isSubscribed(): Promise<void> {
-    const deadline = performance.now() + WAIT_MAX_MS;
-    while (this.subscription === undefined && performance.now() < deadline)
-      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
-    assert.notEqual(this.subscription, undefined);
+    await becomes(async () => this.subscription !== undefined, true);
   }
 
   get #worker(): Worker {
