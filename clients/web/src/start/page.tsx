@@ -8,7 +8,7 @@ import { Welcome } from '../features/account/welcome/welcome.tsx';
 import { isAtPhoneAddress } from '../platform/address-kind.ts';
 import { texts } from '../platform/language/texts.ts';
 import { LoadedOnUse } from '../platform/loaded-on-use.ts';
-import { log } from '../platform/log.ts';
+import { log, logged } from '../platform/log.ts';
 import { type AppServices, ServicesContext, useServices, useView } from '../platform/services.ts';
 import { Button } from '../ui/button.tsx';
 import { CopyReport, Failure } from '../ui/failure.tsx';
@@ -81,12 +81,15 @@ export type PageState =
 const panes = new LoadedOnUse<FunctionComponent>(async () => (await import('./home.tsx')).SignedIn);
 
 /**
- * Loads the panes while the engine still reads its store. Only a browser in which somebody has signed in has the service worker,
+ * Loads the panes and their font while the engine still reads its store. Only a browser in which somebody has signed in has the service worker,
  * so a first visit does not pay for this.
  */
 export function loadPanesEarly(): void {
+  if (!navigator.serviceWorker?.controller) return;
   // A failure has been logged, and the panes are tried again when they are shown.
-  if (navigator.serviceWorker?.controller) panes.load().catch(() => {});
+  panes.load().catch(() => {});
+  // A font that arrives later changes the height of all rows, which are then measured again.
+  document.fonts.load('1em Inter').catch(logged('The font was not loaded.'));
 }
 
 const SignedIn = onUse(panes, ScreenPlaceholder);

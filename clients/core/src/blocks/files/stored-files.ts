@@ -8,6 +8,8 @@ import { type FileStores, SharedFile } from './shared-file.ts';
 
 /** Root hashes are evenly distributed, so their first digit splits the rows into pages of similar size. */
 const KEY_PAGES = [...'0123456789abcdef'];
+/** Each page is a round trip to the store before the first pool is shown, so a few files are read at once. */
+const FILES_IN_ONE_PAGE_MAX = 1000;
 
 export async function loadStoredFiles(stores: FileStores): Promise<readonly SharedFile[]> {
   const { store, blobs } = stores;
@@ -17,7 +19,8 @@ export async function loadStoredFiles(stores: FileStores): Promise<readonly Shar
     orphans?.has(blob) ?? (await blobs.size(blob)) !== undefined;
   const files: SharedFile[] = [];
   let unread = 0;
-  for (const digit of KEY_PAGES) {
+  const isFew = names !== undefined && names.length <= FILES_IN_ONE_PAGE_MAX;
+  for (const digit of isFew ? [''] : KEY_PAGES) {
     const [useRows, rows] = await Promise.all([
       store.list(rowKeys.fileUse(digit)),
       store.list(rowKeys.files + digit),

@@ -188,8 +188,8 @@ export class EntryWindow {
     const { logKey } = this.#next;
     const length = this.#host.lengthOf(logKey);
     const to = Math.min(this.#next.length, length);
-    // With many authors, few records of each are among the newest.
-    const count = length - to < RECORDS_PER_SHORT_READ ? RECORDS_PER_SHORT_READ : RECORDS_PER_READ;
+    // With many authors, few records of each are among the newest, so the reads of a log start short and grow.
+    const count = Math.min(Math.max(2 * (length - to), RECORDS_PER_SHORT_READ), RECORDS_PER_READ);
     const [oldest] = await this.#host.read(logKey, Math.max(0, to - count), to);
     // Without records, the log has become shorter, and is read again from its new end.
     if (oldest !== undefined) this.#setOlder(logKey, oldest);

@@ -32,12 +32,13 @@ function subscribe(onChange: () => void): () => void {
     knownPermission = undefined;
     onChange();
   };
-  knownPermission = undefined;
   listeners.add(listener);
   // A permission is changed in the browser's own window, after which the page gets the focus back.
   for (const type of ['storage', 'focus']) addEventListener(type, listener);
   return () => {
     listeners.delete(listener);
+    // Without a listener, a change would go unnoticed.
+    if (listeners.size === 0) knownPermission = undefined;
     for (const type of ['storage', 'focus']) removeEventListener(type, listener);
   };
 }

@@ -7,6 +7,7 @@ import {
   type KeyboardEvent,
   type RefObject,
   useCallback,
+  useDeferredValue,
   useEffect,
   useLayoutEffect,
   useMemo,
@@ -48,8 +49,11 @@ export function useEntryScroll(pool: PoolView, onMissing: () => void) {
     getScrollElement: () => scroller.current,
     estimateSize: () => ROW_ESTIMATE_PX,
     getItemKey: (index) => entries[index]?.id ?? index,
-    overscan: OVERSCAN_ROWS,
+    // The rows outside the screen follow the first frame.
+    overscan: useDeferredValue(OVERSCAN_ROWS, 0),
     anchorTo: 'end',
+    // Without this, the oldest rows would be drawn first, and be replaced before anybody has seen them.
+    initialOffset: () => entries.length * ROW_ESTIMATE_PX,
   });
   const { atEnd, updateAtEnd } = useStayAtEnd(scroller, virtualizer);
   const { sought, setSought, isSeeking, seekUnread } = useSought(id);

@@ -8,6 +8,8 @@ export interface TextPart {
   readonly href?: string;
 }
 
+/** Most texts fail this test. They are spared the tokenizer, which takes some tens of milliseconds to set up. */
+const MAY_HAVE_ADDRESS = /\S@|:\/\/|www\./i;
 /** Quotation marks and the punctuation of other scripts end an address. Keyboards insert some of them by themselves. */
 const ENDS_ADDRESS = /[“”„‟«»‹›…。、，；：？！（）《》〈〉「」『』【】]|[‘’‚]+$/;
 
@@ -16,6 +18,7 @@ const ENDS_ADDRESS = /[“”„‟«»‹›…。、，；：？！（）《�
  * exist.
  */
 export function splitAtLinks(text: string): readonly TextPart[] {
+  if (!MAY_HAVE_ADDRESS.test(text)) return text === '' ? [] : [{ start: 0, text }];
   return tokenize(text).flatMap((token) => {
     const start = token.startIndex();
     const part = token.toString();
