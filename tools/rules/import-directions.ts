@@ -23,6 +23,7 @@ const TEST_PACKAGES = ['tap', 'fast-check'];
 const PROTOCOL = '@rockpool/protocol';
 const CLI = '@rockpool/cli';
 const STORAGE = '@rockpool/storage';
+const SYSTEM = '@rockpool/system';
 const PROTOCOL_NPM = ['cborg', '@noble/hashes'];
 
 const WEB_PACKAGES = [
@@ -56,7 +57,10 @@ const FOLDER_RULES: readonly FolderRule[] = [
   },
   { path: 'protocol/test', files: ['protocol'], packages: 'any', node: true },
 
-  { path: 'storage/src', files: ['storage/src'], packages: ['classic-level'], node: true },
+  { path: 'system/src', files: ['system/src'], packages: [], node: true },
+  { path: 'system/test', files: ['system'], packages: TEST_PACKAGES, node: true },
+
+  { path: 'storage/src', files: ['storage/src'], packages: [SYSTEM, 'classic-level'], node: true },
   {
     path: 'storage/test',
     files: ['storage'],
@@ -162,6 +166,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
     packages: [
       PROTOCOL,
       STORAGE,
+      SYSTEM,
       CLI,
       '@rockpool/stun',
       '@rockpool/client-core',

@@ -36,7 +36,7 @@ const webDirectory = `${t.testdir({
 async function start(t: Test, store = new MemoryStore()) {
   const clock = new VirtualTime();
   const options = { rockpool: a.rockpool, store, clock, origin: SERVERS, webDirectory };
-  const server = await WindowServer.start(options);
+  const server = await WindowServer.start({ ...options, answerWindow: async () => ({ value: 0 }) });
   t.teardown(() => server.close());
   const { origin, host, port, hostname } = new URL(server.invite().address);
   const token = (fragment?: string) => server.invite(fragment).address.split('=')[1] ?? '';

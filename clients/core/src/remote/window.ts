@@ -6,6 +6,7 @@ import { isPlainObject } from './patch.ts';
 import type { Packet } from './rpc.ts';
 
 export { arrivalView, readArrival } from '../identity/arrival.ts';
+export type * from './window-requests/index.ts';
 
 export const WINDOW_SOCKET_PATH = '/agent';
 /** The page offers two subprotocols: this one, and its secret. So the agent decides before it reads a frame. */

@@ -30,6 +30,12 @@ export interface AgentHost {
   checkWarnings(): void;
 }
 
+/** What a service gets when the engine runs. */
+export interface RunningHost extends AgentHost {
+  /** Handles the features' `windowRequests`. */
+  readonly answerWindow: RequestHandler;
+}
+
 /** The part of a feature that lives as long as the agent. */
 export interface Service {
   /** Requests find these in their context. */
@@ -47,18 +53,21 @@ export interface Service {
 interface ServiceModule {
   /** For a service that adds ports to the platform, which the engine and later services then find there. */
   beforeEngine?(host: AgentHost): Promise<Service & { readonly ports: object }>;
-  start?(host: AgentHost, rockpool: Rockpool): Service | Promise<Service>;
+  start?(host: RunningHost, rockpool: Rockpool): Service | Promise<Service>;
 }
 
 /** Each part is loaded on use, so that a command starts without the code of the others. */
 export interface AgentFeature {
   readonly requests?: () => Promise<Readonly<Record<string, Request>>>;
+  readonly windowRequests?: () => Promise<Readonly<Record<string, Request>>>;
   readonly service?: () => Promise<ServiceModule>;
   readonly events?: () => Promise<MessageEvents>;
 }
 
 export interface LoadedFeatures {
   readonly requests: ReadonlyMap<string, Request>;
+  /** Loaded when a window first asks, because most agents never have one. */
+  windowRequests(): Promise<ReadonlyMap<string, Request>>;
   readonly services: readonly ServiceModule[];
   readonly events: readonly MessageEvents[];
 }
@@ -73,12 +82,18 @@ export async function loadForAgent(features: readonly AgentFeature[]): Promise<L
     Promise.all(features.flatMap((it) => it.service?.() ?? [])),
     loadEvents(features),
   ]);
+  const windowRequests = async () =>
+    byOp(await Promise.all(features.flatMap((it) => it.windowRequests?.() ?? [])));
+  return { requests: byOp([AGENT, ACTIONS, ...tables]), windowRequests, services, events };
+}
+
+function byOp(tables: readonly Readonly<Record<string, Request>>[]): ReadonlyMap<string, Request> {
   const requests = new Map<string, Request>();
-  for (const it of [AGENT, ACTIONS, ...tables].flatMap((table) => Object.values<Request>(table))) {
+  for (const it of tables.flatMap((table) => Object.values<Request>(table))) {
     if (requests.has(it.op)) throw new Error(`two features declare the request ${it.op}`);
     requests.set(it.op, it);
   }
-  return { requests, services, events };
+  return requests;
 }
 
 export class RunningFeatures {
@@ -102,14 +117,24 @@ export class RunningFeatures {
     }
   }
 
-  /** Starts the other services. Resolves to the handler of all requests. */
+  /** Starts the other services. Resolves to the handler of the control socket's requests. */
   async start(rockpool: Rockpool): Promise<RequestHandler> {
+    let forWindows: Promise<RequestHandler> | undefined;
+    const answerWindow: RequestHandler = async (...asked) => {
+      forWindows ??= this.#features.windowRequests().then((it) => this.#handlerOf(it, rockpool));
+      return (await forWindows)(...asked);
+    };
+    const host = { ...this.#host, answerWindow };
     for (const { start } of this.#features.services) {
-      if (start !== undefined) this.services.push(await start(this.#host, rockpool));
+      if (start !== undefined) this.services.push(await start(host, rockpool));
     }
+    return this.#handlerOf(this.#features.requests, rockpool);
+  }
+
+  #handlerOf(requests: ReadonlyMap<string, Request>, rockpool: Rockpool): RequestHandler {
     const { clock, blobs } = this.#host.platform;
     const log = new Log(this.#host.platform.log, 'agent');
-    const { requests, events } = this.#features;
+    const { events } = this.#features;
     const provided: Services = Object.assign({}, ...this.services.map((it) => it.provides));
     const warnings = () => this.warnings(rockpool.view());
     const shared = {

@@ -299,6 +299,14 @@ export const AGENT_ERRORS = {
     'No browser opened the window.',
     'A window needs a desktop session. Name a browser with --browser, or open the address that `rockpool open --print` prints.',
   ),
+  WINDOW_NO_CHOOSER: entry(
+    'This computer has no dialog for choosing files.',
+    'Install zenity or kdialog, and try again.',
+  ),
+  WINDOW_CHOICE_UNKNOWN: entry(
+    'The agent no longer knows what you have chosen.',
+    'Choose it again.',
+  ),
   WINDOW_LINK_UNKNOWN: entry(
     'This link is neither an invite nor the address of a pool or message.',
     'Copy the whole link once more, or open it in a browser.',

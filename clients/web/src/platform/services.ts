@@ -1,4 +1,5 @@
 import type { ClientView, Id, Rockpool } from '@rockpool/client-core';
+import type { AskAgent } from '@rockpool/client-core/window';
 import { createContext, useContext, useSyncExternalStore } from 'react';
 import type { BrowserBlobs } from './adapters/blobs.ts';
 import type { BrowserStorage, OpenedLock } from './adapters/browser-storage.ts';
@@ -8,6 +9,8 @@ import type { StorageWarnings } from './adapters/storage-warnings.ts';
 export interface AppServices {
   readonly rockpool: Rockpool;
   readonly blobs: Pick<BrowserBlobs, 'asFile' | 'write'>;
+  /** Set in the agent's window. */
+  readonly askAgent?: AskAgent;
   readonly storageWarnings?: StorageWarnings;
   /** Stops the engine for good, so that its storage can be changed. Not on a borrowed computer, which stores nothing. */
   readonly takeStorage?: () => Promise<BrowserStorage>;

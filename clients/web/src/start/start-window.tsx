@@ -1,7 +1,7 @@
 // Starts the page as the window of an agent, which runs the engine.
 
 import { TAB_PROTOCOL } from '@rockpool/client-core/remote';
-import { AGENT_STOPS, type Welcome } from '@rockpool/client-core/window';
+import { AGENT_STOPS, type AskAgent, type Welcome } from '@rockpool/client-core/window';
 import english from '../../messages/en/window.json' with { type: 'json' };
 import { NoAgent } from '../features/window/window-notes.tsx';
 import { AgentValues, agentBlobs } from '../platform/adapters/agent-storage.ts';
@@ -33,8 +33,9 @@ const HAS_LANGUAGE = 'rockpool-window-language';
 export async function startWindow(show: (state: PageState) => void): Promise<void> {
   const end = (reason: Parameters<typeof NoAgent>[0]['reason']) =>
     show({ kind: 'opening', screen: <NoAgent reason={reason} /> });
+  const interrupted = { ok: false, error: ownError(t, 'interrupted') } as const;
   const api = new WindowRockpool({
-    interrupted: { ok: false, error: ownError(t, 'interrupted') },
+    interrupted,
     notHere: { ok: false, error: ownError(t, 'notHere') },
   });
   let connection: AgentConnection | undefined;
@@ -52,7 +53,10 @@ export async function startWindow(show: (state: PageState) => void): Promise<voi
   // The agent sends its view before it answers anything.
   update();
   followLinks(api, welcome);
-  show({ kind: 'ready', services: servicesOf(api) });
+  // A call is rejected only if the connection has ended.
+  const askAgent = async (...asked: unknown[]) =>
+    (await connection?.guest.call('ask', asked).catch(() => undefined)) ?? interrupted;
+  show({ kind: 'ready', services: { ...servicesOf(api), askAgent: askAgent as AskAgent } });
   while (connection !== undefined) {
     let triesLeft = (await connection.closed) === AGENT_STOPS ? 0 : RECONNECTS_MAX;
     connection = undefined;

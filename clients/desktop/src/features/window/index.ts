@@ -4,4 +4,5 @@ export const commands = {
   open: async () => (await import('./open-command.ts')).openCommand,
 };
 export const requests = async () => (await import('./requests.ts')).WINDOW;
+export const windowRequests = async () => (await import('./window-requests.ts')).CHOICES;
 export const service = () => import('./service.ts');

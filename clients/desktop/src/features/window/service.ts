@@ -5,7 +5,7 @@ import { INSTALLATION } from '@rockpool/cli';
 import type { Rockpool } from '@rockpool/client-core';
 import { Log } from '@rockpool/client-core';
 import type { Services } from '../../agent/request.ts';
-import type { AgentHost, Service } from '../../agent/running-features.ts';
+import type { RunningHost, Service } from '../../agent/running-features.ts';
 import type { WindowServer } from './window-server.ts';
 
 declare module '../../agent/request.ts' {
@@ -18,7 +18,7 @@ declare module '../../agent/request.ts' {
   }
 }
 
-export function start({ platform }: AgentHost, rockpool: Rockpool): Service {
+export function start({ platform, answerWindow }: RunningHost, rockpool: Rockpool): Service {
   const opened = new WeakMap<AbortSignal, Promise<boolean>>();
   let server: Promise<WindowServer> | undefined;
   const listen = async () => {
@@ -28,6 +28,7 @@ export function start({ platform }: AgentHost, rockpool: Rockpool): Service {
     const webDirectory = join(INSTALLATION, 'clients', 'web', 'dist');
     return WindowServer.start({
       rockpool,
+      answerWindow,
       store,
       clock,
       log,

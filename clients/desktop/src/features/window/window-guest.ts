@@ -4,6 +4,9 @@ import type { FileSource, Rockpool } from '@rockpool/client-core';
 import { type Callable, type Channel, type Host, TAB_PROTOCOL } from '@rockpool/client-core/remote';
 import { decodePacket, encodePacket, type Welcome } from '@rockpool/client-core/window';
 import type { WebSocket } from 'ws';
+import type { Caller, RequestHandler } from '../../agent/control-server.ts';
+import { AgentError } from '../../platform/agent-errors.ts';
+import { agentFailure, failureOf } from '../../platform/failure.ts';
 import type { Admission } from './admissions.ts';
 import type { OpenedFiles } from './opened-files.ts';
 import type { PageValues } from './page-values.ts';
@@ -16,6 +19,7 @@ const INVALID_DATA = 1007;
 export interface GuestContext {
   readonly rockpool: Rockpool;
   readonly host: Host;
+  readonly answerWindow: RequestHandler;
   /** The address of the web client. */
   readonly origin: string;
   readonly values: PageValues;
@@ -24,6 +28,7 @@ export interface GuestContext {
 
 export function serveWindow(socket: WebSocket, admission: Admission, context: GuestContext): void {
   const { rockpool, host, origin, values, files } = context;
+  const caller = callerAt(socket);
   const own = {
     welcome: (): Welcome => ({
       ...admission,
@@ -38,6 +43,16 @@ export function serveWindow(socket: WebSocket, admission: Admission, context: Gu
       // A window that has closed needs no more values.
       values.watchers.set(socket, (...change) => void onChange(...change).catch(() => {}));
       return onAll(values.all());
+    },
+    async ask(op: unknown, input: object) {
+      try {
+        const answer = await context.answerWindow({ ...input, op: String(op) }, caller);
+        return { ok: true, value: 'value' in answer ? answer.value : answer.slice };
+      } catch (cause) {
+        // The handler has logged an unexpected error.
+        const error = failureOf(cause) ?? agentFailure(new AgentError('AGENT_FAILED'));
+        return { ok: false, error };
+      }
     },
     async openFile(...args: Parameters<Rockpool['openFile']>) {
       const opened = await rockpool.openFile(...args);
@@ -54,6 +69,17 @@ export function serveWindow(socket: WebSocket, admission: Admission, context: Gu
 
 type Passed = (...args: unknown[]) => Promise<unknown>;
 type Own = Readonly<Record<string, Callable>>;
+
+/** A window asks again for progress, and offers its files through the engine's own actions. */
+function callerAt(socket: WebSocket): Caller {
+  const closed = new AbortController();
+  socket.once('close', () => closed.abort());
+  return {
+    gone: closed.signal,
+    sendProgress() {},
+    read: () => Promise.reject(new Error('a window offers nothing to read')),
+  };
+}
 
 function channelOf(socket: WebSocket): Channel {
   return {

@@ -16,6 +16,7 @@ import {
   WINDOW_SUBPROTOCOL,
 } from '@rockpool/client-core/window';
 import { type WebSocket, WebSocketServer } from 'ws';
+import type { RequestHandler } from '../../agent/control-server.ts';
 import { Admissions } from './admissions.ts';
 import { OpenedFiles, sendFile } from './opened-files.ts';
 import { listPageFiles, type PageFiles } from './page-files.ts';
@@ -33,6 +34,7 @@ const IMAGE_CACHE = 'max-age=31536000';
 
 export interface WindowServerOptions {
   readonly rockpool: Rockpool;
+  readonly answerWindow: RequestHandler;
   readonly store: StorePort;
   readonly clock: Clock;
   readonly log?: Log;
@@ -142,13 +144,13 @@ export class WindowServer {
       return;
     }
     this.#sockets.handleUpgrade(request, socket, head, (window) => {
-      const { rockpool, origin } = this.#options;
+      const { rockpool, origin, answerWindow } = this.#options;
       const files = new OpenedFiles();
       this.#windows.set(window, files);
       // After an error, such as a frame that is too large, the library closes the socket.
       window.on('error', () => {});
       window.once('close', () => this.#windows.delete(window));
-      const shared = { host: this.#host, values: this.#values };
+      const shared = { host: this.#host, values: this.#values, answerWindow };
       serveWindow(window, admission, { rockpool, origin, files, ...shared });
     });
   }

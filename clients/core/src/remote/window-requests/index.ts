@@ -1,0 +1,15 @@
+// What a window can ask its agent beyond the engine's actions. Both sides are checked against these types. A page never
+// names a path: the person chooses one in the system's dialog, and the page gets an id for it.
+
+import type { ActionResult } from '../../base/result.ts';
+import type { ChoiceRequests } from './choices.ts';
+
+export type * from './choices.ts';
+
+export type WindowRequests = ChoiceRequests;
+
+/** Resolves to a failure if the agent cannot be reached. */
+export type AskAgent = <Op extends keyof WindowRequests>(
+  op: Op,
+  input: Parameters<WindowRequests[Op]>[0],
+) => Promise<ActionResult<ReturnType<WindowRequests[Op]>>>;
