@@ -3,9 +3,9 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { Environment } from '../command.ts';
-import { COMMAND_PATH } from '../installation.ts';
+import { COMMAND_PATH, INSTALLATION } from '../installation.ts';
 
 export interface Machine {
   readonly runsSystemd: boolean;
@@ -23,10 +23,13 @@ export interface Machine {
 /** npx may delete what it keeps there. */
 export const COPIES_OF_NPX = '/_npx/';
 
+/** The installers put their Node beside the node_modules that has the package. Another one on the PATH may be too old. */
+const HAS_OWN_NODE = dirname(process.execPath) === join(INSTALLATION, '..', '..');
+
 /** The words that start this `rockpool` also after a restart of the machine. Undefined if npx has fetched it. */
 export function lastingCommand(env: Environment): readonly string[] | undefined {
   const { node, command } = thisMachine(env);
-  return command.includes(COPIES_OF_NPX) ? undefined : [node, command];
+  return command.replaceAll('\\', '/').includes(COPIES_OF_NPX) ? undefined : [node, command];
 }
 
 export function thisMachine(env: Environment): Machine {
@@ -39,7 +42,7 @@ export function thisMachine(env: Environment): Machine {
     systemSettings: '/etc',
     userSettings: env['XDG_CONFIG_HOME'] || join(homedir(), '.config'),
     // The path of this process may have a version in it, or be that of the Node that Rockpool fetched.
-    node: programIn(env, 'node') ?? process.execPath,
+    node: (HAS_OWN_NODE ? undefined : programIn(env, 'node')) ?? process.execPath,
     command: COMMAND_PATH,
     systemctl(args) {
       if (!runsSystemd) return undefined;

@@ -21,10 +21,10 @@ const OPTIONS = {
   print: { help: 'print an address that opens one window within two minutes; keep it secret' },
   background: { help: 'only start the agent' },
   quit: { help: 'stop the agent; it goes on running when its window is closed' },
-  install: { help: 'add Rockpool to the menu, and let it open rockpool: links (Linux)' },
+  install: { help: 'add Rockpool to the menu, and let it open rockpool: links' },
   'at-login': {
     value: 'WHAT',
-    help: 'what starts when you log in: window, agent or nothing (Linux)',
+    help: 'what starts when you log in: window, agent or nothing',
   },
   uninstall: { help: 'undo --install and --at-login' },
   notify: { help: 'show errors as notifications too' },

@@ -7,8 +7,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Environment } from '@rockpool/cli';
+import { browserCommand } from '@rockpool/system/browsers';
 import { AgentError } from '../../platform/agent-errors.ts';
-import { browserCommand } from './browsers.ts';
 
 export interface Showing {
   readonly address: string;
@@ -30,8 +30,7 @@ export async function showWindow(showing: Showing): Promise<void> {
     const path = join(directory, 'open.html');
     const page = `<!doctype html><title>Rockpool</title><meta http-equiv="refresh" content="0;url=${address}">\n`;
     await writeFile(path, page, { mode: 0o600 });
-    const computer = { platform: process.platform, env };
-    const [program, ...args] = browserCommand(pathToFileURL(path).href, browser, computer);
+    const [program, ...args] = browserCommand(pathToFileURL(path).href, browser, { env });
     const child = spawn(program, args, { env, stdio: 'ignore', detached: true });
     child.unref();
     const failed = new Promise<false>((resolve) => {

@@ -3,7 +3,7 @@
 
 import { existsSync } from 'node:fs';
 import { posix, win32 } from 'node:path';
-import type { Environment } from '@rockpool/cli';
+import type { Environment } from './desktop/setup.ts';
 
 const WINDOW_SIZE = '1200,800';
 const LINUX_NAMES = [
@@ -22,23 +22,24 @@ const WINDOWS_PATHS = [
 ];
 
 export interface Computer {
-  readonly platform: NodeJS.Platform;
+  /** Default: that of this process. */
+  readonly platform?: NodeJS.Platform;
   readonly env: Environment;
   exists?(path: string): boolean;
 }
 
 /** The program and its arguments. `choice`: a program that has an app mode, or `default`. */
 export function browserCommand(url: string, choice: string | undefined, computer: Computer) {
-  const program = choice || candidates(computer).find(computer.exists ?? existsSync);
+  const { platform = process.platform, env, exists = existsSync } = computer;
+  const program = choice || candidates(platform, env).find(exists);
   if (program !== undefined && program !== 'default') {
     return [program, `--app=${url}`, `--window-size=${WINDOW_SIZE}`] as const;
   }
-  if (computer.platform === 'win32')
-    return ['rundll32', 'url.dll,FileProtocolHandler', url] as const;
-  return [computer.platform === 'darwin' ? 'open' : 'xdg-open', url] as const;
+  if (platform === 'win32') return ['rundll32', 'url.dll,FileProtocolHandler', url] as const;
+  return [platform === 'darwin' ? 'open' : 'xdg-open', url] as const;
 }
 
-function candidates({ platform, env }: Computer): readonly string[] {
+function candidates(platform: NodeJS.Platform, env: Environment): readonly string[] {
   if (platform === 'win32') {
     const roots = ['LOCALAPPDATA', 'PROGRAMFILES', 'PROGRAMFILES(X86)'].flatMap(
       (name) => env[name] ?? [],

@@ -1,0 +1,94 @@
+// Adds Rockpool to macOS: an application in the user's own folder, and a LaunchAgent. macOS hands a link to an application as
+// an Apple event, which a shell script cannot receive. So the application is an AppleScript, built by the system's own tools.
+
+import { posix } from 'node:path';
+import { type App, type Desktop, type Step, type User, wordsWithVariables } from './setup.ts';
+
+const IDENTIFIER = 'rockpool.desktop';
+const LSREGISTER =
+  '/System/Library/Frameworks/CoreServices.framework/Frameworks/LaunchServices.framework/Support/lsregister';
+
+export const macos: Desktop = {
+  install(app, user) {
+    const path = appPath(user);
+    const info = `${path}/Contents/Info.plist`;
+    const set = (key: string, type: string, value: string): Step => ({
+      run: ['plutil', '-replace', key, type, value, info],
+    });
+    const links = [{ CFBundleURLName: 'Rockpool', CFBundleURLSchemes: ['rockpool'] }];
+    const steps: readonly Step[] = [
+      { remove: path },
+      { makeDirectory: posix.dirname(path) },
+      { run: ['osacompile', '-o', path, ...scriptOf(app).flatMap((line) => ['-e', line])] },
+      set('CFBundleIdentifier', '-string', IDENTIFIER),
+      set('CFBundleURLTypes', '-json', JSON.stringify(links)),
+      { write: `${path}/Contents/Resources/applet.icns`, content: iconFile(app.icon) },
+      // Newer systems put the icon of AppleScript into this file too, and prefer it.
+      { remove: `${path}/Contents/Resources/Assets.car` },
+      // The changes have broken the seal that osacompile made. The new one names no signer either.
+      { run: ['codesign', '--force', '--sign', '-', path], ifFailed: '' },
+      { run: [LSREGISTER, '-f', path], ifFailed: 'For rockpool: links, open it once.' },
+    ];
+    return { path, steps };
+  },
+  uninstall: (user) => [
+    { run: [LSREGISTER, '-u', appPath(user)], ifFailed: '' },
+    { remove: appPath(user) },
+  ],
+  startAtLogin(app, user) {
+    const path = loginPath(user);
+    return { path, steps: [{ write: path, content: launchAgent(app) }] };
+  },
+  stayOffAtLogin: (user) => [{ remove: loginPath(user) }],
+};
+
+/** Safari would keep the web client as Rockpool.app in the same folder. */
+function appPath({ home }: User): string {
+  return posix.join(home, 'Applications', 'Rockpool Desktop.app');
+}
+
+function loginPath({ home }: User): string {
+  return posix.join(home, 'Library', 'LaunchAgents', `${IDENTIFIER}.plist`);
+}
+
+/** The command runs in the background, so that the script ends at once. */
+function scriptOf(app: App): readonly string[] {
+  const words = wordsWithVariables(app).map((word) => `'${word.replaceAll("'", "'\\''")}'`);
+  const command = `"${words.join(' ').replace(/["\\]/g, '\\$&')}"`;
+  const inBackground = '" > /dev/null 2>&1 &"';
+  return [
+    'on run',
+    `do shell script ${command} & ${inBackground}`,
+    'end run',
+    'on open location theLink',
+    `do shell script ${command} & " -- " & quoted form of theLink & ${inBackground}`,
+    'end open location',
+  ];
+}
+
+/** Without AbandonProcessGroup, launchd ends what the command has started when the command ends. */
+function launchAgent(app: App): string {
+  const escaped = (word: string) => word.replaceAll('&', '&amp;').replaceAll('<', '&lt;');
+  const words = wordsWithVariables(app).map((word) => `<string>${escaped(word)}</string>`);
+  return `<?xml version="1.0" encoding="UTF-8"?>
+<!DOCTYPE plist PUBLIC "-//Apple//DTD PLIST 1.0//EN" "http://www.apple.com/DTDs/PropertyList-1.0.dtd">
+<plist version="1.0">
+<dict>
+  <key>Label</key><string>${IDENTIFIER}</string>
+  <key>ProgramArguments</key><array>${words.join('')}</array>
+  <key>RunAtLoad</key><true/>
+  <key>AbandonProcessGroup</key><true/>
+</dict>
+</plist>
+`;
+}
+
+/** An .icns file with one image. Each part begins with its type and its length; ic09 is a PNG of 512 pixels. */
+function iconFile(png: Uint8Array): Uint8Array {
+  const part = (type: string, content: Uint8Array) => {
+    const head = Buffer.alloc(8, type);
+    head.writeUInt32BE(head.length + content.length, 4);
+    return Buffer.concat([head, content]);
+  };
+  return part('icns', part('ic09', png));
+}
