@@ -3,6 +3,7 @@
 // redraws lines on standard output.)
 
 import { type CommandContext, runCli, VERSION } from '@rockpool/cli';
+import { onParentsStop } from '@rockpool/system/stopping';
 import { askSecret } from './ask-secret.ts';
 import { loadersOf } from './command-groups.ts';
 import { standardInput } from './standard-input.ts';
@@ -30,7 +31,7 @@ process.on('SIGINT', () => {
 });
 process.on('SIGTERM', stop);
 // If this process was started by the launcher or by rockpool.cjs, an IPC channel connects them. It closes when that process ends.
-process.once('disconnect', stop);
+const ignoreParent = onParentsStop(stop);
 let isOutputLost = false;
 // A write can fail after the command has ended.
 process.on('exit', () => {
@@ -70,7 +71,7 @@ const context: CommandContext = {
 };
 process.exitCode = await runCli(await loadersOf(context.args), context, VERSION);
 // The command has ended, so the channel's end is no request to stop.
-process.off('disconnect', stop);
+ignoreParent();
 if (process.connected) process.disconnect();
 // The command has finished. Do not wait for open input or for threads of closed connections.
 setTimeout(() => process.exit(), EXIT_TIMEOUT_MS).unref();

@@ -35,6 +35,9 @@ if (Number(process.versions.node.split('.')[0]) >= NODE_MAJOR_MIN) {
 
 /** A directory of this user only: in a shared one, other users could replace the code that this user runs. */
 function cacheDirectory() {
+  // On Windows, `rockpool` in that directory has the data of `rockpool up`.
+  const ofWindows = !process.env.XDG_CACHE_HOME && process.env.LOCALAPPDATA;
+  if (ofWindows && path.isAbsolute(ofWindows)) return path.join(ofWindows, 'rockpool-cache');
   const home = process.env.XDG_CACHE_HOME || (process.env.HOME && `${process.env.HOME}/.cache`);
   return home && path.isAbsolute(home) ? path.join(home, 'rockpool') : undefined;
 }

@@ -1,6 +1,7 @@
 // `npm start -- --demo`: opens two browser windows with two people in one pool, so that Rockpool can be tried without an
 // authenticator. Ends when both windows are closed, after Ctrl-C, or when the launcher that started it ends. With `--check` it only
 // says whether this machine can show the windows.
+import { onParentsStop } from '@rockpool/system/stopping';
 import { windowedBrowser } from './kit/browser.ts';
 import { type DemoOptions, readDemoOptions } from './kit/demo-options.ts';
 import { DemoWindow } from './kit/demo-window.ts';
@@ -86,7 +87,7 @@ function stopRequested(): Promise<void> {
   return new Promise((resolve) => {
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
       process.on(signal, () => resolve());
-    process.once('disconnect', () => resolve());
+    onParentsStop(resolve);
   });
 }
 

@@ -2,7 +2,7 @@
 // the output of the file if it failed. `npm test -- WORDS` runs the files with one of these words in their path. Without
 // words it omits the long tests: the simulations in files named *.long.test.ts, bench/ and e2e/.
 import { globSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, sep } from 'node:path';
 import t from 'tap';
 import { LONGEST_TESTS } from './longest-tests.ts';
 import { PARALLEL_FILES_MAX, runInSlots } from './test-slots.ts';
@@ -13,7 +13,9 @@ const TEST_MAIN = join(import.meta.dirname, 'test-main.ts');
 const FILE_TIMEOUT_MS = 600_000;
 
 const words = process.argv.slice(2);
-const found = globSync('**/*.test.ts', { exclude: ['**/node_modules', '**/.tap'] }).sort();
+const found = globSync('**/*.test.ts', { exclude: ['**/node_modules', '**/.tap'] })
+  .map((file) => file.replaceAll(sep, '/'))
+  .sort();
 const files = [
   ...LONGEST_TESTS.filter((file) => found.includes(file)),
   ...found.filter((file) => !LONGEST_TESTS.includes(file)),
@@ -41,7 +43,10 @@ async function run(file: string): Promise<string | undefined> {
   // tap sets NODE_OPTIONS to record loaded modules for coverage, in the test and in all of its child processes. `env`
   // restores the original value, so that nodes and agents run as in production and start faster.
   const options = `NODE_OPTIONS=${process.env['NODE_OPTIONS'] ?? ''}`;
-  const running = t.spawn('env', [options, process.execPath, TEST_MAIN, file], {
+  const main = [process.execPath, TEST_MAIN, file];
+  // Windows has no `env`.
+  const [program = '', ...args] = sep === '/' ? ['env', options, ...main] : main;
+  const running = t.spawn(program, args, {
     name: file,
     buffered: true,
     timeout: FILE_TIMEOUT_MS,

@@ -1,7 +1,8 @@
 // A log file. A full one is renamed to .old, which replaces the previous one, so that logs cannot fill the disk.
 
-import { appendFile, closeSync, existsSync, fstatSync, openSync, renameSync } from 'node:fs';
+import { appendFile, closeSync, existsSync, fstatSync, openSync } from 'node:fs';
 import { Writable } from 'node:stream';
+import { renameSync } from '@rockpool/system/files';
 
 const FILE_BYTES_MAX = 10_000_000;
 /** Added to the name of the file before. */

@@ -1,4 +1,5 @@
-import { renameSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
+import { renameSync } from '@rockpool/system/files';
 
 /** Atomic: a reader gets the old text or the new one, never a part. */
 export function replaceFile(path: string, text: string): void {

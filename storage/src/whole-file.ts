@@ -1,8 +1,11 @@
 // Creates small files atomically: after a crash or loss of power the file is complete or does not exist.
 
 import { randomBytes } from 'node:crypto';
-import { link, open, rm } from 'node:fs/promises';
+import { link, open } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { remove, syncDirectory } from '@rockpool/system/files';
+
+export { syncDirectory };
 
 const MODE = 0o600;
 
@@ -19,19 +22,9 @@ export async function writeWholeFile(path: string, content: Uint8Array): Promise
   try {
     await link(temporaryPath, path).catch(ignoreExisting);
   } finally {
-    await rm(temporaryPath, { force: true });
+    await remove(temporaryPath);
   }
   await syncDirectory(dirname(path));
-}
-
-/** A new file survives a loss of power only once its directory is on the disk too. */
-export async function syncDirectory(path: string): Promise<void> {
-  const handle = await open(path, 'r');
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
 }
 
 function ignoreExisting(error: unknown): void {

@@ -3,8 +3,10 @@
  * request (RFC 8489, 6.3.1.2). With one socket for all addresses, Node does not tell which address that was. The list
  * of addresses is read again at intervals, because it can change.
  */
+
 import type { Socket } from 'node:dgram';
 import { networkInterfaces } from 'node:os';
+import { NUMBERS_INTERFACES } from '@rockpool/system/abilities';
 
 const ADDRESSES_MAX = 1_024;
 export const REFRESH_INTERVAL_MS = 10_000;
@@ -112,7 +114,7 @@ export function localAddresses(family: 'IPv4' | 'IPv6'): readonly string[] {
     return found.flatMap((each) => {
       if (each.family !== family) return [];
       if (each.family === 'IPv4' || each.scopeid === 0) return [each.address];
-      return [`${each.address}%${process.platform === 'win32' ? each.scopeid : name}`];
+      return [`${each.address}%${NUMBERS_INTERFACES ? each.scopeid : name}`];
     });
   });
 }

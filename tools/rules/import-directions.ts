@@ -58,6 +58,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
   { path: 'protocol/test', files: ['protocol'], packages: 'any', node: true },
 
   { path: 'system/src', files: ['system/src'], packages: [], node: true },
+  { path: 'system/testing', files: ['system'], packages: [], node: true },
   { path: 'system/test', files: ['system'], packages: TEST_PACKAGES, node: true },
 
   { path: 'storage/src', files: ['storage/src'], packages: [SYSTEM, 'classic-level'], node: true },
@@ -69,7 +70,12 @@ const FOLDER_RULES: readonly FolderRule[] = [
   },
 
   { path: 'cluster/src/core', files: ['cluster/src/core'], packages: [], node: false },
-  { path: 'cluster/src', files: ['cluster/src'], packages: [STORAGE, 'selfsigned'], node: true },
+  {
+    path: 'cluster/src',
+    files: ['cluster/src'],
+    packages: [STORAGE, SYSTEM, 'selfsigned'],
+    node: true,
+  },
   {
     path: 'cluster/testing',
     files: ['cluster'],
@@ -87,7 +93,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
   { path: 'auth/test', files: ['auth'], packages: 'any', node: true },
 
   { path: 'stun/src/codec', files: ['stun/src/codec'], packages: [], node: false },
-  { path: 'stun/src', files: ['stun/src'], packages: ['koffi'], node: true },
+  { path: 'stun/src', files: ['stun/src'], packages: [SYSTEM, 'koffi'], node: true },
   { path: 'stun/test', files: ['stun'], packages: [...TEST_PACKAGES, 'stun'], node: true },
 
   {
@@ -108,6 +114,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
     packages: [
       PROTOCOL,
       CLI,
+      SYSTEM,
       '@rockpool/auth',
       '@rockpool/cluster',
       '@rockpool/storage',
@@ -189,7 +196,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
   {
     path: 'bin',
     files: ['bin'],
-    packages: [CLI, '@rockpool/desktop', '@rockpool/server'],
+    packages: [CLI, SYSTEM, '@rockpool/desktop', '@rockpool/server'],
     node: true,
   },
 
@@ -292,7 +299,9 @@ function violation(from: string, rule: FolderRule, { specifier }: ImportLine): s
     return rule.node ? undefined : `${rule.path} may not import ${specifier}`;
   }
   if (specifier.startsWith('@rockpool/')) {
-    if (!OUR_ENTRY.test(specifier)) return `${specifier} is not an entry point of the package`;
+    // Each file of `system` is an entry point, so that a command loads only what it uses.
+    const isEntry = OUR_ENTRY.test(specifier) || packageOf(specifier) === SYSTEM;
+    if (!isEntry) return `${specifier} is not an entry point of the package`;
     if (/\/(testing|suites|fuzz)$/.test(specifier) && !isTestCode(from)) {
       return `${specifier} is for tests only`;
     }

@@ -3,16 +3,12 @@
 import { readFileSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
 import { VirtualTime } from '@rockpool/client-core/testing';
+import { readBatteryLow } from '@rockpool/system/battery';
+import { type HostSystem, hostSystem, type ProgramEvents } from '@rockpool/system/host-system';
+import { readMetered } from '@rockpool/system/metered';
 import { ClassicLevel } from 'classic-level';
 import t, { type Test } from 'tap';
 import { addresses, watchAddresses } from '../src/platform/adapters/addresses.ts';
-import { readBatteryLow } from '../src/platform/adapters/battery.ts';
-import {
-  type HostSystem,
-  hostSystem,
-  type ProgramEvents,
-} from '../src/platform/adapters/host-system.ts';
-import { readMetered } from '../src/platform/adapters/metered.ts';
 import { nodeNetwork } from '../src/platform/adapters/network.ts';
 
 type Files = Parameters<Test['testdir']>[0];

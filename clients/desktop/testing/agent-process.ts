@@ -1,6 +1,7 @@
 // Runs an agent in its own process, and controls it through its JSON lines, as a program would.
 
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import type { Readable, Writable } from 'node:stream';
 import { type CommandResult, ROCKPOOL, type RunOptions, runCommand } from './run-command.ts';
@@ -97,13 +98,20 @@ export class AgentProcess {
     return runCommand(args, { enter: this.#enter, rockpool: this.#rockpool, ...options, env });
   }
 
+  /** Waits until the agent has ended by itself. The code is null after a signal. */
+  async exitCode(): Promise<number | null> {
+    const child = this.#child;
+    if (child?.exitCode === null && child.signalCode === null) await once(child, 'exit');
+    return child?.exitCode ?? null;
+  }
+
   /** Resolves to the exit code, and removes all events. */
   async end(signal: 'SIGTERM' | 'SIGKILL'): Promise<number | null> {
     const child = this.#child;
     this.#child = undefined;
     if (child === undefined) return null;
     const gone = new Promise<number | null>((resolve) => {
-      if (child.exitCode !== null) resolve(child.exitCode);
+      if (child.exitCode !== null || child.signalCode !== null) resolve(child.exitCode);
       child.once('close', (code) => resolve(code));
     });
     child.kill(signal);

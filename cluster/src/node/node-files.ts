@@ -4,10 +4,12 @@
 
 import { createPrivateKey, sign, verify, X509Certificate } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { access, mkdir, readdir, rename, rm, writeFile } from 'node:fs/promises';
+import { access, mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { syncDirectory, writeWholeFile } from '@rockpool/storage';
+import { keepOthersOut } from '@rockpool/system/directories';
+import { rename } from '@rockpool/system/files';
 import { NodeError } from '../node-error.ts';
 import { certificatesIn, type NodeKey } from '../peer/node-key.ts';
 
@@ -43,6 +45,7 @@ export async function hasNodeFile(dataDir: string): Promise<boolean> {
 /** Creates the directory if it does not exist; rejects if it contains files that init would overwrite. */
 export async function prepareDataDir(dataDir: string): Promise<void> {
   await mkdir(dataDir, { recursive: true, mode: 0o700 });
+  await keepOthersOut(dataDir);
   const taken = new Set(await readdir(dataDir));
   for (const name of ['node.json', 'node.key', 'node.crt', 'store', 'last-batch', 'ballast']) {
     if (taken.has(name)) throw new NodeError('NODE_ALREADY_INITIALISED', join(dataDir, name));

@@ -2,6 +2,7 @@
 // then the file with the number of its newest batch.
 
 import { fileFailure, type KeyValueStore, LastBatch } from '@rockpool/storage';
+import { LEVELDB_LEAVES_DRIVE_CACHE } from '@rockpool/system/abilities';
 import { storeFailure } from '../node-error.ts';
 import type { StartOptions } from '../options.ts';
 import { openNodeStore } from '../store/node-store.ts';
@@ -34,11 +35,13 @@ export async function openOnDisk({
 
 /**
  * Not synced: a power failure can at most lose the number of a batch that was still being written
- * (docs/adr/0019).
+ * (docs/adr/0019). On macOS it is synced, because only that brings the batch itself out of the drive's cache.
  */
 async function openLastBatch(dataDir: string): Promise<LastBatch> {
   const path = lastBatchLocation(dataDir);
-  return await LastBatch.open(path, { sync: false }).catch((cause: unknown) => {
-    throw fileFailure(path, cause, { failWith: storeFailure, defaultCode: 'STORE_OPEN_FAILED' });
-  });
+  return await LastBatch.open(path, { sync: LEVELDB_LEAVES_DRIVE_CACHE }).catch(
+    (cause: unknown) => {
+      throw fileFailure(path, cause, { failWith: storeFailure, defaultCode: 'STORE_OPEN_FAILED' });
+    },
+  );
 }

@@ -4,6 +4,7 @@
 import { createReadStream } from 'node:fs';
 import { mkdir, readdir } from 'node:fs/promises';
 import type { KeyValue, KeyValueStore, Operation } from '@rockpool/storage';
+import { keepOthersOut } from '@rockpool/system/directories';
 import type { BackupHead } from '../backup/backup-format.ts';
 import { type BackupPart, readBackup } from '../backup/read-backup.ts';
 import type { Configuration } from '../core/entry.ts';
@@ -122,6 +123,7 @@ function levelIn(rows: readonly KeyValue[]): number | undefined {
 async function requireEmpty(dataDir: string): Promise<void> {
   await mkdir(dataDir, { recursive: true, mode: 0o700 });
   if ((await readdir(dataDir)).length > 0) throw new NodeError('BACKUP_TARGET_NOT_EMPTY', dataDir);
+  await keepOthersOut(dataDir);
 }
 
 function nodeRow({ node }: GeneratedNode): Operation {

@@ -2,22 +2,16 @@
 // and no damage was found.
 
 import { randomBytes } from 'node:crypto';
-import { access, link, open, rename, rm } from 'node:fs/promises';
+import { access, link, open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { ClusterError, NodeError } from '@rockpool/cluster';
+import { NO_HARD_LINKS, remove, rename } from '@rockpool/system/files';
 import { operatorMessage } from '../operator-errors.ts';
 import { type BackupContents, readContents } from './backup-contents.ts';
 import { encryptFor, type Target } from './backup-key.ts';
 
 /** Only the owner may read a backup: it contains no messages or names, but all accounts, devices and memberships. */
 const MODE = 0o600;
-/** Codes of file systems that have no hard links, such as exFAT. */
-const NO_LINKS: ReadonlySet<string | undefined> = new Set([
-  'EPERM',
-  'ENOTSUP',
-  'EOPNOTSUPP',
-  'ENOSYS',
-]);
 
 export interface BackupFileOptions {
   /** Only its owner can read the backup; undefined: not encrypted. */
@@ -42,7 +36,7 @@ export async function writeBackupFile(
     return contents;
   } finally {
     await file.close();
-    await rm(draft, { force: true });
+    await remove(draft);
   }
 }
 
@@ -78,7 +72,7 @@ async function giveName(draft: string, path: string): Promise<void> {
   try {
     await link(draft, path);
   } catch (error) {
-    if (!NO_LINKS.has(codeOf(error)) || (await exists(path))) throw error;
+    if (!NO_HARD_LINKS.includes(codeOf(error)) || (await exists(path))) throw error;
     await rename(draft, path);
   }
 }

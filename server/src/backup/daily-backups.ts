@@ -1,9 +1,10 @@
 // Keeps a backup of each day in the folder of ROCKPOOL_BACKUP_DIR, renews that of today after changes, and deletes old ones. Nodes with
 // the same folder share its files.
 
-import { readdir, rename, rm, stat } from 'node:fs/promises';
+import { readdir, rm, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { Cluster } from '@rockpool/cluster';
+import { rename } from '@rockpool/system/files';
 import type { BackupContents } from './backup-contents.ts';
 import { backupFailure, codeOf, writeBackupFile } from './backup-file.ts';
 import {

@@ -1,9 +1,10 @@
-// Sends requests of operators' commands to a running node, over its Unix socket.
+// Sends requests of operators' commands to a running node, over its control socket.
 
-import { createConnection } from 'node:net';
+import type { Socket } from 'node:net';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import type { Environment } from '@rockpool/cli';
+import { connectLocally } from '@rockpool/system/local-socket';
 import { VARIABLE_PREFIX } from '../config-variables.ts';
 import type { AccountSettings } from '../directory/account-rows.ts';
 import type { Reloaded } from '../live-settings.ts';
@@ -153,7 +154,7 @@ export function askAccounts(dataDir: string): AsyncGenerator<Uint8Array> {
 }
 
 async function* askBytes(dataDir: string, request: ControlRequest): AsyncGenerator<Uint8Array> {
-  const socket = createConnection(join(dataDir, CONTROL_SOCKET));
+  const socket = await connect(dataDir);
   socket.setTimeout(ANSWER_TIMEOUT_MS, () => socket.destroy());
   try {
     socket.write(linesOf(request));
@@ -219,6 +220,8 @@ function unreachable(words: string): ControlError {
 function whyUnreachable(dataDir: string, error: unknown): string {
   const code = error instanceof Error && 'code' in error ? error.code : undefined;
   if (code === 'EACCES' || code === 'EPERM') return `${dataDir} belongs to another user.`;
+  if (code === 'ETIMEDOUT') return 'The node does not answer.';
+  if (code === 'EPROTO') return 'The node runs a newer version of Rockpool.';
   return `No node is running on ${dataDir}, or it is still starting.`;
 }
 
@@ -231,9 +234,15 @@ function refusalMessage({ code, detail }: Extract<ControlAnswer, { ok: false }>)
   return `The node refused: ${hasCode ? detail : `${detail} (${code})`}`;
 }
 
-function exchange(dataDir: string, lines: string): Promise<string> {
+function connect(dataDir: string): Promise<Socket> {
+  return connectLocally(join(dataDir, CONTROL_SOCKET)).catch((error: unknown) => {
+    throw unreachable(whyUnreachable(dataDir, error));
+  });
+}
+
+async function exchange(dataDir: string, lines: string): Promise<string> {
+  const socket = await connect(dataDir);
   return new Promise((resolve, reject) => {
-    const socket = createConnection(join(dataDir, CONTROL_SOCKET));
     let text = '';
     const fail = (words: string) => {
       socket.destroy();
@@ -242,7 +251,7 @@ function exchange(dataDir: string, lines: string): Promise<string> {
     socket.setEncoding('utf8');
     socket.setTimeout(ANSWER_TIMEOUT_MS, () => fail('The node does not answer.'));
     socket.on('error', (error) => fail(whyUnreachable(dataDir, error)));
-    socket.on('connect', () => socket.write(lines));
+    socket.write(lines);
     socket.on('data', (chunk) => {
       text += chunk;
       if (text.length > CONTROL_LINE_BYTES_MAX) fail('The answer of the node is too long.');

@@ -1,10 +1,11 @@
-// Serves operators' commands on a Unix socket in the data directory. Only the user that runs the node can open it.
+// Serves operators' commands on a socket in the data directory. Only the user that runs the node can open it.
 
-import { chmod, rm } from 'node:fs/promises';
-import { createServer, type Socket } from 'node:net';
+import { rm } from 'node:fs/promises';
+import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import { listenLocally } from '@rockpool/system/local-socket';
 import {
   CONTROL_LINE_BYTES_MAX,
   CONTROL_SOCKET,
@@ -37,31 +38,18 @@ export async function startControlServer(
   const path = join(dataDir, CONTROL_SOCKET);
   await rm(path, { force: true });
   const open = new Set<Socket>();
-  const server = createServer((socket) => {
+  return listenLocally(path, (socket) => {
+    if (open.size >= CONNECTIONS_MAX) return void socket.destroy();
     open.add(socket);
     socket.on('close', () => open.delete(socket));
     serve(socket, handler);
   });
-  server.maxConnections = CONNECTIONS_MAX;
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', reject);
-    server.listen(path, resolve);
-  });
-  await chmod(path, 0o600);
-  return {
-    close: () =>
-      new Promise((resolve) => {
-        for (const socket of open) socket.destroy();
-        server.close(() => resolve());
-      }),
-  };
 }
 
 function serve(socket: Socket, handler: ControlHandler): void {
   let text = '';
   socket.setEncoding('utf8');
   socket.setTimeout(IDLE_TIMEOUT_MS, () => socket.destroy());
-  socket.on('error', () => socket.destroy());
   const answer = (value: ControlAnswer) => socket.end(`${JSON.stringify(value)}\n`);
   socket.on('data', (chunk) => {
     text += chunk;

@@ -2,8 +2,8 @@
 // Unlike a file, a socket says nothing once its process has died.
 
 import { rm } from 'node:fs/promises';
-import { createConnection, createServer } from 'node:net';
 import { join } from 'node:path';
+import { connectLocally, listenLocally } from '@rockpool/system/local-socket';
 import { CONTROL_SOCKET } from './control-messages.ts';
 
 const START_SOCKET = 'start.sock';
@@ -11,10 +11,10 @@ const START_SOCKET = 'start.sock';
 /** Resolves to the function that ends the signal. If the directory cannot be used, the node's start says why. */
 export async function signalStart(dataDir: string): Promise<() => void> {
   const path = join(dataDir, START_SOCKET);
-  const server = createServer((socket) => socket.destroy()).unref();
   if (!(await isStarting(dataDir))) await rm(path, { force: true }).catch(() => {});
-  await new Promise<void>((resolve) => server.on('error', () => resolve()).listen(path, resolve));
-  return () => void server.close();
+  const server = await listenLocally(path, (socket) => socket.destroy()).catch(() => undefined);
+  server?.unref();
+  return () => void server?.close();
 }
 
 export function isStarting(dataDir: string): Promise<boolean> {
@@ -31,14 +31,12 @@ export async function mayBeRunning(dataDir: string): Promise<boolean> {
   return (await isStarting(dataDir)) || takesCommands(dataDir);
 }
 
-function mayListen(path: string): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = createConnection(path, () => {
-      socket.destroy();
-      resolve(true);
-    });
-    socket.on('error', ({ code = '' }: NodeJS.ErrnoException) => {
-      resolve(!['ENOENT', 'ENOTDIR', 'EINVAL', 'ECONNREFUSED'].includes(code));
-    });
-  });
+async function mayListen(path: string): Promise<boolean> {
+  try {
+    (await connectLocally(path)).destroy();
+    return true;
+  } catch (error) {
+    const { code = '' } = error as NodeJS.ErrnoException;
+    return !['ENOENT', 'ENOTDIR', 'EINVAL', 'ECONNREFUSED'].includes(code);
+  }
 }

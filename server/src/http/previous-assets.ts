@@ -1,8 +1,9 @@
 // Keeps the scripts and styles of the web client's previous build. During a rolling upgrade, a page may come from a node that
 // has not been upgraded yet, and its scripts from one that has.
 
-import { cp, readdir, rename, rm } from 'node:fs/promises';
+import { cp, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { rename } from '@rockpool/system/files';
 
 const ASSETS = 'assets';
 

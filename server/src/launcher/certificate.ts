@@ -3,9 +3,10 @@
 
 import { X509Certificate } from 'node:crypto';
 import { lookup } from 'node:dns/promises';
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import type { RequestListener } from 'node:http';
 import { join } from 'node:path';
+import { renameSync } from '@rockpool/system/files';
 import acme from 'acme-client';
 import { OperatorFailure } from '../operator-errors.ts';
 

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { INSTALLATION, IS_CLONE } from '@rockpool/cli';
+import { askChildToStop } from '@rockpool/system/stopping';
 
 const DEMO = join(INSTALLATION, ...(IS_CLONE ? ['e2e', 'demo.ts'] : ['dist', 'demo.js']));
 const STOP_TIMEOUT_MS = 5000;
@@ -60,7 +61,7 @@ export class DemoProcess {
     const child = this.#child;
     if (child === undefined) return;
     const gone = new Promise<void>((resolve) => child.once('close', () => resolve()));
-    child.kill('SIGINT');
+    askChildToStop(child, 'SIGINT');
     const timer = setTimeout(() => child.kill('SIGKILL'), STOP_TIMEOUT_MS);
     await gone;
     clearTimeout(timer);

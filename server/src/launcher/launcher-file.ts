@@ -2,9 +2,10 @@
 // so that --fresh never deletes anything else.
 
 import { randomUUID } from 'node:crypto';
-import { existsSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readShortFile } from '@rockpool/cli';
+import { renameSync } from '@rockpool/system/files';
 import { OperatorFailure } from '../operator-errors.ts';
 
 const FILE = 'launcher.json';

@@ -1,6 +1,6 @@
 // The options of `rockpool up`, which `npm start` runs in a clone.
 
-import { homedir, networkInterfaces } from 'node:os';
+import { networkInterfaces } from 'node:os';
 import { join, resolve } from 'node:path';
 import {
   type Environment,
@@ -10,6 +10,7 @@ import {
   readPort,
   UsageError,
 } from '@rockpool/cli';
+import { dataHome } from '@rockpool/system/directories';
 import { isLocalhost, readHostName } from '../host-name.ts';
 import { isMailboxWanted, readMailboxSizes } from '../mailbox/settings.ts';
 import { findPhoneAddress, isPhoneAddress } from './phone-address.ts';
@@ -69,7 +70,7 @@ export const LAUNCHER_OPTIONS = {
 /** Where `rockpool up` keeps its data by default: in a clone beside the sources, else in the data directory of the user. */
 export function launcherData(env: Environment): string {
   if (IS_CLONE) return join(INSTALLATION, '.data');
-  return resolve(env['XDG_DATA_HOME'] || join(homedir(), '.local', 'share'), 'rockpool');
+  return resolve(dataHome(env), 'rockpool');
 }
 
 /** Throws a UsageError. */

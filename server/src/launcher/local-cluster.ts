@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { initCluster, isInitialised } from '@rockpool/cluster';
 import { LEVEL } from '@rockpool/protocol';
+import { keepOthersOut } from '@rockpool/system/directories';
 import type { VariableName } from '../config-variables.ts';
 import { askStatus } from '../control/control-client.ts';
 import type { NodeStatus } from '../control/control-messages.ts';
@@ -280,6 +281,7 @@ async function initialise(
   nodes: readonly LocalNode[],
 ): Promise<void> {
   mkdirSync(join(dataDir, 'logs'), { recursive: true, mode: 0o700 });
+  await keepOthersOut(dataDir);
   writeLauncherFile(dataDir, { version: 1, nodes });
   const dataDirs = nodes.map(({ name }) => nodeDirectory(dataDir, name));
   const made = await Promise.all(dataDirs.map((dir) => isInitialised(dir)));

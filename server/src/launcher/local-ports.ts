@@ -2,6 +2,7 @@
 // firewall rules stay valid.
 
 import { createServer, type Server } from 'node:net';
+import { SHARES_UDP_PORTS } from '@rockpool/system/abilities';
 import { OperatorFailure } from '../operator-errors.ts';
 import { freeTcpPort, isTcpPortFree, isUdpPortFree, LOOPBACK } from './free-ports.ts';
 import type { LocalNode } from './launcher-file.ts';
@@ -10,7 +11,7 @@ const STUN_PORT_FIRST = 3478;
 /** Number of STUN ports to try. */
 const STUN_PORTS_MAX = 200;
 /** On Linux the nodes can share one STUN port, which then answers while at least one of them runs. */
-export const STUN_PORT_SHARED = process.platform === 'linux';
+export const STUN_PORT_SHARED = SHARES_UDP_PORTS;
 
 /** Ports for nodes named 1 to `count`: the previous ones if they are still free. */
 export async function choosePorts(

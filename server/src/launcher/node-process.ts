@@ -2,6 +2,7 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { COMMAND_PATH } from '@rockpool/cli';
+import { askChildToStop } from '@rockpool/system/stopping';
 import { BoundedLog } from '../bounded-log.ts';
 import { VARIABLE_PREFIX } from '../config-variables.ts';
 
@@ -82,7 +83,7 @@ export class NodeProcess {
     if (child !== undefined) {
       // Not `exit`: that event may have fired already while the pipes are still open.
       const gone = new Promise<void>((resolve) => child.once('close', () => resolve()));
-      child.kill('SIGTERM');
+      askChildToStop(child, 'SIGTERM');
       const timer = setTimeout(() => child.kill('SIGKILL'), STOP_TIMEOUT_MS);
       await gone;
       clearTimeout(timer);

@@ -2,8 +2,9 @@
 // authority, so one is made for this certificate alone. Its key is never stored: trusting it trusts nothing else.
 
 import { X509Certificate } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { renameSync } from '@rockpool/system/files';
 import type { KeyAndCertificate } from './certificate.ts';
 
 const DAY_MS = 86_400_000;

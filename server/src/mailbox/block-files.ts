@@ -4,6 +4,7 @@ import { mkdir, open, opendir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ConcurrencyLimit } from '@rockpool/cluster';
 import { syncDirectory } from '@rockpool/storage';
+import { keepOthersOut } from '@rockpool/system/directories';
 
 const NAME = /^(\d{1,16})\.block$/;
 /** Node has four threads for all files. A message should not wait for them behind an upload. */
@@ -20,6 +21,7 @@ export class BlockFiles {
   /** The ids of all files. */
   async list(): Promise<Set<number>> {
     await mkdir(this.#dir, { recursive: true, mode: 0o700 });
+    await keepOthersOut(this.#dir);
     const ids = new Set<number>();
     for await (const { name } of await opendir(this.#dir, { bufferSize: 4096 })) {
       const [, id] = NAME.exec(name) ?? [];

@@ -11,6 +11,9 @@ import {
   openLevelStore,
   type StoreFailureCode,
 } from '@rockpool/storage';
+import { LEVELDB_LEAVES_DRIVE_CACHE } from '@rockpool/system/abilities';
+import { keepOthersOut } from '@rockpool/system/directories';
+import { syncDirectory } from '@rockpool/system/files';
 import { asBuffer, FORMAT, FORMAT_KEY } from './rows.ts';
 
 const ROWS_PER_READ = 4096;
@@ -40,6 +43,7 @@ export class Database {
   /** Rejects with a DatabaseFailure. */
   static async open(dir: string): Promise<Database> {
     await mkdir(dir, { recursive: true, mode: 0o700 });
+    await keepOthersOut(dir);
     const level = await openLevelStore(dir, (...failure) => new DatabaseFailure(...failure));
     const database = new Database(level, dir);
     try {
@@ -100,7 +104,10 @@ export class Database {
       const before = this.#last.finally(() => {
         this.#next = undefined;
       });
-      this.#last = before.then(() => this.level.write(batch.map(stored)));
+      this.#last = before.then(async () => {
+        await this.level.write(batch.map(stored));
+        if (LEVELDB_LEAVES_DRIVE_CACHE) await syncDirectory(this.#dir);
+      });
       this.#next = { operations: batch, written: this.#last };
     }
     for (const operation of operations) this.#next.operations.push(operation);

@@ -2,7 +2,9 @@
  * Functions of the C library that are needed for batches, called through koffi. Constants and struct layouts are
  * those of Linux on x64 and arm64; glibc and musl have the same ones.
  */
+
 import { createRequire } from 'node:module';
+import { HAS_LINUX_LIBC } from '@rockpool/system/abilities';
 
 /** Addresses of memory are plain numbers: user space ends below 2^47. */
 export interface Libc {
@@ -57,7 +59,7 @@ const ARCHITECTURES = ['x64', 'arm64'];
 
 /** Whether the platform supports batches: Linux on x64 or arm64. */
 export function platformHasBatches(): boolean {
-  return process.platform === 'linux' && ARCHITECTURES.includes(process.arch);
+  return HAS_LINUX_LIBC && ARCHITECTURES.includes(process.arch);
 }
 
 /** Throws if koffi or a function is missing. koffi is an optional dependency, so it is loaded at run time. */

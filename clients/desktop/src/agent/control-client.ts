@@ -1,8 +1,9 @@
 // The client of the agent's control socket, for commands and the library. It sends one request at a time.
 
-import { createConnection, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import type { Bytes, Shape } from '@rockpool/protocol';
+import { connectLocally } from '@rockpool/system/local-socket';
 import { AgentError } from '../platform/agent-errors.ts';
 import { ReportedError } from '../platform/failure.ts';
 import {
@@ -56,17 +57,12 @@ export class AgentConnection {
   }
 
   /** Rejects with AGENT_NOT_RUNNING if no agent listens on the socket. */
-  static open(dataDirectory: string): Promise<AgentConnection> {
-    return new Promise((resolve, reject) => {
-      const socket = createConnection(join(dataDirectory, CONTROL_SOCKET));
-      socket.once('connect', () => {
-        socket.removeAllListeners('error');
-        resolve(new AgentConnection(socket, dataDirectory));
-      });
-      socket.once('error', () => {
-        reject(new AgentError('AGENT_NOT_RUNNING', dataDirectory));
-      });
+  static async open(dataDirectory: string): Promise<AgentConnection> {
+    const socket = await connectLocally(join(dataDirectory, CONTROL_SOCKET)).catch((error) => {
+      if (error.code === 'EPROTO') throw new AgentError('AGENT_VERSION');
+      throw new AgentError('AGENT_NOT_RUNNING', dataDirectory);
     });
+    return new AgentConnection(socket, dataDirectory);
   }
 
   /** Rejects with AgentError or ReportedError. */

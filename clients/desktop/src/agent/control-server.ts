@@ -1,9 +1,10 @@
-// The agent's control socket: a Unix socket in its data directory that only its own user can open.
+// The agent's control socket: it is in the data directory, and only the agent's own user can use it.
 
-import { chmod, rm } from 'node:fs/promises';
-import { createServer, type Socket } from 'node:net';
+import { rm } from 'node:fs/promises';
+import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import type { Bytes } from '@rockpool/protocol';
+import { isTooLongForSocket, listenLocally } from '@rockpool/system/local-socket';
 import { AgentError } from '../platform/agent-errors.ts';
 import { agentFailure, failureOf } from '../platform/failure.ts';
 import {
@@ -17,8 +18,6 @@ import type { AgentProgress, Answer, RequestMessage } from './control-messages.t
 import { answerMessage, CONTROL_SOCKET, READ_FAILURE, readRequest } from './control-messages.ts';
 
 const CONNECTIONS_MAX = 64;
-/** Some systems allow 104 bytes for the path of a socket, including the null byte at its end. */
-const SOCKET_PATH_BYTES_MAX = 103;
 
 /** A connected command. */
 export interface Caller {
@@ -45,13 +44,10 @@ export async function startControlServer(
   handle: RequestHandler,
 ): Promise<ControlServer> {
   const path = join(dataDirectory, CONTROL_SOCKET);
-  if (Buffer.byteLength(path) > SOCKET_PATH_BYTES_MAX) {
-    throw new AgentError('AGENT_SOCKET', path);
-  }
+  if (isTooLongForSocket(path)) throw new AgentError('AGENT_SOCKET', path);
   await rm(path, { force: true });
   const open = new Set<Socket>();
-  const server = createServer((socket) => {
-    socket.on('error', () => socket.destroy());
+  const accept = (socket: Socket) => {
     if (open.size >= CONNECTIONS_MAX) {
       socket.end(encodeMessage(answerMessage(errorAnswer(new AgentError('AGENT_BUSY')))));
       return;
@@ -59,21 +55,10 @@ export async function startControlServer(
     open.add(socket);
     socket.on('close', () => open.delete(socket));
     new Connection(socket, handle);
-  });
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', (error) => {
-      reject(new AgentError('AGENT_SOCKET', path, { cause: error }));
-    });
-    server.listen(path, resolve);
-  });
-  await chmod(path, 0o600);
-  return {
-    close: () =>
-      new Promise((resolve) => {
-        for (const socket of open) socket.destroy();
-        server.close(() => resolve());
-      }),
   };
+  return listenLocally(path, accept).catch((cause: unknown) => {
+    throw new AgentError('AGENT_SOCKET', path, { cause });
+  });
 }
 
 class Connection implements Caller {

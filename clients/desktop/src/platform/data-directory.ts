@@ -9,6 +9,7 @@
 import { chmod, mkdir, rm } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { syncDirectory } from '@rockpool/storage';
+import { keepOthersOut } from '@rockpool/system/directories';
 import { AgentError } from './agent-errors.ts';
 import { DiskFullError, isDiskFull } from './disk-full.ts';
 
@@ -36,6 +37,7 @@ export async function openDataDirectory(location: string): Promise<DataDirectory
     const made = await mkdir(path, { recursive: true, mode: OWNER_ONLY });
     // mkdir does not change an existing directory. chmod fails if the directory belongs to another user.
     await chmod(path, OWNER_ONLY);
+    await keepOthersOut(path);
     await mkdir(directory.blobs, { recursive: true, mode: OWNER_ONLY });
     await syncDirectory(path);
     if (made !== undefined) await syncDirectory(dirname(made));

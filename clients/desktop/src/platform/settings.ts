@@ -1,10 +1,10 @@
 // The agent's data directory, and the server that its device belongs to.
 
 import { rm } from 'node:fs/promises';
-import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { type Environment, readShortFile, UsageError } from '@rockpool/cli';
 import { writeWholeFile } from '@rockpool/storage/whole-file';
+import { dataHome } from '@rockpool/system/directories';
 import { AgentError } from './agent-errors.ts';
 
 const FILE = 'agent.json';
@@ -18,8 +18,7 @@ const LOCAL = /^(127\.0\.0\.1|\[::1\]|([^/:]+\.)?localhost)(:|\/|$)/i;
 export function dataDirectoryOf(option: string | undefined, env: Environment): string {
   const named = option ?? env['ROCKPOOL_AGENT_DATA'];
   if (named !== undefined && named !== '') return resolve(named);
-  const home = env['XDG_DATA_HOME'] || join(homedir(), '.local', 'share');
-  return resolve(home, 'rockpool-agent');
+  return resolve(dataHome(env), 'rockpool-agent');
 }
 
 /**

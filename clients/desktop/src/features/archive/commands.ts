@@ -6,6 +6,7 @@ import { dirname, join, relative, sep } from 'node:path';
 import type { CommandInput } from '@rockpool/cli';
 import { command, UsageError } from '@rockpool/cli';
 import { bytesInWords, type ImportReport, importInWords } from '@rockpool/client-core';
+import { keepOthersOut } from '@rockpool/system/directories';
 import { LiveLine } from '../../cli/live-line.ts';
 import { progressLine } from '../../cli/progress-line.ts';
 import type { AgentTask } from '../../cli/with-agent.ts';
@@ -54,7 +55,10 @@ export const exportCommand = command({
 async function makeEmpty(directory: string): Promise<boolean> {
   try {
     const made = await mkdir(directory, { recursive: true, mode: DIRECTORY_MODE });
-    if ((await readdir(directory)).length === 0) return made !== undefined;
+    if ((await readdir(directory)).length === 0) {
+      await keepOthersOut(directory);
+      return made !== undefined;
+    }
   } catch (error) {
     throw saveError(error, directory);
   }

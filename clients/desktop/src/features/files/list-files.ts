@@ -1,6 +1,7 @@
 // Lists and finds the files of pools, and the history of transfers.
 
 import type { ClientView, FileEntry, Id, PoolView, Rockpool } from '@rockpool/client-core';
+import { withSlashes } from '@rockpool/system/paths';
 import { isBlocked, shortMessageId } from '../../agent/find-messages.ts';
 import { allPools } from '../../agent/pool-facts.ts';
 import { waitForView } from '../../agent/wait-for-view.ts';
@@ -26,7 +27,7 @@ export async function findFile(
 ): Promise<ListedFile> {
   const files = filesOf(await poolsRead(rockpool, gone, only));
   const id = choice.trim().toLowerCase();
-  const name = choice.normalize().replace(/\/+$/, '');
+  const name = withSlashes(choice).normalize().replace(/\/+$/, '');
   const byId = files.filter(({ entry }) => entry.id === id || shortMessageId(entry.id) === id);
   const byName = files.filter(({ entry }) => nameOf(entry).normalize() === name);
   const [found, ...more] = byId.length > 0 ? byId : byName;

@@ -1,6 +1,7 @@
 // `rockpool send`: offers files and folders in a pool, and waits until a recipient has all of each.
 
 import { command, UsageError } from '@rockpool/cli';
+import { expandWildcards } from '@rockpool/system/paths';
 import {
   AGENT_OPTIONS,
   type AgentTask,
@@ -39,7 +40,8 @@ export const sendCommand = command({
   },
   notes: EXIT_CODES,
   run(context) {
-    const { options, positionals: paths } = context;
+    const { options } = context;
+    const paths = expandWildcards(context.positionals);
     const { to, name } = options;
     if (to === undefined) throw new UsageError('--to POOL is missing');
     if (paths.length === 0) throw new UsageError('name the files to send');

@@ -3,6 +3,7 @@
 import { isIP } from 'node:net';
 import { type CommandContext, UsageError } from '@rockpool/cli';
 import { foldText } from '@rockpool/client-core';
+import { expandWildcards } from '@rockpool/system/paths';
 import { checkedText } from '../../agent/agent-requests.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { sourceOfOriginal } from '../../platform/originals/read-original.ts';
@@ -37,7 +38,7 @@ export function send(context: CommandContext, options: NearbyOptions, paths: rea
   return NearbyTask.run(context, options, async (task) => {
     const { signal } = task;
     const items = options.text ? [textItem(options.text)] : [];
-    for (const found of await findFilesToSend(paths, { ...context, signal })) {
+    for (const found of await findFilesToSend(expandWildcards(paths), { ...context, signal })) {
       items.push(await itemOf(found));
       tellOfSkipped(task, found, options);
     }

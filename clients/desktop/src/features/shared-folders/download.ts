@@ -16,6 +16,7 @@ import { promisify } from 'node:util';
 import { freeBuffer } from '@rockpool/client-core';
 import type { Bytes } from '@rockpool/protocol';
 import { FOLDER_PART, type FolderChange } from '@rockpool/protocol/live';
+import { markAsDownloaded } from '@rockpool/system/download-mark';
 import { binPathOf } from './bin.ts';
 import {
   blockBytesOf,
@@ -98,6 +99,7 @@ export async function download(
   }
   await fill(parts, target, { open, donors, hashes: hashes ?? target.data });
   const file = open();
+  await markAsDownloaded([tree.at(path)]);
   // A private file stays private when it is replaced.
   const before =
     parts.ledger.held(target.path)?.kind === 'file' ? tree.stat(target.path) : undefined;

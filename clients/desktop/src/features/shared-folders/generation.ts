@@ -1,7 +1,8 @@
 // [FOLD-12] Keeps the mark by which a directory or a store from an earlier time is recognised: `.rockpool/state-WRITER-NUMBER`.
 
-import { readdirSync, renameSync, unlinkSync, writeFileSync } from 'node:fs';
+import { readdirSync, unlinkSync, writeFileSync } from 'node:fs';
 import { FOLDER_OWN_NAME } from '@rockpool/protocol/live';
+import { renameSync } from '@rockpool/system/files';
 import { type Continuity, continuityOf, type Mark } from './folder-index/continuity.ts';
 import { drawWriter } from './folder-settings.ts';
 import type { Rows } from './rows.ts';

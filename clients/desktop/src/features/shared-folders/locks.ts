@@ -1,6 +1,7 @@
 // Finds files that a program has locked. Only Linux lists them. Windows refuses by itself to move a file that is open.
 
 import { readFileSync, type Stats } from 'node:fs';
+import { LISTS_FILE_LOCKS } from '@rockpool/system/abilities';
 import { LOCKS_KEPT_MS } from './limits.ts';
 import { reasonOf } from './problem.ts';
 import type { Tree } from './tree.ts';
@@ -17,7 +18,7 @@ export function isInUse(tree: Tree, path: string): boolean {
 
 /** Whether the path belongs to a database that a program has open. Its parts, read one by one, would not fit together. */
 export function isOpenDatabase(tree: Tree, path: string): boolean {
-  if (process.platform !== 'linux') return false;
+  if (!LISTS_FILE_LOCKS) return false;
   const database = path.replace(COMPANION, '');
   // With a suffix, a longer name would exceed the file system's limit, and `stat` would fail.
   const hasRoom = Buffer.byteLength(path.slice(path.lastIndexOf('/') + 1)) < 248;
@@ -29,7 +30,7 @@ export function isOpenDatabase(tree: Tree, path: string): boolean {
 }
 
 function isLocked(stat: Stats | undefined): boolean {
-  if (process.platform !== 'linux' || !stat?.isFile()) return false;
+  if (!LISTS_FILE_LOCKS || !stat?.isFile()) return false;
   if (read === undefined || performance.now() - read.atMs > LOCKS_KEPT_MS) {
     read = { locks: readLocks(), atMs: performance.now() };
   }

@@ -1,5 +1,6 @@
 // Why a path is not in step.
 
+import { isOpenElsewhere } from '@rockpool/system/files';
 import { isDiskFull } from '../../platform/disk-full.ts';
 
 /**
@@ -31,6 +32,7 @@ export class Problem extends Error {
 export function reasonOf(error: unknown): Reason {
   if (error instanceof Problem) return error.reason;
   if (isDiskFull(error)) return 'diskFull';
+  if (isOpenElsewhere(error)) return 'inUse';
   const { code, syscall } = (error ?? {}) as NodeJS.ErrnoException;
   if (syscall === undefined) throw error;
   return code === 'EEXIST' || code === 'ENOTEMPTY' ? 'blocked' : (code as Reason);

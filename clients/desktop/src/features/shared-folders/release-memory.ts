@@ -5,6 +5,7 @@ import { createRequire } from 'node:module';
 import { performance } from 'node:perf_hooks';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { HAS_LINUX_LIBC } from '@rockpool/system/abilities';
 
 /** The collection stops all other work for a moment, so the agent must have been this idle for this long. */
 const REST = { ms: 5_000, utilization: 0.05 };
@@ -38,7 +39,7 @@ function heapBytes(): number {
 
 /** The GNU C library keeps freed memory that lies below any that is still used. See malloc_trim(3). */
 function trimAllocator(): void {
-  if (process.platform !== 'linux') return;
+  if (!HAS_LINUX_LIBC) return;
   try {
     const koffi: typeof import('koffi') = createRequire(import.meta.url)('koffi');
     koffi.load(null).func('int malloc_trim(size_t)')(0);

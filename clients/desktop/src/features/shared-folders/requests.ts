@@ -2,6 +2,7 @@
 
 import { readdir } from 'node:fs/promises';
 import { join, posix } from 'node:path';
+import { withSlashes } from '@rockpool/system/paths';
 import type { AgentConnection, Given } from '../../agent/control-client.ts';
 import { Pages, request, requestTable } from '../../agent/request.ts';
 import { isLitter } from './folder-index/paths.ts';
@@ -36,8 +37,7 @@ export async function askAboutFolders(
 
 /** A path in a folder, as a person has typed it. */
 export function pathInFolder(typed = ''): string {
-  const path = process.platform === 'win32' ? typed.replaceAll('\\', '/') : typed;
-  return posix.join('/', path, '/').slice(1, -1);
+  return posix.join('/', withSlashes(typed), '/').slice(1, -1);
 }
 
 /** The files that a directory would bring into a folder, apart from its ignore rules. */

@@ -1,7 +1,8 @@
 // Brings files back from this device's bin. The next scan shares them like any other change.
 
 import { constants, rmSync } from 'node:fs';
-import { copyFile, open } from 'node:fs/promises';
+import { copyFile, utimes } from 'node:fs/promises';
+import { syncFile } from '@rockpool/system/files';
 import { type BinnedFile, binPathOf } from './bin.ts';
 import { ancestorsOf, parentOf } from './folder-index/paths.ts';
 import type { FolderParts } from './folder-parts.ts';
@@ -42,10 +43,9 @@ async function putBack({ tree, bin, ledger, suspect }: FolderParts, file: Binned
   tree.makeFolders(UNFINISHED_PATH);
   rmSync(tree.at(COPY), { force: true });
   await copyFile(tree.at(binPathOf(file)), tree.at(COPY), constants.COPYFILE_FICLONE);
-  await using handle = await open(tree.at(COPY), 'r');
   // Some file systems keep no times.
-  await handle.utimes(new Date(), file.modifiedMs / 1000).catch(reasonOf);
-  await handle.sync();
+  await utimes(tree.at(COPY), new Date(), file.modifiedMs / 1000).catch(reasonOf);
+  await syncFile(tree.at(COPY));
   const [present, held] = [tree.stat(path), ledger.held(path)];
   if (!tree.isFolder(parentOf(path)) || present?.isFile() === false) throw new Problem('blocked');
   bin.nextVersion();

@@ -1,6 +1,6 @@
 // All shared folders of an agent: those that it has joined, and those that other devices offer.
 
-import { existsSync, mkdirSync, realpathSync, renameSync } from 'node:fs';
+import { existsSync, mkdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
 import type {
   ProgramTopic,
@@ -10,6 +10,7 @@ import type {
 } from '@rockpool/client-core';
 import { encodeCbor, toHex } from '@rockpool/protocol';
 import { type FolderDefinition, folderIdOf, readAnnouncedFolders } from '@rockpool/protocol/live';
+import { renameSync } from '@rockpool/system/files';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { BATCH_ROWS } from './batches.ts';
 import { BIN_ROWS } from './bin.ts';

@@ -17,6 +17,8 @@ import {
 } from 'node:fs';
 import { FOLDER_OWN_NAME } from '@rockpool/protocol/live';
 import { syncDirectory } from '@rockpool/storage';
+import { HAS_FIXED_BIRTH_TIMES } from '@rockpool/system/abilities';
+import { isPossiblePath } from '@rockpool/system/paths';
 import ignore from 'ignore';
 import { decodeIgnoreRules } from './folder-index/ignore-text.ts';
 import { ancestorsOf, childOf, isLitter, parentOf } from './folder-index/paths.ts';
@@ -25,7 +27,6 @@ import { Problem, reasonOf } from './problem.ts';
 
 /** Without O_NONBLOCK, opening a named pipe would wait for a writer. */
 const READ_FLAGS = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
-const NOT_ON_WINDOWS = /[\\:*?"<>|]|[. ](\/|$)|(^|\/)(con|prn|aux|nul|com\d|lpt\d)([./]|$)/i;
 const IGNORE_PATH = `${FOLDER_OWN_NAME}/ignore`;
 export const UNFINISHED_PATH = `${FOLDER_OWN_NAME}/unfinished`;
 
@@ -45,7 +46,7 @@ export function stampOf(stat: Stats): string {
  */
 export function birthOf(stat: Stats | undefined): string {
   if (stat === undefined) return '';
-  const isTimeEnough = process.platform === 'linux' && stat.isFile() && stat.birthtimeMs > 0;
+  const isTimeEnough = HAS_FIXED_BIRTH_TIMES && stat.isFile() && stat.birthtimeMs > 0;
   return `${isTimeEnough ? '' : stat.ino}:${stat.birthtimeMs}`;
 }
 
@@ -74,7 +75,7 @@ export class Tree {
 
   /** The path for calls of the file system. */
   at(path: string): string {
-    if (process.platform === 'win32' && NOT_ON_WINDOWS.test(path)) throw new Problem('unsupported');
+    if (!isPossiblePath(path)) throw new Problem('unsupported');
     return `${this.root}/${path}`;
   }
 
@@ -148,7 +149,7 @@ export class Tree {
     this.noteChange(to);
   }
 
-  /** Moves whatever is at `from` at this moment. */
+  /** Moves whatever is at `from` at this moment. It does not wait for a file that is open, because the check would grow old. */
   move(from: string, to: string): void {
     if (this.stat(to) !== undefined) throw new Problem('blocked');
     renameSync(this.at(from), this.at(to));

@@ -1,6 +1,7 @@
 // The requests of `rockpool open`.
 
 import { map } from '@rockpool/protocol';
+import { askSelfToStop } from '@rockpool/system/stopping';
 import {
   noInput,
   request,
@@ -18,5 +19,8 @@ export const WINDOW = requestTable({
   /** Waits until a browser has opened the address that this connection got. Returns false if none did in time. */
   windowOpened: request(noInput, (_, { windows, gone }) => windows.wasOpened(gone)),
   /** Stops the agent. The command cannot send the signal: in another container, the same process id means another process. */
-  quit: request(noInput, () => process.kill(process.pid, 'SIGTERM')),
+  quit: request(noInput, () => {
+    askSelfToStop();
+    return true;
+  }),
 });

@@ -3,7 +3,7 @@
 
 import { networkInterfaces } from 'node:os';
 import type { Clock } from '@rockpool/client-core';
-import type { HostSystem } from './host-system.ts';
+import type { HostSystem } from '@rockpool/system/host-system';
 
 const POLL_INTERVAL_MS = 2_000;
 /** A new network brings several changes in a row. */

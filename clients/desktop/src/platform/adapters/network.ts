@@ -7,10 +7,10 @@ import {
   type NetworkPort,
 } from '@rockpool/client-core';
 import { probeStun, testNat } from '@rockpool/stun';
+import { readBatteryLow } from '@rockpool/system/battery';
+import { type HostSystem, hostSystem } from '@rockpool/system/host-system';
+import { readMetered } from '@rockpool/system/metered';
 import { addresses, watchAddresses } from './addresses.ts';
-import { readBatteryLow } from './battery.ts';
-import { type HostSystem, hostSystem } from './host-system.ts';
-import { readMetered } from './metered.ts';
 import { parseStunUrl } from './stun-url.ts';
 
 /** The battery and the kind of network are read this often, and when an address changes. */

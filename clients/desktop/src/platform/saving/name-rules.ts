@@ -1,9 +1,10 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import type { NameRules } from '@rockpool/client-core';
+import { HAS_BINARY_NAMES } from '@rockpool/system/abilities';
 
 /** Finds out with a test file whether the file system of this empty directory takes all names and tells them apart. */
 export function nameRulesIn(directory: string): NameRules {
-  if (process.platform !== 'linux') return 'portable';
+  if (!HAS_BINARY_NAMES) return 'portable';
   const pathOf = (name: string) =>
     Buffer.concat([Buffer.from(`${directory}/`), Buffer.from(name, 'latin1')]);
   // A file system that ignores case may compare names exactly if they are not UTF-8, so case has its own test.

@@ -1,11 +1,13 @@
 // Saves a received file: writes it under a temporary name, flushes it to the disk, then renames it. Never replaces an
 // existing file. The command writes the file, not the agent, so the permissions of its user apply.
 
-import { constants, type FileHandle, link, mkdir, open, rename, rm } from 'node:fs/promises';
+import { constants, type FileHandle, link, mkdir, open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { numberedFileName, safeFileName } from '@rockpool/client-core';
 import type { Bytes } from '@rockpool/protocol';
-import { syncDirectory } from '@rockpool/storage/whole-file';
+import { HAS_BINARY_NAMES } from '@rockpool/system/abilities';
+import { markAsDownloaded } from '@rockpool/system/download-mark';
+import { NO_HARD_LINKS, remove, rename, syncDirectory } from '@rockpool/system/files';
 import { AgentError } from '../agent-errors.ts';
 import { isDiskFull } from '../disk-full.ts';
 import { SLICE_BYTES_MAX } from '../frames.ts';
@@ -17,8 +19,6 @@ import type { ReceivedFile } from './received-file.ts';
 import { temporaryPath } from './temporary-files.ts';
 
 export const NAMES_TRIED_MAX = 10_000;
-/** The error codes of link() on file systems without hard links. */
-const NO_HARD_LINKS = ['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EMLINK', 'EINVAL'];
 
 export interface SaveOptions extends CopyOptions {
   readonly directory: string;
@@ -42,12 +42,12 @@ export async function saveFile(file: ReceivedFile, options: FileOptions): Promis
       const move = (encode?: typeof nameBytes) =>
         moveToFreeName(temporary, directory, name, encode);
       // Some file systems take only UTF-8.
-      const keepsBytes = options.isNameDecoded && process.platform === 'linux';
+      const keepsBytes = options.isNameDecoded && HAS_BINARY_NAMES;
       const path = await (keepsBytes ? move(nameBytes).catch(() => move()) : move());
       await syncDirectory(directory);
       return path;
     } finally {
-      await rm(temporary, { force: true });
+      await remove(temporary);
     }
   } catch (error) {
     throw saveError(error, directory);
@@ -70,6 +70,7 @@ async function write(path: string, file: ReceivedFile, options: FileOptions): Pr
     // The copy has the mode of the blob. Some file systems have no modes to set.
     if (isCopied) await handle.chmod(mode & ~process.umask()).catch(() => {});
     else await writeSlices(file, handle, options);
+    await markAsDownloaded([path]);
     // Some file systems have no times to set.
     if (attributes) await handle.utimes(new Date(), timeOf(attributes.modifiedMs)).catch(() => {});
     await handle.sync();

@@ -1,7 +1,6 @@
 // Saves a received folder: writes it under a temporary name, flushes it to the disk, then renames it. Never replaces anything.
 // Files are written with synchronous calls, which is several times as fast for small ones.
 
-import { execFile } from 'node:child_process';
 import {
   closeSync,
   ftruncateSync,
@@ -11,9 +10,8 @@ import {
   utimesSync,
   writeSync,
 } from 'node:fs';
-import { mkdir, open, rename, rm, rmdir } from 'node:fs/promises';
+import { mkdir, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import {
   type ArchivedMember,
   type NameRules,
@@ -22,7 +20,8 @@ import {
   safePaths,
 } from '@rockpool/client-core';
 import type { Bytes } from '@rockpool/protocol';
-import { syncDirectory } from '@rockpool/storage/whole-file';
+import { markAsDownloaded } from '@rockpool/system/download-mark';
+import { remove, rename, syncDirectory, syncTree } from '@rockpool/system/files';
 import { AgentError } from '../agent-errors.ts';
 import { SLICE_BYTES_MAX } from '../frames.ts';
 import { pathBelow } from '../originals/original.ts';
@@ -31,9 +30,6 @@ import { nameRulesIn } from './name-rules.ts';
 import type { ReceivedFile } from './received-file.ts';
 import { codeOf, NAMES_TRIED_MAX, type SaveOptions, saveError, timeOf } from './save-file.ts';
 import { temporaryPath } from './temporary-files.ts';
-
-/** More paths are flushed with one call for the whole file system, where there is such a call. */
-const SINGLE_SYNCS_MAX = 64;
 
 export interface ReceivedFolder {
   readonly name: string;
@@ -60,18 +56,19 @@ export async function saveFolder(
     await mkdir(temporary);
     try {
       const rules = options.rules ?? nameRulesIn(temporary);
-      const { written, renamed } = await writeMembers(
+      const { files, directories, renamed } = await writeMembers(
         folder,
         Buffer.from(temporary),
         rules,
         options,
       );
-      await syncAll(temporary, written);
+      await markAsDownloaded(files);
+      await syncTree(temporary, files, directories);
       const path = await moveToFreeName(temporary, join(directory, safeFileName(folder.name)));
       await syncDirectory(directory);
       return { path, renamed };
     } finally {
-      await rm(temporary, { recursive: true, force: true });
+      await remove(temporary);
     }
   } catch (error) {
     throw saveError(error, directory);
@@ -95,7 +92,7 @@ async function writeMembers(
     folders.set(key, folder);
     return folder;
   };
-  const written: Buffer[] = [root];
+  const files: Buffer[] = [];
   const renamed: SavedFolder['renamed'][number][] = [];
   for (const [at, member] of members.entries()) {
     const { names = [], isRenamed } = paths[at] ?? {};
@@ -106,7 +103,7 @@ async function writeMembers(
     if (member.kind === 'folder') folderAt(path).modifiedMs = member.modifiedMs;
     else {
       await writeMember(path, member, readAt);
-      written.push(path);
+      files.push(path);
     }
     const to = path.subarray(root.length + 1);
     if (isRenamed) renamed.push({ from: pathInWords(member.path), to: pathInWords(to) });
@@ -115,9 +112,9 @@ async function writeMembers(
   for (const { path, modifiedMs } of folders.values()) {
     if (modifiedMs !== undefined)
       ifSupported(() => utimesSync(path, new Date(), timeOf(modifiedMs)));
-    written.push(path);
   }
-  return { written, renamed };
+  const directories = [root, ...folders.values().map(({ path }) => path)];
+  return { files, directories, renamed };
 }
 
 type ReadAt = (offset: number, lengthMax: number) => Promise<Bytes>;
@@ -168,22 +165,6 @@ function ifSupported(setTimes: () => void): void {
   } catch (error) {
     if (!['EPERM', 'ENOTSUP', 'ENOSYS', 'EINVAL'].includes(codeOf(error))) throw error;
   }
-}
-
-async function syncAll(root: string, paths: readonly Buffer[]): Promise<void> {
-  if (paths.length > SINGLE_SYNCS_MAX && process.platform === 'linux') {
-    // Node has no syncfs().
-    const synced = await promisify(execFile)('sync', ['-f', '--', root]).catch(() => undefined);
-    if (synced !== undefined) return;
-  }
-  for (let at = 0; at < paths.length; at += SINGLE_SYNCS_MAX) {
-    await Promise.all(paths.slice(at, at + SINGLE_SYNCS_MAX).map(syncOne));
-  }
-}
-
-async function syncOne(path: Buffer): Promise<void> {
-  const handle = await open(path);
-  await handle.sync().finally(() => handle.close());
 }
 
 /** An empty directory reserves the name. rename() replaces that, but would refuse one with content. */

@@ -1,6 +1,7 @@
 // Reads and saves one file or folder out of a folder. The agent downloads only the blocks that this needs.
 
 import { type ArchivedMember, pathInWords } from '@rockpool/client-core';
+import { withSlashes } from '@rockpool/system/paths';
 import { AgentError } from '../agent-errors.ts';
 import { ReportedError } from '../failure.ts';
 import type { ReceivedFile } from './received-file.ts';
@@ -26,7 +27,9 @@ export async function membersOf(archive: ReceivedFile): Promise<readonly Archive
 
 /** `typed` is a path as `rockpool files list` shows it. Throws FOLDER_PATH_UNKNOWN. */
 export function partAt(all: readonly ArchivedMember[], typed: string): Part {
-  const parts = typed.split('/').filter((part) => part !== '' && part !== '.');
+  const parts = withSlashes(typed)
+    .split('/')
+    .filter((part) => part !== '' && part !== '.');
   const path = parts.join('/');
   const name = parts.at(-1) ?? '';
   const exact = all.find((member) => pathInWords(member.path) === path);

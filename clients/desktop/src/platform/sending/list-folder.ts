@@ -3,6 +3,7 @@
 import { accessSync, constants, lstatSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
 import { FOLDER_ENTRIES_MAX, pathInWords } from '@rockpool/client-core';
+import { isInside, withSlashes } from '@rockpool/system/paths';
 import { AgentError } from '../agent-errors.ts';
 import {
   type OriginalFolder,
@@ -56,7 +57,7 @@ export async function listFolder(named: NamedFile, signal?: AbortSignal): Promis
   } catch (error) {
     if (error instanceof AgentError) throw error;
     const inside = path === undefined ? '' : `/${pathInWords(path)}`;
-    const detail = `${named.path.replace(/(?<=.)\/+$/, '')}${inside} ${reasonOf(error)}.`;
+    const detail = `${withSlashes(named.path).replace(/(?<=.)\/+$/, '')}${inside} ${reasonOf(error)}.`;
     throw new AgentError('SEND_UNREADABLE', detail, { cause: error });
   }
 }
@@ -77,9 +78,7 @@ function memberAt(root: Buffer, path: Buffer): OriginalMember | string {
   if (stats.isSymbolicLink()) {
     const target = targetOf(location);
     if (target === undefined) return 'is a link to nothing';
-    const inside = pathBelow(root, Buffer.alloc(0));
-    const isInside = target.equals(root) || target.subarray(0, inside.length).equals(inside);
-    if (!isInside) return 'is a link out of the folder';
+    if (!isInside(target, root)) return 'is a link out of the folder';
     stats = statSync(target, { bigint: true });
     if (stats.isDirectory()) return 'is a link to a folder';
   }
@@ -105,7 +104,10 @@ const SKIPPED_SHOWN_MAX = 10;
 export function skippedMessages(folder: string, skipped: readonly Skipped[]): readonly string[] {
   const shown = skipped
     .slice(0, SKIPPED_SHOWN_MAX)
-    .map(({ path, reason }) => `Skipped: ${folder.replace(/\/+$/, '')}/${path} ${reason}.`);
+    .map(
+      ({ path, reason }) =>
+        `Skipped: ${withSlashes(folder).replace(/\/+$/, '')}/${path} ${reason}.`,
+    );
   const more = skipped.length - shown.length;
   return more > 0 ? [...shown, `Skipped ${more} more; --json lists all.`] : shown;
 }

@@ -3,6 +3,7 @@
 
 import { isUtf8 } from 'node:buffer';
 import { readdir, stat } from 'node:fs/promises';
+import { lastName } from '@rockpool/system/paths';
 
 const REPLACEMENT = '\ufffd';
 const SLASH = '/';
@@ -53,8 +54,7 @@ async function namesLike(text: string, folder: Buffer): Promise<readonly Buffer[
 
 /** The last part of a path. A name that is not valid UTF-8 is decoded as Windows-1252, which old Western systems used. */
 export function fileNameOf(location: string | Buffer): string {
-  const path = Buffer.from(location);
-  const name = path.subarray(path.lastIndexOf(SLASH) + 1);
+  const name = lastName(Buffer.from(location));
   try {
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(name);
   } catch {

@@ -2,6 +2,7 @@
 
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { closeSync, openSync, readdirSync } from 'node:fs';
+import { PLATFORM } from './platform.ts';
 
 const RUN_TIMEOUT_MS = 2_000;
 const OUTPUT_BYTES_MAX = 64 * 1024;
@@ -23,7 +24,7 @@ export interface HostSystem {
 }
 
 export const hostSystem: HostSystem = {
-  platform: process.platform,
+  platform: PLATFORM,
   root: '/',
   async run(program, args) {
     const env = { ...process.env, LC_ALL: 'C' };

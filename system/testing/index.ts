@@ -1,0 +1,17 @@
+// For tests that run under the rules of Windows on Linux, and as they are on Windows and macOS.
+
+import { spawnSync } from 'node:child_process';
+import { existsSync, statSync } from 'node:fs';
+
+/** Under the rules of Windows, this bit of a file's mode stands for the mark of a download. */
+export const MARK_BIT = 0o1000;
+
+/** The value of NODE_OPTIONS that puts a process under the rules of Windows. It is empty outside Linux. */
+export const WINDOWS_RULES =
+  process.platform === 'linux' ? `--import=${import.meta.resolve('./windows-rules.ts')}` : '';
+
+export function isMarkedAsDownloaded(path: string): boolean {
+  if (process.platform === 'win32') return existsSync(`${path}:Zone.Identifier`);
+  if (process.platform === 'linux') return (statSync(path).mode & MARK_BIT) !== 0;
+  return spawnSync('xattr', ['-p', 'com.apple.quarantine', path]).status === 0;
+}
