@@ -19,7 +19,8 @@ import fc from 'fast-check';
 import t, { type Test } from 'tap';
 import { WebSocket } from 'ws';
 import { TOKEN_LIFE_MS } from '../src/features/window/admissions.ts';
-import { FRAME_BYTES_MAX, WindowServer } from '../src/features/window/window-server.ts';
+import { FRAME_BYTES_MAX } from '../src/features/window/page-server.ts';
+import { WindowServer } from '../src/features/window/window-server.ts';
 
 const SERVERS = 'https://pool.example.org';
 const { world, a, b } = await twoInAPool();

@@ -4,3 +4,4 @@ export { ACTION_NAMES, ACTIONS, type ActionName, type Backend, TAB_PROTOCOL } fr
 export { Guest } from './guest.ts';
 export { Host } from './host.ts';
 export type { Callable, RpcChannel, RpcChannel as Channel } from './rpc.ts';
+export { Rpc } from './rpc.ts';

@@ -6,6 +6,7 @@ import { isPlainObject } from './patch.ts';
 import type { Packet } from './rpc.ts';
 
 export { arrivalView, readArrival } from '../identity/arrival.ts';
+export type * from './first-start.ts';
 export type * from './window-requests/index.ts';
 
 export const WINDOW_SOCKET_PATH = '/agent';
@@ -31,6 +32,8 @@ export interface Welcome {
   readonly values: Readonly<Record<string, string>>;
   /** The fragment of the link with which `rockpool open` was called, without `#`. Only after a token. */
   readonly fragment?: string | undefined;
+  /** No agent runs yet, and `rockpool open` itself has questions. */
+  readonly isFirstStart?: true;
 }
 
 export function encodePacket(packet: Packet): Uint8Array {

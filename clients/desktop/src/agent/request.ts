@@ -16,6 +16,7 @@ export interface Services {
 
 export interface RequestContext extends Services, Pick<Platform, 'clock' | 'blobs'> {
   readonly rockpool: Rockpool;
+  readonly dataDirectory: string;
   /** The view at the moment when the request began. */
   readonly view: ClientView;
   readonly caller: Caller;

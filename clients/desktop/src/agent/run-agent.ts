@@ -18,7 +18,7 @@ import { NAME_WAIT_MS, NewsDelay } from './news-delay.ts';
 import { pairDevice } from './pair-device.ts';
 import { type PoolWarning, WarningReport } from './pool-warnings.ts';
 import { EntryReport, type News } from './report-entries.ts';
-import type { LoadedFeatures, Notice, Service } from './running-features.ts';
+import type { AgentHost, LoadedFeatures, Notice, Service } from './running-features.ts';
 import { RunningFeatures } from './running-features.ts';
 import { waitForView, waitForViewUpTo } from './wait-for-view.ts';
 
@@ -51,6 +51,7 @@ export interface RunAgentOptions {
   readonly mode?: AgentMode;
   /** Aborts when the agent should stop. */
   readonly stop: AbortSignal;
+  readonly signOut?: AgentHost['signOut'];
 }
 
 /** Resolves after `stop` has aborted and the agent has stopped. Rejects with an error that failureOf() knows. */
@@ -61,6 +62,7 @@ export async function runAgent(options: RunAgentOptions): Promise<void> {
     platform,
     dataDirectory,
     tell: (notice) => screen.notice?.(notice),
+    signOut: options.signOut,
     checkWarnings: () => checkWarnings?.(),
   });
   await features.beforeEngine();

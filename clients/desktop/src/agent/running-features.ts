@@ -28,6 +28,8 @@ export interface AgentHost {
   tell(notice: Notice): void;
   /** Asks all services for their warnings again. That also happens after each change of the view. */
   checkWarnings(): void;
+  /** Stops the agent, which then signs this device out and deletes its data. Only `rockpool agent` offers it. */
+  readonly signOut?: (() => void) | undefined;
 }
 
 /** What a service gets when the engine runs. */
@@ -140,6 +142,7 @@ export class RunningFeatures {
     const shared = {
       ...provided,
       rockpool,
+      dataDirectory: this.#host.dataDirectory,
       clock,
       blobs,
       log,

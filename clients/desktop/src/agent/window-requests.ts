@@ -19,3 +19,8 @@ export function windowRequests<Contract>(
 ): Readonly<Record<string, Request>> {
   return requestTable(table as Record<string, Omit<Request, 'op'>>);
 }
+
+/** A function of the page. Calling it returns a promise. */
+export function pageFunction<Call>(): Shape<Call> {
+  return (value) => (typeof value === 'function' ? undefined : 'must be a function');
+}

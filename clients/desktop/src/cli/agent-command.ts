@@ -134,6 +134,7 @@ async function run(
   const screen = json
     ? new JsonScreen(terminal, input, features.events)
     : new TextScreen(terminal, input, origin, features.events);
+  let isSigningOut = false;
   await withPlatform(
     context,
     start,
@@ -152,12 +153,19 @@ async function run(
           hideAddress,
           mode,
           stop: stop.signal,
+          signOut() {
+            isSigningOut = true;
+            stop.abort();
+          },
         });
       } finally {
         screen.close();
       }
+      // `stop` has aborted already. Signing out has a time limit of its own.
+      if (isSigningOut) await signOut(platform, new AbortController().signal);
     },
   );
+  if (isSigningOut) await deleteDeviceData(dataDirectory);
 }
 
 async function endDevice(context: CommandContext, start: AgentStart): Promise<void> {

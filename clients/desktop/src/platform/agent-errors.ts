@@ -303,6 +303,14 @@ export const AGENT_ERRORS = {
     'This computer has no dialog for choosing files.',
     'Install zenity or kdialog, and try again.',
   ),
+  WINDOW_CANCELLED: entry(
+    'It was cancelled in the window.',
+    'Start it again if you still want it.',
+  ),
+  WINDOW_NO_SERVER: entry(
+    'No Rockpool answers at that address.',
+    'Check the address, and the network of this computer.',
+  ),
   WINDOW_CHOICE_UNKNOWN: entry(
     'The agent no longer knows what you have chosen.',
     'Choose it again.',

@@ -34,7 +34,10 @@ export async function startWindow(show: (state: PageState) => void): Promise<voi
   const end = (reason: Parameters<typeof NoAgent>[0]['reason']) =>
     show({ kind: 'opening', screen: <NoAgent reason={reason} /> });
   const interrupted = { ok: false, error: ownError(t, 'interrupted') } as const;
-  const api = new WindowRockpool({
+  // A call is rejected only if the connection has ended.
+  const askAgent = (async (...asked: unknown[]) =>
+    (await connection?.guest.call('ask', asked).catch(() => undefined)) ?? interrupted) as AskAgent;
+  const api = new WindowRockpool(askAgent, {
     interrupted,
     notHere: { ok: false, error: ownError(t, 'notHere') },
   });
@@ -45,6 +48,10 @@ export async function startWindow(show: (state: PageState) => void): Promise<voi
   if (connection === undefined) return end(admission?.proof ? 'stopped' : 'refused');
   const { welcome } = connection;
   if (welcome.protocol !== TAB_PROTOCOL) return end('otherVersion');
+  if (welcome.isFirstStart) {
+    const { startFirst } = await import('./start-first.tsx');
+    return (await startFirst(connection, show)) ? undefined : end('stopped');
+  }
   const storage = new AgentValues(welcome.values, () => dispatchEvent(new Event('storage')));
   storage.connect(connection.guest);
   setPageStorage(storage);
@@ -53,10 +60,14 @@ export async function startWindow(show: (state: PageState) => void): Promise<voi
   // The agent sends its view before it answers anything.
   update();
   followLinks(api, welcome);
-  // A call is rejected only if the connection has ended.
-  const askAgent = async (...asked: unknown[]) =>
-    (await connection?.guest.call('ask', asked).catch(() => undefined)) ?? interrupted;
-  show({ kind: 'ready', services: { ...servicesOf(api), askAgent: askAgent as AskAgent } });
+  let isSignedOut = false;
+  const signOut = async () => {
+    const asked = await askAgent('signOut', {});
+    if (!asked.ok) throw new Error(asked.error.message);
+    isSignedOut = true;
+    return 'reloading' as const;
+  };
+  show({ kind: 'ready', services: { ...servicesOf(api), askAgent, startAnew: signOut } });
   while (connection !== undefined) {
     let triesLeft = (await connection.closed) === AGENT_STOPS ? 0 : RECONNECTS_MAX;
     connection = undefined;
@@ -68,16 +79,15 @@ export async function startWindow(show: (state: PageState) => void): Promise<voi
     if (connection !== undefined) storage.connect(connection.guest);
     update();
   }
-  end('stopped');
+  end(isSignedOut ? 'signedOut' : 'stopped');
 }
 
-function servicesOf({ rockpool }: WindowRockpool): AppServices {
+function servicesOf({ rockpool }: WindowRockpool): Omit<AppServices, 'startAnew'> {
   return {
     rockpool,
     blobs: agentBlobs(),
     runsEngine: false,
     seenPools: () => [],
-    startAnew: () => Promise.reject(new Error('only `rockpool agent --sign-out` deletes its data')),
     isBorrowed: false,
     isStartedAnew: false,
   };

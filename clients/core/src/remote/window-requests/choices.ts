@@ -1,4 +1,6 @@
-/** A file or directory that the person has chosen in the system's dialog. */
+import type { FileOffer } from '../../features/files/api.ts';
+
+/** A file or directory that the person has chosen in the system's dialog, or that the agent has saved. */
 export interface Chosen {
   /** Stands for the path in later requests of the same window. */
   readonly id: string;
@@ -7,10 +9,31 @@ export interface Chosen {
   readonly path: string;
 }
 
+export interface ChosenFile extends Chosen {
+  readonly size: number;
+  readonly mediaType: string;
+  readonly modifiedMs: number;
+  /** Where the page can read the content, also in ranges. */
+  readonly url: string;
+}
+
+/** Tells the page how far long work has come. If the page throws, the work ends. */
+export type OnProgress = (bytes: number, size: number) => unknown;
+
 export interface ChoiceRequests {
   /** Returns nothing if the person cancels. Fails with WINDOW_NO_CHOOSER if the system has no such dialog. */
   choose(input: {
     readonly kind: 'files' | 'directory';
     readonly title: string;
   }): readonly Chosen[];
+  /** The same, for files to be sent. */
+  chooseFiles(input: { readonly title: string }): readonly ChosenFile[];
+  /** Offers a file without a copy. `options` are those of `offerFile`. */
+  offerChosen(input: {
+    readonly poolId: string;
+    readonly id: string;
+    readonly options: object;
+    readonly onProgress: OnProgress;
+  }): FileOffer;
+  showInFolder(input: { readonly id: string }): void;
 }

@@ -3,10 +3,23 @@
 
 import type { ActionResult } from '../../base/result.ts';
 import type { ChoiceRequests } from './choices.ts';
+import type {
+  AccountRequests,
+  ArchiveRequests,
+  LimitRequests,
+  NearbyRequests,
+  SaveRequests,
+} from './computer.ts';
 
 export type * from './choices.ts';
+export type * from './computer.ts';
 
-export type WindowRequests = ChoiceRequests;
+export type WindowRequests = ChoiceRequests &
+  SaveRequests &
+  ArchiveRequests &
+  LimitRequests &
+  NearbyRequests &
+  AccountRequests;
 
 /** Resolves to a failure if the agent cannot be reached. */
 export type AskAgent = <Op extends keyof WindowRequests>(

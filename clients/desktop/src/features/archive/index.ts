@@ -5,3 +5,4 @@ export const commands = {
   import: async () => (await import('./commands.ts')).importCommand,
 };
 export const requests = async () => (await import('./requests.ts')).ARCHIVE;
+export const windowRequests = async () => (await import('./window-requests.ts')).WINDOW_ARCHIVE;

@@ -6,5 +6,6 @@ export const commands = {
   files: async () => (await import('./files-command.ts')).filesCommand,
 };
 export const requests = async () => (await import('./requests.ts')).FILES;
+export const windowRequests = async () => (await import('./window-requests.ts')).SAVING;
 export const service = () => import('./service.ts');
 export const library = async () => (await import('./library.ts')).library;

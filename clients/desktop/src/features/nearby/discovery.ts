@@ -41,8 +41,24 @@ export function ownAddresses(): readonly string[] {
   );
 }
 
-/** Announces this receiver, and returns a function that withdraws it. Having no network is not an error. */
-export function advertise({ name, port, isOpen }: Omit<Found, 'address'>): () => void {
+/** Announces this receiver, also in networks that the machine joins later. Returns a function that withdraws it. */
+export function advertise(
+  receiver: Omit<Found, 'address'>,
+  watchNetwork: (changed: () => void) => () => void,
+): () => void {
+  let withdraw = announce(receiver);
+  const unwatch = watchNetwork(() => {
+    withdraw();
+    withdraw = announce(receiver);
+  });
+  return () => {
+    unwatch();
+    withdraw();
+  };
+}
+
+/** Having no network is not an error. */
+function announce({ name, port, isOpen }: Omit<Found, 'address'>): () => void {
   const all = openAll();
   // Random, so that it never collides with the machine's own name or that of another program.
   const id = `rockpool-${randomBytes(6).toString('hex')}`;

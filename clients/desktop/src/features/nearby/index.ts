@@ -4,4 +4,5 @@ export const commands = {
   nearby: async () => (await import('./nearby-command.ts')).nearbyCommand,
 };
 export const requests = async () => (await import('./requests.ts')).NEARBY;
+export const windowRequests = async () => (await import('./window-requests.ts')).WINDOW_NEARBY;
 export const service = () => import('./service.ts');

@@ -1,9 +1,9 @@
 // `rockpool nearby`: hands files and text to another machine on the same network, without a server or an invite.
 
-import { homedir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import type { CommandContext } from '@rockpool/cli';
 import { command } from '@rockpool/cli';
+import { downloadsDirectory } from '@rockpool/system/downloads';
 import { EXIT_CODES, withAgent } from '../../cli/with-agent.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
 import { NEARBY_OPTIONS, type NearbyOptions, prepareDirectory } from './nearby-task.ts';
@@ -47,7 +47,7 @@ export const nearbyCommand = command({
 function switchOwn(context: CommandContext, options: NearbyOptions, action: 'on' | 'off') {
   return withAgent(context, options, async ({ agent }) => {
     const directory =
-      action === 'off' ? null : resolve(options.into ?? join(homedir(), 'Downloads'));
+      action === 'off' ? null : resolve(options.into ?? (await downloadsDirectory(context.env)));
     if (directory !== null) await prepareDirectory(directory);
     const state = await agent.request(NEARBY.nearby, { directory });
     const words =

@@ -2,6 +2,9 @@
 
 import { type CommandContext, UsageError } from '@rockpool/cli';
 import { bytesInWords, countInWords } from '@rockpool/client-core';
+import { watchAddresses } from '../../platform/adapters/addresses.ts';
+import { systemClock } from '../../platform/adapters/clock.ts';
+import { hostSystem } from '../../platform/adapters/host-system.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { failureOf } from '../../platform/failure.ts';
 import { plainLine, truncate, withoutControls } from '../../platform/plain-text.ts';
@@ -13,7 +16,7 @@ import {
   prepareDirectory,
   spacedDigits,
 } from './nearby-task.ts';
-import { type Offer, type Receiving, startReceiver } from './receiver.ts';
+import { type Offer, OPEN_PORT, type Receiving, startReceiver } from './receiver.ts';
 
 const NAME_COLUMNS_MAX = 80;
 
@@ -28,7 +31,7 @@ export function receive(context: CommandContext, options: NearbyOptions): Promis
     task.signal.throwIfAborted();
     task.signal.addEventListener('abort', () => done.reject(task.signal.reason));
     const { port, close } = await startReceiver({
-      ...{ self, directory, host: at?.address, port: at?.port },
+      ...{ self, directory, host: at?.address, port: at?.port, usualPort: OPEN_PORT },
       ...reports(task, () => done.reject(new AgentError('NEARBY_GUESSING'))),
       onEnd(from, { isAccepted, error }) {
         const failure = failureOf(error);
@@ -40,7 +43,8 @@ export function receive(context: CommandContext, options: NearbyOptions): Promis
         task.tell({ event: 'ended', from: from.name, ...failure }, words);
       },
     });
-    const withdraw = at ? undefined : advertise({ name: self.name, port, isOpen: true });
+    const watch = (changed: () => void) => watchAddresses(systemClock, hostSystem, changed);
+    const withdraw = at ? undefined : advertise({ name: self.name, port, isOpen: true }, watch);
     const words = `Waiting as ${self.name}, on port ${port}. On the other machine, run: rockpool nearby send FILE${at ? ` --to ${addressToType(at.address)}:${port}` : ''}`;
     task.tell({ event: 'waiting', name: self.name, port }, words);
     await done.promise.finally(withdraw).finally(close);

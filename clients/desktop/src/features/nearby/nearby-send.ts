@@ -77,7 +77,7 @@ function textItem(text: string): Sending['items'][number] {
   return { kind: 'text', name: 'text.txt', size: bytes.length, read: async () => bytes };
 }
 
-async function itemOf(found: ItemToSend): Promise<Sending['items'][number]> {
+export async function itemOf(found: ItemToSend): Promise<Sending['items'][number]> {
   if (found.isPipe)
     throw new AgentError('SEND_UNREADABLE', `${found.path} is a pipe; save it as a file first.`);
   if (found.folder !== undefined) {

@@ -16,7 +16,7 @@ import {
 } from '@rockpool/protocol';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { type Failure, failureOf } from '../../platform/failure.ts';
-import type { OwnDevice } from './greeting.ts';
+import type { OwnDevice, Self } from './greeting.ts';
 import type { Pace } from './wire.ts';
 
 const ROW = 'agent/nearby';
@@ -79,6 +79,18 @@ export class OwnReceiver {
     };
   }
 
+  /** This device as the other side of a hand-over meets it. */
+  self(): Self {
+    const { transferLimits } = this.#platform;
+    const pace: Pace = async (direction, bytes) => {
+      if (transferLimits?.isPaused) throw new AgentError('NEARBY_PAUSED');
+      await transferLimits?.turn(direction, bytes);
+    };
+    return { name: this.#name(), device: this.device, pace };
+  }
+
+  readonly watchNetwork = (changed: () => void) => this.#platform.network.watch(changed);
+
   #name(): string {
     const own = this.#rockpool.view().me?.devices.find(({ isThis }) => isThis);
     return own?.name ?? this.#platform.deviceName ?? '';
@@ -97,16 +109,12 @@ export class OwnReceiver {
 
   async #start(directory: string) {
     // Loaded here, because most agents never need them.
-    const { startReceiver } = await import('./receiver.ts');
+    const { OWN_PORT, startReceiver } = await import('./receiver.ts');
     const { advertise } = await import('./discovery.ts');
-    const name = this.#name();
-    const { transferLimits } = this.#platform;
-    const pace: Pace = async (direction, bytes) => {
-      if (transferLimits?.isPaused) throw new AgentError('NEARBY_PAUSED');
-      await transferLimits?.turn(direction, bytes);
-    };
+    const self = this.self();
     const { port, close } = await startReceiver({
-      self: { name, device: this.device, pace },
+      self,
+      usualPort: OWN_PORT,
       directory,
       onSaved: (_item, path, from) => this.#tell({ from: from.name, path }),
       onEnd: (from, { error }) => {
@@ -116,13 +124,8 @@ export class OwnReceiver {
           new Log(this.#platform.log, 'nearby').error('Receiving has failed.', error);
       },
     });
-    let withdraw = advertise({ name, port, isOpen: false });
-    const unwatch = this.#platform.network.watch(() => {
-      withdraw();
-      withdraw = advertise({ name, port, isOpen: false });
-    });
+    const withdraw = advertise({ name: self.name, port, isOpen: false }, this.watchNetwork);
     const stop = () => {
-      unwatch();
       withdraw();
       return close();
     };

@@ -25,6 +25,10 @@ import {
   Wire,
 } from './wire.ts';
 
+/** The TCP ports that a firewall rule can name: one for the person's own devices, and one for a wait for anybody. */
+export const OWN_PORT = 7621;
+export const OPEN_PORT = 7622;
+
 const CONNECTIONS_MAX = 16;
 const UNSEEN_GREETINGS_MAX = 10;
 const ITEMS_MAX = 100_000;
@@ -41,7 +45,9 @@ export interface Offer {
 export interface Receiving {
   readonly self: Self;
   readonly directory: string;
-  /** Where to listen. Default: a free port on all addresses. */
+  /** Used if no `port` is given. If another program has it, any free port is taken. */
+  readonly usualPort?: number;
+  /** Where to listen. Default: on all addresses. */
   readonly port?: number | undefined;
   readonly host?: string | undefined;
   /** If this is omitted, only the person's own devices are served. Strangers are served one at a time. */
@@ -79,11 +85,14 @@ export async function startReceiver(receiving: Receiving) {
     const served = serve(new Wire(socket), receiving, state).finally(() => running.delete(served));
     running.add(served);
   });
-  const { port = 0, host } = receiving;
-  server.listen({ port, ...(host && { host }) });
-  await once(server, 'listening').catch((cause: unknown) => {
-    throw new AgentError('NEARBY_PORT', `port ${port}`, { cause });
-  });
+  const { port, usualPort = 0, host } = receiving;
+  const listen = (at: number) =>
+    once(server.listen({ port: at, ...(host && { host }) }), 'listening').catch(
+      (cause: unknown) => {
+        throw new AgentError('NEARBY_PORT', `port ${at}`, { cause });
+      },
+    );
+  await (port === undefined ? listen(usualPort).catch(() => listen(0)) : listen(port));
   return {
     port: (server.address() as AddressInfo).port,
     /** Resolves once incomplete files are removed. */

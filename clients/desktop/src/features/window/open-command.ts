@@ -33,6 +33,10 @@ const OPTIONS = {
 } as const;
 
 const QUIT_POLL_MS = 50;
+const ASKED_IN_WINDOW = [
+  ...['WINDOW_NO_ACCOUNT', 'WINDOW_SIGNED_OUT', 'AGENT_REMOVED'],
+  ...['AGENT_PASSPHRASE_NEEDED', 'AGENT_KEYRING_EMPTY', 'AGENT_KEYRING_LOCKED'],
+];
 
 type Options = OptionValues<typeof OPTIONS>;
 
@@ -79,26 +83,45 @@ async function open(context: CommandContext, options: Options, text: string | un
   const link = text === undefined ? undefined : (await import('./read-link.ts')).readLink(text);
   const server = options.server ?? link?.origin;
   const data = await accountDirectory({ data: options.data, server }, env);
-  // A link may choose among the accounts of this computer, but it never leads to another server.
-  if (link !== undefined && link.origin !== (await savedServer(data))) {
-    const hasAccount = await savedServer(await accountDirectory(options, env));
-    if (hasAccount) throw new AgentError('LINK_ELSEWHERE', `It leads to ${link.origin}.`);
-    throw new AgentError('WINDOW_NO_ACCOUNT');
-  }
   const interrupted = new AbortController();
   void stopped.then(() => interrupted.abort());
-  if ((await ensureAgent(data, context, interrupted.signal)) && !options.print) {
-    terminal.out('The agent runs in the background now. To stop it: rockpool open --quit');
+  const browser = options.browser ?? env['ROCKPOOL_BROWSER'];
+  try {
+    // A link may choose among the accounts of this computer, but it never leads to another server.
+    if (link !== undefined && link.origin !== (await savedServer(data))) {
+      const hasAccount = await savedServer(await accountDirectory(options, env));
+      if (hasAccount) throw new AgentError('LINK_ELSEWHERE', `It leads to ${link.origin}.`);
+      throw new AgentError('WINDOW_NO_ACCOUNT');
+    }
+    if ((await ensureAgent(data, context, interrupted.signal)) && !options.print) {
+      terminal.out('The agent runs in the background now. To stop it: rockpool open --quit');
+    }
+  } catch (error) {
+    if (!asksInWindow(context, options, failureOf(error)?.code)) throw error;
+    const { firstStart } = await import('./first-start/first-start.ts');
+    const hasStarted = await firstStart({
+      ...{ dataDirectory: data, browser, env, interrupted: interrupted.signal },
+      link: link ?? (server === undefined ? undefined : { origin: originOf(server) }),
+      tell: terminal.error,
+    });
+    return hasStarted ? EXIT.done : EXIT.noAgent;
   }
   if (options.background) return EXIT.done;
   return withAgent(context, { data }, async ({ agent }) => {
     const fragment = link?.fragment === undefined ? {} : { fragment: link.fragment };
     const address = await agent.request(WINDOW.window, { ...fragment });
     if (options.print) return terminal.out(address);
-    const browser = options.browser ?? env['ROCKPOOL_BROWSER'];
     const opened = () => agent.request(WINDOW.windowOpened, {});
     await showWindow({ address, dataDirectory: data, browser, env, opened });
   });
+}
+
+/** Only a person is asked: one at a terminal, or one at a desktop, whose entries pass --notify. A program gets the error. */
+function asksInWindow({ terminal }: CommandContext, options: Options, code = ''): boolean {
+  if (options.print || !(options.notify || terminal.interactive)) return false;
+  // A start at login must not bother those who have never used Rockpool.
+  if (options.background) return code === 'AGENT_PASSPHRASE_NEEDED';
+  return ASKED_IN_WINDOW.includes(code);
 }
 
 function quitAgent(context: CommandContext, { data, server }: Options): Promise<number> {

@@ -4,6 +4,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
 import type { FileSource } from '@rockpool/client-core';
+import type { Caller } from '../../agent/control-server.ts';
 import { hashOf, newSecret, putNewest } from './admissions.ts';
 
 /** Each preview opens a file. Beyond this number, the one that is unused for the longest time is closed. */
@@ -31,6 +32,14 @@ export class OpenedFiles {
     if (file !== undefined) putNewest(this.#files, hash, file, FILES_MAX);
     return file;
   }
+}
+
+const byWindow = new WeakMap<Caller, OpenedFiles>();
+
+export function openedFilesOf(window: Caller): OpenedFiles {
+  const files = byWindow.get(window) ?? new OpenedFiles();
+  byWindow.set(window, files);
+  return files;
 }
 
 export async function sendFile(

@@ -1,11 +1,10 @@
 // Serves the windows of `rockpool open`. The agent listens for windows only from the first request for one on.
 
-import { join } from 'node:path';
-import { INSTALLATION } from '@rockpool/cli';
 import type { Rockpool } from '@rockpool/client-core';
 import { Log } from '@rockpool/client-core';
 import type { Services } from '../../agent/request.ts';
 import type { RunningHost, Service } from '../../agent/running-features.ts';
+import { AgentError } from '../../platform/agent-errors.ts';
 import type { WindowServer } from './window-server.ts';
 
 declare module '../../agent/request.ts' {
@@ -14,18 +13,21 @@ declare module '../../agent/request.ts' {
     readonly windows: {
       invite(fragment: string | undefined, gone: AbortSignal): Promise<string>;
       wasOpened(gone: AbortSignal): Promise<boolean>;
+      signOut(): void;
     };
   }
 }
 
-export function start({ platform, answerWindow }: RunningHost, rockpool: Rockpool): Service {
+export function start(
+  { platform, answerWindow, signOut }: RunningHost,
+  rockpool: Rockpool,
+): Service {
   const opened = new WeakMap<AbortSignal, Promise<boolean>>();
   let server: Promise<WindowServer> | undefined;
   const listen = async () => {
     const { WindowServer } = await import('./window-server.ts');
     const { store, clock, sockets } = platform;
     const log = new Log(platform.log, 'window');
-    const webDirectory = join(INSTALLATION, 'clients', 'web', 'dist');
     return WindowServer.start({
       rockpool,
       answerWindow,
@@ -33,7 +35,6 @@ export function start({ platform, answerWindow }: RunningHost, rockpool: Rockpoo
       clock,
       log,
       origin: sockets.origin,
-      webDirectory,
     });
   };
   const windows: Services['windows'] = {
@@ -47,6 +48,11 @@ export function start({ platform, answerWindow }: RunningHost, rockpool: Rockpoo
       return address;
     },
     wasOpened: async (gone) => (await opened.get(gone)) ?? false,
+    signOut() {
+      if (signOut === undefined) throw new AgentError('AGENT_VERSION');
+      // The window gets its answer first.
+      setImmediate(signOut);
+    },
   };
   // A failure to listen has reached the request that caused it.
   const stop = async () => (await server?.catch(() => undefined))?.close();

@@ -3,7 +3,7 @@
 
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Environment } from '@rockpool/cli';
@@ -19,16 +19,20 @@ export interface Showing {
   opened(): Promise<boolean>;
 }
 
+const entityOf = (character: string) => `&#${character.charCodeAt(0)};`;
+
 /** Resolves when the window is connected. Throws WINDOW_NO_BROWSER. */
 export async function showWindow(showing: Showing): Promise<void> {
   const { address, dataDirectory, browser, env } = showing;
   // A browser from a snap, as on Ubuntu, reads only what is in the home directory and not hidden.
   const home = env['HOME'];
   const parent = home && existsSync(join(home, 'snap')) ? home : dataDirectory;
+  // At a first start, the data directory does not exist yet.
+  await mkdir(parent, { recursive: true, mode: 0o700 });
   const directory = await mkdtemp(join(parent, 'rockpool-window-'));
   try {
     const path = join(directory, 'open.html');
-    const page = `<!doctype html><title>Rockpool</title><meta http-equiv="refresh" content="0;url=${address}">\n`;
+    const page = `<!doctype html><title>Rockpool</title><meta http-equiv="refresh" content="0;url=${address.replaceAll(/[&"]/g, entityOf)}">\n`;
     await writeFile(path, page, { mode: 0o600 });
     const [program, ...args] = browserCommand(pathToFileURL(path).href, browser, { env });
     const child = spawn(program, args, { env, stdio: 'ignore', detached: true });

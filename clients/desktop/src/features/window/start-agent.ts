@@ -20,7 +20,9 @@ const POLLS_MAX = 2_400;
 /** An agent ends itself if stopping takes 15 seconds. */
 const END_POLLS_MAX = 400;
 
-type Context = Pick<CommandContext, 'env' | 'terminal'>;
+interface Context extends Pick<CommandContext, 'env'> {
+  readonly terminal: Pick<CommandContext['terminal'], 'askSecret'>;
+}
 
 /** Resolves to true if it has started one. */
 export async function ensureAgent(directory: string, context: Context, signal: AbortSignal) {

@@ -8,7 +8,7 @@ import type { Caller, RequestHandler } from '../../agent/control-server.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { agentFailure, failureOf } from '../../platform/failure.ts';
 import type { Admission } from './admissions.ts';
-import type { OpenedFiles } from './opened-files.ts';
+import { type OpenedFiles, openedFilesOf } from './opened-files.ts';
 import type { PageValues } from './page-values.ts';
 
 /** A window that reads nothing any more is disconnected. It connects again when it runs. */
@@ -23,12 +23,17 @@ export interface GuestContext {
   /** The address of the web client. */
   readonly origin: string;
   readonly values: PageValues;
-  readonly files: OpenedFiles;
 }
 
-export function serveWindow(socket: WebSocket, admission: Admission, context: GuestContext): void {
-  const { rockpool, host, origin, values, files } = context;
+/** Returns the files that the window has opened. */
+export function serveWindow(
+  socket: WebSocket,
+  admission: Admission,
+  context: GuestContext,
+): OpenedFiles {
+  const { rockpool, host, origin, values } = context;
   const caller = callerAt(socket);
+  const files = openedFilesOf(caller);
   const own = {
     welcome: (): Welcome => ({
       ...admission,
@@ -65,6 +70,7 @@ export function serveWindow(socket: WebSocket, admission: Admission, context: Gu
   };
   socket.once('close', () => values.watchers.delete(socket));
   socket.once('close', host.admit(channelOf(socket), own as Record<string, unknown> as Own));
+  return files;
 }
 
 type Passed = (...args: unknown[]) => Promise<unknown>;
@@ -81,7 +87,7 @@ function callerAt(socket: WebSocket): Caller {
   };
 }
 
-function channelOf(socket: WebSocket): Channel {
+export function channelOf(socket: WebSocket): Channel {
   return {
     post(packet) {
       if (socket.bufferedAmount > UNSENT_BYTES_MAX) socket.terminate();

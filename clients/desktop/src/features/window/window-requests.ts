@@ -1,23 +1,91 @@
-// Lets the person at a window choose files or a directory.
+// Lets the person at a window choose files or a directory, send them in place, and sign out.
 
-import type { ChoiceRequests } from '@rockpool/client-core/window';
-import { map, oneOf } from '@rockpool/protocol';
-import { choosePaths, NoChooser } from '@rockpool/system/chooser';
-import { keepChosen } from '../../agent/chosen-paths.ts';
-import { NAME_CHARACTERS_MAX, request, typedText } from '../../agent/request.ts';
-import { windowRequests } from '../../agent/window-requests.ts';
+import { stat } from 'node:fs/promises';
+import type { FileSource } from '@rockpool/client-core';
+import type {
+  AccountRequests,
+  ChoiceRequests,
+  ChosenFile,
+  OnProgress,
+} from '@rockpool/client-core/window';
+import { WINDOW_FILES_PATH } from '@rockpool/client-core/window';
+import { map, oneOf, type Shape } from '@rockpool/protocol';
+import { choosePaths, NoChooser, type Question } from '@rockpool/system/chooser';
+import { showInFolder } from '@rockpool/system/show-in-folder';
+import { windowTask } from '../../agent/as-command.ts';
+import { chosenPath, keepChosen } from '../../agent/chosen-paths.ts';
+import type { Caller } from '../../agent/control-server.ts';
+import {
+  anyId,
+  NAME_CHARACTERS_MAX,
+  noInput,
+  request,
+  typedText,
+  unwrap,
+} from '../../agent/request.ts';
+import { pageFunction, windowRequests } from '../../agent/window-requests.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
+import { sourceOfOriginal } from '../../platform/originals/read-original.ts';
+import { openFileToSend } from '../../platform/sending/file-to-send.ts';
+import { mediaTypeOf } from '../../platform/sending/media-type.ts';
+import { openedFilesOf } from './opened-files.ts';
 
-export const CHOICES = windowRequests<ChoiceRequests>({
+const title = typedText(NAME_CHARACTERS_MAX);
+/** The engine checks the options of an offer. */
+const anyOptions: Shape<object> = (value) =>
+  typeof value === 'object' && value !== null ? undefined : 'must be a map';
+
+export const CHOICES = windowRequests<ChoiceRequests & AccountRequests>({
   choose: request(
-    map({ kind: oneOf('files', 'directory'), title: typedText(NAME_CHARACTERS_MAX) }),
-    async (question, { caller, gone }) => {
-      const paths = await choosePaths(question, { env: process.env, signal: gone }).catch(
-        (cause) => {
-          throw cause instanceof NoChooser ? new AgentError('WINDOW_NO_CHOOSER') : cause;
-        },
-      );
-      return paths.map((path) => keepChosen(caller, path));
+    map({ kind: oneOf('files', 'directory'), title }),
+    async (question, { caller, gone }) =>
+      (await ask(question, gone)).map((path) => keepChosen(caller, path)),
+  ),
+  chooseFiles: request(map({ title }), async (question, { caller, gone }) => {
+    const paths = await ask({ ...question, kind: 'files' }, gone);
+    return Promise.all(paths.map((path) => chosenFile(caller, path)));
+  }),
+  offerChosen: request(
+    map({ poolId: anyId, id: anyId, options: anyOptions, onProgress: pageFunction<OnProgress>() }),
+    async ({ poolId, id, options, onProgress }, context) => {
+      const file = await sourceAt(chosenPath(context.caller, id));
+      const task = windowTask(context, onProgress);
+      const read: FileSource['read'] = async (offset, length) => {
+        task.signal.throwIfAborted();
+        task.onProgress(offset, file.size);
+        return file.read(offset, length);
+      };
+      return unwrap(await context.rockpool.offerFile(poolId, { ...file, read }, options));
     },
   ),
+  showInFolder: request(map({ id: anyId }), ({ id }, { caller }) => {
+    const path = chosenPath(caller, id);
+    return showInFolder(path, process.env).catch((cause) => {
+      throw new AgentError('FILE_MANAGER_MISSING', path, { cause });
+    });
+  }),
+  signOut: request(noInput, (_, { windows }) => windows.signOut()),
 });
+
+function ask(question: Question, signal: AbortSignal): Promise<readonly string[]> {
+  return choosePaths(question, { env: process.env, signal }).catch((cause) => {
+    throw cause instanceof NoChooser ? new AgentError('WINDOW_NO_CHOOSER') : cause;
+  });
+}
+
+/** A file that cannot be read is attached all the same, and sending it says why it fails. */
+async function chosenFile(caller: Caller, path: string): Promise<ChosenFile> {
+  const chosen = keepChosen(caller, path);
+  const { size = 0, mtimeMs = 0 } = (await stat(path).catch(() => undefined)) ?? {};
+  const described = { name: chosen.name, size, mediaType: mediaTypeOf(chosen.name) };
+  const read: FileSource['read'] = async (...range) => (await sourceAt(path)).read(...range);
+  const url = WINDOW_FILES_PATH + openedFilesOf(caller).add({ ...described, read });
+  return { ...chosen, ...described, modifiedMs: Math.round(mtimeMs), url };
+}
+
+/** With `original`, the engine keeps no copy. */
+async function sourceAt(path: string): Promise<FileSource> {
+  const { original, name, close } = await openFileToSend({ path, location: path });
+  await close();
+  return { ...sourceOfOriginal(original, name, mediaTypeOf(name)), original };
+}

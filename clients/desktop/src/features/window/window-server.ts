@@ -1,157 +1,52 @@
-// The listener for windows, on loopback. Every user of this computer and every page in a browser can reach it. They get
-// the files of the web client, which are public; the engine and its files need a secret.
+// Serves the agent's engine to its windows.
 
-import { once } from 'node:events';
-import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import type { Duplex } from 'node:stream';
-import { securityHeaders } from '@rockpool/cli';
-import type { Clock, Log, Rockpool, StorePort } from '@rockpool/client-core';
+import type { Rockpool, StorePort } from '@rockpool/client-core';
 import { Host } from '@rockpool/client-core/remote';
-import {
-  AGENT_STOPS,
-  TOKEN_FRAGMENT,
-  WINDOW_FILES_PATH,
-  WINDOW_SOCKET_PATH,
-  WINDOW_SUBPROTOCOL,
-} from '@rockpool/client-core/window';
-import { type WebSocket, WebSocketServer } from 'ws';
 import type { RequestHandler } from '../../agent/control-server.ts';
-import { Admissions } from './admissions.ts';
-import { OpenedFiles, sendFile } from './opened-files.ts';
-import { listPageFiles, type PageFiles } from './page-files.ts';
+import { PageServer, type PageServerOptions } from './page-server.ts';
 import { PageValues } from './page-values.ts';
 import { serveWindow } from './window-guest.ts';
 
-/** Not `localhost`: browsers try ::1 for that name too, where another user could listen on the same port. */
-const ADDRESS = '127.0.0.1';
-/** The largest frames of a window are slices of files and key frames of a broadcast. */
-export const FRAME_BYTES_MAX = 16 * 1024 * 1024;
-const WINDOWS_MAX = 32;
-const CONNECTIONS_MAX = 256;
-const REQUEST_TIMEOUT_MS = 10_000;
-const IMAGE_CACHE = 'max-age=31536000';
-
-export interface WindowServerOptions {
+export interface WindowServerOptions extends Omit<PageServerOptions, 'admit'> {
   readonly rockpool: Rockpool;
   readonly answerWindow: RequestHandler;
   readonly store: StorePort;
-  readonly clock: Clock;
-  readonly log?: Log;
   /** The address of the web client. */
   readonly origin: string;
-  /** The build of the web client. */
-  readonly webDirectory: string;
 }
 
 export class WindowServer {
-  readonly #options: WindowServerOptions;
-  #pageFiles: PageFiles;
-  readonly #values: PageValues;
+  readonly #pages: PageServer;
   readonly #host: Host;
-  readonly #admissions: Admissions;
-  readonly #windows = new Map<WebSocket, OpenedFiles>();
-  readonly #http = createServer({ requestTimeout: REQUEST_TIMEOUT_MS });
-  readonly #sockets = new WebSocketServer({
-    noServer: true,
-    maxPayload: FRAME_BYTES_MAX,
-    handleProtocols: () => WINDOW_SUBPROTOCOL,
-  });
-  /** The address and port at which this server listens. */
-  #ownHost = '';
+  readonly #values: PageValues;
 
-  private constructor(options: WindowServerOptions, pageFiles: PageFiles, values: PageValues) {
-    this.#options = options;
-    this.#pageFiles = pageFiles;
+  private constructor(pages: PageServer, host: Host, values: PageValues) {
+    this.#pages = pages;
+    this.#host = host;
     this.#values = values;
-    this.#host = new Host(options.rockpool, () => {});
-    this.#admissions = new Admissions(options.clock);
-    this.#http.maxConnections = CONNECTIONS_MAX;
-    this.#http.on('request', (request, response) => {
-      this.#answer(request, response).catch((cause: unknown) => {
-        options.log?.warn('A request of a window has failed.', cause);
-        response.destroy();
-      });
-    });
-    this.#http.on('upgrade', (request, socket, head) => this.#upgrade(request, socket, head));
   }
 
-  /** The port is random, which makes it hard for another program to prepare the browser for this origin (ADR 0045). */
   static async start(options: WindowServerOptions): Promise<WindowServer> {
-    const pageFiles = await listPageFiles(options.webDirectory);
     const values = await PageValues.load(options.store, options.clock);
-    const server = new WindowServer(options, pageFiles, values);
-    await once(server.#http.listen(0, ADDRESS), 'listening');
-    server.#ownHost = `${ADDRESS}:${(server.#http.address() as AddressInfo).port}`;
-    return server;
+    const host = new Host(options.rockpool, () => {});
+    const pages = await PageServer.start({
+      ...options,
+      admit: (socket, admission) => serveWindow(socket, admission, { ...options, host, values }),
+    }).catch((error) => {
+      host.close();
+      throw error;
+    });
+    return new WindowServer(pages, host, values);
   }
 
-  /** An address that opens one window. `used` resolves to false if no browser comes in time. */
-  invite(fragment?: string): { readonly address: string; readonly used: Promise<boolean> } {
-    const { token, used } = this.#admissions.issue(fragment);
-    return { address: `http://${this.#ownHost}/${TOKEN_FRAGMENT}${token}`, used };
+  invite(fragment?: string): ReturnType<PageServer['invite']> {
+    return this.#pages.invite(fragment);
   }
 
-  async close(): Promise<void> {
-    this.#admissions.close();
-    this.#http.close();
-    this.#http.closeAllConnections();
-    for (const socket of this.#windows.keys()) socket.close(AGENT_STOPS);
-    this.#host.close();
-    await this.#values.write();
-    // A page that is frozen does not answer.
-    for (const socket of this.#windows.keys()) socket.terminate();
-  }
-
-  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const { method, url = '', headers } = request;
-    const own = `http://${this.#ownHost}`;
-    for (const header of Object.entries(securityHeaders(own))) response.setHeader(...header);
-    // Neither files nor code stay in the browser's cache, where the next program on this port would find them.
-    response.setHeader('cache-control', 'no-store');
-    const refuse = (status: number) => void response.writeHead(status).end();
-    // Guards against DNS rebinding: a page whose host name was made to resolve to this address sends that name as Host.
-    if (headers.host !== this.#ownHost) return refuse(421);
-    if ((headers.origin ?? own) !== own || 'service-worker' in headers) return refuse(403);
-    if (method !== 'GET') return refuse(405);
-    if (url.startsWith(WINDOW_FILES_PATH)) {
-      const name = url.slice(WINDOW_FILES_PATH.length);
-      const file = Array.from(this.#windows.values(), (files) => files.find(name)).find(Boolean);
-      return file === undefined ? refuse(404) : sendFile(file, request, response);
-    }
-    // An update replaces the build while the agent runs.
-    if (url === '/') this.#pageFiles = await listPageFiles(this.#options.webDirectory);
-    const file = await this.#pageFiles(url);
-    if (file === undefined) return refuse(404);
-    // The page that says that the agent has stopped shows the icon, which the browser must have by then.
-    if (file.type.startsWith('image/')) response.setHeader('cache-control', IMAGE_CACHE);
-    response.writeHead(200, { 'content-type': file.type }).end(file.content);
-  }
-
-  #upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
-    const { url, headers } = request;
-    socket.on('error', () => socket.destroy());
-    const [protocol, secret] = (headers['sec-websocket-protocol'] ?? '').split(/, */);
-    const isOwnPage =
-      headers.host === this.#ownHost &&
-      headers.origin === `http://${this.#ownHost}` &&
-      url === WINDOW_SOCKET_PATH &&
-      protocol === WINDOW_SUBPROTOCOL;
-    const hasRoom = this.#windows.size < WINDOWS_MAX;
-    const admission = isOwnPage && hasRoom ? this.#admissions.admit(secret ?? '') : undefined;
-    if (admission === undefined) {
-      socket.end('HTTP/1.1 403 Forbidden\r\nconnection: close\r\n\r\n', () => socket.destroy());
-      return;
-    }
-    this.#sockets.handleUpgrade(request, socket, head, (window) => {
-      const { rockpool, origin, answerWindow } = this.#options;
-      const files = new OpenedFiles();
-      this.#windows.set(window, files);
-      // After an error, such as a frame that is too large, the library closes the socket.
-      window.on('error', () => {});
-      window.once('close', () => this.#windows.delete(window));
-      const shared = { host: this.#host, values: this.#values, answerWindow };
-      serveWindow(window, admission, { rockpool, origin, files, ...shared });
+  close(): Promise<void> {
+    return this.#pages.close(() => {
+      this.#host.close();
+      return this.#values.write();
     });
   }
 }

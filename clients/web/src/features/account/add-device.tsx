@@ -38,7 +38,7 @@ export function AddDevice(props: { readonly onEnd: () => void }) {
   if (added) return <Added onEnd={props.onEnd} />;
   switch (linking?.step) {
     case 'comparing':
-      return <CompareDigits linking={linking} onCancel={cancel} />;
+      return <CompareDigits linking={linking} onAnswer={rockpool.answerDigits} onCancel={cancel} />;
     case 'adding':
       return <Waiting key="adding" words={t('add.adding')} />;
     case 'finding':

@@ -3,7 +3,6 @@
 import type { Me } from '@rockpool/client-core';
 import { useState } from 'react';
 import english from '../../../messages/en/account-bars.json' with { type: 'json' };
-import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import { texts } from '../../platform/language/texts.ts';
 import { log } from '../../platform/log.ts';
 import { useServices } from '../../platform/services.ts';
@@ -14,7 +13,6 @@ import { Failure } from '../../ui/failure.tsx';
 import { DEVICE_FAILURE } from '../../ui/own-error.ts';
 import { useAction } from '../../ui/use-action.ts';
 import { withCommas } from '../../ui/words.ts';
-import { InTerminal } from '../window/window-notes.tsx';
 import { SignOut } from './sign-out.tsx';
 import { UndoPaperKeyUse } from './undo-paper-key-use.tsx';
 
@@ -39,13 +37,6 @@ export function StartAnewDialog(props: {
       },
     );
   };
-  if (isAgentWindow) {
-    return (
-      <Dialog title={t(`${reason}.title`)} onClose={onClose}>
-        <InTerminal what="signingOut" />
-      </Dialog>
-    );
-  }
   return (
     <Dialog title={t(`${reason}.title`)} onClose={onClose}>
       <p>{t(`${reason}.effect`)}</p>

@@ -2,7 +2,6 @@ import type { LinkingView, NewDeviceView } from '@rockpool/client-core';
 import { Check, X } from 'lucide-react';
 import { useEffect, useState } from 'react';
 import { rich } from '../../platform/language/rich.ts';
-import { useServices } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
 import { DEVICE_KINDS } from '../../ui/device-words.ts';
@@ -17,6 +16,7 @@ const COMPARE_MIN_MS = 3_000;
 /** Asks the person to compare the digits on both screens. This is the step that prevents attacks. */
 export function CompareDigits(props: {
   readonly linking: Extract<LinkingView, { readonly step: 'comparing' }>;
+  readonly onAnswer: (isSame: boolean) => void;
   readonly onCancel: () => void;
 }) {
   const { answered, digits, expiryMs, other } = props.linking;
@@ -34,7 +34,7 @@ export function CompareDigits(props: {
       {!answered && (
         <>
           {isAddingDevice && <Caution>{t('digits.caution')}</Caution>}
-          <Answers />
+          <Answers onAnswer={props.onAnswer} />
         </>
       )}
       <PairingFooter expiryMs={expiryMs} onCancel={props.onCancel} />
@@ -74,8 +74,7 @@ function NewDevice({ device }: { readonly device: NewDeviceView }) {
 const LOOPBACK = /^(127\.|::1$|0:0:0:0::\/64$)/;
 
 /** Neither button has the focus, and the one that confirms is disabled at first, so that neither Enter nor a second click on the previous screen's button can confirm. */
-function Answers() {
-  const { rockpool } = useServices();
+function Answers({ onAnswer }: { readonly onAnswer: (isSame: boolean) => void }) {
   const [canConfirm, setCanConfirm] = useState(false);
   useEffect(() => {
     const timer = setTimeout(() => setCanConfirm(true), COMPARE_MIN_MS);
@@ -83,13 +82,13 @@ function Answers() {
   }, []);
   return (
     <div className="link-answers">
-      <Button icon={<X aria-hidden="true" />} onClick={() => rockpool.answerDigits(false)}>
+      <Button icon={<X aria-hidden="true" />} onClick={() => onAnswer(false)}>
         {t('digits.differ')}
       </Button>
       <Button
         icon={<Check aria-hidden="true" />}
         disabled={!canConfirm}
-        onClick={() => rockpool.answerDigits(true)}
+        onClick={() => onAnswer(true)}
       >
         {t('digits.same')}
       </Button>

@@ -19,7 +19,7 @@ import { useAction } from '../../ui/use-action.ts';
 import { dateInWords, lastSeenInWords, timeInWords } from '../../ui/words.ts';
 import { Archive } from '../archive/archive.tsx';
 import { RelayingSection } from '../relaying/relaying-section.tsx';
-import { InTerminal, InWebClient } from '../window/window-notes.tsx';
+import { InWebClient } from '../window/window-notes.tsx';
 import { AddDevice } from './add-device.tsx';
 import { CloseAccount } from './close-account.tsx';
 import { CreatePaperKey } from './create-paper-key.tsx';
@@ -42,6 +42,9 @@ export type DevicesStep =
   | 'lock'
   | { readonly removing: OwnDeviceView };
 
+/** The others need a passkey, or the browser's storage. */
+const STEPS_IN_WINDOW: readonly DevicesStep[] = ['list', 'naming', 'signingOut', 'archive'];
+
 /** Lists the account's devices and passkeys, and adds and removes them. */
 export function DevicesDialog(props: {
   /** The dialog begins with this step, or else with the list. */
@@ -60,14 +63,10 @@ export function DevicesDialog(props: {
   // The browser's Back button unmounts the dialog without calling `onClose`.
   const onRemoved = useEffectEvent(leave);
   useEffect(() => () => onRemoved(), []);
-  if (isAgentWindow && step !== 'list' && step !== 'naming') {
+  if (isAgentWindow && !STEPS_IN_WINDOW.includes(step)) {
     return (
       <Dialog title={titleOf(step, me?.devices ?? [])} onClose={props.onClose}>
-        {step === 'signingOut' || step === 'archive' ? (
-          <InTerminal what={step} />
-        ) : (
-          <InWebClient what={step === 'adding' ? step : 'passkeys'} />
-        )}
+        <InWebClient what={step === 'adding' ? step : 'passkeys'} />
       </Dialog>
     );
   }

@@ -13,11 +13,20 @@ export function PairThisDevice() {
   const { rockpool } = useServices();
   const { linking } = useView();
   const cancel = () => rockpool.cancelLinking();
-  switch (linking?.step) {
-    case undefined:
-      return null;
+  return (
+    linking && <PairingStep linking={linking} onAnswer={rockpool.answerDigits} onCancel={cancel} />
+  );
+}
+
+export function PairingStep(props: {
+  readonly linking: LinkingView;
+  readonly onAnswer: (isSame: boolean) => void;
+  readonly onCancel: () => void;
+}) {
+  const { linking, onAnswer, onCancel: cancel } = props;
+  switch (linking.step) {
     case 'comparing':
-      return <CompareDigits linking={linking} onCancel={cancel} />;
+      return <CompareDigits linking={linking} onAnswer={onAnswer} onCancel={cancel} />;
     case 'waiting':
       return <ShowCode linking={linking} onCancel={cancel} />;
     case 'opening':

@@ -1,6 +1,7 @@
 import type { ActionResult, ArchivedFile, Export } from '@rockpool/client-core';
 import { useEffect, useRef, useState } from 'react';
 import english from '../../../messages/en/archive.json' with { type: 'json' };
+import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import { texts } from '../../platform/language/texts.ts';
 import { useServices } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
@@ -13,6 +14,7 @@ import { bytesInWords } from '../../ui/words.ts';
 import { saveZip, zipFile } from '../files/save-zip.ts';
 import { streamReader } from '../files/stream-reader.ts';
 import { importInWords } from './import-in-words.ts';
+import { WindowArchive } from './window-archive.tsx';
 
 const t = texts('archive', english);
 
@@ -20,8 +22,14 @@ const t = texts('archive', english);
 export function Archive({ onEnd }: { readonly onEnd: () => void }) {
   return (
     <Step>
-      <ExportPart />
-      <ImportPart />
+      {isAgentWindow ? (
+        <WindowArchive />
+      ) : (
+        <>
+          <ExportPart />
+          <ImportPart />
+        </>
+      )}
       <div className="dialog-actions">
         <Button onClick={onEnd}>{t('back')}</Button>
       </div>

@@ -1,4 +1,5 @@
 import type { ActionError, ActionResult, FileEntry, Id } from '@rockpool/client-core';
+import type { AskAgent } from '@rockpool/client-core/window';
 import { useEffect, useEffectEvent, useRef, useState } from 'react';
 import { type AppServices, useServices } from '../../platform/services.ts';
 import { Dialog } from '../../ui/dialog.tsx';
@@ -6,6 +7,7 @@ import { Failure } from '../../ui/failure.tsx';
 import { timeInName } from '../../ui/file-name.ts';
 import { failedUnexpectedly } from '../../ui/own-error.ts';
 import { ProgressBar } from '../../ui/progress-bar.tsx';
+import { saveByAgent } from '../window/agent-work.ts';
 import { namesInZip } from './names-in-zip.ts';
 import { saveToDisk, slicesOf } from './save-to-disk.ts';
 import { type SaveOptions, saveZip } from './save-zip.ts';
@@ -56,6 +58,7 @@ async function saveAll(
 ): Promise<ActionResult<unknown>> {
   const [first] = files;
   if (first === undefined) throw new Error('there is no file to save');
+  if (services.askAgent) return saveEach(services.askAgent, poolId, files, options);
   if (files.length === 1) return saveToDisk(services, poolId, first);
   const paths = namesInZip(files.map(({ name }) => name));
   const entries = files.map(({ id, timeMs }, at) => ({
@@ -69,6 +72,22 @@ async function saveAll(
   }));
   const name = `${t('albumName', { time: timeInName(new Date(first.timeMs)) })}.zip`;
   return saveZip(services, { name, bytes: sizeOf(files), files: entries }, options);
+}
+
+async function saveEach(
+  askAgent: AskAgent,
+  poolId: Id,
+  files: readonly FileEntry[],
+  { signal, onBytes }: SaveOptions,
+): Promise<ActionResult<unknown>> {
+  let before = 0;
+  for (const { id: entryId, size } of files) {
+    const progress = { signal, onBytes: (bytes: number) => onBytes(before + bytes) };
+    const saved = await saveByAgent(askAgent, { poolId, entryId }, progress);
+    if (!saved.ok || signal.aborted) return saved;
+    before += size;
+  }
+  return { ok: true, value: undefined };
 }
 
 function sizeOf(files: readonly FileEntry[]): number {

@@ -23,10 +23,14 @@ interface SavePicker {
 }
 
 export async function saveToDisk(
-  { rockpool, blobs }: AppServices,
+  { rockpool, blobs, askAgent }: AppServices,
   poolId: Id,
   entry: FileEntry,
-): Promise<ActionResult> {
+): Promise<ActionResult<unknown>> {
+  if (askAgent) {
+    const { saveByAgent } = await import('../window/agent-work.ts');
+    return saveByAgent(askAgent, { poolId, entryId: entry.id });
+  }
   const opened = await rockpool.openFile(poolId, entry.id);
   if (!opened.ok) return opened;
   const saved = await saveContent(opened.value, () => fileOf(opened.value, blobs), entry.transfer);

@@ -1,9 +1,23 @@
 // The page as the window of an agent.
 
+import { Gauge, Wifi } from 'lucide-react';
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import type { Feature } from '../../shell/feature.ts';
-import { WindowNote } from './window-notes.tsx';
+import { dialogOnUse, partOnUse } from '../../ui/on-use.tsx';
+import { t, WindowNote } from './window-notes.tsx';
 
-export const window: Feature = {
-  railFoot: isAgentWindow ? [WindowNote] : [],
-};
+/** A browser never loads these parts. */
+const inWindow = (): Feature => ({
+  railFoot: [WindowNote],
+  pageBars: [partOnUse(async () => (await import('./saved-note.tsx')).SavedBar)],
+  dialogs: {
+    limits: dialogOnUse(async () => (await import('./limits-dialog.tsx')).LimitsDialog),
+    computers: dialogOnUse(async () => (await import('./nearby-dialog.tsx')).NearbyDialog),
+  },
+  settings: [
+    { dialog: 'computers', Icon: Wifi, label: () => t('nearby'), hint: () => t('nearbyHint') },
+    { dialog: 'limits', Icon: Gauge, label: () => t('limits'), hint: () => t('limitsHint') },
+  ],
+});
+
+export const window: Feature = isAgentWindow ? inWindow() : {};

@@ -12,7 +12,7 @@ import { Dialog } from '../../ui/dialog.tsx';
 import { WelcomeFrame } from '../../ui/welcome-frame.tsx';
 import './window.css';
 
-const t = texts('window', english);
+export const t = texts('window', english);
 
 export function WindowNote() {
   return (
@@ -49,9 +49,6 @@ const command = (words: string) => (
 const COMMANDS = {
   open: command('rockpool open'),
   quit: command('rockpool open --quit'),
-  signOut: command('rockpool agent --sign-out'),
-  exportPools: command('rockpool export'),
-  importPools: command('rockpool import'),
 };
 
 const WEB_CLIENT_DIALOGS = {
@@ -70,12 +67,12 @@ export function InWebClient({ what }: { readonly what: keyof typeof WEB_CLIENT_D
   return <p>{rich(t, `inWebClient.${what}`, { address })}</p>;
 }
 
-export function InTerminal({ what }: { readonly what: 'signingOut' | 'archive' }) {
-  return <p>{rich(t, `inTerminal.${what}`, COMMANDS)}</p>;
-}
-
 /** It offers no reload: the port of an agent that has stopped may belong to any program. */
-export function NoAgent({ reason }: { readonly reason: 'stopped' | 'refused' | 'otherVersion' }) {
+export function NoAgent({
+  reason,
+}: {
+  readonly reason: 'stopped' | 'refused' | 'otherVersion' | 'signedOut';
+}) {
   return (
     <WelcomeFrame title={t(`${reason}.title`)}>
       <p role="alert">{rich(t, `${reason}.text`, COMMANDS)}</p>

@@ -1,13 +1,21 @@
 import type { FileEntry, FileSource, Id, Rockpool } from '@rockpool/client-core';
+import type { ChosenFile } from '@rockpool/client-core/window';
 
 /** The key of a file. It is the same if the file is chosen twice. */
 export function fileKey({ name, size, lastModified }: File): string {
   return `${name}/${size}/${lastModified}`;
 }
 
+/** Set for a file whose content only the agent has; see agent-files.ts. */
+export function chosenOf(file: Blob): ChosenFile | undefined {
+  return (file as { readonly chosen?: ChosenFile }).chosen;
+}
+
 /** Reads a chosen, pasted or dropped file in slices, never all of it at once. */
 export function fileSource(file: File): FileSource {
+  const chosen = chosenOf(file);
   return {
+    ...(chosen && { chosenId: chosen.id }),
     name: file.name,
     size: file.size,
     mediaType: file.type,

@@ -3,7 +3,7 @@
 
 import type { ActionResult, Arrival, ClientView, Rockpool } from '@rockpool/client-core';
 import { ACTION_NAMES, ACTIONS, type Backend } from '@rockpool/client-core/remote';
-import { arrivalView, readArrival } from '@rockpool/client-core/window';
+import { type AskAgent, arrivalView, readArrival } from '@rockpool/client-core/window';
 import { TabRockpool } from './tab-rockpool.ts';
 
 export interface WindowFailures {
@@ -19,7 +19,7 @@ export class WindowRockpool {
   #invite: { readonly fragment: string; readonly arrival: Arrival } | undefined;
   #shown: { readonly of: ClientView; readonly view: ClientView } | undefined;
 
-  constructor({ interrupted, notHere }: WindowFailures) {
+  constructor(askAgent: AskAgent, { interrupted, notHere }: WindowFailures) {
     const nothing = async () => {};
     this.#api = new TabRockpool({ takeOver: nothing, stop: nothing, failure: () => interrupted });
     const remote = this.#api.rockpool;
@@ -34,9 +34,14 @@ export class WindowRockpool {
         if (joined.ok) this.#setInvite(undefined);
         return joined;
       },
-      // The agent cannot read a browser's file in place, so it copies it.
-      offerFile: (poolId, file, options) =>
-        remote.offerFile(poolId, { ...file, original: undefined } as typeof file, options),
+      offerFile: (poolId, file, options = {}) => {
+        // The agent cannot read a browser's file in place, so it copies it.
+        if (!('chosenId' in file))
+          return remote.offerFile(poolId, { ...file, original: undefined } as typeof file, options);
+        // An empty read shows the progress as any read does, and throws if the person has cancelled.
+        const onProgress = (bytes: number) => file.read(bytes, 0);
+        return askAgent('offerChosen', { poolId, id: String(file.chosenId), options, onProgress });
+      },
     };
   }
 

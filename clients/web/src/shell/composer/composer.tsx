@@ -15,6 +15,7 @@ import {
 import { canPickHandles, pickFiles } from '../../platform/adapters/file-handles.ts';
 import { loadedSoon } from '../../platform/loaded-on-use.ts';
 import { places } from '../../platform/place/use-place.ts';
+import { useServices } from '../../platform/services.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
 import { Failure } from '../../ui/failure.tsx';
@@ -303,9 +304,15 @@ function FileButton(
   },
 ) {
   const picker = useRef<HTMLInputElement>(null);
+  const { askAgent } = useServices();
+  const pick = async () => {
+    if (props.accept !== undefined || isTouchScreen()) return undefined;
+    if (askAgent === undefined) return canPickHandles() ? pickFiles() : undefined;
+    const { chooseThroughAgent } = await import('../../platform/adapters/agent-files.ts');
+    return chooseThroughAgent(askAgent, props.label);
+  };
   const choose = async () => {
-    const givesHandles = props.accept === undefined && !isTouchScreen() && canPickHandles();
-    const picked = givesHandles ? await pickFiles() : undefined;
+    const picked = await pick();
     if (picked === undefined) picker.current?.click();
     else props.onChosen(picked);
   };

@@ -1,6 +1,7 @@
 // A photo is sent without the place where it was taken, unless the person wants that to be known. If that place may remain,
 // the person is asked first.
 
+import { chosenOf } from '../../platform/adapters/file-source.ts';
 import { loadedSoon } from '../../platform/loaded-on-use.ts';
 import { log } from '../../platform/log.ts';
 
@@ -53,6 +54,8 @@ async function examine(file: File): Promise<LocationFinding> {
   try {
     const { kind, erased, doubt } = await (await eraser.load())(file);
     if (kind === 'video') return { withoutLocation: file, rest: erased ? 'video' : 'nothing' };
+    // The agent sends such a file as it is.
+    if (erased && chosenOf(file)) return { withoutLocation: file, rest: 'unsure' };
     const isUnknownPhoto = kind === 'other' && (PHOTO_TYPE.test(type) || PHOTO_NAME.test(name));
     return {
       withoutLocation: erased ? new File([erased], name, { type, lastModified }) : file,

@@ -1,5 +1,6 @@
 // Draws a photo, or a frame of a video, at a smaller size. The result has none of the file's metadata, such as its location.
 
+import { chosenOf } from '../../platform/adapters/file-source.ts';
 import { type ImageFault, imageSize } from '../../ui/shown-images.ts';
 import { displayable } from './heic.ts';
 
@@ -45,7 +46,8 @@ async function ofVideo(content: Blob, sidePixelsMax: number): Promise<Still | Im
     video.currentTime = Math.min(FRAME_AT_SECONDS, video.duration / 2);
   };
   video.onseeked = () => resolve(true);
-  Object.assign(video, { muted: true, preload: 'auto', src: URL.createObjectURL(content) });
+  const src = chosenOf(content)?.url ?? URL.createObjectURL(content);
+  Object.assign(video, { muted: true, preload: 'auto', src });
   try {
     if (!(await promise) || video.videoWidth === 0) return 'unreadable';
     const size = { width: video.videoWidth, height: video.videoHeight };

@@ -4,6 +4,7 @@ import { type ActionResult, type FileEntry, type Id, safeFileName } from '@rockp
 import type { AppServices } from '../../../platform/services.ts';
 import { pickFolder } from '../../../shell/composer/pick-folder.ts';
 import { fileName } from '../../../ui/file-name.ts';
+import { saveByAgent } from '../../window/agent-work.ts';
 import { saveContent, saveFailed, slicesOf } from '../save-to-disk.ts';
 import { type SaveOptions, saveZip } from '../save-zip.ts';
 import type { ReceivedMember } from './received-folder.ts';
@@ -45,7 +46,9 @@ export async function saveAll(
   { poolId, entry, members }: Received,
   options: SaveOptions & { readonly as: 'folder' | 'zip' },
 ): Promise<Saved> {
-  const { rockpool } = services;
+  const { rockpool, askAgent } = services;
+  if (askAgent && options.as === 'folder')
+    return named(await saveByAgent(askAgent, { poolId, entryId: entry.id }, options));
   const name = safeFileName(fileName(entry));
   const parent = options.as === 'folder' ? await pickFolder('readwrite') : undefined;
   if (parent === 'cancelled') return { ok: true, value: undefined };

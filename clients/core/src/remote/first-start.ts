@@ -1,0 +1,25 @@
+// What `rockpool open` asks in a window before an agent can run. The page calls `watchStep` once, and `answer` for each question.
+
+import type { PairingView } from '../view/account.ts';
+
+export interface FirstStartFailure {
+  readonly code: string;
+  /** In English, for codes that the page has no words for. */
+  readonly message: string;
+}
+
+export type FirstStartStep =
+  /** The answer is an invite or the address of a server. `text` is what the field begins with. */
+  | { readonly kind: 'server'; readonly text: string; readonly failure?: FirstStartFailure }
+  | { readonly kind: 'choosePassphrase' | 'unlock'; readonly failure?: FirstStartFailure }
+  /** The answer `browser` opens the invite there, and `next` goes on. */
+  | { readonly kind: 'invite'; readonly host: string; readonly isOpened: boolean }
+  /** The answer `browser` opens the pairing link there. Others are `same`, `different` and `cancel`. */
+  | { readonly kind: 'pairing'; readonly host: string; readonly pairing: PairingView }
+  /** This device was removed from its account, or its key is lost. Any answer deletes its data. */
+  | { readonly kind: 'startAnew'; readonly failure: FirstStartFailure }
+  /** Any answer tries again. */
+  | { readonly kind: 'failed'; readonly failure: FirstStartFailure }
+  | { readonly kind: 'working' }
+  /** The page goes on to this address of the agent's window. */
+  | { readonly kind: 'done'; readonly address: string };

@@ -1,0 +1,75 @@
+// Adds this computer to an account. The passkey works only in a browser at the server's address, so the person confirms there.
+
+import { createRockpool, type Rockpool } from '@rockpool/client-core';
+import { pairDevice } from '../../../agent/pair-device.ts';
+import { waitForViewUpTo } from '../../../agent/wait-for-view.ts';
+import { systemKeyring } from '../../../platform/adapters/keyring.ts';
+import type { PassphrasePort } from '../../../platform/adapters/master-key.ts';
+import { AgentError } from '../../../platform/agent-errors.ts';
+import { openDesktopPlatform } from '../../../platform/open-platform.ts';
+import { saveServer } from '../../../platform/settings.ts';
+import type { Questions } from './questions.ts';
+
+const SERVER_WAIT_MS = 15_000;
+
+export interface Joining {
+  readonly questions: Questions;
+  readonly dataDirectory: string;
+  readonly origin: string;
+  /** The fragment of an invite, which the person accepts in the browser first. */
+  readonly invite: string | undefined;
+  readonly passphrases: PassphrasePort;
+  openInBrowser(address: string): void;
+}
+
+export async function joinAccount(joining: Joining): Promise<void> {
+  const { questions, dataDirectory, origin, passphrases } = joining;
+  const storeFailed = Promise.withResolvers<never>();
+  const { platform, close } = await openDesktopPlatform({
+    ...{ dataDirectory, origin, passphrases, keyring: systemKeyring },
+    directPort: 'off',
+    onStoreFailed: storeFailed.reject,
+  });
+  const rockpool = createRockpool(platform);
+  const join = async () => {
+    const engine = { rockpool, clock: platform.clock };
+    const isOnline = await waitForViewUpTo(SERVER_WAIT_MS, engine, questions.closed, (view) =>
+      view.server.status === 'online' ? true : undefined,
+    );
+    if (!isOnline) throw new AgentError('WINDOW_NO_SERVER');
+    await saveServer(dataDirectory, origin);
+    await leadThroughInvite(joining);
+    await pair(rockpool, joining);
+  };
+  await Promise.race([join(), storeFailed.promise]).finally(() => rockpool.stop().finally(close));
+}
+
+async function leadThroughInvite({ questions, origin, invite, openInBrowser }: Joining) {
+  if (invite === undefined) return;
+  const { host } = new URL(origin);
+  let isOpened = false;
+  while ((await questions.ask({ kind: 'invite', host, isOpened })) === 'browser') {
+    openInBrowser(`${origin}/#${invite}`);
+    isOpened = true;
+  }
+}
+
+async function pair(rockpool: Rockpool, { questions, origin, openInBrowser }: Joining) {
+  const { host } = new URL(origin);
+  const cancel = () => rockpool.cancelLinking();
+  const digits = { answer: (_isSame: boolean) => {} };
+  questions.onAnswer = (answer) => {
+    const { linking } = rockpool.view();
+    if (answer === 'cancel') cancel();
+    else if (answer !== 'browser') digits.answer(answer === 'same');
+    else if (linking?.step === 'waiting') openInBrowser(linking.link);
+  };
+  questions.closed.addEventListener('abort', cancel);
+  await pairDevice(rockpool, {
+    show: (pairing) => void questions.show({ kind: 'pairing', host, pairing }),
+    confirmDigits: () =>
+      new Promise((resolve) => {
+        digits.answer = resolve;
+      }),
+  }).finally(() => questions.closed.removeEventListener('abort', cancel));
+}

@@ -1,0 +1,182 @@
+// The first start of the app: the questions of `rockpool open`, until an agent runs.
+
+import type { FirstStartFailure, FirstStartStep } from '@rockpool/client-core/window';
+import { type ReactNode, useState } from 'react';
+import english from '../../../messages/en/first-start.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
+import { Button } from '../../ui/button.tsx';
+import { Caution } from '../../ui/caution.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { TextField } from '../../ui/field.tsx';
+import { LanguageField } from '../../ui/language-field.tsx';
+import { Step } from '../../ui/step.tsx';
+import { WelcomeFrame } from '../../ui/welcome-frame.tsx';
+
+const t = texts('first-start', english);
+
+const PASSPHRASE_CHARACTERS_MIN = 12;
+
+type StepOf<Kind> = Extract<FirstStartStep, { readonly kind: Kind }>;
+type Answer = (answer: string) => void;
+
+export function FirstStart(props: {
+  readonly step: FirstStartStep;
+  readonly answer: Answer;
+  /** The code, or the digits to compare, as a browser shows them. */
+  readonly pairing: ReactNode;
+}) {
+  const { step } = props;
+  const failure = 'failure' in step ? step.failure : undefined;
+  return (
+    <WelcomeFrame title={t(`${step.kind === 'done' ? 'working' : step.kind}.title`)}>
+      <Step key={step.kind}>
+        {failure && <Failure error={inWords(failure)} />}
+        <Question {...props} />
+      </Step>
+      {step.kind === 'server' && <LanguageField />}
+    </WelcomeFrame>
+  );
+}
+
+function Question({ step, answer, pairing }: Parameters<typeof FirstStart>[0]) {
+  switch (step.kind) {
+    case 'server':
+      return <Server step={step} answer={answer} />;
+    case 'choosePassphrase':
+    case 'unlock':
+      return <Passphrase isNew={step.kind === 'choosePassphrase'} answer={answer} />;
+    case 'invite':
+      return <Invite step={step} answer={answer} />;
+    case 'pairing':
+      if (step.pairing.step !== 'waiting') return pairing;
+      return (
+        <>
+          <p>{t('pairing.lead', { host: step.host })}</p>
+          <Button look="primary" data-first onClick={() => answer('browser')}>
+            {t('pairing.browser')}
+          </Button>
+          <details>
+            <summary>{t('pairing.elsewhere')}</summary>
+            {pairing}
+          </details>
+        </>
+      );
+    case 'startAnew':
+      return (
+        <>
+          <Caution>{t('startAnew.caution')}</Caution>
+          <Button look="danger" onClick={() => answer('')}>
+            {t('startAnew.action')}
+          </Button>
+        </>
+      );
+    case 'failed':
+      return (
+        <Button look="primary" onClick={() => answer('')}>
+          {t('failed.action')}
+        </Button>
+      );
+    default:
+      return <p role="status">{t('working.text')}</p>;
+  }
+}
+
+function Form(props: { readonly onSubmit: () => void; readonly children: ReactNode }) {
+  return (
+    <form
+      className="dialog-form"
+      onSubmit={(event) => {
+        event.preventDefault();
+        props.onSubmit();
+      }}
+    >
+      {props.children}
+      <Button type="submit" look="primary">
+        {t('continue')}
+      </Button>
+    </form>
+  );
+}
+
+function Server({ step, answer }: { readonly step: StepOf<'server'>; readonly answer: Answer }) {
+  const [text, setText] = useState(step.text);
+  return (
+    <Form onSubmit={() => answer(text)}>
+      <TextField
+        label={t('server.label')}
+        hint={t('server.hint')}
+        value={text}
+        onChange={({ target }) => setText(target.value)}
+        {...{ required: true, spellCheck: false, dir: 'ltr', 'data-first': true }}
+      />
+    </Form>
+  );
+}
+
+function Passphrase({ isNew, answer }: { readonly isNew: boolean; readonly answer: Answer }) {
+  const [[first, second], setTyped] = useState(['', '']);
+  const [differs, setDiffers] = useState(false);
+  const submit = () => (isNew && first !== second ? setDiffers(true) : answer(first ?? ''));
+  return (
+    <Form onSubmit={submit}>
+      {isNew && <p>{t('choosePassphrase.lead', { count: PASSPHRASE_CHARACTERS_MIN })}</p>}
+      {differs && (
+        <Failure error={{ message: t('differs.message'), remedy: t('differs.remedy') }} />
+      )}
+      <TextField
+        label={t('passphrase')}
+        value={first}
+        minLength={isNew ? PASSPHRASE_CHARACTERS_MIN : undefined}
+        onChange={({ target }) => setTyped([target.value, second ?? ''])}
+        {...{ type: 'password', required: true, 'data-first': true }}
+      />
+      {isNew && (
+        <TextField
+          label={t('repeat')}
+          value={second}
+          onChange={({ target }) => setTyped([first ?? '', target.value])}
+          {...{ type: 'password', required: true }}
+        />
+      )}
+    </Form>
+  );
+}
+
+function Invite({ step, answer }: { readonly step: StepOf<'invite'>; readonly answer: Answer }) {
+  const { host, isOpened } = step;
+  return (
+    <>
+      <p>{t(isOpened ? 'invite.opened' : 'invite.lead', { host })}</p>
+      {isOpened && (
+        <Button look="primary" data-first onClick={() => answer('next')}>
+          {t('invite.next')}
+        </Button>
+      )}
+      <Button look={isOpened ? 'quiet' : 'primary'} onClick={() => answer('browser')}>
+        {t('invite.browser')}
+      </Button>
+    </>
+  );
+}
+
+/** The agent's own remedies name commands, so the page has its own for what a person is likely to meet. */
+const FAILURES = {
+  WINDOW_LINK_UNKNOWN: 'noLink',
+  WINDOW_NO_SERVER: 'noServer',
+  AGENT_SERVER_OTHER: 'otherServer',
+  AGENT_PASSPHRASE_WRONG: 'wrongPassphrase',
+  AGENT_PASSPHRASE_UNFIT: 'unfitPassphrase',
+  AGENT_KEYRING_LOCKED: 'lockedKeyring',
+  AGENT_KEYRING_EMPTY: 'lostKey',
+  AGENT_REMOVED: 'removed',
+  AGENT_LINK_UNUSED: 'notConfirmed',
+  LINK_TIMEOUT: 'notConfirmed',
+  LINK_GONE: 'notConfirmed',
+  LINK_DIGITS: 'otherDigits',
+} as const;
+
+function inWords({ code, message }: FirstStartFailure) {
+  if (!Object.hasOwn(FAILURES, code)) return { message, remedy: t('otherFailure', { code }) };
+  const name = FAILURES[code as keyof typeof FAILURES];
+  return { message: t(`${name}.message`), remedy: t(`${name}.remedy`) };
+}

@@ -1,0 +1,37 @@
+import type { Chosen } from '@rockpool/client-core/window';
+import { FolderOpen, X } from 'lucide-react';
+import { Button, IconButton } from '../../ui/button.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { useHeld } from '../../ui/held.ts';
+import { useAction } from '../../ui/use-action.ts';
+import { inOwnWords, lastSaved, t, useAgent } from './agent-work.ts';
+
+/** The bar above the panes that leads to what was saved last. */
+export function SavedBar() {
+  const saved = useHeld(lastSaved);
+  return (
+    <div role="status">
+      {saved && (
+        <div className="device-note">
+          <Saved saved={saved} />
+          <IconButton label={t('dismiss')} icon={<X />} onClick={() => lastSaved.set(undefined)} />
+        </div>
+      )}
+    </div>
+  );
+}
+
+export function Saved({ saved }: { readonly saved: Chosen }) {
+  const askAgent = useAgent();
+  const { error, run } = useAction();
+  const show = async () => inOwnWords(await askAgent('showInFolder', { id: saved.id }));
+  return (
+    <>
+      <p className="window-path">{t('saved', { path: saved.path })}</p>
+      <Button look="quiet" icon={<FolderOpen aria-hidden="true" />} onClick={() => run(show)}>
+        {t('showInFolder')}
+      </Button>
+      {error && <Failure error={error} />}
+    </>
+  );
+}

@@ -1,0 +1,55 @@
+// Files that the person has chosen in the system's dialog. The agent reads large ones in place, so they never pass through the browser.
+
+import type { AskAgent, ChosenFile } from '@rockpool/client-core/window';
+import { log, logged } from '../log.ts';
+
+/** The agent keeps a copy of a smaller file in any case, which stays when the original is moved. */
+const IN_PLACE_BYTES_MIN = 4 * 1024 * 1024;
+/** The page needs the whole of a photo, to make it smaller and to remove its location. */
+const PHOTO_BYTES_MAX = 200_000_000;
+
+/** Only its size and `arrayBuffer()` of its slices are real, which is enough to look for a location in it. */
+class AgentFile extends File {
+  readonly chosen: ChosenFile;
+
+  constructor(chosen: ChosenFile) {
+    super([], chosen.name, { type: chosen.mediaType, lastModified: chosen.modifiedMs });
+    this.chosen = chosen;
+    Object.defineProperty(this, 'size', { value: chosen.size });
+  }
+
+  override slice(start = 0, end = this.size): Blob {
+    const last = Math.min(end, this.size) - 1;
+    const arrayBuffer = async () =>
+      last < start
+        ? new ArrayBuffer(0)
+        : (await fetched(this.chosen, { range: `bytes=${start}-${last}` })).arrayBuffer();
+    return Object.assign(new Blob(), { arrayBuffer });
+  }
+}
+
+/** Undefined if the system has no dialog, so that the browser must ask. */
+export async function chooseThroughAgent(
+  askAgent: AskAgent,
+  title: string,
+): Promise<readonly File[] | undefined> {
+  const answer = await askAgent('chooseFiles', { title });
+  if (!answer.ok) return void log.warn('The agent has shown no dialog for files.', answer.error);
+  const files: File[] = [];
+  for (const chosen of answer.value) {
+    const { size, mediaType, name, modifiedMs } = chosen;
+    const isRead = size < (mediaType.startsWith('image/') ? PHOTO_BYTES_MAX : IN_PLACE_BYTES_MIN);
+    const read = async () => (await fetched(chosen)).blob();
+    // If this fails, the agent says why when the file is sent.
+    const content = isRead ? await read().catch(logged('A chosen file was not read.')) : undefined;
+    const options = { type: mediaType, lastModified: modifiedMs };
+    files.push(content ? new File([content], name, options) : new AgentFile(chosen));
+  }
+  return files;
+}
+
+async function fetched({ url }: ChosenFile, headers: HeadersInit = {}): Promise<Response> {
+  const response = await fetch(url, { headers });
+  if (!response.ok) throw new Error(`the agent answers with status ${response.status}`);
+  return response;
+}

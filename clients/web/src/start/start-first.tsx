@@ -1,0 +1,34 @@
+// Starts the page as the window of a first start, where no engine runs yet.
+
+import type { Guest } from '@rockpool/client-core/remote';
+import type { FirstStartStep } from '@rockpool/client-core/window';
+import { PairingStep } from '../features/account/pair-this-device.tsx';
+import { FirstStart } from '../features/window/first-start.tsx';
+import { logged } from '../platform/log.ts';
+import type { PageState } from './page.tsx';
+
+/** Resolves to true if the page goes on to the agent's window, and to false if `rockpool open` has ended before. */
+export function startFirst(
+  { guest, closed }: { readonly guest: Guest; readonly closed: Promise<unknown> },
+  show: (state: PageState) => void,
+): Promise<boolean> {
+  const answer = (text: string) =>
+    void guest.call('answer', [text]).catch(logged('An answer did not arrive.'));
+  return new Promise((resolve) => {
+    const onStep = (step: FirstStartStep) => {
+      const pairing = step.kind === 'pairing' && (
+        <PairingStep
+          linking={step.pairing}
+          onAnswer={(isSame) => answer(isSame ? 'same' : 'different')}
+          onCancel={() => answer('cancel')}
+        />
+      );
+      show({ kind: 'opening', screen: <FirstStart {...{ step, answer, pairing }} /> });
+      if (step.kind !== 'done') return;
+      resolve(true);
+      location.replace(step.address);
+    };
+    guest.call('watchStep', [onStep]).catch(logged('The first start did not begin.'));
+    void closed.then(() => resolve(false));
+  });
+}
