@@ -94,7 +94,7 @@ export const journey: Journey = {
   },
 };
 
-async function converse({ test, ben, desk, shoot }: Scene, window: Person): Promise<void> {
+async function converse({ test, ben, desk, desktop, shoot }: Scene, window: Person): Promise<void> {
   const { page } = window;
   await test.step('messages go both ways, and a reload keeps the draft', async () => {
     await window.say('low water at six');
@@ -119,15 +119,13 @@ async function converse({ test, ben, desk, shoot }: Scene, window: Person): Prom
     const path = join(desk.directory, 'shells.bin');
     await writeFile(path, randomBytes(FILE_BYTES));
     await window.attach(path);
-    const download = page.waitForEvent('download', { timeout: SAVE_TIMEOUT_MS });
     for (const person of [ben, window]) {
       assert.equal(
         await digest(await person.save('shells.bin', SAVE_TIMEOUT_MS)),
         await digest(path),
       );
     }
-    assert.match((await download).url(), /^http:.*\/files\//, 'the browser made a copy first');
-    assert.equal((await download).suggestedFilename(), 'shells.bin');
+    await page.getByText(`Saved as ${join(desktop.programs.downloads, 'shells.bin')}`).waitFor();
   });
   await previewSteps(test, ben, window);
   await test.step('a film plays', async () => {

@@ -4,19 +4,28 @@ import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Browser, chromium } from 'playwright-core';
+import { becomes } from './becomes.ts';
 import { ownFlags, preferredBrowser } from './browser.ts';
+import { DesktopPrograms } from './desktop-programs.ts';
 import { isOnPath } from './is-on-path.ts';
 import { Person } from './person.ts';
 
 export class Desktop {
   /** For `rockpool open`. */
   readonly env: Readonly<Record<string, string>>;
+  readonly programs: DesktopPrograms;
   readonly #directory: string;
   readonly #screen: ChildProcess | undefined;
   readonly #known = new WeakSet<object>();
   #browser: Browser | undefined;
 
-  private constructor(directory: string, env: Record<string, string>, screen?: ChildProcess) {
+  private constructor(
+    directory: string,
+    env: Record<string, string>,
+    programs: DesktopPrograms,
+    screen?: ChildProcess,
+  ) {
+    this.programs = programs;
     this.#directory = directory;
     this.env = env;
     this.#screen = screen;
@@ -38,20 +47,23 @@ export class Desktop {
     const browser = join(directory, 'browser');
     const script = `#!/bin/sh\necho "$@" >> "$0.calls"\nexec ${executablePath} ${flags.join(' ')} "$@"\n`;
     await writeFile(browser, script, { mode: 0o700 });
-    const homes = {
-      XDG_DATA_HOME: join(directory, 'share'),
-      XDG_CONFIG_HOME: join(directory, 'config'),
-    };
+    const programs = await DesktopPrograms.install(directory, browser);
+    const own = { XDG_DATA_HOME: join(directory, 'share'), ROCKPOOL_BROWSER: browser };
     return new Desktop(
       directory,
-      { ...env, ...display, ...homes, ROCKPOOL_BROWSER: browser },
+      { ...env, ...display, ...programs.env, ...own },
+      programs,
       screen,
     );
   }
 
   /** The window that `rockpool open` has opened since the last call. */
   async newWindow(name: string): Promise<Person> {
-    const active = await readFile(join(this.#directory, 'profile', 'DevToolsActivePort'), 'utf8');
+    // The browser may still be starting.
+    const port = () =>
+      readFile(join(this.#directory, 'profile', 'DevToolsActivePort'), 'utf8').catch(() => '');
+    await becomes(async () => (await port()).includes('\n'), true);
+    const active = await port();
     this.#browser ??= await chromium.connectOverCDP(
       `http://127.0.0.1:${Number.parseInt(active, 10)}`,
     );
@@ -64,7 +76,7 @@ export class Desktop {
     const withoutDialog = () => void Reflect.deleteProperty(window, 'showSaveFilePicker');
     await page.addInitScript(withoutDialog);
     await page.evaluate(withoutDialog);
-    return Person.at(page, name);
+    return Object.assign(await Person.at(page, name), { programs: this.programs });
   }
 
   /** The arguments of each start of the browser, which other users of a computer could read. */

@@ -1,5 +1,6 @@
 // A person with a browser. The methods use the page as people do, and find controls by their accessible names. Each person
 // has separate storage and passkeys.
+import { basename } from 'node:path';
 import type {
   Browser,
   BrowserContext,
@@ -8,6 +9,7 @@ import type {
   Page,
 } from 'playwright-core';
 import { VirtualAuthenticator } from './authenticator.ts';
+import type { DesktopPrograms } from './desktop-programs.ts';
 import { useFileInputs } from './save-dialog.ts';
 import { Wire } from './wire.ts';
 
@@ -21,6 +23,8 @@ export class Person {
   /** Uncaught errors, and errors in the console. */
   readonly complaints: string[] = [];
   readonly wire: Wire;
+  /** Set at an agent's window, where the agent asks for files and saves them. */
+  readonly programs?: DesktopPrograms;
   readonly #context: BrowserContext;
 
   private constructor(name: string, page: Page, passkeys: VirtualAuthenticator) {
@@ -194,10 +198,16 @@ export class Person {
 
   /** Sends files with the attach button. */
   async attach(...paths: string[]): Promise<void> {
-    await useFileInputs(this.page);
-    const chooser = this.page.waitForEvent('filechooser');
-    await this.press('Attach files');
-    await (await chooser).setFiles(paths);
+    if (this.programs === undefined) {
+      await useFileInputs(this.page);
+      const chooser = this.page.waitForEvent('filechooser');
+      await this.press('Attach files');
+      await (await chooser).setFiles(paths);
+    } else {
+      await this.programs.choose(...paths);
+      await this.press('Attach files');
+      await this.button(`Remove ${basename(paths[0] ?? '')}`).waitFor();
+    }
     await this.#send();
   }
 
@@ -272,9 +282,11 @@ export class Person {
     const isPicture = await tile.isVisible();
     if (isPicture) await tile.click();
     await button.waitFor({ timeout: timeoutMs });
-    const download = this.page.waitForEvent('download');
-    await button.click();
-    const path = await (await download).path();
+    const download = async () => {
+      const [started] = await Promise.all([this.page.waitForEvent('download'), button.click()]);
+      return started.path();
+    };
+    const path = await (this.programs?.saved(() => button.click()) ?? download());
     if (isPicture) {
       await this.press('Close');
       await this.#leavesDialog();

@@ -2,6 +2,7 @@
 
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
+import { PLATFORM } from './platform.ts';
 
 export type ChoiceKind = 'files' | 'directory';
 
@@ -25,7 +26,7 @@ const TITLE = 'ROCKPOOL_CHOOSER_TITLE';
 export async function choosePaths(
   question: Question,
   { env, signal }: { readonly env: Environment; readonly signal: AbortSignal },
-  platform = process.platform,
+  platform = PLATFORM,
 ): Promise<readonly string[]> {
   const options = { signal, maxBuffer: ANSWER_BYTES_MAX, windowsHide: true };
   for (const [program, ...args] of chooserCommands(question, platform)) {

@@ -1,36 +1,45 @@
 // Shows a file or directory in the system's file manager. It never opens the file, which may be a program from somebody else.
 
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { PLATFORM } from './platform.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-const ANSWER_TIMEOUT_MS = 5_000;
+/** Some file managers run until their window is closed. One that has not failed in this time has started. */
+const START_MS = 2_000;
 
-/** A directory is shown with its content, and a file is selected in its directory. Rejects if there is no file manager. */
+/** A directory is shown with its content, and a file is selected in its directory. Rejects if no file manager starts. */
 export async function showInFolder(path: string, env: Environment): Promise<void> {
   const isDirectory = (await stat(path)).isDirectory();
-  const start = async (program: string, ...args: string[]) => {
-    const options = { env, stdio: 'ignore', detached: true } as const;
-    const child = spawn(program, args, { ...options, windowsVerbatimArguments: true });
-    await once(child, 'spawn');
-    child.unref();
-    return child;
-  };
   // A path on Windows cannot contain quotation marks.
-  if (process.platform === 'win32')
-    return void (await start('explorer', isDirectory ? `"${path}"` : `/select,"${path}"`));
+  if (PLATFORM === 'win32')
+    return start(env, 'explorer', `${isDirectory ? '' : '/select,'}"${path}"`);
   // On macOS a directory may be an application, so it is only ever selected.
-  if (process.platform === 'darwin') return void (await start('open', '-R', path));
-  if (!isDirectory) {
-    const asked = await start('dbus-send', ...showItems(path)).catch(() => undefined);
-    // Without dbus-send, or a file manager that answers, the directory is opened instead.
-    if (asked !== undefined && (await once(asked, 'exit'))[0] === 0) return;
-  }
-  await start('xdg-open', isDirectory ? path : dirname(path));
+  if (PLATFORM === 'darwin') return start(env, 'open', '-R', path);
+  if (isDirectory) return start(env, 'xdg-open', path);
+  // Not every file manager can be asked to select a file.
+  return start(env, 'dbus-send', ...showItems(path)).catch(() =>
+    start(env, 'xdg-open', dirname(path)),
+  );
+}
+
+function start(env: Environment, program: string, ...args: string[]): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const options = { stdio: 'ignore', detached: true, windowsVerbatimArguments: true } as const;
+    const child = spawn(program, args, { ...options, env });
+    child.unref();
+    const timer = setTimeout(resolve, START_MS);
+    child.once('error', reject);
+    child.once('close', (code) => {
+      clearTimeout(timer);
+      // Explorer ends with 1 after a success too.
+      if (code === 0 || program === 'explorer') resolve();
+      else reject(new Error(`${program} has ended with ${code}`));
+    });
+  });
 }
 
 /** The arguments for the file manager interface of freedesktop.org. dbus-send splits its arrays at commas. */
@@ -38,7 +47,6 @@ function showItems(path: string): readonly string[] {
   return [
     '--session',
     '--print-reply',
-    `--reply-timeout=${ANSWER_TIMEOUT_MS}`,
     '--dest=org.freedesktop.FileManager1',
     '/org/freedesktop/FileManager1',
     'org.freedesktop.FileManager1.ShowItems',

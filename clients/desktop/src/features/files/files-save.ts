@@ -1,9 +1,9 @@
 // `rockpool files save` and `rockpool files show`.
 
-import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { type Environment, UsageError } from '@rockpool/cli';
+import { UsageError } from '@rockpool/cli';
+import { showInFolder } from '@rockpool/system/show-in-folder';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
 import type { ReceivedFile } from '../../platform/saving/received-file.ts';
@@ -15,10 +15,6 @@ import type { ListedFile } from './file-types.ts';
 import { download, type FilesAction, type FilesTask, fileNamed } from './files-action.ts';
 import { listOf } from './requests.ts';
 import { noteSaved, withReceivedFile } from './save-received.ts';
-
-const OPENERS: Readonly<Record<string, string>> = { darwin: 'open', win32: 'explorer' };
-/** An opener that still runs after this time has become the file manager. */
-const OPENER_WAIT_MS = 2000;
 
 export const saveAction: FilesAction = ([choice = '', ...more], { into, json }) => {
   const isPrinted = more.at(-1) === '-' || into === '-';
@@ -86,26 +82,10 @@ export const showAction: FilesAction =
     const path = history.findLast((it) => it.isThisDevice && it.entry === entry)?.savedAs;
     if (path === undefined || !existsSync(path))
       throw new AgentError('FILE_NOT_SAVED', path ?? name);
-    // Only the parent directory is opened, because opening what somebody else sent could start a program.
-    await openDirectory(dirname(path), task.context.env);
+    await showInFolder(path, task.context.env).catch((cause) => {
+      throw new AgentError('FILE_MANAGER_MISSING', `It is in ${dirname(path)}.`, { cause });
+    });
     task.line.printResult(
       task.json ? jsonLine({ event: 'shown', pool, entry, path }) : plainLine(path),
     );
   };
-
-function openDirectory(directory: string, env: Environment): Promise<void> {
-  const program = OPENERS[process.platform] ?? 'xdg-open';
-  return new Promise((resolve, reject) => {
-    const fail = () => reject(new AgentError('FILE_MANAGER_MISSING', `It is in ${directory}.`));
-    const opener = spawn(program, [directory], { env, stdio: 'ignore', detached: true });
-    opener.unref();
-    const timer = setTimeout(resolve, OPENER_WAIT_MS);
-    opener.once('error', fail);
-    opener.once('close', (code) => {
-      clearTimeout(timer);
-      // Explorer ends with 1 after a success too.
-      if (code === 0 || program === 'explorer') resolve();
-      else fail();
-    });
-  });
-}
