@@ -90,6 +90,12 @@ t.test('on Windows the shortcut and the key for links quote their words', async 
   t.strictSame([ico.readUInt32LE(14), ico.subarray(ico.readUInt32LE(18))], [icon.length, icon]);
 });
 
+t.test('on Windows the launcher of the setup program takes the place of Node', async (t) => {
+  const user = { ...userAt('C:\\a'), exists: (path: string) => path === 'C:\\R\\Rockpool.exe' };
+  const { steps } = desktopOf('win32').install(appWith('C:\\R\\node.exe', 'r.cjs', 'open'), user);
+  t.equal(commandsOf(steps).at(-1)?.at(-2), '"C:\\R\\Rockpool.exe" open -- "%1"');
+});
+
 t.test('a step that fails ends the setup, unless it says what to tell the person', async (t) => {
   const run = ['sh', '-c', 'echo no room >&2; exit 1'] as const;
   t.strictSame(await carryOut([{ run, ifFailed: 'Try this.' }], process.env), ['Try this.']);

@@ -13,7 +13,7 @@ export interface User {
 
 /** What the desktop starts. */
 export interface App {
-  /** The program and its arguments. A link is appended after `--`, so that it cannot be taken for an option. */
+  /** The program and its arguments; on Windows they begin with Node and its script. A link is appended after `--`, so that it cannot be taken for an option. */
   readonly words: readonly string[];
   /** The desktop does not have the variables of a shell. Windows has the user's variables everywhere, and ignores these. */
   readonly variables: Readonly<Record<string, string>>;

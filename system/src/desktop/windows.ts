@@ -18,7 +18,7 @@ export const windows: Desktop = {
       set('', ['/ve'], 'URL:Rockpool'),
       set('', ['/v', 'URL Protocol'], ''),
       set('\\DefaultIcon', ['/ve'], iconPath(user)),
-      set('\\shell\\open\\command', ['/ve'], `${commandLine(app.words)} -- "%1"`),
+      set('\\shell\\open\\command', ['/ve'], `${commandLine(wordsOf(app, user))} -- "%1"`),
     ];
     return { path, steps: [...steps, ...links] };
   },
@@ -32,9 +32,16 @@ export const windows: Desktop = {
   stayOffAtLogin: (user) => [{ remove: loginPath(user) }],
 };
 
+/** The setup program puts a launcher beside its Node, which runs `rockpool` without a console. */
+function wordsOf({ words }: App, user: User): readonly string[] {
+  const [node = '', _script, ...args] = words;
+  const launcher = win32.join(win32.dirname(node), 'Rockpool.exe');
+  return user.exists(launcher) ? [launcher, ...args] : words;
+}
+
 /** Windows has no command that makes a shortcut, so a short script asks its shell for one. */
 function shortcut(path: string, app: App, user: User): Setup {
-  const [program = '', ...args] = app.words;
+  const [program = '', ...args] = wordsOf(app, user);
   const script = win32.join(ownDirectory(user), 'shortcut.js');
   const lines = [
     `var link = new ActiveXObject("WScript.Shell").CreateShortcut(${literal(path)});`,
