@@ -86,7 +86,6 @@ async function joinByInvite({ test, ada, desktop, open, check }: Scene): Promise
   await test.step('the person joins and confirms in the browser, and the window shows the pool', async () => {
     await window.press('Open the invite in the browser');
     const tab = await desktop.newWindow('invite');
-    await tab.page.waitForURL(`${test.cluster.origin}/**`);
     await tab.press('Join with a new account');
     await tab.messageField.waitFor();
     await check(window, 'invite');
@@ -95,7 +94,6 @@ async function joinByInvite({ test, ada, desktop, open, check }: Scene): Promise
     await check(window, 'pairing');
     // A virtual passkey belongs to one tab, so the link goes on there.
     const second = await desktop.newWindow('pairing');
-    await second.page.waitForURL(/#device=/, { waitUntil: 'commit' });
     const link = second.page.url();
     await second.page.close();
     await tab.open('about:blank');

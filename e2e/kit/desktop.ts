@@ -10,6 +10,8 @@ import { DesktopPrograms } from './desktop-programs.ts';
 import { isOnPath } from './is-on-path.ts';
 import { Person } from './person.ts';
 
+const START_MAX_MS = 120_000;
+
 export class Desktop {
   /** For `rockpool open`. */
   readonly env: Readonly<Record<string, string>>;
@@ -72,6 +74,8 @@ export class Desktop {
     const page =
       context.pages().find((it) => !this.#known.has(it)) ?? (await context.waitForEvent('page'));
     this.#known.add(page);
+    // The browser first opens a file, which leads on to the address.
+    await page.waitForURL(/^http/, { waitUntil: 'domcontentloaded', timeout: START_MAX_MS });
     // Tests cannot use the system's save dialog.
     const withoutDialog = () => void Reflect.deleteProperty(window, 'showSaveFilePicker');
     await page.addInitScript(withoutDialog);
