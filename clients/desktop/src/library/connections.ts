@@ -2,6 +2,7 @@
 // program keeps working after the agent restarts.
 
 import { UsageError } from '@rockpool/cli';
+import { Turns } from '@rockpool/client-core/turns';
 import { AgentConnection } from '../agent/control-client.ts';
 import { AgentError } from '../platform/agent-errors.ts';
 import { failureOf } from '../platform/failure.ts';
@@ -18,7 +19,7 @@ export class Connections {
   isClosed = false;
   readonly #directory: string;
   readonly #open = new Set<AgentConnection>();
-  #lastInTurn: Promise<unknown> = Promise.resolve();
+  readonly #turns = new Turns();
 
   private constructor(directory: string) {
     this.#directory = directory;
@@ -34,10 +35,7 @@ export class Connections {
 
   /** Runs after the earlier ones have ended, so that messages keep the order of the calls. */
   inTurn<T>(run: () => Promise<T>): Promise<T> {
-    const result = this.#lastInTurn.then(run);
-    // The caller gets the failure.
-    this.#lastInTurn = result.catch(() => {});
-    return result;
+    return this.#turns.run(run);
   }
 
   /** Runs a short call in turn, on a connection of its own. */

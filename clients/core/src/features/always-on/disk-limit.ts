@@ -2,6 +2,7 @@
 // block is written that would exceed the limit, files of lower rank are deleted. So a false offer of a huge file deletes nothing.
 
 import type { BlobPort } from '../../base/ports.ts';
+import { Turns } from '../../base/turns.ts';
 import type { SharedFile } from '../../blocks/files/shared-file.ts';
 import type { EngineContext } from '../../engine/context.ts';
 import type { FileEntry } from '../../view/entries.ts';
@@ -47,7 +48,7 @@ export class DiskLimit {
   readonly #firstRanking = new Promise<void>((resolve) => {
     this.#onRanked = resolve;
   });
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #turns = new Turns();
 
   constructor(host: DiskLimitHost) {
     const { blobs } = host;
@@ -75,7 +76,7 @@ export class DiskLimit {
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#onRanked();
-    await this.#last;
+    await this.#turns.settled();
   }
 
   /** Whether a file fits if all that can be deleted is deleted. */
@@ -93,7 +94,7 @@ export class DiskLimit {
 
   /** To be called when files, pools or messages have changed, but not before all pools are read. */
   update(): Promise<void> {
-    return this.#inOrder(async () => {
+    return this.#turns.run(async () => {
       if (this.#isStopped) return;
       await this.#measure();
       this.#onRanked();
@@ -102,13 +103,6 @@ export class DiskLimit {
       this.#isOverLimit = isOverLimit;
       await this.#chooseDownloads();
     });
-  }
-
-  #inOrder<T>(run: () => Promise<T>): Promise<T> {
-    const result = this.#last.then(run);
-    // The caller gets the failure.
-    this.#last = result.catch(() => {});
-    return result;
   }
 
   async #measure(): Promise<void> {
@@ -171,7 +165,7 @@ export class DiskLimit {
     const { swarm } = this.#host.engine();
     await this.#firstRanking;
     const download = swarm.files().find((file) => file.blob === blob);
-    await this.#inOrder(async () => {
+    await this.#turns.run(async () => {
       // The download itself may have been deleted while this block waited.
       const isGone = download !== undefined && swarm.file(download.id) !== download;
       if (isGone) throw new DiskLimitError();

@@ -1,4 +1,5 @@
 import { succeeded } from '../../base/result.ts';
+import { Turns } from '../../base/turns.ts';
 import type { ActionCall, EngineContext } from '../../engine/context.ts';
 import type { Acted, PartOf } from '../../engine/feature.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
@@ -7,7 +8,7 @@ import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { Id } from '../../view/entries.ts';
 import { type chats, failed } from './api.ts';
 import { type Chat, ChatList } from './chat-list.ts';
-import { FollowUp, type InTurn } from './follow-up.ts';
+import { FollowUp } from './follow-up.ts';
 import { acceptChat, createChat, invitePartner } from './membership.ts';
 import { Resender } from './resender.ts';
 import { ShownChats } from './shown-chats.ts';
@@ -19,20 +20,15 @@ const SENDING = new Set(['sendText', 'offerFile']);
 export function start(engine: EngineContext): PartOf<typeof chats> {
   const list = new ChatList(engine.rooms);
   const shown = new ShownChats();
-  let last: Promise<unknown> = Promise.resolve();
-  const inTurn: InTurn = (step) => {
-    const done = last.then(step);
-    // The caller gets the failure.
-    last = done.catch(() => {});
-    return done;
-  };
-  const followUp = new FollowUp(engine, list, inTurn);
+  // No two steps may invite or join for the same chat at once.
+  const turns = new Turns();
+  const followUp = new FollowUp(engine, list, turns);
   const resender = new Resender(engine);
   return {
     stop: () => followUp.stop(),
     pool: (room) => ({
       marker: list.add(room).marker,
-      actions: { startChat: (userId) => inTurn(() => startChat(engine, list, room, userId)) },
+      actions: { startChat: (userId) => turns.run(() => startChat(engine, list, room, userId)) },
       onShown: (entryIds) => {
         const chat = list.of(room.id);
         for (const [source, ids] of chat ? guestsOf(engine, chat) : [])
@@ -67,7 +63,7 @@ export function start(engine: EngineContext): PartOf<typeof chats> {
       }
       const isSimple = chat.state === 'open' && !sourceOf(engine, chat, optionsOf(call).replyTo);
       if (isSimple) return Promise.resolve(succeeded({ ...call, poolId: chat.main.room.id }));
-      return inTurn(() => send(engine, list.of(call.poolId) ?? chat, call));
+      return turns.run(() => send(engine, list.of(call.poolId) ?? chat, call));
     },
   };
 }

@@ -3,6 +3,7 @@
 import { logOf } from '../../base/log.ts';
 import { type ActionResult, succeeded } from '../../base/result.ts';
 import { Soon } from '../../base/soon.ts';
+import type { Turns } from '../../base/turns.ts';
 import type { EngineContext } from '../../engine/context.ts';
 import { isTemporaryDevice } from '../../identity/temporary-device.ts';
 import { isUnread } from '../../pool/unread/is-unread.ts';
@@ -13,9 +14,6 @@ import { acceptChat, invitedPoolId, invitePartner, leaveUnused } from './members
 import { nextStep } from './next-step.ts';
 import { newestInvite } from './threads.ts';
 
-/** Runs a step after the earlier ones, so that no two of them invite or join for the same chat. */
-export type InTurn = <T>(step: () => Promise<T>) => Promise<T>;
-
 export class FollowUp {
   readonly #engine: EngineContext;
   readonly #list: ChatList;
@@ -24,13 +22,13 @@ export class FollowUp {
   readonly #useless = new Set<Id>();
   #notBeforeMs = 0;
 
-  constructor(engine: EngineContext, list: ChatList, inTurn: InTurn) {
+  constructor(engine: EngineContext, list: ChatList, turns: Turns) {
     this.#engine = engine;
     this.#list = list;
     const log = logOf(engine.platform, 'chats');
     this.#check = new Soon(engine.platform.clock, CHAT_CHECK_DELAY_MS, () =>
       log.spawn(
-        inTurn(() => this.#run()),
+        turns.run(() => this.#run()),
         'A private chat could not be completed.',
       ),
     );

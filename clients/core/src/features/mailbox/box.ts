@@ -12,6 +12,7 @@ import {
   mergeRanges,
   type Range,
 } from '@rockpool/protocol/mailbox';
+import { Turns } from '../../base/turns.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
 import type { Place } from './cipher.ts';
 import { READ_PAGES_MAX } from './limits.ts';
@@ -53,7 +54,7 @@ export class Box {
   readonly #account: Bytes;
   readonly #onLooked: () => void;
   #isStopped = false;
-  #looking: Promise<unknown> = Promise.resolve();
+  readonly #looks = new Turns();
   /** What was put while a look was under way, whose answer may not list it. */
   #putMeanwhile: MailboxItem[] | undefined;
 
@@ -88,10 +89,7 @@ export class Box {
   }
 
   look(): Promise<void> {
-    const looked = this.#looking.then(() => this.#look());
-    // The caller gets the failure.
-    this.#looking = looked.catch(() => {});
-    return looked;
+    return this.#looks.run(() => this.#look());
   }
 
   async #look(): Promise<void> {

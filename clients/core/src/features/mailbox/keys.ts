@@ -14,6 +14,7 @@ import {
   utf8,
 } from '@rockpool/protocol';
 import { MAILBOX_KEY_LIFE_MAX_MS } from '@rockpool/protocol/limits';
+import { Turns } from '../../base/turns.ts';
 import { loadRetiredKeys } from '../../identity/retired-keys.ts';
 import { isPassing } from '../../net/session/next-try.ts';
 import type { PoolDevice } from '../../pool/members/members.ts';
@@ -86,7 +87,8 @@ export class Keys {
   #hasReadEndings = false;
   /** By user or pool (hex). */
   readonly #chainReadMs = new Map<string, number>();
-  #turn: Promise<unknown> = Promise.resolve();
+  /** Records and files are uploaded side by side, and must not each make a key. */
+  readonly #turns = new Turns();
 
   constructor(host: KeysHost) {
     this.#host = host;
@@ -233,7 +235,7 @@ export class Keys {
 
   /** Grants the keys that are in use to the devices that lack them. */
   async grantAll(): Promise<void> {
-    for (const key of this.#inUse().filter(isOpen)) await this.#inTurn(() => this.#grant(key));
+    for (const key of this.#inUse().filter(isOpen)) await this.#turns.run(() => this.#grant(key));
   }
 
   /**
@@ -241,7 +243,7 @@ export class Keys {
    * right before it uploads.
    */
   forSealing(before: number): Promise<OpenKey> {
-    return this.#inTurn(async () => {
+    return this.#turns.run(async () => {
       this.#checkAllowed();
       if (!this.#host.isFollowed()) await this.#readChains([this.#host.room.ref]);
       // Another device may have made a key for an ending that is not known here yet.
@@ -377,14 +379,6 @@ export class Keys {
     for (let at = 0; at < due.length; at += CHAINS_AT_ONCE_MAX) {
       await Promise.all(due.slice(at, at + CHAINS_AT_ONCE_MAX).map(read));
     }
-  }
-
-  /** Records and files are uploaded side by side, and must not each make a key. */
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const done = this.#turn.then(work);
-    // The caller gets the failure.
-    this.#turn = done.catch(() => {});
-    return done;
   }
 }
 

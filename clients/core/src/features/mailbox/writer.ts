@@ -1,5 +1,6 @@
 // Writes to the box. Each kind of work is a task of its own, so that one which is slow or keeps failing holds up no other.
 
+import { Turns } from '../../base/turns.ts';
 import type { MailboxTrouble } from './api.ts';
 import {
   CONFIRMATION_WAIT_MS,
@@ -19,7 +20,8 @@ export class Writer {
   readonly tasks: Readonly<Record<'own' | 'upkeep' | 'files' | 'endTrouble', Task>>;
   readonly #parts: Parts;
   readonly #reader: Reader;
-  #turn: Promise<unknown> = Promise.resolve();
+  /** A drop waits for the records that are on their way, because the retracted body may be among them. */
+  readonly #turns = new Turns();
   /** Records had to be uploaded again. Only what waits in the box can tell whether somebody has deleted them on purpose. */
   #mayHaveLost = false;
   #deletionMs = -Infinity;
@@ -86,7 +88,7 @@ export class Writer {
     const { box, keys, needs, drops, left, index, recordUploader } = this.#parts;
     if (this.#reader.stage !== 'fetched') return false;
     this.#nameLoss();
-    if (await this.#inTurn(() => drops.carryOut())) {
+    if (await this.#turns.run(() => drops.carryOut())) {
       left.forgetEarlier();
       left.updateLogs(index);
       recordUploader.forgetUploads();
@@ -120,7 +122,7 @@ export class Writer {
     const { room, left, index, recordUploader } = this.#parts;
     if (!this.#parts.switch.isOn) return false;
     const logKeys = [...room.logs.logs()].map(({ key }) => key).filter(isAmong);
-    const uploaded = await this.#inTurn(() => recordUploader.uploadSome(logKeys));
+    const uploaded = await this.#turns.run(() => recordUploader.uploadSome(logKeys));
     if (uploaded === undefined) return false;
     if (uploaded.some((record) => left.shouldBeThere(record))) {
       this.#mayHaveLost = true;
@@ -140,14 +142,6 @@ export class Writer {
       if (result !== 'uploaded') return;
     }
     if (!this.#parts.switch.isOn) left.updateFiles({});
-  }
-
-  /** A drop waits for the records that are on their way, because the retracted body may be among them. */
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const done = this.#turn.then(work);
-    // The caller gets the failure.
-    this.#turn = done.catch(() => {});
-    return done;
   }
 
   #show(trouble: MailboxTrouble | undefined): void {

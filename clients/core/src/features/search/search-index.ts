@@ -1,6 +1,7 @@
 // The summaries of one pool's records in memory. They are read from the store when somebody searches or jumps, the newest
 // first. The index only names candidates; what a message says now is read from its record and its notes.
 
+import { Turns } from '../../base/turns.ts';
 import type { Summaries, Summary } from '../../records/logs/log-summaries.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import { RECORDS_PER_SEARCH, SUMMARIZED_PER_SEARCH } from './limits.ts';
@@ -23,7 +24,7 @@ export class SearchIndex {
   #filledBodies = 0;
   /** Older messages have expired, and are not read. */
   #startMs = 0;
-  #queue: Promise<unknown> = Promise.resolve();
+  readonly #reads = new Turns();
 
   constructor(logs: PoolLogs) {
     this.#logs = logs;
@@ -63,10 +64,7 @@ export class SearchIndex {
    */
   read(share: number, startMs: number): Promise<number> {
     this.#startMs = startMs;
-    const done = this.#queue.then(() => this.#read(share));
-    // The caller gets the failure.
-    this.#queue = done.catch(() => {});
-    return done;
+    return this.#reads.run(() => this.#read(share));
   }
 
   async #read(share: number): Promise<number> {

@@ -5,6 +5,7 @@ import { toHex } from '@rockpool/protocol';
 import type { WhisperContent } from '@rockpool/protocol/conversation';
 import type { Log } from '../../base/log.ts';
 import { logOf } from '../../base/log.ts';
+import { Turns } from '../../base/turns.ts';
 import type { PartOf } from '../../engine/feature.ts';
 import { newestState } from '../../identity/chains/held-chain.ts';
 import type { PrivateMessages } from '../../pool/entries/pool-entries.ts';
@@ -33,7 +34,7 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
   readonly #log: Log;
   /** The whispers and grants that are being opened, by entry id. */
   readonly #opening = new Map<string, HeldRecord>();
-  #lastWrite: Promise<unknown> = Promise.resolve();
+  readonly #writes = new Turns();
 
   constructor(room: PoolRoom) {
     this.#room = room;
@@ -59,10 +60,7 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
 
   /** Whispers are written in the order of the calls, although a node may answer the second one first. */
   write(to: Ref, content: Omit<WhisperContent, 'v' | 'to'>): Promise<Id | undefined> {
-    const written = this.#lastWrite.then(() => this.#write(to, content));
-    // The caller gets the failure.
-    this.#lastWrite = written.catch(() => {});
-    return written;
+    return this.#writes.run(() => this.#write(to, content));
   }
 
   async #write(to: Ref, content: Omit<WhisperContent, 'v' | 'to'>): Promise<Id | undefined> {

@@ -1,6 +1,7 @@
 // Runs a program's broadcast. Each broadcast has its own connection to the agent.
 
 import { CLIENT_ERRORS } from '@rockpool/client-core';
+import { Turns } from '@rockpool/client-core/turns';
 import type { AgentConnection, Given } from '../../agent/control-client.ts';
 import type { Request } from '../../agent/request.ts';
 import type { Agent } from '../../library/api.ts';
@@ -45,17 +46,12 @@ async function startBroadcast(
     ...(video && { video: inBase64(video) }),
   });
   let status = { isEnded: false, listeners: 0, copies: 0, isCongested: false };
-  let last: Promise<unknown> = Promise.resolve();
+  const turns = new Turns();
   const inTurn = <Input, Result>(
     request: Request<Input, Result>,
     input: Given<Input>,
     data?: Uint8Array,
-  ) => {
-    const result = last.then(() => agent.request(request, input, { read: async () => data }));
-    // The caller gets the failure.
-    last = result.catch(() => {});
-    return result;
-  };
+  ) => turns.run(() => agent.request(request, input, { read: async () => data }));
   const close = () => {
     status = { isEnded: true, listeners: 0, copies: 0, isCongested: false };
     clearTimeout(timer);

@@ -2,6 +2,7 @@
 
 import type { Platform, Rockpool } from '@rockpool/client-core';
 import { Log, loadAccount } from '@rockpool/client-core';
+import { Turns } from '@rockpool/client-core/turns';
 import {
   concatBytes,
   decodeCbor,
@@ -44,7 +45,7 @@ export class OwnReceiver {
   #running:
     | { readonly directory: string; readonly port: number; stop(): Promise<void> }
     | undefined;
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #changes = new Turns();
 
   constructor(platform: Platform, rockpool: Rockpool, tell: (news: NearbyNews) => void) {
     this.#platform = platform;
@@ -85,14 +86,11 @@ export class OwnReceiver {
   }
 
   #use(directory: string | null): Promise<unknown> {
-    const changed = this.#last.then(async () => {
+    return this.#changes.run(async () => {
       await this.#running?.stop();
       this.#running = undefined;
       if (directory !== null) this.#running = await this.#start(directory);
     });
-    // The caller gets the failure.
-    this.#last = changed.catch(() => {});
-    return changed;
   }
 
   async #start(directory: string) {

@@ -3,6 +3,7 @@
 
 import { setImmediate } from 'node:timers/promises';
 import type { StorePort } from '@rockpool/client-core';
+import { Turns } from '@rockpool/client-core/turns';
 import { Bin } from './bin.ts';
 import { DeviceRecords } from './device-records.ts';
 import type { Finding, FolderParts, FolderPool } from './folder-parts.ts';
@@ -41,7 +42,7 @@ export class Folder {
   readonly #store: StorePort;
   readonly #stop = new AbortController();
   #pool: FolderPool | undefined;
-  #turns: Promise<unknown> = Promise.resolve();
+  readonly #turns = new Turns();
   /** Keeps its value after the pool has closed, because a turn may still be running then. */
   #isWriter = false;
   #turnsOpen = 0;
@@ -116,10 +117,7 @@ export class Folder {
   /** Runs a job between two turns. */
   inTurn<T>(job: () => Promise<T>): Promise<T> {
     this.#turnsOpen++;
-    const result = this.#turns.then(job).finally(() => this.#turnsOpen--);
-    // The caller gets the failure.
-    this.#turns = result.catch(() => {});
-    return result;
+    return this.#turns.run(job).finally(() => this.#turnsOpen--);
   }
 
   async change(settings: Partial<FolderSettings>): Promise<void> {
@@ -168,7 +166,7 @@ export class Folder {
   async close(): Promise<void> {
     this.#stop.abort();
     clearTimeout(this.#alarm?.timer);
-    await this.#turns;
+    await this.#turns.settled();
     await Promise.all([this.puller.settled(), this.scanner.large.settled()]);
     this.scanner.watcher.close();
   }

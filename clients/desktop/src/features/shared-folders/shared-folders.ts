@@ -8,6 +8,7 @@ import type {
   StorePort,
   TransferLimitPort,
 } from '@rockpool/client-core';
+import { Turns } from '@rockpool/client-core/turns';
 import { encodeCbor, toHex } from '@rockpool/protocol';
 import { type FolderDefinition, folderIdOf, readAnnouncedFolders } from '@rockpool/protocol/live';
 import { AgentError } from '../../platform/agent-errors.ts';
@@ -56,7 +57,7 @@ export class SharedFolders {
   /** By pool. */
   readonly #topics = new Map<string, FolderTopic>();
   /** Joining and leaving happen one after another, so that their checks hold. */
-  #changes: Promise<unknown> = Promise.resolve();
+  readonly #changes = new Turns();
 
   private constructor(options: SharedFoldersOptions) {
     this.#options = options;
@@ -122,7 +123,7 @@ export class SharedFolders {
 
   /** Joins a folder. The device that shares a new folder calls this too. Rejects with AgentError. */
   join(joining: Joining): Promise<Folder> {
-    return this.#inOrder(async () => {
+    return this.#changes.run(async () => {
       const { pool, definition } = joining;
       const id = toHex(folderIdOf(Buffer.from(pool, 'hex'), definition));
       const present = this.joined.get(id)?.settings.root;
@@ -148,7 +149,7 @@ export class SharedFolders {
 
   /** Keeps the files and the bin. It also keeps the index, so that a later join recognises the files that were here. */
   leave(folder: Folder): Promise<void> {
-    return this.#inOrder(async () => {
+    return this.#changes.run(async () => {
       const { id } = folder.settings;
       if (this.joined.get(id) !== folder) return;
       await this.#close(folder);
@@ -159,7 +160,7 @@ export class SharedFolders {
 
   /** Moves the directory, unless the person has moved or copied it there. Rejects with AgentError. */
   move(folder: Folder, to: string): Promise<Folder> {
-    return this.#inOrder(async () => {
+    return this.#changes.run(async () => {
       const root = this.#checkedRoot(to, folder);
       await this.#close(folder);
       let { settings } = folder;
@@ -188,15 +189,8 @@ export class SharedFolders {
 
   async close(): Promise<void> {
     this.#unwatch?.();
-    await this.#changes;
+    await this.#changes.settled();
     await Promise.all([...this.joined.values()].map((folder) => this.#close(folder)));
-  }
-
-  #inOrder<T>(change: () => Promise<T>): Promise<T> {
-    const result = this.#changes.then(change);
-    // The caller gets the failure.
-    this.#changes = result.catch(() => {});
-    return result;
   }
 
   #inPool(pool: string): readonly Folder[] {

@@ -1,6 +1,7 @@
 // A photo is sent without the place where it was taken, unless the person wants that to be known. If that place may remain,
 // the person is asked first.
 
+import { Turns } from '@rockpool/client-core/turns';
 import { loadedSoon } from '../../platform/loaded-on-use.ts';
 import { log } from '../../platform/log.ts';
 
@@ -22,15 +23,14 @@ const eraser = loadedSoon(async () => (await import('./erase-location.ts')).eras
 export const keepsLocation = new WeakSet<File>();
 const findings = new WeakMap<File, Promise<LocationFinding>>();
 /** Files are examined one at a time, because somebody may attach hundreds. */
-let last: Promise<unknown> = Promise.resolve();
+const examinations = new Turns();
 
 /** Never rejects. */
 export function findLocation(file: File): Promise<LocationFinding> {
   const known = findings.get(file);
   if (known !== undefined) return known;
-  const finding = last.then(() => examine(file));
+  const finding = examinations.run(() => examine(file));
   findings.set(file, finding);
-  last = finding;
   return finding;
 }
 

@@ -1,5 +1,6 @@
 // Makes HEIC images, the photos of iPhones, displayable. Only Safari shows them by itself.
 
+import { Turns } from '@rockpool/client-core/turns';
 import { trustedWorkerUrl } from '../../platform/adapters/trusted-types.ts';
 import { IMAGE_PIXELS_MAX, type ImageFault, imageFault } from '../../ui/shown-images.ts';
 import workerUrl from './heic-worker.ts?worker&url';
@@ -7,16 +8,13 @@ import workerUrl from './heic-worker.ts?worker&url';
 const CONVERSION_MS_MAX = 60_000;
 
 /** Images are converted one at a time, because each needs hundreds of megabytes. */
-let last: Promise<unknown> = Promise.resolve();
+const conversions = new Turns();
 
 /** Resolves with an image that is safe to draw: the same one, or a JPEG of a HEIC image that this browser cannot read. */
 export async function displayable(image: Blob): Promise<Blob | ImageFault> {
   const fault = await imageFault(image);
   if (fault !== 'unreadable' || image.type !== 'image/heic') return fault ?? image;
-  const result = last.then(() => convert(image));
-  // The caller gets the failure. The next image only waits for its turn.
-  last = result.catch(() => {});
-  return result;
+  return conversions.run(() => convert(image));
 }
 
 /** Each image gets a new worker. Ending the worker frees its memory, and stops it if a damaged file makes it hang. */

@@ -2,6 +2,7 @@
 // the most recent ones stay in memory.
 
 import type { FileEntry, FilePreview, Id, Rockpool } from '@rockpool/client-core';
+import { Turns } from '@rockpool/client-core/turns';
 import { useEffect, useState } from 'react';
 import { readWhole } from '../../../platform/adapters/file-source.ts';
 import { logged } from '../../../platform/log.ts';
@@ -29,7 +30,7 @@ export interface Thumbnail extends Omit<FilePreview, 'image'> {
 /** The least recently used comes first. */
 const kept = new Map<string, Thumbnail>();
 /** Files are drawn one at a time, because a photo needs some hundred megabytes for a moment. */
-let lastDrawn: Promise<unknown> = Promise.resolve();
+const drawings = new Turns();
 
 /** With `isLarge`, a photo gets sharper once its file is here. */
 export function useThumbnail(poolId: Id, entry: FileEntry, isLarge = false): Thumbnail {
@@ -56,12 +57,9 @@ export function useThumbnail(poolId: Id, entry: FileEntry, isLarge = false): Thu
       if (known !== undefined) return show(drawnKey, known);
       await new Promise((resolve) => setTimeout(resolve, DRAW_DELAY_MS));
       const file = { id, size, mediaType: shownType({ name, mediaType }) ?? '' };
-      const drawing = lastDrawn.then(async () => {
+      await drawings.run(async () => {
         if (isWanted) show(drawnKey, await draw(await readWhole(rockpool, poolId, file), isSharp));
       });
-      // The next line reports the failure. The next file only waits for its turn.
-      lastDrawn = drawing.catch(() => {});
-      await drawing;
     };
     load().catch(logged('A picture was not shown.'));
     return () => {

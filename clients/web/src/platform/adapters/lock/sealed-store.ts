@@ -1,4 +1,5 @@
 import type { StorePort } from '@rockpool/client-core';
+import { Turns } from '@rockpool/client-core/turns';
 import type { Seal } from './seal.ts';
 
 type Rows = Parameters<StorePort['write']>[0];
@@ -6,7 +7,7 @@ type Rows = Parameters<StorePort['write']>[0];
 /** Encrypts the values of another store. Keys stay readable, because rows are found by them. */
 export function sealedStore(rows: StorePort, seal: Seal): StorePort {
   /** Encrypting takes different times, and a later batch must not be overtaken by an earlier one. */
-  let earlier: Promise<unknown> = Promise.resolve();
+  const order = new Turns();
   const openAll = (found: Awaited<ReturnType<StorePort['list']>>) =>
     Promise.all(found.map(async ([key, value]) => [key, await seal.open(key, value)] as const));
   return {
@@ -16,10 +17,7 @@ export function sealedStore(rows: StorePort, seal: Seal): StorePort {
     },
     async write(changes) {
       const sealing = sealAll(changes, seal);
-      const sealed = earlier.then(() => sealing);
-      // The caller gets the failure below. The next write only waits for its turn.
-      earlier = sealed.catch(() => {});
-      await rows.write(await sealed);
+      await rows.write(await order.run(() => sealing));
     },
     list: async (prefix) => openAll(await rows.list(prefix)),
     ...(rows.lastOfEach && {
