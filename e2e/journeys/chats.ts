@@ -51,14 +51,16 @@ export const journey: Journey = {
       await check(ada, 'starting');
     });
     await test.step('Ben is asked, accepts, and answers', async () => {
-      await ben.page.getByRole('button', { name: 'Ada Would like to chat with you' }).waitFor();
+      await ben.page.getByRole('button', { name: /^Ada Would like to chat with you 1/ }).waitFor();
+      const harbour = ben.page.getByRole('button', { name: /Harbour/ });
+      assert.match(await harbour.innerText(), /(Who has the key\?|joined)$/);
       await check(ben, 'request');
       await listed(ben, 'Harbour').click();
       await ben.reads('I have it');
       await check(ben, 'invite');
       await ben.press('All pools');
       await ben.button('Hide the request of Ada').tap();
-      assert.equal(await listed(ben, 'Ada').count(), 0);
+      await listed(ben, 'Ada').waitFor({ state: 'detached' });
       await listed(ben, 'Harbour').click();
       await ben.page.locator('.entry').getByRole('button', { name: 'Open the chat' }).tap();
       await isIn(ben, 'Ada');

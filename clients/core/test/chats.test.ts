@@ -71,12 +71,15 @@ t.test(
     t.equal(lastOf(b).replyTo, undefined, 'the invite is not quoted');
     t.equal(deliveryMark(lastOf(b), chatOf(b))?.state, 'delivered');
     t.same([textsIn(groupOf(c)), invitesIn(groupOf(c)).length], [['Hello'], 1]);
+    t.match(groupOf(c).chatRequests, [{ messages: [{ text: 'Hello' }, { name: 'map.txt' }] }]);
+    t.equal(groupOf(c).unread, 2, 'the invite is not counted beside its messages');
     t.same([c.view.pools.length, textsIn(groupOf(a)), groupOf(a).files], [1, [], []]);
 
     t.equal(await open(c, userOf(b)), id);
     await world.time.pass(5_000);
     t.match(chatOf(c), { name: 'Skipper', role: 'owner', unread: 2, chat: { state: 'open' } });
     t.same([textsIn(groupOf(c)), groupOf(c).files, groupOf(c).unread], [[], [], 0]);
+    t.equal(groupOf(c).chatRequests, undefined);
     const [file] = chatOf(c).files;
     t.equal((await c.succeeds(c.rockpool.openFile(id, file?.id ?? ''))).size, 9);
     c.rockpool.markShown(id, [lastOf(c).id]);
@@ -132,6 +135,32 @@ t.test('[CHAT-4] both start at once, and get one chat with both messages', async
   await world.time.pass(1_000);
   t.equal(lastOf(other).text, 'To the old address');
   await stopAll(a, b, c);
+});
+
+t.test('[CHAT-4] the settings of a chat that gives way hold for the one that stays', async (t) => {
+  const { a, b, c, placeB, placeC, world } = await named();
+  const ids = await Promise.all([open(b, userOf(c)), open(c, userOf(b))]);
+  const [moved, other, oldId] = ids[0] > ids[1] ? [b, c, ids[0]] : [c, b, ids[1]];
+  const { rockpool } = moved;
+  await moved.succeeds(rockpool.setListPlace(oldId, 'pinned'));
+  await moved.succeeds(rockpool.setNotifyLevel(oldId, 'none'));
+  await moved.succeeds(rockpool.setKeptDaysHere(oldId, 30));
+  await moved.succeeds(rockpool.setAlias(oldId, 'Skipper'));
+  await moved.succeeds(rockpool.setFileSettings({ askAboveBytesByPool: { [oldId]: 5 } }));
+  await Promise.all([write(b, 'From Ben'), write(c, 'From Cy')]);
+  await world.time.pass(10_000);
+  const { id } = chatOf(other);
+  t.match(chatOf(moved), { id, listPlace: 'pinned', notifyLevel: 'none', keptDaysHere: 30 });
+  t.same(moved.engine.swarm.settings.current.askAboveBytesByPool, { [id]: 5 });
+  t.same([chatOf(other).name, chatOf(other).listPlace], ['Skipper', undefined]);
+
+  await moved.succeeds(rockpool.setListPlace(id, 'usual'));
+  await moved.succeeds(rockpool.setKeptDaysHere(id, 0));
+  await moved.stop();
+  const again = (moved === b ? placeB : placeC).open();
+  await world.time.pass(5_000);
+  t.same([chatOf(again).listPlace, chatOf(again).keptDaysHere], [undefined, undefined]);
+  await stopAll(a, other, again);
 });
 
 t.test(
@@ -210,6 +239,25 @@ t.test('a chat goes on, whole, when one of the two is removed from the shared po
   const [file] = chatOf(again).files;
   t.equal((await again.succeeds(again.rockpool.openFile(id, file?.id ?? ''))).size, 9);
   await stopAll(a, b, again);
+});
+
+t.test('[CHAT-6] a device that is added after leaving the pool has the whole chat', async (t) => {
+  const { a, b, c, placeC, world } = await chatting();
+  const { id } = chatOf(c);
+  await write(c, 'Hello to you', lastOf(c).id);
+  await write(b, 'Tea?');
+  const timesOf = (client: TestClient) =>
+    chatOf(client).entries.flatMap((it) => (it.kind === 'text' ? [[it.text, it.timeMs]] : []));
+  const before = timesOf(c);
+  for (const client of [b, c]) client.rockpool.markShown(id, 'all');
+  await c.succeeds(c.rockpool.endMembership(groupOf(c).id, userOf(c)));
+  await world.time.pass(10_000);
+  const laptop = world.device(placeC.authenticator).open();
+  await laptop.succeeds(laptop.rockpool.signIn());
+  await world.time.pass(20_000);
+  for (const client of [b, c, laptop])
+    t.same([timesOf(client), chatOf(client).unread], [before, 0]);
+  await stopAll(a, b, c, laptop);
 });
 
 t.test('[CHAT-6] a removal from the shared pool loses no message that is on its way', async (t) => {

@@ -1,5 +1,6 @@
+import type { PoolView } from '@rockpool/client-core';
 import t from 'tap';
-import { inListOrder } from '../src/shell/rail/list-order.ts';
+import { inListOrder, withoutRequests } from '../src/shell/rail/list-order.ts';
 
 t.test('the pool with the newest entry comes first', async (t) => {
   const quiet = { entries: [{ kind: 'text', timeMs: 1 }] } as const;
@@ -28,3 +29,18 @@ t.test(
     t.strictSame(inListOrder([archived, usual, pinned]), [pinned, usual, archived]);
   },
 );
+
+t.test('a request for a private chat is no news of the pool through which it came', async (t) => {
+  const [forAll, invite, hello] = [0, 1, 2].map((seq) => ({ id: `d-i-${seq}`, timeMs: seq }));
+  const group = {
+    entries: [forAll, invite, hello],
+    files: [],
+    unread: 3,
+    unreadRuns: { 'd/i': [[0, 3]] },
+    chatRequests: [{ invite, messages: [hello] }],
+  } as unknown as PoolView;
+  const { entries, unread } = withoutRequests(group);
+  t.same([entries, unread], [[forAll], 1]);
+  const other = { entries: [], createdMs: 1 };
+  t.strictSame(inListOrder([group, other]), [other, group]);
+});

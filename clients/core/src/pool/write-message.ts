@@ -31,10 +31,14 @@ export type WriteMessage = (
   writeNote?: (of: Bytes) => Promise<unknown>,
 ) => Promise<ActionResult<{ readonly entryId: Id }>>;
 
-/** Checks that the message may be sent before its content is needed, because reading a file takes long. */
+/**
+ * Checks that the message may be sent before its content is needed, because reading a file takes long. With `isQuiet`, no push is
+ * sent for it.
+ */
 export async function prepareMessage(
   room: PoolRoom,
   { replyTo, mentions, whisperTo }: SendOptions,
+  { isQuiet = false } = {},
 ): Promise<ActionResult<WriteMessage>> {
   const recipient = whisperTo === undefined ? undefined : room.members.all().get(whisperTo)?.entry;
   if (whisperTo !== undefined && (recipient === undefined || whisperTo === room.userId)) {
@@ -46,7 +50,7 @@ export async function prepareMessage(
   if (answered?.ok === false) return answered;
   const to = answered?.value.id;
   const sent = (entryId: Id) => {
-    for (const part of room.parts.values()) part.onSent?.(entryId);
+    if (!isQuiet) for (const part of room.parts.values()) part.onSent?.(entryId);
     return succeeded({ entryId });
   };
   return succeeded<WriteMessage>(async (content, writeNote) => {

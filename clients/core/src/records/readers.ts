@@ -58,6 +58,10 @@ export class NewestRecords<Value> implements RecordReader {
     return this.#newest.get(name)?.value;
   }
 
+  all(): readonly Value[] {
+    return Array.from(this.#newest.values(), ({ value }) => value);
+  }
+
   add(record: HeldRecord): void {
     const read = this.#rule.read(record);
     if (read === undefined) return;

@@ -3,6 +3,7 @@
 import { failuresOf } from '../../base/result.ts';
 import type { Acted } from '../../engine/feature.ts';
 import { inPool } from '../../engine/feature.ts';
+import type { Message } from '../../pool/notes/marked-entry.ts';
 import type { Id, PersonView } from '../../view/entries.ts';
 
 export interface ChatView {
@@ -17,10 +18,19 @@ export interface ChatView {
   readonly replaces: readonly Id[];
 }
 
+/** A chat that a member has started and that this person has not joined. */
+export interface ChatRequest {
+  readonly invite: Message;
+  /** What that member has written so far, oldest first. */
+  readonly messages: readonly Message[];
+}
+
 declare module '../../view/pool.ts' {
   interface PoolView {
     /** The pool is a private chat. Its name, colour and picture are those of the partner, who is in `members` while it starts. */
     readonly chat?: ChatView;
+    /** Their whispers are among this pool's `entries` and `unread`, so that they can be read before the chat is accepted. */
+    readonly chatRequests?: readonly ChatRequest[];
   }
 }
 

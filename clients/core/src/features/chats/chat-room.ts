@@ -3,7 +3,7 @@
 import { toHex } from '@rockpool/protocol';
 import type { Marker, Message } from '../../pool/notes/marked-entry.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
-import { deviceOf } from '../../records/logs/device-log.ts';
+import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import type { NewestRecords } from '../../records/readers.ts';
 import type { Id } from '../../view/entries.ts';
@@ -12,8 +12,16 @@ import { inviteIn, type Thread, threadsIn } from './threads.ts';
 
 /** The key of the setting by which the founder names the partner, who is not in the chain until they join. */
 export const PARTNER_KEY = 'chatWith';
-/** The key of the settings that name whispers which their author has written again in this pool. */
-export const COPY_KEY = 'chatCopy';
+const COPY_KEY = 'chatCopy';
+
+/** [CHAT-6] A whisper that its author has written again in the chat's own pool. */
+export interface Copy {
+  readonly author: Id;
+  readonly whisperId: Id;
+  readonly copyId: Id;
+  /** The time of the whisper. */
+  readonly timeMs: number;
+}
 
 export class ChatRoom {
   readonly room: PoolRoom;
@@ -26,20 +34,25 @@ export class ChatRoom {
       return isInvite ? { isChatInvite: true } : {};
     },
   };
-  readonly #settings: NewestRecords<string>;
+  readonly #named: NewestRecords<Id>;
+  readonly #copies: NewestRecords<Copy>;
   /** Only pools with an invite or with a whispered answer are searched for threads. */
   #mayHaveThreads = false;
   #people: { readonly head: string; readonly all: readonly Id[] | undefined } | undefined;
 
   constructor(room: PoolRoom) {
     this.room = room;
-    this.#settings = room.newestRecords({
+    this.#named = room.newestRecords({
+      read: (record) => settingIn(room, record, PARTNER_KEY),
+      changed: room.changed,
+    });
+    this.#copies = room.newestRecords({
       read: (record) => {
-        const body = record.header.kind === 'setting' ? secondBodyOf(record) : undefined;
-        if (body?.kind !== 'setting') return undefined;
-        const [{ key, value }, author] = [body, room.authors.authorOf(record)];
-        if (key === COPY_KEY) return [`${key}/${author}/${value}`, value];
-        return key === PARTNER_KEY && author === room.userId ? [key, value] : undefined;
+        const [author, value = ''] = settingIn(room, record, COPY_KEY) ?? [];
+        const [whisperId = '', copyId = '', time] = value.split(' ');
+        const timeMs = Number(time);
+        if (author === undefined || !Number.isSafeInteger(timeMs) || timeMs < 0) return undefined;
+        return [`${author}/${copyId}`, { author, whisperId, copyId, timeMs }];
       },
       changed: room.changed,
     });
@@ -55,7 +68,7 @@ export class ChatRoom {
     }
     if (this.#people.all === undefined) return undefined;
     const joined = this.#people.all.find((id) => id !== room.userId);
-    const named = this.#settings.of(PARTNER_KEY) ?? joined;
+    const named = this.#named.of(room.userId) ?? joined;
     return joined === undefined || joined === named ? named : undefined;
   }
 
@@ -91,9 +104,13 @@ export class ChatRoom {
     return role !== undefined && mayWrite && isUsable;
   }
 
-  /** [CHAT-6] Whether a copy in this pool has taken the place of a whisper. */
-  hasCopyOf({ id, author }: Message): boolean {
-    return this.#settings.of(`${COPY_KEY}/${author.userId}/${id}`) !== undefined;
+  get copies(): readonly Copy[] {
+    return this.#copies.all();
+  }
+
+  async writeCopy({ id, timeMs }: Message, copyId: Id): Promise<void> {
+    const value = `${id} ${copyId} ${Math.floor(timeMs)}`;
+    await this.room.writeSecond('setting', { v: 1, key: COPY_KEY, value });
   }
 
   /** Also those of a pool that the person has left, because their chats go on. */
@@ -103,4 +120,16 @@ export class ChatRoom {
     const files = entries.fileEntries().filter((it) => it.whisperTo);
     return threadsIn(id, [...entries.privateTexts(), ...files], partners);
   }
+}
+
+export function copyOf(copies: readonly Copy[], { id, author }: Message): Copy | undefined {
+  return copies.find((it) => it.whisperId === id && it.author === author.userId);
+}
+
+/** The author and the value of a record, if it is a setting with this key. */
+function settingIn({ authors }: PoolRoom, record: HeldRecord, key: string) {
+  const body = record.header.kind === 'setting' ? secondBodyOf(record) : undefined;
+  if (body?.kind !== 'setting' || body.key !== key) return undefined;
+  const author = authors.authorOf(record);
+  return author === undefined ? undefined : ([author, body.value] as const);
 }

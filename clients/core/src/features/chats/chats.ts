@@ -38,7 +38,7 @@ export function start(engine: EngineContext): PartOf<typeof chats> {
     pools: (pools) => {
       const threads = list.threads();
       const all = list.chats(threads);
-      followUp.onChanged(all);
+      followUp.onChanged(all, threads);
       resender.onChanged(all);
       return shown.show(pools, {
         threads,
@@ -48,7 +48,7 @@ export function start(engine: EngineContext): PartOf<typeof chats> {
         chats: all.map(({ main, partner, state, others }) => ({
           poolId: main.room.id,
           partner: main.room.people.person(partner),
-          isCopied: (whisper) => main.hasCopyOf(whisper),
+          copies: main.copies,
           state,
           replaces: others.map((it) => it.room.id),
         })),

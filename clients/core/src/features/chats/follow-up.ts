@@ -9,10 +9,12 @@ import { isTemporaryDevice } from '../../identity/temporary-device.ts';
 import { isUnread } from '../../pool/unread/is-unread.ts';
 import type { Id } from '../../view/entries.ts';
 import type { Chat, ChatList } from './chat-list.ts';
+import { copyOf } from './chat-room.ts';
 import { CHAT_CHECK_DELAY_MS, CHAT_RETRY_MS } from './limits.ts';
 import { acceptChat, invitedPoolId, invitePartner, leaveUnused } from './membership.ts';
 import { nextStep } from './next-step.ts';
-import { newestInvite } from './threads.ts';
+import { takeOverSettings } from './own-settings.ts';
+import { newestInvite, type Thread } from './threads.ts';
 
 export class FollowUp {
   readonly #engine: EngineContext;
@@ -20,6 +22,8 @@ export class FollowUp {
   readonly #check: Soon;
   /** The ids of the whispers whose invites this device has already used or found invalid. They are not tried again. */
   readonly #useless = new Set<Id>();
+  /** By the id of a pool that has given way: the pool that has got its settings since the start. */
+  readonly #takenOverBy = new Map<Id, Id>();
   #notBeforeMs = 0;
 
   constructor(engine: EngineContext, list: ChatList, turns: Turns) {
@@ -38,23 +42,47 @@ export class FollowUp {
     this.#check.stop();
   }
 
-  /** To be called with the chats whenever they may have changed. */
-  onChanged(chats: readonly Chat[]): void {
-    const isUnfinished = ({ main, others, threads }: Chat) =>
-      !main.hasPartner ||
-      others.some(({ room, wasJoined }) => room.isMember && !wasJoined) ||
-      threads.some(({ poolId, invites }) => {
-        const unread = this.#engine.rooms.get(poolId)?.unread.view() ?? {};
-        return invites.some(({ id }) => isUnread(unread, id));
-      });
-    if (chats.some(isUnfinished)) this.#check.request();
+  /** To be called with the chats and all threads whenever they may have changed. */
+  onChanged(chats: readonly Chat[], threads: readonly Thread[]): void {
+    const isUnfinished = ({ main, others }: Chat) =>
+      !main.hasPartner || others.some(({ room, wasJoined }) => room.isMember && !wasJoined);
+    const hasWork = this.#givenWay(chats).length + this.#noNews(chats, threads).length > 0;
+    if (hasWork || chats.some(isUnfinished)) this.#check.request();
+  }
+
+  /** The pools whose settings are still to be taken over, each with the pool that has replaced it. */
+  #givenWay(chats: readonly Chat[]) {
+    return chats
+      .flatMap(({ main: { room: to }, others }) =>
+        others.flatMap(({ room, wasJoined }) => (wasJoined ? [] : { from: room, to })),
+      )
+      .filter(({ from, to }) => this.#takenOverBy.get(from.id) !== to.id);
+  }
+
+  /** The unread entries that are no news: invites, and the copies of whispers that the person has read. */
+  #noNews(chats: readonly Chat[], threads: readonly Thread[]) {
+    const isNew = (poolId: Id, id: Id) =>
+      isUnread(this.#engine.rooms.get(poolId)?.unread.view() ?? {}, id);
+    const invites = threads.flatMap((it) => it.invites.map(({ id }) => [it.poolId, id] as const));
+    const copies = chats.flatMap(({ main: { room, copies }, threads }) =>
+      threads
+        .flatMap(({ poolId, messages }) => messages.filter(({ id }) => !isNew(poolId, id)))
+        .flatMap((whisper) => copyOf(copies, whisper) ?? [])
+        .map(({ copyId }) => [room.id, copyId] as const),
+    );
+    return [...invites, ...copies].filter(([poolId, id]) => isNew(poolId, id));
   }
 
   async #run(): Promise<void> {
     const { platform, session, rooms } = this.#engine;
-    // A chat does not show its invites, so the person cannot read them.
-    for (const { poolId, invites } of this.#list.chats().flatMap((it) => it.threads))
-      rooms.get(poolId)?.unread.markShown(invites.map(({ id }) => id));
+    const threads = this.#list.threads();
+    const chats = this.#list.chats(threads);
+    for (const [poolId, id] of this.#noNews(chats, threads))
+      rooms.get(poolId)?.unread.markShown([id]);
+    for (const { from, to } of this.#givenWay(chats)) {
+      this.#takenOverBy.set(from.id, to.id);
+      await takeOverSettings(this.#engine, from, to);
+    }
     const mayAct = platform.deviceKind !== 'anchor' && !isTemporaryDevice(this.#engine);
     if (!mayAct || !session.online || platform.clock.nowMs() < this.#notBeforeMs) return;
     for (const chat of this.#list.chats()) {

@@ -36,9 +36,9 @@ export async function createChat(engine: EngineContext, shared: PoolRoom, partne
   return made;
 }
 
-/** The partner knows this person by the name that they have in the shared pool. */
-async function takeOverAlias(shared: PoolRoom, chat: PoolRoom): Promise<void> {
-  const name = shared.people.aliases.of(shared.userId);
+/** The person keeps the name that they have in the shared pool, or have chosen in a pool that gives way. */
+async function takeOverAlias(from: PoolRoom, chat: PoolRoom): Promise<void> {
+  const name = from.people.aliases.of(from.userId);
   if (name !== undefined) await chat.writeSecond('alias', { v: 1, name });
 }
 
@@ -82,11 +82,15 @@ export async function acceptChat(
 }
 
 /** Leaves the pools that a chat has replaced and that hold nothing, because each counts towards the person's limit. */
-export async function leaveUnused(engine: EngineContext, { others }: Chat): Promise<ActionResult> {
+export async function leaveUnused(
+  engine: EngineContext,
+  { main, others }: Chat,
+): Promise<ActionResult> {
   for (const { room, wasJoined } of others) {
     if (!room.isMember || wasJoined) continue;
     const { window } = await room.allEntries();
     if (window.hasOlder || window.newest().some(isTextOrFile)) continue;
+    await takeOverAlias(room, main.room);
     const left = await endMembership(engine, room, room.userId);
     if (!left.ok) return left;
   }

@@ -6,14 +6,15 @@ import { isTextOrFile, type Message } from '../../pool/notes/marked-entry.ts';
 import { isUnread } from '../../pool/unread/is-unread.ts';
 import type { Entry, Id } from '../../view/entries.ts';
 import type { MemberView, PoolView } from '../../view/pool.ts';
-import type { ChatView } from './api.ts';
+import type { ChatRequest, ChatView } from './api.ts';
+import { type Copy, copyOf } from './chat-room.ts';
 import type { Thread } from './threads.ts';
 
 export interface ChatFacts extends Pick<ChatView, 'state' | 'replaces'> {
   readonly poolId: Id;
   /** The partner, as the chat's own pool knows them. */
   readonly partner: ChatView['partner'];
-  isCopied(whisper: Message): boolean;
+  readonly copies: readonly Copy[];
 }
 
 export interface Facts {
@@ -31,7 +32,7 @@ type Guests = readonly (readonly [source: Source, entries: readonly Entry[]])[];
 export class ShownChats {
   /** The last views by pool id, so that unchanged parts keep their identity. */
   #last = new Map<Id, PoolView>();
-  readonly #copies = { chat: new WeakMap<Entry, Entry>(), pool: new WeakMap<Entry, Entry>() };
+  readonly #changed = { chat: new WeakMap<Entry, Entry>(), pool: new WeakMap<Entry, Entry>() };
 
   show(pools: readonly PoolView[], facts: Facts): readonly PoolView[] {
     const { chats, threads } = facts;
@@ -52,9 +53,11 @@ export class ShownChats {
   #sharedPool(pool: PoolView, { chats, threads, isBlocked, wasWhisper }: Facts): PoolView {
     const own = threads.filter(({ poolId }) => poolId === pool.id);
     if (own.length === 0) return pool;
+    const requests: ChatRequest[] = [];
     const hidden = own.flatMap(({ partner, invites, messages }): readonly Entry[] => {
       if (chats.some((it) => it.partner.userId === partner)) return [...invites, ...messages];
       const offered = isBlocked(partner) ? undefined : invites.findLast(({ mine }) => !mine);
+      if (offered && memberIn([pool], partner)) requests.push({ invite: offered, messages });
       return invites.filter((it) => it !== offered);
     });
     const ids = new Set(hidden.map(({ id }) => id));
@@ -70,19 +73,20 @@ export class ShownChats {
       files: rest(pool.files),
       ...(late && { late: rest(late) }),
       ...(earlier && { earlier: { ...earlier, entries: rest(earlier.entries) } }),
+      ...(requests.length > 0 && { chatRequests: requests }),
       unread: pool.unread - countUnread(pool, hidden),
     };
   }
 
   #chat(pool: PoolView, facts: ChatFacts, pools: readonly PoolView[], all: readonly Thread[]) {
-    const { state, replaces } = facts;
+    const { state, replaces, copies } = facts;
     const { userId } = facts.partner;
     const threads = all.filter(({ partner }) => partner === userId);
     const whispered = threads.map(({ poolId, messages }): Guests[number] => {
       const source = pools.find(({ id }) => id === poolId);
       // An open chat has its own list of blocked people.
       const isBlocked = state !== 'open' && source?.ignored[userId]?.how === 'blocked';
-      const wanted = messages.filter((it) => (it.mine || !isBlocked) && !facts.isCopied(it));
+      const wanted = messages.filter((it) => (it.mine || !isBlocked) && !copyOf(copies, it));
       return [source ?? {}, wanted.map((it) => this.#shown(it, threads, 'chat'))];
     });
     const replaced = pools.filter(({ id }) => replaces.includes(id));
@@ -101,6 +105,8 @@ export class ShownChats {
     const last = this.#last.get(pool.id);
     return {
       ...merged,
+      entries: this.#inPlace(merged.entries, copies, loadedFromMs(pool)),
+      files: this.#inPlace(merged.files, copies, 0),
       ...{ name, hue, ...(known?.picture && { picture: known.picture }) },
       ...(state === 'starting' &&
         known && { members: reuseIfEqual(last?.members, withPartner(pool.members, known)) }),
@@ -121,13 +127,26 @@ export class ShownChats {
       replyTo?.entryId === undefined ? messages.includes(entry) : invites.some(isInvite),
     );
     if (isQuoted && where === 'pool') return entry;
-    const copies = this.#copies[where];
-    if (!copies.has(entry))
-      copies.set(entry, {
+    const changed = this.#changed[where];
+    if (!changed.has(entry))
+      changed.set(entry, {
         ...(isQuoted ? entry : rest),
         ...(where === 'chat' && { isInChat: true }),
       });
-    return copies.get(entry) as E;
+    return changed.get(entry) as E;
+  }
+
+  /** [CHAT-6] Shows each copy at the time of its whisper. */
+  #inPlace<E extends Entry>(entries: readonly E[], copies: readonly Copy[], fromMs: number) {
+    if (copies.length === 0) return entries;
+    const placed = entries.map((entry) => {
+      const copy = copies.find((it) => it.copyId === entry.id && it.author === entry.author.userId);
+      if (copy === undefined || copy.timeMs >= entry.timeMs) return entry;
+      const { chat } = this.#changed;
+      if (!chat.has(entry)) chat.set(entry, { ...entry, timeMs: copy.timeMs });
+      return chat.get(entry) as E;
+    });
+    return placed.filter(({ timeMs }) => timeMs >= fromMs).sort((a, b) => a.timeMs - b.timeMs);
   }
 }
 
@@ -141,11 +160,15 @@ function withPartner(members: readonly MemberView[], partner: MemberView): reado
   return [...members.filter(({ isMe }) => isMe), { ...partner, role: 'owner', isRemovable: false }];
 }
 
+/** Entries that are older than the loaded part of a long history would stand before a gap. */
+function loadedFromMs({ hasOlder, entries }: PoolView): number {
+  return hasOlder ? (entries[0]?.timeMs ?? 0) : 0;
+}
+
 function withGuests(pool: PoolView, guests: Guests): PoolView {
   const own = pool.entries.filter(({ kind }) => kind !== 'joined');
   const added = guests.flatMap(([, entries]) => entries);
-  // Guests that are older than the loaded part of a long history would stand before a gap.
-  const fromMs = pool.hasOlder ? (pool.entries[0]?.timeMs ?? 0) : 0;
+  const fromMs = loadedFromMs(pool);
   const views = [pool, ...guests.map(([source]) => source)];
   const unread = guests.reduce((sum, [it, entries]) => sum + countUnread(it, entries), pool.unread);
   const mailboxes = views.flatMap(({ mailbox }) => mailbox ?? []);
@@ -183,7 +206,7 @@ function countUnread(pool: Source, entries: readonly Entry[]): number {
 /** Returns `next` with those parts of `before` that have not changed, or `before` itself if nothing has. */
 function reuseParts(before: PoolView | undefined, next: PoolView): PoolView {
   if (before === undefined) return next;
-  const { earlier, mailbox, unreadRuns } = next;
+  const { earlier, mailbox, unreadRuns, chatRequests } = next;
   const earlierEntries = reuseItems(before.earlier?.entries, earlier?.entries ?? []);
   return reuseIfSameFields(before, {
     ...next,
@@ -192,6 +215,7 @@ function reuseParts(before: PoolView | undefined, next: PoolView): PoolView {
     ...(earlier && {
       earlier: reuseIfSameFields(before.earlier, { ...earlier, entries: earlierEntries }),
     }),
+    ...(chatRequests && { chatRequests: reuseIfEqual(before.chatRequests, chatRequests) }),
     ...(next.chat && mailbox && { mailbox: reuseIfEqual(before.mailbox, mailbox) }),
     ...(next.chat && unreadRuns && { unreadRuns: reuseIfEqual(before.unreadRuns, unreadRuns) }),
   });

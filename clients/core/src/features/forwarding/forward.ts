@@ -37,6 +37,7 @@ export async function forward(
   poolId: Id,
   entryIds: readonly Id[],
   toPoolId: Id,
+  { isQuiet = false } = {},
 ): Acted<{ readonly entryIds: readonly Id[] }> {
   const isToOwn = engine.rooms.get(toPoolId)?.isOwn === true;
   const originals: Original[] = [];
@@ -49,7 +50,7 @@ export async function forward(
   /** The ids of the copies, by those of their originals. */
   const copies = new Map<Id, Id>();
   for (const { entry, room } of originals) {
-    const target = await findTarget(engine, toPoolId, entry);
+    const target = await findTarget(engine, toPoolId, entry, isQuiet);
     if (!target.ok) return target;
     const captionId = copies.get(entry.album?.captionId ?? '');
     const copy = await (entry.kind === 'file'
@@ -101,7 +102,12 @@ async function findOriginal(
 }
 
 /** A copy takes the way of a text that the person sends now. */
-async function findTarget(engine: EngineContext, poolId: Id, original: Message): Acted<Target> {
+async function findTarget(
+  engine: EngineContext,
+  poolId: Id,
+  original: Message,
+  isQuiet: boolean,
+): Acted<Target> {
   // Names in the text were meant for another pool, so it tags nobody.
   const call = await engine.redirect({ action: 'sendText', poolId, args: ['', { mentions: [] }] });
   if (!call.ok) return call;
@@ -109,7 +115,7 @@ async function findTarget(engine: EngineContext, poolId: Id, original: Message):
   if (!room?.isMember) return failed('CHAIN_UNKNOWN');
   if (room.isSendingPaused) return failed('CHAIN_FORK');
   const options: SendOptions = call.value.args[1] ?? {};
-  const prepared = await prepareMessage(room, options);
+  const prepared = await prepareMessage(room, options, { isQuiet });
   if (!prepared.ok) return prepared;
   const isMarked = !room.isOwn && (!original.mine || original.isForwarded === true);
   const write: WriteMessage = (content) =>

@@ -89,6 +89,12 @@ export class SharedValues {
     return this.#merge(section, [[key, version, bytes]], undefined);
   }
 
+  /** Gives another key the same value, unless that has a newer one. */
+  copy(section: string, from: string, to: string): Promise<void> {
+    const [, version, bytes] = this.sections.get(section)?.values.get(from) ?? [from, 0, NOTHING];
+    return this.#merge(section, [[to, version, bytes]], undefined);
+  }
+
   /** Takes the values of another device (hex) of this person. */
   receive(section: string, values: readonly SharedValue[], from: string): Promise<void> {
     const hasRoom = this.sections.has(section) || this.sections.size < SHARED_SECTIONS_MAX;

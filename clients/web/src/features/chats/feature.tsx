@@ -1,8 +1,15 @@
 // Private chats: the buttons that open one, and the invite to one.
 
-import type { ActionError, Id, MemberView, PersonView, Rockpool } from '@rockpool/client-core';
+import {
+  type ActionError,
+  type Id,
+  isUnread,
+  type PersonView,
+  type PoolView,
+  type Rockpool,
+} from '@rockpool/client-core';
 import { MessageCircle, X } from 'lucide-react';
-import { useMemo, useState } from 'react';
+import { useState } from 'react';
 import { flushSync } from 'react-dom';
 import english from '../../../messages/en/chats.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
@@ -17,7 +24,9 @@ import type {
   PoolsProps,
 } from '../../shell/feature.ts';
 import { focusPane } from '../../shell/focus.ts';
+import { withAlbums } from '../../shell/message/albums.ts';
 import { useMessageContext } from '../../shell/message/message-context.ts';
+import { Unread } from '../../shell/rail/pool-rail.tsx';
 import { isFullDevice, maySend, whisperPartners } from '../../shell/rights.ts';
 import { PersonAvatar } from '../../ui/avatar.tsx';
 import { Button, IconButton } from '../../ui/button.tsx';
@@ -29,6 +38,8 @@ import { failedUnexpectedly } from '../../ui/own-error.ts';
 import './chats.css';
 
 const t = texts('chats', english);
+
+type ChatRequest = NonNullable<PoolView['chatRequests']>[number];
 
 export const chats: Feature = {
   memberButtons: [ChatButton],
@@ -104,37 +115,27 @@ function Invite({ entry: { author }, tabIndex }: MessageBodyProps) {
   );
 }
 
-/** A row for each invite until it is accepted or dismissed, because among the messages of a pool it would scroll away. */
+/** A row for each request, because among the messages of a pool it would scroll away. */
 function Requests({ pools }: PoolsProps) {
-  return pools.map((pool) => <RequestsIn key={pool.id} pool={pool} />);
-}
-
-function RequestsIn({ pool: { id, entries, members } }: PoolProps) {
-  const invites = useMemo(
-    () => entries.filter((it) => it.kind === 'text' && it.isChatInvite),
-    [entries],
+  return pools.flatMap((pool) =>
+    pool.chatRequests?.map((it) => <Request key={it.invite.id} pool={pool} request={it} />),
   );
-  return invites.map(({ id: entryId, author }) => (
-    <Request
-      key={entryId}
-      {...{ poolId: id, entryId }}
-      from={members.find(({ userId }) => userId === author.userId)}
-    />
-  ));
 }
 
-/** `from` is undefined if the author has left the pool. */
-function Request(props: {
-  readonly poolId: Id;
-  readonly entryId: Id;
-  readonly from: MemberView | undefined;
-}) {
-  const { poolId, from } = props;
+/** A request that was dismissed comes back with its next message. */
+function Request({ pool, request }: PoolProps & { readonly request: ChatRequest }) {
+  const { invite, messages } = request;
   const { rockpool } = useServices();
-  const dismissed = pageFlag(`rockpool-chat-dismissed-${props.entryId}`);
+  const dismissed = pageFlag(`rockpool-chat-dismissed-${invite.id}`);
   const [isDismissed, setDismissed] = useState(dismissed.isSet);
-  if (isDismissed || from === undefined) return null;
+  const unread = messages.filter(({ id }) => isUnread(pool, id));
+  const from = pool.members.find(({ userId }) => userId === invite.author.userId);
+  if ((isDismissed && unread.length === 0) || from === undefined) return null;
   const dismiss = () => {
+    rockpool.markShown(
+      pool.id,
+      unread.map(({ id }) => id),
+    );
     dismissed.set(true);
     setDismissed(true);
     focusPane('pools');
@@ -144,13 +145,14 @@ function Request(props: {
       <button
         type="button"
         className="pool-rail-item"
-        onClick={() => openChat(rockpool, poolId, from)}
+        onClick={() => openChat(rockpool, pool.id, from)}
       >
         <PersonAvatar person={from} />
         <span className="pool-rail-words">
           <span className="pool-rail-name">{shownName(from)}</span>
           <span className="chat-request-words small">{t('request')}</span>
         </span>
+        <Unread count={withAlbums(unread).length} />
       </button>
       <IconButton label={t('dismiss', { name: shownName(from) })} icon={<X />} onClick={dismiss} />
     </li>

@@ -23,6 +23,7 @@ import {
 } from '../../platform/service-worker/notifications.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { beginningOf } from '../../shell/message/quote.tsx';
+import { withoutRequests } from '../../shell/rail/list-order.ts';
 import { fileName } from '../../ui/file-name.ts';
 import { poolName } from '../../ui/pool-name.ts';
 import { useLasting } from '../../ui/use-lasting.ts';
@@ -128,9 +129,10 @@ function useNews(isOn: boolean, showsText: boolean) {
     if (worker === undefined) return;
     for (const { pool, entry } of messages.filter(({ pool }) => !seen.includes(pool.id))) {
       const text = entry.kind === 'text' ? entry.text : beginningOf(entry);
+      const isOfChat = !withoutRequests(pool).entries.includes(entry);
       const message = {
         kind: entry.kind,
-        poolName: poolName(pool),
+        poolName: isOfChat ? entry.author.name : poolName(pool),
         author: entry.author.name,
         text,
       };

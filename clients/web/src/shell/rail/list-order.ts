@@ -1,8 +1,8 @@
-import type { Entry, PoolView } from '@rockpool/client-core';
+import { type Entry, isUnread, type PoolView } from '@rockpool/client-core';
 
-interface Dated extends Pick<PoolView, 'listPlace'> {
+interface Dated extends Pick<PoolView, 'listPlace' | 'chatRequests'> {
   readonly createdMs?: number;
-  readonly entries: readonly Pick<Entry, 'kind' | 'timeMs'>[];
+  readonly entries: readonly (Pick<Entry, 'kind' | 'timeMs'> & { readonly id?: string })[];
 }
 
 const RANKS = { pinned: 0, usual: 1, archived: 2 };
@@ -19,6 +19,27 @@ export function inListOrder<Pool extends Dated>(pools: readonly Pool[]): readonl
 }
 
 /** Name changes appear in every pool, so they do not count. */
-function newestMs({ entries, createdMs = 0 }: Dated): number {
-  return entries.findLast(({ kind }) => kind !== 'renamed')?.timeMs ?? createdMs;
+function newestMs(pool: Dated): number {
+  const requested = requestedIds(pool);
+  const newest = pool.entries.findLast(
+    ({ id = '', kind }) => kind !== 'renamed' && !requested.includes(id),
+  );
+  return newest?.timeMs ?? pool.createdMs ?? 0;
+}
+
+function requestedIds({ chatRequests = [] }: Dated): readonly string[] {
+  return chatRequests.flatMap(({ invite, messages }) => [invite, ...messages]).map(({ id }) => id);
+}
+
+/** A pool as its row in the list shows it. The requests for private chats that have come through it have rows of their own. */
+export function withoutRequests(pool: PoolView): PoolView {
+  const ids = requestedIds(pool);
+  if (ids.length === 0) return pool;
+  const isOfPool = ({ id }: Entry) => !ids.includes(id);
+  return {
+    ...pool,
+    entries: pool.entries.filter(isOfPool),
+    files: pool.files.filter(isOfPool),
+    unread: pool.unread - ids.filter((id) => isUnread(pool, id)).length,
+  };
 }

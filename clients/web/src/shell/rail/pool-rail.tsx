@@ -24,6 +24,7 @@ import { beginningOf } from '../message/quote.tsx';
 import { isFullDevice } from '../rights.ts';
 import { drawAll, useSlots } from '../slots.ts';
 import { useTouch } from '../use-touch.ts';
+import { withoutRequests } from './list-order.ts';
 import { ServerStatus } from './server-status.tsx';
 import './pool-rail.css';
 
@@ -83,7 +84,9 @@ export function PoolRail(props: {
             >
               <Archive aria-hidden="true" />
               <span className="pool-rail-newest">{t('archived', { count: archived.length })}</span>
-              <Unread count={archived.reduce((sum, { unread }) => sum + unread, 0)} />
+              <Unread
+                count={archived.reduce((sum, it) => sum + unreadRows(withoutRequests(it)), 0)}
+              />
             </button>
           </li>
         )}
@@ -153,7 +156,7 @@ function useMenuHandlers() {
   };
 }
 
-function Unread({ count }: { readonly count: number }) {
+export function Unread({ count }: { readonly count: number }) {
   const spoken = (text: ReactNode) => <span className="visually-hidden">{text}</span>;
   return (
     count > 0 && <span className="pool-rail-unread">{rich(t, 'unread', { count, spoken })}</span>
@@ -188,7 +191,8 @@ export function PoolItem(props: {
   readonly active: boolean;
   readonly onOpen: () => void;
 }) {
-  const { pool, isOwn } = props;
+  const { isOwn } = props;
+  const pool = withoutRequests(props.pool);
   const draft = props.draft.trim().slice(0, DRAFT_CHARACTERS_MAX);
   // Ignore name changes, which appear in every pool and need no attention.
   const newest = pool.entries.findLast(
