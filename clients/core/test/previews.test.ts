@@ -128,3 +128,21 @@ t.test('[CON-11] a whisper keeps its file for those who cannot read its preview'
   padded[end + 1] = 0x21;
   t.same(decodeWhisperContent(padded), { ok: true, value: content });
 });
+
+t.test('deleting twenty photos waits for the disk about as often as deleting two', async (t) => {
+  const { world, a, b, c } = await threeInAPool();
+  const writesFor = async (count: number) => {
+    const ids: Id[] = [];
+    for (let at = 0; at < count; at++) ids.push(await sendPhoto(a));
+    const stores = [a, b].map(({ room }) => room.host.platform.store);
+    const writes = stores.map((store) => t.capture(store, 'write', store.write));
+    await Promise.all(ids.map((id) => a.succeeds(a.rockpool.retract(a.pool.id, id))));
+    await world.time.pass(1_000);
+    for (const it of writes) it.restore();
+    t.same([a.pool.files, await storesPixels(a), await storesPixels(b)], [[], false, false]);
+    return Math.max(...writes.map(({ calls }) => calls.length));
+  };
+  const [few, many] = [await writesFor(2), await writesFor(20)];
+  t.ok(many <= 2 * few, `${many} writes against ${few}`);
+  await stopAll(a, b, c);
+});

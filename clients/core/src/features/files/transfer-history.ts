@@ -158,12 +158,15 @@ async function forgetTransfers(
   values: SharedValues,
   isDeleted: (transfer: Transfer, offeredMs: number) => Promise<boolean>,
 ): Promise<void> {
+  const deleted: string[] = [];
   for (const key of values.keys('transfer')) {
     const transfer = values.get('transfer', key, transferShape);
     const offeredMs = values.version('transfer', key);
-    if (transfer === undefined || !(await isDeleted(transfer, offeredMs))) continue;
-    await values.raise('transfer', key, values.version('transfer', key) + 1);
+    if (transfer !== undefined && (await isDeleted(transfer, offeredMs))) deleted.push(key);
   }
+  await Promise.all(
+    deleted.map((key) => values.raise('transfer', key, values.version('transfer', key) + 1)),
+  );
 }
 
 /** The newest first. */

@@ -37,7 +37,8 @@ export class OwnLog {
     this.#held.ownKey = logKeyOf(this.#host.self, incarnation);
   }
 
-  async write(content: RecordContent): Promise<HeldRecord> {
+  async write(contents: readonly RecordContent[]): Promise<readonly HeldRecord[]> {
+    await this.replaceLogFromFuture();
     // A device that joins a pool again begins a new log, because its former log stays ended.
     const end = this.#host.recordContext().endOf(this.#held.ownKey);
     if (end !== undefined && end !== NOTHING) {
@@ -47,12 +48,11 @@ export class OwnLog {
     }
     const log =
       this.#held.byKey.get(this.#held.ownKey) ?? emptyLog(this.#host.self, this.#incarnation);
-    const [record] = await composeRecords(this.#host, log, [content]);
-    if (record === undefined) throw new Error('no record was created');
-    // Store the record before using it. If the store refuses it, it must not be sent or referred to.
-    await this.#held.append([record]);
-    this.#host.onStored(record);
-    return record;
+    const records = await composeRecords(this.#host, log, contents);
+    // Store the records before using them. If the store refuses them, they must not be sent or referred to.
+    await this.#held.append(records);
+    for (const record of records) this.#host.onStored(record);
+    return records;
   }
 
   /**

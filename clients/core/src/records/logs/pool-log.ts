@@ -156,13 +156,19 @@ export class PoolLog {
   /** Appends are queued in groups, with other work in between, so that the first records are sent while the last are written. */
   append(content: RecordContent): Promise<HeldRecord> {
     const write = async () => {
-      await this.#own.replaceLogFromFuture();
-      return this.#own.write(content);
+      const [record] = await this.#own.write([content]);
+      if (record === undefined) throw new Error('no record was created');
+      return record;
     };
     const written = this.#turn.then(() => this.#enqueue(write));
     if (++this.#appends % APPENDS_PER_TURN === 0) this.#turn = written.then(nothing, nothing);
     return written;
   }
+
+  /** Appends these records in one write with all others that wait in this way. Resolves with all records of that write. */
+  readonly appendTogether = this.#inBatches((all: readonly (readonly RecordContent[])[]) =>
+    this.#own.write(all.flat()),
+  );
 
   /** Validates and stores a peer's records. */
   addFromPeer(wires: readonly WireRecord[], from?: RecordSource): Promise<RecordsResult> {
@@ -188,10 +194,17 @@ export class PoolLog {
     id: Bytes | undefined,
     isDeleted: (record: HeldRecord) => boolean,
   ): Promise<void> {
-    return this.#enqueue(async () => {
+    return this.#deleteFound(async () => {
       const found = id === undefined ? [] : await this.#find(id);
-      const records = await this.#at([...positions, ...found]);
-      const due = records.filter((it) => isDeleted(it) && it.wire.body !== undefined);
+      return (await this.#at([...positions, ...found])).filter(isDeleted);
+    });
+  }
+
+  /** Deletions share a write, because each write waits for the disk. */
+  readonly #deleteFound = this.#inBatches(
+    async (finders: readonly (() => Promise<readonly HeldRecord[]>)[]) => {
+      const records = (await Promise.all(finders.map((find) => find()))).flat();
+      const due = records.filter((it) => it.wire.body !== undefined);
       const once = new Map(due.map((record) => [positionOf(record).join(), record]));
       await Promise.all(
         [...once.values()].map((it) =>
@@ -200,8 +213,8 @@ export class PoolLog {
             : this.#held.replace(it, { wire: { record: it.wire.record } }),
         ),
       );
-    });
-  }
+    },
+  );
 
   /** The record with this id and its edits are retracted no more. Notes which of them lack their bodies. */
   restoreBodies(id: Bytes, isMissing: (record: HeldRecord) => boolean): Promise<void> {
@@ -253,6 +266,21 @@ export class PoolLog {
       use?.(records);
       return records;
     });
+  }
+
+  /** Returns a function that queues an item. One call of `run` gets all items that have come before its turn. */
+  #inBatches<Item, T>(run: (items: readonly Item[]) => Promise<T>): (item: Item) => Promise<T> {
+    let waiting: { readonly items: Item[]; readonly done: Promise<T> } | undefined;
+    return (item) => {
+      const items = waiting?.items ?? [];
+      items.push(item);
+      const runAll = () => {
+        waiting = undefined;
+        return run(items);
+      };
+      waiting ??= { items, done: this.#enqueue(runAll) };
+      return waiting.done;
+    };
   }
 
   #enqueue<T>(run: () => Promise<T>): Promise<T> {

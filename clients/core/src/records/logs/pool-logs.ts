@@ -516,7 +516,9 @@ export class PoolLogs {
     // [CON-10] Released versions store previews without knowing that they go with their file.
     if (record.header.kind === 'file')
       ids.push(...(await this.partsOf(record.id)).map(({ id }) => id));
-    return Promise.all(ids.map((of) => this.writeSecond('retract', { v: 1, of })));
+    return this.#second.appendTogether(
+      ids.map((of) => ({ kind: 'retract', flags: 0, body: encodeCbor({ v: 1, of }) })),
+    );
   }
 
   /** Writes the `moved` records by which replies to the former ids, and retractions of them, apply to the copies. */
