@@ -1,8 +1,10 @@
 // One file that is offered to several audiences: in two pools, or in a pool and in a whisper.
 
 import { randomBytes } from 'node:crypto';
-import { BLOCK_BYTES } from '@rockpool/protocol';
+import { BLOCK_BYTES, toHex } from '@rockpool/protocol';
 import t from 'tap';
+import { tagOf } from '../src/features/mailbox/statuses.ts';
+import { FileUploader } from '../src/features/mailbox/upload-files.ts';
 import type { Id } from '../src/index.ts';
 import { joinApart, threeApart, visit } from '../testing/apart.ts';
 import { offer, transferOf, untilComplete } from '../testing/files.ts';
@@ -49,6 +51,35 @@ t.test('[BOX-15] a status treats a file from another pool like one that is missi
   const guessed = await visit(d, guess);
   for (const place of [a, b]) await visit(place);
   await visit(d, (it) => t.has(transferOf(it, guessed), { bytesHeld: 0, completeOn: 0 }));
+});
+
+t.test('[BOX-15] a status wants a file only where the person has asked for it', async (t) => {
+  const { a, b, d, harbour, cove, guess } = await twoPools({ hasMailbox: true });
+  for (const place of [a, b])
+    await visit(place, (it) => it.succeeds(it.rockpool.setFileSettings({ askAboveBytes: 0 })));
+  const [original, offered] = await visit(a, async (it) => {
+    await it.succeeds(it.rockpool.setMailbox(harbour, false));
+    const entryId = await offer(it, map, harbour);
+    return [entryId, it.engine.rooms.get(harbour)?.files.ofEntry(entryId)] as const;
+  });
+  const guessed = await visit(d, (it) => guess(it, offered));
+  await visit(a, async ({ world }) => {
+    const client = b.open();
+    await client.until('the offer', () => transferOf(client, original) !== undefined);
+    await world.time.pass(3_000);
+    await client.stop();
+  });
+  const wantsAfter = async (poolId: Id, entryId: Id) => {
+    await visit(b, (it) => it.succeeds(it.rockpool.fetchFile(poolId, entryId)));
+    // The request must outlast a restart.
+    await visit(b);
+    const said = t.capture(FileUploader.prototype, 'onStatus', FileUploader.prototype.onStatus);
+    await visit(d);
+    said.restore();
+    return said.calls.filter(({ args: [{ wants }] }) => wants.has(toHex(tagOf(guessed)))).length;
+  };
+  t.equal(await wantsAfter(harbour, original), 0);
+  t.equal(await wantsAfter(cove, guessed), 1);
 });
 
 for (const [what, file] of [

@@ -269,7 +269,7 @@ export class BlockExchange {
     }
     if (!isWanted()) return true;
     file.held.set(block);
-    for (const audience of audiences) file.servedPools.add(audience);
+    serveIfOffered(fileState, audiences);
     otherWay.speed.add(data.length);
     this.#activity.markActive(fileState);
     this.#onProgress(fileState, () => this.announce(file));

@@ -24,6 +24,11 @@ const FLAGS = [
   ['isOlderThanCache', 'isOlderThanCache'],
   ['isThroughMember', 'isThroughMember'],
 ] as const;
+/** A flag that begins like this names an audience. Earlier versions ignore such a flag, but would refuse a further field. */
+const REQUEST_FLAG = 'for:';
+const REQUEST_ID_DIGITS = 24;
+/** With `FLAGS`, they must fit into the row's list. */
+const REQUESTS_STORED_MAX = 8;
 const rowShape = map(
   {
     v: oneOf(1),
@@ -51,6 +56,8 @@ export interface FileUse {
   usedMs: number;
   /** The time of its newest offer. A newer one brings a deleted file back. */
   offeredMs: number;
+  /** By `requestKey`: the audiences in which the person has asked for it. */
+  readonly requests: Set<string>;
   /** By `offerKey`, for each offer of this device: whether a recipient has had all of it. */
   readonly offers: Map<string, 'unsent' | 'sent'>;
 }
@@ -58,6 +65,10 @@ export interface FileUse {
 /** Names to whom a file is offered: a pool or, for a whisper, one user there. Both in hex. */
 export function offerKey(pool: string, whisperTo?: string): string {
   return whisperTo === undefined ? pool : `${pool}/${whisperTo}`;
+}
+
+export function requestKey(audience: string): string {
+  return REQUEST_FLAG + audience.slice(0, REQUEST_ID_DIGITS);
 }
 
 export function poolOfOffer(key: string): string {
@@ -90,6 +101,7 @@ export function newFileUse(): FileUse {
     isThroughMember: false,
     usedMs: 0,
     offeredMs: 0,
+    requests: new Set(),
     offers: new Map(),
   };
 }
@@ -97,7 +109,10 @@ export function newFileUse(): FileUse {
 export function encodeFileUse(use: FileUse): Bytes {
   return encodeCbor({
     v: 1,
-    flags: FLAGS.flatMap(([flag, stored]) => (use[flag] ? stored : [])),
+    flags: [
+      ...FLAGS.flatMap(([flag, stored]) => (use[flag] ? stored : [])),
+      ...[...use.requests].slice(-REQUESTS_STORED_MAX),
+    ],
     usedMs: Math.floor(use.usedMs),
     offeredMs: Math.floor(use.offeredMs),
     offers: [...use.offers].slice(-POOLS_STORED_MAX),
@@ -109,7 +124,8 @@ export function decodeFileUse(row: Bytes | undefined): FileUse {
   const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
   if (!decoded?.ok) return { ...newFileUse(), isOlderThanCache: true };
   const { flags, usedMs, offeredMs = 0, offers } = decoded.value;
-  const use = { ...newFileUse(), usedMs, offeredMs, offers: new Map(offers) };
+  const requests = new Set(flags.filter((flag) => flag.startsWith(REQUEST_FLAG)));
+  const use = { ...newFileUse(), usedMs, offeredMs, requests, offers: new Map(offers) };
   for (const [flag, stored] of FLAGS) use[flag] = flags.includes(stored);
   return use;
 }

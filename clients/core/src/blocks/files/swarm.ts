@@ -8,7 +8,7 @@ import { FileRegistry } from './file-registry.ts';
 import { type FileSettingsHost, StoredFileSettings } from './file-settings.ts';
 import type { FileSource, StreamSource } from './file-source.ts';
 import { type FileState, type TransferFacts, transferFacts } from './file-state.ts';
-import { isBetterContent, poolOfOffer } from './file-use.ts';
+import { isBetterContent, poolOfOffer, requestKey } from './file-use.ts';
 import { HashPages } from './hash-pages.ts';
 import { importFile } from './import-file.ts';
 import { type OfferedFile, Offers } from './offers.ts';
@@ -218,6 +218,7 @@ export class Swarm {
     if (fileState === undefined || fileState.file.complete) return;
     const { file } = fileState;
     file.wanted = false;
+    file.use.requests.clear();
     file.use.isDeclined ||= isDeclined;
     file.use.isPaused ||= isDeclined;
     this.#replace(fileState, file);
@@ -259,6 +260,7 @@ export class Swarm {
     const fileState = await this.register(pool, root, size);
     if (fileState === undefined) return;
     const { file, download, otherWay } = fileState;
+    file.use.requests.add(requestKey(pool));
     if (file.complete) {
       // [FILE-5] If it is here from another pool, a feature may have a way to get the sample.
       if (!file.servedPools.has(pool)) this.#host.onChanged(file.id);

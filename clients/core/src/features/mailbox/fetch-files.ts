@@ -60,10 +60,10 @@ export class FileFetcher {
     return tagsOf(this.#offers.all().filter((it) => this.#isWanted(it) && hasFailed(it)));
   }
 
-  /** A file from another pool is wanted like a missing one, or the status would show that it is here. */
+  /** The status must not show that this device has the file from another pool, or is downloading it there. */
   #isWanted({ entry, file }: OfferedFile): boolean {
     const { files } = this.#room;
-    return file.complete ? !files.hasCome(entry.id) && files.wouldFetch(entry.id) : file.wanted;
+    return (file.complete ? !files.hasCome(entry.id) : file.wanted) && files.wouldFetch(entry.id);
   }
 
   /** Resolves with whether it has asked for anything. */

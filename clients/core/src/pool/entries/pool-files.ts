@@ -2,7 +2,7 @@
 
 import type { Bytes } from '@rockpool/protocol';
 import { memberAudience } from '../../blocks/files/audience.ts';
-import { offerKey } from '../../blocks/files/file-use.ts';
+import { offerKey, requestKey } from '../../blocks/files/file-use.ts';
 import { fileId, type SharedFile } from '../../blocks/files/shared-file.ts';
 import type { Swarm } from '../../blocks/files/swarm.ts';
 import type { FileEntry } from '../../view/entries.ts';
@@ -28,8 +28,6 @@ export interface OfferedFile {
   readonly root: Bytes;
   readonly size: number;
   isAutomatic: boolean;
-  /** The person has asked for it in this pool since the start. */
-  isRequested?: boolean;
   /** Ids of the entries that offer it. */
   readonly entries: Set<string>;
 }
@@ -100,7 +98,6 @@ export class PoolFiles {
   async fetch(entryId: string): Promise<boolean> {
     const file = this.#byEntry.get(entryId);
     if (file === undefined) return false;
-    file.isRequested = true;
     for (const audience of this.#audiencesOf(entryId)) {
       await this.#host.swarm.fetch(audience, file.root, file.size);
     }
@@ -148,10 +145,13 @@ export class PoolFiles {
     );
   }
 
-  /** Whether this device would download the file of an entry, if it did not have it from elsewhere. */
+  /** Whether this device would download the file of an entry, if no other audience had an offer of it. */
   wouldFetch(entryId: string): boolean {
     const file = this.#byEntry.get(entryId);
-    return file !== undefined && (file.isRequested === true || this.#comesByItself(file));
+    if (file === undefined) return false;
+    const requests = this.#host.swarm.file(file.id)?.use.requests;
+    const isRequested = this.#audiencesOf(entryId).every((it) => requests?.has(requestKey(it)));
+    return isRequested || this.#comesByItself(file);
   }
 
   #comesByItself({ isAutomatic, size }: OfferedFile): boolean {
