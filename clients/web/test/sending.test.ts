@@ -1,10 +1,11 @@
 // From the message field to the engine.
-import type { ActionResult, MemberView, Rockpool } from '@rockpool/client-core';
+import type { ActionResult, MemberView, PoolView, Rockpool } from '@rockpool/client-core';
 import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
 import t from 'tap';
 import { Drafts } from '../src/shell/composer/draft.ts';
-import { SendQueue } from '../src/shell/composer/outbox.ts';
+import { SendQueue, unfinishedAlbums } from '../src/shell/composer/outbox.ts';
 import { fieldState, sendDraft } from '../src/shell/composer/use-sending.ts';
+import { rowFacts } from '../src/shell/conversation/row-facts.ts';
 import { recordedVoices } from '../src/shell/pictures/preview-kind.ts';
 import { DEVICE_FAILURE } from '../src/ui/own-error.ts';
 
@@ -171,4 +172,19 @@ t.test('a voice message does not wait for earlier files', async (t) => {
   recordedVoices.add(voice);
   outbox().sendFiles('pool', [voice]);
   t.match((await nextCall()).args[1], { name: 'voice' });
+});
+
+t.test('a caption is not called delivered while one of its photos is not sent', async (t) => {
+  const { outbox, changed } = newOutbox();
+  const caption = { id: 'd-i-0', kind: 'text', mine: true, author: members[0], timeMs: 1 };
+  const delivery = [{ id: 'ann', lengths: { 'd/i': 1 } }];
+  const people = members.map((it) => ({ ...it, devices: [] }));
+  const shown = { members: people, entries: [caption], delivery } as unknown as PoolView;
+  const words = () => rowFacts(shown, [], unfinishedAlbums.get()).newestMark;
+  const photo = new File(['tide'], 'seal.png', { type: 'image/png' });
+  outbox().sendFiles('pool', [photo], {}, { caption: Promise.resolve(caption.id) });
+  await changed();
+  t.equal(words(), 'Only on this device');
+  for (const item of outbox().items) outbox().drop(item);
+  t.equal(words(), 'Delivered to Ann');
 });

@@ -3,6 +3,7 @@ import type { ReactNode } from 'react';
 import english from '../../../messages/en/message-details.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 import { useView } from '../../platform/services.ts';
+import { unfinishedAlbums } from '../../shell/composer/outbox.ts';
 import { rowFacts, slowestPart } from '../../shell/conversation/row-facts.ts';
 import { useMessageContext } from '../../shell/message/message-context.ts';
 import { deviceOf, namesInWords, notSeenBy } from '../../shell/message/people-in-words.ts';
@@ -10,6 +11,7 @@ import type { Message } from '../../shell/rights.ts';
 import { drawAll, useSlots } from '../../shell/slots.ts';
 import { DEVICE_KINDS } from '../../ui/device-words.ts';
 import { Dialog } from '../../ui/dialog.tsx';
+import { useHeld } from '../../ui/held.ts';
 import { PersonName } from '../../ui/person-name.tsx';
 import { dateInWords, timeInWords } from '../../ui/words.ts';
 import './message-details.css';
@@ -87,10 +89,11 @@ export function MessageDetails(props: { readonly entry: Message; readonly onClos
 function DeliveryFacts({ entry }: { readonly entry: Message }) {
   const { poolId } = useMessageContext();
   const { me, pools, ownPool } = useView();
+  const unfinished = useHeld(unfinishedAlbums);
   const pool = [ownPool, ...pools].find((it) => it?.id === poolId);
   if (pool === undefined) return null;
   const { namesOf } = rowFacts(pool, pool === ownPool ? me?.devices : undefined);
-  const mark = slowestPart(entry, pool)?.mark;
+  const mark = slowestPart(entry, pool, unfinished)?.mark;
   const { reached = [], awaited = [], copies = entry.heldByOthers } = mark ?? {};
   return (
     <>

@@ -34,6 +34,7 @@ export interface OutgoingFile extends OutgoingItem {
   /** From 0 to 1. */
   readonly shareRead: number;
   readonly batch: Batch;
+  /** It names the caption once that is stored. */
   readonly album?: AlbumPlace | undefined;
 }
 
@@ -79,6 +80,9 @@ type Prepared = ReturnType<typeof prepared>;
 
 let lastId = 0;
 
+/** The ids of the albums, and of their captions, of which a file has not been sent yet. */
+export const unfinishedAlbums = new Held<readonly Id[]>([]);
+
 export class SendQueue {
   readonly items = new Held<readonly Outgoing[]>([]);
   readonly #rockpool: Pick<Rockpool, 'sendText' | 'offerFile' | 'retract'>;
@@ -91,6 +95,11 @@ export class SendQueue {
 
   constructor(rockpool: Pick<Rockpool, 'sendText' | 'offerFile' | 'retract'>) {
     this.#rockpool = rockpool;
+    this.items.subscribe(() => {
+      const albums = this.items.get().flatMap((it) => (it.kind === 'file' && it.album) || []);
+      const ids = [...new Set(albums.flatMap(({ id, captionId = id }) => [id, captionId]))];
+      if (ids.join() !== unfinishedAlbums.get().join()) unfinishedAlbums.set(ids);
+    });
   }
 
   /** Returns the actions together with the items as they are now. */
@@ -130,6 +139,10 @@ export class SendQueue {
       this.#lastFile = this.#lastFile.then(() => text);
       return text;
     }
+    const { id, album, batch } = item;
+    void batch.caption?.then(
+      (captionId) => album && captionId && this.#update(id, { album: { ...album, captionId } }),
+    );
     if (isRecorded(item)) {
       // A voice message is part of the talk, so it does not wait for other files.
       await this.#lastText;

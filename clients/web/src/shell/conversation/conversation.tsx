@@ -14,6 +14,7 @@ import { openDialog } from '../../platform/place/use-place.ts';
 import { useView } from '../../platform/services.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { shownName } from '../../ui/distinct-name.ts';
+import { useHeld } from '../../ui/held.ts';
 import { lacksHistory } from '../../ui/lacks-history.ts';
 import { PoolAvatar } from '../../ui/pool-avatar.tsx';
 import { poolName } from '../../ui/pool-name.ts';
@@ -24,7 +25,7 @@ import { listInWords } from '../../ui/words.ts';
 import { Composer } from '../composer/composer.tsx';
 import type { Draft } from '../composer/draft.ts';
 import { DropTarget } from '../composer/drop-target.tsx';
-import type { Outbox } from '../composer/outbox.ts';
+import { type Outbox, unfinishedAlbums } from '../composer/outbox.ts';
 import { LiveMenu } from '../live/live-frames.tsx';
 import { hasAllFeatures } from '../rights.ts';
 import { drawAll, useSlots } from '../slots.ts';
@@ -56,7 +57,11 @@ export function Conversation(props: {
   const knowsPresence = server.status === 'online';
   const isOwn = pool.id === ownPool?.id;
   const ownDevices = isOwn ? me?.devices : undefined;
-  const facts = useMemo(() => rowFacts(pool, ownDevices), [pool, ownDevices]);
+  const unfinished = useHeld(unfinishedAlbums);
+  const facts = useMemo(
+    () => rowFacts(pool, ownDevices, unfinished),
+    [pool, ownDevices, unfinished],
+  );
   const announced = useSettled(facts.newestMark, facts.newestMark);
   const isNarrow = useMediaQuery(NARROW_PHONE);
   const isShort = useMediaQuery(NARROW);

@@ -26,8 +26,12 @@ export interface RowFacts {
   readonly isMarkSpelled?: boolean;
 }
 
-/** `ownDevices` is given only for "My devices". */
-export function rowFacts(pool: PoolView, ownDevices: readonly OwnDeviceView[] = []) {
+/** `ownDevices` is given only for "My devices". `unfinished` is the value of `unfinishedAlbums`. */
+export function rowFacts(
+  pool: PoolView,
+  ownDevices: readonly OwnDeviceView[] = [],
+  unfinished: readonly Id[] = [],
+) {
   const pictures = new Map(pool.members.map(({ userId, picture }) => [userId, picture]));
   const names = new Map(
     ownDevices.flatMap((it) =>
@@ -40,7 +44,7 @@ export function rowFacts(pool: PoolView, ownDevices: readonly OwnDeviceView[] = 
   const newestOwn = pool.entries.findLast((entry) => entry.mine && isMessage(entry));
   const markOf = (row: Entry | undefined): Partial<RowFacts> => {
     if (row === undefined || !isMessage(row)) return {};
-    const { entry, mark } = slowestPart(row, pool) ?? {};
+    const { entry, mark } = slowestPart(row, pool, unfinished) ?? {};
     if (entry === undefined || mark === undefined) return {};
     const file = pool.mailbox?.files[entry.id];
     return {
@@ -65,8 +69,19 @@ export function rowFacts(pool: PoolView, ownDevices: readonly OwnDeviceView[] = 
 
 const STATES: readonly DeliveryMark['state'][] = ['here', 'left', 'delivered', 'seen'];
 
+const NOT_SENT: DeliveryMark = {
+  state: 'here',
+  reached: [],
+  awaited: [],
+  isWithAll: false,
+  isLeft: false,
+  copies: 0,
+};
+
 /** An album has come only as far as the last of its parts. Undefined if none has a mark. */
-export function slowestPart(row: Message, pool: PoolView) {
+export function slowestPart(row: Message, pool: PoolView, unfinished: readonly Id[]) {
+  if (row.mine && unfinished.includes(row.album?.id ?? row.id))
+    return { entry: row, mark: NOT_SENT };
   const marked = partsOf(row).flatMap((entry) => {
     const mark = deliveryMark(entry, pool);
     return mark === undefined ? [] : [{ entry, mark, rank: STATES.indexOf(mark.state) }];
