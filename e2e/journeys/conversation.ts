@@ -190,9 +190,9 @@ async function whispers(test: ClusterTest, { ada, ben, cam }: People): Promise<v
       'Select',
       'Chat privately',
       'Save',
+      'Details',
       'Keep on this device',
       'Delete from this device',
-      'Details',
     ]);
   });
   await test.step('what follows an unanswered whisper goes to everybody only after a question', async () => {

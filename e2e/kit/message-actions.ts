@@ -3,6 +3,7 @@ import type { Locator, Page } from 'playwright-core';
 import type { Person } from './person.ts';
 
 const LONG_PRESS_MS = 700;
+const RARE_ACTIONS = /^(Whisper|Copy link|Link for|Keep on|Delete from)|important$/;
 
 /** The newest message with these words in its own text and not in a quote, or with a picture of this name. */
 export function message(person: Person, words: string): Locator {
@@ -36,20 +37,29 @@ export async function pressLong(phone: Person, words: string): Promise<Locator> 
 }
 
 async function menuOf({ page }: Person): Promise<Locator> {
-  const menu = page.getByRole('dialog', { name: 'Message actions' });
+  const menu = page.getByRole('dialog', { name: /^(Message|More) actions$/ });
   await menu.waitFor();
   return menu;
 }
 
-/** `action` is a button of the menu, or one of its emoji. */
+/** `action` is a button of the menu, also behind "More", or one of its emoji. */
 export async function act(person: Person, words: string, action: string): Promise<void> {
   const menu = await openMenu(person, words);
+  const more = menu.getByRole('button', { name: 'More', exact: true });
+  // Released pages have all actions in one menu.
+  if (RARE_ACTIONS.test(action) && (await more.isVisible())) await more.click();
   await menu.getByRole('button', { name: action, exact: true }).click();
 }
 
 export async function offeredActions(person: Person, words: string): Promise<string[]> {
   const menu = await openMenu(person, words);
   const actions = await menu.locator('[data-action]').allTextContents();
+  const more = menu.getByRole('button', { name: 'More', exact: true });
+  if (await more.isVisible()) {
+    await more.press('Enter');
+    await more.waitFor({ state: 'detached' });
+    actions.push(...(await menu.locator('[data-action]').allTextContents()));
+  }
   await person.page.keyboard.press('Escape');
   await menu.waitFor({ state: 'detached' });
   return actions;

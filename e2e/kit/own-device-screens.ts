@@ -37,7 +37,7 @@ export async function ownDeviceFaults(
   const row = await page.locator('article:focus-within').textContent();
   if (!row?.includes('packing-list.pdf')) faults.push(`the arrow key leads to "${row}"`);
   await page.keyboard.press('Enter');
-  await check('message-actions', 'Copy link for members');
+  await check('message-actions', 'Select');
   // Forwarding always fails in the gallery.
   await page.getByRole('dialog').getByRole('button', { name: 'Forward' }).click();
   await forwardTo(page, 'My devices');

@@ -71,7 +71,7 @@ export interface Feature {
   /** In the menu of a message. */
   readonly messageActions?: readonly MessageAction[];
 
-  /** The details of a pool with members begin with what people use every day. A row of buttons follows. */
+  /** The details of a pool with members begin with those, and with what people use every day. A row of buttons follows. */
   readonly detailControls?: readonly FunctionComponent<PoolProps>[];
   readonly detailButtons?: readonly FunctionComponent<PoolProps>[];
   /** Below those. A list that grows without end goes `atEnd`. */
@@ -170,6 +170,8 @@ export interface MessageAction {
   run(entry: Message, host: ActionHost): void;
   /** It also has a button at the message under the pointer. */
   readonly isInBar?: boolean;
+  /** It is seldom needed, so the menu has it behind "More". */
+  readonly isRare?: boolean;
   /** Shown at the top of the menu while the action is allowed. */
   readonly InMenu?: FunctionComponent<{ readonly entry: Message }>;
 }

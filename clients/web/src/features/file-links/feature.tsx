@@ -19,6 +19,7 @@ export const fileLinks: Feature = {
       name: 'fileLink',
       Icon: Share2,
       label: () => t('action.fileLink'),
+      isRare: true,
       isAllowed: (entry) =>
         !isAlbum(entry) && entry.kind === 'file' && entry.transfer.state === 'complete',
       run: ({ id }, { openDialog }) => openDialog(`file-link/${id}`),

@@ -121,6 +121,7 @@ function fileAction(name: MenuName, Icon: LucideIcon, act: FileAct): MessageActi
     name,
     Icon,
     label: () => t(`action.${name}`),
+    isRare: name !== 'fetch' && name !== 'cancelDownload',
     isAllowed: (entry) => filesFor(name, entry).length > 0,
     run: (entry, { rockpool, poolId, succeeds, open }) => {
       const all = filesFor(name, entry);

@@ -58,6 +58,7 @@ export const messages: Feature = {
       name: 'whisper',
       Icon: Ear,
       label: () => t('action.whisper'),
+      isRare: true,
       isAllowed: ({ whisperTo, author }, rights) =>
         maySend(rights) && whisperTo === undefined && reaches(author.userId, rights),
       run: ({ author }, { compose, draft }) => compose(() => draft.to(author.userId).open()),
@@ -84,6 +85,7 @@ export const messages: Feature = {
       name: 'copyLink',
       Icon: Link,
       label: () => t('action.copyLink'),
+      isRare: true,
       isAllowed: ({ whisperTo }) => whisperTo === undefined,
       run: ({ id }, host) =>
         copy(publicOrigin() + pathOf({ poolId: host.poolId, entryId: id }), t('linkCopied'), host),

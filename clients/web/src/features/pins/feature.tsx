@@ -80,6 +80,7 @@ function marking(
     name,
     Icon,
     label: () => t(`action.${name}`),
+    isRare: mark !== 'pin',
     isAllowed: (entry, rights) => mayModerate(entry, rights) && fits(entry, rights),
     run: ({ id }, { rockpool, poolId, succeeds }) =>
       succeeds(rockpool.markEntry(poolId, id, mark, isOn)),

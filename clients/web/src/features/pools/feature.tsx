@@ -42,7 +42,8 @@ export const pools: Feature = {
   },
   pageParts: [({ pool }) => pool && <Inviting key={pool.id} pool={pool} />, JoinInvitedPool],
   withoutPools: [atEnd(NoPools)],
-  detailSections: [MemberList, atEnd(Ignoring)],
+  detailControls: [MemberList],
+  detailSections: [atEnd(Ignoring)],
   detailButtons: [atEnd(MembershipButtons)],
 };
 

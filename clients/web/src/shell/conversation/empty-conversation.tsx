@@ -22,22 +22,16 @@ export function EmptyConversation(props: {
   readonly awaitsHistory: boolean;
   readonly onInvite: () => void;
 }) {
-  const isNewDevice = useView().me?.firstSync !== undefined;
   const takesLong = useSettled(props.awaitsHistory, false);
   if (props.awaitsHistory) {
-    const comes = historyInWords(props.pool);
-    // On a new device, a bar above already says what it waits for.
+    // Whether the pool has a mailbox may not be known yet, so this does not say where messages are kept.
     return (
       <section className="nobody-yet" role="status">
         {takesLong && (
           <>
             <h2>{t('nothingYet')}</h2>
             <p className="soft">
-              {props.pool.mailbox !== undefined
-                ? props.pool.mailbox.isFetching
-                  ? t('fetching')
-                  : comes
-                : `${isNewDevice ? t('onMembersDevices') : comes} ${t('noServerKeeps')}`}
+              {props.pool.mailbox?.isFetching ? t('fetching') : historyInWords(props.pool)}
             </p>
           </>
         )}

@@ -41,11 +41,20 @@ export function MessagePopup({
 
 export const openMenu: MessageAction['run'] = (_entry, { open }) => open(Menu);
 
-function Menu({ entry, beside, onClose }: PopupProps) {
+const openRare: MessageAction['run'] = (_entry, { open }) =>
+  open((props) => <Menu {...props} showsRare />);
+
+function Menu({
+  entry,
+  beside,
+  onClose,
+  showsRare = false,
+}: PopupProps & { readonly showsRare?: boolean }) {
   const { allowed, run } = useMessageContext();
-  const actions = allowed(entry);
+  const all = allowed(entry);
+  const actions = all.filter(({ isRare = false }) => isRare === showsRare);
   return (
-    <Popup title={t('actions')} beside={beside} onClose={onClose}>
+    <Popup title={t(showsRare ? 'moreActions' : 'actions')} beside={beside} onClose={onClose}>
       {isTouchScreen() && <About entry={entry} />}
       {actions.map(({ name, InMenu }) => InMenu && <InMenu key={name} entry={entry} />)}
       <div className="popup-choices">
@@ -55,6 +64,12 @@ function Menu({ entry, beside, onClose }: PopupProps) {
             {label(entry)}
           </button>
         ))}
+        {!showsRare && actions.length < all.length && (
+          <button type="button" aria-haspopup="dialog" onClick={() => run(openRare, entry)}>
+            <Ellipsis aria-hidden="true" />
+            {t('more')}
+          </button>
+        )}
       </div>
     </Popup>
   );

@@ -18,27 +18,38 @@ import { presenceInWords, t } from './texts.ts';
 import '../../../ui/two-lines.css';
 
 const NOBODY: readonly MemberView[] = [];
+/** A longer list is folded, so that what follows it stays within reach. */
+const UNFOLDED_MAX = 8;
 
 /** The pool's members, and on request the connections to their devices. */
 export function MemberList({ pool }: PoolProps) {
   const [hasDevices, setHasDevices] = useState(false);
+  const [showsAll, setShowsAll] = useState(false);
+  const count = pool.members.length;
   return (
     <section>
       <h3>{t('members')}</h3>
       <ul aria-label={t('members')} className="details-members">
-        {onlineFirst(pool.members).map((member) => (
-          <Member
-            key={member.userId}
-            poolId={pool.id}
-            member={member}
-            hasDevices={hasDevices}
-            isOwner={pool.role === 'owner' && pool.chat === undefined}
-            hasRoles={pool.chat === undefined}
-            isShared={sharesName(member, pool.members)}
-            relays={member.devices.some((it) => it.throughDeviceId) ? pool.members : NOBODY}
-          />
-        ))}
+        {onlineFirst(pool.members)
+          .slice(0, showsAll ? count : UNFOLDED_MAX)
+          .map((member) => (
+            <Member
+              key={member.userId}
+              poolId={pool.id}
+              member={member}
+              hasDevices={hasDevices}
+              isOwner={pool.role === 'owner' && pool.chat === undefined}
+              hasRoles={pool.chat === undefined}
+              isShared={sharesName(member, pool.members)}
+              relays={member.devices.some((it) => it.throughDeviceId) ? pool.members : NOBODY}
+            />
+          ))}
       </ul>
+      {count > UNFOLDED_MAX && (
+        <Button look="quiet" className="details-connections" onClick={() => setShowsAll(!showsAll)}>
+          {showsAll ? t('showFewer') : t('showAll', { count })}
+        </Button>
+      )}
       <Button
         look="quiet"
         className="details-connections"
