@@ -27,6 +27,10 @@ const VARIANTS = [
   ['always-on', 'Members and files'],
   ['people-ignored', 'Members and files'],
   ['busy', 'All pools'],
+  ['chat', 'Members and files'],
+  ['chat-request', 'All pools'],
+  ['archived', 'All pools'],
+  ['archived', 'Members and files'],
   ['after-restore', 'All pools'],
 ] as const;
 

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Locator, Page } from 'playwright-core';
+import type { Page } from 'playwright-core';
 import { adminFaults } from '../kit/admin-screens.ts';
 import { deviceFaults } from '../kit/device-screens.ts';
+import { everydayFaults, tabTo } from '../kit/everyday-screens.ts';
 import {
   type Appearance,
   Gallery,
@@ -32,7 +33,9 @@ const OTHER_APPEARANCES: readonly Appearance[] = [
   { name: 'dark', colorScheme: 'dark', viewport: WIDE },
   { name: 'narrow', colorScheme: 'light', viewport: NARROW },
 ];
-const TAB_PRESSES_MAX = 60;
+/** German has the longer words, so it is checked where room is scarce. */
+const GERMAN: Appearance = { name: 'narrow German', colorScheme: 'light', viewport: NARROW };
+const TAB_PRESSES_IN_DIALOG = 15;
 
 interface DialogCase {
   readonly name: string;
@@ -155,11 +158,14 @@ export const journey: Journey = {
   name: 'screens',
   tier: 'nightly',
   summary:
-    'every screen in light, dark and 360 px: errors, WCAG 2.2 AA, keyboard, horizontal scrolling',
+    'every screen in light, dark, 360 px and German: errors, WCAG 2.2 AA, keyboard, horizontal scrolling',
   browser: { hasBriefPages: true },
   runInBrowser: async (test) => {
     const gallery = await test.step('the gallery opens', () => Gallery.open());
     try {
+      const german = await gallery.visit(test.browser, GERMAN);
+      await testInLanguage(test, german, GERMAN, 'de');
+      await german.close();
       const others = test.options.shotsDirectory === undefined ? [] : OTHER_APPEARANCES;
       for (const appearance of [...APPEARANCES, ...others]) {
         await testScreens(test, gallery, appearance);
@@ -170,6 +176,30 @@ export const journey: Journey = {
   },
 };
 
+async function testInLanguage(
+  test: BrowserTest,
+  visit: GalleryVisit,
+  appearance: Appearance,
+  language: string,
+): Promise<void> {
+  const takeScreenshot = screenshotTaker(visit.page, test.options.shotsDirectory, appearance);
+  const { width } = appearance.viewport;
+  await test.step(`everyday screens by keyboard, ${appearance.name}, ${width} px`, async () => {
+    assert.deepEqual(await everydayFaults(visit, language, takeScreenshot), []);
+  });
+  await test.step(`every scene, ${appearance.name}, ${width} px`, async () => {
+    const scenes = await visit.sceneNames();
+    assert.ok(scenes.length > 10, `only ${scenes.length} scenes`);
+    const faults: string[] = [];
+    for (const scene of scenes) {
+      await visit.show(`${scene}&language=${language}`);
+      faults.push(...(await visit.faults()).map((fault) => `${scene}: ${fault}`));
+      await takeScreenshot(scene);
+    }
+    assert.deepEqual(faults, []);
+  });
+}
+
 async function testScreens(
   test: BrowserTest,
   gallery: Gallery,
@@ -178,17 +208,7 @@ async function testScreens(
   const visit = await gallery.visit(test.browser, appearance);
   const takeScreenshot = screenshotTaker(visit.page, test.options.shotsDirectory, appearance);
   const { width } = appearance.viewport;
-  await test.step(`every scene, ${appearance.name}, ${width} px`, async () => {
-    const scenes = await visit.sceneNames();
-    assert.ok(scenes.length > 10, `only ${scenes.length} scenes`);
-    const faults: string[] = [];
-    for (const scene of scenes) {
-      await visit.show(scene);
-      faults.push(...(await visit.faults()).map((fault) => `${scene}: ${fault}`));
-      await takeScreenshot(scene);
-    }
-    assert.deepEqual(faults, []);
-  });
+  await testInLanguage(test, visit, appearance, 'en');
   await test.step(`the dialogs, ${appearance.name}, ${width} px`, async () => {
     const faults: string[] = [];
     for (const dialog of DIALOGS) faults.push(...(await openDialog(visit, dialog, takeScreenshot)));
@@ -259,7 +279,7 @@ async function openDialog(
   await dialog.waitFor();
   const faults = (await visit.faults()).map((fault) => `${name}: ${fault}`);
   await takeScreenshot(`dialog-${name}`);
-  for (let presses = 0; presses < TAB_PRESSES_MAX / 4; presses += 1) {
+  for (let presses = 0; presses < TAB_PRESSES_IN_DIALOG; presses += 1) {
     if (await page.evaluate(focusIsOutside))
       faults.push(`${name}: Tab moves the focus out of the dialog`);
     await page.keyboard.press('Tab');
@@ -356,12 +376,4 @@ async function useKeyboard(visit: GalleryVisit): Promise<void> {
   await unsent.getByRole('alert').getByText('The servers cannot agree').waitFor();
   await unsent.getByText('first second').waitFor();
   assert.equal(await field.inputValue(), '');
-}
-
-async function tabTo(page: Page, target: Locator): Promise<void> {
-  for (let presses = 0; presses < TAB_PRESSES_MAX; presses += 1) {
-    if (await target.evaluate((element) => element === document.activeElement)) return;
-    await page.keyboard.press('Tab');
-  }
-  throw new Error(`${TAB_PRESSES_MAX} presses of Tab do not lead to ${target}`);
 }

@@ -64,9 +64,9 @@ export function fileScenes(home: ClientView, pool: PoolView): Record<string, Cli
       waveform: Array.from({ length: 40 }, (_, at) => (at * 97) % 256),
     },
   };
-  const media = [...photos, voice];
   return {
-    album: { ...home, pools: [{ ...pool, entries: media, files: media }, ...home.pools.slice(1)] },
+    album: { ...home, pools: [{ ...pool, entries: photos, files: photos }] },
+    voice: { ...home, pools: [{ ...pool, entries: [voice], files: [voice] }] },
     files: { ...home, pools: [{ ...pool, entries: files, files }, ...home.pools.slice(1)] },
   };
 }

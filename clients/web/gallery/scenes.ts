@@ -1,6 +1,7 @@
 import type { ClientView, Entry, FileEntry, LinkingView, PoolView } from '@rockpool/client-core';
 import { appScenes } from './app-scenes.tsx';
 import { boardScenes } from './board-scenes.ts';
+import { chatScenes } from './chat-scenes.ts';
 import { ada, leo, members, relayed, unreachable, withoutRelay } from './example-members.ts';
 import { NEW_DEVICE_CODE } from './fake-rockpool.ts';
 import { fileScenes } from './file-scenes.ts';
@@ -250,6 +251,7 @@ export const scenes: Readonly<Record<string, ClientView>> = {
   ...boardScenes(home, pool),
   ...liveScenes(home, pool),
   ...fileScenes(home, pool),
+  ...chatScenes(home, pool),
   ...poolScenes(home, pool),
   ...reachingScenes(home, pool),
   ...removalScenes(home, pool),
