@@ -16,8 +16,8 @@ const SHARED = [DETAILS, 'files:shared'];
 /** By name: the scene, a selector of what is shown in the end, and the buttons that lead there. */
 const SCREENS: Readonly<Record<string, readonly [string, string, ...Button[]]>> = {
   invite: ['conversation', 'dialog input', 'conversation:invite'],
-  settings: ['admin', 'dialog select', POOLS, 'rail:settings'],
-  viewer: ['album', '.pswp--open', '.album .tile'],
+  settings: ['admin', 'dialog h2', POOLS, 'rail:settings'],
+  viewer: ['album', '.full-viewer-title', '.album .tile'],
   media: ['album', 'dialog .tile', ...SHARED],
   'shared-files': ['files', 'dialog li', ...SHARED, 'albums:part.files'],
   links: ['conversation', 'dialog li a', ...SHARED, 'albums:part.links'],

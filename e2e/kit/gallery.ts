@@ -50,6 +50,7 @@ export class Gallery {
       colorScheme: appearance.colorScheme,
       hasTouch: appearance.isTouch === true,
       reducedMotion: 'reduce',
+      permissions: ['microphone'],
     });
     context.setDefaultTimeout(ACTION_TIMEOUT_MS);
     await context.addInitScript(turnOffReactProfiling);

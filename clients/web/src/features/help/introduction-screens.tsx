@@ -23,13 +23,15 @@ const SCREENS = [
 
 export function Screens(props: { readonly onEnd: () => void; readonly look: 'primary' | 'plain' }) {
   const { onEnd, look } = props;
-  const { me } = useView();
+  const { me, server } = useView();
   const isOnPhone =
     isAtPhoneAddress() || me?.devices.some((it) => it.isThis && it.kind === 'phone');
   const canAdd = me?.temporaryUntilMs === undefined && !isOnPhone;
   const screens = SCREENS.filter(({ name }) => canAdd || name !== 'phone');
+  // Only a server can say that it has no mailbox. The other texts are true in either case.
+  const hasNoMailbox = me?.mailbox === undefined && server.status === 'online';
   const textOf = (name: (typeof SCREENS)[number]['name']) =>
-    me?.mailbox === undefined || name === 'phone' ? name : (`${name}.mailbox` as const);
+    hasNoMailbox || name === 'phone' ? name : (`${name}.mailbox` as const);
   const hasAddress = useOriginForPhone() !== undefined;
   const [at, setAt] = useState(0);
   const heading = useRef<HTMLHeadingElement>(null);
