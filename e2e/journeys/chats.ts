@@ -53,7 +53,7 @@ export const journey: Journey = {
     await test.step('Ben is asked, accepts, and answers', async () => {
       await ben.page.getByRole('button', { name: /^Ada Would like to chat with you 1/ }).waitFor();
       const harbour = ben.page.getByRole('button', { name: /Harbour/ });
-      assert.match(await harbour.innerText(), /(Who has the key\?|joined)$/);
+      assert.match((await harbour.textContent()) ?? '', /(Who has the key\?|joined)$/);
       await check(ben, 'request');
       await listed(ben, 'Harbour').click();
       await ben.reads('I have it');
