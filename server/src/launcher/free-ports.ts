@@ -52,10 +52,23 @@ export function isUdpPortFree(port: number): Promise<boolean> {
   });
 }
 
+/**
+ * A caller may need seconds until it listens, and the searches of two processes can overlap. So on Linux a process holds a name
+ * for each port that it has found, until it ends (unix(7), "abstract"). Resolves to false if another one holds that name.
+ */
+function reserve(port: number): Promise<boolean> {
+  if (process.platform !== 'linux') return Promise.resolve(true);
+  return new Promise((resolve) => {
+    const server = createServer((socket) => socket.destroy()).unref();
+    server.once('error', ({ code }: NodeJS.ErrnoException) => resolve(code !== 'EADDRINUSE'));
+    server.listen(`\0rockpool-port-${port}`, () => resolve(true));
+  });
+}
+
 async function firstFree(isFree: (port: number) => Promise<boolean>): Promise<number> {
   for (let tries = 0; tries < TRIES_MAX; tries += 1) {
     const port = PORT_FIRST + ((process.pid * PORTS_PER_PROCESS + searchCount++) % PORTS);
-    if (await isFree(port)) return port;
+    if ((await isFree(port)) && (await reserve(port))) return port;
   }
   throw new Error(`no free port found: ${TRIES_MAX} ports in a row are taken`);
 }
