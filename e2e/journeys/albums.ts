@@ -3,6 +3,7 @@ import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { BlobReader, ZipReader } from '@zip.js/zip.js';
 import { accessibilityFaults } from '../kit/accessibility.ts';
+import { becomes } from '../kit/becomes.ts';
 import { findHorizontalScrolling } from '../kit/gallery.ts';
 import type { ClusterTest, Journey } from '../kit/journey.ts';
 import { hasFocus } from '../kit/keyboard-checks.ts';
@@ -49,8 +50,8 @@ async function sendAlbum(test: ClusterTest, { ada, ben }: Scene): Promise<void> 
     await ada.press('Send');
     await ben.showsPicture('IMG_20.jpg');
     const row = message(ben, 'From the ridge');
-    assert.equal(await row.locator('.tile img').count(), 20);
-    assert.equal(await ben.list('Messages').locator('.entry').count(), 1);
+    await becomes(() => row.locator('.tile img').count(), 20);
+    await becomes(() => ben.list('Messages').locator('.entry').count(), 1);
     const [whole, list] = [row, ben.page.locator('.entry-list')].map((it) => it.boundingBox());
     assert.ok(((await whole)?.height ?? Infinity) < ((await list)?.height ?? 0));
     await looksRight(test, ben, 'before');
@@ -123,7 +124,7 @@ async function sendOthers(test: ClusterTest, { ada, ben }: Scene): Promise<void>
     await ada.press('Send');
     await ada.press('View IMG_22.jpg');
     const photo = ada.page.getByRole('dialog').getByRole('img', { name: 'IMG_22.jpg' });
-    assert.equal(await photo.evaluate(widthOf), 2048);
+    await becomes(() => photo.evaluate(widthOf), 2048);
     await ada.press('Close');
   });
   await test.step('the details lead to media, files and links', async () => {
@@ -133,7 +134,7 @@ async function sendOthers(test: ClusterTest, { ada, ben }: Scene): Promise<void>
     await ada.press('Media, files and links');
     const shared = ada.page.getByRole('dialog', { name: 'Media, files and links' });
     await shared.getByRole('img', { name: 'IMG_1.jpg' }).waitFor();
-    assert.equal(await shared.locator('.tile').count(), 22);
+    await becomes(() => shared.locator('.tile').count(), 22);
     await looksRight(test, ada, 'media');
     await shared.getByRole('button', { name: 'View IMG_20.jpg' }).click();
     await shows(ada, 'IMG_20.jpg', '3 of 22');

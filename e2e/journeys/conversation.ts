@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { accessibilityFaults } from '../kit/accessibility.ts';
+import { becomes } from '../kit/becomes.ts';
 import { causesNotice } from '../kit/brief-states.ts';
 import { findHorizontalScrolling } from '../kit/gallery.ts';
 import type { ClusterTest, Journey } from '../kit/journey.ts';
@@ -84,7 +85,7 @@ async function answers(test: ClusterTest, { ada, ben, cam }: People): Promise<vo
     await hasDraft(ben, 'half a thought');
     await message(ada, 'I do, and boots').getByRole('button', { name: 'edited' }).click();
     const versions = ada.list('Versions').locator('.entry-text');
-    assert.deepEqual(await versions.allTextContents(), ['I do', 'I do, and boots']);
+    await becomes(() => versions.allTextContents(), ['I do', 'I do, and boots']);
     await ada.page
       .getByRole('dialog')
       .getByText(/Browser$/)

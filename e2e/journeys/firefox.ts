@@ -1,7 +1,9 @@
 // Tests Firefox: joining a pool, messages in both directions, and ICE gathering with the nodes' STUN servers.
+
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { TranslatedStun } from '@rockpool/desktop/testing';
+import { repeatSounds } from '../kit/brief-states.ts';
 import { Firefox } from '../kit/firefox/firefox.ts';
 import { gatherReflexive } from '../kit/gather.ts';
 import type { Journey } from '../kit/journey.ts';
@@ -48,8 +50,10 @@ export const journey: Journey = {
       await sleep(RECORDED_MS);
       await firefox.press('Send the voice message');
       const card = ada.page.getByRole('article', { name: 'Voice message' });
+      await repeatSounds(ada);
       await card.getByRole('button', { name: /^Play/ }).click();
       await card.getByRole('slider').and(ada.page.locator(':not([value="0"])')).waitFor();
+      await card.getByRole('button', { name: /^Pause/ }).click();
     });
     await test.step('the nodes answer STUN requests of Firefox', async () => {
       const urls = await stunUrls(cluster.dataDirectory);

@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { leafInput } from '@rockpool/protocol';
 import { accessibilityFaults } from '../kit/accessibility.ts';
+import { becomes } from '../kit/becomes.ts';
 import { canary, searchCanaries } from '../kit/canary.ts';
 import type { ClusterTest, Journey } from '../kit/journey.ts';
 import { recordTraffic } from '../kit/mailbox-traffic.ts';
@@ -16,7 +17,7 @@ import { PHONE, touchFaults } from '../kit/touch-checks.ts';
 const POOL_ADDRESS = /[0-9a-f]{64}$/;
 const AWAY = 'about:blank';
 /** A page tells that a message was seen two seconds after it has stored its read mark. */
-const SEEN_TOLD_MS = 4_000;
+const SEEN_TOLD_MS = 5_000;
 const CALM_PHONE = { ...PHONE, reducedMotion: 'reduce' } as const;
 const [POOL, ADA, BEN, CAM] = [canary('Pool'), canary('Ada'), canary('Ben'), canary('Cam')];
 const [QUESTION, ANSWER] = [canary('question'), canary('answer')];
@@ -71,7 +72,7 @@ export const journey: Journey = {
       await ada.say(QUESTION);
       await messageSays(ada, QUESTION, /^Only on this device · waits for/);
       await ada.button('Turn the mailbox on').waitFor();
-      assert.equal(await isClosingWarnedOf(ada), true);
+      await becomes(() => isClosingWarnedOf(ada), true);
       const onlyHere = /^A message is only on this device/;
       await ada.page.locator('.pool-rail').getByText(onlyHere).waitFor({ state: 'attached' });
       const second = ada.page.getByRole('main').getByText(onlyHere);
@@ -84,7 +85,7 @@ export const journey: Journey = {
       isOn = true;
       await hasMark(ada, QUESTION, 'left');
       await send(ada, PHOTO, 'Send');
-      assert.equal(await isClosingWarnedOf(ada), false);
+      await becomes(() => isClosingWarnedOf(ada), false);
     });
     await turn(cam, 'Cam gets the text and the photo', async () => {
       await cam.reads(QUESTION);

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { decodePush } from '@rockpool/protocol/push';
 import { PushServiceStub } from '@rockpool/protocol/testing';
 import { AgentDevice } from '../kit/agent-device.ts';
+import { becomes } from '../kit/becomes.ts';
 import { openProfile } from '../kit/browser.ts';
 import { RunningCluster } from '../kit/cluster.ts';
 import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
@@ -13,6 +14,9 @@ import { act } from '../kit/message-actions.ts';
 import { NotifiedBrowser } from '../kit/notified-browser.ts';
 import { Person } from '../kit/person.ts';
 import { anotherTab, choosePool, showsPool } from '../kit/web-app.ts';
+
+/** A page sets this to `on` after it has written its subscription into the pool. */
+const PUSH_STATE = 'rockpool.notifications.push';
 
 interface Scene {
   readonly test: ClusterTest;
@@ -69,7 +73,7 @@ async function run(test: ClusterTest, stub: PushServiceStub, directory: string):
     await ben.press('Sign out');
     await ben.press('Sign out and delete');
     await ben.button('Sign in with a passkey').waitFor();
-    assert.equal(browser.subscription, undefined);
+    await becomes(() => browser.subscription, undefined);
     assert.deepEqual([...ada.complaints, ...ben.complaints], []);
   });
 }
@@ -137,12 +141,12 @@ async function whileOpen({ test, stub, directory, ada, ben, browser }: Scene): P
     await ada.say('bring the bucket');
     await browser.shows('Harbour | Ada: bring the bucket');
     await hasTitle(ben, '(3) My devices · Rockpool');
-    assert.equal(browser.badge, 3);
+    await becomes(() => browser.badge, 3);
   });
   await test.step('a click opens the message', async () => {
     await browser.click();
     await showsPool(ben, 'Harbour');
-    assert.match(ben.page.url(), /\/messages\/\w{64}-\w{32}-\d+$/);
+    await ben.page.waitForURL(/\/messages\/\w{64}-\w{32}-\d+$/);
     await hasTitle(ben, 'Harbour · Rockpool');
     await browser.shows();
   });
@@ -192,6 +196,11 @@ async function whileOpen({ test, stub, directory, ada, ben, browser }: Scene): P
   });
 }
 
+/** Runs in the page. An empty page has no storage. */
+function forgetPushState(key: string): void {
+  if (location.protocol !== 'about:') localStorage.removeItem(key);
+}
+
 /** Returns the payload of a push. */
 async function whileClosed(
   { test, stub, ada, ben, browser }: Scene,
@@ -210,7 +219,7 @@ async function whileClosed(
     const payload = browser.subscription?.decrypt(body) ?? new Uint8Array();
     await browser.deliverBytes(payload);
     await browser.shows('Harbour | Ada: @Ben the tide is turning');
-    assert.equal(await badge(), 1);
+    await becomes(badge, 1);
     return payload;
   });
   await test.step('an agent that was added later wakes it too', async () => {
@@ -244,11 +253,19 @@ async function whileClosed(
     await ada.list('Members').getByText('Offline').first().waitFor();
     await browser.expireSubscription(stub);
     await browser.shows('Rockpool | Open Rockpool once, so that it can go on notifying you.');
+    await ben.page.addInitScript(forgetPushState, PUSH_STATE);
     await ben.open(origin);
     await browser.isSubscribed();
     await browser.shows();
+    // Ada has the new subscription once she has a message that was written after it.
+    await ben.page.waitForFunction((key) => localStorage.getItem(key) === 'on', PUSH_STATE);
+    await choosePool(ben, 'Harbour');
+    await ben.say('I am back');
+    await ada.reads('I am back');
     await choosePool(ben, 'My devices');
   });
+  // After a kill, Ada's page would need twenty seconds to notice that the agent has gone.
+  await agent.stop();
   return pushed;
 }
 

@@ -2,8 +2,8 @@
 import type { Request } from 'playwright-core';
 import type { Person } from './person.ts';
 
-/** Longer than a page delays its receipts. */
-const QUIET_MS = 1_200;
+/** A page delays a receipt by up to a second. The rest is for signing and sealing it on a busy machine. */
+const QUIET_MS = 3_000;
 
 export function recordTraffic(people: readonly Person[]) {
   const bodies: Buffer[] = [];

@@ -89,11 +89,13 @@ export class Person {
   }
 
   async createPool(name: string): Promise<void> {
-    const field = this.poolNameField;
-    // An account without pools sees the form at once. Otherwise it is in a dialog.
-    if (!(await field.isVisible())) await this.press('New pool');
+    // An account without pools sees the form once it knows that it has none, which can be while the dialog is open.
+    const isInDialog = !(await this.poolNameField.isVisible());
+    if (isInDialog) await this.press('New pool');
+    const form = isInDialog ? this.page.getByRole('dialog') : this.page;
+    const field = form.getByRole('textbox', { name: 'Pool name' });
     await field.fill(name);
-    await this.press('Create pool');
+    await form.getByRole('button', { name: 'Create pool', exact: true }).click();
     await field.waitFor({ state: 'detached' });
     await this.#leavesDialog();
     await this.messageField.waitFor();
@@ -264,7 +266,7 @@ export class Person {
   }
 
   /** Waits until a file is complete, saves it with the button, and returns its path. */
-  async save(fileName: string, timeoutMs: number): Promise<string> {
+  async save(fileName: string, timeoutMs = ACTION_TIMEOUT_MS): Promise<string> {
     const button = this.button(`Save ${fileName}`);
     const tile = this.tile(fileName);
     await button.or(tile).waitFor({ timeout: timeoutMs });

@@ -43,7 +43,7 @@ export async function previewSteps(test: ClusterTest, sender: Person, viewer: Pe
     assert.ok(media('photo.heic').includes(LATITUDE));
     await sender.drop('photo.heic', '', media('photo.heic'));
     await viewer.previews('photo.heic');
-    assert.ok(!readFileSync(await viewer.save('photo.heic', 10_000)).includes(LATITUDE));
+    assert.ok(!readFileSync(await viewer.save('photo.heic')).includes(LATITUDE));
   });
   await test.step('a PDF and a text are shown', async () => {
     await sender.drop('tides.pdf', 'application/pdf', Buffer.from(PDF));
@@ -64,7 +64,7 @@ export async function previewSteps(test: ClusterTest, sender: Person, viewer: Pe
 export async function locationSteps(test: ClusterTest, sender: Person, viewer: Person) {
   await test.step('a drawing arrives byte for byte', async () => {
     await sender.drop('logo.svg', 'image/svg+xml', DRAWING);
-    assert.deepEqual(readFileSync(await viewer.save('logo.svg', 10_000)), DRAWING);
+    assert.deepEqual(readFileSync(await viewer.save('logo.svg')), DRAWING);
   });
   await test.step('a picture that cannot be checked leaves only if its sender agrees', async () => {
     const question = sender.page.getByRole('dialog', { name: 'Send with a possible location?' });
@@ -74,7 +74,7 @@ export async function locationSteps(test: ClusterTest, sender: Person, viewer: P
     await sender.press('Do not send');
     await sender.drop('map.tif', 'image/tiff', SCAN);
     await sender.press('Send anyway');
-    assert.deepEqual(readFileSync(await viewer.save('map.tif', 10_000)), SCAN);
+    assert.deepEqual(readFileSync(await viewer.save('map.tif')), SCAN);
     for (const { page } of [sender, viewer])
       assert.equal(await page.getByText('home.tif').count(), 0);
   });

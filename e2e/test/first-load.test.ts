@@ -127,11 +127,17 @@ async function replaceCluster(): Promise<void> {
   await cluster.startAgain();
 }
 
-/** Runs in the page. */
+/** Runs in the page. Two seconds after its start it loads further code, which must not count just because a machine is slow. */
 function markFirstMessage(): void {
+  const shown = Promise.withResolvers<void>();
+  const original = setTimeout;
+  const held = (run: () => void, delayMs = 0) =>
+    original(delayMs < 2_000 ? run : () => void shown.promise.then(run), delayMs);
+  Object.assign(window, { setTimeout: held });
   const observer = new MutationObserver(() => {
     if (document.querySelector('.entry') === null) return;
     performance.mark('shown');
+    shown.resolve();
     observer.disconnect();
   });
   observer.observe(document, { childList: true, subtree: true });

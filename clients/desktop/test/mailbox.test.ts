@@ -1,9 +1,9 @@
-// Two agents that never run together exchange a text and a file through a real mailbox.
+// Two agents that are never connected exchange a text and a file through a real mailbox.
 
 import { randomBytes } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setImmediate } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import t from 'tap';
 import { connect } from '../src/connect.ts';
 import { linkAgent } from './kit/link-agent.ts';
@@ -70,11 +70,11 @@ t.test('commands end once the mailbox has it, and the recipient gets it later', 
   t.ok(content.equals(await readFile(await agent.save(String(shortId), join(dir, 'saved')))));
   t.match(await agent.mailbox('book'), { isOn: true, server: { fileBytesMax: 1_000_000 } });
   agent.close();
-  await b.end('SIGTERM');
 
-  a.start();
+  // Nothing says when b has left its receipt, so it keeps running. Without a relay, a hidden address prevents any connection.
+  a.start('--hide-address', 'yes');
   await a.event('status', ({ server }) => server === 'online');
-  while ((await marks()) !== 'delivered,delivered,here') await setImmediate();
+  while ((await marks()) !== 'delivered,delivered,here') await sleep(50);
   t.match(await runHere(a.data, ['pools', 'mailbox', 'book', 'off']), {
     out: /is off.*\n.*deleted/,
   });

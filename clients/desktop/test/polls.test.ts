@@ -1,7 +1,7 @@
 // Polls between two agents, through commands and the library.
 
 import { join } from 'node:path';
-import { setImmediate } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import t from 'tap';
 import { AgentConnection } from '../src/agent/control-client.ts';
 import { connect } from '../src/connect.ts';
@@ -37,7 +37,7 @@ async function pollOn(agent: AgentProcess, id: string, votes: readonly number[])
   for (;;) {
     const [{ poll }] = (await polls(agent, 'show', id, '--json')).events;
     if (JSON.stringify(poll?.options.map((it: { votes: number }) => it.votes)) === wanted) return;
-    await setImmediate();
+    await sleep(20);
   }
 }
 

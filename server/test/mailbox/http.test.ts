@@ -23,12 +23,14 @@ async function infoAt(origin: string) {
 /** A mailbox with metrics, by which a test sees that its waits are open. */
 async function watchedMailbox(t: Parameters<typeof testMailbox>[0]) {
   const port = await freeTcpPort();
-  const mailbox = await testMailbox(t, { metrics: { address: '127.0.0.1', port } });
+  const clock = { aheadMs: 0 };
+  const nowMs = () => Date.now() + clock.aheadMs;
+  const mailbox = await testMailbox(t, { metrics: { address: '127.0.0.1', port }, nowMs });
   const metrics = async () => (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
   const waiting = async (count: number) => {
-    while (!(await metrics()).includes(`rockpool_mailbox_waits ${count}\n`));
+    while (!(await metrics()).includes(`rockpool_mailbox_waits ${count}\n`)) await sleep(20);
   };
-  return { ...mailbox, metrics, waiting };
+  return { ...mailbox, metrics, waiting, clock };
 }
 
 t.test('[BOX-2] what one member puts, another lists and reads', async (t) => {
@@ -83,16 +85,19 @@ t.test('[BOX-2] a box that an owner switches off keeps only its switch', async (
 });
 
 t.test('[BOX-2] a wait ends at a change, at its time, and at shutdown', async (t) => {
-  const { as, waiting, metrics, stop } = await watchedMailbox(t);
+  const { as, waiting, metrics, clock, stop } = await watchedMailbox(t);
   const [here, there] = [as(2), as(2, { pool: id(101) })];
   const boxes = [{ ticket: there.ticket }, { ticket: here.ticket }];
   t.same((await here.ask('wait', { boxes, waitMs: 20 })).changed, []);
   const woken = here.ask('wait', { boxes, waitMs: 25_000 });
   await waiting(1);
-  await as(1).ask('put', { items: [item(0, 1, { lifeMs: 500 })] });
+  await as(1).ask('put', { items: [item(0, 1, { lifeMs: 120_000 })] });
   t.same((await woken).changed, [1]);
   const now = { ticket: here.ticket, cursor: (await here.ask('look', {})).cursor };
-  t.same((await here.ask('wait', { boxes: [now], waitMs: 25_000 })).changed, [0], 'by expiry');
+  const untilExpiry = here.ask('wait', { boxes: [now], waitMs: 25_000 });
+  await waiting(1);
+  clock.aheadMs = 120_000;
+  t.same((await untilExpiry).changed, [0], 'by expiry');
   const expired = [boxes[0]!, as(2, { expiry: 1 })].map(({ ticket }) => ({ ticket }));
   t.same((await here.ask('wait', { boxes: expired, waitMs: 25_000 })).changed, [1]);
   t.match(await metrics(), 'rockpool_mailbox_items_ended_total{reason="expired"} 1\n');
