@@ -27,7 +27,7 @@ const options = {
   pairs: values.pairs,
   write: values.write,
 };
-const journeys = await loadJourneys();
+const journeys = await loadJourneys(values.list || values.tier !== undefined ? [] : names);
 const unknown = names.filter((name) => !journeys.some((journey) => journey.name === name));
 
 if (values.help) {
