@@ -7,6 +7,7 @@ import { type Command, runInTurn } from './run-in-turn.ts';
 const FOLDERS = 'clients/desktop/test/shared-folders-random.long.test.ts';
 
 const parts = new Map<string, Command>([
+  ['long-tests', ['npm', 'test', '--', '.long.']],
   ['sim', ['npm', 'run', 'sim', '--', '--seeds', '2000']],
   ['sim:mesh', ['npm', 'run', 'sim:mesh', '--', '--seeds', '500']],
   ['sim:month', ['npm', 'run', 'sim:month', '--', '--seeds', '200']],

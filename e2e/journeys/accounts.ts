@@ -10,7 +10,7 @@ const ROCKPOOL = join(import.meta.dirname, '..', '..', 'bin', 'rockpool.cjs');
 
 export const journey: Journey = {
   name: 'accounts',
-  tier: 'ci',
+  tier: 'nightly',
   summary: 'an operator and an administrator suspend accounts, set limits, and see a node stop',
   runOnCluster: runSteps,
 };

@@ -13,7 +13,7 @@ const SAVE_TIMEOUT_MS = 60_000;
 
 export const journey: Journey = {
   name: 'agents',
-  tier: 'ci',
+  tier: 'nightly',
   summary: 'a browser and two agents in one pool exchange messages and files both ways',
   runOnCluster: async (test) => {
     const ada = await test.person('ada');

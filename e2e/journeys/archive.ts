@@ -16,7 +16,7 @@ const SAVE_TIMEOUT_MS = 30_000;
 
 export const journey: Journey = {
   name: 'archive',
-  tier: 'ci',
+  tier: 'nightly',
   summary: 'a person exports everything as a ZIP file, and imports it after the storage is lost',
   runOnCluster: async (test) => {
     const directory = await mkdtemp(join(tmpdir(), 'rockpool-archive-'));

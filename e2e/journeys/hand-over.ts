@@ -10,7 +10,7 @@ const FILE = join(import.meta.dirname, '..', '..', 'LICENSE');
 
 export const journey: Journey = {
   name: 'hand-over',
-  tier: 'ci',
+  tier: 'nightly',
   summary: 'a member hands a text and a file to a page without an account, by six digits',
   runOnCluster: async (test) => {
     const ada = await test.person('ada');

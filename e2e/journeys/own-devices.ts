@@ -17,7 +17,7 @@ const CONNECTED_MS_MAX = 15_000;
 
 export const journey: Journey = {
   name: 'own-devices',
-  tier: 'ci',
+  tier: 'nightly',
   summary: 'a laptop, a phone and an agent share notes, drafts and read marks with a new browser',
   runOnCluster: async (test) => {
     const agent = await AgentDevice.create();

@@ -14,7 +14,7 @@ const WHAT = 'What do you bring?';
 
 export const journey: Journey = {
   name: 'polls',
-  tier: 'ci',
+  tier: 'nightly',
   summary: 'two people ask, vote, change their votes and close a poll, by keyboard and on a phone',
   cluster: { nodes: 1 },
   runOnCluster: async (test) => {

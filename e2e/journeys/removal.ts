@@ -8,7 +8,7 @@ const TEXT = 'The key is with the baker';
 
 export const journey: Journey = {
   name: 'removal',
-  tier: 'ci',
+  tier: 'nightly',
   summary: 'an owner who was away removes a member, and what another one had read stays for all',
   cluster: { nodes: 1 },
   runOnCluster: async (test) => {

@@ -12,7 +12,7 @@ const READING_MS = 1_000;
 
 export const journey: Journey = {
   name: 'unread',
-  tier: 'ci',
+  tier: 'nightly',
   summary: 'people who come at different times are led to what they have not had on the screen',
   cluster: { nodes: 1 },
   runOnCluster: async (test) => {
