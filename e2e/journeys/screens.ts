@@ -36,6 +36,8 @@ const OTHER_APPEARANCES: readonly Appearance[] = [
 /** German has the longer words, so it is checked where room is scarce. */
 const GERMAN: Appearance = { name: 'narrow German', colorScheme: 'light', viewport: NARROW };
 const TAB_PRESSES_IN_DIALOG = 15;
+/** On a busy machine, all scenes together exceed the time limit of one step. */
+const SCENES_PER_STEP = 20;
 
 interface DialogCase {
   readonly name: string;
@@ -187,17 +189,20 @@ async function testInLanguage(
   await test.step(`everyday screens by keyboard, ${appearance.name}, ${width} px`, async () => {
     assert.deepEqual(await everydayFaults(visit, language, takeScreenshot), []);
   });
-  await test.step(`every scene, ${appearance.name}, ${width} px`, async () => {
-    const scenes = await visit.sceneNames();
-    assert.ok(scenes.length > 10, `only ${scenes.length} scenes`);
-    const faults: string[] = [];
-    for (const scene of scenes) {
-      await visit.show(`${scene}&language=${language}`);
-      faults.push(...(await visit.faults()).map((fault) => `${scene}: ${fault}`));
-      await takeScreenshot(scene);
-    }
-    assert.deepEqual(faults, []);
-  });
+  const scenes = await visit.sceneNames();
+  assert.ok(scenes.length > 10, `only ${scenes.length} scenes`);
+  for (let from = 0; from < scenes.length; from += SCENES_PER_STEP) {
+    const some = scenes.slice(from, from + SCENES_PER_STEP);
+    await test.step(`${some[0]} to ${some.at(-1)}, ${appearance.name}, ${width} px`, async () => {
+      const faults: string[] = [];
+      for (const scene of some) {
+        await visit.show(`${scene}&language=${language}`);
+        faults.push(...(await visit.faults()).map((fault) => `${scene}: ${fault}`));
+        await takeScreenshot(scene);
+      }
+      assert.deepEqual(faults, []);
+    });
+  }
 }
 
 async function testScreens(
