@@ -4,12 +4,17 @@ import { randomBytes } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { runCommand } from '@rockpool/desktop/testing';
+import { accessibilityFaults } from '../kit/accessibility.ts';
 import { AgentDevice } from '../kit/agent-device.ts';
+import { becomes } from '../kit/becomes.ts';
+import { DesktopPrograms } from '../kit/desktop-programs.ts';
 import { digest } from '../kit/digest.ts';
 import type { Journey } from '../kit/journey.ts';
+import { openBrowserIn } from '../kit/namespace-browser.ts';
 import { LabPeople } from '../kit/nat/lab-people.ts';
 import { LabServers } from '../kit/nat/lab-servers.ts';
 import { NatLab } from '../kit/nat/nat-lab.ts';
+import { Person } from '../kit/person.ts';
 
 const HOME = { nat: 'port-restricted' } as const;
 
@@ -18,7 +23,7 @@ export const journey: Journey = {
   tier: 'nightly',
   summary: 'machines on one network find each other and hand over files while no server runs',
   missingRequirement: () => NatLab.missingRequirement(),
-  async runStandalone(_options, report) {
+  async runStandalone(options, report) {
     await using running = new AsyncDisposableStack();
     const lab = running.adopt(await NatLab.build(), (it) => it.remove());
     const servers = running.adopt(await LabServers.start(lab), (it) => it.end());
@@ -47,6 +52,7 @@ export const journey: Journey = {
       await succeeds(laptop.agent.run(['nearby'])),
       /^desk \(.*only from its own person\n$/,
     );
+    assert.match(await succeeds(laptop.agent.run(['nearby', '--json'])), /"port":7621\b/);
     await succeeds(laptop.agent.run(['nearby', 'send', path]));
     assert.equal(
       await digest(String((await desk.agent.event('nearby'))['path'])),
@@ -69,8 +75,53 @@ export const journey: Journey = {
     assert.equal(await succeeds(receiving), 'hello\n');
     report('  ok  a stranger is refused, until somebody waits there and says yes');
 
+    await inWindow(laptop, desk, lab.spaces.enter('a'), options.shotsDirectory);
+    report('  ok  a window sends to a device of its person, and takes a file from a stranger');
+
     await succeeds(desk.agent.run(['nearby', 'off']));
     assert.equal(await succeeds(laptop.agent.run(['nearby'])), '');
     report('  ok  a device that is turned off is not found');
   },
 };
+
+async function inWindow(
+  laptop: AgentDevice,
+  desk: AgentDevice,
+  enter: readonly string[],
+  shotsDirectory: string | undefined,
+): Promise<void> {
+  await using running = new AsyncDisposableStack();
+  const programs = await DesktopPrograms.install(laptop.directory, 'true');
+  await laptop.stop();
+  const { out: address } = await laptop.agent.run(['open', '--print'], { env: programs.env });
+  running.defer(async () => void (await laptop.agent.run(['open', '--quit'])));
+  const { browser } = running.adopt(await openBrowserIn(enter, {}), (it) => it.close());
+  const window = await Person.arrive(browser, 'window');
+  const dialog = window.page.getByRole('dialog');
+  const check = async (name: string) => {
+    assert.deepEqual(await accessibilityFaults(window.page), []);
+    if (shotsDirectory) await window.screenshot(join(shotsDirectory, `nearby-${name}.png`));
+  };
+  await window.open(address.trim());
+  await window.openSetting('Computers nearby');
+  const path = join(laptop.directory, 'chart.bin');
+  await writeFile(path, randomBytes(100_000));
+  await programs.choose(path);
+  await window.press('Send files to desk (only if it is yours)');
+  await dialog.getByText('desk has your files.').waitFor();
+  assert.equal(await digest(String((await desk.agent.event('nearby'))['path'])), await digest(path));
+  await check('sent');
+
+  await window.press('Wait for a sender');
+  const env = { ROCKPOOL_AGENT_DATA: join(desk.directory, 'none') };
+  const receivers = async () => (await desk.agent.run(['nearby', '--json'], { env })).out;
+  await becomes(async () => /"port":7622\b/.test(await receivers()), true);
+  const sending = desk.agent.run(['nearby', 'send', path, '--json'], { env, input: 'y\n' });
+  await window.button('Yes, accept').waitFor();
+  const digits = await dialog.getByText(/^\d{3} \d{3}$/).textContent();
+  await check('digits');
+  const saved = await programs.saved(() => window.press('Yes, accept'));
+  assert.match((await sending).out, new RegExp(`"digits":"${digits?.replace(' ', '')}"`));
+  assert.equal(await digest(saved), await digest(path));
+  await window.button('Show in folder').waitFor();
+}

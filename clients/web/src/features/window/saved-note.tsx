@@ -12,7 +12,7 @@ export function SavedBar() {
   return (
     <div role="status">
       {saved && (
-        <div className="device-note">
+        <div className="device-note saved-note">
           <Saved saved={saved} />
           <IconButton label={t('dismiss')} icon={<X />} onClick={() => lastSaved.set(undefined)} />
         </div>
