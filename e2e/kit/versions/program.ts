@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { buildWebClient } from '@rockpool/server';
+import { sharePackages } from './share-packages.ts';
 
 const CLONE = join(import.meta.dirname, '..', '..', '..');
 /** Not below node_modules, where Node runs no TypeScript. */
@@ -24,7 +25,7 @@ export class Program {
     return new Program(CLONE);
   }
 
-  /** The first call for a commit fetches its dependencies, which takes minutes. */
+  /** The first call for a commit builds its page, and fetches its dependencies if they differ from the clone's. */
   static async released(commit: string): Promise<Program> {
     const root = join(BUILT, commit);
     if (!existsSync(root)) {
@@ -35,7 +36,8 @@ export class Program {
         await execute('git', ['archive', '--output', archive, commit], { cwd: CLONE });
         await execute('tar', ['-xf', archive, '-C', draft]);
         await rm(archive);
-        await execute('npm', ['ci', '--prefer-offline'], { cwd: draft });
+        if (!(await sharePackages(CLONE, draft)))
+          await execute('npm', ['ci', '--prefer-offline'], { cwd: draft });
         await rename(draft, root);
       } finally {
         await rm(draft, { recursive: true, force: true });
