@@ -7,7 +7,7 @@ import { isSystemError } from './system-error.ts';
 
 const ACCESS_DENIED = {
   codes: ['EACCES', 'EPERM', 'EROFS'],
-  words: /Permission denied|Operation not permitted|Read-only file system/,
+  words: /Permission denied|Operation not permitted|Read-only file system|Access is denied/,
 };
 
 /** `defaultCode` is the code for a reason that is neither a shortage nor a missing permission. */

@@ -8,7 +8,7 @@ const SHORTAGES = [
   {
     detail: 'the disk is full',
     codes: ['ENOSPC', 'EDQUOT'],
-    words: /No space left on device|Disk quota exceeded/,
+    words: /No space left on device|Disk quota exceeded|not enough space on the disk/,
   },
   {
     detail: 'too many files are open',

@@ -80,7 +80,7 @@ t.test('on Windows the shortcut and the key for links quote their words', async 
       Arguments: 'open --data "D:\\\\"',
     },
   ]);
-  t.strictSame(commandsOf(steps).at(-1)?.slice(2, -1), [
+  t.strictSame(commandsOf(steps).at(-2)?.slice(2, -1), [
     'HKCU\\Software\\Classes\\rockpool\\shell\\open\\command',
     '/ve',
     '/d',
@@ -93,7 +93,7 @@ t.test('on Windows the shortcut and the key for links quote their words', async 
 t.test('on Windows the launcher of the setup program takes the place of Node', async (t) => {
   const user = { ...userAt('C:\\a'), exists: (path: string) => path === 'C:\\R\\Rockpool.exe' };
   const { steps } = desktopOf('win32').install(appWith('C:\\R\\node.exe', 'r.cjs', 'open'), user);
-  t.equal(commandsOf(steps).at(-1)?.at(-2), '"C:\\R\\Rockpool.exe" open -- "%1"');
+  t.equal(commandsOf(steps).at(-2)?.at(-2), '"C:\\R\\Rockpool.exe" open -- "%1"');
 });
 
 t.test('a step that fails ends the setup, unless it says what to tell the person', async (t) => {

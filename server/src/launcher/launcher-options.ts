@@ -40,7 +40,7 @@ export const LAUNCHER_OPTIONS = {
   },
   data: {
     value: 'DIR',
-    help: 'data directory: ~/.local/share/rockpool by default, .data in a clone of the repository',
+    help: 'data directory: by default rockpool in ~/.local/share, on Windows in %LOCALAPPDATA%; .data in a clone of the repository',
   },
   host: {
     value: 'NAME',

@@ -20,7 +20,8 @@ export const windows: Desktop = {
       set('\\DefaultIcon', ['/ve'], iconPath(user)),
       set('\\shell\\open\\command', ['/ve'], `${commandLine(wordsOf(app, user))} -- "%1"`),
     ];
-    return { path, steps: [...steps, ...links] };
+    // Links come first, because they work also where Windows Script Host is turned off.
+    return { path, steps: [...links, ...steps] };
   },
   uninstall: (user) => [
     { remove: menuPath(user) },

@@ -44,7 +44,7 @@ export const agentCommand = (features: readonly AgentFeature[]): Subcommand =>
       },
       data: {
         value: 'DIR',
-        help: 'the directory for keys, messages and files (default: ROCKPOOL_AGENT_DATA, or ~/.local/share/rockpool-agent)',
+        help: 'the directory for keys, messages and files (default: ROCKPOOL_AGENT_DATA, or rockpool-agent in ~/.local/share, on Windows in %LOCALAPPDATA%)',
       },
       'hide-address': {
         value: 'yes|no',

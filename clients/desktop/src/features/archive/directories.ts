@@ -3,6 +3,7 @@
 import { mkdir, open, readdir, stat } from 'node:fs/promises';
 import { dirname, join, relative, sep } from 'node:path';
 import type { ImportReport } from '@rockpool/client-core';
+import { markAsDownloaded } from '@rockpool/system/download-mark';
 import type { AgentConnection } from '../../agent/control-client.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { saveError, writeAll } from '../../platform/saving/save-file.ts';
@@ -51,6 +52,8 @@ export async function writeExport(
     } catch (error) {
       throw saveError(error, path);
     }
+    // These are the files that members have sent. The others are the archive's own pages.
+    if (name.includes('/files/')) await markAsDownloaded([path]);
   }
 }
 

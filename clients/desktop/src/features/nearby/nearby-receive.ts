@@ -2,9 +2,9 @@
 
 import { type CommandContext, UsageError } from '@rockpool/cli';
 import { bytesInWords, countInWords } from '@rockpool/client-core';
+import { hostSystem } from '@rockpool/system/host-system';
 import { watchAddresses } from '../../platform/adapters/addresses.ts';
 import { systemClock } from '../../platform/adapters/clock.ts';
-import { hostSystem } from '../../platform/adapters/host-system.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { failureOf } from '../../platform/failure.ts';
 import { plainLine, truncate, withoutControls } from '../../platform/plain-text.ts';

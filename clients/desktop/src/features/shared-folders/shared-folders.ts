@@ -243,6 +243,8 @@ function moveDirectory(tree: Tree, to: string): void {
 
 /** Resolves the symbolic links in a path, even if its last parts do not exist yet. */
 function resolved(path: string): string {
+  // On Windows even the root may be missing: the letter of a drive that is not there.
+  if (dirname(path) === path) return path;
   return existsSync(path)
     ? realpathSync.native(path)
     : join(resolved(dirname(path)), basename(path));

@@ -1,0 +1,112 @@
+# Installs Rockpool for one user, without an administrator. With /S it shows nothing. The data is in other directories, which
+# neither an upgrade nor the uninstaller changes.
+Target amd64-unicode
+Name Rockpool
+OutFile "${OUTPUT}"
+RequestExecutionLevel user
+ManifestDPIAware true
+BrandingText "Rockpool ${VERSION}"
+
+!include LogicLib.nsh
+!include MUI2.nsh
+!include user-path.nsh
+
+!define HOME "$LOCALAPPDATA\Programs\Rockpool"
+!define ROCKPOOL '"$INSTDIR\node.exe" "$INSTDIR\node_modules\rockpool\bin\rockpool.cjs"'
+!define APP_KEY "Software\Microsoft\Windows\CurrentVersion\Uninstall\Rockpool"
+# An agent ends itself if stopping takes 15 seconds.
+!define END_POLLS_MAX 80
+!define END_POLL_MS 250
+
+!define MUI_ICON "${ICON}"
+!define MUI_UNICON "${ICON}"
+!define MUI_WELCOMEPAGE_TEXT $(Welcome)
+!define MUI_FINISHPAGE_RUN "$INSTDIR\Rockpool.exe"
+!define MUI_UNCONFIRMPAGE_TEXT_TOP $(DataStays)
+!insertmacro MUI_PAGE_WELCOME
+!insertmacro MUI_PAGE_INSTFILES
+!insertmacro MUI_PAGE_FINISH
+!insertmacro MUI_UNPAGE_CONFIRM
+!insertmacro MUI_UNPAGE_INSTFILES
+!insertmacro MUI_LANGUAGE English
+!insertmacro MUI_LANGUAGE German
+
+LangString Welcome ${LANG_ENGLISH} "This installs Rockpool ${VERSION} for you alone. It starts in the background when you log in.$\n$\nIf you have Rockpool already, it is closed and replaced. Your account, messages and files stay."
+LangString Welcome ${LANG_GERMAN} "Rockpool ${VERSION} wird nur für dich installiert. Es startet im Hintergrund, wenn du dich anmeldest.$\n$\nWenn du Rockpool schon hast, wird es beendet und ersetzt. Dein Konto, deine Nachrichten und Dateien bleiben."
+LangString DataStays ${LANG_ENGLISH} "Rockpool is removed. Your account, messages and files stay on this computer. To delete them too, first sign out in Rockpool."
+LangString DataStays ${LANG_GERMAN} "Rockpool wird entfernt. Dein Konto, deine Nachrichten und Dateien bleiben auf diesem Computer. Um auch sie zu löschen, melde dich zuerst in Rockpool ab."
+LangString StillRuns ${LANG_ENGLISH} "Rockpool is still running. Quit it by its icon near the clock, and try again. If that does not help, restart the computer."
+LangString StillRuns ${LANG_GERMAN} "Rockpool läuft noch. Beende es über sein Symbol neben der Uhr und versuche es noch einmal. Wenn das nicht hilft, starte den Computer neu."
+
+# Leaves the exit code in $0.
+!macro Rockpool ARGUMENTS
+  nsExec::ExecToLog '${ROCKPOOL} ${ARGUMENTS}'
+  Pop $0
+!macroend
+
+# Asks the agents of all accounts to quit, and waits until nothing runs the installed Node. Until then nothing has been changed.
+!macro StopRockpool
+  ${DoWhile} ${FileExists} "$INSTDIR\node.exe"
+    FindFirst $1 $2 "$LOCALAPPDATA\rockpool-agent*"
+    ${DoWhile} $2 != ""
+      !insertmacro Rockpool 'open --quit --data "$LOCALAPPDATA\$2"'
+      FindNext $1 $2
+    ${Loop}
+    FindClose $1
+    # The user's variables may name another data directory.
+    !insertmacro Rockpool 'open --quit'
+    ${For} $1 1 ${END_POLLS_MAX}
+      # Windows lets nobody write to a program that runs.
+      FileOpen $2 "$INSTDIR\node.exe" a
+      ${IfThen} $2 != "" ${|} ${ExitFor} ${|}
+      Sleep ${END_POLL_MS}
+    ${Next}
+    ${If} $2 != ""
+      FileClose $2
+      ${ExitDo}
+    ${EndIf}
+    ${IfCmd} MessageBox MB_RETRYCANCEL|MB_ICONEXCLAMATION $(StillRuns) /SD IDCANCEL IDCANCEL ${||} Abort ${|}
+  ${Loop}
+!macroend
+
+# Both sections delete directories in $INSTDIR, so neither lets the command line choose it.
+Section
+  StrCpy $INSTDIR "${HOME}"
+  !insertmacro StopRockpool
+  RMDir /r "$INSTDIR\node_modules"
+  SetOutPath $INSTDIR
+  File /r "${FILES}/*"
+  WriteUninstaller "$INSTDIR\Uninstall.exe"
+
+  !insertmacro Rockpool "open --install"
+  # These commands make their shortcuts with Windows Script Host, which may be turned off.
+  ${If} $0 != 0
+    CreateShortcut "$SMPROGRAMS\Rockpool.lnk" "$INSTDIR\Rockpool.exe" "open --notify"
+  ${EndIf}
+  # An upgrade keeps the person's choice.
+  ReadRegStr $1 HKCU "${APP_KEY}" DisplayVersion
+  ${If} $1 == ""
+    !insertmacro Rockpool "open --at-login agent"
+    ${If} $0 != 0
+      CreateShortcut "$SMSTARTUP\Rockpool.lnk" "$INSTDIR\Rockpool.exe" "open --notify --background"
+    ${EndIf}
+  ${EndIf}
+  !insertmacro ChangeUserPath add "$INSTDIR\bin"
+
+  WriteRegStr HKCU "${APP_KEY}" DisplayName Rockpool
+  WriteRegStr HKCU "${APP_KEY}" DisplayVersion "${VERSION}"
+  WriteRegStr HKCU "${APP_KEY}" DisplayIcon "$INSTDIR\Rockpool.exe"
+  WriteRegStr HKCU "${APP_KEY}" UninstallString '"$INSTDIR\Uninstall.exe"'
+  WriteRegDWORD HKCU "${APP_KEY}" NoModify 1
+  WriteRegDWORD HKCU "${APP_KEY}" NoRepair 1
+SectionEnd
+
+Section Uninstall
+  StrCpy $INSTDIR "${HOME}"
+  !insertmacro StopRockpool
+  !insertmacro Rockpool "open --uninstall"
+  !insertmacro ChangeUserPath remove "$INSTDIR\bin"
+  DeleteRegKey HKCU "${APP_KEY}"
+  RMDir /r "$LOCALAPPDATA\rockpool-cache"
+  RMDir /r $INSTDIR
+SectionEnd
