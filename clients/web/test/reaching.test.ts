@@ -1,8 +1,8 @@
 import type { DeviceView, MemberView, PoolView, Relaying, Report } from '@rockpool/client-core';
-import { watchBattery } from '@rockpool/system/battery';
 import t from 'tap';
 import { reportInWords } from '../src/features/moderation/report-words.ts';
 import { quotaOptions, stateInWords } from '../src/features/relaying/relaying-words.ts';
+import { watchBattery } from '../src/platform/adapters/battery.ts';
 import { troubleToExplain } from '../src/ui/device-words.ts';
 import { onlineFirst } from '../src/ui/presence.ts';
 import { timeInWords } from '../src/ui/words.ts';

@@ -7,8 +7,8 @@ import {
   type Platform,
   type Rockpool,
 } from '@rockpool/client-core';
-import { watchBattery } from '@rockpool/system/battery';
 import type { ReactNode } from 'react';
+import { watchBattery } from '../platform/adapters/battery.ts';
 import { type BrowserBlobs, browserBlobs } from '../platform/adapters/blobs.ts';
 import { browserName } from '../platform/adapters/browser-name.ts';
 import type { BrowserStorage, OpenedLock } from '../platform/adapters/browser-storage.ts';
