@@ -32,6 +32,7 @@ import { receipts } from './features/receipts/api.ts';
 import { recovery } from './features/recovery/api.ts';
 import { relaying } from './features/relaying/api.ts';
 import { search } from './features/search/api.ts';
+import { sharedFolders } from './features/shared-folders/api.ts';
 import { signIn } from './features/sign-in/api.ts';
 import { start as startSignIn } from './features/sign-in/sign-in.ts';
 import { typing } from './features/typing/api.ts';
@@ -64,6 +65,7 @@ export const FEATURES = [
   withAccount(broadcasts, () => import('./features/broadcasts/broadcasts.ts')),
   withAccount(calls, () => import('./features/calls/calls.ts')),
   withAccount(programTopics, () => import('./features/program-topics/program-topics.ts')),
+  withAccount(sharedFolders, () => import('./features/shared-folders/shared-folders.ts')),
   onUse(account, () => import('./features/account/account.ts')),
   onUse(recovery, () => import('./features/recovery/recovery.ts')),
   onUse(relaying, () => import('./features/relaying/relaying.ts')),

@@ -28,6 +28,7 @@ import { reactions } from './features/reactions/feature.tsx';
 import { search } from './features/search/feature.tsx';
 import { selecting } from './features/selecting/feature.tsx';
 import { settings } from './features/settings/feature.tsx';
+import { sharedFolders } from './features/shared-folders/feature.tsx';
 import { storage } from './features/storage/feature.tsx';
 import { typing } from './features/typing/feature.tsx';
 import { window } from './features/window/feature.tsx';
@@ -39,6 +40,7 @@ export const FEATURES: readonly Feature[] = [
   forwarding,
   selecting,
   poolList,
+  sharedFolders,
   pools,
   chats,
   account,

@@ -10,16 +10,19 @@ import type {
   NearbyRequests,
   SaveRequests,
 } from './computer.ts';
+import type { FolderRequests } from './shared-folders.ts';
 
 export type * from './choices.ts';
 export type * from './computer.ts';
+export type * from './shared-folders.ts';
 
 export type WindowRequests = ChoiceRequests &
   SaveRequests &
   ArchiveRequests &
   LimitRequests &
   NearbyRequests &
-  AccountRequests;
+  AccountRequests &
+  FolderRequests;
 
 /** Resolves to a failure if the agent cannot be reached. */
 export type AskAgent = <Op extends keyof WindowRequests>(

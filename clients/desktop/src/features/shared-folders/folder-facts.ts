@@ -116,7 +116,7 @@ export function forgetToldBefore(folder: Folder): void {
   toldBeforePause.delete(folder);
 }
 
-function toldBeforeOf(folder: Folder): FolderCounts['toldBefore'] {
+export function toldBeforeOf(folder: Folder): FolderCounts['toldBefore'] {
   const { toldFiles: files, beganAtMs: sinceMs } = folder.scanner.losses;
   if (folder.settings.isEmptied && files > 0) return { files, sinceMs };
   const noted = toldBeforePause.get(folder);
@@ -149,12 +149,12 @@ export function problemsOf({ scanner, puller }: Folder, top = '') {
     .map(([path, reason]) => ({ event: 'problem', path, reason }) as const);
 }
 
-function conflictsOf({ parts: { ledger } }: Folder) {
+export function conflictsOf({ parts: { ledger } }: Folder) {
   const copies = [...ledger.allHeld().keys()].filter(isConflictCopy);
   return copies.sort().map((path) => ({ event: 'conflict', path }) as const);
 }
 
-function unsharedOf({ parts: { ledger } }: Folder) {
+export function unsharedOf({ parts: { ledger } }: Folder) {
   const all = ledger.counts.unshared === 0 ? [] : [...ledger.allHeld()];
   const paths = all.flatMap(([path, { isUnshared }]) => (isUnshared ? path : []));
   return paths.sort().map((path) => ({ event: 'unshared', path }) as const);

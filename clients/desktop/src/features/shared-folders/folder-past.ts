@@ -1,6 +1,7 @@
 // The requests about a shared folder's past.
 
 import { AgentError } from '../../platform/agent-errors.ts';
+import { isAvailable } from './download.ts';
 import type { Folder } from './folder.ts';
 import { ONLY_MISSING } from './folder-advice.ts';
 import { forgetToldBefore } from './folder-facts.ts';
@@ -29,7 +30,7 @@ import {
 const TRYING_MS = 3_000;
 
 /** Includes what the connected devices remember. */
-async function historyOf(folder: Folder): Promise<readonly DatedBatch[]> {
+export async function historyOf(folder: Folder): Promise<readonly DatedBatch[]> {
   const { parts } = folder;
   await recallHistory(parts, false);
   return folder.inTurn(async () => {
@@ -49,7 +50,7 @@ export async function changesOf(
   requireKnown(folder, top);
   return changesIn(history)
     .filter(({ timeMs, path, from }) => timeMs >= sinceMs && (isAsked(path) || isAsked(from)))
-    .map(({ author, ...change }) => {
+    .map(({ author, data: _data, ...change }) => {
       const { id, name, person } = host.describe(author);
       const device = { id, ...(name !== undefined && { name }) };
       return { event: 'change', ...change, device, person };
@@ -72,6 +73,19 @@ export async function restoreFiles(
     'SHARED_PATH_UNKNOWN',
     `No bin within reach has an earlier version of ${top || 'a missing file'}. ${ONLY_MISSING}`,
   );
+}
+
+/** Makes the version with this hash the present one, on all devices. */
+export async function restoreVersion(task: FolderTask, path: string, hash: string) {
+  const { parts } = task.folder;
+  requireWriter(task);
+  await scanAndTell(task);
+  const versions = filesOf(await historyOf(task.folder)).get(path);
+  const change = versions?.findLast(({ data }) => data === hash);
+  // A directory that has taken the file's name would keep it.
+  if (change === undefined || parts.ledger.index.target(path)?.kind === 'folder')
+    throw new AgentError('SHARED_PATH_UNKNOWN', path);
+  return apply(task, path, [{ change, isAvailable: await isAvailable(parts, change) }]);
 }
 
 async function restoreFromBin(folder: Folder, top: string, version?: number) {

@@ -96,3 +96,10 @@ export const BATCHES_AT_ONCE_MAX = 32;
 export const MISSED_BATCHES_MAX = 4_096;
 /** How many devices of its shared folders an agent connects to in one pool, in addition to its neighbours. */
 export const WANTED_DEVICES_MAX = 8;
+
+/** How often the agent looks whether a window has to be told something new. */
+export const SUMMARY_POLL_MS = 400;
+/** A question or result in a window names this many of its files. */
+export const NAMED_FILES_MAX = 50;
+/** The history that a window has listed stays in memory for this long. */
+export const LISTED_PAST_KEPT_MS = 60_000;

@@ -11,6 +11,7 @@ import { SharedFolders } from './shared-folders.ts';
 
 declare module '../../agent/request.ts' {
   interface Services {
+    readonly sharedFolders: SharedFolders;
     /** Provided as a service, because commands load requests.ts and should not load all the code behind this function. */
     folderRows(
       rockpool: Rockpool,
@@ -32,7 +33,7 @@ export async function beforeEngine({ platform, dataDirectory, checkWarnings }: A
     rowsFor({ rockpool, folders }, request, gone);
   return {
     ports: { topics: folders.topics },
-    provides: { folderRows },
+    provides: { folderRows, sharedFolders: folders },
     warnings: (view: ClientView) => allFolderWarnings(view, folders),
     stop: () => folders.close(),
   };

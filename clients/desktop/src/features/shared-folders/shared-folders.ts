@@ -118,7 +118,11 @@ export class SharedFolders {
     return links.flatMap((link) => link.following.get(settings.id) ?? []);
   }
 
-  hostOf({ settings }: Folder): ProgramTopicHost | undefined {
+  hostOf({
+    settings,
+  }: {
+    readonly settings: Pick<FolderSettings, 'pool'>;
+  }): ProgramTopicHost | undefined {
     return this.#topics.get(settings.pool)?.host;
   }
 

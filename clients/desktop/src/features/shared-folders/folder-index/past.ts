@@ -17,6 +17,8 @@ export interface PastChange {
   /** The path before a rename. */
   readonly from?: string;
   readonly size: number;
+  /** The hash of the content. */
+  readonly data: string;
   readonly author: string;
   readonly timeMs: number;
 }
@@ -47,16 +49,17 @@ export function changesIn(batches: readonly DatedBatch[]): readonly PastChange[]
       else present.delete(path);
       if (before ? isSameContent(before, change) : !exists) continue;
       if (before && !exists) {
-        const deletion = { path, action: 'deleted', size: before.size, author, timeMs } as const;
+        const { size, data } = before;
+        const deletion = { path, action: 'deleted', size, data, author, timeMs } as const;
         told.add(deletion);
-        deletedBy.set(before.data, deletion);
+        deletedBy.set(data, deletion);
         continue;
       }
       const source = deletedBy.get(data);
       const action = before ? 'changed' : 'added';
       const how =
         source && told.delete(source) && ({ action: 'renamed', from: source.path } as const);
-      told.add({ path, size, author, timeMs, ...(how || { action }) });
+      told.add({ path, size, data, author, timeMs, ...(how || { action }) });
     }
     return [...told];
   });

@@ -62,3 +62,11 @@ export function isLitter(path: string): boolean {
 export function isConflictCopy(path: string): boolean {
   return /\.conflict-[0-9a-f]{1,8}(-\d+)?(\.\w+)?$/.test(path);
 }
+
+/** For a conflict copy: the path of the file that kept the name, and its own path without the mark of a conflict. */
+export function namesOfConflict(copy: string): { original: string; labelled: string } {
+  return {
+    original: copy.replace(/(?:\.[^./]*)?\.conflict-[0-9a-f]{1,8}(?:-\d+)?(\.\w+)?$/, '$1'),
+    labelled: copy.replace(/\.conflict-[0-9a-f]{1,8}(?:-\d+)?(\.\w+)?$/, '$1'),
+  };
+}

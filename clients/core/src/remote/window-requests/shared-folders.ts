@@ -1,0 +1,199 @@
+// What a window can ask about shared folders. A `folder` is its id, and a `path` lies inside it, with `/` between its names.
+
+/** The most rows of a list that a window gets. A person finds further ones by their name. */
+export const FOLDER_ROWS_MAX = 1_000;
+
+/** docs/shared-folders.md explains them. */
+export type FolderState =
+  | 'offered'
+  | 'upToDate'
+  | 'waiting'
+  | 'alone'
+  | 'working'
+  | 'incomplete'
+  | 'paused'
+  | 'emptied'
+  | 'setBack'
+  | 'missing'
+  | 'noPool'
+  | 'failed';
+
+/** Why a folder cannot go on without its person. */
+export type FolderQuestion = 'emptied' | 'setBack' | 'missing' | 'failed' | 'binFull' | 'diskFull';
+
+export interface FolderSummary {
+  readonly id: string;
+  readonly name: string;
+  readonly poolId: string;
+  readonly state: FolderState;
+  /** The people whose devices have the folder and are online, apart from this device. */
+  readonly people: readonly string[];
+  /** Omitted if all members may write. A former member has an empty name. */
+  readonly writers?: readonly string[];
+  /** Omitted for a folder that is only offered. */
+  readonly here?: FolderHere;
+}
+
+export interface FolderHere {
+  /** Only to be shown. */
+  readonly directory: string;
+  readonly isReadOnly: boolean;
+  readonly files: number;
+  readonly bytes: number;
+  /** What is still to be fetched. Both are 0 on a device that fetches on demand. */
+  readonly neededFiles: number;
+  readonly neededBytes: number;
+  readonly conflicts: number;
+  readonly problems: number;
+  readonly hasSecondCopy: boolean;
+  /** Changes with each change of a file, on whichever device. */
+  readonly revision: number;
+  readonly question?: FolderQuestion;
+  /** The reason of the state `failed`. */
+  readonly failure?: string;
+  readonly needsUpdate?: true;
+  readonly needsWriter?: true;
+}
+
+export interface FolderDetails {
+  readonly devices: readonly FolderPeer[];
+  /** The files that are gone or overwritten here, and whose loss has not been sent. `names` has the first few. */
+  readonly heldBack: { readonly files: number; readonly names: readonly string[] };
+  /** The losses that were sent before the folder paused itself. */
+  readonly toldBefore?: { readonly files: number; readonly sinceMs: number };
+  /** `lostFiles` have left the bin early, for lack of room. */
+  readonly bin: { readonly bytesMax: number; readonly bytes: number; readonly lostFiles: number };
+}
+
+export interface FolderPeer {
+  readonly id: string;
+  readonly name?: string;
+  readonly person: string;
+  readonly isConnected: boolean;
+  /** Omitted if unknown. */
+  readonly lacks?: { readonly files: number; readonly bytes: number };
+  readonly inStepMs?: number;
+  readonly isStopped?: true;
+}
+
+/** Who made a change, and when. */
+export interface FolderAuthorship {
+  readonly timeMs: number;
+  readonly person: string;
+  readonly device?: string;
+  readonly isThisDevice: boolean;
+}
+
+export interface FolderFile {
+  readonly path: string;
+  readonly size: number;
+  readonly modifiedMs: number;
+}
+
+/** The row of each list. */
+export interface FolderLists {
+  readonly folderChanges: FolderAuthorship & {
+    readonly path: string;
+    readonly action: 'added' | 'changed' | 'deleted' | 'renamed';
+    readonly from?: string;
+  };
+  /** The content of the directory `path`, or with `words` the files anywhere in the folder. */
+  readonly folderFiles: FolderFile & { readonly kind: string };
+  /** A deleted directory is one row, which has the number of its `files`. */
+  readonly folderDeleted: FolderAuthorship & { readonly path: string; readonly files?: number };
+  /** The versions of the file `path`, the newest first. */
+  readonly folderVersions: FolderAuthorship & {
+    readonly hash: string;
+    readonly size: number;
+    readonly isCurrent: boolean;
+  };
+  /** The times to which the folder can go back. Each is the beginning of a run of changes by one device. */
+  readonly folderMoments: FolderAuthorship & { readonly path: string; readonly files: number };
+  /** `original` is omitted if the file that kept the name is gone. */
+  readonly folderConflicts: { readonly copy: FolderFile; readonly original?: FolderFile };
+  /** The `reason` is one of docs/shared-folders.md, or `unshared` for a change on a device that only reads. */
+  readonly folderProblems: { readonly path: string; readonly reason: string };
+}
+
+export interface FolderListing {
+  readonly folder: string;
+  /** How many rows are wanted, from the first. */
+  readonly count: number;
+  readonly path?: string;
+  /** Only rows whose path contains these letters are listed. */
+  readonly words?: string;
+}
+
+export interface FolderPage<Row> {
+  readonly rows: readonly Row[];
+  readonly total: number;
+}
+
+export interface RestoredFiles {
+  readonly restored: number;
+  readonly removed: number;
+  /** No connected device has their content. */
+  readonly unavailable: number;
+  readonly first: readonly {
+    readonly path: string;
+    readonly action: 'restored' | 'removed' | 'unavailable';
+  }[];
+}
+
+/** Without a `choice`, the directory is one of the folder's name in `~/Rockpool`. */
+export interface FolderPlace {
+  readonly choice?: string;
+  /** The directory is one of the folder's name in the chosen one. */
+  readonly isInside?: boolean;
+}
+
+type Of<Fields = unknown> = { readonly folder: string } & Fields;
+
+type ListRequests = {
+  readonly [Op in keyof FolderLists]: (input: FolderListing) => FolderPage<FolderLists[Op]>;
+};
+
+export interface FolderRequests extends ListRequests {
+  /** With the `digest` of an earlier answer, it waits until something differs. */
+  sharedFolders(input: { readonly digest?: string }): {
+    readonly digest: string;
+    readonly folders: readonly FolderSummary[];
+  };
+  folderDetails(input: Of): FolderDetails;
+  /** Where a folder of this name would lie, and how many files are there. With `hasMore`, counting has stopped early. */
+  folderPlace(input: FolderPlace & { readonly name: string }): {
+    readonly directory: string;
+    readonly files: number;
+    readonly hasMore: boolean;
+  };
+  /** Returns the folder's id. */
+  shareFolder(
+    input: FolderPlace & {
+      readonly name: string;
+      readonly poolId: string;
+      readonly othersOnlyRead: boolean;
+    },
+  ): string;
+  /** Fails with SHARED_FOLDER_NOT_EMPTY if the directory has files, unless `sharesExisting` is set. */
+  joinFolder(input: Of<FolderPlace & { readonly sharesExisting: boolean }>): void;
+  pauseFolder(input: Of<{ readonly isPaused: boolean }>): void;
+  /** `fetch` brings back what this disk has lost, and `send` accepts the losses. Fails if the folder has another question by now. */
+  answerFolder(
+    input: Of<{ readonly question: FolderQuestion; readonly how: 'fetch' | 'send' }>,
+  ): void;
+  /** Names the place to which the person has moved the directory. */
+  findFolder(input: Of<{ readonly choice: string }>): void;
+  setFolderBin(input: Of<{ readonly bytes: number }>): void;
+  leaveFolder(input: Of): void;
+  /** Opens the file manager at the path, or at the nearest directory above it that exists. */
+  showFolder(input: Of<{ readonly path?: string }>): void;
+  /** Brings back a deleted file or directory, or with `hash` that version of a file. */
+  restoreInFolder(input: Of<{ readonly path: string; readonly hash?: string }>): RestoredFiles;
+  rewindFolder(input: Of<{ readonly timeMs: number; readonly isDryRun: boolean }>): RestoredFiles;
+  /** Stops waiting for content that no connected device has. */
+  giveUpInFolder(input: Of): void;
+  /** `path` is that of the conflict copy. */
+  settleConflict(
+    input: Of<{ readonly path: string; readonly keep: 'original' | 'copy' | 'both' }>,
+  ): void;
+}

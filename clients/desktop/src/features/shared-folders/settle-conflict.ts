@@ -1,0 +1,65 @@
+// Settles a conflict on this disk, as a person would in a file manager. The next scan shares the result.
+
+import { numberedFileName } from '@rockpool/client-core';
+import { AgentError } from '../../platform/agent-errors.ts';
+import {
+  childOf,
+  isConflictCopy,
+  nameOf,
+  namesOfConflict,
+  parentOf,
+} from './folder-index/paths.ts';
+import type { FolderParts } from './folder-parts.ts';
+import { type FolderTask, requireRunning } from './folder-waits.ts';
+import { unused } from './placing.ts';
+import { Problem, reasonOf } from './problem.ts';
+
+type Kept = 'original' | 'copy' | 'both';
+
+/** The version that is not kept goes to the bin. With `both`, the copy gets an ordinary name. */
+export async function settleConflict(task: FolderTask, copy: string, keep: Kept): Promise<void> {
+  const { folder } = task;
+  const { parts } = folder;
+  requireRunning(task);
+  if (!parts.mayWrite()) throw new AgentError('SHARED_FOLDER_READ_ONLY');
+  await folder.inTurn(async () => {
+    if (!isConflictCopy(copy) || parts.ledger.held(copy) === undefined)
+      throw new AgentError('SHARED_PATH_UNKNOWN', copy);
+    try {
+      settle(parts, copy, keep);
+    } catch (error) {
+      throw new AgentError('SHARED_PATH_FAILED', `${copy}: ${reasonOf(error)}`);
+    }
+  });
+}
+
+function settle(parts: FolderParts, copy: string, keep: Kept): void {
+  const { tree, bin, suspect } = parts;
+  const { original, labelled } = namesOfConflict(copy);
+  parts.requireDirectory();
+  if (unused(parts, copy) === undefined) throw new Problem('changing');
+  bin.nextVersion();
+  if (keep !== 'both') putIntoBin(parts, keep === 'copy' ? original : copy);
+  if (keep !== 'original') {
+    const to = keep === 'copy' ? original : freePath(parts, labelled);
+    tree.move(copy, to);
+    suspect(to);
+  }
+  suspect(copy);
+}
+
+/** Throws if the file has changed since the last scan, because the person has then not seen what they give up. */
+function putIntoBin(parts: FolderParts, path: string): void {
+  const [stat, held] = [unused(parts, path), parts.ledger.held(path)];
+  if (stat === undefined || held === undefined) return;
+  if (held.kind !== 'file') throw new Problem('blocked');
+  const { size, data, hashes } = held;
+  parts.bin.add(path, { size, data, hashes, modifiedMs: stat.mtimeMs });
+}
+
+function freePath({ tree }: FolderParts, wanted: string): string {
+  for (let number = 1; ; number++) {
+    const path = childOf(parentOf(wanted), numberedFileName(nameOf(wanted), number));
+    if (tree.stat(path) === undefined) return path;
+  }
+}

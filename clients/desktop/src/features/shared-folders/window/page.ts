@@ -1,0 +1,23 @@
+// A window gets only the first rows of a list, because a folder may have millions of files.
+
+import type { FolderListing, FolderPage } from '@rockpool/client-core/window';
+import type { FolderTask } from '../folder-waits.ts';
+
+export type Lister<Row> = (
+  task: FolderTask,
+  listing: FolderListing,
+) => FolderPage<Row> | Promise<FolderPage<Row>>;
+
+export function pageOf<Item, Row>(
+  items: readonly Item[],
+  { count }: FolderListing,
+  rowOf: (item: Item) => Row,
+): FolderPage<Row> {
+  return { rows: items.slice(0, count).map(rowOf), total: items.length };
+}
+
+/** Whether a path has the letters that the person has typed, in any case. */
+export function matcher({ words = '' }: FolderListing): (path: string) => boolean {
+  const wanted = words.normalize('NFC').toLowerCase();
+  return (path) => wanted === '' || path.normalize('NFC').toLowerCase().includes(wanted);
+}

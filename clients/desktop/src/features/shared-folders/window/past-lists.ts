@@ -1,0 +1,110 @@
+// The lists about a shared folder's past.
+
+import type { FolderAuthorship, FolderLists } from '@rockpool/client-core/window';
+import { AgentError } from '../../../platform/agent-errors.ts';
+import type { Folder } from '../folder.ts';
+import { stateOf } from '../folder-facts.ts';
+import { changesIn, type PastChange } from '../folder-index/past.ts';
+import { ancestorsOf } from '../folder-index/paths.ts';
+import { historyOf } from '../folder-past.ts';
+import { type FolderTask, isRunning } from '../folder-waits.ts';
+import { BIN_DAYS, DAY_MS, LISTED_PAST_KEPT_MS } from '../limits.ts';
+import { historyStartMs } from '../rewind.ts';
+import { type Lister, matcher, pageOf } from './page.ts';
+
+interface Past {
+  /** Differs once there are further changes, or other devices to ask. */
+  readonly key: string;
+  readonly hasAskedOthers: boolean;
+  readonly newestFirst: Promise<readonly PastChange[]>;
+}
+
+/** Reading the history of a large folder takes a second, so it is kept while a person looks through it. */
+const pasts = new WeakMap<Folder, Past>();
+
+function pastOf(task: FolderTask): Past['newestFirst'] {
+  const { folders, folder } = task;
+  const { ledger, sources } = folder.parts;
+  // A folder that is at work would keep the request waiting, so it shows only what this device remembers.
+  const isAtRest = isRunning(task) && stateOf(folders, folder) !== 'working';
+  const key = [ledger.batches.newestSeq, sources.size].join();
+  const kept = pasts.get(folder);
+  if (kept?.key === key && (kept.hasAskedOthers || !isAtRest)) return kept.newestFirst;
+  const history = isAtRest ? historyOf(folder) : ledger.batches.history();
+  const newestFirst = history.then((it) => changesIn(it).toReversed());
+  pasts.set(folder, { key, newestFirst, hasAskedOthers: isAtRest });
+  const forget = () => pasts.get(folder)?.newestFirst === newestFirst && pasts.delete(folder);
+  setTimeout(forget, LISTED_PAST_KEPT_MS).unref();
+  // The caller gets the failure.
+  newestFirst.catch(forget);
+  return newestFirst;
+}
+
+function authorship({ folders, folder }: FolderTask, change: PastChange): FolderAuthorship {
+  const host = folders.hostOf(folder);
+  if (host === undefined) throw new AgentError('SHARED_FOLDER_UNUSABLE');
+  const { id, name, person } = host.describe(change.author);
+  const device = name !== undefined && { device: name };
+  return { timeMs: change.timeMs, person, ...device, isThisDevice: id === host.self };
+}
+
+export const changeList: Lister<FolderLists['folderChanges']> = async (task, listing) => {
+  const matches = matcher(listing);
+  const changes = (await pastOf(task)).filter(({ path }) => matches(path));
+  return pageOf(changes, listing, (change) => {
+    const { path, action, from } = change;
+    return { ...authorship(task, change), path, action, ...(from !== undefined && { from }) };
+  });
+};
+
+export const deletedList: Lister<FolderLists['folderDeleted']> = async (task, listing) => {
+  const { ledger, clock } = task.folder.parts;
+  const isGone = (path: string) => ledger.index.target(path)?.kind === 'deleted';
+  const [matches, sinceMs] = [matcher(listing), clock.nowMs() - BIN_DAYS * DAY_MS];
+  const rows = new Map<string, { readonly newest: PastChange; files: number }>();
+  const seen = new Set<string>();
+  for (const change of await pastOf(task)) {
+    const { path, from, action, timeMs } = change;
+    if (timeMs < sinceMs) break;
+    const isLast = !seen.has(path);
+    seen.add(path).add(from ?? path);
+    if (!isLast || action !== 'deleted' || !isGone(path) || !matches(path)) continue;
+    const top = (!listing.words && ancestorsOf(path).findLast(isGone)) || path;
+    const row = rows.get(top) ?? { newest: change, files: 0 };
+    row.files++;
+    rows.set(top, row);
+  }
+  return pageOf([...rows], listing, ([path, { newest, files }]) => {
+    return { ...authorship(task, newest), path, ...(path !== newest.path && { files }) };
+  });
+};
+
+export const versionList: Lister<FolderLists['folderVersions']> = async (task, listing) => {
+  const past = await pastOf(task);
+  const present = task.folder.parts.ledger.index.target(listing.path ?? '')?.data;
+  const all = past.filter(({ path, action }) => path === listing.path && action !== 'deleted');
+  // Content that has been brought back is listed once, with its newest time.
+  const versions = [...Map.groupBy(all, ({ data }) => data).values()].flatMap(([it]) => it ?? []);
+  return pageOf(versions, listing, (change) => {
+    const { data: hash, size } = change;
+    return { ...authorship(task, change), hash, size, isCurrent: hash === present };
+  });
+};
+
+export const momentList: Lister<FolderLists['folderMoments']> = async (task, listing) => {
+  const { burstGapMs } = task.folder.parts.timing;
+  const runs: { first: PastChange; readonly paths: Set<string> }[] = [];
+  for (const change of await pastOf(task)) {
+    const run = runs.at(-1);
+    if (run?.first.author === change.author && run.first.timeMs - change.timeMs < burstGapMs) {
+      run.first = change;
+      run.paths.add(change.path);
+    } else runs.push({ first: change, paths: new Set([change.path]) });
+  }
+  // Before the oldest run, the folder was empty or its state is unknown.
+  const startMs = historyStartMs(task.folder.parts);
+  const reachable = runs.slice(0, -1).filter(({ first }) => first.timeMs > startMs);
+  return pageOf(reachable, listing, ({ first, paths }) => {
+    return { ...authorship(task, first), path: first.path, files: paths.size };
+  });
+};

@@ -1,0 +1,41 @@
+// The places on the disk that a window's requests stand for.
+
+import { existsSync, realpathSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join, normalize } from 'node:path';
+import { numberedFileName, safeFileName } from '@rockpool/client-core';
+import type { FolderPlace } from '@rockpool/client-core/window';
+import { chosenPath } from '../../../agent/chosen-paths.ts';
+import type { RequestContext } from '../../../agent/request.ts';
+import type { Folder } from '../folder.ts';
+import { ancestorsOf, parentOf } from '../folder-index/paths.ts';
+import { reasonOf } from '../problem.ts';
+
+/** The name may come from another person, so it is made safe. A directory that another shared folder has is passed over. */
+export function directoryFor(
+  { caller, sharedFolders }: RequestContext,
+  { choice, isInside, name }: FolderPlace & { readonly name: string },
+): string {
+  const above = choice === undefined ? join(homedir(), 'Rockpool') : chosenPath(caller, choice);
+  if (choice !== undefined && !isInside) return above;
+  const taken = new Set(sharedFolders.joined.values().map(({ settings }) => settings.root));
+  for (let number = 1; ; number++) {
+    const directory = join(above, numberedFileName(safeFileName(name), number));
+    if (!taken.has(existsSync(directory) ? realpathSync.native(directory) : directory))
+      return directory;
+  }
+}
+
+/** The path itself, or the nearest directory above it. Links are passed over, because they may lead out of the folder. */
+export function nearestOnDisk({ parts: { tree } }: Folder, path?: string): string {
+  const isThere = (it: string) => {
+    try {
+      return tree.isFolder(parentOf(it)) && tree.stat(it)?.isSymbolicLink() === false;
+    } catch (error) {
+      reasonOf(error);
+      return false;
+    }
+  };
+  const found = path === undefined ? undefined : [path, ...ancestorsOf(path)].find(isThere);
+  return found === undefined ? tree.root : normalize(tree.at(found));
+}

@@ -1,0 +1,96 @@
+// How a window learns the state of shared folders. A summary needs no look at single files, so it is cheap for any folder.
+
+import { hash } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { ClientView } from '@rockpool/client-core';
+import type {
+  FolderDetails,
+  FolderHere,
+  FolderQuestion,
+  FolderSummary,
+} from '@rockpool/client-core/window';
+import type { RequestContext } from '../../../agent/request.ts';
+import {
+  devicesOf,
+  hasSecondCopy,
+  needsWriter,
+  offeredRow,
+  stateOf,
+  toldBeforeOf,
+} from '../folder-facts.ts';
+import { isOnDemand } from '../folder-settings.ts';
+import type { FolderTask } from '../folder-waits.ts';
+import { NAMED_FILES_MAX, SUMMARY_POLL_MS } from '../limits.ts';
+import type { OfferedFolder, SharedFolders } from '../shared-folders.ts';
+
+type Subject = Omit<FolderTask, 'gone'>;
+
+/** Resolves as soon as the summaries have another digest than `known`. */
+export async function nextSummaries(context: RequestContext, known: string | undefined) {
+  for (;;) {
+    if (known !== undefined) await sleep(SUMMARY_POLL_MS, undefined, { signal: context.gone });
+    const folders = summariesOf(context.rockpool.view(), context.sharedFolders);
+    const digest = hash('sha256', JSON.stringify(folders));
+    if (digest !== known) return { digest, folders };
+  }
+}
+
+function summariesOf(view: ClientView, folders: SharedFolders): readonly FolderSummary[] {
+  const all = new Map<string, OfferedFolder>();
+  for (const [id, { settings }] of folders.joined) all.set(id, { ...settings, devices: [] });
+  for (const offered of folders.offered()) all.set(offered.id, offered);
+  return [...all.values()].map((offered) => {
+    const { id, name, pool, writers } = offeredRow(view, offered);
+    const [folder, host] = [folders.joined.get(id), folders.hostOf({ settings: offered })];
+    const people = offered.devices.flatMap((device) => host?.describe(device).person ?? []);
+    return {
+      ...{ id, name, poolId: pool.id, people: [...new Set(people)] },
+      state: folder ? stateOf(folders, folder) : 'offered',
+      ...(writers && { writers: writers.map((it) => it.name) }),
+      ...(folder && { here: hereOf({ folders, folder }) }),
+    };
+  });
+}
+
+function hereOf({ folders, folder }: Subject): FolderHere {
+  const { settings, parts, puller, scanner, failure } = folder;
+  const { counts, lacked, batches } = parts.ledger;
+  const needed = isOnDemand(settings) ? { files: 0, bytes: 0 } : lacked;
+  const question = questionOf({ folders, folder });
+  return {
+    directory: settings.root,
+    isReadOnly: folder.hasPool && !parts.mayWrite(),
+    files: counts.files,
+    bytes: counts.bytes,
+    neededFiles: needed.files,
+    neededBytes: needed.bytes,
+    conflicts: counts.conflicts,
+    problems: puller.problems.size + scanner.problems.size + counts.unshared,
+    hasSecondCopy: hasSecondCopy(folders, folder),
+    revision: batches.newestSeq,
+    ...(question && { question }),
+    ...(question === 'failed' && failure !== undefined && { failure }),
+    ...(folders.hasNewerChanges(folder) && { needsUpdate: true }),
+    ...(needsWriter(folders, folder) && { needsWriter: true }),
+  };
+}
+
+export function questionOf({ folders, folder }: Subject): FolderQuestion | undefined {
+  const state = stateOf(folders, folder);
+  if (state === 'emptied' || state === 'setBack' || state === 'missing' || state === 'failed')
+    return state;
+  if (state === 'paused' || state === 'noPool') return undefined;
+  return (['diskFull', 'binFull'] as const).find((it) => folder.upkeep.lasting.has(it));
+}
+
+export function detailsOf({ folders, folder }: Subject): FolderDetails {
+  const { settings, scanner, parts } = folder;
+  const [lost, toldBefore] = [scanner.losses.files(), toldBeforeOf(folder)];
+  const lostFiles = settings.binLoss?.files ?? 0;
+  return {
+    devices: devicesOf(folders, folder),
+    heldBack: { files: lost.length, names: lost.slice(0, NAMED_FILES_MAX) },
+    ...(toldBefore && { toldBefore }),
+    bin: { bytesMax: settings.binBytes, bytes: parts.bin.bytes, lostFiles },
+  };
+}

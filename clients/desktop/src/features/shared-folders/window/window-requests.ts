@@ -1,0 +1,174 @@
+// What a window may ask about shared folders. Each request checks its input, and passes it on to what the commands use too.
+
+import { mkdir } from 'node:fs/promises';
+import {
+  FOLDER_ROWS_MAX,
+  type FolderRequests,
+  type RestoredFiles,
+} from '@rockpool/client-core/window';
+import { map, oneOf, type Shape, uint } from '@rockpool/protocol';
+import { isFolderPath } from '@rockpool/protocol/live';
+import { showInFolder } from '@rockpool/system/show-in-folder';
+import { chosenPath } from '../../../agent/chosen-paths.ts';
+import {
+  anyId,
+  flag,
+  NAME_CHARACTERS_MAX,
+  type RequestContext,
+  request,
+  typedText,
+} from '../../../agent/request.ts';
+import { windowRequests } from '../../../agent/window-requests.ts';
+import { AgentError } from '../../../platform/agent-errors.ts';
+import { rowsFor } from '../folder-actions.ts';
+import { restoreVersion } from '../folder-past.ts';
+import type { FolderRequest } from '../folder-request.ts';
+import { type FolderRow, rowsOf } from '../folder-rows.ts';
+import type { FolderTask } from '../folder-waits.ts';
+import { NAMED_FILES_MAX } from '../limits.ts';
+import { reasonOf } from '../problem.ts';
+import { countExistingFiles, EXISTING_FILES_MAX } from '../requests.ts';
+import { settleConflict } from '../settle-conflict.ts';
+import { conflictsIn, filesIn, problemsIn } from './file-lists.ts';
+import type { Lister } from './page.ts';
+import { changeList, deletedList, momentList, versionList } from './past-lists.ts';
+import { directoryFor, nearestOnDisk } from './places.ts';
+import { detailsOf, nextSummaries, questionOf } from './summaries.ts';
+
+const path: Shape<string> = (value) =>
+  typeof value === 'string' && isFolderPath(value) ? undefined : 'must be a path in the folder';
+const [folder, name] = [anyId, typedText(NAME_CHARACTERS_MAX)];
+const place = { choice: anyId, isInside: flag };
+
+export const FOLDER_SCREENS = windowRequests<FolderRequests>({
+  sharedFolders: request(map({}, { digest: anyId }), ({ digest }, context) =>
+    nextSummaries(context, digest),
+  ),
+  folderDetails: request(map({ folder }), (input, context) => detailsOf(taskOf(context, input))),
+  folderChanges: list(changeList),
+  folderFiles: list(filesIn),
+  folderDeleted: list(deletedList),
+  folderVersions: list(versionList),
+  folderMoments: list(momentList),
+  folderConflicts: list(conflictsIn),
+  folderProblems: list(problemsIn),
+  folderPlace: request(map({ name }, place), async (input, context) => {
+    const directory = directoryFor(context, input);
+    const files = await countExistingFiles(directory);
+    return { directory, files, hasMore: files === EXISTING_FILES_MAX };
+  }),
+  shareFolder: request(
+    map({ name, poolId: anyId, othersOnlyRead: flag }, place),
+    async (input, context) => {
+      const path = directoryFor(context, input);
+      if (input.choice === undefined || input.isInside) await makeDirectory(path);
+      const writers = input.othersOnlyRead && { writers: [] };
+      const asked = { path, name: input.name, pool: input.poolId, ...writers };
+      return rowsOf(await run(context, { action: 'share', ...asked }), 'folder')[0]?.id ?? '';
+    },
+  ),
+  joinFolder: request(map({ folder, sharesExisting: flag }, place), async (input, context) => {
+    const offered = context.sharedFolders.offered().find(({ id }) => id === input.folder);
+    if (offered === undefined) throw new AgentError('CHOICE_UNKNOWN');
+    const path = directoryFor(context, { ...input, name: offered.definition.name });
+    if (!input.sharesExisting && (await countExistingFiles(path)) > 0)
+      throw new AgentError('SHARED_FOLDER_NOT_EMPTY', path);
+    await run(context, { action: 'join', folder: offered.id, path });
+  }),
+  pauseFolder: request(map({ folder, isPaused: flag }), async (input, context) => {
+    await runOn(context, input, { action: input.isPaused ? 'pause' : 'unpause' });
+  }),
+  answerFolder: request(
+    map({
+      folder,
+      question: oneOf('emptied', 'setBack', 'missing', 'failed', 'binFull', 'diskFull'),
+      how: oneOf('fetch', 'send'),
+    }),
+    async (input, context) => {
+      // An answer to another question could send losses that the person has not seen.
+      if (questionOf(taskOf(context, input)) !== input.question)
+        throw new AgentError('SHARED_FOLDER_UNUSABLE');
+      const how = input.how === 'send' ? 'delete' : 'fetch';
+      await runOn(context, input, { action: 'resume', how });
+    },
+  ),
+  findFolder: request(map({ folder, choice: anyId }), async (input, context) => {
+    await runOn(context, input, { action: 'move', path: chosenPath(context.caller, input.choice) });
+  }),
+  setFolderBin: request(map({ folder, bytes: uint() }), async (input, context) => {
+    await runOn(context, input, { action: 'set', binBytes: input.bytes });
+  }),
+  leaveFolder: request(map({ folder }), async (input, context) => {
+    await runOn(context, input, { action: 'leave' });
+  }),
+  showFolder: request(map({ folder }, { path }), async (input, context) => {
+    const shown = nearestOnDisk(taskOf(context, input).folder, input.path);
+    await showInFolder(shown, process.env).catch((cause: unknown) => {
+      throw new AgentError('FILE_MANAGER_MISSING', shown, { cause });
+    });
+  }),
+  restoreInFolder: request(map({ folder, path }, { hash: anyId }), async (input, context) => {
+    const { path, hash } = input;
+    return summed(
+      await (hash === undefined
+        ? runOn(context, input, { action: 'restore', path })
+        : restoreVersion(taskOf(context, input), path, hash)),
+    );
+  }),
+  rewindFolder: request(map({ folder, timeMs: uint(), isDryRun: flag }), async (input, context) =>
+    summed(await runOn(context, input, { ...input, action: 'restore' })),
+  ),
+  giveUpInFolder: request(map({ folder }), async (input, context) => {
+    await runOn(context, input, { action: 'giveUp' });
+  }),
+  settleConflict: request(
+    map({ folder, path, keep: oneOf('original', 'copy', 'both') }),
+    (input, context) => settleConflict(taskOf(context, input), input.path, input.keep),
+  ),
+});
+
+interface OfFolder {
+  readonly folder: string;
+}
+
+function taskOf({ sharedFolders: folders, gone }: RequestContext, input: OfFolder): FolderTask {
+  const folder = folders.joined.get(input.folder);
+  if (folder === undefined) throw new AgentError('CHOICE_UNKNOWN');
+  return { folders, folder, gone };
+}
+
+function run({ rockpool, sharedFolders: folders, gone }: RequestContext, asked: FolderRequest) {
+  return rowsFor({ rockpool, folders }, asked, gone);
+}
+
+/** A command may name a folder by the beginning of its name. A window must give its id. */
+function runOn(context: RequestContext, input: OfFolder, asked: FolderRequest) {
+  return run(context, { ...asked, folder: taskOf(context, input).folder.settings.id });
+}
+
+function list<Row>(pageOf: Lister<Row>) {
+  return request(
+    map({ folder, count: uint(FOLDER_ROWS_MAX) }, { path, words: name }),
+    (input, context) => pageOf(taskOf(context, input), input),
+  );
+}
+
+async function makeDirectory(path: string): Promise<void> {
+  await mkdir(path, { recursive: true }).catch((error: unknown) => {
+    throw new AgentError('SHARED_FOLDER_UNUSABLE', `${path}: ${reasonOf(error)}`);
+  });
+}
+
+function summed(rows: readonly FolderRow[]): RestoredFiles {
+  const all = [
+    ...rowsOf(rows, 'rewound').map(({ path, action }) => ({ path, action })),
+    ...rowsOf(rows, 'restored').map(({ path }) => ({ path, action: 'restored' as const })),
+  ];
+  const count = (action: string) => all.filter((it) => it.action === action).length;
+  return {
+    restored: count('restored'),
+    removed: count('removed'),
+    unavailable: count('unavailable'),
+    first: all.slice(0, NAMED_FILES_MAX),
+  };
+}

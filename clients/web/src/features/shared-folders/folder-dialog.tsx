@@ -1,0 +1,56 @@
+// The dialog of one folder: how to join it, or its overview and the screens to which that leads.
+
+import { useState } from 'react';
+import { Dialog, DialogBack } from '../../ui/dialog.tsx';
+import { Step } from '../../ui/step.tsx';
+import { useSettled } from '../../ui/use-settled.ts';
+import { Conflicts, Problems } from './conflicts-and-problems.tsx';
+import { Rewind, Versions } from './going-back.tsx';
+import { Overview } from './overview.tsx';
+import { Lead } from './parts.tsx';
+import { Confirm } from './questions.tsx';
+import { OVERVIEW, type Screen, type ScreenProps } from './screen.ts';
+import { Join } from './share-and-join.tsx';
+import { type Browsing, FIRST_TAB } from './tabs.tsx';
+import { t } from './texts.ts';
+import { useFolders } from './use-agent.tsx';
+
+export function FolderDialog({
+  id,
+  onClose,
+}: {
+  readonly id: string;
+  readonly onClose: () => void;
+}) {
+  const summary = useFolders()?.find((it) => it.id === id);
+  const [screen, show] = useState(OVERVIEW);
+  // This is kept here, so that the person returns from another screen to where they were.
+  const [browsing, browse] = useState<Browsing>(FIRST_TAB);
+  // A folder that was shared a moment ago is not listed yet.
+  const isGone = useSettled(summary === undefined, false);
+  const folder = summary?.here && { ...summary, here: summary.here };
+  const isInner = folder !== undefined && screen.name !== 'overview';
+  return (
+    <DialogBack value={isInner ? () => show(OVERVIEW) : undefined}>
+      <Dialog
+        title={isInner ? t(`screen.${screen.name}`) : (summary?.name ?? t('title'))}
+        onClose={onClose}
+      >
+        <Step key={folder ? screen.name : summary?.state}>
+          {summary === undefined && <Lead>{t(isGone ? 'gone' : 'loading')}</Lead>}
+          {summary !== undefined && folder === undefined && <Join folder={summary} />}
+          {folder && !isInner && <Overview {...{ folder, show, browsing, browse }} />}
+          {isInner && <Inner {...{ folder, show, screen }} />}
+        </Step>
+      </Dialog>
+    </DialogBack>
+  );
+}
+
+function Inner({ screen, ...props }: ScreenProps & { readonly screen: Screen }) {
+  if (screen.name === 'versions') return <Versions {...props} path={screen.path} />;
+  if (screen.name === 'rewind') return <Rewind {...props} timeMs={screen.timeMs} />;
+  if (screen.name === 'conflicts') return <Conflicts {...props} />;
+  if (screen.name === 'problems') return <Problems {...props} />;
+  return screen.name !== 'overview' && <Confirm {...props} what={screen.name} />;
+}

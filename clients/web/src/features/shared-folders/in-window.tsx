@@ -1,0 +1,116 @@
+// Where the agent's window leads to shared folders. The dialog's address is `shared-folders`, or that with `/new` or an id.
+
+import type { FolderSummary } from '@rockpool/client-core/window';
+import { FolderSync, Plus } from 'lucide-react';
+import { openDialog } from '../../platform/place/use-place.ts';
+import type { DialogProps, PoolProps } from '../../shell/feature.ts';
+import { Button } from '../../ui/button.tsx';
+import { Dialog } from '../../ui/dialog.tsx';
+import { FolderDialog } from './folder-dialog.tsx';
+import { Row, StateIcon, usePoolName } from './parts.tsx';
+import { ShareDialog } from './share-and-join.tsx';
+import { t } from './texts.ts';
+import { useFolders, useFollowFolders } from './use-agent.tsx';
+import { facts, stateInWords } from './words.ts';
+import './shared-folders.css';
+
+const open = (id: string) => openDialog(`shared-folders/${id}`);
+
+/** A folder that waits for an answer does not sync, so its question is shown above whichever pool is open. */
+export function QuestionBars() {
+  useFollowFolders();
+  return useFolders()?.map(
+    ({ id, name, here }) =>
+      here?.question && (
+        <div key={id} className="device-note device-note-long" role="alert">
+          <p>{t(`bar.${here.question}`, { name })}</p>
+          <Button onClick={() => open(id)}>{t('review')}</Button>
+        </div>
+      ),
+  );
+}
+
+export function RailButton() {
+  return (
+    <Button
+      look="quiet"
+      className="synced-rail-button"
+      icon={<FolderSync aria-hidden="true" />}
+      onClick={() => openDialog('shared-folders')}
+    >
+      {t('title')}
+    </Button>
+  );
+}
+
+export function Section({ pool }: PoolProps) {
+  const folders = useFolders()?.filter(({ poolId }) => poolId === pool.id) ?? [];
+  if (folders.length === 0 && pool.chat !== undefined) return null;
+  return (
+    <section>
+      <h3>{t('title')}</h3>
+      <div className="synced-card">
+        <Folders folders={folders} />
+        {pool.chat === undefined && <ShareButton />}
+      </div>
+    </section>
+  );
+}
+
+export function FoldersDialog({ id, pool, pools, onClose }: DialogProps) {
+  const folders = useFolders() ?? [];
+  if (id === 'new') return <ShareDialog {...{ pool, pools, onClose }} onShared={open} />;
+  if (id !== undefined) return <FolderDialog key={id} id={id} onClose={onClose} />;
+  return (
+    <Dialog title={t('title')} onClose={onClose}>
+      {folders.length === 0 && <p>{t('what')}</p>}
+      <Folders folders={folders} namesPools />
+      <div className="dialog-actions">
+        <ShareButton look="primary" />
+      </div>
+    </Dialog>
+  );
+}
+
+function ShareButton({ look }: { readonly look?: 'primary' }) {
+  return (
+    <Button look={look} icon={<Plus aria-hidden="true" />} onClick={() => open('new')}>
+      {t('shareFolder')}
+    </Button>
+  );
+}
+
+function Folders(props: {
+  readonly folders: readonly FolderSummary[];
+  readonly namesPools?: true;
+}) {
+  return (
+    props.folders.length > 0 && (
+      <ul aria-label={t('title')}>
+        {props.folders.map((folder) => (
+          <FolderRow key={folder.id} folder={folder} namesPool={props.namesPools === true} />
+        ))}
+      </ul>
+    )
+  );
+}
+
+function FolderRow(props: { readonly folder: FolderSummary; readonly namesPool: boolean }) {
+  const { id, name, poolId, here } = props.folder;
+  const pool = usePoolName(poolId);
+  const conflicts = here?.conflicts ? t('conflictCount', { count: here.conflicts }) : undefined;
+  return (
+    <Row
+      icon={<StateIcon folder={props.folder} />}
+      name={name}
+      facts={facts(props.namesPool && pool, stateInWords(props.folder), conflicts)}
+      onOpen={here && (() => open(id))}
+    >
+      {here === undefined && (
+        <Button look="primary" aria-label={t('joinNamed', { name })} onClick={() => open(id)}>
+          {t('join')}
+        </Button>
+      )}
+    </Row>
+  );
+}

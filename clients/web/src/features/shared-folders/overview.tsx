@@ -1,0 +1,93 @@
+// The first screen of a folder: its state, what needs the person, and its tabs.
+
+import { FolderOpen, History, Pause, Play } from 'lucide-react';
+import { useCallback } from 'react';
+import { Button } from '../../ui/button.tsx';
+import { ProgressBar } from '../../ui/progress-bar.tsx';
+import { usePolled } from '../../ui/use-polled.ts';
+import { bytesInWords } from '../../ui/words.ts';
+import { useAgent } from '../window/agent-work.ts';
+import { Note, StateIcon, usePoolName } from './parts.tsx';
+import { Question } from './questions.tsx';
+import type { ScreenProps } from './screen.ts';
+import { type BrowsingProps, Tabs } from './tabs.tsx';
+import { t } from './texts.ts';
+import { useRequest } from './use-agent.tsx';
+import { facts, stateInWords } from './words.ts';
+
+const RUNNING = ['upToDate', 'waiting', 'alone', 'working', 'incomplete'];
+
+export function Overview(props: ScreenProps & BrowsingProps) {
+  const { folder, show } = props;
+  const { id, state, here } = folder;
+  const ask = useAgent();
+  const { value: details, refresh } = usePolled(
+    useCallback(() => ask('folderDetails', { folder: id }), [ask, id]),
+  );
+  const { request, failure } = useRequest();
+  const [isRunning, isPaused] = [RUNNING.includes(state), state === 'paused'];
+  const told = isRunning ? details?.toldBefore : undefined;
+  const size = t('size', { count: here.files, size: bytesInWords(here.bytes) });
+  return (
+    <>
+      <div className="synced-state">
+        <StateIcon folder={folder} />
+        <p className="synced-words" data-first tabIndex={-1}>
+          <strong>{stateInWords(folder)}</strong>
+          <span className="soft small">
+            {facts(usePoolName(folder.poolId), size, here.isReadOnly && t('readOnly'))}
+          </span>
+        </p>
+      </div>
+      {state === 'working' && here.neededBytes > 0 && (
+        <ProgressBar label={t('progress')} value={here.bytes} max={here.bytes + here.neededBytes} />
+      )}
+      <Question {...{ folder, show, details }} />
+      {state === 'noPool' && <Note text={t('noPool')} />}
+      {here.needsUpdate && <Note text={t('needsUpdate')} />}
+      {here.needsWriter && <Note text={t('needsWriter')} />}
+      {told && (
+        <Note text={t('toldBefore', { count: told.files })}>
+          <Button onClick={() => show({ name: 'rewind', timeMs: told.sinceMs - 1 })}>
+            {t('undoThat')}
+          </Button>
+        </Note>
+      )}
+      {here.conflicts > 0 && (
+        <Note text={t('hasConflicts', { count: here.conflicts })}>
+          <Button onClick={() => show({ name: 'conflicts' })}>{t('settle')}</Button>
+        </Note>
+      )}
+      {here.problems > 0 && state !== 'working' && (
+        <Note text={t('hasProblems', { count: here.problems })}>
+          <Button onClick={() => show({ name: 'problems' })}>{t('seeWhy')}</Button>
+        </Note>
+      )}
+      <div className="synced-actions">
+        {state !== 'missing' && (
+          <Button
+            icon={<FolderOpen aria-hidden="true" />}
+            onClick={() => request('showFolder', { folder: id })}
+          >
+            {t('openFolder')}
+          </Button>
+        )}
+        {isRunning && !here.isReadOnly && (
+          <Button icon={<History aria-hidden="true" />} onClick={() => show({ name: 'rewind' })}>
+            {t('screen.rewind')}
+          </Button>
+        )}
+        {(isRunning || isPaused) && (
+          <Button
+            icon={isPaused ? <Play aria-hidden="true" /> : <Pause aria-hidden="true" />}
+            onClick={() => request('pauseFolder', { folder: id, isPaused: !isPaused })}
+          >
+            {t(isPaused ? 'resume' : 'pause')}
+          </Button>
+        )}
+      </div>
+      {failure}
+      <Tabs {...props} details={details} refreshDetails={refresh} />
+    </>
+  );
+}

@@ -1,0 +1,132 @@
+// What several screens of shared folders are made of.
+
+import type { FolderSummary } from '@rockpool/client-core/window';
+import {
+  CircleCheck,
+  CirclePause,
+  CloudOff,
+  FolderPlus,
+  type LucideIcon,
+  RefreshCw,
+  TriangleAlert,
+} from 'lucide-react';
+import { type ReactNode, useEffect, useRef } from 'react';
+import { useView } from '../../platform/services.ts';
+import { Button } from '../../ui/button.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { poolName } from '../../ui/pool-name.ts';
+import { t } from './texts.ts';
+import type { Listed } from './use-agent.tsx';
+import { errorInWords } from './words.ts';
+
+const STATE_ICONS: Partial<Record<FolderSummary['state'], LucideIcon>> = {
+  offered: FolderPlus,
+  upToDate: CircleCheck,
+  waiting: CircleCheck,
+  working: RefreshCw,
+  alone: CloudOff,
+  paused: CirclePause,
+};
+
+export function StateIcon({ folder: { state } }: { readonly folder: FolderSummary }) {
+  const Icon = STATE_ICONS[state] ?? TriangleAlert;
+  const tone = Icon === CircleCheck ? 'good' : Icon === TriangleAlert ? 'warn' : undefined;
+  return <Icon aria-hidden="true" data-tone={tone} />;
+}
+
+/** Undefined if this person is not in the pool any more. */
+export function usePoolName(poolId: string): string | undefined {
+  const { pools, ownPool } = useView();
+  const pool = [ownPool, ...pools].find((it) => it?.id === poolId);
+  return pool && poolName(pool);
+}
+
+/** A line of a list. With `onOpen`, its name is a button that covers the line. */
+export function Row(props: {
+  readonly icon: ReactNode;
+  readonly name: string;
+  readonly facts: string;
+  readonly onOpen?: (() => void) | undefined;
+  readonly children?: ReactNode;
+}) {
+  const name = <bdi>{props.name}</bdi>;
+  return (
+    <li className="synced-row">
+      {props.icon}
+      <div className="synced-words">
+        {props.onOpen ? (
+          <button type="button" className="synced-open" onClick={props.onOpen}>
+            {name}
+          </button>
+        ) : (
+          <strong>{name}</strong>
+        )}
+        {props.facts !== '' && <span className="soft small">{props.facts}</span>}
+      </div>
+      {props.children}
+    </li>
+  );
+}
+
+export function List<Item>(props: {
+  readonly label: string;
+  readonly listed: Listed<Item>;
+  readonly empty: string;
+  readonly children: (item: Item, at: number) => ReactNode;
+}) {
+  const { page, error, showMore } = props.listed;
+  if (error !== undefined) return <Failure error={errorInWords(error)} />;
+  if (page === undefined) return <p className="synced-empty soft">{t('loading')}</p>;
+  if (page.total === 0) return <p className="synced-empty soft">{props.empty}</p>;
+  const rest = page.total - page.rows.length;
+  return (
+    <div>
+      <ul aria-label={props.label}>{page.rows.map(props.children)}</ul>
+      {rest > 0 && (
+        <div className="synced-more">
+          <span className="soft small">{t('more', { count: rest })}</span>
+          {showMore && (
+            <Button look="quiet" onClick={showMore}>
+              {t('showMore')}
+            </Button>
+          )}
+        </div>
+      )}
+    </div>
+  );
+}
+
+/** Says what a button has done. It takes the focus, because that button is about to disappear. */
+export function Outcome({ text }: { readonly text: string | undefined }) {
+  const element = useRef<HTMLParagraphElement>(null);
+  useEffect(() => {
+    if (text !== undefined) element.current?.focus();
+  }, [text]);
+  return (
+    text !== undefined && (
+      <p ref={element} className="synced-outcome" tabIndex={-1}>
+        <CircleCheck aria-hidden="true" />
+        <span>{text}</span>
+      </p>
+    )
+  );
+}
+
+/** Something about the folder that the person should know, with the buttons that deal with it. */
+export function Note(props: { readonly text: ReactNode; readonly children?: ReactNode }) {
+  return (
+    <div className="synced-note">
+      <p>{props.text}</p>
+      {props.children}
+    </div>
+  );
+}
+
+/** The first words of a screen. They take the focus, so that a key press for the screen before has no effect. */
+export function Lead({ children }: { readonly children: ReactNode }) {
+  return (
+    <p data-first tabIndex={-1}>
+      {children}
+    </p>
+  );
+}

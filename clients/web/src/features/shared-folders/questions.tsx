@@ -1,0 +1,89 @@
+// What a folder asks its person, and the steps that are confirmed because they cannot simply be taken back.
+
+import type { FolderDetails } from '@rockpool/client-core/window';
+import { useState } from 'react';
+import { openDialog } from '../../platform/place/use-place.ts';
+import { Button } from '../../ui/button.tsx';
+import { Caution } from '../../ui/caution.tsx';
+import { withCommas } from '../../ui/words.ts';
+import { Lead, Note } from './parts.tsx';
+import { OVERVIEW, type ScreenProps } from './screen.ts';
+import { t } from './texts.ts';
+import { useRequest } from './use-agent.tsx';
+import { nameOf, reasonInWords } from './words.ts';
+
+const NAMES_SHOWN = 3;
+
+export function Question(props: ScreenProps & { readonly details: FolderDetails | undefined }) {
+  const { id, here } = props.folder;
+  const { question, directory, failure: reason = '' } = here;
+  const { request, busy, failure } = useRequest();
+  if (question === undefined) return null;
+  if (question === 'diskFull') return <Note text={t('question.diskFull')} />;
+  if (question === 'failed')
+    return <Note text={t('question.failed', { reason: reasonInWords(reason) })} />;
+  const find = async () => {
+    const chosen = await request('choose', { kind: 'directory', title: t('find') });
+    const choice = chosen.ok ? chosen.value[0]?.id : undefined;
+    if (choice !== undefined) await request('findFolder', { folder: id, choice });
+  };
+  const { files = 0, names = [] } = props.details?.heldBack ?? {};
+  const some = withCommas(names.slice(0, NAMES_SHOWN).map(nameOf));
+  const lost = question === 'emptied' && files > 0 && t('lost', { count: files, names: some });
+  return (
+    <>
+      <Note text={[t(`question.${question}`, { directory }), lost].filter(Boolean).join(' ')}>
+        {question !== 'binFull' && (
+          <Button
+            look={question === 'missing' ? 'plain' : 'primary'}
+            busy={busy}
+            onClick={() => request('answerFolder', { folder: id, question, how: 'fetch' })}
+          >
+            {t(`fetch.${question}`)}
+          </Button>
+        )}
+        {question === 'missing' ? (
+          <Button busy={busy} onClick={find}>
+            {t('find')}
+          </Button>
+        ) : (
+          <Button busy={busy} onClick={() => props.show({ name: 'send' })}>
+            {t(`send.${question}`)}
+          </Button>
+        )}
+      </Note>
+      {failure}
+    </>
+  );
+}
+
+export function Confirm(props: ScreenProps & { readonly what: 'send' | 'giveUp' | 'leave' }) {
+  const { folder, show, what } = props;
+  const { directory, hasSecondCopy } = folder.here;
+  // The answer is for the question that the person has read, even if the folder has another one by now.
+  const [question = 'emptied'] = useState(folder.here.question);
+  const { request, busy, failure } = useRequest();
+  const of = { folder: folder.id };
+  const confirm = async () => {
+    const done = await (what === 'send'
+      ? request('answerFolder', { ...of, question, how: 'send' })
+      : request(what === 'leave' ? 'leaveFolder' : 'giveUpInFolder', of));
+    if (!done.ok) return;
+    if (what === 'leave') openDialog('shared-folders');
+    else show(OVERVIEW);
+  };
+  const subject = what === 'send' && question === 'binFull' ? 'delete' : what;
+  return (
+    <>
+      <Lead>{t(`effect.${subject}`, { name: folder.name, directory })}</Lead>
+      {what === 'leave' && !hasSecondCopy && <Caution>{t('onlyCopy')}</Caution>}
+      {failure}
+      <div className="dialog-actions">
+        <Button onClick={() => show(OVERVIEW)}>{t('cancel')}</Button>
+        <Button look="danger" busy={busy} onClick={confirm}>
+          {t(`confirm.${subject}`)}
+        </Button>
+      </div>
+    </>
+  );
+}

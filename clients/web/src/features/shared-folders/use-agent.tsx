@@ -1,0 +1,106 @@
+// How the screens of shared folders ask the agent.
+
+import type { ActionError } from '@rockpool/client-core';
+import {
+  type AskAgent,
+  FOLDER_ROWS_MAX,
+  type FolderListing,
+  type FolderLists,
+  type FolderPage,
+  type FolderSummary,
+} from '@rockpool/client-core/window';
+import { useEffect, useRef, useState } from 'react';
+import { Failure } from '../../ui/failure.tsx';
+import { Held, useHeld } from '../../ui/held.ts';
+import { useAction } from '../../ui/use-action.ts';
+import { useAgent } from '../window/agent-work.ts';
+import { errorInWords } from './words.ts';
+
+const RETRY_MS = 1_000;
+/** How often an open list looks whether its folder has changed. */
+const LOOK_MS = 250;
+const ROWS_AT_ONCE = 50;
+/** A list that follows a changing folder rests this many times as long as the agent took for it. */
+const REST_FACTOR = 4;
+
+export type JoinedFolder = FolderSummary & Required<Pick<FolderSummary, 'here'>>;
+
+const summaries = new Held<readonly FolderSummary[] | undefined>(undefined);
+
+/** Undefined until the agent has answered. */
+export function useFolders(): readonly FolderSummary[] | undefined {
+  return useHeld(summaries);
+}
+
+/** Keeps `useFolders` up to date. One part that is always on the page calls this. */
+export function useFollowFolders(): void {
+  const ask = useAgent();
+  useEffect(() => {
+    let isEnded = false;
+    const follow = async (known: { readonly digest?: string }) => {
+      const answer = await ask('sharedFolders', known);
+      if (isEnded) return;
+      // The window itself tells the person if the agent is gone.
+      if (!answer.ok) return void setTimeout(follow, RETRY_MS, {});
+      summaries.set(answer.value.folders.toSorted((a, b) => a.name.localeCompare(b.name)));
+      void follow({ digest: answer.value.digest });
+    };
+    void follow({});
+    return () => {
+      isEnded = true;
+    };
+  }, [ask]);
+}
+
+/** Runs requests for buttons. `failure` shows why the last one has failed. */
+export function useRequest() {
+  const ask = useAgent();
+  const { busy, error, run } = useAction();
+  const request: AskAgent = (op, input) => run(() => ask(op, input));
+  return { request, busy, failure: error && <Failure error={errorInWords(error)} /> };
+}
+
+export interface Listed<Row> {
+  readonly page: FolderPage<Row> | undefined;
+  readonly error: ActionError | undefined;
+  readonly showMore: (() => void) | undefined;
+}
+
+/** The first rows of a list. They are read again when the folder changes. */
+export function useList<Op extends keyof FolderLists>(
+  op: Op,
+  { id, state, here }: JoinedFolder,
+  { path = '', words = '' }: Pick<FolderListing, 'path' | 'words'> = {},
+): Listed<FolderLists[Op]> {
+  const ask = useAgent();
+  const [count, setCount] = useState(ROWS_AT_ONCE);
+  const [read, setRead] = useState<Partial<Listed<FolderLists[Op]>>>({});
+  const changes = useRef('');
+  changes.current = [here.revision, here.files, here.conflicts, here.problems, state].join();
+  useEffect(() => {
+    let [isEnded, known] = [false, ''];
+    const follow = async () => {
+      const startMs = performance.now();
+      if (isEnded) return;
+      if (known !== changes.current) {
+        known = changes.current;
+        const listing = { folder: id, count, words, ...(path !== '' && { path }) };
+        const answer = await ask<keyof FolderLists>(op, listing);
+        if (isEnded) return;
+        setRead(
+          answer.ok
+            ? { page: answer.value as FolderPage<FolderLists[Op]> }
+            : { error: answer.error },
+        );
+      }
+      setTimeout(follow, Math.max(LOOK_MS, REST_FACTOR * (performance.now() - startMs)));
+    };
+    void follow();
+    return () => {
+      isEnded = true;
+    };
+  }, [ask, op, id, path, words, count]);
+  const hasMore = (read.page?.total ?? 0) > count && count < FOLDER_ROWS_MAX;
+  const showMore = () => setCount(Math.min(2 * count, FOLDER_ROWS_MAX));
+  return { page: read.page, error: read.error, showMore: hasMore ? showMore : undefined };
+}
