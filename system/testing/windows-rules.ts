@@ -48,6 +48,10 @@ for (const method of ['sync', 'datasync']) {
 }
 await handle.close();
 
+before(fs, 'fstatSync', (fd: number) => {
+  if (fd === 0) throw refusal('EISDIR', 'fstat');
+});
+
 const scanned = new Set<string>();
 function checkRename(from: fs.PathLike, to: fs.PathLike): void {
   if (!scanned.has(String(from))) {
