@@ -19,8 +19,10 @@ COPY . .
 RUN [ -e rockpool-*.tgz ] || npm pack
 ARG TARGETARCH
 WORKDIR /image/app
+# A server has no tray. `--omit=optional` would leave out the binaries of other packages too.
 RUN cpu=$(echo "${TARGETARCH:-$(node --print process.arch)}" | sed s/amd/x/) \
- && npm install --ignore-scripts --os=linux --libc=glibc --cpu="$cpu" /source/rockpool-*.tgz
+ && npm install --ignore-scripts --os=linux --libc=glibc --cpu="$cpu" /source/rockpool-*.tgz \
+ && rm -rf node_modules/@webviewjs node_modules/rockpool/node_modules/@webviewjs node_modules/.bin/webview*
 # A fresh volume takes over the owner of the directory it is mounted on: /data in a node and the mailbox, /nodes/* and /relay in `init`, /backups in node 1,
 # /data and /key in `always-on`.
 RUN mkdir -p ../usr/local/bin \

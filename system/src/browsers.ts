@@ -4,6 +4,7 @@
 import { existsSync } from 'node:fs';
 import { posix, win32 } from 'node:path';
 import type { Environment } from './desktop/setup.ts';
+import { PLATFORM } from './platform.ts';
 
 const WINDOW_SIZE = '1200,800';
 const LINUX_NAMES = [
@@ -30,7 +31,7 @@ export interface Computer {
 
 /** The program and its arguments. `choice`: a program that has an app mode, or `default`. */
 export function browserCommand(url: string, choice: string | undefined, computer: Computer) {
-  const { platform = process.platform, env, exists = existsSync } = computer;
+  const { platform = PLATFORM, env, exists = existsSync } = computer;
   const program = choice || candidates(platform, env).find(exists);
   if (program !== undefined && program !== 'default') {
     return [program, `--app=${url}`, `--window-size=${WINDOW_SIZE}`] as const;

@@ -2,6 +2,7 @@
 
 import { spawn, spawnSync } from 'node:child_process';
 import type { Command, Environment } from './desktop/setup.ts';
+import { PLATFORM } from './platform.ts';
 
 export interface SystemNotification {
   readonly title: string;
@@ -32,7 +33,7 @@ const TOAST = [
 
 /** Rejects if the program is missing or fails. The error has none of the texts. */
 export function showNotification(notification: SystemNotification, env: Environment) {
-  const { command, input, variables } = notifierOf(notification, process.platform);
+  const { command, input, variables } = notifierOf(notification, PLATFORM);
   const [program, ...args] = command;
   return new Promise<void>((resolve, reject) => {
     const options = { ...OPTIONS, env: { ...env, ...variables } };
@@ -48,7 +49,7 @@ export function showNotification(notification: SystemNotification, env: Environm
 
 /** Waits for the program, because Windows would end it together with this process. Does nothing without the program. */
 export function showBeforeExit(notification: SystemNotification, env: Environment): void {
-  const { command, input = '', variables } = notifierOf(notification, process.platform);
+  const { command, input = '', variables } = notifierOf(notification, PLATFORM);
   const [program, ...args] = command;
   spawnSync(program, args, { ...OPTIONS, env: { ...env, ...variables }, input });
 }
@@ -80,7 +81,7 @@ app.displayNotification(${JSON.stringify(body)}, ${JSON.stringify({ withTitle: t
 }
 
 /** The notification services of Linux read tags in a body, such as links and pictures. */
-export function bodyFor(text: string, platform: NodeJS.Platform = process.platform): string {
+export function bodyFor(text: string, platform: NodeJS.Platform = PLATFORM): string {
   return platform === 'win32' || platform === 'darwin' ? text : markup(text);
 }
 

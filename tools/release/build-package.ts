@@ -27,6 +27,7 @@ const ENTRIES = {
   main: 'bin/main.ts',
   demo: 'e2e/demo.ts',
   'thread-main': 'cluster/src/thread/thread-main.ts',
+  'tray-main': 'clients/desktop/src/features/tray/tray-main.ts',
   'batch-worker': 'stun/src/batched/batch-worker.ts',
   'directory-machine': 'server/src/directory-machine.ts',
 };

@@ -178,6 +178,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
       '@rockpool/stun',
       '@rockpool/client-core',
       '@napi-rs/keyring',
+      '@webviewjs/webview',
       'bonjour-service',
       'koffi',
       'ignore',

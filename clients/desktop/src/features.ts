@@ -26,5 +26,6 @@ export function loadFeatures(): Promise<readonly Feature[]> {
     import('./features/broadcasts/index.ts'),
     import('./features/relaying/index.ts'),
     import('./features/doctor/index.ts'),
+    import('./features/tray/index.ts'),
   ]);
 }

@@ -64,6 +64,21 @@ for (const side of ['sender', 'receiver'] as const) {
   });
 }
 
+t.test(
+  'a pause in the tray holds files back until it is ended, and is not remembered',
+  async (t) => {
+    const { world, sender, receiver, placeB, send, isComplete } = await twoLimited();
+    receiver.limits.pauseInTray(true);
+    const arrival = await send(3_000_000);
+    await sender.client.sendText('still here');
+    await world.time.pass(60_000);
+    t.same([isComplete(), receiver.client.texts], [false, ['still here']]);
+    t.notOk((await world.time.settled(TransferLimits.load(placeB.platform()))).isPaused);
+    receiver.limits.pauseInTray(false);
+    t.ok((await arrival()) < 63);
+  },
+);
+
 t.test('the limits are remembered', async (t) => {
   const { world, sender, placeA } = await twoLimited();
   await world.time.settled(sender.limits.change({ up: 70_000, pauseBattery: 1 }));

@@ -46,6 +46,8 @@ export class AgentProcess {
       ROCKPOOL_PASSPHRASE_FILE: passphrase,
       // Keeps the tests from writing to the keyring of the person who runs them.
       DBUS_SESSION_BUS_ADDRESS: 'unix:path=/nonexistent',
+      // Nor do icons and notifications appear on their desktop.
+      ROCKPOOL_AGENT_TRAY: 'off',
     };
     return new AgentProcess(dir, env, enter, rockpool);
   }

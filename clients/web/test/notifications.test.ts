@@ -1,12 +1,12 @@
 import type { ClientView, Entry, PoolView } from '@rockpool/client-core';
-import t from 'tap';
 import {
   hasExpired,
   isQuietNow,
   NewsWatcher,
   unreadCount,
   withdrawnIds,
-} from '../src/features/notifications/news.ts';
+} from '@rockpool/client-core/news';
+import t from 'tap';
 import { subscribe } from '../src/features/notifications/push-subscription.ts';
 import { takePushed } from '../src/features/notifications/pushed-records.ts';
 import {

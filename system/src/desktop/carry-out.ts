@@ -7,12 +7,13 @@ import { linux } from './linux.ts';
 import { macos } from './macos.ts';
 import type { Desktop, Environment, Step } from './setup.ts';
 import { windows } from './windows.ts';
+import { PLATFORM } from '../platform.ts';
 
 const TOOL_TIMEOUT_MS = 30_000;
 
 export class SetupFailed extends Error {}
 
-export function desktopOf(platform: NodeJS.Platform = process.platform): Desktop {
+export function desktopOf(platform: NodeJS.Platform = PLATFORM): Desktop {
   return platform === 'win32' ? windows : platform === 'darwin' ? macos : linux;
 }
 

@@ -70,7 +70,9 @@ export async function runAgent(options: RunAgentOptions): Promise<void> {
   const log = new Log(platform.log, 'agent');
   const warnings = new WarningReport();
   const warn = () => {
-    for (const it of warnings.update(features.warnings(rockpool.view()))) screen.warning?.(it);
+    const current = features.warnings(rockpool.view());
+    for (const it of warnings.update(current)) screen.warning?.(it);
+    for (const it of features.services) it.onWarnings?.(current);
   };
   try {
     // This must happen before the engine connects to other devices.

@@ -36,6 +36,8 @@ export interface AgentHost {
 export interface RunningHost extends AgentHost {
   /** Handles the features' `windowRequests`. */
   readonly answerWindow: RequestHandler;
+  /** What the services provide that have started so far. */
+  provided(): Services;
 }
 
 /** The part of a feature that lives as long as the agent. */
@@ -48,6 +50,8 @@ export interface Service {
   /** May add to news before the agent prints it. */
   markNews?(news: News): News;
   warnings?(view: ClientView): readonly PoolWarning[];
+  /** Called with the warnings of all services, whenever they may have changed. */
+  onWarnings?(warnings: readonly PoolWarning[]): void;
   stop?(): unknown;
 }
 
@@ -126,21 +130,24 @@ export class RunningFeatures {
       forWindows ??= this.#features.windowRequests().then((it) => this.#handlerOf(it, rockpool));
       return (await forWindows)(...asked);
     };
-    const host = { ...this.#host, answerWindow };
+    const host = { ...this.#host, answerWindow, provided: () => this.#provided() };
     for (const { start } of this.#features.services) {
       if (start !== undefined) this.services.push(await start(host, rockpool));
     }
     return this.#handlerOf(this.#features.requests, rockpool);
   }
 
+  #provided(): Services {
+    return Object.assign({}, ...this.services.map((it) => it.provides));
+  }
+
   #handlerOf(requests: ReadonlyMap<string, Request>, rockpool: Rockpool): RequestHandler {
     const { clock, blobs } = this.#host.platform;
     const log = new Log(this.#host.platform.log, 'agent');
     const { events } = this.#features;
-    const provided: Services = Object.assign({}, ...this.services.map((it) => it.provides));
     const warnings = () => this.warnings(rockpool.view());
     const shared = {
-      ...provided,
+      ...this.#provided(),
       rockpool,
       dataDirectory: this.#host.dataDirectory,
       clock,

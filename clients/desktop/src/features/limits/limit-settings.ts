@@ -27,7 +27,7 @@ export const NO_LIMITS: LimitSettings = {
   pauseBattery: 0,
 };
 
-export type Pause = 'hours' | 'metered' | 'battery';
+export type Pause = 'hours' | 'metered' | 'battery' | 'tray';
 
 export interface LimitsSummary extends LimitSettings {
   readonly pause?: Pause;

@@ -57,8 +57,10 @@ export const limitsCommand = command({
 
 /** Says why a command that transfers files would wait. */
 export async function tellOfPause(agent: AgentConnection, tell: (line: string) => void) {
-  const line = pauseInWords(await agent.request(LIMITS.limits, { changes: {} }));
-  if (line !== undefined) tell(`${line} \`rockpool limits\` changes that.`);
+  const summary = await agent.request(LIMITS.limits, { changes: {} });
+  const line = pauseInWords(summary);
+  if (line === undefined) return;
+  tell(summary.pause === 'tray' ? line : `${line} \`rockpool limits\` changes that.`);
 }
 
 function readRate(option: string, typed: string): number {
@@ -92,6 +94,7 @@ function pauseInWords({ pause, hours: [from] }: LimitsSummary): string | undefin
     hours: `until ${timeInWords(from)}`,
     metered: 'while the network is metered',
     battery: 'while the battery is low',
+    tray: 'until you resume them in the menu of the tray icon',
   };
   return pause && `Transfers of files are paused ${reasons[pause]}.`;
 }

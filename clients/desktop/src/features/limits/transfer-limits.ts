@@ -38,6 +38,7 @@ export class TransferLimits implements TransferLimitPort {
   #settings: LimitSettings;
   #check: { readonly atMs: number; cancel(): void } | undefined;
   #isStopped = false;
+  #isPausedInTray = false;
 
   private constructor(host: Host, settings: LimitSettings) {
     this.#host = host;
@@ -52,6 +53,7 @@ export class TransferLimits implements TransferLimitPort {
 
   summary(): LimitsSummary {
     const { clock, network } = this.#host;
+    if (this.#isPausedInTray) return { ...this.#settings, pause: 'tray' };
     const now = new Date(clock.nowMs());
     const pause = pauseOf(this.#settings, {
       minute: now.getHours() * 60 + now.getMinutes(),
@@ -69,13 +71,24 @@ export class TransferLimits implements TransferLimitPort {
     this.#checkAfter(0);
   }
 
+  get isPausedInTray(): boolean {
+    return this.#isPausedInTray;
+  }
+
+  /** This pause is not stored, because an agent that starts without a tray could not be resumed. */
+  pauseInTray(isPaused: boolean): void {
+    this.#isPausedInTray = isPaused;
+    this.#checkAfter(0);
+  }
+
   stop(): void {
     this.#isStopped = true;
     this.#check?.cancel();
   }
 
   get isPaused(): boolean {
-    const isPaused = this.#settings !== NO_LIMITS && this.summary().pause !== undefined;
+    const mayPause = this.#isPausedInTray || this.#settings !== NO_LIMITS;
+    const isPaused = mayPause && this.summary().pause !== undefined;
     if (isPaused) this.#checkAfter(PAUSE_CHECK_MS);
     return isPaused;
   }

@@ -62,7 +62,7 @@ export const openCommand = command({
     const tasks = [print || positionals.length > 0, background, quit, isSetup, uninstall];
     if (positionals.length > 1) throw new UsageError('give at most one link');
     if (tasks.filter(Boolean).length > 1) throw new UsageError('these do not go together');
-    const context = options.notify ? notifying(given) : given;
+    const context = withTray(options.notify ? notifying(given) : given, options);
     try {
       if (quit) return await quitAgent(context, options);
       if (!isSetup && !uninstall) return await open(context, options, positionals[0]);
@@ -71,7 +71,9 @@ export const openCommand = command({
     } catch (error) {
       const failure = failureOf(error);
       if (failure === undefined) throw error;
-      showFailure(context.terminal, failure, false);
+      // The Debian package starts this at the login of every user, also of those who have never used Rockpool.
+      const isUnused = background && failure.code === 'WINDOW_NO_ACCOUNT';
+      showFailure((isUnused ? given : context).terminal, failure, false);
       return failure.code === 'WINDOW_NO_ACCOUNT' ? EXIT.noAgent : EXIT.failed;
     }
   },
@@ -147,6 +149,15 @@ async function setUp({ env, terminal }: CommandContext, options: Options): Promi
   ];
   if (options.install) terminal.out(await install(env, kept));
   if (what !== undefined) terminal.out(await startAtLogin(env, what, kept));
+}
+
+/** An agent that is started here inherits these variables. Whoever prints the address may not sit at this computer. */
+function withTray(context: CommandContext, { print, browser }: Options): CommandContext {
+  const tray = !print && { ROCKPOOL_AGENT_TRAY: context.env['ROCKPOOL_AGENT_TRAY'] || 'on' };
+  return {
+    ...context,
+    env: { ...context.env, ...tray, ...(browser && { ROCKPOOL_BROWSER: browser }) },
+  };
 }
 
 function notifying(context: CommandContext): CommandContext {

@@ -5,12 +5,16 @@ import { Log } from '@rockpool/client-core';
 import type { Services } from '../../agent/request.ts';
 import type { RunningHost, Service } from '../../agent/running-features.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
-import type { WindowServer } from './window-server.ts';
+import { PageValues } from './page-values.ts';
+import type { WindowServer, WindowsNow } from './window-server.ts';
 
 declare module '../../agent/request.ts' {
   interface Services {
     /** `gone` tells the callers apart. */
     readonly windows: {
+      /** Whether any is open, and the drafts and settings that they have stored. */
+      now(): Promise<WindowsNow>;
+      watch(onChange: () => void): void;
       invite(fragment: string | undefined, gone: AbortSignal): Promise<string>;
       wasOpened(gone: AbortSignal): Promise<boolean>;
       signOut(): void;
@@ -23,6 +27,7 @@ export function start(
   rockpool: Rockpool,
 ): Service {
   const opened = new WeakMap<AbortSignal, Promise<boolean>>();
+  const watchers: (() => void)[] = [];
   let server: Promise<WindowServer> | undefined;
   const listen = async () => {
     const { WindowServer } = await import('./window-server.ts');
@@ -35,9 +40,16 @@ export function start(
       clock,
       log,
       origin: sockets.origin,
+      onChange: () => watchers.forEach((it) => void it()),
     });
   };
   const windows: Services['windows'] = {
+    async now() {
+      if (server !== undefined) return (await server).now();
+      const stored = await PageValues.load(platform.store, platform.clock);
+      return { areOpen: false, values: stored.all() };
+    },
+    watch: (onChange) => void watchers.push(onChange),
     async invite(fragment, gone) {
       server ??= listen().catch((error) => {
         server = undefined;

@@ -13,34 +13,55 @@ export interface WindowServerOptions extends Omit<PageServerOptions, 'admit'> {
   readonly store: StorePort;
   /** The address of the web client. */
   readonly origin: string;
+  /** Called when the result of `now` has changed. */
+  onChange?(): void;
+}
+
+export interface WindowsNow {
+  readonly areOpen: boolean;
+  readonly values: Readonly<Record<string, string>>;
 }
 
 export class WindowServer {
   readonly #pages: PageServer;
   readonly #host: Host;
   readonly #values: PageValues;
+  readonly #open: ReadonlySet<object>;
 
-  private constructor(pages: PageServer, host: Host, values: PageValues) {
+  private constructor(pages: PageServer, host: Host, values: PageValues, open: ReadonlySet<object>) {
     this.#pages = pages;
     this.#host = host;
     this.#values = values;
+    this.#open = open;
   }
 
   static async start(options: WindowServerOptions): Promise<WindowServer> {
     const values = await PageValues.load(options.store, options.clock);
     const host = new Host(options.rockpool, () => {});
+    const open = new Set<object>();
+    const changed = () => options.onChange?.();
+    values.watchers.set(open, changed);
     const pages = await PageServer.start({
       ...options,
-      admit: (socket, admission) => serveWindow(socket, admission, { ...options, host, values }),
+      admit(socket, admission) {
+        open.add(socket);
+        socket.once('close', () => open.delete(socket) && changed());
+        changed();
+        return serveWindow(socket, admission, { ...options, host, values });
+      },
     }).catch((error) => {
       host.close();
       throw error;
     });
-    return new WindowServer(pages, host, values);
+    return new WindowServer(pages, host, values, open);
   }
 
   invite(fragment?: string): ReturnType<PageServer['invite']> {
     return this.#pages.invite(fragment);
+  }
+
+  now(): WindowsNow {
+    return { areOpen: this.#open.size > 0, values: this.#values.all() };
   }
 
   close(): Promise<void> {

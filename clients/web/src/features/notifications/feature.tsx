@@ -1,6 +1,7 @@
 // Notifications of new messages, also while the page is closed.
 
 import type { PoolView } from '@rockpool/client-core';
+import { levelOf } from '@rockpool/client-core/news';
 import { defaultNotifyLevel } from '@rockpool/protocol/push';
 import { Bell, X } from 'lucide-react';
 import english from '../../../messages/en/notifications.json' with { type: 'json' };
@@ -15,7 +16,6 @@ import { Failure } from '../../ui/failure.tsx';
 import { dialogOnUse } from '../../ui/on-use.tsx';
 import { SelectField } from '../../ui/select-field.tsx';
 import { useAction } from '../../ui/use-action.ts';
-import { levelOf } from './news.ts';
 import { Notifier } from './notifier.tsx';
 import { setSetting, turnOn, useNotificationSettings } from './settings.ts';
 import './notifications.css';

@@ -1,5 +1,7 @@
+import { notifiesWithoutWindow } from '@rockpool/client-core/news';
 import type { QuietHours } from '@rockpool/protocol/push';
 import english from '../../../messages/en/notifications.json' with { type: 'json' };
+import trayEnglish from '../../../messages/en/tray.json' with { type: 'json' };
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
@@ -10,10 +12,11 @@ import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';
 import { Switch } from '../../ui/switch.tsx';
 import { useAction } from '../../ui/use-action.ts';
-import { setSetting, turnOn, useNotificationSettings } from './settings.ts';
+import { setSetting, turnOn, useNotificationSettings, useSetting } from './settings.ts';
 import './notifications.css';
 
 const t = texts('notifications', english);
+const inWindow = texts('tray', trayEnglish);
 
 const NIGHT: QuietHours = { from: 22 * 60, to: 7 * 60 };
 const MINUTE_MS = 60_000;
@@ -25,6 +28,7 @@ export function NotificationsDialog({ onClose }: { readonly onClose: () => void 
         {t('levelsElsewhere')}
       </p>
       <ThisBrowser />
+      {isAgentWindow && <WithoutWindow />}
       <Quiet />
     </Dialog>
   );
@@ -32,7 +36,7 @@ export function NotificationsDialog({ onClose }: { readonly onClose: () => void 
 
 function ThisBrowser() {
   const { lock } = useServices();
-  const { permission, isOn, hidesText, push } = useNotificationSettings();
+  const { permission, isOn, push } = useNotificationSettings();
   if (permission !== 'granted' && permission !== 'default') {
     return (
       <div className="dialog-choice notifications-unavailable" role="status">
@@ -59,19 +63,45 @@ function ThisBrowser() {
         </Switch>
       </div>
       {isOn && lock !== undefined && <p className="small">{t('locked')}</p>}
-      {isOn && lock === undefined && (
-        <div>
-          <Switch
-            label={t('showText')}
-            isOn={!hidesText}
-            busy={false}
-            onChange={(shows) => setSetting('text', shows ? 'shown' : 'hidden')}
-          >
-            {t(hidesText ? 'textHidden' : 'textShown')}
-          </Switch>
-        </div>
-      )}
+      {isOn && lock === undefined && !isAgentWindow && <ShowText />}
     </>
+  );
+}
+
+/** The agent shows these notifications itself, so they do not depend on the browser's permission. */
+function WithoutWindow() {
+  const { isOn } = useNotificationSettings();
+  const notifies = notifiesWithoutWindow(useSetting('closed'), useSetting('choice'));
+  return (
+    <>
+      <div>
+        <Switch
+          label={inWindow('notifyClosed')}
+          isOn={notifies}
+          busy={false}
+          onChange={(wants) => setSetting('closed', wants ? 'on' : 'off')}
+        >
+          {inWindow('notifyClosedHint')}
+        </Switch>
+      </div>
+      {(isOn || notifies) && <ShowText />}
+    </>
+  );
+}
+
+function ShowText() {
+  const { hidesText } = useNotificationSettings();
+  return (
+    <div>
+      <Switch
+        label={t('showText')}
+        isOn={!hidesText}
+        busy={false}
+        onChange={(shows) => setSetting('text', shows ? 'shown' : 'hidden')}
+      >
+        {t(hidesText ? 'textHidden' : 'textShown')}
+      </Switch>
+    </div>
   );
 }
 

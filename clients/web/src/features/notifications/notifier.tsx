@@ -1,6 +1,14 @@
 // Tells of messages and downloads: by notifications, in the title and on the icon.
 
 import { type ClientView, type Id, isUnread } from '@rockpool/client-core';
+import {
+  hasExpired,
+  isQuietNow,
+  levelOf,
+  NewsWatcher,
+  unreadCount,
+  withdrawnIds,
+} from '@rockpool/client-core/news';
 import { useEffect, useEffectEvent, useMemo, useState } from 'react';
 import { createPortal } from 'react-dom';
 import english from '../../../messages/en/notifications.json' with { type: 'json' };
@@ -22,13 +30,13 @@ import {
   showNews,
 } from '../../platform/service-worker/notifications.ts';
 import { useServices, useView } from '../../platform/services.ts';
+import { albumKey } from '../../shell/message/albums.ts';
 import { beginningOf } from '../../shell/message/quote.tsx';
 import { withoutRequests } from '../../shell/rail/list-order.ts';
 import { fileName } from '../../ui/file-name.ts';
 import { poolName } from '../../ui/pool-name.ts';
 import { useLasting } from '../../ui/use-lasting.ts';
 import { usePageInUse } from '../../ui/use-screen.ts';
-import { hasExpired, isQuietNow, levelOf, NewsWatcher, unreadCount, withdrawnIds } from './news.ts';
 import { subscribe, unsubscribe } from './push-subscription.ts';
 import { takePushed } from './pushed-records.ts';
 import { type PushState, setSetting, useNotificationSettings } from './settings.ts';
@@ -49,7 +57,7 @@ function OwnNotifier() {
   const hasNoLock = lock === undefined;
   const showsText = isOn && !hidesText && hasNoLock;
   const isInUse = usePageInUse();
-  const unread = useLasting(unreadCount(view), isInUse);
+  const unread = useLasting(unreadCount(view, albumKey), isInUse);
   const { poolId, pane } = usePlace();
   const shown = [view.ownPool, ...view.pools].find((pool) => poolId && pool?.id === poolId);
   // The browser's history keeps titles, where no lock protects them.

@@ -1,8 +1,8 @@
 // Keeps the browser's subscription to Web Push in step with the person's choice and the servers' key.
 
 import type { Rockpool } from '@rockpool/client-core';
+import { timeZone } from '@rockpool/client-core/news';
 import { equalBytes } from '@rockpool/protocol';
-import { timeZone } from './news.ts';
 import type { PushState } from './settings.ts';
 
 type Engine = Pick<Rockpool, 'pushKey' | 'setPushSubscription'>;

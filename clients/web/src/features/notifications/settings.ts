@@ -1,15 +1,13 @@
 // What the person has chosen for this browser, and what the browser allows. All tabs share it.
 
+import { NOTIFICATION_CHOICES } from '@rockpool/client-core/news';
 import { useSyncExternalStore } from 'react';
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import { keepIfPossible, pageStorage } from '../../platform/adapters/borrowed-computer.ts';
 import { isInstalled, isWebKit } from '../../platform/adapters/install-offer.ts';
 
 const KEYS = {
-  /** `on` or `off`; missing until the person has answered the offer. */
-  choice: 'rockpool.notifications',
-  /** `hidden` or `shown`. */
-  text: 'rockpool.notifications.text',
+  ...NOTIFICATION_CHOICES,
   /** A PushState, from the tab that subscribes. */
   push: 'rockpool.notifications.push',
 } as const;
@@ -48,7 +46,7 @@ export function setSetting(name: keyof typeof KEYS, value: string): void {
   for (const listener of listeners) listener();
 }
 
-function useSetting(name: keyof typeof KEYS): string | null {
+export function useSetting(name: keyof typeof KEYS): string | null {
   return useSyncExternalStore(subscribe, () => pageStorage().getItem(KEYS[name]));
 }
 

@@ -5,9 +5,9 @@ import {
   type Entry,
   type FileEntry,
   type Id,
-  isUnread,
   type PoolView,
 } from '@rockpool/client-core';
+import { unreadWithAlbums } from '@rockpool/client-core/news';
 import { isPicture } from '../pictures/preview-kind.ts';
 import type { Message } from '../rights.ts';
 
@@ -52,11 +52,7 @@ function continuedKey(entry: Entry, before: Entry | undefined): string | undefin
 
 /** The number of unread messages as the page shows it: an album counts once. */
 export function unreadRows(pool: PoolView): number {
-  if (pool.unreadRuns === undefined) return pool.unread;
-  const files = pool.files.filter((file) => albumKey(file) && isUnread(pool, file.id));
-  const captions = files.flatMap(({ album }) => album?.captionId ?? []);
-  const parts = files.length + new Set(captions.filter((id) => isUnread(pool, id))).size;
-  return pool.unread - parts + new Set(files.map(albumKey)).size;
+  return unreadWithAlbums(pool, albumKey);
 }
 
 /** Rows keep their identity while their entries do, so that they are not rendered again. */

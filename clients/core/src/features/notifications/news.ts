@@ -1,18 +1,21 @@
-// What a person is told of when the view changes.
+// What a person is told of when the view changes. The page and the agent's tray follow these same rules.
 
-import {
-  type ClientView,
-  type Entry,
-  type FileEntry,
-  type Id,
-  isMentioned,
-  isUnread,
-  type PersonView,
-  type PoolView,
-  type TextEntry,
-} from '@rockpool/client-core';
 import { defaultNotifyLevel, isQuiet, isWanted, type NotifyLevel } from '@rockpool/protocol/push';
-import { unreadRows } from '../../shell/message/albums.ts';
+import { isUnread } from '../../pool/unread/is-unread.ts';
+import type { ClientView } from '../../view/client.ts';
+import type { Entry, FileEntry, Id, PersonView, TextEntry } from '../../view/entries.ts';
+import { isMentioned } from '../../view/mentions.ts';
+import type { PoolView } from '../../view/pool.ts';
+
+/** The keys under which a page keeps its choices. The agent keeps them for its windows, and reads these for its tray. */
+export const NOTIFICATION_CHOICES = {
+  /** `on` or `off`; missing until the person has answered the offer. */
+  choice: 'rockpool.notifications',
+  /** `on` or `off`, for the time in which an agent has no window. */
+  closed: 'rockpool.notifications.closed',
+  /** `hidden` or `shown`. */
+  text: 'rockpool.notifications.text',
+} as const;
 
 /** Smaller files download so fast that they get no notification. */
 const TOLD_DOWNLOAD_BYTES_MIN = 5_000_000;
@@ -27,10 +30,32 @@ export function levelOf(pool: PoolView): NotifyLevel {
   return pool.notifyLevel ?? defaultNotifyLevel(pool.members.length);
 }
 
-/** The number of unread messages for the page title and the app icon. */
-export function unreadCount({ pools, ownPool }: ClientView): number {
-  const counted = pools.filter((pool) => levelOf(pool) !== 'none');
-  return counted.reduce((sum, pool) => sum + unreadRows(pool), ownPool ? unreadRows(ownPool) : 0);
+/** An agent needs no browser's permission, so it notifies unless the person has declined. */
+export function notifiesWithoutWindow(closed?: string | null, choice?: string | null): boolean {
+  return (closed ?? choice) !== 'off';
+}
+
+/** The number of unread messages for the page title, the app icon and the tray. */
+export function unreadCount({ pools, ownPool }: ClientView, albumKey?: AlbumKey): number {
+  const counted = [
+    ...pools.filter((pool) => levelOf(pool) !== 'none'),
+    ...(ownPool ? [ownPool] : []),
+  ];
+  return counted.reduce((sum, pool) => sum + unreadWithAlbums(pool, albumKey), 0);
+}
+
+/** It is the same for all files of an album. The page also knows which files it cannot show as a part of one. */
+type AlbumKey = (file: FileEntry) => string | undefined;
+
+const statedAlbum: AlbumKey = ({ album, deviceId }) => album && `${deviceId}/${album.id}`;
+
+/** The number of unread messages, of which an album with its caption is one. */
+export function unreadWithAlbums(pool: PoolView, albumKey = statedAlbum): number {
+  if (pool.unreadRuns === undefined) return pool.unread;
+  const files = pool.files.filter((file) => albumKey(file) && isUnread(pool, file.id));
+  const captions = files.flatMap(({ album }) => album?.captionId ?? []);
+  const parts = files.length + new Set(captions.filter((id) => isUnread(pool, id))).size;
+  return pool.unread - parts + new Set(files.map(albumKey)).size;
 }
 
 export function timeZone(): string {

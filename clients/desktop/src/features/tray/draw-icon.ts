@@ -1,0 +1,49 @@
+// Draws the tray's icon: the logo with fewer details, grey while offline, with two bars while paused, and with a dot for news.
+
+import type { Look } from './icon-messages.ts';
+
+export const ICON_PIXELS = 64;
+
+type Colour = readonly [red: number, green: number, blue: number];
+/** The distance of a point from the shape's edge, which is negative inside. */
+type Shape = (x: number, y: number) => number;
+
+const TEAL: Colour = [15, 118, 110];
+const GREY: Colour = [113, 113, 122];
+const WHITE: Colour = [240, 253, 250];
+const RED: Colour = [239, 68, 68];
+
+const box =
+  (left: number, top: number, right: number, bottom: number, radius: number): Shape =>
+  (x, y) =>
+    Math.hypot(Math.max(left - x, 0, x - right), Math.max(top - y, 0, y - bottom)) - radius;
+const circle = (x: number, y: number, radius: number) => box(x, y, x, y, radius);
+const wave: Shape = (x, y) =>
+  Math.max(Math.abs(y - 46 + 4 * Math.sin(((x - 8) * Math.PI) / 16)) - 3.5, 8 - x, x - 56);
+
+/** Four bytes a pixel: red, green, blue and opacity. */
+export function drawIcon({ isOnline, isPaused, hasNews }: Look): Buffer {
+  const marks = isPaused
+    ? [box(20, 12, 22, 31, 3), box(33, 12, 35, 31, 3)]
+    : [circle(23, 23, 8), circle(42, 27, 5)];
+  const layers: (readonly [Shape, Colour])[] = [
+    [box(16, 16, 48, 48, 16), isOnline ? TEAL : GREY],
+    ...[wave, ...marks].map((shape) => [shape, WHITE] as const),
+  ];
+  if (hasNews) layers.push([circle(49, 15, 15), WHITE], [circle(49, 15, 12), RED]);
+  const pixels = Buffer.alloc(4 * ICON_PIXELS ** 2);
+  for (const [shape, colour] of layers) {
+    for (let at = 0; at < ICON_PIXELS ** 2; at++) {
+      const distance = shape((at % ICON_PIXELS) + 0.5, Math.floor(at / ICON_PIXELS) + 0.5);
+      const cover = Math.min(1, 0.5 - distance);
+      if (cover > 0) paint(pixels.subarray(4 * at, 4 * at + 4), colour, cover);
+    }
+  }
+  return pixels;
+}
+
+function paint(pixel: Buffer, colour: Colour, cover: number): void {
+  const below = ((pixel[3] ?? 0) / 255) * (1 - cover);
+  const mixed = colour.map((it, at) => (it * cover + (pixel[at] ?? 0) * below) / (cover + below));
+  pixel.set([...mixed, 255 * (cover + below)]);
+}

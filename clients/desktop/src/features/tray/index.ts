@@ -1,0 +1,3 @@
+// Shows the agent as an icon in the system's tray, and tells of new messages while no window is open.
+
+export const service = () => import('./service.ts');

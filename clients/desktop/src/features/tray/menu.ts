@@ -1,0 +1,33 @@
+// Decides what the tray's icon and menu show.
+
+import { type ClientView } from '@rockpool/client-core';
+import { unreadCount } from '@rockpool/client-core/news';
+import type { Menu } from './icon-messages.ts';
+import type { Texts } from './texts.ts';
+
+export interface TrayFacts {
+  readonly view: ClientView;
+  readonly isPaused: boolean;
+  readonly needsAttention: boolean;
+}
+
+export function menuOf({ view, isPaused, needsAttention }: TrayFacts, texts: Texts): Menu {
+  const { status } = view.server;
+  const unread = unreadCount(view);
+  const lines = [
+    texts[status],
+    ...(isPaused ? [texts.paused] : []),
+    ...(unread > 0 ? [texts.unread(unread)] : []),
+  ];
+  return {
+    look: { isOnline: status === 'online', isPaused, hasNews: unread > 0 || needsAttention },
+    count: unread > 0 ? `${unread}` : '',
+    lines,
+    actions: [
+      ...(needsAttention ? [{ id: 'attention', label: texts.attention } as const] : []),
+      { id: 'open', label: texts.open },
+      isPaused ? { id: 'resume', label: texts.resume } : { id: 'pause', label: texts.pause },
+      { id: 'quit', label: texts.quit },
+    ],
+  };
+}

@@ -1,0 +1,127 @@
+// Decides which notifications the agent shows while no window is open, by the same rules as the page.
+
+import {
+  type ClientView,
+  type Clock,
+  type FileEntry,
+  isUnread,
+  type PoolView,
+  type TextEntry,
+} from '@rockpool/client-core';
+import {
+  hasExpired,
+  isQuietNow,
+  levelOf,
+  type News,
+  NewsWatcher,
+  withdrawnIds,
+} from '@rockpool/client-core/news';
+import { allPools } from '../../agent/pool-facts.ts';
+import type { Notice } from './icon-messages.ts';
+import type { Texts } from './texts.ts';
+
+/** News waits this long, so that a burst of messages rings once, and one that is being read on another device not at all. */
+export const GATHER_MS = 2_000;
+const TEXT_CHARACTERS_MAX = 300;
+/** These characters could disguise a name by changing the direction of text, or cannot be passed to the system. */
+const UNSAFE = /[\u202a-\u202e\u2066-\u2069\ufffe\uffff]|[^\P{Cc}\n]/gu;
+
+export interface Wishes {
+  /** It is false while a window is open, because that has notifications of its own. */
+  readonly notifies: boolean;
+  readonly showsText: boolean;
+  readonly texts: Texts;
+}
+
+interface Screen {
+  show(notice: Notice): void;
+  close(tag: string): void;
+}
+
+type Item = News<TextEntry | FileEntry> & { readonly isDownload: boolean };
+
+export class Notifier {
+  readonly #clock: Clock;
+  readonly #screen: Screen;
+  readonly #watcher = new NewsWatcher();
+  /** Both are kept by tag: one item for each pool, and one for downloads. */
+  readonly #waiting = new Map<string, Item>();
+  readonly #shown = new Map<string, Item>();
+  #showWaiting = () => {};
+  #cancelTimer: (() => void) | undefined;
+
+  constructor(clock: Clock, screen: Screen) {
+    this.#clock = clock;
+    this.#screen = screen;
+  }
+
+  /** Call this after each change of the view or the wishes. */
+  update(view: ClientView, wishes: Wishes): void {
+    const nowMs = this.#clock.nowMs();
+    const { messages, downloads } = this.#watcher.next(view, nowMs);
+    for (const it of messages) this.#waiting.set(it.pool.id, { ...it, isDownload: false });
+    for (const it of downloads) this.#waiting.set('download', { ...it, isDownload: true });
+    if (!wishes.notifies || (this.#waiting.size > 0 && isQuietNow(view, nowMs)))
+      this.#waiting.clear();
+    for (const items of [this.#waiting, this.#shown]) {
+      for (const [tag, item] of items) {
+        const current = stillNews(item, view, nowMs);
+        if (current !== undefined) items.set(tag, current);
+        else if (items.delete(tag) && items === this.#shown) this.#screen.close(tag);
+      }
+    }
+    this.#showWaiting = () => {
+      for (const [tag, item] of this.#waiting) {
+        this.#shown.set(tag, item);
+        this.#screen.show(noticeOf(tag, item, view, wishes));
+      }
+      this.#waiting.clear();
+    };
+    if (this.#waiting.size === 0) return;
+    this.#cancelTimer ??= this.#clock.after(GATHER_MS, () => {
+      this.#cancelTimer = undefined;
+      this.#showWaiting();
+    });
+  }
+
+  stop(): void {
+    this.#cancelTimer?.();
+  }
+}
+
+/** The item as it is now. Undefined if it was read anywhere, withdrawn, has expired, or is not wanted any more. */
+function stillNews(item: Item, view: ClientView, nowMs: number): Item | undefined {
+  const { id, timeMs, author } = item.entry;
+  const pool = allPools(view).find((it) => it.id === item.pool.id);
+  if (pool === undefined || levelOf(pool) === 'none' || pool.ignored[author.userId])
+    return undefined;
+  if (withdrawnIds(pool).includes(id) || hasExpired(pool, timeMs, nowMs)) return undefined;
+  if (!item.isDownload && !isUnread(pool, id)) return undefined;
+  const entry = pool.entries.findLast((it) => it.id === id);
+  const isMessage = entry?.kind === 'text' || entry?.kind === 'file';
+  return { ...item, pool, entry: isMessage ? entry : item.entry };
+}
+
+function noticeOf(tag: string, item: Item, view: ClientView, { showsText, texts }: Wishes): Notice {
+  const { pool, entry, isDownload } = item;
+  const publicBody = isDownload ? texts.hiddenDownload : texts.hiddenMessage;
+  const hidden = { tag, title: 'Rockpool', body: publicBody, publicBody };
+  const place = `/pools/${pool.id}/messages/${entry.id}`;
+  if (!showsText) return { ...hidden, place };
+  const body = shortened(bodyOf(item, texts));
+  return { ...hidden, place, title: shortened(titleOf(pool, view, texts)), body };
+}
+
+function titleOf(pool: PoolView, view: ClientView, texts: Texts): string {
+  return pool === view.ownPool ? texts.ownPool : pool.name;
+}
+
+function bodyOf({ entry, isDownload }: Item, texts: Texts): string {
+  if (entry.kind === 'text') return `${entry.author.name}: ${entry.text}`;
+  const name = entry.folder?.name ?? entry.name;
+  return isDownload ? texts.downloaded(name) : texts.file(entry.author.name, name);
+}
+
+function shortened(text: string): string {
+  return text.slice(0, TEXT_CHARACTERS_MAX).toWellFormed().replace(UNSAFE, '');
+}

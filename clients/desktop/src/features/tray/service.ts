@@ -1,0 +1,18 @@
+// Starts the tray for an agent that `rockpool open` has started. Other agents load none of its code.
+
+import type { Rockpool } from '@rockpool/client-core';
+import type { RunningHost, Service } from '../../agent/running-features.ts';
+import type { Tray } from './tray.ts';
+
+export function start(host: RunningHost, rockpool: Rockpool): Service {
+  if (process.env['ROCKPOOL_AGENT_TRAY'] !== 'on') return {};
+  let tray: Tray | undefined;
+  return {
+    async onSignedIn() {
+      tray = await (await import('./tray.ts')).Tray.start(host, rockpool);
+    },
+    onView: () => tray?.update(),
+    onWarnings: (warnings) => tray?.warn(warnings),
+    stop: () => tray?.stop(),
+  };
+}

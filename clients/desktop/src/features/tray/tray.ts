@@ -1,0 +1,113 @@
+// Connects the tray's icon to the agent: what it shows, and what its menu and its notifications do.
+
+import { Log, type Rockpool } from '@rockpool/client-core';
+import { NOTIFICATION_CHOICES, notifiesWithoutWindow } from '@rockpool/client-core/news';
+import { askSelfToStop } from '@rockpool/system/stopping';
+import type { PoolWarning } from '../../agent/pool-warnings.ts';
+import type { Services } from '../../agent/request.ts';
+import type { RunningHost } from '../../agent/running-features.ts';
+import { showWindow } from '../window/show-window.ts';
+import type { Action } from './icon-messages.ts';
+import { IconProcess } from './icon-process.ts';
+import { menuOf } from './menu.ts';
+import { Notifier, type Wishes } from './notifier.ts';
+import { textsIn } from './texts.ts';
+
+/** The key under which a page keeps its language: see clients/web/src/platform/language/choice.ts. */
+const LANGUAGE_CHOICE = 'rockpool-language';
+
+export class Tray {
+  readonly #host: RunningHost;
+  readonly #services: Services;
+  readonly #rockpool: Rockpool;
+  readonly #log: Log;
+  readonly #icon: IconProcess;
+  readonly #notifier: Notifier;
+  #wishes: Wishes;
+  #warning: PoolWarning | undefined;
+
+  private constructor(host: RunningHost, rockpool: Rockpool, wishes: Wishes) {
+    const { log, clock, sockets } = host.platform;
+    this.#host = host;
+    this.#services = host.provided();
+    this.#rockpool = rockpool;
+    this.#wishes = wishes;
+    this.#log = new Log(log, 'tray');
+    this.#icon = new IconProcess({
+      log: this.#log,
+      origin: sockets.origin,
+      onChosen: (action) => this.#do(action),
+      onClicked: (place) => this.#open(place),
+    });
+    this.#notifier = new Notifier(clock, this.#icon);
+  }
+
+  static async start(host: RunningHost, rockpool: Rockpool): Promise<Tray> {
+    const { windows } = host.provided();
+    const tray = new Tray(host, rockpool, await wishesOf(windows));
+    const refresh = async () => {
+      tray.#wishes = await wishesOf(windows);
+      tray.update();
+    };
+    windows.watch(() => tray.#log.spawn(refresh(), 'The settings of windows were not read.'));
+    return tray;
+  }
+
+  update(): void {
+    const view = this.#rockpool.view();
+    const isPaused = this.#services.transferLimits.isPausedInTray;
+    const facts = { view, isPaused, needsAttention: this.#warning !== undefined };
+    this.#icon.showMenu(menuOf(facts, this.#wishes.texts));
+    this.#notifier.update(view, this.#wishes);
+  }
+
+  /** A warning names commands and is in English. So the tray only says that there is one, and leads to its pool. */
+  warn([warning]: readonly PoolWarning[]): void {
+    const hasChanged = (warning === undefined) !== (this.#warning === undefined);
+    this.#warning = warning;
+    if (hasChanged) this.update();
+  }
+
+  stop(): void {
+    this.#notifier.stop();
+    this.#icon.stop();
+  }
+
+  #do(action: Action): void {
+    if (action === 'quit') askSelfToStop();
+    else if (action === 'open') this.#open(undefined);
+    else if (action === 'attention') this.#open(`/pools/${this.#warning?.pool.id ?? ''}`);
+    else {
+      this.#services.transferLimits.pauseInTray(action === 'pause');
+      this.update();
+    }
+  }
+
+  #open(place: string | undefined): void {
+    const { windows } = this.#services;
+    const { signal } = new AbortController();
+    const { env } = process;
+    const open = async () => {
+      const address = await windows.invite(place, signal);
+      const { dataDirectory } = this.#host;
+      const opened = () => windows.wasOpened(signal);
+      await showWindow({ address, dataDirectory, browser: env['ROCKPOOL_BROWSER'], env, opened });
+    };
+    open().catch((cause) => {
+      this.#log.warn('The window did not open.', cause);
+      const body = this.#wishes.texts.noBrowser;
+      this.#icon.show({ tag: 'failure', title: 'Rockpool', body, publicBody: body, place: '/' });
+    });
+  }
+}
+
+async function wishesOf(windows: Services['windows']): Promise<Wishes> {
+  const { areOpen, values } = await windows.now();
+  const { choice, closed, text } = NOTIFICATION_CHOICES;
+  const language = values[LANGUAGE_CHOICE] || new Intl.DateTimeFormat().resolvedOptions().locale;
+  return {
+    notifies: !areOpen && notifiesWithoutWindow(values[closed], values[choice]),
+    showsText: values[text] !== 'hidden',
+    texts: textsIn(language),
+  };
+}
