@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # `npm run release`: makes the files of a release in releases/VERSION/, from a clean work tree and with Docker.
-# Arguments are passed on to `docker build`.
+# Arguments are passed on to `docker build`. With --no-docker, it makes only the npm package and the installers.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
@@ -12,7 +12,8 @@ fail() {
 changed=$(git status --porcelain)
 [ -z "$changed" ] || fail "a release is made from a commit. Commit these changes or undo them first:
 $changed"
-docker info >/dev/null 2>&1 || fail 'no Docker engine answers. Start one, or see deploy/lab.'
+[ "${1:-}" = --no-docker ] || docker info >/dev/null 2>&1 ||
+  fail 'no Docker engine answers. Start one, see deploy/lab, or add "-- --no-docker" for the installers alone.'
 
 version=$(node --print 'require("./package.json").version')
 caddy=$(grep --only-matching 'caddy:[0-9.]\+' deploy/docker-compose.yml)
@@ -28,9 +29,20 @@ quietly() {
 $(tail --lines 40 "$draft/log")"
 }
 
+finish() {
+  (cd "$release" && sha256sum -- * >"$draft/sums" && mv "$draft/sums" SHA256SUMS)
+  echo "Rockpool $version from commit $(git rev-parse --short HEAD) is in $release:"
+  ls --size --human-readable "$release"
+  exit
+}
+
 echo 'packing the npm package'
 quietly npm pack --pack-destination "$release"
 cp "$release/rockpool-$version.tgz" "$draft/image"
+
+echo 'making the installers'
+quietly node tools/release/build-deb.ts "$release/rockpool-$version.tgz" "$release"
+[ "${1:-}" != --no-docker ] || finish
 
 # Docker's name of an architecture, and where its registry has base images of that architecture.
 while read -r architecture registry; do
@@ -63,6 +75,4 @@ git archive HEAD | tar --extract --directory "$draft/rockpool"
 tar --create --gzip --owner=0 --group=0 --directory "$draft" --file "$release/rockpool-$version-deploy.tar.gz" rockpool
 
 cp docs/upgrade.md "$release/UPGRADE.md"
-(cd "$release" && sha256sum -- * >"$draft/sums" && mv "$draft/sums" SHA256SUMS)
-echo "Rockpool $version from commit $(git rev-parse --short HEAD) is in $release:"
-ls --size --human-readable "$release"
+finish
