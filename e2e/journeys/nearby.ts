@@ -109,7 +109,10 @@ async function inWindow(
   await programs.choose(path);
   await window.press('Send files to desk (only if it is yours)');
   await dialog.getByText('desk has your files.').waitFor();
-  assert.equal(await digest(String((await desk.agent.event('nearby'))['path'])), await digest(path));
+  assert.equal(
+    await digest(String((await desk.agent.event('nearby'))['path'])),
+    await digest(path),
+  );
   await check('sent');
 
   await window.press('Wait for a sender');

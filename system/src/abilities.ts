@@ -27,3 +27,9 @@ export const NUMBERS_INTERFACES = PLATFORM === 'win32';
  * because it uses F_FULLFSYNC.
  */
 export const LEVELDB_LEAVES_DRIVE_CACHE = PLATFORM === 'darwin';
+
+/** The system changes a file's ctime when the file is only opened, or synced to a cloud. */
+export const CHANGES_CTIME_BY_ITSELF = !IS_LINUX;
+
+/** A file may be a placeholder, whose content the system downloads at the first read. */
+export const HAS_ONLINE_FILES = !IS_LINUX;

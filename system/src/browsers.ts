@@ -3,6 +3,7 @@
 
 import { existsSync } from 'node:fs';
 import { posix, win32 } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import type { Environment } from './desktop/setup.ts';
 import { PLATFORM } from './platform.ts';
 
@@ -36,7 +37,11 @@ export function browserCommand(url: string, choice: string | undefined, computer
   if (program !== undefined && program !== 'default') {
     return [program, `--app=${url}`, `--window-size=${WINDOW_SIZE}`] as const;
   }
-  if (platform === 'win32') return ['rundll32', 'url.dll,FileProtocolHandler', url] as const;
+  if (platform === 'win32') {
+    // The shell of Windows does not decode UTF-8 in a file URL, so it gets the path.
+    const target = url.startsWith('file:') ? fileURLToPath(url, { windows: true }) : url;
+    return ['rundll32', 'url.dll,FileProtocolHandler', target] as const;
+  }
   return [platform === 'darwin' ? 'open' : 'xdg-open', url] as const;
 }
 

@@ -38,7 +38,7 @@ export async function choosePaths(
       return pathsIn(stdout, platform);
     } catch (cause) {
       const { code } = cause as { readonly code?: string | number };
-      if (code === CANCELLED) return [];
+      if (code === CANCELLED && platform !== 'win32') return [];
       if (code !== 'ENOENT') throw cause;
     }
   }
@@ -75,7 +75,9 @@ const powershell = (make: string, answer: string) =>
     '[Console]::OutputEncoding = New-Object Text.UTF8Encoding $false',
     'Add-Type -AssemblyName System.Windows.Forms',
     `$dialog = New-Object Windows.Forms.${make}`,
-    '$owner = New-Object Windows.Forms.Form -Property @{ TopMost = $true }',
+    '$owner = New-Object Windows.Forms.Form -Property @{ TopMost = $true; ShowInTaskbar = $false; Opacity = 0 }',
+    '$owner.Show()',
+    '$owner.Activate()',
     `if ($dialog.ShowDialog($owner) -eq 'OK') { $dialog.${answer} | ForEach-Object { [Console]::WriteLine($_) } }`,
   ].join('; ');
 

@@ -19,10 +19,10 @@ const BLOCKING_RETRIES_MAX = 40;
 const SINGLE_SYNCS_MAX = 64;
 const OWNER_WRITES = 0o200;
 
-/** The codes of link() on a file system without hard links, such as exFAT. Windows gives EISDIR. */
+/** The codes of link() on a file system without hard links, such as exFAT. Windows gives EISDIR, or in a cloud's folder UNKNOWN. */
 export const NO_HARD_LINKS: readonly unknown[] = [
   ...['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EMLINK', 'EINVAL'],
-  ...(IS_WINDOWS ? ['EISDIR'] : []),
+  ...(IS_WINDOWS ? ['EISDIR', 'UNKNOWN'] : []),
 ];
 
 /** A new file survives a loss of power only once its directory is on the disk too. */

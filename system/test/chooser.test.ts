@@ -28,6 +28,10 @@ t.test('a dialog that fails is not taken for a cancelled one', async (t) => {
   await t.rejects(ask(t, 'linux', 'zenity', 'exit 3'), { code: 3 });
 });
 
+t.test('a PowerShell that fails is not taken for a cancelled dialog', async (t) => {
+  await t.rejects(ask(t, 'win32', 'powershell', 'exit 1'), { code: 1 });
+});
+
 t.test('a system without a dialog says so', async (t) => {
   t.type(await ask(t, 'linux', 'other', 'exit 0').catch((error) => error), NoChooser);
 });

@@ -92,6 +92,15 @@ t.test('a browser with an app mode is preferred to the default browser', async (
   }
 });
 
+t.test(
+  'the default browser of Windows gets a path, because its shell decodes no UTF-8',
+  async (t) => {
+    const computer = { platform: 'win32', env: {} } as const;
+    const command = browserCommand('file:///C:/Users/J%C3%BCrgen/open.html', 'default', computer);
+    t.equal(command.at(-1), 'C:\\Users\\Jürgen\\open.html');
+  },
+);
+
 t.test('the token is in a private file, and on no command line', async (t) => {
   const dataDirectory = t.testdir();
   const browser = join(dataDirectory, 'browser');

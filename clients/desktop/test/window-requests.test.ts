@@ -6,8 +6,13 @@ import { features } from './kit/request-handler.ts';
 
 t.test('a window has none of the requests that take a path', async (t) => {
   const ofWindows = await features.windowRequests();
-  const alsoOfCommands = [...features.requests].filter(([op, { run }]) => ofWindows.get(op)?.run === run);
-  t.same(alsoOfCommands.map(([op]) => op), ['limits']);
+  const alsoOfCommands = [...features.requests].filter(
+    ([op, { run }]) => ofWindows.get(op)?.run === run,
+  );
+  t.same(
+    alsoOfCommands.map(([op]) => op),
+    ['limits'],
+  );
   t.ok(ofWindows.has('save'));
 });
 

@@ -1,7 +1,7 @@
 // Writes an export to a directory, and hands one to the agent for an import.
 
-import { mkdir, open, readdir, stat } from 'node:fs/promises';
-import { dirname, join, relative, sep } from 'node:path';
+import { lstat, mkdir, open, readdir } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import type { ImportReport } from '@rockpool/client-core';
 import { markAsDownloaded } from '@rockpool/system/download-mark';
 import type { AgentConnection } from '../../agent/control-client.ts';
@@ -85,12 +85,16 @@ export async function importFrom(
 
 async function filesIn(directory: string): Promise<readonly FoundFile[]> {
   try {
-    const found = await readdir(directory, { recursive: true, withFileTypes: true });
     const files: FoundFile[] = [];
-    for (const entry of found.filter((it) => it.isFile())) {
-      const path = join(entry.parentPath, entry.name);
-      const { size } = await stat(path);
-      files.push({ path: relative(directory, path).split(sep).join('/'), size });
+    const waiting = [''];
+    for (const parent of waiting) {
+      for (const name of await readdir(join(directory, parent))) {
+        const path = parent === '' ? name : `${parent}/${name}`;
+        // A listing on Windows reports whatever OneDrive manages as a link, so each entry is asked itself.
+        const stats = await lstat(join(directory, path));
+        if (stats.isDirectory()) waiting.push(path);
+        else if (stats.isFile()) files.push({ path, size: stats.size });
+      }
     }
     return files;
   } catch (error) {

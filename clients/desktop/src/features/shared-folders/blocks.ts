@@ -1,7 +1,9 @@
 // [FOLD-7] How a file is divided into blocks and hashed.
 
 import { hash } from 'node:crypto';
-import { readSync } from 'node:fs';
+import { read, readSync } from 'node:fs';
+import { promisify } from 'node:util';
+import { HAS_ONLINE_FILES } from '@rockpool/system/abilities';
 import { pace } from './pace.ts';
 import { Problem } from './problem.ts';
 
@@ -45,6 +47,8 @@ export interface Hashed {
 }
 
 export async function hashFile(file: number, size: number, stop: AbortSignal): Promise<Hashed> {
+  // A read of a file that OneDrive or iCloud keeps online waits for its download, which must not hold up the agent.
+  if (HAS_ONLINE_FILES) await promisify(read)(file, Buffer.alloc(1), 0, 1, 0);
   const all = [];
   for (let block = 0; block < blockCountOf(size); block++) {
     await pace(stop);

@@ -70,7 +70,11 @@ export const openCommand = command({
       return EXIT.done;
     } catch (error) {
       const failure = failureOf(error);
-      if (failure === undefined) throw error;
+      if (failure === undefined) {
+        // Otherwise a menu entry would seem to do nothing.
+        if (options.notify) context.terminal.error(String(error));
+        throw error;
+      }
       // The Debian package starts this at the login of every user, also of those who have never used Rockpool.
       const isUnused = background && failure.code === 'WINDOW_NO_ACCOUNT';
       showFailure((isUnused ? given : context).terminal, failure, false);

@@ -1,6 +1,6 @@
 // Reads and writes secrets in the operating system's keyring.
 
-import { AsyncEntry, type EntryOptions } from '@napi-rs/keyring';
+import type { AsyncEntry, EntryOptions } from '@napi-rs/keyring';
 
 export type KeyringFailure = 'locked' | 'unavailable';
 
@@ -30,16 +30,18 @@ const OPTIONS: EntryOptions = { linux: { store: 'secret-service' } };
 /** Secret Service on Linux, Keychain on macOS, Credential Manager on Windows. */
 export const systemKeyring: Keyring = {
   async read(name) {
-    const secret = await attempt(() => entryOf(name).getSecret());
+    const secret = await attempt(async () => (await entryOf(name)).getSecret());
     return secret === null ? undefined : Uint8Array.from(secret);
   },
   async write(name, secret) {
-    await attempt(() => entryOf(name).setSecret(secret));
+    await attempt(async () => (await entryOf(name)).setSecret(secret));
   },
 };
 
-function entryOf(name: string): AsyncEntry {
-  return new AsyncEntry(SERVICE, name, OPTIONS);
+/** The library does not load on a Windows without the Visual C++ runtime. That counts as a computer without a keyring. */
+async function entryOf(name: string): Promise<AsyncEntry> {
+  const library = await import('@napi-rs/keyring');
+  return new library.AsyncEntry(SERVICE, name, OPTIONS);
 }
 
 async function attempt<T>(step: () => Promise<T>): Promise<T> {

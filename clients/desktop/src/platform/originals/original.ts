@@ -2,6 +2,7 @@
 
 import type { BigIntStats } from 'node:fs';
 import { FOLDER_ENTRIES_MAX, type FolderEntry } from '@rockpool/client-core';
+import { CHANGES_CTIME_BY_ITSELF } from '@rockpool/system/abilities';
 
 /** The size of the largest record: a folder with the most entries and the longest paths that can be sent. */
 export const RECORD_BYTES_MAX = 256 * 1024 * 1024;
@@ -37,6 +38,12 @@ export type Original = OriginalFile | OriginalFolder;
  */
 export function stampOf({ size, mtimeNs, ctimeNs }: BigIntStats): string {
   return `${size}:${mtimeNs}:${ctimeNs}`;
+}
+
+/** Where ctime says nothing, a change may go unnoticed here. Receivers then refuse the changed blocks by their hashes. */
+export function hasStamp(stats: BigIntStats, stamp: string): boolean {
+  if (CHANGES_CTIME_BY_ITSELF) return stamp.startsWith(`${stats.size}:${stats.mtimeNs}:`);
+  return stamp === stampOf(stats);
 }
 
 export function pathBelow(folder: Uint8Array, path: Uint8Array): Buffer {

@@ -7,7 +7,7 @@ import { type FileSource, packFolder } from '@rockpool/client-core';
 import type { Bytes } from '@rockpool/protocol';
 import { ReportedError } from '../failure.ts';
 import { type FileCalls, fileCalls } from './file-calls.ts';
-import { fileOfMember, type Original, type OriginalFile, stampOf } from './original.ts';
+import { fileOfMember, hasStamp, type Original, type OriginalFile } from './original.ts';
 
 /** A slice of a folder can have thousands of files. */
 const OPEN_FILES_MAX = 16;
@@ -64,7 +64,7 @@ async function readUnchanged(
       done += bytesRead;
     }
     // After the read, so that it also covers a change during the read.
-    const isSame = stampOf(fstatSync(descriptor, { bigint: true })) === file.stamp;
+    const isSame = hasStamp(fstatSync(descriptor, { bigint: true }), file.stamp);
     if (done < length || !isSame) throw new Error('the original has changed');
     return bytes;
   } finally {
@@ -81,7 +81,7 @@ async function changeOf(calls: FileCalls, file: OriginalFile): Promise<Change | 
   const { path, size, stamp } = file;
   try {
     const stats = await calls.stat(path);
-    if (stampOf(stats) === stamp) return undefined;
+    if (hasStamp(stats, stamp)) return undefined;
     if (stats.size < size) return { path, how: 'became shorter' };
     return { path, how: stats.size > size ? 'grew' : 'was changed' };
   } catch (error) {
