@@ -25,11 +25,14 @@ export const DialogBack = createContext<(() => void) | undefined>(undefined);
 export function Dialog(props: {
   readonly title: string;
   readonly onClose: () => void;
+  /** Leads from an inner screen of the dialog to the one before. */
+  readonly back?: { readonly label: string; readonly go: () => void } | undefined;
   readonly children: ReactNode;
 }) {
   const element = useRef<HTMLDialogElement>(null);
   const titleId = useId();
-  const back = useContext(DialogBack);
+  const toSettings = useContext(DialogBack);
+  const back = props.back ?? (toSettings && { label: t('back'), go: toSettings });
   useEffect(() => {
     const dialog = element.current;
     if (dialog === null || dialog.open) return;
@@ -54,7 +57,7 @@ export function Dialog(props: {
       onClose={({ target, currentTarget }) => target === currentTarget && props.onClose()}
     >
       <header className="dialog-header">
-        {back && <IconButton label={t('back')} icon={<ArrowLeft />} onClick={back} />}
+        {back && <IconButton label={back.label} icon={<ArrowLeft />} onClick={back.go} />}
         <h2 id={titleId} tabIndex={-1}>
           {props.title}
         </h2>

@@ -11,6 +11,7 @@ import {
 } from '@rockpool/protocol/live';
 import type { DatedBatch } from './folder-index/past.ts';
 import { BIN_DAYS, DAY_MS, HISTORY_BATCHES_MAX, HISTORY_BYTES_MAX } from './limits.ts';
+import { pace } from './pace.ts';
 import type { Rows } from './rows.ts';
 
 const [CURRENT, REPLACED, TIMES] = ['b/', 'r/', 't/'];
@@ -122,10 +123,14 @@ export class Batches {
   }
 
   /** All batches, the oldest first. Those that are replaced but not stored yet are missing. */
-  async history(): Promise<readonly DatedBatch[]> {
+  async history(stop = new AbortController().signal): Promise<readonly DatedBatch[]> {
     const current = [...this.#current];
     const all = new Map([...(await this.replaced()), ...current].map(([id, it]) => [id, it]));
-    const dated = [...all].map(([id, { bytes, madeMs }]) => ({ id, madeMs, ...decoded(bytes) }));
+    const dated: DatedBatch[] = [];
+    for (const [id, { bytes, madeMs }] of all) {
+      await pace(stop);
+      dated.push({ id, madeMs, ...decoded(bytes) });
+    }
     return dated.sort((a, b) => a.madeMs - b.madeMs);
   }
 

@@ -35,7 +35,7 @@ export async function historyOf(folder: Folder): Promise<readonly DatedBatch[]> 
   await recallHistory(parts, false);
   return folder.inTurn(async () => {
     await parts.save();
-    return parts.ledger.batches.history();
+    return parts.ledger.batches.history(parts.stop);
   });
 }
 

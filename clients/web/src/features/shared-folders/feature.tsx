@@ -25,6 +25,6 @@ export const sharedFolders: Feature = {
   dialogs: { 'shared-folders': dialogOnUse(async () => (await load()).FoldersDialog) },
   pageBars: inWindow('QuestionBars'),
   railFoot: inWindow('RailButton'),
-  detailSections: [InDetails],
+  detailControls: [InDetails],
   ownDetailSections: [InDetails],
 };

@@ -1,7 +1,7 @@
 // The dialog of one folder: how to join it, or its overview and the screens to which that leads.
 
 import { useState } from 'react';
-import { Dialog, DialogBack } from '../../ui/dialog.tsx';
+import { Dialog } from '../../ui/dialog.tsx';
 import { Step } from '../../ui/step.tsx';
 import { useSettled } from '../../ui/use-settled.ts';
 import { Conflicts, Problems } from './conflicts-and-problems.tsx';
@@ -15,6 +15,9 @@ import { type Browsing, FIRST_TAB } from './tabs.tsx';
 import { t } from './texts.ts';
 import { useFolders } from './use-agent.tsx';
 
+/** The agent needs a noticeable time for the changes of a folder with this many files, so such a folder opens with its files. */
+const LARGE_FOLDER_FILES = 20_000;
+
 export function FolderDialog({
   id,
   onClose,
@@ -25,25 +28,26 @@ export function FolderDialog({
   const summary = useFolders()?.find((it) => it.id === id);
   const [screen, show] = useState(OVERVIEW);
   // This is kept here, so that the person returns from another screen to where they were.
-  const [browsing, browse] = useState<Browsing>(FIRST_TAB);
+  const [browsing, browse] = useState<Browsing>(
+    (summary?.here?.files ?? 0) < LARGE_FOLDER_FILES ? FIRST_TAB : { ...FIRST_TAB, tab: 'files' },
+  );
   // A folder that was shared a moment ago is not listed yet.
   const isGone = useSettled(summary === undefined, false);
   const folder = summary?.here && { ...summary, here: summary.here };
   const isInner = folder !== undefined && screen.name !== 'overview';
   return (
-    <DialogBack value={isInner ? () => show(OVERVIEW) : undefined}>
-      <Dialog
-        title={isInner ? t(`screen.${screen.name}`) : (summary?.name ?? t('title'))}
-        onClose={onClose}
-      >
-        <Step key={folder ? screen.name : summary?.state}>
-          {summary === undefined && <Lead>{t(isGone ? 'gone' : 'loading')}</Lead>}
-          {summary !== undefined && folder === undefined && <Join folder={summary} />}
-          {folder && !isInner && <Overview {...{ folder, show, browsing, browse }} />}
-          {isInner && <Inner {...{ folder, show, screen }} />}
-        </Step>
-      </Dialog>
-    </DialogBack>
+    <Dialog
+      title={isInner ? t(`screen.${screen.name}`) : (summary?.name ?? t('title'))}
+      back={isInner ? { label: t('back'), go: () => show(OVERVIEW) } : undefined}
+      onClose={onClose}
+    >
+      <Step key={folder ? screen.name : summary?.state}>
+        {summary === undefined && <Lead>{t(isGone ? 'gone' : 'loading')}</Lead>}
+        {summary !== undefined && folder === undefined && <Join folder={summary} />}
+        {folder && !isInner && <Overview {...{ folder, show, browsing, browse }} />}
+        {isInner && <Inner {...{ folder, show, screen }} />}
+      </Step>
+    </Dialog>
   );
 }
 

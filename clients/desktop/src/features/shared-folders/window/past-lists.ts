@@ -19,18 +19,18 @@ interface Past {
   readonly newestFirst: Promise<readonly PastChange[]>;
 }
 
-/** Reading the history of a large folder takes a second, so it is kept while a person looks through it. */
+/** Reading the history of a large folder takes seconds, so it is kept while a person looks through it. */
 const pasts = new WeakMap<Folder, Past>();
 
 function pastOf(task: FolderTask): Past['newestFirst'] {
   const { folders, folder } = task;
-  const { ledger, sources } = folder.parts;
+  const { ledger, sources, stop } = folder.parts;
   // A folder that is at work would keep the request waiting, so it shows only what this device remembers.
   const isAtRest = isRunning(task) && stateOf(folders, folder) !== 'working';
   const key = [ledger.batches.newestSeq, sources.size].join();
   const kept = pasts.get(folder);
   if (kept?.key === key && (kept.hasAskedOthers || !isAtRest)) return kept.newestFirst;
-  const history = isAtRest ? historyOf(folder) : ledger.batches.history();
+  const history = isAtRest ? historyOf(folder) : ledger.batches.history(stop);
   const newestFirst = history.then((it) => changesIn(it).toReversed());
   pasts.set(folder, { key, newestFirst, hasAskedOthers: isAtRest });
   const forget = () => pasts.get(folder)?.newestFirst === newestFirst && pasts.delete(folder);
