@@ -14,6 +14,7 @@ changed=$(git status --porcelain)
 $changed"
 [ "${1:-}" = --no-docker ] || docker info >/dev/null 2>&1 ||
   fail 'no Docker engine answers. Start one, see deploy/lab, or add "-- --no-docker" for the installers alone.'
+command -v makensis >/dev/null || fail 'there is no makensis. Install the Debian package nsis.'
 
 version=$(node --print 'require("./package.json").version')
 caddy=$(grep --only-matching 'caddy:[0-9.]\+' deploy/docker-compose.yml)
@@ -42,6 +43,7 @@ cp "$release/rockpool-$version.tgz" "$draft/image"
 
 echo 'making the installers'
 quietly node tools/release/build-deb.ts "$release/rockpool-$version.tgz" "$release"
+quietly node tools/release/build-windows-setup.ts "$release/rockpool-$version.tgz" "$release"
 [ "${1:-}" != --no-docker ] || finish
 
 # Docker's name of an architecture, and where its registry has base images of that architecture.

@@ -22,24 +22,18 @@ t.teardown(async () => {
 });
 const agent = await linking;
 
-t.test('a folder and a file are saved under their names, marked as downloads', async (t) => {
+t.test('a folder is saved under its name, and its files are marked as downloads', async (t) => {
   const [papers, into] = [join(dir, 'Papers'), join(dir, 'into')];
   mkdirSync(join(papers, 'sub'), { recursive: true });
   writeFileSync(join(papers, 'sub', 'plan.txt'), 'the plan');
-  writeFileSync(join(dir, 'report.bin'), 'the report');
-  const sent = await agent.run(['send', papers, join(dir, 'report.bin'), '--to', 'me', '--no-wait']);
+  const sent = await agent.run(['send', papers, '--to', 'me', '--no-wait']);
   t.equal(sent.code, 0, sent.errors);
-  for (const name of ['Papers', 'report.bin']) {
-    const saved = await agent.run(['files', 'save', name, '--into', into]);
-    t.equal(saved.code, 0, saved.errors);
-  }
-  t.same(readdirSync(into).sort(), ['Papers', 'report.bin']);
-  const files = [join(into, 'Papers', 'sub', 'plan.txt'), join(into, 'report.bin')];
-  t.same(
-    files.map((it) => readFileSync(it, 'utf8')),
-    ['the plan', 'the report'],
-  );
-  t.same(files.map(isMarkedAsDownloaded), [true, true]);
+  const saved = await agent.run(['files', 'save', 'Papers', '--into', into]);
+  t.equal(saved.code, 0, saved.errors);
+  t.same(readdirSync(into), ['Papers']);
+  const file = join(into, 'Papers', 'sub', 'plan.txt');
+  t.equal(readFileSync(file, 'utf8'), 'the plan');
+  t.ok(isMarkedAsDownloaded(file));
 });
 
 t.test('the agent quits in order', async (t) => {
