@@ -1,6 +1,5 @@
 // Ada uses shared folders in her agent's window, without a command. Ben has an agent too, and a browser.
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { accessibilityFaults } from '../kit/accessibility.ts';
@@ -103,8 +102,6 @@ async function share(scene: Scene): Promise<void> {
     await ada.page.getByRole('textbox', { name: 'Name' }).press('Enter');
     await says(ada, 'No other computer is connected');
     await says(ada, `${POOL} · 63 files`);
-    await ada.press('Open folder');
-    await programs.shows(here);
   });
   await test.step('a browser names the folder, and says how to get the app', async () => {
     await ben.list('Shared folders').getByText('Club').waitFor();
@@ -182,7 +179,8 @@ async function goBack({ test, ada, here, there, check }: Scene): Promise<void> {
   });
 }
 
-async function settle({ test, ada, here, there, bensFolders, check }: Scene): Promise<void> {
+async function settle(scene: Scene): Promise<void> {
+  const { test, ada, here, there, bensFolders, programs, check } = scene;
   await test.step('both change a file during a pause, and Ada keeps the copy', async () => {
     await ada.press('Pause');
     await ada.button('Resume').waitFor();
@@ -202,11 +200,15 @@ async function settle({ test, ada, here, there, bensFolders, check }: Scene): Pr
     await ada.press('Back');
   });
   await test.step('a file that cannot be shared is explained', async () => {
-    execFileSync('mkfifo', [join(here, 'pipe')]);
+    // This name is not UTF-8.
+    const odd = Buffer.from(join(here, 'Café.txt'), 'latin1');
+    await writeFile(odd, 'odd');
     await ada.press('See why');
     await says(ada, 'cannot share a file of this name or kind');
     await check('problems');
-    await rm(join(here, 'pipe'));
+    await ada.page.getByRole('button', { name: /^Show Caf/ }).click();
+    await programs.shows(here);
+    await rm(odd);
     await says(ada, 'All files are synced.');
     await closeDialog(ada);
   });
@@ -245,6 +247,8 @@ async function answer({ test, ada, home, here, there, programs, check }: Scene):
     await ada.press('Show where it is now');
     await write(join(there, 'Later.txt'), 'later');
     await becomes(() => textOf(join(moved, 'Later.txt')), 'later');
+    await ada.press('Open folder');
+    await programs.shows(moved);
     await closeDialog(ada);
   });
 }

@@ -92,6 +92,9 @@ export function Conflicts({ folder }: ScreenProps) {
 export function Problems({ folder, show }: ScreenProps) {
   const listed = useList('folderProblems', folder);
   const { request, failure } = useRequest();
+  // The agent refuses a name that cannot be shared, so the directory of such a file is shown.
+  const showInFolder = (path: string) =>
+    request('showFolder', { folder: folder.id, ...(path !== '' && { path }) });
   const isWaiting = listed.page?.rows.some(({ reason }) => reason === 'unavailable');
   return (
     <>
@@ -112,7 +115,7 @@ export function Problems({ folder, show }: ScreenProps) {
           >
             <ShowButton
               path={path}
-              onShow={() => request('showFolder', { folder: folder.id, path })}
+              onShow={() => showInFolder(reason === 'unsupported' ? parentOf(path) : path)}
             />
           </Row>
         )}

@@ -2,7 +2,7 @@
 
 import type { RestoredFiles } from '@rockpool/client-core/window';
 import { Clock, File, FileMinus, FilePlus, FileX, Folder, FolderOpen } from 'lucide-react';
-import { type FormEvent, useEffect, useState } from 'react';
+import { type FormEvent, useEffect, useEffectEvent, useState } from 'react';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
 import { Failure } from '../../ui/failure.tsx';
@@ -190,8 +190,8 @@ function Plan({ folder, show, timeMs }: ScreenProps & { readonly timeMs: number 
     const answer = await request('rewindFolder', { folder: folder.id, timeMs, isDryRun });
     if (answer.ok) setResult({ files: answer.value, isDone: !isDryRun });
   };
-  // biome-ignore lint/correctness/useExhaustiveDependencies: Each time has a Plan of its own.
-  useEffect(() => void run(true), []);
+  const preview = useEffectEvent(() => run(true));
+  useEffect(() => void preview(), []);
   const time = whenInWords(timeMs);
   const { restored = 0, removed = 0, unavailable = 0, first = [] } = result?.files ?? {};
   const lacking = unavailable > 0 && <Caution>{t('lacking', { count: unavailable })}</Caution>;
