@@ -13,7 +13,7 @@ t.test('a backslash separates names only on Windows', async (t) => {
   t.equal(name('C:\\users\\A\\Tax case\\Grüße.bin', 'win32'), 'Grüße.bin');
   t.equal(name('C:report.bin', 'win32'), 'report.bin');
   t.equal(name('C:\\', 'win32'), '');
-  t.equal(name('/home/a\\b', 'linux'), 'a\\b');
+  t.equal(name('/data/a\\b', 'linux'), 'a\\b');
   const inside = (path: string, top: string, on: NodeJS.Platform) =>
     isInside(Buffer.from(path), Buffer.from(top), on);
   t.ok(inside('C:\\a\\b', 'C:\\a', 'win32') && inside('C:\\a', 'C:\\', 'win32'));
