@@ -1,4 +1,4 @@
-// Shows a notification through a program of the system, for processes that have no tray icon to do it.
+// Shows a notification through a program of the system, where the tray does not do it.
 
 import { spawn, spawnSync } from 'node:child_process';
 import type { Command, Environment } from './desktop/setup.ts';
@@ -16,6 +16,9 @@ export interface SystemNotification {
   /** A click opens this link. Only Windows does that. */
   readonly link?: string;
 }
+
+/** The tray's library notifies well only on Linux. On macOS it may hang, and on Windows its notifications open no link. */
+export const TRAY_NOTIFIES = PLATFORM === 'linux';
 
 const APP_NAME = 'Rockpool';
 const TOOL_TIMEOUT_MS = 15_000;

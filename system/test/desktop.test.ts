@@ -47,7 +47,7 @@ t.test('on macOS the application takes links, and passes on its words unchanged'
   const odd = `it's "$HOME" \\ <&>`;
   const app = { ...appWith('printf', '%s', odd), variables: { A: 'b' } };
   const { steps } = desktopOf('darwin').install(app, userAt('/Users/a'));
-  const [compile = [], ...others] = commandsOf(steps);
+  const [compile = [], ...others]: (readonly string[])[] = commandsOf(steps);
   const handler = compile[compile.indexOf('on open location theLink') + 2] ?? '';
   // AppleScript escapes a string as JSON does.
   const [, literal = '', rest] = /^do shell script ("(?:[^"\\]|\\.)*")(.*)$/.exec(handler) ?? [];

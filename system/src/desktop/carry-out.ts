@@ -3,11 +3,11 @@
 import { spawnSync } from 'node:child_process';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { PLATFORM } from '../platform.ts';
 import { linux } from './linux.ts';
 import { macos } from './macos.ts';
 import type { Desktop, Environment, Step } from './setup.ts';
 import { windows } from './windows.ts';
-import { PLATFORM } from '../platform.ts';
 
 const TOOL_TIMEOUT_MS = 30_000;
 

@@ -5,6 +5,7 @@ import { posix } from 'node:path';
 import { type App, type Desktop, type Step, type User, wordsWithVariables } from './setup.ts';
 
 const IDENTIFIER = 'rockpool.desktop';
+const LOCAL_NETWORK_REASON = 'Rockpool connects to your other devices and to members directly.';
 const LSREGISTER =
   '/System/Library/Frameworks/CoreServices.framework/Frameworks/LaunchServices.framework/Support/lsregister';
 
@@ -21,6 +22,7 @@ export const macos: Desktop = {
       { makeDirectory: posix.dirname(path) },
       { run: ['osacompile', '-o', path, ...scriptOf(app).flatMap((line) => ['-e', line])] },
       set('CFBundleIdentifier', '-string', IDENTIFIER),
+      set('NSLocalNetworkUsageDescription', '-string', LOCAL_NETWORK_REASON),
       set('CFBundleURLTypes', '-json', JSON.stringify(links)),
       { write: `${path}/Contents/Resources/applet.icns`, content: iconFile(app.icon) },
       // Newer systems put the icon of AppleScript into this file too, and prefer it.

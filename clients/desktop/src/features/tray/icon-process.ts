@@ -3,7 +3,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { Log } from '@rockpool/client-core';
-import { showNotification } from '@rockpool/system/notifications';
+import { showNotification, TRAY_NOTIFIES } from '@rockpool/system/notifications';
 import { ICON_PATH } from '../window/desktop-entries.ts';
 import type { Action, FromIcon, Menu, Notice, ToIcon } from './icon-messages.ts';
 
@@ -38,9 +38,12 @@ export class IconProcess {
     });
     child.on('message', (message: FromIcon) => this.#hear(message));
     child.on('error', (cause) => host.log.warn('The tray icon is not reached.', cause));
-    child.once('close', () => {
+    child.once('close', (code) => {
       this.#isReady = false;
-      if (!this.#isStopped) host.log.warn('There is no tray icon.', new Error(errors));
+      if (this.#isStopped) return;
+      // The person has quit the icon's process by the system's means, such as the Dock of a Mac.
+      if (code === 0) host.onChosen('quit');
+      else host.log.warn('There is no tray icon.', new Error(errors));
     });
   }
 
@@ -51,7 +54,7 @@ export class IconProcess {
   }
 
   show(notice: Notice): void {
-    if (this.#isReady) this.#send({ show: notice });
+    if (this.#isReady && TRAY_NOTIFIES) this.#send({ show: notice });
     else this.#showBySystem(notice);
   }
 

@@ -1,6 +1,6 @@
 // Decides what the tray's icon and menu show.
 
-import { type ClientView } from '@rockpool/client-core';
+import type { ClientView } from '@rockpool/client-core';
 import { unreadCount } from '@rockpool/client-core/news';
 import type { Menu } from './icon-messages.ts';
 import type { Texts } from './texts.ts';

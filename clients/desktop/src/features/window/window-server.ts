@@ -28,7 +28,12 @@ export class WindowServer {
   readonly #values: PageValues;
   readonly #open: ReadonlySet<object>;
 
-  private constructor(pages: PageServer, host: Host, values: PageValues, open: ReadonlySet<object>) {
+  private constructor(
+    pages: PageServer,
+    host: Host,
+    values: PageValues,
+    open: ReadonlySet<object>,
+  ) {
     this.#pages = pages;
     this.#host = host;
     this.#values = values;
