@@ -6,6 +6,7 @@ import { constants } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { conversationBench } from './src/conversation/conversation-bench.ts';
+import { desktopBench } from './src/desktop/desktop-bench.ts';
 import { failoverBench } from './src/failover/failover-bench.ts';
 import { folderBench } from './src/folder/folder-bench.ts';
 import { groupsBench } from './src/groups/groups-bench.ts';
@@ -36,6 +37,7 @@ import { webBench } from './src/web/web-bench.ts';
 const BENCHES: readonly Bench[] = [
   raftBench,
   conversationBench,
+  desktopBench,
   failoverBench,
   folderBench,
   groupsBench,

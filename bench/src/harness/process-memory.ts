@@ -11,6 +11,11 @@ export function processResidentKib(pid: number): number {
   return kibOf(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8'), /^Rss:\s+(\d+) kB$/m);
 }
 
+/** The same, but a page that several processes have counts only with this one's share. Such figures can be added up. */
+export function processProportionalKib(pid: number): number {
+  return kibOf(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8'), /^Pss:\s+(\d+) kB$/m);
+}
+
 /** Parses the text of /proc/PID/smaps_rollup, in which kB means KiB. */
 export function anonymousKibOf(rollup: string): number {
   return kibOf(rollup, /^Anonymous:\s+(\d+) kB$/m);
