@@ -11,19 +11,22 @@ type Environment = Readonly<Record<string, string | undefined>>;
 /** Some file managers run until their window is closed. One that has not failed in this time has started. */
 const START_MS = 2_000;
 
-/** A directory is shown with its content, and a file is selected in its directory. Rejects if no file manager starts. */
+/** Selects a file or directory in its parent. Rejects if it is gone, or if no file manager starts. */
 export async function showInFolder(path: string, env: Environment): Promise<void> {
-  const isDirectory = (await stat(path)).isDirectory();
+  await stat(path);
   // A path on Windows cannot contain quotation marks.
-  if (PLATFORM === 'win32')
-    return start(env, 'explorer', `${isDirectory ? '' : '/select,'}"${path}"`);
-  // On macOS a directory may be an application, so it is only ever selected.
+  if (PLATFORM === 'win32') return start(env, 'explorer', `/select,"${path}"`);
   if (PLATFORM === 'darwin') return start(env, 'open', '-R', path);
-  if (isDirectory) return start(env, 'xdg-open', path);
   // Not every file manager can be asked to select a file.
   return start(env, 'dbus-send', ...showItems(path)).catch(() =>
     start(env, 'xdg-open', dirname(path)),
   );
+}
+
+/** Shows the content of a directory. Anything else is only selected, and so is a directory on macOS, where it may be an application. */
+export async function showDirectory(path: string, env: Environment): Promise<void> {
+  if (PLATFORM === 'darwin' || !(await stat(path)).isDirectory()) return showInFolder(path, env);
+  return PLATFORM === 'win32' ? start(env, 'explorer', `"${path}"`) : start(env, 'xdg-open', path);
 }
 
 function start(env: Environment, program: string, ...args: string[]): Promise<void> {

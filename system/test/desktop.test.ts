@@ -19,7 +19,7 @@ function written(steps: readonly Step[], ending: string): Buffer {
 
 t.test('on each system, uninstalling removes every entry that was made', async (t) => {
   for (const [platform, home] of [
-    ['linux', '/home/a'],
+    ['linux', '/users/a'],
     ['darwin', '/Users/a'],
     ['win32', 'C:\\Users\\a'],
   ] as const) {
@@ -38,8 +38,8 @@ t.test('on each system, uninstalling removes every entry that was made', async (
 });
 
 t.test('on Linux a user can turn off what the Debian package starts for everybody', async (t) => {
-  t.match(desktopOf('linux').stayOffAtLogin({ ...userAt('/home/a'), exists: () => true }), [
-    { write: '/home/a/.config/autostart/rockpool.desktop', content: '\nHidden=true\n' },
+  t.match(desktopOf('linux').stayOffAtLogin({ ...userAt('/users/a'), exists: () => true }), [
+    { write: '/users/a/.config/autostart/rockpool.desktop', content: '\nHidden=true\n' },
   ]);
 });
 

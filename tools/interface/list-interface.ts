@@ -64,6 +64,8 @@ function entriesOf(root: string, workspaces: readonly string[]): Map<string, str
   for (const workspace of workspaces) {
     const { name, exports = {} } = manifestIn(join(root, workspace));
     for (const [path, file] of Object.entries(exports)) {
+      // Only `system` exports by a pattern, and it serves the other packages alone.
+      if (path.includes('*')) continue;
       const entry = name + path.slice(1);
       if (!FOR_TESTS.test(entry)) entries.set(entry, join(root, workspace, file));
     }

@@ -18,8 +18,8 @@ t.test('a window has none of the requests that take a path', async (t) => {
 
 t.test('an id stands for a path only in the window that has chosen it', async (t) => {
   const [own, other] = [{}, {}] as [Caller, Caller];
-  const { id } = keepChosen(own, '/home/ada/tides.txt');
-  t.equal(chosenPath(own, id), '/home/ada/tides.txt');
+  const { id } = keepChosen(own, '/users/ada/tides.txt');
+  t.equal(chosenPath(own, id), '/users/ada/tides.txt');
   t.throws(() => chosenPath(other, id), { code: 'WINDOW_CHOICE_UNKNOWN' });
-  t.throws(() => chosenPath(own, '/home/ada/tides.txt'), { code: 'WINDOW_CHOICE_UNKNOWN' });
+  t.throws(() => chosenPath(own, '/users/ada/tides.txt'), { code: 'WINDOW_CHOICE_UNKNOWN' });
 });

@@ -34,8 +34,8 @@ export async function startWindow(show: (state: PageState) => void): Promise<voi
   const end = (reason: Parameters<typeof NoAgent>[0]['reason']) =>
     show({ kind: 'opening', screen: <NoAgent reason={reason} /> });
   const interrupted = { ok: false, error: ownError(t, 'interrupted') } as const;
-  // A call is rejected only if the connection has ended.
   const askAgent = (async (...asked: unknown[]) =>
+    // A call is rejected only if the connection has ended.
     (await connection?.guest.call('ask', asked).catch(() => undefined)) ?? interrupted) as AskAgent;
   const api = new WindowRockpool(askAgent, {
     interrupted,

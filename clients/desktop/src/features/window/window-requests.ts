@@ -76,6 +76,7 @@ function ask(question: Question, signal: AbortSignal): Promise<readonly string[]
 /** A file that cannot be read is attached all the same, and sending it says why it fails. */
 async function chosenFile(caller: Caller, path: string): Promise<ChosenFile> {
   const chosen = keepChosen(caller, path);
+  // Sending reports a file that is gone.
   const { size = 0, mtimeMs = 0 } = (await stat(path).catch(() => undefined)) ?? {};
   const described = { name: chosen.name, size, mediaType: mediaTypeOf(chosen.name) };
   const read: FileSource['read'] = async (...range) => (await sourceAt(path)).read(...range);

@@ -58,7 +58,7 @@ function Part(props: {
       <h3 data-first tabIndex={-1}>
         {t(`${part}Title`)}
       </h3>
-      <p className="soft small">{t(`${part}LeadInWindow`)}</p>
+      <p className="soft small">{t(`inWindow.${part}`)}</p>
       {work.progress && <ProgressBar label={t(`${part}ing`)} {...work.progress} />}
       <Button onClick={work.busy ? work.cancel : props.onStart}>
         {work.busy ? t('cancel') : props.label}

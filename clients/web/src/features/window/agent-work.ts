@@ -40,7 +40,7 @@ export function inOwnWords<T>(result: ActionResult<T>): ActionResult<T> {
   return { ok: false, error: ownError(t, name) };
 }
 
-export const isCancelled = ({ code }: ActionError) => String(code) === 'WINDOW_CANCELLED';
+const isCancelled = ({ code }: ActionError) => String(code) === 'WINDOW_CANCELLED';
 
 /** Only for the parts of a window. */
 export function useAgent(): AskAgent {

@@ -44,17 +44,7 @@ export function useEntryScroll(pool: PoolView, onMissing: () => void) {
   const { rockpool } = useServices();
   const { me } = useView();
   const scroller = useRef<HTMLElement>(null);
-  const virtualizer = useVirtualizer({
-    count: entries.length,
-    getScrollElement: () => scroller.current,
-    estimateSize: () => ROW_ESTIMATE_PX,
-    getItemKey: (index) => entries[index]?.id ?? index,
-    // The rows outside the screen follow the first frame.
-    overscan: useDeferredValue(OVERSCAN_ROWS, 0),
-    anchorTo: 'end',
-    // Without this, the oldest rows would be drawn first, and be replaced before anybody has seen them.
-    initialOffset: () => entries.length * ROW_ESTIMATE_PX,
-  });
+  const virtualizer = useRows(scroller, entries);
   const { atEnd, updateAtEnd } = useStayAtEnd(scroller, virtualizer);
   const { sought, setSought, isSeeking, seekUnread } = useSought(id);
   const movedAtMs = useRef(-Infinity);
@@ -122,6 +112,20 @@ export function useEntryScroll(pool: PoolView, onMissing: () => void) {
     movedAtMs: () => movedAtMs.current,
     readsOlder: readsMissing || (pool.hasOlder === true && sought !== undefined && soughtAt === -1),
   };
+}
+
+function useRows(scroller: RefObject<HTMLElement | null>, entries: PoolView['entries']) {
+  return useVirtualizer({
+    count: entries.length,
+    getScrollElement: () => scroller.current,
+    estimateSize: () => ROW_ESTIMATE_PX,
+    getItemKey: (index) => entries[index]?.id ?? index,
+    // The rows outside the screen follow the first frame.
+    overscan: useDeferredValue(OVERSCAN_ROWS, 0),
+    anchorTo: 'end',
+    // Without this, the oldest rows would be drawn first, and be replaced before anybody has seen them.
+    initialOffset: () => entries.length * ROW_ESTIMATE_PX,
+  });
 }
 
 /** Holds the target to which the list scrolls once older entries are loaded, unless the person does something else first. */

@@ -1,12 +1,6 @@
 // The photos and videos that were sent together are entries of their own, and so is their caption. The list shows them as one row.
 
-import {
-  type ActionResult,
-  type Entry,
-  type FileEntry,
-  type Id,
-  type PoolView,
-} from '@rockpool/client-core';
+import type { ActionResult, Entry, FileEntry, Id, PoolView } from '@rockpool/client-core';
 import { unreadWithAlbums } from '@rockpool/client-core/news';
 import { isPicture } from '../pictures/preview-kind.ts';
 import type { Message } from '../rights.ts';

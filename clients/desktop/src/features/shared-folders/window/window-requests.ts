@@ -8,7 +8,7 @@ import {
 } from '@rockpool/client-core/window';
 import { map, oneOf, type Shape, uint } from '@rockpool/protocol';
 import { isFolderPath } from '@rockpool/protocol/live';
-import { showInFolder } from '@rockpool/system/show-in-folder';
+import { showDirectory } from '@rockpool/system/show-in-folder';
 import { chosenPath } from '../../../agent/chosen-paths.ts';
 import {
   anyId,
@@ -103,7 +103,7 @@ export const FOLDER_SCREENS = windowRequests<FolderRequests>({
   }),
   showFolder: request(map({ folder }, { path }), async (input, context) => {
     const shown = nearestOnDisk(taskOf(context, input).folder, input.path);
-    await showInFolder(shown, process.env).catch((cause: unknown) => {
+    await showDirectory(shown, process.env).catch((cause: unknown) => {
       throw new AgentError('FILE_MANAGER_MISSING', shown, { cause });
     });
   }),
