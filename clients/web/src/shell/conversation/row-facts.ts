@@ -55,15 +55,22 @@ export function rowFacts(
         hasPart(row, newestOwn?.id) || (entry.kind === 'file' && mark.state === 'here'),
     };
   };
+  const factsOf = (entry: Entry): RowFacts => ({
+    picture: pictures.get(entry.author.userId),
+    deviceName: names.size === 0 ? undefined : deviceName(entry.deviceId),
+    ...markOf(entry),
+  });
+  // Each step of scrolling asks for all visible rows again, and an album has a mark for each of its photos.
+  const known = new WeakMap<Entry, RowFacts>();
   return {
     /** The mark of the person's newest message, for screen readers. */
     newestMark: markOf(newestOwn).markWords,
     namesOf,
-    of: (entry: Entry): RowFacts => ({
-      picture: pictures.get(entry.author.userId),
-      deviceName: names.size === 0 ? undefined : deviceName(entry.deviceId),
-      ...markOf(entry),
-    }),
+    of(entry: Entry): RowFacts {
+      const facts = known.get(entry) ?? factsOf(entry);
+      known.set(entry, facts);
+      return facts;
+    },
   };
 }
 
