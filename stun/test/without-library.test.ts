@@ -2,7 +2,16 @@
 // directory where koffi is missing, has no binary, or has an invalid binary. The server then answers without batches
 // and logs one warning.
 import { execFile } from 'node:child_process';
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
@@ -44,6 +53,8 @@ async function runCopy(t: Test, put: (modules: string, source: string) => void):
   cpSync(join(PACKAGE, 'src'), join(place, 'src'), { recursive: true });
   cpSync(join(PACKAGE, 'package.json'), join(place, 'package.json'));
   writeFileSync(join(place, 'ask.ts'), ASK);
+  mkdirSync(join(place, 'node_modules/@rockpool'), { recursive: true });
+  symlinkSync(join(PACKAGE, '../system'), join(place, 'node_modules/@rockpool/system'));
   put(join(place, 'node_modules'), join(place, 'src'));
   const { stdout } = await promisify(execFile)(process.execPath, [join(place, 'ask.ts')]);
   return JSON.parse(stdout);
