@@ -93,7 +93,9 @@ for (const commit of ReleasedData.commits().filter((name) => name !== FIRST_RELE
     `${commit}: the entries of a desktop start today's program, and are removed`,
     async (t) => {
       const directory = unpack(shortDirectory(t));
-      const [data, env] = [join(directory, 'agent'), machine.desktopSettings(directory)];
+      const data = join(directory, 'agent');
+      // With a screen, the first start would open a window.
+      const env = { ...machine.desktopSettings(directory), DISPLAY: '', WAYLAND_DISPLAY: '' };
       const entries = Object.keys(forms.files).filter((path) => path.endsWith('.desktop'));
       t.equal(entries.length, 2);
       for (const entry of entries) {

@@ -45,6 +45,11 @@ export function browserCommand(url: string, choice: string | undefined, computer
   return [platform === 'darwin' ? 'open' : 'xdg-open', url] as const;
 }
 
+/** False on a Linux without a graphical session, as over SSH. */
+export function canShowWindows(env: Environment, platform = PLATFORM): boolean {
+  return platform !== 'linux' || Boolean(env['DISPLAY'] || env['WAYLAND_DISPLAY']);
+}
+
 function candidates(platform: NodeJS.Platform, env: Environment): readonly string[] {
   if (platform === 'win32') {
     const roots = ['LOCALAPPDATA', 'PROGRAMFILES', 'PROGRAMFILES(X86)'].flatMap(

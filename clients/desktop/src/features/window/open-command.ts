@@ -4,6 +4,7 @@ import { resolve } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import type { OptionValues } from '@rockpool/cli';
 import { type CommandContext, command, UsageError } from '@rockpool/cli';
+import { canShowWindows } from '@rockpool/system/browsers';
 import { EXIT, showFailure, withAgent } from '../../cli/with-agent.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { failureOf } from '../../platform/failure.ts';
@@ -123,8 +124,9 @@ async function open(context: CommandContext, options: Options, text: string | un
 }
 
 /** Only a person is asked: one at a terminal, or one at a desktop, whose entries pass --notify. A program gets the error. */
-function asksInWindow({ terminal }: CommandContext, options: Options, code = ''): boolean {
-  if (options.print || !(options.notify || terminal.interactive)) return false;
+function asksInWindow({ terminal, env }: CommandContext, options: Options, code = ''): boolean {
+  const isPerson = options.notify || terminal.interactive;
+  if (options.print || !isPerson || !canShowWindows(env)) return false;
   // A start at login must not bother those who have never used Rockpool.
   if (options.background) return code === 'AGENT_PASSPHRASE_NEEDED';
   return ASKED_IN_WINDOW.includes(code);
