@@ -16,6 +16,7 @@ import {
 } from '../kit/message-actions.ts';
 import type { Person } from '../kit/person.ts';
 import { smallPicture } from '../kit/picture.ts';
+import { readAll } from '../kit/read-all.ts';
 import { PHONE, touchFaults } from '../kit/touch-checks.ts';
 import { choosePool, hasDraft } from '../kit/web-app.ts';
 
@@ -160,6 +161,8 @@ async function texts(test: ClusterTest, { ada, ben, cam }: People): Promise<void
 
 async function whispers(test: ClusterTest, { ada, ben, cam }: People): Promise<void> {
   await test.step('a whisper stays one over a reload, and reaches one member', async () => {
+    // The list of pools shows an unread message in place of the newest.
+    await Promise.all([ada, ben].map(readAll));
     await ben.messageField.fill('a secret');
     await ben.press('Whisper to a member');
     await ben.page.getByRole('dialog').getByRole('button', { name: 'Ada' }).click();

@@ -12,6 +12,7 @@ import { changeMember, inviteGroup } from '../kit/membership.ts';
 import { message, messageSays, whisper } from '../kit/message-actions.ts';
 import type { Person } from '../kit/person.ts';
 import { smallPicture } from '../kit/picture.ts';
+import { readAll } from '../kit/read-all.ts';
 import { PHONE, touchFaults } from '../kit/touch-checks.ts';
 
 const POOL_ADDRESS = /[0-9a-f]{64}$/;
@@ -156,7 +157,7 @@ export const journey: Journey = {
       for (const text of [QUESTION, ANSWER, LATER, WELCOME]) await newPhone.reads(text);
       await newPhone.previews(PHOTO.name);
       await newPhone.goToEnd();
-      await newPhone.page.waitForFunction(() => !/^\(\d+\)/.test(document.title));
+      await readAll(newPhone);
       await traffic.isQuiet(newPhone, SEEN_TOLD_MS);
     });
     await turn(ada, 'Ada sees who has it', async () => {
