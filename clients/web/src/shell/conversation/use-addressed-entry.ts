@@ -3,7 +3,7 @@
 import type { Id, PoolView } from '@rockpool/client-core';
 import { useEffect, useEffectEvent, useRef } from 'react';
 import { logged } from '../../platform/log.ts';
-import type { Place } from '../../platform/place/place.ts';
+import { type Place, placeOf } from '../../platform/place/place.ts';
 import { places, usePlace } from '../../platform/place/use-place.ts';
 import { useServices } from '../../platform/services.ts';
 import { hasPart } from '../message/albums.ts';
@@ -95,7 +95,11 @@ export function useAddressedEntry(
 export function useRememberedTop(poolId: Id, top: Id | undefined, isSeeking: boolean): void {
   useEffect(() => {
     if (isSeeking) return;
-    const timer = setTimeout(() => places.setTopEntry(poolId, top), REMEMBER_DELAY_MS);
+    const { entryId } = placeOf(location.hash);
+    const timer = setTimeout(() => {
+      // The page may not have heard yet that a link has led to another message, where this position would replace it.
+      if (placeOf(location.hash).entryId === entryId) places.setTopEntry(poolId, top);
+    }, REMEMBER_DELAY_MS);
     return () => clearTimeout(timer);
   }, [poolId, top, isSeeking]);
 }

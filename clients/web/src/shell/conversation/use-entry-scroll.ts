@@ -46,7 +46,7 @@ export function useEntryScroll(pool: PoolView, onMissing: () => void) {
   const scroller = useRef<HTMLElement>(null);
   const virtualizer = useRows(scroller, entries);
   const { atEnd, updateAtEnd } = useStayAtEnd(scroller, virtualizer);
-  const { sought, setSought, isSeeking, seekUnread } = useSought(id);
+  const { sought, setSought, isSeeking, seekUnread, onReached } = useSought(id);
   const movedAtMs = useRef(-Infinity);
   const stopSeeking = () => {
     movedAtMs.current = performance.now();
@@ -72,7 +72,7 @@ export function useEntryScroll(pool: PoolView, onMissing: () => void) {
   });
   const soughtAt =
     typeof sought === 'object' ? entries.findIndex((it) => hasPart(it, sought.entryId)) : -1;
-  useSteering({ virtualizer, updateAtEnd, sought, soughtAt, setSought });
+  useSteering({ virtualizer, updateAtEnd, sought, soughtAt, onReached });
   const oldest = sought === 'oldest' ? entries[0] : undefined;
   useEffect(() => {
     if (oldest === undefined) return;
@@ -138,6 +138,13 @@ function useSought(poolId: Id) {
     latest.current = next;
     setState(next);
   }, []);
+  // A link may have named the next target in the same frame in which the list has reached this one.
+  const onReached = useCallback(
+    (target: Sought) => {
+      if (latest.current === target) setSought(undefined);
+    },
+    [setSought],
+  );
   const isAsking = sought === 'unread';
   useEffect(() => {
     if (!isAsking) return;
@@ -152,6 +159,7 @@ function useSought(poolId: Id) {
   return {
     sought,
     setSought,
+    onReached,
     isSeeking: () => latest.current !== undefined,
     /** Goes to this unread message, or to the first. */
     seekUnread: (entryId?: Id) => setSought(entryId ? unreadTarget(entryId) : 'unread'),
@@ -168,9 +176,9 @@ function useSteering(list: {
   readonly updateAtEnd: () => void;
   readonly sought: Sought | undefined;
   readonly soughtAt: number;
-  readonly setSought: (sought: undefined) => void;
+  readonly onReached: (sought: Sought) => void;
 }): void {
-  const { virtualizer, updateAtEnd, sought, soughtAt, setSought } = list;
+  const { virtualizer, updateAtEnd, sought, soughtAt, onReached } = list;
   useEffect(() => {
     if (sought === undefined || soughtAt === -1) return;
     const { align = 'start', words = '' } = typeof sought === 'object' ? sought : {};
@@ -187,10 +195,10 @@ function useSteering(list: {
         updateAtEnd();
       }
       if (frames++ < STEERING_FRAMES) frame = requestAnimationFrame(steer);
-      else setSought(undefined);
+      else onReached(sought);
     });
     return () => cancelAnimationFrame(frame);
-  }, [virtualizer, updateAtEnd, sought, soughtAt, setSought]);
+  }, [virtualizer, updateAtEnd, sought, soughtAt, onReached]);
 }
 
 /** For a row that is taller than the list: the scroll position that shows the found words, or else its start. */
