@@ -15,6 +15,8 @@ const WRITTEN_FIELDS = [
   'sources',
   'people',
   'savedAs',
+  'pool',
+  'by',
 ];
 /** The engine's name, in a field that is otherwise written by people. */
 const OWN_POOL_NAME = 'My devices';
@@ -30,6 +32,7 @@ export function withPseudoData(rockpool: Rockpool): Rockpool {
       // Only the example folder opens.
       return opened.ok ? exampleFolder(accented) : opened;
     },
+    search: async (...asked) => disguised(await rockpool.search(...asked)),
     checkConnection: async () => disguised(await rockpool.checkConnection()),
   };
 }

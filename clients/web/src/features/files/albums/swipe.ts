@@ -78,6 +78,8 @@ export function useSwipe(options: {
     let isRemoved = false;
     opened.on('close', () => isRemoved || latest().onClose());
     opened.init();
+    // The library lays its slides out from left to right in every language.
+    opened.element?.setAttribute('dir', 'ltr');
     for (const name of ['role', 'tabindex']) opened.element?.removeAttribute(name);
     instance.current = opened;
     return () => {
