@@ -1,6 +1,6 @@
 import type { Person } from './person.ts';
 
-/** The page counts a message as unread only after 700 ms, so an empty count proves nothing until it has lasted longer. */
+/** A new message can take 700 ms to appear in the title's unread count, so the title must be without one this many times in a row. */
 const SETTLED_LOOKS = 5;
 const LOOK_EVERY_MS = 250;
 const CLICK_TIMEOUT_MS = 2_000;

@@ -11,7 +11,7 @@ export function processResidentKib(pid: number): number {
   return kibOf(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8'), /^Rss:\s+(\d+) kB$/m);
 }
 
-/** The same, but a page that several processes have counts only with this one's share. Such figures can be added up. */
+/** The proportional set size (PSS): shared memory is divided among its processes, so their figures can be added up. */
 export function processProportionalKib(pid: number): number {
   return kibOf(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8'), /^Pss:\s+(\d+) kB$/m);
 }

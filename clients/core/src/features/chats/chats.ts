@@ -20,7 +20,7 @@ const SENDING = new Set(['sendText', 'offerFile']);
 export function start(engine: EngineContext): PartOf<typeof chats> {
   const list = new ChatList(engine.rooms);
   const shown = new ShownChats();
-  // No two steps may invite or join for the same chat at once.
+  // Inviting and joining run one after another, so that neither is done twice for one chat.
   const turns = new Turns();
   const followUp = new FollowUp(engine, list, turns);
   const resender = new Resender(engine);

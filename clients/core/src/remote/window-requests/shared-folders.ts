@@ -132,7 +132,7 @@ export interface FolderPage<Row> {
 export interface RestoredFiles {
   readonly restored: number;
   readonly removed: number;
-  /** No connected device has their content. */
+  /** The number of files that could not be restored, because no connected device has their content. */
   readonly unavailable: number;
   readonly first: readonly {
     readonly path: string;
@@ -140,10 +140,10 @@ export interface RestoredFiles {
   }[];
 }
 
-/** Without a `choice`, the directory is one of the folder's name in `~/Rockpool`. */
+/** Where a shared folder is kept. `choice` is the id of a chosen directory; without it, the place is `~/Rockpool/NAME`. */
 export interface FolderPlace {
   readonly choice?: string;
-  /** The directory is one of the folder's name in the chosen one. */
+  /** Keeps the folder in a subdirectory of the chosen directory, named after the folder. */
   readonly isInside?: boolean;
 }
 

@@ -99,7 +99,7 @@ export const WANTED_DEVICES_MAX = 8;
 
 /** How often the agent looks whether a window has to be told something new. */
 export const SUMMARY_POLL_MS = 400;
-/** A question or result in a window names this many of its files. */
+/** The most file names that a window lists in a question, such as about a large deletion, or in a result. */
 export const NAMED_FILES_MAX = 50;
 /** The history that a window has listed stays in memory for this long. */
 export const LISTED_PAST_KEPT_MS = 60_000;

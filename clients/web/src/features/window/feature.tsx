@@ -6,7 +6,7 @@ import type { Feature } from '../../shell/feature.ts';
 import { dialogOnUse, partOnUse } from '../../ui/on-use.tsx';
 import { t, WindowNote } from './window-notes.tsx';
 
-/** A browser never loads these parts. */
+/** This is a function so that only the agent's window preloads these parts, and the web client does not. */
 const inWindow = (): Feature => ({
   railFoot: [WindowNote],
   pageBars: [partOnUse(async () => (await import('./saved-note.tsx')).SavedBar)],

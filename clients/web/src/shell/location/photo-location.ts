@@ -54,7 +54,7 @@ async function examine(file: File): Promise<LocationFinding> {
   try {
     const { kind, erased, doubt } = await (await eraser.load())(file);
     if (kind === 'video') return { withoutLocation: file, rest: erased ? 'video' : 'nothing' };
-    // The agent sends such a file as it is.
+    // The agent reads this file from the disk itself, so the page cannot remove its location, and the person must be asked.
     if (erased && chosenOf(file)) return { withoutLocation: file, rest: 'unsure' };
     const isUnknownPhoto = kind === 'other' && (PHOTO_TYPE.test(type) || PHOTO_NAME.test(name));
     return {
