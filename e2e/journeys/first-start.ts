@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { readdir, readFile, stat, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { accessibilityFaults } from '../kit/accessibility.ts';
 import { AgentDevice } from '../kit/agent-device.ts';
@@ -126,14 +126,35 @@ function unlock({ test, desk, open, check }: Scene): Promise<Person> {
 }
 
 async function useFiles({ test, ada, desk, desktop, check }: Scene, window: Person) {
+  const largestBlob = async () => {
+    const blobs = join(desk.agent.data, 'blobs');
+    const sizes = (await readdir(blobs)).map(async (name) => (await stat(join(blobs, name))).size);
+    return Math.max(0, ...(await Promise.all(sizes)));
+  };
   await test.step('a large file is sent without a copy', async () => {
     const path = join(desk.directory, 'charts.bin');
     await writeFile(path, randomBytes(LARGE_BYTES));
     await window.attach(path);
     assert.equal(await digest(await ada.save('charts.bin', SAVE_TIMEOUT_MS)), await digest(path));
-    const blobs = join(desk.agent.data, 'blobs');
-    const sizes = (await readdir(blobs)).map(async (name) => (await stat(join(blobs, name))).size);
-    assert.ok(!(await Promise.all(sizes)).includes(LARGE_BYTES));
+    assert.ok((await largestBlob()) < LARGE_BYTES);
+  });
+  await test.step('a large folder is sent without a copy too', async () => {
+    const path = join(desk.directory, 'Surveys');
+    await mkdir(join(path, 'north'), { recursive: true });
+    await writeFile(join(path, 'north', 'depths.bin'), randomBytes(LARGE_BYTES));
+    await writeFile(join(path, 'notes.txt'), 'sand, then rock');
+    await desktop.programs.choose(path);
+    await window.press('Attach a folder');
+    await window.page.getByText(/^2 files/).waitFor();
+    await window.press('Send');
+    await ada.page.getByText('Surveys', { exact: true }).first().waitFor();
+    const saved = join(desk.directory, 'saved');
+    await mkdir(saved);
+    const done = await desk.agent.run(['files', 'save', 'Surveys', '--into', saved]);
+    assert.equal(done.code, 0, done.err);
+    const depths = (root: string) => digest(join(root, 'Surveys', 'north', 'depths.bin'));
+    assert.equal(await depths(saved), await depths(desk.directory));
+    assert.ok((await largestBlob()) < LARGE_BYTES);
   });
   await test.step('a saved file is shown in its folder', async () => {
     await ada.drop('tides.bin', '', Buffer.from('high at six'));

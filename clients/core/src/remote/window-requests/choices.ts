@@ -28,7 +28,13 @@ export interface ChoiceRequests {
   }): readonly Chosen[];
   /** The same, for files to be sent. */
   chooseFiles(input: { readonly title: string }): readonly ChosenFile[];
-  /** Offers a file without a copy. `options` are those of `offerFile`. */
+  /** What a chosen directory holds. `offeredSize` includes the names and times of its files. */
+  measureFolder(input: { readonly id: string }): {
+    readonly files: number;
+    readonly size: number;
+    readonly offeredSize: number;
+  };
+  /** Offers a file or a folder without a copy. `options` are those of `offerFile`. */
   offerChosen(input: {
     readonly poolId: string;
     readonly id: string;

@@ -3,9 +3,6 @@
 import type { FileLinkView, StorageUse, Transfer } from '@rockpool/client-core';
 import type { Named } from '../../agent/pool-events.ts';
 
-/** Smaller files and folders are always copied: the copy costs little, and stays when the original changes. */
-export const IN_PLACE_BYTES_MIN = 4 * 1024 * 1024;
-
 /** How long a link works, unless a time is given. */
 export const LINK_LIFE_MS = 24 * 3_600_000;
 

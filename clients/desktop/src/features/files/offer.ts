@@ -6,7 +6,11 @@ import type { Addressing } from '../../agent/find-messages.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { failureOf } from '../../platform/failure.ts';
 import { NAME_BYTES_PARAMETER } from '../../platform/name-bytes.ts';
-import { encodeOriginal, type Original } from '../../platform/originals/original.ts';
+import {
+  encodeOriginal,
+  IN_PLACE_BYTES_MIN,
+  type Original,
+} from '../../platform/originals/original.ts';
 import { firstChange, sourceOfOriginal } from '../../platform/originals/read-original.ts';
 import { withAttributes } from '../../platform/preserved-attributes.ts';
 import {
@@ -18,7 +22,7 @@ import {
 import { mediaTypeOf } from '../../platform/sending/media-type.ts';
 import { fileNameOf, reasonOf } from '../../platform/sending/named-files.ts';
 import { openPipe, slicesOf } from '../../platform/sending/read-pipe.ts';
-import { IN_PLACE_BYTES_MIN, type Offered } from './file-types.ts';
+import type { Offered } from './file-types.ts';
 import { FILES } from './requests.ts';
 
 const NAME_OF_PIPES = 'data';

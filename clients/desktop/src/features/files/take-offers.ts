@@ -7,9 +7,9 @@ import type { RequestContext } from '../../agent/request.ts';
 import { unwrap } from '../../agent/request.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { SLICE_BYTES_MAX } from '../../platform/frames.ts';
-import { decodeOriginal } from '../../platform/originals/original.ts';
+import { decodeOriginal, IN_PLACE_BYTES_MIN } from '../../platform/originals/original.ts';
 import { canRead, sourceOfOriginal } from '../../platform/originals/read-original.ts';
-import { IN_PLACE_BYTES_MIN, type Offered } from './file-types.ts';
+import type { Offered } from './file-types.ts';
 import { limitedProgress } from './limited-progress.ts';
 
 /** A pipe ends with AGENT_DISK_FULL before the store has no space left, which would stop the agent. */

@@ -25,8 +25,10 @@ import {
 } from '../../agent/request.ts';
 import { pageFunction, windowRequests } from '../../agent/window-requests.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
+import { IN_PLACE_BYTES_MIN } from '../../platform/originals/original.ts';
 import { sourceOfOriginal } from '../../platform/originals/read-original.ts';
-import { openFileToSend } from '../../platform/sending/file-to-send.ts';
+import { findFilesToSend, openFileToSend } from '../../platform/sending/file-to-send.ts';
+import { listFolder } from '../../platform/sending/list-folder.ts';
 import { mediaTypeOf } from '../../platform/sending/media-type.ts';
 import { openedFilesOf } from './opened-files.ts';
 
@@ -45,10 +47,17 @@ export const CHOICES = windowRequests<ChoiceRequests & AccountRequests>({
     const paths = await ask({ ...question, kind: 'files' }, gone);
     return Promise.all(paths.map((path) => chosenFile(caller, path)));
   }),
+  measureFolder: request(map({ id: anyId }), async ({ id }, { caller, gone }) => {
+    const path = chosenPath(caller, id);
+    const { original, name } = await listFolder({ path, location: path }, gone);
+    const files = original.members.filter(({ kind }) => kind !== 'folder');
+    const size = files.reduce((sum, file) => sum + file.size, 0);
+    return { files: files.length, size, offeredSize: sourceOfOriginal(original, name).size };
+  }),
   offerChosen: request(
     map({ poolId: anyId, id: anyId, options: anyOptions, onProgress: pageFunction<OnProgress>() }),
     async ({ poolId, id, options, onProgress }, context) => {
-      const file = await sourceAt(chosenPath(context.caller, id));
+      const file = await offeredSource(chosenPath(context.caller, id), context.gone);
       const task = windowTask(context, onProgress);
       const read: FileSource['read'] = async (offset, length) => {
         task.signal.throwIfAborted();
@@ -82,6 +91,15 @@ async function chosenFile(caller: Caller, path: string): Promise<ChosenFile> {
   const read: FileSource['read'] = async (...range) => (await sourceAt(path)).read(...range);
   const url = WINDOW_FILES_PATH + openedFilesOf(caller).add({ ...described, read });
   return { ...chosen, ...described, modifiedMs: Math.round(mtimeMs), url };
+}
+
+/** Like `rockpool send`, this copies a small folder, so that it stays available when the person changes it. */
+async function offeredSource(path: string, signal: AbortSignal): Promise<FileSource> {
+  const [item] = await findFilesToSend([path], { signal });
+  if (item?.folder === undefined) return sourceAt(path);
+  const { original, name } = item.folder;
+  const source = sourceOfOriginal(original, name);
+  return source.size < IN_PLACE_BYTES_MIN ? source : { ...source, original };
 }
 
 /** With `original`, the engine keeps no copy. */

@@ -4,6 +4,9 @@ import type { BigIntStats } from 'node:fs';
 import { FOLDER_ENTRIES_MAX, type FolderEntry } from '@rockpool/client-core';
 import { CHANGES_CTIME_BY_ITSELF } from '@rockpool/system/abilities';
 
+/** Smaller files and folders are always copied: the copy costs little, and stays when the original changes. */
+export const IN_PLACE_BYTES_MIN = 4 * 1024 * 1024;
+
 /** The size of the largest record: a folder with the most entries and the longest paths that can be sent. */
 export const RECORD_BYTES_MAX = 256 * 1024 * 1024;
 

@@ -1,5 +1,6 @@
 import { FolderPlus } from 'lucide-react';
 import { useRef, useSyncExternalStore } from 'react';
+import { useServices } from '../../platform/services.ts';
 import { IconButton } from '../../ui/button.tsx';
 import { bytesInWords } from '../../ui/words.ts';
 import { type ChosenFolder, inputFolder, pickedFolder } from './chosen-folder.ts';
@@ -13,7 +14,12 @@ export function FolderButton(props: {
 }) {
   // Keep a reference to the input, because otherwise Safari loses what was chosen in it.
   const input = useRef<HTMLInputElement>(undefined);
+  const { askAgent } = useServices();
   const choose = async () => {
+    if (askAgent !== undefined) {
+      const { chooseFolderThroughAgent } = await import('./agent-folder.ts');
+      if (await chooseFolderThroughAgent(askAgent, props.onChosen)) return;
+    }
     // Unlike an input, this way gives empty folders too.
     const picked = await pickFolder('read');
     if (picked === 'cancelled') return;
