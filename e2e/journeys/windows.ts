@@ -123,6 +123,8 @@ function install({ test, wine }: Scene): Promise<void> {
       OWN_PATH,
       '/f',
     );
+    // With /S, the question about a missing Visual C++ runtime must not stop the setup. Only the tray needs this DLL.
+    fs.rmSync(wine.onLinux('C:\\windows\\system32\\vcruntime140_1.dll'));
     await wine.run(SETUP, '/S');
     for (const entry of ['Rockpool.lnk', 'StartUp\\Rockpool.lnk']) {
       const shortcut = fs.readFileSync(wine.onLinux(`${MENU}\\${entry}`));

@@ -26,6 +26,8 @@ const NEEDED = ['@webviewjs/webview-', '@node-datachannel/', '@napi-rs/keyring-'
 );
 /** The first only serves `rockpool up --demo`, and the second has sources of LevelDB. */
 const UNUSED = ['playwright-core', 'classic-level/deps', '.bin', '.package-lock.json'];
+/** A program has the names of the DLLs that it imports as plain text. These are the ones of the Visual C++ runtime. */
+const RUNTIME_DLL = /(?:vcruntime|msvc[pr]|concrt|vccorlib|vcamp|vcomp)\d+\w*\.dll/gi;
 const COMMAND = '@"%~dp0..\\node.exe" "%~dp0..\\node_modules\\rockpool\\bin\\rockpool.cjs" %*\r\n';
 
 const [file, directory] = process.argv.slice(2);
@@ -38,6 +40,7 @@ const installed = (path: string) => join(files, 'node_modules', 'rockpool', path
 try {
   installPackage(resolve(file));
   installNode();
+  checkRuntimeImports();
   console.log(build(resolve(directory)));
 } finally {
   fs.rmSync(draft, { recursive: true, force: true });
@@ -65,6 +68,16 @@ function installNode(): void {
   fs.renameSync(join(draft, 'package', 'bin', 'node.exe'), join(files, 'node.exe'));
   // That package has no license text. The Node that runs this script has the same one.
   fs.copyFileSync(join(process.execPath, '..', '..', 'LICENSE'), join(files, 'LICENSE-node.txt'));
+}
+
+/** Wine and most developers' computers have the whole runtime, so no test would notice a DLL that setup.nsi forgets. */
+function checkRuntimeImports(): void {
+  const script = fs.readFileSync(join(import.meta.dirname, 'windows', 'setup.nsi'), 'utf8');
+  for (const path of fs.globSync('**/*.{node,dll,exe}', { cwd: files })) {
+    const imported = fs.readFileSync(join(files, path), 'latin1').match(RUNTIME_DLL) ?? [];
+    const name = imported.find((it) => !script.includes(`$SYSDIR\\${it.toLowerCase()}`));
+    if (name !== undefined) throw new Error(`${path} imports ${name}. Let setup.nsi look for it.`);
+  }
 }
 
 function build(into: string): string {

@@ -14,6 +14,7 @@ BrandingText "Rockpool ${VERSION}"
 !define HOME "$LOCALAPPDATA\Programs\Rockpool"
 !define ROCKPOOL '"$INSTDIR\node.exe" "$INSTDIR\node_modules\rockpool\bin\rockpool.cjs"'
 !define APP_KEY "Software\Microsoft\Windows\CurrentVersion\Uninstall\Rockpool"
+!define RUNTIME_PAGE "https://learn.microsoft.com/cpp/windows/latest-supported-vc-redist"
 # An agent ends itself if stopping takes 15 seconds.
 !define END_POLLS_MAX 80
 !define END_POLL_MS 250
@@ -37,6 +38,8 @@ LangString DataStays ${LANG_ENGLISH} "Rockpool is removed. Your account, message
 LangString DataStays ${LANG_GERMAN} "Rockpool wird entfernt. Dein Konto, deine Nachrichten und Dateien bleiben auf diesem Computer. Um auch sie zu löschen, melde dich zuerst in Rockpool ab."
 LangString StillRuns ${LANG_ENGLISH} "Rockpool is still running. Quit it by its icon near the clock, and try again. If that does not help, restart the computer."
 LangString StillRuns ${LANG_GERMAN} "Rockpool läuft noch. Beende es über sein Symbol neben der Uhr und versuche es noch einmal. Wenn das nicht hilft, starte den Computer neu."
+LangString NoRuntime ${LANG_ENGLISH} "This computer lacks Microsoft's Visual C++ Redistributable (x64). Without it, Rockpool has no icon near the clock and asks for a passphrase. Install it before you open Rockpool.$\n$\nOpen Microsoft's download page?"
+LangString NoRuntime ${LANG_GERMAN} "Auf diesem Computer fehlt das Visual C++ Redistributable (x64) von Microsoft. Ohne es hat Rockpool kein Symbol neben der Uhr und fragt nach einer Passphrase. Installiere es, bevor du Rockpool öffnest.$\n$\nDownload-Seite von Microsoft öffnen?"
 
 # Leaves the exit code in $0.
 !macro Rockpool ARGUMENTS
@@ -99,6 +102,12 @@ Section
   WriteRegStr HKCU "${APP_KEY}" UninstallString '"$INSTDIR\Uninstall.exe"'
   WriteRegDWORD HKCU "${APP_KEY}" NoModify 1
   WriteRegDWORD HKCU "${APP_KEY}" NoRepair 1
+
+  # The keyring and the tray need these DLLs. Their license does not let this program bring them.
+  ${IfNot} ${FileExists} "$SYSDIR\vcruntime140.dll"
+  ${OrIfNot} ${FileExists} "$SYSDIR\vcruntime140_1.dll"
+    ${IfCmd} MessageBox MB_YESNO|MB_ICONINFORMATION $(NoRuntime) /SD IDNO IDYES ${||} ExecShell open "${RUNTIME_PAGE}" ${|}
+  ${EndIf}
 SectionEnd
 
 Section Uninstall
