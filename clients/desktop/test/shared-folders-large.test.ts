@@ -5,7 +5,7 @@ import { existsSync, readFileSync, renameSync, rmSync, statSync, truncateSync } 
 import { getHeapStatistics } from 'node:v8';
 import t from 'tap';
 import { LARGE_FILE_BYTES } from '../src/features/shared-folders/limits.ts';
-import { releaseMemoryAtRest } from '../src/features/shared-folders/release-memory.ts';
+import { releaseMemoryAfterStart, releaseMemoryAtRest } from '../src/platform/release-memory.ts';
 import { type TestDevice, until } from './kit/folder-devices.ts';
 import { holds, pair } from './kit/folder-pair.ts';
 
@@ -27,6 +27,15 @@ t.test('garbage is given back to the system once the agent rests', async (t) => 
   garbage.length = 0;
   releaseMemoryAtRest(20);
   await t.resolves(until('the heap shrinks', () => heapMib() < before - 100));
+});
+
+t.test('after the start, even a little garbage is given back', async (t) => {
+  const heapMib = () => getHeapStatistics().total_physical_size / 2 ** 20;
+  const garbage = Array.from({ length: 2 }, () => new Array<number>(2 ** 20).fill(0));
+  const before = heapMib();
+  garbage.length = 0;
+  releaseMemoryAfterStart(0, 20);
+  await t.resolves(until('the heap shrinks', () => heapMib() < before - 12));
 });
 
 t.test('changes pass a huge file that is being read, in both directions', async (t) => {

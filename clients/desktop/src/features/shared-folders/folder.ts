@@ -4,6 +4,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { StorePort } from '@rockpool/client-core';
 import { Turns } from '@rockpool/client-core/turns';
+import { releaseMemoryAtRest } from '../../platform/release-memory.ts';
 import { Bin } from './bin.ts';
 import { DeviceRecords } from './device-records.ts';
 import type { Finding, FolderParts, FolderPool } from './folder-parts.ts';
@@ -15,7 +16,6 @@ import { Problem, reasonOf } from './problem.ts';
 import { Puller } from './puller.ts';
 import { publish, record } from './recording.ts';
 import { findHalt, type Halt, learnFormerVersions, startOver, undoLosses } from './recovery.ts';
-import { releaseMemoryAtRest } from './release-memory.ts';
 import { Rows } from './rows.ts';
 import { Scanner } from './scanner.ts';
 import type { Tree } from './tree.ts';
