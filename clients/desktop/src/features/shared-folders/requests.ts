@@ -1,6 +1,6 @@
 // The request for shared folders, and what `rockpool folders` and the library share. It runs in other people's programs too, so in Node 20.
 
-import { readdir } from 'node:fs/promises';
+import { lstat, readdir } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import { withSlashes } from '@rockpool/system/paths';
 import type { AgentConnection, Given } from '../../agent/control-client.ts';
@@ -47,11 +47,13 @@ export async function countExistingFiles(directory: string): Promise<number> {
     const at = open.pop();
     if (at === undefined) break;
     // What cannot be read is not shared either.
-    for (const entry of await readdir(at, { withFileTypes: true }).catch(() => [])) {
-      if (entry.name === '.rockpool' || isLitter(entry.name)) continue;
-      if (entry.isDirectory()) open.push(join(at, entry.name));
-      else count++;
+    for (const name of await readdir(at).catch(() => [])) {
+      if (name === '.rockpool' || isLitter(name)) continue;
+      // A listing on Windows reports OneDrive's directories as links, so each entry is asked itself, as in a folder's scan.
+      const stat = await lstat(join(at, name)).catch(() => undefined);
+      if (stat?.isDirectory()) open.push(join(at, name));
+      else if (++count === EXISTING_FILES_MAX) break;
     }
   }
-  return Math.min(count, EXISTING_FILES_MAX);
+  return count;
 }
