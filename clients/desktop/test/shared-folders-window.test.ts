@@ -1,11 +1,14 @@
 // What a window can ask about shared folders, answered by devices with real directories.
 import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import fs from 'node:fs/promises';
+import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import type { FolderRequests } from '@rockpool/client-core/window';
 import t from 'tap';
 import { keepChosen } from '../src/agent/chosen-paths.ts';
 import type { RequestContext } from '../src/agent/request.ts';
 import { namesOfConflict } from '../src/features/shared-folders/folder-index/paths.ts';
+import { countExistingFiles } from '../src/features/shared-folders/requests.ts';
 import { nearestOnDisk } from '../src/features/shared-folders/window/places.ts';
 import { FOLDER_SCREENS } from '../src/features/shared-folders/window/window-requests.ts';
 import { type TestDevice, treeOf, until } from './kit/folder-devices.ts';
@@ -109,6 +112,25 @@ t.test(
   },
 );
 
+t.test('existing files are counted below a directory that a listing calls a link', async (t) => {
+  const root = t.testdir({
+    OneDrive: { one: '', two: '', deeper: { three: '' } },
+    link: t.fixture('symlink', 'OneDrive'),
+  });
+  const { readdir } = fs;
+  const likeWindows = async (path: string, options?: { withFileTypes?: boolean }) =>
+    (await readdir(path)).map((name) =>
+      options?.withFileTypes ? { name, isDirectory: () => false } : name,
+    );
+  const listWith = (it: unknown) => {
+    Object.assign(fs, { readdir: it });
+    syncBuiltinESMExports();
+  };
+  listWith(likeWindows);
+  const count = await countExistingFiles(root).finally(() => listWith(readdir));
+  t.equal(count, 4, 'a real link counts as one file');
+});
+
 t.test(
   'a deleted directory is one row and comes back; a renamed file is not deleted',
   async (t) => {
@@ -200,6 +222,11 @@ for (const keep of ['original', 'copy', 'both'] as const) {
     const [conflict] = (await ask('folderConflicts', ALL)).rows;
     const path = conflict?.copy.path ?? '';
     t.equal(conflict?.original?.path, 'plan.v2.txt');
+    t.strictSame(
+      [conflict?.original?.by?.isThisDevice, conflict?.copy.by?.isThisDevice],
+      [tree['plan.v2.txt'] === a.root, tree[path] === a.root],
+      'each version names who wrote it',
+    );
     const binned = (await binOf(a)).length;
     await ask('settleConflict', { path, keep });
     const wanted = {

@@ -43,6 +43,8 @@ export interface FolderHere {
   /** What is still to be fetched. Both are 0 on a device that fetches on demand. */
   readonly neededFiles: number;
   readonly neededBytes: number;
+  /** The part of `neededBytes` that unfinished files have already. */
+  readonly arrivedBytes: number;
   readonly conflicts: number;
   readonly problems: number;
   readonly hasSecondCopy: boolean;
@@ -90,6 +92,11 @@ export interface FolderFile {
   readonly modifiedMs: number;
 }
 
+interface ConflictFile extends FolderFile {
+  /** Omitted if the history does not say who wrote this content. */
+  readonly by?: FolderAuthorship;
+}
+
 /** The row of each list. */
 export interface FolderLists {
   readonly folderChanges: FolderAuthorship & {
@@ -110,7 +117,7 @@ export interface FolderLists {
   /** The times to which the folder can go back. Each is the beginning of a run of changes by one device. */
   readonly folderMoments: FolderAuthorship & { readonly path: string; readonly files: number };
   /** `original` is omitted if the file that kept the name is gone. */
-  readonly folderConflicts: { readonly copy: FolderFile; readonly original?: FolderFile };
+  readonly folderConflicts: { readonly copy: ConflictFile; readonly original?: ConflictFile };
   /** The `reason` is one of docs/shared-folders.md, or `unshared` for a change on a device that only reads. */
   readonly folderProblems: { readonly path: string; readonly reason: string };
 }

@@ -66,6 +66,7 @@ export async function download(
   parts: FolderParts,
   target: FolderChange,
   promised: { bytes: number },
+  onFilled: (bytes: number) => void,
 ): Promise<Downloaded> {
   const { tree } = parts;
   const path = unfinishedPathOf(target.path);
@@ -97,7 +98,7 @@ export async function download(
     ftruncateSync(open(), target.size);
     donors.unshift({ file: open(), size: target.size, isTarget: true });
   }
-  await fill(parts, target, { open, donors, hashes: hashes ?? target.data });
+  await fill(parts, target, { open, donors, hashes: hashes ?? target.data }, onFilled);
   const file = open();
   await markAsDownloaded([tree.at(path)]);
   // A private file stays private when it is replaced.
@@ -173,6 +174,7 @@ async function fill(
   parts: FolderParts,
   target: FolderChange,
   { open, donors, hashes }: { open(): number; donors: readonly Donor[]; hashes: string },
+  onFilled: (bytes: number) => void,
 ): Promise<void> {
   const count = target.size === 0 ? 0 : blockCountOf(target.size);
   const write = (block: number, content: Bytes) => {
@@ -190,11 +192,12 @@ async function fill(
       const content = at === undefined ? undefined : readBlock(donor.file, donor.size, at);
       if (content?.length !== expected.length || sha256(content) !== expected.hash) continue;
       if (!donor.isTarget) write(block, content);
-      return;
+      return onFilled(expected.length);
     }
     const content = await fetchPart(parts, target, FOLDER_PART.firstBlock + block, expected);
     write(block, content);
     freeBuffer(content);
+    onFilled(expected.length);
   };
   let next = 0;
   const errors: unknown[] = [];

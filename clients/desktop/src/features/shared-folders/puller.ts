@@ -29,6 +29,8 @@ const TWINS_MAX = 64;
 
 export class Puller {
   readonly problems = new Map<string, Reason>();
+  /** How much the running downloads have of their files. */
+  arrivedBytes = 0;
   readonly #parts: FolderParts;
   readonly #queued = new Set<string>();
   readonly #running = new Map<string, Promise<void>>();
@@ -217,12 +219,17 @@ export class Puller {
     const { ledger, tree, wake, stop, fail } = this.#parts;
     const [{ path }, retries] = [target, this.#retries];
     this.#ready.delete(path);
+    let filled = 0;
+    const onFilled = (bytes: number) => {
+      filled += bytes;
+      this.arrivedBytes += bytes;
+    };
     try {
       await pace(stop);
       if (tree.stat(UNFINISHED_PATH) === undefined && tree.hasMarker())
         tree.makeFolders(UNFINISHED_PATH);
       this.#hasUnfinished = true;
-      this.#ready.set(path, await download(this.#parts, target, this.#promised));
+      this.#ready.set(path, await download(this.#parts, target, this.#promised, onFilled));
       ledger.touched.add(path);
     } catch (error) {
       try {
@@ -233,6 +240,7 @@ export class Puller {
       const isOutdated = retries !== this.#retries || ledger.index.target(path) !== target;
       if (isOutdated) ledger.touched.add(path);
     }
+    this.arrivedBytes -= filled;
     this.#running.delete(path);
     this.#startDownloads();
     wake();

@@ -54,7 +54,7 @@ function ThisBrowser() {
     <>
       <div>
         <Switch
-          label={t('here')}
+          label={isAgentWindow ? inWindow('notifyOpen') : t('here')}
           isOn={isOn}
           busy={false}
           onChange={(wants) => (wants ? void turnOn() : setSetting('choice', 'off'))}

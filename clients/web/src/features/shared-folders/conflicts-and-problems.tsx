@@ -1,6 +1,6 @@
 // The files of a folder that need the person.
 
-import type { FolderFile } from '@rockpool/client-core/window';
+import type { FolderLists } from '@rockpool/client-core/window';
 import { File, FileWarning, FolderOpen } from 'lucide-react';
 import { useState } from 'react';
 import { Button, IconButton } from '../../ui/button.tsx';
@@ -9,7 +9,7 @@ import { Lead, List, Note, Outcome, Row } from './parts.tsx';
 import type { ScreenProps } from './screen.ts';
 import { t } from './texts.ts';
 import { useList, useRequest } from './use-agent.tsx';
-import { facts, nameOf, parentOf, reasonInWords, whenInWords } from './words.ts';
+import { authorInWords, facts, nameOf, parentOf, reasonInWords, whenInWords } from './words.ts';
 
 function ShowButton({ path, onShow }: { readonly path: string; readonly onShow: () => void }) {
   const label = t('showNamed', { name: nameOf(path) });
@@ -40,11 +40,18 @@ export function Conflicts({ folder }: ScreenProps) {
             });
             if (done.ok) setOutcome(t('settled', { name: nameOf(path) }));
           };
-          const version = (file: FolderFile, keep: 'original' | 'copy') => (
+          const version = (
+            file: FolderLists['folderConflicts']['copy'],
+            keep: 'original' | 'copy',
+          ) => (
             <Row
               icon={<File aria-hidden="true" />}
-              name={nameOf(file.path)}
-              facts={facts(whenInWords(file.modifiedMs), bytesInWords(file.size))}
+              name={file.by ? authorInWords(file.by) : nameOf(file.path)}
+              facts={facts(
+                whenInWords(file.modifiedMs),
+                bytesInWords(file.size),
+                file.by && keep === 'copy' && nameOf(file.path),
+              )}
             >
               <ShowButton
                 path={file.path}
@@ -63,11 +70,9 @@ export function Conflicts({ folder }: ScreenProps) {
           );
           return (
             <li key={copy.path} className="synced-card synced-conflict">
-              {parentOf(path) !== '' && (
-                <p className="soft small">
-                  <bdi>{parentOf(path)}</bdi>
-                </p>
-              )}
+              <h3 className="synced-words">
+                <bdi>{path}</bdi>
+              </h3>
               <ul>
                 {original && version(original, 'original')}
                 {version(copy, 'copy')}

@@ -2,6 +2,7 @@
 
 import { FolderOpen, History, Pause, Play } from 'lucide-react';
 import { useCallback } from 'react';
+import { openDialog } from '../../platform/place/use-place.ts';
 import { Button } from '../../ui/button.tsx';
 import { ProgressBar } from '../../ui/progress-bar.tsx';
 import { usePolled } from '../../ui/use-polled.ts';
@@ -40,8 +41,13 @@ export function Overview(props: ScreenProps & BrowsingProps) {
         </p>
       </div>
       {state === 'working' && here.neededBytes > 0 && (
-        <ProgressBar label={t('progress')} value={here.bytes} max={here.bytes + here.neededBytes} />
+        <ProgressBar
+          label={t('progress')}
+          value={here.bytes + here.arrivedBytes}
+          max={here.bytes + here.neededBytes}
+        />
       )}
+      {isRunning && state !== 'upToDate' && <HeldBack />}
       <Question {...{ folder, show, details }} />
       {state === 'noPool' && <Note text={t('noPool')} />}
       {here.needsUpdate && <Note text={t('needsUpdate')} />}
@@ -89,5 +95,18 @@ export function Overview(props: ScreenProps & BrowsingProps) {
       {failure}
       <Tabs {...props} details={details} refreshDetails={refresh} />
     </>
+  );
+}
+
+/** While transfers are paused, the folder would otherwise seem to be stuck without a reason. */
+function HeldBack() {
+  const ask = useAgent();
+  const pause = usePolled(useCallback(() => ask('limits', { changes: {} }), [ask])).value?.pause;
+  return (
+    pause !== undefined && (
+      <Note text={t('heldBack', { pause })}>
+        {pause !== 'tray' && <Button onClick={() => openDialog('limits')}>{t('limits')}</Button>}
+      </Note>
+    )
   );
 }

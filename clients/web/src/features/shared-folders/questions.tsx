@@ -5,9 +5,10 @@ import { useState } from 'react';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
-import { withCommas } from '../../ui/words.ts';
+import { bytesInWords, withCommas } from '../../ui/words.ts';
 import { Lead, Note } from './parts.tsx';
 import { OVERVIEW, type ScreenProps } from './screen.ts';
+import { BIN_SIZES } from './tabs.tsx';
 import { t } from './texts.ts';
 import { useRequest } from './use-agent.tsx';
 import { nameOf, reasonInWords } from './words.ts';
@@ -19,7 +20,10 @@ export function Question(props: ScreenProps & { readonly details: FolderDetails 
   const { question, directory, failure: reason = '' } = here;
   const { request, busy, failure } = useRequest();
   if (question === undefined) return null;
-  if (question === 'diskFull') return <Note text={t('question.diskFull')} />;
+  if (question === 'diskFull') {
+    const needed = here.neededBytes > 0 && t('needed', { size: bytesInWords(here.neededBytes) });
+    return <Note text={[t('question.diskFull'), needed].filter(Boolean).join(' ')} />;
+  }
   if (question === 'failed')
     return <Note text={t('question.failed', { reason: reasonInWords(reason) })} />;
   const find = async () => {
@@ -29,11 +33,21 @@ export function Question(props: ScreenProps & { readonly details: FolderDetails 
   };
   const { files = 0, names = [] } = props.details?.heldBack ?? {};
   const some = withCommas(names.slice(0, NAMES_SHOWN).map(nameOf));
+  const room = props.details?.bin.bytesMax ?? 0;
+  const moreRoom = BIN_SIZES.find((it) => it > room) ?? 2 * room;
   const lost = question === 'emptied' && files > 0 && t('lost', { count: files, names: some });
   return (
     <>
       <Note text={[t(`question.${question}`, { directory }), lost].filter(Boolean).join(' ')}>
-        {question !== 'binFull' && (
+        {question === 'binFull' ? (
+          <Button
+            look="primary"
+            busy={busy || props.details === undefined}
+            onClick={() => request('setFolderBin', { folder: id, bytes: moreRoom })}
+          >
+            {t('moreRoom', { size: bytesInWords(moreRoom) })}
+          </Button>
+        ) : (
           <Button
             look={question === 'missing' ? 'plain' : 'primary'}
             busy={busy}
@@ -76,6 +90,7 @@ export function Confirm(props: ScreenProps & { readonly what: 'send' | 'giveUp' 
   return (
     <>
       <Lead>{t(`effect.${subject}`, { name: folder.name, directory })}</Lead>
+      {what === 'send' && question === 'setBack' && <Caution>{t('undoesWork')}</Caution>}
       {what === 'leave' && !hasSecondCopy && <Caution>{t('onlyCopy')}</Caution>}
       {failure}
       <div className="dialog-actions">

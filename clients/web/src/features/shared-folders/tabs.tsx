@@ -40,7 +40,7 @@ const CHANGE_ICONS = {
   deleted: FileMinus,
   renamed: FileSymlink,
 };
-const BIN_SIZES = [1e9, 5e9, 20e9, 100e9];
+export const BIN_SIZES = [1e9, 5e9, 20e9, 100e9];
 const WORDS_CHARACTERS_MAX = 200;
 
 export interface Browsing {

@@ -57,7 +57,10 @@ export function reasonInWords(reason: string): string {
 export function stateInWords({ state, people, here }: FolderSummary): string {
   if (state === 'offered') return t('offeredBy', { names: listInWords(people) });
   if (state === 'working' && here?.neededFiles)
-    return t('fetching', { count: here.neededFiles, size: bytesInWords(here.neededBytes) });
+    return t('fetching', {
+      count: here.neededFiles,
+      size: bytesInWords(here.neededBytes - here.arrivedBytes),
+    });
   return t(`state.${state}`);
 }
 

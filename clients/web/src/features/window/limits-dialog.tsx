@@ -45,15 +45,16 @@ export function LimitsDialog({ onClose }: { readonly onClose: () => void }) {
           ))}
           <Hours hours={limits.hours} onChoose={(hours) => change({ hours })} />
           {(['pauseMetered', 'pauseBattery'] as const).map((name) => (
-            <Switch
-              key={name}
-              label={t(`limits.${name}`)}
-              isOn={limits[name] === 1}
-              busy={busy}
-              onChange={(isOn) => change({ [name]: isOn ? 1 : 0 })}
-            >
-              {t(`limits.${name}Hint`)}
-            </Switch>
+            <div key={name}>
+              <Switch
+                label={t(`limits.${name}`)}
+                isOn={limits[name] === 1}
+                busy={busy}
+                onChange={(isOn) => change({ [name]: isOn ? 1 : 0 })}
+              >
+                {t(`limits.${name}Hint`)}
+              </Switch>
+            </div>
           ))}
         </>
       )}

@@ -5,6 +5,7 @@ import type { Folder } from '../folder.ts';
 import { conflictsOf, problemsOf, unsharedOf } from '../folder-facts.ts';
 import { namesOfConflict } from '../folder-index/paths.ts';
 import { type Lister, matcher, pageOf } from './page.ts';
+import { authorsIn } from './past-lists.ts';
 
 function fileAt({ parts }: Folder, path: string): FolderFile {
   const { size = 0, modifiedMs = 0 } = parts.ledger.held(path) ?? {};
@@ -25,15 +26,22 @@ export const filesIn: Lister<FolderLists['folderFiles']> = ({ folder }, listing)
   return pageOf(keyed, listing, ({ path }) => ({ ...fileAt(folder, path), kind: kindOf(path) }));
 };
 
-export const conflictsIn: Lister<FolderLists['folderConflicts']> = ({ folder }, listing) =>
-  pageOf(conflictsOf(folder), listing, ({ path }) => {
+export const conflictsIn: Lister<FolderLists['folderConflicts']> = async (task, listing) => {
+  const [{ folder }, authorOf] = [task, await authorsIn(task)];
+  return pageOf(conflictsOf(folder), listing, ({ path }) => {
     const { original } = namesOfConflict(path);
+    // Both versions were written under the original's name.
+    const versionAt = (at: string) => {
+      const by = authorOf(original, folder.parts.ledger.held(at)?.data);
+      return { ...fileAt(folder, at), ...(by && { by }) };
+    };
     const hasOriginal = folder.parts.ledger.held(original)?.kind === 'file';
     return {
-      copy: fileAt(folder, path),
-      ...(hasOriginal && { original: fileAt(folder, original) }),
+      copy: versionAt(path),
+      ...(hasOriginal && { original: versionAt(original) }),
     };
   });
+};
 
 export const problemsIn: Lister<FolderLists['folderProblems']> = ({ folder }, listing) => {
   const unshared = unsharedOf(folder).map(({ path }) => ({ path, reason: 'unshared' }));

@@ -48,6 +48,17 @@ function authorship({ folders, folder }: FolderTask, change: PastChange): Folder
   return { timeMs: change.timeMs, person, ...device, isThisDevice: id === host.self };
 }
 
+/** Returns a function that says who last wrote some content at a path. */
+export async function authorsIn(task: FolderTask) {
+  const past = await pastOf(task);
+  return (path: string, data: string | undefined): FolderAuthorship | undefined => {
+    const change = past.find(
+      (it) => it.path === path && it.data === data && it.action !== 'deleted',
+    );
+    return change && authorship(task, change);
+  };
+}
+
 export const changeList: Lister<FolderLists['folderChanges']> = async (task, listing) => {
   const matches = matcher(listing);
   const changes = (await pastOf(task)).filter(({ path }) => matches(path));

@@ -64,6 +64,7 @@ function hereOf({ folders, folder }: Subject): FolderHere {
     bytes: counts.bytes,
     neededFiles: needed.files,
     neededBytes: needed.bytes,
+    arrivedBytes: Math.min(needed.bytes, puller.arrivedBytes),
     conflicts: counts.conflicts,
     problems: puller.problems.size + scanner.problems.size + counts.unshared,
     hasSecondCopy: hasSecondCopy(folders, folder),
