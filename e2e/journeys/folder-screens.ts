@@ -1,6 +1,8 @@
 // Ada uses shared folders in her agent's window, without a command. Ben has an agent too, and a browser.
 import assert from 'node:assert/strict';
-import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { spawnSync } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { cp, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { accessibilityFaults } from '../kit/accessibility.ts';
 import { AgentDevice } from '../kit/agent-device.ts';
@@ -17,6 +19,11 @@ const PLAN = 'Season plan.txt';
 const PHOTOS = Array.from({ length: 60 }, (_, at) => `Photos/Regatta ${100 + at}.jpg`);
 const WIDE = { width: 1280, height: 860 };
 const NARROW = { width: 360, height: 740 };
+/** Put before a directory and a command, this runs the command with a disk of its own there. Folders leave 64 MiB of a disk free. */
+const WITH_SMALL_DISK = [
+  ...['unshare', '--map-root-user', '--mount', 'sh', '-c'],
+  'mount -t tmpfs -o size=70m small "$0" && exec "$@"',
+];
 
 interface Scene {
   readonly test: ClusterTest;
@@ -30,6 +37,7 @@ interface Scene {
   readonly there: string;
   /** Runs `rockpool folders` on Ben's computer. */
   bensFolders(...args: string[]): Promise<string>;
+  adasCommand(...args: string[]): Promise<string>;
   /** Checks the screen when wide and at 360 px, and takes screenshots if the journey was started with --shots. */
   check(name: string, person?: Person): Promise<void>;
 }
@@ -38,6 +46,10 @@ export const journey: Journey = {
   name: 'folder-screens',
   tier: 'nightly',
   summary: 'shared folders in the window: sharing, joining, conflicts, accidents and going back',
+  missingRequirement: async () => {
+    const [program = '', ...args] = [...WITH_SMALL_DISK, '/mnt', 'true'];
+    return spawnSync(program, args).status === 0 ? undefined : 'unshare cannot mount a disk here';
+  },
   runOnCluster: async (test) => {
     const [desk, laptop] = [await AgentDevice.create(), await AgentDevice.create()];
     const desktop = await Desktop.start(desk.directory);
@@ -48,7 +60,7 @@ export const journey: Journey = {
     };
     test.addParticipant({ name: 'desktop', complaints: [], screenshot: async () => {}, close });
     const home = join(desk.directory, 'home');
-    await mkdir(home);
+    await mkdir(join(home, 'Stick'), { recursive: true });
     const [browser, ben] = [await test.person('ada'), await test.person('ben')];
     const ada = await test.step('Ada and Ben have agents, and Ada opens her window', async () => {
       await browser.createAccount(await test.cluster.firstAdminLink(), 'Ada');
@@ -61,7 +73,10 @@ export const journey: Journey = {
       await ben.reads('I will share our papers');
       await browser.page.goto('about:blank');
       assert.equal(await desk.stop(), 0);
-      const opened = await desk.agent.run(['open'], { env: { ...desktop.env, HOME: home } });
+      const opened = await desk.agent.run(['open'], {
+        env: { ...desktop.env, HOME: home },
+        enter: [...WITH_SMALL_DISK, join(home, 'Stick')],
+      });
       assert.equal(opened.code, 0, opened.errors);
       const window = await desktop.newWindow('window');
       const screenshot = (path: string) => window.screenshot(path);
@@ -74,15 +89,22 @@ export const journey: Journey = {
       ...{ test, ada, ben, home },
       here: join(home, 'Club'),
       there: join(laptop.directory, 'Club'),
-      bensFolders: async (...args) => {
-        const { code, out, errors } = await laptop.agent.run(['folders', ...args]);
-        assert.equal(code, 0, errors);
-        return out;
-      },
+      bensFolders: (...args) => outputOf(laptop, ['folders', ...args]),
+      adasCommand: (...args) => outputOf(desk, args),
       programs: desktop.programs,
       check: (name, person = ada) => check(test, person, name),
     };
-    for (const steps of [share, goBack, settle, answer, joinAndLeave]) await steps(scene);
+    const all = [
+      fetchFilms,
+      runOutOfRoom,
+      keepToHerself,
+      share,
+      goBack,
+      settle,
+      answer,
+      joinAndLeave,
+    ];
+    for (const steps of all) await steps(scene);
     assert.deepEqual(ada.complaints, []);
   },
 };
@@ -111,7 +133,7 @@ async function share(scene: Scene): Promise<void> {
     await check('get-the-app', ben);
   });
   await test.step('Ben joins, and Ada sees that he has everything', async () => {
-    await becomes(async () => (await bensFolders()).includes('offered'), true);
+    await becomes(async () => (await bensFolders()).includes('Club'), true);
     await bensFolders('join', 'Club', there);
     await ada.press('Computers');
     await ada.list('Computers').getByText('Connected · Has everything').waitFor();
@@ -191,6 +213,7 @@ async function settle(scene: Scene): Promise<void> {
     await ada.press('Choose what to keep');
     const copy = ada.page.getByRole('button', { name: /^Keep .*conflict-/ });
     await ada.button(`Keep ${PLAN}`).waitFor();
+    await ada.list('Conflicts').getByText('This computer').waitFor();
     await check('conflict');
     const kept = await textOf(join(here, (await conflictsIn(here))[0] ?? ''));
     await copy.click();
@@ -249,6 +272,123 @@ async function answer({ test, ada, home, here, there, programs, check }: Scene):
     await becomes(() => textOf(join(moved, 'Later.txt')), 'later');
     await ada.press('Open folder');
     await programs.shows(moved);
+    await closeDialog(ada);
+  });
+}
+
+async function fetchFilms(scene: Scene): Promise<void> {
+  const { test, ada, home, there, bensFolders, adasCommand, check } = scene;
+  const [hers, his] = [join(home, 'Rockpool', 'Films'), join(dirname(there), 'Films')];
+  const bar = ada.page.getByRole('dialog').getByRole('progressbar');
+  await test.step('the bar moves during one large file, and a pause of transfers is explained', async () => {
+    await adasCommand('limits', '--down', '500KB');
+    await write(join(his, 'Regatta final, second race.mp4'), randomBytes(30e6));
+    await bensFolders('share', his, '--to', POOL);
+    await ada.press('Join Films');
+    await says(ada, hers);
+    await ada.press('Join folder');
+    await becomes(async () => Number(await bar.getAttribute('value')) > 1e6, true);
+    await check('progress');
+    const inHours = (hours: number) => `${(new Date().getHours() + hours) % 24}`.padStart(2, '0');
+    await adasCommand('limits', '--hours', `${inHours(3)}:00-${inHours(4)}:00`);
+    await says(ada, 'Files wait, because');
+    await check('held-back');
+    await ada.press('Transfer limits');
+    await says(ada, 'Transfers are paused now');
+    await check('limits');
+    await ada.page.getByLabel('Transfer from').selectOption({ label: 'Any time' });
+    await ada.page.getByLabel('Until').waitFor({ state: 'detached' });
+    await ada.page.getByLabel('Receive at most').selectOption({ label: 'No limit' });
+    await closeDialog(ada);
+    await ada.press('Films');
+    await says(ada, 'Up to date');
+  });
+  await test.step('a restored backup is brought up to date', async () => {
+    const backup = join(home, 'backup');
+    await cp(hers, backup, { recursive: true, preserveTimestamps: true });
+    await write(join(his, 'Credits.txt'), 'filmed by Ben');
+    await becomes(() => textOf(join(hers, 'Credits.txt')), 'filmed by Ben');
+    await says(ada, 'Up to date');
+    await rename(hers, join(home, 'broken'));
+    await rename(backup, hers);
+    await says(ada, 'as after restoring a backup');
+    await check('backup');
+    await ada.press('Set all computers back');
+    await check('backup-confirm');
+    await ada.press('Cancel');
+    await ada.press('Bring it up to date');
+    await becomes(() => textOf(join(hers, 'Credits.txt')), 'filmed by Ben');
+  });
+  await test.step('a deletion waits until earlier versions get more room', async () => {
+    await adasCommand('folders', 'set', 'Films', '--bin', '10MB');
+    await rm(join(his, 'Regatta final, second race.mp4'));
+    await ada.button('Delete the files').waitFor();
+    await check('bin-full');
+    await ada.press('Increase the room to 1.0 GB');
+    await becomes(async () => (await readdir(hers)).sort(), ['.rockpool', 'Credits.txt']);
+  });
+  await test.step('Ada stops waiting for a file whose computer has left', async () => {
+    await adasCommand('limits', '--down', '100KB');
+    await write(join(his, 'Prize giving.mp4'), randomBytes(30e6));
+    await bar.waitFor();
+    await bensFolders('leave', 'Films');
+    await ada.press('See why');
+    await ada.button('Stop waiting').waitFor();
+    await check('waiting');
+    await ada.press('Stop waiting');
+    await says(ada, 'Stop waiting for these files?');
+    await check('stop-waiting');
+    await ada.press('Stop waiting');
+    await says(ada, 'No other computer is connected');
+    await adasCommand('limits', '--down', 'none');
+    await closeDialog(ada);
+  });
+}
+
+async function runOutOfRoom(scene: Scene): Promise<void> {
+  const { test, ada, home, there, bensFolders, programs, check } = scene;
+  await test.step('a full disk is reported until the files fit', async () => {
+    const his = join(dirname(there), 'Archive');
+    await write(join(his, 'Yearbook 1998.pdf'), randomBytes(12e6));
+    await write(join(his, 'Contents.txt'), 'yearbooks');
+    await bensFolders('share', his, '--to', POOL);
+    await ada.press('Join Archive');
+    await programs.choose(join(home, 'Stick'));
+    await ada.press('Choose a folder');
+    await says(ada, join(home, 'Stick'));
+    await ada.press('Join folder');
+    await says(ada, 'They take 12.0 MB.');
+    await check('disk-full');
+    await closeDialog(ada);
+    const bar = ada.page.getByRole('alert').getByText('The disk is too full');
+    await bar.waitFor();
+    await check('disk-full-bar');
+    await rm(join(his, 'Yearbook 1998.pdf'));
+    await bar.waitFor({ state: 'detached' });
+  });
+}
+
+async function keepToHerself({ test, ada, bensFolders, check }: Scene): Promise<void> {
+  await test.step('Ada shares a new folder with her own devices only', async () => {
+    await ada.press('Share a folder');
+    await ada.page.getByRole('textbox', { name: 'Name' }).fill('Tax papers');
+    await ada.page.getByLabel('Share with').selectOption({ label: 'My devices' });
+    await says(ada, 'Only your own computers can join');
+    await check('share-own');
+    await ada.press('Share');
+    await says(ada, 'My devices · 0 files');
+    await check('own');
+    assert.doesNotMatch(await bensFolders(), /Tax papers/);
+    await closeDialog(ada);
+  });
+  await test.step('she changes whether she is notified without a window', async () => {
+    await ada.openSetting('Notifications');
+    const toggle = ada.page.getByRole('switch', { name: 'Notify me while no window is open' });
+    await says(ada, 'Notify me while a window is open');
+    await check('notifications');
+    const wasOn = await toggle.isChecked();
+    await toggle.press('Space');
+    await becomes(() => toggle.isChecked(), !wasOn);
     await closeDialog(ada);
   });
 }
@@ -326,7 +466,13 @@ async function closeDialog({ page }: Person): Promise<void> {
   await page.waitForFunction(() => !location.hash.includes('dialog='));
 }
 
-async function write(path: string, text: string): Promise<void> {
+async function outputOf({ agent }: AgentDevice, args: readonly string[]): Promise<string> {
+  const { code, out, errors } = await agent.run(args);
+  assert.equal(code, 0, errors);
+  return out;
+}
+
+async function write(path: string, text: string | Uint8Array): Promise<void> {
   await mkdir(dirname(path), { recursive: true });
   await writeFile(path, text);
 }
