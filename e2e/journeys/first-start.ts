@@ -63,7 +63,8 @@ export const journey: Journey = {
   },
 };
 
-async function joinByInvite({ test, ada, desktop, open, check }: Scene): Promise<void> {
+async function joinByInvite(scene: Scene): Promise<void> {
+  const { test, ada, desktop, open, check } = scene;
   await ada.createAccount(await test.cluster.firstAdminLink());
   await ada.createPool('Harbour');
   const { window, ended } = await open();
@@ -83,28 +84,68 @@ async function joinByInvite({ test, ada, desktop, open, check }: Scene): Promise
     await check(window, 'passphrase');
     await enter('Repeat the passphrase', PASSPHRASE);
   });
-  await test.step('the person joins and confirms in the browser, and the window shows the pool', async () => {
-    await window.press('Open the invite in the browser');
-    const tab = await desktop.newWindow('invite');
-    await tab.press('Join with a new account');
-    await tab.messageField.waitFor();
-    await check(window, 'invite');
-    await window.press('I have joined');
-    await window.press('Confirm in the browser');
-    await check(window, 'pairing');
-    // A virtual passkey belongs to one tab, so the link goes on there.
-    const second = await desktop.newWindow('pairing');
-    const link = second.page.url();
-    await second.page.close();
-    await tab.open('about:blank');
-    await tab.open(link);
-    await tab.press('Show the digits');
-    await confirmDigits(tab);
-    await window.say('hello from my desk');
-    await ada.reads('hello from my desk');
+  await test.step('the person can go back to give another invite', async () => {
+    await window.button('Open the invite in the browser').waitFor();
+    await window.press('Use another invite or address');
+    await enter(/^Your invite/, await ada.invite());
+  });
+  const tab =
+    await test.step('the person joins and confirms in the browser, and the window shows the pool', async () => {
+      await window.press('Open the invite in the browser');
+      const tab = await desktop.newWindow('invite');
+      await tab.press('Join with a new account');
+      await tab.messageField.waitFor();
+      await check(window, 'invite');
+      await window.press('I have joined');
+      await confirmInBrowser(scene, window, tab);
+      await window.say('hello from my desk');
+      await ada.reads('hello from my desk');
+      assert.equal(await ended, 0);
+      assert.doesNotMatch(await desktop.commandLines(), /#/, 'a secret was on a command line');
+      return tab;
+    });
+  await removeAndAddAgain(scene, window, tab);
+}
+
+async function confirmInBrowser({ desktop, check }: Scene, window: Person, tab: Person) {
+  await window.press('Confirm in the browser');
+  await check(window, 'pairing');
+  // A virtual passkey belongs to one tab, so the link goes on there.
+  const second = await desktop.newWindow('pairing');
+  const link = second.page.url();
+  await second.page.close();
+  await tab.open('about:blank');
+  await tab.open(link);
+  await tab.page.getByText('or pressed “Confirm in the browser”').waitFor();
+  await tab.press('Show the digits');
+  await confirmDigits(tab);
+}
+
+async function removeAndAddAgain(scene: Scene, first: Person, tab: Person): Promise<void> {
+  const { test, open, check } = scene;
+  await test.step('the window says that this computer was removed', async () => {
+    await tab.press('Show all devices');
+    await tab.page.getByRole('button', { name: /^Remove (?!passkey|the paper)/ }).click();
+    await tab.press('Remove with your passkey');
+    await first.page.getByRole('heading', { name: 'This computer was removed' }).waitFor();
+    await check(first, 'removed');
+    await first.page.close();
+  });
+  await test.step('the next start deletes the data, and adds the computer again', async () => {
+    const { window, ended } = await open();
+    const field = (label: string) => window.page.getByLabel(label, { exact: true });
+    await field('Passphrase').fill(PASSPHRASE);
+    await window.press('Continue');
+    await window.press('Delete and start anew');
+    assert.equal(await window.page.getByLabel(/^Your invite/).inputValue(), test.cluster.origin);
+    await window.press('Continue');
+    await field('Repeat the passphrase').fill(PASSPHRASE);
+    await field('Passphrase').fill(PASSPHRASE);
+    await window.press('Continue');
+    await confirmInBrowser(scene, window, tab);
+    await window.reads('hello from my desk');
     assert.equal(await ended, 0);
-    assert.doesNotMatch(await desktop.commandLines(), /#/, 'a secret was on a command line');
-    await page.close();
+    await window.page.close();
   });
 }
 

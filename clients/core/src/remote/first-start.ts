@@ -12,7 +12,9 @@ export type FirstStartStep =
   /** The answer is an invite or the address of a server. `text` is what the field begins with. */
   | { readonly kind: 'server'; readonly text: string; readonly failure?: FirstStartFailure }
   | { readonly kind: 'choosePassphrase' | 'unlock'; readonly failure?: FirstStartFailure }
-  /** The answer `browser` opens the invite there, and `next` goes on. */
+  /** The server has not answered yet. */
+  | { readonly kind: 'looking'; readonly host: string }
+  /** The answer `browser` opens the invite there, `next` goes on, and `cancel` goes back. */
   | { readonly kind: 'invite'; readonly host: string; readonly isOpened: boolean }
   /** The answer `browser` opens the pairing link there. Others are `same`, `different` and `cancel`. */
   | { readonly kind: 'pairing'; readonly host: string; readonly pairing: PairingView }

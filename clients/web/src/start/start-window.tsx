@@ -42,7 +42,12 @@ export async function startWindow(show: (state: PageState) => void): Promise<voi
     notHere: { ok: false, error: ownError(t, 'notHere') },
   });
   let connection: AgentConnection | undefined;
-  const update = () => api.update(connection?.guest);
+  let isRemoved = false;
+  const update = () => {
+    api.update(connection?.guest);
+    const view = connection?.guest.view();
+    isRemoved ||= view?.server.isDeviceUnknown === true || view?.me?.isRemoved === true;
+  };
   const admission = firstAdmission();
   connection = admission && (await connectToAgent(admission, update));
   if (connection === undefined) return end(admission?.proof ? 'stopped' : 'refused');
@@ -79,7 +84,8 @@ export async function startWindow(show: (state: PageState) => void): Promise<voi
     if (connection !== undefined) storage.connect(connection.guest);
     update();
   }
-  end(isSignedOut ? 'signedOut' : 'stopped');
+  if (isSignedOut) return end('signedOut');
+  end(isRemoved ? 'removed' : 'stopped');
 }
 
 function servicesOf({ rockpool }: WindowRockpool): Omit<AppServices, 'startAnew'> {

@@ -1,11 +1,13 @@
 // "My devices", the pool in which the devices of one person meet.
 
+import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { atEnd, type Feature } from '../../shell/feature.ts';
 import { Button } from '../../ui/button.tsx';
 import { partOnUse } from '../../ui/on-use.tsx';
 import { useSettled } from '../../ui/use-settled.ts';
+import { InWebClient } from '../window/window-notes.tsx';
 import { firstSyncInWords } from './first-sync-words.ts';
 import { t } from './texts.ts';
 import './own-pool.css';
@@ -36,6 +38,7 @@ function FirstSyncNote() {
           <p>
             <strong>{t('isNew')}</strong> {firstSyncInWords(me.firstSync, me.devices, pools)}
           </p>
+          {isAgentWindow && me.firstSync.deviceIds.length > 0 && <InWebClient what="firstSync" />}
           {me.temporaryUntilMs === undefined && (
             <Button onClick={() => openDialog('archive')}>{t('importExport')}</Button>
           )}

@@ -45,6 +45,8 @@ function Question({ step, answer, pairing }: Parameters<typeof FirstStart>[0]) {
     case 'choosePassphrase':
     case 'unlock':
       return <Passphrase isNew={step.kind === 'choosePassphrase'} answer={answer} />;
+    case 'looking':
+      return <p role="status">{t('looking.text', { host: step.host })}</p>;
     case 'invite':
       return <Invite step={step} answer={answer} />;
     case 'pairing':
@@ -59,6 +61,7 @@ function Question({ step, answer, pairing }: Parameters<typeof FirstStart>[0]) {
             <summary>{t('pairing.elsewhere')}</summary>
             {pairing}
           </details>
+          <GoBack answer={answer} />
         </>
       );
     case 'startAnew':
@@ -107,6 +110,8 @@ function Server({ step, answer }: { readonly step: StepOf<'server'>; readonly an
         hint={t('server.hint')}
         value={text}
         onChange={({ target }) => setText(target.value)}
+        // So a new invite replaces the one from the last try.
+        onFocus={({ target }) => target.select()}
         {...{ required: true, spellCheck: false, dir: 'ltr', 'data-first': true }}
       />
     </Form>
@@ -155,7 +160,16 @@ function Invite({ step, answer }: { readonly step: StepOf<'invite'>; readonly an
       <Button look={isOpened ? 'quiet' : 'primary'} onClick={() => answer('browser')}>
         {t('invite.browser')}
       </Button>
+      <GoBack answer={answer} />
     </>
+  );
+}
+
+function GoBack({ answer }: { readonly answer: Answer }) {
+  return (
+    <Button look="quiet" onClick={() => answer('cancel')}>
+      {t('another')}
+    </Button>
   );
 }
 

@@ -54,6 +54,7 @@ const COMMANDS = {
 const WEB_CLIENT_DIALOGS = {
   passkeys: 'devices',
   adding: 'add-device',
+  firstSync: 'devices',
 } as const;
 
 /** Tells the person where to do what the agent's window cannot. */
@@ -71,7 +72,7 @@ export function InWebClient({ what }: { readonly what: keyof typeof WEB_CLIENT_D
 export function NoAgent({
   reason,
 }: {
-  readonly reason: 'stopped' | 'refused' | 'otherVersion' | 'signedOut';
+  readonly reason: 'stopped' | 'refused' | 'otherVersion' | 'signedOut' | 'removed';
 }) {
   return (
     <WelcomeFrame title={t(`${reason}.title`)}>

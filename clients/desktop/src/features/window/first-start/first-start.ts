@@ -89,6 +89,8 @@ class Setup {
       if (NO_ACCOUNT.includes(failure.code)) await this.#join();
       else if (NEEDS_NEW_START.includes(failure.code)) {
         await this.#questions.ask({ kind: 'startAnew', failure });
+        // Somebody who came by an invite has never typed the address, and may not know it.
+        this.#text ||= (await savedServer(dataDirectory)) ?? '';
         await deleteDeviceData(dataDirectory);
         this.#passphrase = undefined;
       } else if (WRONG_PASSPHRASE.includes(failure.code)) this.#failure = failure;

@@ -22,6 +22,7 @@ export interface Joining {
   openInBrowser(address: string): void;
 }
 
+/** Also resolves, without an account, if the person wants to use another invite. */
 export async function joinAccount(joining: Joining): Promise<void> {
   const { questions, dataDirectory, origin, passphrases } = joining;
   const storeFailed = Promise.withResolvers<never>();
@@ -33,24 +34,25 @@ export async function joinAccount(joining: Joining): Promise<void> {
   const rockpool = createRockpool(platform);
   const join = async () => {
     const engine = { rockpool, clock: platform.clock };
+    void questions.show({ kind: 'looking', host: new URL(origin).host });
     const isOnline = await waitForViewUpTo(SERVER_WAIT_MS, engine, questions.closed, (view) =>
       view.server.status === 'online' ? true : undefined,
     );
     if (!isOnline) throw new AgentError('WINDOW_NO_SERVER');
     await saveServer(dataDirectory, origin);
-    await leadThroughInvite(joining);
-    await pair(rockpool, joining);
+    if (await leadThroughInvite(joining)) await pair(rockpool, joining);
   };
   await Promise.race([join(), storeFailed.promise]).finally(() => rockpool.stop().finally(close));
 }
 
+/** Resolves to false if the person goes back. */
 async function leadThroughInvite({ questions, origin, invite, openInBrowser }: Joining) {
-  if (invite === undefined) return;
+  if (invite === undefined) return true;
   const { host } = new URL(origin);
-  let isOpened = false;
-  while ((await questions.ask({ kind: 'invite', host, isOpened })) === 'browser') {
+  for (let isOpened = false; ; isOpened = true) {
+    const answer = await questions.ask({ kind: 'invite', host, isOpened });
+    if (answer !== 'browser') return answer === 'next';
     openInBrowser(`${origin}/#${invite}`);
-    isOpened = true;
   }
 }
 
