@@ -192,7 +192,7 @@ async function useFiles({ test, ada, desk, desktop, check }: Scene, window: Pers
     const saved = join(desk.directory, 'saved');
     await mkdir(saved);
     const done = await desk.agent.run(['files', 'save', 'Surveys', '--into', saved]);
-    assert.equal(done.code, 0, done.err);
+    assert.equal(done.code, 0, done.errors);
     const depths = (root: string) => digest(join(root, 'Surveys', 'north', 'depths.bin'));
     assert.equal(await depths(saved), await depths(desk.directory));
     assert.ok((await largestBlob()) < LARGE_BYTES);
