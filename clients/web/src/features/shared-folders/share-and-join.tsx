@@ -170,9 +170,15 @@ export function Join({ folder }: { readonly folder: FolderSummary }) {
       {failure}
       <div className="dialog-actions">
         {sharesExisting && place.choice !== undefined && !place.isInside && (
-          <Button onClick={() => setPlace({ ...place, isInside: true })}>{t('useInside')}</Button>
+          <Button look="primary" onClick={() => setPlace({ ...place, isInside: true })}>
+            {t('useInside')}
+          </Button>
         )}
-        <Button look="primary" busy={busy || isJoined} onClick={join}>
+        <Button
+          {...(!sharesExisting && { look: 'primary' })}
+          busy={busy || isJoined}
+          onClick={join}
+        >
           {t(sharesExisting ? 'joinAndShare' : 'joinFolder')}
         </Button>
       </div>
