@@ -1,5 +1,6 @@
 export { ConcurrencyLimit } from './concurrency-limit.ts';
 export { parseAddress } from './format/address.ts';
+export { isPlaceName, PLACE_NAME_LENGTH_MAX } from './format/place.ts';
 export { admitByToken } from './joining/join-by-token.ts';
 export { requireLevel } from './meta/meta-records.ts';
 export { freeBytesAt } from './node/disk-space.ts';
@@ -51,6 +52,7 @@ export type {
   NodeInfo,
   NodeMessages,
   PeerState,
+  Place,
   Row,
   ScanOptions,
   Slot,

@@ -1,7 +1,7 @@
 // The options of the process that embeds the cluster: data directory, state machine, timing and logger.
 
 import type { NodeError } from './node-error.ts';
-import type { ClusterView, NewNode, NodeInfo, StateMachine } from './ports.ts';
+import type { ClusterView, NewNode, NodeInfo, Place, StateMachine } from './ports.ts';
 
 /** Structured log lines; pino's and fastify's loggers fit. Never carries secrets or commands. */
 export interface ClusterLogger {
@@ -69,6 +69,8 @@ export interface StartOptions {
    * them.
    */
   readonly peerAddress?: string;
+  /** Where this node runs. Votes and leaders are spread over zones and machines. */
+  readonly place?: Place;
   /** host:port of peers by node name, where they differ from the addresses that the peers announce. */
   readonly peerAddresses?: ReadonlyMap<string, string>;
   /** Replaces the options above: the address of a peer, or undefined if it cannot be reached now. */

@@ -98,6 +98,13 @@ export interface NodeInfo {
   readonly fingerprint: string;
 }
 
+/** Where a node runs, as far as it was told. Each name is printable ASCII without spaces, of up to 120 characters. */
+export interface Place {
+  /** Without it, the host in the node's address counts as its machine. */
+  readonly machine?: string;
+  readonly zone?: string;
+}
+
 /** The entry of a node in the list of nodes. */
 export interface NewNode extends NodeInfo {
   /** 16 bytes as lower-case hex: identifies the node's store. An empty store gets a new one. */
@@ -179,7 +186,7 @@ export type PeerTrouble =
   | PeerRefusal;
 
 export interface PeerState {
-  readonly node: NodeInfo;
+  readonly node: NodeInfo & Place;
   readonly connected: boolean;
   /** Why the peer is not connected; missing until a connection was tried. */
   readonly trouble?: PeerTrouble;
@@ -258,7 +265,7 @@ export interface LevelStatus {
 export interface ClusterStatus {
   readonly clusterId: string;
   readonly realm: string;
-  readonly self: NodeInfo;
+  readonly self: NodeInfo & Place;
   /** host:port that the peer listener is bound to. */
   readonly listenAddress: string;
   /** Missing from nodes of level 1, which a newer command may ask. */
@@ -306,7 +313,7 @@ export interface NodeMessages {
   send(nodeId: string, message: Bytes): boolean;
   onMessage(listener: (nodeId: string, message: Bytes) => void): void;
   onPeerChange(listener: (peer: PeerState) => void): void;
-  /** Called when nodes were added or removed, or changed their address. */
+  /** Called when nodes were added or removed, or changed their address or place. */
   onMembersChange(listener: () => void): void;
 }
 

@@ -9,7 +9,7 @@ function guarded() {
   const guard = new ClockGuard({
     self: 'a1',
     clock: { monotonicMs: () => time.monotonicMs, nowMs: () => time.monotonicMs + time.errorMs },
-    nodes: () => ({ machineOf: (node) => node.slice(0, 1) }),
+    places: { machineOf: (node) => node.slice(0, 1) },
   });
   const hear = (errorMs: number, ...peers: readonly string[]) => {
     for (const peer of peers) guard.observe(peer, time.monotonicMs + errorMs);

@@ -102,8 +102,8 @@ async function doubtedVoter() {
       staying: [self, b, c],
       leaving: [],
       isDeparting: () => false,
-      machineOf: (node) => node,
     }),
+    places: { machineOf: (node) => node, zoneOf: () => '', toldBy: () => ({}) },
     departed: nothing,
     fatal: (error) => {
       throw error;

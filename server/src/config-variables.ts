@@ -43,6 +43,11 @@ export const VARIABLES = {
     'HOST:PORT at which the other nodes reach this one, if it has changed',
   ),
   ROCKPOOL_PEERS: variable('', 'new addresses of moved peers: NAME=HOST:PORT, separated by commas'),
+  ROCKPOOL_MACHINE: variable(
+    '',
+    'name of the machine on which this node runs (empty: the host of its peer address)',
+  ),
+  ROCKPOOL_ZONE: variable('', 'name of its zone: machines that can fail together'),
   ROCKPOOL_STUN_ADDRESS: variable(
     '',
     'addresses STUN listens on, separated by commas (empty: all)',

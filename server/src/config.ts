@@ -3,6 +3,7 @@
 
 import { join } from 'node:path';
 import { type Environment, INSTALLATION } from '@rockpool/cli';
+import type { Place } from '@rockpool/cluster';
 import { VARIABLES, type VariableName } from './config-variables.ts';
 import { readHostName } from './host-name.ts';
 import { readPushSettings } from './push-services.ts';
@@ -24,6 +25,7 @@ import {
   parsePath,
   parsePeers,
   parsePhoneOrigin,
+  parsePlaceName,
   parsePort,
   parseProxies,
   parseStunUrls,
@@ -65,6 +67,8 @@ export interface Config {
   };
   /** Node name to host:port, for nodes whose address differs from the one in the cluster's membership. */
   readonly peers: ReadonlyMap<string, string>;
+  /** Where this node runs, as far as it was told. */
+  readonly place?: Place;
   readonly stun: {
     readonly addresses: readonly string[];
     readonly port: number;
@@ -135,6 +139,8 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
   const peerPort = read('ROCKPOOL_PEER_PORT', parsePort);
   const announced = read('ROCKPOOL_PEER_ANNOUNCE', parseAnnounced);
   const peers = read('ROCKPOOL_PEERS', parsePeers);
+  const machine = read('ROCKPOOL_MACHINE', parsePlaceName);
+  const zone = read('ROCKPOOL_ZONE', parsePlaceName);
   const stunAddresses = read('ROCKPOOL_STUN_ADDRESS', parseAddresses);
   const stunPort = read('ROCKPOOL_STUN_PORT', parsePort);
   const alternatePort = read('ROCKPOOL_STUN_ALTERNATE_PORT', parseOptionalPort);
@@ -168,6 +174,7 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
       http: { address: httpAddress ?? '', port: httpPort ?? 0 },
       peer: { address: peerAddress ?? '', port: peerPort ?? 0, announced: announced ?? '' },
       peers: peers ?? new Map(),
+      place: { ...(machine && { machine }), ...(zone && { zone }) },
       stun: {
         addresses: stunAddresses ?? [],
         port,

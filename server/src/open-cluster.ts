@@ -18,5 +18,6 @@ export function openCluster(config: GivenConfig, options: OpenClusterOptions): P
     listenAddress: address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`,
     ...(announced !== '' && { peerAddress: announced }),
     peerAddresses: config.peers,
+    place: config.place ?? {},
   });
 }

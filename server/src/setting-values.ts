@@ -5,7 +5,11 @@ import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { resolve } from 'node:path';
 import { domainToASCII } from 'node:url';
-import { parseAddress as parseHostAndPort } from '@rockpool/cluster';
+import {
+  isPlaceName,
+  PLACE_NAME_LENGTH_MAX,
+  parseAddress as parseHostAndPort,
+} from '@rockpool/cluster';
 import { isRelatedOrigin } from '@rockpool/protocol';
 import { isPublicKey, NO_BACKUP_KEY } from './backup/backup-key.ts';
 import { readHostName } from './host-name.ts';
@@ -131,6 +135,13 @@ export function parseAnnounced(text: string): string | Problem {
   return text === '' || parseHostAndPort(text) !== undefined
     ? text
     : new Problem('must be HOST:PORT, with a port up to 65535');
+}
+
+/** The name of a machine or zone, or nothing. */
+export function parsePlaceName(text: string): string | Problem {
+  return text === '' || isPlaceName(text)
+    ? text
+    : new Problem(`must be at most ${PLACE_NAME_LENGTH_MAX} characters of ASCII, without spaces`);
 }
 
 export function parsePeers(text: string): ReadonlyMap<string, string> | Problem {

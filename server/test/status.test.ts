@@ -4,6 +4,7 @@ import type {
   GroupStatus,
   LevelStatus,
   PeerState,
+  Place,
 } from '@rockpool/cluster';
 import t from 'tap';
 import { statusText } from '../src/cli/status-text.ts';
@@ -60,6 +61,22 @@ function words(cluster: ClusterStatus, everyGroup = false): readonly string[] {
   const status = { ready: true, pid: 7, unclaimed: false, sockets, cluster };
   return statusText({ status, stun: undefined, nowMs: NOW_MS, everyGroup }).split('\n');
 }
+
+t.test('nodes with different addresses do not look safe on one machine or in two zones', (t) => {
+  const next = (...places: readonly Place[]) => {
+    const [self, ...others] = ALL.map((id, at) => ({ ...peer(id).node, ...places[at] }));
+    const peers = others.map((node) => peer(node.id, { node }));
+    return words(clusterOf({ self: self!, peers })).at(-1);
+  };
+  const [a, b] = [{ machine: 'a' }, { machine: 'b' }];
+  const [east, west] = [{ zone: 'east' }, { zone: 'west' }];
+  t.match(next(), 'no node or machine is missing');
+  t.match(next(a, a, a), 'all 3 nodes depend on one machine. Run the nodes on three machines');
+  t.match(next(a, a, b), 'the loss of one of the two machines');
+  t.match(next(east, east, west), 'the loss of one of the two zones');
+  t.match(next(east, west, { zone: 'north' }), 'no node or machine is missing');
+  t.end();
+});
 
 t.test('the level is shown with what the operator can do next', (t) => {
   const own = { cluster: 1, newest: 2, isHeld: false };

@@ -22,7 +22,7 @@ interface Sample {
 export interface ClockGuardPorts {
   readonly self: string;
   readonly clock: Pick<Clock, 'nowMs' | 'monotonicMs'>;
-  nodes(): { readonly machineOf: (nodeId: string) => string };
+  readonly places: { readonly machineOf: (nodeId: string) => string };
 }
 
 export class ClockGuard {
@@ -56,7 +56,7 @@ export class ClockGuard {
 
   /** Call this at every tick. */
   isClockOff(): boolean {
-    const { self, clock, nodes } = this.#ports;
+    const { self, clock, places } = this.#ports;
     const monotonicMs = this.#readMonotonic();
     const byNode = new Map<string, number>();
     for (const [nodeId, samples] of this.#samples) {
@@ -66,7 +66,7 @@ export class ClockGuard {
     }
     byNode.set(self, clock.nowMs() - monotonicMs);
     // The nodes of a machine share its clock: three of them must not outvote two other machines.
-    const { machineOf } = nodes();
+    const { machineOf } = places;
     const byMachine = new Map([...byNode].map(([nodeId, baseMs]) => [machineOf(nodeId), baseMs]));
     this.#medianBaseMs = median(byMachine) ?? median(byNode);
     return this.aheadMs !== 0;

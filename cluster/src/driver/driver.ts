@@ -31,7 +31,7 @@ import type { GroupMember, MemberHooks } from './group-member.ts';
 import { Handover } from './handover.ts';
 import { PeerSendQueue } from './peer-send-queue.ts';
 import { Quiescence } from './quiescence.ts';
-import { type NodesView, Reconciler } from './reconciler.ts';
+import { type NodesView, Reconciler, type ReconcilerPorts } from './reconciler.ts';
 import { SharedTimer } from './shared-timer.ts';
 import { SnapshotSender } from './snapshot-sender.ts';
 import { Submissions } from './submissions.ts';
@@ -60,6 +60,7 @@ export interface DriverPorts {
   leadership(group: number, leader: boolean): void;
   /** The nodes that all groups should have. */
   nodes(): NodesView;
+  readonly places: ReconcilerPorts['places'];
   /** The node is no longer a member of any group. */
   departed(nodeId: string): void;
   fatal(error: unknown): void;

@@ -6,6 +6,7 @@ import { type ConfigurationChange, isMember } from '../core/configuration.ts';
 import type { RaftStatus } from '../core/types.ts';
 import { META_GROUP } from '../meta/slot-groups.ts';
 import type { ClusterLogger } from '../options.ts';
+import type { Places } from '../peer/places.ts';
 import type { GroupMember } from './group-member.ts';
 import { LeaderBalance, type LedGroup, nextTransfer } from './leader-balance.ts';
 import { nextChange } from './placement.ts';
@@ -21,11 +22,11 @@ export interface NodesView {
   readonly staying: readonly string[];
   readonly leaving: readonly string[];
   isDeparting(node: string): boolean;
-  readonly machineOf: (node: string) => string;
 }
 
 export interface ReconcilerPorts {
   readonly logger: ClusterLogger;
+  readonly places: Pick<Places, 'machineOf' | 'zoneOf' | 'toldBy'>;
   nodes(): NodesView;
   wake(group: number): void;
   /** As far as this node knows, no group has the node as a member. */
@@ -50,7 +51,7 @@ export class Reconciler {
     for (const { group, raft } of this.#members.values()) {
       if (raft.role === 'leader') this.#advance(group, nodes);
     }
-    if (this.#ticks % EVERY_TICKS_FOR_LEADERS === 0) this.#spreadLeaders(nodes);
+    if (this.#ticks % EVERY_TICKS_FOR_LEADERS === 0) this.#spreadLeaders();
     if (this.#members.get(META_GROUP)?.raft.role !== 'leader') return;
     for (const node of nodes.leaving) if (this.#isInNoGroup(node)) this.#ports.departed(node);
   }
@@ -69,13 +70,14 @@ export class Reconciler {
       isDeparting: (node) => nodes.isDeparting(node),
       mustReceiveLog: (node) => group === META_GROUP && this.#isInOtherGroup(node),
       isCaughtUp: (learner) => isCaughtUp(status, learner),
-      machineOf: nodes.machineOf,
+      machineOf: this.#ports.places.machineOf,
       leader,
     });
     if (change !== undefined) this.#propose(member, change);
   }
 
-  #spreadLeaders({ machineOf }: NodesView): void {
+  #spreadLeaders(): void {
+    const { machineOf } = this.#ports.places;
     const groups = [...this.#members.values()].flatMap(({ group, raft }): LedGroup[] => {
       const status = raft.status();
       const { role, leader, configuration, transferTo } = status;

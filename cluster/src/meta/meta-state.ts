@@ -2,7 +2,6 @@
 // are kept in memory as well as in the store.
 
 import type { KeyValue, Operation } from '@rockpool/storage';
-import { parseAddress } from '../format/address.ts';
 import { ByteReader } from '../format/bytes.ts';
 import { NodeError } from '../node-error.ts';
 import type { SlotTable } from '../ports.ts';
@@ -107,11 +106,6 @@ export class MetaState {
   get leaving(): readonly string[] {
     return this.nodes.map(({ id }) => id).filter((id) => this.#list.isLeaving(id));
   }
-
-  /** The host in the node's address. Nodes with the same one run on the same machine, and can fail together. */
-  readonly machineOf = (id: string): string => {
-    return parseAddress(this.node(id)?.peerAddress ?? '')?.host ?? id;
-  };
 
   isDeparting(id: string): boolean {
     return this.#list.isDeparting(id);

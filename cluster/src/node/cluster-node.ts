@@ -14,6 +14,7 @@ import { APPLICATION_BYTES_MAX } from '../format/peer-payload.ts';
 import { rowHeadBytes, rowKey, slotOfRowKey } from '../format/store-key.ts';
 import type { Transport } from '../machine.ts';
 import type { MetaState } from '../meta/meta-state.ts';
+import type { Places } from '../peer/places.ts';
 import {
   type Bytes,
   type Cluster,
@@ -25,6 +26,7 @@ import {
   type NodeInfo,
   type NodeMessages,
   type PeerState,
+  type Place,
   type Row,
   type ScanOptions,
   type Slot,
@@ -56,6 +58,7 @@ export interface ClusterNodeParts {
   /** Commit index of each group in the store when the node started. */
   readonly commitAtStart: ReadonlyMap<number, number>;
   readonly listenAddress: string;
+  readonly places: Pick<Places, 'toldBy'>;
   readonly bootOf: (nodeId: string) => number;
   readonly isBehind: (nodeId: string) => boolean;
   readonly listeners: NodeListeners;
@@ -73,7 +76,7 @@ export class NodeListeners {
   readonly replaced = new Listeners<[group: number]>();
   readonly message = new Listeners<[nodeId: string, message: Bytes]>();
   readonly peer = new Listeners<[nodeId: string]>();
-  /** Nodes were added or removed, or changed their address or key. */
+  /** Nodes were added or removed, or changed their address, key or place. */
   readonly nodes = new Listeners<[]>();
   readonly level = new Listeners<[level: number]>();
 }
@@ -289,10 +292,10 @@ export class ClusterNode implements Cluster {
     };
   }
 
-  #info(nodeId: string): NodeInfo | undefined {
+  #info(nodeId: string): (NodeInfo & Place) | undefined {
     const member = this.#parts.meta.node(nodeId);
     if (member === undefined) return undefined;
     const { id, name, peerAddress, fingerprint } = member;
-    return { id, name, peerAddress, fingerprint };
+    return { id, name, peerAddress, fingerprint, ...this.#parts.places.toldBy(id) };
   }
 }

@@ -8,6 +8,7 @@ import { Driver } from '../driver/driver.ts';
 import { ByteReader, toHex } from '../format/bytes.ts';
 import { FRAME_KIND, type PeerFrame } from '../format/peer-frame.ts';
 import { encodeHello, type Hello } from '../format/peer-payload.ts';
+import { decodePlace, encodePlace } from '../format/place.ts';
 import { KEY_KIND } from '../format/store-key.ts';
 import { JoinServer } from '../joining/join-server.ts';
 import { type Machine, THIS_MACHINE, type Transport } from '../machine.ts';
@@ -19,6 +20,7 @@ import { AnnouncedAddresses } from '../peer/announced-addresses.ts';
 import type { NodeKey } from '../peer/node-key.ts';
 import type { PeerPorts } from '../peer/peer-ports.ts';
 import { PeerStoreStates } from '../peer/peer-store-states.ts';
+import { Places } from '../peer/places.ts';
 import { LogStore } from '../store/log-store.ts';
 import { Scrubber } from '../store/scrubber.ts';
 import { ClusterNode, NodeListeners } from './cluster-node.ts';
@@ -39,6 +41,8 @@ import { openOnDisk } from './open-on-disk.ts';
  * back.
  */
 const DATA_LOSS_CODES: ReadonlySet<NodeErrorCode> = new Set(['PEER_INCARNATION', 'STORE_BEHIND']);
+
+const PLACE_RETRY_MS = 1_000;
 
 /** Starts the node of a data directory. Rejects with NodeError. */
 export async function startCluster(options: StartOptions): Promise<ClusterNode> {
@@ -136,10 +140,16 @@ class NodeStart {
   async run(store: LogStore, key: NodeKey): Promise<StartedNode> {
     const { meta, self } = await this.#loadMeta(store);
     this.#store = store;
-    const transport = this.#machine.makeTransport(this.#peerPorts(store, meta, self));
+    const places = new Places({
+      self: self.id,
+      own: this.#options.place ?? {},
+      addressOf: (nodeId) => meta.node(nodeId)?.peerAddress,
+      bootOf: (nodeId) => this.#peers.bootOf(nodeId),
+    });
+    const transport = this.#machine.makeTransport(this.#peerPorts(store, meta, self, places));
     this.#transport = transport;
     const departed = (nodeId: string) => reports.departed(nodeId);
-    const driver = new Driver({ ...this.#driverPorts(store, meta, transport), departed });
+    const driver = new Driver({ ...this.#driverPorts(store, meta, transport), places, departed });
     this.#driver = driver;
     const { logger, dataDir } = this.#options;
     const { clock } = this.#machine;
@@ -194,6 +204,7 @@ class NodeStart {
       groups,
       commitAtStart,
       listenAddress: `${host}:${port}`,
+      places,
       bootOf: (nodeId) => this.#peers.bootOf(nodeId),
       isBehind: (nodeId) => this.#peers.isBehind(nodeId),
       listeners: this.#listeners,
@@ -314,7 +325,7 @@ class NodeStart {
     };
   }
 
-  #peerPorts(store: LogStore, meta: MetaState, self: MemberNode): PeerPorts {
+  #peerPorts(store: LogStore, meta: MetaState, self: MemberNode, places: Places): PeerPorts {
     const { addressOf, logger, peerAddresses } = this.#options;
     return {
       self,
@@ -341,8 +352,16 @@ class NodeStart {
       }),
       admit: (nodeId, claim) => this.#peers.admit(nodeId, claim),
       onHello: (nodeId, hello) => {
-        this.#addresses.record(meta.node(nodeId), hello.peerAddress);
         this.#levels?.heard(nodeId, hello);
+        const place = decodePlace(hello.peerAddress);
+        if (place === undefined) this.#addresses.record(meta.node(nodeId), hello.peerAddress);
+        else if (typeof place === 'string') {
+          const node = meta.node(nodeId)?.name;
+          logger.warn({ node, reason: place }, 'the machine and zone of a peer cannot be read');
+        } else {
+          places.heard(nodeId, place);
+          if ((place.machine ?? place.zone) !== undefined) this.#listeners.nodes.emit();
+        }
       },
       onFrame: (frame) => {
         if (frame.kind !== FRAME_KIND.application) this.#driver?.received(frame);
@@ -354,6 +373,7 @@ class NodeStart {
           { node: meta.node(nodeId)?.name, connected },
           connected ? 'connected to a peer' : 'not connected to a peer any more',
         );
+        this.#tellPlace(nodeId, self);
         if (connected) this.#driver?.peerConnected();
         this.#listeners.peer.emit(nodeId);
       },
@@ -365,6 +385,15 @@ class NodeStart {
   #hello(self: MemberNode): Hello {
     const peerAddress = this.#options.peerAddress ?? self.peerAddress;
     return { level: this.#newestLevel, holdsLevel: this.#parts.hold.isSet, peerAddress };
+  }
+
+  /** Tries again while the peer is connected but its queue is full. */
+  #tellPlace(nodeId: string, self: MemberNode): void {
+    if (this.#stopping !== undefined || this.#transport?.isConnected(nodeId) !== true) return;
+    const peerAddress = encodePlace(this.#options.place ?? {});
+    const hello = encodeHello({ ...this.#hello(self), peerAddress });
+    if (this.#transport.send(nodeId, FRAME_KIND.hello, hello)) return;
+    this.#machine.clock.after(PLACE_RETRY_MS, () => this.#tellPlace(nodeId, self));
   }
 
   /** Peers that are not connected get the hello at the start of their next connection. */

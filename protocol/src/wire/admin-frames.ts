@@ -59,7 +59,7 @@ const nodeShape = map(
     /** Groups that it leads. */
     leads: uint(),
   },
-  /** `lag`: committed entries that it has not applied. `machine`: the host of its peer address, if there are several. */
+  /** `lag`: committed entries that it has not applied. `machine`: where it runs, if it was told or there are several. */
   { figures: nodeFiguresShape, lag: uint(), machine: text(255) },
 );
 

@@ -21,6 +21,8 @@ type NodeLine = Overview['nodes'][number];
 const LAG_ENTRIES_MAX = 10_000;
 /** Of UTF-8, for each unit of a string. */
 const BYTES_PER_UNIT_MAX = 3;
+/** What fits into the frame; a long host name and a zone together may not. */
+const MACHINE_LENGTH_MAX = 255;
 
 const NO_BACKUPS: Step = {
   tone: 'fair',
@@ -111,9 +113,11 @@ export function overviewOf(
   all.sort((a, b) => a.node.name.localeCompare(b.node.name, 'en', { numeric: true }));
   const hasMachines = machineCount(facts.status.cluster) > 1;
   const nodes = all.map((peer): NodeLine => {
-    const { id, name } = peer.node;
+    const { id, name, zone } = peer.node;
     const leads = groups.filter(({ leader }) => leader === id).length;
-    const line = { name, leads, ...(hasMachines && { machine: machineOf(peer.node) }) };
+    const machine = `${machineOf(peer.node)}${zone === undefined ? '' : ` (${zone})`}`;
+    const isNamed = hasMachines || (peer.node.machine ?? zone) !== undefined;
+    const line = { name, leads, ...(isNamed && { machine: machine.slice(0, MACHINE_LENGTH_MAX) }) };
     const report = reports.get(id);
     if (report === undefined) return { ...line, state: whyNoReport(peer) };
     const lag = Math.max(0, committed - report.applied);

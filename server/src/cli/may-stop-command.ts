@@ -1,10 +1,12 @@
-// `rockpool may-stop`: tells a script such as deploy/apply whether the cluster keeps its majority without a node.
+// `rockpool may-stop`: tells a script such as deploy/apply whether the cluster keeps its majority without a node,
+// or without its whole machine or zone.
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { command } from '@rockpool/cli';
-import type { ClusterStatus } from '@rockpool/cluster';
+import type { ClusterStatus, NodeInfo, Place } from '@rockpool/cluster';
 import { askStatus, ControlError } from '../control/control-client.ts';
 import { mayBeRunning } from '../control/start-signal.ts';
+import { allNodes, machineOf, nodesOf } from '../findings/next-step.ts';
 import { operatorMessage } from '../operator-errors.ts';
 import { joinWithAnd } from '../phrases.ts';
 import { dataDirectory } from './data-directory.ts';
@@ -15,17 +17,24 @@ const WAIT_SECONDS = 15;
 export const mayStopCommand = command({
   name: 'may-stop',
   summary: 'fails if a node is needed for the majority because others are away',
-  forms: ['[--wait] [--data]'],
+  forms: ['[--machine] [--zone] [--wait] [--data]'],
   options: {
+    machine: { help: 'asks whether all nodes of its machine may stop at once' },
+    zone: { help: 'asks the same for its zone' },
     wait: { help: `gives the others ${WAIT_SECONDS} s to come back` },
     data: { value: 'DIR', help: 'the data directory of the node (else ROCKPOOL_DATA)' },
   },
   async run({ env, terminal, options }) {
     const data = dataDirectory(env, options.data);
-    let problem = await problemAt(data);
+    const judge = (cluster: ClusterStatus) =>
+      (options.zone ? placeProblem(cluster, 'zone') : undefined) ??
+      (options.machine ? placeProblem(cluster, 'machine') : undefined) ??
+      majorityProblem(cluster);
+    const isAlone = !options.machine && !options.zone;
+    let problem = await problemAt(data, judge, isAlone);
     for (let left = options.wait ? WAIT_SECONDS : 0; problem && left > 0; left -= 1) {
       await pause(1_000);
-      problem = await problemAt(data);
+      problem = await problemAt(data, judge, isAlone);
     }
     if (problem === undefined) return 0;
     terminal.error(problem);
@@ -33,31 +42,71 @@ export const mayStopCommand = command({
   },
 });
 
-async function problemAt(dataDir: string): Promise<string | undefined> {
+/** `isAlone`: no other node is to stop with this one. */
+async function problemAt(
+  dataDir: string,
+  judge: (cluster: ClusterStatus) => string | undefined,
+  isAlone: boolean,
+): Promise<string | undefined> {
   try {
-    return majorityProblem((await askStatus(dataDir)).cluster);
+    return judge((await askStatus(dataDir)).cluster);
   } catch (error) {
     if (!(error instanceof ControlError)) throw error;
+    const mayRun = await mayBeRunning(dataDir);
     // A stopped node is part of no majority.
-    if (!(await mayBeRunning(dataDir))) return undefined;
-    const words = `The node in ${dataDir} runs but does not answer, so the majority may need it. Try again, or ask another node with rockpool status.`;
+    if (!mayRun && isAlone) return undefined;
+    const words = mayRun
+      ? `The node in ${dataDir} runs but does not answer, so the majority may need it. Try again, or ask another node with rockpool status.`
+      : `The node in ${dataDir} does not run, so it cannot speak for the others. Ask one of them.`;
     return operatorMessage('CLI_CANNOT_TELL', words);
   }
 }
 
 /** With all voters there, no later time is better, even if there are fewer than three. Nor is one if the majority is lost already. */
 function majorityProblem({ self, peers, groups }: ClusterStatus): string | undefined {
-  const away = peers.filter((peer) => !peer.connected || peer.isBehind).map(({ node }) => node);
+  const away = awayOf(peers);
   const needed = groups
     .flatMap(({ members }) => [members.voters, members.outgoing])
     .filter((voters) => voters.includes(self.id))
     .flatMap((voters) => {
       const missing = away.filter(({ id }) => voters.includes(id));
-      const majority = Math.floor(voters.length / 2) + 1;
-      return voters.length - missing.length === majority ? missing : [];
+      return voters.length - missing.length === majorityOf(voters) ? missing : [];
     });
   if (needed.length === 0) return undefined;
   const names = [...new Set(needed.map(({ name }) => `node ${name}`))];
   const words = `Without node ${self.name} the cluster would refuse changes, because it also lacks ${joinWithAnd(names)}. First start what is away, or remove it for good: rockpool remove NODE.`;
   return operatorMessage('CLI_MAJORITY_NEEDED', words);
+}
+
+/** Whether every group keeps a majority without all nodes of this node's machine or zone. */
+function placeProblem(cluster: ClusterStatus, scope: 'machine' | 'zone'): string | undefined {
+  const { self, peers, groups } = cluster;
+  const placeOf = scope === 'machine' ? machineOf : ({ zone }: Place) => zone;
+  const place = placeOf(self);
+  // A node without a zone may be in any of them.
+  const stopping = allNodes(cluster).filter((node) => {
+    return place === undefined || (placeOf(node) ?? place) === place;
+  });
+  const away = awayOf(peers).filter((node) => !stopping.includes(node));
+  const gone = new Set([...stopping, ...away].map(({ id }) => id));
+  const isSafe = groups.every(({ members: { voters, outgoing } }) => {
+    const keepsMajority = (ids: readonly string[]) => {
+      return ids.filter((id) => !gone.has(id)).length >= majorityOf(ids);
+    };
+    return keepsMajority(voters) && (outgoing.length === 0 || keepsMajority(outgoing));
+  });
+  if (isSafe) return undefined;
+  const named = (nodes: readonly NodeInfo[]) => nodesOf(nodes.map(({ name }) => name));
+  const what = place === undefined ? 'this zone' : `the ${scope} ${place}`;
+  const lacks = away.length === 0 ? '' : `, because it also lacks ${named(away)}`;
+  const words = `Without ${what} (${named(stopping)}) the cluster would refuse changes${lacks}. It needs running nodes on three ${scope}s (docs/votes.md).`;
+  return operatorMessage('CLI_MAJORITY_NEEDED', words);
+}
+
+function awayOf(peers: ClusterStatus['peers']): readonly NodeInfo[] {
+  return peers.filter((peer) => !peer.connected || peer.isBehind).map(({ node }) => node);
+}
+
+function majorityOf(voters: readonly string[]): number {
+  return Math.floor(voters.length / 2) + 1;
 }

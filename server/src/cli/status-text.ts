@@ -1,6 +1,6 @@
 // What `rockpool status` says. Groups in the same state are one line, so that a healthy node fits a screen.
 
-import type { ClusterStatus, GroupStatus, PeerState } from '@rockpool/cluster';
+import type { ClusterStatus, GroupStatus, PeerState, Place } from '@rockpool/cluster';
 import { contentsText } from '../backup/backup-contents.ts';
 import type { BackupState } from '../backup/daily-backups.ts';
 import type { NodeStatus } from '../control/control-messages.ts';
@@ -57,7 +57,7 @@ export function statusText(view: StatusView): string {
   const { self, clusterId, bootNumber, loopLagMs, groups, isClockOff, full, peers } = cluster;
   const lines = [
     `node ${self.name}  ${ready ? 'ready' : 'not ready'}  pid ${pid}${version === undefined ? '' : `  version ${version}`}`,
-    `cluster ${clusterId}  boot ${bootNumber}`,
+    `cluster ${clusterId}  boot ${bootNumber}${placeText(self)}`,
     levelText(cluster),
     `sockets ${sockets.device} authenticated, ${sockets.anonymous} anonymous`,
     stunLine(stun, status.stunUrls),
@@ -75,7 +75,7 @@ export function statusText(view: StatusView): string {
     }),
     ...peers.toSorted(byName).map((peer) => {
       const { name, peerAddress } = peer.node;
-      return `peer ${name}  ${peerAddress}  ${peerText(peer, cluster.level?.newest)}`;
+      return `peer ${name}  ${peerAddress}${placeText(peer.node)}  ${peerText(peer, cluster.level?.newest)}`;
     }),
   );
   const refused = Object.entries(cluster.refusals).map(([code, count]) => `${code} ${count}`);
@@ -87,6 +87,10 @@ export function statusText(view: StatusView): string {
   );
   lines.push(...leaderlessLines(cluster), nextLine(status));
   return lines.join('\n');
+}
+
+function placeText({ machine, zone }: Place): string {
+  return `${machine === undefined ? '' : `  machine ${machine}`}${zone === undefined ? '' : `  zone ${zone}`}`;
 }
 
 function nextLine(status: NodeStatus): string {

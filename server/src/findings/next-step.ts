@@ -1,6 +1,6 @@
 // What an operator should do next for the cluster as a whole, as one node sees it.
 
-import { type ClusterStatus, type NodeInfo, parseAddress } from '@rockpool/cluster';
+import { type ClusterStatus, type NodeInfo, type Place, parseAddress } from '@rockpool/cluster';
 import type { NodeStatus } from '../control/control-messages.ts';
 import { chainsOf, joinWithAnd } from '../phrases.ts';
 
@@ -28,11 +28,16 @@ export function nextSteps(status: NodeStatus): readonly Step[] {
   return steps.filter((step) => step !== undefined);
 }
 
-export function machineCount({ self, peers }: ClusterStatus): number {
-  return new Set([self, ...peers.map(({ node }) => node)].map(machineOf)).size;
+export function allNodes({ self, peers }: ClusterStatus): readonly (NodeInfo & Place)[] {
+  return [self, ...peers.map(({ node }) => node)];
 }
 
-export function machineOf({ peerAddress }: NodeInfo): string {
+export function machineCount(cluster: ClusterStatus): number {
+  return new Set(allNodes(cluster).map(machineOf)).size;
+}
+
+export function machineOf({ peerAddress, machine }: NodeInfo & Place): string {
+  if (machine !== undefined) return machine;
   const host = parseAddress(peerAddress)?.host ?? peerAddress;
   return SAME_MACHINE.test(host) ? 'localhost' : host;
 }
@@ -111,10 +116,23 @@ function growth(cluster: ClusterStatus): Step | undefined {
   };
   if (nodes === 1) return step('nobody can sign in while the only node is stopped', 'two nodes');
   if (nodes === 2) return step('two nodes are no safer than one', 'a third node');
-  if (machines === 1) return step(`all ${nodes} nodes depend on one machine`, 'two machines');
+  // Nodes that are told their machine are usually placed by a scheduler, and need no token.
+  const few = (words: string, add: string): Step => {
+    if (cluster.self.machine === undefined) return step(words, add);
+    return { tone: 'fair', words, remedy: 'Run the nodes on three machines (docs/votes.md).' };
+  };
+  if (machines === 1) return few(`all ${nodes} nodes depend on one machine`, 'two machines');
   if (machines === 2)
-    return step('the loss of one of the two machines can stop all changes', 'a third machine');
-  return undefined;
+    return few('the loss of one of the two machines can stop all changes', 'a third machine');
+  return twoZones(cluster);
+}
+
+/** Whoever runs all nodes in one zone knows that they depend on it. Two zones look safer than they are. */
+function twoZones(cluster: ClusterStatus): Step | undefined {
+  const zones = new Set(allNodes(cluster).map(({ zone }) => zone));
+  if (zones.size !== 2 || zones.has(undefined)) return undefined;
+  const words = 'the loss of one of the two zones can stop all changes';
+  return { tone: 'fair', words, remedy: 'Run a node in a third zone (docs/votes.md).' };
 }
 
 export function nodesOf(names: readonly string[]): string {

@@ -75,6 +75,39 @@ t.test('a node without a backup key uses that of another node', async (t) => {
   t.match(await at('2', 'backup', join(dir, 'plain')), { code: 0, out: /verified\.$/ });
 });
 
+t.test('status and may-stop judge by the machines and zones that the nodes are told', async (t) => {
+  const place = async (places: readonly string[]) => {
+    for (const [index, each] of places.entries()) {
+      const [machine, zone] = each.split(' ');
+      await restart(String(index + 1), { ROCKPOOL_MACHINE: machine, ROCKPOOL_ZONE: zone });
+    }
+    await until(async () => (await statusOf('1')).cluster.peers.every(({ node }) => node.zone));
+  };
+  await place(['m1 east', 'm1 east', 'm2 west']);
+  t.match((await at('1', 'status')).out, /boot \d+ {2}machine m1 {2}zone east\n/);
+  t.match((await at('1', 'status')).out, /peer 3 .* machine m2 {2}zone west {2}connected/);
+  t.match(await at('1', 'may-stop'), { code: 0 });
+  t.match(await at('1', 'may-stop', '--machine'), {
+    code: 1,
+    errors: /Without the machine m1 \(nodes 1 and 2\) .*CLI_MAJORITY_NEEDED/,
+  });
+  t.match(await at('3', 'may-stop', '--machine', '--zone'), { code: 0 });
+  await place(['m1 east', 'm3 east']);
+  t.match(await at('1', 'may-stop', '--machine'), { code: 0 });
+  t.match(await at('1', 'may-stop', '--zone'), {
+    code: 1,
+    errors: /the zone east \(nodes 1 and 2/,
+  });
+  await cluster.stopNode('3');
+  await sees('1', 1);
+  t.match(await at('1', 'may-stop', '--machine'), { code: 1, errors: /also lacks node 3\./ });
+  t.match(await at('3', 'may-stop', '--machine'), { code: 1, errors: /CLI_CANNOT_TELL/ });
+  await cluster.startNode('3');
+  await cluster.ready();
+  for (const node of ['1', '3']) await sees(node, 2);
+  t.match(await at('3', 'may-stop', '--zone'), { code: 1, errors: /this zone \(nodes 1, 2 and 3/ });
+});
+
 t.test('a node may not stop while the majority needs it', async (t) => {
   t.match(await at('3', 'may-stop'), { code: 0 });
   await cluster.stopNode('1');

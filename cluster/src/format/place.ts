@@ -1,0 +1,30 @@
+// Where a node runs, [PEER-13]. It travels in the address field of a hello, as the text "place 1 MACHINE ZONE ".
+// Released nodes close the connection at any other new field or kind of frame, but ignore an address that is
+// not host:port. Because of its last space, this text never is.
+
+import type { Place } from '../ports.ts';
+
+const PREFIX = 'place ';
+const PLACE_VERSION = 1;
+/** Two names of this length fit into the 255 bytes of the field. */
+export const PLACE_NAME_LENGTH_MAX = 120;
+
+export type DecodedPlace = Place | 'newer' | 'damaged';
+
+/** Printable ASCII without spaces. */
+export function isPlaceName(name: string): boolean {
+  return name.length <= PLACE_NAME_LENGTH_MAX && /^[!-~]+$/.test(name);
+}
+
+export function encodePlace({ machine = '', zone = '' }: Place): string {
+  return `${PREFIX}${PLACE_VERSION} ${machine} ${zone} `;
+}
+
+/** undefined if the text is no place, but an address. */
+export function decodePlace(text: string): DecodedPlace | undefined {
+  if (!text.startsWith(PREFIX)) return undefined;
+  const [, version, machine = '', zone = ''] = text.split(' ');
+  if (Number(version) > PLACE_VERSION) return 'newer';
+  const place = { ...(isPlaceName(machine) && { machine }), ...(isPlaceName(zone) && { zone }) };
+  return encodePlace(place) === text ? place : 'damaged';
+}
