@@ -35,7 +35,8 @@ ENV NODE_ENV=production \
     ROCKPOOL_RELAY_DIR=/relay \
     ROCKPOOL_HTTP_ADDRESS=0.0.0.0
 COPY --from=build /image /
-USER node
+# The user `node`, by number, so that Kubernetes can tell that it is not root.
+USER 1000:1000
 # HTTP and WebSockets, peers, STUN.
 EXPOSE 8080 7400 3478/udp
 ENTRYPOINT ["rockpool"]

@@ -56,7 +56,7 @@ const OPENAPI = {
     '/ws': {
       get: {
         summary:
-          'WebSocket with binary frames of deterministic CBOR; the node first sends a hello frame',
+          'WebSocket, also at /n/NAME/ws, with binary frames of deterministic CBOR; the node first sends a hello frame',
         parameters: [
           { name: 'Origin', in: 'header', required: true, schema: { type: 'string' } },
           { name: 'level', in: 'query', schema: { type: 'integer', minimum: 1, default: 1 } },

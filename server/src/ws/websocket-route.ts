@@ -17,6 +17,11 @@ import type { Session, SessionLog } from './session.ts';
 const PAYLOAD_BYTES_MAX = 2 * FRAME_BYTES_MAX;
 /** About the CPU time of an upgrade with its hello frame. */
 const UPGRADE_MS = 0.25;
+/**
+ * A proxy that does not know the nodes' names, such as an Ingress, sends the second path to any node. That node takes the socket,
+ * because the client goes by the name in `hello`, and a refusal would only make it wait.
+ */
+const PATHS = ['/ws', '/n/:name/ws'];
 
 export interface WebSocketRouteOptions {
   readonly gateway: Gateway;
@@ -71,12 +76,14 @@ export async function websocketRoute(
     if (headers.origin === undefined || !origins.includes(headers.origin)) return 'AUTH_ORIGIN';
     return (await limits.take('sockets', address)) === undefined ? undefined : 'LIMIT_RATE';
   };
-  app.get('/ws', { websocket: true, preValidation: mayOpen }, (socket, request) => {
-    const { headers, query } = request;
-    const address = addressKey(addressOf(request));
-    const session = gateway.accept(socket, headers.origin ?? '', address, levelOf(query));
-    serve(socket, session, gateway, app.log);
-  });
+  for (const path of PATHS) {
+    app.get(path, { websocket: true, preValidation: mayOpen }, (socket, request) => {
+      const { headers, query } = request;
+      const address = addressKey(addressOf(request));
+      const session = gateway.accept(socket, headers.origin ?? '', address, levelOf(query));
+      serve(socket, session, gateway, app.log);
+    });
+  }
 }
 
 /** Not within the route: functions that live as long as the socket would keep its whole upgrade request in memory. */

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { stat } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import { encodeCbor, FRAME_BYTES_MAX, type Ref } from '@rockpool/protocol';
+import { decodeServerFrame, encodeCbor, FRAME_BYTES_MAX, type Ref } from '@rockpool/protocol';
 import { createTestDevice, createTestPerson, createTestPool } from '@rockpool/protocol/testing';
 import t from 'tap';
 import WebSocket from 'ws';
@@ -21,9 +21,9 @@ pool.append(invite.envelope, anna);
 const http = `http://127.0.0.1:${cluster.port('1')}`;
 
 /** Opens a WebSocket that must be refused. Resolves to the HTTP response. */
-function refusedUpgrade(headers: Record<string, string>) {
+function refusedUpgrade(headers: Record<string, string>, path = '/ws') {
   return new Promise<{ status: number; connection: unknown; body: unknown }>((resolve, reject) => {
-    const socket = new WebSocket(`${http.replace('http', 'ws')}/ws`, { headers });
+    const socket = new WebSocket(`${http.replace('http', 'ws')}${path}`, { headers });
     socket.on('open', () => reject(new Error('it opened')));
     socket.on('error', () => {});
     socket.on('unexpected-response', (_request, response) => {
@@ -111,6 +111,19 @@ t.test(
     }
   },
 );
+
+t.test('[GW-1] a node takes a socket that asks for any node, and says which it is', async (t) => {
+  for (const path of ['/n/1/ws', '/n/another-node/ws']) {
+    const socket = new WebSocket(`${http.replace('http', 'ws')}${path}?level=2`, {
+      origin: ORIGIN,
+    });
+    const [hello] = await once(socket, 'message');
+    t.match(decodeServerFrame(hello), { value: { type: 'hello', name: '1', level: 2 } });
+    socket.close();
+    const refused = await refusedUpgrade({ origin: 'https://evil.example' }, path);
+    t.match(refused, { status: 403, body: { code: 'AUTH_ORIGIN' } });
+  }
+});
 
 t.test(
   '[GW-3] truncated, unknown and oversized messages end the socket with their codes',
