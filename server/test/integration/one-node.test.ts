@@ -320,7 +320,7 @@ t.test('HTTP: health, headers, page, description; metrics only on their own port
   const metrics = await (await fetch(`http://127.0.0.1:${metricsPort}/metrics`)).text();
   for (const line of [
     /rockpool_build_info\{version="\d+\.\d+\.\d+[^"]*"\} 1/,
-    /rockpool_refused_total\{code="AUTH_ORIGIN"\} 4/,
+    /rockpool_refused_total\{code="AUTH_ORIGIN"\} 6/,
     /rockpool_signals_relayed_total\{route="local"\} 1/,
     /rockpool_signal_bytes_total 9/,
     /rockpool_websocket_received_bytes_total \d{3,}/,
