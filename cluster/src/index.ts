@@ -1,6 +1,9 @@
 export { ConcurrencyLimit } from './concurrency-limit.ts';
 export { parseAddress } from './format/address.ts';
 export { isPlaceName, PLACE_NAME_LENGTH_MAX } from './format/place.ts';
+export { awaitCluster } from './forming/await-cluster.ts';
+export { type FormingResult, permitForming } from './forming/permission.ts';
+export { formingPorts } from './forming/survey.ts';
 export { admitByToken } from './joining/join-by-token.ts';
 export { requireLevel } from './meta/meta-records.ts';
 export { freeBytesAt } from './node/disk-space.ts';

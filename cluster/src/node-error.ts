@@ -89,6 +89,19 @@ export const NODE_ERRORS = {
     'A node cannot remove itself.',
     'Run the command on another node of the cluster.',
   ),
+  MEMBER_ADDRESS_TAKEN: entry(
+    'Another node of the cluster has this address.',
+    'If that node has just stopped, wait. Otherwise give each node its own ROCKPOOL_PEER_ANNOUNCE.',
+  ),
+  FORM_SECRET_REFUSED: entry(
+    'The other node has another secret, or none.',
+    'Give all nodes the same ROCKPOOL_CLUSTER_SECRET_FILE, and restart those that had another.',
+  ),
+  FORM_UNREADABLE: entry(
+    'Two nodes do not understand each other.',
+    'Use the same version of Rockpool on all nodes.',
+  ),
+  FORM_NOT_YET: entry('No cluster can be founded yet.', 'rockpool form keeps trying.'),
   JOIN_TOKEN_UNREADABLE: entry(
     'This is not a complete join token.',
     'Copy the whole line that rockpool token printed.',

@@ -82,6 +82,8 @@ export interface StartOptions {
   readonly ruleVersion?: number;
   /** How long all nodes must have known a newer level before the cluster's level rises to it. Default: 7 days. */
   readonly levelRisesAfterMs?: number;
+  /** Whoever proves this secret may join, and learn the list of nodes. Without it, only tokens admit nodes. */
+  readonly secret?: string;
   /** Called once if the node stops by itself (a failed write, damaged data, a refusal by peers). */
   readonly onFatal?: (error: NodeError) => void;
 }

@@ -1,8 +1,9 @@
 // A program may write its own Config, and one that was written for an earlier release lacks the later fields.
 
 import type { Config } from './config.ts';
+import { NO_FORMING } from './forming/settings.ts';
 
-type LaterField = 'origins' | 'phoneOrigin' | 'backup' | 'relay' | 'push' | 'logFormat';
+type LaterField = 'origins' | 'phoneOrigin' | 'backup' | 'relay' | 'push' | 'logFormat' | 'forming';
 
 export interface GivenConfig
   extends Omit<Config, LaterField | 'peer'>,
@@ -19,6 +20,7 @@ export function completeConfig(given: GivenConfig): Config {
     relay: undefined,
     push: { services: [], notifyService: undefined },
     logFormat: 'json',
+    forming: NO_FORMING,
     ...given,
     peer: { announced: '', ...given.peer },
   };

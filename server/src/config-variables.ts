@@ -48,6 +48,15 @@ export const VARIABLES = {
     'name of the machine on which this node runs (empty: the host of its peer address)',
   ),
   ROCKPOOL_ZONE: variable('', 'name of its zone: machines that can fail together'),
+  ROCKPOOL_CLUSTER_SECRET_FILE: variable(
+    '',
+    'file with the secret by which empty nodes join, the same on all nodes',
+  ),
+  ROCKPOOL_CLUSTER_NODES: variable(
+    '',
+    'where an empty node finds the others: one name with all their addresses, or a list of HOST[:PORT]',
+  ),
+  ROCKPOOL_CLUSTER_SIZE: variable('3', 'how many nodes rockpool form waits for'),
   ROCKPOOL_STUN_ADDRESS: variable(
     '',
     'addresses STUN listens on, separated by commas (empty: all)',

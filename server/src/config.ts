@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { type Environment, INSTALLATION } from '@rockpool/cli';
 import type { Place } from '@rockpool/cluster';
 import { VARIABLES, type VariableName } from './config-variables.ts';
+import { type FormingConfig, readFormingSettings } from './forming/settings.ts';
 import { readHostName } from './host-name.ts';
 import { readPushSettings } from './push-services.ts';
 import {
@@ -69,6 +70,7 @@ export interface Config {
   readonly peers: ReadonlyMap<string, string>;
   /** Where this node runs, as far as it was told. */
   readonly place?: Place;
+  readonly forming: FormingConfig;
   readonly stun: {
     readonly addresses: readonly string[];
     readonly port: number;
@@ -141,6 +143,7 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
   const peers = read('ROCKPOOL_PEERS', parsePeers);
   const machine = read('ROCKPOOL_MACHINE', parsePlaceName);
   const zone = read('ROCKPOOL_ZONE', parsePlaceName);
+  const forming = readFormingSettings(read, { env, announced, peerPort }, problems);
   const stunAddresses = read('ROCKPOOL_STUN_ADDRESS', parseAddresses);
   const stunPort = read('ROCKPOOL_STUN_PORT', parsePort);
   const alternatePort = read('ROCKPOOL_STUN_ALTERNATE_PORT', parseOptionalPort);
@@ -175,6 +178,7 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
       peer: { address: peerAddress ?? '', port: peerPort ?? 0, announced: announced ?? '' },
       peers: peers ?? new Map(),
       place: { ...(machine && { machine }), ...(zone && { zone }) },
+      forming,
       stun: {
         addresses: stunAddresses ?? [],
         port,

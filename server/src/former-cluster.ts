@@ -47,7 +47,7 @@ export async function formerClusterSign(
 }
 
 /** By content, because operators choose names too. */
-async function newestBackupIn(folder: string): Promise<string | undefined> {
+export async function newestBackupIn(folder: string): Promise<string | undefined> {
   const found: { readonly path: string; readonly timeMs: number }[] = [];
   for (const entry of await readdir(folder, { withFileTypes: true })) {
     if (!entry.isFile() || DRAFT.test(entry.name)) continue;

@@ -11,6 +11,7 @@ export type OpenClusterOptions = Omit<
 /** Runs the cluster in a thread of its own. Rejects with NodeError. */
 export function openCluster(config: GivenConfig, options: OpenClusterOptions): Promise<Cluster> {
   const { address, port, announced = '' } = config.peer;
+  const secret = config.forming?.secret;
   return startClusterThread({
     ...options,
     dataDir: config.dataDir,
@@ -19,5 +20,6 @@ export function openCluster(config: GivenConfig, options: OpenClusterOptions): P
     ...(announced !== '' && { peerAddress: announced }),
     peerAddresses: config.peers,
     place: config.place ?? {},
+    ...(secret !== undefined && { secret }),
   });
 }

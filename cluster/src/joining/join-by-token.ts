@@ -55,7 +55,8 @@ export function admitByToken(text: string): (node: NewNode) => Promise<ClusterVi
   };
 }
 
-function untilSecured(socket: TLSSocket, address: string): Promise<void> {
+/** From now on the socket also ends when its timeout passes. Rejects with JOIN_UNREACHABLE. */
+export function untilSecured(socket: TLSSocket, address: string): Promise<void> {
   return new Promise((resolve, reject) => {
     let reason = 'the connection was closed';
     socket.setTimeout(CONNECT_MS_MAX, () => {

@@ -88,8 +88,8 @@ export function decodeJoinAnswer(bytes: Uint8Array): JoinAnswer | undefined {
 }
 
 /**
- * Resolves with the only message of the connection. Rejects if it is too long, or if the connection ends
- * first.
+ * Resolves with the next message, after which the sender must wait. Rejects if it is too long, or if the
+ * connection ends first.
  */
 export function receiveMessage(socket: TLSSocket, bytesMax: number): Promise<Uint8Array> {
   return new Promise((resolve, reject) => {
@@ -123,7 +123,7 @@ export function withLength(message: Uint8Array): Uint8Array {
 }
 
 /** undefined also if the record is not encoded in the canonical way. */
-function decodeCanonicalNode(id: string, record: Uint8Array): MemberNode | undefined {
+export function decodeCanonicalNode(id: string, record: Uint8Array): MemberNode | undefined {
   const node = decodeNode(id, record);
   if (node === undefined || node.name.length > 255 || node.peerAddress.length > 255)
     return undefined;

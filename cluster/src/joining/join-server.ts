@@ -3,30 +3,34 @@
 // Nothing about it is stored.
 
 import type { TLSSocket } from 'node:tls';
+import { answerAsMember } from '../forming/member-answers.ts';
+import type { FormRequest } from '../forming/messages.ts';
+import { serve } from '../forming/secret-channel.ts';
 import type { Machine } from '../machine.ts';
+import { NODES_MAX } from '../meta/node-list.ts';
 import { NodeError } from '../node-error.ts';
 import type { ClusterLogger } from '../options.ts';
 import { PacedLog } from '../paced-log.ts';
+import { FORM_PROTOCOL } from '../peer/peer-listener.ts';
 import { ClusterError, type ClusterMembers, type ClusterView, type NewNode } from '../ports.ts';
 import {
   decodeJoinRequest,
   encodeJoinAnswer,
   type JoinAnswer,
   REQUEST_BYTES_MAX,
-  receiveMessage,
-  withLength,
 } from './join-messages.ts';
 import { JoinSecrets } from './join-secrets.ts';
 import { SECRET_BYTES } from './join-token.ts';
+import { endWith, Strangers } from './strangers.ts';
 
-const REQUEST_MS_MAX = 5_000;
-/** Connections without a complete request; above this limit the oldest is closed. */
 const PENDING_MAX = 16;
-const CLOSE_MS_MAX = 1_000;
 
 export interface JoinServerPorts {
   readonly logger: ClusterLogger;
   readonly machine: Pick<Machine, 'clock' | 'randomBytes'>;
+  /** The cluster's secret, if this node has it. */
+  readonly secret?: string | undefined;
+  isConnected(nodeId: string): boolean;
   /** undefined while the node starts. */
   members(): ClusterMembers | undefined;
 }
@@ -35,7 +39,9 @@ export class JoinServer {
   readonly #ports: JoinServerPorts;
   readonly #log: PacedLog;
   readonly #secrets = new JoinSecrets();
-  readonly #pending = new Set<TLSSocket>();
+  readonly #strangers = new Strangers(PENDING_MAX);
+  /** All empty nodes may ask at once. */
+  readonly #forming = new Strangers(NODES_MAX);
 
   constructor(ports: JoinServerPorts) {
     this.#ports = ports;
@@ -51,8 +57,10 @@ export class JoinServer {
 
   /** Handles one connection. Resolves to false if the request had no valid secret. Never rejects. */
   async handle(socket: TLSSocket): Promise<boolean> {
+    if (socket.alpnProtocol === FORM_PROTOCOL) return this.#handleForming(socket);
     socket.on('error', () => socket.destroy());
-    const request = await this.#readRequest(socket);
+    const bytes = await this.#strangers.read(socket, REQUEST_BYTES_MAX);
+    const request = bytes && decodeJoinRequest(bytes);
     if (request === undefined) {
       this.#refused(socket, 'JOIN_REQUEST_REFUSED');
       return false;
@@ -83,35 +91,38 @@ export class JoinServer {
     return true;
   }
 
+  async #handleForming(socket: TLSSocket): Promise<boolean> {
+    const { secret, isConnected, logger } = this.#ports;
+    const { remoteAddress: from } = socket;
+    const answer = async (request: FormRequest) => {
+      const answered = await answerAsMember(request, { members: this.#members(), isConnected });
+      if (request.kind === 'join') {
+        const { node, former } = request;
+        const fields = { node: node.id, name: node.name, peerAddress: node.peerAddress, former };
+        logger.info(fields, "a node joined with the cluster's secret");
+      }
+      return answered;
+    };
+    const isAccepted = await serve(socket, { secret, strangers: this.#forming, answer });
+    const code = 'FORM_SECRET_REFUSED';
+    if (!isAccepted)
+      this.#log.warn(code, { code, from }, "refused a node without the cluster's secret");
+    return isAccepted;
+  }
+
   async #admit(node: NewNode): Promise<ClusterView> {
+    await this.#members().add(node);
+    return await this.#members().view();
+  }
+
+  #members(): ClusterMembers {
     const members = this.#ports.members();
-    if (members === undefined)
-      throw new ClusterError('CLUSTER_STOPPED', 'The node is still starting.');
-    await members.add(node);
-    return await members.view();
+    if (members !== undefined) return members;
+    throw new ClusterError('CLUSTER_STOPPED', 'The node is still starting.');
   }
 
   #nowMs(): number {
     return this.#ports.machine.clock.monotonicMs();
-  }
-
-  async #readRequest(socket: TLSSocket) {
-    this.#pending.add(socket);
-    for (const oldest of this.#pending) {
-      if (this.#pending.size <= PENDING_MAX) break;
-      this.#pending.delete(oldest);
-      oldest.destroy();
-    }
-    // Counts from the start, so that a client cannot hold the connection by sending one byte at a time.
-    const timer = setTimeout(() => socket.destroy(), REQUEST_MS_MAX);
-    try {
-      return decodeJoinRequest(await receiveMessage(socket, REQUEST_BYTES_MAX));
-    } catch {
-      return undefined;
-    } finally {
-      clearTimeout(timer);
-      this.#pending.delete(socket);
-    }
   }
 
   #refused(socket: TLSSocket, code: string): void {
@@ -120,11 +131,6 @@ export class JoinServer {
   }
 
   #answer(socket: TLSSocket, answer: JoinAnswer): void {
-    if (socket.destroyed) return;
-    socket.setTimeout(CLOSE_MS_MAX, () => socket.destroy());
-    socket.end(withLength(encodeJoinAnswer(answer)));
-    // Discard further input; otherwise the close would wait for it.
-    socket.resume();
-    socket.destroySoon();
+    endWith(socket, encodeJoinAnswer(answer));
   }
 }

@@ -13,6 +13,7 @@ import { rename } from '@rockpool/system/files';
 import { NodeError } from '../node-error.ts';
 import { certificatesIn, type NodeKey } from '../peer/node-key.ts';
 
+export const NODE_FILE = 'node.json';
 const NODE_FILE_VERSION = 1;
 const FILE_BYTES_MAX = 65_536;
 const PROOF = Buffer.from('rockpool: this key is whole');
@@ -159,7 +160,7 @@ function parseNodeFile(text: string): NodeFile {
 }
 
 function nodeFileLocation(dataDir: string): string {
-  return join(dataDir, 'node.json');
+  return join(dataDir, NODE_FILE);
 }
 
 function nextNodeFileLocation(dataDir: string): string {

@@ -134,7 +134,13 @@ class NodeStart {
     this.#limitsGiven = limits;
     this.#bootId = toHex(machine.randomBytes(8));
     const { logger } = options;
-    this.#joinServer = new JoinServer({ logger, machine, members: () => this.#cluster?.members });
+    this.#joinServer = new JoinServer({
+      logger,
+      machine,
+      secret: options.secret,
+      members: () => this.#cluster?.members,
+      isConnected: (nodeId) => this.#transport?.isConnected(nodeId) ?? false,
+    });
   }
 
   async run(store: LogStore, key: NodeKey): Promise<StartedNode> {

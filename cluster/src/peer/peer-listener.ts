@@ -25,6 +25,8 @@ import { validateFrame } from './validate-frame.ts';
 
 /** The ALPN name separates join connections from those of members before any data is sent. */
 export const JOIN_PROTOCOL = 'rockpool-join/1';
+/** The same for those who have the cluster's secret. */
+export const FORM_PROTOCOL = 'rockpool-form/1';
 const HANDSHAKE_MS_MAX = 5_000;
 /**
  * Connections without a finished handshake; above this limit the oldest is closed, so that nobody can block
@@ -80,7 +82,7 @@ export class PeerListener {
       rejectUnauthorized: false,
       handshakeTimeout: HANDSHAKE_MS_MAX,
       // Members connect without ALPN.
-      ALPNProtocols: [JOIN_PROTOCOL],
+      ALPNProtocols: [JOIN_PROTOCOL, FORM_PROTOCOL],
     });
     this.#server.maxConnections = CONNECTIONS_MAX;
     // Before the listener that begins the handshake.
@@ -192,7 +194,7 @@ export class PeerListener {
   #accept(socket: TLSSocket): void {
     this.#track(socket);
     this.#handshaking.delete(remoteOf(socket));
-    if (socket.alpnProtocol === JOIN_PROTOCOL) {
+    if (socket.alpnProtocol === JOIN_PROTOCOL || socket.alpnProtocol === FORM_PROTOCOL) {
       void this.#join(socket);
       return;
     }
@@ -229,9 +231,10 @@ export class PeerListener {
 
   async #join(socket: TLSSocket): Promise<void> {
     const { remoteAddress: from } = socket;
-    const isAccepted = await this.#ports.onJoining(socket);
-    if (isAccepted) return;
-    this.#countRefusal('JOIN_TOKEN_REFUSED');
+    const code =
+      socket.alpnProtocol === FORM_PROTOCOL ? 'FORM_SECRET_REFUSED' : 'JOIN_TOKEN_REFUSED';
+    if (await this.#ports.onJoining(socket)) return;
+    this.#countRefusal(code);
     if (from !== undefined) this.#failures.count(from, performance.now());
   }
 

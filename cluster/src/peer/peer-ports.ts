@@ -22,7 +22,7 @@ export interface PeerPorts {
   memberByFingerprint(fingerprint: string): MemberNode | undefined;
   /** The id of a node with this key that has left the cluster. */
   formerMember(fingerprint: string): string | undefined;
-  /** A connection that asks to join the cluster. Resolves to false if the request was refused. */
+  /** A connection that asks to join the cluster, by a token or by the cluster's secret. Resolves to false if the request was refused. */
   onJoining(socket: TLSSocket): Promise<boolean>;
   addressOf(node: MemberNode): string | undefined;
   /** The header of a frame that is sent now. */

@@ -2,6 +2,7 @@
 // whole nodes. Every fourth of these damages more disks than the cluster can tolerate.
 
 import type { LeftOut } from './fault-schedule.ts';
+import { runForming } from './forming/run-forming.ts';
 import { runSimulation, type SimulationResult } from './simulation.ts';
 import { runStack } from './stack/stack-world.ts';
 
@@ -28,4 +29,10 @@ export async function runTask({ world, ...options }: Task): Promise<SimulationRe
   if (world === 'core') return runSimulation(options);
   const turn = Math.floor(options.seed / STACK_EVERY);
   return await runStack({ ...options, turn, beyond: world === 'beyond' });
+}
+
+/** What `npm run sim` does for a seed: its world, and then the forming of a cluster. */
+export async function runTaskAndForming(task: Task): Promise<SimulationResult> {
+  const result = await runTask(task);
+  return { ...result, violation: result.violation ?? (await runForming(task.seed)).violation };
 }

@@ -47,6 +47,10 @@ export type Property =
   | 'falseAlarm'
   /** Frames of other clusters change nothing. */
   | 'foreignFrames'
+  /** While nodes form a cluster, no two disks have data of different ones, */
+  | 'oneCluster'
+  /** and no node that has its data loses its place. */
+  | 'keptPlace'
   /** An assertion of the Raft core failed. */
   | 'coreAssertion'
   /** Anything else was thrown. */
@@ -59,6 +63,8 @@ export type Property =
   | 'convergence'
   /** Whole nodes take a write and a read. */
   | 'service'
+  /** Empty nodes join through a majority, or name the command that helps. */
+  | 'joined'
   /** Leaders change only to be spread over the machines. */
   | 'calm';
 

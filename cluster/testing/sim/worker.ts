@@ -1,12 +1,12 @@
 // A thread of the pool: receives tasks and returns results. It runs one task at a time.
 
 import { parentPort } from 'node:worker_threads';
-import { runTask, type Task } from './run-task.ts';
+import { runTaskAndForming, type Task } from './run-task.ts';
 
 const port = parentPort;
 if (port === null) throw new Error('this file must be started by worker-pool.ts');
 port.on('message', (task: Task) => {
-  runTask(task).then(
+  runTaskAndForming(task).then(
     (result) => port.postMessage(result),
     (error: unknown) => {
       throw error;

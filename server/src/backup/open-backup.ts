@@ -73,6 +73,14 @@ async function readSecretKeys(
     const words = `${path} is encrypted. Name the file with the secret key: --key FILE`;
     throw new OperatorFailure('CLI_BACKUP_KEY', words);
   }
+  return secretKeysIn(file, input);
+}
+
+/** The keys in a file, or for `-` in the input. Rejects with OperatorFailure if there is none. */
+export async function secretKeysIn(
+  file: string,
+  input: KeyOption['input'],
+): Promise<readonly string[]> {
   const content =
     file === '-'
       ? await readInput(input)

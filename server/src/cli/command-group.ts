@@ -7,6 +7,7 @@ import { backupCommand } from './backup-command.ts';
 import { branchesCommand } from './branches-command.ts';
 import { configCommand } from './config-command.ts';
 import { doctorCommand } from './doctor-command.ts';
+import { formCommand } from './form-command.ts';
 import { graceCommand } from './grace-command.ts';
 import { initCommand } from './init-command.ts';
 import { inviteCommand } from './invite-command.ts';
@@ -36,6 +37,7 @@ export const serverCommands: CommandGroup = {
     configCommand,
     reloadCommand,
     initCommand,
+    formCommand,
     inviteCommand,
     accountsCommand,
     statusCommand,

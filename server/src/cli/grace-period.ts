@@ -1,11 +1,7 @@
 // The grace period in operators' commands: the option --grace of `restore` and `recover`, and what commands print about the period.
 
-import { randomBytes } from 'node:crypto';
 import { UsageError } from '@rockpool/cli';
-import type { RecoveryOpening } from '@rockpool/cluster';
 import { GRACE_MAX_MS } from '@rockpool/protocol';
-import { encodeCommand } from '../directory/commands.ts';
-import { convertToOffers } from '../directory/convert-to-offers.ts';
 import type { GraceStatus } from '../directory/grace-queries.ts';
 import { chainsOf, durationOf } from '../phrases.ts';
 
@@ -22,15 +18,6 @@ export function readGrace(text = GRACE_HOURS): number {
   const hours = /^\d{1,3}(\.\d{1,3})?$/.test(text) ? Number(text) : Number.NaN;
   if (!(hours <= HOURS_MAX)) throw new UsageError(`--grace takes hours, from 0 to ${HOURS_MAX}`);
   return Math.round(hours * HOUR_MS);
-}
-
-/** The first command in the log of every shard: it opens the grace period. */
-export function graceOpening(graceMs: number): { readonly opening?: RecoveryOpening } {
-  if (graceMs === 0) return {};
-  const grace = new Uint8Array(randomBytes(16));
-  const command = encodeCommand({ kind: 'openGrace', grace, lengthMs: graceMs });
-  // The command is the same on every level.
-  return { opening: { command, ruleVersion: 1, reconsider: convertToOffers } };
 }
 
 /** Printed after a restore or recovery. */

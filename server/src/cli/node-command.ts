@@ -33,8 +33,15 @@ export const nodeCommand = command({
     const started = Promise.withResolvers<void>();
     // Through the control socket, so that it is audited. The node logs why it refuses.
     context.onHangUp?.(() => started.promise.then(() => askReload(config.dataDir)).catch(() => {}));
+    // Loaded here because the other commands do not need them.
+    const { waitForCluster } = await import('../forming/wait-for-cluster.ts');
+    try {
+      if (!(await waitForCluster(config, context.stopped))) return 0;
+    } catch (error) {
+      context.terminal.error(startFailure(error));
+      return 1;
+    }
     const endSignal = await signalStart(config.dataDir);
-    // Loaded here because the other commands do not need it.
     const { startNode } = await import('../app.ts');
     try {
       const node = await startNode({

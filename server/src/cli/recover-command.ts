@@ -11,10 +11,11 @@ import {
   requireLevel,
 } from '@rockpool/cluster';
 import { LEVEL } from '@rockpool/protocol';
+import { graceOpening } from '../backup/grace-opening.ts';
 import { operatorMessage } from '../operator-errors.ts';
 import { groupsOf } from '../phrases.ts';
 import { dataDirectory } from './data-directory.ts';
-import { GRACE_OPTION, graceMessage, graceOpening, readGrace } from './grace-period.ts';
+import { GRACE_OPTION, graceMessage, readGrace } from './grace-period.ts';
 
 const CONFIRMATION = 'what is missing is lost';
 const ANSWER_BYTES_MAX = 256;

@@ -5,11 +5,12 @@ import { command, UsageError } from '@rockpool/cli';
 import { restoreCluster } from '@rockpool/cluster';
 import { LEVEL } from '@rockpool/protocol';
 import { keepBackupKey } from '../backup/cluster-backup-key.ts';
+import { graceOpening } from '../backup/grace-opening.ts';
 import { openBackup } from '../backup/open-backup.ts';
 import { nodeDirectory } from '../node-directory.ts';
 import { BackupProgress } from './backup-progress.ts';
 import { dataDirectory } from './data-directory.ts';
-import { GRACE_OPTION, graceMessage, graceOpening, readGrace } from './grace-period.ts';
+import { GRACE_OPTION, graceMessage, readGrace } from './grace-period.ts';
 import { countOf, readNodes, SINGLE_NODE } from './init-command.ts';
 import { KEY_OPTION, readFailure } from './verify-command.ts';
 

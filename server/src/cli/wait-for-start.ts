@@ -43,7 +43,7 @@ export async function startedNodeDirectory(
 }
 
 async function phaseOf(dataDir: string, need: Need) {
-  if (!(await isInitialised(dataDir))) return 'no node';
+  if (!(await isInitialised(dataDir))) return (await isStarting(dataDir)) ? 'starting' : 'no node';
   const answers = await takesCommands(dataDir);
   if (answers && need === 'answering') return 'started';
   if (await isStarting(dataDir)) return 'starting';

@@ -3,18 +3,33 @@
 
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { connectLocally, listenLocally } from '@rockpool/system/local-socket';
 import { CONTROL_SOCKET } from './control-messages.ts';
 
 const START_SOCKET = 'start.sock';
+const ANSWER_MS_MAX = 5_000;
 
-/** Resolves to the function that ends the signal. If the directory cannot be used, the node's start says why. */
-export async function signalStart(dataDir: string): Promise<() => void> {
+/**
+ * Resolves to the function that ends the signal. `waitsFor` is what the node tells whoever connects. If the directory cannot be
+ * used, the node's start says why.
+ */
+export async function signalStart(dataDir: string, waitsFor = () => ''): Promise<() => void> {
   const path = join(dataDir, START_SOCKET);
   if (!(await isStarting(dataDir))) await rm(path, { force: true }).catch(() => {});
-  const server = await listenLocally(path, (socket) => socket.destroy()).catch(() => undefined);
+  const server = await listenLocally(path, (socket) => {
+    socket.on('error', () => socket.destroy());
+    socket.end(waitsFor(), () => socket.destroy());
+  }).catch(() => undefined);
   server?.unref();
   return () => void server?.close();
+}
+
+/** What a node without data says that it waits for; empty if there is no such node. */
+export async function waitingWords(dataDir: string): Promise<string> {
+  const socket = await connectLocally(join(dataDir, START_SOCKET)).catch(() => undefined);
+  socket?.setTimeout(ANSWER_MS_MAX, () => socket.destroy());
+  return socket === undefined ? '' : text(socket).catch(() => '');
 }
 
 export function isStarting(dataDir: string): Promise<boolean> {

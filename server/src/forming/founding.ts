@@ -1,0 +1,44 @@
+// What `rockpool form` tells the node that founds a cluster, and how that node makes its data.
+
+import { Readable } from 'node:stream';
+import { type InitNode, initCluster, NodeError, restoreCluster } from '@rockpool/cluster';
+import { GRACE_MAX_MS, LEVEL } from '@rockpool/protocol';
+import { keepBackupKey } from '../backup/cluster-backup-key.ts';
+import { graceOpening } from '../backup/grace-opening.ts';
+import { openBackup } from '../backup/open-backup.ts';
+
+export interface Restoring {
+  /** A path on the founder's machine. */
+  readonly file: string;
+  /** The secret keys for an encrypted backup; empty if none was given. */
+  readonly keys: string;
+  readonly graceMs: number;
+}
+
+/** The order for an empty cluster is the empty text. */
+export function encodeOrder(restoring: Restoring | undefined): string {
+  return restoring === undefined ? '' : JSON.stringify(restoring);
+}
+
+export async function found(dataDir: string, node: InitNode, order: string): Promise<unknown> {
+  const one = { dataDirs: [dataDir], nodes: [node] };
+  if (order === '') return initCluster({ ...one, level: LEVEL });
+  const { file, keys, graceMs } = decodeOrder(order);
+  const key = { file: keys === '' ? undefined : '-', input: Readable.from([Buffer.from(keys)]) };
+  const { read, publicKey } = await openBackup(file, key);
+  await restoreCluster({ ...one, file: read, ruleVersion: LEVEL, ...graceOpening(graceMs) });
+  return publicKey && keepBackupKey(dataDir, publicKey);
+}
+
+function decodeOrder(order: string): Restoring {
+  const { file, keys, graceMs, ...unknown } = JSON.parse(order);
+  const isKnown =
+    typeof file === 'string' &&
+    typeof keys === 'string' &&
+    Number.isInteger(graceMs) &&
+    graceMs >= 0 &&
+    graceMs <= GRACE_MAX_MS &&
+    Object.keys(unknown).length === 0;
+  if (!isKnown) throw new NodeError('FORM_UNREADABLE', '');
+  return { file, keys, graceMs };
+}
