@@ -41,18 +41,23 @@ export interface FormingMachine {
 export class FormingWorld {
   readonly queue = new EventQueue();
   readonly machines: readonly FormingMachine[];
-  /** The share of messages and writes that take seconds, and of addresses that DNS leaves out. */
+  /** The share of messages and writes that take seconds. */
   trouble = 0;
+  /** Called when a member has added a node, or a node begins to write its data: faults do most harm at these moments. */
+  onStep: (machine: FormingMachine) => void = () => {};
   /** What a process has thrown, such as a violation. */
   readonly failures: unknown[] = [];
   readonly #random: Random;
   readonly #isAnnounced: boolean;
   readonly #clusters = new Map<string, ModelCluster>();
+  /** As in Kubernetes, DNS may name only the machines that run and can be reached. */
+  readonly #isDnsLive: boolean;
   #ids = 0;
 
   constructor(size: number, random: Random) {
     this.#random = random;
     this.#isAnnounced = random.chance(0.5);
+    this.#isDnsLive = random.chance(0.5);
     this.machines = Array.from({ length: size }, (_, at) => {
       const host = this.#isAnnounced ? `pod-${at}.peers` : `192.0.2.${at + 1}`;
       return { address: `${host}:7400`, side: 0, waitsFor: '' };
@@ -67,6 +72,7 @@ export class FormingWorld {
     const address = this.#isAnnounced ? machine.address : '';
     const own = { boot: this.#newId(), size: this.machines.length, address, backup: '' };
     const write = async (disk: Disk) => {
+      this.onStep(machine);
       await this.#wait(life);
       this.#keep(machine, disk);
     };
@@ -126,7 +132,8 @@ export class FormingWorld {
     return {
       ask,
       survey: (): Promise<Survey> => {
-        const found = this.machines.filter(() => !this.#random.chance(this.trouble / 2));
+        const isLive = ({ life, side }: FormingMachine) => life && side === machine.side;
+        const found = this.machines.filter((it) => !this.#isDnsLive || isLive(it));
         const answerOf = async (at: string) => ({ at, answer: await ask(at, { kind: 'status' }) });
         return Promise.all(found.map(({ address }) => answerOf(address)));
       },
@@ -141,6 +148,7 @@ export class FormingWorld {
     const answered = new Promise<Answer>((resolve) => {
       this.queue.after(this.#delayMs(), async () => {
         const answer = from.side === to.side ? await this.#answer(to, request) : SILENCE;
+        if (answer.kind === 'member' && request.kind === 'join') this.onStep(to);
         await this.#wait(life);
         resolve(from.side === to.side ? answer : SILENCE);
       });
@@ -189,7 +197,7 @@ export class FormingWorld {
   }
 
   #delayMs(): number {
-    return this.#random.rate(1, this.#random.chance(this.trouble) ? 1.5 * TIMEOUT_MS : 30);
+    return this.#random.rate(1, this.#random.chance(this.trouble) ? 2 * TIMEOUT_MS : 30);
   }
 
   #newNode(named: InitNode): NewNode {

@@ -49,8 +49,9 @@ function injectFaults(world: FormingWorld, random: Random): () => void {
     };
     queue.after(random.exponential(meanMs), again);
   };
-  const restart = (losesDisk: boolean) => {
-    const hit = random.shuffled(machines).slice(0, random.pick([1, 1, 1, 2, machines.length]));
+  const some = () => random.shuffled(machines).slice(0, random.pick([1, 1, 1, 2, machines.length]));
+  const permit = () => void commands.push(world.permit(random.pick(machines)));
+  const restart = (losesDisk: boolean, hit = some()) => {
     for (const machine of hit) {
       world.kill(machine);
       if (losesDisk) machine.disk = undefined;
@@ -61,13 +62,21 @@ function injectFaults(world: FormingWorld, random: Random): () => void {
   for (const machine of machines) queue.after(random.rate(0, 10_000), () => world.start(machine));
   every(random.rate(3_000, 60_000), () => restart(false));
   every(random.rate(2_000, 90_000), () => restart(true));
-  every(random.rate(2_000, 30_000), () => commands.push(world.permit(random.pick(machines))));
+  every(random.rate(2_000, 30_000), permit);
+  const ambushes = random.pick([0, 0.1, 0.4]);
+  world.onStep = (machine) => {
+    if (!random.chance(ambushes)) return;
+    // A moment later, so that an answer may be on its way.
+    queue.after(random.rate(0, 40), () => restart(random.chance(0.7), [machine]));
+    permit();
+  };
   every(random.rate(5_000, 60_000), () => {
     const sides = random.pick([1, 1, 2, 3]);
     for (const machine of machines) machine.side = random.between(1, sides);
   });
   return () => {
     world.trouble = 0;
+    world.onStep = () => {};
     for (const command of commands) command.isOver = true;
     for (const machine of machines) {
       machine.side = 0;
