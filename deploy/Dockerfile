@@ -23,11 +23,11 @@ WORKDIR /image/app
 RUN cpu=$(echo "${TARGETARCH:-$(node --print process.arch)}" | sed s/amd/x/) \
  && npm install --ignore-scripts --os=linux --libc=glibc --cpu="$cpu" /source/rockpool-*.tgz \
  && rm -rf node_modules/@webviewjs node_modules/rockpool/node_modules/@webviewjs node_modules/.bin/webview*
-# A fresh volume takes over the owner of the directory it is mounted on: /data in a node and the mailbox, /nodes/* and /relay in `init`, /backups in node 1,
-# /data and /key in `always-on`.
+# A fresh volume takes over the owner of the directory it is mounted on: /data in a node and the mailbox, /nodes/*, /relay and /cluster
+# in `init`, /backups in node 1, /data and /key in `always-on`.
 RUN mkdir -p ../usr/local/bin \
  && ln -s /app/node_modules/.bin/rockpool ../usr/local/bin/ \
- && install -d -o node -g node -m 700 ../data ../nodes/node-1 ../nodes/node-2 ../nodes/node-3 ../relay ../backups ../key
+ && install -d -o node -g node -m 700 ../data ../nodes/node-1 ../nodes/node-2 ../nodes/node-3 ../relay ../cluster ../backups ../key
 
 FROM --platform=$PLATFORM $BASE
 ENV NODE_ENV=production \

@@ -63,6 +63,16 @@ x-settings: &settings
 x-relay-secret: &relay-secret
   RELAY_SECRET: ${RELAY_SECRET:-}
 
+# By this secret a node with an empty volume joins the others (docs/forming.md). `init` writes the file: what .env says, or else
+# a random one, once.
+x-cluster-secret: &cluster-secret
+  CLUSTER_SECRET: ${CLUSTER_SECRET:-}
+  MACHINE_PEERS: ${MACHINE_PEERS:-}
+
+x-forming: &forming
+  CLUSTER_SECRET_FILE: /cluster/secret
+  CLUSTER_NODES: node-1.peers:7400,node-2.peers:7400,node-3.peers:7400
+
 # Where node 1 writes a backup every day: a volume, or a folder of this machine that user 1000 may write to.
 x-backup: &backup
   ROCKPOOL_BACKUP_DIR: ${ROCKPOOL_BACKUP_DIR:-}
@@ -99,7 +109,7 @@ x-node: &node
   entrypoint: [sh, -c, *with-fallback, sh, rockpool]
   command: [node]
   environment: &node-settings
-    <<: *settings
+    <<: [*settings, *forming]
     ROCKPOOL_HTTP_PORT: "8080"
     ROCKPOOL_PEER_PORT: "7400"
     # STUN runs beside the nodes: behind the engine's address translation it would see wrong addresses.
@@ -128,7 +138,7 @@ services:
     entrypoint: [bash, /deploy/guard, settings]
     command: [config, --dotenv, /deploy/.env]
     environment:
-      <<: [*settings, *relay-secret, *backup, *always-on, *mailbox, *front-door]
+      <<: [*settings, *relay-secret, *cluster-secret, *backup, *always-on, *mailbox, *front-door]
     restart: "no"
     network_mode: none
     # For an .env that only its owner may read.
@@ -140,7 +150,7 @@ services:
   init:
     <<: *rockpool
     environment:
-      <<: [*settings, *relay-secret, *mailbox, *front-door]
+      <<: [*settings, *relay-secret, *cluster-secret, *forming, *mailbox, *front-door]
       ROCKPOOL_BACKUP_DIR: /backups
       MACHINE_TOKEN: ${MACHINE_TOKEN:-}
     depends_on:
@@ -159,6 +169,7 @@ services:
       - node-2:/nodes/node-2
       - node-3:/nodes/node-3
       - relay:/relay
+      - cluster:/cluster
       - ${ROCKPOOL_BACKUP_DIR:-backups}:/backups
       - settings:/settings
 
@@ -171,6 +182,7 @@ services:
     volumes:
       - node-1:/data
       - relay:/relay:ro
+      - cluster:/cluster:ro
       - settings:/settings:ro
       - ${ROCKPOOL_BACKUP_DIR:-backups}:/backups
     networks:
@@ -183,7 +195,7 @@ services:
     environment:
       <<: *node-settings
       ROCKPOOL_PEER_ANNOUNCE: node-2.peers:7400
-    volumes: [node-2:/data, relay:/relay:ro, settings:/settings:ro]
+    volumes: [node-2:/data, relay:/relay:ro, cluster:/cluster:ro, settings:/settings:ro]
     networks:
       front: {}
       push: {}
@@ -194,7 +206,7 @@ services:
     environment:
       <<: *node-settings
       ROCKPOOL_PEER_ANNOUNCE: node-3.peers:7400
-    volumes: [node-3:/data, relay:/relay:ro, settings:/settings:ro]
+    volumes: [node-3:/data, relay:/relay:ro, cluster:/cluster:ro, settings:/settings:ro]
     networks:
       front: {}
       push: {}
@@ -403,6 +415,7 @@ networks:
 volumes:
   settings: { name: rockpool-settings }
   relay: { name: rockpool-relay }
+  cluster: { name: rockpool-cluster }
   backups: { name: rockpool-backups }
   node-1: { name: rockpool-node-1 }
   node-2: { name: rockpool-node-2 }

@@ -2,8 +2,11 @@
 # address of this machine in DNS: the front door gets no certificate before. In .env:
 #
 #   COMPOSE_FILE=docker-compose.yml:machines.yml:further-machine.yml
-#   MACHINE_TOKEN=…    # from `rockpool token` on another machine; needed for the first start only
+#   MACHINE_PEERS=…    # MACHINE_ADDRESS of other machines, separated by commas
+#   CLUSTER_SECRET=…   # from `docker compose exec node-1 cat /cluster/secret` on one of them
 #   RELAY_SECRET=…     # with ROCKPOOL_RELAY=yes: from `docker compose exec node-1 cat /relay/secret` on another machine
+#
+# In place of MACHINE_PEERS and CLUSTER_SECRET, MACHINE_TOKEN may be what `rockpool token` prints on another machine.
 
 services:
   init:
@@ -15,6 +18,9 @@ services:
       - /nodes/node-1
       - --peer-address
       - ${MACHINE_ADDRESS}:7401
+
+  node-1:
+    environment: { CLUSTER_NODES: "${MACHINE_PEERS:-}" }
 
   node-2: { scale: 0 }
   node-3: { scale: 0 }

@@ -53,6 +53,8 @@ async function run(test: Test): Promise<void> {
     await cluster.all[SECOND]!.compose('start', 'node-1');
     await cluster.areReady();
   });
+  await test.step('a node without its volume comes back by itself', () =>
+    cluster.loseVolume(THIRD));
   await test.step('all machines lose power; people talk, and all data is there afterwards', async () => {
     const invite = await ada.invite();
     const powerOn = await cluster.losePower();

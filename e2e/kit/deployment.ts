@@ -235,7 +235,6 @@ export class Deployment implements Servers {
   /** Deletes and replaces the volumes of nodes 2 and 3. */
   async recover(): Promise<void> {
     await this.operator.paste(blockOf(README, '**Two volumes are lost**'), { confirms: true });
-    await this.operator.paste(blockOf(README, 'add two new nodes:'));
     await this.isHealthy();
   }
 

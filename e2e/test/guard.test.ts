@@ -20,9 +20,10 @@ const GOOD = {
 function newMachine(t: Test) {
   const guard = readFileSync(join(DEPLOY, 'guard'), 'utf8');
   const cwd = t.testdir({
-    guard: guard.replaceAll(/\/(settings|nodes|backups)\b/g, './$1'),
+    guard: guard.replaceAll(/\/(settings|nodes|backups|cluster)\b/g, './$1'),
     settings: {},
     backups: {},
+    cluster: {},
     nodes: { 'node-1': {} },
   });
   const command = `#!/bin/sh\n[ "$1" != "$REFUSES" ] || exit 1\n[ "$1" != init ] || touch ${NODE}`;
@@ -60,6 +61,7 @@ for (const mistake of [{ REFUSES: 'config' }, { REFUSES: 'init' }, { FRONT_DOOR_
 t.test('no cluster is made beside a token, or without a folder for backups', async (t) => {
   const { up, path } = newMachine(t);
   t.equal(up({ MACHINE_TOKEN: 'abc' }), undefined);
+  t.equal(up({ MACHINE_PEERS: '198.51.100.1' }), undefined);
   rmSync(path('backups'), { recursive: true });
   t.equal(up(), undefined);
   t.notOk(existsSync(path(NODE)));
@@ -70,6 +72,22 @@ t.test('a cluster of an earlier release keeps its port and its old token', async
   writeFileSync(path(NODE), '');
   const settings = { FRONT_DOOR_HTTPS: '8443', MACHINE_TOKEN: 'abc', ON_REFUSAL: 'fail' };
   t.same([up(settings), up(settings)], ['a.example', 'a.example']);
+});
+
+t.test("the cluster's secret is made once, and only .env changes it", async (t) => {
+  const { up, path } = newMachine(t);
+  const secretAfter = (settings = {}) => {
+    up(settings);
+    return readFileSync(path('cluster/secret'), 'utf8');
+  };
+  const made = secretAfter();
+  t.match(made, /^[0-9a-f]{64}\n$/);
+  t.same(
+    [secretAfter(), secretAfter({ CLUSTER_SECRET: 'wrong', REFUSES: 'config' })],
+    [made, made],
+  );
+  t.same([secretAfter({ CLUSTER_SECRET: 'given' }), secretAfter()], ['given\n', 'given\n']);
+  t.notMatch(readFileSync(path('settings/accepted'), 'utf8'), 'given');
 });
 
 const APPLY = { ON_REFUSAL: 'fail' };

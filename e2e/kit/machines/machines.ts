@@ -147,17 +147,26 @@ export class Machines implements Servers {
 
   /** Adds a machine with one node. There is no certificate before DNS names it. */
   async join(machine: number): Promise<void> {
+    const peers = [...this.members];
     this.members.push(machine);
     await this.#name(HOST, ...this.members);
     const shown = await this.#asked.paste(inlineOf(PAGE, '\n3. '));
     await this.#configure(machine, '4. The new machine', {
       'pool.example.org': HOST,
       '198.51.100.2': this.#network.addressOf(machine),
-      '=TOKEN': `=${/^\S{40,}$/m.exec(shown)?.[0]}`,
+      '198.51.100.1,198.51.100.3': peers.map((at) => this.#network.addressOf(at)).join(),
+      '=SECRET': `=${/^\S{40,}$/m.exec(shown)?.[0]}`,
     });
     await this.all[machine]!.paste(inlineOf(PAGE, 'and this `.env`. Then run'));
     await this.all[machine]!.becomesReady();
     await this.serves(machine);
+  }
+
+  /** The node of a further machine loses its volume, and is started again. */
+  async loseVolume(machine: number): Promise<void> {
+    await this.all[machine]!.compose('rm', '--stop', '--force', 'node-1', 'init');
+    await this.all[machine]!.paste('docker volume rm rockpool-node-1; docker compose up --detach');
+    await this.areReady();
   }
 
   /** Starts the mailbox on one machine, and lets the present others lead to it. */

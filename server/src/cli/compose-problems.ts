@@ -12,6 +12,7 @@ import {
   readShortFile,
   UsageError,
 } from '@rockpool/cli';
+import { CLUSTER_SECRET_FORM, isClusterSecret, parseNodes } from '../forming/settings.ts';
 import { readHostName } from '../host-name.ts';
 import { mailboxProblems } from '../mailbox/settings.ts';
 import { isPort, Problem, parseYesNo, splitList } from '../setting-values.ts';
@@ -107,7 +108,12 @@ const SHARED_VALUES: Readonly<Record<string, (value: string) => string | undefin
       ? `"${value}" and must be the IP address at which other machines reach this one`
       : undefined;
   },
-  // `init` would write it, and then no node would start.
+  MACHINE_PEERS: (value) => {
+    const read = parseNodes(value, 1);
+    return read instanceof Problem ? `"${value}" and ${read.words}` : undefined;
+  },
+  // `init` would write these two, and then no node would start.
+  CLUSTER_SECRET: (value) => (isClusterSecret(value) ? undefined : `not ${CLUSTER_SECRET_FORM}`),
   RELAY_SECRET: (value) => (isSecret(value.trim()) ? undefined : `not ${SECRET_FORM}`),
 };
 

@@ -13,6 +13,8 @@ const EDITS_MAX = 2;
 const COMPOSE_NAMES = ['COMPOSE_FILE', 'COMPOSE_PROJECT_NAME'];
 const NEEDED_FILES = new Map([
   ['MACHINE_ADDRESS', 'docker-compose.yml:machines.yml'],
+  ['CLUSTER_SECRET', 'docker-compose.yml:machines.yml:further-machine.yml'],
+  ['MACHINE_PEERS', 'docker-compose.yml:machines.yml:further-machine.yml'],
   ['MACHINE_TOKEN', 'docker-compose.yml:machines.yml:further-machine.yml'],
 ]);
 

@@ -5,6 +5,7 @@ import { type InitNode, initCluster, isInitialised, NodeError } from '@rockpool/
 import { LEVEL } from '@rockpool/protocol';
 import { loadConfig } from '../config.ts';
 import { formerClusterSign } from '../former-cluster.ts';
+import { emptyNodesJoin } from '../forming/settings.ts';
 import { nodeDirectory } from '../node-directory.ts';
 import { operatorMessage } from '../operator-errors.ts';
 import { joinWithAnd } from '../phrases.ts';
@@ -46,6 +47,12 @@ export const initCommand = command({
       return 1;
     }
     if (!writeRelay(env, terminal)) return 2;
+    if (present.length > 0 && empty.length > 0 && emptyNodesJoin(env)) {
+      terminal.out(
+        `There is no node in ${joinWithAnd(empty)}. New ones join the cluster when they start.`,
+      );
+      return 0;
+    }
     // A service starts no node after a failure here, and two of three are a working cluster.
     if (present.length > empty.length) {
       if (empty.length > 0) terminal.error(partialClusterMessage(empty));

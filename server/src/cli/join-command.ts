@@ -5,6 +5,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { command, UsageError } from '@rockpool/cli';
 import { admitByToken, isInitialised, joinCluster, NodeError } from '@rockpool/cluster';
+import { emptyNodesJoin } from '../forming/settings.ts';
 import { OperatorFailure, operatorMessage } from '../operator-errors.ts';
 import { isInCompose } from '../turn/compose-services.ts';
 import { checkJoin, type JoinCheck, passkeysProblem } from './before-start.ts';
@@ -54,9 +55,15 @@ export const joinCommand = command({
         return 0;
       }
     }
+    if (token === '' && emptyNodesJoin(env) && env['CLUSTER_SECRET'] && env['MACHINE_PEERS']) {
+      const { problem } = await checkJoin(env);
+      if (problem !== undefined) terminal.error(problem);
+      else terminal.out('The node joins the cluster when it starts.');
+      return problem === undefined ? 0 : 1;
+    }
     if (token === '') {
       throw new UsageError(
-        'TOKEN is empty. With containers, set MACHINE_TOKEN to what rockpool token prints on another machine',
+        'TOKEN is empty. With containers, set MACHINE_PEERS and CLUSTER_SECRET, or MACHINE_TOKEN (docs/machines.md)',
       );
     }
     try {

@@ -52,6 +52,11 @@ export function isClusterSecret(text: string): boolean {
   return text.trim().length >= SECRET_LENGTH_MIN;
 }
 
+/** Whether the nodes of a compose deployment join by its secret. */
+export function emptyNodesJoin(env: Environment): boolean {
+  return isInCompose(env) && Boolean(env['CLUSTER_SECRET_FILE']);
+}
+
 /** deploy/docker-compose.yml uses names without ROCKPOOL_, because a node of an earlier release would refuse those. */
 function fromCompose(env: Environment): { readonly file: string; readonly nodes: string } {
   const file = (isInCompose(env) && env['CLUSTER_SECRET_FILE']) || '';
