@@ -109,18 +109,19 @@ async function upgrade(
   loads: readonly Load[],
 ): Promise<void> {
   const allAreServed = () => Promise.all(loads.map((load) => load.isServed()));
-  for (const [name, program, what] of [
-    ['1', current, 'node 1 gets the current version'],
-    ['2', current, 'node 2 gets the current version'],
-    ['2', released, 'node 2 gets the released version again'],
-    ['2', current, 'node 2 gets the current version for good'],
-    ['3', current, 'node 3 gets the current version'],
-  ] as const) {
-    await test.step(what, async () => {
-      await test.cluster.run(name, program);
+  const forming = await test.cluster.formingSettings();
+  const restart = (name: NodeName, program: Program, what: string, losesData = false) =>
+    test.step(`node ${name} ${what}`, async () => {
+      if (losesData) await test.cluster.loseData(name);
+      await test.cluster.run(name, program, program === current ? forming : {});
       await allAreServed();
     });
-  }
+  await restart('1', current, 'gets the current version');
+  await restart('2', current, 'gets the current version');
+  await restart('2', current, 'loses its data, and rejoins beside a released node', true);
+  await restart('2', released, 'gets the released version again');
+  await restart('2', current, 'gets the current version for good');
+  await restart('3', current, 'gets the current version');
   await test.step('the cluster begins to use what is new', async () => {
     const { code, out, errors } = await test.cluster.command('1', 'upgrade', 'finish', '--json');
     assert.equal(code, 0, errors);

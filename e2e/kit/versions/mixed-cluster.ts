@@ -1,7 +1,8 @@
 // Three nodes behind one front door, each run by a version of its own.
 import { type ChildProcess, spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
@@ -77,11 +78,11 @@ export class MixedCluster implements Servers {
   }
 
   /** Stops the node if it runs, starts this version of it on the same data, and waits until it is ready. */
-  async run(name: NodeName, program: NodeProgram): Promise<void> {
+  async run(name: NodeName, program: NodeProgram, more = {}): Promise<void> {
     await this.#stop(name);
     const [command = '', ...args] = program.rockpool;
     const child = spawn(command, [...args, 'node'], {
-      env: { ...process.env, ...this.#settings(name, program) },
+      env: { ...process.env, ...this.#settings(name, program), ...more },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     const closed = once(child, 'close');
@@ -96,6 +97,19 @@ export class MixedCluster implements Servers {
       });
     }
     await this.#ready(name, child);
+  }
+
+  /** Makes a secret, and returns the settings by which empty nodes join with it. Released nodes refuse them. */
+  async formingSettings(): Promise<Readonly<Record<string, string>>> {
+    const file = join(this.directory, 'secret');
+    await writeFile(file, randomBytes(32).toString('hex'));
+    const nodes = [...this.#ports.values()].map(({ peer }) => `127.0.0.1:${peer}`);
+    return { ROCKPOOL_CLUSTER_SECRET_FILE: file, ROCKPOOL_CLUSTER_NODES: nodes.join() };
+  }
+
+  async loseData(name: NodeName): Promise<void> {
+    await this.#stop(name);
+    await rm(this.#dataOf(name), { recursive: true });
   }
 
   /** Runs an operator's command of the version that the node has. */
