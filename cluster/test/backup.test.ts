@@ -6,6 +6,7 @@ import { crc32 } from 'node:zlib';
 import fc from 'fast-check';
 import t, { type Test } from 'tap';
 import { type BackupPorts, startBackup } from '../src/backup/write-backup.ts';
+import { SYSTEM_CLOCK } from '../src/driver/clock.ts';
 import type { ClusterNode } from '../src/node/cluster-node.ts';
 import { restoreCluster, verifyBackup } from '../src/node/restore-cluster.ts';
 import { NodeError } from '../src/node-error.ts';
@@ -212,6 +213,8 @@ t.test(
       realm: '02'.repeat(32),
       clusterId: '01'.repeat(16),
       nowMs: () => 1,
+      clock: SYSTEM_CLOCK,
+      delayCommands: () => undefined,
       // The applied index changes during the first `busyReads` attempts.
       appliedIndex: () => (reads < busyReads ? -1 : 0),
       current: async () => {
@@ -237,6 +240,8 @@ t.test('a backup that is closed unread releases its snapshots', async (t) => {
     realm: '02'.repeat(32),
     clusterId: '01'.repeat(16),
     nowMs: () => 1,
+    clock: SYSTEM_CLOCK,
+    delayCommands: () => undefined,
     appliedIndex: () => 0,
     current: async () => {},
     snapshotGroups: async (groups) => {

@@ -61,6 +61,14 @@ t.test('a jump of the own clock shows before the next tick or frame', async (t) 
   t.notOk(guard.isClockOff());
 });
 
+t.test('a peer whose clock is far from the median is known not to lead', async (t) => {
+  const { guard, hear } = guarded();
+  hear(0, 'b');
+  hear(HOUR_MS, 'c');
+  t.notOk(guard.isClockOff());
+  t.same([guard.isOff('b'), guard.isOff('c')], [false, true]);
+});
+
 t.test('three nodes of one machine do not outvote two other machines', async (t) => {
   const wrong = guarded();
   wrong.time.errorMs = HOUR_MS;

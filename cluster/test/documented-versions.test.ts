@@ -12,6 +12,7 @@ const VERSIONS: Readonly<Record<string, readonly [file: string, constant: string
   'STO-12': ['cluster/src/format/command.ts', 'COMMAND_VERSION'],
   'BAK-1': ['cluster/src/backup/backup-format.ts', 'BACKUP_VERSION'],
   'PEER-2': ['cluster/src/format/peer-frame.ts', 'FRAME_VERSION'],
+  'PEER-14': ['cluster/src/format/command-delay.ts', 'DELAY_VERSION'],
   'JOIN-1': ['cluster/src/joining/join-token.ts', 'VERSION'],
   'JOIN-3': ['cluster/src/joining/join-messages.ts', 'VERSION'],
 };

@@ -103,6 +103,7 @@ async function doubtedVoter() {
       leaving: [],
       isDeparting: () => false,
     }),
+    isConnected: () => true,
     places: { machineOf: (node) => node, zoneOf: () => '', toldBy: () => ({}) },
     departed: nothing,
     fatal: (error) => {

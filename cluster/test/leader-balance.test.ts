@@ -1,6 +1,11 @@
 import fc from 'fast-check';
 import t from 'tap';
-import { LeaderBalance, type LedGroup, nextTransfer } from '../src/driver/leader-balance.ts';
+import {
+  CHECKS_MIN,
+  LeaderBalance,
+  type LedGroup,
+  nextTransfer,
+} from '../src/driver/leader-balance.ts';
 
 const machineOf = (node: string): string => node.slice(0, 1);
 
@@ -15,7 +20,7 @@ t.test('only the leader of many groups transfers one, to the machine that leads 
   const leaders = ['a1', 'a1', 'a1', 'a1', 'a2', 'b1'];
   t.match(nextTransfer(groupsOf(leaders, 'a1'), machineOf), { to: 'c1' });
   t.equal(nextTransfer(groupsOf(leaders, 'b1'), machineOf), undefined);
-  const few = ['a1', 'a1', 'a1', 'a1', 'b1'];
+  const few = ['a1', 'a2', 'b1', 'c1'];
   t.equal(
     nextTransfer(groupsOf(few, 'a1'), machineOf),
     undefined,
@@ -24,7 +29,7 @@ t.test('only the leader of many groups transfers one, to the machine that leads 
   t.end();
 });
 
-t.test('the transfers end, and then no machine leads many more groups than another', (t) => {
+t.test('the transfers end, and then no machine leads two more groups than another', (t) => {
   const node = fc.constantFrom<string>('a1', 'b1', 'c1');
   fc.assert(
     fc.property(fc.array(node, { minLength: 1, maxLength: 40 }), (leaders) => {
@@ -35,7 +40,7 @@ t.test('the transfers end, and then no machine leads many more groups than anoth
           .find((each) => each !== undefined);
         if (next === undefined) {
           const counts = ['a', 'b', 'c'].map(led);
-          return Math.max(...counts) - Math.min(...counts) < 5;
+          return Math.max(...counts) - Math.min(...counts) <= 1;
         }
         leaders[next.group] = next.to;
       }
@@ -45,15 +50,24 @@ t.test('the transfers end, and then no machine leads many more groups than anoth
   t.end();
 });
 
-t.test('an imbalance must last before a leader is transferred', (t) => {
+t.test('nothing is transferred while a leader is unknown', (t) => {
+  const unknown = { group: 3, leader: undefined, successors: [] };
+  t.equal(nextTransfer([...groupsOf(['a1', 'a1', 'a1'], 'a1'), unknown], machineOf), undefined);
+  t.end();
+});
+
+t.test('an imbalance must last before a leader is transferred, and again after a failure', (t) => {
   const balance = new LeaderBalance();
-  const transfer = { group: 1, to: 'b1' };
-  const checks = (count: number) => {
-    return Array.from({ length: count }, () => balance.check(transfer)).filter(Boolean).length;
+  const transfers = (checks: number, ...leaders: string[]) => {
+    const check = () => balance.check(groupsOf(leaders, 'a1'), machineOf);
+    return Array.from({ length: checks }, check).filter(Boolean).length;
   };
-  t.equal(checks(3), 0);
-  t.equal(balance.check(undefined), undefined);
-  t.equal(checks(3), 0);
-  t.equal(balance.check(transfer), transfer);
+  t.equal(transfers(CHECKS_MIN - 1, 'a1', 'a1', 'a1'), 0);
+  t.equal(transfers(1, 'a1', 'b1', 'c1'), 0);
+  t.equal(transfers(CHECKS_MIN - 1, 'a1', 'a1', 'a1'), 0);
+  t.equal(transfers(1, 'a1', 'a1', 'a1'), 1);
+  t.equal(transfers(CHECKS_MIN, 'a1', 'a1', 'a1'), 0, 'the group was not taken over');
+  t.equal(transfers(1, 'a1', 'a1', 'a1'), 1);
+  t.equal(transfers(1, 'b1', 'a1', 'a1'), 1, 'now it was, so the next one follows at once');
   t.end();
 });

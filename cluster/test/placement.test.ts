@@ -3,6 +3,7 @@ import t from 'tap';
 import { isJoint, leaveJoint, nextConfiguration } from '../src/core/configuration.ts';
 import type { Configuration } from '../src/core/entry.ts';
 import { nextChange, type Placement } from '../src/driver/placement.ts';
+import { VoteShares } from '../src/driver/vote-shares.ts';
 
 const NODES = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i', 'j'];
 const configurationOf = (voters: string, learners = ''): Configuration => {
@@ -18,9 +19,15 @@ function change(
     behind?: string;
     group?: number;
     machineOf?: Placement['machineOf'];
+    zoneOf?: Placement['zoneOf'];
+    unsure?: string;
+    gone?: string;
+    /** The votes in other groups. */
+    votes?: string;
   } = {},
 ) {
   const { departing = '', hearing = '', behind = '', group = 1, machineOf = ownMachine } = options;
+  const { zoneOf = () => '', unsure = '', gone = '', votes = '' } = options;
   return nextChange({
     group,
     configuration,
@@ -28,7 +35,11 @@ function change(
     isDeparting: (node) => departing.includes(node),
     mustReceiveLog: (node) => hearing.includes(node),
     isCaughtUp: (node) => !behind.includes(node),
+    presenceOf: (node) =>
+      gone.includes(node) ? 'gone' : unsure.includes(node) ? 'unsure' : 'steady',
     machineOf,
+    zoneOf,
+    shares: new VoteShares([...configuration.voters, ...votes], machineOf),
     leader: configuration.voters[0] ?? '',
   });
 }
@@ -103,6 +114,46 @@ t.test('a machine with all voters gives votes to further machines, one at a time
   t.end();
 });
 
+t.test('the meta group returns to three voters when the cluster shrinks', (t) => {
+  const meta = { group: 0, unsure: 'd', votes: 'cc' };
+  t.same(change(configurationOf('abcde', 'f'), 'abcdef', meta), { demote: ['d'] });
+  t.same(change(configurationOf('abce', 'df'), 'abcdef', meta), { demote: ['c'] });
+  t.end();
+});
+
+t.test('a vote moves to a machine with at least two fewer, if its node is ready', (t) => {
+  const moved = (options: Parameters<typeof change>[2]) => {
+    return change(configurationOf('abc', 'd'), 'abcd', options);
+  };
+  t.same(moved({ votes: 'c' }), { promote: ['d'], demote: ['c'] });
+  t.equal(moved({ votes: 'cd' }), undefined);
+  t.equal(moved({ votes: 'aaa' }), undefined, 'the leader keeps its vote');
+  for (const doubt of [{ behind: 'd' }, { unsure: 'd' }, { gone: 'd' }, { unsure: 'b' }]) {
+    t.equal(moved({ votes: 'c', ...doubt }), undefined, JSON.stringify(doubt));
+  }
+  t.end();
+});
+
+t.test('zones count before machines, and machines before shares', (t) => {
+  const zoneOf = (node: string) => ('abd'.includes(node) ? 'east' : node);
+  const options = { zoneOf, votes: 'eeeee' };
+  const spread = { promote: ['e'], demote: ['b'] };
+  t.same(change(configurationOf('abc', 'de'), 'abcde', options), spread);
+  t.equal(change(configurationOf('ace', 'bd'), 'abcde', options), undefined);
+  const machineOf = (node: string) => (node === 'd' ? 'a' : node);
+  t.equal(change(configurationOf('abc', 'd'), 'abcd', { machineOf, votes: 'bbbb' }), undefined);
+  t.end();
+});
+
+t.test('a node that is gone loses its vote, unless two voters would then fail together', (t) => {
+  const four = configurationOf('abc', 'd');
+  t.same(change(four, 'abcd', { gone: 'c', votes: 'ddd' }), { promote: ['d'], demote: ['c'] });
+  const besideA = (node: string) => (node === 'd' ? 'a' : node);
+  t.equal(change(four, 'abcd', { gone: 'c', machineOf: besideA }), undefined);
+  t.equal(change(four, 'abcd', { gone: 'c', zoneOf: besideA }), undefined);
+  t.end();
+});
+
 t.test('from any members and nodes the changes end with all current nodes as members', (t) => {
   const cases = fc.record({
     group: fc.nat(20),
@@ -116,20 +167,23 @@ t.test('from any members and nodes the changes end with all current nodes as mem
       const machineOf = (node: string) => String(machines[NODES.indexOf(node)]);
       const learners = members.filter((node) => !voters.includes(node));
       let configuration: Configuration = { voters, outgoing: [], learners };
-      const placement: Omit<Placement, 'configuration'> = {
+      const placement: Omit<Placement, 'configuration' | 'shares'> = {
         group,
         staying,
         isDeparting: (node) => !staying.includes(node),
         mustReceiveLog: () => false,
         isCaughtUp: () => true,
+        presenceOf: () => 'steady',
         machineOf,
+        zoneOf: () => '',
         leader: voters[0] ?? '',
       };
       for (let steps = 0; ; steps += 1) {
-        const next = nextChange({ ...placement, configuration });
+        const shares = new VoteShares(configuration.voters, machineOf);
+        const next = nextChange({ ...placement, configuration, shares });
         if (next === undefined) break;
         const changed = nextConfiguration(configuration, next);
-        if (typeof changed === 'string' || steps > 5) throw new Error(`${changed} ${steps}`);
+        if (typeof changed === 'string' || steps > 7) throw new Error(`${changed} ${steps}`);
         configuration = isJoint(changed) ? leaveJoint(changed) : changed;
       }
       const all = [...configuration.voters, ...configuration.learners].sort();

@@ -156,6 +156,7 @@ export class DrivenNodes {
         this.#check();
       },
       nodes: () => meta,
+      isConnected: () => true,
       places: { machineOf: () => 'h', zoneOf: () => '', toldBy: () => ({}) },
       departed: () => {},
       fatal: fail,

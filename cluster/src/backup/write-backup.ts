@@ -1,22 +1,30 @@
-// Writes a backup of all groups in one consistent state. The node notes the last entry that each group has
-// applied, waits until every group has applied all committed entries, and then takes the snapshots. If no
-// group has applied a further entry, the snapshots contain exactly what was committed when the wait began, so
-// they belong to the same state.
+// Writes a backup of all groups as they were at one instant (docs/adr/0022). The node notes the last entry that
+// each group has applied, waits until every group has applied all committed entries, and then takes the
+// snapshots. If no group has applied a further entry, the snapshots contain exactly what was committed when the
+// wait began.
+//
+// Under constant writes that never happens by chance, so the node asks the leaders to delay new commands. The
+// delay only helps: whether the snapshots are consistent is decided by the check above alone.
 
 import { createHash } from 'node:crypto';
+import type { Clock } from '../driver/clock.ts';
+import { DELAY_MS_MAX } from '../format/command-delay.ts';
 import { ClusterError } from '../ports.ts';
 import { chunksOf } from '../store/snapshot-chunks.ts';
 import type { SnapshotHead, SnapshotRows } from '../store/snapshot-rows.ts';
 import { type BackupHead, encodeChunk, encodeEnd, encodeHead } from './backup-format.ts';
 
-/** On a cluster with constant writes it may take several tries to find a moment without any. */
+/** Beside a released node, which delays nothing, it may take many tries to find a moment without writes. */
 const TRIES_MAX = 500;
+/** A delay is in vain only if disks or the network stall. */
+const DELAYS_MAX = 3;
 const EMPTY_BYTES = new Uint8Array(0);
 
 export interface BackupPorts {
   readonly groups: readonly number[];
   readonly realm: string;
   readonly clusterId: string;
+  readonly clock: Pick<Clock, 'after' | 'monotonicMs'>;
   nowMs(): number;
   appliedIndex(group: number): number;
   /**
@@ -24,6 +32,8 @@ export interface BackupPorts {
    * with ClusterError.
    */
   current(group: number): Promise<void>;
+  /** Asks all leaders to delay new commands. Returns what ends that early; undefined if they cannot be asked. */
+  delayCommands(forMs: number): (() => void) | undefined;
   /** A consistent snapshot of all groups on the disk. */
   snapshotGroups(groups: readonly number[]): Promise<readonly SnapshotRows[]>;
 }
@@ -45,17 +55,47 @@ export async function startBackup(ports: BackupPorts): Promise<AsyncGenerator<Ui
 }
 
 async function consistentSnapshots(ports: BackupPorts): Promise<readonly GroupSnapshot[]> {
-  for (let tries = 0; tries < TRIES_MAX; tries += 1) {
-    const before = ports.groups.map((group) => ports.appliedIndex(group));
-    await Promise.all(ports.groups.map((group) => ports.current(group)));
-    const snapshots = await snapshotAll(ports);
-    if (snapshots.every(({ head }, at) => head.base.index === before[at])) return snapshots;
-    await closeAll(snapshots);
+  const { clock } = ports;
+  for (let [tries, delays] = [0, 0]; tries < TRIES_MAX && delays < DELAYS_MAX; tries += 1) {
+    // Commands that were delayed in vain get their turn before the next delay.
+    if (delays > 0) await new Promise<void>((resolve) => clock.after(DELAY_MS_MAX, resolve));
+    // A quiet cluster needs no delay, and nobody should wait while this node catches up.
+    const snapshots = await snapshotsIfQuiet(ports);
+    if (snapshots !== undefined) return snapshots;
+    const endDelay = ports.delayCommands(DELAY_MS_MAX);
+    if (endDelay === undefined) continue;
+    delays += 1;
+    const helped = await snapshotsDuringDelay(ports).finally(endDelay);
+    if (helped !== undefined) return helped;
   }
   throw new ClusterError(
     'CLUSTER_BUSY',
     'The cluster was too busy for a consistent backup. Try again later.',
   );
+}
+
+/** It takes several tries, because commands that were accepted before the delay are still being committed. */
+async function snapshotsDuringDelay(
+  ports: BackupPorts,
+): Promise<readonly GroupSnapshot[] | undefined> {
+  const untilMs = ports.clock.monotonicMs() + DELAY_MS_MAX;
+  for (let tries = 0; tries < TRIES_MAX && ports.clock.monotonicMs() < untilMs; tries += 1) {
+    const snapshots = await snapshotsIfQuiet(ports);
+    if (snapshots !== undefined) return snapshots;
+  }
+  return undefined;
+}
+
+/** undefined if a group has applied an entry meanwhile. */
+async function snapshotsIfQuiet(ports: BackupPorts): Promise<readonly GroupSnapshot[] | undefined> {
+  const before = ports.groups.map((group) => ports.appliedIndex(group));
+  await Promise.all(ports.groups.map((group) => ports.current(group)));
+  // This saves the write to the disk that snapshots need.
+  if (ports.groups.some((group, at) => ports.appliedIndex(group) !== before[at])) return undefined;
+  const snapshots = await snapshotAll(ports);
+  if (snapshots.every(({ head }, at) => head.base.index === before[at])) return snapshots;
+  await closeAll(snapshots);
+  return undefined;
 }
 
 async function snapshotAll({

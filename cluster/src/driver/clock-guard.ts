@@ -44,6 +44,13 @@ export class ClockGuard {
     return Math.abs(aheadMs) > DEVIATION_MS_MAX ? aheadMs : 0;
   }
 
+  /** Whether the clock of a peer is far from the median, so that the peer refuses to lead. */
+  isOff(nodeId: string): boolean {
+    const [medianMs, samples] = [this.#medianBaseMs, this.#samples.get(nodeId)];
+    if (medianMs === undefined || samples === undefined) return false;
+    return samples.every(({ baseMs }) => Math.abs(baseMs - medianMs) > DEVIATION_MS_MAX);
+  }
+
   /** Records the clock in a frame that has just arrived. */
   observe(nodeId: string, clockMs: number): void {
     const atMs = this.#readMonotonic();

@@ -23,6 +23,7 @@ import type { SnapshotRows } from '../store/snapshot-rows.ts';
 import type { AppliedEntry } from './apply-commands.ts';
 import type { Clock } from './clock.ts';
 import { ClockGuard } from './clock-guard.ts';
+import { CommandDelay } from './command-delay.ts';
 import { CurrentReads } from './current-reads.ts';
 import type { LeaderView } from './delivery.ts';
 import { FrameReceiver } from './frame-receiver.ts';
@@ -51,6 +52,7 @@ export interface DriverPorts {
   readonly snapshotChunkBytes?: number | undefined;
   /** False when the peer is not connected or its queue is full. */
   send(nodeId: string, kind: FrameKind, payload: Uint8Array): boolean;
+  readonly isConnected: (nodeId: string) => boolean;
   /** Called once reads of this node see the entries. */
   applied(entries: readonly AppliedEntry[]): void;
   /** The group's rows as they are on the disk. */
@@ -84,6 +86,7 @@ export class Driver implements MemberHooks {
   readonly submissions: Submissions;
   readonly reads: CurrentReads;
   readonly history: GroupHistories;
+  readonly delay: CommandDelay;
   readonly #ports: DriverPorts;
   readonly #members = new Map<number, GroupMember>();
   /** Groups whose cores may have more output in this turn. */
@@ -117,6 +120,7 @@ export class Driver implements MemberHooks {
     this.#wheel = new TickWheel({ ...ports, tick: (mayCampaign) => this.#tick(mayCampaign) });
     this.#reconciler = new Reconciler(this.#members, {
       ...ports,
+      hasWrongClock: (nodeId) => this.#guard.isOff(nodeId),
       wake: (group) => this.wake(group),
     });
     this.#sendQueue = new PeerSendQueue({
@@ -145,12 +149,18 @@ export class Driver implements MemberHooks {
       forward: (leader, proposal) =>
         ports.send(leader, FRAME_KIND.proposal, encodeProposal(proposal)),
     });
+    this.delay = new CommandDelay({
+      ...ports,
+      send: (nodeId, payload) => ports.send(nodeId, FRAME_KIND.commandDelay, payload),
+      ended: () => this.submissions.retry(),
+    });
     this.#receiver = new FrameReceiver({
       self: ports.self,
       members: this.#members,
       submissions: this.submissions,
       snapshots: this.#snapshots,
       quiescence: this.#quiescence,
+      delay: this.delay,
       log: this.#log,
       send: (nodeId, kind, payload) => ports.send(nodeId, kind, payload),
       propose: (proposal, from) => this.#propose(proposal, from),
@@ -225,6 +235,8 @@ export class Driver implements MemberHooks {
     this.submissions.disconnected(nodeId);
     this.#sendQueue.lost(nodeId);
     this.#quiescence.lost(nodeId);
+    this.#reconciler.lost(nodeId);
+    this.delay.lost(nodeId);
     for (const member of this.#members.values()) {
       member.raft.connectionLost(nodeId);
       this.wake(member.group);
@@ -390,6 +402,7 @@ export class Driver implements MemberHooks {
     const member = this.#members.get(group);
     if (member?.raft.role !== 'leader') return 'notLeader';
     if (this.#isClockOff || this.#guard.aheadMs !== 0) return 'busy';
+    if (this.delay.isOn) return 'busy';
     const entryTimeMs = this.#ports.clock.nowMs();
     const result = member.raft.propose({ command, entryTimeMs, ruleVersion, tableEpoch });
     this.wake(group);

@@ -12,6 +12,7 @@ import {
 } from '../format/peer-payload.ts';
 import { decodeSnapshotAnswer, decodeSnapshotChunk } from '../format/snapshot-payload.ts';
 import type { PacedLog } from '../paced-log.ts';
+import type { CommandDelay } from './command-delay.ts';
 import type { GroupMember } from './group-member.ts';
 import type { Quiescence } from './quiescence.ts';
 import type { SnapshotSender } from './snapshot-sender.ts';
@@ -23,6 +24,7 @@ export interface FrameReceiverParts {
   readonly submissions: Submissions;
   readonly snapshots: SnapshotSender;
   readonly quiescence: Quiescence;
+  readonly delay: CommandDelay;
   readonly log: PacedLog;
   /** False when the peer is not connected or its queue is full. */
   send(nodeId: string, kind: FrameKind, payload: Uint8Array): boolean;
@@ -77,6 +79,8 @@ export class FrameReceiver {
       }
       case FRAME_KIND.idleGroups:
         return this.#parts.quiescence.received(sender, payload);
+      case FRAME_KIND.commandDelay:
+        return this.#parts.delay.received(sender, payload);
       default:
         return true;
     }

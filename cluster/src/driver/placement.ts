@@ -1,13 +1,22 @@
 // Decides which nodes should be members and voters of a group, and the next change towards that. Every node
 // is a member of every group. Three nodes vote (in the meta group five, from nine nodes on); the others are
-// learners. The voters are spread over the machines, so that a group survives the loss of any one machine.
+// learners.
+//
+// Each vote has a cost (costOf), and moves only to a node where that is lower. Such a move lowers, in this
+// order of importance: the pairs of voters in one zone, those on one machine, the votes of nodes that are gone,
+// and the sums of the squares of the shares of machines and of nodes. None can fall for ever, so the moves end.
 
 import type { ConfigurationChange } from '../core/configuration.ts';
 import type { Configuration, NodeId } from '../core/entry.ts';
+import type { Presence } from './presence.ts';
+import type { VoteShares } from './vote-shares.ts';
 
 const VOTERS = 3;
 const META_VOTERS = 5;
 const META_VOTERS_FROM = 9;
+
+/** The most important part comes first; a later one only decides between equals. */
+type Cost = readonly number[];
 
 export interface Placement {
   readonly group: number;
@@ -22,8 +31,11 @@ export interface Placement {
   readonly mustReceiveLog: (node: NodeId) => boolean;
   /** Learners that would not delay commits as voters. */
   readonly isCaughtUp: (learner: NodeId) => boolean;
-  /** The machine on which a node runs. */
+  readonly presenceOf: (node: NodeId) => Presence;
   readonly machineOf: (node: NodeId) => string;
+  readonly zoneOf: (node: NodeId) => string;
+  /** The votes in all groups, including this one. */
+  readonly shares: Pick<VoteShares, 'ofMachine' | 'ofNode'>;
   /** The group's leader, which decides. */
   readonly leader: NodeId;
 }
@@ -45,43 +57,100 @@ export function nextChange(placement: Placement): ConfigurationChange | undefine
     return demote.length > 0 ? { promote, demote, remove } : { promote, remove };
   }
   const gone = learners.filter((learner) => isDeparting(learner) && !mustReceiveLog(learner));
-  return gone.length > 0 ? { remove: gone } : moveVoter(placement);
+  if (gone.length > 0) return { remove: gone };
+  if (leaving.length > 0) return undefined;
+  return kept > wantedVoters(placement, kept) ? demoteVoter(placement) : moveVoter(placement);
 }
 
-/** The learners to promote: those on the machines with the fewest voters. */
+/** The cheapest learners that can vote at once. */
 function chooseVoters(placement: Placement, count: number): readonly NodeId[] {
-  const { configuration, isDeparting, isCaughtUp, machineOf } = placement;
+  const { configuration, isDeparting, isCaughtUp } = placement;
   const voters = configuration.voters.filter((voter) => !isDeparting(voter));
   const candidates = rotatedLearners(placement).filter(isCaughtUp);
   const chosen: NodeId[] = [];
-  while (chosen.length < count && candidates.length > 0) {
-    const load = candidates.map((node) => votersBeside(node, [...voters, ...chosen], machineOf));
-    chosen.push(...candidates.splice(load.indexOf(Math.min(...load)), 1));
+  while (chosen.length < count) {
+    const left = candidates.filter((node) => !chosen.includes(node));
+    const next = cheapest(left, (node) => costOf(placement, node, [...voters, ...chosen]));
+    if (next === undefined) break;
+    chosen.push(next);
   }
   return chosen;
 }
 
-/** Moves a vote from the machine with the most voters to one that has at least two fewer. */
-function moveVoter(placement: Placement): ConfigurationChange | undefined {
-  const { configuration, machineOf, leader } = placement;
-  const { voters } = configuration;
-  const [promoted] = chooseVoters(placement, 1);
-  if (promoted === undefined) return undefined;
-  const load = voters.map((voter) => votersBeside(voter, voters, machineOf));
-  const most = Math.max(...load);
-  if (most - votersBeside(promoted, voters, machineOf) < 2) return undefined;
-  // The leader stays, because its replacement would interrupt the group.
-  const demoted = voters.find((voter, at) => load[at] === most && voter !== leader);
-  return demoted === undefined ? undefined : { promote: [promoted], demote: [demoted] };
+/** For the meta group of a cluster that has shrunk. A voter that may be away goes first. */
+function demoteVoter(placement: Placement): ConfigurationChange | undefined {
+  const { configuration, leader, presenceOf } = placement;
+  const followers = configuration.voters.filter((voter) => voter !== leader);
+  const doubtful = followers.filter((voter) => presenceOf(voter) !== 'steady');
+  const demoted = cheapest(doubtful.length > 0 ? doubtful : followers, (voter) =>
+    costOf(placement, voter, configuration.voters, voter).map((part) => -part),
+  );
+  return demoted === undefined ? undefined : { demote: [demoted] };
 }
 
-/** How many of the voters run on the machine of this node. */
-function votersBeside(
+/** The move of one vote that saves most, if any does. */
+function moveVoter(placement: Placement): ConfigurationChange | undefined {
+  const { configuration, isCaughtUp, presenceOf } = placement;
+  const learners = rotatedLearners(placement).filter((node) => {
+    return presenceOf(node) === 'steady' && isCaughtUp(node);
+  });
+  const moves = movableVoters(placement).flatMap((from) => {
+    const before = costOf(placement, from, configuration.voters, from);
+    return learners.map((to) => {
+      const after = costOf(placement, to, configuration.voters, from);
+      return { from, to, change: after.map((part, at) => part - (before[at] ?? 0)) };
+    });
+  });
+  const saving = moves.filter(({ change }) => isLower(change, []));
+  const best = cheapest(saving, ({ change }) => change);
+  return best && { promote: [best.to], demote: [best.from] };
+}
+
+/**
+ * While a voter is missing, the majority needs the others, and its place may be unknown here. The leader stays,
+ * because its replacement would interrupt the group, and because leaders then come to rest whatever votes do.
+ */
+function movableVoters({ configuration, leader, presenceOf }: Placement): readonly NodeId[] {
+  const followers = configuration.voters.filter((voter) => voter !== leader);
+  if (followers.every((voter) => presenceOf(voter) === 'steady')) return followers;
+  return followers.filter((voter) => presenceOf(voter) === 'gone');
+}
+
+/**
+ * The cost of a vote on this node, beside `voters`. The vote of `replaced` does not count. A node that is gone
+ * keeps its vote rather than two voters sharing a zone or machine: it may return when that one is lost.
+ */
+function costOf(
+  { zoneOf, machineOf, presenceOf, shares }: Placement,
   node: NodeId,
   voters: readonly NodeId[],
-  machineOf: Placement['machineOf'],
-): number {
-  return voters.filter((voter) => machineOf(voter) === machineOf(node)).length;
+  replaced?: NodeId,
+): Cost {
+  const others = voters.filter((voter) => voter !== replaced);
+  const isBesideReplaced = replaced !== undefined && machineOf(replaced) === machineOf(node);
+  return [
+    others.filter((voter) => zoneOf(voter) === zoneOf(node)).length,
+    others.filter((voter) => machineOf(voter) === machineOf(node)).length,
+    Number(presenceOf(node) === 'gone'),
+    shares.ofMachine(node) - Number(isBesideReplaced),
+    shares.ofNode(node) - Number(node === replaced),
+  ];
+}
+
+/** The first one with the lowest cost. */
+function cheapest<T>(all: readonly T[], costOfEach: (each: T) => Cost): T | undefined {
+  let best: { readonly each: T; readonly cost: Cost } | undefined;
+  for (const each of all) {
+    const cost = costOfEach(each);
+    if (best === undefined || isLower(cost, best.cost)) best = { each, cost };
+  }
+  return best?.each;
+}
+
+/** Parts that `other` lacks count as zero. */
+function isLower(cost: Cost, other: Cost): boolean {
+  const differences = cost.map((part, at) => part - (other[at] ?? 0));
+  return (differences.find((difference) => difference !== 0) ?? 0) < 0;
 }
 
 /**

@@ -1,6 +1,6 @@
-// Adapts the members of each group to the current list of nodes, and spreads the leaders. The group's leader
-// does it one change at a time, and the core refuses any change that is not safe yet. So the process continues
-// after any crash, and no client has to wait for it.
+// Adapts the members of each group to the current list of nodes, and spreads the votes and leaders.
+// The group's leader does it one change at a time, and the core refuses any change that is not safe yet. So the
+// process continues after any crash, and no client has to wait for it.
 
 import { type ConfigurationChange, isMember } from '../core/configuration.ts';
 import type { RaftStatus } from '../core/types.ts';
@@ -8,13 +8,13 @@ import { META_GROUP } from '../meta/slot-groups.ts';
 import type { ClusterLogger } from '../options.ts';
 import type { Places } from '../peer/places.ts';
 import type { GroupMember } from './group-member.ts';
-import { LeaderBalance, type LedGroup, nextTransfer } from './leader-balance.ts';
+import { LeaderBalance, type LedGroup } from './leader-balance.ts';
 import { nextChange } from './placement.ts';
+import { Presences } from './presence.ts';
+import { VoteShares } from './vote-shares.ts';
 
 /** Once per second with the default tick. */
 const EVERY_TICKS = 20;
-/** The leaders are counted less often, because that looks at all groups. */
-const EVERY_TICKS_FOR_LEADERS = 200;
 /** Entries that a learner may lack; the core makes the final decision. */
 const LAG_MAX = 64;
 
@@ -25,7 +25,11 @@ export interface NodesView {
 }
 
 export interface ReconcilerPorts {
+  readonly self: string;
   readonly logger: ClusterLogger;
+  readonly isConnected: (node: string) => boolean;
+  /** Such a node would not take the lead. */
+  readonly hasWrongClock: (node: string) => boolean;
   readonly places: Pick<Places, 'machineOf' | 'zoneOf' | 'toldBy'>;
   nodes(): NodesView;
   wake(group: number): void;
@@ -33,64 +37,95 @@ export interface ReconcilerPorts {
   departed(node: string): void;
 }
 
+interface GroupView {
+  readonly member: GroupMember;
+  readonly status: RaftStatus;
+}
+
 export class Reconciler {
   readonly #members: ReadonlyMap<number, GroupMember>;
   readonly #ports: ReconcilerPorts;
   readonly #balance = new LeaderBalance();
+  readonly #presences: Presences;
   #ticks = 0;
+  #dueTick = EVERY_TICKS;
 
   constructor(members: ReadonlyMap<number, GroupMember>, ports: ReconcilerPorts) {
     this.#members = members;
     this.#ports = ports;
+    this.#presences = new Presences(ports.self);
   }
 
   tick(): void {
     this.#ticks += 1;
-    if (this.#ticks % EVERY_TICKS !== 0) return;
+    if (this.#ticks < this.#dueTick) return;
+    const { self, isConnected, places } = this.#ports;
     const nodes = this.#ports.nodes();
-    for (const { group, raft } of this.#members.values()) {
-      if (raft.role === 'leader') this.#advance(group, nodes);
+    // Leaders that decide at the same moment overshoot together. With intervals that differ, they do not do so again.
+    this.#dueTick = this.#ticks + EVERY_TICKS + Math.max(0, nodes.staying.indexOf(self));
+    this.#presences.observe(this.#ticks, nodes.staying, isConnected);
+    const all = [...this.#members.values()];
+    if (all.some(({ raft }) => raft.role === 'leader')) {
+      const groups = all.map((member) => ({ member, status: member.raft.status() }));
+      const voters = groups.flatMap(({ status }) => status.configuration.voters);
+      const shares = new VoteShares(voters, places.machineOf);
+      // Leaders come first, because a group whose voters are changing cannot be transferred.
+      const transferred = this.#spreadLeaders(groups);
+      for (const each of groups) {
+        if (each.member.group !== transferred) this.#advance(each, nodes, shares);
+      }
     }
-    if (this.#ticks % EVERY_TICKS_FOR_LEADERS === 0) this.#spreadLeaders();
     if (this.#members.get(META_GROUP)?.raft.role !== 'leader') return;
     for (const node of nodes.leaving) if (this.#isInNoGroup(node)) this.#ports.departed(node);
   }
 
-  #advance(group: number, nodes: NodesView): void {
-    const member = this.#members.get(group);
-    const status = member?.raft.status();
-    if (member === undefined || status === undefined) return;
-    const { configuration, configurationIndex, commit, leader } = status;
-    if (leader === undefined || configuration.outgoing.length > 0 || configurationIndex > commit)
-      return;
+  /** The connection to the node broke. */
+  lost(node: string): void {
+    this.#presences.lost(node);
+  }
+
+  #advance({ member, status }: GroupView, nodes: NodesView, shares: VoteShares): void {
+    if (!isSettledLeader(status)) return;
+    const { self, isConnected, places } = this.#ports;
+    const { group } = member;
     const change = nextChange({
       group,
-      configuration,
+      configuration: status.configuration,
       staying: nodes.staying,
       isDeparting: (node) => nodes.isDeparting(node),
       mustReceiveLog: (node) => group === META_GROUP && this.#isInOtherGroup(node),
-      isCaughtUp: (learner) => isCaughtUp(status, learner),
-      machineOf: this.#ports.places.machineOf,
-      leader,
+      isCaughtUp: (learner) => isConnected(learner) && isCaughtUp(status, learner),
+      presenceOf: this.#presences.of,
+      machineOf: places.machineOf,
+      zoneOf: places.zoneOf,
+      shares,
+      leader: self,
     });
-    if (change !== undefined) this.#propose(member, change);
+    if (change === undefined) return;
+    this.#propose(member, change);
+    shares.add(status.configuration.voters, -1);
+    shares.add(member.raft.status().configuration.voters, 1);
   }
 
-  #spreadLeaders(): void {
-    const { machineOf } = this.#ports.places;
-    const groups = [...this.#members.values()].flatMap(({ group, raft }): LedGroup[] => {
-      const status = raft.status();
-      const { role, leader, configuration, transferTo } = status;
-      if (leader === undefined) return [];
-      const isSettled = role === 'leader' && configuration.outgoing.length === 0;
-      const successors = isSettled && transferTo === undefined ? configuration.voters : [];
-      const live = successors.filter((node) => node !== leader && isCaughtUp(status, node));
-      return [{ group, leader, successors: live }];
+  /** Returns the group whose transfer it has begun. */
+  #spreadLeaders(groups: readonly GroupView[]): number | undefined {
+    const { self, isConnected, places, hasWrongClock } = this.#ports;
+    const mayLead = (node: string) => {
+      const isReleased = places.toldBy(node) === undefined;
+      return this.#presences.of(node) === 'steady' && !isReleased && !hasWrongClock(node);
+    };
+    const led = groups.map(({ member: { group }, status }): LedGroup => {
+      const { leader, configuration } = status;
+      const isReached = leader !== undefined && (leader === self || isConnected(leader));
+      const voters = isSettledLeader(status) ? configuration.voters : [];
+      const successors = voters.filter((node) => isCaughtUp(status, node) && mayLead(node));
+      return { group, leader: isReached ? leader : undefined, successors };
     });
-    const transfer = this.#balance.check(nextTransfer(groups, machineOf));
-    if (transfer === undefined) return;
-    this.#members.get(transfer.group)?.raft.transfer(transfer.to);
+    const transfer = this.#balance.check(led, places.machineOf);
+    if (transfer === undefined) return undefined;
     this.#ports.wake(transfer.group);
+    this.#members.get(transfer.group)?.raft.transfer(transfer.to);
+    return transfer.group;
   }
 
   #propose({ group, raft }: GroupMember, change: ConfigurationChange): void {
@@ -124,6 +159,12 @@ export class Reconciler {
       return isSettled && !isMember(configuration, node);
     });
   }
+}
+
+function isSettledLeader(status: RaftStatus): boolean {
+  const { role, configuration, configurationIndex, commit, transferTo } = status;
+  const isChanging = configuration.outgoing.length > 0 || configurationIndex > commit;
+  return role === 'leader' && !isChanging && transferTo === undefined;
 }
 
 function isCaughtUp({ followers, lastIndex }: RaftStatus, learner: string): boolean {

@@ -207,7 +207,7 @@ export class ClusterNode implements Cluster {
   }
 
   async backup(): Promise<AsyncGenerator<Bytes>> {
-    const { identity, driver, groups } = this.#parts;
+    const { identity, driver, groups, clock } = this.#parts;
     const store = this.#store();
     return await startBackup({
       groups,
@@ -216,6 +216,8 @@ export class ClusterNode implements Cluster {
       nowMs: () => Date.now(),
       appliedIndex: (group) => driver.member(group)?.appliedIndex ?? 0,
       current: (group) => driver.reads.current(group, TIMEOUT_MS),
+      clock,
+      delayCommands: (forMs) => driver.delay.begin(forMs),
       snapshotGroups: (all) => store.snapshotGroups(all),
     });
   }

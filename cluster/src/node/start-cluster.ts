@@ -74,6 +74,7 @@ export interface NodeParts {
 export interface StartedNode {
   readonly cluster: ClusterNode;
   readonly driver: Driver;
+  readonly meta: MetaState;
 }
 
 /** Starts a node with the given system functions. Rejects with NodeError. */
@@ -222,7 +223,7 @@ class NodeStart {
       stop: () => this.stop(),
     });
     this.#cluster = cluster;
-    return { cluster, driver };
+    return { cluster, driver, meta };
   }
 
   scrub(database: KeyValueStore): void {
@@ -321,6 +322,7 @@ class NodeStart {
       snapshotChunkBytes: this.#parts.snapshotChunkBytes,
       send: (nodeId: string, kind: PeerFrame['kind'], payload: Uint8Array) =>
         transport.send(nodeId, kind, payload),
+      isConnected: (nodeId: string) => transport.isConnected(nodeId),
       applied: (entries: readonly AppliedEntry[]) => this.#applied(entries),
       snapshotRows: (group: number) => store.snapshotRows(group),
       replaced: (group: number) => this.#listeners.replaced.emit(group),

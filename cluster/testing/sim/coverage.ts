@@ -48,6 +48,7 @@ const EVENTS = [
   'read.failed',
   'read.busy',
   'read.noLeader',
+  'backup.taken',
   'restart.graceful',
   'refused.damage',
   'level.raised',

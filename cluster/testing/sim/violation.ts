@@ -39,6 +39,8 @@ export type Property =
   | 'linearizableRead'
   /** The history of each key is linearizable. */
   | 'linearizable'
+  /** A backup has what was committed in all groups at one instant. */
+  | 'backup'
   /** A node that stops leaves no call unanswered. */
   | 'pendingPromise'
   /** Damaged disks are refused, */
@@ -65,6 +67,8 @@ export type Property =
   | 'service'
   /** Empty nodes join through a majority, or name the command that helps. */
   | 'joined'
+  /** No move of one vote or leader would spread them better over zones and machines, and then none moves. */
+  | 'spread'
   /** Leaders change only to be spread over the machines. */
   | 'calm';
 

@@ -1,5 +1,5 @@
-// After the faults have ended, a term may increase for one reason: a node that leads far more groups than another
-// hands one over. With a hundred groups that goes on for longer than a run, a group every ten seconds.
+// After the faults have ended, a term may increase for one reason: a machine that leads more groups than another
+// hands one over. With a hundred groups that goes on for longer than a run.
 
 import { DIFFERENCE_MIN } from '../../../src/driver/leader-balance.ts';
 import { check } from '../violation.ts';
@@ -56,8 +56,11 @@ export class CalmChecker {
     }
   }
 
+  /** The groups that the machine of this node leads. */
   #ledBy(node: string): number {
-    const cluster = this.#machines.find(({ id }) => id === node)?.cluster;
-    return this.#groups.filter((group) => cluster?.isLeader(group) === true).length;
+    const name = this.#machines.find(({ id }) => id === node)?.machineName;
+    const beside = this.#machines.filter(({ machineName }) => machineName === name);
+    return this.#groups.filter((group) => beside.some(({ cluster }) => cluster?.isLeader(group)))
+      .length;
   }
 }

@@ -4,13 +4,14 @@
 import { LastBatch } from '@rockpool/storage';
 import type { Driver } from '../../../src/driver/driver.ts';
 import type { MemberNode } from '../../../src/meta/meta-records.ts';
+import type { MetaState } from '../../../src/meta/meta-state.ts';
 import type { ClusterNode } from '../../../src/node/cluster-node.ts';
 import { DiskWatch } from '../../../src/node/disk-watch.ts';
 import { startNode } from '../../../src/node/start-cluster.ts';
 import { NodeError, type NodeErrorCode, storeFailure } from '../../../src/node-error.ts';
 import type { ClusterLogger } from '../../../src/options.ts';
 import { PeerTransport } from '../../../src/peer/peer-transport.ts';
-import type { ApplyContext, StateMachine } from '../../../src/ports.ts';
+import type { ApplyContext, Place, StateMachine } from '../../../src/ports.ts';
 import type { CoverageCounter } from '../coverage.ts';
 import type { EventQueue } from '../event-queue.ts';
 import type { Random } from '../random.ts';
@@ -67,6 +68,7 @@ interface Running {
   isStopping: boolean;
   cluster: ClusterNode | undefined;
   driver: Driver | undefined;
+  meta?: MetaState;
 }
 
 export class SimMachine {
@@ -92,6 +94,8 @@ export class SimMachine {
    */
   joinedIndex = 0;
   address: string;
+  /** What the node is told at its next start. */
+  place: Place = {};
   /** The newest level that the installed version knows. */
   newestLevel: number;
   damage: Damage | undefined;
@@ -134,6 +138,11 @@ export class SimMachine {
     return this.membership === 'member' || this.membership === 'leaving';
   }
 
+  /** Nodes with the same name count as running on one machine. */
+  get machineName(): string {
+    return this.place.machine ?? this.id;
+  }
+
   get life(): number {
     return this.#life;
   }
@@ -162,6 +171,14 @@ export class SimMachine {
 
   get driver(): Driver | undefined {
     return this.isUp ? this.#running?.driver : undefined;
+  }
+
+  get store(): SimStore | undefined {
+    return this.#running?.store;
+  }
+
+  get meta(): MetaState | undefined {
+    return this.#running?.meta;
   }
 
   start(delayMs = 0): void {
@@ -281,6 +298,7 @@ export class SimMachine {
           timing: { tickMs: this.#ports.swarm.tickMs },
           listenAddress: this.address,
           peerAddress: this.address,
+          place: this.place,
           ruleVersion: this.newestLevel,
           levelRisesAfterMs: this.#ports.swarm.levelRisesAfterMs,
           onFatal: (error) => this.#stopped(loop, error),
@@ -311,6 +329,7 @@ export class SimMachine {
       if (!loop.isAlive) return;
       running.cluster = started.cluster;
       running.driver = started.driver;
+      running.meta = started.meta;
       this.#ports.started(this);
     } catch (error) {
       if (loop.isAlive) this.#stopped(loop, error);

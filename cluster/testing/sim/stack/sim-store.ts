@@ -36,6 +36,8 @@ export class SimStore implements KeyValueStore {
   readonly #database: KeyValueStore;
   /** Open snapshots; each uses memory until its receiver has finished. */
   #snapshots = 0;
+  /** A backup reads one more for each group. */
+  backupSnapshots = 0;
   /** Sent to the disk and not known to be durable. */
   #inFlight: readonly WriteOperation[] | undefined;
 
@@ -59,7 +61,7 @@ export class SimStore implements KeyValueStore {
     // Reading a whole state machine starts with the applied index.
     const isOfSnapshot = range.from[0] === KEY_KIND.applied;
     if (isOfSnapshot) this.#snapshots += 1;
-    const isBounded = this.#snapshots <= SNAPSHOTS_MAX;
+    const isBounded = this.#snapshots <= SNAPSHOTS_MAX + this.backupSnapshots;
     check(
       isBounded,
       'bounds',

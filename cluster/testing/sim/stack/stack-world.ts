@@ -22,6 +22,8 @@ import { openModel } from './level-model.ts';
 import { QuiescenceChecker } from './quiescence-checker.ts';
 import { type Membership, SimMachine } from './sim-machine.ts';
 import { SnapshotChecker } from './snapshot-checker.ts';
+import { changesOf, drawPlaces, unevenness } from './spread-checker.ts';
+import { StackBackups } from './stack-backups.ts';
 import { StackChecks } from './stack-checks.ts';
 import { StackClients } from './stack-clients.ts';
 import { stackMachine } from './stack-machine.ts';
@@ -39,6 +41,7 @@ const FIRST_LEADER_TIMEOUTS = 20;
 const CONVERGE_TIMEOUTS = 60;
 const REFUSED_TIMEOUTS = 60;
 const CHANGE_TIMEOUTS = 90;
+const SPREAD_TIMEOUTS = 240;
 const PAUSE_TIMEOUTS = 3;
 /** The time in which all nodes connect and learn each other's newest batch. */
 const HEARD_MS = 5_000;
@@ -71,6 +74,7 @@ class StackWorld {
   readonly #snapshots = new SnapshotChecker();
   readonly #quiet: QuiescenceChecker;
   readonly #clients: StackClients;
+  readonly #backups: StackBackups;
   readonly #nemesis: StackNemesis;
   readonly #disks: DiskNemesis;
   readonly #operator: StackOperator;
@@ -101,6 +105,7 @@ class StackWorld {
       this.#machineOf(node, at < swarm.nodes ? 'member' : 'spare', random.fork(node.name)),
     );
     const machines = this.#machines;
+    drawPlaces(machines, random.fork('places'));
     this.#faultSchedule = new FaultSchedule(queue, random.fork('strikes'), leftOut);
     const faultSchedule = this.#faultSchedule;
     this.#checks = new StackChecks(swarm, machines, coverage, () => queue.nowMs);
@@ -112,6 +117,14 @@ class StackWorld {
       coverage,
       machines,
       committedIndex: (group) => this.#checks.committedIndex(group),
+      broken: (error) => this.#broken(error),
+    });
+    this.#backups = new StackBackups({
+      queue,
+      random: random.fork('backups'),
+      coverage,
+      machines,
+      committed: () => this.#checks.groups.map((group) => this.#checks.committedIndex(group)),
       broken: (error) => this.#broken(error),
     });
     const parts = { swarm, queue, faultSchedule, network: this.#network, machines, coverage };
@@ -189,6 +202,7 @@ class StackWorld {
     this.#disks.start();
     this.#operator.start();
     this.#clients.start();
+    this.#backups.start();
     const { kinds } = this.#swarm;
     this.#faultSchedule.every('idle', kinds.get('idle'), (lastsMs) => {
       this.#coverage.count('idlePhase');
@@ -246,10 +260,16 @@ class StackWorld {
       'the nodes do not reach the same logs and leaders',
       () => this.#checks.hasConverged(live),
     );
+    // A hundred groups would take too long.
+    const isSpread = this.#swarm.shardGroups < 100;
+    if (isSpread) await this.#spread(live, timeoutMs);
+    const changes = changesOf(live);
     const terms = this.#checks.terms(live);
     const { calm } = this.#checks;
     await this.#runFor(this.#swarm.calmTimeouts * timeoutMs);
     calm.checkTerms(terms, this.#checks.terms(live), 'in a stable cluster');
+    const now = changesOf(live);
+    check(!isSpread || now === changes, 'spread', () => `spread groups change: ${changes}; ${now}`);
     await this.#pauseAll(live, timeoutMs);
     calm.checkTerms(terms, this.#checks.terms(live), 'after a pause of all nodes');
     // No time at all, unless a leader is being transferred at this moment.
@@ -258,6 +278,18 @@ class StackWorld {
       'the logs or leaders of the nodes differ again although there were no faults',
       () => this.#checks.hasConverged(live),
     );
+  }
+
+  async #spread(live: readonly SimMachine[], timeoutMs: number): Promise<void> {
+    for (let timeouts = 0; ; timeouts += 1) {
+      const isAgreed = this.#checks.hasConverged(live);
+      const fault = isAgreed
+        ? unevenness(live, this.#machines)
+        : 'the logs or leaders still change';
+      if (fault === undefined) return;
+      check(timeouts < SPREAD_TIMEOUTS, 'spread', () => fault);
+      await this.#runFor(timeoutMs);
+    }
   }
 
   /** The operator makes one last change, which must complete. */
@@ -282,6 +314,7 @@ class StackWorld {
 
   #heal(): void {
     this.#faultSchedule.end();
+    this.#backups.stop();
     this.#network.heal();
     this.#clients.idle(false);
     const members = membersOf(this.#machines);
@@ -367,6 +400,7 @@ class StackWorld {
       );
     }
     this.#touched.clear();
+    this.#backups.afterEvent();
     if (this.#steps % REPLICAS_EVERY === 0) this.#checks.checkReplicas();
     check(this.#steps < STEPS_MAX, 'convergence', () => 'the run exceeds the limit of steps');
     if (this.#violation !== undefined) throw new Stopped();

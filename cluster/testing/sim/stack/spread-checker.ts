@@ -1,0 +1,120 @@
+// Once the faults have ended, votes and leaders must spread. The check does not use the code that moves them: it
+// tries every single move, and rates the whole cluster before and after it.
+
+import type { Random } from '../random.ts';
+import type { SimMachine } from './sim-machine.ts';
+
+const UNTOLD_CHANCE = 0.4;
+
+interface Group {
+  readonly voters: readonly SimMachine[];
+  readonly leader: SimMachine;
+}
+
+/** In some runs nodes share machines, and these share zones. */
+export function drawPlaces(machines: readonly SimMachine[], random: Random): void {
+  if (random.chance(UNTOLD_CHANCE)) return;
+  const zones = random.between(1, 3);
+  for (const each of machines) {
+    const machine = random.between(1, machines.length);
+    each.place = { machine: `machine-${machine}`, zone: `zone-${machine % zones}` };
+  }
+}
+
+/** Changes whenever the members or the leader of a group do. */
+export function changesOf(live: readonly SimMachine[]): string {
+  const node = live[0];
+  const statuses = node?.cluster?.groups.map((group) => node.driver?.member(group)?.raft.status());
+  return (statuses ?? []).map((status) => `${status?.term} ${status?.configurationIndex}`).join();
+}
+
+/** A move that is still due, in words. `live` must agree on all logs and leaders. */
+export function unevenness(
+  live: readonly SimMachine[],
+  all: readonly SimMachine[],
+): string | undefined {
+  const [status, meta] = [live[0]?.cluster?.status(), live[0]?.meta];
+  if (status === undefined || meta === undefined) return 'no node runs';
+  const named = (ids: readonly (string | undefined)[]) => all.filter(({ id }) => ids.includes(id));
+  const groups = status.groups.flatMap(({ members, leader }) => {
+    return named([leader]).map((node) => ({ voters: named(members.voters), leader: node }));
+  });
+  const { staying, leaving } = meta;
+  const running = live.filter(({ id }) => staying.includes(id));
+  const wantedIn = (group: number) => (group === 0 && staying.length >= 9 ? 5 : 3);
+  for (const [at, group] of groups.entries()) {
+    const { voters } = group;
+    const kept = voters.filter(({ id }) => !leaving.includes(id));
+    const lacks = wantedIn(at) - kept.length;
+    const canFill = running.filter((node) => !kept.includes(node)).length >= lacks;
+    if (lacks !== 0 && canFill) return `group ${at} has ${kept.length} voters that stay`;
+    const vote = lacks === 0 ? dueVote(groups, at, running) : undefined;
+    const fault = vote ?? dueLeader(groups, group, running);
+    if (fault !== undefined) return `in group ${at} ${fault}`;
+  }
+  return undefined;
+}
+
+function dueVote(
+  groups: readonly Group[],
+  at: number,
+  live: readonly SimMachine[],
+): string | undefined {
+  const { voters, leader } = groups[at] as Group;
+  const learners = live.filter((node) => !voters.includes(node));
+  const dead = voters.filter((node) => !live.includes(node));
+  for (const from of dead.length > 0 ? dead : voters.filter((node) => node !== leader)) {
+    for (const to of learners) {
+      const moved = voters.with(voters.indexOf(from), to);
+      const rating = (each: readonly Group[]) => ratingOf(each, leader, live);
+      const after = rating(groups.with(at, { voters: moved, leader }));
+      const difference = rating(groups).map((part, index) => part - (after[index] ?? 0));
+      const isBetter = (difference.find((part) => part !== 0) ?? 0) > 0;
+      if (isBetter) return `node ${to.node.name} should vote in place of ${from.node.name}`;
+    }
+  }
+  return undefined;
+}
+
+/** Lower is better, and an earlier part matters more. */
+function ratingOf(
+  groups: readonly Group[],
+  judge: SimMachine,
+  live: readonly SimMachine[],
+): readonly number[] {
+  // The judge may have started after a node died, and then cannot know where that one ran.
+  const peers = judge.cluster?.nodes.peers() ?? [];
+  const placeOf = (node: SimMachine) => {
+    return live.includes(node) ? node.place : peers.find((it) => it.node.id === node.id)?.node;
+  };
+  const machineOf = (node: SimMachine) => placeOf(node)?.machine ?? node.id;
+  const votes = groups.flatMap(({ voters }) => voters);
+  const withinGroups = (nameOf: (node: SimMachine) => string) => {
+    return squares(groups.flatMap(({ voters }, at) => voters.map((it) => `${at} ${nameOf(it)}`)));
+  };
+  return [
+    withinGroups((node) => placeOf(node)?.zone ?? ''),
+    withinGroups(machineOf),
+    votes.filter((node) => !live.includes(node)).length,
+    squares(votes.map(machineOf)),
+    squares(votes.map(({ id }) => id)),
+  ];
+}
+
+function dueLeader(
+  groups: readonly Group[],
+  { voters, leader }: Group,
+  live: readonly SimMachine[],
+): string | undefined {
+  const ledBy = ({ machineName }: SimMachine) => {
+    return groups.filter((group) => group.leader.machineName === machineName).length;
+  };
+  const better = voters.find((node) => live.includes(node) && ledBy(leader) - ledBy(node) > 1);
+  return better && `node ${better.node.name} should lead in place of ${leader.node.name}`;
+}
+
+/** The sum of the squares of how often each name occurs. */
+function squares(names: readonly string[]): number {
+  const counts = Map.groupBy(names, (name) => name);
+  return [...counts.values()].reduce((sum, { length }) => sum + length ** 2, 0);
+}
