@@ -80,11 +80,18 @@ async function sightOfUser(context: CommandContext, reader: ReadRights, user: Re
   if (equalRefs(reader.user, user)) return whole;
   const own = toHex(reader.user[1]);
   const other = toHex(user[1]);
-  const pools = [...reader.pools, ...(await context.view.poolsOf(reader.user))];
-  for (const pool of pools) {
-    const members = await context.view.poolMembers(pool);
-    if (members?.has(own) === true && members.has(other)) return whole;
-  }
+  const areBothIn = async (pools: readonly Ref[]) => {
+    for (const pool of pools) {
+      const members = await context.view.poolMembers(pool);
+      if (members?.has(own) === true && members.has(other)) return true;
+    }
+    return false;
+  };
+  // A client that connects reads the chain of each member. The pools that it watches spare a scan of the store for each.
+  if (await areBothIn(reader.pools)) return whole;
+  const listed = await context.view.poolsOf(reader.user);
+  if (await areBothIn(listed)) return whole;
+  const pools = [...reader.pools, ...listed];
   let { seq, timeMs } = NO_SIGHT;
   for (const pool of [...pools, ...(await context.view.formerPoolsOf(reader.user))]) {
     const past = await sightFromPast(context, pool, reader.user, user);
