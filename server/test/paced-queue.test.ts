@@ -24,11 +24,34 @@ t.test('a part of the work is short, and longer after a long turn', async (t) =>
 });
 
 t.test('callers that wait continue in their order, one part in each turn', async (t) => {
-  const queue = new PacedQueue(() => 0);
+  let nowMs = 0;
+  const queue = new PacedQueue(() => nowMs);
   const begun: number[] = [];
-  for (const caller of [1, 2, 3]) void queue.wait(PART_MS.min).then(() => begun.push(caller));
+  const call = async (caller: number) => {
+    await queue.wait();
+    // Work counts even if it comes several promises later.
+    for (const _ of [1, 2, 3]) await Promise.resolve();
+    nowMs += PART_MS.min;
+    begun.push(caller);
+  };
+  for (const caller of [1, 2, 3]) void call(caller);
   await nextTurn();
   t.same(begun, [1, 2]);
   await nextTurn();
   t.same(begun, [1, 2, 3]);
+});
+
+t.test('[GW-25] short jobs that come one by one within a turn share its part', async (t) => {
+  let nowMs = 0;
+  let done = 0;
+  const queue = new PacedQueue(() => nowMs);
+  const next = () => {
+    nowMs += PART_MS.min / 2;
+    done += 1;
+    return { done: true, value: undefined } as const;
+  };
+  for (let job = 0; job < 4; job += 1) queue.add({ next });
+  t.equal(done, 2);
+  await nextTurn();
+  t.equal(done, 4);
 });

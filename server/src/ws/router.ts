@@ -30,8 +30,6 @@ type Cost = readonly [limit: RateLimitName, key: string];
 
 /** The signatures of these are verified in one piece, while other clients wait. */
 export const AUTHS_AT_ONCE_MAX = 8;
-/** About the CPU time of a `watch`. */
-const WATCH_MS = 0.06;
 /** Counting each signal would take a tenth of its time. */
 const SIGNALS_COUNTED_AT_ONCE = 10;
 
@@ -45,7 +43,7 @@ export function createRoute(context: GatewayContext, limits: RateLimits): Route 
       if (retryAfterMs !== undefined) return tooMany(limit, retryAfterMs);
     }
     if (frame.type === 'auth') return handleAuth(context, session, frame, auths);
-    if (frame.type === 'watch') await watches.wait(WATCH_MS);
+    if (frame.type === 'watch') await watches.wait();
     return handle(context, session, frame);
   };
   const signal = (session: Session, frame: SignalFrame) => {

@@ -5,9 +5,9 @@ import websocket, { type WebSocket } from '@fastify/websocket';
 import { type ErrorCode, FRAME_BYTES_MAX, LEVEL } from '@rockpool/protocol';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { sendError } from '../http/error-answer.ts';
-import { PacedQueue } from '../limits/paced-queue.ts';
 import { addressKey, type RateLimits } from '../limits/rate-limits.ts';
 import type { Gateway } from './gateway.ts';
+import { pacedUpgrades } from './paced-upgrades.ts';
 import type { Session, SessionLog } from './session.ts';
 
 /**
@@ -15,8 +15,6 @@ import type { Session, SessionLog } from './session.ts';
  * that is only a little too large gets our own code, 4413.
  */
 const PAYLOAD_BYTES_MAX = 2 * FRAME_BYTES_MAX;
-/** About the CPU time of an upgrade with its hello frame. */
-const UPGRADE_MS = 0.25;
 /**
  * A proxy that does not know the nodes' names, such as an Ingress, sends the second path to any node. That node takes the socket,
  * because the client goes by the name in `hello`, and a refusal would only make it wait.
@@ -38,6 +36,7 @@ export async function websocketRoute(
 ): Promise<void> {
   await app.register(websocket, {
     options: {
+      server: pacedUpgrades(app.server),
       maxPayload: PAYLOAD_BYTES_MAX,
       perMessageDeflate: false,
       clientTracking: false,
@@ -51,13 +50,11 @@ export async function websocketRoute(
     // The gateway closes the sockets itself, after telling the clients where to reconnect.
     preClose: (done) => done(),
   });
-  const upgrades = new PacedQueue();
   // With a callback, no other upgrade comes between counting the sockets and adding this one.
   const mayOpen = (request: FastifyRequest, reply: FastifyReply, upgrade: () => void) => {
     const address = addressKey(addressOf(request));
-    void refusal(request, address).then(async (code) => {
+    void refusal(request, address).then((code) => {
       if (code !== undefined) return turnAway(reply, code);
-      await upgrades.wait(UPGRADE_MS);
       if (gateway.draining) return turnAway(reply, 'CLUSTER_DRAINING');
       if (!gateway.mayAccept(address)) return turnAway(reply, 'LIMIT_SOCKETS');
       // The connection would keep the unused HTTP answer, and with it the request, in memory.
