@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # `npm run release`: makes the files of a release in releases/VERSION/, from a clean work tree and with Docker.
-# Arguments are passed on to `docker build`. With --no-docker, it makes only the npm package and the installers.
+# Arguments are passed on to `docker build`. With --no-docker, it makes only the npm package, the installers and the chart.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
@@ -44,6 +44,9 @@ cp "$release/rockpool-$version.tgz" "$draft/image"
 echo 'making the installers'
 quietly node tools/release/build-deb.ts "$release/rockpool-$version.tgz" "$release"
 quietly node tools/release/build-windows-setup.ts "$release/rockpool-$version.tgz" "$release"
+
+echo 'packing the Helm chart'
+tools/release/pack-chart.sh "$release/rockpool-$version-chart.tgz"
 [ "${1:-}" != --no-docker ] || finish
 
 # Docker's name of an architecture, and where its registry has base images of that architecture.
@@ -71,7 +74,7 @@ git archive HEAD | tar --extract --directory "$draft/rockpool"
   sed --in-place "s/^\( *\)image: $caddy/\1image: rockpool-front-door\n\1pull_policy: never/" deploy/docker-compose.yml
   sed --in-place "/^ *build: /d; s/^ *image: rockpool.*/&:$version/" deploy/*.yml
   find . -type f ! -name '*.md' ! -name LICENSE ! -path './deploy/*' -delete
-  rm -r deploy/Dockerfile deploy/lab deploy/relay
+  rm -r deploy/Dockerfile deploy/chart deploy/lab deploy/lab-kubernetes deploy/relay
   find . -type d -empty -delete
 )
 tar --create --gzip --owner=0 --group=0 --directory "$draft" --file "$release/rockpool-$version-deploy.tar.gz" rockpool

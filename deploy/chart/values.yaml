@@ -1,0 +1,114 @@
+# docs/kubernetes.md explains installation, upgrades and restoring.
+
+# Required: the public host name. Keep it for good, because passkeys are bound to it.
+host: ""
+# Earlier host names, oldest first (docs/machines.md, "Move to another host name").
+formerHosts: []
+
+image:
+  # Required: where you have pushed the image.
+  repository: ""
+  # Empty: the version of this chart.
+  tag: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+# The number of nodes. Three survive the loss of one. It may grow by any number, and shrink by one at a time.
+replicas: 3
+
+# Whether `helm install` may make a new cluster. Upgrades never do. Turn it off to restore a backup, and for tools that apply
+# `helm template`, to which every run is an install.
+form: true
+
+# A Secret with the key `secret`, of 32 characters or more, by which nodes know each other. Empty: the chart makes one.
+existingSecret: ""
+
+# The name of a pod that runs no node from its next start on, so that `rockpool recover` can use its volume.
+paused: ""
+
+# The volume of each node. Kubernetes lets no upgrade change this, nor the volumes of `backups` and `mailbox`.
+storage:
+  size: 5Gi
+  # Empty: the default class.
+  className: ""
+
+# Daily backups. Each node writes them to a second volume of its own, unless all share `existingClaim`.
+backups:
+  enabled: true
+  size: 5Gi
+  className: ""
+  # A claim with the access mode ReadWriteMany.
+  existingClaim: ""
+
+ingress:
+  enabled: true
+  # Empty: the default class.
+  className: ""
+  # A Secret with the certificate for all host names. Empty: the controller has one.
+  tlsSecret: ""
+  annotations:
+    # The mailbox takes bodies of this size.
+    nginx.ingress.kubernetes.io/proxy-body-size: 3m
+
+# Whose X-Forwarded-For counts. These are the usual networks of pods; narrow them to your Ingress controller if you can.
+trustedProxies: [uniquelocal, 100.64.0.0/10]
+
+stun:
+  # hostNetwork: a server on every host. loadBalancer: two behind a Service. none: only `urls`.
+  mode: hostNetwork
+  # The name or address that leads to those hosts, or to that Service. Empty: `host`.
+  host: ""
+  port: 3478
+  # Further servers, such as stun:stun.example.org:3478.
+  urls: []
+  serviceAnnotations: {}
+  nodeSelector: {}
+  tolerations: []
+  resources:
+    requests: { cpu: 10m, memory: 96Mi }
+
+# Keeps sealed messages and files for devices that are away (docs/mailbox-server.md).
+mailbox:
+  enabled: false
+  # It must hold ROCKPOOL_MAILBOX_QUOTA, which is 20 GB unless `settings` has it.
+  size: 25Gi
+  className: ""
+  settings: {}
+  resources:
+    requests: { cpu: 50m, memory: 192Mi }
+
+monitoring:
+  # A PodMonitor and a PrometheusRule, for the Prometheus Operator.
+  enabled: false
+  # The labels by which your Prometheus selects them, such as { release: kube-prometheus-stack }.
+  labels: {}
+  # A ConfigMap that the sidecar of Grafana's chart loads.
+  board: false
+
+# Further settings of the nodes (docs/configuration.md), such as { ROCKPOOL_LOG_FORMAT: text }.
+settings: {}
+# For files that settings name, such as ROCKPOOL_TURN_SECRET_FILE.
+extraVolumes: []
+extraVolumeMounts: []
+
+# Of each node. A limit on the CPU would delay its heartbeats.
+resources:
+  requests: { cpu: 100m, memory: 256Mi }
+
+# Nodes prefer different hosts and zones. With true, a node rather waits than shares a host.
+oneNodePerHost: false
+# These three hold for the nodes and the mailbox.
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""
+
+# These hold for all pods.
+podAnnotations: {}
+podLabels: {}
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 1000
+  runAsGroup: 1000
+  fsGroup: 1000
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: { type: RuntimeDefault }

@@ -1,0 +1,221 @@
+// Installs the Helm chart with the commands of docs/kubernetes.md, and changes the cluster while two people use it.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { becomes } from '../kit/becomes.ts';
+import { canary } from '../kit/canary.ts';
+import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
+import { isServing, Kubernetes, NODES } from '../kit/kubernetes.ts';
+import type { Person } from '../kit/person.ts';
+
+const ROOT = join(import.meta.dirname, '..', '..');
+const VISITOR = join(ROOT, 'e2e', 'kit', 'kubernetes-visitor-main.ts');
+const [VALUES, UPGRADE, GROW] = ['**Save your values**', '**To apply**', '**To grow,**'];
+
+type Test = ClusterTest<Kubernetes>;
+type People = readonly [Person, Person];
+
+export const journey: Journey = {
+  name: 'kubernetes',
+  tier: 'nightly',
+  summary: 'the Helm chart on real pods: lost pods and volumes, upgrade, growth, recover, restore',
+  missingRequirement: () => Kubernetes.missingRequirement(),
+  runStandalone: async (options, report) => {
+    report('  making the image and starting Kubernetes takes minutes');
+    await runOnServers(await Kubernetes.start(), operate, options, report);
+  },
+};
+
+async function operate(test: Test): Promise<void> {
+  const people = [await test.person('ada'), await test.person('ben')] as const;
+  await install(test, people);
+  await losePods(test, people);
+  await upgrade(test, people);
+  await resize(test, people);
+  await loseMajority(test, people);
+  await test.step('nothing is left after the removal', async () => {
+    await test.cluster.paste('**To remove everything,**');
+    const kinds = 'all,pvc,secret,configmap,ingress,pdb';
+    const own = '--selector=app.kubernetes.io/instance=rockpool';
+    await becomes(() => test.cluster.run('kubectl', 'get', kinds, own, '--output=name'), '');
+  });
+}
+
+async function install(test: Test, people: People): Promise<void> {
+  const { cluster } = test;
+  const [ada, ben] = people;
+  const link = await test.step('helm install --wait makes a cluster', async () => {
+    await cluster.prepare();
+    await cluster.setValues(VALUES);
+    const shown = await cluster.paste('**Install** into');
+    return /https:\S+#admin=\S+/.exec(shown)?.[0] ?? assert.fail(shown);
+  });
+  await test.step('two people sign up through the Ingress', async () => {
+    await ada.createAccount(link);
+    await ada.createPool('Pods');
+    await ben.joinAsNewcomer(await ada.invite());
+    await accountsWork(people);
+  });
+  await test.step('each node has a host and a zone of its own, and knows them', async () => {
+    const pods = await cluster.pods();
+    assert.equal(new Set(pods.map(({ spec }) => spec.nodeName)).size, 3);
+    const config = await cluster.rockpool(0, 'config');
+    const host = pods[0]!.spec.nodeName;
+    assert.match(config, new RegExp(`ROCKPOOL_MACHINE\\W+${host}`));
+    assert.match(config, new RegExp(`ROCKPOOL_ZONE\\W+${host.replace('host', 'zone')}`));
+  });
+  await test.step('STUN and the rate limits see the addresses of visitors', async () => {
+    await cluster.run(process.execPath, VISITOR);
+  });
+  await test.step('the other values render, and pods meet the standard "restricted"', () =>
+    checkOtherValues(cluster));
+}
+
+async function checkOtherValues(cluster: Kubernetes): Promise<void> {
+  const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
+  const about = await cluster.run('helm', 'show', 'chart', cluster.chart);
+  assert.deepEqual(about.match(/(?<=^(appV|v)ersion: ).+/gm), [version, version]);
+  const template = `helm template other ${cluster.chart} --values rockpool.yaml`;
+  const rules = await cluster.shell(`${template} --set monitoring.enabled=true`);
+  const alerts = readFileSync(join(ROOT, 'deploy', 'monitoring', 'alerts.yml'), 'utf8');
+  assert.deepEqual(rules.match(/alert: \w+/g), alerts.match(/alert: \w+/g));
+  await assert.rejects(cluster.shell(`${template} --set replica=5`), /replica/);
+  await cluster.shell(`set -o pipefail
+    kubectl create namespace restricted
+    kubectl label namespace restricted pod-security.kubernetes.io/warn=restricted
+    ${template} --set stun.mode=loadBalancer,mailbox.enabled=true,monitoring.board=true \\
+      --set existingSecret=own,backups.existingClaim=shared,oneNodePerHost=true,formerHosts={old.example.org} |
+      kubectl create --namespace restricted --dry-run=server --warnings-as-errors --filename -`);
+}
+
+async function losePods(test: Test, people: People): Promise<void> {
+  const { cluster } = test;
+  await test.step('the budget lets one pod go and not a second, and it comes back', async () => {
+    const evict = (pod: number) =>
+      cluster.shell(`echo '{ "apiVersion": "policy/v1", "kind": "Eviction", "metadata": { "name": "rockpool-${pod}" } }' |
+        kubectl create --raw /api/v1/namespaces/default/pods/rockpool-${pod}/eviction --filename -`);
+    await evict(0);
+    await assert.rejects(evict(1), /disruption budget/);
+    await accountsWork(people);
+    await cluster.hasReady(3);
+  });
+  await test.step('a pod whose volume is deleted joins again', async () => {
+    await cluster.paste('**One volume is lost**');
+    await cluster.hasReady(3);
+    await cluster.hasVoters(3);
+    await accountsWork(people);
+  });
+  await test.step('all pods restart at once', async () => {
+    await cluster.run('kubectl', 'delete', 'pods', NODES);
+    await cluster.hasReady(3);
+    await accountsWork(people);
+  });
+}
+
+async function upgrade(test: Test, people: People): Promise<void> {
+  const { cluster } = test;
+  await test.step('an upgrade goes from node to node, while people make changes', async () => {
+    const secret = () => cluster.run('kubectl', 'get', 'secret/rockpool', '-o=jsonpath={.data}');
+    const [secretBefore, before] = [await secret(), await uids(cluster)];
+    await cluster.setValues(VALUES, { 'rockpool }': 'rockpool, tag: next }' });
+    await cluster.setValues('**A mailbox**');
+    let isRolling = true;
+    const change = async () => {
+      while (isRolling) {
+        await people[0].invite();
+        const ready = (await cluster.pods()).filter(isServing);
+        assert.ok(ready.length >= 2, 'two nodes were away at once');
+      }
+    };
+    const rolled = cluster.paste(UPGRADE).finally(() => {
+      isRolling = false;
+    });
+    await Promise.all([rolled, change()]);
+    assert.equal(new Set([...before, ...(await uids(cluster))]).size, 6);
+    assert.equal(await secret(), secretBefore);
+    assert.equal(await cluster.run('kubectl', 'get', 'jobs', '--output=name'), '');
+    await accountsWork(people);
+  });
+  await test.step('the Ingress leads to the mailbox, which has its key from the nodes', async () => {
+    const curl =
+      'curl -s -o /dev/null -w "%{http_code} " --cacert tls.crt https://pool.example.org';
+    await becomes(() => cluster.shell(`${curl}/mailbox; ${curl}/mailbox-key`), '200 200');
+  });
+  await test.step('an upgrade that would end all passkeys is refused', async () => {
+    const mistyped = { '--wait': '--set host=pol.example.org' };
+    await assert.rejects(cluster.paste(UPGRADE, mistyped), /Passkeys are bound to pool\./);
+  });
+}
+
+async function resize(test: Test, people: People): Promise<void> {
+  const { cluster } = test;
+  await test.step('the cluster grows to five, and no node restarts for it', async () => {
+    const before = await uids(cluster);
+    await cluster.setValues(GROW);
+    await cluster.paste(UPGRADE);
+    await cluster.hasVoters(5);
+    assert.deepEqual((await uids(cluster)).slice(0, 3), before);
+    await accountsWork(people);
+  });
+  await test.step('it shrinks to three, but only one node at a time', async () => {
+    await assert.rejects(cluster.paste(UPGRADE, { '--wait': '--set replicas=3' }), /one at a time/);
+    for (const size of [4, 3]) {
+      await cluster.setValues(GROW, { 5: `${size}` });
+      await cluster.paste(UPGRADE);
+      await cluster.paste('**To shrink,**', { 'rockpool-4': `rockpool-${size}` });
+    }
+    await cluster.hasVoters(3);
+    await accountsWork(people);
+  });
+}
+
+async function loseMajority(test: Test, people: People): Promise<void> {
+  const { cluster } = test;
+  const comesBack = async () => {
+    await cluster.hasReady(3);
+    await cluster.hasVoters(3);
+    await cluster.rockpool(1, 'grace', '--end');
+    await accountsWork(people);
+  };
+  await test.step('two volumes are lost, and people still meet through the last node', async () => {
+    await cluster.paste('**Keep a copy elsewhere:**');
+    await cluster.shell(`kubectl delete pvc data-rockpool-1 data-rockpool-2 --wait=false
+      kubectl delete pod rockpool-1 rockpool-2
+      until kubectl logs rockpool-2 | grep recover; do sleep 2; done`);
+    await talk(people);
+  });
+  await test.step('that node is recovered, and the others join it', async () => {
+    await cluster.paste('**Most volumes are lost**');
+    await comesBack();
+  });
+  await test.step('with all data gone, a plain install makes no new cluster beside the backups', async () => {
+    await cluster.paste('**To restore a backup,**');
+    await cluster.shell(`helm install rockpool ${cluster.chart} --values rockpool.yaml
+      until kubectl logs job/rockpool-form | grep -e --restore; do sleep 2; done`);
+    assert.deepEqual((await cluster.pods()).filter(isServing), []);
+    await cluster.paste('**To restore a backup,**');
+  });
+  await test.step('the backup is restored', async () => {
+    await cluster.paste('**Then install**');
+    await comesBack();
+    await (await test.person('cam')).joinAsNewcomer(await people[0].invite());
+  });
+}
+
+/** Both devices prove themselves to a node anew, and the cluster takes a change. */
+async function accountsWork(people: People): Promise<void> {
+  await talk(people);
+  await people[0].invite();
+}
+
+async function talk(people: People): Promise<void> {
+  await Promise.all(people.map((person) => person.reload()));
+  await Promise.all(people.map((person) => person.isConnectedTo(1)));
+  const text = canary('words');
+  await people[0].say(text);
+  await people[1].reads(text);
+}
+
+async function uids(cluster: Kubernetes): Promise<readonly string[]> {
+  return (await cluster.pods()).map(({ metadata }) => metadata.uid);
+}
