@@ -141,6 +141,13 @@ async function upgrade(test: Test, people: People): Promise<void> {
       'curl -s -o /dev/null -w "%{http_code} " --cacert tls.crt https://pool.example.org';
     await becomes(() => cluster.shell(`${curl}/mailbox; ${curl}/mailbox-key`), '200 200');
   });
+  await test.step('a wrong setting stops one node, and the next upgrade brings it back', async () => {
+    await cluster.paste(UPGRADE, { '--wait': '--set settings.ROCKPOOL_LOG_LEVEL=loud' });
+    await cluster.shell('until kubectl logs rockpool-2 | grep LOG_LEVEL; do sleep 2; done');
+    await accountsWork(people);
+    await cluster.paste(UPGRADE);
+    await cluster.hasReady(3);
+  });
   await test.step('an upgrade that would end all passkeys is refused', async () => {
     const mistyped = { '--wait': '--set host=pol.example.org' };
     await assert.rejects(cluster.paste(UPGRADE, mistyped), /Passkeys are bound to pool\./);
@@ -186,6 +193,7 @@ async function loseMajority(test: Test, people: People): Promise<void> {
   });
   await test.step('that node is recovered, and the others join it', async () => {
     await cluster.paste('**Most volumes are lost**');
+    await cluster.paste('**Once it has succeeded,**');
     await comesBack();
   });
   await test.step('with all data gone, a plain install makes no new cluster beside the backups', async () => {

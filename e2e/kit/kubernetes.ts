@@ -125,8 +125,8 @@ export class Kubernetes implements Servers {
   lastWords(): Promise<string> {
     return this.shell(`set +e
       kubectl get pods,pvc --output=wide
-      kubectl events --types=Warning | tail --lines=10
-      kubectl logs --selector=app.kubernetes.io/name=rockpool --prefix --tail=15
+      kubectl events --types=Warning | tail --lines=5
+      kubectl logs --selector=app.kubernetes.io/name=rockpool --prefix --tail=8
       true`);
   }
 
