@@ -3,7 +3,7 @@ import t from 'tap';
 import { CommandDelay } from '../src/driver/command-delay.ts';
 import { decodeCommandDelay, encodeCommandDelay } from '../src/format/command-delay.ts';
 
-/** Node a, which is connected to b and c, but not to d. */
+/** Node a, which is connected to b and c, but not to d. It and b lead. */
 function nodeA(released = '') {
   const state = { nowMs: 0, sent: [] as string[], ended: 0 };
   const delay = new CommandDelay({
@@ -12,6 +12,7 @@ function nodeA(released = '') {
     places: { toldBy: (node) => (released.includes(node) ? undefined : {}) },
     isConnected: (node) => 'bc'.includes(node),
     nodes: () => ({ staying: ['a', 'b', 'd'], leaving: ['c'] }),
+    leaders: () => ['a', 'b'],
     send: (node, payload) => state.sent.push(`${node} ${decodeCommandDelay(payload)}`),
     ended: () => {
       state.ended += 1;
@@ -62,8 +63,11 @@ t.test('[PEER-14] a node asks all that it reaches, until the last of its backups
   t.end();
 });
 
-t.test('[PEER-14] beside a released node nothing is sent or delayed', (t) => {
-  const { delay, state } = nodeA('c');
+t.test('[PEER-14] a released node is not asked, and while it leads nobody is', (t) => {
+  const following = nodeA('c');
+  following.delay.begin(500);
+  t.same([following.delay.isOn, following.state.sent], [true, ['b 500']]);
+  const { delay, state } = nodeA('b');
   t.equal(delay.begin(500), undefined);
   t.same([delay.isOn, state.sent], [false, []]);
   t.end();

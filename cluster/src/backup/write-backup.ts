@@ -14,7 +14,7 @@ import { chunksOf } from '../store/snapshot-chunks.ts';
 import type { SnapshotHead, SnapshotRows } from '../store/snapshot-rows.ts';
 import { type BackupHead, encodeChunk, encodeEnd, encodeHead } from './backup-format.ts';
 
-/** Beside a released node, which delays nothing, it may take many tries to find a moment without writes. */
+/** Beside a released leader, which delays nothing, it may take many tries to find a moment without writes. */
 const TRIES_MAX = 500;
 /** A delay is in vain only if disks or the network stall. */
 const DELAYS_MAX = 3;

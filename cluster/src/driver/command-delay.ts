@@ -13,6 +13,7 @@ export interface CommandDelayPorts {
   readonly places: Pick<Places, 'toldBy'>;
   readonly isConnected: (nodeId: string) => boolean;
   nodes(): Pick<NodesView, 'staying' | 'leaving'>;
+  leaders(): readonly string[];
   send(nodeId: string, payload: Uint8Array): void;
   /** A delay was ended early. */
   ended(): void;
@@ -39,12 +40,12 @@ export class CommandDelay {
   }
 
   /**
-   * Asks this node and all connected ones, and returns what ends the delay. undefined if a released node is among
-   * them: its groups would go on, and the commands of the others would wait in vain.
+   * Asks this node and all connected ones, and returns what ends the delay. undefined if a released node leads a
+   * group: that would go on, and the commands of the others would wait in vain.
    */
   begin(forMs: number): (() => void) | undefined {
-    const { places } = this.#ports;
-    if (this.#peers().some((nodeId) => places.toldBy(nodeId) === undefined)) return undefined;
+    const { places, leaders } = this.#ports;
+    if (leaders().some((nodeId) => places.toldBy(nodeId) === undefined)) return undefined;
     this.#users += 1;
     this.#ask(forMs);
     return () => {
@@ -66,19 +67,17 @@ export class CommandDelay {
   }
 
   #ask(forMs: number): void {
-    const { self, places, send } = this.#ports;
+    const { self, places, nodes, isConnected, send } = this.#ports;
+    const { staying, leaving } = nodes();
     const payload = encodeCommandDelay(forMs);
-    for (const nodeId of this.#peers()) if (places.toldBy(nodeId)) send(nodeId, payload);
+    for (const nodeId of [...staying, ...leaving]) {
+      if (isConnected(nodeId) && places.toldBy(nodeId) !== undefined) send(nodeId, payload);
+    }
     this.#set(self, forMs);
   }
 
   #set(nodeId: string, forMs: number): void {
     this.#untilMs.set(nodeId, this.#ports.clock.monotonicMs() + forMs);
     if (forMs === 0) this.#ports.ended();
-  }
-
-  #peers(): readonly string[] {
-    const { staying, leaving } = this.#ports.nodes();
-    return [...staying, ...leaving].filter(this.#ports.isConnected);
   }
 }

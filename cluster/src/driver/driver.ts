@@ -152,6 +152,7 @@ export class Driver implements MemberHooks {
     this.delay = new CommandDelay({
       ...ports,
       send: (nodeId, payload) => ports.send(nodeId, FRAME_KIND.commandDelay, payload),
+      leaders: () => [...this.#members.values()].flatMap(({ raft }) => raft.leader ?? []),
       ended: () => this.submissions.retry(),
     });
     this.#receiver = new FrameReceiver({

@@ -20,7 +20,7 @@ import { CLUSTER_ID, nodeOf } from './stack-nodes.ts';
 import { drawStackSwarm, type StackSwarm } from './stack-swarm.ts';
 
 const SHARD_GROUPS = 16;
-const CALL_MS_MAX = 60_000;
+const CALL_MS_MAX = 15_000;
 
 export class CalmCluster {
   readonly machines: SimMachine[] = [];
@@ -80,13 +80,13 @@ export class CalmCluster {
 
   async start(machine: SimMachine): Promise<void> {
     machine.start();
-    await this.#runUntil(() => machine.cluster !== undefined);
+    await this.runUntil(() => machine.cluster !== undefined);
   }
 
   /** Stops the node normally, so that it hands over what it leads. */
   async stop(machine: SimMachine): Promise<void> {
     machine.stop(() => {});
-    await this.#runUntil(() => !machine.isUp);
+    await this.runUntil(() => !machine.isUp);
   }
 
   /** Lets time pass until a call of the node has ended. */
@@ -100,7 +100,7 @@ export class CalmCluster {
     };
     promise.then(ended, ended);
     loop.enter(() => void run(cluster).then(resolve, reject));
-    await this.#runUntil(() => hasEnded);
+    await this.runUntil(() => hasEnded);
     return await promise;
   }
 
@@ -109,7 +109,7 @@ export class CalmCluster {
     while (await this.#step(untilMs));
   }
 
-  async #runUntil(isDone: () => boolean): Promise<void> {
+  async runUntil(isDone: () => boolean): Promise<void> {
     const untilMs = this.nowMs + CALL_MS_MAX;
     while (!isDone()) if (!(await this.#step(untilMs))) throw new Error(`not in time: ${isDone}`);
   }
