@@ -90,8 +90,16 @@ export const NODE_ERRORS = {
     'Run the command on another node of the cluster.',
   ),
   MEMBER_ADDRESS_TAKEN: entry(
-    'Another node of the cluster has this address.',
-    'If that node has just stopped, wait. Otherwise give each node its own ROCKPOOL_PEER_ANNOUNCE.',
+    'A former node is still listed with the address of a new one.',
+    'The new node keeps trying.',
+  ),
+  FORM_NO_MAJORITY: entry(
+    'The cluster has no majority, or this member is still catching up.',
+    'Start the other nodes. Only if their data is lost: run rockpool recover on a node that has data, or delete the data of all and run rockpool form --restore FILE.',
+  ),
+  FORM_WRONG_ADDRESS: entry(
+    'The member does not reach the new node at its address.',
+    'Give each node its own ROCKPOOL_PEER_ANNOUNCE, and open its peer port to the others. After a change in DNS, wait a minute.',
   ),
   FORM_SECRET_REFUSED: entry(
     'The other node has another secret, or none.',

@@ -2,10 +2,11 @@
 
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
-import type { AddressInfo } from 'node:net';
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { type AddressInfo, createServer as createTcpServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { connect, createServer, type TLSSocket } from 'node:tls';
 import fc from 'fast-check';
 import t, { type Test } from 'tap';
@@ -15,7 +16,7 @@ import {
   type Answer,
   type EmptyStanding,
   founderObstacle,
-  placeFor,
+  freeName,
   type Survey,
 } from '../src/forming/decisions.ts';
 import { makeDraft, settleDraft } from '../src/forming/draft.ts';
@@ -34,6 +35,8 @@ import type { NewNode } from '../src/ports.ts';
 import { counterMachine } from '../testing/counter-machine.ts';
 import { runForming } from '../testing/sim/forming/run-forming.ts';
 import { TestNodes } from '../testing/test-nodes.ts';
+
+t.setTimeout(120_000);
 
 const SECRET = 'a secret that all nodes of this test share';
 const NODE: NewNode = {
@@ -66,6 +69,32 @@ async function member(test: Test, options: { secret?: string } = { secret: SECRE
   return { cluster, at: cluster.status().listenAddress };
 }
 
+/** An empty node that finds no cluster. */
+async function waitingNode(test: Test) {
+  const dataDir = await directory(test);
+  const probe = createTcpServer().listen(0, '127.0.0.1');
+  await once(probe, 'listening');
+  const { port } = probe.address() as AddressInfo;
+  await new Promise((closed) => probe.close(closed));
+  const address = `127.0.0.1:${port}`;
+  const stopping = new AbortController();
+  const listening = Promise.withResolvers<unknown>();
+  const waiting = awaitCluster({
+    ...{ dataDir, secret: SECRET, nodes: [address], size: 1, address, backup: '' },
+    listen: { host: '127.0.0.1', port },
+    signal: stopping.signal,
+    report: listening.resolve,
+    found: async () => test.fail('it has founded a cluster'),
+  });
+  test.teardown(() => {
+    stopping.abort();
+    return waiting;
+  });
+  await listening.promise;
+  const { boot } = (await ask(SECRET, address, { kind: 'status' })) as EmptyStanding;
+  return { address, boot, dataDir, waiting };
+}
+
 t.test('[FORM-4] only the lowest of exactly the expected, empty nodes founds', async (t) => {
   const all = surveyOf(empty(0, { isBusy: true }), empty(1), empty(2));
   const obstacleAfter = (second: Survey, boot = bootOf(0)) =>
@@ -89,8 +118,7 @@ t.test('[FORM-4] only the lowest of exactly the expected, empty nodes founds', a
   t.match(founderObstacle([idle, idle], { size: 3, boot: bootOf(1) }), /lowest address/);
 });
 
-t.test('a new node takes the name of the one that had its address', async (t) => {
-  t.same(placeFor(NODE.peerAddress, [NODE]), { name: '4', former: NODE.id });
+t.test('a new node is named after its host, or gets a free number', async (t) => {
   for (const [address, name] of [
     ['rockpool-2.peers.default.svc:7400', 'rockpool-2'],
     ['a-very-long-release-rockpool-12:7400', 'ease-rockpool-12'],
@@ -99,7 +127,7 @@ t.test('a new node takes the name of the one that had its address', async (t) =>
     ['198.51.100.7:7401', '1'],
     ['[2001:db8::1]:7401', '1'],
   ] as const) {
-    t.same(placeFor(address, [NODE]), { name });
+    t.equal(freeName(address, [NODE]), name);
   }
 });
 
@@ -107,8 +135,8 @@ t.test('[FORM-2] messages come back as they were sent, and no bytes throw', asyn
   const requests: FormRequest[] = [
     { kind: 'status' },
     { kind: 'found', order: '{"file":"/backups/ä"}' },
-    { kind: 'join', node: NODE },
-    { kind: 'join', node: NODE, former: bootOf(1) },
+    { kind: 'join', node: NODE, boot: bootOf(2) },
+    { kind: 'join', node: NODE, boot: bootOf(2), former: bootOf(1) },
   ];
   for (const request of requests) t.same(decodeFormRequest(encodeFormRequest(request)), request);
   const failure: Answer = { kind: 'failure', code: 'FORM_NOT_YET', message: 'Später.' };
@@ -127,12 +155,13 @@ t.test('[FORM-2] messages come back as they were sent, and no bytes throw', asyn
 
 t.test('[FORM-1] a member answers only those who have its secret', async (t) => {
   const { cluster, at } = await member(t);
-  const request = { kind: 'join', node: NODE } as const;
+  const request = { kind: 'join', node: NODE, boot: bootOf(1) } as const;
   t.match(await ask(`${SECRET}.`, at, request), { code: 'FORM_SECRET_REFUSED' });
   t.equal(cluster.members.view().nodes.length, 1);
   t.same(await ask(SECRET, at, { kind: 'status' }), {
     kind: 'member',
     view: cluster.members.view(),
+    voters: 1,
   });
   const without = await member(t, {});
   t.match(await ask('', without.at, request), { code: 'FORM_SECRET_REFUSED' });
@@ -161,24 +190,46 @@ t.test('[FORM-1] whoever stands between two nodes learns no request', async (t) 
   }
 });
 
-t.test(
-  '[FORM-3] a node is removed only for the one that names it and has its address',
-  async (t) => {
-    const { cluster, at } = await member(t);
-    const listed = () => cluster.members.view().nodes.map(({ id }) => id);
-    const next = { ...NODE, id: '1a'.repeat(16), fingerprint: '1b'.repeat(32) };
-    await ask(SECRET, at, { kind: 'join', node: NODE });
-    t.match(await ask(SECRET, at, { kind: 'join', node: next }), { code: 'MEMBER_ADDRESS_TAKEN' });
-    const elsewhere = { ...next, peerAddress: 'elsewhere.example:7400' };
-    const refused = await ask(SECRET, at, { kind: 'join', node: elsewhere, former: NODE.id });
-    t.match(refused, { code: 'MEMBER_NAME_TAKEN' });
-    t.ok(listed().includes(NODE.id));
-    t.match(await ask(SECRET, at, { kind: 'join', node: next, former: NODE.id }), {
-      kind: 'member',
-    });
-    t.same([listed().includes(NODE.id), listed().includes(next.id)], [false, true]);
-  },
-);
+t.test('[FORM-3] only the empty node that answers at an address takes its place', async (t) => {
+  const { cluster, at } = await member(t);
+  const { address, boot } = await waitingNode(t);
+  const listed = () => cluster.members.view().nodes.map(({ name, id }) => `${name} ${id}`);
+  const nodeOf = (digit: number, name = '4') => {
+    const [id, fingerprint] = [`${digit}a`.repeat(16), `${digit}b`.repeat(32)];
+    return { ...NODE, id, fingerprint, name, peerAddress: address };
+  };
+  const join = (node: NewNode, more = {}) => ask(SECRET, at, { kind: 'join', node, boot, ...more });
+  while (!cluster.ready()) await setTimeout(10);
+  t.match(await join(nodeOf(1)), { kind: 'member' });
+  const former = nodeOf(1).id;
+  t.match(await join(nodeOf(2)), { code: 'MEMBER_ADDRESS_TAKEN' });
+  t.match(await join(nodeOf(2), { former, boot: bootOf(9) }), { code: 'FORM_WRONG_ADDRESS' });
+  const unreachable = { ...nodeOf(2), peerAddress: '127.0.0.1:1' };
+  t.match(await join(unreachable), { code: 'FORM_WRONG_ADDRESS' });
+  t.same(
+    listed().filter((it) => it.startsWith('4')),
+    [`4 ${former}`],
+  );
+  t.match(await join(nodeOf(2), { former }), { kind: 'member' });
+  t.same(
+    listed().filter((it) => it.startsWith('4')),
+    [`4 ${nodeOf(2).id}`],
+  );
+  t.match(await join(nodeOf(3, '5'), { former: nodeOf(2).id }), { kind: 'member' });
+  while (listed().length > 2) await setTimeout(10);
+  t.ok(listed().includes(`5 ${nodeOf(3).id}`), 'under another name, it replaces the former node');
+});
+
+t.test('a disk that is mounted under a waiting node is not taken for empty', async (t) => {
+  const { address, dataDir, waiting } = await waitingNode(t);
+  await writeFile(join(dataDir, 'node.key'), 'the real key');
+  t.match(await ask(SECRET, address, { kind: 'found', order: '' }), {
+    code: 'NODE_ALREADY_INITIALISED',
+  });
+  await writeFile(join(dataDir, 'node.json'), '');
+  t.equal(await waiting, true);
+  t.equal(await readFile(join(dataDir, 'node.key'), 'utf8'), 'the real key');
+});
 
 t.test('a kill while the data is made leaves all of it or none', async (t) => {
   const dataDir = await directory(t);
@@ -186,9 +237,10 @@ t.test('a kill while the data is made leaves all of it or none', async (t) => {
     makeDraft(dataDir, (draft) =>
       Promise.all(names.map((name) => writeFile(join(draft, name), ''))),
     );
-  await make('store');
+  await mkdir(join(dataDir, 'new-node.part'));
+  await writeFile(join(dataDir, 'new-node.part', 'node.json'), '');
   await settleDraft(dataDir);
-  t.same(await readdir(dataDir), [], 'killed before node.json');
+  t.same(await readdir(dataDir), [], 'killed before it was complete');
   await t.rejects(makeDraft(dataDir, () => Promise.reject(new Error('refused'))));
   await make('node.key', 'node.json');
   await writeFile(join(dataDir, 'store'), '');

@@ -39,7 +39,7 @@ async function run(test: Test): Promise<void> {
   await test.step('it becomes the first of several', () => cluster.openToOthers());
   await test.step('a further machine without COMPOSE_FILE starts no second cluster', async () => {
     const second = cluster.all[SECOND]!;
-    await second.configure({ MACHINE_ADDRESS: second.address, MACHINE_TOKEN: 'token' });
+    await second.configure({ MACHINE_ADDRESS: second.address, MACHINE_PEERS: '198.51.100.1' });
     await assert.rejects(second.compose('up', '--detach'));
     assert.match(await second.compose('logs', 'settings'), /COMPOSE_FILE=\S+further-machine.yml/);
   });

@@ -130,5 +130,6 @@ t.test(
     t.equal(up(APPLY, 'join'), undefined);
     writeFileSync(path(NODE), nodeFile('bb'));
     t.equal(up(APPLY, 'join'), 'a.example', 'after recover');
+    t.equal(up(APPLY), undefined, 'and starts no nodes 2 and 3 again');
   },
 );

@@ -2,7 +2,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { createServer, type Server } from 'node:tls';
+import { createSecureContext, createServer, type Server } from 'node:tls';
 import type { Address } from '../format/address.ts';
 import { toHex } from '../format/bytes.ts';
 import { Strangers } from '../joining/strangers.ts';
@@ -15,7 +15,7 @@ import { makeNodeKey } from '../peer/node-key.ts';
 import { FORM_PROTOCOL } from '../peer/peer-listener.ts';
 import { makeDraft, settleDraft } from './draft.ts';
 import { EmptyNode } from './empty-node.ts';
-import { type Answering, serve } from './secret-channel.ts';
+import { type Answering, FORM_SERVER_NAME, serve } from './secret-channel.ts';
 import { type FormingOptions, formingPorts } from './survey.ts';
 
 const HANDSHAKE_MS_MAX = 5_000;
@@ -39,22 +39,28 @@ export async function awaitCluster(options: AwaitOptions): Promise<boolean> {
   if (await hasNodeFile(dataDir)) return true;
   // This refuses the rest of a node's data, which may be the only copy.
   await prepareDataDir(dataDir);
+  const ports = formingPorts(options);
   const node = new EmptyNode(
     { boot: toHex(randomBytes(16)), size, address, backup },
     {
-      ...formingPorts(options),
+      ...ports,
+      // An operator may mount the missing disk while the node waits.
+      pause: async () => (await ports.pause()) && !(await hasNodeFile(dataDir)),
       join: (joining) => makeDraft(dataDir, (draft) => joinCluster({ ...joining, dataDir: draft })),
       found: (own, order) => makeDraft(dataDir, (draft) => options.found(draft, own, order)),
     },
   );
-  const answer: Answering['answer'] = (request) => node.answer(request);
-  const server = await listen(options.listen, {
+  const answer: Answering['answer'] = async (request) => {
+    await prepareDataDir(dataDir);
+    return node.answer(request);
+  };
+  const server = await listen(options, {
     secret,
     strangers: new Strangers(NODES_MAX),
     answer,
   });
   try {
-    if (!(await node.run())) return false;
+    if (!(await node.run()) && options.signal.aborted) return false;
   } finally {
     await new Promise((closed) => server.close(closed));
   }
@@ -62,26 +68,27 @@ export async function awaitCluster(options: AwaitOptions): Promise<boolean> {
   return true;
 }
 
-async function listen({ host, port }: Address, answering: Answering): Promise<Server> {
+async function listen(
+  { listen: { host, port }, report }: AwaitOptions,
+  answering: Answering,
+): Promise<Server> {
   const { key, certificate } = await makeNodeKey('empty');
+  const context = createSecureContext({ key, cert: certificate, minVersion: 'TLSv1.3' });
   const server = createServer({
-    key,
-    cert: certificate,
+    // Members keep calling this address, and would warn of a certificate that is not in their list.
+    SNICallback: (name, use) => use(null, name === FORM_SERVER_NAME ? context : undefined),
     minVersion: 'TLSv1.3',
     handshakeTimeout: HANDSHAKE_MS_MAX,
     ALPNProtocols: [FORM_PROTOCOL],
   });
   server.maxConnections = CONNECTIONS_MAX;
   server.on('tlsClientError', (_error, socket) => socket.destroy());
-  server.on('secureConnection', (socket) => {
-    // Members keep calling the node that had this address before.
-    if (socket.alpnProtocol !== FORM_PROTOCOL) socket.destroy();
-    else void serve(socket, answering);
-  });
+  server.on('secureConnection', (socket) => void serve(socket, answering));
   // Without a host, Node listens on both families where the system has both.
   server.listen(host === '::' ? { port } : { host, port });
   await once(server, 'listening').catch((cause) => {
     throw new NodeError('PEER_LISTEN_FAILED', `${host}:${port}`, { cause });
   });
+  server.on('error', (error) => report(`Its peer port fails: ${error.message}`));
   return server;
 }

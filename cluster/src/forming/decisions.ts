@@ -23,7 +23,8 @@ export interface EmptyStanding {
 /** What a node has answered. A failure is also what a node that cannot be reached gives. */
 export type Answer =
   | EmptyStanding
-  | { readonly kind: 'member'; readonly view: ClusterView }
+  /** `voters`: the fewest that one of its groups has. */
+  | { readonly kind: 'member'; readonly view: ClusterView; readonly voters: number }
   | { readonly kind: 'failure'; readonly code: string; readonly message: string };
 
 /** The answers of all addresses at which nodes are expected. */
@@ -81,19 +82,11 @@ export function founderObstacle(
   return first[0] === boot ? undefined : 'Only the node with the lowest address founds a cluster.';
 }
 
-/**
- * The name of a new node, and the listed node whose place it takes. That one has lost its data, since its address now
- * belongs to an empty node.
- */
-export function placeFor(
-  address: string,
-  listed: ClusterView['nodes'],
-): { readonly name: string; readonly former?: string } {
-  const former = listed.find(({ peerAddress }) => peerAddress === address);
-  if (former !== undefined) return { name: former.name, former: former.id };
+/** A name that no listed node has. */
+export function freeName(address: string, listed: ClusterView['nodes']): string {
   const taken = new Set(listed.map(({ name }) => name));
   const numbers = Array.from({ length: taken.size + 1 }, (_, index) => String(index + 1));
-  return { name: [...namesIn(address), ...numbers].find((name) => !taken.has(name)) ?? '' };
+  return [...namesIn(address), ...numbers].find((name) => !taken.has(name)) ?? '';
 }
 
 /** `rockpool-2.peers` suggests the name rockpool-2, and `node-2.peers` the name 2. An IP address suggests none. */

@@ -2,20 +2,18 @@
 
 import { NodeError } from '../node-error.ts';
 import type { InitNode, JoinOptions } from '../options.ts';
+import type { ClusterView } from '../ports.ts';
 import {
   type Answer,
   type EmptyStanding,
   emptyNodesIn,
   founderObstacle,
   foundingObstacle,
+  freeName,
   membersIn,
-  placeFor,
   type Survey,
 } from './decisions.ts';
 import type { FormRequest } from './messages.ts';
-
-/** Any other refusal means that the member could not change the list of nodes. */
-const OWN_MISTAKES = ['MEMBER_ADDRESS_TAKEN', 'MEMBER_NAME_TAKEN', 'MEMBERS_TOO_MANY'];
 
 export interface FormingPorts {
   /** Asks every address at which a node is expected. Never rejects. */
@@ -35,7 +33,15 @@ export interface EmptyNodePorts extends FormingPorts {
   found(node: InitNode, order: string): Promise<void>;
 }
 
-class Refusal extends Error {}
+/** A member has not added the node. */
+class Refusal extends Error {
+  readonly code: string;
+
+  constructor(code: string, message: string) {
+    super(message);
+    this.code = code;
+  }
+}
 
 export class EmptyNode {
   readonly #ports: EmptyNodePorts;
@@ -72,7 +78,7 @@ export class EmptyNode {
       const obstacle = founderObstacle(surveys, this.#standing);
       if (obstacle !== undefined) throw new NodeError('FORM_NOT_YET', obstacle);
       const { address } = this.#standing;
-      await this.#ports.found({ name: placeFor(address, []).name, peerAddress: address }, order);
+      await this.#ports.found({ name: freeName(address, []), peerAddress: address }, order);
     });
   }
 
@@ -89,28 +95,41 @@ export class EmptyNode {
     if (new Set(members.map(({ view }) => view.clusterId)).size > 1) {
       return WAITING.forOneCluster(members.map(({ at, view }) => `${at} (${view.clusterId})`));
     }
-    let waiting: string | undefined;
+    const refusals: Refusal[] = [];
     // A member may be cut off from the majority, so each is tried.
     for (const { at, view } of members) {
-      waiting = await this.#joinThrough(at, address, placeFor(address, view.nodes));
-      if (waiting === undefined) break;
+      const refusal = await this.#takePlace(at, view);
+      if (refusal === undefined) return undefined;
+      refusals.push(refusal);
     }
-    return waiting;
+    // Only if no member has a majority must the operator think of giving up data.
+    return (refusals.find(({ code }) => code !== 'FORM_NO_MAJORITY') ?? refusals[0])?.message;
   }
 
-  async #joinThrough(at: string, peerAddress: string, place: ReturnType<typeof placeFor>) {
-    if (this.#standing.isBusy) return undefined;
+  /** A listed node with this node's address has lost its data. */
+  async #takePlace(at: string, { nodes }: ClusterView): Promise<Refusal | undefined> {
+    const { address } = this.#standing;
+    const former = nodes.find(({ peerAddress }) => peerAddress === address);
+    const refusal = await this.#join(at, former?.name ?? freeName(address, nodes), former?.id);
+    if (refusal?.code !== 'MEMBER_NEEDED') return refusal;
+    // No running node can take over the votes, so the former node cannot leave first, and its name is not free.
+    return this.#join(at, freeName(address, nodes), former?.id);
+  }
+
+  async #join(at: string, name: string, former: string | undefined) {
+    const { isBusy, boot, address: peerAddress } = this.#standing;
+    if (isBusy) return undefined;
     const admit: JoinOptions['admit'] = async (node) => {
-      const answer = await this.#ports.ask(at, { kind: 'join', node, former: place.former });
+      const answer = await this.#ports.ask(at, { kind: 'join', node, boot, former });
       if (answer.kind === 'member') return answer.view;
-      const isOwn = answer.kind === 'failure' && OWN_MISTAKES.includes(answer.code);
-      throw new Refusal(isOwn ? answer.message : WAITING.forMajority(at));
+      const { code, message } = answer.kind === 'failure' ? answer : { code: '', message: '' };
+      throw new Refusal(code, `The node at ${at} has not added it. ${message}`);
     };
     try {
-      await this.#whileBusy(() => this.#ports.join({ name: place.name, peerAddress, admit }));
+      await this.#whileBusy(() => this.#ports.join({ name, peerAddress, admit }));
       return undefined;
     } catch (error) {
-      if (error instanceof Refusal) return error.message;
+      if (error instanceof Refusal) return error;
       throw error;
     }
   }
@@ -133,6 +152,4 @@ const WAITING = {
     `No cluster answers. ${obstacle} If there is one, start its nodes. If all its data is lost, restore a backup: rockpool form --restore FILE. To begin a new one: rockpool form.`,
   forOneCluster: (members: readonly string[]) =>
     `Nodes of different clusters answer: ${members.join(', ')}. After a restore or recovery, delete the data of the former nodes.`,
-  forMajority: (at: string) =>
-    `The cluster of ${at} could not add this node. It needs most of its nodes for that, so start them. If most have lost their data, run rockpool recover on one that has it, or delete the data of all and run rockpool form --restore FILE.`,
 };

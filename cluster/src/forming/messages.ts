@@ -12,14 +12,22 @@ import type { NewNode } from '../ports.ts';
 import type { Answer } from './decisions.ts';
 
 const REQUEST = { status: 1, join: 2, found: 3 } as const;
-/** The answer of a member is that of [JOIN-4], which begins with 0. */
-const ANSWER = { member: 0, empty: 2, failure: 3 } as const;
+const ANSWER = { member: 1, empty: 2, failure: 3 } as const;
 const NO_NODE = '00'.repeat(16);
 const TEXT_BYTES_MAX = 4_096;
 
+export interface JoinRequest {
+  readonly kind: 'join';
+  readonly node: NewNode;
+  /** Of the process that asks. */
+  readonly boot: string;
+  /** The listed node whose place the new one takes. */
+  readonly former?: string | undefined;
+}
+
 export type FormRequest =
   | { readonly kind: 'status' }
-  | { readonly kind: 'join'; readonly node: NewNode; readonly former?: string | undefined }
+  | JoinRequest
   /** `order` is the application's, and says what the cluster begins with. */
   | { readonly kind: 'found'; readonly order: string };
 
@@ -27,8 +35,8 @@ export function encodeFormRequest(request: FormRequest): Uint8Array {
   const kind = Uint8Array.of(REQUEST[request.kind]);
   if (request.kind === 'status') return kind;
   if (request.kind === 'found') return Buffer.concat([kind, Buffer.from(request.order)]);
-  const { node, former = NO_NODE } = request;
-  return Buffer.concat([kind, fromHex(former), fromHex(node.id), encodeNode(node)]);
+  const { node, boot, former = NO_NODE } = request;
+  return Buffer.concat([kind, fromHex(boot + former + node.id), encodeNode(node)]);
 }
 
 export function decodeFormRequest(bytes: Uint8Array): FormRequest | undefined {
@@ -39,10 +47,10 @@ export function decodeFormRequest(bytes: Uint8Array): FormRequest | undefined {
     case REQUEST.found:
       return { kind: 'found', order: Buffer.from(reader.rest()).toString() };
     case REQUEST.join: {
-      const former = toHex(reader.bytes(16));
+      const [boot, former] = [toHex(reader.bytes(16)), toHex(reader.bytes(16))];
       const node = decodeCanonicalNode(toHex(reader.bytes(16)), reader.rest());
       if (!reader.complete || node === undefined || validateNode(node).length > 0) return undefined;
-      return { kind: 'join', node, ...(former !== NO_NODE && { former }) };
+      return { kind: 'join', node, boot, ...(former !== NO_NODE && { former }) };
     }
     default:
       return undefined;
@@ -50,8 +58,11 @@ export function decodeFormRequest(bytes: Uint8Array): FormRequest | undefined {
 }
 
 export function encodeFormAnswer(answer: Answer): Uint8Array {
-  if (answer.kind === 'member') return encodeJoinAnswer({ ok: true, view: answer.view });
   const kind = Uint8Array.of(ANSWER[answer.kind]);
+  if (answer.kind === 'member') {
+    const view = encodeJoinAnswer({ ok: true, view: answer.view });
+    return Buffer.concat([kind, Uint8Array.of(answer.voters), view]);
+  }
   if (answer.kind === 'failure')
     return Buffer.concat([kind, ...texts(answer.code, answer.message)]);
   const { boot, size, isBusy, address, backup } = answer;
@@ -65,8 +76,8 @@ export function decodeFormAnswer(bytes: Uint8Array): Answer | undefined {
   const whole = (answer: Answer) => (reader.complete ? answer : undefined);
   switch (reader.u8()) {
     case ANSWER.member: {
-      const joined = decodeJoinAnswer(bytes);
-      return joined?.ok ? { kind: 'member', view: joined.view } : undefined;
+      const [voters, joined] = [reader.u8(), decodeJoinAnswer(reader.rest())];
+      return joined?.ok ? { kind: 'member', view: joined.view, voters } : undefined;
     }
     case ANSWER.empty: {
       const [boot, size, isBusy] = [toHex(reader.bytes(16)), reader.u8(), reader.u8() !== 0];

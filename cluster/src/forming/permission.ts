@@ -1,10 +1,10 @@
 // The operator's permission to found a cluster, [FORM-4]. It is stored nowhere, so no restart of a node repeats it.
 
-import { emptyNodesIn, foundingObstacle, membersIn, type Survey } from './decisions.ts';
+import { emptyNodesIn, foundingObstacle, membersIn } from './decisions.ts';
 import type { FormingPorts } from './empty-node.ts';
 
-/** After these the founder is asked again. */
-const PASSING = ['FORM_NOT_YET', 'JOIN_UNREACHABLE'];
+/** A group has this many voters as soon as there are as many nodes. */
+const VOTERS = 3;
 
 export interface Permission {
   readonly size: number;
@@ -18,20 +18,20 @@ export type FormingResult =
   | { readonly kind: 'formed' | 'exists'; readonly clusterId: string }
   | { readonly kind: 'backups'; readonly at: string; readonly backup: string }
   | { readonly kind: 'failed'; readonly at: string; readonly message: string }
-  | { readonly kind: 'gaveUp'; readonly isFounded: boolean };
+  /** `perhaps`: the founder was asked, and its answer has not come. */
+  | { readonly kind: 'gaveUp'; readonly founded: 'no' | 'perhaps' | 'yes' };
 
 /** Waits for all nodes, lets one found a cluster, and waits until the others have joined it. */
 export async function permitForming(
   { size, order, despiteBackups }: Permission,
   ports: FormingPorts,
 ): Promise<FormingResult> {
-  let hasAsked = false;
+  let isAnswerLost = false;
   do {
     const survey = await ports.survey();
     const [member] = membersIn(survey);
     if (member !== undefined) {
-      // The answer of the founder may have been lost.
-      return hasAsked
+      return isAnswerLost
         ? allJoined(size, ports)
         : { kind: 'exists', clusterId: member.view.clusterId };
     }
@@ -44,29 +44,30 @@ export async function permitForming(
       continue;
     }
     if (at && backup && !despiteBackups) return { kind: 'backups', at, backup };
-    hasAsked = true;
     const answer = await ports.ask(founder.at, { kind: 'found', order });
     if (answer.kind !== 'failure') return allJoined(size, ports);
     const { code, message } = answer;
-    if (!PASSING.includes(code)) return { kind: 'failed', at: founder.address, message };
+    if (code === 'JOIN_UNREACHABLE') isAnswerLost = true;
+    else if (code !== 'FORM_NOT_YET') return { kind: 'failed', at: founder.address, message };
     ports.report(message);
   } while (await ports.pause());
-  return { kind: 'gaveUp', isFounded: false };
+  return { kind: 'gaveUp', founded: isAnswerLost ? 'perhaps' : 'no' };
 }
 
 async function allJoined(size: number, ports: FormingPorts): Promise<FormingResult> {
   do {
-    const survey = await ports.survey();
-    const clusterId = membersIn(survey)[0]?.view.clusterId;
-    const joined = joinedIn(survey);
-    if (clusterId !== undefined && joined >= size) return { kind: 'formed', clusterId };
-    ports.report(`${joined} of ${size} nodes are in the cluster.`);
+    const members = membersIn(await ports.survey());
+    const [first] = members;
+    // Until the votes are given out, the cluster does not survive the loss of its founder.
+    const isSafe = size < VOTERS || members.every(({ voters }) => voters >= VOTERS);
+    if (first !== undefined && members.length >= size && isSafe) {
+      return { kind: 'formed', clusterId: first.view.clusterId };
+    }
+    ports.report(
+      members.length < size
+        ? `${members.length} of ${size} nodes are in the cluster.`
+        : 'All nodes are in the cluster, and get their votes.',
+    );
   } while (await ports.pause());
-  return { kind: 'gaveUp', isFounded: true };
-}
-
-/** A node may answer at several addresses, so the list of nodes must be long enough too. */
-function joinedIn(survey: Survey): number {
-  const members = membersIn(survey);
-  return Math.min(members.length, Math.max(0, ...members.map(({ view }) => view.nodes.length)));
+  return { kind: 'gaveUp', founded: 'yes' };
 }

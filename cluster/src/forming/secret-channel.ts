@@ -19,6 +19,8 @@ import {
   failureOf,
 } from './messages.ts';
 
+/** An empty node shows a certificate only to those who ask for this name. */
+export const FORM_SERVER_NAME = 'form.rockpool.invalid';
 const PROOF_BYTES = 32;
 const STEP_MS_MAX = 5_000;
 /** A member may first have to remove the former node. Restoring a backup has no time limit. */
@@ -36,12 +38,14 @@ export async function ask(
     ...parseAddress(address),
     minVersion: 'TLSv1.3',
     ALPNProtocols: [FORM_PROTOCOL],
+    servername: FORM_SERVER_NAME,
     rejectUnauthorized: false,
     checkServerIdentity: () => undefined,
   });
   const close = () => void socket.destroy();
   socket.on('error', close);
   signal?.addEventListener('abort', close);
+  if (signal?.aborted) close();
   const exchange = (message: Uint8Array, timeoutMs: number) => {
     socket.setTimeout(timeoutMs);
     socket.write(withLength(message));

@@ -3,9 +3,9 @@
 // Nothing about it is stored.
 
 import type { TLSSocket } from 'node:tls';
-import { answerAsMember } from '../forming/member-answers.ts';
+import { answerAsMember, type MemberPorts } from '../forming/member-answers.ts';
 import type { FormRequest } from '../forming/messages.ts';
-import { serve } from '../forming/secret-channel.ts';
+import { ask, serve } from '../forming/secret-channel.ts';
 import type { Machine } from '../machine.ts';
 import { NODES_MAX } from '../meta/node-list.ts';
 import { NodeError } from '../node-error.ts';
@@ -30,7 +30,7 @@ export interface JoinServerPorts {
   readonly machine: Pick<Machine, 'clock' | 'randomBytes'>;
   /** The cluster's secret, if this node has it. */
   readonly secret?: string | undefined;
-  isConnected(nodeId: string): boolean;
+  readonly forming: Pick<MemberPorts, 'isReady' | 'voters'>;
   /** undefined while the node starts. */
   members(): ClusterMembers | undefined;
 }
@@ -41,7 +41,7 @@ export class JoinServer {
   readonly #secrets = new JoinSecrets();
   readonly #strangers = new Strangers(PENDING_MAX);
   /** All empty nodes may ask at once. */
-  readonly #forming = new Strangers(NODES_MAX);
+  readonly #emptyNodes = new Strangers(NODES_MAX);
 
   constructor(ports: JoinServerPorts) {
     this.#ports = ports;
@@ -92,10 +92,15 @@ export class JoinServer {
   }
 
   async #handleForming(socket: TLSSocket): Promise<boolean> {
-    const { secret, isConnected, logger } = this.#ports;
+    const { secret, forming, logger } = this.#ports;
     const { remoteAddress: from } = socket;
+    const statusAt = (address: string) => ask(secret ?? '', address, { kind: 'status' });
     const answer = async (request: FormRequest) => {
-      const answered = await answerAsMember(request, { members: this.#members(), isConnected });
+      const answered = await answerAsMember(request, {
+        ...forming,
+        members: this.#members(),
+        statusAt,
+      });
       if (request.kind === 'join') {
         const { node, former } = request;
         const fields = { node: node.id, name: node.name, peerAddress: node.peerAddress, former };
@@ -103,7 +108,7 @@ export class JoinServer {
       }
       return answered;
     };
-    const isAccepted = await serve(socket, { secret, strangers: this.#forming, answer });
+    const isAccepted = await serve(socket, { secret, strangers: this.#emptyNodes, answer });
     const code = 'FORM_SECRET_REFUSED';
     if (!isAccepted)
       this.#log.warn(code, { code, from }, "refused a node without the cluster's secret");

@@ -131,9 +131,13 @@ export class Members implements ClusterMembers {
   #departure(nodeId: string, timeoutMs = DEPARTURE_MS): Promise<void> {
     const { meta, changed, after } = this.#parts;
     return new Promise((resolve, reject) => {
-      const cancel = after(timeoutMs, () => reject(failure('CLUSTER_TIMEOUT')));
+      const cancel = after(timeoutMs, () => {
+        changed.remove(check);
+        reject(failure('CLUSTER_TIMEOUT'));
+      });
       const check = () => {
         if (meta.node(nodeId) !== undefined) return;
+        changed.remove(check);
         cancel();
         resolve();
       };

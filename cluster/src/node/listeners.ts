@@ -2,10 +2,14 @@
 // code and the other listeners have finished.
 
 export class Listeners<Args extends readonly unknown[]> {
-  readonly #listeners: ((...args: Args) => void)[] = [];
+  #listeners: readonly ((...args: Args) => void)[] = [];
 
   add(listener: (...args: Args) => void): void {
-    this.#listeners.push(listener);
+    this.#listeners = [...this.#listeners, listener];
+  }
+
+  remove(listener: (...args: Args) => void): void {
+    this.#listeners = this.#listeners.filter((other) => other !== listener);
   }
 
   emit(...args: Args): void {

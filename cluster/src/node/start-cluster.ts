@@ -140,7 +140,13 @@ class NodeStart {
       machine,
       secret: options.secret,
       members: () => this.#cluster?.members,
-      isConnected: (nodeId) => this.#transport?.isConnected(nodeId) ?? false,
+      forming: {
+        isReady: () => this.#cluster?.ready() ?? false,
+        voters: () => {
+          const groups = this.#cluster?.status().groups ?? [];
+          return Math.min(...groups.map(({ members }) => members.voters.length));
+        },
+      },
     });
   }
 

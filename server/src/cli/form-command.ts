@@ -13,6 +13,13 @@ import { KEY_OPTION, readFailure } from './verify-command.ts';
 
 const TIMEOUT_SECONDS = '600';
 
+const GAVE_UP = {
+  no: 'No cluster was founded. Run this command again when all nodes are running.',
+  perhaps:
+    'A node was told to found the cluster, and may still be doing it. rockpool status on the nodes shows the outcome.',
+  yes: 'The cluster is founded, but not all nodes have joined yet. They keep trying, and their logs say why.',
+};
+
 export const formCommand = command({
   name: 'form',
   summary: 'lets empty nodes that wait for each other found a cluster, once',
@@ -94,7 +101,7 @@ function printResult(terminal: Terminal, result: FormingResult, restoring?: Rest
       return 0;
     case 'exists':
       if (restoring !== undefined) {
-        const words = `Nothing was restored, because cluster ${result.clusterId} exists. To give it up, delete the data of all its nodes first.`;
+        const words = `Nothing was restored, because cluster ${result.clusterId} exists. It may be that of an earlier run of this command. To give it up, delete the data of all its nodes first.`;
         return fail('CLI_FORM_EXISTS', words);
       }
       terminal.out(`Cluster ${result.clusterId} exists already; nothing to do.`);
@@ -114,11 +121,6 @@ function printResult(terminal: Terminal, result: FormingResult, restoring?: Rest
         `No cluster was founded. The node at ${result.at} says: ${result.message}`,
       );
     case 'gaveUp':
-      return fail(
-        'CLI_FORM_TIMEOUT',
-        result.isFounded
-          ? 'The cluster is founded, but not all nodes have joined yet. They keep trying, and their logs say why.'
-          : 'No cluster was founded. Run this command again when all nodes are running.',
-      );
+      return fail('CLI_FORM_TIMEOUT', GAVE_UP[result.founded]);
   }
 }

@@ -83,7 +83,7 @@ async function recover(
   terminal.out(`Node ${chosen.name} is the only node of the new cluster ${clusterId}.`);
   terminal.error(
     [
-      'Start this node. Then add new nodes, each with its own token (rockpool token).',
+      'Start this node. Then add new nodes with empty directories: they join by the secret of the cluster, or with a token (rockpool token).',
       'Never start one of the former nodes again: the new cluster refuses them.',
       ...(graceMs > 0 ? [graceMessage(graceMs)] : []),
     ].join('\n'),
@@ -114,7 +114,7 @@ function lossWarning(figures: NodeFigures): string {
     '',
     'Everything that the other nodes acknowledged and this node never received is LOST: accounts, pools, invites and',
     'changes of members may be missing. Messages and files are not affected: they are on the devices.',
-    'The cluster gets a new id. It refuses its former nodes for good; new ones join with a token.',
+    'The cluster gets a new id. It refuses its former nodes for good; new ones can join.',
   ].join('\n');
 }
 

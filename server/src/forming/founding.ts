@@ -20,14 +20,14 @@ export function encodeOrder(restoring: Restoring | undefined): string {
   return restoring === undefined ? '' : JSON.stringify(restoring);
 }
 
-export async function found(dataDir: string, node: InitNode, order: string): Promise<unknown> {
+export async function found(dataDir: string, node: InitNode, order: string): Promise<void> {
   const one = { dataDirs: [dataDir], nodes: [node] };
-  if (order === '') return initCluster({ ...one, level: LEVEL });
+  if (order === '') return void (await initCluster({ ...one, level: LEVEL }));
   const { file, keys, graceMs } = decodeOrder(order);
   const key = { file: keys === '' ? undefined : '-', input: Readable.from([Buffer.from(keys)]) };
   const { read, publicKey } = await openBackup(file, key);
   await restoreCluster({ ...one, file: read, ruleVersion: LEVEL, ...graceOpening(graceMs) });
-  return publicKey && keepBackupKey(dataDir, publicKey);
+  if (publicKey !== undefined) keepBackupKey(dataDir, publicKey);
 }
 
 function decodeOrder(order: string): Restoring {

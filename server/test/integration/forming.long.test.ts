@@ -72,6 +72,11 @@ t.test('without all nodes or without the permission there is no cluster', async 
 
 t.test('with both, they form one; a second permission changes nothing', async (t) => {
   const formed = await run('form');
+  const { groups } = (await nodes.status('1')).cluster;
+  t.ok(
+    groups.every(({ members }) => members.voters.length === 3),
+    'it survives a loss at once',
+  );
   const [first] = await areWhole(THREE);
   const { clusterId } = first!.cluster;
   t.match(formed, { code: 0, out: `The nodes have formed cluster ${clusterId}.` });
@@ -91,7 +96,7 @@ t.test('a node that has lost its data comes back by itself, under its name', asy
 
 t.test('a further node joins, but not at the address of a running one', async (t) => {
   start('4', { ROCKPOOL_PEER_ANNOUNCE: nodes.peerAddress('1') });
-  await waits('4', /MEMBER_ADDRESS_TAKEN/);
+  await waits('4', /FORM_WRONG_ADDRESS/);
   await loseData('4');
   start('4', { ROCKPOOL_PEER_ANNOUNCE: nodes.peerAddress('4') });
   const all = await areWhole([...THREE, '4']);

@@ -173,18 +173,32 @@ export class FormingWorld {
       change();
       disk.view = disk.cluster.view;
     };
-    const remove = (nodeId: string) => {
+    const requireLost = (nodeId: string) => {
       const owner = this.machines.find((it) => it.disk?.nodeId === nodeId);
       check(
         owner === undefined,
         'keptPlace',
         () => `${owner?.address} is removed, and has its data`,
       );
-      return commit(() => disk.cluster.remove(nodeId, reaches));
     };
-    const add = (node: NewNode) => commit(() => disk.cluster.add(node, reaches));
-    const members = { view: () => disk.view, add, remove };
-    return answerAsMember(request, { members, isConnected: reaches });
+    const { cluster } = disk;
+    return answerAsMember(request, {
+      members: {
+        view: () => disk.view,
+        add: (node) => commit(() => cluster.add(node, reaches)),
+        remove: (former) => {
+          requireLost(former);
+          return commit(() => cluster.remove(former, reaches));
+        },
+        replace: (former, node) => {
+          requireLost(former);
+          return commit(() => cluster.replace(former, node, reaches));
+        },
+      },
+      isReady: () => cluster.hasMajority(reaches),
+      voters: () => cluster.voters,
+      statusAt: (address) => this.#ask(life, machine, address, { kind: 'status' }),
+    });
   }
 
   #reachedFrom({ side }: FormingMachine): (nodeId: string) => boolean {

@@ -4,6 +4,8 @@
 import { NodeError } from '../../../src/node-error.ts';
 import { ClusterError, type ClusterView, type NewNode } from '../../../src/ports.ts';
 
+const VOTERS = 3;
+
 type Reaches = (nodeId: string) => boolean;
 
 export class ModelCluster {
@@ -34,16 +36,35 @@ export class ModelCluster {
     this.#nodes = [...this.#nodes, node];
   }
 
+  /** As the real one, it refuses if no running node could take over the vote. */
   remove(nodeId: string, reaches: Reaches): void {
     this.#requireMajority(reaches);
-    this.#nodes = this.#nodes.filter(({ id }) => id !== nodeId);
-    this.#voters.delete(nodeId);
+    const spare = this.#nodes.filter(({ id }) => !this.#voters.has(id));
+    const isFull = this.#voters.has(nodeId) && this.#voters.size === VOTERS;
+    if (isFull && spare.length > 0 && !spare.some(({ id }) => reaches(id))) {
+      throw new NodeError('MEMBER_NEEDED', '');
+    }
+    this.#drop(nodeId);
   }
 
-  /** Gives a vote to the nodes that have caught up. */
+  replace(former: string, node: NewNode, reaches: Reaches): void {
+    this.add(node, reaches);
+    this.#drop(former);
+  }
+
+  /** Gives the free votes to nodes that have caught up. */
   promote(reaches: Reaches): void {
     if (!this.hasMajority(reaches)) return;
-    for (const { id } of this.#nodes) if (reaches(id)) this.#voters.add(id);
+    for (const { id } of this.#nodes) if (reaches(id) && this.voters < VOTERS) this.#voters.add(id);
+  }
+
+  get voters(): number {
+    return this.#voters.size;
+  }
+
+  #drop(nodeId: string): void {
+    this.#nodes = this.#nodes.filter(({ id }) => id !== nodeId);
+    this.#voters.delete(nodeId);
   }
 
   #requireMajority(reaches: Reaches): void {

@@ -20,7 +20,7 @@ export interface FormingRun {
 
 export async function runForming(seed: number): Promise<FormingRun> {
   const random = new Random(seed).fork('forming');
-  const world = new FormingWorld(random.pick([1, 2, 3, 3, 3, 5]), random.fork('world'));
+  const world = new FormingWorld(random.pick([1, 2, 3, 3, 4, 5]), random.fork('world'));
   try {
     const replicate = () => {
       world.replicate();
