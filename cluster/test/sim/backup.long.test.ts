@@ -16,8 +16,9 @@ import { STACK_LEVEL, stackMachine } from '../../testing/sim/stack/stack-machine
 import { TestNodes } from '../../testing/test-nodes.ts';
 
 const SLOTS_USED = [META, ...Array.from({ length: 16 }, (_, at) => (at * SLOTS) / 16)];
-const BACKUPS = 6;
-/** Until the leaders are spread, so that the groups lag by different amounts. */
+const BACKUPS = 4;
+const LAG_MS = 80;
+/** Until the leaders are spread. */
 const SPREAD_MS = 45_000;
 
 /**
@@ -59,6 +60,16 @@ async function clusterUnderWrites() {
   return { cluster, saving, writes };
 }
 
+/** Frames to the node are held up, now from one peer and now from the other. So its groups lag by different amounts. */
+function lagByTurns(cluster: CalmCluster, node: SimMachine, turn = 0): void {
+  const peer = cluster.machines.filter((each) => each !== node)[turn % 2]!;
+  cluster.network.cut(peer.id, node.id);
+  cluster.after(LAG_MS, () => {
+    cluster.network.healLink(peer.id, node.id);
+    lagByTurns(cluster, node, turn + 1);
+  });
+}
+
 async function restored(test: Test, backup: Buffer): Promise<ClusterNode> {
   const root = await mkdtemp(join(tmpdir(), 'rockpool-backup-'));
   const [file, dataDirs] = [join(root, 'backup'), [join(root, '1')]];
@@ -85,18 +96,23 @@ t.test('[BAK-4] under constant writes a backup has no step without those before 
   await cluster.runFor(300);
   const usualMs = Math.round(writes.longestMs);
   const taken: { backup: Buffer; acknowledged: readonly number[] }[] = [];
-  while (taken.length < BACKUPS) {
-    const acknowledged = [...writes.done];
-    const parts = await cluster.call(saving, async (node) => Array.fromAsync(await node.backup()));
-    taken.push({ backup: Buffer.concat(parts), acknowledged });
-    await cluster.runFor(100);
-  }
+  const takeBackups = async () => {
+    for (let count = 0; count < BACKUPS; count += 1) {
+      const acknowledged = [...writes.done];
+      const parts = await cluster.call(saving, async (node) =>
+        Array.fromAsync(await node.backup()),
+      );
+      taken.push({ backup: Buffer.concat(parts), acknowledged });
+      await cluster.runFor(100);
+    }
+  };
+  await takeBackups();
   const longestMs = Math.round(writes.longestMs);
+  const measured = `the slowest write took ${longestMs} ms, and ${usualMs} ms without backups`;
+  t.ok(longestMs < 250, measured);
+  lagByTurns(cluster, saving);
+  await takeBackups();
   t.same(writes.failures, []);
-  t.ok(
-    longestMs < 250,
-    `the slowest write took ${longestMs} ms, and ${usualMs} ms without backups`,
-  );
   for (const { backup, acknowledged } of taken) {
     const steps = await stepsIn(await restored(t, backup));
     // A writer's last 17 steps lie in 17 different groups.

@@ -104,6 +104,10 @@ export class CalmCluster {
     return await promise;
   }
 
+  after(delayMs: number, run: () => void): void {
+    this.#queue.after(delayMs, run);
+  }
+
   async runFor(ms: number): Promise<void> {
     const untilMs = this.nowMs + ms;
     while (await this.#step(untilMs));
