@@ -11,6 +11,7 @@ import type { GroupMember } from './group-member.ts';
 import { LeaderBalance, type LedGroup } from './leader-balance.ts';
 import { nextChange } from './placement.ts';
 import { Presences } from './presence.ts';
+import { UnknownLeader } from './unknown-leader.ts';
 import { VoteShares } from './vote-shares.ts';
 
 /** Once per second with the default tick. */
@@ -47,6 +48,7 @@ export class Reconciler {
   readonly #ports: ReconcilerPorts;
   readonly #balance = new LeaderBalance();
   readonly #presences: Presences;
+  readonly #unknown = new UnknownLeader();
   #ticks = 0;
   #dueTick = EVERY_TICKS;
 
@@ -64,6 +66,8 @@ export class Reconciler {
     // Leaders that decide at the same moment overshoot together. With intervals that differ, they do not do so again.
     this.#dueTick = this.#ticks + EVERY_TICKS + Math.max(0, nodes.staying.indexOf(self));
     this.#presences.observe(this.#ticks, nodes.staying, isConnected);
+    this.#unknown.observe(nodes.staying.filter((node) => !isConnected(node)));
+    this.#handOverIfUnknown();
     const all = [...this.#members.values()];
     if (all.some(({ raft }) => raft.role === 'leader')) {
       const groups = all.map((member) => ({ member, status: member.raft.status() }));
@@ -82,12 +86,29 @@ export class Reconciler {
   /** The connection to the node broke. */
   lost(node: string): void {
     this.#presences.lost(node);
+    this.#unknown.lost(node);
+  }
+
+  /** The meta group goes to the next voter in their order, so that each has its turn. */
+  #handOverIfUnknown(): void {
+    const raft = this.#members.get(META_GROUP)?.raft;
+    const status = raft?.status();
+    if (status === undefined || !isSettledLeader(status)) return;
+    const { voters } = status.configuration;
+    const own = voters.indexOf(this.#ports.self);
+    const inTurn = [...voters.slice(own + 1), ...voters.slice(0, own)];
+    const successor = inTurn.find((voter) => isCaughtUp(status, voter));
+    if (successor === undefined || !this.#unknown.takeHandover()) return;
+    this.#ports.wake(META_GROUP);
+    raft?.transfer(successor);
   }
 
   #advance({ member, status }: GroupView, nodes: NodesView, shares: VoteShares): void {
     if (!isSettledLeader(status)) return;
     const { self, isConnected, places } = this.#ports;
     const { group } = member;
+    // A node that is away may know none of the new ones, and needs a voter of the meta group that it knows.
+    const ignoresShares = group === META_GROUP && !this.#isWhole(nodes);
     const change = nextChange({
       group,
       configuration: status.configuration,
@@ -98,13 +119,17 @@ export class Reconciler {
       presenceOf: this.#presences.of,
       machineOf: places.machineOf,
       zoneOf: places.zoneOf,
-      shares,
+      shares: ignoresShares ? new VoteShares([], places.machineOf) : shares,
       leader: self,
     });
     if (change === undefined) return;
     this.#propose(member, change);
     shares.add(status.configuration.voters, -1);
     shares.add(member.raft.status().configuration.voters, 1);
+  }
+
+  #isWhole({ staying }: NodesView): boolean {
+    return staying.every((node) => this.#presences.of(node) === 'steady');
   }
 
   /** Returns the group whose transfer it has begun. */

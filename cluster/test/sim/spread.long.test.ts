@@ -87,6 +87,27 @@ t.test('nine nodes that join zone by zone vote in three zones, and shrink to eig
   t.equal(votersOf(cluster)[0]?.length, 3);
 });
 
+t.test('a node that missed a join catches up although the new node leads META', async (t) => {
+  const cluster = new CalmCluster(5);
+  for (let at = 0; at < 3; at += 1) await cluster.add({ machine: 'old' });
+  await cluster.runFor(4_000);
+  const [first, , away] = cluster.machines as [SimMachine, SimMachine, SimMachine];
+  await cluster.stop(away);
+  const joined = await cluster.add({ machine: 'old' });
+  await cluster.runFor(3_000);
+  const meta = first.driver?.member(0)?.raft;
+  first.driver?.wake(0);
+  t.ok(meta?.proposeConfiguration({ promote: [joined.id], demote: [away.id] }).ok);
+  await cluster.runFor(500);
+  meta?.transfer(joined.id);
+  await cluster.runFor(500);
+  t.ok(joined.cluster?.isLeader(0));
+  await cluster.start(away);
+  await cluster.runFor(10_000);
+  t.ok(away.cluster?.ready());
+  t.ok(away.meta?.node(joined.id));
+});
+
 t.test('nodes that do not all reach each other come to rest', async (t) => {
   const cluster = new CalmCluster(3);
   for (const machine of ['a', 'a', 'b', 'c', 'd']) await cluster.add({ machine });

@@ -48,17 +48,20 @@ export function unevenness(
     const lacks = wantedIn(at) - kept.length;
     const canFill = running.filter((node) => !kept.includes(node)).length >= lacks;
     if (lacks !== 0 && canFill) return `group ${at} has ${kept.length} voters that stay`;
-    const vote = lacks === 0 ? dueVote(groups, at, running) : undefined;
+    const hasShares = at > 0 || running.length === staying.length;
+    const vote = lacks === 0 ? dueVote(groups, at, running, hasShares) : undefined;
     const fault = vote ?? dueLeader(groups, group, running);
     if (fault !== undefined) return `in group ${at} ${fault}`;
   }
   return undefined;
 }
 
+/** `hasShares`: false if only the safety of the group counts. */
 function dueVote(
   groups: readonly Group[],
   at: number,
   live: readonly SimMachine[],
+  hasShares: boolean,
 ): string | undefined {
   const { voters, leader } = groups[at] as Group;
   const learners = live.filter((node) => !voters.includes(node));
@@ -66,7 +69,9 @@ function dueVote(
   for (const from of dead.length > 0 ? dead : voters.filter((node) => node !== leader)) {
     for (const to of learners) {
       const moved = voters.with(voters.indexOf(from), to);
-      const rating = (each: readonly Group[]) => ratingOf(each, leader, live);
+      const rating = (each: readonly Group[]) => {
+        return ratingOf(each, leader, live).slice(0, hasShares ? undefined : -2);
+      };
       const after = rating(groups.with(at, { voters: moved, leader }));
       const difference = rating(groups).map((part, index) => part - (after[index] ?? 0));
       const isBetter = (difference.find((part) => part !== 0) ?? 0) > 0;
