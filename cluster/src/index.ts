@@ -1,11 +1,11 @@
 export { ConcurrencyLimit } from './concurrency-limit.ts';
 export { parseAddress } from './format/address.ts';
 export { isPlaceName, PLACE_NAME_LENGTH_MAX } from './format/place.ts';
-export { awaitCluster } from './forming/await-cluster.ts';
 export { type FormingResult, permitForming } from './forming/permission.ts';
 export { formingPorts } from './forming/survey.ts';
 export { admitByToken } from './joining/join-by-token.ts';
 export { requireLevel } from './meta/meta-records.ts';
+export { awaitCluster } from './node/await-cluster.ts';
 export { freeBytesAt } from './node/disk-space.ts';
 export { freeBytesToResume } from './node/disk-watch.ts';
 export { initCluster, isInitialised } from './node/init-cluster.ts';

@@ -11,7 +11,6 @@ import { connect, createServer, type TLSSocket } from 'node:tls';
 import fc from 'fast-check';
 import t, { type Test } from 'tap';
 import { parseAddress } from '../src/format/address.ts';
-import { awaitCluster } from '../src/forming/await-cluster.ts';
 import {
   type Answer,
   type EmptyStanding,
@@ -19,7 +18,6 @@ import {
   freeName,
   type Survey,
 } from '../src/forming/decisions.ts';
-import { makeDraft, settleDraft } from '../src/forming/draft.ts';
 import {
   decodeFormAnswer,
   decodeFormRequest,
@@ -29,6 +27,8 @@ import {
 } from '../src/forming/messages.ts';
 import { ask } from '../src/forming/secret-channel.ts';
 import { withLength } from '../src/joining/join-messages.ts';
+import { awaitCluster } from '../src/node/await-cluster.ts';
+import { makeDraft, settleDraft } from '../src/node/node-draft.ts';
 import { makeNodeKey } from '../src/peer/node-key.ts';
 import { FORM_PROTOCOL } from '../src/peer/peer-listener.ts';
 import type { NewNode } from '../src/ports.ts';

@@ -156,7 +156,6 @@ t.test(
     const joinServer = new JoinServer({
       logger: new TestLog(),
       machine: THIS_MACHINE,
-      forming: { isReady: () => true, voters: () => 1 },
       members: () => {
         throw new ClusterError(codes.shift() ?? 'CLUSTER_STOPPED', 'As the test says.');
       },

@@ -1,7 +1,7 @@
 // A program may write its own Config, and one that was written for an earlier release lacks the later fields.
 
 import type { Config } from './config.ts';
-import { NO_FORMING } from './forming/settings.ts';
+import { NO_FORMING } from './forming-settings.ts';
 
 type LaterField = 'origins' | 'phoneOrigin' | 'backup' | 'relay' | 'push' | 'logFormat' | 'forming';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { type Environment, INSTALLATION } from '@rockpool/cli';
 import type { Place } from '@rockpool/cluster';
 import { VARIABLES, type VariableName } from './config-variables.ts';
-import { type FormingConfig, readFormingSettings } from './forming/settings.ts';
+import { type FormingConfig, readFormingSettings } from './forming-settings.ts';
 import { readHostName } from './host-name.ts';
 import { readPushSettings } from './push-services.ts';
 import {

@@ -3,15 +3,10 @@
 // Nothing about it is stored.
 
 import type { TLSSocket } from 'node:tls';
-import { answerAsMember, type MemberPorts } from '../forming/member-answers.ts';
-import type { FormRequest } from '../forming/messages.ts';
-import { ask, serve } from '../forming/secret-channel.ts';
 import type { Machine } from '../machine.ts';
-import { NODES_MAX } from '../meta/node-list.ts';
 import { NodeError } from '../node-error.ts';
 import type { ClusterLogger } from '../options.ts';
 import { PacedLog } from '../paced-log.ts';
-import { FORM_PROTOCOL } from '../peer/peer-listener.ts';
 import { ClusterError, type ClusterMembers, type ClusterView, type NewNode } from '../ports.ts';
 import {
   decodeJoinRequest,
@@ -28,9 +23,6 @@ const PENDING_MAX = 16;
 export interface JoinServerPorts {
   readonly logger: ClusterLogger;
   readonly machine: Pick<Machine, 'clock' | 'randomBytes'>;
-  /** The cluster's secret, if this node has it. */
-  readonly secret?: string | undefined;
-  readonly forming: Pick<MemberPorts, 'isReady' | 'voters'>;
   /** undefined while the node starts. */
   members(): ClusterMembers | undefined;
 }
@@ -40,8 +32,6 @@ export class JoinServer {
   readonly #log: PacedLog;
   readonly #secrets = new JoinSecrets();
   readonly #strangers = new Strangers(PENDING_MAX);
-  /** All empty nodes may ask at once. */
-  readonly #emptyNodes = new Strangers(NODES_MAX);
 
   constructor(ports: JoinServerPorts) {
     this.#ports = ports;
@@ -57,7 +47,6 @@ export class JoinServer {
 
   /** Handles one connection. Resolves to false if the request had no valid secret. Never rejects. */
   async handle(socket: TLSSocket): Promise<boolean> {
-    if (socket.alpnProtocol === FORM_PROTOCOL) return this.#handleForming(socket);
     socket.on('error', () => socket.destroy());
     const bytes = await this.#strangers.read(socket, REQUEST_BYTES_MAX);
     const request = bytes && decodeJoinRequest(bytes);
@@ -91,39 +80,12 @@ export class JoinServer {
     return true;
   }
 
-  async #handleForming(socket: TLSSocket): Promise<boolean> {
-    const { secret, forming, logger } = this.#ports;
-    const { remoteAddress: from } = socket;
-    const statusAt = (address: string) => ask(secret ?? '', address, { kind: 'status' });
-    const answer = async (request: FormRequest) => {
-      const answered = await answerAsMember(request, {
-        ...forming,
-        members: this.#members(),
-        statusAt,
-      });
-      if (request.kind === 'join') {
-        const { node, former } = request;
-        const fields = { node: node.id, name: node.name, peerAddress: node.peerAddress, former };
-        logger.info(fields, "a node joined with the cluster's secret");
-      }
-      return answered;
-    };
-    const isAccepted = await serve(socket, { secret, strangers: this.#emptyNodes, answer });
-    const code = 'FORM_SECRET_REFUSED';
-    if (!isAccepted)
-      this.#log.warn(code, { code, from }, "refused a node without the cluster's secret");
-    return isAccepted;
-  }
-
   async #admit(node: NewNode): Promise<ClusterView> {
-    await this.#members().add(node);
-    return await this.#members().view();
-  }
-
-  #members(): ClusterMembers {
     const members = this.#ports.members();
-    if (members !== undefined) return members;
-    throw new ClusterError('CLUSTER_STOPPED', 'The node is still starting.');
+    if (members === undefined)
+      throw new ClusterError('CLUSTER_STOPPED', 'The node is still starting.');
+    await members.add(node);
+    return await members.view();
   }
 
   #nowMs(): number {

@@ -10,6 +10,7 @@ import { FRAME_KIND, type PeerFrame } from '../format/peer-frame.ts';
 import { encodeHello, type Hello } from '../format/peer-payload.ts';
 import { decodePlace, encodePlace } from '../format/place.ts';
 import { KEY_KIND } from '../format/store-key.ts';
+import { MemberServer } from '../forming/member-server.ts';
 import { JoinServer } from '../joining/join-server.ts';
 import { type Machine, THIS_MACHINE, type Transport } from '../machine.ts';
 import { FIRST_LEVEL, type MemberNode } from '../meta/meta-records.ts';
@@ -18,6 +19,7 @@ import { NodeError, type NodeErrorCode } from '../node-error.ts';
 import { type ClusterTiming, DEFAULT_TIMING, type StartOptions } from '../options.ts';
 import { AnnouncedAddresses } from '../peer/announced-addresses.ts';
 import type { NodeKey } from '../peer/node-key.ts';
+import { FORM_PROTOCOL } from '../peer/peer-listener.ts';
 import type { PeerPorts } from '../peer/peer-ports.ts';
 import { PeerStoreStates } from '../peer/peer-store-states.ts';
 import { Places } from '../peer/places.ts';
@@ -114,6 +116,7 @@ class NodeStart {
     },
   });
   readonly #joinServer: JoinServer;
+  readonly #memberServer: MemberServer;
   readonly #addresses = new AnnouncedAddresses();
   readonly #listeners = new NodeListeners();
   #cluster: ClusterNode | undefined;
@@ -135,19 +138,9 @@ class NodeStart {
     this.#limitsGiven = limits;
     this.#bootId = toHex(machine.randomBytes(8));
     const { logger } = options;
-    this.#joinServer = new JoinServer({
-      logger,
-      machine,
-      secret: options.secret,
-      members: () => this.#cluster?.members,
-      forming: {
-        isReady: () => this.#cluster?.ready() ?? false,
-        voters: () => {
-          const groups = this.#cluster?.status().groups ?? [];
-          return Math.min(...groups.map(({ members }) => members.voters.length));
-        },
-      },
-    });
+    this.#joinServer = new JoinServer({ logger, machine, members: () => this.#cluster?.members });
+    const { secret } = options;
+    this.#memberServer = new MemberServer({ logger, secret, node: () => this.#cluster });
   }
 
   async run(store: LogStore, key: NodeKey): Promise<StartedNode> {
@@ -351,7 +344,10 @@ class NodeStart {
       member: (nodeId) => meta.node(nodeId),
       memberByFingerprint: (fingerprint) => meta.byFingerprint(fingerprint),
       formerMember: (fingerprint) => meta.formerId(fingerprint),
-      onJoining: (socket) => this.#joinServer.handle(socket),
+      onJoining: (socket) =>
+        (socket.alpnProtocol === FORM_PROTOCOL ? this.#memberServer : this.#joinServer).handle(
+          socket,
+        ),
       addressOf: addressOf ?? ((node) => peerAddresses?.get(node.name) ?? this.#addresses.of(node)),
       header: (receiver) => ({
         clusterId: this.#file.clusterId,

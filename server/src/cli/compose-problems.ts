@@ -12,7 +12,7 @@ import {
   readShortFile,
   UsageError,
 } from '@rockpool/cli';
-import { CLUSTER_SECRET_FORM, isClusterSecret, parseNodes } from '../forming/settings.ts';
+import { CLUSTER_SECRET_FORM, isClusterSecret, parseNodes } from '../forming-settings.ts';
 import { readHostName } from '../host-name.ts';
 import { mailboxProblems } from '../mailbox/settings.ts';
 import { isPort, Problem, parseYesNo, splitList } from '../setting-values.ts';

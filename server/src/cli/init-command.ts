@@ -5,7 +5,7 @@ import { type InitNode, initCluster, isInitialised, NodeError } from '@rockpool/
 import { LEVEL } from '@rockpool/protocol';
 import { loadConfig } from '../config.ts';
 import { formerClusterSign } from '../former-cluster.ts';
-import { emptyNodesJoin } from '../forming/settings.ts';
+import { emptyNodesJoin } from '../forming-settings.ts';
 import { nodeDirectory } from '../node-directory.ts';
 import { operatorMessage } from '../operator-errors.ts';
 import { joinWithAnd } from '../phrases.ts';

@@ -5,7 +5,7 @@ import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { syncDirectory } from '@rockpool/storage';
 import { rename } from '@rockpool/system/files';
-import { hasNodeFile, NODE_FILE, prepareDataDir } from '../node/node-files.ts';
+import { hasNodeFile, NODE_FILE, prepareDataDir } from './node-files.ts';
 
 const INCOMPLETE = 'new-node.part';
 const COMPLETE = 'new-node';

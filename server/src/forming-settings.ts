@@ -4,9 +4,9 @@ import { existsSync } from 'node:fs';
 import { isIPv6 } from 'node:net';
 import { type Environment, readShortFile } from '@rockpool/cli';
 import { parseAddress } from '@rockpool/cluster';
-import type { VariableName } from '../config-variables.ts';
-import { Problem, parsePath, splitList } from '../setting-values.ts';
-import { isInCompose } from '../turn/compose-services.ts';
+import type { VariableName } from './config-variables.ts';
+import { Problem, parsePath, splitList } from './setting-values.ts';
+import { isInCompose } from './turn/compose-services.ts';
 
 const SECRET_LENGTH_MIN = 32;
 const SECRET_BYTES_MAX = 4_096;
