@@ -144,12 +144,7 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
   const machine = read('ROCKPOOL_MACHINE', parsePlaceName);
   const zone = read('ROCKPOOL_ZONE', parsePlaceName);
   const forming = readFormingSettings(read, { env, announced, peerPort }, problems);
-  const stunAddresses = read('ROCKPOOL_STUN_ADDRESS', parseAddresses);
-  const stunPort = read('ROCKPOOL_STUN_PORT', parsePort);
-  const alternatePort = read('ROCKPOOL_STUN_ALTERNATE_PORT', parseOptionalPort);
-  const stunTcp = read('ROCKPOOL_STUN_TCP', parseYesNo);
-  const stunSharePort = read('ROCKPOOL_STUN_SHARE_PORT', parseYesNo);
-  const stunBatched = read('ROCKPOOL_STUN_BATCHED', parseYesNo);
+  const stun = readStun(read);
   const stunUrls = read('ROCKPOOL_STUN_URLS', parseStunUrls);
   const { hostname } = new URL(publicOrigin);
   const services = readComposeServices(env, problems);
@@ -162,8 +157,7 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
   const logFormat = read('ROCKPOOL_LOG_FORMAT', parseLogFormat);
   const webDir = read('ROCKPOOL_WEB_DIR', parseWebDir);
   if (problems.length > 0) return { ok: false, problems };
-  const port = stunPort ?? 0;
-  const ownStunUrls = port === 0 ? [] : [`stun:${hostname}:${port}`];
+  const ownStunUrls = stun.port === 0 ? [] : [`stun:${hostname}:${stun.port}`];
   return {
     ok: true,
     config: {
@@ -179,14 +173,7 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
       peers: peers ?? new Map(),
       place: { ...(machine && { machine }), ...(zone && { zone }) },
       forming,
-      stun: {
-        addresses: stunAddresses ?? [],
-        port,
-        alternatePort,
-        tcp: stunTcp ?? false,
-        sharePort: stunSharePort ?? false,
-        batched: stunBatched ?? true,
-      },
+      stun,
       stunUrls: stunUrls?.length ? services.stunUrls(stunUrls) : ownStunUrls,
       ...relays,
       push,
@@ -215,6 +202,17 @@ function readerOf(values: ReadonlyMap<VariableName, string>, problems: string[])
     if (!(parsed instanceof Problem)) return parsed;
     problems.push(refusal(name, text, parsed));
     return undefined;
+  };
+}
+
+function readStun(read: ReturnType<typeof readerOf>): Config['stun'] {
+  return {
+    addresses: read('ROCKPOOL_STUN_ADDRESS', parseAddresses) ?? [],
+    port: read('ROCKPOOL_STUN_PORT', parsePort) ?? 0,
+    alternatePort: read('ROCKPOOL_STUN_ALTERNATE_PORT', parseOptionalPort),
+    tcp: read('ROCKPOOL_STUN_TCP', parseYesNo) ?? false,
+    sharePort: read('ROCKPOOL_STUN_SHARE_PORT', parseYesNo) ?? false,
+    batched: read('ROCKPOOL_STUN_BATCHED', parseYesNo) ?? true,
   };
 }
 

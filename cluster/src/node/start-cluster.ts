@@ -146,12 +146,7 @@ class NodeStart {
   async run(store: LogStore, key: NodeKey): Promise<StartedNode> {
     const { meta, self } = await this.#loadMeta(store);
     this.#store = store;
-    const places = new Places({
-      self: self.id,
-      own: this.#options.place ?? {},
-      addressOf: (nodeId) => meta.node(nodeId)?.peerAddress,
-      bootOf: (nodeId) => this.#peers.bootOf(nodeId),
-    });
+    const places = this.#placesOf(meta, self);
     const transport = this.#machine.makeTransport(this.#peerPorts(store, meta, self, places));
     this.#transport = transport;
     const departed = (nodeId: string) => reports.departed(nodeId);
@@ -223,6 +218,15 @@ class NodeStart {
     });
     this.#cluster = cluster;
     return { cluster, driver, meta };
+  }
+
+  #placesOf(meta: MetaState, self: MemberNode): Places {
+    return new Places({
+      self: self.id,
+      own: this.#options.place ?? {},
+      addressOf: (nodeId) => meta.node(nodeId)?.peerAddress,
+      bootOf: (nodeId) => this.#peers.bootOf(nodeId),
+    });
   }
 
   scrub(database: KeyValueStore): void {

@@ -61,7 +61,7 @@ t.test('without all nodes or without the permission there is no cluster', async 
   await Promise.all(['3', '1'].map((name) => waits(name, /No cluster answers/)));
   t.match(await run('form', '--timeout', '1'), {
     code: 1,
-    errors: new RegExp(`${nodes.peerAddress('2')}: No answer[^]*CLI_FORM_TIMEOUT`),
+    errors: new RegExp(`${nodes.peerAddress('2')}: No answer.*CLI_FORM_TIMEOUT`, 's'),
   });
   start('2');
   await Promise.all(THREE.map((name) => waits(name, /all are empty/)));
@@ -110,7 +110,7 @@ t.test('without a majority nodes wait, and only a backup brings the cluster back
   await waits('2', /rockpool recover.*rockpool form --restore/);
   await loseData('1');
   start('1');
-  t.match(await run('form'), { code: 1, errors: /has a backup[^]*CLI_INIT_NOT_NEW/ });
+  t.match(await run('form'), { code: 1, errors: /has a backup.*CLI_INIT_NOT_NEW/s });
   t.match(await run('form', '--restore', secretFile), { code: 1, errors: /BACKUP_DAMAGED/ });
   t.match(await run('form', '--restore', backup), { code: 0, errors: /For 24 h/ });
   const [restored] = await areWhole(THREE);
