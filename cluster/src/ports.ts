@@ -5,6 +5,7 @@
 import type { SyncFigures } from '@rockpool/storage';
 import type { RoleChangeReason } from './core/types.ts';
 import type { PeerRefusal } from './format/peer-payload.ts';
+import type { Place } from './format/place.ts';
 
 export type Bytes = Uint8Array;
 
@@ -98,12 +99,7 @@ export interface NodeInfo {
   readonly fingerprint: string;
 }
 
-/** Where a node runs, as far as it was told. Each name is printable ASCII without spaces, of up to 120 characters. */
-export interface Place {
-  /** Without it, the host in the node's address counts as its machine. */
-  readonly machine?: string;
-  readonly zone?: string;
-}
+export type { Place };
 
 /** The entry of a node in the list of nodes. */
 export interface NewNode extends NodeInfo {

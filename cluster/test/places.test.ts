@@ -1,11 +1,11 @@
 import { setTimeout } from 'node:timers/promises';
 import fc from 'fast-check';
 import t from 'tap';
+import { Places } from '../src/driver/places.ts';
 import { parseAddress } from '../src/format/address.ts';
 import { decodeHello, encodeHello } from '../src/format/peer-payload.ts';
 import { decodePlace, encodePlace, isPlaceName } from '../src/format/place.ts';
 import type { ClusterNode } from '../src/node/cluster-node.ts';
-import { Places } from '../src/peer/places.ts';
 import { counterMachine } from '../testing/counter-machine.ts';
 import { TestNodes } from '../testing/test-nodes.ts';
 

@@ -3,8 +3,8 @@
 // memory and has a deadline, so it ends whatever happens to the node that asked for it.
 
 import { decodeCommandDelay, encodeCommandDelay } from '../format/command-delay.ts';
-import type { Places } from '../peer/places.ts';
 import type { Clock } from './clock.ts';
+import type { Places } from './places.ts';
 import type { NodesView } from './reconciler.ts';
 
 export interface CommandDelayPorts {

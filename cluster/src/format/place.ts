@@ -2,7 +2,12 @@
 // Released nodes close the connection at any other new field or kind of frame, but ignore an address that is
 // not host:port. Because of its last space, this text never is.
 
-import type { Place } from '../ports.ts';
+/** Where a node runs, as far as it was told. Each name is printable ASCII without spaces, of up to 120 characters. */
+export interface Place {
+  /** Without it, the host in the node's address counts as its machine. */
+  readonly machine?: string;
+  readonly zone?: string;
+}
 
 const PREFIX = 'place ';
 const PLACE_VERSION = 1;

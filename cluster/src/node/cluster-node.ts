@@ -6,6 +6,7 @@ import { ConcurrencyLimit } from '../concurrency-limit.ts';
 import { EMPTY_CONFIGURATION } from '../core/configuration.ts';
 import type { Clock } from '../driver/clock.ts';
 import type { Driver } from '../driver/driver.ts';
+import type { Places } from '../driver/places.ts';
 import { failure } from '../driver/submissions.ts';
 import { BODY_BYTES_MAX } from '../format/command.ts';
 import type { StoreIdentity } from '../format/identity.ts';
@@ -14,7 +15,6 @@ import { APPLICATION_BYTES_MAX } from '../format/peer-payload.ts';
 import { rowHeadBytes, rowKey, slotOfRowKey } from '../format/store-key.ts';
 import type { Transport } from '../machine.ts';
 import type { MetaState } from '../meta/meta-state.ts';
-import type { Places } from '../peer/places.ts';
 import {
   type Bytes,
   type Cluster,
