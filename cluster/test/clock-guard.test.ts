@@ -62,11 +62,16 @@ t.test('a jump of the own clock shows before the next tick or frame', async (t) 
 });
 
 t.test('a peer whose clock is far from the median is known not to lead', async (t) => {
-  const { guard, hear } = guarded();
+  const { guard, time, hear } = guarded();
   hear(0, 'b');
   hear(HOUR_MS, 'c');
   t.notOk(guard.isClockOff());
   t.same([guard.isOff('b'), guard.isOff('c')], [false, true]);
+  for (time.monotonicMs = 1_000; time.monotonicMs <= 11_000; time.monotonicMs += 1_000) {
+    hear(0, 'b', 'd');
+    guard.isClockOff();
+  }
+  t.notOk(guard.isOff('c'), 'it may have been set since its last frame');
 });
 
 t.test('three nodes of one machine do not outvote two other machines', async (t) => {

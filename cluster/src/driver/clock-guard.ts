@@ -46,9 +46,9 @@ export class ClockGuard {
 
   /** Whether the clock of a peer is far from the median, so that the peer refuses to lead. */
   isOff(nodeId: string): boolean {
-    const [medianMs, samples] = [this.#medianBaseMs, this.#samples.get(nodeId)];
-    if (medianMs === undefined || samples === undefined) return false;
-    return samples.every(({ baseMs }) => Math.abs(baseMs - medianMs) > DEVIATION_MS_MAX);
+    const [medianMs, baseMs] = [this.#medianBaseMs, this.#baseMsOf(nodeId)];
+    if (medianMs === undefined || baseMs === undefined) return false;
+    return Math.abs(baseMs - medianMs) > DEVIATION_MS_MAX;
   }
 
   /** Records the clock in a frame that has just arrived. */
@@ -66,10 +66,9 @@ export class ClockGuard {
     const { self, clock, places } = this.#ports;
     const monotonicMs = this.#readMonotonic();
     const byNode = new Map<string, number>();
-    for (const [nodeId, samples] of this.#samples) {
-      const fresh = samples.filter(({ atMs }) => monotonicMs - atMs < SAMPLE_AGE_MS_MAX);
-      // A delayed frame makes the peer's clock look late, never early.
-      if (fresh.length > 0) byNode.set(nodeId, Math.max(...fresh.map(({ baseMs }) => baseMs)));
+    for (const nodeId of this.#samples.keys()) {
+      const baseMs = this.#baseMsOf(nodeId);
+      if (baseMs !== undefined) byNode.set(nodeId, baseMs);
     }
     byNode.set(self, clock.nowMs() - monotonicMs);
     // The nodes of a machine share its clock: three of them must not outvote two other machines.
@@ -77,6 +76,14 @@ export class ClockGuard {
     const byMachine = new Map([...byNode].map(([nodeId, baseMs]) => [machineOf(nodeId), baseMs]));
     this.#medianBaseMs = median(byMachine) ?? median(byNode);
     return this.aheadMs !== 0;
+  }
+
+  /** undefined without a recent frame, since the peer's clock may have been set meanwhile. */
+  #baseMsOf(nodeId: string): number | undefined {
+    const oldestMs = (this.#lastMs ?? 0) - SAMPLE_AGE_MS_MAX;
+    const fresh = (this.#samples.get(nodeId) ?? []).filter(({ atMs }) => atMs > oldestMs);
+    // A delayed frame makes the peer's clock look late, never early.
+    return fresh.length === 0 ? undefined : Math.max(...fresh.map(({ baseMs }) => baseMs));
   }
 
   /** Also notices that the process was paused. */

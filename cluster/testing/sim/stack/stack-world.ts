@@ -318,6 +318,9 @@ class StackWorld {
     this.#network.heal();
     this.#clients.idle(false);
     const members = membersOf(this.#machines);
+    // A spare machine may still join, and with a wrong clock it would rightly refuse to lead.
+    for (const machine of this.#machines)
+      if (!members.includes(machine)) machine.machineClock.heal();
     const isMinorityLost = members.some(({ damage }) => damage !== undefined);
     // With fewer founders there may still be a single voter.
     const isOneTooMany = isMinorityLost || this.#operator.isChanging || this.#swarm.nodes < 3;
