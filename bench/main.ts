@@ -26,6 +26,7 @@ import { needsBench } from './src/needs/needs-bench.ts';
 import { photosBench } from './src/photos/photos-bench.ts';
 import { raftBench } from './src/raft/raft-bench.ts';
 import { joinBench, reconnectBench } from './src/reconnect/reconnect-bench.ts';
+import { scaleBench } from './src/scale/scale-bench.ts';
 import { shareBench } from './src/share/share-bench.ts';
 import { signalBench } from './src/signal/signal-bench.ts';
 import { stunBench } from './src/stun/stun-bench.ts';
@@ -52,6 +53,7 @@ const BENCHES: readonly Bench[] = [
   needsBench,
   photosBench,
   reconnectBench,
+  scaleBench,
   shareBench,
   signalBench,
   stunBench,
@@ -72,7 +74,8 @@ const USAGE = `usage: npm run bench -- NAME … [--json] [--rounds 5] [--seconds
   --json       print one line of JSON; bench/results gets the result in any case
   --rounds N   the number of measurements of each contestant
   --seconds N  the duration of one measurement; share: N times 256 MiB and 500 files;
-               folder: N times 256 MiB in 2,500 files, and 25,000 watched files; photos: N times 500 photos
+               folder: N times 256 MiB in 2,500 files, and 25,000 watched files; photos: N times 500 photos;
+               scale: N times 5 seconds
   --kills N    failover: how often a leader is killed (${FAILOVER_DEFAULTS.kills})
   --minutes N  failover: the time under full load in which elections are counted (${FAILOVER_DEFAULTS.minutes})`;
 

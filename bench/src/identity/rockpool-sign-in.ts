@@ -100,6 +100,13 @@ function nextAddress(): string {
 }
 
 export async function addDevice(socket: RockpoolSocket, person: TestPerson): Promise<TestDevice> {
+  const { envelope, device } = await sendNewDevice(socket, person);
+  person.append(envelope, Date.now());
+  return device;
+}
+
+/** Leaves the person as it was, so that the same can be done in another cluster. */
+export async function sendNewDevice(socket: RockpoolSocket, person: TestPerson) {
   const { envelope, device } = person.deviceAdd({ nowMs: Date.now() });
   const opened = peekUserStatement(envelope);
   const [signature] = opened.ok ? opened.value.envelope.sigs : [];
@@ -108,6 +115,5 @@ export async function addDevice(socket: RockpoolSocket, person: TestPerson): Pro
   const proof = { certificate, credential, authData, clientData, sig, handle: person.handle };
   await socket.request({ type: 'enrol', ...proof });
   await socket.request({ type: 'statement', chain: 'user', ref: person.ref, envelope });
-  person.append(envelope, Date.now());
-  return device;
+  return { envelope, device };
 }

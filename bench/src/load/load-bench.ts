@@ -65,7 +65,7 @@ export const loadBench: Bench = {
     if (directory !== undefined) await rm(directory, { recursive: true, force: true });
   },
   defaultRounds: 3,
-  ratios: [],
+  ratios: ['largePool', 'return'].map((key) => ({ key, figure: `p99Ms.${key}`, peer: 'control' })),
 };
 
 function socketsThatFit(): number {

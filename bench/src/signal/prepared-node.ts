@@ -71,9 +71,13 @@ export interface NodeSettings {
   readonly data: string;
   readonly port: number;
   readonly peerPort: number;
+  /** Nodes with different hosts count as different machines. */
+  readonly peerHost?: string;
+  readonly metricsPort?: number;
 }
 
-export async function startNode({ data, port, peerPort }: NodeSettings): Promise<Child> {
+export async function startNode(settings: NodeSettings): Promise<Child> {
+  const { data, port, peerPort, peerHost = LOOPBACK, metricsPort = await freeTcpPort() } = settings;
   return Child.start({
     command: process.execPath,
     args: [COMMAND, 'node'],
@@ -83,9 +87,9 @@ export async function startNode({ data, port, peerPort }: NodeSettings): Promise
       ROCKPOOL_DATA: data,
       ROCKPOOL_HTTP_ADDRESS: LOOPBACK,
       ROCKPOOL_HTTP_PORT: String(port),
-      ROCKPOOL_PEER_ADDRESS: LOOPBACK,
+      ROCKPOOL_PEER_ADDRESS: peerHost,
       ROCKPOOL_PEER_PORT: String(peerPort),
-      ROCKPOOL_METRICS_PORT: String(await freeTcpPort()),
+      ROCKPOOL_METRICS_PORT: String(metricsPort),
       ROCKPOOL_STUN_ADDRESS: LOOPBACK,
       ROCKPOOL_STUN_PORT: String(await freeUdpPort()),
     },

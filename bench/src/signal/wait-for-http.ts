@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Child } from '../harness/child.ts';
 
-const READY_MAX_MS = 60_000;
+const READY_MAX_MS = 180_000;
 const RETRY_MS = 50;
 
 /** If the server ends or does not become ready in time, stops it and rejects. */
