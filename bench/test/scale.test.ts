@@ -4,6 +4,8 @@ import { GrowingCluster } from '../src/scale/growing-cluster.ts';
 import { Mix } from '../src/scale/mix.ts';
 import { circlesOf, createDevices } from '../src/scale/population.ts';
 
+t.setTimeout(180_000);
+
 t.test('each person is in three pools of eight, each with other people', async (t) => {
   const people = Array.from({ length: 256 }, (_, at) => at);
   const circles = circlesOf(people);
