@@ -65,7 +65,7 @@ export const scaleBench: Bench = {
 };
 
 /** Creates the devices, and saves the cluster at each of these ascending sizes. */
-export async function prepare(
+async function prepare(
   cluster: GrowingCluster,
   count: number,
   sizes: readonly number[],
@@ -84,7 +84,7 @@ export async function prepare(
 }
 
 /** CPU figures are percent of a core. */
-export async function measure(cluster: GrowingCluster, size: number, load: Load): Promise<Sample> {
+async function measure(cluster: GrowingCluster, size: number, load: Load): Promise<Sample> {
   const { devices, sockets, warmUpArrivals, seconds } = load;
   let mix: Mix | undefined;
   try {
