@@ -40,3 +40,6 @@ export function groupsOf(groups: readonly number[]): string {
 export function chainsOf(count: number): string {
   return count === 1 ? '1 account or pool' : `${count} accounts and pools`;
 }
+
+/** Where the operator of a compose deployment finds the steps after a loss. */
+export const COMPOSE_LOSS_PAGE = 'deploy/README.md, "Backup and loss"';

@@ -365,4 +365,10 @@ t.test('after a loss it names the page that fits one machine or several', async 
   };
   const together = { ...apart, peers: apart.peers.map(here) };
   t.match(words(together).join('\n'), 'replace it (docs/operations.md)');
+  const named = ({ node, ...state }: PeerState) => {
+    return { ...state, node: { ...node, peerAddress: `node-${node.name}.peers:7400` } };
+  };
+  const self = { ...apart.self, peerAddress: 'node-1.peers:7400' };
+  const inCompose = { ...apart, self, peers: apart.peers.map(named) };
+  t.match(words(inCompose).join('\n'), 'replace it (deploy/README.md, "Backup and loss")');
 });

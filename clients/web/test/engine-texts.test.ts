@@ -132,6 +132,8 @@ t.test('joined and nested texts are translated, and names in them are not', asyn
       'die Knoten 1, 2 und 3 sind ausgefallen, und Änderungen werden abgelehnt',
     'at node 2, the disk confirms 99 % of the writes within 250.5 ms':
       'bei Knoten 2: die Festplatte bestätigt 99 % der Schreibvorgänge binnen 250,5 ms',
+    'Replace it (deploy/README.md, "Backup and loss").':
+      'Ersetze ihn (deploy/README.md, "Backup and loss").',
     '1 of 2 address servers answered': '1 von 2 Adressservern hat geantwortet',
   };
   for (const [text, german] of Object.entries(said)) t.equal(fromNode(text), german);

@@ -36,7 +36,7 @@ export const nodeCommand = command({
     // Loaded here because the other commands do not need them.
     const { waitForCluster } = await import('../forming/wait-for-cluster.ts');
     try {
-      if (!(await waitForCluster(config, context.stopped))) return 0;
+      if (!(await waitForCluster(config, context))) return 0;
     } catch (error) {
       context.terminal.error(startFailure(error));
       return 1;

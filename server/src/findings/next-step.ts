@@ -2,7 +2,7 @@
 
 import { type ClusterStatus, type NodeInfo, type Place, parseAddress } from '@rockpool/cluster';
 import type { NodeStatus } from '../control/control-messages.ts';
-import { chainsOf, joinWithAnd } from '../phrases.ts';
+import { COMPOSE_LOSS_PAGE, chainsOf, joinWithAnd } from '../phrases.ts';
 
 export interface Step {
   /** fair: everything works, and could be safer. */
@@ -11,8 +11,9 @@ export interface Step {
   readonly remedy: string;
 }
 
-/** Loopback, and the names that deploy/docker-compose.yml gives the nodes of one machine. */
-const SAME_MACHINE = /^(localhost|127\.[\d.]+|::1|node-\d+\.peers)$/;
+const LOOPBACK = /^(localhost|127\.[\d.]+|::1)$/;
+/** The addresses that deploy/docker-compose.yml gives the nodes of one machine. */
+const IN_COMPOSE = /^node-\d+\.peers:/;
 
 /** The most urgent one first; none if all is well. */
 export function nextSteps(status: NodeStatus): readonly Step[] {
@@ -39,12 +40,14 @@ export function machineCount(cluster: ClusterStatus): number {
 export function machineOf({ peerAddress, machine }: NodeInfo & Place): string {
   if (machine !== undefined) return machine;
   const host = parseAddress(peerAddress)?.host ?? peerAddress;
-  return SAME_MACHINE.test(host) ? 'localhost' : host;
+  return LOOPBACK.test(host) || IN_COMPOSE.test(peerAddress) ? 'localhost' : host;
 }
 
 /** Where the steps after a loss are. */
 function pageOf(cluster: ClusterStatus, onOneMachine: string): string {
-  return machineCount(cluster) > 1 ? 'docs/machines.md, "Lost data"' : onOneMachine;
+  if (machineCount(cluster) > 1) return 'docs/machines.md, "Lost data"';
+  const isInCompose = IN_COMPOSE.test(cluster.self.peerAddress);
+  return isInCompose ? COMPOSE_LOSS_PAGE : onOneMachine;
 }
 
 function absence({ ready, cluster }: NodeStatus): Step | undefined {
@@ -112,11 +115,11 @@ function growth(cluster: ClusterStatus): Step | undefined {
   const nodes = cluster.peers.length + 1;
   const machines = machineCount(cluster);
   const step = (words: string, add: string): Step => {
-    return { tone: 'fair', words, remedy: `Add ${add} with rockpool token (docs/machines.md).` };
+    return { tone: 'fair', words, remedy: `Add ${add} (docs/machines.md).` };
   };
   if (nodes === 1) return step('nobody can sign in while the only node is stopped', 'two nodes');
   if (nodes === 2) return step('two nodes are no safer than one', 'a third node');
-  // Nodes that are told their machine are usually placed by a scheduler, and need no token.
+  // Nodes that are told their machine are usually placed by a scheduler, for which that page is not written.
   const few = (words: string, add: string): Step => {
     if (cluster.self.machine === undefined) return step(words, add);
     return { tone: 'fair', words, remedy: 'Run the nodes on three machines (docs/votes.md).' };
