@@ -13,11 +13,11 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# The number of nodes. Three survive the loss of one. It may grow by any number, and shrink by one at a time.
+# The number of nodes. Three survive the loss of one. It may grow by any number, and shrink by one at a time, to two.
 replicas: 3
 
-# Whether `helm install` may make a new cluster. Upgrades never do. Turn it off to restore a backup, and for tools that apply
-# `helm template`, to which every run is an install.
+# Whether `helm install` may make a new cluster. Upgrades and rollbacks never do. Turn it off to restore a backup, and for
+# tools that apply `helm template`, to which every run is an install.
 form: true
 
 # A Secret with the key `secret`, of 32 characters or more, by which nodes know each other. Empty: the chart makes one.

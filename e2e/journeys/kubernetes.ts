@@ -80,12 +80,18 @@ async function checkOtherValues(cluster: Kubernetes): Promise<void> {
   const alerts = readFileSync(join(ROOT, 'deploy', 'monitoring', 'alerts.yml'), 'utf8');
   assert.deepEqual(rules.match(/alert: \w+/g), alerts.match(/alert: \w+/g));
   await assert.rejects(cluster.shell(`${template} --set replica=5`), /replica/);
+  await assert.rejects(cluster.shell(`${template} --set paused=rockpool-0`), /other-rockpool-0/);
+  await assert.rejects(cluster.shell(`${template} --set stun.host=example.org:3478`), /stun.host/);
   await cluster.shell(`set -o pipefail
     kubectl create namespace restricted
     kubectl label namespace restricted pod-security.kubernetes.io/warn=restricted
     ${template} --set stun.mode=loadBalancer,mailbox.enabled=true,monitoring.board=true \\
       --set existingSecret=own,backups.existingClaim=shared,oneNodePerHost=true,formerHosts={old.example.org} |
       kubectl create --namespace restricted --dry-run=server --warnings-as-errors --filename -`);
+  const fromTwoToOne = `kubectl create configmap other-rockpool --namespace restricted \\
+      --from-literal size=2 --from-literal passkeyHost=pool.example.org
+    ${template} --namespace restricted --dry-run=server --set replicas=1`;
+  await assert.rejects(cluster.shell(fromTwoToOne), /cannot shrink to one/);
 }
 
 async function losePods(test: Test, people: People): Promise<void> {
@@ -196,10 +202,16 @@ async function loseMajority(test: Test, people: People): Promise<void> {
     await cluster.paste('**Once it has succeeded,**');
     await comesBack();
   });
-  await test.step('with all data gone, a plain install makes no new cluster beside the backups', async () => {
+  await test.step('a rollback to the install does not repeat its permission', async () => {
+    await cluster.shell(`helm rollback rockpool 1
+      kubectl wait --for=condition=complete job/rockpool-form --timeout=240s`);
+    assert.match(await cluster.run('kubectl', 'logs', 'job/rockpool-form'), /^Nothing is done/);
+  });
+  await test.step('with all data gone, a plain install makes no new cluster', async () => {
     await cluster.paste('**To restore a backup,**');
     await cluster.shell(`helm install rockpool ${cluster.chart} --values rockpool.yaml
-      until kubectl logs job/rockpool-form | grep -e --restore; do sleep 2; done`);
+      until kubectl logs rockpool-0 | grep 'all are empty'; do sleep 2; done`);
+    assert.equal(await cluster.run('kubectl', 'get', 'jobs', '--output=name'), '');
     assert.deepEqual((await cluster.pods()).filter(isServing), []);
     await cluster.paste('**To restore a backup,**');
   });

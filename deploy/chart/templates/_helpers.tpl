@@ -79,6 +79,11 @@ securityContext:
     {{- end }}
 {{- end }}
 
+{{/* Not empty if this may make a cluster. The chart's Secret outlives `helm uninstall`, and shows that there has been one. */}}
+{{- define "rockpool.mayForm" -}}
+{{- if and .Release.IsInstall .Values.form (not (lookup "v1" "Secret" .Release.Namespace (include "rockpool.name" .) | dig "metadata" "annotations" "helm.sh/resource-policy" "")) }}yes{{ end -}}
+{{- end }}
+
 {{- define "rockpool.peers" -}}
 {{ include "rockpool.name" . }}-peers.{{ .Release.Namespace }}.svc
 {{- end }}
