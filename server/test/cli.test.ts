@@ -229,6 +229,11 @@ t.test('rockpool init makes a cluster once, and finds it afterwards', async (t) 
     code: 1,
     errors: /CLI_INIT_PARTIAL/,
   });
+  const inCompose = { STARTED_BY: 'rockpool-compose', CLUSTER_SECRET_FILE: join(dir, 'secret') };
+  t.match(await run(['init', '--data', data, '--nodes', nodes], inCompose), {
+    code: 0,
+    out: /cannot join: see deploy\/README.md/,
+  });
   t.match(await run(['init', '--data', data]), {
     code: 1,
     errors: /a node in .*node-1, so no second/,

@@ -8,7 +8,7 @@ import { formerClusterSign } from '../former-cluster.ts';
 import { emptyNodesJoin } from '../forming-settings.ts';
 import { nodeDirectory } from '../node-directory.ts';
 import { operatorMessage } from '../operator-errors.ts';
-import { joinWithAnd } from '../phrases.ts';
+import { COMPOSE_LOSS_PAGE, joinWithAnd } from '../phrases.ts';
 import { passkeysProblem, secondClusterProblem } from './before-start.ts';
 import { dataDirectory } from './data-directory.ts';
 import { writeRelay } from './write-relay.ts';
@@ -51,6 +51,9 @@ export const initCommand = command({
       terminal.out(
         `There is no node in ${joinWithAnd(empty)}. New ones join the cluster when they start.`,
       );
+      // The same directories are empty when a single node grows, so this is no reason to refuse.
+      if (empty.length > present.length)
+        terminal.out(`If they have lost their data, they cannot join: see ${COMPOSE_LOSS_PAGE}.`);
       return 0;
     }
     // A service starts no node after a failure here, and two of three are a working cluster.
