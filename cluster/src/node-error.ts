@@ -8,7 +8,8 @@ interface NodeErrorEntry {
 
 const entry = (message: string, remedy: string): NodeErrorEntry => ({ message, remedy });
 
-const REPLACE_NODE = 'replace it with a new node (rockpool token, join, replace).';
+const REPLACE_NODE =
+  'replace it with a new node: one with an empty directory joins by the secret of the cluster, or by a token.';
 
 export const NODE_ERRORS = {
   STORE_DAMAGED: entry(
@@ -95,7 +96,7 @@ export const NODE_ERRORS = {
   ),
   FORM_NO_MAJORITY: entry(
     'The cluster has no majority, or this member is still catching up.',
-    'Start the other nodes. Only if their data is lost: run rockpool recover on a node that has data, or delete the data of all and run rockpool form --restore FILE.',
+    'Start the nodes that have data. If most have lost theirs, run rockpool recover on one that has it: that may be the last copy. Only with a verified backup may you empty all nodes, and run rockpool form --restore FILE.',
   ),
   FORM_WRONG_ADDRESS: entry(
     'The member does not reach the new node at its address.',

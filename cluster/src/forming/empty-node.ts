@@ -91,7 +91,12 @@ export class EmptyNode {
     if (address === undefined) return WAITING.forOwnAddress(survey.map(({ at }) => at));
     this.#standing = { ...this.#standing, address };
     const members = membersIn(survey);
-    if (members.length === 0) return WAITING.forPermission(foundingObstacle(survey, size));
+    if (members.length === 0) {
+      const obstacle = foundingObstacle(survey, size);
+      const { backup } = emptyNodesIn(survey).find((node) => node.backup !== '') ?? {};
+      // A node that does not answer may have the data, so nothing is advised that would give it up.
+      return obstacle === undefined ? WAITING.forPermission(backup) : WAITING.forNodes(obstacle);
+    }
     if (new Set(members.map(({ view }) => view.clusterId)).size > 1) {
       return WAITING.forOneCluster(members.map(({ at, view }) => `${at} (${view.clusterId})`));
     }
@@ -148,8 +153,11 @@ export class EmptyNode {
 const WAITING = {
   forOwnAddress: (asked: readonly string[]) =>
     `This node is at none of the expected addresses (${asked.join(', ')}). Add it, or set ROCKPOOL_PEER_ANNOUNCE.`,
-  forPermission: (obstacle = 'All nodes are there, and all are empty.') =>
-    `No cluster answers. ${obstacle} If there is one, start its nodes. If all its data is lost, restore a backup: rockpool form --restore FILE. To begin a new one: rockpool form.`,
+  forNodes: (obstacle: string) => `No cluster answers, and not all nodes are there. ${obstacle}`,
+  forPermission: (backup: string | undefined) =>
+    backup === undefined
+      ? 'All nodes are there, and all are empty. To begin a new cluster: rockpool form. If disks are missing, mount them. If the data is lost: rockpool form --restore FILE.'
+      : `All nodes are there, and all are empty, but one has a backup: ${backup}. If disks are missing, mount them. If the data is lost: rockpool form --restore FILE.`,
   forOneCluster: (members: readonly string[]) =>
     `Nodes of different clusters answer: ${members.join(', ')}. After a restore or recovery, delete the data of the former nodes.`,
 };

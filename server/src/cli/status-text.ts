@@ -38,7 +38,7 @@ const PEER_TROUBLES: Readonly<Record<string, string>> = {
   unreachable: 'there is no route to it',
   nobodyListens: 'nothing listens on its port',
   silent: 'it does not answer',
-  cut: 'its connections are closed at once',
+  cut: 'its connections are closed at once; it may be starting, or have no data (see its log)',
   otherKey: 'another node answers at its address (PEER_UNKNOWN_KEY)',
   oneWay: 'this node reaches it, but it does not reach this node',
 };
