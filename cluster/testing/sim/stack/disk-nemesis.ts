@@ -190,8 +190,9 @@ export class DiskNemesis {
       this.#backups.set(victim, { peers, store, note });
       return;
     }
-    // A running process notices only damaged rows, because it holds its log in memory.
-    if (victim.isUp && random.chance(0.4)) {
+    // A running process notices only damaged rows, because it holds its log in memory. One that is still starting
+    // may have verified the row already, and could not be expected to refuse it.
+    if (victim.cluster !== undefined && random.chance(0.4)) {
       if (!victim.model.flipBit(random, ...ROWS)) return;
       victim.damage = 'bitFlip';
       this.#parts.coverage.count('bitFlipped');
