@@ -81,8 +81,12 @@ t.test('each dialog that the source opens by its name exists', async (t) => {
     ),
   );
   t.ok(opened.includes('help'));
+  const { inWindow } = await importFromPage<typeof import('../src/features/window/feature.tsx')>(
+    'features/window/feature.tsx',
+  );
+  const dialogs = { ...slots.dialogs, ...inWindow().dialogs };
   // The dialog of invites is a part of the page, because it keeps its link while it is closed.
-  t.same([...new Set(opened.filter((name) => !(name in slots.dialogs)))], ['invite']);
+  t.same([...new Set(opened.filter((name) => !(name in dialogs)))], ['invite']);
 });
 
 t.test('only allowed actions are offered', async (t) => {

@@ -7,7 +7,7 @@ import { dialogOnUse, partOnUse } from '../../ui/on-use.tsx';
 import { t, WindowNote } from './window-notes.tsx';
 
 /** This is a function so that only the agent's window preloads these parts, and the web client does not. */
-const inWindow = (): Feature => ({
+export const inWindow = (): Feature => ({
   railFoot: [WindowNote],
   pageBars: [partOnUse(async () => (await import('./saved-note.tsx')).SavedBar)],
   dialogs: {
