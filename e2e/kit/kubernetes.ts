@@ -63,7 +63,7 @@ export class Kubernetes implements Servers {
     return new Kubernetes(new Operator(folder, process.env), certificate);
   }
 
-  /** Puts the files that the page expects into the operator's folder. */
+  /** Puts the certificate and the packed chart into the operator's folder, where the commands of docs/kubernetes.md expect them. */
   async prepare(): Promise<void> {
     await this.shell(`cp "$LAB_TLS"/* . && '${ROOT}/tools/release/pack-chart.sh' ${this.chart}`);
   }

@@ -60,7 +60,7 @@ export function emptyNodesJoin(env: Environment): boolean {
 /** deploy/docker-compose.yml uses names without ROCKPOOL_, because a node of an earlier release would refuse those. */
 function fromCompose(env: Environment): { readonly file: string; readonly nodes: string } {
   const file = (isInCompose(env) && env['CLUSTER_SECRET_FILE']) || '';
-  // The service `init` writes the file, and a node can be started without that service.
+  // The file may be missing: the service `init` writes it, and `docker compose up --no-deps` skips that service.
   return existsSync(file) ? { file, nodes: env['CLUSTER_NODES'] ?? '' } : { file: '', nodes: '' };
 }
 

@@ -40,8 +40,8 @@ export class CommandDelay {
   }
 
   /**
-   * Asks this node and all connected ones, and returns what ends the delay. undefined if a released node leads a
-   * group: that would go on, and the commands of the others would wait in vain.
+   * Starts the delay on this node and all connected ones, and returns the function that ends it. Returns undefined
+   * if a node of an earlier release leads a group. Such a node cannot delay commands, so the backup would gain nothing.
    */
   begin(forMs: number): (() => void) | undefined {
     const { places, leaders } = this.#ports;

@@ -2,9 +2,9 @@
 // is a member of every group. Three nodes vote (in the meta group five, from nine nodes on); the others are
 // learners.
 //
-// Each vote has a cost (costOf), and moves only to a node where that is lower. Such a move lowers, in this
-// order of importance: the pairs of voters in one zone, those on one machine, the votes of nodes that are gone,
-// and the sums of the squares of the shares of machines and of nodes. None can fall for ever, so the moves end.
+// A vote moves only to a node where its cost (costOf) is lower. The cost counts these faults, the worst first:
+// voters that share a zone, voters that share a machine, votes on nodes that are gone, and unequal shares of votes
+// among machines and among nodes. Each move lowers one of them without raising a worse one, so the moves end.
 
 import type { ConfigurationChange } from '../core/configuration.ts';
 import type { Configuration, NodeId } from '../core/entry.ts';

@@ -107,7 +107,8 @@ export class Reconciler {
     if (!isSettledLeader(status)) return;
     const { self, isConnected, places } = this.#ports;
     const { group } = member;
-    // A node that is away may know none of the new ones, and needs a voter of the meta group that it knows.
+    // A node that is away does not know the nodes that have joined since, and can catch up only from a leader of the
+    // meta group that it knows. So that group's votes are not moved for equal shares until all nodes are back.
     const ignoresShares = group === META_GROUP && !this.#isWhole(nodes);
     const change = nextChange({
       group,

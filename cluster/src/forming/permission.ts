@@ -58,7 +58,7 @@ async function allJoined(size: number, ports: FormingPorts): Promise<FormingResu
   do {
     const members = membersIn(await ports.survey());
     const [first] = members;
-    // Until the votes are given out, the cluster does not survive the loss of its founder.
+    // At first the founder is the only voter. The cluster survives its loss only once each group has three.
     const isSafe = size < VOTERS || members.every(({ voters }) => voters >= VOTERS);
     if (first !== undefined && members.length >= size && isSafe) {
       return { kind: 'formed', clusterId: first.view.clusterId };

@@ -78,7 +78,7 @@ function majorityProblem({ self, peers, groups }: ClusterStatus): string | undef
   return operatorMessage('CLI_MAJORITY_NEEDED', words);
 }
 
-/** Whether every group keeps a majority without all nodes of this node's machine or zone. */
+/** Why this node's whole machine or zone must not stop; undefined if every group would keep its majority. */
 function placeProblem(cluster: ClusterStatus, scope: 'machine' | 'zone'): string | undefined {
   const { self, peers, groups } = cluster;
   const placeOf = scope === 'machine' ? machineOf : ({ zone }: Place) => zone;
