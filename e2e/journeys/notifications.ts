@@ -71,6 +71,13 @@ async function run(test: ClusterTest, stub: PushServiceStub, directory: string):
   await test.step('signing out ends the subscription', async () => {
     await ben.openSetting('Account');
     await ben.press('Sign out');
+    // A page renews its subscription on several occasions, and one of them may fall into the sign-out.
+    await ben.page.evaluate(() => {
+      const data = { type: 'subscriptionChanged' };
+      const tell = () =>
+        navigator.serviceWorker.dispatchEvent(new MessageEvent('message', { data }));
+      setInterval(tell, 100);
+    });
     await ben.press('Sign out and delete');
     await ben.button('Sign in with a passkey').waitFor();
     await becomes(() => browser.subscription, undefined);

@@ -4,6 +4,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { MemberView } from '@rockpool/client-core';
 import t from 'tap';
+import type * as WindowFeature from '../src/features/window/feature.tsx';
 import { atEnd, collectSlots, type MessageRights, type PoolProps } from '../src/shell/feature.ts';
 import type { Message } from '../src/shell/rights.ts';
 import { importFromPage } from './page-modules.ts';
@@ -81,9 +82,7 @@ t.test('each dialog that the source opens by its name exists', async (t) => {
     ),
   );
   t.ok(opened.includes('help'));
-  const { inWindow } = await importFromPage<typeof import('../src/features/window/feature.tsx')>(
-    'features/window/feature.tsx',
-  );
+  const { inWindow } = await importFromPage<typeof WindowFeature>('features/window/feature.tsx');
   const dialogs = { ...slots.dialogs, ...inWindow().dialogs };
   // The dialog of invites is a part of the page, because it keeps its link while it is closed.
   t.same([...new Set(opened.filter((name) => !(name in dialogs)))], ['invite']);

@@ -13,7 +13,11 @@ import { useEffect, useEffectEvent, useMemo, useState } from 'react';
 import { createPortal } from 'react-dom';
 import english from '../../../messages/en/notifications.json' with { type: 'json' };
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
-import { closeNotifications, notifyingWorker } from '../../platform/adapters/notifications.ts';
+import {
+  changeSubscription,
+  closeNotifications,
+  notifyingWorker,
+} from '../../platform/adapters/notifications.ts';
 import { keepsPushedRecords } from '../../platform/adapters/service-worker.ts';
 import { texts } from '../../platform/language/texts.ts';
 import { logged } from '../../platform/log.ts';
@@ -174,9 +178,6 @@ function useNews(isOn: boolean, showsText: boolean) {
 const RETRY_FIRST_MS = 2_000;
 const RETRY_MAX_MS = 10 * 60_000;
 
-/** Changes run one at a time, so that the last one counts. */
-let changing: Promise<unknown> = Promise.resolve();
-
 /** Subscribes at each new connection, because the servers may have another key by then. */
 function usePush(isOn: boolean, hasNoLock: boolean): void {
   const { rockpool, runsEngine } = useServices();
@@ -198,11 +199,7 @@ function usePush(isOn: boolean, hasNoLock: boolean): void {
       if (state === 'failed')
         timer = setTimeout(() => changeInTurn(Math.min(4 * retryMs, RETRY_MAX_MS)), retryMs);
     };
-    const changeInTurn = (retryMs: number) => {
-      changing = changing
-        .then(() => change(retryMs))
-        .catch(logged('The push subscription was not changed.'));
-    };
+    const changeInTurn = (retryMs: number) => changeSubscription(() => change(retryMs));
     const onMessage = ({ data }: MessageEvent) => {
       if (data.type === SUBSCRIPTION_CHANGED) changeInTurn(RETRY_FIRST_MS);
     };

@@ -1,6 +1,7 @@
 // The page's access to the notifications that it and its service worker have shown.
 
 import { deleteDB } from 'idb';
+import { logged } from '../log.ts';
 import {
   type About,
   NOTIFICATIONS_DATABASE,
@@ -29,13 +30,28 @@ export async function closeNotifications(
   });
 }
 
+let changing: Promise<unknown> = Promise.resolve();
+let hasEnded = false;
+
+/** Runs changes of the push subscription one after the other, and none after a sign-out. */
+export function changeSubscription(change: () => Promise<unknown>): void {
+  changing = changing
+    .then(() => hasEnded || change())
+    .catch(logged('The push subscription was not changed.'));
+}
+
+async function endSubscription(): Promise<void> {
+  const worker = await notifyingWorker();
+  await (await worker?.pushManager.getSubscription())?.unsubscribe();
+}
+
 /** After a sign-out nothing wakes this browser, and nothing is left in its system. Never rejects. */
 export async function endNotifications(): Promise<void> {
-  const unsubscribed = notifyingWorker()
-    .then((worker) => worker?.pushManager.getSubscription())
-    .then((subscription) => subscription?.unsubscribe());
+  hasEnded = true;
   const ended = Promise.allSettled([
-    unsubscribed,
+    // A change that has begun may never end, or may still subscribe. So this is done both now and after it.
+    endSubscription(),
+    changing.then(endSubscription),
     closeNotifications(),
     deleteDB(NOTIFICATIONS_DATABASE),
     navigator.clearAppBadge?.(),
