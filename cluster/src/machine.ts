@@ -21,6 +21,8 @@ export interface Transport {
   send(nodeId: string, kind: FrameKind, payload: Uint8Array): boolean;
   /** Nodes were added or removed, or changed their address. */
   membersChanged(): void;
+  /** Closes the peer's connection to this node. The peer makes a new one. */
+  reconnect(nodeId: string): void;
   stop(): Promise<void>;
 }
 

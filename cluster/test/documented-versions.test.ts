@@ -13,6 +13,7 @@ const VERSIONS: Readonly<Record<string, readonly [file: string, constant: string
   'BAK-1': ['cluster/src/backup/backup-format.ts', 'BACKUP_VERSION'],
   'PEER-2': ['cluster/src/format/peer-frame.ts', 'FRAME_VERSION'],
   'PEER-14': ['cluster/src/format/command-delay.ts', 'DELAY_VERSION'],
+  'PEER-15': ['cluster/src/peer/introductions.ts', 'INTRODUCTION_VERSION'],
   'JOIN-1': ['cluster/src/joining/join-token.ts', 'VERSION'],
   'JOIN-3': ['cluster/src/joining/join-messages.ts', 'VERSION'],
 };

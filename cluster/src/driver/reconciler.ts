@@ -107,8 +107,8 @@ export class Reconciler {
     if (!isSettledLeader(status)) return;
     const { self, isConnected, places } = this.#ports;
     const { group } = member;
-    // A node that is away does not know the nodes that have joined since, and can catch up only from a leader of the
-    // meta group that it knows. So that group's votes are not moved for equal shares until all nodes are back.
+    // A released node takes no introductions, and catches up only from a leader of the meta group that it knows. The
+    // node that is away may be one, so that group's votes are not moved for equal shares until all nodes are back.
     const ignoresShares = group === META_GROUP && !this.#isWhole(nodes);
     const change = nextChange({
       group,
@@ -174,7 +174,9 @@ export class Reconciler {
   #isInOtherGroup(node: string): boolean {
     return [...this.#members.values()].some(({ group, raft }) => {
       const { configuration } = raft.status();
-      return group !== META_GROUP && isMember(configuration, node);
+      // A node that has just joined does not know the members of a group until it gets the group's snapshot.
+      const isUnknown = configuration.voters.length === 0;
+      return group !== META_GROUP && (isUnknown || isMember(configuration, node));
     });
   }
 

@@ -1,6 +1,6 @@
-// A node that was away while another one joined refuses that node, and learns of it only from the meta group. If
-// the new node leads that group, the returning node would never learn anything again. So the leader of the meta
-// group hands it over when a node keeps accepting and closing its connections.
+// A released node takes no introductions. If it was away while another one joined, it refuses that node, and learns of
+// it only from the meta group. If the new node leads that group, the returning node would never learn anything again.
+// So the leader of the meta group hands it over when a node keeps accepting and closing its connections.
 
 /** A node that stops, or a network that fails, ends each of the two connections once. */
 const BREAKS_MIN = 5;

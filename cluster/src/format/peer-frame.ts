@@ -27,8 +27,9 @@ export const FRAME_KIND = {
   snapshotChunk: 7,
   snapshotAnswer: 8,
   idleGroups: 9,
-  /** Only to nodes that have told their place: released ones close the connection. */
+  /** This kind and the next go only to nodes that have told their place: released ones close the connection. */
   commandDelay: 10,
+  introduction: 11,
 } as const;
 
 export type FrameKind = (typeof FRAME_KIND)[keyof typeof FRAME_KIND];

@@ -1,13 +1,10 @@
 // The requests and answers of forming, [FORM-2].
 
 import { ByteReader, ByteWriter, fromHex, toHex } from '../format/bytes.ts';
-import {
-  decodeCanonicalNode,
-  decodeJoinAnswer,
-  encodeJoinAnswer,
-} from '../joining/join-messages.ts';
+import { decodeJoinAnswer, encodeJoinAnswer } from '../joining/join-messages.ts';
 import { validateNode } from '../joining/validate-node.ts';
 import { encodeNode } from '../meta/meta-records.ts';
+import { decodeCanonicalNode } from '../meta/sent-nodes.ts';
 import type { NewNode } from '../ports.ts';
 import type { Answer } from './decisions.ts';
 

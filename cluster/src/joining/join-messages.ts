@@ -6,12 +6,12 @@
 import type { TLSSocket } from 'node:tls';
 import { ByteReader, ByteWriter, fromHex, toHex } from '../format/bytes.ts';
 import {
-  decodeNode,
   decodeSlotTable,
   encodeNode,
   encodeSlotTable,
   type MemberNode,
 } from '../meta/meta-records.ts';
+import { decodeCanonicalNode, encodeNodes, readNodes } from '../meta/sent-nodes.ts';
 import type { ClusterView, NewNode } from '../ports.ts';
 import { SECRET_BYTES } from './join-token.ts';
 import { validateNode } from './validate-node.ts';
@@ -54,16 +54,8 @@ export function decodeJoinRequest(bytes: Uint8Array): JoinRequest | undefined {
 export function encodeJoinAnswer(answer: JoinAnswer): Uint8Array {
   if (!answer.ok) return Uint8Array.of(1, ...Buffer.from(answer.code));
   const { clusterId, realm, nodes, slotTable } = answer.view;
-  const listed = nodes.map((node) => {
-    const record = encodeNode(node);
-    return new ByteWriter(18 + record.length)
-      .bytes(fromHex(node.id))
-      .u16(record.length)
-      .bytes(record)
-      .finish();
-  });
-  const head = new ByteWriter(50).u8(0).bytes(fromHex(clusterId)).bytes(fromHex(realm));
-  return Buffer.concat([head.u8(nodes.length).finish(), ...listed, encodeSlotTable(slotTable)]);
+  const head = new ByteWriter(49).u8(0).bytes(fromHex(clusterId)).bytes(fromHex(realm));
+  return Buffer.concat([head.finish(), encodeNodes(nodes), encodeSlotTable(slotTable)]);
 }
 
 export function decodeJoinAnswer(bytes: Uint8Array): JoinAnswer | undefined {
@@ -75,13 +67,8 @@ export function decodeJoinAnswer(bytes: Uint8Array): JoinAnswer | undefined {
   }
   const clusterId = toHex(reader.bytes(16));
   const realm = toHex(reader.bytes(32));
-  const count = reader.u8();
-  const nodes: MemberNode[] = [];
-  for (let at = 0; at < count; at += 1) {
-    const node = decodeCanonicalNode(toHex(reader.bytes(16)), reader.bytes(reader.u16()));
-    if (node === undefined) return undefined;
-    nodes.push(node);
-  }
+  const nodes = readNodes(reader);
+  if (nodes === undefined) return undefined;
   const slotTable = decodeSlotTable(reader.rest());
   if (kind !== 0 || !reader.complete || slotTable === undefined) return undefined;
   return { ok: true, view: { clusterId, realm, nodes, slotTable } };
@@ -120,13 +107,4 @@ export function receiveMessage(socket: TLSSocket, bytesMax: number): Promise<Uin
 
 export function withLength(message: Uint8Array): Uint8Array {
   return new ByteWriter(4 + message.length).u32(message.length).bytes(message).finish();
-}
-
-/** undefined also if the record is not encoded in the canonical way. */
-export function decodeCanonicalNode(id: string, record: Uint8Array): MemberNode | undefined {
-  const node = decodeNode(id, record);
-  if (node === undefined || node.name.length > 255 || node.peerAddress.length > 255)
-    return undefined;
-  const isText = !`${node.name}${node.peerAddress}`.includes('\ufffd');
-  return isText && Buffer.from(encodeNode(node)).equals(record) ? node : undefined;
 }

@@ -72,7 +72,7 @@ export class JoinServer {
       const isCoded = error instanceof NodeError || error instanceof ClusterError;
       const code = isCoded ? error.code : 'CLUSTER_STOPPED';
       this.#ports.logger.warn(
-        { code, node: request.node.id },
+        { code, node: request.node.id, ...(!isCoded && { reason: String(error) }) },
         'a node with a valid join token could not be added',
       );
       this.#answer(socket, { ok: false, code });

@@ -8,8 +8,7 @@ import { Driver } from '../driver/driver.ts';
 import { Places } from '../driver/places.ts';
 import { ByteReader, toHex } from '../format/bytes.ts';
 import { FRAME_KIND, type PeerFrame } from '../format/peer-frame.ts';
-import { encodeHello, type Hello } from '../format/peer-payload.ts';
-import { decodePlace, encodePlace } from '../format/place.ts';
+import type { Hello } from '../format/peer-payload.ts';
 import { KEY_KIND } from '../format/store-key.ts';
 import { MemberServer } from '../forming/member-server.ts';
 import { JoinServer } from '../joining/join-server.ts';
@@ -18,7 +17,6 @@ import { FIRST_LEVEL, type MemberNode } from '../meta/meta-records.ts';
 import { MetaState } from '../meta/meta-state.ts';
 import { NodeError, type NodeErrorCode } from '../node-error.ts';
 import { type ClusterTiming, DEFAULT_TIMING, type StartOptions } from '../options.ts';
-import { AnnouncedAddresses } from '../peer/announced-addresses.ts';
 import type { NodeKey } from '../peer/node-key.ts';
 import { FORM_PROTOCOL } from '../peer/peer-listener.ts';
 import type { PeerPorts } from '../peer/peer-ports.ts';
@@ -37,14 +35,13 @@ import { loadMembers } from './load-members.ts';
 import { type NodeFile, readNodeFiles } from './node-files.ts';
 import { NodeReports } from './node-reports.ts';
 import { openOnDisk } from './open-on-disk.ts';
+import { PeerGreetings } from './peer-greetings.ts';
 
 /**
  * The store lacks votes or entries that other nodes have seen acknowledged; a restart would not bring them
  * back.
  */
 const DATA_LOSS_CODES: ReadonlySet<NodeErrorCode> = new Set(['PEER_INCARNATION', 'STORE_BEHIND']);
-
-const PLACE_RETRY_MS = 1_000;
 
 /** Starts the node of a data directory. Rejects with NodeError. */
 export async function startCluster(options: StartOptions): Promise<ClusterNode> {
@@ -117,7 +114,6 @@ class NodeStart {
   });
   readonly #joinServer: JoinServer;
   readonly #memberServer: MemberServer;
-  readonly #addresses = new AnnouncedAddresses();
   readonly #listeners = new NodeListeners();
   #cluster: ClusterNode | undefined;
   #store: LogStore | undefined;
@@ -147,7 +143,8 @@ class NodeStart {
     const { meta, self } = await this.#loadMeta(store);
     this.#store = store;
     const places = this.#placesOf(meta, self);
-    const transport = this.#machine.makeTransport(this.#peerPorts(store, meta, self, places));
+    const greetings = this.#greetingsOf(meta, self, places);
+    const transport = this.#machine.makeTransport(this.#peerPorts(store, meta, self, greetings));
     this.#transport = transport;
     const departed = (nodeId: string) => reports.departed(nodeId);
     const driver = new Driver({ ...this.#driverPorts(store, meta, transport), places, departed });
@@ -167,7 +164,7 @@ class NodeStart {
       submissions,
       transport,
       clock,
-      announce: () => this.#announce(meta, transport, self),
+      announce: () => greetings.announce(),
     });
     this.#levels = levels;
     const reports = new NodeReports({ submissions, logger, clock, isStopped });
@@ -186,7 +183,7 @@ class NodeStart {
     const port = await transport.start(address);
     const host = address.host.includes(':') ? `[${address.host}]` : address.host;
     meta.onNodesChanged(() => {
-      transport.membersChanged();
+      greetings.listChanged();
       this.#listeners.nodes.emit();
     });
     meta.onLevelChanged(() => this.#listeners.level.emit(meta.level));
@@ -226,6 +223,18 @@ class NodeStart {
       own: this.#options.place ?? {},
       addressOf: (nodeId) => meta.node(nodeId)?.peerAddress,
       bootOf: (nodeId) => this.#peers.bootOf(nodeId),
+    });
+  }
+
+  #greetingsOf(meta: MetaState, self: MemberNode, places: Places): PeerGreetings {
+    return new PeerGreetings({
+      options: this.#options,
+      meta,
+      places,
+      clock: this.#machine.clock,
+      hello: () => this.#hello(self),
+      transport: () => (this.#stopping === undefined ? this.#transport : undefined),
+      placed: () => this.#listeners.nodes.emit(),
     });
   }
 
@@ -336,7 +345,13 @@ class NodeStart {
     };
   }
 
-  #peerPorts(store: LogStore, meta: MetaState, self: MemberNode, places: Places): PeerPorts {
+  #peerPorts(
+    store: LogStore,
+    meta: MetaState,
+    self: MemberNode,
+    greetings: PeerGreetings,
+  ): PeerPorts {
+    const { known, addresses } = greetings;
     const { addressOf, logger, peerAddresses } = this.#options;
     return {
       self,
@@ -344,15 +359,15 @@ class NodeStart {
       hello: () => this.#hello(self),
       key: () => (this.#keys ?? this.#parts).key,
       logger,
-      members: () => meta.nodes,
-      member: (nodeId) => meta.node(nodeId),
-      memberByFingerprint: (fingerprint) => meta.byFingerprint(fingerprint),
+      members: known.all,
+      member: known.byId,
+      memberByFingerprint: known.byFingerprint,
       formerMember: (fingerprint) => meta.formerId(fingerprint),
       onJoining: (socket) =>
         (socket.alpnProtocol === FORM_PROTOCOL ? this.#memberServer : this.#joinServer).handle(
           socket,
         ),
-      addressOf: addressOf ?? ((node) => peerAddresses?.get(node.name) ?? this.#addresses.of(node)),
+      addressOf: addressOf ?? ((node) => peerAddresses?.get(node.name) ?? addresses.of(node)),
       header: (receiver) => ({
         clusterId: this.#file.clusterId,
         sender: self.id,
@@ -367,27 +382,21 @@ class NodeStart {
       admit: (nodeId, claim) => this.#peers.admit(nodeId, claim),
       onHello: (nodeId, hello) => {
         this.#levels?.heard(nodeId, hello);
-        const place = decodePlace(hello.peerAddress);
-        if (place === undefined) this.#addresses.record(meta.node(nodeId), hello.peerAddress);
-        else if (typeof place === 'string') {
-          const node = meta.node(nodeId)?.name;
-          logger.warn({ node, reason: place }, 'the machine and zone of a peer cannot be read');
-        } else {
-          places.heard(nodeId, place);
-          if ((place.machine ?? place.zone) !== undefined) this.#listeners.nodes.emit();
-        }
+        greetings.heardHello(nodeId, hello);
       },
       onFrame: (frame) => {
-        if (frame.kind !== FRAME_KIND.application) this.#driver?.received(frame);
-        else this.#listeners.message.emit(frame.sender, frame.payload);
+        const { kind, sender, payload } = frame;
+        if (kind === FRAME_KIND.introduction) greetings.heardIntroduction(frame);
+        else if (kind !== FRAME_KIND.application) this.#driver?.received(frame);
+        else if (meta.node(sender) !== undefined) this.#listeners.message.emit(sender, payload);
       },
       onPeerChange: (nodeId) => {
         const connected = this.#transport?.isConnected(nodeId) ?? false;
         logger.info(
-          { node: meta.node(nodeId)?.name, connected },
+          { node: known.byId(nodeId)?.name, connected },
           connected ? 'connected to a peer' : 'not connected to a peer any more',
         );
-        this.#tellPlace(nodeId, self);
+        if (connected) greetings.connected(nodeId);
         if (connected) this.#driver?.peerConnected();
         this.#listeners.peer.emit(nodeId);
       },
@@ -399,21 +408,6 @@ class NodeStart {
   #hello(self: MemberNode): Hello {
     const peerAddress = this.#options.peerAddress ?? self.peerAddress;
     return { level: this.#newestLevel, holdsLevel: this.#parts.hold.isSet, peerAddress };
-  }
-
-  /** Tries again while the peer is connected but its queue is full. */
-  #tellPlace(nodeId: string, self: MemberNode): void {
-    if (this.#stopping !== undefined || this.#transport?.isConnected(nodeId) !== true) return;
-    const peerAddress = encodePlace(this.#options.place ?? {});
-    const hello = encodeHello({ ...this.#hello(self), peerAddress });
-    if (this.#transport.send(nodeId, FRAME_KIND.hello, hello)) return;
-    this.#machine.clock.after(PLACE_RETRY_MS, () => this.#tellPlace(nodeId, self));
-  }
-
-  /** Peers that are not connected get the hello at the start of their next connection. */
-  #announce(meta: MetaState, transport: Transport, self: MemberNode): void {
-    const hello = encodeHello(this.#hello(self));
-    for (const { id } of meta.nodes) transport.send(id, FRAME_KIND.hello, hello);
   }
 
   /** Events are emitted later, so that the submitting caller gets its reply first. */

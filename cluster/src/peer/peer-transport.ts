@@ -95,6 +95,11 @@ export class PeerTransport {
     }
   }
 
+  /** Closes the peer's connection to this node. The peer makes a new one. */
+  reconnect(nodeId: string): void {
+    this.#listener.drop(nodeId);
+  }
+
   /** Number of refusals by the peer port since the start, by code. */
   get refusals(): Readonly<Record<string, number>> {
     return this.#listener.refusals;

@@ -108,6 +108,34 @@ t.test('a node that missed a join catches up although the new node leads META', 
   t.ok(away.meta?.node(joined.id));
 });
 
+t.test('[PEER-15] a node catches up although it knows no voter of META', async (t) => {
+  const cluster = new CalmCluster(6);
+  for (let at = 0; at < 3; at += 1) await cluster.add({ machine: 'old' });
+  await cluster.runFor(4_000);
+  const [first, second, away] = cluster.machines as [SimMachine, SimMachine, SimMachine];
+  await cluster.stop(away);
+  for (const machine of ['a', 'b', 'c']) await cluster.add({ machine });
+  await cluster.runFor(150_000);
+  const oldVoters = () =>
+    [first, second, away].filter(({ id }) => votersOf(cluster)[0]?.includes(id));
+  const joined = cluster.machines.slice(3).map(({ id }) => id);
+  const leader = cluster.live.find((node) => node.cluster?.isLeader(0));
+  const promote = joined.filter((id) => !votersOf(cluster)[0]?.includes(id));
+  leader?.driver?.wake(0);
+  const demote = oldVoters().map(({ id }) => id);
+  leader?.driver?.member(0)?.raft.proposeConfiguration({ promote, demote });
+  await cluster.runFor(3_000);
+  t.same(oldVoters().length, 0);
+  await cluster.start(away);
+  await cluster.runFor(10_000);
+  t.ok(away.cluster?.ready());
+  const peers = away.cluster?.nodes.peers() ?? [];
+  t.same(
+    peers.map(({ connected }) => connected),
+    [true, true, true, true, true],
+  );
+});
+
 t.test('nodes that do not all reach each other come to rest', async (t) => {
   const cluster = new CalmCluster(3);
   for (const machine of ['a', 'a', 'b', 'c', 'd']) await cluster.add({ machine });

@@ -182,7 +182,7 @@ export const FLOW: readonly Mutant[] = [
     mistake: 'the new address that a moved node announces is ignored',
     reportedIn: 'this repository: cluster/test/sim/regressions',
     file: 'node/start-cluster.ts',
-    edits: [['this.#addresses.of(node)', 'node.peerAddress']],
+    edits: [['addresses.of(node)', 'node.peerAddress']],
   },
   {
     id: 'F16a',
