@@ -61,7 +61,11 @@ export class PresenceExchange {
     clearTimeout(this.#flush);
     this.#flush = undefined;
     this.#flushedAtMs = this.#ports.nowMs();
-    for (const message of this.presence.takeDeltas()) this.#broadcast(message);
+    for (const message of this.presence.takeDeltas()) {
+      this.#broadcast(message);
+      // Changes renew the lease too.
+      this.#renewedAtMs = this.#flushedAtMs;
+    }
   }
 
   nodeConnected(node: string): void {
