@@ -7,6 +7,7 @@ import type { SlotRow } from '@rockpool/cluster';
 import { addRows } from '@rockpool/cluster/testing';
 import { freeTcpPort } from '@rockpool/server';
 import { processCpuSeconds } from '../harness/process-cpu.ts';
+import { waitUntilIdle } from '../harness/settled-memory.ts';
 import { POOL_SIZE } from '../signal/load-shape.ts';
 import { enrolPools, rockpool, startNode, waitUntilReady } from '../signal/prepared-node.ts';
 import type { Workload } from './workload.ts';
@@ -40,6 +41,8 @@ async function measureIn(directory: string, accounts: number): Promise<number> {
     await waitUntilReady(node, port);
     const enrol = (pools: number) => enrolPools({ data, port }, join(directory, 'members'), pools);
     await enrol(WARM_UP_POOLS);
+    // After its start a node fills its key index, once, with a seek for each slot in use. That is not the cost of a person.
+    await waitUntilIdle(node.pid);
     const before = processCpuSeconds(node.pid);
     await enrol(POOLS);
     return ((processCpuSeconds(node.pid) - before) * 1000) / (POOLS * POOL_SIZE.people);
