@@ -143,7 +143,8 @@ async function loseMachine(test: Test, machine: number, people: readonly Person[
 async function meetGuest(test: Test, invite: string, people: readonly Person[]): Promise<void> {
   const guest = await test.person('guest');
   await guest.joinAsNewcomer(invite);
-  await converse([...people, guest]);
+  // A newcomer's conversation opens at the first unread message. Writing leads to its end, where the answers appear.
+  await converse([guest, ...people]);
   await guest.leave();
 }
 
