@@ -46,6 +46,8 @@ export interface Feature {
 
   /** In the header of a conversation. */
   readonly poolButtons?: readonly FunctionComponent<PoolProps>[];
+  /** Under the title of the call in which this page takes part. */
+  readonly callLines?: readonly FunctionComponent<PoolProps>[];
   /** In the header's menu "Call and more". Each is asked when the menu is drawn, and undefined offers nothing. */
   readonly liveChoices?: readonly ((
     pool: PoolView,
@@ -248,6 +250,7 @@ export function collectSlots(features: readonly Feature[]): Slots {
     settings: all('settings'),
     privacySettings: all('privacySettings'),
     poolButtons: all('poolButtons'),
+    callLines: all('callLines'),
     liveChoices: all('liveChoices'),
     poolBars: all('poolBars'),
     listParts: all('listParts'),

@@ -5,6 +5,7 @@ import { isolated } from '../../platform/language/isolated.ts';
 import { useServices } from '../../platform/services.ts';
 import { canCaptureScreen } from '../../shell/live/capture.ts';
 import { LivePanel, POOL_GONE, usePool } from '../../shell/live/live-frames.tsx';
+import { drawAll, useSlots } from '../../shell/slots.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
@@ -32,6 +33,7 @@ function Panel({ call }: { readonly call: Calling }) {
   const { others, error } = useHeld(call.state);
   const media = useHeld(call.media.state);
   const { pool, isGone } = usePool(call.poolId);
+  const { callLines } = useSlots();
   useLeaveGuard(error === undefined);
   useWakeLock(error === undefined);
   const title = t('title', { pool: pool ? isolated(poolName(pool)) : '' });
@@ -57,6 +59,7 @@ function Panel({ call }: { readonly call: Calling }) {
         </>
       }
     >
+      {pool && drawAll(callLines, { pool })}
       {media.error && <Failure error={media.error} />}
       <CallTiles pool={pool} others={others} media={media} />
       {pool && others.length === 0 && <Invitation pool={pool} />}

@@ -23,6 +23,11 @@ export interface CallingState {
   readonly error?: ActionError;
 }
 
+export interface CallStart {
+  readonly hasCamera?: boolean;
+  readonly isMuted?: boolean;
+}
+
 const ENDS = { full: ownError(t, 'full'), left: ownError(t, 'ended') };
 /** The engine reports every second. A silence of this length means that it has moved to another tab, so it is asked again. */
 const ENGINE_SILENCE_MS = 4_000;
@@ -30,9 +35,9 @@ const ENGINE_SILENCE_MS = 4_000;
 /** A page is in one call at a time. */
 export const calling = new Held<Calling | undefined>(undefined);
 
-export function joinCall(rockpool: Rockpool, poolId: Id): void {
+export function joinCall(rockpool: Rockpool, poolId: Id, start: CallStart): void {
   calling.get()?.leave();
-  calling.set(new Calling(rockpool, poolId));
+  calling.set(new Calling(rockpool, poolId, start));
 }
 
 export class Calling {
@@ -46,7 +51,7 @@ export class Calling {
   #wasRefused = false;
   #watch: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(rockpool: Rockpool, poolId: Id) {
+  constructor(rockpool: Rockpool, poolId: Id, start: CallStart) {
     this.#rockpool = rockpool;
     this.poolId = poolId;
     const { signal } = this.#ended;
@@ -61,6 +66,8 @@ export class Calling {
       this.#use((call) => call.setMedia(this.#sentMedia()));
       this.#eachLink((link) => link.onSentChanged());
     });
+    if (start.isMuted) this.media.setMuted(true);
+    if (start.hasCamera) void this.media.turnOn('camera');
     // Joining does not wait for the microphone, because somebody without one can still listen.
     void this.media.turnOn('microphone');
     void this.#join();

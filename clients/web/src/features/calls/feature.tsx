@@ -1,8 +1,10 @@
 // Calls among the members of a pool.
 
-import type { PoolView, Rockpool } from '@rockpool/client-core';
+import type { Id, PoolView, Rockpool } from '@rockpool/client-core';
 import { CALL_DEVICES_MAX } from '@rockpool/protocol/limits';
 import { Phone } from 'lucide-react';
+import english from '../../../messages/en/calls.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
 import { loadedSoon } from '../../platform/loaded-on-use.ts';
 import { useServices } from '../../platform/services.ts';
 import type { Feature, LiveChoice } from '../../shell/feature.ts';
@@ -12,7 +14,9 @@ import { Button } from '../../ui/button.tsx';
 import { useHeld } from '../../ui/held.ts';
 import { runOnUse, useLoaded } from '../../ui/on-use.tsx';
 import { listInWords } from '../../ui/words.ts';
-import { t } from './texts.ts';
+import type { CallStart } from './calling.ts';
+
+const t = texts('calls', english);
 
 const callCode = loadedSoon(async () => {
   const [{ calling, joinCall }, { CallPanel }] = await Promise.all([
@@ -33,7 +37,7 @@ function callChoice(pool: PoolView, rockpool: Rockpool): LiveChoice | undefined 
   const isIn = callCode.loaded?.calling.get()?.poolId === pool.id;
   if (isIn || (pool.callers === undefined && !mayWrite(pool))) return undefined;
   const text = t(pool.callers ? 'joinCall' : 'start');
-  return { text, icon: <Phone aria-hidden="true" />, choose: () => join(rockpool, pool) };
+  return { text, icon: <Phone aria-hidden="true" />, choose: () => enterCall(rockpool, pool.id) };
 }
 
 function CallBar({ pool }: { readonly pool: PoolView }) {
@@ -49,7 +53,7 @@ function CallBar({ pool }: { readonly pool: PoolView }) {
       {pool.callers.length >= CALL_DEVICES_MAX ? (
         <span className="small">{t('isFull')}</span>
       ) : (
-        <Button look="primary" onClick={() => join(rockpool, pool)}>
+        <Button look="primary" onClick={() => enterCall(rockpool, pool.id)}>
           {t('join')}
         </Button>
       )}
@@ -57,8 +61,9 @@ function CallBar({ pool }: { readonly pool: PoolView }) {
   );
 }
 
-function join(rockpool: Rockpool, pool: PoolView): void {
-  runOnUse(callCode, ({ joinCall }) => joinCall(rockpool, pool.id));
+/** Starts or joins the call of a pool, and leaves any other one. */
+export function enterCall(rockpool: Rockpool, poolId: Id, start: CallStart = {}): void {
+  runOnUse(callCode, ({ joinCall }) => joinCall(rockpool, poolId, start));
 }
 
 function Panel() {

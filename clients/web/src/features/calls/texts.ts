@@ -1,4 +1,4 @@
-import english from '../../../messages/en/calls.json' with { type: 'json' };
+import english from '../../../messages/en/in-call.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 
-export const t = texts('calls', english);
+export const t = texts('in-call', english);

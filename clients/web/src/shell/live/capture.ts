@@ -1,11 +1,11 @@
 // Asks the browser for the microphone, the camera or the screen, and says in words why it refuses.
 
 import type { ActionResult } from '@rockpool/client-core';
-import english from '../../../messages/en/live.json' with { type: 'json' };
+import english from '../../../messages/en/capture.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 import { ownError } from '../../ui/own-error.ts';
 
-const t = texts('live', english);
+const t = texts('capture', english);
 
 const UNSUPPORTED = ownError(t, 'unsupported');
 const BUSY = ownError(t, 'busy');
