@@ -74,9 +74,15 @@ t.test('[CAST-6] after a lost packet, sound goes on, and video waits for a key f
 t.test('a broadcast reaches a device through a circuit, while no server runs', async (t) => {
   const { world, a, b, relay } = await relayedPair();
   for (const client of [a, b, relay]) client.breakNodePath();
-  const broadcast = await start(a, { title: 'Tides', audio, video, isRecorded: true });
+  const broadcast = await start(a, {
+    title: 'Tides',
+    audio,
+    video,
+    isRecorded: true,
+    isFilm: true,
+  });
   const shown = { title: 'Tides', userId: userOf(a), isHere: false, isRecorded: true, video };
-  t.has(b.pool.broadcasts, [shown]);
+  t.has(b.pool.broadcasts, [{ ...shown, isFilm: true }]);
   const heard = await listen(b);
   const chunks = [chunkOf('video', true, 300_000), chunkOf('audio', true, 80)];
   await a.succeeds(broadcast.push(chunks));
@@ -102,6 +108,8 @@ t.test('what cannot be broadcast is refused with a reason', async (t) => {
     {},
     { audio, title: 'x'.repeat(401) },
     { video: { ...video, width: 1.5 } },
+    { video: { ...video, codec: 'h264' } },
+    { audio: { ...audio, codec: 'vp8' } },
   ])
     t.equal(await refusal(a, options), 'BROADCAST_INVALID');
   const broadcast = await start(a);

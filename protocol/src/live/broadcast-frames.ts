@@ -59,6 +59,8 @@ const broadcastShape = map(
   {
     audio: map({ codec, sampleRate: uint(192_000), channels: uint(8) }, description),
     video: map({ codec, width: uint(4096), height: uint(4096) }, description),
+    /** Nobody answers a film, so listeners may wait longer before they play it. */
+    film: uint(1),
   },
 );
 export type AnnouncedBroadcast = ShapeType<typeof broadcastShape>;

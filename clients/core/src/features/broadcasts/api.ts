@@ -47,6 +47,8 @@ export interface BroadcastView extends BroadcastTracks {
   readonly relays: BroadcastRelays;
   /** The source says that it records. It sends the recording as a file. */
   readonly isRecorded: boolean;
+  /** Listeners should keep some seconds in their buffer. Omitted if false. */
+  readonly isFilm?: boolean;
   /** The source decides who may listen. */
   readonly isClosed: boolean;
   /** The number of listening devices, as the listeners report it. */
@@ -67,6 +69,8 @@ export interface BroadcastOptions extends BroadcastTracks {
   /** `members` by default. */
   readonly relays?: BroadcastRelays;
   readonly isRecorded?: boolean;
+  /** A steady picture and sound matter more than a short delay, so listeners keep a longer buffer. */
+  readonly isFilm?: boolean;
   /** Asked for each device that wants to listen. Without it, all members may. */
   admit?(who: { readonly userId: Id; readonly deviceId: Id }): boolean | Promise<boolean>;
   /** Called every second, and at the end. If it rejects, the broadcast ends. */
@@ -126,7 +130,7 @@ const ERRORS = {
   BROADCAST_INVALID: {
     message: 'The broadcast cannot be announced like this.',
     remedy:
-      'Give it a title of at most 100 characters, and sound or video with a codec and whole numbers.',
+      'Give it a title of at most 100 characters, and sound or video with whole numbers and a codec string of WebCodecs, such as opus, vp8 or avc1.42e028.',
   },
   BROADCAST_CHUNK: {
     message: 'A picture or a piece of sound cannot be broadcast.',

@@ -162,6 +162,7 @@ export class Broadcasts implements Topic {
       ...{ id, title, deviceId, relays, listeners },
       ...(audio && { audio }),
       ...(video && { video }),
+      ...(broadcast.film === 1 && { isFilm: true }),
       userId: user ? toHex(user) : '',
       isHere: deviceId === this.#host.self,
       isRecorded: broadcast.recorded === 1,
@@ -173,13 +174,22 @@ export class Broadcasts implements Topic {
 /** The id of a broadcast begins with that of its source, so that nobody else can announce it. */
 const prefixOf = (device: string) => device.slice(0, 16);
 
-/** Undefined if listeners would refuse it. */
+/** The codec strings of https://www.w3.org/TR/webcodecs-codec-registry/. No browser would play another one. */
+const CODECS = {
+  audio: /^(flac|mp3|opus|vorbis|ulaw|alaw|pcm-\w+|mp4a(\.\w+)+)$/,
+  video: /^(vp8|(av01|avc1|avc3|hev1|hvc1|vp09)(\.\w+)+)$/,
+};
+
+/** Undefined if listeners would refuse it, or could not play it. */
 function announcementOf(options: BroadcastOptions, id: Bytes): AnnouncedBroadcast | undefined {
   const { title = '', relays = 'members', audio, video } = options;
   const flags = { recorded: options.isRecorded ? 1 : 0, closed: options.admit ? 1 : 0 };
   const tracks = { ...(audio && { audio }), ...(video && { video }) };
+  if (audio && !CODECS.audio.test(audio.codec)) return undefined;
+  if (video && !CODECS.video.test(video.codec)) return undefined;
+  const film = options.isFilm && { film: 1 };
   const read = readBroadcast(
-    encodeCbor({ id, title, relays, ...flags, ...tracks, listeners: 0, places: [] }),
+    encodeCbor({ id, title, relays, ...flags, ...tracks, ...film, listeners: 0, places: [] }),
   );
   return read.ok && (audio || video) ? read.value : undefined;
 }
