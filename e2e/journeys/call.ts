@@ -1,11 +1,16 @@
 // A call of three in the NAT laboratory: Ada and Ben in their homes, Cleo on the internet between them.
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import { accessibilityFaults } from '../kit/accessibility.ts';
+import { becomes } from '../kit/becomes.ts';
 import { BoardPage } from '../kit/board-page.ts';
 import { BrowserTest, type Journey } from '../kit/journey.ts';
 import { chooseLive } from '../kit/live/audience.ts';
-import { CounterReader, unplugCamera, useCounterCamera } from '../kit/live/counter-camera.ts';
+import {
+  CounterReader,
+  unplugCamera,
+  useCounterCamera,
+  useScreenWithSound,
+} from '../kit/live/counter-camera.ts';
 import { isAudible } from '../kit/live/sound.ts';
 import { openBrowserIn } from '../kit/namespace-browser.ts';
 import { LabServers } from '../kit/nat/lab-servers.ts';
@@ -47,10 +52,11 @@ export const journey: Journey = {
       await withoutDirectPath(scene);
       await survive(scene);
       await useControls(scene);
+      await part(scene);
     } catch (error) {
       for (const { name, page, complaints } of people)
         report(
-          `${name} sees: ${await page.getByRole('main').locator('> :first-child').ariaSnapshot()}\n${complaints.join('\n')}`,
+          `${name} sees: ${await page.locator('.call-window, .live-panels').last().ariaSnapshot()}\n${complaints.join('\n')}`,
         );
       throw error;
     }
@@ -58,6 +64,7 @@ export const journey: Journey = {
 };
 
 const tileOf = (index: number) => `.call-tile:not([data-look]):nth-of-type(${index})`;
+const voiceOf = (index: number) => `.call-voices audio:nth-of-type(${index})`;
 
 async function gather({ servers, people }: Scene): Promise<void> {
   const [ada, ...others] = people;
@@ -86,7 +93,7 @@ async function survive({ test, lab, servers, people }: Scene): Promise<void> {
     await servers.cutConnections(home);
   }
   await cleo.press('Join');
-  await cleo.page.locator('.live-panel:focus').waitFor();
+  await cleo.page.locator('.call-window h2:focus').waitFor();
   for (const person of people) await person.press('Camera');
   const readers = await Promise.all(
     people.flatMap(({ page }) =>
@@ -97,7 +104,7 @@ async function survive({ test, lab, servers, people }: Scene): Promise<void> {
     await Promise.all(readers.map((reader) => reader.after(Date.now() + 1_000, 10)));
     const seen = await Promise.all(readers.map((reader) => reader.after(sinceMs, 1)));
     for (const { page, name } of people)
-      for (const at of [1, 2]) assert.ok(await isAudible(page, `${tileOf(at)} audio`), name);
+      for (const at of [1, 2]) assert.ok(await isAudible(page, voiceOf(at)), name);
     return Math.max(...seen.map(({ gapMs }) => gapMs));
   };
   await test.step('all three see and hear each other', () => allSeeAndHear(Date.now()));
@@ -113,50 +120,64 @@ async function survive({ test, lab, servers, people }: Scene): Promise<void> {
   });
 }
 
-async function useControls({ test, people: [ada, ben, cleo] }: Scene): Promise<void> {
-  const adaAtBen = `${tileOf(1)} audio`;
-  const untilHeard = async (isHeard: boolean) => {
-    // What is on its way is still played.
-    if ((await isAudible(ben.page, adaAtBen)) === isHeard) return;
-    await ben.page.waitForTimeout(1_000);
-    assert.equal(await isAudible(ben.page, adaAtBen), isHeard);
-  };
-  await test.step('mute, and push to talk', async () => {
+/** What is on its way is still played, so this waits. */
+const hearsAda = (ben: Person, isHeard: boolean) =>
+  becomes(() => isAudible(ben.page, voiceOf(1)), isHeard);
+
+async function useControls({ test, people: [ada, ben] }: Scene): Promise<void> {
+  await test.step('Ada makes the call small, writes, and mutes', async () => {
+    await ada.press('Back to the messages');
+    await ada.say('the tide turns at six');
+    await ben.page
+      .locator('.call-window')
+      .getByText(/new message/)
+      .waitFor();
     // The whiteboard covers the call's panel, so it has these controls too.
     const board = new BoardPage(ada.page);
     await board.open();
     await board.press('Mute');
     await board.press('Close');
     await ben.page.getByRole('img', { name: 'Muted' }).waitFor();
-    await untilHeard(false);
-    await ada.press('Microphone, camera and speaker');
+    await hearsAda(ben, false);
+    await ada.press('Enlarge the call');
+  });
+  await test.step('the sound of her screen is heard while she is muted', async () => {
+    await useScreenWithSound(ada.page);
+    await ada.press('Share your screen');
+    const screen = '[data-look=screen][data-large=true] video';
+    await (await CounterReader.start(ben.page, screen)).after(Date.now(), 3);
+    await hearsAda(ben, true);
+    assert.deepEqual(await accessibilityFaults(ben.page), []);
+    await ada.press('Share your screen');
+  });
+  await test.step('the space bar talks, although a button has the focus', async () => {
+    await ada.press('Choose devices');
     await ada.page.getByLabel('Microphone', { exact: true }).selectOption({ index: 1 });
     await ada.page.getByRole('switch', { name: 'Push to talk' }).check();
     await ada.page.keyboard.press('Escape');
-    await untilHeard(false);
-    await ada.button('Hold to talk').focus();
+    await ada.button('Choose devices').and(ada.page.locator(':focus')).waitFor();
+    await hearsAda(ben, false);
     await ada.page.keyboard.down('Space');
-    await untilHeard(true);
+    await hearsAda(ben, true);
     await ada.page.keyboard.up('Space');
-    await untilHeard(false);
+    await hearsAda(ben, false);
+    assert.equal(await ada.page.locator('dialog[open]').count(), 1);
   });
-  await test.step('a screen is shared', async () => {
-    await ada.page.evaluate(() => {
-      navigator.mediaDevices.getDisplayMedia = () =>
-        navigator.mediaDevices.getUserMedia({ video: true });
-    });
-    await ada.press('Share your screen');
-    await (await CounterReader.start(ben.page, '[data-look=screen] video')).after(Date.now(), 3);
-    assert.deepEqual(await accessibilityFaults(ben.page), []);
-    const directory = test.options.shotsDirectory;
-    for (const person of [ada, ben])
-      if (directory) await person.screenshot(join(directory, `call-${person.name}.png`));
-  });
+}
+
+async function part({ test, lab, people: [ada, ben, cleo] }: Scene): Promise<void> {
   await test.step('a camera disappears, and somebody leaves', async () => {
     await unplugCamera(cleo.page);
     await cleo.page.getByText('The camera is gone').waitFor();
     await cleo.press('Hang up');
     await cleo.messageField.and(cleo.page.locator(':focus')).waitFor();
-    await ben.page.getByText('With 1 other device').waitFor();
+    for (const { page } of [ada, ben]) await page.getByText('With 1 other device').waitFor();
+  });
+  await test.step('a network is cut', async () => {
+    await lab.disconnect('a', 'eth1');
+    const cutMs = Date.now();
+    await ben.page.getByText('The connection to Ada is lost').waitFor();
+    await ben.page.getByText('Nobody else is here').waitFor();
+    test.note(`Ada was gone after ${Date.now() - cutMs} ms`);
   });
 }

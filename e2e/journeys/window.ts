@@ -169,7 +169,7 @@ async function meet({ test, ben }: Scene, window: Person): Promise<void> {
         '.call-tile:not([data-look]):nth-of-type(1) video',
       );
       await reader.after(Date.now(), 2);
-      assert.ok(await isAudible(page, '.call-tile audio'), name);
+      assert.ok(await isAudible(page, '.call-voices audio'), name);
     }
     for (const person of [window, ben]) await person.press('Hang up');
   });

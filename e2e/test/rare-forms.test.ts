@@ -135,7 +135,8 @@ for (const commit of ReleasedData.commits().filter((name) => name !== FIRST_RELE
   t.test(`${commit}: the page has its language and its devices for calls`, async (t) => {
     rare.fakeLocalStorage(forms.localStorage);
     t.equal(chosenLanguage(), 'de');
-    t.has(new OwnMedia().state.get(), { chosen: rare.CALL_DEVICES, isPushToTalk: true });
+    const { capture, state } = new OwnMedia();
+    t.same([capture.state.get().chosen, state.get().isPushToTalk], [rare.CALL_DEVICES, true]);
   });
 
   t.test(`${commit}: the files of a machine keep their meaning`, async (t) => {

@@ -4,7 +4,7 @@ import t from 'tap';
 import type { CallEvents, CallSignal } from '../src/index.ts';
 import { act, join, threeInAPool, userOf } from '../testing/conversation.ts';
 import { type TestClient, twoInAPool } from '../testing/index.ts';
-import { connectionTo, sentBy } from '../testing/relayed-pair.ts';
+import { changeSent, connectionTo, sentBy } from '../testing/relayed-pair.ts';
 
 const VOICE = { hasMicrophone: true, hasCamera: false, hasScreen: false };
 const OFFER: CallSignal = { kind: 'offer', round: 1, text: 'v=0\r\n' };
@@ -68,6 +68,14 @@ t.test('[CALL-1] a call has six devices, also if more join at once', async (t) =
   t.equal(callers.filter(({ seen }) => seen.state.others.length === 5).length, 6);
   const late = all[callers.findIndex(({ seen }) => seen === out?.seen)] ?? a;
   t.equal(await late.failureOf(caller(late).joining), 'CALL_FULL');
+  await all.find((it) => it !== late)?.losePower();
+  await world.time.pass(9_000);
+  const { seen } = await enter(late);
+  const stayed = callers.filter((it) => it.seen.state.end === undefined);
+  const met = stayed.filter((it) =>
+    it.seen.state.others.some(({ userId }) => userId === userOf(late)),
+  );
+  t.same([seen.state.end, met.length], [undefined, 5], 'the place of a vanished caller is free');
 });
 
 t.test('[CALL-1] where only owners write, members join calls but start none', async (t) => {
@@ -97,4 +105,42 @@ t.test('[CALL-1] a newcomer who claims to have come first pushes nobody out', as
   await world.time.pass(2_000);
   const partners = callers.flatMap(({ seen }) => seen.state.others.map(({ userId }) => userId));
   t.same([partners.length, partners.includes(userOf(intruder))], [30, false]);
+});
+
+t.test('[CALL-4] a caller that vanishes is gone within 10 s, and may come back', async (t) => {
+  const { world, a, b, c } = await threeInAPool();
+  const ada = await enter(a);
+  await enter(b);
+  const link = ada.link();
+  const seen = () => [
+    a.pool.callers?.length,
+    c.pool.callers?.length,
+    ada.seen.state.others[0]?.isSilent,
+  ];
+  for (let second = 0; second < 20; second++) {
+    await world.time.pass(1_000);
+    t.same(seen(), [2, 2, false]);
+  }
+  changeSent(b, { control: () => undefined });
+  await world.time.pass(9_000);
+  t.same(seen(), [1, 1, true], 'also for a member who is not in the call');
+  changeSent(b, {});
+  await world.time.pass(4_000);
+  t.same([...seen(), ada.link()], [2, 2, false, link], 'the connection for sound was kept');
+});
+
+t.test('[CALL-4] a released caller, which has no beat, stays in the call', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  const ada = await enter(a);
+  const released = { session: new Uint8Array(16), since: 0, microphone: 1, camera: 0, screen: 0 };
+  b.room.topics.add('call', (host) => {
+    host.announce(encodeCbor(released));
+    return { onFrame() {}, onAnnounced() {}, wanted: () => [], stop() {} };
+  });
+  await world.time.pass(15_000);
+  t.equal(a.pool.callers?.length, 2);
+  t.strictSame(
+    ada.seen.state.others.map(({ isSilent }) => isSilent),
+    [undefined],
+  );
 });

@@ -112,6 +112,21 @@ t.test('a connection that breaks is reconnecting, and after 20 s has no path', a
   t.equal(await phaseAfter(250, 'connected'), 'connected');
 });
 
+t.test('a broken connection is unanswered until the other side sends a signal', async (t) => {
+  const { link, after, hears } = newLink(t, true);
+  const isUnansweredAfter = async (ms: number, connectionState: string) => {
+    for (const connection of FakeConnection.made) connection.connectionState = connectionState;
+    await after(ms);
+    return link.state.get().isUnanswered;
+  };
+  t.equal(await isUnansweredAfter(5_000, 'new'), false, 'it has never worked');
+  await isUnansweredAfter(250, 'connected');
+  t.equal(await isUnansweredAfter(250, 'disconnected'), false);
+  t.equal(await isUnansweredAfter(1_750, 'disconnected'), true);
+  await hears('request', 1);
+  t.equal(await isUnansweredAfter(250, 'disconnected'), false);
+});
+
 t.test('a device that may not show its address makes no connection', async (t) => {
   t.capture(console, 'warn');
   const { after } = newLink(t, true, false);
@@ -123,7 +138,7 @@ t.test(
   'the copies of a picture share the uplink, and a face beside a screen is small',
   async (t) => {
     t.same(encodingOf('camera', 0, false), { maxBitrate: 2_000_000, scaleResolutionDownBy: 1 });
-    t.same(encodingOf('camera', 4, false), { maxBitrate: 500_000, scaleResolutionDownBy: 2 });
+    t.same(encodingOf('camera', 4, false), { maxBitrate: 500_000, scaleResolutionDownBy: 1.5 });
     t.same(encodingOf('camera', 1, true), { maxBitrate: 500_000, scaleResolutionDownBy: 2 });
     t.same(encodingOf('screen', 3, true), { maxBitrate: 1_000_000 });
     t.same(encodingOf('microphone', 7, true), { priority: 'high' });

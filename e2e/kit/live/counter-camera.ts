@@ -41,6 +41,20 @@ export async function useCounterCamera(page: Page): Promise<void> {
   }, COUNTER);
 }
 
+/** Replaces the picker of screens. The screen shows the page's camera, and its sound is a steady tone. */
+export async function useScreenWithSound(page: Page): Promise<void> {
+  await page.evaluate(() => {
+    navigator.mediaDevices.getDisplayMedia = async ({ audio } = {}) => {
+      const stream = await navigator.mediaDevices.getUserMedia({ video: true });
+      const context = new AudioContext();
+      const [tone, sound] = [context.createOscillator(), context.createMediaStreamDestination()];
+      tone.connect(sound);
+      tone.start();
+      return new MediaStream([...stream.getTracks(), ...(audio ? sound.stream.getTracks() : [])]);
+    };
+  });
+}
+
 export async function unplugCamera(page: Page): Promise<void> {
   await page.evaluate(() => dispatchEvent(new Event('unplug-camera')));
 }

@@ -163,7 +163,8 @@ await ada.keep('last');
 const localStorage = {};
 rare.fakeLocalStorage(localStorage);
 const media = new (await load('clients/web/src/features/calls/own-media')).OwnMedia();
-for (const choice of Object.entries(rare.CALL_DEVICES)) media.choose(...choice);
+// In b3f8dd52 a call has no separate capture.
+for (const choice of Object.entries(rare.CALL_DEVICES)) (media.capture ?? media).choose(...choice);
 media.setPushToTalk(true);
 (await load('clients/web/src/platform/language/choice')).chooseLanguage('de');
 

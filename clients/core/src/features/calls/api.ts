@@ -24,6 +24,11 @@ export interface OtherCaller extends Caller {
   readonly link: string;
   /** This device makes the offers on that connection. The other one asks for them. */
   readonly isOffering: boolean;
+  /**
+   * Nothing has come from its engine for some seconds, so the pool's `callers` lack it. Its sound and pictures take another
+   * connection, and may still arrive. Omitted for a device of b3f8dd52, of which that is not known.
+   */
+  readonly isSilent?: boolean;
 }
 
 export interface CallSignal {

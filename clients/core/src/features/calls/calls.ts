@@ -18,7 +18,13 @@ import { notify } from '../../pool/live/notify.ts';
 import type { LivePeer, Topic, TopicHost } from '../../pool/live/topic.ts';
 import type { Call, CallEvents, Caller, CallMedia, CallSignal, calls } from './api.ts';
 import { failed } from './api.ts';
-import { CALL_RACE_MS, CALL_SIGNALS_PER_MINUTE_MAX, CALL_STATE_MS } from './limits.ts';
+import {
+  CALL_BEAT_MS,
+  CALL_RACE_MS,
+  CALL_SIGNALS_PER_MINUTE_MAX,
+  CALL_STATE_MS,
+} from './limits.ts';
+import { Silences } from './silences.ts';
 
 interface CallHost extends TopicHost {
   paths(): IcePaths | undefined;
@@ -30,6 +36,7 @@ interface Own {
   hidesAddress: boolean;
   readonly events: CallEvents;
   cancelState?: () => void;
+  cancelBeat?: () => void;
 }
 
 export function start({ paths }: EngineContext): PartOf<typeof calls> {
@@ -51,7 +58,8 @@ class PoolCall implements Topic {
   readonly #limit: MinuteLimit;
   /** By device: the session that it last reported as left. */
   readonly #left = new Map<string, Bytes>();
-  /** The other devices: first the partners, then in the order in which they came. */
+  readonly #silences: Silences;
+  /** The other devices: first the partners, then in the order in which they came, and last the silent ones. */
   #others: readonly (readonly [device: string, AnnouncedCaller])[] = [];
   #own: Own | undefined;
   #view: readonly Caller[] = [];
@@ -59,6 +67,7 @@ class PoolCall implements Topic {
   constructor(host: CallHost) {
     this.#host = host;
     this.#limit = new MinuteLimit(host.clock, CALL_SIGNALS_PER_MINUTE_MAX);
+    this.#silences = new Silences(host.clock, () => this.#update());
   }
 
   get isJoined(): boolean {
@@ -72,13 +81,14 @@ class PoolCall implements Topic {
   /** [CALL-1] */
   join(media: CallMedia, events: CallEvents): ActionResult<Call> {
     const { mayWrite, self, random, serverMs, paths, hidesAddress } = this.#host;
-    if (this.#others.length >= CALL_DEVICES_MAX) return failed('CALL_FULL');
-    if (this.#others.length === 0 && !mayWrite(self)) return failed('POOL_OWNERS_WRITE');
-    this.stop();
+    const present = this.#others.filter(([device]) => !this.#silences.has(device));
+    if (present.length >= CALL_DEVICES_MAX) return failed('CALL_FULL');
+    if (present.length === 0 && !mayWrite(self)) return failed('POOL_OWNERS_WRITE');
+    if (this.#own !== undefined) this.#leave(this.#own, 'left');
     const announced = { session: random.bytes(16), since: Math.floor(serverMs()), ...flags(media) };
     const own: Own = { announced, events, hidesAddress: hidesAddress() };
     this.#own = own;
-    this.#announce(own, {});
+    this.#beat(own, 0);
     return succeeded({
       setMedia: (next) => this.#announce(own, flags(next)),
       signal: (connectionId, signal) => this.#signal(own, connectionId, signal),
@@ -89,6 +99,7 @@ class PoolCall implements Topic {
 
   stop(): void {
     if (this.#own !== undefined) this.#leave(this.#own, 'left');
+    this.#silences.stop();
   }
 
   wanted(): readonly string[] {
@@ -141,6 +152,12 @@ class PoolCall implements Topic {
     return this.#own === undefined ? [] : this.#others.slice(0, CALL_DEVICES_MAX - 1);
   }
 
+  /** [CALL-4] */
+  #beat(own: Own, beat: number): void {
+    own.cancelBeat = this.#host.clock.after(CALL_BEAT_MS, () => this.#beat(own, beat + 1));
+    this.#announce(own, { beat });
+  }
+
   #announce(own: Own, change: Partial<AnnouncedCaller>): void {
     if (own !== this.#own) return;
     own.announced = { ...own.announced, ...change };
@@ -156,6 +173,7 @@ class PoolCall implements Topic {
     }
     this.#own = undefined;
     own.cancelState?.();
+    own.cancelBeat?.();
     this.#host.announce();
     this.#notify(own, () => own.events.onState({ others: [], end }));
     this.#host.onWantedChanged();
@@ -171,15 +189,17 @@ class PoolCall implements Topic {
       const isIn = read.ok && !(left && equalBytes(left, read.value.session));
       return isIn ? [[device, read.value] as const] : [];
     });
+    this.#silences.follow(all);
     if (own !== undefined) all.push([self, own.announced]);
     all.sort(([a, first], [b, second]) => first.since - second.since || (a < b ? -1 : 1));
     // Current partners stay first. A device chooses its own `since`, and must not be able to displace a partner with it.
     const partners = new Set(this.#partners().map(([device]) => device));
-    this.#others = all
-      .filter(([device]) => device !== self)
-      .sort(([a], [b]) => Number(partners.has(b)) - Number(partners.has(a)));
+    const rank = (device: string) =>
+      this.#silences.has(device) ? 2 : Number(!partners.has(device));
+    this.#others = all.filter(([device]) => device !== self).sort(([a], [b]) => rank(a) - rank(b));
+    const present = all.filter(([device]) => !this.#silences.has(device));
     // Blocked people in a call are shown, so that nobody is heard by them unknowingly. A call of only blocked people is hidden.
-    const shown = all.every(([device]) => isBlocked(device)) ? [] : all;
+    const shown = present.every(([device]) => isBlocked(device)) ? [] : present;
     const view = shown.slice(0, CALL_DEVICES_MAX).map((it) => this.#callerOf(...it));
     if (JSON.stringify(view) !== JSON.stringify(this.#view)) {
       this.#view = view;
@@ -187,7 +207,7 @@ class PoolCall implements Topic {
     }
     if (own === undefined) return;
     const isNew = Math.abs(this.#host.serverMs() - own.announced.since) < CALL_RACE_MS;
-    const place = all.findIndex(([device]) => device === self);
+    const place = present.findIndex(([device]) => device === self);
     if (isNew && place >= CALL_DEVICES_MAX) this.#leave(own, 'full');
     else {
       this.#host.onWantedChanged();
@@ -209,6 +229,7 @@ class PoolCall implements Topic {
       ...this.#callerOf(device, other),
       link: connectionIdOf(own, device, other),
       isOffering: self > device,
+      ...(other.beat !== undefined && { isSilent: this.#silences.has(device) }),
     }));
     this.#notify(own, () => own.events.onState({ others }));
   }

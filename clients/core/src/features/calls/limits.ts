@@ -4,3 +4,7 @@ export const CALL_STATE_MS = 1_000;
 export const CALL_RACE_MS = 10_000;
 /** Signals of a call that one device may send a minute. */
 export const CALL_SIGNALS_PER_MINUTE_MAX = 600;
+/** A device in a call changes its announcement this often, to show that it is still there. */
+export const CALL_BEAT_MS = 3_000;
+/** A device whose announcement has not changed for this long counts as gone from the call, until it changes again. */
+export const CALL_SILENCE_MS = 8_000;

@@ -3,7 +3,9 @@ import { BROADCAST_TITLE_BYTES_MAX } from '@rockpool/protocol/limits';
 import { useEffect, useId, useRef, useState } from 'react';
 import { useServices } from '../../platform/services.ts';
 import type { Outbox } from '../../shell/composer/outbox.ts';
-import { canCaptureScreen } from '../../shell/live/capture.ts';
+import { canCaptureScreen } from '../../shell/live/capture/ask.ts';
+import { Capture } from '../../shell/live/capture/capture.ts';
+import { DeviceFields } from '../../shell/live/capture/device-fields.tsx';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
@@ -14,7 +16,7 @@ import { Switch } from '../../ui/switch.tsx';
 import { tooLongInWords } from '../../ui/too-long.ts';
 import { useAction } from '../../ui/use-action.ts';
 import { canEncode } from './encoder.ts';
-import type { InputKind } from './input.ts';
+import { captureFor, type InputKind, sensorsOf } from './input.ts';
 import { canRecord } from './recorder.ts';
 import { CANNOT_ENCODE, type SendingChoice, sending, startSending } from './sending.ts';
 import { t } from './texts.ts';
@@ -31,16 +33,25 @@ export function BroadcastDialog(props: {
 }) {
   const { rockpool } = useServices();
   const { busy, error = canEncode() ? undefined : CANNOT_ENCODE, run } = useAction();
-  const [form, setForm] = useState<Form>({
+  const [form, setForm] = useState<Form>(() => ({
+    capture: new Capture(),
     kind: 'microphone',
     title: '',
     relays: 'members',
     isRecorded: false,
-  });
+  }));
   // Opening this dialog with Back or a typed address must not start a second broadcast.
   const isSending = useHeld(sending) !== undefined;
   const starting = useRef<AbortController>(null);
-  useEffect(() => () => starting.current?.abort(), []);
+  const { capture } = form;
+  useEffect(
+    () => () => {
+      starting.current?.abort();
+      // A broadcast that has begun has taken the capture over.
+      if (sending.get()?.choice.capture !== capture) capture.close();
+    },
+    [capture],
+  );
   const poolId = props.pool.id;
   const onRecorded = (file: File) => props.outbox.sendFiles(poolId, [file]);
   const isGood =
@@ -78,8 +89,13 @@ function Fields({ form, change }: { readonly form: Form; change(part: Partial<Fo
         label={t('kind')}
         value={form.kind}
         options={kinds.map((value) => ({ value, text: t(`kind.${value}`) }))}
-        onChoose={(kind) => change({ kind, file: undefined })}
+        onChoose={(kind) => {
+          form.capture.close();
+          if (kind === 'camera') void captureFor(kind, form.capture);
+          change({ kind, file: undefined });
+        }}
       />
+      <Preview {...form} />
       {form.kind === 'file' && (
         <div className="field broadcast-file">
           <label htmlFor={fileId}>{t('file')}</label>
@@ -117,6 +133,25 @@ function Fields({ form, change }: { readonly form: Form; change(part: Partial<Fo
           </Switch>
         </div>
       )}
+    </>
+  );
+}
+
+/** Opening the dialog turns nothing on: an address can do that, and the person may want to send a file. */
+function Preview({ kind, capture }: Form) {
+  const { tracks } = useHeld(capture.state);
+  if (kind === 'file') return null;
+  const isOn = tracks[kind] !== undefined;
+  return (
+    <>
+      {kind !== 'camera' && (
+        <div>
+          <Button onClick={() => (isOn ? capture.close() : captureFor(kind, capture))}>
+            {t(isOn ? 'preview.off' : `preview.${kind}`)}
+          </Button>
+        </div>
+      )}
+      <DeviceFields capture={capture} kinds={sensorsOf(kind)} />
     </>
   );
 }

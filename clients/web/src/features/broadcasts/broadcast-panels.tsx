@@ -6,6 +6,8 @@ import { useEffect } from 'react';
 import { isolated } from '../../platform/language/isolated.ts';
 import { logged } from '../../platform/log.ts';
 import { useServices, useView } from '../../platform/services.ts';
+import { CaptureNotes } from '../../shell/live/capture/capture-notes.tsx';
+import { DevicesButton, FlipButton } from '../../shell/live/capture/device-fields.tsx';
 import { LivePanel, nameOf, POOL_GONE, usePool } from '../../shell/live/live-frames.tsx';
 import { mayWrite } from '../../shell/rights.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
@@ -17,6 +19,7 @@ import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { useSettled } from '../../ui/use-settled.ts';
 import { useWakeLock } from '../../ui/use-wake-lock.ts';
 import { broadcastInWords } from './broadcast-words.ts';
+import { sensorsOf } from './input.ts';
 import { type Listening, type ListeningState, listening } from './listening.ts';
 import { type Sending, sending } from './sending.ts';
 import { t } from './texts.ts';
@@ -50,15 +53,15 @@ export function BroadcastPanels() {
 
 function SendingPanel({ sent }: { readonly sent: Sending }) {
   const state = useHeld(sent.state);
-  const { listeners, isMuted, isReduced, lost, isBroken = false } = state;
-  const { poolId, isRecorded } = sent.choice;
+  const { listeners, isMuted, isReduced, isBroken = false } = state;
+  const { poolId, isRecorded, kind, capture } = sent.choice;
   const { tracks, canvas } = sent.encoder;
   const { pool, isGone } = usePool(poolId);
   const isSuspended = useSettled(state.isSuspended, false);
   useLeaveGuard(!isBroken);
   useWakeLock(!isBroken);
   const facts = [t('listeners', { count: listeners }), ...(isRecorded ? [t('recorded')] : [])];
-  const note = lost ? t(`lost.${lost}`) : isReduced ? t('reduced') : '';
+  const note = isReduced ? t('reduced') : '';
   const mute = tracks.audio && !isBroken && (
     <IconButton
       label={t('mute')}
@@ -84,6 +87,10 @@ function SendingPanel({ sent }: { readonly sent: Sending }) {
       controls={
         <>
           {mute}
+          <FlipButton capture={capture} />
+          {kind !== 'file' && !isBroken && (
+            <DevicesButton capture={capture} kinds={sensorsOf(kind)} />
+          )}
           <Button look={isBroken ? 'plain' : 'danger'} onClick={() => sent.end()}>
             {t(isBroken ? 'close' : 'end')}
           </Button>
@@ -93,6 +100,7 @@ function SendingPanel({ sent }: { readonly sent: Sending }) {
       {isBroken && (
         <Failure error={isGone ? POOL_GONE : pool && !mayWrite(pool) ? OWNERS_ONLY : BROKEN} />
       )}
+      <CaptureNotes capture={capture} />
       <Note text={isBroken ? '' : isSuspended ? t('suspended.sending') : note} />
       {tracks.video && !isBroken && <Picture canvas={canvas} label={t('ownPicture')} isSmall />}
     </LivePanel>

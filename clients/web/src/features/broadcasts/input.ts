@@ -2,11 +2,15 @@
 
 import type { ActionResult } from '@rockpool/client-core';
 import { logged } from '../../platform/log.ts';
-import { captureDevices, captureScreen, release } from '../../shell/live/capture.ts';
+import { NO_SCREEN } from '../../shell/live/capture/ask.ts';
+import type { Capture } from '../../shell/live/capture/capture.ts';
+import type { Sensor } from '../../shell/live/capture/devices.ts';
+import { SoundSources } from '../../shell/live/capture/sound-sources.ts';
 import { ownError } from '../../ui/own-error.ts';
 import { t } from './texts.ts';
 
 export type InputKind = 'microphone' | 'camera' | 'screen' | 'file';
+type CapturedKind = Exclude<InputKind, 'file'>;
 
 export interface Picture {
   readonly element: HTMLVideoElement;
@@ -20,8 +24,8 @@ export interface Input {
   readonly kind: InputKind;
   readonly sound?: { readonly node: GainNode; readonly channels: number } | undefined;
   readonly picture?: Picture | undefined;
-  /** Starts a file. `onLost` is called when a device disappears, or with `all` when nothing is left to send. */
-  start(onLost: (what: 'sound' | 'picture' | 'all') => void): void;
+  /** Starts a file. `onEnded` is called at its end, or when the person stops sharing their screen. */
+  start(onEnded: () => void): void;
   close(): void;
 }
 
@@ -34,57 +38,81 @@ const LIMITS = {
 const SIDE_MAX = 4096;
 const UNPLAYABLE = ownError(t, 'unplayable');
 
-export async function openInput(
-  context: AudioContext,
-  kind: InputKind,
-  file: File | undefined,
-): Promise<ActionResult<Input>> {
-  if (kind === 'file') return file ? openFile(context, file) : { ok: false, error: UNPLAYABLE };
-  const captured = await (kind === 'screen'
-    ? captureScreen({ video: true, audio: true })
-    : captureDevices({ audio: true, video: kind === 'camera' && { width: 960, height: 540 } }));
-  if (!captured.ok) return captured;
-  const stream = captured.value;
-  if (kind === 'screen') {
-    // A person who shares a screen usually talks about it. Without a microphone, only the screen is sent.
-    const voice = await captureDevices({ audio: true });
-    if (voice.ok) for (const track of voice.value.getTracks()) stream.addTrack(track);
-  }
-  return { ok: true, value: await fromStream(context, kind, stream) };
+export interface InputChoice {
+  readonly kind: InputKind;
+  readonly file?: File | undefined;
+  /** It may be on already, for a preview. The input closes it. */
+  readonly capture: Capture;
 }
 
-async function fromStream(
+/** The devices among which a person chooses for this kind of broadcast. */
+export function sensorsOf(kind: InputKind): readonly Sensor[] {
+  if (kind === 'file') return [];
+  return kind === 'camera' ? ['camera', 'microphone'] : ['microphone'];
+}
+
+/** Turns on what is still off. Call it at once after a click. */
+export async function captureFor(kind: CapturedKind, capture: Capture): Promise<void> {
+  const { tracks } = capture.state.get();
+  // A person who shows something usually talks about it.
+  const sources = [...new Set([kind, 'microphone'] as const)].filter((source) => !tracks[source]);
+  await Promise.all(sources.map((source) => capture.turnOn(source)));
+}
+
+export async function openInput(
   context: AudioContext,
-  kind: Exclude<InputKind, 'file'>,
-  stream: MediaStream,
+  { kind, file, capture }: InputChoice,
+): Promise<ActionResult<Input>> {
+  if (kind === 'file') return file ? openFile(context, file) : { ok: false, error: UNPLAYABLE };
+  await captureFor(kind, capture);
+  const { tracks, failures } = capture.state.get();
+  // A camera or a screen is also sent without a microphone.
+  if (tracks[kind]) return { ok: true, value: await fromCapture(context, kind, capture) };
+  // The error is the result, and is not to be shown twice.
+  capture.dismiss(kind);
+  return { ok: false, error: failures[kind] ?? NO_SCREEN };
+}
+
+/** The node and the element stay the same, while the devices behind them may change. */
+async function fromCapture(
+  context: AudioContext,
+  kind: CapturedKind,
+  capture: Capture,
 ): Promise<Input> {
-  const [[video], sounds] = [stream.getVideoTracks(), stream.getAudioTracks()];
   const node = context.createGain();
-  for (const track of sounds)
-    context.createMediaStreamSource(new MediaStream([track])).connect(node);
+  const sounds = new SoundSources(node);
   const element = Object.assign(document.createElement('video'), {
     muted: true,
     playsInline: true,
   });
-  if (video !== undefined) {
-    element.srcObject = new MediaStream([video]);
-    await element.play().catch(logged('The picture for a broadcast did not start.'));
-  }
+  let video: MediaStreamTrack | undefined;
+  let onEnded = () => {};
+  const follow = async () => {
+    const { microphone, screenSound, camera, screen } = capture.state.get().tracks;
+    sounds.set([microphone, screenSound]);
+    if (kind === 'screen' && screen === undefined) return onEnded();
+    if ((camera ?? screen) === video) return;
+    video = camera ?? screen;
+    element.srcObject = video ? new MediaStream([video]) : null;
+    if (video) await element.play().catch(logged('The picture for a broadcast did not start.'));
+  };
+  const unfollow = capture.state.subscribe(follow);
+  await follow();
   return {
     kind,
-    sound: sounds.length > 0 ? { node, channels: kind === 'screen' ? 2 : 1 } : undefined,
+    // There is a track for sound also without a microphone, because one may be connected later.
+    sound: { node, channels: kind === 'screen' ? 2 : 1 },
     picture:
       kind === 'microphone' ? undefined : pictureOf(element, kind, video?.getSettings().frameRate),
-    start(onLost) {
-      for (const track of stream.getTracks()) {
-        track.onended = () => {
-          const isOver = !stream.active || (kind === 'screen' && track === video);
-          if (track === video) element.srcObject = null;
-          onLost(isOver ? 'all' : track === video ? 'picture' : 'sound');
-        };
-      }
+    start(ended) {
+      onEnded = ended;
+      // The person may have stopped sharing meanwhile.
+      void follow();
     },
-    close: () => release(stream),
+    close() {
+      unfollow();
+      capture.close();
+    },
   };
 }
 
@@ -108,9 +136,9 @@ async function openFile(context: AudioContext, file: File): Promise<ActionResult
   context.createMediaElementSource(element).connect(node);
   // The person hears what they send.
   node.connect(context.destination);
-  const start: Input['start'] = (onLost) => {
-    element.onended = element.onerror = () => onLost('all');
-    element.play().catch(() => onLost('all'));
+  const start: Input['start'] = (onEnded) => {
+    element.onended = element.onerror = onEnded;
+    element.play().catch(onEnded);
   };
   const [sound, picture] = [{ node, channels: 2 }, pictureOf(element, 'file')];
   return { ok: true, value: { kind: 'file', sound, picture, start, close } };

@@ -12,16 +12,14 @@ import { logged } from '../../platform/log.ts';
 import { Held } from '../../ui/held.ts';
 import { ownError } from '../../ui/own-error.ts';
 import { canEncode, Encoder } from './encoder.ts';
-import { type Input, type InputKind, openInput } from './input.ts';
+import { type Input, type InputChoice, openInput } from './input.ts';
 import { nextQuality } from './quality.ts';
 import { record } from './recorder.ts';
 import { runningContext } from './running-context.ts';
 import { t } from './texts.ts';
 
-export interface SendingChoice {
+export interface SendingChoice extends InputChoice {
   readonly poolId: Id;
-  readonly kind: InputKind;
-  readonly file?: File | undefined;
   readonly title: string;
   readonly relays: BroadcastRelays;
   readonly isRecorded: boolean;
@@ -36,7 +34,6 @@ export interface SendingState {
   readonly isReduced: boolean;
   /** The browser has suspended the audio context, which sets the pace of both tracks. */
   readonly isSuspended?: boolean;
-  readonly lost?: 'sound' | 'picture';
   /** The broadcast has ended although the person did not stop it. */
   readonly isBroken?: boolean;
 }
@@ -52,7 +49,7 @@ export async function startSending(
 ): Promise<ActionResult> {
   if (!canEncode()) return { ok: false, error: CANNOT_ENCODE };
   const context = runningContext();
-  const input = await openInput(context, choice.kind, choice.file);
+  const input = await openInput(context, choice);
   if (input.ok) return new Sending(context, input.value, choice).start(rockpool);
   void context.close();
   return input;
@@ -124,7 +121,7 @@ export class Sending {
     void this.#context.resume();
     encoder.start();
     if (isRecorded) this.#endRecording = record(this.#context, this.#input, encoder.canvas);
-    this.#input.start((lost) => (lost === 'all' ? this.end() : this.state.change({ lost })));
+    this.#input.start(() => void this.end());
     return { ok: true, value: undefined };
   }
 

@@ -15,6 +15,8 @@ export interface LinkState {
   readonly phase: 'connecting' | 'connected' | 'reconnecting' | 'noPath';
   readonly tracks: Tracks;
   readonly isSpeaking: boolean;
+  /** The connection has broken, and the other side has not reacted to that. */
+  readonly isUnanswered: boolean;
 }
 
 export interface LinkHost {
@@ -32,13 +34,20 @@ const ANSWER_WAIT_MS = 2_000;
 /** ICE gets this long for an answered offer, and more each time. */
 const ICE_WAIT_MS = 5_000;
 const ICE_WAIT_MAX_MS = 30_000;
+/** A browser takes 5 to 7 seconds to notice a broken connection. The other side then has this time to send a signal. */
+const UNANSWERED_MS = 1_500;
 const NO_PATH_MS = 20_000;
 /** The audio level, from 0 to 1, at which somebody counts as speaking. */
 const SPEAKING_LEVEL = 0.02;
 const SPEAKING_KEPT_MS = 600;
 
 export class CallLink {
-  readonly state = new Held<LinkState>({ phase: 'connecting', tracks: {}, isSpeaking: false });
+  readonly state = new Held<LinkState>({
+    phase: 'connecting',
+    tracks: {},
+    isSpeaking: false,
+    isUnanswered: false,
+  });
   readonly #host: LinkHost;
   #connection: RTCPeerConnection | undefined;
   #steps: Promise<void> = Promise.resolve();
@@ -50,6 +59,7 @@ export class CallLink {
   #offeredMs = Number.NEGATIVE_INFINITY;
   #isAnswered = false;
   #requestedMs = Number.NEGATIVE_INFINITY;
+  #signalledMs = Number.NEGATIVE_INFINITY;
   #spokeMs = Number.NEGATIVE_INFINITY;
   /** Candidates wait here until their description is sent. */
   #early: string[] | undefined;
@@ -69,11 +79,19 @@ export class CallLink {
     const [heard] = this.#connection?.getReceivers()[0]?.getSynchronizationSources() ?? [];
     if (isConnected && (heard?.audioLevel ?? 0) > SPEAKING_LEVEL) this.#spokeMs = nowMs;
     const waiting = this.#wasConnected ? 'reconnecting' : 'connecting';
-    const trouble = nowMs - (this.#troubleMs ?? nowMs) > NO_PATH_MS ? 'noPath' : waiting;
+    const troubleMs = this.#troubleMs ?? nowMs;
+    const trouble = nowMs - troubleMs > NO_PATH_MS ? 'noPath' : waiting;
     const phase = isConnected ? 'connected' : trouble;
-    const [before, isSpeaking] = [this.state.get(), nowMs - this.#spokeMs < SPEAKING_KEPT_MS];
-    if (phase !== before.phase || isSpeaking !== before.isSpeaking)
-      this.state.change({ phase, isSpeaking });
+    const isSpeaking = nowMs - this.#spokeMs < SPEAKING_KEPT_MS;
+    const isUnanswered =
+      this.#wasConnected && nowMs - troubleMs > UNANSWERED_MS && this.#signalledMs < troubleMs;
+    const before = this.state.get();
+    if (
+      phase !== before.phase ||
+      isSpeaking !== before.isSpeaking ||
+      isUnanswered !== before.isUnanswered
+    )
+      this.state.change({ phase, isSpeaking, isUnanswered });
   }
 
   /** Looks for a new path, unless that is under way. */
@@ -92,6 +110,7 @@ export class CallLink {
 
   onSignal({ kind, round, text }: CallSignal): void {
     const { isOffering } = this.#host;
+    this.#signalledMs = performance.now();
     if (kind === 'request' && isOffering) {
       // The other side has no connection: it has missed the offer, or has given this device up for a while.
       if (round === 0 && performance.now() - this.#offeredMs >= REQUEST_PAUSE_MS) {

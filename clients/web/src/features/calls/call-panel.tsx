@@ -1,26 +1,34 @@
-import type { PoolView } from '@rockpool/client-core';
-import { Mic, MicOff, PhoneOff, ScreenShare, Settings2, Video } from 'lucide-react';
-import { useEffect, useState } from 'react';
+// The call of this page. It fills the window, or is a panel above the conversation.
+
+import { Maximize2, Minimize2, X } from 'lucide-react';
+import { type ReactNode, useEffect, useLayoutEffect, useRef } from 'react';
+import { createPortal } from 'react-dom';
 import { isolated } from '../../platform/language/isolated.ts';
-import { useServices } from '../../platform/services.ts';
-import { canCaptureScreen } from '../../shell/live/capture.ts';
-import { LivePanel, POOL_GONE, usePool } from '../../shell/live/live-frames.tsx';
-import { drawAll, useSlots } from '../../shell/slots.ts';
+import {
+  isConversationCovered,
+  LivePanel,
+  POOL_GONE,
+  useFocusHandedOn,
+  usePool,
+} from '../../shell/live/live-frames.tsx';
 import { Button, IconButton } from '../../ui/button.tsx';
-import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { useHeld } from '../../ui/held.ts';
 import { poolName } from '../../ui/pool-name.ts';
-import { SelectField } from '../../ui/select-field.tsx';
-import { Switch } from '../../ui/switch.tsx';
-import { useAction } from '../../ui/use-action.ts';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { useWakeLock } from '../../ui/use-wake-lock.ts';
-import { CallTiles } from './call-tiles.tsx';
+import { BriefControls, HangUpButton, MediaControls, usePushToTalk } from './call-controls.tsx';
+import { CallFacts, CallNotes } from './call-notes.tsx';
+import { FloatButton, FloatingVideo, Voices } from './call-output.tsx';
+import { type CallProps, CallTiles } from './call-tiles.tsx';
 import { type Calling, calling } from './calling.ts';
-import type { DeviceKind, OwnMedia } from './own-media.ts';
 import { t } from './texts.ts';
 import './call.css';
+
+interface ViewProps extends CallProps {
+  readonly title: string;
+  readonly floatButton: ReactNode;
+}
 
 export function CallPanel() {
   const call = useHeld(calling);
@@ -30,12 +38,12 @@ export function CallPanel() {
 }
 
 function Panel({ call }: { readonly call: Calling }) {
-  const { others, error } = useHeld(call.state);
-  const media = useHeld(call.media.state);
+  const { isLarge, isPreview, error } = useHeld(call.state);
   const { pool, isGone } = usePool(call.poolId);
-  const { callLines } = useSlots();
-  useLeaveGuard(error === undefined);
+  const video = useRef<HTMLVideoElement>(null);
+  useLeaveGuard(error === undefined && !isPreview);
   useWakeLock(error === undefined);
+  usePushToTalk(call.media);
   const title = t('title', { pool: pool ? isolated(poolName(pool)) : '' });
   if (error !== undefined) {
     const close = <Button onClick={() => call.leave()}>{t('close')}</Button>;
@@ -45,190 +53,110 @@ function Panel({ call }: { readonly call: Calling }) {
       </LivePanel>
     );
   }
+  const View = isLarge ? LargeCall : SmallCall;
+  return (
+    <>
+      <View {...{ call, pool, title }} floatButton={<FloatButton {...{ call, video }} />} />
+      <Voices call={call} />
+      <FloatingVideo {...{ call, video }} />
+    </>
+  );
+}
+
+function SmallCall({ call, pool, title, floatButton }: ViewProps) {
+  const enlarge = () => call.state.change({ isLarge: true });
+  const last = (
+    <>
+      <IconButton label={t('enlarge')} icon={<Maximize2 />} onClick={enlarge} />
+      <HangUpButton call={call} />
+    </>
+  );
   return (
     <LivePanel
       title={title}
-      facts={<span role="status">{t('others', { count: others.length })}</span>}
-      brief={<BriefControls call={call} />}
+      facts={<CallFacts call={call} />}
+      brief={
+        <>
+          <BriefControls media={call.media} />
+          {last}
+        </>
+      }
       controls={
         <>
-          <Controls media={call.media} />
-          <Button look="danger" icon={<PhoneOff aria-hidden="true" />} onClick={() => call.leave()}>
-            {t('leave')}
-          </Button>
+          <BriefControls media={call.media} />
+          {floatButton}
+          {last}
         </>
       }
     >
-      {pool && drawAll(callLines, { pool })}
-      {media.error && <Failure error={media.error} />}
-      <CallTiles pool={pool} others={others} media={media} />
-      {pool && others.length === 0 && <Invitation pool={pool} />}
+      <CallNotes {...{ call, pool }} />
+      <CallTiles {...{ call, pool }} />
     </LivePanel>
   );
 }
 
-function Controls({ media }: { readonly media: OwnMedia }) {
-  const [showsSettings, setShowsSettings] = useState(false);
-  return (
-    <>
-      <MicrophoneButton media={media} />
-      <PictureButton media={media} slot="camera" />
-      {canCaptureScreen() && <PictureButton media={media} slot="screen" />}
-      <IconButton
-        label={t('settings')}
-        icon={<Settings2 />}
-        onClick={() => setShowsSettings(true)}
-      />
-      {showsSettings && <CallSettings media={media} onClose={() => setShowsSettings(false)} />}
-    </>
-  );
-}
-
-function BriefControls({ call }: { readonly call: Calling }) {
-  const { media } = call;
-  const { tracks } = useHeld(media.state);
-  return (
-    <>
-      <MicrophoneButton media={media} />
-      <PictureButton media={media} slot="camera" />
-      {tracks.screen && <PictureButton media={media} slot="screen" />}
-      <IconButton label={t('leave')} icon={<PhoneOff />} onClick={() => call.leave()} />
-    </>
-  );
-}
-
-function MicrophoneButton({ media }: { readonly media: OwnMedia }) {
-  const { isMuted, isPushToTalk, lacksMicrophone } = useHeld(media.state);
-  const isSilent = isMuted || lacksMicrophone;
-  if (isPushToTalk && !isSilent) return <TalkButton media={media} />;
-  return (
-    <IconButton
-      label={t('mute')}
-      icon={isSilent ? <MicOff /> : <Mic />}
-      aria-pressed={isSilent}
-      onClick={() => media.setMuted(!isSilent)}
-    />
-  );
-}
-
-function PictureButton(props: { readonly media: OwnMedia; readonly slot: 'camera' | 'screen' }) {
-  const { media, slot } = props;
-  const isOn = useHeld(media.state).tracks[slot] !== undefined;
-  return (
-    <IconButton
-      label={t(slot === 'camera' ? 'camera' : 'shareScreen')}
-      icon={slot === 'camera' ? <Video /> : <ScreenShare />}
-      aria-pressed={isOn}
-      onClick={() => (isOn ? media.turnOff(slot) : media.turnOn(slot))}
-    />
-  );
-}
-
-/** The space bar works too, wherever it would not type or press something else. */
-function TalkButton({ media }: { readonly media: OwnMedia }) {
-  const { isTalking } = useHeld(media.state);
-  useEffect(() => {
-    const gone = new AbortController();
-    const options = { signal: gone.signal };
-    const onKeyDown = (event: KeyboardEvent) => {
-      const control = (event.target as Element).closest('input, textarea, select, button, summary');
-      // The whiteboard takes the space bar to move its view.
-      if (event.defaultPrevented) return;
-      if (event.code !== 'Space' || (control && !control.matches('.call-talk'))) return;
-      event.preventDefault();
-      media.setTalking(true);
-    };
-    addEventListener('keydown', onKeyDown, options);
-    for (const type of ['keyup', 'blur', 'pointerup', 'pointercancel']) {
-      const onEnd = (event: Event) => {
-        if (!(event instanceof KeyboardEvent) || event.code === 'Space') media.setTalking(false);
-      };
-      addEventListener(type, onEnd, options);
-    }
-    return () => {
-      gone.abort();
-      media.setTalking(false);
-    };
-  }, [media]);
-  return (
-    <Button
-      className="call-talk"
-      icon={<Mic aria-hidden="true" />}
-      aria-pressed={isTalking}
-      onPointerDown={() => media.setTalking(true)}
-      // A long touch would open a menu.
-      onContextMenu={(event) => event.preventDefault()}
+function LargeCall({ call, pool, title, floatButton }: ViewProps) {
+  const { isPreview } = useHeld(call.state);
+  const dialog = useCoveringDialog();
+  const close = () => (isPreview ? call.leave() : call.state.change({ isLarge: false }));
+  return createPortal(
+    <dialog
+      ref={dialog}
+      className="call-window"
+      aria-label={title}
+      // React also passes on the event of the dialog of devices, which has closed while this one is open.
+      onClose={({ currentTarget }) => currentTarget.open || close()}
     >
-      {t('holdToTalk')}
-    </Button>
-  );
-}
-
-/** Invites the others by a message, because a call does not ring. A message also reaches those whose browser is closed. */
-function Invitation({ pool }: { readonly pool: PoolView }) {
-  const { rockpool } = useServices();
-  const { busy, error, run } = useAction();
-  const [isSent, setIsSent] = useState(false);
-  const send = async () => setIsSent((await run(() => rockpool.sendText(pool.id, t('come')))).ok);
-  return (
-    <div className="call-invitation">
-      {error && <Failure error={error} />}
-      <Button look="quiet" busy={busy || isSent} onClick={send}>
-        {t(isSent ? 'told' : 'tell')}
-      </Button>
-    </div>
-  );
-}
-
-const KINDS: readonly (readonly [DeviceKind, MediaDeviceKind])[] = [
-  ['microphone', 'audioinput'],
-  ['camera', 'videoinput'],
-  ['speaker', 'audiooutput'],
-];
-
-function CallSettings({ media, onClose }: { readonly media: OwnMedia; onClose(): void }) {
-  const { chosen, isPushToTalk } = useHeld(media.state);
-  const devices = useDevices();
-  return (
-    <Dialog title={t('settings')} onClose={onClose}>
-      <div className="dialog-form">
-        {KINDS.map(([kind, browserKind]) => {
-          const found = devices.filter((device) => device.kind === browserKind);
-          if (kind === 'speaker' && found.length === 0) return null;
-          const named = found.map(({ deviceId: value, label: text }) => ({ value, text }));
-          return (
-            <SelectField
-              key={kind}
-              label={t(`device.${kind}`)}
-              value={chosen[kind]}
-              options={[{ value: '', text: t('systemChoice') }, ...named]}
-              onChoose={(id) => media.choose(kind, id)}
-            />
-          );
-        })}
-        <div>
-          <Switch
-            label={t('pushToTalk')}
-            isOn={isPushToTalk}
-            busy={false}
-            onChange={(isOn) => media.setPushToTalk(isOn)}
-          >
-            {t('pushToTalkHint')}
-          </Switch>
+      <header>
+        <IconButton
+          label={t(isPreview ? 'close' : 'shrink')}
+          icon={isPreview ? <X /> : <Minimize2 />}
+          onClick={close}
+        />
+        <div className="live-panel-title">
+          <h2 tabIndex={-1}>{title}</h2>
+          <p className="soft small">
+            <CallFacts call={call} />
+            {!!pool?.unread && ` · ${t('unread', { count: pool.unread })}`}
+          </p>
         </div>
+        {floatButton}
+      </header>
+      <CallNotes {...{ call, pool }} />
+      <CallTiles {...{ call, pool }} />
+      <div className="call-controls">
+        <MediaControls media={call.media} />
+        {isPreview ? (
+          <Button
+            look="primary"
+            onClick={() => {
+              dialog.current?.querySelector('h2')?.focus();
+              call.begin();
+            }}
+          >
+            {t(pool?.callers ? 'joinNow' : 'startNow')}
+          </Button>
+        ) : (
+          <HangUpButton call={call} />
+        )}
       </div>
-    </Dialog>
+    </dialog>,
+    document.body,
   );
 }
 
-/** A browser names devices of a kind only once the person has allowed one. */
-function useDevices(): readonly MediaDeviceInfo[] {
-  const [devices, setDevices] = useState<readonly MediaDeviceInfo[]>([]);
-  useEffect(() => {
-    const read = () => void navigator.mediaDevices?.enumerateDevices().then(setDevices, () => {});
-    read();
-    navigator.mediaDevices?.addEventListener('devicechange', read);
-    return () => navigator.mediaDevices?.removeEventListener('devicechange', read);
-  }, []);
-  return devices.filter(({ label, deviceId }) => label !== '' && deviceId !== 'default');
+/** A modal dialog keeps the focus inside, and closes with Escape and with Back on Android. */
+function useCoveringDialog() {
+  const dialog = useFocusHandedOn<HTMLDialogElement>();
+  useLayoutEffect(() => {
+    const element = dialog.current;
+    element?.showModal();
+    element?.querySelector('h2')?.focus();
+    isConversationCovered.set(true);
+    return () => {
+      isConversationCovered.set(false);
+      element?.close();
+    };
+  }, [dialog]);
+  return dialog;
 }

@@ -1,151 +1,133 @@
-// The faces and screens in a call, and the sound of the others.
+// The faces and screens in a call.
 
-import type { Caller, Id, PoolView } from '@rockpool/client-core';
-import { Maximize, MicOff } from 'lucide-react';
-import { type ReactNode, useEffect, useRef } from 'react';
+import type { PoolView } from '@rockpool/client-core';
+import { Maximize, MicOff, Pin } from 'lucide-react';
+import { useLayoutEffect, useRef, useState } from 'react';
 import { logged } from '../../platform/log.ts';
 import { useView } from '../../platform/services.ts';
+import { TrackVideo } from '../../shell/live/capture/playback.tsx';
 import { nameOf } from '../../shell/live/live-frames.tsx';
 import { Avatar } from '../../ui/avatar.tsx';
 import { IconButton } from '../../ui/button.tsx';
 import { useHeld } from '../../ui/held.ts';
-import type { CallLink } from './call-link.ts';
-import type { CallingState } from './calling.ts';
-import type { OwnMediaState } from './own-media.ts';
+import { arrange, type Box, type Size } from './arrange.ts';
+import type { Calling } from './calling.ts';
+import { largeOf, type Shown, speaks, tilesOf } from './partners.ts';
 import { t } from './texts.ts';
 
-export function CallTiles(props: {
+export interface CallProps {
+  readonly call: Calling;
   readonly pool: PoolView | undefined;
-  readonly others: CallingState['others'];
-  readonly media: OwnMediaState;
-}) {
-  const { pool, others, media } = props;
-  const { me } = useView();
-  const hasPicture = !!media.tracks.camera || others.some(({ caller }) => caller.hasCamera);
+}
+
+/** The shape of a picture until its first frame has come. */
+const USUAL_SHAPE = 16 / 9;
+
+export function CallTiles({ call, pool }: CallProps) {
+  const { partners, isLarge, ...keys } = useHeld(call.state);
+  const { tracks, sent } = useHeld(call.media.state);
+  const [list, room] = useRoom();
+  const [shapes, setShapes] = useState<Readonly<Record<string, number>>>({});
+  const tiles = tilesOf(partners, sent.hasCamera ? tracks.camera : undefined);
+  const large = isLarge ? largeOf(tiles, keys) : undefined;
+  const boxes = arrange(
+    room,
+    tiles.map(({ key, track }) => track && (shapes[key] ?? USUAL_SHAPE)),
+    large && tiles.indexOf(large),
+  );
+  const hasPictures = tiles.some(({ track }) => track);
   return (
-    <>
-      <ul className="call-tiles" aria-label={t('people')} data-pictures={hasPicture}>
-        {others.map(({ caller, link }) => (
-          <OtherTiles
-            key={caller.link}
-            {...{ pool, caller, link }}
-            speaker={media.chosen.speaker}
-          />
-        ))}
+    <ul ref={list} className="call-tiles" aria-label={t('people')} data-pictures={hasPictures}>
+      {tiles.map((tile, at) => (
         <Tile
-          pool={pool}
-          userId={me?.userId ?? ''}
-          name={t(media.tracks.screen ? 'youSharing' : 'you')}
-          track={media.tracks.camera}
-          isMuted={media.isMuted || !media.tracks.microphone}
-          look="own"
+          key={tile.key}
+          {...{ call, pool, tile }}
+          box={boxes[at]}
+          isLarge={tile === large}
+          canPin={isLarge && hasPictures && tiles.length > 1}
+          onShape={(shape) => setShapes((before) => ({ ...before, [tile.key]: shape }))}
         />
-      </ul>
-      {others.map(({ caller, link }) => (
-        <NoPath key={caller.link} name={nameOf(pool, caller.userId)} link={link} />
       ))}
-    </>
+    </ul>
   );
 }
 
-function OtherTiles(props: {
-  readonly pool: PoolView | undefined;
-  readonly caller: Caller;
-  readonly link: CallLink;
-  readonly speaker: string;
-}) {
-  const { pool, caller, speaker } = props;
-  const { phase, tracks, isSpeaking } = useHeld(props.link.state);
-  const [name, isConnected] = [nameOf(pool, caller.userId), phase === 'connected'];
-  return (
-    <>
-      {caller.hasScreen && isConnected && (
-        <Tile
-          {...{ pool, ...caller }}
-          name={t('screenOf', { name })}
-          track={tracks.screen}
-          look="screen"
-        />
-      )}
-      <Tile
-        {...{ pool, ...caller, isSpeaking }}
-        name={phase === 'connected' ? name : t(`phase.${phase}`, { name })}
-        track={caller.hasCamera && isConnected ? tracks.camera : undefined}
-        isMuted={!caller.hasMicrophone}
-      >
-        <Voice track={tracks.microphone} speaker={speaker} />
-      </Tile>
-    </>
-  );
+function useRoom() {
+  const list = useRef<HTMLUListElement>(null);
+  const [room, setRoom] = useState<Size>({ width: 0, height: 0 });
+  useLayoutEffect(() => {
+    const observer = new ResizeObserver(([entry]) => entry && setRoom(sizeOf(entry.contentRect)));
+    if (list.current) observer.observe(list.current);
+    return () => observer.disconnect();
+  }, []);
+  return [list, room] as const;
 }
 
-function Tile(props: {
-  readonly pool: PoolView | undefined;
-  readonly userId: Id;
-  readonly name: string;
-  readonly track: MediaStreamTrack | undefined;
-  readonly isMuted?: boolean;
-  readonly isSpeaking?: boolean;
-  readonly look?: 'own' | 'screen';
-  readonly children?: ReactNode;
-}) {
-  const member = props.pool?.members.find(({ userId }) => userId === props.userId);
-  const video = useTrack(props.track);
+/** The fields of a `DOMRect` are getters, which a spread would leave out. */
+const sizeOf = ({ width, height }: Size): Size => ({ width, height });
+
+interface TileProps extends CallProps {
+  readonly tile: Shown;
+  readonly box: Box | undefined;
+  readonly isLarge: boolean;
+  readonly canPin: boolean;
+  readonly onShape: (shape: number) => void;
+}
+
+function Tile({ call, pool, tile, box, isLarge, canPin, onShape }: TileProps) {
+  const { key, look, track, partner } = tile;
+  const { me } = useView();
+  const { sent } = useHeld(call.media.state);
+  const hasScreenSound = useHeld(call.media.capture.state).tracks.screenSound !== undefined;
+  const isPinned = useHeld(call.state).pinned === key;
+  const video = useRef<HTMLVideoElement>(null);
+  const member = pool?.members.find(({ userId }) => userId === (partner ?? me)?.userId);
+  const sharing = hasScreenSound ? 'youSharingSound' : 'youSharing';
+  const name = partner ? labelOf(partner, look, pool) : t(sent.hasScreen ? sharing : 'you');
+  const fillScreen = () =>
+    video.current?.requestFullscreen().catch(logged('The full screen was refused.'));
   return (
-    <li className="call-tile" data-look={props.look} data-speaking={props.isSpeaking}>
-      {props.track ? (
-        <video ref={video} autoPlay muted playsInline />
+    <li
+      className="call-tile"
+      data-look={look}
+      data-large={isLarge}
+      data-speaking={!look && partner && speaks(partner)}
+      style={box && { insetInlineStart: box.x, top: box.y, width: box.width, height: box.height }}
+    >
+      {track ? (
+        <TrackVideo ref={video} isOwnCamera={look === 'own'} {...{ track, onShape }} />
       ) : (
         member && <Avatar name={member.name} hue={member.hue} picture={member.picture} />
       )}
       <p className="small">
-        {props.isMuted && <MicOff role="img" aria-label={t('isMuted')} />}
-        <span>{props.name}</span>
+        {look !== 'screen' && !(partner ?? sent).hasMicrophone && (
+          <MicOff role="img" aria-label={t('isMuted')} />
+        )}
+        {canPin && isPinned && <Pin aria-hidden="true" />}
+        <span>{name}</span>
       </p>
-      {props.look === 'screen' && document.fullscreenEnabled && (
-        <IconButton
-          label={t('fullScreen')}
-          icon={<Maximize />}
-          onClick={() =>
-            video.current?.requestFullscreen().catch(logged('The full screen was refused.'))
-          }
+      {canPin && (
+        <button
+          type="button"
+          className="call-pin"
+          aria-label={t('pin', { name })}
+          aria-pressed={isPinned}
+          onClick={() => call.state.change({ pinned: isPinned ? undefined : key })}
         />
       )}
-      {props.children}
+      {look === 'screen' && document.fullscreenEnabled && (
+        <IconButton label={t('fullScreen')} icon={<Maximize />} onClick={fillScreen} />
+      )}
     </li>
   );
 }
 
-function Voice(props: { readonly track: MediaStreamTrack | undefined; readonly speaker: string }) {
-  const { track, speaker } = props;
-  const place = useRef<HTMLSpanElement>(null);
-  useEffect(() => {
-    if (track === undefined) return;
-    const audio = Object.assign(new Audio(), {
-      srcObject: new MediaStream([track]),
-      autoplay: true,
-    });
-    audio.setSinkId?.(speaker).catch(logged('The chosen speaker is not used.'));
-    place.current?.append(audio);
-    // A media element that leaves the document pauses.
-    return () => audio.remove();
-  }, [track, speaker]);
-  return <span ref={place} />;
-}
-
-function NoPath({ name, link }: { readonly name: string; readonly link: CallLink }) {
-  if (useHeld(link.state).phase !== 'noPath') return null;
-  return (
-    <p role="alert" className="small">
-      {t('noPath', { name })}
-    </p>
-  );
-}
-
-function useTrack(track: MediaStreamTrack | undefined) {
-  const element = useRef<HTMLVideoElement>(null);
-  useEffect(() => {
-    if (element.current) element.current.srcObject = track ? new MediaStream([track]) : null;
-  }, [track]);
-  return element;
+function labelOf(
+  { userId, phase }: NonNullable<Shown['partner']>,
+  look: Shown['look'],
+  pool: PoolView | undefined,
+): string {
+  const name = nameOf(pool, userId);
+  if (look === 'screen') return t('screenOf', { name });
+  return phase === 'connected' ? name : t(`phase.${phase}`, { name });
 }

@@ -15,10 +15,21 @@ import { Held } from '../../ui/held.ts';
 import { ownError } from '../../ui/own-error.ts';
 import { CallLink, CHECK_MS } from './call-link.ts';
 import { OwnMedia } from './own-media.ts';
+import { nextSpeaker, type Partner, type Speaker } from './partners.ts';
 import { t } from './texts.ts';
 
 export interface CallingState {
-  readonly others: readonly { readonly caller: OtherCaller; readonly link: CallLink }[];
+  readonly partners: readonly Partner[];
+  /** The person sees their own picture, and has not joined yet. */
+  readonly isPreview: boolean;
+  /** The call fills the window. */
+  readonly isLarge: boolean;
+  /** The keys of two tiles: the one that the person has chosen to see large, and that of whoever speaks. */
+  readonly pinned?: string | undefined;
+  readonly speaker?: string | undefined;
+  /** The links whose sound the browser refuses to play. */
+  readonly unplayed: readonly string[];
+  readonly isSpeakerRefused?: boolean;
   /** Why the call has ended without the person's wish. */
   readonly error?: ActionError;
 }
@@ -26,6 +37,8 @@ export interface CallingState {
 export interface CallStart {
   readonly hasCamera?: boolean;
   readonly isMuted?: boolean;
+  /** Nobody is called, and nothing is sent, until the person has seen their picture. */
+  readonly hasPreview?: boolean;
 }
 
 const ENDS = { full: ownError(t, 'full'), left: ownError(t, 'ended') };
@@ -41,11 +54,18 @@ export function joinCall(rockpool: Rockpool, poolId: Id, start: CallStart): void
 }
 
 export class Calling {
-  readonly state = new Held<CallingState>({ others: [] });
+  readonly state = new Held<CallingState>({
+    partners: [],
+    isPreview: true,
+    isLarge: true,
+    unplayed: [],
+  });
   readonly media = new OwnMedia();
   readonly poolId: Id;
   readonly #rockpool: Rockpool;
   readonly #ended = new AbortController();
+  #others: readonly { readonly caller: OtherCaller; readonly link: CallLink }[] = [];
+  #speaker: Speaker | undefined;
   #call: Call | undefined;
   #attempt = 0;
   #wasRefused = false;
@@ -55,7 +75,7 @@ export class Calling {
     this.#rockpool = rockpool;
     this.poolId = poolId;
     const { signal } = this.#ended;
-    const timer = setInterval(() => this.#eachLink((link) => link.check()), CHECK_MS);
+    const timer = setInterval(() => this.#check(), CHECK_MS);
     const unwatch = browserNetwork.watch(() => this.#eachLink((link) => link.restart()));
     signal.onabort = () => {
       clearInterval(timer);
@@ -67,9 +87,15 @@ export class Calling {
       this.#eachLink((link) => link.onSentChanged());
     });
     if (start.isMuted) this.media.setMuted(true);
-    if (start.hasCamera) void this.media.turnOn('camera');
+    if (start.hasCamera) void this.media.capture.turnOn('camera');
     // Joining does not wait for the microphone, because somebody without one can still listen.
-    void this.media.turnOn('microphone');
+    void this.media.capture.turnOn('microphone');
+    if (!start.hasPreview) this.begin();
+  }
+
+  /** Ends the preview, and joins. */
+  begin(): void {
+    this.state.change({ isPreview: false });
     void this.#join();
   }
 
@@ -105,38 +131,51 @@ export class Calling {
   }
 
   #onOthers(callers: readonly OtherCaller[]): void {
-    const before = this.state.get().others;
+    const before = this.#others;
     this.#watchEngine();
     if (JSON.stringify(callers) === JSON.stringify(before.map(({ caller }) => caller))) return;
     const others = callers.map((caller) => {
       return { caller, link: this.#linkOf(caller.link) ?? this.#createLink(caller) };
     });
     for (const { link } of before) if (!others.some((it) => it.link === link)) link.close();
-    this.state.set({ others });
+    this.#others = others;
+    this.#showPartners();
     if (others.length !== before.length) this.#eachLink((link) => link.onSentChanged());
   }
 
+  #check(): void {
+    this.#eachLink((link) => link.check());
+    const { partners, speaker } = this.state.get();
+    this.#speaker = nextSpeaker(this.#speaker, partners, performance.now());
+    if (this.#speaker?.link !== speaker) this.state.change({ speaker: this.#speaker?.link });
+  }
+
+  #showPartners(): void {
+    const partners = this.#others.map(({ caller, link }) => ({ ...caller, ...link.state.get() }));
+    this.state.change({ partners });
+  }
+
   #createLink({ link, isOffering }: OtherCaller): CallLink {
-    return new CallLink({
+    const created = new CallLink({
       isOffering,
       signal: (signal) => this.#use((call) => call.signal(link, signal)),
       paths: async () => this.#call?.paths(),
-      sent: () => ({ ...this.media.state.get(), others: this.state.get().others.length }),
+      sent: () => ({ ...this.media.state.get(), others: this.#others.length }),
     });
+    created.state.subscribe(() => this.#showPartners());
+    return created;
   }
 
   #linkOf(id: string): CallLink | undefined {
-    return this.state.get().others.find(({ caller }) => caller.link === id)?.link;
+    return this.#others.find(({ caller }) => caller.link === id)?.link;
   }
 
   #eachLink(run: (link: CallLink) => void): void {
-    for (const { link } of this.state.get().others) run(link);
+    for (const { link } of this.#others) run(link);
   }
 
   #sentMedia(): CallMedia {
-    const { tracks, isMuted } = this.media.state.get();
-    const hasMicrophone = tracks.microphone !== undefined && !isMuted;
-    return { hasMicrophone, hasCamera: !!tracks.camera, hasScreen: !!tracks.screen };
+    return this.media.state.get().sent;
   }
 
   /** The call's functions reject if the engine was in a tab that is closed. */
@@ -153,7 +192,8 @@ export class Calling {
     clearTimeout(this.#watch);
     this.#use((call) => call.leave());
     this.#eachLink((link) => link.close());
-    this.media.close();
-    this.state.set({ others: [], ...(error && { error }) });
+    this.#others = [];
+    this.media.capture.close();
+    this.state.change({ partners: [], ...(error && { error }) });
   }
 }

@@ -2,7 +2,7 @@
 
 import type { Id, PoolView, Rockpool } from '@rockpool/client-core';
 import { CALL_DEVICES_MAX } from '@rockpool/protocol/limits';
-import { Phone } from 'lucide-react';
+import { MicOff, Phone, Video } from 'lucide-react';
 import english from '../../../messages/en/calls.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 import { loadedSoon } from '../../platform/loaded-on-use.ts';
@@ -10,7 +10,7 @@ import { useServices } from '../../platform/services.ts';
 import type { Feature, LiveChoice } from '../../shell/feature.ts';
 import { LiveBar, nameOf } from '../../shell/live/live-frames.tsx';
 import { mayWrite } from '../../shell/rights.ts';
-import { Button } from '../../ui/button.tsx';
+import { Button, IconButton } from '../../ui/button.tsx';
 import { useHeld } from '../../ui/held.ts';
 import { runOnUse, useLoaded } from '../../ui/on-use.tsx';
 import { listInWords } from '../../ui/words.ts';
@@ -29,7 +29,7 @@ const callCode = loadedSoon(async () => {
 export const calls: Feature = {
   panels: [Panel],
   railLines: [({ callers }) => callers && t('inList')],
-  liveChoices: [callChoice],
+  liveChoices: [callChoice, videoChoice],
   poolBars: [CallBar],
 };
 
@@ -38,6 +38,13 @@ function callChoice(pool: PoolView, rockpool: Rockpool): LiveChoice | undefined 
   if (isIn || (pool.callers === undefined && !mayWrite(pool))) return undefined;
   const text = t(pool.callers ? 'joinCall' : 'start');
   return { text, icon: <Phone aria-hidden="true" />, choose: () => enterCall(rockpool, pool.id) };
+}
+
+function videoChoice(pool: PoolView, rockpool: Rockpool): LiveChoice | undefined {
+  if (callChoice(pool, rockpool) === undefined) return undefined;
+  const choose = () => enterCall(rockpool, pool.id, { hasCamera: true, hasPreview: true });
+  const text = t(pool.callers ? 'joinVideo' : 'startVideo');
+  return { text, icon: <Video aria-hidden="true" />, choose };
 }
 
 function CallBar({ pool }: { readonly pool: PoolView }) {
@@ -53,9 +60,16 @@ function CallBar({ pool }: { readonly pool: PoolView }) {
       {pool.callers.length >= CALL_DEVICES_MAX ? (
         <span className="small">{t('isFull')}</span>
       ) : (
-        <Button look="primary" onClick={() => enterCall(rockpool, pool.id)}>
-          {t('join')}
-        </Button>
+        <>
+          <IconButton
+            label={t('joinMuted')}
+            icon={<MicOff />}
+            onClick={() => enterCall(rockpool, pool.id, { isMuted: true })}
+          />
+          <Button look="primary" onClick={() => enterCall(rockpool, pool.id)}>
+            {t('join')}
+          </Button>
+        </>
       )}
     </LiveBar>
   );

@@ -16,10 +16,10 @@ export function encodingOf(
   const copies = Math.max(1, others);
   if (slot === 'microphone') return { priority: 'high' };
   if (slot === 'screen') return { maxBitrate: Math.round(SCREEN_BITS_PER_SECOND / copies) };
-  // The camera picture is shown small beside a shared screen or among many callers, so it needs fewer pixels.
-  const isSmall = hasScreen || copies > 2;
+  // A face is small beside a shared screen. Among many callers it may be large, but each copy is encoded on its own.
+  const amongMany = copies > 2 ? 1.5 : 1;
   return {
     maxBitrate: Math.round(CAMERA_BITS_PER_SECOND / copies / (hasScreen ? 4 : 1)),
-    scaleResolutionDownBy: isSmall ? 2 : 1,
+    scaleResolutionDownBy: hasScreen ? 2 : amongMany,
   };
 }

@@ -23,6 +23,9 @@ const t = texts('live', english);
 /** Replaces the reason that the engine gives for the end of something in a pool that is gone. */
 export const POOL_GONE = ownError(t, 'poolGone');
 
+/** A call fills the window, so the messages behind it are not read. */
+export const isConversationCovered = new Held(false);
+
 /** The elements of `LiveBriefs`. The last one is uppermost. */
 const briefPlaces = new Held<readonly HTMLElement[]>([]);
 
@@ -93,8 +96,8 @@ function Brief({ title, children }: { readonly title: string; readonly children:
 }
 
 /** If the element goes away with the focus in it, the focus goes to what is on the screen then. */
-function useFocusHandedOn() {
-  const element = useRef<HTMLElement>(null);
+export function useFocusHandedOn<Kind extends HTMLElement = HTMLElement>() {
+  const element = useRef<Kind>(null);
   useLayoutEffect(() => {
     const { current } = element;
     return () => {

@@ -3,7 +3,7 @@
 import type { ActionError } from '@rockpool/client-core';
 import english from '../../../../messages/en/voice.json' with { type: 'json' };
 import { texts } from '../../../platform/language/texts.ts';
-import { release } from '../../../shell/live/capture.ts';
+import { release } from '../../../shell/live/capture/ask.ts';
 import { recordedVoices } from '../../../shell/pictures/preview-kind.ts';
 import { timeInName } from '../../../ui/file-name.ts';
 import { ownError } from '../../../ui/own-error.ts';

@@ -1,0 +1,52 @@
+// [CALL-4] Finds the callers whose beat has stopped, as when a tab is killed or a network is cut. A shorter life of their
+// announcements would not do: with its end, released devices close a connection over which people may still be talking.
+
+import { equalBytes } from '@rockpool/protocol';
+import type { AnnouncedCaller } from '@rockpool/protocol/live';
+import type { Clock } from '../../base/ports.ts';
+import { CALL_SILENCE_MS } from './limits.ts';
+
+interface Heard {
+  readonly caller: AnnouncedCaller;
+  readonly cancel: () => void;
+  isSilent: boolean;
+}
+
+export class Silences {
+  readonly #clock: Clock;
+  readonly #onSilent: () => void;
+  readonly #heard = new Map<string, Heard>();
+
+  constructor(clock: Clock, onSilent: () => void) {
+    this.#clock = clock;
+    this.#onSilent = onSilent;
+  }
+
+  has(device: string): boolean {
+    return this.#heard.get(device)?.isSilent === true;
+  }
+
+  /** Takes what all other callers announce now. */
+  follow(announced: readonly (readonly [device: string, AnnouncedCaller])[]): void {
+    const now = new Map(announced);
+    for (const [device, { caller, cancel }] of this.#heard) {
+      const next = now.get(device);
+      if (next && next.beat === caller.beat && equalBytes(next.session, caller.session)) continue;
+      cancel();
+      this.#heard.delete(device);
+    }
+    for (const [device, caller] of now) {
+      if (caller.beat === undefined || this.#heard.has(device)) continue;
+      const cancel = this.#clock.after(CALL_SILENCE_MS, () => {
+        heard.isSilent = true;
+        this.#onSilent();
+      });
+      const heard: Heard = { caller, cancel, isSilent: false };
+      this.#heard.set(device, heard);
+    }
+  }
+
+  stop(): void {
+    this.follow([]);
+  }
+}

@@ -1,0 +1,118 @@
+// Where the tiles of a call go. Each keeps the shape of its picture, so that nothing is cut off.
+
+export interface Size {
+  readonly width: number;
+  readonly height: number;
+}
+
+/** `x` counts from the side at which lines begin. */
+export interface Box extends Size {
+  readonly x: number;
+  readonly y: number;
+}
+
+/** The width divided by the height. It is undefined for a tile without a picture. */
+export type Shape = number | undefined;
+
+interface Block extends Size {
+  readonly boxes: readonly Box[];
+}
+
+const GAP_PX = 8;
+/** The small tiles get at least this share of the room, and this width, which a name needs. */
+const STRIP_SHARE = 0.2;
+const STRIP_WIDTH_PX = 120;
+/** A small tile has at most this share of the large one's area. */
+const SMALL_SHARE = 0.4;
+/** The picture in the corner is as large as a square with this share of the room's shorter side. */
+const CORNER_SHARE = 0.3;
+
+/** The shape of a large tile without a picture, which leaves room for the small ones. */
+const AVATAR_SHAPE = 4 / 3;
+
+/** The boxes are in the order of `shapes`. Without the index of a `large` tile, all are alike. */
+export function arrange(room: Size, shapes: readonly Shape[], large?: number): readonly Box[] {
+  if (large === undefined) return centred(pack(room, shapes), room);
+  const others = shapes.toSpliced(large, 1);
+  const [main, ...rest] =
+    others.length > 1
+      ? centred(withStrip(room, shapes[large] ?? AVATAR_SHAPE, others), room)
+      : [
+          ...centred(fitted(room, shapes[large]), room),
+          ...others.map((shape) => inCorner(room, shape)),
+        ];
+  return main === undefined ? [] : rest.toSpliced(large, 0, main);
+}
+
+/** A tile without a picture takes all the room. */
+function fitted(room: Size, shape: Shape): Block {
+  const width = shape === undefined ? room.width : Math.min(room.width, room.height * shape);
+  const size = { width, height: shape === undefined ? room.height : width / shape };
+  return { ...size, boxes: [{ x: 0, y: 0, ...size }] };
+}
+
+function inCorner(room: Size, shape: Shape = 1): Box {
+  const height = (CORNER_SHARE * Math.min(room.width, room.height)) / Math.sqrt(shape);
+  const width = height * shape;
+  return { x: room.width - width - GAP_PX, y: room.height - height - GAP_PX, width, height };
+}
+
+/** The small tiles go below or beside the large one, whichever leaves it larger. */
+function withStrip(room: Size, shape: number, others: readonly Shape[]): Block {
+  const stripWidth = Math.max(STRIP_WIDTH_PX, room.width * STRIP_SHARE);
+  const left = fitted({ ...room, width: Math.max(0, room.width - stripWidth - GAP_PX) }, shape);
+  const above = fitted({ ...room, height: room.height * (1 - STRIP_SHARE) - GAP_PX }, shape);
+  const isBeside = areaOf(left) > areaOf(above);
+  const main = isBeside ? left : above;
+  const [x, y] = isBeside ? [main.width + GAP_PX, 0] : [0, main.height + GAP_PX];
+  const free = { width: room.width - x, height: room.height - y };
+  const strip = pack(free, others, areaOf(main) * SMALL_SHARE);
+  const width = Math.max(main.width, x + strip.width);
+  const height = Math.max(main.height, y + strip.height);
+  const first = centred(main, isBeside ? { width: main.width, height } : { ...main, width });
+  const rest = centred(strip, { width: width - x, height: height - y });
+  return { width, height, boxes: [...first, ...moved(rest, x, y)] };
+}
+
+/** Tries each length of the rows, and takes the one whose smallest tile is largest. */
+function pack(room: Size, shapes: readonly Shape[], areaMax = Number.POSITIVE_INFINITY): Block {
+  const squared = shapes.map((shape) => shape ?? 1);
+  const smallest = ({ boxes }: Block) => Math.min(...boxes.map(areaOf));
+  const tried = shapes.map((_, at) => inRows(room, squared, shapes.length - at, areaMax));
+  return tried.reduce((best, next) => (smallest(next) > smallest(best) ? next : best));
+}
+
+function inRows(room: Size, shapes: readonly number[], perRow: number, areaMax: number): Block {
+  const rows = Array.from({ length: Math.ceil(shapes.length / perRow) }, (_, at) =>
+    shapes.slice(at * perRow, (at + 1) * perRow),
+  );
+  const gaps = (count: number) => (count - 1) * GAP_PX;
+  const sum = (row: readonly number[]) => row.reduce((a, b) => a + b, 0);
+  const limits = [
+    (room.height - gaps(rows.length)) / rows.length,
+    Math.sqrt(areaMax / Math.max(...shapes)),
+    ...rows.map((row) => (room.width - gaps(row.length)) / sum(row)),
+  ];
+  const height = Math.max(0, Math.min(...limits));
+  const widthOf = (row: readonly number[]) => height * sum(row) + gaps(row.length);
+  const width = Math.max(...rows.map(widthOf));
+  const boxes = rows.flatMap((row, line) =>
+    row.map((shape, at) => ({
+      x: (width - widthOf(row)) / 2 + height * sum(row.slice(0, at)) + at * GAP_PX,
+      y: line * (height + GAP_PX),
+      width: height * shape,
+      height,
+    })),
+  );
+  return { width, height: height * rows.length + gaps(rows.length), boxes };
+}
+
+function centred({ boxes, width, height }: Block, room: Size): readonly Box[] {
+  return moved(boxes, (room.width - width) / 2, (room.height - height) / 2);
+}
+
+function moved(boxes: readonly Box[], x: number, y: number): readonly Box[] {
+  return boxes.map((box) => ({ ...box, x: box.x + x, y: box.y + y }));
+}
+
+const areaOf = ({ width, height }: Size) => width * height;

@@ -1,0 +1,61 @@
+// What a call says in words: who is there, and why somebody is not heard.
+
+import type { PoolView } from '@rockpool/client-core';
+import { useState } from 'react';
+import { useServices } from '../../platform/services.ts';
+import { CaptureNotes, LiveNote } from '../../shell/live/capture/capture-notes.tsx';
+import { nameOf } from '../../shell/live/live-frames.tsx';
+import { drawAll, useSlots } from '../../shell/slots.ts';
+import { Button } from '../../ui/button.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { useHeld } from '../../ui/held.ts';
+import { useAction } from '../../ui/use-action.ts';
+import type { CallProps } from './call-tiles.tsx';
+import { isGone } from './partners.ts';
+import { t } from './texts.ts';
+
+export function CallFacts({ call }: Pick<CallProps, 'call'>) {
+  const { partners, isPreview } = useHeld(call.state);
+  const count = partners.filter((partner) => !isGone(partner)).length;
+  return <span role="status">{isPreview ? t('preview') : t('others', { count })}</span>;
+}
+
+export function CallNotes({ call, pool }: CallProps) {
+  const { partners, isPreview, unplayed, isSpeakerRefused } = useHeld(call.state);
+  const { callLines } = useSlots();
+  return (
+    <div className="call-notes">
+      {pool && !isPreview && drawAll(callLines, { pool })}
+      {pool && !isPreview && partners.length === 0 && <Invitation pool={pool} />}
+      <CaptureNotes capture={call.media.capture} canDismiss />
+      {unplayed.length > 0 && (
+        <LiveNote text={t('unplayed')}>
+          {/* Any click starts the sound, so this button needs no handler. */}
+          <Button look="primary">{t('play')}</Button>
+        </LiveNote>
+      )}
+      {isSpeakerRefused && <LiveNote text={t('speakerRefused')} />}
+      {partners.map((partner) => {
+        const trouble = isGone(partner) ? 'gone' : partner.phase === 'noPath' && 'noPath';
+        const name = nameOf(pool, partner.userId);
+        return trouble && <LiveNote key={partner.link} text={t(trouble, { name })} />;
+      })}
+    </div>
+  );
+}
+
+/** Invites the others by a message, which they also find later. */
+function Invitation({ pool }: { readonly pool: PoolView }) {
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  const [isSent, setIsSent] = useState(false);
+  const send = async () => setIsSent((await run(() => rockpool.sendText(pool.id, t('come')))).ok);
+  return (
+    <div className="call-invitation">
+      {error && <Failure error={error} />}
+      <Button look="quiet" busy={busy || isSent} onClick={send}>
+        {t(isSent ? 'told' : 'tell')}
+      </Button>
+    </div>
+  );
+}

@@ -1,0 +1,98 @@
+// What goes on whether a call is shown large or small: the voices of the others, and the picture in picture.
+
+import { PictureInPicture2 } from 'lucide-react';
+import { type RefObject, useEffect, useRef } from 'react';
+import { log, logged } from '../../platform/log.ts';
+import { connectedChoice } from '../../shell/live/capture/devices.ts';
+import { keepPlaying, TrackVideo } from '../../shell/live/capture/playback.tsx';
+import { IconButton } from '../../ui/button.tsx';
+import { useHeld } from '../../ui/held.ts';
+import type { Calling } from './calling.ts';
+import { largeOf, tilesOf } from './partners.ts';
+import { t } from './texts.ts';
+
+export function Voices({ call }: { readonly call: Calling }) {
+  const { partners } = useHeld(call.state);
+  return (
+    <div className="call-voices" hidden>
+      {partners.map(
+        ({ link, tracks: { microphone } }) =>
+          microphone && <Voice key={link} track={microphone} {...{ call, link }} />,
+      )}
+    </div>
+  );
+}
+
+function Voice(props: {
+  readonly call: Calling;
+  readonly link: string;
+  readonly track: MediaStreamTrack;
+}) {
+  const { call, link, track } = props;
+  const { devices, chosen } = useHeld(call.media.capture.state);
+  const speaker = connectedChoice('speaker', devices, chosen.speaker);
+  const audio = useRef<HTMLAudioElement>(null);
+  useEffect(() => {
+    if (audio.current === null) return;
+    return keepPlaying(audio.current, track, (isRefused) => {
+      const others = call.state.get().unplayed.filter((it) => it !== link);
+      call.state.change({ unplayed: isRefused ? [...others, link] : others });
+    });
+  }, [call, link, track]);
+  useEffect(() => {
+    // After a refusal the element plays on where it did before.
+    audio.current?.setSinkId?.(speaker).then(
+      () => call.state.change({ isSpeakerRefused: false }),
+      (cause) => {
+        log.warn('The chosen speaker is not used.', cause);
+        call.state.change({ isSpeakerRefused: speaker !== '' });
+      },
+    );
+  }, [call, speaker]);
+  // biome-ignore lint/a11y/useMediaCaption: A live voice has no captions.
+  return <audio ref={audio} />;
+}
+
+export interface FloatingProps {
+  readonly call: Calling;
+  readonly video: RefObject<HTMLVideoElement | null>;
+}
+
+/** The picture that would be large, or else any of another person. Undefined if the browser cannot float one. */
+function useFloatingTrack(call: Calling): MediaStreamTrack | undefined {
+  const { partners, ...keys } = useHeld(call.state);
+  if (!document.pictureInPictureEnabled) return undefined;
+  const tiles = tilesOf(partners, undefined);
+  return largeOf(tiles, keys)?.track ?? tiles.find(({ track }) => track)?.track;
+}
+
+/** The browser floats one element. This one is not on the screen, and follows the speaker while tiles come and go. */
+export function FloatingVideo({ call, video }: FloatingProps) {
+  const track = useFloatingTrack(call);
+  const hasTrack = track !== undefined;
+  useEffect(() => {
+    const element = hasTrack ? video.current : null;
+    return () => {
+      // Otherwise the last frame would stay above all windows.
+      if (element !== null && document.pictureInPictureElement === element) stopFloating();
+    };
+  }, [hasTrack, video]);
+  return (
+    <div className="visually-hidden" aria-hidden="true">
+      {track && <TrackVideo ref={video} track={track} />}
+    </div>
+  );
+}
+
+export function FloatButton({ call, video }: FloatingProps) {
+  if (useFloatingTrack(call) === undefined) return null;
+  const toggle = () => {
+    if (document.pictureInPictureElement === video.current) stopFloating();
+    else video.current?.requestPictureInPicture().catch(logged('The picture does not float.'));
+  };
+  return <IconButton label={t('float')} icon={<PictureInPicture2 />} onClick={toggle} />;
+}
+
+function stopFloating(): void {
+  document.exitPictureInPicture().catch(logged('The floating picture was not closed.'));
+}

@@ -1,0 +1,78 @@
+// Who of the others in a call is shown, and who is shown large.
+
+import type { OtherCaller } from '@rockpool/client-core';
+import type { LinkState } from './call-link.ts';
+
+export type Partner = OtherCaller & LinkState;
+
+export interface Speaker {
+  readonly link: string;
+  /** When they were last heard. */
+  readonly spokeMs: number;
+}
+
+/** The large picture stays for this time after its person's last word, so that it does not jump with each "yes". */
+const SPEAKER_KEPT_MS = 1_500;
+
+/**
+ * Whether a partner's page or network has vanished. Sound and pictures may still flow while the engine hears nothing. The
+ * engine cannot tell it of a released device, so there the link decides.
+ */
+export function isGone({ phase, isSilent, isUnanswered }: Partner): boolean {
+  return phase !== 'connected' && (isSilent ?? isUnanswered);
+}
+
+/** The sound of a shared screen is no speech. */
+export const speaks = ({ isSpeaking, hasMicrophone }: Partner) => isSpeaking && hasMicrophone;
+
+export function nextSpeaker(
+  before: Speaker | undefined,
+  partners: readonly Partner[],
+  nowMs: number,
+): Speaker | undefined {
+  const speaking = partners.filter(speaks).map(({ link }) => link);
+  if (before && speaking.includes(before.link)) return { ...before, spokeMs: nowMs };
+  const [link] = speaking;
+  const isKept = before !== undefined && nowMs - before.spokeMs < SPEAKER_KEPT_MS;
+  return link === undefined || isKept ? before : { link, spokeMs: nowMs };
+}
+
+export interface Shown {
+  readonly key: string;
+  readonly look?: 'own' | 'screen';
+  readonly track: MediaStreamTrack | undefined;
+  /** It is missing on the person's own tile. */
+  readonly partner?: Partner;
+}
+
+/** The faces of the others, their screens, and last the person's own camera. */
+export function tilesOf(
+  partners: readonly Partner[],
+  ownCamera: MediaStreamTrack | undefined,
+): readonly Shown[] {
+  const present = partners.filter((partner) => !isGone(partner));
+  const faces = present.map((partner) => {
+    const { link, hasCamera, phase, tracks } = partner;
+    const track = hasCamera && phase === 'connected' ? tracks.camera : undefined;
+    return { key: link, partner, track };
+  });
+  const screens = present
+    .filter(({ hasScreen, phase }) => hasScreen && phase === 'connected')
+    .map((partner): Shown => {
+      const track = partner.tracks.screen;
+      return { key: `${partner.link}/screen`, look: 'screen', partner, track };
+    });
+  return [...faces, ...screens, { key: 'own', look: 'own', track: ownCamera }];
+}
+
+/** The person's own choice comes first, then a screen, then the speaker. A group without pictures has no large tile. */
+export function largeOf(
+  tiles: readonly Shown[],
+  keys: { readonly pinned?: string | undefined; readonly speaker?: string | undefined },
+): Shown | undefined {
+  const pinned = tiles.find(({ key }) => key === keys.pinned);
+  const pictured = tiles.find(({ partner, track }) => partner && track);
+  if (pinned !== undefined || tiles.length <= 2) return pinned ?? tiles[0];
+  const screen = tiles.find(({ look }) => look === 'screen');
+  return pictured && (screen ?? tiles.find(({ key }) => key === keys.speaker) ?? pictured);
+}

@@ -1,0 +1,72 @@
+// Asks the browser for the microphone, the camera or the screen, and says in words why it refuses.
+
+import type { ActionError } from '@rockpool/client-core';
+import { ownError } from '../../../ui/own-error.ts';
+import type { Sensor } from './devices.ts';
+import { t } from './texts.ts';
+
+/** It has neither field if the person has cancelled. */
+export interface Answer {
+  readonly stream?: MediaStream;
+  readonly error?: ActionError;
+}
+
+const UNSUPPORTED = ownError(t, 'unsupported');
+export const NO_SCREEN = ownError(t, 'noScreen');
+const FAILURES = {
+  microphone: {
+    denied: ownError(t, 'microphoneDenied'),
+    missing: ownError(t, 'microphoneMissing'),
+    busy: ownError(t, 'microphoneBusy'),
+  },
+  camera: {
+    denied: ownError(t, 'cameraDenied'),
+    missing: ownError(t, 'cameraMissing'),
+    busy: ownError(t, 'cameraBusy'),
+  },
+};
+const CAMERA = { width: 960, height: 540, frameRate: 24 };
+const SCREEN = {
+  video: { frameRate: 15 },
+  // The system's sound includes the voices of a call, which would return to their speakers as an echo.
+  audio: { restrictOwnAudio: true } as MediaTrackConstraints,
+};
+
+/** Phones cannot capture their screen. */
+export const canCaptureScreen = () => navigator.mediaDevices?.getDisplayMedia !== undefined;
+
+/** Takes the first of the wished devices that exists. */
+export async function askForSensor(
+  sensor: Sensor,
+  wishes: readonly MediaTrackConstraints[],
+): Promise<Answer> {
+  if (navigator.mediaDevices === undefined) return { error: UNSUPPORTED };
+  const { denied, missing, busy } = FAILURES[sensor];
+  for (const wish of wishes) {
+    try {
+      const wanted = sensor === 'camera' ? { video: { ...CAMERA, ...wish } } : { audio: wish };
+      return { stream: await navigator.mediaDevices.getUserMedia(wanted) };
+    } catch (cause) {
+      const { name } = cause as Error;
+      if (name === 'NotFoundError' || name === 'OverconstrainedError') continue;
+      if (name === 'NotSupportedError') return { error: UNSUPPORTED };
+      return { error: name === 'NotAllowedError' ? denied : busy };
+    }
+  }
+  return { error: missing };
+}
+
+/** Call it at once after a click. */
+export async function askForScreen(): Promise<Answer> {
+  try {
+    return { stream: await navigator.mediaDevices.getDisplayMedia(SCREEN) };
+  } catch (cause) {
+    // Only its message tells Chromium's "Permission denied by system" from a cancelled picker.
+    const { name, message } = cause as Error;
+    return name === 'NotAllowedError' && !/system/i.test(message) ? {} : { error: NO_SCREEN };
+  }
+}
+
+export function release(stream: MediaStream): void {
+  for (const track of stream.getTracks()) track.stop();
+}

@@ -1,0 +1,65 @@
+// Tells the person why they are not heard or seen.
+
+import { X } from 'lucide-react';
+import type { ReactNode } from 'react';
+import { isolated } from '../../../platform/language/isolated.ts';
+import { fromEngine } from '../../../platform/language/language.ts';
+import { Button, IconButton } from '../../../ui/button.tsx';
+import { useHeld } from '../../../ui/held.ts';
+import { type Capture, SOURCES, type Source } from './capture.ts';
+import { t } from './texts.ts';
+import './capture.css';
+
+/** A failure may be dismissed only where other buttons can turn the device on again. */
+export function CaptureNotes(props: { readonly capture: Capture; readonly canDismiss?: boolean }) {
+  const { capture, canDismiss } = props;
+  const { failures, paused, takenOverBy } = useHeld(capture.state);
+  const retry = (source: Source) => (
+    <Button onClick={() => capture.turnOn(source)}>{t('tryAgain')}</Button>
+  );
+  const dismiss = (source: Source) => (
+    <IconButton label={t('dismiss')} icon={<X />} onClick={() => capture.dismiss(source)} />
+  );
+  return (
+    <>
+      {SOURCES.map((source) => {
+        const error = failures[source];
+        return (
+          error && (
+            <LiveNote
+              key={source}
+              text={
+                <>
+                  <strong>{fromEngine(error, 'message')}</strong> {fromEngine(error, 'remedy')}
+                </>
+              }
+            >
+              {retry(source)}
+              {canDismiss && dismiss(source)}
+            </LiveNote>
+          )
+        );
+      })}
+      {paused.map((sensor) => (
+        <LiveNote key={sensor} text={t(`paused.${sensor}`)}>
+          {retry(sensor)}
+        </LiveNote>
+      ))}
+      {takenOverBy !== undefined && (
+        <LiveNote text={t('takenOver', { name: isolated(takenOverBy) })}>
+          {dismiss('microphone')}
+        </LiveNote>
+      )}
+    </>
+  );
+}
+
+/** Something that has happened to sound or pictures. The children are its buttons. */
+export function LiveNote(props: { readonly text: ReactNode; readonly children?: ReactNode }) {
+  return (
+    <div className="live-note small">
+      <p role="alert">{props.text}</p>
+      {props.children && <div>{props.children}</div>}
+    </div>
+  );
+}

@@ -1,0 +1,167 @@
+// The microphone, camera and screen that a call or a broadcast sends. It follows the devices that come and go, and knows
+// why one is off. The choice of devices is remembered for both.
+
+import type { ActionError } from '@rockpool/client-core';
+import { keepIfPossible, pageStorage } from '../../../platform/adapters/borrowed-computer.ts';
+import { logged } from '../../../platform/log.ts';
+import { Held } from '../../../ui/held.ts';
+import { ownError } from '../../../ui/own-error.ts';
+import { askForScreen, askForSensor, release } from './ask.ts';
+import {
+  type Device,
+  type DeviceKind,
+  hasBetterMicrophone,
+  type Sensor,
+  wishesFor,
+  wishesToFlip,
+} from './devices.ts';
+import { t } from './texts.ts';
+
+export type Source = Sensor | 'screen';
+export const SOURCES: readonly Source[] = ['microphone', 'camera', 'screen'];
+
+export interface CaptureState {
+  readonly tracks: { readonly [Name in Source | 'screenSound']?: MediaStreamTrack | undefined };
+  /** The system holds these back, as during a telephone call or while the screen is locked. */
+  readonly paused: readonly Sensor[];
+  /** Why a source is off against the person's wish, until they dismiss that. */
+  readonly failures: { readonly [Name in Source]?: ActionError | undefined };
+  /** The browser has refused the microphone. While it still asks for permission, this is false. */
+  readonly lacksMicrophone: boolean;
+  /** The name of a microphone that has taken over by itself. */
+  readonly takenOverBy?: string | undefined;
+  readonly devices: readonly Device[];
+  /** An empty id stands for the system's choice. */
+  readonly chosen: Readonly<Record<DeviceKind, string>>;
+}
+
+const LOST = { microphone: ownError(t, 'microphoneLost'), camera: ownError(t, 'cameraLost') };
+/** Released pages have stored these keys for calls. */
+const keyOf = (kind: DeviceKind) => `rockpool-call-${kind}`;
+const stored = (kind: DeviceKind) => pageStorage().getItem(keyOf(kind)) ?? '';
+
+export class Capture {
+  readonly state = new Held<CaptureState>({
+    ...{ tracks: {}, paused: [], failures: {}, lacksMicrophone: false, devices: [] },
+    chosen: {
+      microphone: stored('microphone'),
+      camera: stored('camera'),
+      speaker: stored('speaker'),
+    },
+  });
+  /** The newest request for each source that is to be on. An answer to any other one has come too late. */
+  readonly #requests = new Map<Source, object>();
+
+  async turnOn(source: Source): Promise<void> {
+    await this.#open(source, source === 'screen' ? [] : wishesFor(this.state.get().chosen[source]));
+  }
+
+  turnOff(source: Source): void {
+    const { tracks, failures } = this.state.get();
+    this.#requests.delete(source);
+    tracks[source]?.stop();
+    if (source === 'screen') tracks.screenSound?.stop();
+    this.#setTracks(
+      { [source]: undefined, ...(source === 'screen' && { screenSound: undefined }) },
+      {
+        failures: { ...failures, [source]: undefined },
+        ...(source === 'microphone' && { lacksMicrophone: false, takenOverBy: undefined }),
+      },
+    );
+  }
+
+  /** Unlike a choice, this is not remembered: nobody expects the next call to begin with the camera on the back. */
+  async flipCamera(): Promise<void> {
+    const { tracks, devices } = this.state.get();
+    if (tracks.camera === undefined) return;
+    const track = await this.#open('camera', wishesToFlip(devices, tracks.camera.getSettings()));
+    const camera = track?.getSettings().deviceId;
+    if (camera) this.state.change({ chosen: { ...this.state.get().chosen, camera } });
+  }
+
+  choose(kind: DeviceKind, id: string): void {
+    keepIfPossible(keyOf(kind), id);
+    this.state.change({ chosen: { ...this.state.get().chosen, [kind]: id } });
+    if (kind === 'speaker') return;
+    // A choice also answers the note about a failure, but never turns on a camera that the person has left off.
+    const { tracks, failures } = this.state.get();
+    const isWanted =
+      kind === 'microphone' ? this.#requests.has(kind) : tracks[kind] || failures[kind];
+    if (isWanted) void this.turnOn(kind);
+  }
+
+  /** The person has read what the state says about this source. */
+  dismiss(source: Source): void {
+    const failures = { ...this.state.get().failures, [source]: undefined };
+    this.state.change({ failures, ...(source === 'microphone' && { takenOverBy: undefined }) });
+  }
+
+  /** Releases all devices. It can be turned on again. */
+  close(): void {
+    navigator.mediaDevices?.removeEventListener('devicechange', this.#onDevicesChanged);
+    for (const source of SOURCES) this.turnOff(source);
+  }
+
+  /** Resolves to the new track, unless the browser has refused or the person has changed their mind. */
+  async #open(source: Source, wishes: readonly MediaTrackConstraints[], lost?: ActionError) {
+    // A phone opens only one camera at a time.
+    this.turnOff(source);
+    const request = {};
+    this.#requests.set(source, request);
+    navigator.mediaDevices?.addEventListener('devicechange', this.#onDevicesChanged);
+    const { stream, error } = await (source === 'screen'
+      ? askForScreen()
+      : askForSensor(source, wishes));
+    if (this.#requests.get(source) !== request) return stream && void release(stream);
+    void this.#listDevices();
+    const [[video], [audio]] = [stream?.getVideoTracks() ?? [], stream?.getAudioTracks() ?? []];
+    const track = source === 'microphone' ? audio : video;
+    if (track === undefined) return void this.#fail(source, lost ?? error);
+    if (source === 'screen') track.contentHint = 'detail';
+    track.onended = () => this.#onLost(source);
+    track.onmute = track.onunmute = () => this.#setTracks({});
+    this.#setTracks({ [source]: track, ...(source === 'screen' && { screenSound: audio }) });
+    return track;
+  }
+
+  #fail(source: Source, error: ActionError | undefined): void {
+    const failures = { ...this.state.get().failures, [source]: error };
+    this.state.change({ failures, ...(source === 'microphone' && { lacksMicrophone: true }) });
+  }
+
+  /** A lost camera is not replaced, because another camera would show what the person has not chosen. */
+  #onLost(source: Source): void {
+    if (source === 'microphone') return void this.#replaceMicrophone();
+    this.turnOff(source);
+    if (source === 'camera') this.#fail(source, LOST.camera);
+  }
+
+  async #replaceMicrophone(): Promise<void> {
+    const wishes = wishesFor(this.state.get().chosen.microphone);
+    const track = await this.#open('microphone', wishes, LOST.microphone);
+    if (track !== undefined) this.state.change({ takenOverBy: track.label });
+  }
+
+  readonly #onDevicesChanged = async (): Promise<void> => {
+    const before = this.state.get().devices;
+    await this.#listDevices();
+    const { devices: now, chosen, tracks } = this.state.get();
+    const change = { before, now, chosen: chosen.microphone, isOn: !!tracks.microphone };
+    if (this.#requests.has('microphone') && hasBetterMicrophone(change))
+      await this.#replaceMicrophone();
+  };
+
+  async #listDevices(): Promise<void> {
+    const devices = await navigator.mediaDevices
+      ?.enumerateDevices()
+      .catch(logged('The browser did not list its devices.'));
+    if (devices) this.state.change({ devices });
+  }
+
+  #setTracks(changed: CaptureState['tracks'], more: Partial<CaptureState> = {}): void {
+    const tracks = { ...this.state.get().tracks, ...changed };
+    // A screen is left out, because its track is also muted while nothing on it moves.
+    const paused = (['microphone', 'camera'] as const).filter((sensor) => tracks[sensor]?.muted);
+    this.state.change({ tracks, paused, ...more });
+  }
+}
