@@ -77,10 +77,11 @@ async function gather({ servers, people }: Scene): Promise<void> {
   }
 }
 
-async function withoutDirectPath({ test, people: [ada, ben] }: Scene): Promise<void> {
+async function withoutDirectPath({ test, people: [ada, ben, cleo] }: Scene): Promise<void> {
   await test.step('two people behind strict routers are told that they cannot connect', async () => {
     await chooseLive(ada, 'Start a call');
-    await ben.press('Join');
+    await ben.press('Accept');
+    await cleo.press('Decline');
     await ada.page.getByRole('alert').getByText('You and Ben cannot hear each other').waitFor();
   });
 }

@@ -161,7 +161,7 @@ async function meet({ test, ben }: Scene, window: Person): Promise<void> {
   await test.step('both see and hear each other in a call', async () => {
     for (const { page } of [window, ben]) await useCounterCamera(page);
     await chooseLive(window, 'Start a call');
-    await ben.press('Join');
+    await ben.press('Accept');
     for (const person of [window, ben]) await person.press('Camera');
     for (const { page, name } of [window, ben]) {
       const reader = await CounterReader.start(

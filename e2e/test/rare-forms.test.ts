@@ -115,21 +115,29 @@ for (const commit of ReleasedData.commits().filter((name) => name !== FIRST_RELE
   });
 
   if (everyday !== undefined) {
-    t.test(`${commit}: previews, forwarded messages and places in the list stay`, async (t) => {
-      const b = await open(everyday);
-      const places = b.view.pools.map(({ name, listPlace }) => `${name} ${listPlace}`);
-      t.same(places.sort(), ['Cove archived', 'Harbour pinned']);
-      const { id = '', files = [] } = b.view.pools.find(({ name }) => name === 'Harbour') ?? {};
-      const forwarded = files.filter(({ isForwarded }) => isForwarded);
-      t.same(
-        forwarded.map(({ name }) => name),
-        ['original'],
-      );
-      const photo = files.find(({ name }) => name === 'photo');
-      t.has(photo, { album: rare.ALBUM });
-      t.has(await b.succeeds(b.rockpool.readPreview(id, photo?.id ?? '')), rare.PREVIEW);
-      await b.stop();
-    });
+    t.test(
+      `${commit}: previews, forwarded messages, calls and places in the list stay`,
+      async (t) => {
+        const b = await open(everyday);
+        const places = b.view.pools.map(({ name, listPlace }) => `${name} ${listPlace}`);
+        t.same(places.sort(), ['Cove archived', 'Harbour pinned']);
+        const {
+          id = '',
+          files = [],
+          entries = [],
+        } = b.view.pools.find(({ name }) => name === 'Harbour') ?? {};
+        t.equal(entries.filter((it) => it.kind === 'text' && it.ring).length, 1);
+        const forwarded = files.filter(({ isForwarded }) => isForwarded);
+        t.same(
+          forwarded.map(({ name }) => name),
+          ['original'],
+        );
+        const photo = files.find(({ name }) => name === 'photo');
+        t.has(photo, { album: rare.ALBUM });
+        t.has(await b.succeeds(b.rockpool.readPreview(id, photo?.id ?? '')), rare.PREVIEW);
+        await b.stop();
+      },
+    );
   }
 
   t.test(`${commit}: the page has its language and its devices for calls`, async (t) => {

@@ -31,6 +31,7 @@ import { reactions } from './features/reactions/api.ts';
 import { receipts } from './features/receipts/api.ts';
 import { recovery } from './features/recovery/api.ts';
 import { relaying } from './features/relaying/api.ts';
+import { ringing } from './features/ringing/api.ts';
 import { search } from './features/search/api.ts';
 import { sharedFolders } from './features/shared-folders/api.ts';
 import { signIn } from './features/sign-in/api.ts';
@@ -64,6 +65,7 @@ export const FEATURES = [
   withAccount(board, () => import('./features/board/board.ts')),
   withAccount(broadcasts, () => import('./features/broadcasts/broadcasts.ts')),
   withAccount(calls, () => import('./features/calls/calls.ts')),
+  withAccount(ringing, () => import('./features/ringing/ringing.ts')),
   withAccount(programTopics, () => import('./features/program-topics/program-topics.ts')),
   withAccount(sharedFolders, () => import('./features/shared-folders/shared-folders.ts')),
   onUse(account, () => import('./features/account/account.ts')),

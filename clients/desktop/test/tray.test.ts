@@ -8,7 +8,7 @@ import { twoInAPool } from '@rockpool/client-core/testing';
 import t, { type Test } from 'tap';
 import { IconProcess } from '../src/features/tray/icon-process.ts';
 import { menuOf } from '../src/features/tray/menu.ts';
-import { GATHER_MS, Notifier, type Wishes } from '../src/features/tray/notifier.ts';
+import { GATHER_MS, Notifier, RING_AGAIN_MS, type Wishes } from '../src/features/tray/notifier.ts';
 import { textsIn } from '../src/features/tray/texts.ts';
 
 const ENGLISH = textsIn('en-GB');
@@ -76,6 +76,22 @@ t.test("a pool's level, quiet hours and blocked people are obeyed", async (t) =>
   await b.succeeds(b.rockpool.setQuietHours(undefined));
   await b.succeeds(b.rockpool.ignore(b.pool.id, a.view.me?.userId ?? '', 'blocked'));
   t.strictSame(await afterSaying('blocked'), ['closed']);
+});
+
+t.test('a call rings at once and repeatedly, has its actions, and is missed', async (t) => {
+  const { a, b, afterSaying } = await notified(t);
+  const media = { hasMicrophone: true, hasCamera: false, hasScreen: false };
+  const events = { onState() {}, onSignal() {} };
+  const call = await a.succeeds(a.rockpool.joinCall(a.pool.id, media, events));
+  await a.succeeds(a.rockpool.ring(a.pool.id));
+  await a.world.time.pass(RING_AGAIN_MS - GATHER_MS);
+  t.strictSame(await afterSaying(), Array(2).fill('pool | Ada: Incoming call'));
+  const menu = menuOf({ view: b.view, isPaused: false, needsAttention: false }, ENGLISH);
+  t.has(menu, { lines: ['Incoming call'], actions: [{ id: 'call' }, { id: 'decline' }] });
+  call.leave();
+  t.strictSame(await afterSaying(), ['closed', 'pool | Ada: Missed call']);
+  await a.world.time.pass(RING_AGAIN_MS);
+  t.strictSame(await afterSaying(), []);
 });
 
 t.test('the menu says the state and the number of unread messages', async (t) => {

@@ -15,6 +15,7 @@ import {
   showNews,
   withPush,
 } from '../src/platform/service-worker/notifications.ts';
+import { callNow } from '../src/platform/service-worker/pushed-call.ts';
 
 const START_MS = 1_000_000;
 const ada = { userId: 'ada', name: 'Ada', hue: 0 };
@@ -167,6 +168,30 @@ t.test('a notification has text only if that is wanted, and rings once', async (
   await showMessage(worker, {}, message, undefined);
   t.notMatch(JSON.stringify(shown.slice(0, 2)), /Harbour|hi"/);
 });
+
+t.test(
+  '[RING-4] a call is named also without text, and is missed if its push is late',
+  async (t) => {
+    const ringing = { state: 'ringing', until: 45_000 } as const;
+    t.same([callNow(ringing, 44_000), callNow(ringing, 46_000)], ['ringing', 'missed']);
+    t.same([callNow(ringing, 99_000, 60_000), callNow(ringing, 0, -60_000)], ['ringing', 'missed']);
+    Object.assign(globalThis, { Notification: { prototype: { renotify: false } } });
+    const shown: object[] = [];
+    const worker = {
+      showNotification: async (title: string, options = {}) =>
+        void shown.push({ title, ...options }),
+      getNotifications: async () => [],
+    };
+    const calls = { ringing: 'Incoming call', missed: 'Missed call', answered: 'Answered' };
+    const message = { kind: 'text', poolName: 'Harbour', author: 'Ada', text: '' } as const;
+    for (const call of ['ringing', 'answered'] as const)
+      await showMessage(worker, {}, { ...message, call }, { ...STATE, showsText: false, calls });
+    t.has(shown, [
+      { title: 'Rockpool', body: 'Incoming call', requireInteraction: true },
+      { body: 'Answered', requireInteraction: false, silent: true },
+    ]);
+  },
+);
 
 t.test('without renotify, a message has its own tag and closes the older ones', async (t) => {
   Object.assign(globalThis, { Notification: { prototype: {} } });

@@ -21,7 +21,7 @@ export interface KeptDevice {
 export interface RareForms {
   /** Ben's device, and Ada's at several moments. */
   readonly devices: Record<'ben' | 'renewing' | 'renewed' | 'replacing' | 'last', KeptDevice> & {
-    /** Ben's device with a preview, a forwarded file, a pinned and an archived pool. b3f8dd52 had none of these. */
+    /** Ben's device with a preview, a forwarded file, a call, a pinned and an archived pool. b3f8dd52 had none of these. */
     everyday?: KeptDevice;
   };
   readonly files: HexByName;

@@ -116,6 +116,9 @@ await session([ben], async (b) => {
   await b.succeeds(
     b.rockpool.offerFile(poolId, fileOf('photo', Uint8Array.of(1), 'image/jpeg'), options),
   );
+  const media = { hasMicrophone: true, hasCamera: false, hasScreen: false };
+  await b.succeeds(b.rockpool.joinCall(poolId, media, { onState() {}, onSignal() {} }));
+  await b.succeeds(b.rockpool.ring(poolId));
   const cove = await b.succeeds(b.rockpool.createPool('Cove'));
   await b.succeeds(b.rockpool.setListPlace(poolId, 'pinned'));
   await b.succeeds(b.rockpool.setListPlace(cove.poolId, 'archived'));

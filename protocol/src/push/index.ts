@@ -39,4 +39,4 @@ export {
   type QuietHours,
   quietHoursShape,
 } from './wishes.ts';
-export { decodePush, encodePushWithRecords } from './with-records.ts';
+export { decodePush, encodePushWithRecords, type PushedCall } from './with-records.ts';

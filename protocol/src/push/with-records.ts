@@ -2,43 +2,55 @@
 
 import type { Bytes } from '../encoding/bytes.ts';
 import { decodeCbor, encodeCbor } from '../encoding/cbor.ts';
-import { array, map, oneOf } from '../encoding/shape.ts';
+import { array, map, oneOf, type ShapeType, uint } from '../encoding/shape.ts';
 import { PUSH_PAYLOAD_BYTES, PUSH_RECORDS_MAX } from '../limits.ts';
 import { type WireRecord, wireRecordShape } from '../peer/channel-frames.ts';
 import { decodeRecordBody } from '../records/bodies.ts';
 import { MESSAGES_KINDS } from '../records/kinds/messages.ts';
 import { decodePushPayload, type PushPayload, payloadFields } from './payload.ts';
 
+/** [RING-4] What a call is for the recipient, and until when it rings by the servers' clock. */
+const callShape = map({ state: oneOf('ringing', 'missed', 'answered'), until: uint() });
+export type PushedCall = ShapeType<typeof callShape>;
+
 const { text, ...fields } = payloadFields;
 const shape = map(
   { ...fields, v: oneOf(2), records: array(wireRecordShape, PUSH_RECORDS_MAX) },
-  { text },
+  { text, call: callShape },
 );
 
 export interface PushWithRecords {
   /** Without `text`, the first record has it: the message, or its newest edit. */
   readonly message: Omit<PushPayload, 'v' | 'text'> & { readonly text?: string };
   readonly records: readonly WireRecord[];
+  readonly call?: PushedCall | undefined;
+}
+
+interface ReadPush extends PushWithRecords {
+  readonly message: PushPayload;
 }
 
 /** Undefined if it does not fit into a push, whose padding takes at least one byte. */
-export function encodePushWithRecords({ message, records }: PushWithRecords): Bytes | undefined {
-  const bytes = encodeCbor({ ...message, v: 2, records });
+export function encodePushWithRecords({
+  message,
+  records,
+  call,
+}: PushWithRecords): Bytes | undefined {
+  const bytes = encodeCbor({ ...message, v: 2, records, ...(call && { call }) });
   return bytes.length < PUSH_PAYLOAD_BYTES && records.length <= PUSH_RECORDS_MAX
     ? bytes
     : undefined;
 }
 
 /** Reads a push of either form, and verifies nothing. Any member can send any bytes. Never throws. */
-export function decodePush(
-  bytes: Bytes,
-): { readonly message: PushPayload; readonly records: readonly WireRecord[] } | undefined {
+export function decodePush(bytes: Bytes): ReadPush | undefined {
   const message = decodePushPayload(bytes);
   if (message !== undefined) return { message, records: [] };
   const decoded = decodeCbor(bytes, shape, PUSH_PAYLOAD_BYTES);
   if (!decoded.ok) return undefined;
-  const { records, text = textIn(decoded.value.kind, records[0]), ...rest } = decoded.value;
-  return text === undefined ? undefined : { message: { ...rest, v: 1, text }, records };
+  const { records, call, text = textIn(decoded.value.kind, records[0]), ...rest } = decoded.value;
+  if (text === undefined) return undefined;
+  return { message: { ...rest, v: 1, text }, records, ...(call && { call }) };
 }
 
 function textIn(kind: PushPayload['kind'], wire: WireRecord | undefined): string | undefined {

@@ -16,6 +16,7 @@ import { PREVIEWS_KINDS } from './kinds/previews.ts';
 import { PROFILES_KINDS } from './kinds/profiles.ts';
 import { REACTIONS_KINDS } from './kinds/reactions.ts';
 import { RECEIPTS_KINDS } from './kinds/receipts.ts';
+import { RINGING_KINDS } from './kinds/ringing.ts';
 import { WHISPERS_KINDS } from './kinds/whispers.ts';
 
 const KINDS = {
@@ -23,6 +24,7 @@ const KINDS = {
   ...REACTIONS_KINDS,
   ...PINS_KINDS,
   ...POLLS_KINDS,
+  ...RINGING_KINDS,
   ...PREVIEWS_KINDS,
   ...RECEIPTS_KINDS,
   ...WHISPERS_KINDS,

@@ -38,6 +38,7 @@ const RECORDS = [
   ['preview', { v: 1, of: true, size: [4, 3], album: [new Uint8Array(8), 0, 2], caption: 1 }],
   ['vote', { v: 1, of: true, choices: [0, 1] }],
   ['mention', { v: 1, of: true, users: [new Uint8Array(32)] }],
+  ['ring', { v: 1, of: true, step: 'started' }],
   ['forwarded', { v: 1, of: true }],
   ['pushRecords', { v: 1, push: new Uint8Array(32) }],
   ['alias', { v: 1, name: 'Kim' }],

@@ -14,7 +14,7 @@ export interface BrowserSubscription {
   readonly auth: Uint8Array;
   /** The browser's IANA time zone, for quiet hours. */
   readonly zone: string;
-  /** Its service worker keeps the records in a push for `receivePushed`. */
+  /** Its service worker reads pushes with records, and keeps those for `receivePushed` unless the browser is locked. */
   readonly keepsRecords?: true;
 }
 
@@ -41,6 +41,8 @@ export const notifications = {
     setQuietHours: onDevice<(hours?: QuietHours) => Acted>(),
     /** The key with which a browser subscribes to Web Push; undefined if these servers send no pushes. */
     pushKey: onDevice<() => Acted<Uint8Array | undefined>>(),
+    /** How far this device's clock is ahead of the servers'. A closed browser needs it to tell whether a call still rings. */
+    clockAheadMs: onDevice<() => Acted<number>>(),
     /** Tells the person's pools where this device can be woken, or that it cannot. Call it at each start. */
     setPushSubscription: onDevice<(subscription?: BrowserSubscription) => Acted>(),
     /** Verifies and stores the records that pushes have carried. Fails with OFFLINE if some can only be judged with a node. */

@@ -1,7 +1,7 @@
 // [PUSH-10] Chooses the records that a push carries, so that its message can be read after the sender has gone.
 
 import type { Bytes } from '@rockpool/protocol';
-import { encodePushWithRecords, type PushPayload } from '@rockpool/protocol/push';
+import { encodePushWithRecords, type PushedCall, type PushPayload } from '@rockpool/protocol/push';
 import { isTextOrFile } from '../../pool/notes/marked-entry.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
 import { deviceOf, type HeldRecord, positionOf } from '../../records/logs/device-log.ts';
@@ -29,7 +29,12 @@ export class CarriedRecords {
    * The push for a device (hex): the message, then the retractions and the earlier messages that the device has not confirmed,
    * as far as they fit. A push service keeps only the newest push of a pool, so earlier pushes may never arrive.
    */
-  async payloadFor(device: string, entry: Message, told: PushPayload): Promise<Bytes | undefined> {
+  async payloadFor(
+    device: string,
+    entry: Message,
+    told: PushPayload,
+    call?: PushedCall,
+  ): Promise<Bytes | undefined> {
     const { entries, keeping } = this.#room;
     const isLacking = (it: HeldRecord) => !entries.holders.has(device, ...positionOf(it));
     const earlier = this.#ownMessages()
@@ -46,13 +51,13 @@ export class CarriedRecords {
     // The record of a folder has the name of its archive.
     const isFolder = entry.kind === 'file' && entry.folder !== undefined;
     const { text: _, ...withoutText } = told;
-    let push = { message: told as typeof withoutText, records: [] as HeldRecord['wire'][] };
+    let push = { message: told as typeof withoutText, call, records: [] as HeldRecord['wire'][] };
     for (const group of groups) {
       const sent = await keeping.sentTo(device, group === own ? own : group.filter(isLacking));
       // A message without its notes would mislead, so each group goes whole or not at all.
       if (sent.length === 0 || sent.some(({ wire }) => wire.body === undefined)) continue;
       const message = group === own && !isFolder ? withoutText : push.message;
-      const more = { message, records: [...push.records, ...sent.map(({ wire }) => wire)] };
+      const more = { message, call, records: [...push.records, ...sent.map(({ wire }) => wire)] };
       if (encodePushWithRecords(more) !== undefined) push = more;
     }
     return encodePushWithRecords(push);

@@ -5,6 +5,8 @@
  * to fetch a message before it is sent a push.
  */
 export const PUSH_PAUSE_MS = 10_000;
+/** The same for a call, which would be half over after PUSH_PAUSE_MS. */
+export const CALL_PUSH_PAUSE_MS = 2_000;
 /** A push that could not be handed to a node by then is dropped. */
 export const PUSH_WAIT_MAX_MS = 10 * 60_000;
 /** Changes of a person's wishes within this time go into one `push` record. */

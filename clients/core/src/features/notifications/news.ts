@@ -110,6 +110,13 @@ function isMessage(entry: Entry): entry is TextEntry | FileEntry {
   return entry.kind === 'text' || entry.kind === 'file';
 }
 
+/** A call is news when it begins to ring here, and again when it is missed. */
+export function callNews({ incomingCall }: PoolView, entry: Entry | undefined) {
+  if (entry?.kind !== 'text' || entry.ring === undefined) return undefined;
+  if (entry.id === incomingCall?.entryId) return 'ringing';
+  return entry.ring.state === 'missed' ? 'missed' : undefined;
+}
+
 function newestWanted(before: PoolView, pool: PoolView, fromMs: number, me: PersonView) {
   if (pool.unread === 0 || pool === before) return undefined;
   // The person may have another name in this pool.
@@ -123,6 +130,8 @@ function newestWanted(before: PoolView, pool: PoolView, fromMs: number, me: Pers
     if (entry.wasStored || entry.timeMs < fromMs) return false;
     if (!isUnread(pool, entry.id) || !isTold(entry)) return false;
     const earlier = known.get(entry.id);
+    const call = callNews(pool, entry);
+    if (entry.ring) return call !== undefined && call !== callNews(before, earlier);
     // A mention is a record of its own, and may arrive after its text. An edit is no news.
     const isEdited = entry.kind === 'text' && entry.versions !== undefined;
     return earlier === undefined || (!isEdited && isMessage(earlier) && !isTold(earlier));

@@ -24,6 +24,7 @@ export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof 
         await values.set('quiet', 'hours', hours);
         return succeeded();
       },
+      clockAheadMs: () => succeeded(engine.platform.clock.nowMs() - engine.session.nowMs()),
       pushKey: async () => {
         const keys = await own.serverKeys();
         return keys === undefined ? failed('OFFLINE') : succeeded(keys.vapid);
@@ -60,6 +61,7 @@ export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof 
           return notifyLevel ? { notifyLevel } : {};
         },
         onOpened: () => own.updateSoon(),
+        onPublished: () => sender.onPublished(room),
         onSent: (entryId) => sender.onSent(room, entryId),
       };
     },

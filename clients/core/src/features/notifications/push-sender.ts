@@ -18,6 +18,7 @@ import {
   PUSH_TEXT_BYTES_MAX,
   PUSHES_PER_REQUEST_MAX,
   type Push,
+  type PushedCall,
   type PushPayload,
 } from '@rockpool/protocol/push';
 import type { Log } from '../../base/log.ts';
@@ -32,7 +33,12 @@ import { isMentioned } from '../../view/mentions.ts';
 import type { Path } from '../../view/pool.ts';
 import { CarriedRecords } from './carried-records.ts';
 import { encryptPush } from './encrypt-push.ts';
-import { NOTIFY_ANSWER_BYTES_MAX, PUSH_PAUSE_MS, PUSH_WAIT_MAX_MS } from './limits.ts';
+import {
+  CALL_PUSH_PAUSE_MS,
+  NOTIFY_ANSWER_BYTES_MAX,
+  PUSH_PAUSE_MS,
+  PUSH_WAIT_MAX_MS,
+} from './limits.ts';
 import type { PushRecord, PushRecords } from './push-records.ts';
 import { newestWishes } from './push-records.ts';
 
@@ -41,6 +47,7 @@ interface Due {
   readonly entryId: string;
   readonly count: number;
   readonly sinceMs: number;
+  readonly pauseMs: number;
 }
 
 interface Target {
@@ -62,6 +69,8 @@ export class PushSender {
   readonly #due = new Map<string, Due>();
   /** When each device (hex) was last pushed to. */
   readonly #pushedMs = new Map<string, number>();
+  /** By device (hex): the entry of the call for which a push has made it ring. */
+  readonly #ringing = new Map<string, string>();
   readonly #gone = new WeakSet<PushRecord>();
   #sending: Promise<void> = Promise.resolve();
   #cancelRound: (() => void) | undefined;
@@ -89,9 +98,22 @@ export class PushSender {
       const before = this.#due.get(deviceId);
       const isWaiting = before !== undefined && !isHeldBy(room, deviceId, before.entryId);
       const { count, sinceMs } = isWaiting ? before : { count: 0, sinceMs: nowMs };
-      this.#due.set(deviceId, { entryId, count: count + 1, sinceMs });
+      const pauseMs = entry.ring ? CALL_PUSH_PAUSE_MS : PUSH_PAUSE_MS;
+      this.#due.set(deviceId, { entryId, count: count + 1, sinceMs, pauseMs });
     }
     if (this.#due.size > 0) this.#round();
+  }
+
+  /** [RING-4] Only another push can change what a closed browser shows. */
+  onPublished(room: PoolRoom): void {
+    for (const [deviceId, entryId] of this.#ringing) {
+      if (callFor(room, entryId, deviceId)?.state === 'ringing') continue;
+      this.#ringing.delete(deviceId);
+      if (this.#due.has(deviceId)) continue;
+      const sinceMs = this.#engine.platform.clock.nowMs();
+      this.#due.set(deviceId, { entryId, count: 0, sinceMs, pauseMs: CALL_PUSH_PAUSE_MS });
+      this.#round();
+    }
   }
 
   /** Resolves once the last request is answered: a command may end right after its message. */
@@ -132,8 +154,11 @@ export class PushSender {
   }
 
   #roundLater(nowMs: number): void {
-    const timesMs = [...this.#due].map(([id, { sinceMs }]) => this.#pushedMs.get(id) ?? sinceMs);
-    const waitsMs = timesMs.map((ms) => ms + PUSH_PAUSE_MS - nowMs).filter((ms) => ms > 0);
+    const waitsMs = [...this.#due]
+      .flatMap(([id, { sinceMs, pauseMs }]) =>
+        [sinceMs, this.#pushedMs.get(id) ?? 0].map((ms) => ms + pauseMs - nowMs),
+      )
+      .filter((ms) => ms > 0);
     this.#cancelRound?.();
     if (this.#isStopped) return;
     const waitMs = Math.min(PUSH_PAUSE_MS, ...waitsMs);
@@ -153,8 +178,8 @@ export class PushSender {
       // An indirectly connected device gets no push: other devices pass the message on, and it confirms receipt only to them.
       if (path === 'indirect' || isHeldBy(room, deviceId, due.entryId)) continue;
       // A page that a phone has put to sleep seems online for a while, but takes no message.
-      const isAway = path === 'offline' || nowMs - due.sinceMs >= PUSH_PAUSE_MS;
-      const hasRested = nowMs - (this.#pushedMs.get(deviceId) ?? 0) >= PUSH_PAUSE_MS;
+      const isAway = path === 'offline' || nowMs - due.sinceMs >= due.pauseMs;
+      const hasRested = nowMs - (this.#pushedMs.get(deviceId) ?? 0) >= due.pauseMs;
       if (isOnline && isAway && hasRested) {
         ready.push([target, due]);
         this.#pushedMs.set(deviceId, nowMs);
@@ -206,9 +231,12 @@ export class PushSender {
       paddedBytes: PUSH_PAYLOAD_BYTES,
     };
     const told = payloadOf(room, entry, due.count);
-    const withRecords = this.#recordsOf(room)?.keepsRecords(target.deviceId)
+    const keepsRecords = this.#recordsOf(room)?.keepsRecords(target.deviceId);
+    const call = keepsRecords ? callFor(room, entry.id, target.deviceId) : undefined;
+    if (call?.state === 'ringing') this.#ringing.set(target.deviceId, entry.id);
+    const withRecords = keepsRecords
       ? await carried
-          .payloadFor(target.deviceId, entry, told)
+          .payloadFor(target.deviceId, entry, told, call)
           .catch(this.#log.warning('A push goes without its records.'))
       : undefined;
     const payload = withRecords ?? encodePushPayload(told);
@@ -223,6 +251,15 @@ export class PushSender {
 /** Whether a device (hex) has said that it stores the record of an entry. */
 function isHeldBy({ entries }: PoolRoom, device: string, entryId: string): boolean {
   return entries.holders.has(device, ...recordPlace(entryId));
+}
+
+/** Undefined unless the entry is a call. */
+function callFor(room: PoolRoom, entryId: string, device: string): PushedCall | undefined {
+  const entry = room.entry(entryId);
+  if (!isTextOrFile(entry) || entry.ring === undefined) return undefined;
+  const { acceptedBy, declinedBy, untilMs: until = 0 } = entry.ring;
+  const isAnswered = [...acceptedBy, ...declinedBy].includes(room.authors.userOf(device) ?? '');
+  return { state: isAnswered ? 'answered' : until > 0 ? 'ringing' : 'missed', until };
 }
 
 function payloadOf(room: PoolRoom, entry: TextEntry | FileEntry, count: number): PushPayload {

@@ -1,6 +1,6 @@
 // What the agent and the process of its icon tell each other. Both are the same program, so there is no version.
 
-export type Action = 'open' | 'attention' | 'pause' | 'resume' | 'quit';
+export type Action = 'open' | 'attention' | 'call' | 'decline' | 'pause' | 'resume' | 'quit';
 
 export interface Look {
   readonly isOnline: boolean;

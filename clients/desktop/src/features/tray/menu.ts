@@ -14,7 +14,13 @@ export interface TrayFacts {
 export function menuOf({ view, isPaused, needsAttention }: TrayFacts, texts: Texts): Menu {
   const { status } = view.server;
   const unread = unreadCount(view);
+  const isRinging = view.pools.some((pool) => pool.incomingCall);
+  const ofCall = [
+    { id: 'call', label: texts.showCall },
+    { id: 'decline', label: texts.decline },
+  ] as const;
   const lines = [
+    ...(isRinging ? [texts.ringing] : []),
     texts[status],
     ...(isPaused ? [texts.paused] : []),
     ...(unread > 0 ? [texts.unread(unread)] : []),
@@ -24,6 +30,7 @@ export function menuOf({ view, isPaused, needsAttention }: TrayFacts, texts: Tex
     count: unread > 0 ? `${unread}` : '',
     lines,
     actions: [
+      ...(isRinging ? ofCall : []),
       ...(needsAttention ? [{ id: 'attention', label: texts.attention } as const] : []),
       { id: 'open', label: texts.open },
       isPaused ? { id: 'resume', label: texts.resume } : { id: 'pause', label: texts.pause },

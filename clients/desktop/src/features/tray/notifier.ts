@@ -9,6 +9,7 @@ import {
   type TextEntry,
 } from '@rockpool/client-core';
 import {
+  callNews,
   hasExpired,
   isQuietNow,
   levelOf,
@@ -22,6 +23,9 @@ import type { Texts } from './texts.ts';
 
 /** News waits this long, so that a burst of messages rings once, and one that is being read on another device not at all. */
 export const GATHER_MS = 2_000;
+/** A notification sounds once and soon leaves the screen, so that of a call is shown again after this time. */
+export const RING_AGAIN_MS = 8_000;
+const CALL_TAG = 'call';
 const TEXT_CHARACTERS_MAX = 300;
 /** These characters could disguise a name by changing the direction of text, or cannot be passed to the system. */
 const UNSAFE = /[\u202a-\u202e\u2066-\u2069\ufffe\uffff]|[^\P{Cc}\n]/gu;
@@ -49,6 +53,7 @@ export class Notifier {
   readonly #shown = new Map<string, Item>();
   #showWaiting = () => {};
   #cancelTimer: (() => void) | undefined;
+  #ringing: { readonly place: string; cancel(): void } | undefined;
 
   constructor(clock: Clock, screen: Screen) {
     this.#clock = clock;
@@ -59,7 +64,9 @@ export class Notifier {
   update(view: ClientView, wishes: Wishes): void {
     const nowMs = this.#clock.nowMs();
     const { messages, downloads } = this.#watcher.next(view, nowMs);
-    for (const it of messages) this.#waiting.set(it.pool.id, { ...it, isDownload: false });
+    this.#ring(wishes.notifies ? callNotice(view, wishes) : undefined);
+    for (const it of messages.filter(({ pool, entry }) => callNews(pool, entry) !== 'ringing'))
+      this.#waiting.set(it.pool.id, { ...it, isDownload: false });
     for (const it of downloads) this.#waiting.set('download', { ...it, isDownload: true });
     if (!wishes.notifies || (this.#waiting.size > 0 && isQuietNow(view, nowMs)))
       this.#waiting.clear();
@@ -86,7 +93,28 @@ export class Notifier {
 
   stop(): void {
     this.#cancelTimer?.();
+    this.#ringing?.cancel();
   }
+
+  #ring(notice: Notice | undefined): void {
+    if (notice?.place === this.#ringing?.place) return;
+    this.#ringing?.cancel();
+    this.#ringing = undefined;
+    if (notice === undefined) return this.#screen.close(CALL_TAG);
+    const show = () => {
+      this.#screen.show(notice);
+      this.#ringing = { place: notice.place, cancel: this.#clock.after(RING_AGAIN_MS, show) };
+    };
+    show();
+  }
+}
+
+/** Undefined unless a call rings now. */
+function callNotice(view: ClientView, wishes: Wishes): Notice | undefined {
+  const pool = view.pools.find((it) => it.incomingCall);
+  const entry = pool?.entries.findLast(({ id }) => id === pool.incomingCall?.entryId);
+  if (pool === undefined || entry?.kind !== 'text') return undefined;
+  return noticeOf(CALL_TAG, { pool, entry, isDownload: false }, view, wishes);
 }
 
 /** The item as it is now. Undefined if it was read anywhere, withdrawn, has expired, or is not wanted any more. */
@@ -104,7 +132,9 @@ function stillNews(item: Item, view: ClientView, nowMs: number): Item | undefine
 
 function noticeOf(tag: string, item: Item, view: ClientView, { showsText, texts }: Wishes): Notice {
   const { pool, entry, isDownload } = item;
-  const publicBody = isDownload ? texts.hiddenDownload : texts.hiddenMessage;
+  const publicBody = isDownload
+    ? texts.hiddenDownload
+    : texts[callNews(pool, entry) ?? 'hiddenMessage'];
   const hidden = { tag, title: 'Rockpool', body: publicBody, publicBody };
   const place = `/pools/${pool.id}/messages/${entry.id}`;
   if (!showsText) return { ...hidden, place };
@@ -116,8 +146,9 @@ function titleOf(pool: PoolView, view: ClientView, texts: Texts): string {
   return pool === view.ownPool ? texts.ownPool : pool.name;
 }
 
-function bodyOf({ entry, isDownload }: Item, texts: Texts): string {
-  if (entry.kind === 'text') return `${entry.author.name}: ${entry.text}`;
+function bodyOf({ pool, entry, isDownload }: Item, texts: Texts): string {
+  const call = callNews(pool, entry);
+  if (entry.kind === 'text') return `${entry.author.name}: ${call ? texts[call] : entry.text}`;
   const name = entry.folder?.name ?? entry.name;
   return isDownload ? texts.downloaded(name) : texts.file(entry.author.name, name);
 }

@@ -77,10 +77,19 @@ export class Tray {
     if (action === 'quit') askSelfToStop();
     else if (action === 'open') this.#open(undefined);
     else if (action === 'attention') this.#open(`/pools/${this.#warning?.pool.id ?? ''}`);
+    else if (action === 'call' || action === 'decline') this.#answer(action);
     else {
       this.#services.transferLimits.pauseInTray(action === 'pause');
       this.update();
     }
+  }
+
+  /** Sound and microphone need a window, so the call is accepted there. */
+  #answer(action: 'call' | 'decline'): void {
+    const pool = this.#rockpool.view().pools.find((it) => it.incomingCall);
+    if (pool?.incomingCall === undefined) return;
+    if (action === 'call') this.#open(`/pools/${pool.id}`);
+    else void this.#rockpool.declineCall(pool.id, pool.incomingCall.entryId);
   }
 
   #open(place: string | undefined): void {

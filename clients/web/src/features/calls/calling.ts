@@ -120,6 +120,8 @@ export class Calling {
     this.#wasRefused = !joined.ok;
     if (!joined.ok) return isCurrent() && isFinal ? this.#end(joined.error) : undefined;
     if (attempt === this.#attempt) this.#call = joined.value;
+    // If that fails, the caller is not told that it rings, and can still invite by a message.
+    if (attempt === 1 && isCurrent()) void this.#rockpool.ring(this.poolId);
     this.#use((call) =>
       this.#ended.signal.aborted ? call.leave() : call.setMedia(this.#sentMedia()),
     );

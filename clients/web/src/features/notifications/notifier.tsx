@@ -2,6 +2,7 @@
 
 import { type ClientView, type Id, isUnread } from '@rockpool/client-core';
 import {
+  callNews,
   hasExpired,
   isQuietNow,
   levelOf,
@@ -65,8 +66,9 @@ function OwnNotifier() {
   const { poolId, pane } = usePlace();
   const shown = [view.ownPool, ...view.pools].find((pool) => poolId && pool?.id === poolId);
   // The browser's history keeps titles, where no lock protects them.
-  useTitle(unread, lock === undefined ? shown && poolName(shown) : undefined);
-  usePush(isOn, hasNoLock);
+  const name = lock === undefined ? shown && poolName(shown) : undefined;
+  useTitle(unread, view.pools.some((pool) => pool.incomingCall) ? t('call.ringing') : name);
+  usePush(isOn);
   usePushedRecords(view);
   useClosing(isOn, view, isInUse && pane === undefined ? shown?.id : undefined);
   useEffect(() => {
@@ -86,7 +88,12 @@ function OwnNotifier() {
 function preferences(showsText: boolean): Preferences {
   const slots = { author: '{author}', text: '{text}' };
   const words = { text: t('message', slots), file: t('file', slots), hidden: t('hiddenMessage') };
-  return { showsText, words, paused: t('pushPaused') };
+  const calls = {
+    ringing: t('call.ringing'),
+    missed: t('call.missed'),
+    answered: t('call.answered'),
+  };
+  return { showsText, words, calls, paused: t('pushPaused') };
 }
 
 function useTitle(count: number, pool: string | undefined): void {
@@ -147,7 +154,10 @@ function useNews(isOn: boolean, showsText: boolean) {
         poolName: isOfChat ? entry.author.name : poolName(pool),
         author: entry.author.name,
         text,
-      };
+        call: callNews(pool, entry),
+      } as const;
+      // A page that is in use rings by itself.
+      if (message.call === 'ringing' && isVisible && document.hasFocus()) continue;
       const about = { poolId: pool.id, entryId: entry.id, timeMs: entry.timeMs };
       await showMessage(worker, about, message, preferences(showsText));
     }
@@ -179,7 +189,7 @@ const RETRY_FIRST_MS = 2_000;
 const RETRY_MAX_MS = 10 * 60_000;
 
 /** Subscribes at each new connection, because the servers may have another key by then. */
-function usePush(isOn: boolean, hasNoLock: boolean): void {
+function usePush(isOn: boolean): void {
   const { rockpool, runsEngine } = useServices();
   const { status, level } = useView().server;
   const levelIfOnline = status === 'online' ? level : undefined;
@@ -191,10 +201,12 @@ function usePush(isOn: boolean, hasNoLock: boolean): void {
       if (!isCurrent) return;
       if (!isOn) return unsubscribe(rockpool, (await notifyingWorker())?.pushManager);
       const worker = await navigator.serviceWorker.ready;
-      const keepsRecords = hasNoLock && (await keepsPushedRecords(worker));
+      const keepsRecords = await keepsPushedRecords(worker);
       const state = await subscribe(rockpool, worker.pushManager, keepsRecords).catch(
         (): PushState => 'failed',
       );
+      const clock = await rockpool.clockAheadMs();
+      if (clock.ok) await changeState((it) => it && { ...it, clockAheadMs: clock.value });
       setSetting('push', state);
       if (state === 'failed')
         timer = setTimeout(() => changeInTurn(Math.min(4 * retryMs, RETRY_MAX_MS)), retryMs);
@@ -213,7 +225,7 @@ function usePush(isOn: boolean, hasNoLock: boolean): void {
       isCurrent = false;
       clearTimeout(timer);
     };
-  }, [rockpool, runsEngine, isOn, hasNoLock, levelIfOnline]);
+  }, [rockpool, runsEngine, isOn, levelIfOnline]);
 }
 
 /** Takes the records of pushes when pools have opened, when a node is reached, and when the worker has kept more. */

@@ -2,7 +2,7 @@
 
 import type { Id } from '@rockpool/client-core';
 import type { WireRecord } from '@rockpool/protocol';
-import type { PushPayload } from '@rockpool/protocol/push';
+import type { PushedCall, PushPayload } from '@rockpool/protocol/push';
 import { openDB } from 'idb';
 
 /** The database with what the worker needs for a push while no page is open. A Web Lock has the same name. */
@@ -28,18 +28,24 @@ export interface About {
   readonly isDownload?: true;
 }
 
-export type NotifiedMessage = Pick<PushPayload, 'kind' | 'poolName' | 'author' | 'text'>;
+export type NotifiedMessage = Pick<PushPayload, 'kind' | 'poolName' | 'author' | 'text'> & {
+  readonly call?: PushedCall['state'] | undefined;
+};
 
 export interface Preferences {
   readonly showsText: boolean;
   /** Templates in the person's language. Those for a text and a file have the slots `{author}` and `{text}`. */
   readonly words: Readonly<Record<NotifiedMessage['kind'] | 'hidden', string>>;
+  /** What a call is called. Pages of b3f8dd52 have saved none. */
+  readonly calls?: Readonly<Record<PushedCall['state'], string>>;
   /** Says that pushes have ended. Pages of b3f8dd52 have saved none. */
   readonly paused?: string;
 }
 
 export interface State extends Preferences {
   readonly unread: number;
+  /** How far this device's clock was ahead of the servers' when a page was last connected. */
+  readonly clockAheadMs?: number;
   /** The pushes whose records no page has taken yet. Undefined if none may be kept, because this browser is locked. */
   readonly pushed?: readonly KeptPush[] | undefined;
 }
@@ -72,19 +78,30 @@ export function showMessage(
   message: NotifiedMessage | undefined,
   preferences: Preferences | undefined,
 ): Promise<void> {
+  const call = message?.call && preferences?.calls?.[message.call];
+  const look = { isRinging: message?.call === 'ringing', isSilent: message?.call === 'answered' };
   if (message === undefined || !preferences?.showsText)
-    return showNews(worker, about, { body: preferences?.words.hidden ?? '' });
+    return showNews(worker, about, { ...look, body: call ?? preferences?.words.hidden ?? '' });
+  const text = call ?? message.text.slice(0, TEXT_CHARACTERS_MAX).toWellFormed();
   const body = preferences.words[message.kind].replace(/\{(author|text)\}/g, (_slot, name) =>
-    name === 'author' ? message.author : message.text.slice(0, TEXT_CHARACTERS_MAX).toWellFormed(),
+    name === 'author' ? message.author : text,
   );
-  return showNews(worker, about, { title: message.poolName, body });
+  return showNews(worker, about, { ...look, title: message.poolName, body });
+}
+
+interface Shown {
+  readonly title?: string;
+  readonly body: string;
+  /** It stays on the screen until it is replaced. */
+  readonly isRinging?: boolean;
+  readonly isSilent?: boolean;
 }
 
 /** Replaces the notification of the same pool. A message that comes both by push and to a page rings once. */
 export async function showNews(
   worker: Notifying,
   data: About,
-  { title, body }: { readonly title?: string; readonly body: string },
+  { title, body, isRinging = false, isSilent }: Shown,
 ): Promise<void> {
   const groupOf = (about?: About) =>
     about?.isDownload ? 'download' : (about?.poolId ?? 'unknown');
@@ -104,6 +121,8 @@ export async function showNews(
       tag,
       data,
       renotify,
+      requireInteraction: isRinging,
+      ...(isSilent && { silent: true }),
       icon: '/icon-192.png',
       badge: '/icon-badge.png',
     };
@@ -127,6 +146,7 @@ export function setBadge(count: number): void {
 
 export async function saveState(state: State, keepsRecords: boolean): Promise<void> {
   await changeState((before) => ({
+    ...before,
     ...state,
     pushed: keepsRecords ? (before?.pushed ?? []) : undefined,
   }));

@@ -11,6 +11,7 @@ import {
   showNews,
   withPush,
 } from './notifications.ts';
+import { callNow } from './pushed-call.ts';
 import { openPlace } from './windows.ts';
 
 export function handlePush(worker: ServiceWorkerGlobalScope): void {
@@ -29,14 +30,18 @@ export function handlePush(worker: ServiceWorkerGlobalScope): void {
 
 /** Also shows a push that cannot be read: browsers end a subscription whose pushes show nothing. */
 async function show(worker: ServiceWorkerGlobalScope, bytes: Uint8Array): Promise<void> {
-  const { message, records = [] } = decodePush(bytes) ?? {};
+  const { message, records = [], call } = decodePush(bytes) ?? {};
   const about = message ? { poolId: message.pool, entryId: message.entry, timeMs: Date.now() } : {};
   const push = { id: crypto.randomUUID(), pool: message?.pool ?? '', records };
   const counted = changeState((before) => before && withPush(before, message?.count ?? 0, push));
   // Without the stored state, the notification is still shown.
   const state = await counted.catch(() => undefined);
   if (state !== undefined) setBadge(state.unread);
-  await showMessage(worker.registration, about, message, state);
+  const told = message && {
+    ...message,
+    call: call && callNow(call, Date.now(), state?.clockAheadMs),
+  };
+  await showMessage(worker.registration, about, told, state);
   if (records.length > 0) await tellPages(worker, RECORDS_PUSHED);
 }
 

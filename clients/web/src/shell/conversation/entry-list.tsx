@@ -173,7 +173,7 @@ function LastEntryAnnouncement({ entry }: { readonly entry: Entry | undefined })
 function announcementOf(entry: Entry): string {
   if (entry.kind !== 'text' && entry.kind !== 'file') return changeInWords(entry);
   const { name } = entry.author;
-  const text = entry.kind === 'text' ? entry.text : beginningOf(entry);
+  const text = entry.kind === 'text' && !entry.ring ? entry.text : beginningOf(entry);
   if (entry.whisperTo && !entry.isInChat) return t('announceWhisper', { name, text });
   return entry.kind === 'text'
     ? t('announceText', { name, text })

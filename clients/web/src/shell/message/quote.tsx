@@ -16,6 +16,7 @@ import { t } from './texts.ts';
 const BEGINNING_CHARACTERS = 200;
 
 export function beginningOf(entry: Message): string {
+  if (entry.ring) return t(`call.${entry.ring.state}`);
   if (entry.kind === 'text') return withoutMarks(entry.text).slice(0, BEGINNING_CHARACTERS);
   if (isVoice(entry)) return t('voiceMessage');
   return isAlbum(entry) ? picturesInWords(entry.files) : fileName(entry);

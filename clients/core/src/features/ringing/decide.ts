@@ -1,0 +1,67 @@
+// Decides what a call is for a person, and what a device has to write about it.
+
+import { RECORD_FUTURE_MAX_MS, type SecondBodies } from '@rockpool/protocol';
+import type { Id } from '../../view/entries.ts';
+import type { Ring } from './api.ts';
+import { RING_MS, RINGS_MAX, RINGS_PERIOD_MS } from './limits.ts';
+
+export type Step = SecondBodies['ring']['step'];
+
+interface Notes {
+  readonly caller: Id;
+  readonly steps: readonly { readonly user: Id; readonly value: Step }[];
+}
+
+/** A record from further ahead was written with a wrong clock, or is read with one. */
+export function isRecent(timeMs: number, nowMs: number): boolean {
+  return nowMs < timeMs + RING_MS && timeMs <= nowMs + RECORD_FUTURE_MAX_MS;
+}
+
+export function isCall({ caller, steps }: Notes): boolean {
+  return steps.some(({ user, value }) => user === caller && value === 'started');
+}
+
+interface Known {
+  readonly me: Id;
+  /** The number of people who were called. */
+  readonly called: number;
+  /** Undefined if the time is up or the caller has vanished. */
+  readonly untilMs: number | undefined;
+}
+
+/** [RING-1] */
+export function ringOf({ caller, steps }: Notes, { me, called, untilMs }: Known): Ring {
+  const by = (step: Step) => steps.filter(({ value }) => value === step).map(({ user }) => user);
+  const acceptedBy = by('accepted');
+  const declinedBy = by('declined').filter((user) => user !== caller && !acceptedBy.includes(user));
+  const rings = untilMs !== undefined && !by('ended').includes(caller);
+  const stateOf = (): Ring['state'] => {
+    if (me === caller ? acceptedBy.length > 0 : acceptedBy.includes(me)) return 'accepted';
+    if (me !== caller) return declinedBy.includes(me) ? 'declined' : rings ? 'ringing' : 'missed';
+    if (declinedBy.length >= Math.max(1, called)) return 'declined';
+    return rings ? 'calling' : 'unanswered';
+  };
+  return { state: stateOf(), ...(rings && { untilMs }), acceptedBy, declinedBy };
+}
+
+interface Scene {
+  /** The other members of the pool, and those of them who are in its call. */
+  readonly others: readonly Id[];
+  readonly othersInCall: readonly Id[];
+  readonly isInCall: boolean;
+}
+
+/** [RING-2] What the calling device writes next. Released devices join without a note, so it writes one for them. */
+export function callerStep(ring: Ring, scene: Scene): Step | undefined {
+  const { others, othersInCall, isInCall } = scene;
+  if (ring.state !== 'accepted' && isInCall && othersInCall.length > 0) return 'accepted';
+  const answered = [...ring.acceptedBy, ...ring.declinedBy, ...othersInCall];
+  const waits = others.some((user) => !answered.includes(user));
+  return isInCall && waits && ring.untilMs !== undefined ? undefined : 'ended';
+}
+
+/** [RING-3] Adds a call to the times at which a person's calls have rung. Undefined if it must stay silent. */
+export function withRing(timesMs: readonly number[], nowMs: number): number[] | undefined {
+  const recent = timesMs.filter((ms) => Math.abs(nowMs - ms) < RINGS_PERIOD_MS);
+  return recent.length < RINGS_MAX ? [...recent, nowMs] : undefined;
+}

@@ -1,0 +1,251 @@
+// Follows the newest call of each member in a pool: writes this device's part, and says whether it rings here.
+
+import { NOTIFY_ALL_MEMBERS_MAX } from '@rockpool/protocol/push';
+import { logOf } from '../../base/log.ts';
+import { succeeded } from '../../base/result.ts';
+import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
+import { Soon } from '../../base/soon.ts';
+import type { EngineContext } from '../../engine/context.ts';
+import type { Acted, PartOf } from '../../engine/feature.ts';
+import { isTextOrFile, type Message, type NotedMessage } from '../../pool/notes/marked-entry.ts';
+import { noteKind } from '../../pool/notes/notes.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import { prepareMessage, withMessage } from '../../pool/write-message.ts';
+import { recordPlace } from '../../records/logs/entry-id.ts';
+import type { Id, MessageMarks } from '../../view/entries.ts';
+import type { PoolView } from '../../view/pool.ts';
+import { isQuietNow, levelOf } from '../notifications/news.ts';
+import type { Ring, ringing } from './api.ts';
+import { callerStep, isCall, isRecent, ringOf, type Step, withRing } from './decide.ts';
+import { RING_MS } from './limits.ts';
+
+/** What released devices, exports and programs show. */
+const CALL_TEXT = '📞 I am calling.';
+
+const RING = noteKind('ring', {
+  read: ({ step }) => step,
+  kept: 4,
+  subjectOf: (step) => step,
+  countsUnconfirmed: true,
+});
+
+/** A call that this device has heard of while it was recent. */
+interface Heard {
+  readonly entryId: Id;
+  readonly timeMs: number;
+  /** By this device's clock, because it may not know the servers' time yet. */
+  readonly heardMs: number;
+  /** Whether the calling device is in the pool's call. Its record may come before its announcement. */
+  caller: 'unknown' | 'there' | 'gone';
+  /** Set when it first would ring here: whether its caller's limit allows that. */
+  mayRing?: boolean;
+  readonly written: Set<Step>;
+}
+
+type Shown = Pick<PoolView, 'incomingCall' | 'ownCall'>;
+/** By caller, for all pools: when their calls have rung here. */
+type Rung = Map<Id, readonly number[]>;
+
+export function start(engine: EngineContext): PartOf<typeof ringing> {
+  const rung: Rung = new Map();
+  return {
+    pool: (room) => {
+      const calls = new PoolRinging(engine, room, rung);
+      return {
+        marker: { notes: [RING], fields: ['ring', 'isFixed'], mark: (it) => calls.mark(it) },
+        view: () => calls.shown,
+        isBusy: () => calls.shown.incomingCall !== undefined,
+        onPublished: () => calls.updateSoon(),
+        stop: () => calls.stop(),
+        actions: {
+          ring: () => calls.ring(),
+          declineCall: (entryId) => write(room, entryId, 'declined'),
+        },
+      };
+    },
+    // A device whose clock is wrong has taken a recent call for an old one until now.
+    onOnline: () => {
+      for (const room of engine.rooms.values())
+        for (const { id, timeMs } of room.entries.newest())
+          if (isRecent(timeMs, engine.session.nowMs())) markAgain(room, id);
+    },
+  };
+}
+
+class PoolRinging {
+  shown: Shown = {};
+  readonly #engine: EngineContext;
+  readonly #room: PoolRoom;
+  readonly #rung: Rung;
+  /** By caller. */
+  readonly #heard = new Map<Id, Heard>();
+  readonly #soon: Soon;
+  #cancelEnd: (() => void) | undefined;
+
+  constructor(engine: EngineContext, room: PoolRoom, rung: Rung) {
+    this.#engine = engine;
+    this.#room = room;
+    this.#rung = rung;
+    this.#soon = new Soon(engine.platform.clock, 0, () => this.#update());
+  }
+
+  stop(): void {
+    this.#soon.stop();
+    this.#cancelEnd?.();
+  }
+
+  updateSoon(): void {
+    if (this.#heard.size > 0) this.#soon.request();
+  }
+
+  mark({ entry, origin, notes }: NotedMessage): MessageMarks {
+    const call = { caller: entry.author.userId, steps: notes.filter(RING.has) };
+    if (entry.kind !== 'text' || !isCall(call)) return {};
+    const { members, userId } = this.#room;
+    // A newcomer has not missed the calls from before they joined.
+    const present = [...members.all()].filter(
+      ([, it]) => it.entry.joinedSeq <= origin.written.poolSeq,
+    );
+    if (!present.some(([user]) => user === userId))
+      return { ring: { state: 'accepted', acceptedBy: [], declinedBy: [] }, isFixed: true };
+    this.#hear(entry);
+    const known = { me: userId, called: present.length - 1, untilMs: this.#untilMs(entry) };
+    return { ring: ringOf(call, known), isFixed: true };
+  }
+
+  /** [RING-2] Whoever joins a call that still rings, as when two people call at once, accepts it instead. */
+  async ring(): Acted {
+    const room = this.#room;
+    const { callers = [], members } = room.view();
+    const isAlone = callers.length === 1 && callers[0]?.deviceId === room.deviceId;
+    const isSmall = members.length > 1 && members.length <= NOTIFY_ALL_MEMBERS_MAX;
+    const isCalled = this.#calls().some(
+      ({ entry, ring }) => !entry.mine && ring.untilMs !== undefined,
+    );
+    if (!isAlone || !isSmall || isCalled) return succeeded();
+    const prepared = await prepareMessage(room, {});
+    if (!prepared.ok) return prepared;
+    const sent = await prepared.value({ text: CALL_TEXT }, (of) =>
+      room.writeSecond('ring', { v: 1, of, step: 'started' }),
+    );
+    return sent.ok ? succeeded() : sent;
+  }
+
+  #hear({ id: entryId, author, timeMs }: Message): void {
+    const nowMs = this.#engine.session.nowMs();
+    const before = this.#heard.get(author.userId);
+    if (!isRecent(timeMs, nowMs) || (before && before.timeMs >= timeMs)) return;
+    const heardMs = this.#engine.platform.clock.nowMs();
+    const heard: Heard = { entryId, timeMs, heardMs, caller: 'unknown', written: new Set() };
+    this.#heard.set(author.userId, heard);
+    if (before !== undefined) markAgain(this.#room, before.entryId);
+    this.#soon.request();
+  }
+
+  #untilMs({ id, author }: Message): number | undefined {
+    const heard = this.#heard.get(author.userId);
+    if (heard?.entryId !== id || heard.caller === 'gone') return undefined;
+    const { session, platform } = this.#engine;
+    const nowMs = session.nowMs();
+    // A time that lies ahead must not make it ring longer.
+    const ageMs = Math.max(nowMs - heard.timeMs, platform.clock.nowMs() - heard.heardMs);
+    return ageMs < RING_MS ? Math.ceil(nowMs - ageMs + RING_MS) : undefined;
+  }
+
+  #calls(): { readonly heard: Heard; readonly entry: Message; readonly ring: Ring }[] {
+    return [...this.#heard.values()].flatMap((heard) => {
+      const entry = this.#room.entry(heard.entryId);
+      return isTextOrFile(entry) && entry.ring ? [{ heard, entry, ring: entry.ring }] : [];
+    });
+  }
+
+  #update(): void {
+    const room = this.#room;
+    const { callers = [] } = room.view();
+    for (const { heard, entry, ring } of this.#calls()) {
+      // Once the caller has gone, a later call of theirs is another one.
+      if (!callers.some(({ deviceId }) => deviceId === entry.deviceId)) {
+        if (heard.caller === 'there' || entry.deviceId === room.deviceId) heard.caller = 'gone';
+      } else if (heard.caller === 'unknown') heard.caller = 'there';
+      if (ring.untilMs !== undefined && this.#untilMs(entry) === undefined)
+        markAgain(room, entry.id);
+    }
+    const calls = this.#calls();
+    const parts = calls.map(({ heard, entry, ring }) =>
+      entry.mine ? this.#asCaller(heard, entry, ring) : this.#asCalled(heard, entry, ring),
+    );
+    const shown = reuseIfEqual<Shown>(this.shown, Object.assign({}, ...parts));
+    if (shown !== this.shown) room.changed();
+    this.shown = shown;
+    this.#cancelEnd?.();
+    const endsMs = calls.flatMap(({ ring }) => ring.untilMs ?? []);
+    if (endsMs.length === 0) return;
+    const waitMs = Math.min(...endsMs) - this.#engine.session.nowMs();
+    this.#cancelEnd = this.#engine.platform.clock.after(Math.ceil(waitMs), this.#soon.request);
+  }
+
+  #asCaller(heard: Heard, entry: Message, ring: Ring): Shown {
+    const { deviceId, userId } = this.#room;
+    if (entry.deviceId !== deviceId) return {};
+    const { callers = [], members } = this.#room.view();
+    const othersOf = (people: readonly { readonly userId: Id }[]) =>
+      people.map((it) => it.userId).filter((id) => id !== userId);
+    const isInCall = heard.caller === 'there';
+    const scene = { others: othersOf(members), othersInCall: othersOf(callers), isInCall };
+    this.#writeOnce(heard, callerStep(ring, scene));
+    return isInCall ? { ownCall: ring } : {};
+  }
+
+  /** [RING-3] */
+  #asCalled(heard: Heard, entry: Message, { state }: Ring): Shown {
+    const room = this.#room;
+    const pool = room.view();
+    const { id: entryId, author: caller } = entry;
+    const own = pool.callers?.filter(({ userId }) => userId === room.userId) ?? [];
+    const isOpen = state === 'ringing' || (state !== 'accepted' && heard.caller === 'there');
+    if (isOpen && own.some(({ deviceId }) => deviceId === room.deviceId))
+      this.#writeOnce(heard, 'accepted');
+    if (state === 'accepted') this.#rung.delete(caller.userId);
+    if (state === 'accepted' || state === 'declined') room.unread.markShown([entryId]);
+    if (state !== 'ringing' || own.length > 0 || !this.#isWanted(pool, entry)) return {};
+    if (heard.mayRing === undefined) {
+      const timesMs = withRing(this.#rung.get(caller.userId) ?? [], this.#engine.session.nowMs());
+      if (timesMs !== undefined) this.#rung.set(caller.userId, timesMs);
+      heard.mayRing = timesMs !== undefined;
+    }
+    return heard.mayRing ? { incomingCall: { entryId, caller } } : {};
+  }
+
+  #isWanted(pool: PoolView, entry: Message): boolean {
+    const { platform } = this.#engine;
+    return (
+      this.#room.isMember &&
+      this.#room.ignored.isNews(entry) &&
+      pool.members.length <= NOTIFY_ALL_MEMBERS_MAX &&
+      levelOf(pool) === 'all' &&
+      !isQuietNow(this.#engine.view(), platform.clock.nowMs())
+    );
+  }
+
+  #writeOnce({ entryId, written }: Heard, step: Step | undefined): void {
+    const room = this.#room;
+    if (step === undefined || written.has(step) || !room.isMember || room.isSendingPaused) return;
+    written.add(step);
+    const log = logOf(this.#engine.platform, 'ringing');
+    log.spawn(write(room, entryId, step), 'A note about a call was not written.');
+  }
+}
+
+function write(room: PoolRoom, entryId: Id, step: Step): Acted {
+  return withMessage(room, entryId, async (_entry, of) => {
+    await room.writeSecond('ring', { v: 1, of, step });
+    return succeeded();
+  });
+}
+
+/** The mark of a call depends on the time and on who is in the call, and no note says that those have changed. */
+function markAgain(room: PoolRoom, entryId: Id): void {
+  const [logKey, seq] = recordPlace(entryId);
+  room.entries.marks.outdateRange(logKey, [seq, seq + 1], 'all');
+  room.changed();
+}

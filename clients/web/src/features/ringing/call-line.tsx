@@ -1,0 +1,39 @@
+// A call in the conversation.
+
+import { PhoneIncoming, PhoneMissed, PhoneOutgoing } from 'lucide-react';
+import { useServices } from '../../platform/services.ts';
+import type { MessageBodyProps } from '../../shell/feature.ts';
+import { usePool } from '../../shell/live/live-frames.tsx';
+import { useMessageContext } from '../../shell/message/message-context.ts';
+import { beginningOf } from '../../shell/message/quote.tsx';
+import { maySend, mayWrite } from '../../shell/rights.ts';
+import { Button } from '../../ui/button.tsx';
+import { enterCall } from '../calls/feature.tsx';
+import { t } from './texts.ts';
+import './ringing.css';
+
+export function CallLine({ entry, tabIndex, mark }: MessageBodyProps) {
+  const state = entry.ring?.state;
+  const Icon = entry.mine ? PhoneOutgoing : state === 'missed' ? PhoneMissed : PhoneIncoming;
+  const wasInVain = state === 'missed' || state === 'unanswered' || state === 'declined';
+  return (
+    <div className="ringing-line" data-state={state}>
+      <Icon aria-hidden="true" />
+      <span>{beginningOf(entry)}</span>
+      {wasInVain && <CallBack isMine={entry.mine} tabIndex={tabIndex} />}
+      {mark}
+    </div>
+  );
+}
+
+/** While a call is running, the bar above the conversation leads into it. */
+function CallBack({ isMine, tabIndex }: { readonly isMine: boolean; readonly tabIndex: number }) {
+  const { rockpool } = useServices();
+  const { pool } = usePool(useMessageContext().poolId);
+  if (pool === undefined || pool.callers || !mayWrite(pool) || !maySend(pool)) return null;
+  return (
+    <Button look="quiet" tabIndex={tabIndex} onClick={() => enterCall(rockpool, pool.id)}>
+      {t(isMine ? 'callAgain' : 'callBack')}
+    </Button>
+  );
+}

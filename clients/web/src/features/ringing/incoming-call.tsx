@@ -1,0 +1,77 @@
+// The dialog of a call that rings, over whatever is open.
+
+import type { Id, PoolView } from '@rockpool/client-core';
+import { Phone, PhoneOff } from 'lucide-react';
+import { useState } from 'react';
+import { rich } from '../../platform/language/rich.ts';
+import { openPool } from '../../platform/place/use-place.ts';
+import { useServices, useView } from '../../platform/services.ts';
+import { nameOf } from '../../shell/live/live-frames.tsx';
+import { PersonAvatar } from '../../ui/avatar.tsx';
+import { Button } from '../../ui/button.tsx';
+import { Dialog } from '../../ui/dialog.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { poolName } from '../../ui/pool-name.ts';
+import { useAction } from '../../ui/use-action.ts';
+import { enterCall } from '../calls/feature.tsx';
+import { t } from './texts.ts';
+import { useChosenTab } from './use-chosen-tab.ts';
+import { useTone } from './use-tone.ts';
+import './ringing.css';
+
+/** Shows one call at a time. Closing the dialog only silences it, and tells nobody. */
+export function IncomingCall() {
+  const { pools, me } = useView();
+  const isChosen = useChosenTab(`rockpool-ringing:${me?.deviceId}`);
+  const [closed, setClosed] = useState<readonly Id[]>([]);
+  const pool = pools.find(({ incomingCall: it }) => it && !closed.includes(it.entryId));
+  const call = pool?.incomingCall;
+  if (!isChosen || pool === undefined || call === undefined) return null;
+  const isBusy = pools.some(({ callers }) => callers?.some((it) => it.deviceId === me?.deviceId));
+  const onClose = () => setClosed([...closed, call.entryId]);
+  return <Ringing key={call.entryId} {...{ pool, call, isBusy, onClose }} />;
+}
+
+function Ringing(props: {
+  readonly pool: PoolView;
+  readonly call: NonNullable<PoolView['incomingCall']>;
+  /** This device is in the call of another pool. */
+  readonly isBusy: boolean;
+  readonly onClose: () => void;
+}) {
+  const { pool, call, isBusy, onClose } = props;
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  useTone(isBusy ? 'waiting' : 'incoming');
+  const { userId } = call.caller;
+  const accept = () => {
+    onClose();
+    openPool(pool.id);
+    enterCall(rockpool, pool.id);
+  };
+  const decline = () => run(() => rockpool.declineCall(pool.id, call.entryId));
+  // Neither button gets the focus, because the next key of somebody who is typing would press it.
+  return (
+    <Dialog title={t('title')} onClose={onClose}>
+      <div className="ringing-caller" role="alert">
+        <PersonAvatar person={pool.members.find((it) => it.userId === userId) ?? call.caller} />
+        <p>
+          {rich(t, pool.chat ? 'calls' : 'callsPool', {
+            name: nameOf(pool, userId),
+            pool: poolName(pool),
+          })}
+        </p>
+        {isBusy && <p className="soft small">{t('endsOther')}</p>}
+      </div>
+      {error && <Failure error={error} />}
+      <div className="ringing-answers">
+        <Button icon={<PhoneOff aria-hidden="true" />} busy={busy} onClick={decline}>
+          {t('decline')}
+        </Button>
+        <Button icon={<Phone aria-hidden="true" />} onClick={accept}>
+          {t('accept')}
+        </Button>
+      </div>
+    </Dialog>
+  );
+}

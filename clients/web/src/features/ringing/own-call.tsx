@@ -1,0 +1,20 @@
+import type { PoolProps } from '../../shell/feature.ts';
+import { nameOf } from '../../shell/live/live-frames.tsx';
+import { listInWords } from '../../ui/words.ts';
+import { t } from './texts.ts';
+import { useTone } from './use-tone.ts';
+
+/** Tells a caller what has become of the call, until somebody joins it. */
+export function OwnCall({ pool }: PoolProps) {
+  const { state, declinedBy = [] } = pool.ownCall ?? {};
+  useTone(state === 'calling' ? 'outgoing' : undefined);
+  if (state === 'accepted') return null;
+  const names = listInWords(declinedBy.map((userId) => nameOf(pool, userId)));
+  return (
+    <p role="status">
+      {declinedBy.length > 0 && t('declined', { names, count: declinedBy.length })}{' '}
+      {state === 'calling' && t('ringing')}
+      {state === 'unanswered' && t('noAnswer')}
+    </p>
+  );
+}

@@ -1,0 +1,192 @@
+import assert from 'node:assert/strict';
+import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { decodePush, encodePushWithRecords } from '@rockpool/protocol/push';
+import { PushServiceStub } from '@rockpool/protocol/testing';
+import { accessibilityFaults } from '../kit/accessibility.ts';
+import { becomes } from '../kit/becomes.ts';
+import { openProfile } from '../kit/browser.ts';
+import { RunningCluster } from '../kit/cluster.ts';
+import { findHorizontalScrolling } from '../kit/gallery.ts';
+import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
+import { chooseLive } from '../kit/live/audience.ts';
+import { useCounterCamera } from '../kit/live/counter-camera.ts';
+import { NotifiedBrowser } from '../kit/notified-browser.ts';
+import { Person } from '../kit/person.ts';
+import { anotherTab, choosePool } from '../kit/web-app.ts';
+
+interface Scene {
+  readonly test: ClusterTest;
+  readonly stub: PushServiceStub;
+  readonly ada: Person;
+  readonly ben: Person;
+  readonly browser: NotifiedBrowser;
+}
+
+export const journey: Journey = {
+  name: 'ringing',
+  tier: 'nightly',
+  summary: 'a call rings in one tab and in a closed browser, and is declined, missed and accepted',
+  async runStandalone(options, report) {
+    const stub = await PushServiceStub.start();
+    const directory = await mkdtemp(join(tmpdir(), 'rockpool-ringing-'));
+    try {
+      const env = { ROCKPOOL_PUSH_SERVICES: stub.origin };
+      const cluster = await RunningCluster.start({ nodes: 1, env });
+      await runOnServers(cluster, (test) => run(test, stub, directory), options, report);
+    } finally {
+      await stub.close();
+      await rm(directory, { recursive: true, force: true });
+    }
+  },
+};
+
+async function run(test: ClusterTest, stub: PushServiceStub, directory: string): Promise<void> {
+  // Private windows have no notifications.
+  const profile = await openProfile(directory);
+  await profile.addInitScript(countTones);
+  const browser = await NotifiedBrowser.attach(profile, test.cluster.origin, stub);
+  const ada = await test.person('ada', { viewport: { width: 1280, height: 800 } });
+  const ben = await Person.in(profile, 'ben');
+  const { name, complaints } = ben;
+  const screenshot = (path: string) => ben.screenshot(path);
+  test.addParticipant({ name, complaints, screenshot, close: () => profile.close() });
+  await test.step('two people are in a pool, and one reads elsewhere', async () => {
+    await ada.createAccount(await test.cluster.firstAdminLink());
+    await ada.createPool('Harbour');
+    await ada.rename('Ada');
+    await ben.joinAsNewcomer(await ada.invite());
+    await ben.rename('Ben');
+    await ben.press('Turn on notifications');
+    await ben.page.waitForFunction(
+      () => localStorage.getItem('rockpool.notifications.push') === 'on',
+    );
+    // Ada has the subscription once she has a message that was written after it.
+    await ben.say('Call me when the tide turns');
+    await ada.reads('Call me when the tide turns');
+    await choosePool(ben, 'My devices');
+    for (const { page } of [ada, ben]) await useCounterCamera(page);
+  });
+  const scene = { test, stub, ada, ben, browser };
+  await whileOpen(scene);
+  await whileClosed(scene);
+  assert.deepEqual([...ada.complaints, ...ben.complaints], []);
+}
+
+const dialogOf = ({ page }: Person) => page.getByRole('dialog', { name: 'Incoming call' });
+
+/** Runs in each page. */
+function countTones(): void {
+  const playing = new Set<BaseAudioContext>();
+  const { start } = AudioBufferSourceNode.prototype;
+  AudioBufferSourceNode.prototype.start = function (this: AudioBufferSourceNode) {
+    if (this.loop && this.buffer?.getChannelData(0).some((sample) => sample > 0.1))
+      playing.add(this.context);
+    start.call(this);
+  };
+  Object.assign(window, {
+    tones: () => [...playing].filter((it) => it.state === 'running').length,
+  });
+}
+
+function tonesOf({ page }: Person): Promise<number> {
+  return page.evaluate(() => (window as unknown as { tones(): number }).tones());
+}
+
+async function whileOpen({ test, ada, ben, browser }: Scene): Promise<void> {
+  await test.step('it rings over another pool, and is declined', async () => {
+    await chooseLive(ada, 'Start a call');
+    await dialogOf(ben).getByText('is calling Harbour').waitFor();
+    await ada.page.getByRole('status').getByText('Ringing…').waitFor();
+    await becomes(() => tonesOf(ben), 1);
+    assert.match(await ben.page.title(), /Incoming call/);
+    await looksRight(test, ben, 'dialog');
+    await ben.press('Decline');
+    await ada.page
+      .getByRole('status')
+      .getByText(/Ben.* has declined/)
+      .waitFor();
+    await becomes(() => tonesOf(ben), 0);
+    await looksRight(test, ada, 'declined');
+    await ada.press('Hang up');
+  });
+  await test.step('it rings in one tab, until the caller gives up', async () => {
+    const tab = await anotherTab(ben, ben.page.url());
+    await tab.messageField.waitFor();
+    await ada.press('Call again');
+    const dialogs = async () => (await dialogOf(ben).count()) + (await dialogOf(tab).count());
+    for (const { page } of [ben, tab])
+      await page.waitForFunction(() => document.title.includes('Incoming call'));
+    await becomes(dialogs, 1);
+    await tab.page.close();
+    await dialogOf(ben).waitFor();
+    await ada.press('Hang up');
+    await dialogOf(ben).waitFor({ state: 'detached' });
+    await browser.shows('Harbour | Ada: Missed call');
+  });
+  await test.step('the missed call is called back, and accepted', async () => {
+    await choosePool(ben, 'Harbour');
+    await ben.page.getByRole('main').getByText('Missed call', { exact: true }).waitFor();
+    await looksRight(test, ben, 'missed');
+    await ben.button('Call back').last().click();
+    await ada.press('Accept');
+    for (const { page } of [ada, ben]) await page.getByText('With 1 other device').waitFor();
+    await becomes(() => tonesOf(ben), 0);
+    for (const person of [ada, ben]) await person.press('Hang up');
+  });
+}
+
+async function whileClosed({ test, stub, ada, ben, browser }: Scene): Promise<void> {
+  const nextPush = async () =>
+    browser.subscription?.decrypt((await stub.next()).body) ?? new Uint8Array();
+  await test.step('a closed browser rings, and then shows a missed call', async () => {
+    await ben.open('about:blank');
+    await ada.list('Members').getByText('Offline').first().waitFor();
+    await chooseLive(ada, 'Start a call');
+    const ringing = await nextPush();
+    await browser.deliverBytes(ringing);
+    await browser.shows('Harbour | Ada: Incoming call');
+    await ada.press('Hang up');
+    await browser.deliverBytes(await nextPush());
+    await browser.shows('Harbour | Ada: Missed call');
+  });
+  await test.step('a push that comes late is a missed call; one in time leads to the call', async () => {
+    await chooseLive(ada, 'Start a call');
+    const bytes = await nextPush();
+    const push = decodePush(bytes);
+    assert.ok(push?.call);
+    await browser.deliverBytes(bytes);
+    await browser.shows('Harbour | Ada: Incoming call');
+    const late = encodePushWithRecords({
+      ...push,
+      call: { ...push.call, until: Date.now() - 5_000 },
+    });
+    await browser.deliverBytes(late ?? new Uint8Array());
+    await browser.shows('Harbour | Ada: Missed call');
+    await ben.open(
+      `${test.cluster.origin}/#/pools/${push.message.pool}/messages/${push.message.entry}`,
+    );
+    await dialogOf(ben).waitFor();
+    await useCounterCamera(ben.page);
+    await ben.press('Accept');
+    for (const { page } of [ada, ben]) await page.getByText('With 1 other device').waitFor();
+    await browser.shows();
+  });
+}
+
+async function looksRight({ options }: ClusterTest, person: Person, name: string): Promise<void> {
+  const { page } = person;
+  for (const [width, colorScheme] of [
+    [390, 'dark'],
+    [1280, 'light'],
+  ] as const) {
+    await page.setViewportSize({ width, height: 800 });
+    await page.emulateMedia({ colorScheme, reducedMotion: 'reduce' });
+    assert.deepEqual(await page.evaluate(findHorizontalScrolling), []);
+    if (options.shotsDirectory === undefined) continue;
+    await mkdir(options.shotsDirectory, { recursive: true });
+    await person.screenshot(join(options.shotsDirectory, `ringing-${name}-${width}.png`));
+  }
+  assert.deepEqual(await accessibilityFaults(page), []);
+}
