@@ -26,7 +26,7 @@ export function CallNotes({ call, pool }: CallProps) {
   return (
     <div className="call-notes">
       {pool && !isPreview && drawAll(callLines, { pool })}
-      {pool && !isPreview && partners.length === 0 && <Invitation pool={pool} />}
+      {pool && !isPreview && !pool.ownCall && partners.length === 0 && <Invitation pool={pool} />}
       <CaptureNotes capture={call.media.capture} canDismiss />
       {unplayed.length > 0 && (
         <LiveNote text={t('unplayed')}>
@@ -44,7 +44,7 @@ export function CallNotes({ call, pool }: CallProps) {
   );
 }
 
-/** Invites the others by a message, which they also find later. */
+/** Invites the others by a message, where the call does not ring. */
 function Invitation({ pool }: { readonly pool: PoolView }) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
