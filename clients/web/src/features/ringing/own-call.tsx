@@ -3,6 +3,7 @@ import { nameOf } from '../../shell/live/live-frames.tsx';
 import { listInWords } from '../../ui/words.ts';
 import { t } from './texts.ts';
 import { useTone } from './use-tone.ts';
+import './ringing.css';
 
 /** Tells a caller what has become of the call, until somebody joins it. */
 export function OwnCall({ pool }: PoolProps) {
@@ -11,7 +12,7 @@ export function OwnCall({ pool }: PoolProps) {
   if (state === 'accepted') return null;
   const names = listInWords(declinedBy.map((userId) => nameOf(pool, userId)));
   return (
-    <p role="status">
+    <p className="ringing-status" role="status">
       {declinedBy.length > 0 && t('declined', { names, count: declinedBy.length })}{' '}
       {state === 'calling' && t('ringing')}
       {state === 'unanswered' && t('noAnswer')}
