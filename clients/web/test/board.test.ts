@@ -11,6 +11,7 @@ import { moved, touches } from '../src/features/board/model/geometry.ts';
 import { type Patch, patchOf, type Shape } from '../src/features/board/model/shape.ts';
 import { decodePatch, encodePatch, ROOT } from '../src/features/board/model/updates.ts';
 import { toSvg } from '../src/features/board/paint/export.ts';
+import { shortcutKeyOf } from '../src/shell/shortcuts.ts';
 
 const idOf = (number: number) => number.toString(16).padStart(12, '0');
 const rectangle = (number: number): Shape => {
@@ -28,6 +29,10 @@ const creation = (...shapes: Shape[]): Patch => patchOf(draftOf(shapes), () => u
 /** People whose records reach the others when `merge` is called. */
 function pool(count: number) {
   const records: BoardUpdate[] = [];
+  let startMs = 1_800_000_000_000;
+  const pause = () => {
+    startMs += 1_000;
+  };
   const people = Array.from({ length: count }, () => {
     const model = new BoardModel();
     const has = new Set<BoardUpdate>();
@@ -37,7 +42,7 @@ function pool(count: number) {
     };
     const editor = new Editor(model, (patch) => {
       for (const { update } of model.change(patch)) {
-        const order = (1_800_000_000_000 + records.length) * 2048;
+        const order = (startMs + records.length) * 2048;
         records.push({ id: `${order}`, order, update });
         receive(records.slice(-1));
       }
@@ -47,7 +52,7 @@ function pool(count: number) {
   const merge = () => {
     for (const person of people) person.receive(records);
   };
-  return { people, a: people[0]!, b: people[1]!, records, merge };
+  return { people, a: people[0]!, b: people[1]!, records, merge, pause };
 }
 
 function modelOf(records: readonly BoardUpdate[]): BoardModel {
@@ -104,9 +109,7 @@ t.test(
     merge();
     t.equal(b.step('undo'), false);
     a.step('undo');
-    a.step('undo');
-    t.equal(a.model.count, 0);
-    a.step('redo');
+    t.equal(a.step('undo'), false, 'the shape has the colour that the other gave it');
     merge();
     t.same(b.model.sorted, [{ ...shape, style: [2, 1, 0] }]);
   },
@@ -261,4 +264,54 @@ t.test('a change is stored although the engine moves to another tab meanwhile', 
   const link = new BoardLink(engine, 'pool', new BoardModel());
   await link.store(creation(rectangle(1)));
   t.same([modelOf(stored).count, link.state.error], [1, undefined]);
+});
+
+t.test('undo keeps a new shape that somebody else has changed since', async (t) => {
+  const { a, b, merge } = pool(2);
+  const [kept, other] = [rectangle(1), rectangle(2)];
+  a.commit(draftOf([kept, other]));
+  merge();
+  b.commit(draftOf([moved(kept, 10, 0)]));
+  merge();
+  a.step('undo');
+  merge();
+  t.same(b.model.sorted, [moved(kept, 10, 0)]);
+  a.step('redo');
+  merge();
+  t.equal(b.model.count, 2);
+  b.commit(draftOf([moved(other, 10, 0)]));
+  merge();
+  t.equal(a.step('undo'), false, 'also after a redo');
+});
+
+t.test('anybody can bring back what was erased, one erasure at a time', async (t) => {
+  const { a, b, merge, records, pause } = pool(2);
+  const shapes = Array.from({ length: 5_000 }, (_, at) => rectangle(at));
+  a.commit(draftOf(shapes));
+  merge();
+  b.commit(new Map([[idOf(0), undefined]]));
+  pause();
+  const before = records.length;
+  b.commit(new Map(shapes.map(({ id }) => [id, undefined])));
+  t.ok(records.length > before + 1, 'the second erasure takes several records');
+  const sizes = (model: BoardModel) => model.erased.map(({ length }) => length);
+  t.same(sizes(modelOf(records.toReversed())), [4_999, 1]);
+  merge();
+  a.commit(draftOf(a.model.erased[0] ?? []));
+  merge();
+  t.same([b.model.count, b.model.sorted[0], sizes(b.model)], [4_999, rectangle(1), [1]]);
+  a.step('undo');
+  t.equal(a.model.count, 0);
+});
+
+t.test('a shortcut is found with any layout', async (t) => {
+  const pressed = [
+    ['я', 'KeyZ'],
+    ['ئ', 'KeyZ'],
+    ['Z', 'KeyY'],
+    ['+', 'KeyQ'],
+    ['ö', 'Semicolon'],
+  ];
+  const keys = pressed.map(([key = '', code = '']) => shortcutKeyOf({ key, code }));
+  t.same(keys, ['z', 'z', 'z', '+', 'ö']);
 });

@@ -31,7 +31,7 @@ export function actionOf(pressed: Keys, allowsSingleKeys: boolean): ShortcutActi
     pressed.shiftKey && !isCharacter ? 'shift' : [],
   ].flat();
   if (held.length === 0 && !allowsSingleKeys) return undefined;
-  const key = isCharacter ? pressed.key.toLowerCase() : pressed.key;
+  const key = isCharacter ? shortcutKeyOf(pressed) : pressed.key;
   return SHORTCUTS.find((it) => it.key === key && it.modifiers.join() === held.join())?.action;
 }
 
@@ -47,4 +47,10 @@ export function poolFor(
   );
   if (action === 'nextUnread') return others.find(({ unread }) => unread > 0)?.id;
   return others.at(action === 'nextPool' ? 0 : -1)?.id;
+}
+
+/** In lower case. With a layout such as Cyrillic or Arabic, it is the letter that the key has on an English keyboard. */
+export function shortcutKeyOf({ key, code = '' }: { key: string; code?: string }): string {
+  const isOtherScript = /^[^\p{sc=Latn}\0-~]$/u.test(key) && /^Key/.test(code);
+  return (isOtherScript ? code.slice(3) : key).toLowerCase();
 }

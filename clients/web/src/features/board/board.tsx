@@ -6,13 +6,12 @@ import { Failure } from '../../ui/failure.tsx';
 import { bytesInWords } from '../../ui/words.ts';
 import type { BoardLink } from './board-link.ts';
 import { BoardMenu } from './controls/board-menu.tsx';
-import { KeyList, ShapeList } from './controls/panels.tsx';
+import { ErasedList, KeyList, type PanelName, ShapeList } from './controls/panels.tsx';
 import { Pointers } from './controls/pointers.tsx';
 import { StylePanel, TextField } from './controls/style-panel.tsx';
 import { SelectionBar, Toolbar, ZoomBar } from './controls/toolbars.tsx';
-import { addImage, beginTyping, endTyping, type } from './edit/commands.ts';
+import { copy, paste } from './edit/clipboard.ts';
 import { type Editor, SHAPES_MAX } from './edit/editor.ts';
-import { TEXT_LENGTH_MAX } from './model/shape.ts';
 import { IMAGE_FILE_BYTES_MAX } from './paint/images.ts';
 import { t } from './texts.ts';
 import { useBoard } from './use-board.ts';
@@ -21,7 +20,7 @@ import './board.css';
 export function Board({ pool }: { readonly pool: PoolView }) {
   const { editor, link, root, surface, stage } = useBoard(pool);
   const state = useSyncExternalStore(editor.subscribe, () => editor.state);
-  const [panel, setPanel] = useState<'shapes' | 'keys'>();
+  const [panel, setPanel] = useState<PanelName>();
   const [countId, hintId] = [useId(), useId()];
   const { selected } = editor;
   const toSurface = () => surface.current?.focus();
@@ -63,6 +62,7 @@ export function Board({ pool }: { readonly pool: PoolView }) {
         <BoardMenu editor={editor} stage={stage} onPanel={setPanel} />
       </div>
       {panel === 'shapes' && <ShapeList editor={editor} onClose={closePanel} />}
+      {panel === 'erased' && <ErasedList editor={editor} onClose={closePanel} />}
       {panel === 'keys' && <KeyList onClose={closePanel} />}
       <Notes editor={editor} link={link} />
       <p id={hintId} hidden>
@@ -75,25 +75,24 @@ export function Board({ pool }: { readonly pool: PoolView }) {
   );
 }
 
-/** Handles pasted or dropped images and texts. The events must not reach the conversation behind the board. */
+/** Handles the clipboard, and dropped images and texts. The events must not reach the conversation behind the board. */
 function transferHandlers(editor: Editor) {
   const add = (event: ClipboardEvent | DragEvent, data: DataTransfer) => {
     event.stopPropagation();
     if (editor.state.typing !== undefined && data.files.length === 0) return;
     event.preventDefault();
-    endTyping(editor);
-    const [file] = data.files;
-    if (file !== undefined) return void addImage(editor, file);
-    const { x, y } = editor.state.camera;
-    beginTyping(editor, editor.motion.pointer ?? [x, y]);
-    type(editor, data.getData('text/plain').replaceAll('\r', '').slice(0, TEXT_LENGTH_MAX));
-    endTyping(editor);
+    paste(editor, data);
+  };
+  const take = (event: ClipboardEvent) => {
+    if (copy(editor, event.clipboardData, event.type === 'cut')) event.preventDefault();
   };
   const allow = (event: DragEvent) => {
     event.stopPropagation();
     event.preventDefault();
   };
   return {
+    onCopy: take,
+    onCut: take,
     onPaste: (event: ClipboardEvent) => add(event, event.clipboardData),
     onDrop: (event: DragEvent) => add(event, event.dataTransfer),
     onDragEnter: allow,

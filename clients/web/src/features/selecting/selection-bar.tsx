@@ -11,6 +11,7 @@ import { isDialogOpen, isTyping } from '../../shell/focus.ts';
 import { forEachPart, partsOf } from '../../shell/message/albums.ts';
 import { useMessageContext } from '../../shell/message/message-context.ts';
 import type { Message } from '../../shell/rights.ts';
+import { shortcutKeyOf } from '../../shell/shortcuts.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { copyText } from '../../ui/copy-text.ts';
 import { Dialog } from '../../ui/dialog.tsx';
@@ -62,9 +63,10 @@ export function SelectionBar(props: ListProps & { readonly selected: Selection }
     if (isCopied) finish(t('copied', { count: messages.length }));
     else tell('bad', t('notCopied'));
   };
-  useKeys(({ key, ctrlKey, metaKey }) => {
+  useKeys(({ key, code, ctrlKey, metaKey }) => {
     if (key === 'Escape') return () => finish();
-    if (key === 'c' && (ctrlKey || metaKey) && messages.length > 0) return copy;
+    const copies = shortcutKeyOf({ key, code }) === 'c' && (ctrlKey || metaKey);
+    if (copies && messages.length > 0) return copy;
     const deletes = key === 'Delete' || key === 'Backspace';
     return deletes && allows('retract') ? () => setDialog('retract') : undefined;
   });

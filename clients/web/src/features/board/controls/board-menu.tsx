@@ -1,4 +1,4 @@
-import { Download, Ellipsis, Keyboard, List } from 'lucide-react';
+import { ArchiveRestore, Download, Ellipsis, Keyboard, List } from 'lucide-react';
 import { type ReactNode, type RefObject, useState } from 'react';
 import { flushSync } from 'react-dom';
 import { log } from '../../../platform/log.ts';
@@ -9,11 +9,12 @@ import type { Editor } from '../edit/editor.ts';
 import { toPng, toSvg } from '../paint/export.ts';
 import type { Stage } from '../stage.ts';
 import { t } from '../texts.ts';
+import type { PanelName } from './panels.tsx';
 
 export function BoardMenu(props: {
   readonly editor: Editor;
   readonly stage: RefObject<Stage | undefined>;
-  readonly onPanel: (panel: 'shapes' | 'keys') => void;
+  readonly onPanel: (panel: PanelName) => void;
 }) {
   const { editor, onPanel } = props;
   const [beside, setBeside] = useState<DOMRect>();
@@ -57,6 +58,8 @@ export function BoardMenu(props: {
             {choice(t('savePng'), <Download />, () => save('png'))}
             {choice(t('saveSvg'), <Download />, () => save('svg'))}
             {choice(t('list'), <List />, () => onPanel('shapes'))}
+            {editor.state.mayWrite &&
+              choice(t('erased'), <ArchiveRestore />, () => onPanel('erased'))}
             {choice(t('keys'), <Keyboard />, () => onPanel('keys'))}
           </div>
         </Popup>

@@ -1,13 +1,15 @@
-// The panels beside the board: a text list of its shapes, and its keyboard shortcuts.
+// The panels beside the board: a text list of its shapes, one of the erased shapes, and its keyboard shortcuts.
 
 import { X } from 'lucide-react';
 import { type KeyboardEvent, type ReactNode, useState } from 'react';
 import { Button, IconButton } from '../../../ui/button.tsx';
-import { goToShape } from '../edit/commands.ts';
+import { goToShape, restore } from '../edit/commands.ts';
 import { describe } from '../edit/describe.ts';
 import { type Editor, TOOLS } from '../edit/editor.ts';
 import { TOOL_KEYS } from '../edit/keyboard-input.ts';
 import { t } from '../texts.ts';
+
+export type PanelName = 'shapes' | 'erased' | 'keys';
 
 /** The number of shapes shown at first, and added by each press of the button. */
 const SHAPES_SHOWN = 50;
@@ -21,6 +23,7 @@ const KEYS = [
   'erase',
   'undo',
   'all',
+  'copy',
   'front',
   'escape',
 ] as const;
@@ -75,6 +78,37 @@ export function ShapeList(props: { readonly editor: Editor; readonly onClose: ()
           ))}
       </ul>
       {sorted.length > count && (
+        <Button onClick={() => setCount(count + SHAPES_SHOWN)}>{t('more')}</Button>
+      )}
+    </Panel>
+  );
+}
+
+/** Lists what anybody has erased, the newest first. */
+export function ErasedList(props: { readonly editor: Editor; readonly onClose: () => void }) {
+  const { editor, onClose } = props;
+  const [count, setCount] = useState(SHAPES_SHOWN);
+  const { erased } = editor.model;
+  return (
+    <Panel title={t('erased')} onClose={onClose}>
+      <p className="soft small">{t(erased.length === 0 ? 'erased.none' : 'erased.hint')}</p>
+      <ul className="popup-choices small">
+        {erased.slice(0, count).map((shapes) => {
+          const shape = shapes.find(({ body }) => body.kind === 'text') ?? shapes[0];
+          const choose = () => {
+            restore(editor, shapes);
+            onClose();
+          };
+          return (
+            <li key={shape?.id}>
+              <button type="button" onClick={choose}>
+                {shape && t('erased.item', { shape: describe(shape), count: shapes.length - 1 })}
+              </button>
+            </li>
+          );
+        })}
+      </ul>
+      {erased.length > count && (
         <Button onClick={() => setCount(count + SHAPES_SHOWN)}>{t('more')}</Button>
       )}
     </Panel>

@@ -25,7 +25,7 @@ import {
 import { useRef } from 'react';
 import { IconButton } from '../../../ui/button.tsx';
 import {
-  addImage,
+  addImages,
   beginTyping,
   bringToFront,
   chooseTool,
@@ -78,11 +78,12 @@ export function Toolbar({ editor }: { readonly editor: Editor }) {
         ref={input}
         type="file"
         accept="image/*"
+        multiple
         hidden
         onChange={({ currentTarget }) => {
-          const [file] = currentTarget.files ?? [];
+          const files = [...(currentTarget.files ?? [])];
           currentTarget.value = '';
-          if (file !== undefined) void addImage(editor, file);
+          void addImages(editor, files);
         }}
       />
       <IconButton

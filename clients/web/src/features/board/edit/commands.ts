@@ -3,8 +3,15 @@
 import { logged } from '../../../platform/log.ts';
 import { areaOf, showing } from '../model/camera.ts';
 import { frameOf, middleOf, moved, storedBox } from '../model/geometry.ts';
-import { newId, type Point, type Shape, type Style } from '../model/shape.ts';
-import { smallImage } from '../paint/images.ts';
+import {
+  lastShapeOf,
+  newId,
+  type Patch,
+  type Point,
+  type Shape,
+  type Style,
+} from '../model/shape.ts';
+import { type SmallImage, smallImage } from '../paint/images.ts';
 import { LINE_PIXELS, textScaleOf } from '../paint/outline.ts';
 import { measureText } from '../paint/painter.ts';
 import { t } from '../texts.ts';
@@ -30,12 +37,29 @@ export function eraseSelection(editor: Editor): void {
   editor.say(t('said.erased', { count: selected.length }));
 }
 
+export function restore(editor: Editor, shapes: readonly Shape[]): void {
+  if (!editor.commit(draftOf(shapes))) return;
+  editor.select(shapes);
+  editor.set({ camera: showing(editor.state.camera, middleOf(frameOf(shapes) ?? [0, 0, 0, 0])) });
+  editor.say(t('said.restored', { count: shapes.length }));
+}
+
 export function duplicate(editor: Editor): void {
   const offset = COPY_OFFSET_PIXELS / editor.state.camera.zoom;
-  const copies = editor.selected.map((shape, at) => {
-    return { ...moved(shape, offset, offset), id: newId(), layer: editor.layer(at) };
+  addCopies(editor, editor.selected, [offset, offset]);
+}
+
+/** `pieces` are those of images that this board lacks. */
+export function addCopies(
+  editor: Editor,
+  shapes: readonly Shape[],
+  by: Point,
+  pieces?: Patch,
+): void {
+  const copies = shapes.map((shape, at) => {
+    return { ...moved(shape, ...by), id: newId(), layer: editor.layer(at) };
   });
-  if (!editor.commit(draftOf(copies))) return;
+  if (!editor.commit(draftOf(copies), pieces)) return;
   editor.select(copies);
   editor.say(t('said.duplicated', { count: copies.length }));
 }
@@ -77,6 +101,8 @@ export function saySelection(editor: Editor): void {
   editor.say(only && count === 1 ? describe(only) : t('said.selected', { count }));
 }
 
+const textOf = ({ body }: Shape) => (body.kind === 'text' ? body.text : '');
+
 function withText(shape: Shape, text: string, scale = 1): Shape {
   const [width, height] = measureText(text);
   const box = storedBox([shape.box[0], shape.box[1], width * scale, height * scale]);
@@ -96,7 +122,7 @@ export function beginTyping(editor: Editor, at: Shape | Point): void {
           ...{ id: newId(), body: { kind: 'text', text: '' }, style, layer: editor.layer() },
           box: storedBox([at[0], at[1] - height / 2, 0, height]),
         };
-  editor.set({ typing, selection: new Set() });
+  editor.set({ typing, textBefore: textOf(typing), selection: new Set() });
   editor.move({ draft: draftOf([typing]) });
 }
 
@@ -108,23 +134,38 @@ export function type(editor: Editor, text: string): void {
   editor.move({ draft: draftOf([typing]) });
 }
 
-/** Closes the text field. A blank text is erased. */
+/** Closes the text field. Only a changed text is stored, in the shape as others have left it since. A blank text is erased. */
 export function endTyping(editor: Editor): void {
-  const { typing } = editor.state;
-  if (typing?.body.kind !== 'text') return;
-  const isBlank = typing.body.text.trim() === '';
+  const { typing, textBefore } = editor.state;
+  if (typing === undefined) return;
+  const { id } = typing;
+  const text = textOf(typing);
   editor.set({ typing: undefined });
   editor.move({ draft: NO_DRAFT });
-  editor.commit(new Map([[typing.id, isBlank ? undefined : typing]]));
-  if (isBlank) return;
-  editor.select([typing]);
+  if (text !== textBefore) {
+    const stored = lastShapeOf(id, editor.model.get);
+    const typed = stored ? withText(stored, text, textScaleOf(stored, textOf(stored))) : typing;
+    editor.commit(new Map([[id, text.trim() === '' ? undefined : typed]]));
+  }
+  const shape = editor.model.shape(id);
+  if (shape === undefined) return;
+  editor.select([shape]);
   saySelection(editor);
 }
 
-/** Puts the image in the middle of the screen, scaled to take at most half of the screen. */
-export async function addImage(editor: Editor, file: Blob): Promise<void> {
-  const small = await smallImage(file).catch(logged('An image for the board was not made.'));
-  if (small === undefined) return editor.set({ problem: 'image' });
+/** Puts the images in the middle of the screen, each a little beside the one before, and tells if a file is none. */
+export async function addImages(editor: Editor, files: readonly Blob[]): Promise<void> {
+  let isRefused = false;
+  for (const [at, file] of files.entries()) {
+    const small = await smallImage(file).catch(logged('An image for the board was not made.'));
+    if (small === undefined) isRefused = true;
+    else addImage(editor, small, (2 * at * COPY_OFFSET_PIXELS) / editor.state.camera.zoom);
+  }
+  if (isRefused) editor.set({ problem: 'image' });
+}
+
+/** The image takes at most half of the screen. */
+function addImage(editor: Editor, small: SmallImage, offset: number): void {
   const area = areaOf(editor.state.camera);
   const scale = Math.min(1, area[2] / 2 / small.width, area[3] / 2 / small.height);
   const [[x, y], width, height] = [middleOf(area), small.width * scale, small.height * scale];
@@ -132,7 +173,7 @@ export async function addImage(editor: Editor, file: Blob): Promise<void> {
   const shape: Shape = {
     ...{ id: newId(), style: editor.state.style, layer: editor.layer() },
     body: { kind: 'image', image, pieces: small.pieces.length },
-    box: storedBox([x - width / 2, y - height / 2, width, height]),
+    box: storedBox([x - width / 2 + offset, y - height / 2 + offset, width, height]),
   };
   const pieces = new Map(small.pieces.map((piece, at) => [at + image, piece]));
   if (!editor.commit(draftOf([shape]), pieces)) return;

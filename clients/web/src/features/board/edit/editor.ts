@@ -5,7 +5,9 @@ import { type Camera, fittedTo } from '../model/camera.ts';
 import { frameOf, touches } from '../model/geometry.ts';
 import {
   type Draft,
+  ERASED,
   LAYER_MAX,
+  lastShapeOf,
   type Patch,
   type Point,
   patchOf,
@@ -40,10 +42,12 @@ export interface EditorState {
   readonly selection: ReadonlySet<string>;
   /** The text in the text field. */
   readonly typing?: Shape | undefined;
+  /** What the text field had when it opened. */
+  readonly textBefore?: string | undefined;
   readonly mayWrite: boolean;
   /** The text that screen readers announce. */
   readonly said: string;
-  readonly problem?: 'full' | 'image' | 'export' | undefined;
+  readonly problem?: 'full' | 'image' | 'export' | 'elsewhere' | undefined;
 }
 
 /** The state that changes with each move of the pointer. Only the canvas shows it. */
@@ -137,7 +141,13 @@ export class Editor {
     const { model } = this;
     const added = [...draft].filter(([id, shape]) => shape && !model.shape(id)).length;
     const isFull = added > 0 && model.count + added > SHAPES_MAX;
-    const patch = patchOf(draft, model.shape);
+    const patch = new Map(patchOf(draft, (id) => lastShapeOf(id, model.get)));
+    for (const [id, shape] of draft) {
+      if (model.get(ERASED + id) !== 1) continue;
+      // An erased shape comes back by being committed, and is not erased twice.
+      if (shape === undefined) patch.delete(ERASED + id);
+      else patch.set(ERASED + id, 0);
+    }
     const isStored = !isFull && this.state.mayWrite && patch.size > 0;
     this.motion = { ...this.motion, draft: NO_DRAFT };
     if (isStored) {

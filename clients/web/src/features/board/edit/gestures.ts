@@ -138,6 +138,7 @@ function inWholeAngles(across: number, down: number): Point {
   return [length * Math.cos(angle), length * Math.sin(angle)];
 }
 
+/** Leaves images alone, so that what is drawn on one can be erased. An image is selected and then erased. */
 function beginErasing(editor: Editor, first: Press): Gesture {
   const radius = first.radius / editor.state.camera.zoom;
   const erased = new Map<string, undefined>();
@@ -153,7 +154,7 @@ function beginErasing(editor: Editor, first: Press): Gesture {
     const area = grown(upright([x, y, across, down]), radius);
     const untilMs = performance.now() + ERASER_MS_MAX;
     for (const shape of editor.model.sorted.filter((it) => reaches(it, area)).reverse()) {
-      if (erased.has(shape.id)) continue;
+      if (erased.has(shape.id) || shape.body.kind === 'image') continue;
       if (points.some((point) => touches(shape, point, radius))) erased.set(shape.id, undefined);
       if (performance.now() > untilMs) break;
     }

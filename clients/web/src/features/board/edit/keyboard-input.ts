@@ -1,6 +1,7 @@
 // Keyboard control of the board. The arrow keys move the selection, or a cursor if nothing is selected. Enter presses and
 // releases the tool at the cursor.
 
+import { shortcutKeyOf } from '../../../shell/shortcuts.ts';
 import { singleKeysOff } from '../../../shell/use-keyboard.ts';
 import { panned, showing, zoomed } from '../model/camera.ts';
 import { middleOf, moved } from '../model/geometry.ts';
@@ -115,7 +116,7 @@ export class KeyboardInput {
     return true;
   }
 
-  #withControl({ key, shiftKey }: KeyboardEvent): (() => void) | undefined {
+  #withControl({ key, code, shiftKey }: KeyboardEvent): (() => void) | undefined {
     const editor = this.#editor;
     const commands: Readonly<Record<string, () => void>> = {
       z: () => step(editor, shiftKey ? 'redo' : 'undo'),
@@ -126,14 +127,14 @@ export class KeyboardInput {
         saySelection(editor);
       },
     };
-    return commands[key.toLowerCase()];
+    return commands[shortcutKeyOf({ key, code })];
   }
 
-  #alone({ key, shiftKey, target }: KeyboardEvent): (() => void) | undefined {
+  #alone({ key, code, shiftKey, target }: KeyboardEvent): (() => void) | undefined {
     const editor = this.#editor;
     if (key === 'Delete' || key === 'Backspace') return () => eraseSelection(editor);
     if (singleKeysOff.isSet() && target !== this.#surface) return undefined;
-    const tool = TOOLS.find((it) => TOOL_KEYS[it] === key.toLowerCase());
+    const tool = TOOLS.find((it) => TOOL_KEYS[it] === shortcutKeyOf({ key, code }));
     if (tool !== undefined) {
       return () => {
         chooseTool(editor, tool);
@@ -153,7 +154,7 @@ export class KeyboardInput {
       0: zoom(1 / editor.state.camera.zoom),
       1: () => editor.showAll(),
     };
-    return commands[key.toLowerCase()];
+    return commands[shortcutKeyOf({ key, code })];
   }
 
   /** If there is nothing to cancel, Escape is left to the dialog. */

@@ -21,6 +21,8 @@ export class PointerInput {
   readonly #down = new Map<number, Point>();
   #gesture: Gesture | undefined;
   #isPenDown = false;
+  /** Once a pen was used, fingers only move the view: the hand rests on the screen between two strokes, too. */
+  #hasPen = false;
 
   constructor(editor: Editor, surface: HTMLElement, keys: KeyboardInput, signal: AbortSignal) {
     this.#editor = editor;
@@ -69,13 +71,15 @@ export class PointerInput {
     this.#surface.focus({ preventScroll: true, focusVisible: false } as FocusOptions);
     if (wasTyping) return;
     this.#isPenDown = event.pointerType === 'pen';
+    this.#hasPen ||= this.#isPenDown;
     if (this.#isPenDown) this.#down.clear();
     this.#surface.setPointerCapture(event.pointerId);
     this.#down.set(event.pointerId, this.#onScreen(event));
     const press = this.#pressOf(event);
     this.#cancel();
     editor.move({ pointer: press.point, isKeyboard: false });
-    const isCamera = this.#down.size > 1 || event.button !== 0 || this.#keys.isSpaceHeld;
+    const isHand = this.#hasPen && event.pointerType === 'touch';
+    const isCamera = isHand || this.#down.size > 1 || event.button !== 0 || this.#keys.isSpaceHeld;
     if (!isCamera) this.#gesture = beginGesture(editor, press);
   }
 

@@ -3,11 +3,22 @@
 import type { BoardUpdate } from '@rockpool/client-core';
 import { equalBytes } from '@rockpool/protocol';
 import * as Y from 'yjs';
-import { idOf, isPieceKey, isSameShape, type Patch, type Shape, shapeOf } from './shape.ts';
+import {
+  ERASED,
+  idOf,
+  isPieceKey,
+  isSameShape,
+  lastShapeOf,
+  type Patch,
+  type Shape,
+  shapeOf,
+} from './shape.ts';
 import { asClient, decodePatch, ROOT, splitPatch } from './updates.ts';
 
 /** At most this many records with the same order are applied. Each takes the next free Yjs client id. */
 const SAME_ORDER_MAX = 256;
+/** A large erasure takes several records. A record's order grows by 2,048 each millisecond, so this is a fifth of a second. */
+const ONE_ERASURE_ORDERS = 200 * 2_048;
 
 export interface ShapeChange {
   readonly before?: Shape | undefined;
@@ -37,6 +48,8 @@ export class BoardModel {
   #unstored: readonly Unstored[] = [];
   /** The newest value of each key in `#unstored`. */
   readonly #own = new Map<string, unknown>();
+  /** By id of an erased shape, the order of the record that erased it. */
+  readonly #erasedIn = new Map<string, number>();
   #sorted: Shape[] | undefined = [];
 
   subscribe(listener: (change: ModelChange) => void): () => void {
@@ -58,6 +71,21 @@ export class BoardModel {
     return this.#sorted;
   }
 
+  /** The erased shapes, the newest first. Shapes that were erased at once are in one list. */
+  get erased(): readonly (readonly Shape[])[] {
+    const all = [...this.#erasedIn].sort(([, a], [, b]) => b - a);
+    const lists: Shape[][] = [];
+    let laterOrder = Number.POSITIVE_INFINITY;
+    for (const [id, order] of all) {
+      const shape = this.get(ERASED + id) === 1 ? lastShapeOf(id, this.get) : undefined;
+      if (shape === undefined) continue;
+      if (laterOrder - order > ONE_ERASURE_ORDERS) lists.push([]);
+      lists.at(-1)?.push(shape);
+      laterOrder = order;
+    }
+    return lists;
+  }
+
   /** Applies updates from the start until `isTimeUp`, and returns their number. Invalid ones are left out. */
   apply(updates: readonly BoardUpdate[], isTimeUp = () => false): number {
     const keys: string[] = [];
@@ -76,6 +104,7 @@ export class BoardModel {
           if (patch === undefined || client === undefined) continue;
           Y.applyUpdate(this.#doc, asClient(update, client));
           keys.push(...patch.keys());
+          this.#noteErased(patch, order);
           const own = this.#unstored.find(
             (it) => equalBytes(it.update, update) && !arrived.includes(it),
           );
@@ -108,10 +137,18 @@ export class BoardModel {
   clear(): void {
     const keys = [...this.#values.keys(), ...this.#own.keys()];
     this.hasUnreadable = false;
+    this.#erasedIn.clear();
     this.#doc = new Y.Doc();
     this.#values = this.#doc.getMap(ROOT);
     this.#forget(this.#unstored);
     this.#refresh(keys);
+  }
+
+  #noteErased(patch: Patch, order: number): void {
+    for (const [key, value] of patch) {
+      if (!key.startsWith(ERASED) || value !== 1) continue;
+      this.#erasedIn.set(idOf(key), Math.max(order, this.#erasedIn.get(idOf(key)) ?? 0));
+    }
   }
 
   #freeClient(order: number): number | undefined {

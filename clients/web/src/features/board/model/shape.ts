@@ -102,8 +102,13 @@ export function isValid(key: string, value: unknown): boolean {
 
 /** Undefined if it is erased, or if the record with one of its fields is missing. `get` gives checked values only. */
 export function shapeOf(id: string, get: (key: string) => unknown): Shape | undefined {
+  return get(ERASED + id) === 1 ? undefined : lastShapeOf(id, get);
+}
+
+/** Like shapeOf, but also of a shape that is erased. */
+export function lastShapeOf(id: string, get: (key: string) => unknown): Shape | undefined {
   const [body, box, style, layer] = FIELDS.map(([letter]) => get(letter + id));
-  if (get(ERASED + id) === 1 || [body, box, style, layer].includes(undefined)) return undefined;
+  if ([body, box, style, layer].includes(undefined)) return undefined;
   return { id, body, box, style, layer } as Shape;
 }
 

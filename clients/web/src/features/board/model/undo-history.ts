@@ -1,10 +1,15 @@
-// Undoes and redoes this person's changes by new changes. A field that somebody else has changed since stays as it is.
+// Undoes and redoes this person's changes by new changes. A field that somebody else has changed since stays as it is,
+// and a new shape stays if somebody else has changed any of its fields.
 
 import { ERASED, idOf, isPieceKey, isSame, type Patch } from './shape.ts';
 
 const STEPS_MAX = 200;
 
-type Step = ReadonlyMap<string, readonly [before: unknown, after: unknown]>;
+type Change = readonly [key: string, values: readonly [before: unknown, after: unknown]];
+type Step = ReadonlyMap<Change[0], Change[1]>;
+
+/** A field of a shape that the step has made. It is kept only to notice changes by others. */
+const isNewField = ([, [before]]: Change) => before === undefined;
 
 export class UndoHistory {
   readonly #get: (key: string) => unknown;
@@ -28,9 +33,9 @@ export class UndoHistory {
     const step = new Map<string, readonly [unknown, unknown]>();
     for (const [key, after] of patch) {
       const before = this.#valueOf(key);
-      if (before !== undefined) step.set(key, [before, after]);
+      if (!isPieceKey(key)) step.set(key, [before, after]);
       // A key cannot be removed, so a new shape is taken back by erasing it.
-      else if (!isPieceKey(key)) step.set(ERASED + idOf(key), [1, 0]);
+      if (before === undefined && !isPieceKey(key)) step.set(ERASED + idOf(key), [1, 0]);
     }
     if (this.#done.push(step) > STEPS_MAX) this.#done.shift();
     this.#undone.length = 0;
@@ -47,10 +52,20 @@ export class UndoHistory {
   /** Skips a step if all of its fields have been changed since. */
   #reverse(from: Step[], to: Step[]): Patch {
     for (let step = from.pop(); step !== undefined; step = from.pop()) {
-      const left = [...step].filter(([key, [, after]]) => isSame(this.#valueOf(key), after));
-      if (left.length === 0) continue;
-      to.push(new Map(left.map(([key, [before, after]]) => [key, [after, before]])));
-      return new Map(left.map(([key, [before]]) => [key, before]));
+      const changes = [...step];
+      const isChanged = ([key, [, after]]: Change) => !isSame(this.#valueOf(key), after);
+      const adopted = new Set(
+        changes
+          .filter(isNewField)
+          .filter(isChanged)
+          .map(([key]) => idOf(key)),
+      );
+      const left = changes.filter((it) => !isChanged(it) && !adopted.has(idOf(it[0])));
+      const reversed = left.filter((it) => !isNewField(it));
+      if (reversed.length === 0) continue;
+      const opposite = reversed.map(([key, [before, after]]): Change => [key, [after, before]]);
+      to.push(new Map([...left.filter(isNewField), ...opposite]));
+      return new Map(reversed.map(([key, [before]]) => [key, before]));
     }
     return new Map();
   }
