@@ -162,8 +162,8 @@ export const AGENT_ERRORS = {
   MESSAGE_RETRACTED: entry('This message was deleted.', 'Choose another message.'),
   MESSAGE_NOT_A_FILE: entry('This message is a text.', 'Choose a message that offers a file.'),
   EVENTS_LOST: entry(
-    'The events were read too slowly, and later ones are lost.',
-    'Follow again, with the id of the last message as --since.',
+    'The events were read too slowly, and some are lost.',
+    'Follow again, with the id of the last message as --since. With --resume, run the same command again.',
   ),
   ARGUMENT_WRONG: entry(
     'An argument is missing, too large, or of the wrong kind.',
@@ -172,6 +172,14 @@ export const AGENT_ERRORS = {
   CLOSED: entry('The program has called close().', 'Call connect() again.'),
   TEXT_EMPTY: entry('There is no text.', 'Give a text, or `-` to read it from standard input.'),
   TEXT_TOO_LONG: entry('The text is longer than 32 KiB.', 'Send the text as a file.'),
+  BROADCAST_UNREADABLE: entry(
+    'The file or stream cannot be read.',
+    'Use MP4, Matroska, WebM, MPEG-TS, Ogg, MP3 or FLAC. `ffmpeg -i FILE -c copy -f matroska -` makes a stream of most others.',
+  ),
+  BROADCAST_CODEC: entry(
+    'Browsers would not play this.',
+    'Convert it while it plays: `ffmpeg -i FILE -c:v libx264 -b:v 1500k -g 50 -c:a libopus -ac 2 -f matroska - | rockpool broadcast - --to POOL`.',
+  ),
   SEND_UNREADABLE: entry('A file cannot be read.', 'Name files and folders that you may read.'),
   SEND_CHANGED: entry(
     'A file changed while it was read.',

@@ -12,6 +12,8 @@ export interface BroadcastOptions {
   readonly relays?: 'members' | 'owners' | 'nobody' | undefined;
   /** Tells listeners that the program records. */
   readonly isRecorded?: boolean | undefined;
+  /** Listeners buffer some seconds, which bears a worse network. Leave it off where people answer what they hear. */
+  readonly isFilm?: boolean | undefined;
   /** Called for each device that wants to listen. Only `true` admits it. Without this function, all members may listen. */
   readonly admit?: ((member: Named) => boolean | Promise<boolean>) | undefined;
 }
@@ -25,14 +27,14 @@ export interface MediaChunk {
   readonly track: 'audio' | 'video';
   /** For video. New listeners begin at a key frame, so send one every two seconds. */
   readonly isKey?: boolean | undefined;
-  /** A whole number. Both tracks count from the same moment. */
+  /** When it is played: a whole number from 0 on. Both tracks count from the same moment. */
   readonly timestampUs: number;
   /** One encoded frame, of at most 1 MiB. */
   readonly data: Uint8Array;
 }
 
 export interface Broadcast {
-  /** Send chunks in order, at the pace at which they are played. */
+  /** Send chunks in the order of decoding, at the pace at which they are played. */
   push(chunk: MediaChunk): Promise<void>;
   /** The status is at most a second old. */
   status(): BroadcastStatus;

@@ -1,20 +1,7 @@
-// Runs a program's broadcast. Each broadcast has its own connection to the agent.
-
-import { CLIENT_ERRORS } from '@rockpool/client-core';
-import { Turns } from '@rockpool/client-core/turns';
-import type { AgentConnection, Given } from '../../agent/control-client.ts';
-import type { Request } from '../../agent/request.ts';
 import type { Agent } from '../../library/api.ts';
 import { chosenPool } from '../../library/choices.ts';
 import type { Connections } from '../../library/connections.ts';
-import { AgentError } from '../../platform/agent-errors.ts';
-import { ReportedError } from '../../platform/failure.ts';
-import type { Broadcast, BroadcastOptions } from './api.ts';
-import type { BroadcastNews } from './requests.ts';
-import { BROADCASTS } from './requests.ts';
-
-/** How often the library asks for the status, and for who wants to listen. */
-const NEWS_MS = 200;
+import { startBroadcast } from './start-broadcast.ts';
 
 export const library = (connections: Connections): Partial<Agent> => ({
   async broadcast(choice, options) {
@@ -32,68 +19,3 @@ export const library = (connections: Connections): Partial<Agent> => ({
     }
   },
 });
-
-/** Releases `agent` when the broadcast ends. */
-async function startBroadcast(
-  connections: Connections,
-  agent: AgentConnection,
-  pool: string,
-  { admit, audio, video, ...options }: BroadcastOptions,
-): Promise<Broadcast> {
-  await agent.request(BROADCASTS.broadcast, {
-    ...{ pool, isClosed: admit !== undefined, ...options },
-    ...(audio && { audio: inBase64(audio) }),
-    ...(video && { video: inBase64(video) }),
-  });
-  let status = { isEnded: false, listeners: 0, copies: 0, isCongested: false };
-  const turns = new Turns();
-  const inTurn = <Input, Result>(
-    request: Request<Input, Result>,
-    input: Given<Input>,
-    data?: Uint8Array,
-  ) => turns.run(() => agent.request(request, input, { read: async () => data }));
-  const close = () => {
-    status = { isEnded: true, listeners: 0, copies: 0, isCongested: false };
-    clearTimeout(timer);
-    connections.release(agent);
-  };
-  const answer = async ({ device, member }: BroadcastNews['asking'][number]) => {
-    const decided = await (async () => admit?.(member))().catch(() => false);
-    // If the connection has ended, the next request for news notices it.
-    await inTurn(BROADCASTS.broadcastAdmit, { device, isAdmitted: decided === true }).catch(
-      () => {},
-    );
-  };
-  const readNews = async () => {
-    const news = await inTurn(BROADCASTS.broadcastNews, {});
-    if (news.status.isEnded || status.isEnded) return close();
-    status = news.status;
-    for (const asking of news.asking) void answer(asking);
-    timer.refresh();
-  };
-  const timer = setTimeout(() => readNews().catch(close), NEWS_MS);
-  return {
-    status: () => status,
-    async push({ track, isKey = false, timestampUs, data }) {
-      try {
-        if (status.isEnded)
-          throw new ReportedError({ code: 'BROADCAST_ENDED', ...CLIENT_ERRORS.BROADCAST_ENDED });
-        if (!(data instanceof Uint8Array)) throw new AgentError('ARGUMENT_WRONG', 'data');
-        const chunk = { track, isKey, timestampUs, bytes: data.length };
-        await inTurn(BROADCASTS.broadcastChunk, { ...chunk }, Uint8Array.from(data));
-      } catch (error) {
-        throw connections.errorFor(error);
-      }
-    },
-    // Closing the connection would end the broadcast too. The request lets the caller wait until it has ended.
-    end: () => inTurn(BROADCASTS.broadcastEnd, {}).then(close, close),
-  };
-}
-
-function inBase64<T extends { readonly description?: Uint8Array | undefined }>(track: T) {
-  const { description, ...rest } = track;
-  return {
-    ...rest,
-    ...(description && { description: Buffer.from(description).toString('base64') }),
-  };
-}

@@ -49,6 +49,7 @@ const startShape = map(
     title: typedText(NAME_CHARACTERS_MAX),
     relays: oneOf('members', 'owners', 'nobody'),
     isRecorded: flag,
+    isFilm: flag,
     audio: trackWith({ sampleRate: uint(), channels: uint() }),
     video: trackWith({ width: uint(), height: uint() }),
   },
