@@ -38,6 +38,8 @@ t.teardown(async () => {
   await node.stop();
 });
 
+const hourFromNow = (hours: number) =>
+  new Date(Date.now() + hours * 3_600_000).toTimeString().slice(0, 5);
 const isAnswer = ({ replyTo }: TextEntry) => replyTo !== undefined;
 
 /** Waits until Ben has such a text. */
@@ -201,6 +203,8 @@ t.test('the examples greet a customer, answer, keep a file and end the membershi
   t.equal(readFileSync(join(dir, await archivist.line()), 'utf8'), 'page 12');
   await ben.until('it is marked', ({ pools }) => pools[0]?.files.at(-1)?.reactions?.length === 1);
 
+  const unreadable = startExample(t, 'sell.mjs', 'Book club', '30.6.2027');
+  t.same([await unreadable.exitCode, await unreadable.line()], [2, 'undefined'], 'no invite');
   const seller = startExample(t, 'sell.mjs', 'Book club', '2020-01-01');
   const [, bought = ''] = (await seller.line()).split('#');
   const cem = await TestPerson.create(join(dir, 'cem'), node.origin, await ada.invite());
@@ -216,4 +220,44 @@ t.test('the examples greet a customer, answer, keep a file and end the membershi
   await benReads('Welcome, Dora!');
   archivist.child.kill('SIGINT');
   t.equal(await archivist.exitCode, 0);
+});
+
+t.test('the archivist outlasts a deleted file, an absent sender and restarts', async (t) => {
+  const library = await connect({ data });
+  library.events({ resume: 'log' });
+  await library.pools();
+  library.close();
+  await ben.rockpool.sendText(pool, 'Is it off?');
+  const missed = await ben.rockpool.sendText(pool, '!members');
+  const asked = missed.ok ? missed.value.entryId : undefined;
+  const archivist = startExample(t, 'archivist.mjs', 'Book club');
+  const answers = (id: string | undefined) => (it: TextEntry) => it.replyTo?.entryId === id;
+  await benReads('Ada, Ben, Cem', answers(asked));
+
+  t.match(await agent.run(['limits', '--hours', `${hourFromNow(3)}-${hourFromNow(4)}`]), {
+    code: 0,
+  });
+  await ben.rockpool.offerFile(pool, fileOf('large.bin', new Uint8Array(2 ** 20)));
+  const { entry } = await agent.event('file', ({ name }) => name === 'large.bin');
+  const waiting = await ben.rockpool.sendText(pool, '!members');
+  await benReads('Ada, Ben, Cem', answers(waiting.ok ? waiting.value.entryId : undefined));
+  await ben.rockpool.retract(pool, String(entry));
+  t.match(await archivist.line(), /^Skipped: /);
+
+  const following = startNode(t, COMMAND, 'messages', '--resume', 'log', '--json');
+  t.match(JSON.parse(await following.line()), { text: 'Is it off?' });
+  await ben.rockpool.offerFile(pool, fileOf('later.txt', new TextEncoder().encode('page 13')));
+  await agent.event('file', ({ name }) => name === 'later.txt');
+  await agent.end('SIGKILL');
+  const meanwhile = await ben.rockpool.sendText(pool, '!members');
+  agent.start();
+  await benReads('Ada, Ben, Cem', answers(meanwhile.ok ? meanwhile.value.entryId : undefined));
+  t.match(await agent.run(['limits', '--hours', 'always']), { code: 0 });
+  t.equal(readFileSync(join(dir, await archivist.line()), 'utf8'), 'page 13');
+  let line = '';
+  while (!/"received"|^undefined/.test(line)) line = await following.line();
+  t.match(JSON.parse(line), { name: 'later.txt' });
+  following.child.kill('SIGINT');
+  archivist.child.kill('SIGINT');
+  t.same([await following.exitCode, await archivist.exitCode], [130, 0]);
 });

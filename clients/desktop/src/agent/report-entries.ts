@@ -49,6 +49,8 @@ export class EntryReport {
   readonly #sinceMs: number;
   readonly #hasOwn: boolean;
   readonly #events: readonly MessageEvents[];
+  /** Chooses the entries of earlier runs that are reported all the same. */
+  wasMissed: (entry: Entry) => boolean = () => false;
 
   /** Entries from before `sinceMs` are not reported. Those that this device wrote are only reported on request. */
   constructor(sinceMs: number, events: readonly MessageEvents[], own?: 'with own entries') {
@@ -78,7 +80,7 @@ export class EntryReport {
     for (const entry of changed) {
       const before = last.reported.get(entry.id);
       last.reported.set(entry.id, entry);
-      const isFromLastRun = before === undefined && entry.wasStored === true;
+      const isFromLastRun = before === undefined && entry.wasStored && !this.wasMissed(entry);
       if (entry === before || entry.timeMs < this.#sinceMs || isFromLastRun) continue;
       const isFromChain = entry.kind === 'joined' || entry.kind === 'membership';
       const isOwn = isFromChain ? entry.mine : entry.deviceId === ownDevice;

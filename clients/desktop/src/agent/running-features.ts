@@ -36,6 +36,7 @@ export interface AgentHost {
 export interface RunningHost extends AgentHost {
   /** Handles the features' `windowRequests`. */
   readonly answerWindow: RequestHandler;
+  readonly events: readonly MessageEvents[];
   /** What the services provide that have started so far. */
   provided(): Services;
 }
@@ -130,7 +131,8 @@ export class RunningFeatures {
       forWindows ??= this.#features.windowRequests().then((it) => this.#handlerOf(it, rockpool));
       return (await forWindows)(...asked);
     };
-    const host = { ...this.#host, answerWindow, provided: () => this.#provided() };
+    const { events } = this.#features;
+    const host = { ...this.#host, answerWindow, events, provided: () => this.#provided() };
     for (const { start } of this.#features.services) {
       if (start !== undefined) this.services.push(await start(host, rockpool));
     }

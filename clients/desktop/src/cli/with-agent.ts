@@ -38,6 +38,8 @@ export interface AgentTask {
   readonly server: string | undefined;
   /** Aborts when the time is over or the person interrupts the command. */
   readonly signal: AbortSignal;
+  /** Closes the last connection, and opens a new one. */
+  reconnect(): Promise<AgentConnection>;
 }
 
 /** Resolves to the exit code. `unfinished` returns the message to print if the command is interrupted. */
@@ -49,11 +51,18 @@ export function withAgent(
 ): Promise<number> {
   const connectAndRun = async (signal: AbortSignal) => {
     const directory = await accountDirectory(options, context.env);
-    const agent = await AgentConnection.open(directory);
+    let agent = await AgentConnection.open(directory);
+    const reconnect = async () => {
+      agent.close();
+      signal.throwIfAborted();
+      agent = await AgentConnection.open(directory);
+      if (signal.aborted) agent.close();
+      return agent;
+    };
     try {
       signal.addEventListener('abort', () => agent.close());
       if (signal.aborted) agent.close();
-      await run({ agent, server: await savedServer(directory), signal });
+      await run({ agent, server: await savedServer(directory), signal, reconnect });
     } finally {
       agent.close();
     }

@@ -12,15 +12,23 @@ export interface MessageOptions {
   readonly last?: number | undefined;
 }
 
+export interface EventOptions extends MessageOptions {
+  /**
+   * A name for this program. The agent keeps events for it from the first call on, and a later call goes on with the event
+   * that was not finished. Not together with `since` or `last`.
+   */
+  readonly resume?: string | undefined;
+}
+
 declare module '../../library/api.ts' {
   interface Agent {
     /** Stored messages, the oldest first. Without `since` and `last`, the newest 20. */
     messages(options?: MessageOptions): Promise<Message[]>;
     /**
      * What happens from this call on, each event once. With `since` or `last`, those stored messages come first. Ends with
-     * `close`; rejects with AGENT_STOPPED if the agent ends.
+     * `close`; if the agent ends, it rejects with AGENT_STOPPED, or with `resume` waits for the agent.
      */
-    events(options?: MessageOptions): AsyncIterableIterator<PoolEvent>;
+    events(options?: EventOptions): AsyncIterableIterator<PoolEvent>;
     /** Resolves when the agent has stored the text. It delivers it when others are online. */
     say(pool: Choice, text: string, options?: WriteOptions): Promise<Sent>;
     /** The answer to a whisper is a whisper to the same person. */

@@ -1,32 +1,22 @@
 // The messages and events that one command reads: first stored messages, then what happens from that moment on. The
 // command asks for each page, so that a slow reader does not fill the socket's buffer.
 
-import type { ClientView, Clock, Id, PoolView } from '@rockpool/client-core';
+import type { Id } from '@rockpool/client-core';
 import type { ShapeType } from '@rockpool/protocol';
 import { map, uint } from '@rockpool/protocol';
 import { eventOf } from '../../agent/event-of.ts';
-import {
-  findMessage,
-  isBlocked,
-  isPresent,
-  listMessages,
-  type Source,
-  writtenBetween,
-} from '../../agent/find-messages.ts';
-import { NewsDelay } from '../../agent/news-delay.ts';
+import { findMessage, isPresent, listMessages, type Source } from '../../agent/find-messages.ts';
 import type { PoolEvent } from '../../agent/pool-events.ts';
-import { allPools } from '../../agent/pool-facts.ts';
-import { EntryReport, type News } from '../../agent/report-entries.ts';
+import type { News } from '../../agent/report-entries.ts';
 import type { RequestContext } from '../../agent/request.ts';
 import { anyId, flag } from '../../agent/request.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
+import { followNews } from './follow-news.ts';
 
 /** Fits into a frame. A larger event is a page of its own. */
 const PAGE_BYTES_MAX = 128 * 1024;
 /** The most events that may wait for a command that reads slowly. */
 const UNREAD_EVENTS_MAX = 200_000;
-/** A message's reply reference and mentions are separate records, which arrive a moment after the message. */
-const NOTES_WAIT_MS = 250;
 
 export const feedShape = map(
   /** `follow` goes on with what happens later. */
@@ -45,7 +35,6 @@ export class EventFeed {
   /** A message that arrives while older ones are searched can be both a hit and news. */
   #listed: ReadonlySet<Id> = new Set();
   #hasLost = false;
-  #lateRead: Promise<void> = Promise.resolve();
   #wake = () => {};
 
   private constructor(context: RequestContext, options: FeedOptions) {
@@ -55,10 +44,10 @@ export class EventFeed {
 
   /** Lists old messages and follows new events from one view, so that none is missed or repeated. */
   static async open(context: RequestContext, options: FeedOptions) {
-    const { rockpool, clock, gone } = context;
+    const { rockpool, gone } = context;
     const feed = new EventFeed(context, options);
     const source = { rockpool, view: rockpool.view(), gone };
-    if (options.follow) feed.#follow(source, clock);
+    if (options.follow) feed.#follow(source);
     const stored = await storedMessages(source, options);
     feed.#listed = new Set(stored.map(({ entry }) => entry.id));
     feed.#sending = stored.map((found): News => ({ kind: 'entry', ...found })).reverse();
@@ -93,80 +82,34 @@ export class EventFeed {
     return page;
   }
 
-  #add(news: readonly News[], view: ClientView): void {
+  #add(news: readonly News[]): void {
     for (const each of news) {
       this.#hasLost ||= this.#unread.length === UNREAD_EVENTS_MAX;
-      if (!this.#hasLost) this.#unread.push(withNotes(each, view));
+      if (!this.#hasLost) this.#unread.push(each);
     }
     this.#wake();
-  }
-
-  /** Adds edits of and reactions to old messages. The messages are read from the store, so these events may follow later ones. */
-  #addLateChanges(source: Source, pool: PoolView): void {
-    const read = async () => {
-      for (const { entryId, timeMs, reaction } of pool.lateChanges ?? []) {
-        if (timeMs < (this.#options.sinceMs ?? 0)) continue;
-        const found = await writtenBetween(source, pool, timeMs, timeMs);
-        const entry = found.find((it) => it.entry.id === entryId)?.entry;
-        if (entry?.kind !== 'text') continue;
-        const change = reaction
-          ? { kind: 'reacted' as const, ...reaction }
-          : { kind: 'edited' as const };
-        this.#add([{ ...change, pool, entry }], source.view);
-      }
-    };
-    this.#lateRead = this.#lateRead.then(read).catch((cause: unknown) => {
-      this.#context.log.warn('A change of an old message was not read.', cause);
-      this.#hasLost = true;
-      this.#wake();
-    });
   }
 
   #wasListed({ kind, entry }: News): boolean {
     return kind === 'entry' && entry.kind !== 'retracted' && this.#listed.has(entry.id);
   }
 
-  #follow({ rockpool, view: first, gone }: Source, clock: Clock): void {
-    gone.throwIfAborted();
-    const { pool: only, sinceMs = 0 } = this.#options;
-    const report = new EntryReport(sinceMs, this.#context.events, 'with own entries');
-    report.update(first);
-    const seen = new WeakSet(allPools(first).map(({ lateChanges = [] }) => lateChanges));
-    const update = () => {
-      const view = rockpool.view();
-      for (const pool of allPools(view)) {
-        const { id, lateChanges } = pool;
-        if (lateChanges === undefined || seen.has(lateChanges) || id !== (only ?? id)) continue;
-        seen.add(lateChanges);
-        this.#addLateChanges({ rockpool, view, gone }, pool);
-      }
-      const news = report
-        .update(view)
-        .filter((it) => it.pool.id === (only ?? it.pool.id) && !isBlocked(it));
-      const due = delay.add(view, news);
-      if (due.length > 0) clock.after(NOTES_WAIT_MS, () => this.#add(due, rockpool.view()));
-    };
-    const delay = new NewsDelay(clock, update);
-    const unsubscribe = rockpool.subscribe(update);
-    gone.addEventListener('abort', () => {
-      unsubscribe();
-      delay.stop();
-      this.#wake();
-    });
+  #follow({ view }: Source): void {
+    const { gone, log } = this.#context;
+    followNews(
+      { ...this.#context, view },
+      {
+        ...this.#options,
+        onNews: (news) => this.#add(news),
+        onLost: (cause) => {
+          log.warn('A change of an old message was not read.', cause);
+          this.#hasLost = true;
+          this.#wake();
+        },
+      },
+    );
+    gone.addEventListener('abort', () => this.#wake());
   }
-}
-
-/** Adds what has arrived a moment after a message, except for edits and reactions, which are news of their own. */
-function withNotes(news: News, view: ClientView): News {
-  const { kind, pool, entry } = news;
-  if (kind !== 'entry' || (entry.kind !== 'text' && entry.kind !== 'file')) return news;
-  const entries = allPools(view).find(({ id }) => id === pool.id)?.entries;
-  const now = entries?.findLast(({ id }) => id === entry.id);
-  if (now?.kind !== entry.kind) return news;
-  const added = Object.entries(now).filter(([name]) => !['versions', 'reactions'].includes(name));
-  const { replyTo, mentions } = now;
-  const notes = { ...(replyTo && { replyTo }), ...(mentions && { mentions }) };
-  return { kind, pool, entry: { ...Object.fromEntries(added), ...entry, ...notes } };
 }
 
 async function storedMessages(source: Source, { pool, sinceMs, after, last }: FeedOptions) {

@@ -11,5 +11,9 @@ export const commands = {
   edit: async () => (await import('./writing-commands.ts')).editCommand,
   retract: async () => (await import('./writing-commands.ts')).retractCommand,
 };
-export const requests = async () => (await import('./requests.ts')).MESSAGES;
+export const requests = async () => ({
+  ...(await import('./requests.ts')).MESSAGES,
+  ...(await import('./resumed-feed.ts')).RESUMING,
+});
+export const service = () => import('./service.ts');
 export const library = async () => (await import('./library.ts')).library;

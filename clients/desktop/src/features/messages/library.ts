@@ -6,8 +6,9 @@ import { addressing, chosenMessage, chosenPool, sent } from '../../library/choic
 import type { Connections } from '../../library/connections.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { readSince, SINCE_FORMS } from '../../platform/read-since.ts';
-import type { MessageOptions } from './api.ts';
+import type { EventOptions, MessageOptions } from './api.ts';
 import { LAST_MESSAGES, MESSAGES, openFeed } from './requests.ts';
+import { resumeFeed } from './resumed-feed.ts';
 
 export const library = (connections: Connections): Partial<Agent> => ({
   messages: (options = {}) =>
@@ -46,12 +47,17 @@ export const library = (connections: Connections): Partial<Agent> => ({
 });
 
 /** Opens the feed before the first event is asked for, so that it has the results of all later calls. */
-function events(connections: Connections, options: MessageOptions) {
+function events(connections: Connections, options: EventOptions) {
   let agent: AgentConnection | undefined;
   const release = () => agent && connections.release(agent);
   const opening = connections.inTurn(async () => {
     agent = await connections.open();
-    return feedOf(agent, options, true);
+    const { resume: name, pool, since, last } = options;
+    if (name === undefined) return feedOf(agent, options, true);
+    if ((since ?? last) !== undefined)
+      throw new AgentError('ARGUMENT_WRONG', 'resume goes with neither since nor last.');
+    const only = pool === undefined ? pool : (await chosenPool(agent, pool)).id;
+    return resumeFeed(agent, { name, pool: only }, connections);
   });
   opening.catch(release);
   return (async function* (): AsyncGenerator<PoolEvent> {

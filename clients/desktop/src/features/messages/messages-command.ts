@@ -12,6 +12,7 @@ import { jsonLine } from '../../platform/plain-text.ts';
 import { readSince, SINCE_FORMS } from '../../platform/read-since.ts';
 import type { FeedOptions } from './event-feed.ts';
 import { LAST_MESSAGES, openFeed } from './requests.ts';
+import { resumeFeed } from './resumed-feed.ts';
 
 const NO_ID = ' '.repeat(8);
 
@@ -19,7 +20,7 @@ export const messagesCommand = (features: readonly AgentFeature[]): Subcommand =
   command({
     name: 'messages',
     summary: 'prints the messages of your pools, with ids for reply and react',
-    forms: ['[--from] [--since] [--last] [--follow]'],
+    forms: ['[--from] [--since] [--last] [--follow]', '--resume [--from]'],
     about:
       'Prints the messages on this device, the oldest first: id, local time, pool, marks, author and text.',
     options: {
@@ -35,20 +36,27 @@ export const messagesCommand = (features: readonly AgentFeature[]): Subcommand =
       follow: {
         help: 'then print new messages, edits, reactions and other events until interrupted',
       },
+      resume: {
+        value: 'NAME',
+        help: 'follow from where the last command with this name stopped, and wait while the agent is away',
+      },
       ...AGENT_OPTIONS,
     },
     notes: EXIT_CODES,
     run(context) {
       const { terminal, options } = context;
       const range = readRange(options.since, options.last);
-      const follow = options.follow === true;
-      return withAgent(context, options, async ({ agent }) => {
+      const { resume: name } = options;
+      if (name !== undefined && (options.since ?? options.last) !== undefined)
+        throw new UsageError('--resume goes with neither --since nor --last');
+      const follow = options.follow === true || name !== undefined;
+      return withAgent(context, options, async ({ agent, reconnect }) => {
         const events = await loadEvents(features);
-        const feed = await openFeed(agent, {
-          ...(await sourceOf(agent, options.from)),
-          ...range,
-          follow,
-        });
+        const source = await sourceOf(agent, options.from);
+        const connections = { open: reconnect, release: (it: typeof agent) => it.close() };
+        const feed = await (name === undefined
+          ? openFeed(agent, { ...source, ...range, follow })
+          : resumeFeed(agent, { ...source, name }, connections));
         if (follow) terminal.error('Following the messages (press Ctrl-C to stop).');
         let isEmpty = true;
         for await (const event of feed) {

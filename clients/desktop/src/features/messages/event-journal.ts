@@ -1,0 +1,190 @@
+// The events that programs with a name have yet to read, in the agent's store. A note names an entry and has none of its
+// content, so that a message that was deleted or has expired is gone here too.
+
+import type { Entry, Platform } from '@rockpool/client-core';
+import { Turns } from '@rockpool/client-core/turns';
+import type { ShapeType } from '@rockpool/protocol';
+import { array, decodeCbor, encodeCbor, map, oneOf, tuple, uint } from '@rockpool/protocol';
+import type { News } from '../../agent/report-entries.ts';
+import { anyId, NAME_CHARACTERS_MAX, typedText } from '../../agent/request.ts';
+import { AgentError } from '../../platform/agent-errors.ts';
+
+const STATE_ROW = 'agent/readers';
+const NOTE_PREFIX = 'agent/events/';
+const ROW_BYTES_MAX = 65_536;
+const READERS_MAX = 32;
+/** A reader that is further behind loses the oldest. */
+const NOTES_MAX = 50_000;
+/** Notes that all have read are kept too, because they tell `wasMissed` which recent entries are known. */
+const READ_NOTES_KEPT = 1_000;
+
+export const readerName = typedText(100);
+const word = typedText(NAME_CHARACTERS_MAX);
+
+const noteShape = map(
+  {
+    v: oneOf(1),
+    kind: oneOf('entry', 'received', 'edited', 'changed', 'reacted'),
+    pool: anyId,
+    entry: anyId,
+    entryKind: word,
+    timeMs: uint(),
+  },
+  { event: word, userId: anyId, emoji: word, isOn: oneOf(0, 1) },
+);
+export type Note = ShapeType<typeof noteShape>;
+
+const stateShape = map({
+  v: oneOf(1),
+  /** The position of the oldest note. Positions count from 0 and are never used twice. */
+  first: uint(),
+  /** Every entry from this time on has a note, or was missed. */
+  coversFromMs: uint(),
+  /** Names with the position of the next note to read. The one that was used last is at the end. */
+  readers: array(tuple(readerName, uint()), READERS_MAX),
+});
+
+type Store = Platform['store'];
+type Rows = Parameters<Store['write']>[0];
+
+export class EventJournal {
+  readonly #store: Store;
+  readonly #notesMax: number;
+  readonly #turns = new Turns();
+  #first = 0;
+  #coversFromMs = 0;
+  #readers = new Map<string, number>();
+  /** Only those that are on the disk, so that no reader has a position that a crash could give to another note. */
+  #notes: readonly (Note | undefined)[] = [];
+  #grown = Promise.withResolvers<void>();
+
+  private constructor(store: Store, notesMax: number) {
+    this.#store = store;
+    this.#notesMax = notesMax;
+  }
+
+  /** Rows of a newer version count as absent. */
+  static async load(store: Store, notesMax = NOTES_MAX): Promise<EventJournal> {
+    const journal = new EventJournal(store, notesMax);
+    const row = await store.get(STATE_ROW);
+    const state = row && decodeCbor(row, stateShape, ROW_BYTES_MAX);
+    if (!state?.ok) return journal;
+    journal.#first = state.value.first;
+    journal.#coversFromMs = state.value.coversFromMs;
+    journal.#readers = new Map(state.value.readers);
+    journal.#notes = (await store.list(NOTE_PREFIX)).map(([, bytes]) => {
+      const note = decodeCbor(bytes, noteShape, ROW_BYTES_MAX);
+      return note.ok ? note.value : undefined;
+    });
+    return journal;
+  }
+
+  get hasReaders(): boolean {
+    return this.#readers.size > 0;
+  }
+
+  get #end(): number {
+    return this.#first + this.#notes.length;
+  }
+
+  /** Returns a test for entries that the engine stored while no note was made: just before a crash, or under an older version. */
+  missedSoFar(): (entry: Entry) => boolean {
+    const fromMs = this.#coversFromMs;
+    const noted = new Set(this.#notes.map((it) => it?.kind === 'entry' && it.entryKind + it.entry));
+    return ({ id, kind, timeMs }) => timeMs >= fromMs && !noted.has(kind + id);
+  }
+
+  /** A new reader begins with the next note. `fromMs` must be later than all entries that exist. */
+  open(name: string, fromMs: number): Promise<void> {
+    return this.#turns.run(() => {
+      if (!this.hasReaders) this.#coversFromMs = fromMs;
+      const position = this.#readers.get(name) ?? this.#end;
+      this.#readers.delete(name);
+      this.#readers = new Map([...this.#readers, [name, position] as const].slice(-READERS_MAX));
+      return this.#save([]);
+    });
+  }
+
+  add(news: readonly News[]): Promise<void> {
+    return this.#turns.run(() => this.#save(news.map(noteOf)));
+  }
+
+  /** The reader has handled all notes before this position. */
+  advance(name: string, position: number): Promise<void> {
+    return this.#turns.run(async () => {
+      const before = this.#readers.get(name);
+      if (before === undefined || position <= before) return;
+      this.#readers.set(name, Math.min(position, this.#end));
+      await this.#save([]);
+    });
+  }
+
+  /** Waits for the reader's next note, and does not move past it. Rejects once with EVENTS_LOST if notes were dropped. */
+  async next(name: string, pool: string | undefined, gone: AbortSignal) {
+    for (;;) {
+      gone.throwIfAborted();
+      const from = this.#readers.get(name);
+      if (from === undefined) throw new AgentError('EVENTS_LOST');
+      if (from < this.#first) {
+        await this.advance(name, this.#first);
+        throw new AgentError('EVENTS_LOST');
+      }
+      const [end, grown] = [this.#end, this.#grown.promise];
+      for (let position = from; position < end; position += 1) {
+        const note = this.#notes[position - this.#first];
+        if (note !== undefined && note.pool === (pool ?? note.pool)) return { position, note };
+      }
+      await this.advance(name, end);
+      await untilAborted(grown, gone);
+    }
+  }
+
+  async #save(added: readonly Note[]): Promise<void> {
+    const end = this.#end + added.length;
+    const unread = Math.min(...this.#readers.values());
+    const first = Math.max(this.#first, unread - READ_NOTES_KEPT, end - this.#notesMax);
+    const isSame = first === this.#first && added.length === 0;
+    const all = isSame ? this.#notes : [...this.#notes, ...added];
+    const dropped = all.slice(0, first - this.#first);
+    const coversFromMs = dropped.reduce(
+      (fromMs, note) => Math.max(fromMs, (note?.timeMs ?? 0) + 1),
+      this.#coversFromMs,
+    );
+    const rows: Rows = [
+      ...added.map((note, at) => [keyOf(this.#end + at), encodeCbor(note)] as const),
+      ...dropped.map((_, at) => [keyOf(this.#first + at), undefined] as const),
+      [STATE_ROW, encodeCbor({ v: 1, first, coversFromMs, readers: [...this.#readers] })],
+    ];
+    await this.#store.write([...new Map(rows)]);
+    this.#notes = isSame ? all : all.slice(dropped.length);
+    [this.#first, this.#coversFromMs] = [first, coversFromMs];
+    if (added.length === 0) return;
+    this.#grown.resolve();
+    this.#grown = Promise.withResolvers();
+  }
+}
+
+function keyOf(position: number): string {
+  return NOTE_PREFIX + position.toString(16).padStart(14, '0');
+}
+
+function noteOf(news: News): Note {
+  const { kind, pool, entry } = news;
+  return {
+    ...{ v: 1, kind, pool: pool.id, entry: entry.id, entryKind: entry.kind, timeMs: entry.timeMs },
+    ...(news.kind === 'changed' && { event: news.event }),
+    ...(news.kind === 'reacted' && {
+      userId: news.userId,
+      emoji: news.emoji,
+      isOn: news.isOn ? 1 : 0,
+    }),
+  };
+}
+
+async function untilAborted(promise: Promise<void>, signal: AbortSignal): Promise<void> {
+  const aborted = Promise.withResolvers<void>();
+  const onAbort = () => aborted.resolve();
+  signal.addEventListener('abort', onAbort);
+  if (!signal.aborted) await Promise.race([promise, aborted.promise]);
+  signal.removeEventListener('abort', onAbort);
+}

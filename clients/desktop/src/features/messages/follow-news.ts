@@ -1,0 +1,93 @@
+// Passes on what happens in the pools from one view on, each thing once and with what belongs to it.
+
+import type { ClientView, Clock, Entry, Id, PoolView } from '@rockpool/client-core';
+import { isBlocked, type Source, writtenBetween } from '../../agent/find-messages.ts';
+import type { MessageEvents } from '../../agent/message-events.ts';
+import { NewsDelay } from '../../agent/news-delay.ts';
+import { allPools } from '../../agent/pool-facts.ts';
+import { EntryReport, type News } from '../../agent/report-entries.ts';
+
+/** A message's reply reference and mentions are separate records, which arrive a moment after the message. */
+const NOTES_WAIT_MS = 250;
+
+export interface Follower {
+  /** Without it, all pools are followed. */
+  readonly pool?: Id | undefined;
+  readonly sinceMs?: number | undefined;
+  /** With this function, the first view is news too. It chooses among the entries that earlier runs have stored. */
+  readonly wasMissed?: ((entry: Entry) => boolean) | undefined;
+  onNews(news: readonly News[]): void;
+  /** A change of an old message could not be read from the store. */
+  onLost(cause: unknown): void;
+}
+
+/** Ends when `gone` aborts. */
+export function followNews(
+  source: Source & { readonly clock: Clock; readonly events: readonly MessageEvents[] },
+  follower: Follower,
+): void {
+  const { rockpool, view: first, gone, clock, events } = source;
+  const { pool: only, sinceMs = 0, wasMissed } = follower;
+  gone.throwIfAborted();
+  const report = new EntryReport(sinceMs, events, 'with own entries');
+  const seen = new WeakSet(allPools(first).map(({ lateChanges = [] }) => lateChanges));
+  let lateRead: Promise<void> = Promise.resolve();
+  const update = () => {
+    const view = rockpool.view();
+    for (const pool of allPools(view)) {
+      const { id, lateChanges } = pool;
+      if (lateChanges === undefined || seen.has(lateChanges) || id !== (only ?? id)) continue;
+      seen.add(lateChanges);
+      lateRead = lateRead
+        .then(async () => follower.onNews(await lateChangesOf(source, pool, sinceMs)))
+        .catch(follower.onLost);
+    }
+    const news = report
+      .update(view)
+      .filter((it) => it.pool.id === (only ?? it.pool.id) && !isBlocked(it));
+    const due = delay.add(view, news);
+    if (due.length === 0) return;
+    clock.after(NOTES_WAIT_MS, () => {
+      if (!gone.aborted) follower.onNews(due.map((it) => withNotes(it, rockpool.view())));
+    });
+  };
+  const delay = new NewsDelay(clock, update);
+  const unsubscribe = rockpool.subscribe(update);
+  gone.addEventListener('abort', () => {
+    unsubscribe();
+    delay.stop();
+  });
+  if (wasMissed === undefined) report.update(first);
+  else {
+    report.wasMissed = wasMissed;
+    update();
+  }
+}
+
+/** Edits of and reactions to old messages. The messages are read from the store, so these may follow later news. */
+async function lateChangesOf(source: Source, pool: PoolView, sinceMs: number) {
+  const news: News[] = [];
+  for (const { entryId, timeMs, reaction } of pool.lateChanges ?? []) {
+    if (timeMs < sinceMs) continue;
+    const found = await writtenBetween(source, pool, timeMs, timeMs);
+    const entry = found.find((it) => it.entry.id === entryId)?.entry;
+    if (entry?.kind !== 'text') continue;
+    news.push(
+      reaction ? { kind: 'reacted', ...reaction, pool, entry } : { kind: 'edited', pool, entry },
+    );
+  }
+  return news;
+}
+
+/** Adds what has arrived a moment after a message, except for edits and reactions, which are news of their own. */
+function withNotes(news: News, view: ClientView): News {
+  const { kind, pool, entry } = news;
+  if (kind !== 'entry' || (entry.kind !== 'text' && entry.kind !== 'file')) return news;
+  const entries = allPools(view).find(({ id }) => id === pool.id)?.entries;
+  const now = entries?.findLast(({ id }) => id === entry.id);
+  if (now?.kind !== entry.kind) return news;
+  const added = Object.entries(now).filter(([name]) => !['versions', 'reactions'].includes(name));
+  const { replyTo, mentions } = now;
+  const notes = { ...(replyTo && { replyTo }), ...(mentions && { mentions }) };
+  return { kind, pool, entry: { ...Object.fromEntries(added), ...entry, ...notes } };
+}

@@ -1,0 +1,92 @@
+// The events of a program that resumes: the agent's side, and the program's, which outlasts restarts of the agent.
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { map, uint } from '@rockpool/protocol';
+import type { AgentConnection } from '../../agent/control-client.ts';
+import { eventOf } from '../../agent/event-of.ts';
+import { isBlocked, writtenBetween } from '../../agent/find-messages.ts';
+import type { PoolEvent } from '../../agent/pool-events.ts';
+import { allPools } from '../../agent/pool-facts.ts';
+import type { News } from '../../agent/report-entries.ts';
+import { anyId, type RequestContext, request, requestTable } from '../../agent/request.ts';
+import { failureOf } from '../../platform/failure.ts';
+import { type Note, readerName } from './event-journal.ts';
+
+const RECONNECT_MS = 500;
+
+export const RESUMING = requestTable({
+  resume: request(map({ name: readerName }), ({ name }, { journal }) => journal.open(name)),
+  /** `handled` is the position of the event that the program got last. */
+  resumedEvent: request(
+    map({ name: readerName }, { pool: anyId, handled: uint() }),
+    async ({ name, pool, handled }, context): Promise<{ position: number; event: PoolEvent }> => {
+      const { journal, gone, events } = context;
+      if (handled !== undefined) await journal.advance(name, handled + 1);
+      for (;;) {
+        const { position, note } = await journal.next(name, pool, gone);
+        const news = await newsOf(note, context);
+        if (news !== undefined) return { position, event: eventOf(news, events) };
+        await journal.advance(name, position + 1);
+      }
+    },
+  ),
+});
+
+/** Undefined if the entry was deleted or has expired since, its author is blocked, or the pool was left. */
+async function newsOf(note: Note, context: RequestContext): Promise<News | undefined> {
+  const { v: _, pool: poolId, entry: id, entryKind, timeMs, ...change } = note;
+  const pool = allPools(context.rockpool.view()).find((it) => it.id === poolId);
+  if (pool === undefined) return undefined;
+  const isIt = (entry: { readonly id: string }) => entry.id === id;
+  const entry =
+    pool.entries.findLast(isIt) ??
+    pool.files.findLast(isIt) ??
+    (await writtenBetween(context, pool, timeMs, timeMs)).map((it) => it.entry).find(isIt);
+  if (entry?.kind !== entryKind || isBlocked({ pool, entry })) return undefined;
+  return { ...change, isOn: note.isOn === 1, pool, entry } as News;
+}
+
+export interface Reconnecting {
+  /** Rejects with AGENT_NOT_RUNNING while the agent is away. */
+  open(): Promise<AgentConnection>;
+  release(agent: AgentConnection): void;
+}
+
+/** Resolves when the agent notes events for this reader. The events wait for the agent whenever it is away. */
+export async function resumeFeed(
+  first: AgentConnection,
+  reader: { readonly name: string; readonly pool?: string | undefined },
+  connections: Reconnecting,
+) {
+  await first.request(RESUMING.resume, { name: reader.name });
+  return (async function* (): AsyncGenerator<PoolEvent> {
+    let agent: AgentConnection | undefined = first;
+    let handled: number | undefined;
+    try {
+      for (;;) {
+        try {
+          agent ??= await connections.open();
+          const { position, event } = await agent.request(RESUMING.resumedEvent, {
+            ...reader,
+            handled,
+          });
+          handled = position;
+          yield event;
+        } catch (error) {
+          if (!isAgentAway(error)) throw error;
+          if (agent !== undefined) connections.release(agent);
+          // Do not wait before the first attempt, which notices that the program has closed the connection itself.
+          else await sleep(RECONNECT_MS);
+          agent = undefined;
+        }
+      }
+    } finally {
+      if (agent !== undefined) connections.release(agent);
+    }
+  })();
+}
+
+function isAgentAway(error: unknown): boolean {
+  const code = failureOf(error)?.code ?? (error instanceof Error && 'code' in error && error.code);
+  return code === 'AGENT_STOPPED' || code === 'AGENT_NOT_RUNNING';
+}

@@ -1,0 +1,41 @@
+// Notes events for the programs that resume, from the moment when the first one asks for that.
+
+import { type Entry, Log, type Rockpool } from '@rockpool/client-core';
+import { allPools } from '../../agent/pool-facts.ts';
+import type { RunningHost } from '../../agent/running-features.ts';
+import { EventJournal } from './event-journal.ts';
+import { followNews } from './follow-news.ts';
+
+declare module '../../agent/request.ts' {
+  interface Services {
+    readonly journal: Pick<EventJournal, 'advance' | 'next'> & {
+      open(name: string): Promise<void>;
+    };
+  }
+}
+
+export async function start({ platform, events }: RunningHost, rockpool: Rockpool) {
+  const { clock, store } = platform;
+  const log = new Log(platform.log, 'agent');
+  const journal = await EventJournal.load(store);
+  const stopping = new AbortController();
+  const onLost = (cause: unknown) => log.error('An event was not kept for programs.', cause);
+  let isFollowing = false;
+  const follow = (wasMissed?: (entry: Entry) => boolean) => {
+    isFollowing = true;
+    followNews(
+      { rockpool, view: rockpool.view(), gone: stopping.signal, clock, events },
+      { wasMissed, onLost, onNews: (news) => void journal.add(news).catch(onLost) },
+    );
+  };
+  if (journal.hasReaders) follow(journal.missedSoFar());
+  const open = (name: string) => {
+    // The clock of another device may be ahead.
+    const newestMs = allPools(rockpool.view()).map(({ entries }) => entries.at(-1)?.timeMs ?? 0);
+    const opened = journal.open(name, Math.max(clock.nowMs(), ...newestMs) + 1);
+    if (!isFollowing) follow();
+    return opened;
+  };
+  const [advance, next] = [journal.advance.bind(journal), journal.next.bind(journal)];
+  return { provides: { journal: { open, advance, next } }, stop: () => stopping.abort() };
+}
