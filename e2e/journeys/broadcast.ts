@@ -1,15 +1,9 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { accessibilityFaults } from '../kit/accessibility.ts';
-import type { ClusterTest, Journey } from '../kit/journey.ts';
-import {
-  broadcastCounter,
-  chooseLive,
-  copiesOf,
-  crashRelay,
-  gatherAudience,
-} from '../kit/live/audience.ts';
-import { CounterReader, unplugCamera } from '../kit/live/counter-camera.ts';
+import type { Journey } from '../kit/journey.ts';
+import { broadcastCounter, copiesOf, crashRelay, gatherAudience } from '../kit/live/audience.ts';
+import { unplugCamera } from '../kit/live/counter-camera.ts';
 import { countPlayedBlocks } from '../kit/live/sound.ts';
 import type { Person } from '../kit/person.ts';
 
@@ -18,7 +12,7 @@ const LISTENERS = 8;
 export const journey: Journey = {
   name: 'broadcast',
   tier: 'nightly',
-  summary: 'one page broadcasts to eight while a page that forwards is killed; recording; a file',
+  summary: 'one page broadcasts to eight while a page that forwards is killed',
   runOnCluster: async (test) => {
     const { source, others } = await test.step('nine people are in a pool', async () =>
       gatherAudience(await test.cluster.firstAdminLink(), LISTENERS, (name) => test.person(name)));
@@ -55,7 +49,6 @@ export const journey: Journey = {
       await source.page.getByText('The camera is gone').waitFor();
       await (await countPlayedBlocks(ben.page)).untilHeard();
     });
-    await withoutWebCodecs(test, cem);
     await test.step('the broadcast is ended from the list of pools of a narrow window', async () => {
       await source.page.setViewportSize({ width: 360, height: 740 });
       await source.press('All pools');
@@ -63,55 +56,6 @@ export const journey: Journey = {
       await ben.page.getByText('The broadcast has ended.').waitFor();
       await source.page.setViewportSize({ width: 1100, height: 760 });
     });
-    await recordAndReplay(test, source, ben);
     assert.deepEqual([...source.complaints, ...ben.complaints, ...cem.complaints], []);
   },
 };
-
-async function withoutWebCodecs(test: ClusterTest, person: Person): Promise<void> {
-  const { page } = person;
-  const remove = (name: string) => page.evaluate((it) => Reflect.deleteProperty(window, it), name);
-  await test.step('a browser without a video decoder plays the sound', async () => {
-    await person.press('Stop listening');
-    await remove('VideoDecoder');
-    await person.press('Watch');
-    await page.getByText('you get the sound only').waitFor();
-    await (await countPlayedBlocks(page)).untilHeard();
-  });
-  await test.step('a browser without WebCodecs is told', async () => {
-    await person.press('Stop listening');
-    await Promise.all(['AudioDecoder', 'AudioEncoder'].map(remove));
-    await person.press('Watch');
-    await page.getByText('This browser cannot play this broadcast.').waitFor();
-    await chooseLive(person, 'Start a broadcast');
-    await page.getByText('This browser cannot broadcast.').waitFor();
-  });
-}
-
-async function recordAndReplay(test: ClusterTest, source: Person, listener: Person): Promise<void> {
-  const reader = await CounterReader.start(listener.page, '.broadcast-picture canvas');
-  const path = await test.step('a recorded broadcast becomes a file of the pool', async () => {
-    await chooseLive(source, 'Start a broadcast');
-    await source.page.getByLabel('What to broadcast').selectOption('camera');
-    await source.page.getByRole('switch', { name: 'Record it' }).check();
-    await source.press('Go live');
-    await listener.page.getByText('being recorded').waitFor();
-    await listener.press('Watch');
-    await reader.after(Date.now(), 25);
-    await source.press('End the broadcast');
-    const card = listener.page.getByLabel(/^File Broadcast .*\.webm/).first();
-    const [name = ''] =
-      /Broadcast .*\.webm/.exec((await card.getAttribute('aria-label')) ?? '') ?? [];
-    return listener.save(name, 60_000);
-  });
-  await test.step('that file is broadcast, until it ends', async () => {
-    await chooseLive(source, 'Start a broadcast');
-    await source.page.getByLabel('What to broadcast').selectOption('file');
-    await source.page.getByLabel('File', { exact: true }).setInputFiles(path);
-    const sound = await countPlayedBlocks(listener.page);
-    await source.press('Go live');
-    await listener.press('Watch');
-    await Promise.all([reader.after(Date.now(), 5), sound.untilHeard()]);
-    await listener.page.getByText('The broadcast has ended.').waitFor();
-  });
-}

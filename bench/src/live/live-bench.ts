@@ -13,7 +13,9 @@ import type { Bench, Sample } from '../harness/bench.ts';
 import { startAgent } from '../transfer/agent-member.ts';
 import { cpuSpent } from '../transfer/cpu-by-process.ts';
 import { missingBrowser } from '../transfer/measured-browser.ts';
+import { missingForNetworks } from '../transfer/two-networks.ts';
 import { measureDrawing } from './draw.ts';
+import { measureLossy } from './lossy.ts';
 
 const AUDIENCES = [3, 8, 64, 200];
 const DEPARTURES = 9;
@@ -25,9 +27,10 @@ const SETTLE_MS = 3_000;
 
 export const liveBench: Bench = {
   name: 'live',
-  summary: 'copies, delay, repair and CPU of a broadcast, and drawing among 10,000 shapes',
+  summary:
+    'copies, delay, repair, CPU and lossy paths of a broadcast, and drawing among 10,000 shapes',
   defaultRounds: 1,
-  missingRequirement: missingBrowser,
+  missingRequirement: async () => (await missingForNetworks()) ?? missingBrowser(),
   contestants: async () => [
     {
       key: 'ours',
@@ -36,6 +39,7 @@ export const liveBench: Bench = {
         ...(await simulated()),
         ...(await inBrowsers()),
         ...(await forwardingCpu(4 * seconds)),
+        ...(await measureLossy(15 * seconds)),
         ...(await measureDrawing()),
       }),
     },

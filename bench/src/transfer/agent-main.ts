@@ -1,16 +1,21 @@
 // A desktop agent that the bench controls: the engine with the desktop's platform. It creates its account with a fake
 // passkey.
 import { createHash, randomBytes } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
+import { setTimeout } from 'node:timers/promises';
 import {
   type ActionResult,
+  type Broadcast,
   createRockpool,
   type FileEntry,
+  type ListenerStatus,
   type Rockpool,
 } from '@rockpool/client-core';
 import { FakeAuthenticator } from '@rockpool/client-core/testing';
 import { type DesktopPlatform, openDesktopPlatform } from '@rockpool/desktop';
 import { originalSource } from '@rockpool/desktop/testing';
 import { serveCalls } from '../harness/serve-calls.ts';
+import { FILM_TRACKS, filmChunks } from '../live/film.ts';
 import { PASSPHRASE } from './agent-settings.ts';
 
 const SLICE_BYTES = 2 ** 20;
@@ -19,6 +24,8 @@ const FRAMES_PER_SECOND = 25;
 const [, , dataDirectory = '', direct] = process.argv;
 let desktop: DesktopPlatform | undefined;
 let rockpool: Rockpool | undefined;
+let film: Broadcast | undefined;
+let copies = 0;
 
 serveCalls({
   async start(link) {
@@ -83,11 +90,32 @@ serveCalls({
     }, 1000 / FRAMES_PER_SECOND);
     return '';
   },
+  async broadcastFilm(path) {
+    const chunks = filmChunks(JSON.parse(await readFile(path, 'utf8')));
+    film = unwrap(await engine().startBroadcast(pool()?.id ?? '', FILM_TRACKS));
+    const [{ push }, startMs] = [film, performance.now()];
+    void (async () => {
+      for (const chunk of chunks) {
+        const waitMs = startMs + chunk.timestampUs / 1000 - performance.now();
+        if (waitMs > 0) await setTimeout(waitMs);
+        if (!(await push([chunk])).ok) return;
+      }
+    })();
+    return '';
+  },
+  async endFilm() {
+    await film?.end();
+    return '';
+  },
+  copies: () => `${copies}`,
   async listen() {
     await until(() => pool()?.broadcasts !== undefined);
     const { promise, resolve: onChunks } = Promise.withResolvers();
     const { id = '', broadcasts = [] } = pool() ?? {};
-    unwrap(await engine().listen(id, broadcasts[0]?.id ?? '', { onChunks, onStatus: () => {} }));
+    const onStatus = (status: ListenerStatus) => {
+      copies = status.copies;
+    };
+    unwrap(await engine().listen(id, broadcasts[0]?.id ?? '', { onChunks, onStatus }));
     await promise;
     return '';
   },

@@ -23,6 +23,11 @@ export interface AgentMember extends Member {
   relayedBytes(): Promise<number>;
   /** Broadcasts random bytes as video, until the agent stops. */
   broadcast(bitsPerSecond: number): Promise<void>;
+  /** Repeats the Clip in this JSON file as a live broadcast, until `endFilm`. */
+  broadcastFilm(path: string): Promise<void>;
+  endFilm(): Promise<void>;
+  /** The number of devices to which it passes on the broadcast that it listens to. */
+  copies(): Promise<number>;
   /** Resolves when the first chunk of the pool's broadcast has arrived. */
   listen(): Promise<void>;
 }
@@ -61,6 +66,9 @@ export async function startAgent(
     declineFiles: async () => void (await agent.call('declineFiles')),
     relayedBytes: async () => Number(await agent.call('relayedBytes')),
     broadcast: async (bits) => void (await agent.call('broadcast', `${bits}`)),
+    broadcastFilm: async (path) => void (await agent.call('broadcastFilm', path)),
+    endFilm: async () => void (await agent.call('endFilm')),
+    copies: async () => Number(await agent.call('copies')),
     listen: async () => void (await agent.call('listen')),
     cpu: async () => cpuOf([agent.pid]),
     stop,

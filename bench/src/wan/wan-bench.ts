@@ -18,7 +18,7 @@ import {
 
 const MIB = 2 ** 20;
 /** In each direction. */
-const LINK = { delayMs: 50, lossPercent: 1 };
+export const WAN_LINK = { delayMs: 50, lossPercent: 1 };
 /** Convert --seconds to sizes that take a similar time. The smaller one gains more from the fast start of a connection. */
 const ENGINE_MIB_PER_SECOND = 4;
 const PLAIN_MIB_PER_SECOND = 1;
@@ -85,7 +85,7 @@ function contestant(
       const transfers = new Map<string, Transfer>();
       for (const [name, open] of Object.entries(pairs)) {
         const link = await twoNetworks((spaces) =>
-          joinBySlowLink(spaces, SENDER_END, RECEIVER_END, LINK),
+          joinBySlowLink(spaces, SENDER_END, RECEIVER_END, WAN_LINK),
         );
         const transfer = await open(running.use(link), bytes);
         running.defer(() => transfer.stop());

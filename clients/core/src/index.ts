@@ -115,6 +115,7 @@ export type {
   BroadcastView,
   ListenerEvents,
   ListenerStatus,
+  ListeningSession,
   MediaChunk,
   SourceStatus,
 } from './features/broadcasts/api.ts';

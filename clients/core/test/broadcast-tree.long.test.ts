@@ -235,7 +235,9 @@ t.test('[CAST-3] a child that joins again and again gets the cache 12 times', as
       peer?.send({ type: 'live', topic: 'broadcast', body: encodeCbor(frame) });
   }
   await world.clock.pass(500);
-  t.ok(sent.counts.copies - before <= 12 * KEY_FRAME_EVERY, `${sent.counts.copies - before}`);
+  // After every second frame, the source sends an empty packet in place of sound.
+  const cached = 1.5 * KEY_FRAME_EVERY;
+  t.ok(sent.counts.copies - before <= 12 * cached, `${sent.counts.copies - before}`);
 });
 
 t.test('a listener that names false places does not hide the true ones', async (t) => {

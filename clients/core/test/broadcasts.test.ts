@@ -43,7 +43,7 @@ t.test('[CAST-1] chunks of any size come out of their packets as they went in', 
       const joiner = new ChunkJoiner();
       const joined = cutChunks(chunks).flatMap((pieces, at) => {
         const read = readPacket(encodeCbor({ seq: at + 1, time: 0, pieces }));
-        return read.ok ? joiner.add(read.value) : [];
+        return read.ok ? joiner.add(read.value.seq, read.value.pieces) : [];
       });
       return Buffer.from(encodeCbor(joined)).equals(encodeCbor(chunks));
     }),
@@ -61,7 +61,7 @@ t.test('[CAST-1] chunks of any size come out of their packets as they went in', 
 t.test('[CAST-6] after a lost packet, sound goes on, and video waits for a key frame', (t) => {
   const joiner = new ChunkJoiner();
   const add = (seq: number, chunk: MediaChunk, packet = 0) =>
-    joiner.add({ seq, time: 0, pieces: cutChunks([chunk])[packet] ?? [] }).length;
+    joiner.add(seq, cutChunks([chunk])[packet] ?? []).length;
   t.equal(add(1, chunkOf('video', true, 9)), 1);
   t.equal(add(2, chunkOf('video', false, 9)), 1);
   t.equal(add(4, chunkOf('video', true, 20_000), 1), 0, 'the end of a frame without its start');
@@ -84,7 +84,7 @@ t.test('a broadcast reaches a device through a circuit, while no server runs', a
   const shown = { title: 'Tides', userId: userOf(a), isHere: false, isRecorded: true, video };
   t.has(b.pool.broadcasts, [{ ...shown, isFilm: true }]);
   const heard = await listen(b);
-  const chunks = [chunkOf('video', true, 300_000), chunkOf('audio', true, 80)];
+  const chunks = [chunkOf('audio', true, 80), chunkOf('video', true, 2 ** 20)];
   await a.succeeds(broadcast.push(chunks));
   await world.time.pass(3_000);
   t.same(

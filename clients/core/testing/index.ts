@@ -9,6 +9,7 @@ export { FAKE_ORIGIN, FAKE_RP_ID, FakeCluster } from './fake-cluster.ts';
 export { FakeAuthenticator } from './fake-passkeys.ts';
 export { FakePeerNetwork } from './fake-peers.ts';
 export { broadcastWithChurn } from './live/churn.ts';
+export { SimulatedFilm } from './live/simulated-film.ts';
 export { MemoryBlobs, MemoryStore } from './memory-store.ts';
 export { type DeliveryCost, sendsPerDelivery } from './mesh/sends-per-delivery.ts';
 export { furtherDevice, reopen, stopAll, textsOf } from './own-devices.ts';

@@ -27,6 +27,12 @@ export class Program {
 
   /** The first call for a commit builds its page, and fetches its dependencies if they differ from the clone's. */
   static async released(commit: string): Promise<Program> {
+    const program = await Program.releasedWithoutPage(commit);
+    await buildWebClient(program.root, () => {});
+    return program;
+  }
+
+  static async releasedWithoutPage(commit: string): Promise<Program> {
     const root = join(BUILT, commit);
     if (!existsSync(root)) {
       const draft = `${root}-${process.pid}`;
@@ -43,7 +49,6 @@ export class Program {
         await rm(draft, { recursive: true, force: true });
       }
     }
-    await buildWebClient(root, () => {});
     return new Program(root);
   }
 

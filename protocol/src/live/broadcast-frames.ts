@@ -69,12 +69,16 @@ export type AnnouncedBroadcast = ShapeType<typeof broadcastShape>;
 const pieceShape = tuple(uint(255), uint(), bytesUpTo(BROADCAST_PACKET_BYTES_MAX));
 export type Piece = ShapeType<typeof pieceShape>;
 
-const packetShape = map({
-  seq: uint(),
-  /** By the source's clock. */
-  time: uint(),
-  pieces: array(pieceShape, PIECES_PER_PACKET_MAX),
-});
+const packetShape = map(
+  {
+    seq: uint(),
+    /** By the source's clock. */
+    time: uint(),
+    pieces: array(pieceShape, PIECES_PER_PACKET_MAX),
+  },
+  /** The packet's number in its lane. A source of b3f8dd52 names neither, and mixes both tracks. */
+  { sound: uint(), picture: uint() },
+);
 export type Packet = ShapeType<typeof packetShape>;
 
 const frameShape = union('type', {
@@ -91,21 +95,33 @@ const frameShape = union('type', {
     time: uint(),
     loss: uint(100),
   }),
-  /** Asks for the packets after `after`, which is 0 at first. */
-  join: map({ type: oneOf('join'), id, slots, after: uint() }, { ticket: sig }),
+  /** Asks for the packets after `after`, which is 0 at first. A child that names its newest `picture` lets sound overtake. */
+  join: map({ type: oneOf('join'), id, slots, after: uint() }, { ticket: sig, picture: uint() }),
   /** From a parent or a child. `instead` has taken the child's place, and can be its parent. */
   leave: map({ type: oneOf('leave'), id }, { instead: bytes(32) }),
-  /** `body` is a Packet. `depth` and `delay` (ms) describe the way from the source to the sender. */
-  packet: map({
-    type: oneOf('packet'),
-    id,
-    body: bytesUpTo(LIVE_FRAME_BYTES_MAX),
-    sig,
-    depth,
-    delay: uint(),
-  }),
+  /** `body` is a Packet. `depth`, `delay` (ms) and `loss` (percent) describe the way from the source to the sender. */
+  packet: map(
+    {
+      type: oneOf('packet'),
+      id,
+      body: bytesUpTo(LIVE_FRAME_BYTES_MAX),
+      sig,
+      depth,
+      delay: uint(),
+    },
+    { loss: uint(100) },
+  ),
+  /** The child has this packet, and so all that its parent has sent before it. */
+  got: map({ type: oneOf('got'), id, seq: uint() }),
   /** The child's newest packet, and what it knows of itself and the devices below it. */
-  ack: map({ type: oneOf('ack'), id, seq: uint(), slots, listeners: uint(LISTENERS_MAX), places }),
+  ack: map(
+    { type: oneOf('ack'), id, seq: uint(), slots, listeners: uint(LISTENERS_MAX), places },
+    {
+      withGaps: uint(LISTENERS_MAX),
+      withFewerPictures: uint(LISTENERS_MAX),
+      weak: uint(1),
+    },
+  ),
   askTicket: map({ type: oneOf('askTicket'), id }),
   /** A refusal has no signature. */
   ticket: map({ type: oneOf('ticket'), id }, { sig }),

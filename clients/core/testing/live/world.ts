@@ -8,7 +8,7 @@ import { CONNECTIONS_MAX } from '../../src/net/limits.ts';
 import type { MeshDevice } from '../../src/net/mesh/mesh-host.ts';
 import { Ring } from '../../src/net/mesh/neighbours.ts';
 import { Scores } from '../../src/net/mesh/scores.ts';
-import type { LivePeer } from '../../src/pool/live/topic.ts';
+import type { LivePeer, TopicHost } from '../../src/pool/live/topic.ts';
 import { Topics } from '../../src/pool/live/topics.ts';
 import { cheapCrypto, createPoint, sign } from '../mesh/cheap-crypto.ts';
 import { SimClock } from '../mesh/clock.ts';
@@ -19,11 +19,23 @@ const CONNECT_ROUND_TRIPS = 8;
 /** Until pings show that the other end is gone. */
 const NOTICE_MS = 30_000;
 const FRAME_OVERHEAD_BYTES = 100;
+const WEAK_LATENCY_MS = 50;
+/** A weak path loses one packet in so many bytes. */
+const BYTES_PER_LOSS = 120_000;
+/** So many losses are noticed only by a timer, which stops the connection for TIMEOUT_MS. */
+const TIMEOUT_SHARE = 0.03;
+const TIMEOUT_MS = 400;
 
 export interface DeviceOptions {
   readonly uplinkBitsPerSecond?: number;
   readonly mayRelay?: boolean;
   readonly isOwner?: boolean;
+  /** Each of its connections has this rate in each direction, a round trip of over 100 ms, and loses 1 % of the packets. */
+  readonly weakBitsPerSecond?: number;
+  /** The topic's code of another version. */
+  readonly Broadcasts?: new (
+    host: TopicHost,
+  ) => Broadcasts;
 }
 
 export class LiveDevice {
@@ -52,7 +64,7 @@ export class LiveDevice {
     this.identity = { user, device: dice.bytes(32), sign: point, ecdh: point, kind: 'browser' };
     this.id = toHex(this.identity.device);
     this.options = options;
-    this.latencyMs = dice.between(5, 30);
+    this.latencyMs = options.weakBitsPerSecond ? WEAK_LATENCY_MS : dice.between(5, 30);
     this.scores = new Scores(clock, () => {});
     const { verifyP256 = async () => false } = cheapCrypto(dice);
     this.topics = new Topics({
@@ -74,7 +86,8 @@ export class LiveDevice {
       onWantedChanged: () => clock.after(0, () => world.connect(this, this.topics.wanted())),
       changed: () => {},
     });
-    this.broadcasts = this.topics.add('broadcast', (host) => new Broadcasts(host));
+    const Version = options.Broadcasts ?? Broadcasts;
+    this.broadcasts = this.topics.add('broadcast', (host) => new Version(host));
   }
 }
 
@@ -141,9 +154,24 @@ export class LiveWorld {
       this.connect(device, this.#ring.neighbours(device.id));
   }
 
+  /** Returns when a frame arrives that has left its device at `leftMs`. One that is sent again holds up all behind it. */
+  #path(latencyMs: number, [one, other]: readonly [DeviceOptions, DeviceOptions]) {
+    let [freeMs, arrivedMs] = [0, 0];
+    return (bytes: number, leftMs: number): number => {
+      const weakBitsPerSecond = one.weakBitsPerSecond ?? other.weakBitsPerSecond;
+      if (weakBitsPerSecond === undefined) return leftMs + latencyMs;
+      const isLost = this.dice.chance(Math.max(0.01, bytes / BYTES_PER_LOSS));
+      freeMs = Math.max(freeMs, leftMs) + (8_000 * bytes) / weakBitsPerSecond;
+      if (isLost && this.dice.chance(TIMEOUT_SHARE)) freeMs += TIMEOUT_MS;
+      arrivedMs = Math.max(arrivedMs + 0.01, freeMs + (isLost ? 4 : 1) * latencyMs);
+      return arrivedMs;
+    };
+  }
+
   #peer(from: LiveDevice, to: LiveDevice): LivePeer {
     const { clock } = this;
     const latencyMs = from.latencyMs + to.latencyMs;
+    const carry = this.#path(latencyMs, [from.options, to.options]);
     const peer: LivePeer = {
       device: to.id,
       controlBufferedBytes: 0,
@@ -160,7 +188,7 @@ export class LiveWorld {
         const sharing = busyUntilMs.set(to, startMs).size;
         const endMs = startMs + (8_000 * bytes * sharing) / (options.uplinkBitsPerSecond ?? 20e6);
         busyUntilMs.set(to, endMs);
-        clock.after(endMs - clock.nowMs() + latencyMs + from.heldBackMs, () => {
+        clock.after(carry(bytes, endMs) - clock.nowMs() + from.heldBackMs, () => {
           const back = to.peers.get(from);
           if (back && from.peers.get(to) === peer && !to.isCrashed) to.topics.onFrame(back, frame);
         });

@@ -58,6 +58,10 @@ export interface BroadcastView extends BroadcastTracks {
 export interface SourceStatus {
   readonly isEnded: boolean;
   readonly listeners: number;
+  /** The listeners whose sound has had gaps in the last seconds. Those of b3f8dd52 do not say. */
+  readonly withGaps?: number;
+  /** The listeners that have shown only some of the pictures. */
+  readonly withFewerPictures?: number;
   /** The devices to which this one sends: at most three. */
   readonly copies: number;
   /** None of the devices to which the source sends keeps up. The source should lower its bit rate. */
@@ -79,7 +83,7 @@ export interface BroadcastOptions extends BroadcastTracks {
 
 export interface Broadcast {
   readonly id: Id;
-  /** Chunks must come in order, at the pace at which they are played. */
+  /** Chunks must come in the order of decoding, at the pace at which they are played. */
   push(chunks: readonly MediaChunk[]): Promise<ActionResult>;
   end(): Promise<void>;
 }
@@ -94,17 +98,33 @@ export interface ListenerStatus {
   readonly delayMs: number;
   /** The share of the packets of the last seconds that were lost. */
   readonly lossPercent: number;
+  /** The share of the pictures that were left out in that time, because the way is too slow for them. */
+  readonly thinnedPercent?: number;
+  /** The sum of the round trips on the way. A packet that the network loses is late by a few of them. */
+  readonly roundTripMs?: number;
   /** The number of connections from the source to this device. */
   readonly hops: number;
   /** The devices to which this one passes the broadcast on. */
   readonly copies: number;
 }
 
+/** How much of each track a listener has really played in the last seconds. Where it does not say, what has arrived counts. */
+export interface Played {
+  readonly soundPercent?: number;
+  readonly picturePercent?: number;
+}
+
+export interface ListeningSession {
+  stop(): void;
+  /** The source learns how many of its listeners play too little. */
+  report?(played: Played): void;
+}
+
 /** If one of these rejects, listening ends. */
 export interface ListenerEvents {
   /**
    * Video begins with a key frame, also after a loss. The first chunks may be some seconds old, because a listener starts at
-   * the newest key frame.
+   * the newest key frame. Each track is in order, but sound may overtake pictures.
    */
   onChunks(chunks: readonly MediaChunk[]): unknown;
   /** Called every second, and when `state` changes. */
@@ -154,6 +174,6 @@ export const broadcasts = {
     startBroadcast: inPool<(poolId: Id, options: BroadcastOptions) => Acted<Broadcast>>(),
     /** Listens to a broadcast. If this device already listens to it, the earlier listener is stopped. */
     listen:
-      inPool<(poolId: Id, broadcastId: Id, events: ListenerEvents) => Acted<{ stop(): void }>>(),
+      inPool<(poolId: Id, broadcastId: Id, events: ListenerEvents) => Acted<ListeningSession>>(),
   },
 } as const;

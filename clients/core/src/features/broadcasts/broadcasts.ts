@@ -15,6 +15,7 @@ import type {
   BroadcastView,
   broadcasts,
   ListenerEvents,
+  ListeningSession,
 } from './api.ts';
 import { failed } from './api.ts';
 import { Listener } from './listener.ts';
@@ -77,7 +78,7 @@ export class Broadcasts implements Topic {
     return succeeded({ id, push: (chunks) => source.push(chunks), end: () => source.end() });
   }
 
-  listen(id: string, events: ListenerEvents): ActionResult<{ stop(): void }> {
+  listen(id: string, events: ListenerEvents): ActionResult<ListeningSession> {
     const shown = this.#view.find((broadcast) => broadcast.id === id && !broadcast.isHere);
     const source = shown?.deviceId ?? '';
     const current = () => {
@@ -94,7 +95,7 @@ export class Broadcasts implements Topic {
     const listener = new Listener({ ...this.#host, source, current, onEnded }, broadcast, events);
     this.#listeners.set(id, listener);
     this.#host.onWantedChanged();
-    return succeeded({ stop: () => listener.stop() });
+    return succeeded({ stop: () => listener.stop(), report: (played) => listener.report(played) });
   }
 
   stop(): void {

@@ -3,6 +3,7 @@
 import { type Bytes, fromHex } from '@rockpool/protocol';
 import { BROADCAST_PLACES_MAX } from '@rockpool/protocol/limits';
 import {
+  type AnnouncedBroadcast,
   BROADCAST_DEPTH_MAX,
   type BroadcastFrame,
   LISTENERS_MAX,
@@ -10,21 +11,26 @@ import {
 } from '@rockpool/protocol/live';
 import { MinuteLimit } from '../../net/mesh/minute-limit.ts';
 import type { LivePeer, TopicHost } from '../../pool/live/topic.ts';
+import { type Feed, LaneFeed, OrderedFeed } from './feeds.ts';
+import { InFlight } from './in-flight.ts';
 import {
   CACHE_BYTES_MAX,
-  CACHE_PACKETS_MAX,
   CHILD_GONE_MS,
   CHILD_LAG_MS,
   CHILD_SILENCE_MS,
+  FILM_PICTURE_WAIT_MS,
   JOINS_PER_MINUTE_MAX,
+  PICTURE_WAIT_MS,
 } from './limits.ts';
-import { PacketCache, type SignedPacket } from './packet-cache.ts';
+import { PacketCache } from './packet-cache.ts';
+import type { SignedPacket } from './packets.ts';
 import { Uplink } from './uplink.ts';
 
 export type Frame<T extends BroadcastFrame['type']> = Extract<BroadcastFrame, { type: T }>;
 
 export interface ChildrenHost extends TopicHost {
   readonly id: Bytes;
+  readonly broadcast: Pick<AnnouncedBroadcast, 'audio' | 'film'>;
   /** How many children this device may have, if its uplink carries them. */
   capacity(): number;
   /** The way from the source to this device. */
@@ -34,13 +40,18 @@ export interface ChildrenHost extends TopicHost {
   onSent(bytes: number): void;
 }
 
-interface Child extends Pick<Frame<'ack'>, 'slots' | 'listeners' | 'places'> {
+/** Numbers of listening devices. */
+export interface Audience {
+  readonly listeners: number;
+  readonly withGaps: number;
+  readonly withFewerPictures: number;
+}
+
+interface Child extends Audience, Pick<Frame<'ack'>, 'slots' | 'places' | 'weak'> {
   readonly peer: LivePeer;
-  /** Sent and not acknowledged, the oldest first. */
-  readonly unacked: { readonly seq: number; readonly sentMs: number; readonly bytes: number }[];
+  readonly inFlight: InFlight;
+  readonly feed: Feed;
   heardMs: number;
-  /** It has missed packets, and goes on with a key frame. */
-  isPaused: boolean;
 }
 
 export class Children {
@@ -63,8 +74,23 @@ export class Children {
     return Math.min(this.#host.capacity(), this.uplink.copies(this.#host.clock.nowMs()));
   }
 
-  /** The number of listeners below this device, and the best places for a new listener at this device or below it. */
-  summary(): { readonly listeners: number; readonly places: readonly Place[] } {
+  /** The listeners below this device. Each number leaves room for this device itself. */
+  audience(): Audience {
+    const children = [...this.#children.values()];
+    const count = (key: keyof Audience) =>
+      Math.min(
+        LISTENERS_MAX - 1,
+        children.reduce((sum, it) => sum + Math.min(it[key], it.listeners), 0),
+      );
+    return {
+      listeners: count('listeners'),
+      withGaps: count('withGaps'),
+      withFewerPictures: count('withFewerPictures'),
+    };
+  }
+
+  /** The best places for a new listener, at this device or below it. */
+  places(): readonly Place[] {
     const children = [...this.#children.values()];
     const { depth } = this.#host.way();
     const self = fromHex(this.#host.self);
@@ -76,11 +102,7 @@ export class Children {
     const below = children.flatMap(({ places }) => places.map((place, turn) => ({ place, turn })));
     below.sort((a, b) => a.turn - b.turn || a.place[1] - b.place[1]);
     const places = [...own, ...below.map(({ place }) => place)].slice(0, BROADCAST_PLACES_MAX);
-    const listeners = children.reduce((sum, child) => sum + child.listeners, 0);
-    return {
-      listeners: Math.min(listeners, LISTENERS_MAX - 1),
-      places: places.sort((a, b) => a[1] - b[1]),
-    };
+    return places.sort((a, b) => a[1] - b[1]);
   }
 
   onSeek(peer: LivePeer, { slots }: Frame<'seek'>): void {
@@ -108,20 +130,26 @@ export class Children {
       return;
     }
     if (replaced !== undefined) this.#dismiss(replaced, fromHex(peer.device));
-    const heardMs = clock.nowMs();
-    const child = { peer, slots, listeners: 1, places: [], unacked: [], heardMs, isPaused: false };
+    const [heardMs, inFlight] = [clock.nowMs(), new InFlight()];
+    const { feed, cached } = this.#feedFor(join, inFlight);
+    const child = { ...ALONE, peer, slots, places: [], inFlight, feed, heardMs };
     this.#children.set(peer, child);
-    for (const packet of this.cache.after(join.after)) this.#sendPacket(child, packet);
+    for (const packet of cached) feed.add(packet, heardMs);
+    this.#sendDue(child);
     this.#host.onWantedChanged();
   }
 
-  onAck(peer: LivePeer, { seq, slots, listeners, places }: Frame<'ack'>): void {
+  onAck(peer: LivePeer, frame: Frame<'ack' | 'got'>): void {
     const child = this.#children.get(peer);
     if (child === undefined) return;
-    const heardMs = this.#host.clock.nowMs();
-    Object.assign(child, { slots: this.#counted(peer, slots), listeners, places, heardMs });
-    while ((child.unacked[0]?.seq ?? Number.POSITIVE_INFINITY) <= seq)
-      this.uplink.onAcked(child.unacked.shift()?.bytes ?? 0);
+    if (frame.type === 'ack') {
+      const { listeners, places, withGaps = 0, withFewerPictures = 0, weak = 0 } = frame;
+      const slots = this.#counted(peer, frame.slots);
+      Object.assign(child, { slots, listeners, places, withGaps, withFewerPictures, weak });
+    }
+    child.heardMs = this.#host.clock.nowMs();
+    this.uplink.onAcked(child.inFlight.onAcked(frame.seq, child.heardMs));
+    this.#sendDue(child);
   }
 
   remove(peer: LivePeer): void {
@@ -132,28 +160,49 @@ export class Children {
     this.cache.add(packet);
     this.uplink.onPacket(packet.body.length);
     for (const child of this.#children.values()) {
-      if (this.#lagMs(child) > CHILD_LAG_MS) child.isPaused = true;
-      else if (packet.isKey && child.unacked.length === 0) child.isPaused = false;
-      if (!child.isPaused) this.#sendPacket(child, packet);
+      child.feed.add(packet, this.#host.clock.nowMs());
+      this.#sendDue(child);
     }
   }
 
   /** To be called several times a second. */
   check(): void {
+    const nowMs = this.#host.clock.nowMs();
     const all = [...this.#children.values()];
     const heard = all.filter((child) => this.#silentMs(child) < CHILD_GONE_MS);
-    const isLagging = (child: Child) => child.isPaused || this.#lagMs(child) > CHILD_LAG_MS / 2;
-    this.uplink.check(this.#host.clock.nowMs(), heard.length, heard.every(isLagging));
+    // A child that is sent away needs another parent. If there is none, sound for all is better than pictures for some.
+    const mayShed =
+      this.#host.broadcast.audio === undefined ||
+      heard.some(({ slots }) => slots > 0) ||
+      heard.every(({ inFlight }) => inFlight.queuedMs(nowMs) > CHILD_LAG_MS / 2);
+    const isEachLagging = heard.every(({ feed }) => feed.isLagging(nowMs));
+    this.uplink.check(nowMs, heard.length, isEachLagging, mayShed);
     const kept = heard.sort((a, b) => b.slots - a.slots).slice(0, this.slots);
-    for (const child of all) if (!kept.includes(child)) this.#dismiss(child);
+    for (const child of all) {
+      if (kept.includes(child)) this.#sendDue(child);
+      else this.#dismiss(child);
+    }
   }
 
   stop(): void {
-    for (const child of this.#children.values()) this.#dismiss(child);
+    for (const child of this.#children.values()) {
+      if (!child.feed.isLagging(this.#host.clock.nowMs()))
+        for (const packet of child.feed.rest()) this.#sendPacket(child, packet);
+      this.#dismiss(child);
+    }
+  }
+
+  #feedFor({ after, picture }: Frame<'join'>, inFlight: InFlight) {
+    const { cache } = this;
+    if (picture === undefined || cache.newest?.lane === 'both')
+      return { feed: new OrderedFeed(inFlight), cached: cache.after(after) };
+    const waitMs = this.#host.broadcast.film ? FILM_PICTURE_WAIT_MS : PICTURE_WAIT_MS;
+    return { feed: new LaneFeed(inFlight, waitMs), cached: cache.afterInLanes(after, picture) };
   }
 
   /**
    * A child that forwards nothing gives its place to a device that forwards. Otherwise three such children would fill the tree.
+   * So does one on a weak path, whose own children get as few pictures as it does.
    */
   #placeFor(slots: number): { place: Frame<'offer'>['place']; replaced?: Child } {
     if (this.slots === 0 || this.#host.way().depth >= BROADCAST_DEPTH_MAX) return NO_PLACE;
@@ -163,7 +212,7 @@ export class Children {
       (child) => this.#silentMs(child) > CHILD_SILENCE_MS + (child.peer.roundTripMs ?? 0),
     );
     if (silent !== undefined) return { place: 'free', replaced: silent };
-    const leaf = children.find((child) => child.slots === 0);
+    const leaf = children.find((child) => child.slots === 0) ?? children.find(({ weak }) => weak);
     return slots > 0 && leaf !== undefined ? { place: 'instead', replaced: leaf } : NO_PLACE;
   }
 
@@ -171,22 +220,22 @@ export class Children {
     return this.#host.mayRelay(peer.device) ? slots : 0;
   }
 
-  #lagMs({ unacked: [oldest] }: Child): number {
-    return oldest === undefined ? 0 : this.#host.clock.nowMs() - oldest.sentMs;
+  #silentMs({ inFlight, heardMs }: Child): number {
+    const nowMs = this.#host.clock.nowMs();
+    return Math.min(inFlight.lagMs(nowMs), nowMs - heardMs);
   }
 
-  #silentMs(child: Child): number {
-    return Math.min(this.#lagMs(child), this.#host.clock.nowMs() - child.heardMs);
+  #sendDue(child: Child): void {
+    const nowMs = this.#host.clock.nowMs();
+    for (let packet = child.feed.next(nowMs); packet; packet = child.feed.next(nowMs))
+      this.#sendPacket(child, packet);
   }
 
-  #sendPacket(child: Child, { seq, body, sig }: SignedPacket): void {
+  #sendPacket({ peer, inFlight }: Child, { seq, body, sig }: SignedPacket): void {
     const { id, clock, way } = this.#host;
-    const { depth, delay } = way();
-    const isFull = child.peer.controlBufferedBytes > CACHE_BYTES_MAX;
-    child.isPaused = isFull || child.unacked.length > 2 * CACHE_PACKETS_MAX;
-    if (child.isPaused) return;
-    child.unacked.push({ seq, sentMs: clock.nowMs(), bytes: body.length });
-    this.#send(child.peer, { type: 'packet', id, body, sig, depth, delay });
+    if (peer.controlBufferedBytes > CACHE_BYTES_MAX || inFlight.isFull) return;
+    inFlight.onSent(seq, body.length, clock.nowMs());
+    this.#send(peer, { type: 'packet', id, body, sig, ...way() });
     this.#host.onSent(body.length);
   }
 
@@ -200,4 +249,5 @@ export class Children {
   }
 }
 
+const ALONE: Audience = { listeners: 1, withGaps: 0, withFewerPictures: 0 };
 const NO_PLACE = { place: 'none' } as const;

@@ -2,7 +2,7 @@
 // reason to move also keeps the tree free of loops.
 
 import type { Frame } from './children.ts';
-import { BEHIND_MS, LOSS_PERCENT_MAX } from './limits.ts';
+import { BEHIND_MS, LOSS_PERCENT_MAX, THINNED_PERCENT_MAX } from './limits.ts';
 
 export interface ParentOffer extends Omit<Frame<'offer'>, 'type' | 'id'> {
   readonly roundTripMs: number;
@@ -16,9 +16,13 @@ export interface ParentOffer extends Omit<Frame<'offer'>, 'type' | 'id'> {
 export interface Standing extends Pick<ParentOffer, 'seq' | 'time' | 'depth' | 'loss'> {
   /** It has no parent, or none that sends. */
   readonly isCutOff: boolean;
+  /** The percentage of pictures that it misses, as far as another parent might mend that. */
+  readonly thinned: number;
+  /** Its own path may be the reason for that. */
+  readonly isWeak: boolean;
 }
 
-export type Reason = 'cutOff' | 'behind' | 'loss' | 'nearer';
+export type Reason = 'cutOff' | 'behind' | 'loss' | 'thinned' | 'nearer';
 
 /** Costs are in milliseconds of round trip. */
 const HOP_COST = 100;
@@ -44,10 +48,11 @@ export function chooseParent<T extends ParentOffer>(
 }
 
 /**
- * Whether the old parent is spared a strike: the listener only moves nearer, or the parent's own offer shows the same trouble.
+ * Whether the old parent is spared a strike: the listener only moves nearer, or a weak path explains the trouble, or the
+ * parent's own offer shows it.
  */
 export function isExcused(reason: Reason, own: Standing, said: ParentOffer | undefined): boolean {
-  if (reason === 'nearer') return true;
+  if (reason === 'nearer' || reason === 'thinned') return true;
   if (said === undefined) return false;
   return reason === 'loss' ? said.loss > own.loss / 2 : said.time - own.time < BEHIND_MS / 2;
 }
@@ -55,9 +60,13 @@ export function isExcused(reason: Reason, own: Standing, said: ParentOffer | und
 function reasonToTake(own: Standing, offer: ParentOffer): Reason | undefined {
   if (offer.place === 'none') return undefined;
   if (own.isCutOff) return offer.seq > own.seq ? 'cutOff' : undefined;
-  if (offer.place !== 'free' || offer.penalty > 0) return undefined;
+  if (offer.penalty > 0 || own.time - offer.time > BEHIND_MS / 2) return undefined;
+  const hasMore = own.thinned > THINNED_PERCENT_MAX && offer.loss < own.thinned / 2;
+  // A listener behind a weak device may take that device's place, which moves weak ones to the ends of the tree.
+  const mayTake = offer.place === 'free' || !own.isWeak;
+  if (hasMore && mayTake && offer.depth <= own.depth) return 'thinned';
+  if (offer.place !== 'free') return undefined;
   if (offer.time - own.time > BEHIND_MS) return 'behind';
-  if (own.time - offer.time > BEHIND_MS / 2) return undefined;
   const losesLess = own.loss > LOSS_PERCENT_MAX && offer.loss < own.loss / 2;
   if (losesLess && offer.depth <= own.depth) return 'loss';
   const isSound = offer.loss <= LOSS_PERCENT_MAX && !offer.isRelayed;

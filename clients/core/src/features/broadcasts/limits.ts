@@ -2,7 +2,11 @@
 
 /** The source combines the chunks of this time in one packet, because each packet costs a signature. */
 export const PACKET_PAUSE_MS = 40;
-/** A source with nothing to send sends an empty packet after this time, so that listeners can tell a pause from a failure. */
+/** The same for a film, whose listeners are in no hurry. */
+export const FILM_PACKET_PAUSE_MS = 100;
+/** Sound cannot overtake a packet that is being sent, so those of pictures are small. */
+export const PICTURE_PACKET_BYTES = 8 * 1024;
+/** A source with no sound to send sends an empty packet after this time, so that listeners can tell a pause from a failure. */
 export const EMPTY_PACKET_MS = 200;
 /** How often a listener checks its parent, acknowledges, and seeks while it has none. */
 export const CHECK_MS = 200;
@@ -20,6 +24,14 @@ export const SEEK_SLOW_MS = 1_000;
 export const BEHIND_MS = 1_000;
 /** A listener that loses more than this share of the packets moves to a parent that loses fewer. */
 export const LOSS_PERCENT_MAX = 5;
+/** A listener that misses more than this share of the pictures looks for a parent that has more. */
+export const THINNED_PERCENT_MAX = 20;
+/** A listener whose own path may be the reason for few pictures tries another parent once in this time. */
+export const THINNED_MOVE_PAUSE_MS = 60_000;
+/** A listener that gets none of the source's pictures for this long counts them all as missed. */
+export const NO_PICTURE_MS = 3_000;
+/** A listener that plays less than this share of the sound has gaps. */
+export const SOUND_PERCENT_MIN = 98;
 /** The time over which the share of lost packets is counted. */
 export const LOSS_WINDOW_MS = 5_000;
 /** Connections that a listener keeps to devices that could replace its parent. */
@@ -33,8 +45,20 @@ export const CHILD_SILENCE_MS = 800;
 export const CHILD_GONE_MS = 5_000;
 /** How often one device may become the child of another in a minute. */
 export const JOINS_PER_MINUTE_MAX = 12;
-/** A child that is this far behind gets nothing more until it has caught up and the next key frame comes. */
+/** A child that is this far behind gets no sound either, and no packets with both tracks. */
 export const CHILD_LAG_MS = 2_000;
+/** Sound and messages wait about this long behind the pictures that a connection has been handed. */
+export const CONNECTION_QUEUE_MS = 150;
+/** The shortest round trip to a child is measured anew after this time, because the path may have changed. */
+export const ROUND_TRIP_KEPT_MS = 20_000;
+/** Pictures that have waited this long for a child's connection give way to a newer key frame. */
+export const PICTURE_WAIT_MS = 500;
+/** The same for a film. */
+export const FILM_PICTURE_WAIT_MS = 1_000;
+/** A child counts as lagging for this long after it has missed pictures. It spans the usual time between key frames. */
+export const LAGGING_KEPT_MS = 2_500;
+/** For a child that takes packets only in order, sound is held back at most this long for pictures that it has overtaken. */
+export const REORDER_MS = 2_000;
 /** The time over which a device measures what its children get. */
 export const UPLINK_WINDOW_MS = 2_000;
 /** How long a measured limit of the uplink holds, before the device tries more children again. */

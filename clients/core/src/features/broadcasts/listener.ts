@@ -12,10 +12,17 @@ import {
 } from '@rockpool/protocol/live';
 import { notify } from '../../pool/live/notify.ts';
 import type { LivePeer, TopicHost } from '../../pool/live/topic.ts';
-import type { ListenerEvents, ListenerStatus } from './api.ts';
+import type { ListenerEvents, ListenerStatus, Played } from './api.ts';
 import { Children, type Frame } from './children.ts';
-import { CHECK_MS, SEEK_SLOW_MS, STATUS_MS, UNCHECKED_PACKETS_MAX } from './limits.ts';
-import { ChunkJoiner, hasKeyFrame } from './packets.ts';
+import {
+  CHECK_MS,
+  SEEK_SLOW_MS,
+  SOUND_PERCENT_MIN,
+  STATUS_MS,
+  THINNED_PERCENT_MAX,
+  UNCHECKED_PACKETS_MAX,
+} from './limits.ts';
+import { ChunkJoiner, signedPacket } from './packets.ts';
 import { Parent } from './parent.ts';
 import { Reception } from './reception.ts';
 import { mayRelay } from './relay-rule.ts';
@@ -37,12 +44,17 @@ export class Listener {
   readonly #broadcast: AnnouncedBroadcast;
   readonly #events: ListenerEvents;
   readonly #reception = new Reception();
-  readonly #joiner = new ChunkJoiner();
+  readonly #joiners = {
+    sound: new ChunkJoiner(),
+    picture: new ChunkJoiner(),
+    both: new ChunkJoiner(),
+  };
   readonly #children: Children;
   readonly #parent: Parent;
   /** Devices whose tickets are being checked. */
   readonly #joining = new Set<LivePeer>();
   #ticket: Bytes | undefined;
+  #played: Played = {};
   #checking: Promise<void> = Promise.resolve();
   #unchecked = 0;
   #told = { state: '', ms: 0 };
@@ -58,9 +70,13 @@ export class Listener {
     this.#broadcast = broadcast;
     this.#events = events;
     this.#children = new Children({
-      ...{ ...host, id, mayRelay: relays },
+      ...{ ...host, id, broadcast, mayRelay: relays },
       capacity: () => (relays(host.self) && host.relayQuota.mayRelay ? this.#copiesMax() : 0),
-      way: () => ({ depth: reception.depth, delay: reception.wayMs, loss: reception.lossPercent }),
+      way: () => ({
+        depth: reception.depth,
+        delay: reception.wayMs,
+        loss: Math.max(reception.lossPercent, reception.thinnedPercent),
+      }),
       onSent: (bytes) => host.relayQuota.add(bytes),
     });
     this.#parent = new Parent({
@@ -92,9 +108,13 @@ export class Listener {
     this.#host.onEnded();
   }
 
+  report(played: Played): void {
+    this.#played = { ...played };
+  }
+
   onFrame(peer: LivePeer, frame: BroadcastFrame): void {
     if (frame.type === 'packet') this.#onPacket(peer, frame);
-    else if (frame.type === 'ack') this.#children.onAck(peer, frame);
+    else if (frame.type === 'ack' || frame.type === 'got') this.#children.onAck(peer, frame);
     else if (frame.type === 'seek') this.#children.onSeek(peer, frame);
     else if (frame.type === 'join')
       void this.#onJoin(peer, frame).catch(this.#host.log.warning('A listener could not join.'));
@@ -183,25 +203,28 @@ export class Listener {
     return point !== undefined && crypto.verifyP256(point, input, sig).catch(() => false);
   }
 
-  #take(peer: LivePeer, { body, sig, depth, delay }: Frame<'packet'>): void {
-    const read = readPacket(body);
+  #take(peer: LivePeer, frame: Frame<'packet'>): void {
+    const read = readPacket(frame.body);
     if (!read.ok) return;
-    const [packet, reception] = [read.value, this.#reception];
-    const isNew = packet.seq > reception.seq;
-    if (isNew) reception.add(packet, this.#host.clock.nowMs());
+    const [{ id, video }, reception] = [this.#broadcast, this.#reception];
+    const packet = signedPacket(read.value, frame, video !== undefined);
+    const isNew = reception.add(packet, this.#host.clock.nowMs());
     this.#parent.onPacket(peer, packet.seq);
     if (peer === this.#parent.peer) {
-      reception.depth = Math.min(depth + 1, BROADCAST_DEPTH_MAX);
-      reception.wayMs = Math.round(Math.min(delay, 60_000) + (peer.roundTripMs ?? 0) / 2);
+      reception.depth = Math.min(frame.depth + 1, BROADCAST_DEPTH_MAX);
+      reception.wayMs = Math.round(Math.min(frame.delay, 60_000) + (peer.roundTripMs ?? 0) / 2);
+      reception.parentLossPercent = frame.loss ?? 0;
     }
+    // [CAST-10] The parent holds further pictures back until it hears of this one.
+    if (packet.lane === 'picture')
+      this.#host.send(peer, { type: 'got', id, seq: packet.seq } satisfies BroadcastFrame);
     if (!isNew) return;
-    const isKey = this.#broadcast.video === undefined || hasKeyFrame(packet.pieces);
-    this.#children.forward({ seq: packet.seq, time: packet.time, isKey, body, sig });
-    const chunks = this.#joiner.add(packet);
-    if (chunks.length > 0) this.#notify(() => this.#events.onChunks(chunks));
+    this.#children.forward(packet);
     // The timer does this too, but browsers slow down the timers of hidden pages, and not their data channels.
     this.#ack();
     this.#tell();
+    const chunks = this.#joiners[packet.lane].add(packet.index, read.value.pieces);
+    if (chunks.length > 0) this.#notify(() => this.#events.onChunks(chunks));
   }
 
   #ack(): void {
@@ -209,21 +232,37 @@ export class Listener {
     const { peer } = this.#parent;
     if (peer === undefined || Math.abs(nowMs - this.#ackedMs) < CHECK_MS) return;
     this.#ackedMs = nowMs;
-    const { listeners, places } = this.#children.summary();
-    const [{ id }, { seq }, { slots }] = [this.#broadcast, this.#reception, this.#children];
-    const ack: BroadcastFrame = { type: 'ack', id, seq, slots, listeners: listeners + 1, places };
-    this.#host.send(peer, ack);
+    const [{ id }, children] = [this.#broadcast, this.#children];
+    const { seq, lossPercent, thinnedPercent, isWeak } = this.#reception;
+    const { soundPercent = 100 - lossPercent, picturePercent = 100 - thinnedPercent } =
+      this.#played;
+    const { listeners, withGaps, withFewerPictures } = children.audience();
+    this.#host.send(peer, {
+      ...{ type: 'ack', id, seq, slots: children.slots, places: children.places() },
+      listeners: listeners + 1,
+      withGaps: withGaps + Number(soundPercent < SOUND_PERCENT_MIN),
+      withFewerPictures: withFewerPictures + Number(picturePercent < 100 - THINNED_PERCENT_MAX),
+      weak: Number(isWeak),
+    } satisfies BroadcastFrame);
   }
 
   #tell(): void {
     const nowMs = this.#host.clock.nowMs();
-    const { arrivedMs, delayMs, lossPercent, depth: hops } = this.#reception;
+    const { arrivedMs, delayMs, lossPercent, thinnedPercent, wayMs, depth: hops } = this.#reception;
     const waiting = this.#needsTicket ? 'asking' : 'seeking';
     const state = this.#end ?? (nowMs - arrivedMs < SHOWN_SILENCE_MS ? 'playing' : waiting);
     if (state === this.#told.state && Math.abs(nowMs - this.#told.ms) < STATUS_MS) return;
     this.#told = { state, ms: nowMs };
     const copies = this.#children.devices.length;
-    const status: ListenerStatus = { state, delayMs, lossPercent, hops, copies };
+    const status: ListenerStatus = {
+      state,
+      delayMs,
+      lossPercent,
+      thinnedPercent,
+      roundTripMs: 2 * wayMs,
+      hops,
+      copies,
+    };
     this.#notify(() => this.#events.onStatus(status));
   }
 

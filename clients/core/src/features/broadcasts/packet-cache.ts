@@ -1,16 +1,7 @@
 // [CAST-5] The newest packets of a broadcast, with which a new child begins.
 
-import type { Bytes } from '@rockpool/protocol';
 import { CACHE_BYTES_MAX, CACHE_MS, CACHE_PACKETS_MAX } from './limits.ts';
-
-export interface SignedPacket {
-  readonly seq: number;
-  readonly time: number;
-  /** A listener can begin here. */
-  readonly isKey: boolean;
-  readonly body: Bytes;
-  readonly sig: Bytes;
-}
+import type { SignedPacket } from './packets.ts';
 
 export class PacketCache {
   /** In the order of their seqs, which may have gaps. */
@@ -24,11 +15,12 @@ export class PacketCache {
 
   add(packet: SignedPacket): void {
     const packets = this.#packets;
-    packets.push(packet);
+    packets.splice(packets.findLastIndex(({ seq }) => seq < packet.seq) + 1, 0, packet);
+    const newest = packets.at(-1) ?? packet;
     this.#bytes += packet.body.length;
     if (packet.isKey) this.#keySeq = packet.seq;
-    for (let [oldest] = packets; oldest !== undefined && oldest !== packet; [oldest] = packets) {
-      const isNeeded = oldest.seq >= this.#keySeq || packet.time - oldest.time <= CACHE_MS;
+    for (let [oldest] = packets; oldest !== undefined && oldest !== newest; [oldest] = packets) {
+      const isNeeded = oldest.seq >= this.#keySeq || newest.time - oldest.time <= CACHE_MS;
       if (isNeeded && this.#bytes <= CACHE_BYTES_MAX && packets.length <= CACHE_PACKETS_MAX) return;
       this.#bytes -= oldest.body.length;
       packets.shift();
@@ -40,5 +32,19 @@ export class PacketCache {
     const later = this.#packets.filter((packet) => packet.seq > seq);
     if (seq > 0 && later[0]?.seq === seq + 1) return later;
     return later.slice(later.findLastIndex(({ isKey }) => isKey));
+  }
+
+  /** The same for a child that takes each lane by itself. A new listener gets no old sound, which it would not play. */
+  afterInLanes(seq: number, picture: number): readonly SignedPacket[] {
+    const since = (this.newest?.time ?? 0) - CACHE_MS;
+    const sounds = this.#packets.filter(
+      (it) => it.lane === 'sound' && it.seq > seq && it.time >= since,
+    );
+    const pictures = this.#packets.filter((it) => it.lane === 'picture' && it.index > picture);
+    const goesOn = picture > 0 && pictures[0]?.index === picture + 1;
+    return [
+      ...sounds.slice(seq > 0 ? 0 : -1),
+      ...pictures.slice(goesOn ? 0 : pictures.findLastIndex(({ isKey }) => isKey)),
+    ];
   }
 }

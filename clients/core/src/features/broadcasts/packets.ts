@@ -9,25 +9,59 @@ import {
   type Piece,
 } from '@rockpool/protocol/live';
 import type { MediaChunk } from './api.ts';
+import { PICTURE_PACKET_BYTES } from './limits.ts';
 
 const KEY_START = CHUNK_FLAGS.video | CHUNK_FLAGS.key | CHUNK_FLAGS.first;
 const PARTS_MAX = BROADCAST_CHUNK_BYTES_MAX / BROADCAST_PACKET_BYTES_MAX + 1;
 
-/** Whether a new listener can begin with these pieces. */
-export function hasKeyFrame(pieces: readonly Piece[]): boolean {
-  return pieces.some(([flags]) => (flags & KEY_START) === KEY_START);
+/** `both` is the lane of a source of b3f8dd52, whose packets mix the tracks. */
+export type Lane = 'sound' | 'picture' | 'both';
+
+/** A packet as it is passed on, with what a parent needs to know for choosing among packets. */
+export interface SignedPacket {
+  readonly seq: number;
+  readonly time: number;
+  readonly lane: Lane;
+  /** Counts the packets of its lane from 1. */
+  readonly index: number;
+  /** A listener can begin here. */
+  readonly isKey: boolean;
+  /** It goes on with a key frame that an earlier packet has begun. */
+  readonly isRestOfKey: boolean;
+  readonly body: Bytes;
+  readonly sig: Bytes;
 }
 
-/** The pieces for each packet. Without chunks, there is one empty packet. */
+export function signedPacket(
+  { seq, time, sound, picture, pieces }: Packet,
+  signed: Pick<SignedPacket, 'body' | 'sig'>,
+  hasVideo: boolean,
+): SignedPacket {
+  const kinds = pieces.map(([flags]) => flags & KEY_START);
+  return {
+    ...{ seq, time, body: signed.body, sig: signed.sig },
+    lane: picture !== undefined ? 'picture' : sound !== undefined ? 'sound' : 'both',
+    index: picture ?? sound ?? seq,
+    isKey: !hasVideo || kinds.includes(KEY_START),
+    isRestOfKey: kinds[0] === (CHUNK_FLAGS.video | CHUNK_FLAGS.key),
+  };
+}
+
+/** The pieces for each packet. A key frame begins a packet, so that a parent can leave out everything before it. */
 export function cutChunks(chunks: readonly MediaChunk[]): readonly (readonly Piece[])[] {
+  // A listener joins at most PARTS_MAX pieces, so a very large chunk needs large packets.
+  const fitsSmall = ({ track, data }: MediaChunk) =>
+    track === 'video' && data.length <= (PARTS_MAX - 1) * PICTURE_PACKET_BYTES;
+  const bytesMax = chunks.every(fitsSmall) ? PICTURE_PACKET_BYTES : BROADCAST_PACKET_BYTES_MAX;
   let pieces: Piece[] = [];
-  let room = BROADCAST_PACKET_BYTES_MAX;
-  const packets = [pieces];
+  let room = 0;
+  const packets: Piece[][] = [];
   for (const { track, isKey, timestampUs, data } of chunks) {
     const kind = (track === 'video' ? CHUNK_FLAGS.video : 0) | (isKey ? CHUNK_FLAGS.key : 0);
+    if (track === 'video' && isKey) room = 0;
     for (let at = 0; at < data.length; ) {
       if (room === 0 || pieces.length === PIECES_PER_PACKET_MAX) {
-        [pieces, room] = [[], BROADCAST_PACKET_BYTES_MAX];
+        [pieces, room] = [[], bytesMax];
         packets.push(pieces);
       }
       const end = Math.min(data.length, at + room);
@@ -40,15 +74,15 @@ export function cutChunks(chunks: readonly MediaChunk[]): readonly (readonly Pie
   return packets;
 }
 
-/** [CAST-6] Takes packets in order. After a gap it leaves out what cannot be decoded. */
+/** [CAST-6] Takes the packets of one lane in order. After a gap it leaves out what cannot be decoded. */
 export class ChunkJoiner {
-  #nextSeq = 0;
+  #nextIndex = 0;
   #needsKeyFrame = true;
   #begun: { readonly parts: Bytes[]; bytes: number } | undefined;
 
-  add({ seq, pieces }: Packet): readonly MediaChunk[] {
-    if (seq !== this.#nextSeq) this.#onLoss();
-    this.#nextSeq = seq + 1;
+  add(index: number, pieces: readonly Piece[]): readonly MediaChunk[] {
+    if (index !== this.#nextIndex) this.#onLoss();
+    this.#nextIndex = index + 1;
     return pieces.flatMap((piece) => this.#addPiece(piece) ?? []);
   }
 

@@ -13,6 +13,7 @@ import {
   PARENT_SEEK_PAUSE_MS,
   SEEK_SLOW_MS,
   SILENCE_MS,
+  THINNED_MOVE_PAUSE_MS,
 } from './limits.ts';
 import type { Reception } from './reception.ts';
 import { Standbys } from './standbys.ts';
@@ -46,6 +47,7 @@ export class Parent {
   #joining: Joining | undefined;
   #soughtMs = Number.NEGATIVE_INFINITY;
   #soughtDepth = 0;
+  #thinnedMoveMs = Number.NEGATIVE_INFINITY;
   #isRoundOpen = false;
   #cutOffMs: number | undefined;
   #cancelChoice: (() => void) | undefined;
@@ -175,8 +177,12 @@ export class Parent {
     this.#cancelChoice?.();
     this.#cancelChoice = undefined;
     if (this.#joining !== undefined) return;
-    const { seq, time, depth, lossPercent: loss } = reception;
-    const own: Standing = { seq, time, depth, loss, isCutOff: this.isCutOff };
+    const { seq, time, depth, lossPercent: loss, isWeak } = reception;
+    // A weak path usually follows the listener to each parent, and a move doubles its load for a moment.
+    const hasTried =
+      isWeak && Math.abs(clock.nowMs() - this.#thinnedMoveMs) < THINNED_MOVE_PAUSE_MS;
+    const thinned = hasTried ? 0 : reception.thinnedPercent;
+    const own: Standing = { seq, time, depth, loss, thinned, isWeak, isCutOff: this.isCutOff };
     // Offers that were made while this device stood elsewhere in the tree may be those of devices below it.
     if (!own.isCutOff && depth > this.#soughtDepth) return;
     const offers = [...this.#offers.values()].filter(
@@ -186,10 +192,12 @@ export class Parent {
     if (chosen === undefined) return;
     const { peer } = chosen.offer;
     const blames = !isExcused(chosen.reason, own, this.peer && this.#offers.get(this.peer));
+    if (chosen.reason === 'thinned' && isWeak) this.#thinnedMoveMs = clock.nowMs();
     const sig = ticket();
+    const known = { after: seq, picture: reception.newest.picture, ...(sig && { ticket: sig }) };
     this.#offers.delete(peer);
     this.#joining = { peer, after: seq, sinceMs: clock.nowMs(), blames };
-    this.#send(peer, { type: 'join', id, slots: slots(), after: seq, ...(sig && { ticket: sig }) });
+    this.#send(peer, { type: 'join', id, slots: slots(), ...known });
     this.#host.onWantedChanged();
   }
 

@@ -6,6 +6,7 @@ import {
   type AnnouncedBroadcast,
   type BroadcastFrame,
   type Packet,
+  type Piece,
   packetSignInput,
   ticketSignInput,
 } from '@rockpool/protocol/live';
@@ -18,12 +19,13 @@ import { Children } from './children.ts';
 import {
   CHECK_MS,
   EMPTY_PACKET_MS,
+  FILM_PACKET_PAUSE_MS,
   PACKET_PAUSE_MS,
   PLACES_PAUSE_MS,
   REFUSAL_KEPT_MS,
   STATUS_MS,
 } from './limits.ts';
-import { cutChunks, hasKeyFrame } from './packets.ts';
+import { cutChunks, signedPacket } from './packets.ts';
 import { mayRelay } from './relay-rule.ts';
 
 export interface SourceHost extends TopicHost {
@@ -46,7 +48,9 @@ export class BroadcastSource {
   /** By device. Only devices of members are connected, so the pool's size limits it. */
   readonly #tickets = new Map<string, Ticket>();
   #chunks: MediaChunk[] = [];
-  #seq = 0;
+  /** The packets that each lane has had. */
+  readonly #counts = { sound: 0, picture: 0 };
+  #soundMs = Number.NEGATIVE_INFINITY;
   #sending: Promise<void> = Promise.resolve();
   #sentMs = Number.NEGATIVE_INFINITY;
   #announcedMs = Number.NEGATIVE_INFINITY;
@@ -61,6 +65,7 @@ export class BroadcastSource {
     this.#children = new Children({
       ...host,
       id: broadcast.id,
+      broadcast,
       capacity: () => BROADCAST_COPIES_MAX,
       way: () => ({ depth: 0, delay: 0, loss: 0 }),
       mayRelay: (device) => mayRelay(host, broadcast, host.self, device),
@@ -84,8 +89,9 @@ export class BroadcastSource {
     for (const chunk of chunks) this.#chunks.push({ ...chunk, data: Uint8Array.from(chunk.data) });
     const waiting = this.#chunks.reduce((sum, { data }) => sum + data.length, 0);
     const sinceMs = Math.abs(this.#host.clock.nowMs() - this.#sentMs);
-    if (sinceMs >= PACKET_PAUSE_MS || waiting >= BROADCAST_CHUNK_BYTES_MAX) this.#send();
-    else this.#sendAfter(PACKET_PAUSE_MS - sinceMs);
+    const pauseMs = this.announced.film ? FILM_PACKET_PAUSE_MS : PACKET_PAUSE_MS;
+    if (sinceMs >= pauseMs || waiting >= BROADCAST_CHUNK_BYTES_MAX) this.#send();
+    else this.#sendAfter(pauseMs - sinceMs);
     await this.#sending;
     return succeeded();
   }
@@ -105,7 +111,7 @@ export class BroadcastSource {
 
   onFrame(peer: LivePeer, frame: BroadcastFrame): void {
     const isAdmitted = !this.announced.closed || this.#tickets.get(peer.device)?.sig !== undefined;
-    if (frame.type === 'ack') this.#children.onAck(peer, frame);
+    if (frame.type === 'ack' || frame.type === 'got') this.#children.onAck(peer, frame);
     else if (frame.type === 'seek') this.#children.onSeek(peer, frame);
     else if (frame.type === 'join' && isAdmitted) this.#children.onJoin(peer, frame);
     else if (frame.type === 'leave') this.#children.remove(peer);
@@ -130,20 +136,28 @@ export class BroadcastSource {
 
   /** [CAST-1] */
   #send(): void {
-    const { clock, pool, sign } = this.#host;
-    const { id, video } = this.announced;
-    const time = Math.floor(clock.nowMs());
-    for (const pieces of cutChunks(this.#chunks)) {
-      const seq = ++this.#seq;
-      const body = encodeCbor({ seq, time, pieces } satisfies Packet);
-      const isKey = video === undefined || hasKeyFrame(pieces);
-      this.#sending = Promise.all([sign(packetSignInput(pool, id, body)), this.#sending]).then(
-        ([sig]) => this.#children.forward({ seq, time, isKey, body, sig }),
-        () => void this.end(),
-      );
-    }
+    const time = Math.floor(this.#host.clock.nowMs());
+    const cut = (track: MediaChunk['track']) =>
+      cutChunks(this.#chunks.filter((chunk) => chunk.track === track));
+    const sounds = cut('audio');
+    for (const pieces of sounds) this.#sendPacket('sound', time, pieces);
+    const isQuiet = sounds.length === 0 && Math.abs(time - this.#soundMs) >= EMPTY_PACKET_MS;
+    if (isQuiet) this.#sendPacket('sound', time, []);
+    if (isQuiet || sounds.length > 0) this.#soundMs = time;
+    for (const pieces of cut('video')) this.#sendPacket('picture', time, pieces);
     [this.#chunks, this.#sentMs] = [[], time];
-    this.#sendAfter(EMPTY_PACKET_MS);
+    this.#sendAfter(EMPTY_PACKET_MS - Math.abs(time - this.#soundMs));
+  }
+
+  #sendPacket(lane: 'sound' | 'picture', time: number, pieces: readonly Piece[]): void {
+    const [{ pool, sign }, { id, video }, counts] = [this.#host, this.announced, this.#counts];
+    const index = ++counts[lane];
+    const packet: Packet = { seq: counts.sound + counts.picture, time, pieces, [lane]: index };
+    const body = encodeCbor(packet);
+    this.#sending = Promise.all([sign(packetSignInput(pool, id, body)), this.#sending]).then(
+      ([sig]) => this.#children.forward(signedPacket(packet, { body, sig }, video !== undefined)),
+      () => void this.end(),
+    );
   }
 
   #check(): void {
@@ -154,7 +168,8 @@ export class BroadcastSource {
     if (Math.abs(nowMs - this.#toldMs) >= STATUS_MS) this.#tell();
     if (Math.abs(nowMs - this.#announcedMs) < PLACES_PAUSE_MS) return;
     this.#announcedMs = nowMs;
-    this.announced = { ...this.announced, ...this.#children.summary() };
+    const { listeners } = this.#children.audience();
+    this.announced = { ...this.announced, listeners, places: this.#children.places() };
     announce(encodeCbor(this.announced));
     this.#host.onChanged();
   }
@@ -163,7 +178,7 @@ export class BroadcastSource {
     const children = this.#children;
     const status = {
       isEnded: this.isEnded,
-      listeners: children.summary().listeners,
+      ...children.audience(),
       copies: children.devices.length,
       isCongested: children.uplink.isCongested,
     };

@@ -28,7 +28,8 @@ export class Uplink {
     if (this.#window) this.#window.ackedBytes += bytes;
   }
 
-  check(nowMs: number, children: number, isEachLagging: boolean): void {
+  /** Without `mayShed` it sets no limit. */
+  check(nowMs: number, children: number, isEachLagging: boolean, mayShed: boolean): void {
     const window = this.#window;
     if (children === 0 || !isEachLagging) {
       this.#window = undefined;
@@ -36,7 +37,7 @@ export class Uplink {
     } else if (window === undefined || Math.abs(nowMs - window.startMs) >= UPLINK_WINDOW_MS) {
       this.#window = { startMs: nowMs, streamBytes: 0, ackedBytes: 0 };
       this.isCongested = window !== undefined;
-      if (window === undefined || children < 2 || window.ackedBytes === 0) return;
+      if (window === undefined || !mayShed || children < 2 || window.ackedBytes === 0) return;
       const copies = Math.floor((USED_SHARE * window.ackedBytes) / Math.max(1, window.streamBytes));
       // Children that wait for a key frame leave the uplink idle for a while, so one child is always tried.
       this.#limit = { copies: Math.max(1, Math.min(copies, children - 1)), measuredMs: nowMs };

@@ -1,10 +1,9 @@
 // The broadcast that this page sends, and the one to which it listens.
 
-import type { ListenerStatus } from '@rockpool/client-core';
-import { CircleStop, Maximize, Mic, MicOff, Volume2, VolumeX } from 'lucide-react';
-import { useEffect } from 'react';
+import type { BroadcastView } from '@rockpool/client-core';
+import { CircleStop, Mic, MicOff, Volume2, VolumeX } from 'lucide-react';
+import { useEffect, useState } from 'react';
 import { isolated } from '../../platform/language/isolated.ts';
-import { logged } from '../../platform/log.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { CaptureNotes } from '../../shell/live/capture/capture-notes.tsx';
 import { DevicesButton, FlipButton } from '../../shell/live/capture/device-fields.tsx';
@@ -21,6 +20,15 @@ import { useWakeLock } from '../../ui/use-wake-lock.ts';
 import { broadcastInWords } from './broadcast-words.ts';
 import { sensorsOf } from './input.ts';
 import { type Listening, type ListeningState, listening } from './listening.ts';
+import {
+  audienceInWords,
+  EnlargeButton,
+  Enlarged,
+  LevelMeter,
+  qualityInWords,
+  silenceInWords,
+  VolumeSlider,
+} from './playback.tsx';
 import { type Sending, sending } from './sending.ts';
 import { t } from './texts.ts';
 import './broadcast.css';
@@ -75,7 +83,7 @@ function SendingPanel({ sent }: { readonly sent: Sending }) {
       title={t(isBroken ? 'ownEnded' : 'youAreLive', {
         pool: pool ? isolated(poolName(pool)) : '',
       })}
-      facts={!isBroken && facts.join(' · ')}
+      facts={!isBroken && [...facts, ...audienceInWords(state)].join(' · ')}
       brief={
         !isBroken && (
           <>
@@ -102,14 +110,27 @@ function SendingPanel({ sent }: { readonly sent: Sending }) {
       )}
       <CaptureNotes capture={capture} />
       <Note text={isBroken ? '' : isSuspended ? t('suspended.sending') : note} />
+      {tracks.audio && !isBroken && <SentSound sent={sent} />}
       {tracks.video && !isBroken && <Picture canvas={canvas} label={t('ownPicture')} isSmall />}
     </LivePanel>
   );
 }
 
+function SentSound({ sent }: { readonly sent: Sending }) {
+  const { isSilent, isMuted } = useHeld(sent.state);
+  const silence = silenceInWords(sent.choice.kind === 'file' ? 'file' : 'device');
+  return (
+    <>
+      <LevelMeter level={sent.encoder.level} />
+      <Note text={isSilent && !isMuted ? silence : ''} />
+    </>
+  );
+}
+
 function ListeningPanel({ heard }: { readonly heard: Listening }) {
   const state = useHeld(heard.state);
-  const { status, isMuted, missing, playoutMs } = state;
+  const { status, isMuted, missing } = state;
+  const [isEnlarged, setEnlarged] = useState(false);
   const { pool, isGone } = usePool(heard.poolId);
   const error = isGone ? POOL_GONE : state.error;
   const announced = pool?.broadcasts?.find(({ id }) => id === heard.broadcast.id);
@@ -118,11 +139,6 @@ function ListeningPanel({ heard }: { readonly heard: Listening }) {
   const hasPicture = broadcast.video !== undefined && missing !== 'video' && !isOver;
   const isSuspended = useSettled(state.isSuspended, false) === true;
   useWakeLock(!isOver);
-  const facts = [
-    t('listeners', { count: Math.max(1, broadcast.listeners) }),
-    ...(status?.state === 'playing' ? receptionInWords(status, playoutMs) : []),
-    ...(broadcast.isRecorded ? [t('recorded')] : []),
-  ];
   const mute = broadcast.audio && missing !== 'audio' && !isOver && (
     <IconButton
       label={t('mute')}
@@ -131,11 +147,19 @@ function ListeningPanel({ heard }: { readonly heard: Listening }) {
       onClick={() => heard.setMuted(!isMuted)}
     />
   );
+  const sound = mute && (
+    <>
+      {mute}
+      <VolumeSlider heard={heard} />
+    </>
+  );
   const name = nameOf(pool, broadcast.userId);
+  const title = isOver ? t('of', { name }) : broadcastInWords(pool, broadcast);
+  const picture = <Picture canvas={heard.canvas} label={t('picture')} />;
   return (
     <LivePanel
-      title={isOver ? t('of', { name }) : broadcastInWords(pool, broadcast)}
-      facts={!isOver && facts.join(' · ')}
+      title={title}
+      facts={!isOver && factsOf(broadcast, state).join(' · ')}
       brief={
         !isOver && (
           <>
@@ -146,32 +170,38 @@ function ListeningPanel({ heard }: { readonly heard: Listening }) {
       }
       controls={
         <>
-          {mute}
-          {hasPicture && <FullScreenButton canvas={heard.canvas} />}
+          {sound}
+          {hasPicture && <EnlargeButton onClick={() => setEnlarged(true)} />}
           <Button onClick={() => heard.close()}>{t(isOver ? 'close' : 'leave')}</Button>
         </>
       }
     >
       {error && <Failure error={error} />}
       <Note text={error ? '' : noteOf({ ...state, isSuspended }, announced !== undefined)} />
-      {hasPicture && <Picture canvas={heard.canvas} label={t('picture')} />}
+      {hasPicture && !isEnlarged && picture}
+      {hasPicture && isEnlarged && (
+        <Enlarged title={title} controls={sound} onClose={() => setEnlarged(false)}>
+          {picture}
+        </Enlarged>
+      )}
     </LivePanel>
   );
 }
 
-function FullScreenButton({ canvas }: { readonly canvas: HTMLCanvasElement }) {
-  if (!document.fullscreenEnabled) return null;
-  const enlarge = () => canvas.requestFullscreen().catch(logged('The full screen was refused.'));
-  return <IconButton label={t('fullScreen')} icon={<Maximize />} onClick={enlarge} />;
-}
-
-function receptionInWords(status: ListenerStatus, playoutMs: number): readonly string[] {
-  const { delayMs, lossPercent, copies } = status;
-  const quality = lossPercent > 10 ? 'poor' : lossPercent > 1 ? 'fair' : 'good';
-  return [
-    t('delay', { seconds: Math.round((delayMs + playoutMs) / 100) / 10 }),
-    t(`quality.${quality}`),
+function factsOf(
+  { listeners, isRecorded }: BroadcastView,
+  heard: ListeningState,
+): readonly string[] {
+  const { state, delayMs = 0, copies = 0 } = heard.status ?? {};
+  const reception = [
+    t('delay', { seconds: Math.round((delayMs + heard.playoutMs) / 100) / 10 }),
+    qualityInWords(heard),
     ...(copies > 0 ? [t('passedOn', { count: copies })] : []),
+  ];
+  return [
+    t('listeners', { count: Math.max(1, listeners) }),
+    ...(state === 'playing' ? reception : []),
+    ...(isRecorded ? [t('recorded')] : []),
   ];
 }
 
@@ -179,7 +209,8 @@ function noteOf(heard: ListeningState, isAnnounced: boolean): string {
   const { status, waitedSeconds, missing, isSuspended } = heard;
   const state = status?.state ?? 'seeking';
   if (state === 'playing' && isSuspended) return t('suspended.listening');
-  if (state === 'playing') return missing ? t(`missing.${missing}`) : '';
+  if (state === 'playing' && missing) return t(`missing.${missing}`);
+  if (state === 'playing') return heard.isSilent ? silenceInWords('sender') : '';
   // A device can listen in only one tab, so the engine ends the listening of one tab when another begins.
   if (state === 'ended' && isAnnounced) return t('state.elsewhere');
   const isLong = state === 'seeking' && waitedSeconds >= LONG_WAIT_SECONDS;

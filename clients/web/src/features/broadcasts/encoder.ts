@@ -1,7 +1,9 @@
 // Encodes an input with WebCodecs. The blocks of sound-worklet.ts give both tracks their pace and their timestamps.
 
 import type { BroadcastTracks, MediaChunk } from '@rockpool/client-core';
+import { Held } from '../../ui/held.ts';
 import type { Input, Picture } from './input.ts';
+import { Loudness } from './loudness.ts';
 import workletUrl from './sound-worklet.ts?worker&url';
 
 /** The first codec that the browser can encode is used. All browsers decode VP8. */
@@ -11,12 +13,16 @@ const KEY_FRAME_US = 2_000_000;
 /** With more frames waiting, the processor is too slow, and a frame is left out. */
 const QUEUED_FRAMES_MAX = 2;
 const OPUS_RATE = 48_000;
+const LEVEL_US = 100_000;
 
 export const canEncode = () => 'AudioEncoder' in window && 'VideoEncoder' in window;
 
 export class Encoder {
   /** Shows what is sent. */
   readonly canvas = document.createElement('canvas');
+  /** The level of the sound that is sent, from 0 to 1. */
+  readonly level = new Held(0);
+  readonly loudness = new Loudness();
   tracks: BroadcastTracks = {};
   readonly #context: AudioContext;
   readonly #input: Input;
@@ -24,6 +30,7 @@ export class Encoder {
   #video: { readonly encoder: VideoEncoder; readonly config: VideoEncoderConfig } | undefined;
   #frames = 0;
   #nextFrameUs = 0;
+  #nextLevelUs = 0;
   #keyFrameUs = Number.NEGATIVE_INFINITY;
 
   constructor(context: AudioContext, input: Input) {
@@ -97,6 +104,11 @@ export class Encoder {
       const sound = new AudioData({ ...shape, timestamp, data });
       this.#audio.encode(sound);
       sound.close();
+      this.loudness.add(data, (numberOfFrames * 1000) / sampleRate);
+    }
+    if (timestamp >= this.#nextLevelUs) {
+      this.#nextLevelUs = timestamp + LEVEL_US;
+      this.level.set(this.loudness.takeLevel());
     }
     if (timestamp >= this.#nextFrameUs) this.#encodeFrame(timestamp);
   }

@@ -5,15 +5,20 @@ import type {
   BroadcastView,
   Id,
   ListenerStatus,
+  ListeningSession,
   MediaChunk,
   Rockpool,
 } from '@rockpool/client-core';
 import { logged } from '../../platform/log.ts';
 import { Held } from '../../ui/held.ts';
 import { ownError } from '../../ui/own-error.ts';
-import { type Player, picturePlayer, soundPlayer } from './players.ts';
+import { Loudness } from './loudness.ts';
+import { picturePlayer } from './picture-player.ts';
+import { PlayedMeter } from './played.ts';
+import type { Player } from './players.ts';
 import { PLAYOUT_MS, Playout } from './playout.ts';
 import { runningContext } from './running-context.ts';
+import { soundPlayer } from './sound-player.ts';
 import { t } from './texts.ts';
 
 export interface ListeningState {
@@ -21,6 +26,13 @@ export interface ListeningState {
   /** The time since the last chunk has arrived. */
   readonly waitedSeconds: number;
   readonly isMuted: boolean;
+  /** From 0 to 1. */
+  readonly volume: number;
+  /** How much of each track was played in the last seconds. */
+  readonly soundPercent: number;
+  readonly picturePercent: number;
+  /** The sound arrives, but has been nothing but silence. */
+  readonly isSilent?: boolean;
   /** The time from the arrival of a chunk until it is played. */
   readonly playoutMs: number;
   /** The browser has suspended the audio context. */
@@ -33,6 +45,8 @@ export interface ListeningState {
 const CANNOT_DECODE = ownError(t, 'cannotDecode');
 /** The engine reports every second. A silence of this length means that it has moved to another tab, so it is asked again. */
 const ENGINE_SILENCE_MS = 4_000;
+/** Opus is decoded at this rate, whatever it was made from. */
+const OPUS_RATE = 48_000;
 
 /** A page listens to one broadcast at a time. */
 export const listening = new Held<Listening | undefined>(undefined);
@@ -49,17 +63,25 @@ export class Listening {
   readonly state = new Held<ListeningState>({
     waitedSeconds: 0,
     isMuted: false,
+    volume: 1,
+    soundPercent: 100,
+    picturePercent: 100,
     playoutMs: PLAYOUT_MS,
   });
   readonly canvas = document.createElement('canvas');
   readonly poolId: Id;
   readonly broadcast: BroadcastView;
   readonly #rockpool: Rockpool;
-  readonly #context = runningContext();
-  readonly #volume = this.#context.createGain();
-  readonly #playout = new Playout();
+  readonly #context: AudioContext;
+  readonly #volume: GainNode;
+  readonly #playout: Playout;
+  readonly #meter = new PlayedMeter();
+  readonly #loudness = new Loudness();
+  /** The first chunks wait here until the playout has settled. */
+  #held: MediaChunk[] | undefined = [];
+  #lastDueMs = 0;
   #players: Partial<Record<MediaChunk['track'], Player | undefined>> = {};
-  #session: { stop(): void } | undefined;
+  #session: ListeningSession | undefined;
   #attempt = 0;
   #wasRefused = false;
   #watch: ReturnType<typeof setTimeout> | undefined;
@@ -69,13 +91,18 @@ export class Listening {
     this.#rockpool = rockpool;
     this.poolId = poolId;
     this.broadcast = broadcast;
+    const { audio, isFilm } = broadcast;
+    this.#context = runningContext(audio?.codec === 'opus' ? OPUS_RATE : audio?.sampleRate);
+    this.#playout = new Playout(isFilm);
+    this.#volume = this.#context.createGain();
     this.#volume.connect(this.#context.destination);
   }
 
   async start(): Promise<void> {
-    const tracks = this.broadcast;
-    const audio = tracks.audio && (await soundPlayer(tracks.audio, this.#volume, this.#playout));
-    const video = tracks.video && (await picturePlayer(tracks.video, this.canvas, this.#playout));
+    const [tracks, timing] = [this.broadcast, { playout: this.#playout, meter: this.#meter }];
+    const audio =
+      tracks.audio && (await soundPlayer(tracks.audio, this.#volume, timing, this.#loudness));
+    const video = tracks.video && (await picturePlayer(tracks.video, this.canvas, timing));
     this.#players = { audio, video };
     if (!audio && !video) return this.#stop({ error: CANNOT_DECODE });
     if (tracks.audio && !audio) this.state.change({ missing: 'audio' });
@@ -84,8 +111,14 @@ export class Listening {
   }
 
   setMuted(isMuted: boolean): void {
-    this.#volume.gain.value = isMuted ? 0 : 1;
+    // The ear hears the square of the slider's position as even steps.
+    this.#volume.gain.value = isMuted ? 0 : this.state.get().volume ** 2;
     this.state.change({ isMuted });
+  }
+
+  setVolume(volume: number): void {
+    this.state.change({ volume });
+    this.setMuted(false);
   }
 
   close(): void {
@@ -115,19 +148,57 @@ export class Listening {
   }
 
   #onChunks(chunks: readonly MediaChunk[]): void {
-    for (const { timestampUs, track } of chunks)
-      this.#playout.onArrived(timestampUs, performance.now(), track === 'audio');
-    for (const chunk of chunks) this.#players[chunk.track]?.add(chunk);
+    const [playout, nowMs] = [this.#playout, performance.now()];
+    if (playout.isSettled(nowMs)) this.#playHeld();
+    for (const chunk of chunks) {
+      playout.onArrived(chunk.timestampUs, nowMs, chunk.track === 'audio');
+      this.#lastDueMs = nowMs + playout.waitMs;
+      if (this.#held) this.#held.push(chunk);
+      else this.#players[chunk.track]?.add(chunk);
+    }
+  }
+
+  /** Old pictures are needed for decoding the new ones, but old sound is not. */
+  #playHeld(): void {
+    for (const chunk of this.#held ?? []) {
+      const isOld = this.#playout.dueMs(chunk.timestampUs) < performance.now() + PLAYOUT_MS / 4;
+      if (chunk.track === 'video' || !isOld) this.#players[chunk.track]?.add(chunk);
+    }
+    this.#held = undefined;
   }
 
   #onStatus(status: ListenerStatus): void {
-    const waitedSeconds = status.state === 'playing' ? 0 : this.state.get().waitedSeconds + 1;
-    if (status.state === 'ended' || status.state === 'refused') this.#stop({ status });
-    else {
-      this.#watchEngine();
-      const isSuspended = this.#players.audio !== undefined && this.#context.state !== 'running';
-      this.state.change({ status, waitedSeconds, isSuspended, playoutMs: this.#playout.waitMs });
+    if (status.state === 'ended' || status.state === 'refused') {
+      this.#playHeld();
+      // The end of the broadcast is still in the buffer.
+      clearTimeout(this.#watch);
+      this.#watch = setTimeout(() => this.#stop({ status }), this.#lastDueMs - performance.now());
+      return;
     }
+    const isPlaying = status.state === 'playing';
+    this.#watchEngine();
+    this.#playout.expect(status.roundTripMs ?? 0);
+    if (this.#playout.isSettled(performance.now())) this.#playHeld();
+    this.state.change({
+      ...{ status, playoutMs: this.#playout.waitMs, isSilent: this.#loudness.isDead },
+      ...(isPlaying && this.#reportPlayed(status)),
+      waitedSeconds: isPlaying ? 0 : this.state.get().waitedSeconds + 1,
+      isSuspended: this.#players.audio !== undefined && this.#context.state !== 'running',
+    });
+  }
+
+  /** A track that this browser cannot decode counts as not played at all. */
+  #reportPlayed({ thinnedPercent = 0 }: ListenerStatus) {
+    const { soundPercent, picturePercent } = this.#meter.read(performance.now());
+    const hasPictures = this.state.get().missing !== 'video';
+    const played = {
+      soundPercent: this.broadcast.audio ? soundPercent : 100,
+      picturePercent: hasPictures ? Math.min(picturePercent, 100 - thinnedPercent) : 0,
+    };
+    Promise.resolve(this.#session?.report?.(played)).catch(
+      logged('The engine did not hear what was played.'),
+    );
+    return played;
   }
 
   #stop(last: Partial<ListeningState>): void {

@@ -1,5 +1,6 @@
 // Records what a broadcast sends into a file that ordinary players open.
 
+import { logged } from '../../platform/log.ts';
 import { timeInName } from '../../ui/file-name.ts';
 import type { Input } from './input.ts';
 import { t } from './texts.ts';
@@ -33,10 +34,16 @@ export function record(
   recorder.ondataavailable = ({ data }) => parts.push(data);
   const stopped = new Promise((resolve) => recorder.addEventListener('stop', resolve));
   recorder.start(PART_MS);
+  // Loaded now, because no server may answer when the broadcast ends.
+  const repacking = import('./repack.ts').catch(logged('A recording will have no duration.'));
   return async () => {
     recorder.stop();
     await stopped;
-    const file = new File(parts, name, { type });
-    return file.size > 0 ? file : undefined;
+    const recorded = new Blob(parts);
+    if (recorded.size === 0) return undefined;
+    const repacked = await (await repacking)
+      ?.repack(recorded, ending)
+      .catch(logged('A recording has no duration.'));
+    return new File([repacked ?? recorded], name, { type });
   };
 }

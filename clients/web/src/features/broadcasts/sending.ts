@@ -30,6 +30,11 @@ export interface SendingChoice extends InputChoice {
 
 export interface SendingState {
   readonly listeners: number;
+  /** The listeners that do not play all of the sound, or of the pictures. */
+  readonly withGaps?: number;
+  readonly withFewerPictures?: number;
+  /** The input has given nothing but silence. */
+  readonly isSilent?: boolean;
   readonly isMuted: boolean;
   readonly isReduced: boolean;
   /** The browser has suspended the audio context, which sets the pace of both tracks. */
@@ -113,6 +118,7 @@ export class Sending {
     if (!isPrepared || isOver()) return undefined;
     const started = await rockpool.startBroadcast(poolId, {
       ...{ title, relays, isRecorded, ...encoder.tracks },
+      isFilm: choice.kind === 'file',
       onStatus: (status) => this.#onStatus(status),
     });
     if (!started.ok) return started;
@@ -125,13 +131,16 @@ export class Sending {
     return { ok: true, value: undefined };
   }
 
-  #onStatus({ isEnded, listeners, isCongested }: SourceStatus): void {
+  #onStatus(status: SourceStatus): void {
+    const { isEnded, listeners, isCongested, withGaps = 0, withFewerPictures = 0 } = status;
     if (isEnded) void this.end(true);
     const before = this.#quality;
     this.#quality = nextQuality(before, isCongested);
     const { share } = this.#quality;
     if (share !== before.share) this.encoder.setQuality(share);
     const isSuspended = this.#context.state !== 'running';
-    this.state.change({ listeners, isReduced: share < 1, isSuspended });
+    const audience = { listeners, withGaps, withFewerPictures };
+    const isSilent = this.encoder.loudness.isDead;
+    this.state.change({ ...audience, isReduced: share < 1, isSuspended, isSilent });
   }
 }

@@ -1,0 +1,159 @@
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { accessibilityFaults } from '../kit/accessibility.ts';
+import { isOnPath } from '../kit/is-on-path.ts';
+import type { ClusterTest, Journey } from '../kit/journey.ts';
+import { broadcastCounter, chooseLive, gatherAudience } from '../kit/live/audience.ts';
+import { CounterReader } from '../kit/live/counter-camera.ts';
+import { countPlayedBlocks } from '../kit/live/sound.ts';
+import type { Person } from '../kit/person.ts';
+
+const execute = promisify(execFile);
+
+export const journey: Journey = {
+  name: 'broadcast-playback',
+  tier: 'nightly',
+  summary: 'what both sides of a broadcast see and hear, also in older browsers; recording; files',
+  missingRequirement: async () =>
+    (await isOnPath('ffmpeg')) ? undefined : 'ffmpeg is missing; install the package ffmpeg',
+  runOnCluster: async (test) => {
+    const { source, others } = await test.step('two people are in a pool', async () =>
+      gatherAudience(await test.cluster.firstAdminLink(), 1, (name) => test.person(name)));
+    const [listener] = others;
+    if (listener === undefined) throw new Error('nobody listens');
+    await test.step('one sees the picture of the other', () => broadcastCounter(source, others));
+    await controls(test, source, listener);
+    await source.press('End the broadcast');
+    await listener.page.getByText('The broadcast has ended.').waitFor();
+    await recordAndReplay(test, source, listener);
+    await filmWithoutSound(test, source, listener);
+    await broadcastCounter(source, others);
+    await withoutWebCodecs(test, listener);
+    assert.deepEqual([...source.complaints, ...listener.complaints], []);
+  },
+};
+
+async function controls(test: ClusterTest, source: Person, listener: Person): Promise<void> {
+  const { page } = listener;
+  const inspect = async (person: Person, name: string) => {
+    assert.deepEqual(await accessibilityFaults(person.page), []);
+    const directory = test.options.shotsDirectory;
+    if (directory) await person.screenshot(join(directory, `broadcast-${name}.png`));
+  };
+  await test.step('the sender sees the level, and the listener has a volume', async () => {
+    await source.page.locator('progress[aria-label="Your sound"]:not([value="0"])').waitFor();
+    await page.setViewportSize({ width: 390, height: 780 });
+    await listener.press('Mute');
+    assert.equal(await page.getByLabel('Volume').inputValue(), '0');
+    await page.getByLabel('Volume').fill('50');
+    await page.getByRole('button', { name: 'Mute', pressed: false }).waitFor();
+    await inspect(source, 'level');
+    await inspect(listener, 'volume');
+  });
+  await test.step('the picture fills the window, with and without a full screen', async () => {
+    await listener.press('Full screen');
+    await page.waitForFunction(() => document.fullscreenElement !== null);
+    await listener.press('Leave full screen');
+    await page.waitForFunction(() => document.fullscreenElement === null);
+    await page.evaluate(() => void Object.defineProperty(document, 'fullscreenEnabled', {}));
+    await listener.press('Full screen');
+    const box = await page.getByRole('dialog').locator('canvas').boundingBox();
+    assert.deepEqual(box, { x: 0, y: 0, width: 390, height: 780 });
+    await inspect(listener, 'enlarged');
+    await page.keyboard.press('Escape');
+    await page.locator('.live-panel canvas').waitFor();
+    await page.setViewportSize({ width: 1100, height: 760 });
+  });
+  await test.step('both are told when sound arrives but is not played', async () => {
+    await page.evaluate(() => {
+      const state = { value: 'suspended', configurable: true };
+      Object.defineProperty(AudioContext.prototype, 'state', state);
+    });
+    await page.getByText('poor reception').waitFor();
+    await source.page.getByText('1 has gaps in the sound').waitFor();
+    await page.evaluate(() => Reflect.deleteProperty(AudioContext.prototype, 'state'));
+  });
+}
+
+async function filmWithoutSound(test: ClusterTest, source: Person, listener: Person) {
+  await test.step('both are told when the sound of a film cannot be sent', async () => {
+    const path = join(test.cluster.dataDirectory, 'ac3.mkv');
+    const inputs = '-f lavfi -i color=size=160x90:rate=5 -f lavfi -i sine';
+    await execute('ffmpeg', [...`${inputs} -t 90 -c:v libvpx -c:a ac3`.split(' '), path]);
+    await chooseLive(source, 'Start a broadcast');
+    await source.page.getByLabel('What to broadcast').selectOption('file');
+    await source.page.getByLabel('File', { exact: true }).setInputFiles(path);
+    await source.press('Go live');
+    await listener.press('Watch');
+    await source.page.getByText('this browser cannot play its format').waitFor();
+    await listener.page.getByText('The sender has sent only silence').waitFor();
+    await source.press('End the broadcast');
+    await listener.page.getByText('The broadcast has ended.').waitFor();
+  });
+}
+
+async function withoutWebCodecs(test: ClusterTest, person: Person): Promise<void> {
+  const { page } = person;
+  const remove = (name: string) => page.evaluate((it) => Reflect.deleteProperty(window, it), name);
+  await test.step('a browser without a video decoder plays the sound', async () => {
+    await person.press('Stop listening');
+    await remove('VideoDecoder');
+    await person.press('Watch');
+    await page.getByText('you get the sound only').waitFor();
+    await (await countPlayedBlocks(page)).untilHeard();
+  });
+  for (const name of ['AudioDecoder', 'WebAssembly']) {
+    await test.step(`a browser without ${name} plays it too`, async () => {
+      await person.press('Stop listening');
+      const removed = await page.evaluateHandle((it) => ({ [it]: Reflect.get(window, it) }), name);
+      await remove(name);
+      const sound = await countPlayedBlocks(page);
+      await person.press('Watch');
+      await sound.untilHeard();
+      await removed.evaluate((it) => void Object.assign(window, it));
+    });
+  }
+  await test.step('a browser without both is told', async () => {
+    await person.press('Stop listening');
+    await Promise.all(['AudioDecoder', 'AudioEncoder', 'WebAssembly'].map(remove));
+    await person.press('Watch');
+    await page.getByText('This browser cannot play this broadcast.').waitFor();
+    await chooseLive(person, 'Start a broadcast');
+    await page.getByText('This browser cannot broadcast.').waitFor();
+  });
+}
+
+async function recordAndReplay(test: ClusterTest, source: Person, listener: Person): Promise<void> {
+  const reader = await CounterReader.start(listener.page, '.broadcast-picture canvas');
+  const path = await test.step('a recorded broadcast becomes a file of the pool', async () => {
+    await chooseLive(source, 'Start a broadcast');
+    await source.page.getByLabel('What to broadcast').selectOption('camera');
+    await source.page.getByRole('switch', { name: 'Record it' }).check();
+    await source.press('Go live');
+    await listener.page.getByText('being recorded').waitFor();
+    await listener.press('Watch');
+    await reader.after(Date.now(), 25);
+    await source.press('End the broadcast');
+    const card = listener.page.getByLabel(/^File Broadcast .*\.webm/).first();
+    const [name = ''] =
+      /Broadcast .*\.webm/.exec((await card.getAttribute('aria-label')) ?? '') ?? [];
+    return listener.save(name, 60_000);
+  });
+  await test.step('the file has a duration', async () => {
+    const asked = '-v error -show_entries format=duration -of csv=p=0'.split(' ');
+    const { stdout } = await execute('ffprobe', [...asked, path]);
+    assert.ok(Number(stdout) > 3, stdout);
+  });
+  await test.step('that file is broadcast, until it ends', async () => {
+    await chooseLive(source, 'Start a broadcast');
+    await source.page.getByLabel('What to broadcast').selectOption('file');
+    await source.page.getByLabel('File', { exact: true }).setInputFiles(path);
+    const sound = await countPlayedBlocks(listener.page);
+    await source.press('Go live');
+    await listener.press('Watch');
+    await Promise.all([reader.after(Date.now(), 5), sound.untilHeard()]);
+    await listener.page.getByText('The broadcast has ended.').waitFor();
+  });
+}
