@@ -10,7 +10,7 @@ const USAGE = `usage: npm run e2e -- [NAME … | --tier TIER] [--shots DIR] [--m
   NAME           journeys to run; default: those of the tier ci that need nothing but a browser
   --tier TIER    all journeys of a tier: ${TIERS.join(' or ')}
   --list         lists all journeys, or those of a tier
-  --shots DIR    directory for the screenshots of screens, call, broadcast and first-message
+  --shots DIR    directory for the screenshots of screens, call-view, broadcast and first-message
   --minutes N    duration of the journey chaos
   --seed N       repeats the random faults of chaos or disk
   --pairs WORDS  runs only the parts of nat or machine-faults with these words in their name

@@ -74,6 +74,8 @@ async function gather({ servers, people }: Scene): Promise<void> {
   for (const person of people) {
     await person.rename(person.name);
     await useCounterCamera(person.page);
+    // Without a graphics processor, pictures that fill a large window take most of the machine.
+    await person.page.setViewportSize({ width: 400, height: 600 });
   }
 }
 

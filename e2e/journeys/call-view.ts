@@ -1,0 +1,200 @@
+// How a call looks on a phone and a laptop, what it says when the browser refuses, and a released page in it.
+import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { accessibilityFaults } from '../kit/accessibility.ts';
+import { becomes } from '../kit/becomes.ts';
+import type { ClusterTest, Journey } from '../kit/journey.ts';
+import { chooseLive } from '../kit/live/audience.ts';
+import { useFaceCameras } from '../kit/live/face-camera.ts';
+import { isAudible } from '../kit/live/sound.ts';
+import type { Person } from '../kit/person.ts';
+import { Program } from '../kit/versions/program.ts';
+
+const RELEASED = 'b3f8dd52';
+const WIDE = { width: 320, height: 180 };
+const UPRIGHT = { width: 180, height: 320 };
+
+interface Scene {
+  readonly test: ClusterTest;
+  /** She has a laptop. */
+  readonly ada: Person;
+  /** He has a phone. */
+  readonly ben: Person;
+  readonly cleo: Person;
+  /** She has the released page. */
+  readonly dora: Person;
+}
+
+export const journey: Journey = {
+  name: 'call-view',
+  tier: 'nightly',
+  summary: 'whole pictures for two and four people, refused sound, and a released page in the call',
+  missingRequirement: () => Program.missingCommit(RELEASED),
+  runOnCluster: async (test) => {
+    const scene = await test.step('four people are in a pool', () => gather(test));
+    await previewBroadcast(scene);
+    await callOfTwo(scene);
+    await callOfFour(scene);
+    assert.deepEqual([...scene.ada.complaints, ...scene.ben.complaints], []);
+  },
+};
+
+async function gather(test: ClusterTest): Promise<Scene> {
+  const ada = await test.person('Ada', { viewport: { width: 1280, height: 800 } });
+  const ben = await test.person('Ben', { viewport: { width: 390, height: 780 }, hasTouch: true });
+  const cleo = await test.person('Cleo', { viewport: { width: 360, height: 500 } });
+  const dora = await test.person('Dora', { serviceWorkers: 'block' });
+  const { webDirectory } = await Program.released(RELEASED);
+  await dora.page.context().route('**', (route) => {
+    const { pathname } = new URL(route.request().url());
+    const path = join(webDirectory, pathname === '/' ? 'index.html' : pathname);
+    return existsSync(path) ? route.fulfill({ path }) : route.continue();
+  });
+  await ada.createAccount(await test.cluster.firstAdminLink(), 'Ada');
+  await ada.createPool('Tide tables');
+  for (const person of [ben, cleo]) await person.joinAsNewcomer(await ada.invite(), person.name);
+  await dora.joinAsNewcomer(await ada.invite());
+  for (const [at, { page }] of [ada, ben, cleo, dora].entries())
+    await useFaceCameras(page, { ...(at === 1 ? UPRIGHT : WIDE), hue: 30 + 80 * at });
+  return { test, ada, ben, cleo, dora };
+}
+
+async function previewBroadcast({ test, ben }: Scene): Promise<void> {
+  await test.step('a broadcast has a preview, and keeps the choice of devices', async () => {
+    await chooseLive(ben, 'Start a broadcast');
+    await ben.page.getByLabel('What to broadcast').selectOption('camera');
+    await ben.page.getByLabel('Microphone', { exact: true }).selectOption({ index: 2 });
+    await ben.page.locator('meter:not([value="0"])[value]').waitFor();
+    await look(test, 'broadcast', ben);
+    await ben.press('Go live');
+    await ben.press('End the broadcast');
+  });
+}
+
+async function callOfTwo({ test, ada, ben }: Scene): Promise<void> {
+  await test.step('Ben sees himself before he calls, and Ada joins muted', async () => {
+    await chooseLive(ben, 'Start a video call');
+    await becomes(() => shapesAt(ben), ['upright']);
+    await look(test, 'preview', ben);
+    assert.equal(await ada.button('Join').count(), 0);
+    await ben.press('Start the call');
+    await holdBackSound(ada);
+    await ada.press('Decline');
+    await ada.press('Join muted');
+    await ben.page.getByRole('img', { name: 'Muted' }).waitFor();
+    await becomes(() => shapesAt(ada), ['upright']);
+  });
+  await test.step('a browser that holds back the sound plays it after a click', async () => {
+    await ada.button('Play the sound').waitFor();
+    await look(test, 'refused', ada);
+    await ada.press('Play the sound');
+    await becomes(() => isAudible(ada.page, '.call-voices audio'), true);
+    await ada.button('Play the sound').waitFor({ state: 'detached' });
+  });
+  await test.step('both pictures are whole', async () => {
+    await ada.press('Camera');
+    await becomes(() => shapesAt(ada), ['upright', 'wide']);
+    await becomes(() => shapesAt(ben), ['wide', 'upright']);
+    await look(test, 'two', ada, ben);
+  });
+  await test.step('Ben flips his camera, and has the microphone of his broadcast', async () => {
+    await ben.press('Flip the camera');
+    await ben.page.locator('[data-look=own] video:not([style*=scale])').waitFor();
+    await ben.press('Choose devices');
+    assert.notEqual(await ben.page.getByLabel('Microphone', { exact: true }).inputValue(), '');
+    await ben.press('Close');
+  });
+  await test.step('a refused speaker is told', async () => {
+    await ada.press('Choose devices');
+    await ada.page.getByLabel('Speaker', { exact: true }).selectOption({ index: 1 });
+    await ada.page.getByText('does not use the speaker').waitFor({ state: 'attached' });
+    await ada.page.getByLabel('Speaker', { exact: true }).selectOption({ index: 0 });
+    await ada.page.getByText('does not use the speaker').waitFor({ state: 'detached' });
+    await ada.press('Close');
+  });
+  await test.step('the picture floats, also while the call is small', async () => {
+    const floats = () => ada.page.evaluate(() => document.pictureInPictureElement !== null);
+    await ada.press('Picture in picture');
+    await becomes(floats, true);
+    await ada.press('Back to the messages');
+    await ben.page.keyboard.press('Escape');
+    await ada.say('Low tide is at six.');
+    await ben.reads('Low tide is at six.');
+    await look(test, 'small', ada, ben);
+    assert.ok(await floats());
+    await ada.press('Picture in picture');
+    await becomes(floats, false);
+    for (const person of [ada, ben]) await person.press('Enlarge the call');
+  });
+}
+
+async function callOfFour({ test, ada, ben, cleo, dora }: Scene): Promise<void> {
+  await test.step('Cleo and the released page join', async () => {
+    await cleo.button('Decline').waitFor({ state: 'detached' });
+    for (const person of [cleo, dora]) {
+      await person.press('Join');
+      await person.press('Camera');
+    }
+    await becomes(() => shapesAt(ada), ['upright', 'wide', 'wide', 'wide']);
+    await becomes(() => shapesAt(ben), ['wide', 'wide', 'wide', 'upright']);
+    await becomes(() => isAudible(ada.page, '.call-voices audio:nth-of-type(3)'), true);
+    await becomes(() => isAudible(dora.page, '.call-tile:nth-of-type(1) audio'), true);
+    await becomes(async () => (await shapesAt(dora)).length, 4);
+    await look(test, 'four', ada, ben);
+  });
+  await test.step('a screen is large, until Ada keeps Ben large', async () => {
+    await cleo.press('Share your screen');
+    for (const { page } of [ada, ben])
+      await page.locator('[data-look=screen][data-large=true]').waitFor();
+    await dora.page.locator('[data-look=screen]').waitFor();
+    await becomes(async () => (await shapesAt(ben)).length, 5);
+    await look(test, 'screen', ada, ben);
+    await ada.page.getByRole('button', { name: /^Keep large: .?Ben/ }).click();
+    await ada.page.locator('[data-large=true]', { hasText: 'Ben' }).waitFor();
+  });
+  for (const [person, left] of [[dora, 2] as const, [cleo, 1] as const]) {
+    await test.step(`${person.name}'s tab is killed`, async () => {
+      const session = await person.page.context().newCDPSession(person.page);
+      // The call gets no answer.
+      session.send('Page.crash').catch(() => {});
+      await person.page.waitForEvent('crash');
+      const killedMs = Date.now();
+      await ada.page.getByText(`With ${left} other device`).waitFor();
+      test.note(`gone after ${Date.now() - killedMs} ms`);
+    });
+  }
+}
+
+/** The shape of each playing picture of the call, or `cut` if its tile has another one. */
+function shapesAt({ page }: Person): Promise<string[]> {
+  return page.locator('.call-tile video').evaluateAll((videos: HTMLVideoElement[]) =>
+    videos
+      .filter(({ videoWidth }) => videoWidth > 0)
+      .map(({ videoWidth, videoHeight, clientWidth, clientHeight }) => {
+        const shape = videoWidth / videoHeight;
+        if (Math.abs(clientWidth / clientHeight / shape - 1) > 0.05) return 'cut';
+        return shape > 1 ? 'wide' : 'upright';
+      }),
+  );
+}
+
+/** As Safari may: no sound before a click in the call, and no other speaker. */
+async function holdBackSound({ page }: Person): Promise<void> {
+  await page.evaluate(() => {
+    const { play } = HTMLMediaElement.prototype;
+    const refuse = () => Promise.reject(new DOMException('', 'NotAllowedError'));
+    HTMLAudioElement.prototype.play = function () {
+      return window.event?.type === 'click' ? play.call(this) : refuse();
+    };
+    HTMLAudioElement.prototype.setSinkId = (id) => (id === '' ? Promise.resolve() : refuse());
+  });
+}
+
+async function look(test: ClusterTest, what: string, ...people: readonly Person[]): Promise<void> {
+  const directory = test.options.shotsDirectory;
+  for (const person of people) {
+    if (directory) await person.screenshot(join(directory, `call-${what}-${person.name}.png`));
+    assert.deepEqual(await accessibilityFaults(person.page), []);
+  }
+}
