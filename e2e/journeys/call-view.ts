@@ -1,14 +1,14 @@
 // How a call looks on a phone and a laptop, what it says when the browser refuses, and a released page in it.
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { accessibilityFaults } from '../kit/accessibility.ts';
 import { becomes } from '../kit/becomes.ts';
-import type { ClusterTest, Journey } from '../kit/journey.ts';
+import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
 import { chooseLive } from '../kit/live/audience.ts';
 import { useFaceCameras } from '../kit/live/face-camera.ts';
 import { isAudible } from '../kit/live/sound.ts';
 import type { Person } from '../kit/person.ts';
+import { MixedCluster, NODES } from '../kit/versions/mixed-cluster.ts';
 import { Program } from '../kit/versions/program.ts';
 
 const RELEASED = 'b3f8dd52';
@@ -16,7 +16,7 @@ const WIDE = { width: 320, height: 180 };
 const UPRIGHT = { width: 180, height: 320 };
 
 interface Scene {
-  readonly test: ClusterTest;
+  readonly test: ClusterTest<MixedCluster>;
   /** She has a laptop. */
   readonly ada: Person;
   /** He has a phone. */
@@ -31,32 +31,43 @@ export const journey: Journey = {
   tier: 'nightly',
   summary: 'whole pictures for two and four people, refused sound, and a released page in the call',
   missingRequirement: () => Program.missingCommit(RELEASED),
-  runOnCluster: async (test) => {
-    const scene = await test.step('four people are in a pool', () => gather(test));
-    await previewBroadcast(scene);
-    await callOfTwo(scene);
-    await callOfFour(scene);
-    assert.deepEqual([...scene.ada.complaints, ...scene.ben.complaints], []);
+  async runStandalone(options, report) {
+    const [current, released] = [await Program.current(), await Program.released(RELEASED)];
+    const { rockpool } = current;
+    const cluster = await MixedCluster.start({ rockpool, webDirectory: released.webDirectory });
+    const run = async (test: ClusterTest<MixedCluster>) => {
+      const scene = await test.step('four people are in a pool', () =>
+        gather(test, current, released),
+      );
+      await previewBroadcast(scene);
+      await callOfTwo(scene);
+      await callOfFour(scene);
+      await float(scene);
+      assert.deepEqual([...scene.ada.complaints, ...scene.ben.complaints], []);
+    };
+    await runOnServers(cluster, run, options, report);
   },
 };
 
-async function gather(test: ClusterTest): Promise<Scene> {
+async function gather(test: Scene['test'], current: Program, released: Program): Promise<Scene> {
+  const kit = await released.load<typeof import('../kit/person.ts')>('e2e/kit/person.ts');
+  const dora = await kit.Person.arrive(test.browser, 'Dora');
+  await dora.createAccount(await test.cluster.firstAdminLink());
+  await dora.createPool('Tide tables');
+  await dora.rename('Dora');
+  // Her page keeps its version, because its service worker has all its files by then.
+  await dora.page.evaluate(() => navigator.serviceWorker.ready.then(() => {}));
+  for (const node of NODES) await test.cluster.run(node, current);
   const ada = await test.person('Ada', { viewport: { width: 1280, height: 800 } });
   const ben = await test.person('Ben', { viewport: { width: 390, height: 780 }, hasTouch: true });
   const cleo = await test.person('Cleo', { viewport: { width: 360, height: 500 } });
-  const dora = await test.person('Dora', { serviceWorkers: 'block' });
-  const { webDirectory } = await Program.released(RELEASED);
-  await dora.page.context().route('**', (route) => {
-    const { pathname } = new URL(route.request().url());
-    const path = join(webDirectory, pathname === '/' ? 'index.html' : pathname);
-    return existsSync(path) ? route.fulfill({ path }) : route.continue();
-  });
-  await ada.createAccount(await test.cluster.firstAdminLink(), 'Ada');
-  await ada.createPool('Tide tables');
-  for (const person of [ben, cleo]) await person.joinAsNewcomer(await ada.invite(), person.name);
-  await dora.joinAsNewcomer(await ada.invite());
+  for (const person of [ada, ben, cleo])
+    await person.joinAsNewcomer(await dora.invite(), person.name);
   for (const [at, { page }] of [ada, ben, cleo, dora].entries())
     await useFaceCameras(page, { ...(at === 1 ? UPRIGHT : WIDE), hue: 30 + 80 * at });
+  // They join from the bar, and not when it rings.
+  for (const person of [ada, cleo])
+    await person.page.addLocatorHandler(person.button('Decline'), (button) => button.click());
   return { test, ada, ben, cleo, dora };
 }
 
@@ -80,7 +91,6 @@ async function callOfTwo({ test, ada, ben }: Scene): Promise<void> {
     assert.equal(await ada.button('Join').count(), 0);
     await ben.press('Start the call');
     await holdBackSound(ada);
-    await ada.press('Decline');
     await ada.press('Join muted');
     await ben.page.getByRole('img', { name: 'Muted' }).waitFor();
     await becomes(() => shapesAt(ada), ['upright']);
@@ -103,7 +113,7 @@ async function callOfTwo({ test, ada, ben }: Scene): Promise<void> {
     await ben.page.locator('[data-look=own] video:not([style*=scale])').waitFor();
     await ben.press('Choose devices');
     assert.notEqual(await ben.page.getByLabel('Microphone', { exact: true }).inputValue(), '');
-    await ben.press('Close');
+    await ben.page.keyboard.press('Escape');
   });
   await test.step('a refused speaker is told', async () => {
     await ada.press('Choose devices');
@@ -111,27 +121,33 @@ async function callOfTwo({ test, ada, ben }: Scene): Promise<void> {
     await ada.page.getByText('does not use the speaker').waitFor({ state: 'attached' });
     await ada.page.getByLabel('Speaker', { exact: true }).selectOption({ index: 0 });
     await ada.page.getByText('does not use the speaker').waitFor({ state: 'detached' });
-    await ada.press('Close');
+    await ada.page.keyboard.press('Escape');
   });
-  await test.step('the picture floats, also while the call is small', async () => {
-    const floats = () => ada.page.evaluate(() => document.pictureInPictureElement !== null);
-    await ada.press('Picture in picture');
-    await becomes(floats, true);
+  await test.step('the call is made small, to read and write', async () => {
     await ada.press('Back to the messages');
     await ben.page.keyboard.press('Escape');
     await ada.say('Low tide is at six.');
     await ben.reads('Low tide is at six.');
     await look(test, 'small', ada, ben);
-    assert.ok(await floats());
-    await ada.press('Picture in picture');
-    await becomes(floats, false);
     for (const person of [ada, ben]) await person.press('Enlarge the call');
+  });
+}
+
+async function float({ test, ada, ben }: Scene): Promise<void> {
+  await test.step('the picture floats, also beside the messages, until Ben hangs up', async () => {
+    const floats = () => ada.page.evaluate(() => document.pictureInPictureElement !== null);
+    await ada.press('Picture in picture');
+    await becomes(floats, true);
+    await ada.press('Back to the messages');
+    await ada.button('Enlarge the call').waitFor();
+    assert.ok(await floats());
+    await ben.press('Hang up');
+    await becomes(floats, false);
   });
 }
 
 async function callOfFour({ test, ada, ben, cleo, dora }: Scene): Promise<void> {
   await test.step('Cleo and the released page join', async () => {
-    await cleo.button('Decline').waitFor({ state: 'detached' });
     for (const person of [cleo, dora]) {
       await person.press('Join');
       await person.press('Camera');
@@ -191,10 +207,11 @@ async function holdBackSound({ page }: Person): Promise<void> {
   });
 }
 
-async function look(test: ClusterTest, what: string, ...people: readonly Person[]): Promise<void> {
+async function look(test: Scene['test'], what: string, ...people: readonly Person[]): Promise<void> {
   const directory = test.options.shotsDirectory;
   for (const person of people) {
     if (directory) await person.screenshot(join(directory, `call-${what}-${person.name}.png`));
-    assert.deepEqual(await accessibilityFaults(person.page), []);
+    // The journey goes on, so that it takes all screenshots, and fails at its end.
+    person.complaints.push(...(await accessibilityFaults(person.page)));
   }
 }
