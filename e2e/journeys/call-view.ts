@@ -37,8 +37,7 @@ export const journey: Journey = {
     const cluster = await MixedCluster.start({ rockpool, webDirectory: released.webDirectory });
     const run = async (test: ClusterTest<MixedCluster>) => {
       const scene = await test.step('four people are in a pool', () =>
-        gather(test, current, released),
-      );
+        gather(test, current, released));
       await previewBroadcast(scene);
       await callOfTwo(scene);
       await callOfFour(scene);
@@ -201,13 +200,19 @@ async function holdBackSound({ page }: Person): Promise<void> {
     const { play } = HTMLMediaElement.prototype;
     const refuse = () => Promise.reject(new DOMException('', 'NotAllowedError'));
     HTMLAudioElement.prototype.play = function () {
-      return window.event?.type === 'click' ? play.call(this) : refuse();
+      if (window.event?.type !== 'click') return refuse();
+      HTMLAudioElement.prototype.play = play;
+      return play.call(this);
     };
     HTMLAudioElement.prototype.setSinkId = (id) => (id === '' ? Promise.resolve() : refuse());
   });
 }
 
-async function look(test: Scene['test'], what: string, ...people: readonly Person[]): Promise<void> {
+async function look(
+  test: Scene['test'],
+  what: string,
+  ...people: readonly Person[]
+): Promise<void> {
   const directory = test.options.shotsDirectory;
   for (const person of people) {
     if (directory) await person.screenshot(join(directory, `call-${what}-${person.name}.png`));

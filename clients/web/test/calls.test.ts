@@ -83,6 +83,14 @@ t.test(
   },
 );
 
+t.test('after an answer that came too late, the next one gets more time', async (t) => {
+  const { after, hears, signals } = newLink(t, true);
+  await after(0);
+  await after(2_000);
+  await hears('answer', signals[0]!.round);
+  t.same([await after(3_999), await after(1)], ['', 'offer,candidate']);
+});
+
 t.test('the other side asks for an offer, and answers only newer ones', async (t) => {
   const { after, hears } = newLink(t, false);
   t.same([await after(0), await after(499), await after(1)], ['request', '', 'request']);

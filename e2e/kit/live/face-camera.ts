@@ -15,7 +15,15 @@ export async function useFaceCameras(
       const oval = (colour: string, x: number, y: number, across: number, down: number) => {
         pen.fillStyle = colour;
         pen.beginPath();
-        pen.ellipse(width / 2 + x * unit, height / 2 + y * unit, across * unit, down * unit, 0, 0, 7);
+        pen.ellipse(
+          width / 2 + x * unit,
+          height / 2 + y * unit,
+          across * unit,
+          down * unit,
+          0,
+          0,
+          7,
+        );
         pen.fill();
       };
       setInterval(() => {
@@ -29,7 +37,10 @@ export async function useFaceCameras(
       return canvas.captureStream();
     };
     const devices = navigator.mediaDevices;
-    const [capture, list] = [devices.getUserMedia.bind(devices), devices.enumerateDevices.bind(devices)];
+    const [capture, list] = [
+      devices.getUserMedia.bind(devices),
+      devices.enumerateDevices.bind(devices),
+    ];
     const back = { kind: 'videoinput', deviceId: 'back', groupId: 'back', label: 'Back camera' };
     devices.enumerateDevices = async () => [...(await list()), back as MediaDeviceInfo];
     devices.getDisplayMedia = async () => film(true);

@@ -29,8 +29,9 @@ export interface LinkHost {
 /** How often `check` is to be called. */
 export const CHECK_MS = 250;
 const REQUEST_PAUSE_MS = 500;
-/** An offer without an answer is replaced after this time. */
+/** An offer without an answer is replaced after this time, which doubles if the answer then comes after all. */
 const ANSWER_WAIT_MS = 2_000;
+const ANSWER_WAIT_MAX_MS = 8_000;
 /** ICE gets this long for an answered offer, and more each time. */
 const ICE_WAIT_MS = 5_000;
 const ICE_WAIT_MAX_MS = 30_000;
@@ -58,6 +59,7 @@ export class CallLink {
   #wasConnected = false;
   #offeredMs = Number.NEGATIVE_INFINITY;
   #isAnswered = false;
+  #answerWaitMs = ANSWER_WAIT_MS;
   #requestedMs = Number.NEGATIVE_INFINITY;
   #signalledMs = Number.NEGATIVE_INFINITY;
   #spokeMs = Number.NEGATIVE_INFINITY;
@@ -74,7 +76,7 @@ export class CallLink {
     const isConnected = this.#connection?.connectionState === 'connected';
     this.#troubleMs = isConnected ? undefined : (this.#troubleMs ?? nowMs);
     this.#wasConnected ||= isConnected;
-    if (isConnected) this.#attempts = 0;
+    if (isConnected) [this.#attempts, this.#answerWaitMs] = [0, ANSWER_WAIT_MS];
     else this.restart();
     const [heard] = this.#connection?.getReceivers()[0]?.getSynchronizationSources() ?? [];
     if (isConnected && (heard?.audioLevel ?? 0) > SPEAKING_LEVEL) this.#spokeMs = nowMs;
@@ -99,7 +101,7 @@ export class CallLink {
     const nowMs = performance.now();
     if (this.#host.isOffering) {
       const iceMs = Math.min(ICE_WAIT_MAX_MS, ICE_WAIT_MS * Math.max(1, this.#attempts));
-      if (nowMs - this.#offeredMs < (this.#isAnswered ? iceMs : ANSWER_WAIT_MS)) return;
+      if (nowMs - this.#offeredMs < (this.#isAnswered ? iceMs : this.#answerWaitMs)) return;
       [this.#offeredMs, this.#isAnswered] = [nowMs, false];
       this.#step(() => this.#offer());
     } else if (nowMs - this.#requestedMs >= REQUEST_PAUSE_MS) {
@@ -111,6 +113,9 @@ export class CallLink {
   onSignal({ kind, round, text }: CallSignal): void {
     const { isOffering } = this.#host;
     this.#signalledMs = performance.now();
+    // Otherwise a slow device or path would answer each offer just after it was replaced, and never connect.
+    if (kind === 'answer' && round < this.#round)
+      this.#answerWaitMs = Math.min(ANSWER_WAIT_MAX_MS, 2 * this.#answerWaitMs);
     if (kind === 'request' && isOffering) {
       // The other side has no connection: it has missed the offer, or has given this device up for a while.
       if (round === 0 && performance.now() - this.#offeredMs >= REQUEST_PAUSE_MS) {

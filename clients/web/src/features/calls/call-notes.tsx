@@ -10,8 +10,9 @@ import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { useHeld } from '../../ui/held.ts';
 import { useAction } from '../../ui/use-action.ts';
+import { listInWords } from '../../ui/words.ts';
 import type { CallProps } from './call-tiles.tsx';
-import { isGone } from './partners.ts';
+import { isGone, type Partner } from './partners.ts';
 import { t } from './texts.ts';
 
 export function CallFacts({ call }: Pick<CallProps, 'call'>) {
@@ -23,6 +24,12 @@ export function CallFacts({ call }: Pick<CallProps, 'call'>) {
 export function CallNotes({ call, pool }: CallProps) {
   const { partners, isPreview, unplayed, isSpeakerRefused } = useHeld(call.state);
   const { callLines } = useSlots();
+  // One note names all who have the same trouble, so that the pictures keep their room.
+  const note = (trouble: 'gone' | 'noPath', troubled: readonly Partner[]) => {
+    const names = troubled.map(({ userId }) => nameOf(pool, userId));
+    const values = { names: listInWords(names), count: names.length };
+    return names.length > 0 && <LiveNote text={t(trouble, values)} />;
+  };
   return (
     <div className="call-notes">
       {pool && !isPreview && drawAll(callLines, { pool })}
@@ -35,11 +42,11 @@ export function CallNotes({ call, pool }: CallProps) {
         </LiveNote>
       )}
       {isSpeakerRefused && <LiveNote text={t('speakerRefused')} />}
-      {partners.map((partner) => {
-        const trouble = isGone(partner) ? 'gone' : partner.phase === 'noPath' && 'noPath';
-        const name = nameOf(pool, partner.userId);
-        return trouble && <LiveNote key={partner.link} text={t(trouble, { name })} />;
-      })}
+      {note('gone', partners.filter(isGone))}
+      {note(
+        'noPath',
+        partners.filter((it) => it.phase === 'noPath' && !isGone(it)),
+      )}
     </div>
   );
 }
