@@ -33,7 +33,7 @@ t.test('[PEER-15] an introduction has a version and a limit', async (t) => {
 t.test('[PEER-15] an introduced node is known until the list names it', async (t) => {
   const list = listOf(one);
   const known = new KnownNodes(list);
-  known.introduce([one, two, three]);
+  known.introduce([one, two, three], one.id);
   t.same(known.all(), [one, two, three]);
   t.same([known.byId(two.id), known.byFingerprint(three.fingerprint)], [two, three]);
   list.apply({ kind: 'add', node: two });
@@ -50,7 +50,7 @@ t.test(
     list.apply({ kind: 'beginDeparture', id: two.id });
     list.apply({ kind: 'endDeparture', id: two.id });
     const known = new KnownNodes(list);
-    known.introduce([one, two]);
+    known.introduce([one, two], one.id);
     t.same(known.all(), [renewed]);
     t.equal(known.byFingerprint(one.fingerprint), undefined);
   },
@@ -58,7 +58,19 @@ t.test(
 
 t.test('[PEER-15] only the newest introduced nodes are kept', async (t) => {
   const known = new KnownNodes(listOf());
-  known.introduce(nodesOf(NODES_MAX));
-  known.introduce([nodeOf(200)]);
+  known.introduce(nodesOf(NODES_MAX), one.id);
+  known.introduce([nodeOf(200)], one.id);
   t.same(known.all(), [...nodesOf(NODES_MAX).slice(1), nodeOf(200)]);
+});
+
+t.test('[PEER-15] what a node has introduced is forgotten once it has left', async (t) => {
+  const list = listOf(one, two);
+  const known = new KnownNodes(list);
+  known.introduce([three], two.id);
+  known.introduce([nodeOf(4)], three.id);
+  list.apply({ kind: 'beginDeparture', id: two.id });
+  t.same(known.settle(), []);
+  list.apply({ kind: 'endDeparture', id: two.id });
+  known.settle();
+  t.same(known.all(), [one]);
 });

@@ -64,7 +64,7 @@ export class PeerGreetings {
       this.#parts.options.logger.warn(fields, 'the list of nodes of a peer cannot be read');
       return;
     }
-    this.known.introduce(nodes);
+    this.known.introduce(nodes, sender);
     this.#parts.transport()?.membersChanged();
   }
 

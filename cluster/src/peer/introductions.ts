@@ -30,6 +30,8 @@ export class KnownNodes {
   readonly #listed: Listed;
   /** By node id. */
   readonly #introduced = new Map<string, MemberNode>();
+  /** By id of an introduced node, the listed node from which the introduction came, maybe through others. */
+  readonly #sponsors = new Map<string, string>();
 
   constructor(listed: Listed) {
     this.#listed = listed;
@@ -44,22 +46,31 @@ export class KnownNodes {
     [...this.#introduced.values()].find((node) => node.fingerprint === fingerprint);
 
   /** The sender's list may be older than this node's, so it changes nothing about nodes that are or were listed. */
-  introduce(nodes: readonly MemberNode[]): void {
+  introduce(nodes: readonly MemberNode[], sender: string): void {
+    const sponsor = this.#sponsors.get(sender) ?? sender;
     for (const node of nodes) {
       if (this.#isSettled(node.id)) continue;
       this.#introduced.delete(node.id);
       this.#introduced.set(node.id, node);
+      this.#sponsors.set(node.id, sponsor);
     }
     for (const oldest of this.#introduced.keys()) {
-      if (this.#introduced.size > NODES_MAX) this.#introduced.delete(oldest);
+      if (this.#introduced.size > NODES_MAX) this.#forget(oldest);
     }
   }
 
-  /** Called after the list has changed. Forgets the introduced nodes that it now names, and returns their ids. */
+  /** Called after the list has changed. Forgets the nodes that it now names or whose sponsor has left, and returns their ids. */
   settle(): readonly string[] {
-    const settled = [...this.#introduced.keys()].filter((id) => this.#isSettled(id));
-    for (const id of settled) this.#introduced.delete(id);
+    const settled = [...this.#introduced.keys()].filter((id) => {
+      return this.#isSettled(id) || this.#listed.node(this.#sponsors.get(id) ?? '') === undefined;
+    });
+    for (const id of settled) this.#forget(id);
     return settled;
+  }
+
+  #forget(id: string): void {
+    this.#introduced.delete(id);
+    this.#sponsors.delete(id);
   }
 
   #isSettled(id: string): boolean {
