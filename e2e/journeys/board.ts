@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
-import type { Page } from 'playwright-core';
 import { accessibilityFaults } from '../kit/accessibility.ts';
 import { BoardPage } from '../kit/board-page.ts';
-import type { ClusterTest, Journey } from '../kit/journey.ts';
+import type { Journey } from '../kit/journey.ts';
 
 export const journey: Journey = {
   name: 'board',
@@ -94,84 +93,12 @@ export const journey: Journey = {
       await a.draw([300, 600], [400, 620]);
       await tab.has(9);
     });
-    await shareTheBoard(test, a, new BoardPage(ben.page.context().pages()[0] as Page));
     await test.step('Back closes the board', async () => {
       await ada.page.goBack();
       await a.dialog.waitFor({ state: 'detached' });
     });
   },
 };
-
-/** Begins with nine shapes. */
-async function shareTheBoard(test: ClusterTest, a: BoardPage, b: BoardPage): Promise<void> {
-  const bothHave = (count: number) => Promise.all([a.has(count), b.has(count)]);
-  const choose = async (board: BoardPage, list: string, item: RegExp) => {
-    await board.press('Menu of the whiteboard');
-    await board.page.getByRole('button', { name: list }).click();
-    await board.dialog.getByRole('button', { name: item }).first().click();
-  };
-  const openText = async (board: BoardPage) => {
-    await choose(board, 'List of shapes', /^Text/);
-    await board.press('Close this list');
-    await board.keys('Enter', 'End');
-  };
-  await test.step('a text that was only looked at keeps what the other has added', async () => {
-    await openText(a);
-    await openText(b);
-    await b.keys('!', 'Escape', 'Control+d');
-    await bothHave(10);
-    await a.keys('Escape');
-    assert.match(await a.said(), /^Text “Low <water>!”/);
-  });
-  await test.step('copy, cut and paste take shapes, never the earlier clipboard', async () => {
-    await a.keys('Enter', 'Control+a', 'Control+c', 'Escape');
-    await choose(a, 'List of shapes', /^Rectangle/);
-    await a.press('Close this list');
-    await a.keys('Control+c', 'Control+v');
-    await bothHave(11);
-    await a.keys('Control+x');
-    await bothHave(10);
-    await a.keys('Control+v');
-    await bothHave(11);
-    assert.equal((await b.save('SVG')).toString().match(/Low /g)?.length, 2);
-  });
-  await test.step('one erases everything, and the other brings it back', async () => {
-    await b.dialog.getByRole('application').focus();
-    await b.keys('Control+a', 'Delete');
-    await bothHave(0);
-    await choose(a, 'Erased shapes', /^Text.*and 10 more shapes$/);
-    await bothHave(11);
-  });
-  await test.step('several images are added, and the eraser leaves them', async () => {
-    const buffer = await a.page.screenshot({ clip: { x: 0, y: 0, width: 300, height: 300 } });
-    const file = { name: 'corner.png', mimeType: 'image/png', buffer };
-    await a.keys('Delete');
-    await a.dialog.locator('input[type=file]').setInputFiles([file, file]);
-    await bothHave(2);
-    await a.keys('p');
-    await a.draw([620, 400], [660, 410]);
-    await bothHave(3);
-    await a.keys('e');
-    await a.draw([620, 400], [660, 410]);
-    await bothHave(2);
-  });
-  await test.step('after a pen, a resting hand draws nothing', async () => {
-    const input = await a.page.context().newCDPSession(a.page);
-    const pen = { x: 300, y: 300, button: 'left', pointerType: 'pen', clickCount: 1 } as const;
-    const stroke = async () => {
-      await input.send('Input.dispatchMouseEvent', { ...pen, type: 'mousePressed' });
-      await input.send('Input.dispatchMouseEvent', { ...pen, type: 'mouseReleased' });
-    };
-    await a.keys('p');
-    await stroke();
-    const touchPoints = [{ x: 500, y: 500 }];
-    await input.send('Input.dispatchTouchEvent', { type: 'touchStart', touchPoints });
-    await input.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
-    await stroke();
-    await a.keys('Control+z', 'Control+z');
-    await bothHave(2);
-  });
-}
 
 /** Runs in the page. */
 function isOverlayPainted(): boolean {

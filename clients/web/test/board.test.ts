@@ -276,6 +276,7 @@ t.test('undo keeps a new shape that somebody else has changed since', async (t) 
   a.step('undo');
   merge();
   t.same(b.model.sorted, [moved(kept, 10, 0)]);
+  t.same(b.model.erased, [], 'what was taken back is not offered to others');
   a.step('redo');
   merge();
   t.equal(b.model.count, 2);
@@ -286,10 +287,10 @@ t.test('undo keeps a new shape that somebody else has changed since', async (t) 
 
 t.test('anybody can bring back what was erased, one erasure at a time', async (t) => {
   const { a, b, merge, records, pause } = pool(2);
-  const shapes = Array.from({ length: 5_000 }, (_, at) => rectangle(at));
+  const shapes = Array.from({ length: 5_000 }, (_, at) => rectangle(at + 1));
   a.commit(draftOf(shapes));
   merge();
-  b.commit(new Map([[idOf(0), undefined]]));
+  b.commit(new Map([[idOf(1), undefined]]));
   pause();
   const before = records.length;
   b.commit(new Map(shapes.map(({ id }) => [id, undefined])));
@@ -299,7 +300,7 @@ t.test('anybody can bring back what was erased, one erasure at a time', async (t
   merge();
   a.commit(draftOf(a.model.erased[0] ?? []));
   merge();
-  t.same([b.model.count, b.model.sorted[0], sizes(b.model)], [4_999, rectangle(1), [1]]);
+  t.same([b.model.count, b.model.sorted[0], sizes(b.model)], [4_999, rectangle(2), [1]]);
   a.step('undo');
   t.equal(a.model.count, 0);
 });

@@ -12,6 +12,7 @@ import {
   type Patch,
   type Shape,
   shapeOf,
+  TAKEN_BACK,
 } from './shape.ts';
 import { asClient, decodePatch, ROOT, splitPatch } from './updates.ts';
 
@@ -78,7 +79,7 @@ export class BoardModel {
     let laterOrder = Number.POSITIVE_INFINITY;
     for (const [id, order] of all) {
       const shape = this.get(ERASED + id) === 1 ? lastShapeOf(id, this.get) : undefined;
-      if (shape === undefined) continue;
+      if (shape === undefined || shape.layer === TAKEN_BACK) continue;
       if (laterOrder - order > ONE_ERASURE_ORDERS) lists.push([]);
       lists.at(-1)?.push(shape);
       laterOrder = order;

@@ -76,6 +76,9 @@ export type Patch = ReadonlyMap<string, unknown>;
 export type Draft = ReadonlyMap<string, Shape | undefined>;
 
 export const ERASED = 'e';
+export const LAYER = 'l';
+/** The layer of an erased shape that its author has taken back with Undo. It is not offered for restoring. */
+export const TAKEN_BACK = 0;
 const FIELDS = [
   ['b', 'body'],
   ['x', 'box'],
