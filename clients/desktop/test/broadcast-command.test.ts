@@ -7,6 +7,13 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MediaChunk } from '@rockpool/client-core';
 import { freeTcpPort } from '@rockpool/server';
+import {
+  EncodedPacket,
+  EncodedVideoPacketSource,
+  FilePathTarget,
+  Mp4OutputFormat,
+  Output,
+} from 'mediabunny';
 import t, { type Test } from 'tap';
 import { openMedia } from '../src/features/broadcasts/media-input.ts';
 import { COMMAND, TestNode } from '../testing/index.ts';
@@ -92,6 +99,19 @@ async function* streamOf(path: string): AsyncGenerator<Uint8Array> {
   for (let at = 0; at < bytes.length; at += 1_000) yield bytes.subarray(at, at + 1_000);
 }
 
+/** Written by Mediabunny, because each version of ffmpeg has another option for the angle. */
+async function uprightFilm(): Promise<string> {
+  const path = join(dir, 'upright.mp4');
+  const output = new Output({ format: new Mp4OutputFormat(), target: new FilePathTarget(path) });
+  const source = new EncodedVideoPacketSource('vp8');
+  output.addVideoTrack(source, { rotation: 90 });
+  await output.start();
+  const decoderConfig = { codec: 'vp8', codedWidth: 160, codedHeight: 90 };
+  await source.add(new EncodedPacket(new Uint8Array(10), 'key', 0, 1), { decoderConfig });
+  await output.finalize();
+  return path;
+}
+
 t.test('every container is read whole, as a file and as a stream', async (t) => {
   for (const [name, codecs, expected] of [
     ['a.mp4', `${PICTURE} ${H264} -c:a aac`, ['mp4a.40.2', 'avc1']],
@@ -125,6 +145,7 @@ t.test(
     t.match(await errorsOf(join(dir, 'notes.txt')), /^1 .*format is unknown.*BROADCAST_UNREADABLE/);
     t.match(await errorsOf(join(dir, 'none.mp4')), /^1 .*none.mp4 does not exist/);
     t.match(await errorsOf('-'), /^1 .*BROADCAST_UNREADABLE/);
+    await t.rejects(contentOf(await uprightFilm()), { code: 'BROADCAST_CODEC', message: /turned/ });
     const both = ffmpeg('-i film.mkv -map 0:a -map 0:a -c:a:0 copy -c:a:1 aac', 'both.mkv');
     t.same((await contentOf(both)).codecs, ['mp4a.40.2', undefined]);
   },

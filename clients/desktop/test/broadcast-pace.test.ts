@@ -15,7 +15,7 @@ function timesOf(pace: Pace, read: Parameters<Pace['next']>[0], nowMs: number) {
 }
 
 t.test('chunks go at their pace, wherever their timestamps begin', async (t) => {
-  const pace = new Pace();
+  const pace = new Pace(false);
   t.same(timesOf(pace, picture(90_000, true), 7), [0, 1_000]);
   t.same(timesOf(pace, sound(89_980), 7), [0, 980]);
   t.same(timesOf(pace, picture(90_120), 27), [100, 1_120]);
@@ -24,7 +24,7 @@ t.test('chunks go at their pace, wherever their timestamps begin', async (t) => 
 
 t.test('a cut in the stream keeps sound and picture in step', async (t) => {
   for (const jumpMs of [3_600_000, -3_600_000]) {
-    const pace = new Pace();
+    const pace = new Pace(true);
     pace.next(picture(0, true), 0);
     t.same(timesOf(pace, picture(100 + jumpMs, true), 100), [0, 1_100]);
     t.same(timesOf(pace, sound(90), 100), [0, 1_090]);
@@ -33,14 +33,14 @@ t.test('a cut in the stream keeps sound and picture in step', async (t) => {
 });
 
 t.test('after a pause of the computer, the film goes on without a rush', async (t) => {
-  const pace = new Pace();
+  const pace = new Pace(false);
   pace.next(sound(0), 0);
   t.same(timesOf(pace, sound(20), 60_000), [0, 61_000]);
   t.same(timesOf(pace, sound(40), 60_000), [20, 61_020]);
 });
 
 t.test('pictures are left out until a key frame that can be sent', async (t) => {
-  const pace = new Pace();
+  const pace = new Pace(false);
   const large = new Uint8Array(2 ** 20 + 1);
   const all = [
     picture(0),
@@ -54,4 +54,11 @@ t.test('pictures are left out until a key frame that can be sent', async (t) => 
     [false, true, false, false, true],
   );
   t.same([pace.tooLarge, pace.keyGapMs], [1, 4_860]);
+});
+
+t.test('a slide waits for its time, and the sound goes on', async (t) => {
+  const pace = new Pace(false);
+  pace.next(picture(0, true), 0);
+  t.same(timesOf(pace, picture(30_000, true), 0), [30_000, 31_000]);
+  t.same(timesOf(pace, sound(20), 0), [20, 1_020]);
 });

@@ -207,6 +207,8 @@ t.test('the examples greet a customer, answer, keep a file and end the membershi
   t.same([await unreadable.exitCode, await unreadable.line()], [2, 'undefined'], 'no invite');
   const seller = startExample(t, 'sell.mjs', 'Book club', '2020-01-01');
   const [, bought = ''] = (await seller.line()).split('#');
+  // The customer would be removed at once, maybe before choosing a name.
+  seller.child.kill('SIGSTOP');
   const cem = await TestPerson.create(join(dir, 'cem'), node.origin, await ada.invite());
   people.push(cem);
   await cem.rockpool.renameMe('Cem', 10);
@@ -214,10 +216,11 @@ t.test('the examples greet a customer, answer, keep a file and end the membershi
   const customer = await TestPerson.create(join(dir, 'customer'), node.origin, bought);
   people.push(customer);
   await customer.rockpool.renameMe('Dora', 20);
+  await benReads('Welcome, Dora!');
+  seller.child.kill('SIGCONT');
   t.equal(await seller.exitCode, 0);
   await customer.until('the customer is out', ({ pools }) => pools.length === 0);
   t.equal(cem.poolId, pool, 'a member with another invite stays');
-  await benReads('Welcome, Dora!');
   archivist.child.kill('SIGINT');
   t.equal(await archivist.exitCode, 0);
 });

@@ -27,7 +27,11 @@ async function adaAndAgent(t: Test) {
     request: { op: string; name: string },
     gone = new AbortController().signal,
   ) => {
-    const answer = await handle(request, { gone, sendProgress() {}, read: async () => undefined });
+    const answer = await handle(request, {
+      gone,
+      sendProgress() {},
+      read: async () => new Uint8Array(),
+    });
     return 'value' in answer ? answer.value : undefined;
   };
   const say = async (text: string) => {
@@ -120,10 +124,10 @@ t.test('a reader that is too far behind is told once, and other pools do not cou
   await Promise.all([journal.open('slow', 0), journal.open('choosy', 0)]);
   const chosen = journal.next('choosy', 'wanted', signal);
   for (const id of ['0', '1', '2', '3', '4']) {
-    await journal.add([news('other', id)]);
+    await journal.add([news('other', id)], 0);
     await new Promise(setImmediate);
   }
-  await journal.add([news('wanted', '5')]);
+  await journal.add([news('wanted', '5')], 0);
   t.equal((await chosen).note.entry, '5');
   const restarted = await EventJournal.load(store, 3);
   await t.rejects(restarted.next('slow', undefined, signal), { code: 'EVENTS_LOST' });

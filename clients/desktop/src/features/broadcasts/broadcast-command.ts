@@ -100,7 +100,7 @@ async function play(
   signal: AbortSignal,
   onChunk: (pace: Pace) => void,
 ): Promise<void> {
-  const pace = new Pace();
+  const pace = new Pace(media.hasCuts);
   const playTrack = async (chunks: MediaInput['chunks'][number]) => {
     for await (const read of chunks) {
       const { waitMs, chunk } = pace.next(read, performance.now());

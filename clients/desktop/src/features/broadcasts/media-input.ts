@@ -39,6 +39,8 @@ export interface MediaInput {
   readonly tracks: Pick<BroadcastOptions, 'audio' | 'video'>;
   /** For each track, its chunks in the order of decoding. Their timestamps may begin anywhere, also below 0. */
   readonly chunks: readonly AsyncIterable<MediaChunk>[];
+  /** The timestamps may jump, as they do where two MPEG transport streams were joined. */
+  readonly hasCuts: boolean;
   /** Ends the reading, also of a stream that sends nothing. */
   close(): void;
 }
@@ -59,6 +61,9 @@ export async function openMedia(
   try {
     const audio = await playable(await input.getAudioTracks(), 'sound');
     const video = await playable(await input.getVideoTracks(), 'picture');
+    // Phones store an upright film on its side, with a note that listeners would not get.
+    if (await video?.getRotation())
+      throw new AgentError('BROADCAST_CODEC', 'Its picture is stored turned.');
     const [sound, picture] = [await audio?.getDecoderConfig(), await video?.getDecoderConfig()];
     if (!sound && !picture)
       throw new AgentError('BROADCAST_UNREADABLE', 'It has no sound or picture.');
@@ -78,7 +83,8 @@ export async function openMedia(
         },
       }),
     };
-    return { tracks, chunks: [audio, video].flatMap((it) => (it ? chunksOf(it) : [])), close };
+    const chunks = [audio, video].flatMap((it) => (it ? chunksOf(it) : []));
+    return { tracks, chunks, hasCuts: (await input.getFormat()) === MPEG_TS, close };
   } catch (error) {
     close();
     throw unreadable(error);

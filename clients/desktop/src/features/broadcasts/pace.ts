@@ -5,7 +5,7 @@ import type { MediaChunk } from './api.ts';
 
 /** The broadcast's timestamps begin here, because a track may begin a little before the first chunk that is read. */
 const START_US = 1_000_000;
-/** A chunk that is further from the present follows a cut in the stream, or a pause of the source or of this computer. */
+/** A chunk that is later than this follows a pause of the source or of this computer, or a cut in the stream. */
 const JUMP_MS = 5_000;
 
 export interface Paced {
@@ -19,12 +19,18 @@ export class Pace {
   tooLarge = 0;
   /** The longest time between two key frames, for which a new listener may have to wait. */
   keyGapMs = 0;
+  readonly #aheadMaxUs: number;
   #startMs: number | undefined;
   /** Added to the timestamps of the input. Both tracks share it, so that they stay in step. */
   #shiftUs = 0;
   #formerShiftUs = 0;
   #needsKey = true;
   #keyUs: number | undefined;
+
+  /** Without `hasCuts`, a long gap in a track is waited out, as between two slides. */
+  constructor(hasCuts: boolean) {
+    this.#aheadMaxUs = hasCuts ? JUMP_MS * 1000 : Number.POSITIVE_INFINITY;
+  }
 
   next(chunk: MediaChunk, nowMs: number): Paced {
     if (this.#startMs === undefined) {
@@ -33,8 +39,10 @@ export class Pace {
       this.#formerShiftUs = this.#shiftUs;
     }
     const presentUs = START_US + Math.round((nowMs - this.#startMs) * 1000);
-    const fits = (shift: number) =>
-      Math.abs(chunk.timestampUs + shift - presentUs) <= JUMP_MS * 1000;
+    const fits = (shift: number) => {
+      const aheadUs = chunk.timestampUs + shift - presentUs;
+      return aheadUs >= -JUMP_MS * 1000 && aheadUs <= this.#aheadMaxUs;
+    };
     // One track meets a cut first. The other one still has some chunks from before it.
     let shiftUs = [this.#shiftUs, this.#formerShiftUs].find(fits);
     if (shiftUs === undefined) {

@@ -1,17 +1,25 @@
 // The messages and events that one command reads: first stored messages, then what happens from that moment on. The
 // command asks for each page, so that a slow reader does not fill the socket's buffer.
 
-import type { Id } from '@rockpool/client-core';
+import type { ClientView, Id } from '@rockpool/client-core';
 import type { ShapeType } from '@rockpool/protocol';
 import { map, uint } from '@rockpool/protocol';
 import { eventOf } from '../../agent/event-of.ts';
-import { findMessage, isPresent, listMessages, type Source } from '../../agent/find-messages.ts';
+import {
+  findMessage,
+  isBlocked,
+  isPresent,
+  listMessages,
+  type Source,
+} from '../../agent/find-messages.ts';
+import { NewsDelay } from '../../agent/news-delay.ts';
 import type { PoolEvent } from '../../agent/pool-events.ts';
+import { allPools } from '../../agent/pool-facts.ts';
 import type { News } from '../../agent/report-entries.ts';
 import type { RequestContext } from '../../agent/request.ts';
 import { anyId, flag } from '../../agent/request.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
-import { followNews } from './follow-news.ts';
+import { followNews, NOTES_WAIT_MS } from './follow-news.ts';
 
 /** Fits into a frame. A larger event is a page of its own. */
 const PAGE_BYTES_MAX = 128 * 1024;
@@ -95,12 +103,22 @@ export class EventFeed {
   }
 
   #follow({ view }: Source): void {
-    const { gone, log } = this.#context;
+    const { rockpool, clock, gone, log } = this.#context;
+    const onView = (now: ClientView, news: readonly News[]) => {
+      const due = delay.add(
+        now,
+        news.filter((it) => !isBlocked(it)),
+      );
+      if (due.length === 0) return;
+      clock.after(NOTES_WAIT_MS, () => this.#add(due.map((it) => withNotes(it, rockpool.view()))));
+    };
+    const delay = new NewsDelay(clock, () => onView(rockpool.view(), []));
     followNews(
       { ...this.#context, view },
       {
         ...this.#options,
-        onNews: (news) => this.#add(news),
+        onView,
+        onLateChanges: (news) => this.#add(news),
         onLost: (cause) => {
           log.warn('A change of an old message was not read.', cause);
           this.#hasLost = true;
@@ -108,8 +126,24 @@ export class EventFeed {
         },
       },
     );
-    gone.addEventListener('abort', () => this.#wake());
+    gone.addEventListener('abort', () => {
+      delay.stop();
+      this.#wake();
+    });
   }
+}
+
+/** Adds what has arrived a moment after a message, except for edits and reactions, which are news of their own. */
+function withNotes(news: News, view: ClientView): News {
+  const { kind, pool, entry } = news;
+  if (kind !== 'entry' || (entry.kind !== 'text' && entry.kind !== 'file')) return news;
+  const entries = allPools(view).find(({ id }) => id === pool.id)?.entries;
+  const now = entries?.findLast(({ id }) => id === entry.id);
+  if (now?.kind !== entry.kind) return news;
+  const added = Object.entries(now).filter(([name]) => !['versions', 'reactions'].includes(name));
+  const { replyTo, mentions } = now;
+  const notes = { ...(replyTo && { replyTo }), ...(mentions && { mentions }) };
+  return { kind, pool, entry: { ...Object.fromEntries(added), ...entry, ...notes } };
 }
 
 async function storedMessages(source: Source, { pool, sinceMs, after, last }: FeedOptions) {

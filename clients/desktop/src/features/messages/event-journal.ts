@@ -18,7 +18,6 @@ const NOTES_MAX = 50_000;
 /** Notes that all have read are kept too, because they tell `wasMissed` which recent entries are known. */
 const READ_NOTES_KEPT = 1_000;
 
-export const readerName = typedText(100);
 const word = typedText(NAME_CHARACTERS_MAX);
 
 const noteShape = map(
@@ -29,6 +28,7 @@ const noteShape = map(
     entry: anyId,
     entryKind: word,
     timeMs: uint(),
+    notedMs: uint(),
   },
   { event: word, userId: anyId, emoji: word, isOn: oneOf(0, 1) },
 );
@@ -38,10 +38,10 @@ const stateShape = map({
   v: oneOf(1),
   /** The position of the oldest note. Positions count from 0 and are never used twice. */
   first: uint(),
-  /** Every entry from this time on has a note, or was missed. */
+  /** No note was dropped for an entry from this time on. So if such an entry has none, it was missed. */
   coversFromMs: uint(),
   /** Names with the position of the next note to read. The one that was used last is at the end. */
-  readers: array(tuple(readerName, uint()), READERS_MAX),
+  readers: array(tuple(word, uint()), READERS_MAX),
 });
 
 type Store = Platform['store'];
@@ -105,8 +105,8 @@ export class EventJournal {
     });
   }
 
-  add(news: readonly News[]): Promise<void> {
-    return this.#turns.run(() => this.#save(news.map(noteOf)));
+  add(news: readonly News[], notedMs: number): Promise<void> {
+    return this.#turns.run(() => this.#save(news.map((it) => ({ ...noteOf(it), notedMs }))));
   }
 
   /** The reader has handled all notes before this position. */
@@ -168,7 +168,7 @@ function keyOf(position: number): string {
   return NOTE_PREFIX + position.toString(16).padStart(14, '0');
 }
 
-function noteOf(news: News): Note {
+function noteOf(news: News): Omit<Note, 'notedMs'> {
   const { kind, pool, entry } = news;
   return {
     ...{ v: 1, kind, pool: pool.id, entry: entry.id, entryKind: entry.kind, timeMs: entry.timeMs },

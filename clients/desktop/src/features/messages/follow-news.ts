@@ -1,14 +1,13 @@
-// Passes on what happens in the pools from one view on, each thing once and with what belongs to it.
+// Passes on what happens in the pools from one view on, each thing once.
 
-import type { ClientView, Clock, Entry, Id, PoolView } from '@rockpool/client-core';
-import { isBlocked, type Source, writtenBetween } from '../../agent/find-messages.ts';
+import type { ClientView, Entry, Id, PoolView } from '@rockpool/client-core';
+import { type Source, writtenBetween } from '../../agent/find-messages.ts';
 import type { MessageEvents } from '../../agent/message-events.ts';
-import { NewsDelay } from '../../agent/news-delay.ts';
 import { allPools } from '../../agent/pool-facts.ts';
 import { EntryReport, type News } from '../../agent/report-entries.ts';
 
 /** A message's reply reference and mentions are separate records, which arrive a moment after the message. */
-const NOTES_WAIT_MS = 250;
+export const NOTES_WAIT_MS = 250;
 
 export interface Follower {
   /** Without it, all pools are followed. */
@@ -16,17 +15,18 @@ export interface Follower {
   readonly sinceMs?: number | undefined;
   /** With this function, the first view is news too. It chooses among the entries that earlier runs have stored. */
   readonly wasMissed?: ((entry: Entry) => boolean) | undefined;
-  onNews(news: readonly News[]): void;
+  onView(view: ClientView, news: readonly News[]): void;
+  onLateChanges(news: readonly News[]): void;
   /** A change of an old message could not be read from the store. */
   onLost(cause: unknown): void;
 }
 
 /** Ends when `gone` aborts. */
 export function followNews(
-  source: Source & { readonly clock: Clock; readonly events: readonly MessageEvents[] },
+  source: Source & { readonly events: readonly MessageEvents[] },
   follower: Follower,
 ): void {
-  const { rockpool, view: first, gone, clock, events } = source;
+  const { rockpool, view: first, gone, events } = source;
   const { pool: only, sinceMs = 0, wasMissed } = follower;
   gone.throwIfAborted();
   const report = new EntryReport(sinceMs, events, 'with own entries');
@@ -39,24 +39,15 @@ export function followNews(
       if (lateChanges === undefined || seen.has(lateChanges) || id !== (only ?? id)) continue;
       seen.add(lateChanges);
       lateRead = lateRead
-        .then(async () => follower.onNews(await lateChangesOf(source, pool, sinceMs)))
+        .then(async () => follower.onLateChanges(await lateChangesOf(source, pool, sinceMs)))
         .catch(follower.onLost);
     }
-    const news = report
-      .update(view)
-      .filter((it) => it.pool.id === (only ?? it.pool.id) && !isBlocked(it));
-    const due = delay.add(view, news);
-    if (due.length === 0) return;
-    clock.after(NOTES_WAIT_MS, () => {
-      if (!gone.aborted) follower.onNews(due.map((it) => withNotes(it, rockpool.view())));
-    });
+    follower.onView(
+      view,
+      report.update(view).filter((it) => it.pool.id === (only ?? it.pool.id)),
+    );
   };
-  const delay = new NewsDelay(clock, update);
-  const unsubscribe = rockpool.subscribe(update);
-  gone.addEventListener('abort', () => {
-    unsubscribe();
-    delay.stop();
-  });
+  gone.addEventListener('abort', rockpool.subscribe(update));
   if (wasMissed === undefined) report.update(first);
   else {
     report.wasMissed = wasMissed;
@@ -77,17 +68,4 @@ async function lateChangesOf(source: Source, pool: PoolView, sinceMs: number) {
     );
   }
   return news;
-}
-
-/** Adds what has arrived a moment after a message, except for edits and reactions, which are news of their own. */
-function withNotes(news: News, view: ClientView): News {
-  const { kind, pool, entry } = news;
-  if (kind !== 'entry' || (entry.kind !== 'text' && entry.kind !== 'file')) return news;
-  const entries = allPools(view).find(({ id }) => id === pool.id)?.entries;
-  const now = entries?.findLast(({ id }) => id === entry.id);
-  if (now?.kind !== entry.kind) return news;
-  const added = Object.entries(now).filter(([name]) => !['versions', 'reactions'].includes(name));
-  const { replyTo, mentions } = now;
-  const notes = { ...(replyTo && { replyTo }), ...(mentions && { mentions }) };
-  return { kind, pool, entry: { ...Object.fromEntries(added), ...entry, ...notes } };
 }

@@ -5,36 +5,67 @@ import { map, uint } from '@rockpool/protocol';
 import type { AgentConnection } from '../../agent/control-client.ts';
 import { eventOf } from '../../agent/event-of.ts';
 import { isBlocked, writtenBetween } from '../../agent/find-messages.ts';
+import { NAME_WAIT_MS } from '../../agent/news-delay.ts';
 import type { PoolEvent } from '../../agent/pool-events.ts';
 import { allPools } from '../../agent/pool-facts.ts';
 import type { News } from '../../agent/report-entries.ts';
-import { anyId, type RequestContext, request, requestTable } from '../../agent/request.ts';
+import {
+  anyId,
+  type RequestContext,
+  request,
+  requestTable,
+  typedText,
+} from '../../agent/request.ts';
+import { waitForViewUpTo } from '../../agent/wait-for-view.ts';
 import { failureOf } from '../../platform/failure.ts';
-import { type Note, readerName } from './event-journal.ts';
+import type { Note } from './event-journal.ts';
+import { NOTES_WAIT_MS } from './follow-news.ts';
 
 const RECONNECT_MS = 500;
+const readerName = typedText(100);
+
+/** A name has a position of its own for each pool, because a reader of one pool passes the events of the others. */
+const keyOf = (name: string, pool = '') => `${pool}/${name}`;
 
 export const RESUMING = requestTable({
-  resume: request(map({ name: readerName }), ({ name }, { journal }) => journal.open(name)),
+  resume: request(map({ name: readerName }, { pool: anyId }), ({ name, pool }, { journal }) =>
+    journal.open(keyOf(name, pool)),
+  ),
   /** `handled` is the position of the event that the program got last. */
   resumedEvent: request(
     map({ name: readerName }, { pool: anyId, handled: uint() }),
     async ({ name, pool, handled }, context): Promise<{ position: number; event: PoolEvent }> => {
       const { journal, gone, events } = context;
-      if (handled !== undefined) await journal.advance(name, handled + 1);
+      const key = keyOf(name, pool);
+      if (handled !== undefined) await journal.advance(key, handled + 1);
       for (;;) {
-        const { position, note } = await journal.next(name, pool, gone);
+        const { position, note } = await journal.next(key, pool, gone);
+        await waitForDetails(note, context);
         const news = await newsOf(note, context);
         if (news !== undefined) return { position, event: eventOf(news, events) };
-        await journal.advance(name, position + 1);
+        await journal.advance(key, position + 1);
       }
     },
   ),
 });
 
+/** The link of a reply and the names of a new member or pool arrive a moment after the entry. */
+async function waitForDetails(note: Note, context: RequestContext): Promise<void> {
+  const { clock, gone } = context;
+  const leftOf = (waitMs: number) => Math.min(waitMs, note.notedMs + waitMs - clock.nowMs());
+  if (leftOf(NOTES_WAIT_MS) > 0)
+    await waitForViewUpTo(leftOf(NOTES_WAIT_MS), context, gone, () => undefined);
+  if (leftOf(NAME_WAIT_MS) <= 0) return;
+  await waitForViewUpTo(leftOf(NAME_WAIT_MS), context, gone, ({ pools }) => {
+    const pool = pools.find(({ id }) => id === note.pool);
+    const author = pool?.entries.findLast(({ id }) => id === note.entry)?.author;
+    return pool?.hasInventedName || author?.hasInventedName ? undefined : true;
+  });
+}
+
 /** Undefined if the entry was deleted or has expired since, its author is blocked, or the pool was left. */
 async function newsOf(note: Note, context: RequestContext): Promise<News | undefined> {
-  const { v: _, pool: poolId, entry: id, entryKind, timeMs, ...change } = note;
+  const { pool: poolId, entry: id, entryKind, timeMs } = note;
   const pool = allPools(context.rockpool.view()).find((it) => it.id === poolId);
   if (pool === undefined) return undefined;
   const isIt = (entry: { readonly id: string }) => entry.id === id;
@@ -43,7 +74,7 @@ async function newsOf(note: Note, context: RequestContext): Promise<News | undef
     pool.files.findLast(isIt) ??
     (await writtenBetween(context, pool, timeMs, timeMs)).map((it) => it.entry).find(isIt);
   if (entry?.kind !== entryKind || isBlocked({ pool, entry })) return undefined;
-  return { ...change, isOn: note.isOn === 1, pool, entry } as News;
+  return { ...note, isOn: note.isOn === 1, pool, entry } as News;
 }
 
 export interface Reconnecting {
@@ -58,7 +89,7 @@ export async function resumeFeed(
   reader: { readonly name: string; readonly pool?: string | undefined },
   connections: Reconnecting,
 ) {
-  await first.request(RESUMING.resume, { name: reader.name });
+  await first.request(RESUMING.resume, reader);
   return (async function* (): AsyncGenerator<PoolEvent> {
     let agent: AgentConnection | undefined = first;
     let handled: number | undefined;

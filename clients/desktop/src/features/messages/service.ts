@@ -2,6 +2,7 @@
 
 import { type Entry, Log, type Rockpool } from '@rockpool/client-core';
 import { allPools } from '../../agent/pool-facts.ts';
+import type { News } from '../../agent/report-entries.ts';
 import type { RunningHost } from '../../agent/running-features.ts';
 import { EventJournal } from './event-journal.ts';
 import { followNews } from './follow-news.ts';
@@ -20,12 +21,16 @@ export async function start({ platform, events }: RunningHost, rockpool: Rockpoo
   const journal = await EventJournal.load(store);
   const stopping = new AbortController();
   const onLost = (cause: unknown) => log.error('An event was not kept for programs.', cause);
+  let adding: Promise<void> | undefined;
+  const add = (news: readonly News[]) => {
+    if (news.length > 0) adding = journal.add(news, clock.nowMs()).catch(onLost);
+  };
   let isFollowing = false;
   const follow = (wasMissed?: (entry: Entry) => boolean) => {
     isFollowing = true;
     followNews(
-      { rockpool, view: rockpool.view(), gone: stopping.signal, clock, events },
-      { wasMissed, onLost, onNews: (news) => void journal.add(news).catch(onLost) },
+      { rockpool, view: rockpool.view(), gone: stopping.signal, events },
+      { wasMissed, onLost, onView: (_, news) => add(news), onLateChanges: add },
     );
   };
   if (journal.hasReaders) follow(journal.missedSoFar());
@@ -37,5 +42,9 @@ export async function start({ platform, events }: RunningHost, rockpool: Rockpoo
     return opened;
   };
   const [advance, next] = [journal.advance.bind(journal), journal.next.bind(journal)];
-  return { provides: { journal: { open, advance, next } }, stop: () => stopping.abort() };
+  const stop = () => {
+    stopping.abort();
+    return adding;
+  };
+  return { provides: { journal: { open, advance, next } }, stop };
 }
