@@ -8,8 +8,7 @@ import { normalizePath, type Rolldown } from 'vite';
 
 const ENGINE = dirname(fileURLToPath(import.meta.resolve('@rockpool/client-core')));
 
-const SHARED_WITH_VISITOR =
-  /(files|hand-over)[\\/]texts\.ts$|pick-folder\.ts$|icons[\\/]download\./;
+const SHARED_WITH_VISITOR = /files[\\/]texts\.ts$|pick-folder\.ts$|icons[\\/]download\./;
 
 /** The engine's code that is loaded with an account, as its list of features names it. */
 function accountModules(): string[] {

@@ -2,6 +2,8 @@
 
 import type { PoolView } from '@rockpool/client-core';
 import { RadioTower } from 'lucide-react';
+import english from '../../../messages/en/broadcast-bar.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
 import { loadedSoon } from '../../platform/loaded-on-use.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useServices } from '../../platform/services.ts';
@@ -14,7 +16,8 @@ import { useHeld } from '../../ui/held.ts';
 import { dialogOnUse, runOnUse, useLoaded } from '../../ui/on-use.tsx';
 import { useSettled } from '../../ui/use-settled.ts';
 import { broadcastInWords } from './broadcast-words.ts';
-import { t } from './texts.ts';
+
+const t = texts('broadcast-bar', english);
 
 const broadcastCode = loadedSoon(async () => {
   const [{ sending }, { listening, startListening }, { BroadcastPanels }] = await Promise.all([

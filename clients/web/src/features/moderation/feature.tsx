@@ -2,7 +2,7 @@
 
 import type { PoolView } from '@rockpool/client-core';
 import { ShieldAlert } from 'lucide-react';
-import english from '../../../messages/en/reports.json' with { type: 'json' };
+import english from '../../../messages/en/report-bar.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { inPool } from '../../shell/dialogs.tsx';
@@ -12,7 +12,7 @@ import { dialogOnUse } from '../../ui/on-use.tsx';
 import { UnconfirmedBar } from './unconfirmed-bar.tsx';
 import './reports-bar.css';
 
-const t = texts('reports', english);
+const t = texts('report-bar', english);
 
 const ReportsDialog = dialogOnUse(async () => (await import('./reports-dialog.tsx')).ReportsDialog);
 const UnconfirmedDialog = dialogOnUse(
