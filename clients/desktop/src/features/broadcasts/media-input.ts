@@ -54,7 +54,7 @@ export async function openMedia(
     typeof from === 'string'
       ? new FilePathSource(from)
       : // The next read reports such an error.
-        new ReadableStreamSource(ReadableStream.from(from), { handleUnhandledError() {} });
+        new ReadableStreamSource(streamOf(from), { handleUnhandledError() {} });
   const input = new Input({ source, formats: FORMATS });
   const close = () => input.dispose();
   signal.addEventListener('abort', close);
@@ -89,6 +89,20 @@ export async function openMedia(
     close();
     throw unreadable(error);
   }
+}
+
+function streamOf(parts: AsyncIterable<Uint8Array>): ReadableStream<Uint8Array> {
+  const iterator = parts[Symbol.asyncIterator]();
+  return new ReadableStream({
+    async pull(stream) {
+      const { done, value } = await iterator.next();
+      if (done) stream.close();
+      else stream.enqueue(value);
+    },
+    async cancel() {
+      await iterator.return?.();
+    },
+  });
 }
 
 /** The first track that browsers play. A film is refused rather than sent without its sound or its picture. */
