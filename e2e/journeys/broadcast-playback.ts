@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { accessibilityFaults } from '../kit/accessibility.ts';
+import { AgentDevice } from '../kit/agent-device.ts';
 import { isOnPath } from '../kit/is-on-path.ts';
 import type { ClusterTest, Journey } from '../kit/journey.ts';
 import { broadcastCounter, chooseLive, gatherAudience } from '../kit/live/audience.ts';
@@ -29,6 +30,7 @@ export const journey: Journey = {
     await listener.page.getByText('The broadcast has ended.').waitFor();
     await recordAndReplay(test, source, listener);
     await filmWithoutSound(test, source, listener);
+    await filmOfFfmpeg(test, source, listener);
     await broadcastCounter(source, others);
     await withoutWebCodecs(test, listener);
     assert.deepEqual([...source.complaints, ...listener.complaints], []);
@@ -136,6 +138,8 @@ async function recordAndReplay(test: ClusterTest, source: Person, listener: Pers
     await listener.press('Watch');
     await reader.after(Date.now(), 25);
     await source.press('End the broadcast');
+    await listener.page.getByText('The broadcast has ended.').waitFor();
+    await listener.press('Close');
     const card = listener.page.getByLabel(/^File Broadcast .*\.webm/).first();
     const [name = ''] =
       /Broadcast .*\.webm/.exec((await card.getAttribute('aria-label')) ?? '') ?? [];
@@ -156,4 +160,47 @@ async function recordAndReplay(test: ClusterTest, source: Person, listener: Pers
     await Promise.all([reader.after(Date.now(), 5), sound.untilHeard()]);
     await listener.page.getByText('The broadcast has ended.').waitFor();
   });
+}
+
+async function filmOfFfmpeg(test: ClusterTest, source: Person, listener: Person): Promise<void> {
+  await test.step('a film of ffmpeg, in H.264 with B-frames and AAC, is shown in order', async () => {
+    const desk = await AgentDevice.create();
+    try {
+      await desk.joinAccount(source, 2);
+      await source.page.keyboard.press('Escape');
+      const path = join(test.cluster.dataDirectory, 'film.mp4');
+      const made =
+        '-f lavfi -i testsrc=size=160x90:rate=10 -f lavfi -i sine -t 25 -pix_fmt yuv420p';
+      await execute('ffmpeg', [...`${made} -c:v libx264 -bf 3 -g 20 -c:a aac`.split(' '), path]);
+      const shown = await listener.page.evaluateHandle(recordShown);
+      const sound = await countPlayedBlocks(listener.page);
+      const sent = desk.agent.run(['broadcast', path, '--to', 'Lecture hall']);
+      await listener.press('Watch');
+      await sound.untilHeard();
+      await listener.page.waitForFunction((it) => it.length >= 50, shown);
+      const timestamps = await shown.jsonValue();
+      assert.deepEqual(
+        timestamps,
+        timestamps.toSorted((a, b) => a - b),
+      );
+      const { code, errors } = await sent;
+      assert.equal(code, 0, errors);
+      await listener.page.getByText('The broadcast has ended.').waitFor();
+    } finally {
+      await desk.leave();
+    }
+  });
+}
+
+/** Runs in the page. Collects the timestamps of the pictures that it draws. */
+function recordShown(): number[] {
+  const shown: number[] = [];
+  const { prototype } = CanvasRenderingContext2D;
+  prototype.drawImage = new Proxy(prototype.drawImage, {
+    apply(draw, context, given) {
+      if (given[0] instanceof VideoFrame) shown.push(given[0].timestamp);
+      Reflect.apply(draw, context, given);
+    },
+  });
+  return shown;
 }
