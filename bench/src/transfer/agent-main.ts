@@ -15,8 +15,8 @@ import { FakeAuthenticator } from '@rockpool/client-core/testing';
 import { type DesktopPlatform, openDesktopPlatform } from '@rockpool/desktop';
 import { originalSource } from '@rockpool/desktop/testing';
 import { serveCalls } from '../harness/serve-calls.ts';
-import { FILM_TRACKS, filmChunks } from '../live/film.ts';
 import { PASSPHRASE } from './agent-settings.ts';
+import { FILM_TRACKS, filmChunks } from './film.ts';
 
 const SLICE_BYTES = 2 ** 20;
 const FRAMES_PER_SECOND = 25;
