@@ -5,7 +5,6 @@ import type { Journey } from '../kit/journey.ts';
 import { broadcastCounter, copiesOf, crashRelay, gatherAudience } from '../kit/live/audience.ts';
 import { unplugCamera } from '../kit/live/counter-camera.ts';
 import { countPlayedBlocks } from '../kit/live/sound.ts';
-import type { Person } from '../kit/person.ts';
 
 const LISTENERS = 8;
 

@@ -12,9 +12,10 @@ import {
 } from '@rockpool/e2e';
 import type { Sample } from '../harness/bench.ts';
 import { startAgent } from '../transfer/agent-member.ts';
-import { encodeClip, FILM_TRACKS } from '../transfer/film.ts';
+import { FILM_TRACKS } from '../transfer/film.ts';
 import { openMeasuredBrowser } from '../transfer/measured-browser.ts';
 import { WAN_LINK } from '../wan/wan-bench.ts';
+import { encodeClip } from './encode-clip.ts';
 
 /** Times are those of `performance.now` in the page. */
 interface Seen {

@@ -5,12 +5,7 @@
 
 import type { TLSSocket } from 'node:tls';
 import { ByteReader, ByteWriter, fromHex, toHex } from '../format/bytes.ts';
-import {
-  decodeSlotTable,
-  encodeNode,
-  encodeSlotTable,
-  type MemberNode,
-} from '../meta/meta-records.ts';
+import { decodeSlotTable, encodeNode, encodeSlotTable } from '../meta/meta-records.ts';
 import { decodeCanonicalNode, encodeNodes, readNodes } from '../meta/sent-nodes.ts';
 import type { ClusterView, NewNode } from '../ports.ts';
 import { SECRET_BYTES } from './join-token.ts';

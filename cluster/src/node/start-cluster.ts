@@ -193,7 +193,7 @@ class NodeStart {
     this.#keys.finishInBackground();
     void reports.announce(self, this.#options.peerAddress);
     if (this.#parts.disk !== undefined) reports.watch(this.#parts.disk, self.id, meta);
-    const cluster = new ClusterNode({
+    this.#cluster = new ClusterNode({
       identity: store.identity,
       meta,
       store,
@@ -213,8 +213,7 @@ class NodeStart {
       isStopped,
       stop: () => this.stop(),
     });
-    this.#cluster = cluster;
-    return { cluster, driver, meta };
+    return { cluster: this.#cluster, driver, meta };
   }
 
   #placesOf(meta: MetaState, self: MemberNode): Places {

@@ -100,7 +100,10 @@ export class Notifier {
     if (notice?.place === this.#ringing?.place) return;
     this.#ringing?.cancel();
     this.#ringing = undefined;
-    if (notice === undefined) return this.#screen.close(CALL_TAG);
+    if (notice === undefined) {
+      this.#screen.close(CALL_TAG);
+      return;
+    }
     const show = () => {
       this.#screen.show(notice);
       this.#ringing = { place: notice.place, cancel: this.#clock.after(RING_AGAIN_MS, show) };

@@ -1,7 +1,7 @@
 // What goes on whether a call is shown large or small: the voices of the others, and the picture in picture.
 
 import { PictureInPicture2 } from 'lucide-react';
-import { type RefObject, useEffect, useRef } from 'react';
+import { type RefObject, useCallback, useEffect, useState } from 'react';
 import { log, logged } from '../../platform/log.ts';
 import { connectedChoice } from '../../shell/live/capture/devices.ts';
 import { keepPlaying, TrackVideo } from '../../shell/live/capture/playback.tsx';
@@ -31,26 +31,26 @@ function Voice(props: {
   const { call, link, track } = props;
   const { devices, chosen } = useHeld(call.media.capture.state);
   const speaker = connectedChoice('speaker', devices, chosen.speaker);
-  const audio = useRef<HTMLAudioElement>(null);
+  const [audio] = useState(() => new Audio());
+  // Browsers pause an element that leaves the page, so this one is put there once.
+  const attach = useCallback((place: HTMLElement | null) => place?.append(audio), [audio]);
   useEffect(() => {
-    if (audio.current === null) return;
-    return keepPlaying(audio.current, track, (isRefused) => {
+    return keepPlaying(audio, track, (isRefused) => {
       const others = call.state.get().unplayed.filter((it) => it !== link);
       call.state.change({ unplayed: isRefused ? [...others, link] : others });
     });
-  }, [call, link, track]);
+  }, [audio, call, link, track]);
   useEffect(() => {
     // After a refusal the element plays on where it did before.
-    audio.current?.setSinkId?.(speaker).then(
+    audio.setSinkId?.(speaker).then(
       () => call.state.change({ isSpeakerRefused: false }),
       (cause) => {
         log.warn('The chosen speaker is not used.', cause);
         call.state.change({ isSpeakerRefused: speaker !== '' });
       },
     );
-  }, [call, speaker]);
-  // biome-ignore lint/a11y/useMediaCaption: A live voice has no captions.
-  return <audio ref={audio} />;
+  }, [audio, call, speaker]);
+  return <span ref={attach} />;
 }
 
 export interface FloatingProps {
