@@ -153,7 +153,7 @@ async function callOfFour({ test, ada, ben, cleo, dora }: Scene): Promise<void> 
     }
     await becomes(() => shapesAt(ada), ['upright', 'wide', 'wide', 'wide']);
     await becomes(() => shapesAt(ben), ['wide', 'wide', 'wide', 'upright']);
-    await becomes(() => isAudible(ada.page, '.call-voices audio:nth-of-type(3)'), true);
+    await becomes(() => isAudible(ada.page, '.call-voices > :nth-child(3) audio'), true);
     await becomes(() => isAudible(dora.page, '.call-tile:nth-of-type(1) audio'), true);
     await becomes(async () => (await shapesAt(dora)).length, 4);
     await look(test, 'four', ada, ben);

@@ -64,7 +64,7 @@ export const journey: Journey = {
 };
 
 const tileOf = (index: number) => `.call-tile:not([data-look]):nth-of-type(${index})`;
-const voiceOf = (index: number) => `.call-voices audio:nth-of-type(${index})`;
+const voiceOf = (index: number) => `.call-voices > :nth-child(${index}) audio`;
 
 async function gather({ servers, people }: Scene): Promise<void> {
   const [ada, ...others] = people;

@@ -71,6 +71,17 @@ async function run(test: ClusterTest, stub: PushServiceStub, directory: string):
   const scene = { test, stub, ada, ben, browser };
   await whileOpen(scene);
   await whileClosed(scene);
+  await test.step('a call in another tab ends the one in this tab', async () => {
+    await ben.open(test.cluster.origin);
+    await ben.createPool('Attic');
+    await chooseLive(ben, 'Start a call');
+    await ben.button('Hang up').waitFor();
+    const tab = await anotherTab(ben, test.cluster.origin);
+    await choosePool(tab, 'Harbour');
+    await chooseLive(tab, 'Start a call');
+    await ben.button('Hang up').waitFor({ state: 'detached' });
+    await tab.press('Hang up');
+  });
   assert.deepEqual([...ada.complaints, ...ben.complaints], []);
 }
 

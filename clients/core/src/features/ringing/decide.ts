@@ -12,7 +12,7 @@ interface Notes {
   readonly steps: readonly { readonly user: Id; readonly value: Step }[];
 }
 
-/** A record from further ahead was written with a wrong clock, or is read with one. */
+/** A record that lies far in the future does not count, because the writer's or the reader's clock must be wrong. */
 export function isRecent(timeMs: number, nowMs: number): boolean {
   return nowMs < timeMs + RING_MS && timeMs <= nowMs + RECORD_FUTURE_MAX_MS;
 }

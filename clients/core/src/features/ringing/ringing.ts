@@ -37,7 +37,7 @@ interface Heard {
   readonly heardMs: number;
   /** Whether the calling device is in the pool's call. Its record may come before its announcement. */
   caller: 'unknown' | 'there' | 'gone';
-  /** Set when it first would ring here: whether its caller's limit allows that. */
+  /** False if the caller has rung here too often. It is decided once, when the call would first ring. */
   mayRing?: boolean;
   readonly written: Set<Step>;
 }
@@ -63,7 +63,7 @@ export function start(engine: EngineContext): PartOf<typeof ringing> {
         },
       };
     },
-    // A device whose clock is wrong has taken a recent call for an old one until now.
+    // The servers' time is known now. With a wrong clock of its own, this device may have mistaken a recent call for an old one.
     onOnline: () => {
       for (const room of engine.rooms.values())
         for (const { id, timeMs } of room.entries.newest())

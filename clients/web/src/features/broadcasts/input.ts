@@ -57,6 +57,8 @@ export async function captureFor(kind: CapturedKind, capture: Capture): Promise<
   // A person who shows something usually talks about it.
   const sources = [...new Set([kind, 'microphone'] as const)].filter((source) => !tracks[source]);
   await Promise.all(sources.map((source) => capture.turnOn(source)));
+  // The person has cancelled the choice of a screen, so nothing on the page would say that the microphone is on.
+  if (kind === 'screen' && !capture.state.get().tracks.screen) capture.turnOff('microphone');
 }
 
 export async function openInput(

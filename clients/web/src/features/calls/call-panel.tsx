@@ -6,6 +6,7 @@ import { createPortal } from 'react-dom';
 import { isolated } from '../../platform/language/isolated.ts';
 import {
   isConversationCovered,
+  LiveBriefs,
   LivePanel,
   POOL_GONE,
   useFocusHandedOn,
@@ -140,6 +141,7 @@ function LargeCall({ call, pool, title, floatButton }: ViewProps) {
           <HangUpButton call={call} />
         )}
       </div>
+      <LiveBriefs />
     </dialog>,
     document.body,
   );

@@ -39,13 +39,17 @@ export interface CallStart {
   readonly isMuted?: boolean;
   /** Nobody is called, and nothing is sent, until the person has seen their picture. */
   readonly hasPreview?: boolean;
+  /** The person accepts a call. If the caller has hung up meanwhile, nobody is called back. */
+  readonly isAnswer?: boolean;
 }
 
 const ENDS = { full: ownError(t, 'full'), left: ownError(t, 'ended') };
 /** The engine reports every second. A silence of this length means that it has moved to another tab, so it is asked again. */
 const ENGINE_SILENCE_MS = 4_000;
 
-/** A page is in one call at a time. */
+const CALL_LOCK = 'rockpool-call';
+
+/** A browser is in one call at a time. */
 export const calling = new Held<Calling | undefined>(undefined);
 
 export function joinCall(rockpool: Rockpool, poolId: Id, start: CallStart): void {
@@ -63,6 +67,7 @@ export class Calling {
   readonly media = new OwnMedia();
   readonly poolId: Id;
   readonly #rockpool: Rockpool;
+  readonly #isAnswer: boolean;
   readonly #ended = new AbortController();
   #others: readonly { readonly caller: OtherCaller; readonly link: CallLink }[] = [];
   #speaker: Speaker | undefined;
@@ -74,6 +79,7 @@ export class Calling {
   constructor(rockpool: Rockpool, poolId: Id, start: CallStart) {
     this.#rockpool = rockpool;
     this.poolId = poolId;
+    this.#isAnswer = start.isAnswer === true;
     const { signal } = this.#ended;
     const timer = setInterval(() => this.#check(), CHECK_MS);
     const unwatch = browserNetwork.watch(() => this.#eachLink((link) => link.restart()));
@@ -96,7 +102,17 @@ export class Calling {
   /** Ends the preview, and joins. */
   begin(): void {
     this.state.change({ isPreview: false });
+    this.#endOtherTabsCall();
     void this.#join();
+  }
+
+  /** Otherwise its microphone would stay on. The request rejects when another tab takes the lock in turn. */
+  #endOtherTabsCall(): void {
+    const { signal } = this.#ended;
+    const ended = new Promise((resolve) => signal.addEventListener('abort', resolve));
+    navigator.locks
+      ?.request(CALL_LOCK, { steal: true }, () => ended)
+      .catch((cause) => cause?.name === 'AbortError' && this.#end(ENDS.left));
   }
 
   leave(): void {
@@ -121,7 +137,7 @@ export class Calling {
     if (!joined.ok) return isCurrent() && isFinal ? this.#end(joined.error) : undefined;
     if (attempt === this.#attempt) this.#call = joined.value;
     // If that fails, the caller is not told that it rings, and can still invite by a message.
-    if (attempt === 1 && isCurrent()) void this.#rockpool.ring(this.poolId);
+    if (attempt === 1 && isCurrent() && !this.#isAnswer) void this.#rockpool.ring(this.poolId);
     this.#use((call) =>
       this.#ended.signal.aborted ? call.leave() : call.setMedia(this.#sentMedia()),
     );

@@ -47,7 +47,7 @@ function Ringing(props: {
   const accept = () => {
     onClose();
     openPool(pool.id);
-    enterCall(rockpool, pool.id);
+    enterCall(rockpool, pool.id, { isAnswer: true });
   };
   const decline = () => run(() => rockpool.declineCall(pool.id, call.entryId));
   // Neither button gets the focus, because the next key of somebody who is typing would press it.
