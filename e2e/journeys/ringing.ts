@@ -72,7 +72,7 @@ async function run(test: ClusterTest, stub: PushServiceStub, directory: string):
   await whileOpen(scene);
   await whileClosed(scene);
   await test.step('a call in another tab ends the one in this tab', async () => {
-    await ben.open(test.cluster.origin);
+    for (const person of [ada, ben]) await person.press('Hang up');
     await ben.createPool('Attic');
     await chooseLive(ben, 'Start a call');
     await ben.button('Hang up').waitFor();

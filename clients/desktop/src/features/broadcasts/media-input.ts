@@ -14,7 +14,6 @@ import {
   OGG,
   QTFF,
   ReadableStreamSource,
-  UnsupportedInputFormatError,
   WAVE,
   WEBM,
 } from 'mediabunny';
@@ -59,6 +58,10 @@ export async function openMedia(
   const close = () => input.dispose();
   signal.addEventListener('abort', close);
   try {
+    // For an input of a few bytes, the library throws a failed assertion.
+    const format = await input.getFormat().catch((cause: unknown) => {
+      throw new AgentError('BROADCAST_UNREADABLE', 'Its format is unknown.', { cause });
+    });
     const audio = await playable(await input.getAudioTracks(), 'sound');
     const video = await playable(await input.getVideoTracks(), 'picture');
     // Phones store an upright film on its side, with a note that listeners would not get.
@@ -84,7 +87,7 @@ export async function openMedia(
       }),
     };
     const chunks = [audio, video].flatMap((it) => (it ? chunksOf(it) : []));
-    return { tracks, chunks, hasCuts: (await input.getFormat()) === MPEG_TS, close };
+    return { tracks, chunks, hasCuts: format === MPEG_TS, close };
   } catch (error) {
     close();
     throw unreadable(error);
@@ -143,7 +146,6 @@ async function* chunksOf(input: InputTrack): AsyncGenerator<MediaChunk> {
 
 function unreadable(cause: unknown): AgentError {
   if (cause instanceof AgentError) return cause;
-  const isUnknown = cause instanceof UnsupportedInputFormatError || !(cause instanceof Error);
-  const detail = isUnknown ? 'Its format is unknown.' : cause.message;
+  const detail = cause instanceof Error ? cause.message : '';
   return new AgentError('BROADCAST_UNREADABLE', detail, { cause });
 }
