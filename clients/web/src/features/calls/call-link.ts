@@ -53,6 +53,8 @@ export class CallLink {
   #connection: RTCPeerConnection | undefined;
   #steps: Promise<void> = Promise.resolve();
   #round = 0;
+  /** The round of the newest offer that has arrived. On a busy device, its step may still wait behind those of older ones. */
+  #offeredRound = 0;
   /** Counts the attempts since the connection last worked. */
   #attempts = 0;
   #troubleMs: number | undefined = performance.now();
@@ -106,7 +108,7 @@ export class CallLink {
       this.#step(() => this.#offer());
     } else if (nowMs - this.#requestedMs >= REQUEST_PAUSE_MS) {
       this.#requestedMs = nowMs;
-      this.#host.signal({ kind: 'request', round: this.#round, text: '' });
+      this.#host.signal({ kind: 'request', round: this.#offeredRound, text: '' });
     }
   }
 
@@ -124,7 +126,10 @@ export class CallLink {
       }
       this.restart();
     }
+    if (kind === 'offer' && !isOffering) this.#offeredRound = Math.max(this.#offeredRound, round);
     this.#step(async () => {
+      // Answering replaced offers would make the answer to the newest one late too.
+      if (round < this.#offeredRound) return;
       if (kind === 'offer' && !isOffering && round > this.#round) await this.#answer(round, text);
       else if (round !== this.#round) return;
       else if (kind === 'candidate')
