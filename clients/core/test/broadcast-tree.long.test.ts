@@ -235,7 +235,7 @@ t.test('[CAST-3] a child that joins again and again gets the cache 12 times', as
       peer?.send({ type: 'live', topic: 'broadcast', body: encodeCbor(frame) });
   }
   await world.clock.pass(500);
-  // After every second frame, the source sends an empty packet in place of sound.
+  // The cache also has an empty packet for every second frame, which the source sends in place of sound.
   const cached = 1.5 * KEY_FRAME_EVERY;
   t.ok(sent.counts.copies - before <= 12 * cached, `${sent.counts.copies - before}`);
 });
