@@ -41,7 +41,7 @@ async function measureIn(directory: string, accounts: number): Promise<number> {
     await waitUntilReady(node, port);
     const enrol = (pools: number) => enrolPools({ data, port }, join(directory, 'members'), pools);
     await enrol(WARM_UP_POOLS);
-    // After its start a node fills its key index, once, with a seek for each slot in use. That is not the cost of a person.
+    // Wait until the node has filled its key index. It does that once after its start, so it must not count for each person.
     await waitUntilIdle(node.pid);
     const before = processCpuSeconds(node.pid);
     await enrol(POOLS);

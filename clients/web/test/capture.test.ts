@@ -1,4 +1,4 @@
-// The capture of calls and broadcasts, over a browser whose devices come and go.
+// Tests the capture of calls and broadcasts with a fake browser whose devices are plugged in and unplugged.
 import { setImmediate as settled } from 'node:timers/promises';
 import t from 'tap';
 import { OwnMedia } from '../src/features/calls/own-media.ts';

@@ -154,7 +154,7 @@ export class LiveWorld {
       this.connect(device, this.#ring.neighbours(device.id));
   }
 
-  /** Returns when a frame arrives that has left its device at `leftMs`. One that is sent again holds up all behind it. */
+  /** Returns a function from the time a frame is sent to the time it arrives. A lost frame is sent again, and delays all later ones. */
   #path(latencyMs: number, [one, other]: readonly [DeviceOptions, DeviceOptions]) {
     let [freeMs, arrivedMs] = [0, 0];
     return (bytes: number, leftMs: number): number => {

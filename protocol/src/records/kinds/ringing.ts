@@ -1,4 +1,4 @@
-// Calls that ring. Each is a text, so that it is delivered, counted, hidden and deleted like any other.
+// Calls that ring. Each is stored as a text message, so it is delivered, counted, hidden and deleted like any message.
 
 import { map, oneOf } from '../../encoding/shape.ts';
 import { id, v } from './kind.ts';

@@ -1,5 +1,5 @@
-// The events that programs with a name have yet to read, in the agent's store. A note names an entry and has none of its
-// content, so that a message that was deleted or has expired is gone here too.
+// Stores the events that resuming programs have not read yet, as one note for each event. A note has the id of its message
+// but not the content, so nothing of a deleted or expired message is kept here.
 
 import type { Entry, Platform } from '@rockpool/client-core';
 import { Turns } from '@rockpool/client-core/turns';
@@ -63,7 +63,7 @@ export class EventJournal {
     this.#notesMax = notesMax;
   }
 
-  /** Rows of a newer version count as absent. */
+  /** Skips rows that it cannot decode, such as those that a newer version has written. */
   static async load(store: Store, notesMax = NOTES_MAX): Promise<EventJournal> {
     const journal = new EventJournal(store, notesMax);
     const row = await store.get(STATE_ROW);

@@ -47,7 +47,7 @@ export function BroadcastDialog(props: {
   useEffect(
     () => () => {
       starting.current?.abort();
-      // A broadcast that has begun has taken the capture over.
+      // Once the broadcast has begun, it owns the capture and closes it itself.
       if (sending.get()?.choice.capture !== capture) capture.close();
     },
     [capture],

@@ -73,7 +73,7 @@ export function FloatingVideo({ call, video }: FloatingProps) {
   useEffect(() => {
     const element = hasTrack ? video.current : null;
     return () => {
-      // Otherwise the last frame would stay above all windows.
+      // Otherwise the floating picture would stay above all windows, frozen at its last frame.
       if (element !== null && document.pictureInPictureElement === element) stopFloating();
     };
   }, [hasTrack, video]);
