@@ -74,6 +74,25 @@ t.test('[CLI-21] a body that its author has deleted holds up no later message', 
   await stopAll(author, member);
 });
 
+t.test('[CLI-21] nor does it on a device that is only ever online briefly', async (t) => {
+  const { world, a, b, placeA, placeB } = await twoInAPool();
+  const user = userOf(b);
+  await b.stop();
+  await say(a, 'old');
+  await act(a, (it, pool) => it.setKeptDaysHere(pool, 1));
+  await a.stop();
+  await world.time.pass(2 * DAY_MS);
+  const author = await reopen(placeA);
+  await settle(author);
+  await say(author, 'new');
+  const member = await reopen(placeB);
+  await world.time.pass(BODIES_ANSWER_MS / 2);
+  await member.stop();
+  t.equal(waitingFor(author, user), 0);
+  t.same(await placeB.store.list('awaited/'), []);
+  await author.stop();
+});
+
 t.test('[CLI-21] nor does it once the device that wrote it is signed out', async (t) => {
   const { world, a, b, placeA, placeB } = await twoInAPool();
   const { place, client: phone } = await furtherDevice(placeA);

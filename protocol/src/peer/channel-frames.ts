@@ -110,7 +110,7 @@ export const channelFrameShape = union('type', {
     type: oneOf('want'),
     logs: array(tuple(bytes(32), bytes(16)), VECTOR_ENTRIES_MAX, 1),
   }),
-  /** Level 2. Asks for records whose bodies this side lacks. The answer is a `records` frame with those that the other has. */
+  /** Level 2. Asks for records whose bodies this side lacks. The answer is a `records` frame (CLI-21). */
   bodies: map({ type: oneOf('bodies'), ids: array(bytes(32), RECORDS_PER_FRAME_MAX, 1) }),
   /** Level 2. Asks for one page of a log: its newest records, or those before a seq. */
   page: map({ type: oneOf('page'), device: bytes(32), incarnation: bytes(16) }, { before: uint() }),

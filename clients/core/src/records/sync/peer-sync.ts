@@ -3,7 +3,9 @@
 
 import {
   type Bytes,
+  decodeAnyRecord,
   RECORDS_PER_FRAME_MAX,
+  recordLink,
   toHex,
   VECTOR_ENTRIES_MAX,
   type VectorEntry,
@@ -223,6 +225,7 @@ export class PeerSync {
     const ids = missing.filter((id) => !this.#askedBodies.has(toHex(id)));
     const next = ids.slice(0, RECORDS_PER_FRAME_MAX);
     for (const id of next) this.#askedBodies.add(toHex(id));
+    this.tellAwaited();
     return next.length > 0 && this.peer.send({ type: 'bodies', ids: next }) ? next : [];
   }
 
@@ -291,12 +294,26 @@ export class PeerSync {
     while (this.#wantedBodies.length > 0 && this.#hasRoom) {
       const ids = this.#wantedBodies.splice(0, RECORDS_PER_FRAME_MAX);
       const found = await Promise.all(ids.map((id) => this.#logs.find(id)));
-      let rest = found.flatMap((record) => (record?.wire.body === undefined ? [] : [record]));
+      let rest = found.flatMap((record) => (record && this.#isAnswer(record) ? [record] : []));
       for (let page = this.#pageOf(rest); page.length > 0; page = this.#pageOf(rest)) {
         if (!this.peer.send({ type: 'records', records: page })) return;
         rest = rest.slice(page.length);
       }
     }
+  }
+
+  /** [CLI-21] A record without its body tells a device that awaits it that the body will not come from here. */
+  #isAnswer({ logKey, header, wire }: HeldRecord): boolean {
+    return wire.body !== undefined || header.seq >= (this.#awaitedThere.get(logKey) ?? Infinity);
+  }
+
+  /** The ids of those records that the device was asked for, and has sent without their bodies. */
+  refusedBodies(records: readonly WireRecord[]): readonly Bytes[] {
+    return records.flatMap(({ record, body }) => {
+      const signed = body === undefined && this.#askedBodies.size > 0 && decodeAnyRecord(record);
+      const id = signed && signed.ok && recordLink(signed.value.headerBytes);
+      return id && this.#askedBodies.has(toHex(id)) ? [id] : [];
+    });
   }
 
   sendVector(entries: readonly VectorEntry[]): void {

@@ -2,6 +2,7 @@
 // vectors report which records a device stores, and devices without a connection to the author ask a neighbour.
 
 import {
+  type Bytes,
   type ChannelFrame,
   decodeAnyRecord,
   RECORDS_PER_FRAME_MAX,
@@ -169,14 +170,17 @@ export class PoolSync {
 
   /** False if there is nothing to ask this device for. */
   #askForBodies(sync: PeerSync): boolean {
-    const { clock, log, isAuthor } = this.#host;
+    const { clock, log } = this.#host;
     const ids = sync.askForBodies(log.missingBodies.ids());
     if (ids.length === 0) return false;
     clock.after(BODIES_ANSWER_MS, () => {
-      if (this.#stopped || this.#peers.get(sync.peer) !== sync) return;
-      log.missingBodies.giveUp(ids, (key) => isAuthor(sync.peer.device, key));
+      if (!this.#stopped && this.#peers.get(sync.peer) === sync) this.#giveUp(sync, ids);
     });
     return true;
+  }
+
+  #giveUp({ peer }: PeerSync, ids: readonly Bytes[]): void {
+    this.#host.log.missingBodies.giveUp(ids, (key) => this.#host.isAuthor(peer.device, key));
   }
 
   onAwaitedChanged(): void {
@@ -392,6 +396,7 @@ export class PoolSync {
     if (this.#stopped) return;
     if (!result.refused.includes('RECORD_SIGNATURE')) this.#silences.get(sync.peer)?.onRecords();
     if (result.needsChains) this.#requestLater(sync, records);
+    this.#giveUp(sync, sync.refusedBodies(records));
     this.#sendContradicting(sync, result.contradicting);
     if (result.missigned.length > 0) sync.peer.score?.strike('neighbour');
     if (result.missigned.length + result.conflicts.length > 0)
