@@ -200,3 +200,28 @@ t.test('a message whose text comes after later ones were read is unread', async 
   t.same([member.texts.length, member.pool.unread], [2, 1]);
   await stopAll(author, member, newcomer);
 });
+
+t.test('[REC-11] a restore neither hides lost messages nor repeats new ones', async (t) => {
+  const { world, a, b, c, placeA, placeB, placeC } = await threeInAPool();
+  await c.stop();
+  const backup = placeA.copy();
+  for (const text of ['lost 1', 'lost 2']) await say(a, text);
+  await stopAll(a, b);
+  const [restored, first] = [await reopen(backup), await reopen(placeC)];
+  const written = [await say(restored, 'read'), await say(restored, 'not read')];
+  await first.until('it has both', () => first.texts.length === 2);
+  await show(first, written.slice(0, 1));
+  await stopAll(restored, first);
+  const others = [await reopen(backup), await reopen(placeB)];
+  await world.time.pass(30_000);
+  let reader = await reopen(placeC);
+  await world.time.pass(30_000);
+  const unread = ['lost 1', 'lost 2', 'not read'];
+  t.same(unreadTexts(reader).toSorted(), unread);
+  reader = await restart(reader, placeC);
+  t.same(unreadTexts(reader).toSorted(), unread, 'also after a restart');
+  await show(reader, 'all');
+  reader = await restart(reader, placeC);
+  t.same([reader.pool.unread, reader.texts.length], [0, 4]);
+  await stopAll(reader, ...others);
+});

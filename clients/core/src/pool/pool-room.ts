@@ -268,6 +268,7 @@ export class PoolRoom {
         for (const reader of [...this.#readers, entries]) reader.remove?.(record);
         removeUnread(record);
       },
+      onReplaced: (place, copies) => unread.onReplaced(place, copies),
       onCut: (logKey, length) => {
         for (const reader of [...this.#readers, entries]) reader.cut?.(logKey, length);
         // A log that is only read again keeps its length, and its unread messages.

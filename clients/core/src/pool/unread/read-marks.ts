@@ -14,12 +14,19 @@ export class ReadMarks {
   readonly #runs = new Map<string, Runs>();
   /** The logs of which something was read here, and is not shared yet. */
   readonly #unshared = new Set<string>();
+  /** By log key: positions that were read while another record was there. Shared marks cannot be taken back. */
+  readonly reused = new Map<string, Runs>();
 
   constructor(values: MarkValues) {
     this.#values = values;
   }
 
+  /** The positions whose records were read. */
   of(logKey: string): Runs {
+    return (this.reused.get(logKey) ?? []).reduce(withoutRun, this.#marked(logKey));
+  }
+
+  #marked(logKey: string): Runs {
     return withRun(this.#runs.get(logKey) ?? [], [0, this.#values.readLength(logKey)]);
   }
 
@@ -27,7 +34,9 @@ export class ReadMarks {
   add(logKey: string, run: Run): boolean {
     const read = this.of(logKey);
     if (run[1] === 0 || read.some(([from, to]) => from <= run[0] && run[1] <= to)) return false;
-    this.#runs.set(logKey, withRun(read, run));
+    this.#runs.set(logKey, withRun(this.#marked(logKey), run));
+    const reused = this.reused.get(logKey);
+    if (reused !== undefined) this.reused.set(logKey, withoutRun(reused, run));
     this.#unshared.add(logKey);
     return true;
   }

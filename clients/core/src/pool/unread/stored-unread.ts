@@ -22,13 +22,13 @@ import { type Runs, withRun } from './runs.ts';
 const RUNS_MAX = 10_000;
 const ROW_BYTES_MAX = 16 * 1024 * 1024;
 const runsShape = array(tuple(uint(), uint()), RUNS_MAX);
-const rowShape = map({
-  v: oneOf(1),
-  logs: array(tuple(text(128), runsShape), 2 * RECORD_LOGS_MAX),
-});
+const logsShape = array(tuple(text(128), runsShape), 2 * RECORD_LOGS_MAX);
+const rowShape = map({ v: oneOf(1), logs: logsShape }, { reused: logsShape });
 const totalShape = map({ v: oneOf(1), unread: uint() });
 /** Log key, count, and the seq after the newest unread entry. */
 const countsShape = array(tuple(text(128), uint(), uint()), RECORD_LOGS_MAX);
+
+type RunsByLog = readonly (readonly [logKey: string, runs: Runs])[];
 
 /** What an earlier version has counted. The first release knew only the total. */
 export interface FormerCounts {
@@ -42,15 +42,20 @@ export async function loadUnread(store: StorePort, pool: Bytes) {
     const decoded = row && decodeCbor(row, shape, ROW_BYTES_MAX);
     return decoded?.ok ? decoded.value : undefined;
   };
-  const logs = (await read(rowKeys.unreadRuns(pool), rowShape))?.logs ?? [];
+  const row = await read(rowKeys.unreadRuns(pool), rowShape);
   const total = (await read(rowKeys.pool(pool), totalShape))?.unread;
   const byLog = (await read(rowKeys.unread(pool), countsShape)) ?? [];
   const former: FormerCounts | undefined = total === undefined ? undefined : { total, byLog };
-  return { logs: logs.map(([key, runs]) => [key, runs.reduce(withRun, [])] as const), former };
+  const sorted = (logs: RunsByLog = []): RunsByLog =>
+    logs.map(([key, runs]) => [key, runs.reduce(withRun, [])]);
+  return { logs: sorted(row?.logs), reused: sorted(row?.reused), former };
 }
 
-export function unreadRow(logs: readonly (readonly [logKey: string, runs: Runs])[]): Bytes {
-  return encodeCbor({ v: 1, logs: logs.map(([key, runs]) => [key, runs.slice(-RUNS_MAX)]) });
+/** `reused`: see `ReadMarks`. */
+export function unreadRow(logs: RunsByLog, reused: RunsByLog): Bytes {
+  const limited = (all: RunsByLog) =>
+    all.filter(([, runs]) => runs.length > 0).map(([key, runs]) => [key, runs.slice(-RUNS_MAX)]);
+  return encodeCbor({ v: 1, logs: limited(logs), reused: limited(reused) });
 }
 
 /**

@@ -5,6 +5,7 @@ import type { Ref } from '@rockpool/protocol';
 import type { Platform } from '../../base/ports.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { RowWriter } from '../../base/store/row-writer.ts';
+import type { Position } from '../../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import type { Entry } from '../../view/entries.ts';
@@ -56,7 +57,9 @@ export class UnreadMessages {
   }
 
   async load(): Promise<void> {
-    const { logs, former } = await loadUnread(this.#host.platform.store, this.#host.pool[1]);
+    const { platform, pool } = this.#host;
+    const { logs, reused, former } = await loadUnread(platform.store, pool[1]);
+    for (const [logKey, runs] of reused) this.#marks.reused.set(logKey, runs);
     for (const [logKey, runs] of logs) this.#byLog.set(logKey, runs);
     this.#former = former;
     this.#hasFormerRows = former !== undefined;
@@ -93,6 +96,15 @@ export class UnreadMessages {
   remove(logKey: string, run: Run): void {
     const runs = this.#byLog.get(logKey);
     if (runs !== undefined) this.#set(logKey, withoutRun(runs, run));
+  }
+
+  /** A restored device has moved a record. If it was read, so are its copies, but not the record that takes its place. */
+  onReplaced([logKey, seq]: Position, copies: readonly Position[]): void {
+    if (!has(this.#marks.of(logKey), seq)) return;
+    const { reused } = this.#marks;
+    reused.set(logKey, withRun(reused.get(logKey) ?? [], [seq, seq + 1]));
+    for (const [key, at] of copies) this.#read(key, [at, at + 1]);
+    this.#saveSoon();
   }
 
   markShown(entryIds: readonly string[]): void {
@@ -188,10 +200,11 @@ export class UnreadMessages {
     this.#cancelSave?.();
     this.#cancelSave = undefined;
     // What is not stored yet arrives again after a restart.
-    const stored = [...this.#byLog]
-      .map(([key, runs]) => [key, withoutRun(runs, [logs().reachOf(key), Infinity])] as const)
-      .filter(([, runs]) => runs.length > 0);
-    const writes = [writer.put(rowKeys.unreadRuns(pool), unreadRow(stored))];
+    const stored = [...this.#byLog].map(
+      ([key, runs]) => [key, withoutRun(runs, [logs().reachOf(key), Infinity])] as const,
+    );
+    const row = unreadRow(stored, [...this.#marks.reused]);
+    const writes = [writer.put(rowKeys.unreadRuns(pool), row)];
     if (this.#hasFormerRows && this.#former === undefined) {
       this.#hasFormerRows = false;
       for (const key of [rowKeys.pool(pool), rowKeys.unread(pool)]) {

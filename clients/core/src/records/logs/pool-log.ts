@@ -227,18 +227,24 @@ export class PoolLog {
     });
   }
 
-  /** Removes the newest record of each log as long as it fulfils the condition, and asks for what others have there. */
-  dropNewest(isDropped: (record: HeldRecord) => boolean): Promise<void> {
+  /**
+   * Removes the newest record of each log as long as it fulfils the condition, and asks for what others have there. Returns the
+   * removed records.
+   */
+  dropNewest(isDropped: (record: HeldRecord) => boolean): Promise<readonly HeldRecord[]> {
     return this.#enqueue(async () => {
+      const dropped: HeldRecord[] = [];
       for (const log of [...this.logs()]) {
         const before = log.length;
         while (log.newest !== undefined && isDropped(log.newest)) {
+          dropped.push(log.newest);
           await this.#held.erase(await this.#held.removalOf(log.key, log.length - 1, log.length));
           await this.#held.cut(log, log.length - 1);
         }
         if (log.length < before) this.#host.onShortened(log);
       }
       await this.loose.judge();
+      return dropped;
     });
   }
 

@@ -73,6 +73,8 @@ export interface PoolLogsHost
   onStored(record: HeldRecord, wasEarly: boolean): void;
   /** Records were read from the store, maybe not for the first time, or come from an export. */
   onRead(records: readonly HeldRecord[]): void;
+  /** [REC-11] A record was removed because its author has written it again elsewhere. Another record may take its place. */
+  onReplaced(place: Position, copies: readonly Position[]): void;
   /** The link of the pool's chain that new records of a log cite. */
   citedHead(which: PoolLogHost['which']): Head;
   recordContext(): Omit<RecordContext, 'endOf'>;
@@ -543,8 +545,10 @@ export class PoolLogs {
       equalBytes(logIdOf(key)[1], NO_LOG) || seq < (this.log(key)?.length ?? 0);
     const isReplaced = ({ logKey, id }: HeldRecord) =>
       this.#moved.copiesOf(logKey, id).some(isHere);
-    await this.#first.dropNewest(isReplaced);
-    await this.#second.dropNewest(isReplaced);
+    for (const log of [this.#first, this.#second]) {
+      for (const record of await log.dropNewest(isReplaced))
+        this.#host.onReplaced(positionOf(record), this.#moved.copiesOf(record.logKey, record.id));
+    }
   }
 
   /** Resolves once everything that was begun before is stored. */
