@@ -10,7 +10,7 @@ import type { PoolRoomHost } from './pool-room-host.ts';
 import type { ChainEnds } from './removal/chain-ends.ts';
 import { mayRule } from './removal/rulers.ts';
 
-interface Room {
+export interface RoomWithChains {
   readonly host: Pick<PoolRoomHost, 'chains' | 'session'>;
   readonly ref: Ref;
   readonly userId: string;
@@ -21,7 +21,7 @@ interface Room {
   readonly chainEnds: ChainEnds;
 }
 
-export function logRules(room: Room) {
+export function logRules(room: RoomWithChains) {
   const { ref: pool, members, authors, chainEnds } = room;
   const { chains, session } = room.host;
   const joinedSeq = () => members.all().get(room.userId)?.entry.joinedSeq;

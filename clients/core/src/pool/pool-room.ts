@@ -12,10 +12,8 @@ import type { SharedValues } from '../identity/values/shared-values.ts';
 import { knows } from '../net/mesh/levels.ts';
 import type { MeshDevice } from '../net/mesh/mesh-host.ts';
 import type { HeldRecord } from '../records/logs/device-log.ts';
-import { deviceOf } from '../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../records/logs/entry-id.ts';
-import type { PoolLogsHost } from '../records/logs/pool-logs.ts';
-import { PoolLogs } from '../records/logs/pool-logs.ts';
+import type { PoolLogs } from '../records/logs/pool-logs.ts';
 import type { NewestRule, RecordReader } from '../records/readers.ts';
 import { NewestRecords } from '../records/readers.ts';
 import { DEFAULT_RULES } from '../view/default-rules.ts';
@@ -29,7 +27,6 @@ import type { PoolFiles } from './entries/pool-files.ts';
 import { StoredHistory } from './entries/stored-history.ts';
 import { createTopics } from './live/room-topics.ts';
 import type { Topics } from './live/topics.ts';
-import { logRules } from './log-rules.ts';
 import { IgnoredPeople } from './members/ignored-people.ts';
 import { LevelOneReaders } from './members/level-one-readers.ts';
 import { Members } from './members/members.ts';
@@ -45,12 +42,14 @@ import { RemovalExchange } from './removal/removal-exchange.ts';
 import type { Review } from './removal/review.ts';
 import { createReview } from './removal/rulers.ts';
 import type { Suspensions } from './removal/suspensions.ts';
+import { createLogs } from './room-logs.ts';
 import { RoomPeers } from './room-peers.ts';
+import { createUnread, migrateUnread } from './room-unread.ts';
 import { RoomView } from './room-view.ts';
 import { Keeping } from './rules/keeping.ts';
 import { Rules } from './rules/rules.ts';
 import { say } from './texts.ts';
-import { UnreadMessages } from './unread/unread-messages.ts';
+import type { UnreadMessages } from './unread/unread-messages.ts';
 
 type Host = PoolRoomHost & { readonly rooms: ReadonlyMap<string, PoolRoom> };
 
@@ -150,9 +149,9 @@ export class PoolRoom {
       onAwaited: () => host.mesh.updateConnections(pool),
       failed: this.onReadFailed,
     });
-    this.unread = this.#createUnread();
+    this.unread = createUnread(this);
     this.known = new KnownLengths({ platform, writer, pool, logs });
-    this.logs = this.#createLogs();
+    this.logs = createLogs(this, this.#readers);
     this.history = this.#createHistory();
     this.review = createReview(this, (body) => this.writeSecond('ruling', body));
     this.topics = createTopics(this);
@@ -188,96 +187,6 @@ export class PoolRoom {
     this.#readingState = this.#readingState.then(read).catch(this.onReadFailed);
   }
 
-  #createUnread(): UnreadMessages {
-    const { host, values, members, ignored } = this;
-    return new UnreadMessages({
-      ...{ platform: host.platform, writer: host.writer, pool: this.ref, changed: this.changed },
-      values: {
-        readLength: (logKey) => values.readLength(logKey),
-        readRuns: () => values.readRuns(),
-        setReadRuns: (runs) => values.setReadRuns(runs),
-        // A read mark skips records that are not messages, but stops at one without its body, which may still become a message.
-        markRead: (logKey, length) =>
-          values.markRead(logKey, Math.min(length, this.logs.missingBodies.first(logKey))),
-      },
-      // In the own pool, a message from one of the person's devices is unread on the others.
-      isNews: (entry): entry is Entry =>
-        (entry?.kind === 'text' || entry?.kind === 'file' || entry?.kind === 'unreadable') &&
-        (members.isOwn ? entry.deviceId !== this.deviceId : ignored.isNews(entry)),
-      logs: () => this.logs,
-      onRead: (lengths) => {
-        for (const part of this.parts.values()) part.onRead?.(lengths);
-      },
-    });
-  }
-
-  #createLogs(): PoolLogs {
-    const { host, ref: pool, self, keeping } = this;
-    const { platform, writer, session } = host;
-    return new PoolLogs({
-      ...this.#recordEvents(),
-      ...logRules(this),
-      ...{ platform, writer, pool: pool[1], self: self.device },
-      sign: (message) => host.sign(message),
-      hasStart: () => keeping.startMs > 0 || keeping.isWithholding,
-      isExpired: (record) => keeping.isExpired(record),
-      isWithheld: (record) => keeping.isWithheld(record),
-      isClockRight: () => session.isClockRight,
-      lengthElsewhere: (logKey) => this.entries.holders.lengthElsewhere(logKey),
-      onWritten: (logKey) => this.peers.sync.onWritten([logKey]),
-      onShortened: (log) => this.peers.sync.requestLost(log),
-      onAwaitedChanged: () => {
-        this.peers.sync.onAwaitedChanged();
-        this.changed();
-      },
-      onEndsChanged: (isShownChanged) => this.#onEndsChanged(isShownChanged),
-      onEndsFailed: this.onReadFailed,
-      onWriteFailed: (cause) => host.fail('A record could not be stored.', cause),
-    });
-  }
-
-  /** Passes the records on to the readers, the entries and the count of unread messages. */
-  #recordEvents() {
-    const { host, entries, unread } = this;
-    const removeUnread = ({ logKey, header: { seq } }: HeldRecord) =>
-      unread.remove(logKey, [seq, seq + 1]);
-    return {
-      onEarly: (record) => {
-        this.known.addEarly(record);
-        unread.add(entries.addEarly(record));
-      },
-      onEarlyRemoved: (record) => {
-        entries.remove(record);
-        removeUnread(record);
-      },
-      onStored: (record, wasEarly) => {
-        for (const reader of this.#readers) reader.add(record, true);
-        unread.add(entries.add(record, wasEarly));
-        if (!this.members.mayWrite(deviceOf(record.logKey))) host.followUpRemovalsSoon();
-        if (record.wire.body === undefined || record.header.kind === 'retract') host.onDeleted();
-      },
-      onRead: (records) => {
-        for (const reader of this.#readers) for (const record of records) reader.add(record, false);
-        entries.addStored(records);
-      },
-      onRemoved: (record) => {
-        if (this.logs.isDeleted(record)) {
-          const deleting = entries.deleteFileOf(record, () => this.allEntries());
-          this.#log.spawn(deleting, 'The file of a deleted message could not be deleted.');
-        }
-        for (const reader of [...this.#readers, entries]) reader.remove?.(record);
-        removeUnread(record);
-      },
-      onReplaced: (place, copies) => unread.onReplaced(place, copies),
-      onCut: (logKey, length) => {
-        for (const reader of [...this.#readers, entries]) reader.cut?.(logKey, length);
-        // A log that is only read again keeps its length, and its unread messages.
-        const firstLoose = this.logs.looseOf(logKey)[0]?.header.seq ?? Infinity;
-        unread.remove(logKey, [this.logs.log(logKey)?.length ?? 0, firstLoose]);
-      },
-    } satisfies Partial<PoolLogsHost>;
-  }
-
   #createHistory(): StoredHistory {
     return new StoredHistory({
       logs: this.logs,
@@ -298,17 +207,6 @@ export class PoolRoom {
     this.peers.sync.onRulesChanged();
     this.history.onStartChanged();
     this.host.onDeleted();
-  }
-
-  #onEndsChanged(isShownChanged: boolean): void {
-    this.peers.sync.onEndsChanged();
-    this.review.update();
-    this.host.followUpRemovalsSoon();
-    if (isShownChanged) {
-      this.entries.marks.outdateAll();
-      this.host.mesh.updateConnections(this.ref);
-    }
-    this.changed();
   }
 
   #onRulesChanged(): void {
@@ -337,15 +235,8 @@ export class PoolRoom {
     this.keeping.start(this.allEntries());
     this.#state = 'open';
     this.changed();
-    if (this.unread.needsMigration) this.#migrateUnread().catch(this.onReadFailed);
+    if (this.unread.needsMigration) migrateUnread(this).catch(this.onReadFailed);
     for (const part of this.parts.values()) part.onOpened?.();
-  }
-
-  async #migrateUnread(): Promise<void> {
-    const { window } = await this.allEntries();
-    await window.filled;
-    const stored = window.timeline.items().filter(({ entry }) => entry.wasStored);
-    if (!window.isClosed) this.unread.migrate(stored.map(({ entry }) => entry));
   }
 
   /** Stops reading and receiving, and saves all pending changes. Resolves once nothing uses the store any more. */

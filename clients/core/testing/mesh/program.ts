@@ -167,6 +167,7 @@ export class Program implements Client {
       onEarlyRemoved: nothing,
       onRead: nothing,
       onRemoved: nothing,
+      onReplaced: nothing,
       onCut: nothing,
       onAwaitedChanged: nothing,
     });

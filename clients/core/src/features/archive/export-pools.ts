@@ -113,7 +113,7 @@ async function* historyOf(
   const records: WireRecord[] = [];
   // Expired notes may still wait for their deletion.
   const part = async () =>
-    encodePart({ kind: 'records', records: await logs.withoutOrphans(records.splice(0)) });
+    encodePart({ kind: 'records', records: await logs.expired.withoutOrphans(records.splice(0)) });
   for await (const { wire } of history.records()) {
     if (records.push(wire) >= PART_ITEMS_MAX) yield await part();
   }

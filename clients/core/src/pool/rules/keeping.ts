@@ -225,11 +225,11 @@ export class Keeping {
     const { logs, device } = this.#host;
     const join = this.#hiddenAbsences(device).at(-1)?.joined;
     if ((join !== undefined) === this.#done.has(DONE_WITHHELD)) return;
-    await logs().deleteLoose();
+    await logs().expired.deleteLoose();
     for (const { key } of [...logs().logs()]) {
       for (let [from, to] = [-1, 0]; join !== undefined && from < to; ) {
         if (this.#isStopped) return;
-        [from, to] = [to, await logs().deleteBefore(key, to, join.timeMs)];
+        [from, to] = [to, await logs().expired.deleteBefore(key, to, join.timeMs)];
       }
     }
     if (join === undefined) this.#done.delete(DONE_WITHHELD);
@@ -241,12 +241,12 @@ export class Keeping {
     const { logs } = this.#host;
     const done = this.#done;
     await this.#save();
-    await logs().deleteLoose();
+    await logs().expired.deleteLoose();
     for (const { key } of [...logs().logs()]) {
       const name = DONE_VERSION + key;
       for (let from = -1; !this.#isStopped && from < (done.get(name) ?? 0); ) {
         from = done.get(name) ?? 0;
-        done.set(name, await logs().deleteBefore(key, from, this.#deletedBeforeMs));
+        done.set(name, await logs().expired.deleteBefore(key, from, this.#deletedBeforeMs));
       }
     }
     await this.#save();

@@ -4,7 +4,6 @@
 import {
   type Bytes,
   DISPLAY_NAME_BYTES_MAX,
-  decodeAnyRecord,
   encodeCbor,
   equalBytes,
   fromHex,
@@ -30,10 +29,10 @@ import {
   logIdOf,
   type Position,
   positionOf,
-  shownTime,
 } from './device-log.ts';
 import { EarlyRecords, type EarlyRecordsHost } from './early-records.ts';
-import { isExpiringNote, isPartOfMessage, messageOf, wholeOf } from './expiring-notes.ts';
+import { ExpiredBodies, type ExpiryRules } from './expired-bodies.ts';
+import { isExpiringNote, wholeOf } from './expiring-notes.ts';
 import { HybridClock } from './hybrid-clock.ts';
 import { KeptBodies, type KeptBodiesHost } from './kept-bodies.ts';
 import { type End, LogEnds, type LogEndsHost } from './log-ends.ts';
@@ -64,9 +63,8 @@ export interface PoolLogsHost
     >,
     LogEndsHost,
     Pick<EarlyRecordsHost, 'onEarly' | 'onEarlyRemoved'>,
-    Pick<KeptBodiesHost, 'isByOwner' | 'isExpired' | 'isWithheld' | 'onAwaitedChanged'> {
-  /** Whether this device has a time before which it keeps no messages. */
-  hasStart(): boolean;
+    Pick<KeptBodiesHost, 'isByOwner' | 'onAwaitedChanged'>,
+    ExpiryRules {
   /** A record that no action waits for could not be stored. */
   onWriteFailed(cause: unknown): void;
   /** Like `PoolLogHost.onStored`. `wasEarly` tells whether the record was shown before. */
@@ -94,6 +92,7 @@ export class PoolLogs {
   readonly early: EarlyRecords;
   readonly reader: LogReader;
   readonly ends: LogEnds;
+  readonly expired: ExpiredBodies;
   readonly unconfirmed: UnconfirmedRecords;
   readonly #first: PoolLog;
   readonly #second: PoolLog;
@@ -135,6 +134,7 @@ export class PoolLogs {
     const clock = new HybridClock();
     this.#first = this.#createLog('first', clock);
     this.#second = this.#createLog('second', clock);
+    this.expired = new ExpiredBodies(host, this.#first, this.#second, bodies);
     this.reader = new LogReader({
       logs: [this.#second, this.#first],
       bodies,
@@ -233,15 +233,6 @@ export class PoolLogs {
     return (this.looseOf(logKey).at(-1)?.header.seq ?? (this.log(logKey)?.length ?? 0) - 1) + 1;
   }
 
-  /** Deletes the expired and withheld bodies of loose records. */
-  async deleteLoose(): Promise<void> {
-    await this.#deleteNotesOn(this.#first.loose.shown());
-    for (const log of [this.#first, this.#second]) {
-      const positions = log.loose.shown().map(positionOf);
-      await log.deleteBodies(positions, undefined, (it) => this.isDeleted(it));
-    }
-  }
-
   #recordContext(): RecordContext {
     return { ...this.#host.recordContext(), endOf: (key) => this.endOf(key) };
   }
@@ -296,56 +287,6 @@ export class PoolLogs {
   /** Whether a record is retracted, has expired or is withheld. */
   isDeleted(record: HeldRecord): boolean {
     return this.#bodies.isDeleted(record);
-  }
-
-  /** Deletes expired and withheld bodies in one page of a log. Returns the seq up to which its records are older than this time. */
-  async deleteBefore(logKey: string, from: number, timeMs: number): Promise<number> {
-    const log = this.#kindOf(logKey);
-    const page = await log.read(logKey, from, from + RECORDS_PER_READ);
-    const newer = page.findIndex((record) => shownTime(record).ms >= timeMs);
-    const old = newer === -1 ? page : page.slice(0, newer);
-    if (log === this.#first) await this.#deleteNotesOn(old);
-    await log.deleteBodies(old.map(positionOf), undefined, (it) => this.#bodies.dropIfDeleted(it));
-    return from + old.length;
-  }
-
-  /**
-   * When a message is withheld, only its edits and previews are withheld with it. Other devices cannot tell that a newcomer does not
-   * want its other notes.
-   */
-  #goesWith(message: HeldRecord | undefined, noteKind: string): boolean {
-    if (message === undefined) return false;
-    return (
-      this.#host.isExpired(message) || (isPartOfMessage(noteKind) && this.#host.isWithheld(message))
-    );
-  }
-
-  async #deleteNotesOn(records: readonly HeldRecord[]): Promise<void> {
-    const gone = records.filter((record) => this.#goesWith(record, 'edit'));
-    if (gone.length === 0) return;
-    const byId = new Map(gone.map((record) => [toHex(record.id), record]));
-    const notes = await this.#second.notesOn(gone.map(({ id }) => id));
-    await this.#second.deleteBodies(notes, undefined, (note) => {
-      const id = messageOf(note);
-      return this.#goesWith(id && byId.get(toHex(id)), note.header.kind);
-    });
-  }
-
-  /** These records, without the bodies of notes whose messages have expired here or are withheld. */
-  async withoutOrphans(wires: readonly WireRecord[]): Promise<readonly WireRecord[]> {
-    if (!this.#host.hasStart()) return wires;
-    const notes = await Promise.all(
-      wires.map(async (wire) => {
-        const signed = decodeAnyRecord(wire.record);
-        const id = signed.ok && messageOf({ header: signed.value.header, wire });
-        const message = id && (await this.#first.find(id)).find((it) => equalBytes(it.id, id));
-        return message ? { message, kind: signed.value.header.kind } : undefined;
-      }),
-    );
-    return wires.map((wire, at) => {
-      const note = notes[at];
-      return note && this.#goesWith(note.message, note.kind) ? { record: wire.record } : wire;
-    });
   }
 
   /** The id (hex) that a record had in an earlier log of its device. */
@@ -574,9 +515,12 @@ export class PoolLogs {
     const ofSecond = wires.filter(({ record }) => isOfSecondLog(record));
     const ofFirst = wires.filter((wire) => !ofSecond.includes(wire));
     const first = await this.#first.addFromPeer(ofFirst, from);
-    const second = await this.#second.addFromPeer(await this.withoutOrphans(ofSecond), from);
+    const second = await this.#second.addFromPeer(
+      await this.expired.withoutOrphans(ofSecond),
+      from,
+    );
     // Notes may have come before their messages.
-    await this.#deleteNotesOn([...first.stored, ...first.loose]);
+    await this.expired.deleteNotesOn([...first.stored, ...first.loose]);
     const rolledBack = [...first.rolledBack, ...second.rolledBack];
     // The former keys have closed their logs without knowing all of them.
     const closing = rolledBack.map(({ key }) => this.ends.closingOf(deviceOf(key))).find(Boolean);

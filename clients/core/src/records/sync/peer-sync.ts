@@ -309,11 +309,11 @@ export class PeerSync {
 
   /** The ids of those records that the device was asked for, and has sent without their bodies. */
   refusedBodies(records: readonly WireRecord[]): readonly Bytes[] {
-    return records.flatMap(({ record, body }) => {
-      const signed = body === undefined && this.#askedBodies.size > 0 && decodeAnyRecord(record);
-      const id = signed && signed.ok && recordLink(signed.value.headerBytes);
-      return id && this.#askedBodies.has(toHex(id)) ? [id] : [];
-    });
+    if (this.#askedBodies.size === 0) return [];
+    return records
+      .flatMap(({ record, body }) => (body === undefined ? [decodeAnyRecord(record)] : []))
+      .flatMap((signed) => (signed.ok ? [recordLink(signed.value.headerBytes)] : []))
+      .filter((id) => this.#askedBodies.has(toHex(id)));
   }
 
   sendVector(entries: readonly VectorEntry[]): void {

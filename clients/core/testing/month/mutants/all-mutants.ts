@@ -60,7 +60,11 @@ export const MUTANTS: readonly Mutant[] = [
     id: 'lasting-edit',
     mistake: 'an edit expires by its own time',
     edits: [
-      ['records/logs/pool-logs.ts', 'if (message === undefined) return false;', 'return false;'],
+      [
+        'records/logs/expired-bodies.ts',
+        'if (message === undefined) return false;',
+        'return false;',
+      ],
     ],
     seed: 1,
     steps: 'a1 kept-days 7; a1 send m1; hours 100; a1 edit m1 e2; hours 100; meet',

@@ -1,0 +1,109 @@
+// Connects the logs of a pool to its room: what happens in the room when records come, go or stop counting.
+
+import { logOf } from '../base/log.ts';
+import type { Account } from '../identity/account.ts';
+import { deviceOf, type HeldRecord } from '../records/logs/device-log.ts';
+import { PoolLogs, type PoolLogsHost } from '../records/logs/pool-logs.ts';
+import type { RecordReader } from '../records/readers.ts';
+import type { KnownLengths } from './delivery/known-lengths.ts';
+import type { PoolEntries } from './entries/pool-entries.ts';
+import { logRules, type RoomWithChains } from './log-rules.ts';
+import type { PoolRoomHost } from './pool-room-host.ts';
+import type { Review } from './removal/review.ts';
+import type { RoomPeers } from './room-peers.ts';
+import type { Keeping } from './rules/keeping.ts';
+import type { UnreadMessages } from './unread/unread-messages.ts';
+
+interface Room extends RoomWithChains {
+  readonly host: PoolRoomHost;
+  readonly self: Account;
+  readonly keeping: Keeping;
+  readonly entries: PoolEntries;
+  readonly unread: UnreadMessages;
+  readonly known: KnownLengths;
+  readonly logs: PoolLogs;
+  readonly review: Review;
+  readonly peers: RoomPeers;
+  allEntries(): Promise<PoolEntries>;
+  onReadFailed(cause: unknown): void;
+  changed(): void;
+}
+
+export function createLogs(room: Room, readers: readonly RecordReader[]): PoolLogs {
+  const { host, ref: pool, self, keeping } = room;
+  const { platform, writer, session } = host;
+  return new PoolLogs({
+    ...recordEvents(room, readers),
+    ...logRules(room),
+    ...{ platform, writer, pool: pool[1], self: self.device },
+    sign: (message) => host.sign(message),
+    hasStart: () => keeping.startMs > 0 || keeping.isWithholding,
+    isExpired: (record) => keeping.isExpired(record),
+    isWithheld: (record) => keeping.isWithheld(record),
+    isClockRight: () => session.isClockRight,
+    lengthElsewhere: (logKey) => room.entries.holders.lengthElsewhere(logKey),
+    onWritten: (logKey) => room.peers.sync.onWritten([logKey]),
+    onShortened: (log) => room.peers.sync.requestLost(log),
+    onAwaitedChanged: () => {
+      room.peers.sync.onAwaitedChanged();
+      room.changed();
+    },
+    onEndsChanged: (isShownChanged) => onEndsChanged(room, isShownChanged),
+    onEndsFailed: room.onReadFailed,
+    onWriteFailed: (cause) => host.fail('A record could not be stored.', cause),
+  });
+}
+
+/** Passes the records on to the readers, the entries and the count of unread messages. */
+function recordEvents(room: Room, readers: readonly RecordReader[]) {
+  const { host, entries, unread } = room;
+  const log = logOf(host.platform, 'pool');
+  const removeUnread = ({ logKey, header: { seq } }: HeldRecord) =>
+    unread.remove(logKey, [seq, seq + 1]);
+  return {
+    onEarly: (record) => {
+      room.known.addEarly(record);
+      unread.add(entries.addEarly(record));
+    },
+    onEarlyRemoved: (record) => {
+      entries.remove(record);
+      removeUnread(record);
+    },
+    onStored: (record, wasEarly) => {
+      for (const reader of readers) reader.add(record, true);
+      unread.add(entries.add(record, wasEarly));
+      if (!room.members.mayWrite(deviceOf(record.logKey))) host.followUpRemovalsSoon();
+      if (record.wire.body === undefined || record.header.kind === 'retract') host.onDeleted();
+    },
+    onRead: (records) => {
+      for (const reader of readers) for (const record of records) reader.add(record, false);
+      entries.addStored(records);
+    },
+    onRemoved: (record) => {
+      if (room.logs.isDeleted(record)) {
+        const deleting = entries.deleteFileOf(record, () => room.allEntries());
+        log.spawn(deleting, 'The file of a deleted message could not be deleted.');
+      }
+      for (const reader of [...readers, entries]) reader.remove?.(record);
+      removeUnread(record);
+    },
+    onReplaced: (place, copies) => unread.onReplaced(place, copies),
+    onCut: (logKey, length) => {
+      for (const reader of [...readers, entries]) reader.cut?.(logKey, length);
+      // A log that is only read again keeps its length, and its unread messages.
+      const firstLoose = room.logs.looseOf(logKey)[0]?.header.seq ?? Infinity;
+      unread.remove(logKey, [room.logs.log(logKey)?.length ?? 0, firstLoose]);
+    },
+  } satisfies Partial<PoolLogsHost>;
+}
+
+function onEndsChanged(room: Room, isShownChanged: boolean): void {
+  room.peers.sync.onEndsChanged();
+  room.review.update();
+  room.host.followUpRemovalsSoon();
+  if (isShownChanged) {
+    room.entries.marks.outdateAll();
+    room.host.mesh.updateConnections(room.ref);
+  }
+  room.changed();
+}

@@ -1,0 +1,57 @@
+// Connects the unread messages of a pool to its room.
+
+import type { Ref } from '@rockpool/protocol';
+import type { PoolLogs } from '../records/logs/pool-logs.ts';
+import type { Entry } from '../view/entries.ts';
+import type { PoolEntries } from './entries/pool-entries.ts';
+import type { IgnoredPeople } from './members/ignored-people.ts';
+import type { Members } from './members/members.ts';
+import type { PoolPart } from './pool-part.ts';
+import type { PoolRoomHost } from './pool-room-host.ts';
+import type { PoolValues } from './pool-values.ts';
+import { UnreadMessages } from './unread/unread-messages.ts';
+
+interface Room {
+  readonly host: Pick<PoolRoomHost, 'platform' | 'writer'>;
+  readonly ref: Ref;
+  readonly deviceId: string;
+  readonly values: PoolValues;
+  readonly members: Members;
+  readonly ignored: IgnoredPeople;
+  readonly logs: PoolLogs;
+  readonly unread: UnreadMessages;
+  readonly parts: ReadonlyMap<string, PoolPart>;
+  allEntries(): Promise<PoolEntries>;
+  changed(): void;
+}
+
+export function createUnread(room: Room): UnreadMessages {
+  const { host, values, members, ignored } = room;
+  return new UnreadMessages({
+    ...{ platform: host.platform, writer: host.writer, pool: room.ref, changed: room.changed },
+    values: {
+      readLength: (logKey) => values.readLength(logKey),
+      readRuns: () => values.readRuns(),
+      setReadRuns: (runs) => values.setReadRuns(runs),
+      // A read mark skips records that are not messages, but stops at one without its body, which may still become a message.
+      markRead: (logKey, length) =>
+        values.markRead(logKey, Math.min(length, room.logs.missingBodies.first(logKey))),
+    },
+    // In the own pool, a message from one of the person's devices is unread on the others.
+    isNews: (entry): entry is Entry =>
+      (entry?.kind === 'text' || entry?.kind === 'file' || entry?.kind === 'unreadable') &&
+      (members.isOwn ? entry.deviceId !== room.deviceId : ignored.isNews(entry)),
+    logs: () => room.logs,
+    onRead: (lengths) => {
+      for (const part of room.parts.values()) part.onRead?.(lengths);
+    },
+  });
+}
+
+/** Turns the counts that released versions have stored into the messages that they stand for. */
+export async function migrateUnread(room: Room): Promise<void> {
+  const { window } = await room.allEntries();
+  await window.filled;
+  const stored = window.timeline.items().filter(({ entry }) => entry.wasStored);
+  if (!window.isClosed) room.unread.migrate(stored.map(({ entry }) => entry));
+}

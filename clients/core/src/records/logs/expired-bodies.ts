@@ -1,0 +1,88 @@
+// Deletes the bodies of messages that have expired or are withheld, and of the notes on them (CON-4, CON-5).
+
+import { decodeAnyRecord, equalBytes, toHex, type WireRecord } from '@rockpool/protocol';
+import { RECORDS_PER_READ } from '../limits.ts';
+import { type HeldRecord, positionOf, shownTime } from './device-log.ts';
+import { isPartOfMessage, messageOf } from './expiring-notes.ts';
+import type { KeptBodies, KeptBodiesHost } from './kept-bodies.ts';
+import type { PoolLog } from './pool-log.ts';
+
+export interface ExpiryRules extends Pick<KeptBodiesHost, 'isExpired' | 'isWithheld'> {
+  /** Whether this device has a time before which it keeps no messages. */
+  hasStart(): boolean;
+}
+
+export class ExpiredBodies {
+  readonly #rules: ExpiryRules;
+  readonly #first: PoolLog;
+  readonly #second: PoolLog;
+  readonly #bodies: KeptBodies;
+
+  constructor(rules: ExpiryRules, first: PoolLog, second: PoolLog, bodies: KeptBodies) {
+    this.#rules = rules;
+    this.#first = first;
+    this.#second = second;
+    this.#bodies = bodies;
+  }
+
+  /** Deletes the expired and withheld bodies of loose records. */
+  async deleteLoose(): Promise<void> {
+    await this.deleteNotesOn(this.#first.loose.shown());
+    for (const log of [this.#first, this.#second]) {
+      const positions = log.loose.shown().map(positionOf);
+      await log.deleteBodies(positions, undefined, (it) => this.#bodies.isDeleted(it));
+    }
+  }
+
+  /** Deletes expired and withheld bodies in one page of a log. Returns the seq up to which its records are older than this time. */
+  async deleteBefore(logKey: string, from: number, timeMs: number): Promise<number> {
+    const log = this.#second.log(logKey) === undefined ? this.#first : this.#second;
+    const page = await log.read(logKey, from, from + RECORDS_PER_READ);
+    const newer = page.findIndex((record) => shownTime(record).ms >= timeMs);
+    const old = newer === -1 ? page : page.slice(0, newer);
+    if (log === this.#first) await this.deleteNotesOn(old);
+    await log.deleteBodies(old.map(positionOf), undefined, (it) => this.#bodies.dropIfDeleted(it));
+    return from + old.length;
+  }
+
+  /**
+   * When a message is withheld, only its edits and previews are withheld with it. Other devices cannot tell that a newcomer does not
+   * want its other notes.
+   */
+  #goesWith(message: HeldRecord | undefined, noteKind: string): boolean {
+    if (message === undefined) return false;
+    return (
+      this.#rules.isExpired(message) ||
+      (isPartOfMessage(noteKind) && this.#rules.isWithheld(message))
+    );
+  }
+
+  /** Deletes the notes on those of these messages that have expired or are withheld. */
+  async deleteNotesOn(records: readonly HeldRecord[]): Promise<void> {
+    const gone = records.filter((record) => this.#goesWith(record, 'edit'));
+    if (gone.length === 0) return;
+    const byId = new Map(gone.map((record) => [toHex(record.id), record]));
+    const notes = await this.#second.notesOn(gone.map(({ id }) => id));
+    await this.#second.deleteBodies(notes, undefined, (note) => {
+      const id = messageOf(note);
+      return this.#goesWith(id && byId.get(toHex(id)), note.header.kind);
+    });
+  }
+
+  /** These records, without the bodies of notes whose messages have expired here or are withheld. */
+  async withoutOrphans(wires: readonly WireRecord[]): Promise<readonly WireRecord[]> {
+    if (!this.#rules.hasStart()) return wires;
+    const notes = await Promise.all(
+      wires.map(async (wire) => {
+        const signed = decodeAnyRecord(wire.record);
+        const id = signed.ok && messageOf({ header: signed.value.header, wire });
+        const message = id && (await this.#first.find(id)).find((it) => equalBytes(it.id, id));
+        return message ? { message, kind: signed.value.header.kind } : undefined;
+      }),
+    );
+    return wires.map((wire, at) => {
+      const note = notes[at];
+      return note && this.#goesWith(note.message, note.kind) ? { record: wire.record } : wire;
+    });
+  }
+}
