@@ -1,14 +1,14 @@
-import type { FileEntry, PoolView } from '@rockpool/client-core';
-import { isMoving, isSending, KeepOpenNote } from '../../shell/composer/keep-open-note.tsx';
-import { fileName } from '../../ui/file-name.ts';
-import { Phrases } from '../../ui/phrases.tsx';
-import { ProgressBar } from '../../ui/progress-bar.tsx';
+import type { PoolView } from '@rockpool/client-core';
+import { loadedSoon } from '../../platform/loaded-on-use.ts';
+import { isMoving } from '../../shell/composer/keep-open-note.tsx';
+import { onUse } from '../../ui/on-use.tsx';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { useWakeLock } from '../../ui/use-wake-lock.ts';
-import { bytesInWords } from '../../ui/words.ts';
-import { t } from './texts.ts';
-import { transferWords } from './transfer-words.ts';
-import './transfers.css';
+
+const TransfersCard = onUse(
+  loadedSoon(async () => (await import('./transfers-card.tsx')).TransfersCard),
+  () => null,
+);
 
 /** Sums up the active transfers of all pools in one card, and guards against closing the page meanwhile. */
 export function Transfers({ pools }: { readonly pools: readonly PoolView[] }) {
@@ -18,38 +18,5 @@ export function Transfers({ pools }: { readonly pools: readonly PoolView[] }) {
   const servesOriginal = files.some(({ transfer }) => transfer.isOriginal && transfer.isUnsent);
   useLeaveGuard(active.length > 0 || servesOriginal);
   useWakeLock(active.length > 0);
-  const [first] = active;
-  if (first === undefined) return null;
-  const bytes = active.reduce((sum, entry) => sum + bytesTransferred(entry), 0);
-  const size = active.reduce((sum, entry) => sum + entry.size, 0);
-  const [name, words] =
-    active.length === 1
-      ? [fileName(first), transferWords(first)]
-      : [
-          t('several', { count: active.length }),
-          t('partOf', { part: bytesInWords(bytes), size: bytesInWords(size) }),
-        ];
-  return (
-    <section className="transfers" aria-label={t('transfers')}>
-      <h2>{t('transfers')}</h2>
-      <ul className="transfers-list">
-        <li>
-          <p className="transfers-name" dir="auto">
-            {name}
-          </p>
-          <p className="soft small">
-            <Phrases text={words} />
-          </p>
-          <ProgressBar label={t('progress', { name })} value={bytes} max={Math.max(1, size)} />
-        </li>
-      </ul>
-      <KeepOpenNote reason="moving" />
-    </section>
-  );
-}
-
-function bytesTransferred(entry: FileEntry): number {
-  return isSending(entry)
-    ? Math.min(entry.size, entry.transfer.bytesSent)
-    : entry.transfer.bytesHeld;
+  return active.length > 0 && <TransfersCard active={active} />;
 }

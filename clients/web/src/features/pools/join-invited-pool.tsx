@@ -1,69 +1,19 @@
-import { useEffect, useState } from 'react';
-import english from '../../../messages/en/pools.json' with { type: 'json' };
-import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
-import { fromEngine } from '../../platform/language/language.ts';
-import { texts } from '../../platform/language/texts.ts';
-import { openNewPool, openPool } from '../../platform/place/use-place.ts';
+import { useEffect } from 'react';
+import { openPool } from '../../platform/place/use-place.ts';
 import { useServices, useView } from '../../platform/services.ts';
-import { Button } from '../../ui/button.tsx';
-import { Dialog } from '../../ui/dialog.tsx';
-import { Failure } from '../../ui/failure.tsx';
-import { invitationInWords } from '../../ui/invitation.ts';
-import { NameField, UncheckedNames } from '../../ui/joining.tsx';
-import { useAction } from '../../ui/use-action.ts';
+import { dialogOnUse } from '../../ui/on-use.tsx';
 
-const t = texts('pools', english);
+const ArrivalDialog = dialogOnUse(async () => (await import('./arrival-dialog.tsx')).ArrivalDialog);
 
-/** Asks a signed-in person who opened an invite link whether to join; opens the pool for a member. */
+/** Acts on the link that a signed-in person has opened: a member is taken to the pool, and others get a dialog. */
 export function JoinInvitedPool() {
   const { rockpool } = useServices();
-  const { server, arrival, me } = useView();
-  const [name, setName] = useState('');
-  const { busy, error, run } = useAction();
+  const { arrival } = useView();
   useEffect(() => {
     if (arrival.kind !== 'member') return;
     openPool(arrival.poolId);
     rockpool.dismissArrival();
   }, [arrival, rockpool]);
-  const close = () => rockpool.dismissArrival();
-  if (arrival.kind === 'firstAdmin') {
-    // The link may belong to another cluster that now answers here; in that case, a bar offers to
-    // start anew.
-    if (server.status !== 'online') return null;
-    return (
-      <Dialog title={t('hasAccount.title')} onClose={close}>
-        <p>{t('hasAccount.text')}</p>
-      </Dialog>
-    );
-  }
-  if (arrival.kind !== 'invite' && arrival.kind !== 'broken') return null;
-  if (arrival.kind === 'broken') {
-    return (
-      <Dialog title={t('brokenLink')} onClose={close}>
-        <p>{fromEngine(arrival, 'reason')}</p>
-      </Dialog>
-    );
-  }
-  const join = async () => {
-    if (me && name.trim() !== '' && !(await run(() => rockpool.renameMe(name, me.hue))).ok) return;
-    const joined = await run(() => rockpool.acceptInvite());
-    if (joined.ok) openNewPool(joined.value.poolId);
-  };
-  return (
-    <Dialog title={invitationInWords(arrival.names)} onClose={close}>
-      <UncheckedNames names={arrival.names} />
-      {/* A link can open a window while the person types, so Enter must not join there. */}
-      <p {...(isAgentWindow && { 'data-first': true, tabIndex: -1 })}>{t('invited.text')}</p>
-      {me?.hasInventedName && me.firstSync === undefined && (
-        <NameField name={name} onChange={setName} />
-      )}
-      {error !== undefined && <Failure error={error} />}
-      <div className="dialog-actions">
-        <Button onClick={close}>{t('notNow')}</Button>
-        <Button look="primary" busy={busy} onClick={join}>
-          {t('join')}
-        </Button>
-      </div>
-    </Dialog>
-  );
+  const hasDialog = ['firstAdmin', 'invite', 'broken'].includes(arrival.kind);
+  return hasDialog && <ArrivalDialog onClose={() => rockpool.dismissArrival()} />;
 }

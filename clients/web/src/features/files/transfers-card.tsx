@@ -1,0 +1,46 @@
+import type { FileEntry } from '@rockpool/client-core';
+import { isSending, KeepOpenNote } from '../../shell/composer/keep-open-note.tsx';
+import { fileName } from '../../ui/file-name.ts';
+import { Phrases } from '../../ui/phrases.tsx';
+import { ProgressBar } from '../../ui/progress-bar.tsx';
+import { bytesInWords } from '../../ui/words.ts';
+import { t } from './texts.ts';
+import { transferWords } from './transfer-words.ts';
+import './transfers.css';
+
+export function TransfersCard({ active }: { readonly active: readonly FileEntry[] }) {
+  const [first] = active;
+  if (first === undefined) return null;
+  const bytes = active.reduce((sum, entry) => sum + bytesTransferred(entry), 0);
+  const size = active.reduce((sum, entry) => sum + entry.size, 0);
+  const [name, words] =
+    active.length === 1
+      ? [fileName(first), transferWords(first)]
+      : [
+          t('several', { count: active.length }),
+          t('partOf', { part: bytesInWords(bytes), size: bytesInWords(size) }),
+        ];
+  return (
+    <section className="transfers" aria-label={t('transfers')}>
+      <h2>{t('transfers')}</h2>
+      <ul className="transfers-list">
+        <li>
+          <p className="transfers-name" dir="auto">
+            {name}
+          </p>
+          <p className="soft small">
+            <Phrases text={words} />
+          </p>
+          <ProgressBar label={t('progress', { name })} value={bytes} max={Math.max(1, size)} />
+        </li>
+      </ul>
+      <KeepOpenNote reason="moving" />
+    </section>
+  );
+}
+
+function bytesTransferred(entry: FileEntry): number {
+  return isSending(entry)
+    ? Math.min(entry.size, entry.transfer.bytesSent)
+    : entry.transfer.bytesHeld;
+}

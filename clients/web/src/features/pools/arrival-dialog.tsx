@@ -1,0 +1,63 @@
+import { useState } from 'react';
+import english from '../../../messages/en/pools.json' with { type: 'json' };
+import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
+import { fromEngine } from '../../platform/language/language.ts';
+import { texts } from '../../platform/language/texts.ts';
+import { openNewPool } from '../../platform/place/use-place.ts';
+import { useServices, useView } from '../../platform/services.ts';
+import { Button } from '../../ui/button.tsx';
+import { Dialog } from '../../ui/dialog.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { invitationInWords } from '../../ui/invitation.ts';
+import { NameField, UncheckedNames } from '../../ui/joining.tsx';
+import { useAction } from '../../ui/use-action.ts';
+
+const t = texts('pools', english);
+
+/** Asks a signed-in person who opened an invite link whether to join, or says why a link does not work. */
+export function ArrivalDialog({ onClose }: { readonly onClose: () => void }) {
+  const { rockpool } = useServices();
+  const { server, arrival, me } = useView();
+  const [name, setName] = useState('');
+  const { busy, error, run } = useAction();
+  if (arrival.kind === 'firstAdmin') {
+    // The link may belong to another cluster that now answers here; in that case, a bar offers to
+    // start anew.
+    if (server.status !== 'online') return null;
+    return (
+      <Dialog title={t('hasAccount.title')} onClose={onClose}>
+        <p>{t('hasAccount.text')}</p>
+      </Dialog>
+    );
+  }
+  if (arrival.kind !== 'invite' && arrival.kind !== 'broken') return null;
+  if (arrival.kind === 'broken') {
+    return (
+      <Dialog title={t('brokenLink')} onClose={onClose}>
+        <p>{fromEngine(arrival, 'reason')}</p>
+      </Dialog>
+    );
+  }
+  const join = async () => {
+    if (me && name.trim() !== '' && !(await run(() => rockpool.renameMe(name, me.hue))).ok) return;
+    const joined = await run(() => rockpool.acceptInvite());
+    if (joined.ok) openNewPool(joined.value.poolId);
+  };
+  return (
+    <Dialog title={invitationInWords(arrival.names)} onClose={onClose}>
+      <UncheckedNames names={arrival.names} />
+      {/* A link can open a window while the person types, so Enter must not join there. */}
+      <p {...(isAgentWindow && { 'data-first': true, tabIndex: -1 })}>{t('invited.text')}</p>
+      {me?.hasInventedName && me.firstSync === undefined && (
+        <NameField name={name} onChange={setName} />
+      )}
+      {error !== undefined && <Failure error={error} />}
+      <div className="dialog-actions">
+        <Button onClick={onClose}>{t('notNow')}</Button>
+        <Button look="primary" busy={busy} onClick={join}>
+          {t('join')}
+        </Button>
+      </div>
+    </Dialog>
+  );
+}
