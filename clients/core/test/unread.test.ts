@@ -225,3 +225,25 @@ t.test('[REC-11] a restore neither hides lost messages nor repeats new ones', as
   t.same([reader.pool.unread, reader.texts.length], [0, 4]);
   await stopAll(reader, ...others);
 });
+
+t.test('[REC-11] nor does it hide a new one whose place was read on another device', async (t) => {
+  const { world, a, b, c, placeA, placeB, placeC } = await threeInAPool();
+  const { place, client: phone } = await furtherDevice(placeC);
+  await world.time.pass(10_000);
+  await phone.stop();
+  const backup = placeA.copy();
+  const lost = await say(a, 'lost');
+  await c.until('it has the message', () => c.texts.length === 1);
+  await show(c, [lost]);
+  await stopAll(a, b, c);
+  const [restored, first] = [await reopen(backup), await reopen(place)];
+  await say(restored, 'new');
+  await first.until('it has the new one', () => first.texts.length === 1);
+  await restored.stop();
+  const laptop = await reopen(placeC);
+  await world.time.pass(30_000);
+  const others = [await reopen(backup), await reopen(placeB)];
+  await world.time.pass(60_000);
+  for (const device of [first, laptop]) t.same(unreadTexts(device), ['new']);
+  await stopAll(first, laptop, ...others);
+});

@@ -2,7 +2,9 @@
 // was read beyond it (docs/internals/adr/0047-unread-by-message.md). Both are shared values.
 
 import type { PoolValues } from '../pool-values.ts';
-import { type Run, type Runs, withoutRun, withRun } from './runs.ts';
+import { has, type Run, type Runs, withoutRun, withRun } from './runs.ts';
+
+const RUNS_HERE_MAX = 16;
 
 export type Lengths = readonly (readonly [logKey: string, length: number])[];
 
@@ -14,7 +16,9 @@ export class ReadMarks {
   readonly #runs = new Map<string, Runs>();
   /** The logs of which something was read here, and is not shared yet. */
   readonly #unshared = new Set<string>();
-  /** By log key: positions that were read while another record was there. Shared marks cannot be taken back. */
+  /** By log key: the newest positions that were read on this device. After a restore, others may hold other records there. */
+  readonly readHere = new Map<string, Runs>();
+  /** By log key: positions whose record was read and then moved away. The marks cover them, but the record now there is unread. */
   readonly reused = new Map<string, Runs>();
 
   constructor(values: MarkValues) {
@@ -35,9 +39,19 @@ export class ReadMarks {
     const read = this.of(logKey);
     if (run[1] === 0 || read.some(([from, to]) => from <= run[0] && run[1] <= to)) return false;
     this.#runs.set(logKey, withRun(this.#marked(logKey), run));
+    this.readHere.set(logKey, withRun(this.readHere.get(logKey) ?? [], run).slice(-RUNS_HERE_MAX));
     const reused = this.reused.get(logKey);
     if (reused !== undefined) this.reused.set(logKey, withoutRun(reused, run));
     this.#unshared.add(logKey);
+    return true;
+  }
+
+  /** The record at this position was moved away. Returns whether it was read on this device. */
+  vacate(logKey: string, seq: number): boolean {
+    const here = this.readHere.get(logKey) ?? [];
+    if (!has(here, seq)) return false;
+    this.readHere.set(logKey, withoutRun(here, [seq, seq + 1]));
+    this.reused.set(logKey, withRun(this.reused.get(logKey) ?? [], [seq, seq + 1]));
     return true;
   }
 

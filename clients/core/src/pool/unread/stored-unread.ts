@@ -23,7 +23,7 @@ const RUNS_MAX = 10_000;
 const ROW_BYTES_MAX = 16 * 1024 * 1024;
 const runsShape = array(tuple(uint(), uint()), RUNS_MAX);
 const logsShape = array(tuple(text(128), runsShape), 2 * RECORD_LOGS_MAX);
-const rowShape = map({ v: oneOf(1), logs: logsShape }, { reused: logsShape });
+const rowShape = map({ v: oneOf(1), logs: logsShape }, { readHere: logsShape, reused: logsShape });
 const totalShape = map({ v: oneOf(1), unread: uint() });
 /** Log key, count, and the seq after the newest unread entry. */
 const countsShape = array(tuple(text(128), uint(), uint()), RECORD_LOGS_MAX);
@@ -48,14 +48,24 @@ export async function loadUnread(store: StorePort, pool: Bytes) {
   const former: FormerCounts | undefined = total === undefined ? undefined : { total, byLog };
   const sorted = (logs: RunsByLog = []): RunsByLog =>
     logs.map(([key, runs]) => [key, runs.reduce(withRun, [])]);
-  return { logs: sorted(row?.logs), reused: sorted(row?.reused), former };
+  return {
+    logs: sorted(row?.logs),
+    readHere: sorted(row?.readHere),
+    reused: sorted(row?.reused),
+    former,
+  };
 }
 
-/** `reused`: see `ReadMarks`. */
-export function unreadRow(logs: RunsByLog, reused: RunsByLog): Bytes {
+/** `ReadMarks` explains `readHere` and `reused`. */
+export function unreadRow(logs: RunsByLog, readHere: RunsByLog, reused: RunsByLog): Bytes {
   const limited = (all: RunsByLog) =>
     all.filter(([, runs]) => runs.length > 0).map(([key, runs]) => [key, runs.slice(-RUNS_MAX)]);
-  return encodeCbor({ v: 1, logs: limited(logs), reused: limited(reused) });
+  return encodeCbor({
+    v: 1,
+    logs: limited(logs),
+    readHere: limited(readHere),
+    reused: limited(reused),
+  });
 }
 
 /**

@@ -58,7 +58,8 @@ export class UnreadMessages {
 
   async load(): Promise<void> {
     const { platform, pool } = this.#host;
-    const { logs, reused, former } = await loadUnread(platform.store, pool[1]);
+    const { logs, readHere, reused, former } = await loadUnread(platform.store, pool[1]);
+    for (const [logKey, runs] of readHere) this.#marks.readHere.set(logKey, runs);
     for (const [logKey, runs] of reused) this.#marks.reused.set(logKey, runs);
     for (const [logKey, runs] of logs) this.#byLog.set(logKey, runs);
     this.#former = former;
@@ -98,11 +99,9 @@ export class UnreadMessages {
     if (runs !== undefined) this.#set(logKey, withoutRun(runs, run));
   }
 
-  /** A restored device has moved a record. If it was read, so are its copies, but not the record that takes its place. */
+  /** A restored device has moved a record. If it was read here, so are its copies, but not the record that takes its place. */
   onReplaced([logKey, seq]: Position, copies: readonly Position[]): void {
-    if (!has(this.#marks.of(logKey), seq)) return;
-    const { reused } = this.#marks;
-    reused.set(logKey, withRun(reused.get(logKey) ?? [], [seq, seq + 1]));
+    if (!this.#marks.vacate(logKey, seq)) return;
     for (const [key, at] of copies) this.#read(key, [at, at + 1]);
     this.#saveSoon();
   }
@@ -203,7 +202,7 @@ export class UnreadMessages {
     const stored = [...this.#byLog].map(
       ([key, runs]) => [key, withoutRun(runs, [logs().reachOf(key), Infinity])] as const,
     );
-    const row = unreadRow(stored, [...this.#marks.reused]);
+    const row = unreadRow(stored, [...this.#marks.readHere], [...this.#marks.reused]);
     const writes = [writer.put(rowKeys.unreadRuns(pool), row)];
     if (this.#hasFormerRows && this.#former === undefined) {
       this.#hasFormerRows = false;

@@ -482,13 +482,15 @@ export class PoolLogs {
 
   /** [REC-11] Removes moved records from the ends of logs, once their copies are here. */
   async #dropMoved(): Promise<void> {
-    const isHere = ([key, seq]: Position) =>
-      equalBytes(logIdOf(key)[1], NO_LOG) || seq < (this.log(key)?.length ?? 0);
+    const isStored = ([key, seq]: Position) => seq < (this.log(key)?.length ?? 0);
+    const isHere = (copy: Position) => equalBytes(logIdOf(copy[0])[1], NO_LOG) || isStored(copy);
     const isReplaced = ({ logKey, id }: HeldRecord) =>
       this.#moved.copiesOf(logKey, id).some(isHere);
     for (const log of [this.#first, this.#second]) {
-      for (const record of await log.dropNewest(isReplaced))
-        this.#host.onReplaced(positionOf(record), this.#moved.copiesOf(record.logKey, record.id));
+      for (const record of await log.dropNewest(isReplaced)) {
+        const copies = this.#moved.copiesOf(record.logKey, record.id);
+        this.#host.onReplaced(positionOf(record), copies.filter(isStored));
+      }
     }
   }
 
