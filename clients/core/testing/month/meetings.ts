@@ -121,7 +121,8 @@ async function takeTurns(scene: Scene, devices: readonly Device[]): Promise<void
   for (const { name, disk } of devices)
     checkGoneFromDisk(facts, name, last, await tracesOnDisk(disk));
   // The first sync of a new device is about those values, so it goes on waiting.
-  for (const [name, screen] of last) checkNothingWaits(facts, name, { ...screen, isNew: false });
+  for (const [name, screen] of last)
+    checkNothingWaits(facts, name, { ...screen, isNew: false }, 'apart');
 }
 
 async function answerQuestions(scene: Scene): Promise<void> {

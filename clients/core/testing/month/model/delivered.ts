@@ -2,7 +2,13 @@
 
 import { personOf } from '../steps.ts';
 import type { Facts, Message } from './facts.ts';
-import { isOfExpiredSignIn, mayBeForked, mayBeWithheld, mayHaveExpired } from './limits.ts';
+import {
+  isOfExpiredSignIn,
+  mayBeForked,
+  mayBeWithheld,
+  mayHaveExpired,
+  mayLackMailboxKey,
+} from './limits.ts';
 import type { Screen } from './screen.ts';
 import { Violation } from './violation.ts';
 
@@ -36,7 +42,7 @@ export function checkDelivered(facts: Facts, device: string, screen: Screen): vo
       message.written.device === device &&
       !isOfExpiredSignIn(facts, message.written) &&
       !mayBeWithheld(facts, message, person) &&
-      ![...message.shownOn.values()].some((other) => personOf(other) === person);
+      !hasShown(message, person);
     const lacking = open.filter(lacks).map(({ label }) => label);
     if (waiting >= lacking.length) continue;
     throw new Violation(
@@ -46,8 +52,17 @@ export function checkDelivered(facts: Facts, device: string, screen: Screen): vo
   }
 }
 
-/** After everybody has met. */
-export function checkNothingWaits(facts: Facts, device: string, screen: Screen): void {
+function hasShown({ shownOn }: Message, person: string): boolean {
+  return [...shownOn.values()].some((device) => personOf(device) === person);
+}
+
+/** After everybody has met. With `apart`, they have met only through the mailbox. */
+export function checkNothingWaits(
+  facts: Facts,
+  device: string,
+  screen: Screen,
+  how?: 'apart',
+): void {
   const devicesOf = (person: string) =>
     [...facts.devices.keys()].filter((it) => personOf(it) === person && facts.remains(it));
   if (screen.isNew && devicesOf(personOf(device)).length > 1) {
@@ -58,6 +73,14 @@ export function checkNothingWaits(facts: Facts, device: string, screen: Screen):
     ({ label, isUnconfirmed }) => isUnconfirmed || mayBeForked(facts, facts.message(label).written),
   );
   for (const [person, waiting] of Object.entries(screen.waiting)) {
+    // Receipts stop at a message that the mailbox cannot bring, so later ones wait with it.
+    const isOutOfReach = (message: Message) =>
+      message.author === personOf(device) &&
+      mayLackMailboxKey(facts, message, person) &&
+      !mayBeWithheld(facts, message, person) &&
+      !hasShown(message, person);
+    if (how === 'apart' && screen.messages.some(({ label }) => isOutOfReach(facts.message(label))))
+      continue;
     if (devicesOf(person).length === 0 || waiting <= doubtful.length) continue;
     throw new Violation(
       'delivered',

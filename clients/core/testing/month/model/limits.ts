@@ -49,6 +49,16 @@ export function mayBeWithheld(facts: Facts, { isNote, times }: Message, person: 
   );
 }
 
+/** [BOX-9] Nor does the mailbox bring a person who has returned what is from their earlier membership. A connection does. */
+export function mayLackMailboxKey(
+  facts: Facts,
+  { isNote, times }: Message,
+  person: string,
+): boolean {
+  const isLater = (toMs: number) => Math.min(...times) < toMs;
+  return !isNote && facts.hiddenTimes.some((it) => it.person === person && isLater(it.toMs));
+}
+
 /** One of its edits is from such a time, so a person who has returned sees the text that they knew. */
 export function mayLackEdit(facts: Facts, message: Message, person: string): boolean {
   const edits = [...facts.texts.values()].filter((it) => it.message === message);

@@ -9,6 +9,7 @@ import {
   mayBeForked,
   mayBeWithheld,
   mayLackEdit,
+  mayLackMailboxKey,
 } from './limits.ts';
 import { find, type Screen, type Screens, type Shown } from './screen.ts';
 import { type Property, Violation } from './violation.ts';
@@ -44,7 +45,11 @@ export function checkSame(facts: Facts, screens: Screens, how?: 'apart'): void {
       isExpiring(facts, message, keptDays) ||
       (how === 'apart' && !hasSameRules && hasExpired(facts, message, keptDays));
     if (!acts.every(isSettled) || all.some(isDue)) continue;
-    const among = all.filter(([device, screen]) => mustAgree(facts, message, device, screen));
+    const among = all.filter(([device, screen]) => {
+      const needsKey = how === 'apart' && find(screen, label) === undefined;
+      if (needsKey && mayLackMailboxKey(facts, message, personOf(device))) return false;
+      return mustAgree(facts, message, device, screen);
+    });
     compare(label, among, (screen) => marksOf(find(screen, label)));
     // A whispered file comes only from the devices of its author.
     const hasSource = among.some(([device, screen]) => {
