@@ -385,6 +385,24 @@ t.test('[POOL-15] an owner who lacks the log of the newest keys is asked about i
   await stopAll(owner, witness, newcomer);
 });
 
+t.test('[POOL-15] so is one who lacks a log of older keys', async (t) => {
+  const { world, a, b, c } = await withRenewedKeys();
+  const { logs } = a.room;
+  const [oldest] = a.room.members.all().get(userOf(c))?.devices.keys() ?? [];
+  // A sync begins with the newest logs, and can be interrupted before the oldest.
+  const endsOf = logs.endsOf.bind(logs);
+  logs.endsOf = (device) => (device === oldest ? [] : endsOf(device));
+  await act(a, (it, pool) => it.endMembership(pool, userOf(c)));
+  logs.endsOf = endsOf;
+  await settle(a);
+  t.same(shown(b), ['in spring ?', ...SEASONS.slice(1)]);
+  await answer(a, true);
+  const newcomer = await join(a, world.device());
+  await settle(newcomer);
+  for (const client of [a, b, newcomer]) t.same(shown(client), SEASONS);
+  await stopAll(a, b, c, newcomer);
+});
+
 t.test('a second removal repeats the ends of the first', async (t) => {
   const { world, placeA, placeC, a, b, c } = await threeInAPool();
   await say(c, 'first membership');

@@ -25,7 +25,7 @@ export async function endMembership(
     if (member === undefined) return undefined;
     const held = [...member.devices.keys()].reverse().map((device) => ({
       device,
-      isReplaced: room.members.renewedAs(device) !== undefined,
+      renewedAs: room.members.renewedAs(device),
       ends: room.logs.endsOf(device),
     }));
     const earlier = room.chainEnds.newest(userId)?.logs ?? [];

@@ -9,7 +9,8 @@ import type { End } from '../../records/logs/log-ends.ts';
 interface EndsOfKeys {
   /** The id (hex) that the device had with them. */
   readonly device: string;
-  readonly isReplaced: boolean;
+  /** The id (hex) that it has had since, if it has renewed them. */
+  readonly renewedAs: string | undefined;
   readonly ends: readonly LogEnd[];
 }
 
@@ -25,14 +26,23 @@ export function mixedName(logKey: string): Bytes {
  */
 export function entriesFor(all: readonly EndsOfKeys[], earlier: readonly LogEnd[]): LogEnd[] {
   const named: LogEnd[] = [];
-  for (const { device, isReplaced, ends } of all) {
+  const lacking: LogEnd[] = [];
+  /** By device id: the incarnations of its logs, and of those that it wrote with later keys. */
+  const incarnations = new Map<string, readonly Bytes[]>();
+  for (const { device, renewedAs, ends } of all) {
+    const nameOf = (incarnation: Bytes) => mixedName(`${device}/${toHex(incarnation)}`);
+    const later = incarnations.get(renewedAs ?? '') ?? [];
+    incarnations.set(device, [...later, ...ends.map(([incarnation]) => incarnation)]);
+    // Without an entry, a log that is not held here would get the end of the later keys' log, and look forked.
+    for (const incarnation of later) lacking.push([nameOf(incarnation), 0, NO_RECORD]);
     for (const [incarnation, ...end] of ends) {
       // A restored backup can renew the same keys again, so two keys that are not replaced may share an incarnation too.
-      const isMixed = isReplaced || named.some(([name]) => equalBytes(name, incarnation));
-      named.push([isMixed ? mixedName(`${device}/${toHex(incarnation)}`) : incarnation, ...end]);
+      const isMixed =
+        renewedAs !== undefined || named.some(([name]) => equalBytes(name, incarnation));
+      named.push([isMixed ? nameOf(incarnation) : incarnation, ...end]);
     }
   }
-  const entries = [...named, ...earlier, ...all.flatMap(({ ends }) => ends)];
+  const entries = [...named, ...earlier, ...all.flatMap(({ ends }) => ends), ...lacking];
   const names = entries.map(([name]) => toHex(name));
   return entries.filter(([name], at) => names.indexOf(toHex(name)) === at);
 }
@@ -47,7 +57,8 @@ export function withEnd(
   const [, , formerLast] = entries[first] ?? [];
   if (formerLast === undefined) return [...entries, [name, count, id]];
   return entries.map((entry, at): LogEnd => {
-    return at >= first && equalBytes(entry[2], formerLast) ? [entry[0], count, id] : entry;
+    const isCopy = at > first && entry[1] > 0 && equalBytes(entry[2], formerLast);
+    return at === first || isCopy ? [entry[0], count, id] : entry;
   });
 }
 
