@@ -6,6 +6,7 @@ import { durableWrites } from './durable-writes.ts';
 import { emptyCatches } from './empty-catches.ts';
 import { type ErrorTables, errorUse } from './error-table.ts';
 import { fileName } from './file-name.ts';
+import { hasSelectors } from './has-selectors.ts';
 import { importDirections } from './import-directions.ts';
 import { importFolders } from './import-folders.ts';
 import { jsxText } from './jsx-text.ts';
@@ -30,6 +31,7 @@ export function allRules(errors: ErrorTables): readonly Rule[] {
     fileName,
     jsxText,
     levelComparisons,
+    hasSelectors,
     noStrayTests,
     noReminders,
     noSilencers,

@@ -9,6 +9,7 @@ import { durableWrites } from '../rules/durable-writes.ts';
 import { emptyCatches } from '../rules/empty-catches.ts';
 import { errorUse, renderErrorPage } from '../rules/error-table.ts';
 import { fileName } from '../rules/file-name.ts';
+import { hasSelectors } from '../rules/has-selectors.ts';
 import { importDirections } from '../rules/import-directions.ts';
 import { importFolders } from '../rules/import-folders.ts';
 import { jsxText } from '../rules/jsx-text.ts';
@@ -439,4 +440,19 @@ t.test('row kinds and labels that the privacy page omits are found', async (t) =
   t.same(check(`${user}${row.replace(' | how long', '')}${labels}`), ['docs/using/privacy.md:2']);
   t.same(check(user + row + labels.replace('peer', 'user')).length, 2, 'another label');
   t.same(findingsIn(privacyPage, files), ['docs/using/privacy.md:1']);
+});
+
+t.test('a selector may not match most of the page after :has()', (t) => {
+  const path = 'clients/web/src/a.css';
+  const lines = [
+    '.a:has(> .b) > :not(.c),',
+    '.a:has(.b) .c > span {',
+    '.a:not(:has(.b, .c)) .d {',
+    'body:has(> .b) {',
+    '@media print {',
+    '  body:has(> .b) > :not(.b) {',
+    '}',
+  ];
+  t.same(findingsIn(hasSelectors, { [path]: lines.join('\n') }), [`${path}:1`, `${path}:2`]);
+  t.end();
 });

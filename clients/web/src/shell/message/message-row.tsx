@@ -101,7 +101,7 @@ function Heading({ entry, deviceName, isNameShared, isTabStop }: MessageRowProps
       {kind && (
         <span className="entry-device soft small">
           <kind.Icon aria-hidden="true" />
-          <bdi>{device.name ?? kind.name}</bdi>
+          <bdi className="entry-device-name">{device.name ?? kind.name}</bdi>
         </span>
       )}
     </p>
@@ -236,7 +236,9 @@ function DeliveryMark({ entry, mark, markWords, isMarkSpelled }: MessageRowProps
       onClick={({ currentTarget }) => run('details', entry, currentTarget)}
     >
       <Icon aria-hidden="true" />
-      <span className={isMarkSpelled ? undefined : 'visually-hidden'}>{markWords}</span>
+      <span className={isMarkSpelled ? 'entry-delivery-words' : 'visually-hidden'}>
+        {markWords}
+      </span>
     </button>
   );
 }
