@@ -225,7 +225,8 @@ t.test(
           if (!POSSIBLE.has(what)) throw new Error(`${key}: ${what}`);
         }
       }),
-      { numRuns: 300 },
+      // The seed is fixed, because a random one may miss the rarest outcome.
+      { numRuns: 1_000, seed: 1 },
     );
     t.comment([...seen].map(([what, count]) => `${what}: ${count}`).join(', '));
     for (const what of POSSIBLE) t.ok(seen.has(what), `${what} was met`);
