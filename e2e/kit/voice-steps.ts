@@ -52,6 +52,7 @@ export async function voiceSteps(test: BrowserTest, speaker: Person, listener: P
     await page.setViewportSize({ width: 360, height: 740 });
     await speaker.press(RECORD);
     await page.getByRole('timer').waitFor();
+    assert.equal(await page.locator('.composer-row textarea').isVisible(), false);
     await speaker.press('All pools');
     await page.getByText('The recording has ended').waitFor({ state: 'attached' });
     assert.equal(await page.getByText('The recording has ended').isVisible(), false);
