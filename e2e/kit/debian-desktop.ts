@@ -209,7 +209,7 @@ echo 'export CHROMIUM_FLAGS="$CHROMIUM_FLAGS ${flags.join(' ')}"' > /etc/chromiu
     return found as Page;
   }
 
-  /** A bar that appears can move the control just before the click. Such a click has no effect, and is repeated. */
+  /** Clicks with the real pointer. If the page moves at the last moment and the click misses, cancels it and tries again. */
   async click(control: Locator): Promise<void> {
     await becomes(async () => {
       await this.#aimAt(control);

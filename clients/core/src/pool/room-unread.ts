@@ -37,7 +37,7 @@ export function createUnread(room: Room): UnreadMessages {
       markRead: (logKey, length) =>
         values.markRead(logKey, Math.min(length, room.logs.missingBodies.first(logKey))),
     },
-    // In the own pool, a message from one of the person's devices is unread on the others.
+    // In "My devices", a message from one of the person's devices is unread on the others.
     isNews: (entry): entry is Entry =>
       (entry?.kind === 'text' || entry?.kind === 'file' || entry?.kind === 'unreadable') &&
       (members.isOwn ? entry.deviceId !== room.deviceId : ignored.isNews(entry)),
@@ -48,7 +48,7 @@ export function createUnread(room: Room): UnreadMessages {
   });
 }
 
-/** Turns the counts that released versions have stored into the messages that they stand for. */
+/** Released versions stored only how many messages were unread. Finds out which ones, from the stored messages. */
 export async function migrateUnread(room: Room): Promise<void> {
   const { window } = await room.allEntries();
   await window.filled;

@@ -56,7 +56,7 @@ export async function loadUnread(store: StorePort, pool: Bytes) {
   };
 }
 
-/** `ReadMarks` explains `readHere` and `reused`. */
+/** `logs`: the unread positions. `readHere`: those read on this device. `reused`: read ones that now hold another record. */
 export function unreadRow(logs: RunsByLog, readHere: RunsByLog, reused: RunsByLog): Bytes {
   const limited = (all: RunsByLog) =>
     all.filter(([, runs]) => runs.length > 0).map(([key, runs]) => [key, runs.slice(-RUNS_MAX)]);

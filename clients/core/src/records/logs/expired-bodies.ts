@@ -8,7 +8,7 @@ import type { KeptBodies, KeptBodiesHost } from './kept-bodies.ts';
 import type { PoolLog } from './pool-log.ts';
 
 export interface ExpiryRules extends Pick<KeptBodiesHost, 'isExpired' | 'isWithheld'> {
-  /** Whether this device has a time before which it keeps no messages. */
+  /** Whether this device deletes old messages, because of a time limit or because the pool hides its history from it. */
   hasStart(): boolean;
 }
 
@@ -34,7 +34,7 @@ export class ExpiredBodies {
     }
   }
 
-  /** Deletes expired and withheld bodies in one page of a log. Returns the seq up to which its records are older than this time. */
+  /** Deletes expired and withheld bodies in one page of a log. Returns the seq at which the next call continues. */
   async deleteBefore(logKey: string, from: number, timeMs: number): Promise<number> {
     const log = this.#second.log(logKey) === undefined ? this.#first : this.#second;
     const page = await log.read(logKey, from, from + RECORDS_PER_READ);
