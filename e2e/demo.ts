@@ -2,9 +2,9 @@
 // authenticator. Ends when both windows are closed, after Ctrl-C, or when the launcher that started it ends. With `--check` it only
 // says whether this machine can show the windows.
 import { onParentsStop } from '@rockpool/system/stopping';
-import { windowedBrowser } from './kit/browser.ts';
-import { type DemoOptions, readDemoOptions } from './kit/demo-options.ts';
-import { DemoWindow } from './kit/demo-window.ts';
+import { windowedBrowser } from './kit/browser/browser.ts';
+import { type DemoOptions, readDemoOptions } from './kit/demo/demo-options.ts';
+import { DemoWindow } from './kit/demo/demo-window.ts';
 
 const EXIT_CANNOT_START = 2;
 const NO_DISPLAY = /missing x server|cannot open display|failed to connect to wayland|ozone/i;

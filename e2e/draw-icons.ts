@@ -1,7 +1,7 @@
 // Draws the PNG icons of the web client from its icon.svg. Run `npx node e2e/draw-icons.ts` after changing that file.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { openBrowser } from './kit/browser.ts';
+import { openBrowser } from './kit/browser/browser.ts';
 
 const PUBLIC = join(import.meta.dirname, '..', 'clients', 'web', 'public');
 const GROUND = 'html { background: #0f766e }';

@@ -4,13 +4,13 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
+import { choosePool, showsPool } from './kit/browser/web-app.ts';
+import { useFileInputs } from './kit/files/save-dialog.ts';
+import { drawSeascapes } from './kit/files/seascapes.ts';
 import { type ClusterTest, runJourney } from './kit/journey.ts';
-import { act } from './kit/message-actions.ts';
+import { act } from './kit/messages/message-actions.ts';
 import type { Person } from './kit/person.ts';
-import { choosePicture, inSettings } from './kit/pool-settings-steps.ts';
-import { useFileInputs } from './kit/save-dialog.ts';
-import { drawSeascapes } from './kit/seascapes.ts';
-import { choosePool, showsPool } from './kit/web-app.ts';
+import { choosePicture, inSettings } from './kit/pools/pool-settings-steps.ts';
 
 const PICTURE = join(import.meta.dirname, '..', 'docs', 'rockpool.webp');
 const PICTURE_BYTES_MAX = 150_000;

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { canary } from '../kit/canary.ts';
 import type { ClusterTest, Journey } from '../kit/journey.ts';
 import type { Person } from '../kit/person.ts';
+import { canary } from '../kit/privacy/canary.ts';
 
 const ROCKPOOL = join(import.meta.dirname, '..', '..', 'bin', 'rockpool.cjs');
 

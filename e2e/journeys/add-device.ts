@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { accessibilityFaults } from '../kit/accessibility.ts';
+import { accessibilityFaults } from '../kit/browser/accessibility.ts';
 import {
   assertSameDigits,
   confirmDigits,
@@ -11,7 +11,7 @@ import {
   waitForAlert,
   waitForNotice,
   waitUntilAdded,
-} from '../kit/device-pairing.ts';
+} from '../kit/devices/device-pairing.ts';
 import type { Journey } from '../kit/journey.ts';
 import type { Person } from '../kit/person.ts';
 

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { AgentDevice } from '../kit/agent-device.ts';
-import { digest } from '../kit/digest.ts';
+import { AgentDevice } from '../kit/desktop/agent-device.ts';
+import { digest } from '../kit/files/digest.ts';
 import type { Journey } from '../kit/journey.ts';
-import { message } from '../kit/message-actions.ts';
+import { message } from '../kit/messages/message-actions.ts';
 
 const FILE = 'tides.bin';
 const FILE_BYTES = 1024 * 1024;

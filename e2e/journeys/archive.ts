@@ -4,12 +4,12 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { BlobReader, Uint8ArrayWriter, ZipReader } from '@zip.js/zip.js';
-import { canary } from '../kit/canary.ts';
-import { digest } from '../kit/digest.ts';
+import { digest } from '../kit/files/digest.ts';
+import { openSaveDialogs, savedFile } from '../kit/files/save-dialog.ts';
 import type { ClusterTest, Journey } from '../kit/journey.ts';
-import { fileDetailsSay } from '../kit/message-actions.ts';
+import { fileDetailsSay } from '../kit/messages/message-actions.ts';
 import type { Person } from '../kit/person.ts';
-import { openSaveDialogs, savedFile } from '../kit/save-dialog.ts';
+import { canary } from '../kit/privacy/canary.ts';
 
 const FILE_BYTES = 3_000_000;
 const SAVE_TIMEOUT_MS = 30_000;

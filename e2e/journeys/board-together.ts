@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { accessibilityFaults } from '../kit/accessibility.ts';
-import { BoardPage } from '../kit/board-page.ts';
-import { RunningCluster } from '../kit/cluster.ts';
+import { accessibilityFaults } from '../kit/browser/accessibility.ts';
 import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
+import { BoardPage } from '../kit/live/board-page.ts';
+import { RunningCluster } from '../kit/servers/cluster.ts';
 
 export const journey: Journey = {
   name: 'board-together',

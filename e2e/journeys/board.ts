@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { accessibilityFaults } from '../kit/accessibility.ts';
-import { BoardPage } from '../kit/board-page.ts';
+import { accessibilityFaults } from '../kit/browser/accessibility.ts';
 import type { Journey } from '../kit/journey.ts';
+import { BoardPage } from '../kit/live/board-page.ts';
 
 export const journey: Journey = {
   name: 'board',

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { accessibilityFaults } from '../kit/accessibility.ts';
+import { accessibilityFaults } from '../kit/browser/accessibility.ts';
 import type { Journey } from '../kit/journey.ts';
 import { broadcastCounter, copiesOf, crashRelay, gatherAudience } from '../kit/live/audience.ts';
 import { unplugCamera } from '../kit/live/counter-camera.ts';

@@ -1,8 +1,7 @@
 // How a call looks on a phone and a laptop, what it says when the browser refuses, and a released page in it.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { accessibilityFaults } from '../kit/accessibility.ts';
-import { becomes } from '../kit/becomes.ts';
+import { accessibilityFaults } from '../kit/browser/accessibility.ts';
 import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
 import { chooseLive } from '../kit/live/audience.ts';
 import { useFaceCameras } from '../kit/live/face-camera.ts';
@@ -10,6 +9,7 @@ import { isAudible } from '../kit/live/sound.ts';
 import type { Person } from '../kit/person.ts';
 import { MixedCluster, NODES } from '../kit/versions/mixed-cluster.ts';
 import { Program } from '../kit/versions/program.ts';
+import { becomes } from '../kit/waiting.ts';
 
 const RELEASED = 'b3f8dd52';
 const WIDE = { width: 320, height: 180 };

@@ -1,10 +1,10 @@
 // A call of three in the NAT laboratory: Ada and Ben in their homes, Cleo on the internet between them.
 import assert from 'node:assert/strict';
-import { accessibilityFaults } from '../kit/accessibility.ts';
-import { becomes } from '../kit/becomes.ts';
-import { BoardPage } from '../kit/board-page.ts';
+import { accessibilityFaults } from '../kit/browser/accessibility.ts';
+import { openBrowserIn } from '../kit/browser/namespace-browser.ts';
 import { BrowserTest, type Journey } from '../kit/journey.ts';
 import { chooseLive } from '../kit/live/audience.ts';
+import { BoardPage } from '../kit/live/board-page.ts';
 import {
   CounterReader,
   unplugCamera,
@@ -12,10 +12,10 @@ import {
   useScreenWithSound,
 } from '../kit/live/counter-camera.ts';
 import { isAudible } from '../kit/live/sound.ts';
-import { openBrowserIn } from '../kit/namespace-browser.ts';
 import { LabServers } from '../kit/nat/lab-servers.ts';
 import { INTERNET, NatLab } from '../kit/nat/nat-lab.ts';
 import { Person } from '../kit/person.ts';
+import { becomes } from '../kit/waiting.ts';
 
 const ORDINARY = { nat: 'port-restricted' } as const;
 

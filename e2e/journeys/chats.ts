@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { accessibilityFaults } from '../kit/accessibility.ts';
+import { accessibilityFaults } from '../kit/browser/accessibility.ts';
+import { PHONE, touchFaults } from '../kit/browser/touch-checks.ts';
 import type { Journey } from '../kit/journey.ts';
-import { inviteGroup } from '../kit/membership.ts';
-import { act, message, messageSays, offeredActions } from '../kit/message-actions.ts';
+import { act, message, messageSays, offeredActions } from '../kit/messages/message-actions.ts';
 import type { Person } from '../kit/person.ts';
-import { PHONE, touchFaults } from '../kit/touch-checks.ts';
+import { inviteGroup } from '../kit/pools/membership.ts';
 
 export const journey: Journey = {
   name: 'chats',

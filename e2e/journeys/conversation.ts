@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
-import { accessibilityFaults } from '../kit/accessibility.ts';
-import { becomes } from '../kit/becomes.ts';
-import { causesNotice } from '../kit/brief-states.ts';
-import { findHorizontalScrolling } from '../kit/gallery.ts';
+import { accessibilityFaults } from '../kit/browser/accessibility.ts';
+import { causesNotice } from '../kit/browser/brief-states.ts';
+import { hasFocus } from '../kit/browser/keyboard-checks.ts';
+import { PHONE, touchFaults } from '../kit/browser/touch-checks.ts';
+import { choosePool, hasDraft } from '../kit/browser/web-app.ts';
+import { smallPicture } from '../kit/files/picture.ts';
+import { findHorizontalScrolling } from '../kit/gallery/gallery.ts';
 import type { ClusterTest, Journey } from '../kit/journey.ts';
-import { hasFocus } from '../kit/keyboard-checks.ts';
-import { changeMember, inviteGroup } from '../kit/membership.ts';
 import {
   act,
   message,
@@ -13,12 +14,11 @@ import {
   offeredActions,
   pressLong,
   whisper,
-} from '../kit/message-actions.ts';
+} from '../kit/messages/message-actions.ts';
+import { readAll } from '../kit/messages/read-all.ts';
 import type { Person } from '../kit/person.ts';
-import { smallPicture } from '../kit/picture.ts';
-import { readAll } from '../kit/read-all.ts';
-import { PHONE, touchFaults } from '../kit/touch-checks.ts';
-import { choosePool, hasDraft } from '../kit/web-app.ts';
+import { changeMember, inviteGroup } from '../kit/pools/membership.ts';
+import { becomes } from '../kit/waiting.ts';
 
 const POOL = 'Tide tables';
 const QUESTION = 'Who brings the bucket?';

@@ -3,8 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { canary, searchCanaries } from '../kit/canary.ts';
-import { Deployment, otherThan } from '../kit/deployment.ts';
+import { Deployment, otherThan } from '../kit/deployment/deployment.ts';
 import {
   checkChangedSetting,
   checkContainers,
@@ -12,20 +11,21 @@ import {
   checkMailbox,
   checkMetricsAndStun,
   checkNothingWritten,
-} from '../kit/deployment-checks.ts';
-import { checkApplyRefuses, checkUpFallsBack } from '../kit/deployment-mistakes.ts';
-import { isOnPath } from '../kit/is-on-path.ts';
-import type { ClusterTest, Journey } from '../kit/journey.ts';
-import { blockOf, inlineOf, settingsOf } from '../kit/page-commands.ts';
-import type { Person } from '../kit/person.ts';
+} from '../kit/deployment/deployment-checks.ts';
+import { checkApplyRefuses, checkUpFallsBack } from '../kit/deployment/deployment-mistakes.ts';
+import { blockOf, inlineOf, settingsOf } from '../kit/deployment/page-commands.ts';
 import {
   behindProxy,
   joinProxyNetwork,
   PROXIES,
   removeProxyNetwork,
-} from '../kit/proxy-container.ts';
-import { stunReturnsOurPort } from '../kit/stun-request.ts';
-import { checkTrialContainer } from '../kit/trial-container.ts';
+} from '../kit/deployment/proxy-container.ts';
+import { checkTrialContainer } from '../kit/deployment/trial-container.ts';
+import { isOnPath } from '../kit/is-on-path.ts';
+import type { ClusterTest, Journey } from '../kit/journey.ts';
+import type { Person } from '../kit/person.ts';
+import { canary, searchCanaries } from '../kit/privacy/canary.ts';
+import { stunReturnsOurPort } from '../kit/servers/stun-request.ts';
 
 const FILE_BYTES = 600_000;
 const FILE_TIMEOUT_MS = 60_000;

@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
-import { AgentDevice } from '../kit/agent-device.ts';
-import { becomes } from '../kit/becomes.ts';
-import { Debian13 } from '../kit/debian-13.ts';
-import { DebianDesktop, TRAY } from '../kit/debian-desktop.ts';
+import { AgentDevice } from '../kit/desktop/agent-device.ts';
+import { Debian13 } from '../kit/desktop/debian-13.ts';
+import { DebianDesktop, TRAY } from '../kit/desktop/debian-desktop.ts';
 import { BrowserTest, type Journey } from '../kit/journey.ts';
 import { Person } from '../kit/person.ts';
+import { becomes } from '../kit/waiting.ts';
 
 const POOL = 'Harbour';
 const FOLDER = 'Charts';

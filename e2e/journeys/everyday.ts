@@ -3,14 +3,20 @@ import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Locator } from 'playwright-core';
-import { accessibilityFaults } from '../kit/accessibility.ts';
-import { findHorizontalScrolling } from '../kit/gallery.ts';
+import { accessibilityFaults } from '../kit/browser/accessibility.ts';
+import { hasFocus } from '../kit/browser/keyboard-checks.ts';
+import { PHONE, touchFaults } from '../kit/browser/touch-checks.ts';
+import { smallPicture } from '../kit/files/picture.ts';
+import { findHorizontalScrolling } from '../kit/gallery/gallery.ts';
 import type { ClusterTest, Journey } from '../kit/journey.ts';
-import { hasFocus } from '../kit/keyboard-checks.ts';
-import { act, forwardTo, message, messageSays, pressLong } from '../kit/message-actions.ts';
+import {
+  act,
+  forwardTo,
+  message,
+  messageSays,
+  pressLong,
+} from '../kit/messages/message-actions.ts';
 import type { Person } from '../kit/person.ts';
-import { smallPicture } from '../kit/picture.ts';
-import { PHONE, touchFaults } from '../kit/touch-checks.ts';
 
 const CALM = { reducedMotion: 'reduce' } as const;
 const DESKTOP = { ...CALM, viewport: { width: 1280, height: 800 } };

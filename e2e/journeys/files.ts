@@ -4,11 +4,16 @@ import { mkdir, mkdtemp, readFile, rm, utimes, writeFile } from 'node:fs/promise
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { BlobReader, TextWriter, ZipReader } from '@zip.js/zip.js';
-import { digest } from '../kit/digest.ts';
+import { digest } from '../kit/files/digest.ts';
+import {
+  earlyPlayStep,
+  locationSteps,
+  previewSteps,
+  visitorStep,
+} from '../kit/files/preview-steps.ts';
 import type { ClusterTest, Journey } from '../kit/journey.ts';
-import { act, fileDetailsSay } from '../kit/message-actions.ts';
+import { act, fileDetailsSay } from '../kit/messages/message-actions.ts';
 import type { Person } from '../kit/person.ts';
-import { earlyPlayStep, locationSteps, previewSteps, visitorStep } from '../kit/preview-steps.ts';
 
 /** More than one call of `readEntries` returns. */
 const NOTES = 120;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import type { Journey } from '../kit/journey.ts';
-import { pictureSteps, ruleSteps } from '../kit/pool-settings-steps.ts';
-import { searchSteps } from '../kit/search-steps.ts';
-import { voiceSteps } from '../kit/voice-steps.ts';
+import { searchSteps } from '../kit/messages/search-steps.ts';
+import { voiceSteps } from '../kit/messages/voice-steps.ts';
+import { pictureSteps, ruleSteps } from '../kit/pools/pool-settings-steps.ts';
 
 export const journey: Journey = {
   name: 'finding',

@@ -3,14 +3,14 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { TranslatedStun } from '@rockpool/desktop/testing';
-import { repeatSounds } from '../kit/brief-states.ts';
+import { repeatSounds } from '../kit/browser/brief-states.ts';
+import { gatherReflexive } from '../kit/browser/gather.ts';
 import { Firefox } from '../kit/firefox/firefox.ts';
-import { gatherReflexive } from '../kit/gather.ts';
 import type { Journey } from '../kit/journey.ts';
-import { act, message, messageSays, whisper } from '../kit/message-actions.ts';
-import { stunAnswers } from '../kit/node-metrics.ts';
+import { act, message, messageSays, whisper } from '../kit/messages/message-actions.ts';
 import type { Person } from '../kit/person.ts';
-import { stunUrls } from '../kit/stun-urls.ts';
+import { stunAnswers } from '../kit/servers/node-metrics.ts';
+import { stunUrls } from '../kit/servers/stun-urls.ts';
 
 const NODES = [1, 2, 3];
 const RECORDED_MS = 1_500;

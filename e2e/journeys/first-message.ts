@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { accessibilityFaults } from '../kit/accessibility.ts';
+import { accessibilityFaults } from '../kit/browser/accessibility.ts';
 import type { Journey } from '../kit/journey.ts';
-import { newerDataSteps } from '../kit/newer-data-steps.ts';
+import { newerDataSteps } from '../kit/released/newer-data-steps.ts';
 
 export const journey: Journey = {
   name: 'first-message',

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { accessibilityFaults } from '../kit/accessibility.ts';
-import { digest } from '../kit/digest.ts';
+import { accessibilityFaults } from '../kit/browser/accessibility.ts';
+import { digest } from '../kit/files/digest.ts';
 import type { Journey } from '../kit/journey.ts';
 import { chooseLive } from '../kit/live/audience.ts';
 

@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { hasTurnServer, revealedBy, TestNode, TurnServer } from '@rockpool/desktop/testing';
 import { buildWebClient } from '@rockpool/server';
 import type { Browser, Locator } from 'playwright-core';
-import { AgentDevice } from '../kit/agent-device.ts';
-import { openBrowser } from '../kit/browser.ts';
+import { openBrowser } from '../kit/browser/browser.ts';
+import { AgentDevice } from '../kit/desktop/agent-device.ts';
 import type { Journey } from '../kit/journey.ts';
 import { Person } from '../kit/person.ts';
-import { candidatePairs, receivedSignals, recordSignals } from '../kit/received-signals.ts';
+import { candidatePairs, receivedSignals, recordSignals } from '../kit/privacy/received-signals.ts';
 
 const REPOSITORY = join(import.meta.dirname, '..', '..');
 const WEB_DIRECTORY = join(REPOSITORY, 'clients', 'web', 'dist');

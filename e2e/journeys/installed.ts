@@ -2,13 +2,8 @@ import assert from 'node:assert/strict';
 import { cp, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { accessibilityFaults } from '../kit/accessibility.ts';
-import { openProfile } from '../kit/browser.ts';
-import { canary } from '../kit/canary.ts';
-import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
-import { Person } from '../kit/person.ts';
-import { MixedCluster, NODES } from '../kit/versions/mixed-cluster.ts';
-import { Program } from '../kit/versions/program.ts';
+import { accessibilityFaults } from '../kit/browser/accessibility.ts';
+import { openProfile } from '../kit/browser/browser.ts';
 import {
   anotherTab,
   hasDraft,
@@ -16,7 +11,12 @@ import {
   openWithApp,
   shareFromAnotherApp,
   showsPool,
-} from '../kit/web-app.ts';
+} from '../kit/browser/web-app.ts';
+import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
+import { Person } from '../kit/person.ts';
+import { canary } from '../kit/privacy/canary.ts';
+import { MixedCluster, NODES } from '../kit/versions/mixed-cluster.ts';
+import { Program } from '../kit/versions/program.ts';
 
 type Test = ClusterTest<MixedCluster>;
 

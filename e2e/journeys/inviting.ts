@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { accessibilityFaults } from '../kit/accessibility.ts';
+import { accessibilityFaults } from '../kit/browser/accessibility.ts';
 import type { BrowserTest, Journey } from '../kit/journey.ts';
-import { changeMember, inviteGroup } from '../kit/membership.ts';
 import type { Person } from '../kit/person.ts';
+import { changeMember, inviteGroup } from '../kit/pools/membership.ts';
 
 export const journey: Journey = {
   name: 'inviting',

@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { becomes } from '../kit/becomes.ts';
-import { canary } from '../kit/canary.ts';
+import { isServing, Kubernetes, NODES } from '../kit/deployment/kubernetes.ts';
 import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
-import { isServing, Kubernetes, NODES } from '../kit/kubernetes.ts';
 import type { Person } from '../kit/person.ts';
+import { canary } from '../kit/privacy/canary.ts';
+import { becomes } from '../kit/waiting.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
-const VISITOR = join(ROOT, 'e2e', 'kit', 'kubernetes-visitor-main.ts');
+const VISITOR = join(ROOT, 'e2e', 'kit', 'deployment', 'kubernetes-visitor-main.ts');
 const [VALUES, UPGRADE, GROW] = ['**Save your values**', '**To apply**', '**To grow,**'];
 
 type Test = ClusterTest<Kubernetes>;

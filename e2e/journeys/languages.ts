@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { Gallery } from '../kit/gallery.ts';
+import { Gallery } from '../kit/gallery/gallery.ts';
+import { PseudoLanguageTour } from '../kit/gallery/pseudo-language-tour.ts';
 import type { BrowserTest, Journey } from '../kit/journey.ts';
-import { PseudoLanguageTour } from '../kit/pseudo-language-tour.ts';
 
 const NARROW = {
   name: 'narrow',

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
-import { waitUntil } from '../kit/deployment.ts';
+import { waitUntil } from '../kit/deployment/deployment.ts';
 import { type Journey, runOnServers } from '../kit/journey.ts';
 import { Machines } from '../kit/machines/machines.ts';
 import { WorkloadProcess } from '../kit/machines/workload-process.ts';

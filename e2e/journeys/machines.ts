@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { canary } from '../kit/canary.ts';
 import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
 import type { Machine } from '../kit/machines/machine.ts';
 import { Machines } from '../kit/machines/machines.ts';
 import type { Person } from '../kit/person.ts';
+import { canary } from '../kit/privacy/canary.ts';
 
 /** An idle device notices a silent machine after 10 s, and a connection that was begun meanwhile is tried anew. */
 const MEET_TIMEOUT_MS = 45_000;

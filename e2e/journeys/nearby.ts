@@ -4,17 +4,17 @@ import { randomBytes } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { runCommand } from '@rockpool/desktop/testing';
-import { accessibilityFaults } from '../kit/accessibility.ts';
-import { AgentDevice } from '../kit/agent-device.ts';
-import { becomes } from '../kit/becomes.ts';
-import { DesktopPrograms } from '../kit/desktop-programs.ts';
-import { digest } from '../kit/digest.ts';
+import { accessibilityFaults } from '../kit/browser/accessibility.ts';
+import { openBrowserIn } from '../kit/browser/namespace-browser.ts';
+import { AgentDevice } from '../kit/desktop/agent-device.ts';
+import { DesktopPrograms } from '../kit/desktop/desktop-programs.ts';
+import { digest } from '../kit/files/digest.ts';
 import type { Journey } from '../kit/journey.ts';
-import { openBrowserIn } from '../kit/namespace-browser.ts';
 import { LabPeople } from '../kit/nat/lab-people.ts';
 import { LabServers } from '../kit/nat/lab-servers.ts';
 import { NatLab } from '../kit/nat/nat-lab.ts';
 import { Person } from '../kit/person.ts';
+import { becomes } from '../kit/waiting.ts';
 
 const HOME = { nat: 'port-restricted' } as const;
 

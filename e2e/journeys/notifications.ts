@@ -5,15 +5,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { decodePush } from '@rockpool/protocol/push';
 import { PushServiceStub } from '@rockpool/protocol/testing';
-import { AgentDevice } from '../kit/agent-device.ts';
-import { becomes } from '../kit/becomes.ts';
-import { openProfile } from '../kit/browser.ts';
-import { RunningCluster } from '../kit/cluster.ts';
+import { openProfile } from '../kit/browser/browser.ts';
+import { anotherTab, choosePool, showsPool } from '../kit/browser/web-app.ts';
+import { AgentDevice } from '../kit/desktop/agent-device.ts';
+import { NotifiedBrowser } from '../kit/devices/notified-browser.ts';
 import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
-import { act } from '../kit/message-actions.ts';
-import { NotifiedBrowser } from '../kit/notified-browser.ts';
+import { act } from '../kit/messages/message-actions.ts';
 import { Person } from '../kit/person.ts';
-import { anotherTab, choosePool, showsPool } from '../kit/web-app.ts';
+import { RunningCluster } from '../kit/servers/cluster.ts';
+import { becomes } from '../kit/waiting.ts';
 
 /** A page sets this to `on` after it has written its subscription into the pool. */
 const PUSH_STATE = 'rockpool.notifications.push';

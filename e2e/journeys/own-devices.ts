@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { AgentDevice } from '../kit/agent-device.ts';
-import { causesNotice } from '../kit/brief-states.ts';
+import { causesNotice } from '../kit/browser/brief-states.ts';
+import { AgentDevice } from '../kit/desktop/agent-device.ts';
+import { smallPicture } from '../kit/files/picture.ts';
 import type { ClusterTest, Journey } from '../kit/journey.ts';
-import { act, forwardTo } from '../kit/message-actions.ts';
+import { act, forwardTo } from '../kit/messages/message-actions.ts';
 import type { Person } from '../kit/person.ts';
-import { smallPicture } from '../kit/picture.ts';
 
 const OWN = 'My devices';
 const TIDES = 'Tide tables';

@@ -6,13 +6,13 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { AgentProcess, runCommand } from '@rockpool/desktop/testing';
 import { freeUdpPort } from '@rockpool/server';
-import { AgentDevice } from '../kit/agent-device.ts';
-import { RunningCluster } from '../kit/cluster.ts';
-import { digest } from '../kit/digest.ts';
+import { type Installation, OLD_NODE, PackageUser } from '../kit/deployment/package-user.ts';
+import { AgentDevice } from '../kit/desktop/agent-device.ts';
+import { digest } from '../kit/files/digest.ts';
 import type { BrowserTest, Journey } from '../kit/journey.ts';
-import { type Installation, OLD_NODE, PackageUser } from '../kit/package-user.ts';
 import { Person } from '../kit/person.ts';
-import { stunReturnsOurPort } from '../kit/stun-request.ts';
+import { RunningCluster } from '../kit/servers/cluster.ts';
+import { stunReturnsOurPort } from '../kit/servers/stun-request.ts';
 
 const POOL = 'Tide tables';
 const FILE_BYTES = 1024 * 1024;

@@ -1,20 +1,20 @@
 import assert from 'node:assert/strict';
 import type { Locator } from 'playwright-core';
-import { accessibilityFaults } from '../kit/accessibility.ts';
-import { slowUploads } from '../kit/brief-states.ts';
+import { accessibilityFaults } from '../kit/browser/accessibility.ts';
+import { slowUploads } from '../kit/browser/brief-states.ts';
+import { hasFocus, tryShortcuts, turnOffSingleKeys } from '../kit/browser/keyboard-checks.ts';
+import { coverAllBut, PHONE, touchFaults, watchWakeLock } from '../kit/browser/touch-checks.ts';
 import {
   assertSameDigits,
   confirmDigits,
   enterCode,
   requestCode,
   waitUntilAdded,
-} from '../kit/device-pairing.ts';
-import { findHorizontalScrolling } from '../kit/gallery.ts';
+} from '../kit/devices/device-pairing.ts';
+import { readQrCode } from '../kit/devices/qr-reader.ts';
+import { findHorizontalScrolling } from '../kit/gallery/gallery.ts';
 import type { Journey } from '../kit/journey.ts';
-import { hasFocus, tryShortcuts, turnOffSingleKeys } from '../kit/keyboard-checks.ts';
 import type { Person } from '../kit/person.ts';
-import { readQrCode } from '../kit/qr-reader.ts';
-import { coverAllBut, PHONE, touchFaults, watchWakeLock } from '../kit/touch-checks.ts';
 
 const POOL = 'Tide tables';
 /** 1280 × 1024 at 400 %. */

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
+import { anotherTab, choosePool, hasDraft, showsPool } from '../kit/browser/web-app.ts';
 import type { ClusterTest, Journey } from '../kit/journey.ts';
 import type { Person } from '../kit/person.ts';
-import { anotherTab, choosePool, hasDraft, showsPool } from '../kit/web-app.ts';
 
 const PHONE = { viewport: { width: 360, height: 700 }, isMobile: true, hasTouch: true };
 /** A width at which the details have an address, and take the place of the list of pools. */

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { accessibilityFaults } from '../kit/accessibility.ts';
-import { findHorizontalScrolling } from '../kit/gallery.ts';
+import { accessibilityFaults } from '../kit/browser/accessibility.ts';
+import { hasFocus } from '../kit/browser/keyboard-checks.ts';
+import { PHONE } from '../kit/browser/touch-checks.ts';
+import { findHorizontalScrolling } from '../kit/gallery/gallery.ts';
 import type { ClusterTest, Journey } from '../kit/journey.ts';
-import { hasFocus } from '../kit/keyboard-checks.ts';
 import type { Person } from '../kit/person.ts';
-import { PHONE } from '../kit/touch-checks.ts';
 
 const CALM = { reducedMotion: 'reduce' } as const;
 const WHEN = 'When do we meet?';

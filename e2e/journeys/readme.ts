@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { RunningCluster } from '../kit/cluster.ts';
-import { otherThan } from '../kit/deployment.ts';
-import { exchange, meet } from '../kit/first-use.ts';
+import { otherThan } from '../kit/deployment/deployment.ts';
+import { exchange, meet } from '../kit/deployment/first-use.ts';
+import { run } from '../kit/deployment/operator.ts';
+import { OLD_NODE, PackageUser } from '../kit/deployment/package-user.ts';
+import { blockOf, inlineOf } from '../kit/deployment/page-commands.ts';
 import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
-import { run } from '../kit/operator.ts';
-import { OLD_NODE, PackageUser } from '../kit/package-user.ts';
-import { blockOf, inlineOf } from '../kit/page-commands.ts';
+import { RunningCluster } from '../kit/servers/cluster.ts';
 
 const PAGE = 'README.md';
 const ROOT = join(import.meta.dirname, '..', '..');

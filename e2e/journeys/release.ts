@@ -1,15 +1,15 @@
 // Makes a release, and uses its files with the commands of deploy/README.md and docs/operating/upgrade.md.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { Deployment } from '../kit/deployment.ts';
-import { checkFrontDoor, checkRestartsInTurn } from '../kit/deployment-checks.ts';
-import { exchange, meet } from '../kit/first-use.ts';
+import { Deployment } from '../kit/deployment/deployment.ts';
+import { checkFrontDoor, checkRestartsInTurn } from '../kit/deployment/deployment-checks.ts';
+import { exchange, meet } from '../kit/deployment/first-use.ts';
+import { caddyImage, LabEngine } from '../kit/deployment/lab-engine.ts';
+import { blockOf, inlineOf } from '../kit/deployment/page-commands.ts';
+import { ReleaseFiles } from '../kit/deployment/release-files.ts';
 import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
-import { caddyImage, LabEngine } from '../kit/lab-engine.ts';
-import { blockOf, inlineOf } from '../kit/page-commands.ts';
 import type { Person } from '../kit/person.ts';
-import { ReleaseFiles } from '../kit/release-files.ts';
-import { stunReturnsOurPort } from '../kit/stun-request.ts';
+import { stunReturnsOurPort } from '../kit/servers/stun-request.ts';
 import { Program } from '../kit/versions/program.ts';
 
 const RELEASED = 'b3f8dd52';

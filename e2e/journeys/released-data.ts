@@ -3,19 +3,19 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { AgentProcess, runCommand } from '@rockpool/desktop/testing';
-import { AgentDevice } from '../kit/agent-device.ts';
-import { openProfile } from '../kit/browser.ts';
-import { RunningCluster } from '../kit/cluster.ts';
-import { digest } from '../kit/digest.ts';
+import { openProfile } from '../kit/browser/browser.ts';
+import { AgentDevice } from '../kit/desktop/agent-device.ts';
+import { digest } from '../kit/files/digest.ts';
 import type { BrowserTest, Journey } from '../kit/journey.ts';
-import { linksInBackup } from '../kit/links-in-backup.ts';
 import { Person } from '../kit/person.ts';
 import { Answers } from '../kit/released/answers.ts';
+import { linksInBackup } from '../kit/released/links-in-backup.ts';
 import { Everything } from '../kit/released/open-everything.ts';
+import { FIRST_RELEASE, ReleasedData } from '../kit/released/released-data.ts';
 import { HOME } from '../kit/released/sample.ts';
+import { shiftClock } from '../kit/released/shift-clock.ts';
 import { writeReleasedData } from '../kit/released/write-data.ts';
-import { FIRST_RELEASE, ReleasedData } from '../kit/released-data.ts';
-import { shiftClock } from '../kit/shift-clock.ts';
+import { RunningCluster } from '../kit/servers/cluster.ts';
 
 const SAVE_TIMEOUT_MS = 60_000;
 

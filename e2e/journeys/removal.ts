@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { Journey } from '../kit/journey.ts';
-import { changeMember } from '../kit/membership.ts';
 import type { Person } from '../kit/person.ts';
+import { changeMember } from '../kit/pools/membership.ts';
 
 const AWAY = 'about:blank';
 const TEXT = 'The key is with the baker';

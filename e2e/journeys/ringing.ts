@@ -4,17 +4,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { decodePush, encodePushWithRecords } from '@rockpool/protocol/push';
 import { PushServiceStub } from '@rockpool/protocol/testing';
-import { accessibilityFaults } from '../kit/accessibility.ts';
-import { becomes } from '../kit/becomes.ts';
-import { openProfile } from '../kit/browser.ts';
-import { RunningCluster } from '../kit/cluster.ts';
-import { findHorizontalScrolling } from '../kit/gallery.ts';
+import { accessibilityFaults } from '../kit/browser/accessibility.ts';
+import { openProfile } from '../kit/browser/browser.ts';
+import { anotherTab, choosePool } from '../kit/browser/web-app.ts';
+import { NotifiedBrowser } from '../kit/devices/notified-browser.ts';
+import { findHorizontalScrolling } from '../kit/gallery/gallery.ts';
 import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
 import { chooseLive } from '../kit/live/audience.ts';
 import { useCounterCamera } from '../kit/live/counter-camera.ts';
-import { NotifiedBrowser } from '../kit/notified-browser.ts';
 import { Person } from '../kit/person.ts';
-import { anotherTab, choosePool } from '../kit/web-app.ts';
+import { RunningCluster } from '../kit/servers/cluster.ts';
+import { becomes } from '../kit/waiting.ts';
 
 interface Scene {
   readonly test: ClusterTest;

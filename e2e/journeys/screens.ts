@@ -2,25 +2,25 @@ import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
-import { adminFaults } from '../kit/admin-screens.ts';
-import { deviceFaults } from '../kit/device-screens.ts';
-import { everydayFaults, tabTo } from '../kit/everyday-screens.ts';
+import { adminFaults } from '../kit/gallery/admin-screens.ts';
+import { deviceFaults } from '../kit/gallery/device-screens.ts';
+import { everydayFaults, tabTo } from '../kit/gallery/everyday-screens.ts';
 import {
   type Appearance,
   Gallery,
   type GalleryVisit,
   type TakeScreenshot,
-} from '../kit/gallery.ts';
-import type { BrowserTest, Journey } from '../kit/journey.ts';
-import { linkFaults, newMessagesFaults, poolListFaults } from '../kit/layout-checks.ts';
-import { ownDeviceFaults } from '../kit/own-device-screens.ts';
-import { reachingFaults } from '../kit/reaching-screens.ts';
+} from '../kit/gallery/gallery.ts';
+import { linkFaults, newMessagesFaults, poolListFaults } from '../kit/gallery/layout-checks.ts';
+import { ownDeviceFaults } from '../kit/gallery/own-device-screens.ts';
+import { reachingFaults } from '../kit/gallery/reaching-screens.ts';
 import {
   jumpWhileOlderArrive,
   keepScrollPosition,
   scrollLongConversation,
   waitForScroll,
-} from '../kit/scroll-checks.ts';
+} from '../kit/gallery/scroll-checks.ts';
+import type { BrowserTest, Journey } from '../kit/journey.ts';
 
 const WIDE = { width: 1280, height: 800 };
 const NARROW = { width: 360, height: 740 };

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
+import { choosePool } from '../kit/browser/web-app.ts';
 import type { BrowserTest, Journey } from '../kit/journey.ts';
-import { changeMember } from '../kit/membership.ts';
-import { act, message } from '../kit/message-actions.ts';
+import { act, message } from '../kit/messages/message-actions.ts';
+import { isAtMessage } from '../kit/messages/search-steps.ts';
 import type { Person } from '../kit/person.ts';
-import { isAtMessage } from '../kit/search-steps.ts';
-import { choosePool } from '../kit/web-app.ts';
+import { changeMember } from '../kit/pools/membership.ts';
 
 const NAME = 'ليلى';
 /** More than the search shows at first. */

@@ -13,11 +13,11 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { AgentDevice } from '../kit/agent-device.ts';
-import { digest } from '../kit/digest.ts';
-import { forwardPort } from '../kit/forward-port.ts';
+import { AgentDevice } from '../kit/desktop/agent-device.ts';
+import { digest } from '../kit/files/digest.ts';
 import type { ClusterTest, Journey } from '../kit/journey.ts';
-import { NetworkNamespaces } from '../kit/network-namespaces.ts';
+import { forwardPort } from '../kit/network/forward-port.ts';
+import { NetworkNamespaces } from '../kit/network/network-namespaces.ts';
 
 const SIDES = ['desk', 'laptop'] as const;
 const FILM_BYTES = 64 * 2 ** 20;

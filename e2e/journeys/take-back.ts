@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { accessibilityFaults } from '../kit/accessibility.ts';
-import { openProfile } from '../kit/browser.ts';
-import { canary, searchCanaries } from '../kit/canary.ts';
+import { accessibilityFaults } from '../kit/browser/accessibility.ts';
+import { openProfile } from '../kit/browser/browser.ts';
 import type { ClusterTest, Journey } from '../kit/journey.ts';
 import { Person } from '../kit/person.ts';
+import { canary, searchCanaries } from '../kit/privacy/canary.ts';
 
 /** Time within which connected devices drop one that was removed. */
 const DROPPED_MS = 2_000;

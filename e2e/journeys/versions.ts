@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
-import { linksInBackup } from '../kit/links-in-backup.ts';
-import { FIRST_RELEASE, ReleasedData } from '../kit/released-data.ts';
+import { linksInBackup } from '../kit/released/links-in-backup.ts';
+import { FIRST_RELEASE, ReleasedData } from '../kit/released/released-data.ts';
 import { Device } from '../kit/versions/device.ts';
 import { Household } from '../kit/versions/household.ts';
 import { Caller, type Load, Writer } from '../kit/versions/load.ts';

@@ -3,11 +3,11 @@ import { randomBytes } from 'node:crypto';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { assertNoCanarySent } from '../kit/assert-no-canary-sent.ts';
-import { slowUploads } from '../kit/brief-states.ts';
-import { canary } from '../kit/canary.ts';
-import { digest } from '../kit/digest.ts';
+import { slowUploads } from '../kit/browser/brief-states.ts';
+import { digest } from '../kit/files/digest.ts';
 import type { ClusterTest, Journey } from '../kit/journey.ts';
+import { assertNoCanarySent } from '../kit/privacy/assert-no-canary-sent.ts';
+import { canary } from '../kit/privacy/canary.ts';
 
 const FILE_BYTES = 32 * 1024 * 1024;
 const TRANSFER_TIMEOUT_MS = 90_000;

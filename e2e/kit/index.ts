@@ -1,16 +1,16 @@
 // Runs a cluster and people in real browsers, for the benches.
 
-export { becomes } from './becomes.ts';
-export { BoardPage } from './board-page.ts';
-export { openBrowser, openProfile, preferredBrowser } from './browser.ts';
-export { RunningCluster } from './cluster.ts';
-export { Debian13 } from './debian-13.ts';
-export { DebianDesktop } from './debian-desktop.ts';
-export { digest } from './digest.ts';
-export { forwardPort } from './forward-port.ts';
+export { openBrowser, openProfile, preferredBrowser } from './browser/browser.ts';
+export { installedIn } from './browser/namespace-browser.ts';
+export { Debian13 } from './desktop/debian-13.ts';
+export { DebianDesktop } from './desktop/debian-desktop.ts';
+export { digest } from './files/digest.ts';
+export { attachPhotos } from './files/photos.ts';
 export { broadcastCounter, crashRelay, gatherAudience } from './live/audience.ts';
-export { installedIn } from './namespace-browser.ts';
+export { BoardPage } from './live/board-page.ts';
 export { joinBySlowLink } from './nat/slow-link.ts';
-export { NetworkNamespaces } from './network-namespaces.ts';
+export { forwardPort } from './network/forward-port.ts';
+export { NetworkNamespaces } from './network/network-namespaces.ts';
 export { Person } from './person.ts';
-export { attachPhotos } from './photos.ts';
+export { RunningCluster } from './servers/cluster.ts';
+export { becomes } from './waiting.ts';

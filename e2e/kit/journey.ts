@@ -4,13 +4,13 @@ import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, BrowserContextOptions } from 'playwright-core';
-import { type BrowserOptions, openBrowser } from './browser.ts';
-import type { Places } from './canary.ts';
-import { type ClusterOptions, RunningCluster } from './cluster.ts';
-import { Deployment } from './deployment.ts';
-import { openBrowserIn } from './namespace-browser.ts';
+import { type BrowserOptions, openBrowser } from './browser/browser.ts';
+import { openBrowserIn } from './browser/namespace-browser.ts';
+import { Deployment } from './deployment/deployment.ts';
 import { Person } from './person.ts';
-import type { Servers } from './servers.ts';
+import type { Places } from './privacy/canary.ts';
+import { type ClusterOptions, RunningCluster } from './servers/cluster.ts';
+import type { Servers } from './servers/servers.ts';
 
 const STEP_TIMEOUT_MS = 300_000;
 

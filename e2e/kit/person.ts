@@ -8,10 +8,10 @@ import type {
   Locator,
   Page,
 } from 'playwright-core';
-import { VirtualAuthenticator } from './authenticator.ts';
-import type { DesktopPrograms } from './desktop-programs.ts';
-import { useFileInputs } from './save-dialog.ts';
-import { Wire } from './wire.ts';
+import { VirtualAuthenticator } from './browser/authenticator.ts';
+import type { DesktopPrograms } from './desktop/desktop-programs.ts';
+import { useFileInputs } from './files/save-dialog.ts';
+import { Wire } from './privacy/wire.ts';
 
 /** Long, because a busy machine can freeze and journeys do not measure speed. */
 const ACTION_TIMEOUT_MS = 60_000;

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import t from 'tap';
-import { canary, searchCanaries } from '../kit/canary.ts';
+import { canary, searchCanaries } from '../kit/privacy/canary.ts';
 
 t.test('a canary is found in files and logs, in all encodings', async (t) => {
   const secret = canary('pool');

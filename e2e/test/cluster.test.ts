@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import t from 'tap';
-import { RunningCluster } from '../kit/cluster.ts';
+import { RunningCluster } from '../kit/servers/cluster.ts';
 
 t.test('a failed start reports the reason and deletes its data', async (t) => {
   const directory = t.testdir();

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import t from 'tap';
-import { openBrowser } from '../kit/browser.ts';
-import { Gallery, type GalleryVisit } from '../kit/gallery.ts';
-import { useFileInputs } from '../kit/save-dialog.ts';
+import { openBrowser } from '../kit/browser/browser.ts';
+import { useFileInputs } from '../kit/files/save-dialog.ts';
+import { Gallery, type GalleryVisit } from '../kit/gallery/gallery.ts';
 
 const APPEARANCE = {
   name: 'light',

@@ -5,9 +5,9 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import t from 'tap';
-import { openBrowser } from '../kit/browser.ts';
-import { readDemoOptions } from '../kit/demo-options.ts';
-import { addLabel, DEMO_LABEL } from '../kit/demo-window.ts';
+import { openBrowser } from '../kit/browser/browser.ts';
+import { readDemoOptions } from '../kit/demo/demo-options.ts';
+import { addLabel, DEMO_LABEL } from '../kit/demo/demo-window.ts';
 
 const DEMO = join(import.meta.dirname, '..', 'demo.ts');
 const ORIGIN = 'http://localhost:8080';

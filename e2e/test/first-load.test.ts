@@ -1,10 +1,10 @@
 // What a browser loads until it shows a pool, and what happens if it cannot load a part of the page.
 import { rm } from 'node:fs/promises';
 import t from 'tap';
-import { accessibilityFaults } from '../kit/accessibility.ts';
-import { openBrowser } from '../kit/browser.ts';
-import { RunningCluster } from '../kit/cluster.ts';
+import { accessibilityFaults } from '../kit/browser/accessibility.ts';
+import { openBrowser } from '../kit/browser/browser.ts';
 import { Person } from '../kit/person.ts';
+import { RunningCluster } from '../kit/servers/cluster.ts';
 
 const POOL_BYTES_MAX = 400_000;
 /** The code of the export, in the engine and in the page. */

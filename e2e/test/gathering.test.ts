@@ -2,8 +2,8 @@
 // clients/desktop/test.
 import { TranslatedStun } from '@rockpool/desktop/testing';
 import t from 'tap';
-import { openBrowser } from '../kit/browser.ts';
-import { gatherReflexive } from '../kit/gather.ts';
+import { openBrowser } from '../kit/browser/browser.ts';
+import { gatherReflexive } from '../kit/browser/gather.ts';
 
 const browser = await openBrowser();
 t.teardown(() => browser.close());

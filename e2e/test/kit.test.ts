@@ -4,9 +4,9 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Browser, Page } from 'playwright-core';
 import t from 'tap';
-import { accessibilityFaults } from '../kit/accessibility.ts';
-import { VirtualAuthenticator } from '../kit/authenticator.ts';
-import { installedBrowsers, openBrowser, preferredBrowser } from '../kit/browser.ts';
+import { accessibilityFaults } from '../kit/browser/accessibility.ts';
+import { VirtualAuthenticator } from '../kit/browser/authenticator.ts';
+import { installedBrowsers, openBrowser, preferredBrowser } from '../kit/browser/browser.ts';
 
 const server = await servePage();
 const origin = `http://localhost:${(server.address() as AddressInfo).port}/`;

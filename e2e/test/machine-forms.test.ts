@@ -12,7 +12,7 @@ import { Certificate, type KeyAndCertificate } from '../../server/src/launcher/c
 import { openRelayAccess } from '../../server/src/turn/relay-access.ts';
 import { runWith } from '../../server/test/kit/run-command.ts';
 import * as machine from '../kit/released/machine-forms.ts';
-import { FIRST_RELEASE, RELEASED, ReleasedData } from '../kit/released-data.ts';
+import { FIRST_RELEASE, RELEASED, ReleasedData } from '../kit/released/released-data.ts';
 
 const CLONE = join(import.meta.dirname, '..', '..');
 const secrets: Record<string, string> = {};

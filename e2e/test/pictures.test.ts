@@ -3,9 +3,9 @@ import { truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { PICTURE_BYTES_MAX } from '@rockpool/protocol';
 import t from 'tap';
-import { openBrowser } from '../kit/browser.ts';
-import { Gallery } from '../kit/gallery.ts';
-import { pictureThatClaims } from '../kit/picture.ts';
+import { openBrowser } from '../kit/browser/browser.ts';
+import { pictureThatClaims } from '../kit/files/picture.ts';
+import { Gallery } from '../kit/gallery/gallery.ts';
 
 /** A JPEG segment with the EXIF orientation 6: the photo is shown turned to the right. */
 const TURNED = Buffer.from(

@@ -7,8 +7,8 @@ import { hasTurnServer, revealedBy, TurnServer } from '@rockpool/desktop/testing
 import { sdpFingerprint } from '@rockpool/protocol';
 import type { Page } from 'playwright-core';
 import t, { type Test } from 'tap';
-import { openBrowser } from '../kit/browser.ts';
-import { PortsPage, type SuiteOutcome } from '../kit/ports-page.ts';
+import { openBrowser } from '../kit/browser/browser.ts';
+import { PortsPage, type SuiteOutcome } from '../kit/browser/ports-page.ts';
 
 type TurnAccess = NonNullable<IcePaths['turn']>;
 

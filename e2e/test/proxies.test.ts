@@ -10,8 +10,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import t from 'tap';
+import { blockOf } from '../kit/deployment/page-commands.ts';
 import { isOnPath } from '../kit/is-on-path.ts';
-import { blockOf } from '../kit/page-commands.ts';
 
 const HOST = 'pool.example.org';
 /** The visitor's address, which differs from the proxy's. */

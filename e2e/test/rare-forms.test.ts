@@ -21,7 +21,7 @@ import { LevelHold } from '../../cluster/src/node/level-hold.ts';
 import { readLauncherFile } from '../../server/src/launcher/launcher-file.ts';
 import { phoneCertificate } from '../../server/src/launcher/phone-certificate.ts';
 import * as rare from '../kit/released/rare-forms.ts';
-import { FIRST_RELEASE, RELEASED, ReleasedData } from '../kit/released-data.ts';
+import { FIRST_RELEASE, RELEASED, ReleasedData } from '../kit/released/released-data.ts';
 
 const bytes = (hex = '') => new Uint8Array(Buffer.from(hex, 'hex'));
 rare.fakeNearbyNetwork();

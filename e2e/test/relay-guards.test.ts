@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import t, { type Test } from 'tap';
-import { NetworkNamespaces } from '../kit/network-namespaces.ts';
+import { NetworkNamespaces } from '../kit/network/network-namespaces.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 /** An address for documentation, used here as a public address. */

@@ -2,8 +2,8 @@ import { globSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import t from 'tap';
-import { digest } from '../kit/digest.ts';
-import { RELEASED, ReleasedData } from '../kit/released-data.ts';
+import { digest } from '../kit/files/digest.ts';
+import { RELEASED, ReleasedData } from '../kit/released/released-data.ts';
 
 for (const commit of ReleasedData.commits()) {
   t.test(`changes to a copy leave the data of ${commit} as it is`, async (t) => {

@@ -1,10 +1,10 @@
 // The web client in other languages, with a real cluster and the build that people get.
 import type { Page } from 'playwright-core';
 import t from 'tap';
-import { becomes } from '../kit/becomes.ts';
-import { openBrowser } from '../kit/browser.ts';
-import { RunningCluster } from '../kit/cluster.ts';
+import { openBrowser } from '../kit/browser/browser.ts';
 import { Person } from '../kit/person.ts';
+import { RunningCluster } from '../kit/servers/cluster.ts';
+import { becomes } from '../kit/waiting.ts';
 
 const cluster = await RunningCluster.start({ nodes: 1 });
 const browser = await openBrowser();

@@ -1,7 +1,7 @@
 // A network namespace for each node, connected by a bridge in another one. To block the route from one node to another,
 // the first node gets a neighbour entry with an unused hardware address for the second. Packets in this direction are then
 // lost silently.
-import { NetworkNamespaces } from '../network-namespaces.ts';
+import { NetworkNamespaces } from '../network/network-namespaces.ts';
 import type { Route, TestNetwork } from './test-network.ts';
 
 const INTERFACE = 'eth0';

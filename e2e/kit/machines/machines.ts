@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { runCommand } from '@rockpool/desktop/testing';
 import { Namespaces } from '../chaos/namespaces.ts';
 import type { Route } from '../chaos/test-network.ts';
-import { keyHash, waitUntil } from '../deployment.ts';
-import { caddyImage, LabEngine } from '../lab-engine.ts';
-import { NetworkNamespaces } from '../network-namespaces.ts';
-import { run } from '../operator.ts';
-import { blockOf, inlineOf, type Placeholders, settingsOf } from '../page-commands.ts';
-import type { Servers } from '../servers.ts';
+import { keyHash, waitUntil } from '../deployment/deployment.ts';
+import { caddyImage, LabEngine } from '../deployment/lab-engine.ts';
+import { run } from '../deployment/operator.ts';
+import { blockOf, inlineOf, type Placeholders, settingsOf } from '../deployment/page-commands.ts';
+import { NetworkNamespaces } from '../network/network-namespaces.ts';
+import type { Servers } from '../servers/servers.ts';
 import { INTERNET_PROGRAMS, Internet } from './internet.ts';
 import { Machine } from './machine.ts';
 

@@ -1,8 +1,8 @@
 // Two people in one pool: Ada with a browser in one home, Ben with a browser and an agent in the other. Cleo's agent, on
 // the internet between them, joins when a test asks for it.
 import type { Locator } from 'playwright-core';
-import { AgentDevice } from '../agent-device.ts';
-import { type NamespaceBrowser, openBrowserIn } from '../namespace-browser.ts';
+import { type NamespaceBrowser, openBrowserIn } from '../browser/namespace-browser.ts';
+import { AgentDevice } from '../desktop/agent-device.ts';
 import { Person } from '../person.ts';
 import type { LabServers } from './lab-servers.ts';
 import type { Outcome, Seen } from './matrix.ts';

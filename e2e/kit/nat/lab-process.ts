@@ -3,7 +3,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createWriteStream } from 'node:fs';
-import type { NetworkNamespaces } from '../network-namespaces.ts';
+import type { NetworkNamespaces } from '../network/network-namespaces.ts';
 
 const READY_TIMEOUT_MS = 90_000;
 

@@ -8,7 +8,7 @@
 //     a: eth0 .2               eth1 (down)                b: eth0 .2
 //
 // Each client has a second interface in the other LAN, which is down until the client moves there.
-import { NetworkNamespaces } from '../network-namespaces.ts';
+import { NetworkNamespaces } from '../network/network-namespaces.ts';
 import { type NatKind, routerRules } from './router-rules.ts';
 import { joinBySlowLink, type LinkQuality } from './slow-link.ts';
 

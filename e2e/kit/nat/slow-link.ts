@@ -6,7 +6,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import type { NetworkNamespaces } from '../network-namespaces.ts';
+import type { NetworkNamespaces } from '../network/network-namespaces.ts';
 
 const execute = promisify(execFile);
 const SOURCE = join(import.meta.dirname, 'slow-link.c');

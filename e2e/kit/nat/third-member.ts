@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { digest } from '../digest.ts';
+import { digest } from '../files/digest.ts';
 import type { LabPeople } from './lab-people.ts';
 import type { LabServers } from './lab-servers.ts';
 import { INTERNET, type NatLab } from './nat-lab.ts';

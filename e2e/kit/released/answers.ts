@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CommandResult } from '@rockpool/desktop/testing';
-import { RELEASED } from '../released-data.ts';
+import { RELEASED } from './released-data.ts';
 import { HOME, outputOf } from './sample.ts';
 
 /** Fields that depend on the machine or the moment, and not on the data. */

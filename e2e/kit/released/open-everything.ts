@@ -4,15 +4,14 @@ import { cp, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { AgentProcess, runCommand } from '@rockpool/desktop/testing';
 import type { Browser, BrowserContext } from 'playwright-core';
-import { BoardPage } from '../board-page.ts';
-import { openProfile } from '../browser.ts';
-import { message, messageSays } from '../message-actions.ts';
+import { openProfile } from '../browser/browser.ts';
+import { choosePool, hasDraft } from '../browser/web-app.ts';
+import { BoardPage } from '../live/board-page.ts';
+import { message, messageSays } from '../messages/message-actions.ts';
 import { Person } from '../person.ts';
-import { inSettings } from '../pool-settings-steps.ts';
-import type { ReleasedData } from '../released-data.ts';
-import { shiftClock } from '../shift-clock.ts';
-import { choosePool, hasDraft } from '../web-app.ts';
+import { inSettings } from '../pools/pool-settings-steps.ts';
 import type { Answers } from './answers.ts';
+import type { ReleasedData } from './released-data.ts';
 import {
   emptyHome,
   eventually,
@@ -24,6 +23,7 @@ import {
   TEXTS,
   withNode,
 } from './sample.ts';
+import { shiftClock } from './shift-clock.ts';
 
 const POOLS_OF_ADA = 5;
 const ACCOUNTS = ['accounts', 'accounts settings'];

@@ -2,15 +2,15 @@
 import assert from 'node:assert/strict';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { AgentDevice } from '../agent-device.ts';
-import { BoardPage } from '../board-page.ts';
+import { choosePool } from '../browser/web-app.ts';
+import type { AgentDevice } from '../desktop/agent-device.ts';
+import { smallPicture } from '../files/picture.ts';
 import type { BrowserTest } from '../journey.ts';
-import { changeMember, inviteGroup, withdrawInvites } from '../membership.ts';
-import { act, message, messageSays, whisper } from '../message-actions.ts';
+import { BoardPage } from '../live/board-page.ts';
+import { act, message, messageSays, whisper } from '../messages/message-actions.ts';
 import { Person } from '../person.ts';
-import { smallPicture } from '../picture.ts';
-import { choose, choosePicture, inSettings } from '../pool-settings-steps.ts';
-import { choosePool } from '../web-app.ts';
+import { changeMember, inviteGroup, withdrawInvites } from '../pools/membership.ts';
+import { choose, choosePicture, inSettings } from '../pools/pool-settings-steps.ts';
 import { eventually, HARBOUR, HOME, NOTICES, outputOf, TEXTS } from './sample.ts';
 
 export interface Scene {

@@ -9,15 +9,15 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { AgentProcess, COMMAND, runCommand } from '@rockpool/desktop/testing';
 import { PushServiceStub } from '@rockpool/protocol/testing';
-import { AgentDevice } from '../agent-device.ts';
-import { openProfile } from '../browser.ts';
-import { RunningCluster } from '../cluster.ts';
-import { digest } from '../digest.ts';
+import { openProfile } from '../browser/browser.ts';
+import { choosePool } from '../browser/web-app.ts';
+import { AgentDevice } from '../desktop/agent-device.ts';
+import { NotifiedBrowser } from '../devices/notified-browser.ts';
+import { digest } from '../files/digest.ts';
 import type { BrowserTest } from '../journey.ts';
-import { NotifiedBrowser } from '../notified-browser.ts';
 import { Person } from '../person.ts';
-import { RELEASED, type ReleasedFacts } from '../released-data.ts';
-import { choosePool } from '../web-app.ts';
+import { RunningCluster } from '../servers/cluster.ts';
+import { RELEASED, type ReleasedFacts } from './released-data.ts';
 import {
   emptyHome,
   eventually,

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { runCommand } from '@rockpool/desktop/testing';
 import { freeTcpPort, freeTcpPorts, openFrontDoor } from '@rockpool/server';
-import type { Servers } from '../servers.ts';
+import type { Servers } from '../servers/servers.ts';
 import type { Program } from './program.ts';
 
 export const NODES = ['1', '2', '3'] as const;

@@ -9,7 +9,7 @@ import {
   openAddDevice,
   waitForDigits,
   waitUntilAdded,
-} from '../device-pairing.ts';
+} from '../devices/device-pairing.ts';
 import type { Person } from '../person.ts';
 import { Device, unwrap } from './device.ts';
 import type { MixedCluster } from './mixed-cluster.ts';
