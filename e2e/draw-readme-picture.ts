@@ -7,10 +7,11 @@ import type { Browser } from 'playwright-core';
 import { choosePool, showsPool } from './kit/browser/web-app.ts';
 import { useFileInputs } from './kit/files/save-dialog.ts';
 import { drawSeascapes } from './kit/files/seascapes.ts';
-import { type ClusterTest, runJourney } from './kit/journey.ts';
+import { type ClusterTest, runOnServers } from './kit/journey.ts';
 import { act } from './kit/messages/message-actions.ts';
 import type { Person } from './kit/person.ts';
 import { choosePicture, inSettings } from './kit/pools/pool-settings-steps.ts';
+import { RunningCluster } from './kit/servers/cluster.ts';
 
 const PICTURE = join(import.meta.dirname, '..', 'docs', 'rockpool.webp');
 const PICTURE_BYTES_MAX = 150_000;
@@ -21,18 +22,7 @@ const PHONE = { width: 360, height: 748 };
 const CLUB = 'Rowing club';
 const TRIP = 'Island trip';
 
-const isDrawn = await runJourney(
-  {
-    name: 'readme-picture',
-    tier: 'nightly',
-    summary: 'draws the picture of README.md',
-    cluster: { nodes: 1 },
-    runOnCluster: draw,
-  },
-  {},
-  (line) => process.stdout.write(`${line}\n`),
-);
-process.exitCode = isDrawn ? 0 : 1;
+await runOnServers(await RunningCluster.start({ nodes: 1 }), draw);
 
 async function draw(test: ClusterTest): Promise<void> {
   const device = {
@@ -47,37 +37,33 @@ async function draw(test: ClusterTest): Promise<void> {
   const cleo = await test.person('Cleo', { ...device, deviceScaleFactor: 1 });
   for (const { page } of [ada, ben, cleo]) page.setDefaultTimeout(ACTION_TIMEOUT_MS);
   const photos = await drawSeascapes(test.browser);
-  await test.step('three people meet', async () => {
-    await ada.createAccount(await test.cluster.firstAdminLink(), ada.name);
-    await ada.createPool('Book club');
-    await cleo.joinAsNewcomer(await ada.invite(), cleo.name);
-    await giveEmblem(test.browser, ada, '📚', '#fde7c4');
-    await cleo.say('Chapter nine next?');
-    await ada.createPool(TRIP);
-    await ben.joinAsNewcomer(await ada.invite(), ben.name);
-    await giveEmblem(test.browser, ada, '🏝️', '#bfe6f5');
-    await cleo.joinAsMember(await ada.invite());
-    await ada.createPool(CLUB);
-    await ben.joinAsMember(await ada.invite());
-    await giveEmblem(test.browser, ada, '🚣', '#ffd3c4');
-    await cleo.joinAsMember(await ada.invite());
-    await Promise.all([chooseColour(ada, 215), chooseColour(ben, 150), chooseColour(cleo, 325)]);
-  });
-  await test.step('they plan a trip', () => planTrip(ada, ben, cleo));
-  await test.step('they share photos and a file', () => talkInClub(ada, ben, cleo, photos));
-  await test.step('the picture is written', async () => {
-    await choosePool(ben, TRIP);
-    await ben.page.setViewportSize(PHONE);
-    await showsPool(ben, TRIP);
-    await cleo.say('See you at the slipway at seven!');
-    await ada.reads('See you at the slipway at seven!');
-    await ada.page.getByText('is typing').first().waitFor({ state: 'hidden' });
-    for (const offer of ['Do without the introduction', 'No notifications for now'])
-      await ada.press(offer);
-    const picture = await sideBySide(test.browser, await screenOf(ada), await screenOf(ben));
-    assert.ok(picture.length <= PICTURE_BYTES_MAX, `the picture has ${picture.length} bytes`);
-    await writeFile(PICTURE, picture);
-  });
+  await ada.createAccount(await test.cluster.firstAdminLink(), ada.name);
+  await ada.createPool('Book club');
+  await cleo.joinAsNewcomer(await ada.invite(), cleo.name);
+  await giveEmblem(test.browser, ada, '📚', '#fde7c4');
+  await cleo.say('Chapter nine next?');
+  await ada.createPool(TRIP);
+  await ben.joinAsNewcomer(await ada.invite(), ben.name);
+  await giveEmblem(test.browser, ada, '🏝️', '#bfe6f5');
+  await cleo.joinAsMember(await ada.invite());
+  await ada.createPool(CLUB);
+  await ben.joinAsMember(await ada.invite());
+  await giveEmblem(test.browser, ada, '🚣', '#ffd3c4');
+  await cleo.joinAsMember(await ada.invite());
+  await Promise.all([chooseColour(ada, 215), chooseColour(ben, 150), chooseColour(cleo, 325)]);
+  await planTrip(ada, ben, cleo);
+  await talkInClub(ada, ben, cleo, photos);
+  await choosePool(ben, TRIP);
+  await ben.page.setViewportSize(PHONE);
+  await showsPool(ben, TRIP);
+  await cleo.say('See you at the slipway at seven!');
+  await ada.reads('See you at the slipway at seven!');
+  await ada.page.getByText('is typing').first().waitFor({ state: 'hidden' });
+  for (const offer of ['Do without the introduction', 'No notifications for now'])
+    await ada.press(offer);
+  const picture = await sideBySide(test.browser, await screenOf(ada), await screenOf(ben));
+  assert.ok(picture.length <= PICTURE_BYTES_MAX, `the picture has ${picture.length} bytes`);
+  await writeFile(PICTURE, picture);
 }
 
 /** A time zone in which it is now about 18:00, so that the picture's messages always show an evening. */

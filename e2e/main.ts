@@ -1,78 +1,76 @@
-// `npm run e2e`: runs the end-to-end tests ("journeys") one after another, each with its own cluster.
-// Exit codes: 0 all passed; 1 a journey failed; 2 invalid arguments, or this machine cannot run a named journey.
-import { mkdirSync } from 'node:fs';
-import { resolve } from 'node:path';
+// `npm run e2e`: runs journeys by their names, with Playwright Test.
+// Exit codes: 0 all passed; 1 a journey failed; 2 invalid arguments, or this machine cannot run a journey.
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { type Journey, runJourney, TIERS } from './kit/journey.ts';
-import { loadJourneys } from './kit/load-journeys.ts';
+import type { JSONReport } from '@playwright/test/reporter';
+import { type JourneyOptions, OPTIONS_VARIABLE } from './kit/options.ts';
 
-const USAGE = `usage: npm run e2e -- [NAME … | --tier TIER] [--shots DIR] [--minutes N] [--seed N] [--pairs WORDS] [--write] | --list
+const USAGE = `usage: npm run e2e -- [NAME …] [--tier TIER] [OPTION …]
 
-  NAME           journeys to run; default: those of the tier ci that need nothing but a browser
-  --tier TIER    all journeys of a tier: ${TIERS.join(' or ')}
+  NAME           files in e2e/journeys; default: the tier ci
+  --tier TIER    only the journeys of a tier: ci or nightly
   --list         lists all journeys, or those of a tier
+  --last-failed  runs only what has failed in the last run
   --shots DIR    directory for the screenshots that some journeys take, such as screens
   --minutes N    duration of the journey chaos
   --seed N       repeats the random faults of chaos or disk
   --pairs WORDS  runs only the parts of nat or machine-faults with these words in their name
-  --write        nat writes its results to docs/operating/nat-matrix.md, released-data the data of this commit to e2e/released
-`;
-
-const EXIT_TIMEOUT_MS = 500;
+  --write        nat writes its results to docs/operating/nat-matrix.md, released-data the data of this commit to e2e/released`;
+const REPORT = join(import.meta.dirname, 'results', 'report.json');
 
 const { values, positionals: names } = readArguments();
-const options = {
+const options: JourneyOptions = {
   shotsDirectory: values.shots === undefined ? undefined : resolve(values.shots),
   minutes: numberOf(values.minutes),
   seed: numberOf(values.seed),
   pairs: values.pairs,
   write: values.write,
 };
-if (values.shots !== undefined) mkdirSync(values.shots, { recursive: true });
-const journeys = await loadJourneys(values.list || values.tier !== undefined ? [] : names);
-const unknown = names.filter((name) => !journeys.some((journey) => journey.name === name));
+const isChosen = names.length > 0 || values.list || values['last-failed'];
+const tier = values.tier ?? (isChosen ? undefined : 'ci');
+if (![undefined, 'ci', 'nightly'].includes(tier)) refuse('--tier needs ci or nightly');
+if (options.pairs !== undefined && options.write)
+  refuse('--write needs the results of all pairs, so it cannot be used with --pairs');
+for (const name of names) {
+  if (!existsSync(join(import.meta.dirname, 'journeys', `${name}.ts`)))
+    refuse(`unknown journey: ${name}; npm run e2e -- --list shows all`);
+}
+const playwright = [
+  fileURLToPath(import.meta.resolve('@playwright/test/cli')),
+  ...['test', '--config', import.meta.dirname],
+  ...names.map((name) => `journeys/${name}\\.ts$`),
+  ...(tier === undefined ? [] : [`--project=${tier}`]),
+  ...(values['last-failed'] ? ['--last-failed'] : []),
+];
 
-if (values.help) {
-  process.stdout.write(USAGE);
-} else if (values.tier !== undefined && !TIERS.some((tier) => tier === values.tier)) {
-  print(`--tier needs ${TIERS.join(' or ')}`);
-  process.exitCode = 2;
-} else if (values.list) {
-  const listed = values.tier === undefined ? journeys : journeys.filter(isChosen);
-  for (const { name, tier, summary } of listed)
-    print(`${name.padEnd(20)} ${tier.padEnd(8)} ${summary}`);
-} else if (Number.isNaN(options.minutes) || Number.isNaN(options.seed)) {
-  print('--minutes and --seed need a number above 0');
-  process.exitCode = 2;
-} else if (options.pairs !== undefined && options.write) {
-  print('--write needs the results of all pairs, so it cannot be used with --pairs');
-  process.exitCode = 2;
-} else if (unknown.length > 0) {
-  print(`unknown journey: ${unknown.join(', ')}; npm run e2e -- --list shows all`);
-  process.exitCode = 2;
-} else {
-  const chosen = journeys.filter(isChosen);
-  const lacking = await missingRequirements(chosen);
-  if (lacking.length > 0) {
-    for (const line of lacking) print(line);
-    process.exitCode = 2;
-  } else {
-    let failed = 0;
-    for (const journey of chosen) failed += (await runJourney(journey, options, print)) ? 0 : 1;
-    print(`${chosen.length - failed} passed, ${failed} failed`);
-    process.exitCode = failed === 0 ? 0 : 1;
-    // Do not wait for the threads of closed WebRTC connections.
-    setTimeout(() => process.exit(), EXIT_TIMEOUT_MS).unref();
-  }
+if (values.help) print(USAGE);
+else if (values.list) list();
+else run();
+
+function list(): void {
+  const { stdout } = spawnSync(process.execPath, [...playwright, '--list', '--reporter=json']);
+  const { suites, errors }: JSONReport = JSON.parse(String(stdout));
+  if (errors.length > 0) refuse(errors.map(({ message }) => message).join('\n'));
+  for (const { file, title, tags } of suites.flatMap(({ specs }) => specs))
+    print(`${basename(file, '.ts').padEnd(20)} ${tags[0]?.padEnd(8)} ${title}`);
 }
 
-function isChosen({ name, tier, missingRequirement }: Journey): boolean {
-  if (names.length > 0 || values.tier !== undefined)
-    return names.includes(name) || tier === values.tier;
-  return tier === 'ci' && missingRequirement === undefined;
+function run(): void {
+  if (options.shotsDirectory !== undefined) mkdirSync(options.shotsDirectory, { recursive: true });
+  rmSync(REPORT, { force: true });
+  const env = { ...process.env, [OPTIONS_VARIABLE]: JSON.stringify(options) };
+  const { status } = spawnSync(process.execPath, playwright, { env, stdio: 'inherit' });
+  if (!existsSync(REPORT)) process.exit(1);
+  const report = readFileSync(REPORT, 'utf8');
+  const { expected, unexpected, skipped } = (JSON.parse(report) as JSONReport).stats;
+  print(`${expected} passed, ${unexpected + skipped} failed`);
+  if (status !== 0 || skipped > 0)
+    process.exitCode = report.includes('Error: It cannot run on this machine') ? 2 : 1;
 }
 
-/** Prints an error with the usage and exits if the arguments are invalid. */
 function readArguments() {
   try {
     return parseArgs({
@@ -80,6 +78,7 @@ function readArguments() {
       options: {
         help: { type: 'boolean', short: 'h' },
         list: { type: 'boolean' },
+        'last-failed': { type: 'boolean' },
         tier: { type: 'string' },
         shots: { type: 'string' },
         minutes: { type: 'string' },
@@ -90,24 +89,18 @@ function readArguments() {
     });
   } catch (error) {
     const [what] = (error instanceof Error ? error.message : String(error)).split(/(?<=\.) /);
-    process.stderr.write(`${what}\n${USAGE}`);
-    process.exit(2);
+    return refuse(`${what}\n${USAGE}`);
   }
-}
-
-/** Returns one line for each journey that this machine cannot run. */
-async function missingRequirements(journeys: readonly Journey[]): Promise<string[]> {
-  const lines: string[] = [];
-  for (const { name, missingRequirement } of journeys) {
-    const missing = await missingRequirement?.();
-    if (missing !== undefined) lines.push(`${name} cannot run on this machine: ${missing}`);
-  }
-  return lines;
 }
 
 function numberOf(text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
-  return Number(text) > 0 ? Number(text) : Number.NaN;
+  return Number(text) > 0 ? Number(text) : refuse('--minutes and --seed need a number above 0');
+}
+
+function refuse(why: string): never {
+  process.stderr.write(`${why}\n`);
+  process.exit(2);
 }
 
 function print(line: string): void {

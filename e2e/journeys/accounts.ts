@@ -2,18 +2,20 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import type { ClusterTest, Journey } from '../kit/journey.ts';
+import { type ClusterTest, journey, tags } from '../kit/journey.ts';
 import type { Person } from '../kit/person.ts';
 import { canary } from '../kit/privacy/canary.ts';
+import { expect } from '../kit/waiting.ts';
 
 const ROCKPOOL = join(import.meta.dirname, '..', '..', 'bin', 'rockpool.cjs');
 
-export const journey: Journey = {
-  name: 'accounts',
-  tier: 'nightly',
-  summary: 'an operator and an administrator suspend accounts, set limits, and see a node stop',
-  runOnCluster: runSteps,
-};
+journey.use({ clusterOptions: { nodes: 3 } });
+
+journey(
+  'an operator and an administrator suspend accounts, set limits, and see a node stop',
+  tags({ tier: 'nightly' }),
+  ({ onCluster }) => runSteps(onCluster),
+);
 
 async function runSteps(test: ClusterTest): Promise<void> {
   const { cluster } = test;
@@ -73,7 +75,7 @@ async function administer(test: ClusterTest, { ada, ben, id, accounts }: Known):
   const { page } = ada;
   await test.step('only the administrator has the page, and finds and suspends an account there', async () => {
     await ben.openSetting();
-    assert.equal(await ben.button('Administration').count(), 0);
+    await expect(ben.button('Administration')).toHaveCount(0);
     await ben.press('Close');
     await ada.openSetting('Administration');
     await page.getByText('3 accounts', { exact: true }).waitFor();

@@ -12,14 +12,13 @@ import {
   waitForNotice,
   waitUntilAdded,
 } from '../kit/devices/device-pairing.ts';
-import type { Journey } from '../kit/journey.ts';
+import { journey, tags } from '../kit/journey.ts';
 import type { Person } from '../kit/person.ts';
 
-export const journey: Journey = {
-  name: 'add-device',
-  tier: 'nightly',
-  summary: 'two devices without a passkey are added, by typed code and by scanned link',
-  runOnCluster: async (test) => {
+journey(
+  'two devices without a passkey are added, by typed code and by scanned link',
+  tags({ tier: 'nightly' }),
+  async ({ onCluster: test }) => {
     const ada = await test.person('ada');
     const laptop = await test.person('laptop');
     const phone = await test.person('phone');
@@ -67,7 +66,7 @@ export const journey: Journey = {
       await phone.reads('low water at six');
     });
   },
-};
+);
 
 /** Only the owner confirms the digits: the scan proves which device is new. */
 async function addByScan(owner: Person, newcomer: Person): Promise<void> {

@@ -4,18 +4,17 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { AgentDevice } from '../kit/desktop/agent-device.ts';
 import { digest } from '../kit/files/digest.ts';
-import type { Journey } from '../kit/journey.ts';
+import { journey, tags } from '../kit/journey.ts';
 import { fileDetailsSay } from '../kit/messages/message-actions.ts';
 
 const POOL = 'Tide tables';
 const FILE_BYTES = 4 * 1024 * 1024;
 const SAVE_TIMEOUT_MS = 60_000;
 
-export const journey: Journey = {
-  name: 'agents',
-  tier: 'nightly',
-  summary: 'a browser and two agents in one pool exchange messages and files both ways',
-  runOnCluster: async (test) => {
+journey(
+  'a browser and two agents in one pool exchange messages and files both ways',
+  tags({ tier: 'nightly' }),
+  async ({ onCluster: test }) => {
     const ada = await test.person('ada');
     const desk = await AgentDevice.create();
     const attic = await AgentDevice.create();
@@ -117,7 +116,7 @@ export const journey: Journey = {
       await Promise.all([desk.leave(), attic.leave()]);
     }
   },
-};
+);
 
 /** Two agents whose first attempt to move to TLS has failed try again after 30 seconds. */
 async function checkAfterMove({ agent }: AgentDevice) {

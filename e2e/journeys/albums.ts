@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
-import { mkdir, readFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { readFile } from 'node:fs/promises';
 import { BlobReader, ZipReader } from '@zip.js/zip.js';
 import { accessibilityFaults } from '../kit/browser/accessibility.ts';
 import { hasFocus } from '../kit/browser/keyboard-checks.ts';
 import { PHONE } from '../kit/browser/touch-checks.ts';
 import { attachPhotos } from '../kit/files/photos.ts';
 import { findHorizontalScrolling } from '../kit/gallery/gallery.ts';
-import type { ClusterTest, Journey } from '../kit/journey.ts';
+import { type ClusterTest, journey, tags } from '../kit/journey.ts';
 import { act, message } from '../kit/messages/message-actions.ts';
+import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
-import { becomes } from '../kit/waiting.ts';
+import { becomes, expect } from '../kit/waiting.ts';
 
 const CALM = { reducedMotion: 'reduce' } as const;
 const CAPTION = 'From the ridge, see https://example.org/route';
@@ -22,12 +22,10 @@ interface Scene {
   readonly ben: Person;
 }
 
-export const journey: Journey = {
-  name: 'albums',
-  tier: 'ci',
-  summary: 'twenty photos are one album on a phone, which is viewed, saved, answered and deleted',
-  cluster: { nodes: 1 },
-  runOnCluster: async (test) => {
+journey(
+  'twenty photos are one album on a phone, which is viewed, saved, answered and deleted',
+  tags({ tier: 'ci' }),
+  async ({ onCluster: test }) => {
     const ada = await test.person('ada', { ...CALM, viewport: { width: 1280, height: 800 } });
     const ben = await test.person('ben', { ...CALM, ...PHONE, colorScheme: 'dark' });
     await test.step('two people meet', async () => {
@@ -39,14 +37,14 @@ export const journey: Journey = {
       await steps(test, { ada, ben });
     assert.deepEqual([...ada.complaints, ...ben.complaints], []);
   },
-};
+);
 
 async function sendAlbum(test: ClusterTest, { ada, ben }: Scene): Promise<void> {
   await test.step('the grid of twenty photos is on one phone screen before their files', async () => {
     await askBeforeAnyFile(ben);
     await attachPhotos(ada, { first: 1, count: 20, sidePixels: 800 });
     await ada.messageField.fill(CAPTION);
-    await looksRight(test, ada, 'attached');
+    await looksRight(ada, 'attached');
     await ada.press('Send');
     await ben.showsPicture('IMG_20.jpg');
     const row = message(ben, 'From the ridge');
@@ -54,7 +52,7 @@ async function sendAlbum(test: ClusterTest, { ada, ben }: Scene): Promise<void> 
     await becomes(() => ben.list('Messages').locator('.entry').count(), 1);
     const [whole, list] = [row, ben.page.locator('.entry-list')].map((it) => it.boundingBox());
     assert.ok(((await whole)?.height ?? Infinity) < ((await list)?.height ?? 0));
-    await looksRight(test, ben, 'before');
+    await looksRight(ben, 'before');
     await ben.press('Download 20 photos');
     await row.locator('.arrival').waitFor({ state: 'detached' });
     assert.equal((await row.boundingBox())?.height, (await whole)?.height, 'nothing jumps');
@@ -70,7 +68,7 @@ async function viewAlbum(test: ClusterTest, { ada, ben }: Scene): Promise<void> 
     // The tap follows the swipe at once, when Chromium would use it to stop a fling.
     await ben.button('Save all').tap();
     await shows(ben, 'IMG_3.jpg', '3 of 20');
-    await looksRight(test, ben, 'viewer');
+    await looksRight(ben, 'viewer');
     const zip = new Blob([await readFile(await (await download).path())]);
     const names = (await new ZipReader(new BlobReader(zip)).getEntries()).map((it) => it.filename);
     assert.deepEqual(
@@ -98,7 +96,7 @@ async function viewAlbum(test: ClusterTest, { ada, ben }: Scene): Promise<void> 
     await shows(ada, 'IMG_1.jpg', '1 of 20');
     await page.keyboard.press('ArrowRight');
     await shows(ada, 'IMG_2.jpg', '2 of 20');
-    await looksRight(test, ada, 'viewer');
+    await looksRight(ada, 'viewer');
     await page.setViewportSize({ width: 600, height: 400 });
     await page.locator('.pswp--zoom-allowed').waitFor();
     await page.keyboard.press('z');
@@ -114,7 +112,7 @@ async function sendOthers(test: ClusterTest, { ada, ben }: Scene): Promise<void>
     const film = await readFile(new URL('../media/film.webm', import.meta.url));
     await ada.drop('film.webm', 'video/webm', film);
     await ben.showsPicture('film.webm');
-    assert.match((await ben.tile('film.webm').getAttribute('aria-description')) ?? '', /^0:0\d$/);
+    await expect(ben.tile('film.webm')).toHaveAttribute('aria-description', /^0:0\d$/);
     await ben.press('Play film.webm');
     await ben.page.waitForFunction(() => (document.querySelector('video')?.currentTime ?? 0) > 0);
     await ben.press('Close');
@@ -131,21 +129,21 @@ async function sendOthers(test: ClusterTest, { ada, ben }: Scene): Promise<void>
   await test.step('the details lead to media, files and links', async () => {
     await ada.drop('route.gpx', 'application/gpx+xml', Buffer.from('<gpx/>'));
     await ada.fileCard('route.gpx').waitFor();
-    for (const person of [ada, ben]) await looksRight(test, person, 'conversation');
+    for (const person of [ada, ben]) await looksRight(person, 'conversation');
     await ada.press('Media, files and links');
     const shared = ada.page.getByRole('dialog', { name: 'Media, files and links' });
     await shared.getByRole('img', { name: 'IMG_1.jpg' }).waitFor();
     await becomes(() => shared.locator('.tile').count(), 22);
-    await looksRight(test, ada, 'media');
+    await looksRight(ada, 'media');
     await shared.getByRole('button', { name: 'View IMG_20.jpg' }).click();
     await shows(ada, 'IMG_20.jpg', '3 of 22');
     await ada.page.keyboard.press('Escape');
     await shared.getByRole('button', { name: 'Files' }).click();
     await shared.getByText('route.gpx').waitFor();
-    assert.equal(await shared.getByRole('listitem').count(), 1);
+    await expect(shared.getByRole('listitem')).toHaveCount(1);
     await shared.getByRole('button', { name: 'Links' }).click();
-    assert.equal(await shared.getByRole('link').getAttribute('href'), 'https://example.org/route');
-    await looksRight(test, ada, 'links');
+    await expect(shared.getByRole('link')).toHaveAttribute('href', 'https://example.org/route');
+    await looksRight(ada, 'links');
     await ada.press('Show in the conversation');
     await shared.waitFor({ state: 'detached' });
   });
@@ -202,11 +200,8 @@ async function swipeLeft({ page }: Person): Promise<void> {
   await devTools.detach();
 }
 
-async function looksRight({ options }: ClusterTest, person: Person, name: string): Promise<void> {
-  if (options.shotsDirectory !== undefined) {
-    await mkdir(options.shotsDirectory, { recursive: true });
-    await person.screenshot(join(options.shotsDirectory, `albums-${name}-${person.name}.png`));
-  }
+async function looksRight(person: Person, name: string): Promise<void> {
+  await keepShot(person, `albums-${name}-${person.name}`);
   assert.deepEqual(await accessibilityFaults(person.page), []);
   assert.deepEqual(await person.page.evaluate(findHorizontalScrolling), []);
 }

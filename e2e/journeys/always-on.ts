@@ -4,20 +4,19 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { AgentDevice } from '../kit/desktop/agent-device.ts';
 import { digest } from '../kit/files/digest.ts';
-import type { Journey } from '../kit/journey.ts';
+import { journey, tags } from '../kit/journey.ts';
 import { message } from '../kit/messages/message-actions.ts';
+import { expect } from '../kit/waiting.ts';
 
 const FILE = 'tides.bin';
 const FILE_BYTES = 1024 * 1024;
 const SAVE_TIMEOUT_MS = 60_000;
 const AWAY = 'about:blank';
 
-export const journey: Journey = {
-  name: 'always-on',
-  tier: 'nightly',
-  summary:
-    'two people who are never online together talk and share a file through the always-on member',
-  runOnCluster: async (test) => {
+journey(
+  'two people who are never online together talk and share a file through the always-on member',
+  tags({ tier: 'nightly' }),
+  async ({ onCluster: test }) => {
     const operator = await test.person('operator');
     const ada = await test.person('ada');
     const ben = await test.person('ben');
@@ -38,7 +37,7 @@ export const journey: Journey = {
         await ada.rename('Ada');
         await ada.press('New pool');
         const offer = ada.page.getByRole('checkbox', { name: /whoever runs this server/ });
-        assert.equal(await offer.isChecked(), false);
+        await expect(offer).not.toBeChecked();
         await offer.check();
         await ada.createPool('Tide tables');
         await keeper.agent.event('keeping');
@@ -79,4 +78,4 @@ export const journey: Journey = {
       await keeper.leave();
     }
   },
-};
+);

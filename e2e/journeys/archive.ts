@@ -6,19 +6,19 @@ import { dirname, join } from 'node:path';
 import { BlobReader, Uint8ArrayWriter, ZipReader } from '@zip.js/zip.js';
 import { digest } from '../kit/files/digest.ts';
 import { openSaveDialogs, savedFile } from '../kit/files/save-dialog.ts';
-import type { ClusterTest, Journey } from '../kit/journey.ts';
+import { type ClusterTest, journey, tags } from '../kit/journey.ts';
 import { fileDetailsSay } from '../kit/messages/message-actions.ts';
 import type { Person } from '../kit/person.ts';
 import { canary } from '../kit/privacy/canary.ts';
+import { expect } from '../kit/waiting.ts';
 
 const FILE_BYTES = 3_000_000;
 const SAVE_TIMEOUT_MS = 30_000;
 
-export const journey: Journey = {
-  name: 'archive',
-  tier: 'nightly',
-  summary: 'a person exports everything as a ZIP file, and imports it after the storage is lost',
-  runOnCluster: async (test) => {
+journey(
+  'a person exports everything as a ZIP file, and imports it after the storage is lost',
+  tags({ tier: 'nightly' }),
+  async ({ onCluster: test }) => {
     const directory = await mkdtemp(join(tmpdir(), 'rockpool-archive-'));
     try {
       await runSteps(test, directory);
@@ -26,7 +26,7 @@ export const journey: Journey = {
       await rm(directory, { recursive: true, force: true });
     }
   },
-};
+);
 
 async function runSteps(test: ClusterTest, directory: string): Promise<void> {
   const text = canary('text');
@@ -54,7 +54,7 @@ async function runSteps(test: ClusterTest, directory: string): Promise<void> {
     await ada.press('Sign out and delete');
     await ada.press('Sign in with a passkey');
     await ada.button('Settings').waitFor();
-    assert.equal(await ada.page.getByText(text).count(), 0);
+    await expect(ada.page.getByText(text)).toHaveCount(0);
     await openArchive(ada);
     await ada.page.getByLabel('Import a ZIP file').setInputFiles(zip);
     await ada.page.getByText(/^Imported 1 message and 1 file\.$/).waitFor();

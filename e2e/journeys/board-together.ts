@@ -1,17 +1,14 @@
 import assert from 'node:assert/strict';
 import { accessibilityFaults } from '../kit/browser/accessibility.ts';
-import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
+import { type ClusterTest, journey, tags } from '../kit/journey.ts';
 import { BoardPage } from '../kit/live/board-page.ts';
-import { RunningCluster } from '../kit/servers/cluster.ts';
+import { expect } from '../kit/waiting.ts';
 
-export const journey: Journey = {
-  name: 'board-together',
-  tier: 'nightly',
-  summary: 'two people edit, copy and erase on one whiteboard, and lose nothing of each other',
-  async runStandalone(options, report) {
-    await runOnServers(await RunningCluster.start({ nodes: 1 }), run, options, report);
-  },
-};
+journey(
+  'two people edit, copy and erase on one whiteboard, and lose nothing of each other',
+  tags({ tier: 'nightly' }),
+  ({ onCluster }) => run(onCluster),
+);
 
 async function run(test: ClusterTest): Promise<void> {
   const [ada, ben] = [await test.person('ada'), await test.person('ben')];
@@ -50,7 +47,7 @@ async function shareTheBoard(test: ClusterTest, a: BoardPage, b: BoardPage): Pro
     await b.keys('!', 'Escape', 'Control+d');
     await bothHave(3);
     await a.keys('Escape');
-    assert.match(await a.said(), /^Text “Low <water>!”/);
+    await expect.poll(() => a.said()).toMatch(/^Text “Low <water>!”/);
   });
   await test.step('copy, cut and paste take shapes, never the earlier clipboard', async () => {
     await a.keys('Enter', 'Control+a', 'Control+c', 'Escape');

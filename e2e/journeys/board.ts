@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { accessibilityFaults } from '../kit/browser/accessibility.ts';
-import type { Journey } from '../kit/journey.ts';
+import { journey, tags } from '../kit/journey.ts';
 import { BoardPage } from '../kit/live/board-page.ts';
+import { becomes, expect } from '../kit/waiting.ts';
 
-export const journey: Journey = {
-  name: 'board',
-  tier: 'nightly',
-  summary: 'two people draw on a whiteboard, see each other, draw while they are apart, and merge',
-  runOnCluster: async (test) => {
+journey(
+  'two people draw on a whiteboard, see each other, draw while they are apart, and merge',
+  tags({ tier: 'nightly' }),
+  async ({ onCluster: test }) => {
     const ada = await test.person('ada');
     const ben = await test.person('ben');
     const [a, b] = [new BoardPage(ada.page), new BoardPage(ben.page)];
@@ -33,7 +33,7 @@ export const journey: Journey = {
     });
     await test.step('the keys alone make, move and erase shapes, which are read out', async () => {
       await b.keys('r', 'Enter', 'Shift+ArrowRight', 'Shift+ArrowDown', 'Enter');
-      assert.equal(await b.said(), 'Rectangle, Plain, 50 by 50, at 0, 0');
+      await becomes(() => b.said(), 'Rectangle, Plain, 50 by 50, at 0, 0');
       await b.keys('ArrowRight', 'ArrowRight', 't', 'Enter');
       await ben.page.keyboard.type('Low <water>');
       await b.keys('Escape', 'o', 'Enter', 'Enter');
@@ -41,7 +41,7 @@ export const journey: Journey = {
       await b.keys('Delete');
       await bothHave(3);
       await a.keys('n', 'n');
-      assert.equal(await a.said(), 'Rectangle, Plain, 50 by 50, at 20, 0. 2 of 3.');
+      await becomes(() => a.said(), 'Rectangle, Plain, 50 by 50, at 20, 0. 2 of 3.');
       assert.deepEqual(await accessibilityFaults(ada.page), []);
     });
     await test.step('undo takes back only own changes', async () => {
@@ -76,7 +76,7 @@ export const journey: Journey = {
       await test.cluster.startAgain();
       await bothHave(7);
       await a.keys('Escape', 'n', 'n');
-      assert.match(await a.said(), /^Rectangle, Red, 50 by 50, at 20, [1-9]/);
+      await expect.poll(() => a.said()).toMatch(/^Rectangle, Red, 50 by 50, at 20, [1-9]/);
       const svg = (await a.save('SVG')).toString();
       assert.equal((await b.save('SVG')).toString(), svg);
       assert.match(svg, /Low &#60;water&#62;/);
@@ -98,7 +98,7 @@ export const journey: Journey = {
       await a.dialog.waitFor({ state: 'detached' });
     });
   },
-};
+);
 
 /** Runs in the page. */
 function isOverlayPainted(): boolean {

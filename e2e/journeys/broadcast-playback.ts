@@ -6,21 +6,24 @@ import { promisify } from 'node:util';
 import { accessibilityFaults } from '../kit/browser/accessibility.ts';
 import { AgentDevice } from '../kit/desktop/agent-device.ts';
 import { isOnPath } from '../kit/is-on-path.ts';
-import type { ClusterTest, Journey } from '../kit/journey.ts';
+import { type ClusterTest, journey, requires, tags } from '../kit/journey.ts';
 import { broadcastCounter, chooseLive, gatherAudience } from '../kit/live/audience.ts';
 import { CounterReader } from '../kit/live/counter-camera.ts';
 import { countPlayedBlocks } from '../kit/live/sound.ts';
+import { options } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
+import { expect } from '../kit/waiting.ts';
 
 const execute = promisify(execFile);
 
-export const journey: Journey = {
-  name: 'broadcast-playback',
-  tier: 'nightly',
-  summary: 'what both sides of a broadcast see and hear, also in older browsers; recording; files',
-  missingRequirement: async () =>
-    (await isOnPath('ffmpeg')) ? undefined : 'ffmpeg is missing; install the package ffmpeg',
-  runOnCluster: async (test) => {
+requires(async () =>
+  (await isOnPath('ffmpeg')) ? undefined : 'ffmpeg is missing; install the package ffmpeg',
+);
+
+journey(
+  'what both sides of a broadcast see and hear, also in older browsers; recording; files',
+  tags({ tier: 'nightly' }),
+  async ({ onCluster: test }) => {
     const { source, others } = await test.step('two people are in a pool', async () =>
       gatherAudience(await test.cluster.firstAdminLink(), 1, (name) => test.person(name)));
     const [listener] = others;
@@ -37,20 +40,20 @@ export const journey: Journey = {
     await withoutWebCodecs(test, listener);
     assert.deepEqual([...source.complaints, ...listener.complaints], []);
   },
-};
+);
 
 async function controls(test: ClusterTest, source: Person, listener: Person): Promise<void> {
   const { page } = listener;
   const inspect = async (person: Person, name: string) => {
     assert.deepEqual(await accessibilityFaults(person.page), []);
-    const directory = test.options.shotsDirectory;
+    const directory = options.shotsDirectory;
     if (directory) await person.screenshot(join(directory, `broadcast-${name}.png`));
   };
   await test.step('the sender sees the level, and the listener has a volume', async () => {
     await source.page.locator('progress[aria-label="Your sound"]:not([value="0"])').waitFor();
     await page.setViewportSize({ width: 390, height: 780 });
     await listener.press('Mute');
-    assert.equal(await page.getByLabel('Volume').inputValue(), '0');
+    await expect(page.getByLabel('Volume')).toHaveValue('0');
     await page.getByLabel('Volume').fill('50');
     await page.getByRole('button', { name: 'Mute', pressed: false }).waitFor();
     await inspect(source, 'level');

@@ -1,7 +1,7 @@
 // The broadcasts of b3f8dd52 beside the current ones, in a simulated mesh. Each device runs the code of its version.
 import assert from 'node:assert/strict';
 import { SimulatedFilm } from '@rockpool/client-core/testing';
-import type { Journey } from '../kit/journey.ts';
+import { journey, report, requires, tags } from '../kit/journey.ts';
 import { Program } from '../kit/versions/program.ts';
 
 const COMMIT = 'b3f8dd52';
@@ -10,12 +10,12 @@ const WEAK = { weakBitsPerSecond: 1_000_000 };
 
 type Device = Parameters<typeof SimulatedFilm.start>[1][number];
 
-export const journey: Journey = {
-  name: 'broadcast-versions',
-  tier: 'nightly',
-  summary: 'sources, forwarders and listeners of b3f8dd52 work with current ones',
-  missingRequirement: () => Program.missingCommit(COMMIT),
-  runStandalone: async (_, report) => {
+requires(() => Program.missingCommit(COMMIT));
+
+journey(
+  'sources, forwarders and listeners of b3f8dd52 work with current ones',
+  tags({ tier: 'nightly' }),
+  async () => {
     const program = await Program.releasedWithoutPage(COMMIT);
     const { Broadcasts } = await program.load<Required<Device>>(
       'clients/core/src/live/broadcast/broadcasts.ts',
@@ -47,4 +47,4 @@ export const journey: Journey = {
       assert.ok(got && got.sound.percent > 95 && got.picture.percent > 0);
     }
   },
-};
+);

@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { accessibilityFaults } from '../kit/browser/accessibility.ts';
-import type { Journey } from '../kit/journey.ts';
+import { journey, report, tags } from '../kit/journey.ts';
 import { broadcastCounter, copiesOf, crashRelay, gatherAudience } from '../kit/live/audience.ts';
 import { unplugCamera } from '../kit/live/counter-camera.ts';
 import { countPlayedBlocks } from '../kit/live/sound.ts';
+import { options } from '../kit/options.ts';
 
 const LISTENERS = 8;
 
-export const journey: Journey = {
-  name: 'broadcast',
-  tier: 'nightly',
-  summary: 'one page broadcasts to eight while a page that forwards is killed',
-  runOnCluster: async (test) => {
+journey(
+  'one page broadcasts to eight while a page that forwards is killed',
+  tags({ tier: 'nightly' }),
+  async ({ onCluster: test }) => {
     const { source, others } = await test.step('nine people are in a pool', async () =>
       gatherAudience(await test.cluster.firstAdminLink(), LISTENERS, (name) => test.person(name)));
     const viewers = await test.step('eight see the picture', () =>
@@ -30,7 +30,7 @@ export const journey: Journey = {
     const { remaining } = await test.step('a page that forwards is killed', async () => {
       // This fails unless all others see the picture again. The bench `live` measures how soon.
       const after = await crashRelay(viewers);
-      test.note(`the longest gap: ${after.gapMs} ms`);
+      report(`the longest gap: ${after.gapMs} ms`);
       return after;
     });
     const [ben, cem, ...rest] = remaining.map(({ person }) => person);
@@ -39,7 +39,7 @@ export const journey: Journey = {
     await test.step('the panels have no accessibility faults', async () => {
       for (const person of [source, ben]) {
         assert.deepEqual(await accessibilityFaults(person.page), []);
-        const directory = test.options.shotsDirectory;
+        const directory = options.shotsDirectory;
         if (directory) await person.screenshot(join(directory, `broadcast-${person.name}.png`));
       }
     });
@@ -57,4 +57,4 @@ export const journey: Journey = {
     });
     assert.deepEqual([...source.complaints, ...ben.complaints, ...cem.complaints], []);
   },
-};
+);

@@ -2,14 +2,15 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { accessibilityFaults } from '../kit/browser/accessibility.ts';
-import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
+import { type ClusterTest, journey, report, requires, runOnServers, tags } from '../kit/journey.ts';
 import { chooseLive } from '../kit/live/audience.ts';
 import { useFaceCameras } from '../kit/live/face-camera.ts';
 import { isAudible } from '../kit/live/sound.ts';
+import { options } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
 import { MixedCluster, NODES } from '../kit/versions/mixed-cluster.ts';
 import { Program } from '../kit/versions/program.ts';
-import { becomes } from '../kit/waiting.ts';
+import { becomes, expect } from '../kit/waiting.ts';
 
 const RELEASED = 'b3f8dd52';
 const WIDE = { width: 320, height: 180 };
@@ -26,12 +27,12 @@ interface Scene {
   readonly dora: Person;
 }
 
-export const journey: Journey = {
-  name: 'call-view',
-  tier: 'nightly',
-  summary: 'whole pictures for two and four people, refused sound, and a released page in the call',
-  missingRequirement: () => Program.missingCommit(RELEASED),
-  async runStandalone(options, report) {
+requires(() => Program.missingCommit(RELEASED));
+
+journey(
+  'whole pictures for two and four people, refused sound, and a released page in the call',
+  tags({ tier: 'nightly' }),
+  async () => {
     const [current, released] = [await Program.current(), await Program.released(RELEASED)];
     const { rockpool } = current;
     const cluster = await MixedCluster.start({ rockpool, webDirectory: released.webDirectory });
@@ -44,9 +45,9 @@ export const journey: Journey = {
       await float(scene);
       assert.deepEqual([...scene.ada.complaints, ...scene.ben.complaints], []);
     };
-    await runOnServers(cluster, run, options, report);
+    await runOnServers(cluster, run);
   },
-};
+);
 
 async function gather(test: Scene['test'], current: Program, released: Program): Promise<Scene> {
   const kit = await released.load<typeof import('../kit/person.ts')>('e2e/kit/person.ts');
@@ -76,7 +77,7 @@ async function previewBroadcast({ test, ben }: Scene): Promise<void> {
     await ben.page.getByLabel('What to broadcast').selectOption('camera');
     await ben.page.getByLabel('Microphone', { exact: true }).selectOption({ index: 2 });
     await ben.page.locator('meter:not([value="0"])[value]').waitFor();
-    await look(test, 'broadcast', ben);
+    await look('broadcast', ben);
     const button = await ben.button('Go live').boundingBox();
     assert.ok(button && button.y + button.height <= 780, 'it is in sight without scrolling');
     await ben.press('Go live');
@@ -94,8 +95,8 @@ async function callOfTwo({ test, ada, ben }: Scene): Promise<void> {
   await test.step('Ben sees himself before he calls, and Ada joins muted', async () => {
     await chooseLive(ben, 'Start a video call');
     await becomes(() => shapesAt(ben), ['upright']);
-    await look(test, 'preview', ben);
-    assert.equal(await ada.button('Join').count(), 0);
+    await look('preview', ben);
+    await expect(ada.button('Join')).toHaveCount(0);
     await ben.press('Start the call');
     await holdBackSound(ada);
     await ada.press('Join muted');
@@ -104,7 +105,7 @@ async function callOfTwo({ test, ada, ben }: Scene): Promise<void> {
   });
   await test.step('a browser that holds back the sound plays it after a click', async () => {
     await ada.button('Play the sound').waitFor();
-    await look(test, 'refused', ada);
+    await look('refused', ada);
     await ada.press('Play the sound');
     await becomes(() => isAudible(ada.page, '.call-voices audio'), true);
     await ada.button('Play the sound').waitFor({ state: 'detached' });
@@ -113,13 +114,13 @@ async function callOfTwo({ test, ada, ben }: Scene): Promise<void> {
     await ada.press('Camera');
     await becomes(() => shapesAt(ada), ['upright', 'wide']);
     await becomes(() => shapesAt(ben), ['wide', 'upright']);
-    await look(test, 'two', ada, ben);
+    await look('two', ada, ben);
   });
   await test.step('Ben flips his camera, and has the microphone of his broadcast', async () => {
     await ben.press('Flip the camera');
     await ben.page.locator('[data-look=own] video:not([style*=scale])').waitFor();
     await ben.press('Sound and video');
-    assert.notEqual(await ben.page.getByLabel('Microphone', { exact: true }).inputValue(), '');
+    await expect(ben.page.getByLabel('Microphone', { exact: true })).not.toHaveValue('');
     await ben.page.keyboard.press('Escape');
   });
   await test.step('a refused speaker is told', async () => {
@@ -135,7 +136,7 @@ async function callOfTwo({ test, ada, ben }: Scene): Promise<void> {
     await ben.page.keyboard.press('Escape');
     await ada.say('Low tide is at six.');
     await ben.reads('Low tide is at six.');
-    await look(test, 'small', ada, ben);
+    await look('small', ada, ben);
     for (const person of [ada, ben]) await person.press('Enlarge the call');
   });
 }
@@ -147,7 +148,7 @@ async function float({ test, ada, ben }: Scene): Promise<void> {
     await becomes(floats, true);
     await ada.press('Back to the messages');
     await ada.button('Enlarge the call').waitFor();
-    assert.ok(await floats());
+    await expect.poll(floats).toBeTruthy();
     await ben.press('Hang up');
     await becomes(floats, false);
   });
@@ -164,7 +165,7 @@ async function callOfFour({ test, ada, ben, cleo, dora }: Scene): Promise<void> 
     await becomes(() => isAudible(ada.page, '.call-voices > :nth-child(3) audio'), true);
     await becomes(() => isAudible(dora.page, '.call-tile:nth-of-type(1) audio'), true);
     await becomes(async () => (await shapesAt(dora)).length, 4);
-    await look(test, 'four', ada, ben);
+    await look('four', ada, ben);
   });
   await test.step('a screen is large, until Ada keeps Ben large', async () => {
     await cleo.press('Share your screen');
@@ -172,7 +173,7 @@ async function callOfFour({ test, ada, ben, cleo, dora }: Scene): Promise<void> 
       await page.locator('[data-look=screen][data-large=true]').waitFor();
     await dora.page.locator('[data-look=screen]').waitFor();
     await becomes(async () => (await shapesAt(ben)).length, 5);
-    await look(test, 'screen', ada, ben);
+    await look('screen', ada, ben);
     await ada.page.getByRole('button', { name: /^Keep large: .?Ben/ }).click();
     await ada.page.locator('[data-large=true]', { hasText: 'Ben' }).waitFor();
   });
@@ -184,7 +185,7 @@ async function callOfFour({ test, ada, ben, cleo, dora }: Scene): Promise<void> 
       await person.page.waitForEvent('crash');
       const killedMs = Date.now();
       await ada.page.getByText(left).waitFor();
-      test.note(`gone after ${Date.now() - killedMs} ms`);
+      report(`gone after ${Date.now() - killedMs} ms`);
     });
   }
 }
@@ -216,12 +217,8 @@ async function holdBackSound({ page }: Person): Promise<void> {
   });
 }
 
-async function look(
-  test: Scene['test'],
-  what: string,
-  ...people: readonly Person[]
-): Promise<void> {
-  const directory = test.options.shotsDirectory;
+async function look(what: string, ...people: readonly Person[]): Promise<void> {
+  const directory = options.shotsDirectory;
   for (const person of people) {
     if (directory) await person.screenshot(join(directory, `call-${what}-${person.name}.png`));
     // The journey goes on, so that it takes all screenshots, and fails at its end.

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { accessibilityFaults } from '../kit/browser/accessibility.ts';
 import { openBrowserIn } from '../kit/browser/namespace-browser.ts';
-import { BrowserTest, type Journey } from '../kit/journey.ts';
+import { BrowserTest, journey, report, requires, tags } from '../kit/journey.ts';
 import { chooseLive } from '../kit/live/audience.ts';
 import { BoardPage } from '../kit/live/board-page.ts';
 import {
@@ -15,7 +15,7 @@ import { isAudible } from '../kit/live/sound.ts';
 import { LabServers } from '../kit/nat/lab-servers.ts';
 import { INTERNET, NatLab } from '../kit/nat/nat-lab.ts';
 import { Person } from '../kit/person.ts';
-import { becomes } from '../kit/waiting.ts';
+import { becomes, expect } from '../kit/waiting.ts';
 
 const ORDINARY = { nat: 'port-restricted' } as const;
 
@@ -26,13 +26,12 @@ interface Scene {
   readonly people: readonly [ada: Person, ben: Person, cleo: Person];
 }
 
-export const journey: Journey = {
-  name: 'call',
-  tier: 'ci',
-  summary: 'a call of three survives a change of network and the death of all servers',
-  missingRequirement: () => NatLab.missingRequirement(),
-  async runStandalone(options, report) {
-    await using running = new AsyncDisposableStack();
+requires(() => NatLab.missingRequirement());
+
+journey(
+  'a call of three survives a change of network and the death of all servers',
+  tags({ tier: 'ci' }),
+  async ({ running }) => {
     const lab = running.adopt(await NatLab.build(), (it) => it.remove());
     const servers = running.adopt(await LabServers.start(lab), (it) => it.end());
     for (const home of ['a', 'b'] as const) await lab.setHome(home, { nat: 'symmetric' });
@@ -46,22 +45,14 @@ export const journey: Journey = {
     const people = [ada, ben, await arrive('Cleo', INTERNET)] as const;
     const browser = ada.page.context().browser();
     if (browser === null) throw new Error('the page has no browser');
-    const scene = { test: new BrowserTest(browser, options, report), lab, servers, people };
+    const scene = { test: new BrowserTest(browser), lab, servers, people };
     await scene.test.step('three people are in a pool', () => gather(scene));
-    try {
-      await withoutDirectPath(scene);
-      await survive(scene);
-      await useControls(scene);
-      await part(scene);
-    } catch (error) {
-      for (const { name, page, complaints } of people)
-        report(
-          `${name} sees: ${await page.locator('.call-window, .live-panels').last().ariaSnapshot()}\n${complaints.join('\n')}`,
-        );
-      throw error;
-    }
+    await withoutDirectPath(scene);
+    await survive(scene);
+    await useControls(scene);
+    await part(scene);
   },
-};
+);
 
 const tileOf = (index: number) => `.call-tile:not([data-look]):nth-of-type(${index})`;
 const voiceOf = (index: number) => `.call-voices > :nth-child(${index}) audio`;
@@ -114,7 +105,7 @@ async function survive({ test, lab, servers, people }: Scene): Promise<void> {
   await test.step('Ada moves to another network', async () => {
     const movedMs = Date.now();
     await lab.moveToOther('a', ORDINARY);
-    test.note(`the longest gap: ${await allSeeAndHear(movedMs)} ms`);
+    report(`the longest gap: ${await allSeeAndHear(movedMs)} ms`);
   });
   await test.step('all servers are killed', async () => {
     for (const node of [1, 2, 3]) await servers.killNode(node);
@@ -164,7 +155,7 @@ async function useControls({ test, people: [ada, ben] }: Scene): Promise<void> {
     await hearsAda(ben, true);
     await ada.page.keyboard.up('Space');
     await hearsAda(ben, false);
-    assert.equal(await ada.page.locator('dialog[open]').count(), 1);
+    await expect(ada.page.locator('dialog[open]')).toHaveCount(1);
   });
 }
 
@@ -182,6 +173,6 @@ async function part({ test, lab, people: [ada, ben, cleo] }: Scene): Promise<voi
     const cutMs = Date.now();
     await ben.page.getByText('The connection to Ada is lost').waitFor();
     await ben.page.getByText('Nobody else is here').waitFor();
-    test.note(`Ada was gone after ${Date.now() - cutMs} ms`);
+    report(`Ada was gone after ${Date.now() - cutMs} ms`);
   });
 }

@@ -1,26 +1,24 @@
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import { accessibilityFaults } from '../kit/browser/accessibility.ts';
 import { PHONE, touchFaults } from '../kit/browser/touch-checks.ts';
-import type { Journey } from '../kit/journey.ts';
+import { journey, tags } from '../kit/journey.ts';
 import { act, message, messageSays, offeredActions } from '../kit/messages/message-actions.ts';
+import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
 import { inviteGroup } from '../kit/pools/membership.ts';
+import { expect } from '../kit/waiting.ts';
 
-export const journey: Journey = {
-  name: 'chats',
-  tier: 'nightly',
-  summary: 'private chats: one tap on a member, an invite, and two people who start one at once',
-  cluster: { nodes: 1 },
-  runOnCluster: async (test) => {
+journey(
+  'private chats: one tap on a member, an invite, and two people who start one at once',
+  tags({ tier: 'nightly' }),
+  async ({ onCluster: test }) => {
     const [ada, ben, cam] = [
       await test.person('ada'),
       await test.person('ben', { ...PHONE, reducedMotion: 'reduce' }),
       await test.person('cam'),
     ];
     const check = async (person: Person, name: string) => {
-      const { shotsDirectory: shots } = test.options;
-      if (shots) await person.screenshot(join(shots, `chats-${name}.png`));
+      await keepShot(person, `chats-${name}`);
       assert.deepEqual(await accessibilityFaults(person.page), []);
       if (person === ben) assert.deepEqual(await touchFaults(person.page), []);
     };
@@ -53,7 +51,7 @@ export const journey: Journey = {
     await test.step('Ben is asked, accepts, and answers', async () => {
       await ben.page.getByRole('button', { name: /^Ada Would like to chat with you 1/ }).waitFor();
       const harbour = ben.page.getByRole('button', { name: /Harbour/ });
-      assert.match((await harbour.textContent()) ?? '', /(Who has the key\?|joined)$/);
+      await expect(harbour).toHaveText(/(Who has the key\?|joined)$/);
       await check(ben, 'request');
       await listed(ben, 'Harbour').click();
       await ben.reads('I have it');
@@ -102,10 +100,10 @@ export const journey: Journey = {
       for (const [person, other] of pairs) {
         await person.button('Call and more').waitFor();
         for (const text of ['Hello Ada', 'Hello Cam']) await person.reads(text);
-        assert.equal(await listed(person, other).count(), 1);
-        assert.equal(await person.messageField.inputValue(), 'not sent');
+        await expect(listed(person, other)).toHaveCount(1);
+        await expect(person.messageField).toHaveValue('not sent');
       }
       assert.equal(ada.page.url(), cam.page.url());
     });
   },
-};
+);

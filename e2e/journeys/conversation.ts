@@ -6,7 +6,7 @@ import { PHONE, touchFaults } from '../kit/browser/touch-checks.ts';
 import { choosePool, hasDraft } from '../kit/browser/web-app.ts';
 import { smallPicture } from '../kit/files/picture.ts';
 import { findHorizontalScrolling } from '../kit/gallery/gallery.ts';
-import type { ClusterTest, Journey } from '../kit/journey.ts';
+import { type ClusterTest, journey, tags } from '../kit/journey.ts';
 import {
   act,
   message,
@@ -18,7 +18,7 @@ import {
 import { readAll } from '../kit/messages/read-all.ts';
 import type { Person } from '../kit/person.ts';
 import { changeMember, inviteGroup } from '../kit/pools/membership.ts';
-import { becomes } from '../kit/waiting.ts';
+import { becomes, expect } from '../kit/waiting.ts';
 
 const POOL = 'Tide tables';
 const QUESTION = 'Who brings the bucket?';
@@ -30,13 +30,10 @@ const CALM = { reducedMotion: 'reduce' } as const;
 /** Ada owns the pool, and Cam has a phone. */
 type People = Readonly<Record<'ada' | 'ben' | 'cam', Person>>;
 
-export const journey: Journey = {
-  name: 'conversation',
-  tier: 'ci',
-  summary:
-    'replies, edits, reactions, Markdown, tags, whispers, announcements and deleted messages',
-  cluster: { nodes: 1 },
-  runOnCluster: async (test) => {
+journey(
+  'replies, edits, reactions, Markdown, tags, whispers, announcements and deleted messages',
+  tags({ tier: 'ci' }),
+  async ({ onCluster: test }) => {
     const ada = await test.person('ada', CALM);
     const ben = await test.person('ben', {
       ...CALM,
@@ -62,7 +59,7 @@ export const journey: Journey = {
       [],
     );
   },
-};
+);
 
 async function answers(test: ClusterTest, { ada, ben, cam }: People): Promise<void> {
   await test.step('a reply quotes its original, and leads to it', async () => {
@@ -135,7 +132,7 @@ async function texts(test: ClusterTest, { ada, ben, cam }: People): Promise<void
     assert.equal(await copy(ben, 'Bring rope', 'text'), text);
     await ada.say(`${'> '.repeat(200)}deep`);
     await message(cam, 'deep').waitFor();
-    assert.equal(await message(cam, 'deep').locator('blockquote').count(), 4);
+    await expect(message(cam, 'deep').locator('blockquote')).toHaveCount(4);
     assert.deepEqual(await cam.page.evaluate(findHorizontalScrolling), []);
   });
   await test.step('a very long text is folded, and an invisible one is not sent', async () => {
@@ -146,7 +143,7 @@ async function texts(test: ClusterTest, { ada, ben, cam }: People): Promise<void
     await ben.button('To the end').waitFor();
     await ben.press('Show less');
     await ben.messageField.fill('\u200b');
-    assert.ok(await ben.button('Send').isDisabled());
+    await expect(ben.button('Send')).toBeDisabled();
     await ben.messageField.clear();
   });
   await test.step('a tag is chosen by keyboard, and stands out for that person only', async () => {
@@ -155,7 +152,7 @@ async function texts(test: ClusterTest, { ada, ben, cam }: People): Promise<void
     await ada.page.keyboard.type('b\nplease\n');
     await messageSays(ben, 'drive, @Ben please', 'You are tagged.');
     await message(cam, 'drive').locator('.message-tag').waitFor();
-    assert.equal(await message(cam, 'drive').getAttribute('data-look'), null);
+    await expect(message(cam, 'drive')).not.toHaveAttribute('data-look');
   });
 }
 
@@ -219,7 +216,7 @@ async function whispers(test: ClusterTest, { ada, ben, cam }: People): Promise<v
     await ben.messageField.press('Delete');
     await Promise.all([ada.press('Stop whispering'), ben.press('Stop whispering')]);
     await ben.messageField.press('ControlOrMeta+z');
-    assert.equal(await ben.messageField.inputValue(), '', 'Undo brings no whisper back');
+    await expect(ben.messageField, 'Undo brings no whisper back').toHaveValue('');
     await ben.say('for all');
     await cam.reads('for all');
     assert.doesNotMatch(await cam.page.content(), /secret/);
@@ -236,7 +233,7 @@ async function announcements(test: ClusterTest, { ada, ben, cam }: People): Prom
     await ada.page.getByLabel('Who may write').selectOption('owners');
     await hasFocus(cam.page.getByText('Only owners write in this pool.'));
     await ada.press('Close');
-    assert.equal(await cam.messageField.count(), 0);
+    await expect(cam.messageField).toHaveCount(0);
     await cam.press('Whisper to an owner');
     await cam.page.getByRole('dialog').getByRole('button', { name: 'Ada' }).tap();
     await whisper(cam, 'may I ask?');

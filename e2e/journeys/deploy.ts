@@ -22,7 +22,7 @@ import {
 } from '../kit/deployment/proxy-container.ts';
 import { checkTrialContainer } from '../kit/deployment/trial-container.ts';
 import { isOnPath } from '../kit/is-on-path.ts';
-import type { ClusterTest, Journey } from '../kit/journey.ts';
+import { type ClusterTest, journey, requires, runOnServers, tags } from '../kit/journey.ts';
 import type { Person } from '../kit/person.ts';
 import { canary, searchCanaries } from '../kit/privacy/canary.ts';
 import { stunReturnsOurPort } from '../kit/servers/stun-request.ts';
@@ -41,27 +41,28 @@ type Test = ClusterTest<Deployment>;
 const secrets: string[] = [];
 
 /** Begins with the commands of deploy/README.md in a clean clone, and checks what the pages for operators promise. */
-export const journey: Journey = {
-  name: 'deploy',
-  tier: 'nightly',
-  summary: 'containers behind TLS: mistakes in .env, killed nodes, lost volumes, proxies',
-  async missingRequirement() {
-    if (!(await isOnPath('traefik'))) return 'there is no traefik (conda-forge has it)';
-    return Deployment.missingRequirement();
-  },
-  runOnDeployment: async (test) => {
-    const [ada, ben] = [await test.person('ada'), await test.person('ben')];
-    await firstUse(test, ada, ben);
-    await changeSettings(test, ada);
-    await loseNodes(test, ada, ben);
-    await makeMistakes(test, ada, ben);
-    await useProxies(test, ada, ben);
-    await test.step('a single container gets a certificate, and grows to three nodes', async () => {
-      await test.cluster.operator.compose('down', '--volumes');
-      await checkTrialContainer(test.cluster);
-    });
-  },
-};
+requires(async () => {
+  if (!(await isOnPath('traefik'))) return 'there is no traefik (conda-forge has it)';
+  return Deployment.missingRequirement();
+});
+
+journey(
+  'containers behind TLS: mistakes in .env, killed nodes, lost volumes, proxies',
+  tags({ tier: 'nightly' }),
+  async () =>
+    runOnServers(await Deployment.start(), async (test) => {
+      const [ada, ben] = [await test.person('ada'), await test.person('ben')];
+      await firstUse(test, ada, ben);
+      await changeSettings(test, ada);
+      await loseNodes(test, ada, ben);
+      await makeMistakes(test, ada, ben);
+      await useProxies(test, ada, ben);
+      await test.step('a single container gets a certificate, and grows to three nodes', async () => {
+        await test.cluster.operator.compose('down', '--volumes');
+        await checkTrialContainer(test.cluster);
+      });
+    }),
+);
 
 async function firstUse(test: Test, ada: Person, ben: Person): Promise<void> {
   const { cluster } = test;

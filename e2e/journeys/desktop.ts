@@ -6,7 +6,8 @@ import type { Page } from 'playwright-core';
 import { AgentDevice } from '../kit/desktop/agent-device.ts';
 import { Debian13 } from '../kit/desktop/debian-13.ts';
 import { DebianDesktop, TRAY } from '../kit/desktop/debian-desktop.ts';
-import { BrowserTest, type Journey } from '../kit/journey.ts';
+import { BrowserTest, journey, requires, tags } from '../kit/journey.ts';
+import { keepShot } from '../kit/options.ts';
 import { Person } from '../kit/person.ts';
 import { becomes } from '../kit/waiting.ts';
 
@@ -27,17 +28,15 @@ interface Scene {
   shoot(name: string): Promise<void>;
 }
 
-export const journey: Journey = {
-  name: 'desktop',
-  tier: 'nightly',
-  summary:
-    'the .deb on a desktop: first start, a shared folder, the tray, notifications, upgrade and removal',
-  missingRequirement: Debian13.missingRequirement,
-  runStandalone: async (options, report) => {
-    await using running = new AsyncDisposableStack();
+requires(Debian13.missingRequirement);
+
+journey(
+  'the .deb on a desktop: first start, a shared folder, the tray, notifications, upgrade and removal',
+  tags({ tier: 'nightly' }),
+  async ({ running }) => {
     const desktop = running.adopt(await DebianDesktop.start(), (it) => it.stop());
     const { browser } = running.adopt(await desktop.otherBrowser(), (it) => it.close());
-    const test = new BrowserTest(browser, options, report);
+    const test = new BrowserTest(browser);
     const deb = await test.step('the package is made', () =>
       DebianDesktop.buildPackage(desktop.directory));
     const cluster = running.adopt(await desktop.startServers(), (it) => it.discard());
@@ -46,8 +45,7 @@ export const journey: Journey = {
     );
     const ben = await Person.arrive(browser, 'ben');
     const shoot = async (name: string) => {
-      const { shotsDirectory } = options;
-      if (shotsDirectory) await desktop.screenshot(join(shotsDirectory, `desktop-${name}.png`));
+      await keepShot(desktop, `desktop-${name}`);
     };
     const scene = { test, desktop, ben, bensDesk, shoot };
     try {
@@ -66,7 +64,7 @@ export const journey: Journey = {
       throw error;
     }
   },
-};
+);
 
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
 

@@ -1,15 +1,16 @@
 // Damages the files of a node in many ways. After each damage the node must either refuse to start, with an error code, or
 // serve all acknowledged data.
 import { DamagedNode, isHonest } from '@rockpool/cluster/testing';
-import type { Journey } from '../kit/journey.ts';
+import { journey, report, tags } from '../kit/journey.ts';
+import { options } from '../kit/options.ts';
 
 const FLIPS_OF_FILE = 400;
 
-export const journey: Journey = {
-  name: 'disk',
-  tier: 'nightly',
-  summary: 'the log of a node is cut at every byte, and bits of all its files are flipped',
-  async runStandalone({ seed = Date.now() % 1_000_000 }, report) {
+journey(
+  'the log of a node is cut at every byte, and bits of all its files are flipped',
+  tags({ tier: 'nightly' }),
+  async () => {
+    const { seed = Date.now() % 1_000_000 } = options;
     const node = await DamagedNode.make();
     try {
       const damages = [
@@ -29,4 +30,4 @@ export const journey: Journey = {
       await node.remove();
     }
   },
-};
+);

@@ -1,14 +1,12 @@
 // What a group does every day beside writing: forwarding, selecting, seeing who types, swiping, pinning and archiving.
 import assert from 'node:assert/strict';
-import { mkdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import type { Locator } from 'playwright-core';
 import { accessibilityFaults } from '../kit/browser/accessibility.ts';
 import { hasFocus } from '../kit/browser/keyboard-checks.ts';
 import { PHONE, touchFaults } from '../kit/browser/touch-checks.ts';
 import { smallPicture } from '../kit/files/picture.ts';
 import { findHorizontalScrolling } from '../kit/gallery/gallery.ts';
-import type { ClusterTest, Journey } from '../kit/journey.ts';
+import { type ClusterTest, journey, tags } from '../kit/journey.ts';
 import {
   act,
   forwardTo,
@@ -16,7 +14,9 @@ import {
   messageSays,
   pressLong,
 } from '../kit/messages/message-actions.ts';
+import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
+import { becomes, expect } from '../kit/waiting.ts';
 
 const CALM = { reducedMotion: 'reduce' } as const;
 const DESKTOP = { ...CALM, viewport: { width: 1280, height: 800 } };
@@ -31,12 +31,10 @@ interface Group {
   readonly ben: Person;
 }
 
-export const journey: Journey = {
-  name: 'everyday',
-  tier: 'nightly',
-  summary: 'two people forward, select, type, swipe, pin and archive, by keyboard and by touch',
-  cluster: { nodes: 1 },
-  runOnCluster: async (test) => {
+journey(
+  'two people forward, select, type, swipe, pin and archive, by keyboard and by touch',
+  tags({ tier: 'nightly' }),
+  async ({ onCluster: test }) => {
     const permissions = ['clipboard-read', 'clipboard-write'];
     const ada = await test.person('ada', { ...DESKTOP, permissions });
     const ben = await test.person('ben', { ...CALM, ...PHONE, colorScheme: 'dark' });
@@ -52,7 +50,7 @@ export const journey: Journey = {
     for (const steps of [typing, touching, selecting, arranging]) await steps({ test, ada, ben });
     assert.deepEqual([...ada.complaints, ...ben.complaints], []);
   },
-};
+);
 
 async function typing({ test, ada, ben }: Group): Promise<void> {
   const line = (person: Person) => person.page.locator('.typing p');
@@ -61,7 +59,7 @@ async function typing({ test, ada, ben }: Group): Promise<void> {
     await ada.messageField.fill('Who has a net?');
     await line(ben).filter({ hasText: 'Ada is typing' }).waitFor();
     assert.deepEqual(await message(ben, TEXTS[2]).boundingBox(), before);
-    await looksRight(test, ben, 'typing');
+    await looksRight(ben, 'typing');
     await ada.messageField.press('Enter');
     await line(ben).waitFor({ state: 'detached' });
   });
@@ -71,7 +69,7 @@ async function typing({ test, ada, ben }: Group): Promise<void> {
     // The reaction travels after anything that the typing would have caused.
     await act(ben, TEXTS[0], '👍');
     await messageSays(ada, TEXTS[0], '👍');
-    assert.equal(await line(ada).count(), 0);
+    await expect(line(ada)).toHaveCount(0);
     await ben.press('Stop whispering');
   });
   await test.step('it is turned off in Settings', async () => {
@@ -80,7 +78,7 @@ async function typing({ test, ada, ben }: Group): Promise<void> {
     await poolItem(ada, HARBOUR).filter({ hasText: 'Ben is typing' }).waitFor();
     await ada.page.getByRole('switch', { name: 'Show who is typing' }).press('Space');
     await ada.page.getByRole('switch', { name: 'Show who is typing', checked: false }).waitFor();
-    assert.equal(await line(ada).count(), 0);
+    await expect(line(ada)).toHaveCount(0);
     await ada.page.keyboard.press('Escape');
     await ben.messageField.fill('');
   });
@@ -89,7 +87,7 @@ async function typing({ test, ada, ben }: Group): Promise<void> {
 async function touching({ test, ada, ben }: Group): Promise<void> {
   await test.step('a swipe replies, and a short one does not', async () => {
     await swipe(ben, TEXTS[0], 40);
-    assert.equal(await ben.button('Cancel the reply').count(), 0);
+    await expect(ben.button('Cancel the reply')).toHaveCount(0);
     await swipe(ben, TEXTS[1], 120);
     await ben.button('Cancel the reply').waitFor();
     await ben.say('Mine are wet');
@@ -99,17 +97,17 @@ async function touching({ test, ada, ben }: Group): Promise<void> {
     await (await pressLong(ben, TEXTS[1])).getByRole('button', { name: 'Select' }).tap();
     await box(ben, TEXTS[0]).tap();
     await ben.page.getByText('2 selected').waitFor();
-    assert.ok(await ben.button('Delete').isDisabled(), 'they are not his');
-    await looksRight(test, ben, 'selected');
+    await expect(ben.button('Delete'), 'they are not his').toBeDisabled();
+    await looksRight(ben, 'selected');
     await ben.button('Forward').tap();
     await ben.page.getByRole('checkbox', { name: COVE }).tap();
-    await looksRight(test, ben, 'forward');
+    await looksRight(ben, 'forward');
     assert.deepEqual(await touchFaults(ben.page), []);
     await forwardTo(ben.page, 'My devices');
     await ben.page.getByText(`Forwarded to My devices and ${COVE}`).waitFor();
     await poolItem(ada, COVE).click();
     for (const text of TEXTS.slice(0, 2)) await messageSays(ada, text, 'Forwarded');
-    await looksRight(test, ada, 'forwarded');
+    await looksRight(ada, 'forwarded');
   });
   await test.step('photos that were sent together are forwarded together', async () => {
     const files = ['seal.png', 'crab.png'].map((name, at) => ({
@@ -136,7 +134,7 @@ async function selecting({ test, ada, ben }: Group): Promise<void> {
   };
   await test.step('the keyboard selects, and copies', async () => {
     await select(TEXTS[0], 'ArrowDown', 'ArrowDown', 'Space');
-    await looksRight(test, ada, 'selected');
+    await looksRight(ada, 'selected');
     await keyboard.press('Control+c');
     await ada.page.getByText('2 messages are copied').waitFor();
     const copied = await ada.page.evaluate(() => navigator.clipboard.readText());
@@ -153,7 +151,7 @@ async function selecting({ test, ada, ben }: Group): Promise<void> {
   await test.step('the keyboard deletes two messages, whose copies stay', async () => {
     await select(TEXTS[0], 'Shift+ArrowDown', 'Delete');
     await ada.page.getByRole('dialog', { name: 'Delete 2 messages?' }).waitFor();
-    await looksRight(test, ada, 'delete');
+    await looksRight(ada, 'delete');
     await ada.button('Delete for everybody').press('Enter');
     for (const text of TEXTS.slice(0, 2)) await message(ben, text).waitFor({ state: 'detached' });
     await ben.press('All pools');
@@ -166,26 +164,26 @@ async function arranging({ test, ada, ben }: Group): Promise<void> {
   const names = ({ page }: Person) => page.locator('[data-pool] .pool-rail-name').allTextContents();
   await test.step('a long press pins a pool', async () => {
     await ben.press('All pools');
-    assert.deepEqual(await names(ben), ['My devices', HARBOUR, COVE]);
+    await becomes(() => names(ben), ['My devices', HARBOUR, COVE]);
     const lift = await touch(ben, poolItem(ben, COVE), []);
     await ben.page.getByRole('dialog', { name: COVE }).waitFor();
     await lift();
     await ben.button('Pin to the top').tap();
     await poolItem(ben, COVE).getByRole('img', { name: 'Pinned' }).waitFor();
-    assert.deepEqual(await names(ben), ['My devices', COVE, HARBOUR]);
+    await becomes(() => names(ben), ['My devices', COVE, HARBOUR]);
     await ben.page.getByRole('dialog').waitFor({ state: 'detached' });
-    await looksRight(test, ben, 'pinned');
+    await looksRight(ben, 'pinned');
   });
   await test.step('the keyboard archives a pool, which still counts new messages', async () => {
     await poolItem(ada, COVE).press('ContextMenu');
     await ada.page.getByRole('dialog', { name: COVE }).waitFor();
-    await looksRight(test, ada, 'menu');
+    await looksRight(ada, 'menu');
     for (const key of ['ArrowDown', 'Enter']) await ada.page.keyboard.press(key);
     await poolItem(ada, COVE).waitFor({ state: 'detached' });
     await poolItem(ben, COVE).tap();
     await ben.say('Anybody there?');
     await ada.page.getByRole('button', { name: /^Archived \(1\) 1 unread/ }).press('Enter');
-    await looksRight(test, ada, 'archived');
+    await looksRight(ada, 'archived');
     await poolItem(ada, COVE).press('Enter');
     await ada.button('Move out of the archive').press('Enter');
     await ada.page.getByRole('button', { name: /^Archived/ }).waitFor({ state: 'detached' });
@@ -228,11 +226,8 @@ async function touch({ page }: Person, element: Locator, distancesPx: readonly n
   };
 }
 
-async function looksRight({ options }: ClusterTest, person: Person, name: string): Promise<void> {
-  if (options.shotsDirectory !== undefined) {
-    await mkdir(options.shotsDirectory, { recursive: true });
-    await person.screenshot(join(options.shotsDirectory, `everyday-${name}-${person.name}.png`));
-  }
+async function looksRight(person: Person, name: string): Promise<void> {
+  await keepShot(person, `everyday-${name}-${person.name}`);
   assert.deepEqual(await accessibilityFaults(person.page), []);
   assert.deepEqual(await person.page.evaluate(findHorizontalScrolling), []);
 }

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { slowUploads } from '../kit/browser/brief-states.ts';
 import { digest } from '../kit/files/digest.ts';
 import { smallPicture } from '../kit/files/picture.ts';
-import type { ClusterTest, Journey } from '../kit/journey.ts';
+import { type ClusterTest, journey, tags } from '../kit/journey.ts';
 import { fileDetailsSay } from '../kit/messages/message-actions.ts';
 import { assertNoCanarySent } from '../kit/privacy/assert-no-canary-sent.ts';
 import { canary } from '../kit/privacy/canary.ts';
@@ -23,11 +23,12 @@ const NODES = [1, 2, 3];
 /** With this many clients, some would ask the killed node if the nodes did not share a port. */
 const STUN_CLIENTS = 30;
 
-export const journey: Journey = {
-  name: 'file-and-failures',
-  tier: 'nightly',
-  summary: 'files are transferred directly, also while a node is killed, and remain after a reload',
-  runOnCluster: async (test) => {
+journey.use({ clusterOptions: { nodes: 3 } });
+
+journey(
+  'files are transferred directly, also while a node is killed, and remain after a reload',
+  tags({ tier: 'nightly' }),
+  async ({ onCluster: test }) => {
     const directory = await mkdtemp(join(tmpdir(), 'rockpool-file-'));
     try {
       await runSteps(test, directory);
@@ -35,7 +36,7 @@ export const journey: Journey = {
       await rm(directory, { recursive: true, force: true });
     }
   },
-};
+);
 
 async function runSteps(test: ClusterTest, directory: string): Promise<void> {
   const { cluster } = test;

@@ -11,7 +11,7 @@ import {
   previewSteps,
   visitorStep,
 } from '../kit/files/preview-steps.ts';
-import type { ClusterTest, Journey } from '../kit/journey.ts';
+import { type ClusterTest, journey, tags } from '../kit/journey.ts';
 import { act, fileDetailsSay } from '../kit/messages/message-actions.ts';
 import type { Person } from '../kit/person.ts';
 
@@ -23,11 +23,10 @@ const FILM_BYTES = 3_000_000;
 const MODIFIED = new Date('2024-05-06T07:08:10Z');
 const SAVE_TIMEOUT_MS = 30_000;
 
-export const journey: Journey = {
-  name: 'files',
-  tier: 'ci',
-  summary: 'folders, the control of downloads, previews, and a link for a visitor',
-  runOnCluster: async (test) => {
+journey(
+  'folders, the control of downloads, previews, and a link for a visitor',
+  tags({ tier: 'ci' }),
+  async ({ onCluster: test }) => {
     const directory = await mkdtemp(join(tmpdir(), 'rockpool-files-'));
     try {
       const [ada, ben] = [await test.person('ada'), await test.person('ben')];
@@ -48,7 +47,7 @@ export const journey: Journey = {
       await rm(directory, { recursive: true, force: true });
     }
   },
-};
+);
 
 interface Scene {
   readonly ada: Person;

@@ -1,15 +1,13 @@
 import assert from 'node:assert/strict';
-import type { Journey } from '../kit/journey.ts';
+import { journey, tags } from '../kit/journey.ts';
 import { searchSteps } from '../kit/messages/search-steps.ts';
 import { voiceSteps } from '../kit/messages/voice-steps.ts';
 import { pictureSteps, ruleSteps } from '../kit/pools/pool-settings-steps.ts';
 
-export const journey: Journey = {
-  name: 'finding',
-  tier: 'nightly',
-  summary: 'voice messages, search, marked messages, the rules of a pool, and pictures',
-  cluster: { nodes: 1 },
-  runOnCluster: async (test) => {
+journey(
+  'voice messages, search, marked messages, the rules of a pool, and pictures',
+  tags({ tier: 'nightly' }),
+  async ({ onCluster: test }) => {
     const [ada, ben] = [await test.person('ada'), await test.person('ben')];
     await test.step('two people are in a pool', async () => {
       await ada.createAccount(await test.cluster.firstAdminLink());
@@ -25,4 +23,4 @@ export const journey: Journey = {
     await ruleSteps(test, ada, ben);
     assert.deepEqual([...ada.complaints, ...ben.complaints], []);
   },
-};
+);

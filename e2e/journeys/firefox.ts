@@ -6,7 +6,7 @@ import { TranslatedStun } from '@rockpool/desktop/testing';
 import { repeatSounds } from '../kit/browser/brief-states.ts';
 import { gatherReflexive } from '../kit/browser/gather.ts';
 import { Firefox } from '../kit/firefox/firefox.ts';
-import type { Journey } from '../kit/journey.ts';
+import { journey, requires, tags } from '../kit/journey.ts';
 import { act, message, messageSays, whisper } from '../kit/messages/message-actions.ts';
 import type { Person } from '../kit/person.ts';
 import { stunAnswers } from '../kit/servers/node-metrics.ts';
@@ -15,12 +15,13 @@ import { stunUrls } from '../kit/servers/stun-urls.ts';
 const NODES = [1, 2, 3];
 const RECORDED_MS = 1_500;
 
-export const journey: Journey = {
-  name: 'firefox',
-  tier: 'ci',
-  summary: 'people with Firefox and Chromium exchange messages; STUN, tabs and a start offline',
-  missingRequirement: () => Firefox.missingRequirement(),
-  runOnCluster: async (test) => {
+requires(() => Firefox.missingRequirement());
+journey.use({ clusterOptions: { nodes: 3 } });
+
+journey(
+  'people with Firefox and Chromium exchange messages; STUN, tabs and a start offline',
+  tags({ tier: 'ci' }),
+  async ({ onCluster: test }) => {
     const { cluster } = test;
     const ada = await test.person('ada');
     const firefox = await test.step('Firefox opens', () => Firefox.open());
@@ -83,7 +84,7 @@ export const journey: Journey = {
       await firefox.reads('low water at six');
     });
   },
-};
+);
 
 async function useActions(ada: Person, firefox: Firefox): Promise<void> {
   await firefox.act('low water at six', 'Reply');

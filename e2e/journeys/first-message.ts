@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict';
 import { accessibilityFaults } from '../kit/browser/accessibility.ts';
-import type { Journey } from '../kit/journey.ts';
+import { journey, tags } from '../kit/journey.ts';
 import { newerDataSteps } from '../kit/released/newer-data-steps.ts';
 
-export const journey: Journey = {
-  name: 'first-message',
-  tier: 'ci',
-  summary: 'two people connect by an invite link and exchange messages while a node is killed',
-  runOnCluster: async (test) => {
+journey.use({ clusterOptions: { nodes: 3 } });
+
+journey(
+  'two people connect by an invite link and exchange messages while a node is killed',
+  tags({ tier: 'ci' }),
+  async ({ onCluster: test }) => {
     const ada = await test.person('ada');
     const ben = await test.person('ben');
 
@@ -72,4 +73,4 @@ export const journey: Journey = {
     });
     await newerDataSteps(test, { writer: ben, reader: ada, text: 'granite' });
   },
-};
+);

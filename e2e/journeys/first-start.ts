@@ -9,9 +9,10 @@ import { AgentDevice } from '../kit/desktop/agent-device.ts';
 import { Desktop } from '../kit/desktop/desktop.ts';
 import { confirmDigits } from '../kit/devices/device-pairing.ts';
 import { digest } from '../kit/files/digest.ts';
-import type { ClusterTest, Journey } from '../kit/journey.ts';
+import { type ClusterTest, journey, tags } from '../kit/journey.ts';
+import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
-import { becomes } from '../kit/waiting.ts';
+import { becomes, expect } from '../kit/waiting.ts';
 
 const PASSPHRASE = 'limpets hold on tight';
 const LARGE_BYTES = 6_000_000;
@@ -28,11 +29,10 @@ interface Scene {
   check(window: Person, name: string): Promise<void>;
 }
 
-export const journey: Journey = {
-  name: 'first-start',
-  tier: 'nightly',
-  summary: 'the app joins by an invite, sends in place, saves, exports and signs out in its window',
-  runOnCluster: async (test) => {
+journey(
+  'the app joins by an invite, sends in place, saves, exports and signs out in its window',
+  tags({ tier: 'nightly' }),
+  async ({ onCluster: test }) => {
     const desk = await AgentDevice.create();
     const desktop = await Desktop.start(desk.directory);
     const ada = await test.person('ada');
@@ -41,19 +41,16 @@ export const journey: Journey = {
       await desk.agent.run(['open', '--quit']);
       await desk.leave();
     };
-    test.addParticipant({ name: 'desktop', complaints: [], screenshot: async () => {}, close });
+    test.defer(close);
     const open = async () => {
       const env = { ...desktop.env, ROCKPOOL_PASSPHRASE_FILE: '' };
       const ended = desk.agent.run(['open', '--notify'], { env }).then(({ code }) => code);
       const window = await desktop.newWindow('window');
-      const screenshot = (path: string) => window.screenshot(path);
-      test.addParticipant({ name: 'window', complaints: [], screenshot, close: async () => {} });
       return { window, ended };
     };
     const check = async (window: Person, name: string) => {
       assert.deepEqual(await accessibilityFaults(window.page), [], name);
-      const { shotsDirectory } = test.options;
-      if (shotsDirectory) await window.screenshot(join(shotsDirectory, `first-start-${name}.png`));
+      await keepShot(window, `first-start-${name}`);
     };
     const scene = { test, ada, desk, desktop, open, check };
     await joinByInvite(scene);
@@ -61,7 +58,7 @@ export const journey: Journey = {
     await useFiles(scene, window);
     await useSettings(scene, window);
   },
-};
+);
 
 async function joinByInvite(scene: Scene): Promise<void> {
   const { test, ada, desktop, open, check } = scene;
@@ -137,7 +134,7 @@ async function removeAndAddAgain(scene: Scene, first: Person, tab: Person): Prom
     await field('Passphrase').fill(PASSPHRASE);
     await window.press('Continue');
     await window.press('Delete and start anew');
-    assert.equal(await window.page.getByLabel(/^Your invite/).inputValue(), test.cluster.origin);
+    await expect(window.page.getByLabel(/^Your invite/)).toHaveValue(test.cluster.origin);
     await window.press('Continue');
     await field('Repeat the passphrase').fill(PASSPHRASE);
     await field('Passphrase').fill(PASSPHRASE);

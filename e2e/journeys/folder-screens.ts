@@ -10,7 +10,8 @@ import { AgentDevice } from '../kit/desktop/agent-device.ts';
 import { Desktop } from '../kit/desktop/desktop.ts';
 import type { DesktopPrograms } from '../kit/desktop/desktop-programs.ts';
 import { findOverflow } from '../kit/gallery/language-checks.ts';
-import type { ClusterTest, Journey } from '../kit/journey.ts';
+import { type ClusterTest, journey, requires, tags } from '../kit/journey.ts';
+import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
 import { becomes } from '../kit/waiting.ts';
 
@@ -42,15 +43,15 @@ interface Scene {
   check(name: string, person?: Person): Promise<void>;
 }
 
-export const journey: Journey = {
-  name: 'folder-screens',
-  tier: 'nightly',
-  summary: 'shared folders in the window: sharing, joining, conflicts, accidents and going back',
-  missingRequirement: async () => {
-    const [program = '', ...args] = [...WITH_SMALL_DISK, '/mnt', 'true'];
-    return spawnSync(program, args).status === 0 ? undefined : 'unshare cannot mount a disk here';
-  },
-  runOnCluster: async (test) => {
+requires(async () => {
+  const [program = '', ...args] = [...WITH_SMALL_DISK, '/mnt', 'true'];
+  return spawnSync(program, args).status === 0 ? undefined : 'unshare cannot mount a disk here';
+});
+
+journey(
+  'shared folders in the window: sharing, joining, conflicts, accidents and going back',
+  tags({ tier: 'nightly' }),
+  async ({ onCluster: test }) => {
     const [desk, laptop] = [await AgentDevice.create(), await AgentDevice.create()];
     const desktop = await Desktop.start(desk.directory);
     const close = async () => {
@@ -58,7 +59,7 @@ export const journey: Journey = {
       await desk.agent.run(['open', '--quit']);
       for (const device of [desk, laptop]) await device.leave();
     };
-    test.addParticipant({ name: 'desktop', complaints: [], screenshot: async () => {}, close });
+    test.defer(close);
     const home = join(desk.directory, 'home');
     await mkdir(join(home, 'Stick'), { recursive: true });
     const [browser, ben] = [await test.person('ada'), await test.person('ben')];
@@ -79,8 +80,6 @@ export const journey: Journey = {
       });
       assert.equal(opened.code, 0, opened.errors);
       const window = await desktop.newWindow('window');
-      const screenshot = (path: string) => window.screenshot(path);
-      test.addParticipant({ ...window, screenshot, close: async () => {} });
       await window.page.setViewportSize(WIDE);
       await window.reads('I will share our papers');
       return window;
@@ -92,7 +91,7 @@ export const journey: Journey = {
       bensFolders: (...args) => outputOf(laptop, ['folders', ...args]),
       adasCommand: (...args) => outputOf(desk, args),
       programs: desktop.programs,
-      check: (name, person = ada) => check(test, person, name),
+      check: (name, person = ada) => check(person, name),
     };
     const all = [
       fetchFilms,
@@ -107,7 +106,7 @@ export const journey: Journey = {
     for (const steps of all) await steps(scene);
     assert.deepEqual(ada.complaints, []);
   },
-};
+);
 
 async function share(scene: Scene): Promise<void> {
   const { test, ada, ben, here, there, bensFolders, programs, check } = scene;
@@ -441,9 +440,8 @@ async function joinAndLeave(scene: Scene): Promise<void> {
   });
 }
 
-async function check(test: ClusterTest, person: Person, name: string): Promise<void> {
+async function check(person: Person, name: string): Promise<void> {
   const { page } = person;
-  const { shotsDirectory } = test.options;
   for (const [size, colorScheme] of [
     [NARROW, 'dark'],
     [WIDE, 'light'],
@@ -452,8 +450,7 @@ async function check(test: ClusterTest, person: Person, name: string): Promise<v
     await page.emulateMedia({ colorScheme, reducedMotion: 'reduce' });
     await becomes(() => page.evaluate(findOverflow), []);
     assert.deepEqual(await accessibilityFaults(page), [], `${name} at ${size.width} px`);
-    if (shotsDirectory)
-      await person.screenshot(join(shotsDirectory, `folders-${name}-${size.width}.png`));
+    await keepShot(person, `folders-${name}-${size.width}`);
   }
 }
 

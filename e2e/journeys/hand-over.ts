@@ -2,17 +2,18 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { accessibilityFaults } from '../kit/browser/accessibility.ts';
 import { digest } from '../kit/files/digest.ts';
-import type { Journey } from '../kit/journey.ts';
+import { journey, tags } from '../kit/journey.ts';
 import { chooseLive } from '../kit/live/audience.ts';
+import { options } from '../kit/options.ts';
+import { expect } from '../kit/waiting.ts';
 
 const TEXT = 'network: Tides\n\tpassword: low  water';
 const FILE = join(import.meta.dirname, '..', '..', 'LICENSE');
 
-export const journey: Journey = {
-  name: 'hand-over',
-  tier: 'nightly',
-  summary: 'a member hands a text and a file to a page without an account, by six digits',
-  runOnCluster: async (test) => {
+journey(
+  'a member hands a text and a file to a page without an account, by six digits',
+  tags({ tier: 'nightly' }),
+  async ({ onCluster: test }) => {
     const ada = await test.person('ada');
     const guest = await test.person('guest', { viewport: { width: 360, height: 700 } });
     await ada.createAccount(await test.cluster.firstAdminLink());
@@ -20,7 +21,7 @@ export const journey: Journey = {
     const look = async (name: string) => {
       for (const person of [ada, guest]) {
         assert.deepEqual(await accessibilityFaults(person.page), []);
-        const directory = test.options.shotsDirectory;
+        const directory = options.shotsDirectory;
         if (directory) await person.screenshot(join(directory, `${name}-${person.name}.png`));
       }
     };
@@ -41,7 +42,7 @@ export const journey: Journey = {
       await look('start');
       await ada.press('Hand over the text');
       await meet((code) => guest.page.locator('input:focus').fill(code));
-      assert.equal(await guest.page.getByRole('textbox', { name: 'Text' }).inputValue(), TEXT);
+      await expect(guest.page.getByRole('textbox', { name: 'Text' })).toHaveValue(TEXT);
       await ada.page.getByText('The text has arrived.').waitFor();
       await ada.page.keyboard.press('Escape');
     });
@@ -61,4 +62,4 @@ export const journey: Journey = {
     });
     assert.deepEqual([...ada.complaints, ...guest.complaints], []);
   },
-};
+);

@@ -8,9 +8,10 @@ import { buildWebClient } from '@rockpool/server';
 import type { Browser, Locator } from 'playwright-core';
 import { openBrowser } from '../kit/browser/browser.ts';
 import { AgentDevice } from '../kit/desktop/agent-device.ts';
-import type { Journey } from '../kit/journey.ts';
+import { journey, report, requires, tags } from '../kit/journey.ts';
 import { Person } from '../kit/person.ts';
 import { candidatePairs, receivedSignals, recordSignals } from '../kit/privacy/received-signals.ts';
+import { expect } from '../kit/waiting.ts';
 
 const REPOSITORY = join(import.meta.dirname, '..', '..');
 const WEB_DIRECTORY = join(REPOSITORY, 'clients', 'web', 'dist');
@@ -27,16 +28,16 @@ interface Setup {
   readonly agent: AgentDevice;
 }
 
-export const journey: Journey = {
-  name: 'hidden-address',
-  tier: 'nightly',
-  summary: 'two browsers and an agent that hide their addresses connect only through a TURN server',
-  missingRequirement: async () => {
-    return hasTurnServer()
-      ? undefined
-      : 'there is no turnserver command; the Debian package coturn brings it';
-  },
-  async runStandalone(_options, report) {
+requires(async () => {
+  return hasTurnServer()
+    ? undefined
+    : 'there is no turnserver command; the Debian package coturn brings it';
+});
+
+journey(
+  'two browsers and an agent that hide their addresses connect only through a TURN server',
+  tags({ tier: 'nightly' }),
+  async () => {
     await buildWebClient(REPOSITORY, () => {});
     const directory = await mkdtemp(join(tmpdir(), 'rockpool-relay-'));
     const turn = await TurnServer.start();
@@ -56,7 +57,7 @@ export const journey: Journey = {
       await rm(directory, { recursive: true, force: true });
     }
   },
-};
+);
 
 async function runSteps({ turn, node, browser, agent }: Setup, report: Report): Promise<void> {
   const [ada, ben] = [await openPerson(browser, 'ada'), await openPerson(browser, 'ben')];
@@ -99,7 +100,7 @@ async function runSteps({ turn, node, browser, agent }: Setup, report: Report): 
   await turn.stop();
   const timeout = LOST_TIMEOUT_MS;
   await devicesReached(ada, 'relayed').first().waitFor({ state: 'detached', timeout });
-  assert.equal(await devicesReached(ada, 'direct').count(), 0);
+  await expect(devicesReached(ada, 'direct')).toHaveCount(0);
   report('  ok  without the TURN server nobody is reached, and no other way is taken');
 }
 

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { cp, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp, readdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { accessibilityFaults } from '../kit/browser/accessibility.ts';
 import { openProfile } from '../kit/browser/browser.ts';
@@ -12,28 +11,25 @@ import {
   shareFromAnotherApp,
   showsPool,
 } from '../kit/browser/web-app.ts';
-import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
+import { type ClusterTest, journey, runOnServers, tags } from '../kit/journey.ts';
 import { Person } from '../kit/person.ts';
 import { canary } from '../kit/privacy/canary.ts';
 import { MixedCluster, NODES } from '../kit/versions/mixed-cluster.ts';
 import { Program } from '../kit/versions/program.ts';
+import { expect } from '../kit/waiting.ts';
 
 type Test = ClusterTest<MixedCluster>;
 
 const IPHONE = { viewport: { width: 390, height: 760 }, isMobile: true, hasTouch: true };
 
-export const journey: Journey = {
-  name: 'installed',
-  tier: 'nightly',
-  summary: 'the page as an app: installation, sharing, an update while writing, a start offline',
-  runStandalone: async (options, report) => {
+journey(
+  'the page as an app: installation, sharing, an update while writing, a start offline',
+  tags({ tier: 'nightly' }),
+  async ({ directory, running }) => {
     const program = await Program.current();
-    await using cleanUp = new AsyncDisposableStack();
-    const directory = await mkdtemp(join(tmpdir(), 'rockpool-installed-'));
-    cleanUp.defer(() => rm(directory, { recursive: true, force: true, maxRetries: 5 }));
     // Private windows install nothing.
     const profile = await openProfile(join(directory, 'profile'));
-    cleanUp.defer(() => profile.close());
+    running.defer(() => profile.close());
     const steps = async (test: Test) => {
       const ada = await Person.in(profile, 'ada');
       await installation(test, ada);
@@ -41,9 +37,9 @@ export const journey: Journey = {
       await update(test, ada, program, directory);
       await offline(test, ada, directory);
     };
-    await runOnServers(await MixedCluster.start(program), steps, options, report);
+    await runOnServers(await MixedCluster.start(program), steps);
   },
-};
+);
 
 async function installation(test: Test, ada: Person): Promise<void> {
   await test.step('Chromium finds the page installable, and its shortcuts work', async () => {
@@ -136,7 +132,7 @@ async function update(test: Test, ada: Person, program: Program, directory: stri
     assert.equal((await fetch(test.cluster.origin + before)).status, 200, 'nodes keep old scripts');
     const newer = await anotherTab(ada, test.cluster.origin);
     await newer.reads('low water at six');
-    assert.notEqual(await scriptOf(newer), before);
+    await expect.poll(() => scriptOf(newer)).not.toBe(before);
     await ada.press('Send');
     await newer.reads('still writing on');
     await ada.messageField.fill('a draft');

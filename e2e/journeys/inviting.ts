@@ -1,15 +1,14 @@
 import assert from 'node:assert/strict';
 import { accessibilityFaults } from '../kit/browser/accessibility.ts';
-import type { BrowserTest, Journey } from '../kit/journey.ts';
+import { type BrowserTest, journey, tags } from '../kit/journey.ts';
 import type { Person } from '../kit/person.ts';
 import { changeMember, inviteGroup } from '../kit/pools/membership.ts';
+import { becomes, expect } from '../kit/waiting.ts';
 
-export const journey: Journey = {
-  name: 'inviting',
-  tier: 'nightly',
-  summary: 'several invite links in a row, and an owner who loses the role while inviting',
-  cluster: { nodes: 1 },
-  runOnCluster: async (test) => {
+journey(
+  'several invite links in a row, and an owner who loses the role while inviting',
+  tags({ tier: 'nightly' }),
+  async ({ onCluster: test }) => {
     const [ada, ben] = [await test.person('ada'), await test.person('ben')];
     await ada.createAccount(await test.cluster.firstAdminLink());
     await ada.createPool('Harbour');
@@ -31,7 +30,7 @@ export const journey: Journey = {
       await ben.page.waitForFunction(() => !location.hash.includes('dialog='));
       await changeMember(ada, 'Ben', 'Make an owner');
       await ben.button('Invite').waitFor();
-      assert.equal(await ben.page.getByRole('dialog').count(), 0);
+      await expect(ben.page.getByRole('dialog')).toHaveCount(0);
     });
     await test.step('a used link that the pool has forgotten says what may have happened', async () => {
       const cy = await test.person('cy');
@@ -40,7 +39,7 @@ export const journey: Journey = {
     });
     assert.deepEqual([...ada.complaints, ...ben.complaints], []);
   },
-};
+);
 
 async function linkSteps(test: BrowserTest, ada: Person): Promise<void> {
   const { page } = ada;
@@ -54,19 +53,19 @@ async function linkSteps(test: BrowserTest, ada: Person): Promise<void> {
     await earlier.waitFor();
     await ada.press('Make another link');
     await earlier.waitFor({ state: 'detached' });
-    assert.notEqual(await link(), first);
+    await expect.poll(link).not.toBe(first);
     await ada.press('Close');
   });
   await test.step('a link for a group is not taken for a link for one person', async () => {
     const group = await inviteGroup(ada, 20);
     await ada.press('Invite');
-    assert.deepEqual([await link(), await people.inputValue()], [group, '20']);
+    await becomes(async () => [await link(), await people.inputValue()], [group, '20']);
     await people.selectOption('1');
-    assert.ok(await ada.button('Copy link').isDisabled());
+    await expect(ada.button('Copy link')).toBeDisabled();
     assert.deepEqual(await accessibilityFaults(page), []);
     await ada.press('Make a link for 1 person');
     await page.getByText(/^For 1 person, until .* Whoever has the link/).waitFor();
-    assert.notEqual(await link(), group);
+    await expect.poll(link).not.toBe(group);
     await ada.press('Close');
   });
 }

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isServing, Kubernetes, NODES } from '../kit/deployment/kubernetes.ts';
-import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
+import { type ClusterTest, journey, report, requires, runOnServers, tags } from '../kit/journey.ts';
 import type { Person } from '../kit/person.ts';
 import { canary } from '../kit/privacy/canary.ts';
 import { becomes } from '../kit/waiting.ts';
@@ -15,16 +15,16 @@ const [VALUES, UPGRADE, GROW] = ['**Save your values**', '**To apply**', '**To g
 type Test = ClusterTest<Kubernetes>;
 type People = readonly [Person, Person];
 
-export const journey: Journey = {
-  name: 'kubernetes',
-  tier: 'nightly',
-  summary: 'the Helm chart on real pods: lost pods and volumes, upgrade, growth, recover, restore',
-  missingRequirement: () => Kubernetes.missingRequirement(),
-  runStandalone: async (options, report) => {
+requires(() => Kubernetes.missingRequirement());
+
+journey(
+  'the Helm chart on real pods: lost pods and volumes, upgrade, growth, recover, restore',
+  tags({ tier: 'nightly' }),
+  async () => {
     report('  making the image and starting Kubernetes takes minutes');
-    await runOnServers(await Kubernetes.start(), operate, options, report);
+    await runOnServers(await Kubernetes.start(), operate);
   },
-};
+);
 
 async function operate(test: Test): Promise<void> {
   const people = [await test.person('ada'), await test.person('ben')] as const;

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { Gallery } from '../kit/gallery/gallery.ts';
 import { PseudoLanguageTour } from '../kit/gallery/pseudo-language-tour.ts';
-import type { BrowserTest, Journey } from '../kit/journey.ts';
+import { type BrowserTest, journey, report, tags } from '../kit/journey.ts';
+import { expect } from '../kit/waiting.ts';
 
 const NARROW = {
   name: 'narrow',
@@ -34,12 +35,12 @@ const VARIANTS = [
   ['after-restore', 'All pools'],
 ] as const;
 
-export const journey: Journey = {
-  name: 'languages',
-  tier: 'nightly',
-  summary: 'every screen in a long right-to-left pseudo-language: translated, fitting, mirrored',
-  browser: { hasBriefPages: true },
-  runInBrowser: async (test) => {
+journey.use({ browserOptions: { hasBriefPages: true } });
+
+journey(
+  'every screen in a long right-to-left pseudo-language: translated, fitting, mirrored',
+  tags({ tier: 'nightly' }),
+  async ({ inBrowser: test }) => {
     const gallery = await test.step('the gallery opens', () => Gallery.open());
     try {
       await tourScreens(test, gallery);
@@ -47,7 +48,7 @@ export const journey: Journey = {
       await gallery.close();
     }
   },
-};
+);
 
 async function tourScreens(test: BrowserTest, gallery: Gallery): Promise<void> {
   const visit = await gallery.visit(test.browser, NARROW);
@@ -66,13 +67,15 @@ async function tourScreens(test: BrowserTest, gallery: Gallery): Promise<void> {
   await test.step('a long quote in English keeps its beginning', async () => {
     await visit.show('messages');
     const quote = visit.page.locator('a.entry-quote bdi:last-child').first();
-    assert.ok(await quote.evaluate(showsBeginningOf, 'We meet at the harbour. '.repeat(9)));
+    await expect
+      .poll(() => quote.evaluate(showsBeginningOf, 'We meet at the harbour. '.repeat(9)))
+      .toBeTruthy();
   });
   await test.step('three panes, 1280 px', async () => {
     await visit.page.setViewportSize(WIDE);
     for (const scene of ['conversation', 'my-devices', 'paper-key-used']) await tour.explore(scene);
   });
-  test.note(`${scenes.length} scenes, ${tour.dialogCount} dialogs`);
+  report(`${scenes.length} scenes, ${tour.dialogCount} dialogs`);
   assert.deepEqual(tour.faults, []);
   assert.ok(tour.dialogCount >= DIALOGS_MIN, 'the tour reaches the dialogs');
   await visit.close();

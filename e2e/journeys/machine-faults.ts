@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
 import { waitUntil } from '../kit/deployment/deployment.ts';
-import { type Journey, runOnServers } from '../kit/journey.ts';
+import { journey, report, requires, runOnServers, tags } from '../kit/journey.ts';
 import { Machines } from '../kit/machines/machines.ts';
 import { WorkloadProcess } from '../kit/machines/workload-process.ts';
+import { options } from '../kit/options.ts';
 
 const MACHINES = [0, 1, 2];
 /** Longer than devices need to notice a silent machine. */
@@ -27,36 +28,30 @@ interface Fault {
   begin(): Promise<() => Promise<unknown>>;
 }
 
-export const journey: Journey = {
-  name: 'machine-faults',
-  tier: 'nightly',
-  summary:
-    'three machines under load: lost, cut off, slow, flapping, with a wrong clock, without power',
-  missingRequirement: () => Machines.missingRequirement(),
-  async runStandalone(options, report) {
-    await runOnServers(
-      await Machines.build(MACHINES.length),
-      async (test) => {
-        const { cluster } = test;
-        await test.step('one machine starts', () => cluster.startAsFirst());
-        for (const machine of MACHINES.slice(1)) {
-          await test.step(`machine ${machine + 1} joins`, () => cluster.join(machine));
-        }
-        let memory: readonly number[] | undefined;
-        for (const fault of faultsOf(cluster).filter(({ name }) =>
-          name.includes(options.pairs ?? ''),
-        )) {
-          const figures = await test.step(fault.name, () => play(cluster, fault));
-          // The first run has loaded and compiled the code.
-          memory ??= await cluster.memoryMiB();
-          report(`            ${figures}, ${await memoryReturns(cluster, memory)}`);
-        }
-      },
-      options,
-      report,
-    );
+requires(() => Machines.missingRequirement());
+
+journey(
+  'three machines under load: lost, cut off, slow, flapping, with a wrong clock, without power',
+  tags({ tier: 'nightly' }),
+  async () => {
+    await runOnServers(await Machines.build(MACHINES.length), async (test) => {
+      const { cluster } = test;
+      await test.step('one machine starts', () => cluster.startAsFirst());
+      for (const machine of MACHINES.slice(1)) {
+        await test.step(`machine ${machine + 1} joins`, () => cluster.join(machine));
+      }
+      let memory: readonly number[] | undefined;
+      for (const fault of faultsOf(cluster).filter(({ name }) =>
+        name.includes(options.pairs ?? ''),
+      )) {
+        const figures = await test.step(fault.name, () => play(cluster, fault));
+        // The first run has loaded and compiled the code.
+        memory ??= await cluster.memoryMiB();
+        report(`            ${figures}, ${await memoryReturns(cluster, memory)}`);
+      }
+    });
   },
-};
+);
 
 function faultsOf(cluster: Machines): readonly Fault[] {
   const cutBy = (cut: () => Promise<void>) => async () => {

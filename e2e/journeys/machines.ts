@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
+import { type ClusterTest, journey, requires, runOnServers, tags } from '../kit/journey.ts';
 import type { Machine } from '../kit/machines/machine.ts';
 import { Machines } from '../kit/machines/machines.ts';
 import type { Person } from '../kit/person.ts';
@@ -15,15 +15,15 @@ const NEW_HOST = 'moved.test';
 type Test = ClusterTest<Machines>;
 
 /** The steps of docs/operating/machines.md, while people talk in browsers. */
-export const journey: Journey = {
-  name: 'machines',
-  tier: 'nightly',
-  summary: 'containers on one, three and five machines: lost, replaced, moved to another name',
-  missingRequirement: () => Machines.missingRequirement(),
-  async runStandalone(options, report) {
-    await runOnServers(await Machines.build(FIFTH + 1), run, options, report);
+requires(() => Machines.missingRequirement());
+
+journey(
+  'containers on one, three and five machines: lost, replaced, moved to another name',
+  tags({ tier: 'nightly' }),
+  async () => {
+    await runOnServers(await Machines.build(FIFTH + 1), run);
   },
-};
+);
 
 async function run(test: Test): Promise<void> {
   const { cluster } = test;

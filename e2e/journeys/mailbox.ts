@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
 import { createHash, randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { leafInput } from '@rockpool/protocol';
 import { accessibilityFaults } from '../kit/browser/accessibility.ts';
 import { PHONE, touchFaults } from '../kit/browser/touch-checks.ts';
 import { smallPicture } from '../kit/files/picture.ts';
-import type { ClusterTest, Journey } from '../kit/journey.ts';
+import { type ClusterTest, journey, tags } from '../kit/journey.ts';
 import { recordTraffic } from '../kit/mailbox/mailbox-traffic.ts';
 import { message, messageSays, whisper } from '../kit/messages/message-actions.ts';
 import { readAll } from '../kit/messages/read-all.ts';
+import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
 import { changeMember, inviteGroup } from '../kit/pools/membership.ts';
 import { canary, searchCanaries } from '../kit/privacy/canary.ts';
-import { becomes } from '../kit/waiting.ts';
+import { becomes, expect } from '../kit/waiting.ts';
 
 const POOL_ADDRESS = /[0-9a-f]{64}$/;
 const AWAY = 'about:blank';
@@ -25,13 +25,12 @@ const [QUESTION, ANSWER] = [canary('question'), canary('answer')];
 const [SECRET, LATER, WELCOME] = [canary('secret'), canary('later'), canary('welcome')];
 const [PHOTO, SECRET_PHOTO] = [photo('beach'), photo('cake')];
 
-export const journey: Journey = {
-  name: 'mailbox',
-  tier: 'ci',
-  summary:
-    'people whose phones are never open together talk; one is removed, one joins, one changes phones',
-  cluster: { nodes: 1, mailbox: true },
-  runOnCluster: async (test) => {
+journey.use({ clusterOptions: { nodes: 1, mailbox: true } });
+
+journey(
+  'people whose phones are never open together talk; one is removed, one joins, one changes phones',
+  tags({ tier: 'ci' }),
+  async ({ onCluster: test }) => {
     const [ada, ben, cam, dan, newPhone] = [
       await test.person('ada', CALM_PHONE),
       await test.person('ben', CALM_PHONE),
@@ -47,8 +46,7 @@ export const journey: Journey = {
       test.step(what, async () => {
         if (opens) await person.open(pool);
         await run();
-        const { shotsDirectory: shots } = test.options;
-        if (shots) await person.screenshot(join(shots, `mailbox-${what.replace(/\W+/g, '-')}.png`));
+        await keepShot(person, `mailbox-${what.replace(/\W+/g, '-')}`);
         if (isOn) await traffic.isQuiet(person);
         await person.open(AWAY);
       });
@@ -77,7 +75,7 @@ export const journey: Journey = {
       const onlyHere = /^A message is only on this device/;
       await ada.page.locator('.pool-rail').getByText(onlyHere).waitFor({ state: 'attached' });
       const second = ada.page.getByRole('main').getByText(onlyHere);
-      assert.equal(await second.count(), 0, 'the conversation shows one note at a time');
+      await expect(second, 'the conversation shows one note at a time').toHaveCount(0);
       assert.deepEqual(
         [...(await accessibilityFaults(ada.page)), ...(await touchFaults(ada.page))],
         [],
@@ -151,7 +149,7 @@ export const journey: Journey = {
     });
     await turn(dan, 'Dan has the conversation, but not the whisper', async () => {
       for (const text of [WELCOME, LATER, ANSWER, QUESTION]) await dan.reads(text);
-      assert.equal(await dan.page.getByText(SECRET).count(), 0);
+      await expect(dan.page.getByText(SECRET)).toHaveCount(0);
     });
     await turn(newPhone, 'the new phone has it too', async () => {
       for (const text of [QUESTION, ANSWER, LATER, WELCOME]) await newPhone.reads(text);
@@ -170,7 +168,7 @@ export const journey: Journey = {
     await test.step('the mailbox has got, stored and logged nothing readable', () =>
       assertNothingReadable(test, traffic.bodies));
   },
-};
+);
 
 /** A picture with random bytes after its end, by which its content can be found. */
 function photo(kind: string) {

@@ -1,6 +1,6 @@
 // Tests which pairs of home networks can connect, directly or through a third member, how fast, and what the devices report otherwise.
 import assert from 'node:assert/strict';
-import type { Journey } from '../kit/journey.ts';
+import { journey, report, requires, tags } from '../kit/journey.ts';
 import { checkRouterVerdicts } from '../kit/nat/doctor-verdicts.ts';
 import { LabPeople, POOL } from '../kit/nat/lab-people.ts';
 import { LabServers } from '../kit/nat/lab-servers.ts';
@@ -19,6 +19,7 @@ import { writeNatMatrix } from '../kit/nat/nat-matrix-doc.ts';
 import type { LinkQuality } from '../kit/nat/slow-link.ts';
 import { warnsInContainer } from '../kit/nat/stun-in-container.ts';
 import { throughMember, withoutServers } from '../kit/nat/third-member.ts';
+import { options } from '../kit/options.ts';
 
 type Report = (line: string) => void;
 
@@ -45,13 +46,13 @@ const SITUATIONS: readonly Situation[] = [
   { name: 'slow link', quality: SLOW, run: overSlowLink },
 ];
 
-export const journey: Journey = {
-  name: 'nat',
-  tier: 'nightly',
-  summary:
-    'two homes behind all kinds of routers: a direct connection, one through a member, or a helpful error',
-  missingRequirement: () => NatLab.missingRequirement(),
-  async runStandalone({ write = false, pairs: words }, report) {
+requires(() => NatLab.missingRequirement());
+
+journey(
+  'two homes behind all kinds of routers: a direct connection, one through a member, or a helpful error',
+  tags({ tier: 'nightly' }),
+  async () => {
+    const { write = false, pairs: words } = options;
     const pairs = words === undefined ? PAIRS : pairsNamed(words);
     const situations = SITUATIONS.filter(({ name }) => words === undefined || name.includes(words));
     assert.notEqual(
@@ -84,7 +85,7 @@ export const journey: Journey = {
     assertExpected(rows);
     if (write) report(`  written: ${await writeNatMatrix(rows)}`);
   },
-};
+);
 
 function assertExpected(rows: readonly Row[]): void {
   const wrong = rows.filter((row) => !isAsExpected(row)).map((row) => rowInWords(row).join(' | '));

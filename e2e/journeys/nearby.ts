@@ -9,22 +9,22 @@ import { openBrowserIn } from '../kit/browser/namespace-browser.ts';
 import { AgentDevice } from '../kit/desktop/agent-device.ts';
 import { DesktopPrograms } from '../kit/desktop/desktop-programs.ts';
 import { digest } from '../kit/files/digest.ts';
-import type { Journey } from '../kit/journey.ts';
+import { journey, report, requires, tags } from '../kit/journey.ts';
 import { LabPeople } from '../kit/nat/lab-people.ts';
 import { LabServers } from '../kit/nat/lab-servers.ts';
 import { NatLab } from '../kit/nat/nat-lab.ts';
+import { keepShot } from '../kit/options.ts';
 import { Person } from '../kit/person.ts';
 import { becomes } from '../kit/waiting.ts';
 
 const HOME = { nat: 'port-restricted' } as const;
 
-export const journey: Journey = {
-  name: 'nearby',
-  tier: 'nightly',
-  summary: 'machines on one network find each other and hand over files while no server runs',
-  missingRequirement: () => NatLab.missingRequirement(),
-  async runStandalone(options, report) {
-    await using running = new AsyncDisposableStack();
+requires(() => NatLab.missingRequirement());
+
+journey(
+  'machines on one network find each other and hand over files while no server runs',
+  tags({ tier: 'nightly' }),
+  async ({ running }) => {
     const lab = running.adopt(await NatLab.build(), (it) => it.remove());
     const servers = running.adopt(await LabServers.start(lab), (it) => it.end());
     for (const home of ['a', 'b'] as const) await lab.setHome(home, HOME);
@@ -75,20 +75,19 @@ export const journey: Journey = {
     assert.equal(await succeeds(receiving), 'hello\n');
     report('  ok  a stranger is refused, until somebody waits there and says yes');
 
-    await inWindow(laptop, desk, lab.spaces.enter('a'), options.shotsDirectory);
+    await inWindow(laptop, desk, lab.spaces.enter('a'));
     report('  ok  a window sends to a device of its person, and takes a file from a stranger');
 
     await succeeds(desk.agent.run(['nearby', 'off']));
     assert.equal(await succeeds(laptop.agent.run(['nearby'])), '');
     report('  ok  a device that is turned off is not found');
   },
-};
+);
 
 async function inWindow(
   laptop: AgentDevice,
   desk: AgentDevice,
   enter: readonly string[],
-  shotsDirectory: string | undefined,
 ): Promise<void> {
   await using running = new AsyncDisposableStack();
   const programs = await DesktopPrograms.install(laptop.directory, 'true');
@@ -100,7 +99,7 @@ async function inWindow(
   const dialog = window.page.getByRole('dialog');
   const check = async (name: string) => {
     assert.deepEqual(await accessibilityFaults(window.page), []);
-    if (shotsDirectory) await window.screenshot(join(shotsDirectory, `nearby-${name}.png`));
+    await keepShot(window, `nearby-${name}`);
   };
   await window.open(address.trim());
   await window.openSetting('Computers nearby');

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { decodePush } from '@rockpool/protocol/push';
 import { PushServiceStub } from '@rockpool/protocol/testing';
@@ -9,11 +8,11 @@ import { openProfile } from '../kit/browser/browser.ts';
 import { anotherTab, choosePool, showsPool } from '../kit/browser/web-app.ts';
 import { AgentDevice } from '../kit/desktop/agent-device.ts';
 import { NotifiedBrowser } from '../kit/devices/notified-browser.ts';
-import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
+import { type ClusterTest, journey, runOnServers, tags } from '../kit/journey.ts';
 import { act } from '../kit/messages/message-actions.ts';
 import { Person } from '../kit/person.ts';
 import { RunningCluster } from '../kit/servers/cluster.ts';
-import { becomes } from '../kit/waiting.ts';
+import { becomes, expect } from '../kit/waiting.ts';
 
 /** A page sets this to `on` after it has written its subscription into the pool. */
 const PUSH_STATE = 'rockpool.notifications.push';
@@ -27,32 +26,23 @@ interface Scene {
   readonly browser: NotifiedBrowser;
 }
 
-export const journey: Journey = {
-  name: 'notifications',
-  tier: 'ci',
-  summary: 'a person hears of messages while a tab is open, and by Web Push while none is',
-  async runStandalone(options, report) {
-    const stub = await PushServiceStub.start();
-    const directory = await mkdtemp(join(tmpdir(), 'rockpool-notifications-'));
-    try {
-      const env = { ROCKPOOL_PUSH_SERVICES: stub.origin };
-      const cluster = await RunningCluster.start({ nodes: 1, env });
-      await runOnServers(cluster, (test) => run(test, stub, directory), options, report);
-    } finally {
-      await stub.close();
-      await rm(directory, { recursive: true, force: true });
-    }
+journey(
+  'a person hears of messages while a tab is open, and by Web Push while none is',
+  tags({ tier: 'ci' }),
+  async ({ directory, running }) => {
+    const stub = running.adopt(await PushServiceStub.start(), (it) => it.close());
+    const env = { ROCKPOOL_PUSH_SERVICES: stub.origin };
+    const cluster = await RunningCluster.start({ nodes: 1, env });
+    await runOnServers(cluster, (test) => run(test, stub, directory));
   },
-};
+);
 
 async function run(test: ClusterTest, stub: PushServiceStub, directory: string): Promise<void> {
   // Private windows have no notifications.
   const profile = await openProfile(join(directory, 'profile'));
   const browser = await NotifiedBrowser.attach(profile, test.cluster.origin, stub);
   const [ada, ben] = [await test.person('ada'), await Person.in(profile, 'ben')];
-  const { name, complaints } = ben;
-  const screenshot = (path: string) => ben.screenshot(path);
-  test.addParticipant({ name, complaints, screenshot, close: () => profile.close() });
+  test.defer(() => profile.close());
   const scene = { test, stub, directory, ada, ben, browser };
   await test.step('two people are in a pool, and one reads elsewhere', async () => {
     await ada.createAccount(await test.cluster.firstAdminLink());
@@ -303,7 +293,7 @@ async function afterSenderHasGone({ test, stub, ada, ben, browser }: Scene): Pro
     await ben.reads('@Ben the key is under the mat');
     await browser.shows();
     await browser.keepsPushes(0);
-    assert.equal(await ben.page.getByText('This message is not on this device').count(), 0);
+    await expect(ben.page.getByText('This message is not on this device')).toHaveCount(0);
     await ben.page.context().setOffline(false);
   });
   await test.step('an open tab shows a pushed message, and the rest follows', async () => {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import { causesNotice } from '../kit/browser/brief-states.ts';
 import { AgentDevice } from '../kit/desktop/agent-device.ts';
 import { smallPicture } from '../kit/files/picture.ts';
-import type { ClusterTest, Journey } from '../kit/journey.ts';
+import { type ClusterTest, journey, report, tags } from '../kit/journey.ts';
 import { act, forwardTo } from '../kit/messages/message-actions.ts';
+import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
 
 const OWN = 'My devices';
@@ -15,11 +15,10 @@ const PHONE = { viewport: { width: 390, height: 800 }, isMobile: true, hasTouch:
 /** An idle machine needs less than a second. A phone that waited for the pool's turn would need up to 40. */
 const CONNECTED_MS_MAX = 15_000;
 
-export const journey: Journey = {
-  name: 'own-devices',
-  tier: 'nightly',
-  summary: 'a laptop, a phone and an agent share notes, drafts and read marks with a new browser',
-  runOnCluster: async (test) => {
+journey(
+  'a laptop, a phone and an agent share notes, drafts and read marks with a new browser',
+  tags({ tier: 'nightly' }),
+  async ({ onCluster: test }) => {
     const agent = await AgentDevice.create();
     try {
       await run(test, agent);
@@ -27,7 +26,7 @@ export const journey: Journey = {
       await agent.leave();
     }
   },
-};
+);
 
 async function run(test: ClusterTest, agent: AgentDevice): Promise<void> {
   const laptop = await test.person('laptop');
@@ -64,8 +63,7 @@ async function run(test: ClusterTest, agent: AgentDevice): Promise<void> {
     await act(phone, 'ticket.png', 'Link for non-members');
     await phone.press('Create a link');
     await laptop.page.getByText(/^Works while Rockpool is open on/).waitFor();
-    const { shotsDirectory } = test.options;
-    if (shotsDirectory) await laptop.screenshot(join(shotsDirectory, 'own-devices-link.png'));
+    await keepShot(laptop, 'own-devices-link');
     await laptop.press('Revoke');
     await phone.page.getByText('The link has ended.').waitFor();
     await phone.page.keyboard.press('Escape');
@@ -97,7 +95,7 @@ async function run(test: ClusterTest, agent: AgentDevice): Promise<void> {
     await listed(phone, BOOKS).click();
     await phone.reads('chapter three');
     const tookMs = Math.round(performance.now() - startedMs);
-    test.note(`${tookMs} ms from the tap to the pool's new message`);
+    report(`${tookMs} ms from the tap to the pool's new message`);
     assert.ok(tookMs < CONNECTED_MS_MAX, `${tookMs} ms`);
   });
   await test.step('with only the agent online, a new browser has names and messages', async () => {
@@ -111,7 +109,7 @@ async function run(test: ClusterTest, agent: AgentDevice): Promise<void> {
     await fresh.page.getByRole('button', { name: NAME }).locator('img').waitFor();
     await listed(fresh, TIDES).getByText('low water at six').waitFor();
     await listed(fresh, OWN).getByText('buy stamps').waitFor();
-    test.note(`${Math.round(performance.now() - startedMs)} ms after the sign-in`);
+    report(`${Math.round(performance.now() - startedMs)} ms after the sign-in`);
     // The other notes were read before this browser existed.
     await listed(fresh, OWN).getByText('1 unread').waitFor();
     await openPool(fresh, OWN);

@@ -9,7 +9,7 @@ import { freeUdpPort } from '@rockpool/server';
 import { type Installation, OLD_NODE, PackageUser } from '../kit/deployment/package-user.ts';
 import { AgentDevice } from '../kit/desktop/agent-device.ts';
 import { digest } from '../kit/files/digest.ts';
-import type { BrowserTest, Journey } from '../kit/journey.ts';
+import { type BrowserTest, journey, tags } from '../kit/journey.ts';
 import { Person } from '../kit/person.ts';
 import { RunningCluster } from '../kit/servers/cluster.ts';
 import { stunReturnsOurPort } from '../kit/servers/stun-request.ts';
@@ -36,11 +36,10 @@ const error = await agent.say('Chess', 'hello').catch((error) => error);
 console.log(error instanceof RockpoolError && error.code);
 `;
 
-export const journey: Journey = {
-  name: 'package',
-  tier: 'nightly',
-  summary: 'the npm package works outside the clone, from its file and from a git URL',
-  runInBrowser: async (test) => {
+journey(
+  'the npm package works outside the clone, from its file and from a git URL',
+  tags({ tier: 'nightly' }),
+  async ({ inBrowser: test }) => {
     const user = await PackageUser.create();
     try {
       const file = await test.step('the package is made', () => user.packClone());
@@ -59,7 +58,7 @@ export const journey: Journey = {
       await user.leave();
     }
   },
-};
+);
 
 /** Does what the first page of the README describes. */
 async function useInstallation(

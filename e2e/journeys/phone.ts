@@ -13,19 +13,20 @@ import {
 } from '../kit/devices/device-pairing.ts';
 import { readQrCode } from '../kit/devices/qr-reader.ts';
 import { findHorizontalScrolling } from '../kit/gallery/gallery.ts';
-import type { Journey } from '../kit/journey.ts';
+import { journey, tags } from '../kit/journey.ts';
 import type { Person } from '../kit/person.ts';
+import { expect } from '../kit/waiting.ts';
 
 const POOL = 'Tide tables';
 /** 1280 × 1024 at 400 %. */
 const ZOOMED = { width: 320, height: 256 };
 
-export const journey: Journey = {
-  name: 'phone',
-  tier: 'ci',
-  summary: 'the introduction leads to a phone on the local network; touch, keyboard and zoom',
-  cluster: { nodes: 1, phoneAddress: '127.0.0.2' },
-  runOnCluster: async (test) => {
+journey.use({ clusterOptions: { nodes: 1, phoneAddress: '127.0.0.2' } });
+
+journey(
+  'the introduction leads to a phone on the local network; touch, keyboard and zoom',
+  tags({ tier: 'ci' }),
+  async ({ onCluster: test }) => {
     const ada = await test.person('ada', { reducedMotion: 'reduce' });
     // As after the browser's warning about the certificate.
     const phone = await test.person('phone', { ...PHONE, ignoreHTTPSErrors: true });
@@ -47,7 +48,7 @@ export const journey: Journey = {
       await ada.press('Done');
       await ada.reload();
       await ada.button('Create pool').waitFor();
-      assert.equal(await ada.page.getByRole('region', { name: 'Introduction' }).count(), 0);
+      await expect(ada.page.getByRole('region', { name: 'Introduction' })).toHaveCount(0);
       await ada.createPool(POOL);
     });
     await test.step('on the phone Enter breaks the line, and the button sends', () =>
@@ -81,7 +82,7 @@ export const journey: Journey = {
       assert.deepEqual({ wasOn: asked > 0, held }, { wasOn: true, held: 0 });
     });
   },
-};
+);
 
 async function pair(ada: Person, phone: Person): Promise<void> {
   await phone.page.getByRole('heading', { name: 'Add your phone' }).waitFor();
@@ -101,7 +102,7 @@ async function write(ada: Person, phone: Person): Promise<void> {
   await phone.reads('low water at six');
   await phone.messageField.tap();
   await phone.page.keyboard.type('bring\nboots');
-  assert.equal(await phone.messageField.inputValue(), 'bring\nboots');
+  await expect(phone.messageField).toHaveValue('bring\nboots');
   await phone.button('Send').tap();
   await ada.reads('bring boots');
   await hasFocus(phone.messageField);
@@ -122,7 +123,7 @@ async function takePhoto(phone: Person): Promise<void> {
   const opened = phone.page.waitForEvent('filechooser');
   await phone.button('Take a photo').tap();
   const camera = await opened;
-  assert.equal(await camera.element().getAttribute('capture'), 'environment');
+  await expect(camera.element()).toHaveAttribute('capture', 'environment');
   await camera.setFiles({
     name: 'image.jpg',
     mimeType: 'image/jpeg',

@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { anotherTab, choosePool, hasDraft, showsPool } from '../kit/browser/web-app.ts';
-import type { ClusterTest, Journey } from '../kit/journey.ts';
+import { type ClusterTest, journey, tags } from '../kit/journey.ts';
 import type { Person } from '../kit/person.ts';
+import { expect } from '../kit/waiting.ts';
 
 const PHONE = { viewport: { width: 360, height: 700 }, isMobile: true, hasTouch: true };
 /** A width at which the details have an address, and take the place of the list of pools. */
@@ -23,11 +24,10 @@ const PAUSE_BETWEEN_WRITES = `{
   };
 }`;
 
-export const journey: Journey = {
-  name: 'places',
-  tier: 'nightly',
-  summary: 'addresses of pools, messages and dialogs; Back, Forward and reload; several tabs',
-  runOnCluster: async (test) => {
+journey(
+  'addresses of pools, messages and dialogs; Back, Forward and reload; several tabs',
+  tags({ tier: 'nightly' }),
+  async ({ onCluster: test }) => {
     const ada = await test.person('ada');
     const ben = await test.person('ben', PHONE);
     await ada.createAccount(await test.cluster.firstAdminLink());
@@ -43,7 +43,7 @@ export const journey: Journey = {
     await phone(test, ben);
     await tabs(test, ada, ben);
   },
-};
+);
 
 async function hurry(ada: Person): Promise<void> {
   const { page } = ada;
@@ -101,7 +101,7 @@ async function addresses(test: ClusterTest, ada: Person): Promise<void> {
     await ada.press('Invite');
     const link = await field.inputValue();
     await ada.reload();
-    assert.equal(await field.inputValue(), link);
+    await expect(field).toHaveValue(link);
     await ada.press('Close');
   });
   await test.step('the address of a message opens it, and a reload keeps the position', async () => {

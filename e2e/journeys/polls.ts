@@ -1,23 +1,21 @@
 import assert from 'node:assert/strict';
-import { mkdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import { accessibilityFaults } from '../kit/browser/accessibility.ts';
 import { hasFocus } from '../kit/browser/keyboard-checks.ts';
 import { PHONE } from '../kit/browser/touch-checks.ts';
 import { findHorizontalScrolling } from '../kit/gallery/gallery.ts';
-import type { ClusterTest, Journey } from '../kit/journey.ts';
+import { journey, tags } from '../kit/journey.ts';
+import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
+import { expect } from '../kit/waiting.ts';
 
 const CALM = { reducedMotion: 'reduce' } as const;
 const WHEN = 'When do we meet?';
 const WHAT = 'What do you bring?';
 
-export const journey: Journey = {
-  name: 'polls',
-  tier: 'nightly',
-  summary: 'two people ask, vote, change their votes and close a poll, by keyboard and on a phone',
-  cluster: { nodes: 1 },
-  runOnCluster: async (test) => {
+journey(
+  'two people ask, vote, change their votes and close a poll, by keyboard and on a phone',
+  tags({ tier: 'nightly' }),
+  async ({ onCluster: test }) => {
     const ada = await test.person('ada', { ...CALM, viewport: { width: 1280, height: 800 } });
     const ben = await test.person('ben', { ...CALM, ...PHONE, colorScheme: 'dark' });
     await test.step('two people meet', async () => {
@@ -29,7 +27,7 @@ export const journey: Journey = {
     await test.step('one answer is chosen by keyboard, and changed', async () => {
       await ada.press('Start a poll');
       await fillIn(ada, WHEN, ['Saturday', 'Sunday', 'Monday']);
-      await looksRight(test, ada, 'ask');
+      await looksRight(ada, 'ask');
       await ada.press('Ask');
       await ada.page.getByRole('dialog').waitFor({ state: 'detached' });
       await ada.page.getByRole('radiogroup', { name: WHEN }).getByRole('radio').first().focus();
@@ -51,27 +49,27 @@ export const journey: Journey = {
       await ada.page.getByRole('dialog', { name: 'Close this poll?' }).waitFor();
       await ada.press('Close the poll');
       await ben.page.getByText('This poll is closed · 2 people have voted').waitFor();
-      assert.ok(await ben.page.getByRole('radio', { name: 'Sunday' }).isDisabled());
+      await expect(ben.page.getByRole('radio', { name: 'Sunday' })).toBeDisabled();
     });
     await test.step('a phone asks for several answers, and a vote is taken back', async () => {
       await ben.press('Call and more');
       await ben.press('Start a poll');
       await fillIn(ben, WHAT, ['A bucket', 'A net']);
       await ben.page.getByRole('switch', { name: 'Allow several answers' }).check();
-      await looksRight(test, ben, 'ask');
+      await looksRight(ben, 'ask');
       await ben.press('Ask');
       for (const name of ['A bucket', 'A net'])
         await ada.page.getByRole('checkbox', { name }).check();
       await ada.press('Vote');
       for (const name of ['A bucket', 'A net']) await answerSays(ben, name, /1 vote\s*Ada$/);
-      for (const person of [ada, ben]) await looksRight(test, person, 'votes');
+      for (const person of [ada, ben]) await looksRight(person, 'votes');
       await ada.press('Take back my vote');
       await answerSays(ben, 'A net', /0 votes$/);
       await hasFocus(ada.button('Vote'));
     });
     assert.deepEqual([...ada.complaints, ...ben.complaints], []);
   },
-};
+);
 
 async function fillIn(person: Person, question: string, answers: readonly string[]): Promise<void> {
   await person.page.getByRole('textbox', { name: 'Question' }).fill(question);
@@ -94,10 +92,8 @@ async function actionsAt({ page }: Person, question: string): Promise<string[]> 
   return choices.allTextContents();
 }
 
-async function looksRight({ options }: ClusterTest, person: Person, name: string): Promise<void> {
+async function looksRight(person: Person, name: string): Promise<void> {
   assert.deepEqual(await accessibilityFaults(person.page), []);
   assert.deepEqual(await person.page.evaluate(findHorizontalScrolling), []);
-  if (options.shotsDirectory === undefined) return;
-  await mkdir(options.shotsDirectory, { recursive: true });
-  await person.screenshot(join(options.shotsDirectory, `polls-${name}-${person.name}.png`));
+  await keepShot(person, `polls-${name}-${person.name}`);
 }

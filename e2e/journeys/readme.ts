@@ -7,17 +7,16 @@ import { exchange, meet } from '../kit/deployment/first-use.ts';
 import { run } from '../kit/deployment/operator.ts';
 import { OLD_NODE, PackageUser } from '../kit/deployment/package-user.ts';
 import { blockOf, inlineOf } from '../kit/deployment/page-commands.ts';
-import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
+import { type ClusterTest, journey, report, runOnServers, tags } from '../kit/journey.ts';
 import { RunningCluster } from '../kit/servers/cluster.ts';
 
 const PAGE = 'README.md';
 const ROOT = join(import.meta.dirname, '..', '..');
 
-export const journey: Journey = {
-  name: 'readme',
-  tier: 'nightly',
-  summary: 'the commands of README.md start a cluster from a clean clone, and from its package',
-  runStandalone: async (options, report) => {
+journey(
+  'the commands of README.md start a cluster from a clean clone, and from its package',
+  tags({ tier: 'nightly' }),
+  async () => {
     // The second line of that block runs the tests.
     const [start = ''] = blockOf(PAGE, 'In a clone of the repository:').split('\n');
     const pack = `${inlineOf(PAGE, 'With the package,')}\n${blockOf(PAGE, 'With the package,')}`;
@@ -34,13 +33,13 @@ export const journey: Journey = {
         await user.own(clone);
         const shell = await user.shell(clone, OLD_NODE);
         const cluster = await RunningCluster.paste(shell, lines, join(user.home, data));
-        await runOnServers(cluster, fiveMinutes, options, report);
+        await runOnServers(cluster, fiveMinutes);
       }
     } finally {
       await user.leave();
     }
   },
-};
+);
 
 /** The section "Five minutes" of the page. */
 async function fiveMinutes(test: ClusterTest): Promise<void> {

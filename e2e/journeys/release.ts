@@ -7,7 +7,7 @@ import { exchange, meet } from '../kit/deployment/first-use.ts';
 import { caddyImage, LabEngine } from '../kit/deployment/lab-engine.ts';
 import { blockOf, inlineOf } from '../kit/deployment/page-commands.ts';
 import { ReleaseFiles } from '../kit/deployment/release-files.ts';
-import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
+import { type ClusterTest, journey, report, requires, runOnServers, tags } from '../kit/journey.ts';
 import type { Person } from '../kit/person.ts';
 import { stunReturnsOurPort } from '../kit/servers/stun-request.ts';
 import { Program } from '../kit/versions/program.ts';
@@ -21,13 +21,12 @@ const PAGE = 'docs/operating/upgrade.md';
 
 type Test = ClusterTest<Deployment>;
 
-export const journey: Journey = {
-  name: 'release',
-  tier: 'nightly',
-  summary: 'the files of a release start, and upgrade released containers, which can go back',
-  missingRequirement: async () =>
-    (await Program.missingCommit(RELEASED)) ?? Deployment.missingRequirement(),
-  runStandalone: async (options, report) => {
+requires(async () => (await Program.missingCommit(RELEASED)) ?? Deployment.missingRequirement());
+
+journey(
+  'the files of a release start, and upgrade released containers, which can go back',
+  tags({ tier: 'nightly' }),
+  async () => {
     const engine = await LabEngine.start();
     try {
       await engine.makeReleaseBases();
@@ -35,16 +34,16 @@ export const journey: Journey = {
       const released = await ReleaseFiles.released(engine, RELEASED);
       report('  making the release of this clone');
       const current = await ReleaseFiles.current(engine);
-      await runOnServers(await current.start(engine), (it) => useNew(it, current), options, report);
+      await runOnServers(await current.start(engine), (it) => useNew(it, current));
       // That release has no Caddy in its files, and its operators have pulled this one.
       await engine.docker('tag', caddyImage(), 'caddy:2');
       const upgrade = (test: Test) => upgradeAndGoBack(test, released, current);
-      await runOnServers(await released.start(engine, UNTIL_READY), upgrade, options, report);
+      await runOnServers(await released.start(engine, UNTIL_READY), upgrade);
     } finally {
       await engine.stopUnlessItRan();
     }
   },
-};
+);
 
 async function useNew(test: Test, { directory, version }: ReleaseFiles): Promise<void> {
   const { cluster } = test;

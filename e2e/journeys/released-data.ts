@@ -6,7 +6,8 @@ import { AgentProcess, runCommand } from '@rockpool/desktop/testing';
 import { openProfile } from '../kit/browser/browser.ts';
 import { AgentDevice } from '../kit/desktop/agent-device.ts';
 import { digest } from '../kit/files/digest.ts';
-import type { BrowserTest, Journey } from '../kit/journey.ts';
+import { type BrowserTest, journey, tags } from '../kit/journey.ts';
+import { options } from '../kit/options.ts';
 import { Person } from '../kit/person.ts';
 import { Answers } from '../kit/released/answers.ts';
 import { linksInBackup } from '../kit/released/links-in-backup.ts';
@@ -19,12 +20,11 @@ import { RunningCluster } from '../kit/servers/cluster.ts';
 
 const SAVE_TIMEOUT_MS = 60_000;
 
-export const journey: Journey = {
-  name: 'released-data',
-  tier: 'ci',
-  summary: 'this version opens everything that released versions have stored',
-  runInBrowser: async (test) => {
-    const written = test.options.write === true ? await writeReleasedData(test) : undefined;
+journey(
+  'this version opens everything that released versions have stored',
+  tags({ tier: 'ci' }),
+  async ({ inBrowser: test }) => {
+    const written = options.write === true ? await writeReleasedData(test) : undefined;
     for (const commit of ReleasedData.commits()) {
       // Keep the name short: the path of a Unix socket has a length limit.
       const directory = await mkdtemp(join(tmpdir(), 'released-'));
@@ -35,7 +35,7 @@ export const journey: Journey = {
       }
     }
   },
-};
+);
 
 async function open(
   test: BrowserTest,

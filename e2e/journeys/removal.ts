@@ -1,25 +1,21 @@
-import { join } from 'node:path';
-import type { Journey } from '../kit/journey.ts';
+import { journey, tags } from '../kit/journey.ts';
+import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
 import { changeMember } from '../kit/pools/membership.ts';
 
 const AWAY = 'about:blank';
 const TEXT = 'The key is with the baker';
 
-export const journey: Journey = {
-  name: 'removal',
-  tier: 'nightly',
-  summary: 'an owner who was away removes a member, and what another one had read stays for all',
-  cluster: { nodes: 1 },
-  runOnCluster: async (test) => {
+journey(
+  'an owner who was away removes a member, and what another one had read stays for all',
+  tags({ tier: 'nightly' }),
+  async ({ onCluster: test }) => {
     const [ada, ben, cam] = [
       await test.person('ada'),
       await test.person('ben'),
       await test.person('cam'),
     ];
-    const { shotsDirectory } = test.options;
-    const shoot = (person: Person, name: string) =>
-      shotsDirectory && person.screenshot(join(shotsDirectory, `removal-${name}.png`));
+    const shoot = (person: Person, name: string) => keepShot(person, `removal-${name}`);
     const mark = ben.list('Messages').getByText(/^Others may not see this/);
     const pool = await test.step('three people are in a pool', async () => {
       await ada.createAccount(await test.cluster.firstAdminLink());
@@ -73,4 +69,4 @@ export const journey: Journey = {
       await note.waitFor({ state: 'detached' });
     });
   },
-};
+);

@@ -1,7 +1,4 @@
 import assert from 'node:assert/strict';
-import { mkdir, mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { decodePush, encodePushWithRecords } from '@rockpool/protocol/push';
 import { PushServiceStub } from '@rockpool/protocol/testing';
 import { accessibilityFaults } from '../kit/browser/accessibility.ts';
@@ -9,12 +6,13 @@ import { openProfile } from '../kit/browser/browser.ts';
 import { anotherTab, choosePool } from '../kit/browser/web-app.ts';
 import { NotifiedBrowser } from '../kit/devices/notified-browser.ts';
 import { findHorizontalScrolling } from '../kit/gallery/gallery.ts';
-import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
+import { type ClusterTest, journey, runOnServers, tags } from '../kit/journey.ts';
 import { chooseLive } from '../kit/live/audience.ts';
 import { useCounterCamera } from '../kit/live/counter-camera.ts';
+import { keepShot } from '../kit/options.ts';
 import { Person } from '../kit/person.ts';
 import { RunningCluster } from '../kit/servers/cluster.ts';
-import { becomes } from '../kit/waiting.ts';
+import { becomes, expect } from '../kit/waiting.ts';
 
 interface Scene {
   readonly test: ClusterTest;
@@ -24,23 +22,16 @@ interface Scene {
   readonly browser: NotifiedBrowser;
 }
 
-export const journey: Journey = {
-  name: 'ringing',
-  tier: 'nightly',
-  summary: 'a call rings in one tab and in a closed browser, and is declined, missed and accepted',
-  async runStandalone(options, report) {
-    const stub = await PushServiceStub.start();
-    const directory = await mkdtemp(join(tmpdir(), 'rockpool-ringing-'));
-    try {
-      const env = { ROCKPOOL_PUSH_SERVICES: stub.origin };
-      const cluster = await RunningCluster.start({ nodes: 1, env });
-      await runOnServers(cluster, (test) => run(test, stub, directory), options, report);
-    } finally {
-      await stub.close();
-      await rm(directory, { recursive: true, force: true });
-    }
+journey(
+  'a call rings in one tab and in a closed browser, and is declined, missed and accepted',
+  tags({ tier: 'nightly' }),
+  async ({ directory, running }) => {
+    const stub = running.adopt(await PushServiceStub.start(), (it) => it.close());
+    const env = { ROCKPOOL_PUSH_SERVICES: stub.origin };
+    const cluster = await RunningCluster.start({ nodes: 1, env });
+    await runOnServers(cluster, (test) => run(test, stub, directory));
   },
-};
+);
 
 async function run(test: ClusterTest, stub: PushServiceStub, directory: string): Promise<void> {
   // Private windows have no notifications.
@@ -49,9 +40,7 @@ async function run(test: ClusterTest, stub: PushServiceStub, directory: string):
   const browser = await NotifiedBrowser.attach(profile, test.cluster.origin, stub);
   const ada = await test.person('ada', { viewport: { width: 1280, height: 800 } });
   const ben = await Person.in(profile, 'ben');
-  const { name, complaints } = ben;
-  const screenshot = (path: string) => ben.screenshot(path);
-  test.addParticipant({ name, complaints, screenshot, close: () => profile.close() });
+  test.defer(() => profile.close());
   await test.step('two people are in a pool, and one reads elsewhere', async () => {
     await ada.createAccount(await test.cluster.firstAdminLink());
     await ada.createPool('Harbour');
@@ -116,15 +105,15 @@ async function whileOpen({ test, ada, ben, browser }: Scene): Promise<void> {
     await dialogOf(ben).getByText('is calling Harbour').waitFor();
     await ada.page.getByRole('status').getByText('Ringing…').waitFor();
     await becomes(() => tonesOf(ben), 1);
-    assert.match(await ben.page.title(), /Incoming call/);
-    await looksRight(test, ben, 'dialog');
+    await expect(ben.page).toHaveTitle(/Incoming call/);
+    await looksRight(ben, 'dialog');
     await ben.press('Decline');
     await ada.page
       .getByRole('status')
       .getByText(/Ben.* has declined/)
       .waitFor();
     await becomes(() => tonesOf(ben), 0);
-    await looksRight(test, ada, 'declined');
+    await looksRight(ada, 'declined');
     await ada.press('Hang up');
   });
   await test.step('it rings in one tab, until the caller gives up', async () => {
@@ -144,22 +133,22 @@ async function whileOpen({ test, ada, ben, browser }: Scene): Promise<void> {
   await test.step('the missed call is called back, and accepted', async () => {
     await choosePool(ben, 'Harbour');
     await ben.page.getByRole('main').getByText('Missed call', { exact: true }).waitFor();
-    await looksRight(test, ben, 'missed');
+    await looksRight(ben, 'missed');
     await ben.button('Call back').last().click();
     await ada.press('Accept');
     await areConnected(ada, ben);
     await becomes(() => tonesOf(ben), 0);
     await ada.press('Back to the messages');
     await ada.button('Enlarge the call').waitFor();
-    assert.equal(await ada.list('People in the call').count(), 0);
-    await looksRight(test, ada, 'small');
+    await expect(ada.list('People in the call')).toHaveCount(0);
+    await looksRight(ada, 'small');
     for (const person of [ada, ben]) await person.press('Hang up');
   });
   await test.step('a video call says so, and is accepted with the camera on', async () => {
     await chooseLive(ben, 'Start a video call');
     await ben.press('Start the call');
     await ada.page.getByRole('dialog', { name: 'Incoming video call' }).waitFor();
-    await looksRight(test, ada, 'video');
+    await looksRight(ada, 'video');
     await ada.press('Accept with video');
     await ben.page.locator('.call-tile:not([data-look]) video').waitFor();
     for (const person of [ada, ben]) await person.press('Hang up');
@@ -204,7 +193,7 @@ async function whileClosed({ test, stub, ada, ben, browser }: Scene): Promise<vo
   });
 }
 
-async function looksRight({ options }: ClusterTest, person: Person, name: string): Promise<void> {
+async function looksRight(person: Person, name: string): Promise<void> {
   const { page } = person;
   for (const [width, colorScheme] of [
     [390, 'dark'],
@@ -213,9 +202,7 @@ async function looksRight({ options }: ClusterTest, person: Person, name: string
     await page.setViewportSize({ width, height: 800 });
     await page.emulateMedia({ colorScheme, reducedMotion: 'reduce' });
     assert.deepEqual(await page.evaluate(findHorizontalScrolling), []);
-    if (options.shotsDirectory === undefined) continue;
-    await mkdir(options.shotsDirectory, { recursive: true });
-    await person.screenshot(join(options.shotsDirectory, `ringing-${name}-${width}.png`));
+    await keepShot(person, `ringing-${name}-${width}`);
   }
   assert.deepEqual(await accessibilityFaults(page), []);
 }

@@ -20,7 +20,9 @@ import {
   scrollLongConversation,
   waitForScroll,
 } from '../kit/gallery/scroll-checks.ts';
-import type { BrowserTest, Journey } from '../kit/journey.ts';
+import { type BrowserTest, journey, tags } from '../kit/journey.ts';
+import { options } from '../kit/options.ts';
+import { expect } from '../kit/waiting.ts';
 
 const WIDE = { width: 1280, height: 800 };
 const NARROW = { width: 360, height: 740 };
@@ -156,19 +158,18 @@ const DIALOGS: readonly DialogCase[] = [
   },
 ];
 
-export const journey: Journey = {
-  name: 'screens',
-  tier: 'nightly',
-  summary:
-    'every screen in light, dark, 360 px and German: errors, WCAG 2.2 AA, keyboard, horizontal scrolling',
-  browser: { hasBriefPages: true },
-  runInBrowser: async (test) => {
+journey.use({ browserOptions: { hasBriefPages: true } });
+
+journey(
+  'every screen in light, dark, 360 px and German: errors, WCAG 2.2 AA, keyboard, horizontal scrolling',
+  tags({ tier: 'nightly' }),
+  async ({ inBrowser: test }) => {
     const gallery = await test.step('the gallery opens', () => Gallery.open());
     try {
       const german = await gallery.visit(test.browser, GERMAN);
       await testInLanguage(test, german, GERMAN, 'de');
       await german.close();
-      const others = test.options.shotsDirectory === undefined ? [] : OTHER_APPEARANCES;
+      const others = options.shotsDirectory === undefined ? [] : OTHER_APPEARANCES;
       for (const appearance of [...APPEARANCES, ...others]) {
         await testScreens(test, gallery, appearance);
       }
@@ -176,7 +177,7 @@ export const journey: Journey = {
       await gallery.close();
     }
   },
-};
+);
 
 async function testInLanguage(
   test: BrowserTest,
@@ -184,7 +185,7 @@ async function testInLanguage(
   appearance: Appearance,
   language: string,
 ): Promise<void> {
-  const takeScreenshot = screenshotTaker(visit.page, test.options.shotsDirectory, appearance);
+  const takeScreenshot = screenshotTaker(visit.page, options.shotsDirectory, appearance);
   const { width } = appearance.viewport;
   await test.step(`everyday screens by keyboard, ${appearance.name}, ${width} px`, async () => {
     assert.deepEqual(await everydayFaults(visit, language, takeScreenshot), []);
@@ -211,7 +212,7 @@ async function testScreens(
   appearance: Appearance,
 ): Promise<void> {
   const visit = await gallery.visit(test.browser, appearance);
-  const takeScreenshot = screenshotTaker(visit.page, test.options.shotsDirectory, appearance);
+  const takeScreenshot = screenshotTaker(visit.page, options.shotsDirectory, appearance);
   const { width } = appearance.viewport;
   await testInLanguage(test, visit, appearance, 'en');
   await test.step(`the dialogs, ${appearance.name}, ${width} px`, async () => {
@@ -374,11 +375,11 @@ async function useKeyboard(visit: GalleryVisit): Promise<void> {
   await page.keyboard.type('first');
   await page.keyboard.press('Shift+Enter');
   await page.keyboard.type('second');
-  assert.equal(await field.inputValue(), 'first\nsecond');
+  await expect(field).toHaveValue('first\nsecond');
   await page.keyboard.press('Enter');
   // Sending always fails in the gallery. The error shows that Enter tried to send the message.
   const unsent = page.getByRole('list', { name: 'Being sent' });
   await unsent.getByRole('alert').getByText('The servers cannot agree').waitFor();
   await unsent.getByText('first second').waitFor();
-  assert.equal(await field.inputValue(), '');
+  await expect(field).toHaveValue('');
 }

@@ -1,21 +1,20 @@
 import assert from 'node:assert/strict';
 import { choosePool } from '../kit/browser/web-app.ts';
-import type { BrowserTest, Journey } from '../kit/journey.ts';
+import { type BrowserTest, journey, tags } from '../kit/journey.ts';
 import { act, message } from '../kit/messages/message-actions.ts';
 import { isAtMessage } from '../kit/messages/search-steps.ts';
 import type { Person } from '../kit/person.ts';
 import { changeMember } from '../kit/pools/membership.ts';
+import { expect } from '../kit/waiting.ts';
 
 const NAME = 'ليلى';
 /** More than the search shows at first. */
 const NOTES = 55;
 
-export const journey: Journey = {
-  name: 'search-results',
-  tier: 'nightly',
-  summary: 'results in long messages, older results, and people who have left',
-  cluster: { nodes: 1 },
-  runOnCluster: async (test) => {
+journey(
+  'results in long messages, older results, and people who have left',
+  tags({ tier: 'nightly' }),
+  async ({ onCluster: test }) => {
     const [ada, layla] = [await test.person('ada'), await test.person('layla')];
     const dialog = ada.page.getByRole('dialog');
     await ada.createAccount(await test.cluster.firstAdminLink());
@@ -57,7 +56,7 @@ export const journey: Journey = {
       await ada.page
         .locator('.pool-rail-newest', { hasText: 'slip' })
         .waitFor({ state: 'detached' });
-      assert.equal(await ada.list('Results').count(), 0);
+      await expect(ada.list('Results')).toHaveCount(0);
       await ada.press('Close');
     });
     await test.step('the filter offers a person who has left', async () => {
@@ -70,7 +69,7 @@ export const journey: Journey = {
     });
     assert.deepEqual(ada.complaints, []);
   },
-};
+);
 
 async function historyStep(test: BrowserTest, ada: Person, layla: Person): Promise<void> {
   await test.step('the history of files isolates a name, and forgets a deleted file', async () => {

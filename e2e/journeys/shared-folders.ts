@@ -15,7 +15,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AgentDevice } from '../kit/desktop/agent-device.ts';
 import { digest } from '../kit/files/digest.ts';
-import type { ClusterTest, Journey } from '../kit/journey.ts';
+import { type ClusterTest, journey, requires, tags } from '../kit/journey.ts';
 import { forwardPort } from '../kit/network/forward-port.ts';
 import { NetworkNamespaces } from '../kit/network/network-namespaces.ts';
 
@@ -26,13 +26,12 @@ const SLOW_CABLE = ['tbf', 'rate', '100mbit', 'burst', '64kb', 'latency', '50ms'
 const WAIT_MAX_MS = 120_000;
 const POLL_MS = 50;
 
-export const journey: Journey = {
-  name: 'shared-folders',
-  tier: 'nightly',
-  summary: 'two agents keep a folder the same while their cable is pulled and put back',
-  missingRequirement: () =>
-    NetworkNamespaces.missingRequirement([{ program: 'tc', from: 'iproute2' }]),
-  runOnCluster: async (test) => {
+requires(() => NetworkNamespaces.missingRequirement([{ program: 'tc', from: 'iproute2' }]));
+
+journey(
+  'two agents keep a folder the same while their cable is pulled and put back',
+  tags({ tier: 'nightly' }),
+  async ({ onCluster: test }) => {
     await using opened = new AsyncDisposableStack();
     const spaces = opened.adopt(await NetworkNamespaces.open('folders'), (it) => it.remove());
     for (const side of SIDES) await spaces.add(side);
@@ -56,7 +55,7 @@ export const journey: Journey = {
     };
     await runSteps(test, await add(0), await add(1), setCable);
   },
-};
+);
 
 async function runSteps(
   test: ClusterTest,

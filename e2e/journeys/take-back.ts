@@ -1,22 +1,21 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { accessibilityFaults } from '../kit/browser/accessibility.ts';
 import { openProfile } from '../kit/browser/browser.ts';
-import type { ClusterTest, Journey } from '../kit/journey.ts';
+import { type ClusterTest, journey, tags } from '../kit/journey.ts';
 import { Person } from '../kit/person.ts';
 import { canary, searchCanaries } from '../kit/privacy/canary.ts';
+import { expect } from '../kit/waiting.ts';
 
 /** Time within which connected devices drop one that was removed. */
 const DROPPED_MS = 2_000;
 
-export const journey: Journey = {
-  name: 'take-back',
-  tier: 'nightly',
-  summary:
-    'a second passkey, a removed device, a paper key, a locked browser, and a sign-out that leaves nothing on the disk',
-  runOnCluster: async (test) => {
+journey(
+  'a second passkey, a removed device, a paper key, a locked browser, and a sign-out that leaves nothing on the disk',
+  tags({ tier: 'nightly' }),
+  async ({ onCluster: test }) => {
     const ada = await test.person('ada');
     const ben = await test.person('ben');
     const laptop = await test.person('laptop');
@@ -50,7 +49,7 @@ export const journey: Journey = {
       await ada.press('Close');
       await ada.say('the laptop is gone');
       await ben.reads('the laptop is gone');
-      assert.equal(await ben.list('Messages').getByText('written by a thief').count(), 0);
+      await expect(ben.list('Messages').getByText('written by a thief')).toHaveCount(0);
     });
     await test.step('a borrowed computer forgets everything at a reload', async () => {
       const borrowed = await test.person('borrowed computer');
@@ -70,7 +69,7 @@ export const journey: Journey = {
     await test.step('the paper key brings back who has lost every passkey', () =>
       comeBackByPaper(test, ada));
     await test.step('a locked browser stores nothing readable, and opens only with the passkey', () =>
-      lockProfile(test, ada));
+      lockProfile(ada));
     await test.step('the passkey of a closed account is not offered any more', async () => {
       await openDevices(ben);
       await ben.press('Close my account');
@@ -80,9 +79,9 @@ export const journey: Journey = {
       assert.deepEqual(await ben.passkeys.credentials(), []);
     });
     await test.step('signing out leaves nothing in the files of the browser', () =>
-      signOutFromProfile(test, ada));
+      signOutFromProfile(ada));
   },
-};
+);
 
 /** Some authenticators answer so when the prompt lists their passkey. */
 function answerWithoutUser(): void {
@@ -165,8 +164,8 @@ async function comeBackByPaper(test: ClusterTest, ada: Person): Promise<void> {
   await ada.reads('still here');
 }
 
-async function lockProfile(test: ClusterTest, owner: Person): Promise<void> {
-  await inProfile(test, 'locked guest', async (guest, directory) => {
+async function lockProfile(owner: Person): Promise<void> {
+  await inProfile('locked guest', async (guest, directory) => {
     await guest.joinAsNewcomer(await owner.invite());
     await guest.say('before the lock');
     await owner.reads('before the lock');
@@ -176,8 +175,8 @@ async function lockProfile(test: ClusterTest, owner: Person): Promise<void> {
     await guest.press('Lock with your passkey');
     await guest.button('Unlock with your passkey').waitFor();
     assert.deepEqual(await accessibilityFaults(guest.page), []);
-    assert.equal(await guest.page.title(), 'Rockpool');
-    assert.equal(await guest.page.getByText('Tide tables').count(), 0);
+    await expect(guest.page).toHaveTitle('Rockpool');
+    await expect(guest.page.getByText('Tide tables')).toHaveCount(0);
 
     await guest.press('Unlock with your passkey');
     await guest.reads('before the lock');
@@ -201,7 +200,7 @@ async function lockProfile(test: ClusterTest, owner: Person): Promise<void> {
     await addSecurityKey(guest);
     await guest.page.getByText('Locks this browser. To remove it, turn the lock off').waitFor();
     await guest.button('Remove passkey 2').waitFor();
-    assert.equal(await guest.button('Remove passkey 1').count(), 0);
+    await expect(guest.button('Remove passkey 1')).toHaveCount(0);
     await guest.press('Turn the lock off');
     await guest.press('Turn off with a passkey');
     await guest.reads(message);
@@ -220,11 +219,10 @@ async function lockProfile(test: ClusterTest, owner: Person): Promise<void> {
   });
 }
 
-async function signOutFromProfile(test: ClusterTest, owner: Person): Promise<void> {
+async function signOutFromProfile(owner: Person): Promise<void> {
   const secrets = [canary('message'), canary('name')];
   const [message = '', name = ''] = secrets;
   const afterwards = await inProfile(
-    test,
     'guest',
     async (guest, directory) => {
       await guest.joinAsNewcomer(await owner.invite());
@@ -245,7 +243,6 @@ async function signOutFromProfile(test: ClusterTest, owner: Person): Promise<voi
 
 /** Opens a browser whose profile is on the disk, and calls `search` after it was closed. */
 async function inProfile<T>(
-  test: ClusterTest,
   name: string,
   use: (person: Person, directory: string) => Promise<void>,
   search?: (directory: string) => Promise<T>,
@@ -255,18 +252,7 @@ async function inProfile<T>(
     const context = await openProfile(directory);
     try {
       const person = await Person.in(context, name);
-      // The browser is closed before a failure is reported.
-      await use(person, directory).catch(async (error: unknown) => {
-        const picture = await person.page.screenshot().catch(() => '');
-        const screenshot = (path: string) => writeFile(path, picture);
-        test.addParticipant({
-          name,
-          complaints: person.complaints,
-          screenshot,
-          close: async () => {},
-        });
-        throw error;
-      });
+      await use(person, directory);
     } finally {
       await context.close();
     }

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
-import type { Journey } from '../kit/journey.ts';
+import { journey, tags } from '../kit/journey.ts';
+import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
+import { expect } from '../kit/waiting.ts';
 
 const AWAY = 'about:blank';
 const PHONE = { width: 390, height: 700 };
@@ -10,16 +11,12 @@ const MISSED = 24;
 /** Longer than a row must be on the screen. */
 const READING_MS = 1_000;
 
-export const journey: Journey = {
-  name: 'unread',
-  tier: 'nightly',
-  summary: 'people who come at different times are led to what they have not had on the screen',
-  cluster: { nodes: 1 },
-  runOnCluster: async (test) => {
+journey(
+  'people who come at different times are led to what they have not had on the screen',
+  tags({ tier: 'nightly' }),
+  async ({ onCluster: test }) => {
     const [ada, ben] = [await test.person('ada'), await test.person('ben')];
-    const { shotsDirectory } = test.options;
-    const shoot = (person: Person, name: string) =>
-      shotsDirectory && person.screenshot(join(shotsDirectory, `unread-${name}.png`));
+    const shoot = (person: Person, name: string) => keepShot(person, `unread-${name}`);
     const pool = await test.step('Ben writes while nobody is there', async () => {
       await ada.createAccount(await test.cluster.firstAdminLink());
       await ada.createPool('Hill walkers');
@@ -76,11 +73,11 @@ export const journey: Journey = {
       await isInSight(ben, 'See you');
       await ada.say('Bring boots');
       await isInSight(ben, 'Bring boots');
-      assert.equal(await ben.list('Messages').getByText('New messages').count(), 0);
+      await expect(ben.list('Messages').getByText('New messages')).toHaveCount(0);
       await ben.page.waitForFunction(() => !/^\(/.test(document.title));
     });
   },
-};
+);
 
 async function lineIsAt(person: Person, text: string): Promise<void> {
   await person

@@ -1,7 +1,7 @@
 // Upgrades a cluster of a released version while released and current clients use it.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
+import { type ClusterTest, journey, report, requires, runOnServers, tags } from '../kit/journey.ts';
 import { linksInBackup } from '../kit/released/links-in-backup.ts';
 import { FIRST_RELEASE, ReleasedData } from '../kit/released/released-data.ts';
 import { Device } from '../kit/versions/device.ts';
@@ -30,15 +30,15 @@ interface VersionsTest {
   readonly report: (line: string) => void;
 }
 
-export const journey: Journey = {
-  name: 'versions',
-  tier: 'ci',
-  summary: 'a released cluster is upgraded while released and current clients use it',
-  missingRequirement: async () => {
-    const missing = await Promise.all(ReleasedData.commits().map(Program.missingCommit));
-    return missing.find((sentence) => sentence !== undefined);
-  },
-  runStandalone: async (options, report) => {
+requires(async () => {
+  const missing = await Promise.all(ReleasedData.commits().map(Program.missingCommit));
+  return missing.find((sentence) => sentence !== undefined);
+});
+
+journey(
+  'a released cluster is upgraded while released and current clients use it',
+  tags({ tier: 'ci' }),
+  async () => {
     const current = await Program.current();
     for (const commit of ReleasedData.commits()) {
       report(`  ${commit}: building it takes minutes, once`);
@@ -46,10 +46,10 @@ export const journey: Journey = {
       const cluster = await MixedCluster.start(released);
       const run = (test: ClusterTest<MixedCluster>) =>
         runSteps({ test, released, current, report, isLevel1: commit === FIRST_RELEASE });
-      await runOnServers(cluster, run, options, report);
+      await runOnServers(cluster, run);
     }
   },
-};
+);
 
 async function runSteps(versions: VersionsTest): Promise<void> {
   const { test, released } = versions;
@@ -156,7 +156,7 @@ async function exchange(
   await useNewKinds(test, current, pool);
   await test.step('everything still arrives, once', () => assertAllArrives(pool));
   await test.step('current devices name the older ones', () => assertOlderAreNamed(pool));
-  await test.step('a quiet pool sends nothing', () => assertQuiet(test, pool));
+  await test.step('a quiet pool sends nothing', () => assertQuiet(pool));
   await test.step('released devices show the texts of answers', () => converseWithReleased(pool));
   await test.step('devices of both versions join a pool of the current page', async () => {
     await eva.person.createPool('Shells');

@@ -11,9 +11,11 @@ import { PHONE } from '../kit/browser/touch-checks.ts';
 import { AgentDevice } from '../kit/desktop/agent-device.ts';
 import { smallPicture } from '../kit/files/picture.ts';
 import { findHorizontalScrolling } from '../kit/gallery/gallery.ts';
-import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
+import { type ClusterTest, journey, requires, runOnServers, tags } from '../kit/journey.ts';
 import { messageSays } from '../kit/messages/message-actions.ts';
+import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
+import { expect } from '../kit/waiting.ts';
 import { StandIns, withStandIns } from '../kit/webkit/stand-ins.ts';
 import { ENTER_KEY, until, WebKit } from '../kit/webkit/webkit.ts';
 
@@ -40,13 +42,13 @@ interface Scene {
   shoot(name: string): Promise<void>;
 }
 
-export const journey: Journey = {
-  name: 'webkit',
-  tier: 'nightly',
-  summary: 'somebody joins, writes and sees photos in WebKit; a browser that is too old is told so',
-  missingRequirement: () => WebKit.missingRequirement(),
-  runStandalone: async (options, report) => runOnServers(await startNode(), run, options, report),
-};
+requires(() => WebKit.missingRequirement());
+
+journey(
+  'somebody joins, writes and sees photos in WebKit; a browser that is too old is told so',
+  tags({ tier: 'nightly' }),
+  async () => runOnServers(await startNode(), run),
+);
 
 /** One node that serves a build with the stand-ins. */
 async function startNode() {
@@ -80,9 +82,8 @@ async function run(test: Test): Promise<void> {
   const screenshot = (path: string) => webkit.screenshot(path);
   const close = () => standIns.stop().finally(() => webkit.close());
   test.addParticipant({ name, complaints, screenshot, close });
-  const { shotsDirectory } = test.options;
   const shoot = async (shot: string) => {
-    if (shotsDirectory) await screenshot(join(shotsDirectory, `webkit-${shot}.png`));
+    await keepShot({ screenshot }, `webkit-${shot}`);
   };
   const scene = { test, ada, webkit, shoot };
   await test.step('somebody joins in WebKit, by an invite from Chromium', async () => {
@@ -159,7 +160,7 @@ async function cannotStoreFiles({ test, ada }: Scene): Promise<void> {
 async function useWindow({ test, ada, webkit, shoot }: Scene): Promise<void> {
   const desk = await AgentDevice.create();
   const close = () => desk.leave();
-  test.addParticipant({ name: 'agent', complaints: [], screenshot: async () => {}, close });
+  test.defer(close);
   await test.step('in the window of an agent, WebKit shows a photo and sends one', async () => {
     await desk.joinAccount(ada, 2);
     const { out, code, errors } = await desk.agent.run(['open', '--print']);
@@ -168,7 +169,10 @@ async function useWindow({ test, ada, webkit, shoot }: Scene): Promise<void> {
     await webkit.reads('back again');
     await ada.drop('seal.png', 'image/png', smallPicture());
     const isDrawn = () => document.querySelector<HTMLImageElement>('.entry img')?.naturalWidth;
-    await until('the photo is drawn', async () => assert.ok(await webkit.evaluate(isDrawn)));
+    await until(
+      'the photo is drawn',
+      async () => await expect.poll(() => webkit.evaluate(isDrawn)).toBeTruthy(),
+    );
     const path = join(desk.directory, 'crab.png');
     await writeFile(path, Buffer.concat([smallPicture(), Buffer.of(0)]));
     await webkit.type(FILE_FIELD, path);
@@ -187,7 +191,6 @@ async function isTooOld(test: Test): Promise<void> {
     await old.page.getByRole('listitem').getByText('Safari 17.4').waitFor();
     assert.deepEqual(await accessibilityFaults(old.page), []);
     assert.deepEqual(old.complaints, []);
-    const { shotsDirectory } = test.options;
-    if (shotsDirectory) await old.screenshot(join(shotsDirectory, 'webkit-too-old.png'));
+    await keepShot(old, 'webkit-too-old');
   });
 }

@@ -9,12 +9,14 @@ import { AgentDevice } from '../kit/desktop/agent-device.ts';
 import { Desktop } from '../kit/desktop/desktop.ts';
 import { digest } from '../kit/files/digest.ts';
 import { previewSteps } from '../kit/files/preview-steps.ts';
-import type { ClusterTest, Journey } from '../kit/journey.ts';
+import { type ClusterTest, journey, tags } from '../kit/journey.ts';
 import { broadcastCounter, chooseLive } from '../kit/live/audience.ts';
 import { BoardPage } from '../kit/live/board-page.ts';
 import { CounterReader, useCounterCamera } from '../kit/live/counter-camera.ts';
 import { isAudible } from '../kit/live/sound.ts';
+import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
+import { expect } from '../kit/waiting.ts';
 
 const POOL = 'Harbour';
 const FILE_BYTES = 3_000_000;
@@ -31,11 +33,10 @@ interface Scene {
   shoot(person: Person, name: string): Promise<void>;
 }
 
-export const journey: Journey = {
-  name: 'window',
-  tier: 'ci',
-  summary: 'rockpool open shows the agent in a window: messages, files, calls and links',
-  runOnCluster: async (test) => {
+journey(
+  'rockpool open shows the agent in a window: messages, files, calls and links',
+  tags({ tier: 'ci' }),
+  async ({ onCluster: test }) => {
     const desk = await AgentDevice.create();
     const desktop = await Desktop.start(desk.directory);
     const [ada, ben] = [await test.person('ada'), await test.person('ben')];
@@ -44,24 +45,16 @@ export const journey: Journey = {
       await desk.agent.run(['open', '--quit']);
       await desk.leave();
     };
-    test.addParticipant({ name: 'desktop', complaints: [], screenshot: async () => {}, close });
+    test.defer(close);
     let windows = 0;
     const open = async (...args: string[]) => {
       const opened = await desk.agent.run(['open', ...args], { env: desktop.env });
       assert.equal(opened.code, 0, opened.errors);
       const window = await desktop.newWindow(`window-${++windows}`);
-      const { name, complaints } = window;
-      test.addParticipant({
-        name,
-        complaints,
-        screenshot: (path) => window.screenshot(path),
-        close: async () => {},
-      });
       return window;
     };
-    const { shotsDirectory } = test.options;
     const shoot = async (person: Person, name: string) => {
-      if (shotsDirectory) await person.screenshot(join(shotsDirectory, `window-${name}.png`));
+      await keepShot(person, `window-${name}`);
     };
     const scene = { test, ben, desk, desktop, open, shoot };
     await test.step('without an account, the command says how to get one', async () => {
@@ -92,7 +85,7 @@ export const journey: Journey = {
     await notify(scene, window);
     await stop(scene, window);
   },
-};
+);
 
 async function converse({ test, ben, desk, desktop, shoot }: Scene, window: Person): Promise<void> {
   const { page } = window;
@@ -104,7 +97,7 @@ async function converse({ test, ben, desk, desktop, shoot }: Scene, window: Pers
     await window.reads('see you at the Café');
     await window.reload();
     await window.reads('see you at the Café');
-    assert.equal(await window.messageField.inputValue(), 'not sent yet');
+    await expect(window.messageField).toHaveValue('not sent yet');
     await window.messageField.clear();
   });
   await test.step('the window connects again when its socket breaks', async () => {
@@ -281,7 +274,7 @@ async function stop({ test, desk, open, shoot }: Scene, window: Person): Promise
     const [place] = new URL(window.page.url()).hash.split('?');
     const next = await open(`${test.cluster.origin}/${place}`);
     const field = next.page.getByRole('textbox', { name: 'Nachricht', exact: true });
-    assert.equal(await field.inputValue(), 'for later');
+    await expect(field).toHaveValue('for later');
   });
 }
 

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import * as fs from 'node:fs';
-import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { AgentDevice } from '../kit/desktop/agent-device.ts';
@@ -11,7 +10,7 @@ import { Debian13 } from '../kit/desktop/debian-13.ts';
 import { PROFILE, Wine, type WineProgram } from '../kit/desktop/wine.ts';
 import * as pairing from '../kit/devices/device-pairing.ts';
 import { isOnPath } from '../kit/is-on-path.ts';
-import { type ClusterTest, type Journey, runOnServers } from '../kit/journey.ts';
+import { type ClusterTest, journey, requires, runOnServers, tags } from '../kit/journey.ts';
 import type { Servers } from '../kit/servers/servers.ts';
 import { becomes } from '../kit/waiting.ts';
 
@@ -36,40 +35,33 @@ interface Scene {
   readonly linux: AgentDevice;
 }
 
-export const journey: Journey = {
-  name: 'windows',
-  tier: 'nightly',
-  summary: 'the setup program, three nodes and an agent under Wine, with an agent on Linux',
-  missingRequirement: async () =>
-    (await isOnPath('makensis'))
-      ? Debian13.missingRequirement()
-      : 'there is no makensis command; the Debian package nsis brings it',
-  async runStandalone(options, report) {
-    await using opened = new AsyncDisposableStack();
-    const directory = fs.mkdtempSync(join(tmpdir(), 'rockpool-windows-'));
-    opened.defer(() => fs.rmSync(directory, { recursive: true, force: true }));
+requires(async () =>
+  (await isOnPath('makensis'))
+    ? Debian13.missingRequirement()
+    : 'there is no makensis command; the Debian package nsis brings it',
+);
+
+journey(
+  'the setup program, three nodes and an agent under Wine, with an agent on Linux',
+  tags({ tier: 'nightly' }),
+  async ({ directory, running }) => {
     const setup = process.env['ROCKPOOL_TEST_WINDOWS_SETUP'] ?? (await buildSetup(directory));
-    const debian = opened.adopt(await Debian13.start([directory]), (it) => it.stop());
+    const debian = running.adopt(await Debian13.start([directory]), (it) => it.stop());
     // WebRTC does not use loopback addresses.
     const cable = 'ip link add one type veth peer two; ip address add 10.77.0.1/24 dev one';
     await run(...debian.network, 'sh', '-ec', `${cable}; ip link set one up; ip link set two up`);
     const wine = await Wine.start(debian, directory);
     fs.copyFileSync(setup, wine.onLinux(SETUP));
-    const linux = opened.adopt(await AgentDevice.create(debian.network), (it) => it.leave());
+    const linux = running.adopt(await AgentDevice.create(debian.network), (it) => it.leave());
     const programs: WineProgram[] = [];
     const lastWords = async () =>
       [...programs.map((it) => it.output), ...nodeLogs(wine)]
         .map((it) => it.slice(-3000))
         .join('\n');
     const servers = { trustedKeys: [], enter: debian.network, lastWords, discard: async () => {} };
-    await runOnServers(
-      servers,
-      (test) => runSteps({ test, wine, linux }, programs),
-      options,
-      report,
-    );
+    await runOnServers(servers, (test) => runSteps({ test, wine, linux }, programs));
   },
-};
+);
 
 async function runSteps(scene: Scene, programs: WineProgram[]): Promise<void> {
   const { test, wine, linux } = scene;

@@ -5,19 +5,19 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { slowUploads } from '../kit/browser/brief-states.ts';
 import { digest } from '../kit/files/digest.ts';
-import type { ClusterTest, Journey } from '../kit/journey.ts';
+import { type ClusterTest, journey, tags } from '../kit/journey.ts';
 import { assertNoCanarySent } from '../kit/privacy/assert-no-canary-sent.ts';
 import { canary } from '../kit/privacy/canary.ts';
 
 const FILE_BYTES = 32 * 1024 * 1024;
 const TRANSFER_TIMEOUT_MS = 90_000;
 
-export const journey: Journey = {
-  name: 'without-servers',
-  tier: 'nightly',
-  summary:
-    'messages and a transfer continue while all servers are down; a new device receives the history',
-  runOnCluster: async (test) => {
+journey.use({ clusterOptions: { nodes: 3 } });
+
+journey(
+  'messages and a transfer continue while all servers are down; a new device receives the history',
+  tags({ tier: 'nightly' }),
+  async ({ onCluster: test }) => {
     const directory = await mkdtemp(join(tmpdir(), 'rockpool-file-'));
     try {
       await runSteps(test, directory);
@@ -25,7 +25,7 @@ export const journey: Journey = {
       await rm(directory, { recursive: true, force: true });
     }
   },
-};
+);
 
 async function runSteps(test: ClusterTest, directory: string): Promise<void> {
   const { cluster } = test;

@@ -1,12 +1,11 @@
-// A journey is an end-to-end test that `npm run e2e` runs by its name. Most of them use real browsers and a real cluster.
-// This file starts both, measures each step, and takes screenshots after a failure.
-import { mkdtemp } from 'node:fs/promises';
+// A journey is a test of Playwright Test. These fixtures give it a browser, a cluster and people.
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { test as base, type TestDetails } from '@playwright/test';
 import type { Browser, BrowserContextOptions } from 'playwright-core';
 import { type BrowserOptions, openBrowser } from './browser/browser.ts';
 import { openBrowserIn } from './browser/namespace-browser.ts';
-import { Deployment } from './deployment/deployment.ts';
 import { Person } from './person.ts';
 import type { Places } from './privacy/canary.ts';
 import { type ClusterOptions, RunningCluster } from './servers/cluster.ts';
@@ -14,97 +13,80 @@ import type { Servers } from './servers/servers.ts';
 
 const STEP_TIMEOUT_MS = 300_000;
 
-export type Journey = ClusterJourney | DeploymentJourney | StandaloneJourney | ScreenJourney;
-
-/** `.ci/run` runs the journeys of the first tier for each change, and `npm run nightly` those of the second. */
-export const TIERS = ['ci', 'nightly'] as const;
-
-interface Named {
-  readonly name: string;
-  /** `nightly` is for journeys that need containers or port 8080, or for which `.ci/run` has no time. */
-  readonly tier: (typeof TIERS)[number];
-  /** One sentence for `--list`. */
-  readonly summary: string;
-  /** Resolves to one sentence if this machine lacks something that the journey needs. */
-  missingRequirement?(): Promise<string | undefined>;
+interface Fixtures {
+  clusterOptions: ClusterOptions;
+  /** A new cluster, and the browser that all journeys share. */
+  onCluster: ClusterTest;
+  inBrowser: BrowserTest;
+  /** A temporary directory, whose path is short enough for Unix sockets. */
+  directory: string;
+  /** Ends what a journey has started, also after a timeout, and after the screenshots of a failure. */
+  running: AsyncDisposableStack;
 }
 
-interface ClusterJourney extends Named {
-  readonly cluster?: ClusterOptions;
-  runOnCluster(test: ClusterTest): Promise<void>;
+export const journey = base.extend<Fixtures, { browserOptions: BrowserOptions }>({
+  browserOptions: [{}, { option: true, scope: 'worker' }],
+  clusterOptions: [{ nodes: 1 }, { option: true }],
+  browser: async ({ browserOptions }, use) => {
+    await using browser = await openBrowser(browserOptions);
+    await use(browser);
+  },
+  inBrowser: async ({ browser }, use) => {
+    await use(new BrowserTest(browser));
+    for (const context of browser.contexts()) await context.close();
+  },
+  onCluster: async ({ inBrowser: { browser }, clusterOptions }, use, info) => {
+    await using test = new ClusterTest(await RunningCluster.start(clusterOptions), browser);
+    await use(test);
+    if (info.status !== 'passed') await test.reportFailure();
+  },
+  // Playwright reads the dependencies of a fixture from this pattern, so it must name one.
+  directory: async ({ browserName: _ }, use) => {
+    const directory = await mkdtemp(join(tmpdir(), 'rockpool-'));
+    await use(directory);
+    await rm(directory, { recursive: true, force: true, maxRetries: 5 });
+  },
+  running: async ({ directory: _ }, use) => {
+    await using running = new AsyncDisposableStack();
+    await use(running);
+  },
+});
+
+/**
+ * `.ci/run` runs the tier `ci`, and `npm run nightly` the other. `features` names the folders in the clients' `features/`
+ * whose main job the journey does; `npm run check` demands a journey of the tier `ci` for each.
+ */
+export function tags(about: { tier: 'ci' | 'nightly'; features?: string[] }): TestDetails {
+  return { tag: [about.tier, ...(about.features ?? [])].map((name) => `@${name}`) };
 }
 
-/** Uses the containers of deploy/. */
-interface DeploymentJourney extends Named {
-  runOnDeployment(test: ClusterTest<Deployment>): Promise<void>;
+/** Fails the journeys of a file if `findMissing` resolves to a sentence about what this machine lacks. */
+export function requires(findMissing: () => Promise<string | undefined>): void {
+  journey.beforeAll(async () => {
+    const missing = await findMissing();
+    if (missing !== undefined) throw new Error(`It cannot run on this machine: ${missing}`);
+  });
 }
 
-/** Starts everything that it needs itself. */
-interface StandaloneJourney extends Named {
-  runStandalone(options: JourneyOptions, report: (line: string) => void): Promise<void>;
-}
-
-/** Uses a browser without servers. */
-interface ScreenJourney extends Named {
-  readonly browser?: BrowserOptions;
-  runInBrowser(test: BrowserTest): Promise<void>;
-}
-
-/** Options of the command line. */
-export interface JourneyOptions {
-  /** The directory for screenshots of the journey `screens`. */
-  readonly shotsDirectory?: string | undefined;
-  /** The duration of the journey `chaos`. */
-  readonly minutes?: number | undefined;
-  /** The seed for random faults. The same seed repeats the same faults. */
-  readonly seed?: number | undefined;
-  /** Runs only the pairs of the journey `nat`, or the faults of `machine-faults`, with these words in their name. */
-  readonly pairs?: string | undefined;
-  /** Writes the results of the journey `nat` to docs/operating/nat-matrix.md, or data of this commit for `released-data`. */
-  readonly write?: boolean;
+/** Prints a measurement or the progress of long work. */
+export function report(line: string): void {
+  process.stdout.write(`${line}\n`);
 }
 
 /** A browser, and the steps of a journey in it. */
 export class BrowserTest {
   readonly browser: Browser;
-  readonly options: JourneyOptions;
-  readonly #report: (line: string) => void;
 
-  constructor(browser: Browser, options: JourneyOptions, report: (line: string) => void) {
+  constructor(browser: Browser) {
     this.browser = browser;
-    this.options = options;
-    this.#report = report;
   }
 
-  /** Reports a measurement. */
-  note(line: string): void {
-    this.#report(`            ${line}`);
-  }
-
-  /** Runs a step and reports its time. Rejects after a timeout. */
-  async step<Result>(what: string, run: () => Promise<Result>): Promise<Result> {
-    const started = performance.now();
-    let timer: NodeJS.Timeout | undefined;
-    const late = new Promise<never>((_resolve, reject) => {
-      timer = setTimeout(
-        () => reject(new Error(`took over ${STEP_TIMEOUT_MS} ms`)),
-        STEP_TIMEOUT_MS,
-      );
-    });
-    try {
-      return await Promise.race([run(), late]);
-    } catch (error) {
-      throw new Error(`${what}: ${error instanceof Error ? error.message : error}`, {
-        cause: error,
-      });
-    } finally {
-      clearTimeout(timer);
-      this.#report(`  ${seconds(started)}  ${what}`);
-    }
+  step<Result>(what: string, run: () => Promise<Result>): Promise<Result> {
+    return journey.step(what, () => run(), { timeout: STEP_TIMEOUT_MS });
   }
 }
 
-/** A person whose screen and errors are reported after a failure. */
+/** A person in a browser that Playwright does not control, and so cannot trace. */
 export interface Participant {
   readonly name: string;
   /** Errors of the person's browser. */
@@ -112,38 +94,38 @@ export interface Participant {
   screenshot(path: string): Promise<void>;
 }
 
-interface ClosableParticipant extends Participant {
-  close(): Promise<void>;
-}
-
-/** A test with a cluster and several people. */
+/** A test with servers and several people. */
 export class ClusterTest<Backend extends Servers = RunningCluster> extends BrowserTest {
   readonly cluster: Backend;
   readonly #people: Person[] = [];
   readonly #participants: Participant[] = [];
-  readonly #closable: ClosableParticipant[] = [];
+  readonly #running = new AsyncDisposableStack();
 
-  constructor(cluster: Backend, ...test: ConstructorParameters<typeof BrowserTest>) {
-    super(...test);
-    this.cluster = cluster;
+  constructor(cluster: Backend, browser: Browser) {
+    super(browser);
+    this.cluster = this.#running.adopt(cluster, (it) => it.discard());
   }
 
   /** Adds a person with a new browser profile. */
   async person(name: string, device?: BrowserContextOptions): Promise<Person> {
     const person = await Person.arrive(this.browser, name, device);
     this.#people.push(person);
-    this.#participants.push(person);
+    this.defer(() => person.leave());
     return person;
   }
 
-  /** Adds a person with another browser, which close() closes. */
-  addParticipant(participant: ClosableParticipant): void {
+  addParticipant(participant: Participant & { close(): Promise<void> }): void {
     this.#participants.push(participant);
-    this.#closable.push(participant);
+    this.defer(() => participant.close());
   }
 
-  async close(): Promise<void> {
-    for (const participant of this.#closable) await participant.close();
+  /** Runs `close` at the end, while the servers still run. */
+  defer(close: () => Promise<void>): void {
+    this.#running.defer(close);
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#running.disposeAsync();
   }
 
   /** Everything that the pages sent to servers, by person. */
@@ -153,88 +135,34 @@ export class ClusterTest<Backend extends Servers = RunningCluster> extends Brows
     );
   }
 
-  /** Takes screenshots, and lists the errors of all browsers and the last output of the servers. */
-  async failureReport(): Promise<string> {
-    const directory = await mkdtemp(join(tmpdir(), 'rockpool-journey-'));
-    const lines = [`screenshots: ${directory}`];
+  /** Prints the errors of the browsers and the last output of the servers, since often only the log of a run is kept. */
+  async reportFailure(): Promise<void> {
+    for (const { name, complaints } of [...this.#people, ...this.#participants]) {
+      for (const complaint of complaints) report(`${name}'s browser: ${complaint}`);
+    }
     for (const participant of this.#participants) {
-      const { name, complaints } = participant;
-      await participant.screenshot(join(directory, `${name}.png`)).catch((error: Error) => {
-        lines.push(`no screenshot of ${name}: ${error.message}`);
-      });
-      lines.push(...complaints.map((complaint) => `${name}'s browser: ${complaint}`));
+      const path = journey.info().outputPath(`${participant.name}.png`);
+      await participant.screenshot(path).catch((error) => report(`no ${path}: ${error}`));
     }
-    return [...lines, 'last output of the servers:', await this.cluster.lastWords()].join('\n');
+    report(`last output of the servers:\n${await this.cluster.lastWords()}`);
   }
 }
 
-/** Runs a journey, with a new cluster if it needs one. Resolves to false if it failed. */
-export async function runJourney(
-  journey: Journey,
-  options: JourneyOptions,
-  report: (line: string) => void,
-): Promise<boolean> {
-  const started = performance.now();
-  report(`${journey.name}: ${journey.summary}`);
-  try {
-    if ('runInBrowser' in journey) {
-      const browser = await openBrowser(journey.browser);
-      const test = new BrowserTest(browser, options, report);
-      await journey.runInBrowser(test).finally(() => browser.close());
-    } else if ('runStandalone' in journey) {
-      await journey.runStandalone(options, report);
-    } else if ('runOnDeployment' in journey) {
-      await runOnServers(await Deployment.start(), journey.runOnDeployment, options, report);
-    } else {
-      const cluster = await RunningCluster.start(journey.cluster);
-      await runOnServers(cluster, journey.runOnCluster, options, report);
-    }
-    report(`ok    ${seconds(started)}  ${journey.name}`);
-    return true;
-  } catch (error) {
-    report(error instanceof Error ? (error.stack ?? error.message) : String(error));
-    report(`FAIL  ${seconds(started)}  ${journey.name}`);
-    return false;
-  }
-}
-
-/** Runs a test with these servers and a browser, and discards the servers. */
+/** For servers that `onCluster` cannot start. Runs a test with a browser that reaches them, and discards them. */
 export async function runOnServers<Backend extends Servers>(
   cluster: Backend,
   run: (test: ClusterTest<Backend>) => Promise<void>,
-  options: JourneyOptions,
-  report: (line: string) => void,
 ): Promise<void> {
-  try {
-    await withBrowser(cluster, async (browser) => {
-      const test = new ClusterTest(cluster, browser, options, report);
-      try {
-        await run(test);
-      } catch (error) {
-        report(await test.failureReport());
-        throw error;
-      } finally {
-        await test.close();
-      }
-    });
-  } finally {
+  const { enter = [], trustedKeys } = cluster;
+  await using running = new AsyncDisposableStack();
+  const opened = await openBrowserIn(enter, { trustedKeys }).catch(async (error) => {
     await cluster.discard();
-  }
-}
-
-async function withBrowser(
-  { trustedKeys, enter }: Pick<Servers, 'trustedKeys' | 'enter'>,
-  use: (browser: Browser) => Promise<void>,
-): Promise<void> {
-  if (enter !== undefined) {
-    const opened = await openBrowserIn(enter, { trustedKeys });
-    await use(opened.browser).finally(() => opened.close());
-    return;
-  }
-  const browser = await openBrowser({ trustedKeys });
-  await use(browser).finally(() => browser.close());
-}
-
-function seconds(startedMs: number): string {
-  return `${((performance.now() - startedMs) / 1000).toFixed(1).padStart(6)} s`;
+    throw error;
+  });
+  running.defer(() => opened.close());
+  const test = running.use(new ClusterTest(cluster, opened.browser));
+  await run(test).catch(async (error) => {
+    await test.reportFailure();
+    throw error;
+  });
 }

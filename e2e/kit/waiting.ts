@@ -1,20 +1,28 @@
-import assert from 'node:assert/strict';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { isDeepStrictEqual } from 'node:util';
+// Playwright's waiting assertions, with one deadline for journeys, tap tests and benches.
+import { expect as base } from '@playwright/test';
 
-const WAIT_MAX_MS = 60_000;
-const POLL_MS = 50;
+/** Long, because a busy machine can freeze and journeys do not measure speed. */
+export const WAIT_MAX_MS = 60_000;
+const intervals = [50];
 
-/** Asserts a state that follows a visible one only after a moment. If it does not come, the error shows the last value read. */
+export const expect = base.configure({ timeout: WAIT_MAX_MS });
+
+/** Waits for a value that no locator describes. If it does not come, the error shows the last value read. */
 export async function becomes<Value>(
   read: () => Value | Promise<Value>,
   expected: Value,
 ): Promise<void> {
-  const deadline = performance.now() + WAIT_MAX_MS;
-  let value = await read();
-  while (!isDeepStrictEqual(value, expected) && performance.now() < deadline) {
-    await sleep(POLL_MS);
+  await expect.poll<unknown>(read, { intervals }).toStrictEqual(expected);
+}
+
+/** Waits until `read` no longer throws. It must only observe: an action that is repeated would hide a fault. */
+export async function eventually<Value>(
+  read: () => Value | Promise<Value>,
+  timeout = WAIT_MAX_MS,
+): Promise<Value> {
+  let value!: Value;
+  await expect(async () => {
     value = await read();
-  }
-  assert.deepEqual(value, expected);
+  }).toPass({ intervals, timeout });
+  return value;
 }

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import type { Locator } from 'playwright-core';
 import type { Person } from '../person.ts';
+import { expect } from '../waiting.ts';
 import { accessibilityFaults } from './accessibility.ts';
 
 export function hasFocus(element: Locator): Promise<void> {
@@ -14,7 +15,7 @@ export async function tryShortcuts(person: Person, pool: string): Promise<void> 
   const { keyboard } = page;
   const title = (name: string) => page.getByRole('heading', { level: 1, name });
   await keyboard.type('n?');
-  assert.equal(await messageField.inputValue(), 'n?', 'in a field, keys write');
+  await expect(messageField, 'in a field, keys write').toHaveValue('n?');
   await messageField.clear();
   await keyboard.press('Alt+ArrowUp');
   await title('My devices').waitFor();
@@ -40,7 +41,7 @@ export async function tryShortcuts(person: Person, pool: string): Promise<void> 
   await page.getByRole('dialog').waitFor({ state: 'detached' });
   await keyboard.press('m');
   await hasFocus(messageField);
-  assert.equal(await messageField.inputValue(), '');
+  await expect(messageField).toHaveValue('');
 }
 
 /** Checks that single-key shortcuts can be turned off. The message field has the focus before and after. */

@@ -6,6 +6,7 @@ import { accessibilityFaults } from '../browser/accessibility.ts';
 import type { ClusterTest } from '../journey.ts';
 import { act } from '../messages/message-actions.ts';
 import type { Person } from '../person.ts';
+import { expect } from '../waiting.ts';
 
 const media = (name: string) => readFileSync(new URL(`../../media/${name}`, import.meta.url));
 /** Padded, so that the service worker answers in several parts. */
@@ -76,7 +77,7 @@ export async function locationSteps(test: ClusterTest, sender: Person, viewer: P
     await sender.press('Send anyway');
     assert.deepEqual(readFileSync(await viewer.save('map.tif')), SCAN);
     for (const { page } of [sender, viewer])
-      assert.equal(await page.getByText('home.tif').count(), 0);
+      await expect(page.getByText('home.tif')).toHaveCount(0);
   });
 }
 

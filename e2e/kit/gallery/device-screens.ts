@@ -1,5 +1,4 @@
-// The screens with which people add, name and remove devices, and create and use a paper key.
-import assert from 'node:assert/strict';
+import { expect } from '../waiting.ts';
 import type { GalleryVisit, TakeScreenshot } from './gallery.ts';
 
 /** Adds a device by keyboard, after an incomplete and an unknown code, and opens what takes devices away. */
@@ -27,13 +26,13 @@ export async function deviceFaults(
   await code.waitFor();
   await checkScreen('add-code');
   await page.keyboard.type('k7qm 3xp');
-  assert.equal(await code.inputValue(), 'K7QM-3XP');
+  await expect(code).toHaveValue('K7QM-3XP');
   await page.keyboard.press('Enter');
   await dialog.getByRole('alert').getByText('not complete').waitFor();
   await page.keyboard.type('b');
   await page.keyboard.press('Enter');
   await dialog.getByRole('alert').getByText('No device is showing this code').waitFor();
-  assert.equal(await code.inputValue(), 'K7QM-3XPB', 'the code can still be compared');
+  await expect(code, 'the code can still be compared').toHaveValue('K7QM-3XPB');
   await checkScreen('add-code-refused');
   await page.keyboard.press('End');
   await page.keyboard.press('Backspace');
@@ -64,7 +63,7 @@ export async function deviceFaults(
   await checkScreen('paper-key');
   await page.emulateMedia({ media: 'print' });
   await page.getByText('Paper key for Rockpool').waitFor();
-  assert.equal(await dialog.isVisible(), false, 'only the sheet is printed');
+  await expect(dialog, 'only the sheet is printed').not.toBeVisible();
   await takeScreenshot('paper-key-print');
   await page.emulateMedia({ media: 'screen' });
   await visit.show('welcome');

@@ -1,6 +1,7 @@
 // Checks how a long conversation scrolls in the gallery.
 import assert from 'node:assert/strict';
 import type { Locator, Page } from 'playwright-core';
+import { expect } from '../waiting.ts';
 import type { Appearance, GalleryVisit } from './gallery.ts';
 
 const ROWS_MAX = 100;
@@ -19,7 +20,7 @@ export async function scrollLongConversation(visit: GalleryVisit): Promise<void>
     .getByRole('list')
     .getByText('Message number 1 of a long conversation', { exact: true });
   await waitForScroll(list, 'bottom');
-  assert.ok(await isOnScreen(last), 'the newest message is not on the screen');
+  await expect.poll(() => isOnScreen(last), 'the newest message is not on the screen').toBeTruthy();
   assert.ok((await rows.count()) < ROWS_MAX, `${await rows.count()} rows are in the document`);
   await list.press('Home');
   await first.waitFor();
@@ -44,7 +45,9 @@ export async function keepScrollPosition(
   const staysAtEnd = async () => {
     await waitForFrames(page);
     await waitForScroll(list, 'bottom');
-    assert.ok(await isOnScreen(newest), 'the newest message is not on the screen');
+    await expect
+      .poll(() => isOnScreen(newest), 'the newest message is not on the screen')
+      .toBeTruthy();
   };
   await visit.show('long-last');
   await newest.waitFor();
@@ -96,8 +99,8 @@ export async function jumpWhileOlderArrive(visit: GalleryVisit): Promise<void> {
   }, address);
   await waitForFrames(page);
   const named = page.locator('[aria-current=location]');
-  assert.equal(await named.count(), 1, 'the list has left the message');
-  assert.ok(await isOnScreen(named), 'the message is not on the screen');
+  await expect(named, 'the list has left the message').toHaveCount(1);
+  await expect.poll(() => isOnScreen(named), 'the message is not on the screen').toBeTruthy();
 }
 
 async function waitForFrames(page: Page): Promise<void> {

@@ -5,6 +5,7 @@ import { hasFocus } from '../browser/keyboard-checks.ts';
 import { choosePool, showsPool } from '../browser/web-app.ts';
 import type { BrowserTest } from '../journey.ts';
 import type { Person } from '../person.ts';
+import { expect } from '../waiting.ts';
 
 /** Waits until the conversation is at the message of the address. */
 export async function isAtMessage({ page }: Person, text: string): Promise<void> {
@@ -33,7 +34,7 @@ export async function searchSteps(test: BrowserTest, ada: Person, ben: Person): 
     await page.keyboard.type('CAFE');
     await finds('2 results');
     await dialog.locator('mark').getByText('Café').waitFor();
-    assert.deepEqual(await dialog.locator('mark').allTextContents(), ['cafe', 'Café']);
+    await expect(dialog.locator('mark')).toHaveText(['cafe', 'Café']);
     assert.match(page.url(), /\?dialog=search\/all$/);
     assert.deepEqual(await accessibilityFaults(page), []);
     for (const key of ['ArrowDown', 'ArrowDown', 'Enter']) await page.keyboard.press(key);
@@ -52,7 +53,7 @@ export async function searchSteps(test: BrowserTest, ada: Person, ben: Person): 
     await choose('Written by', 'Ada');
     await choose('Kind', 'Only files');
     await finds('3 results');
-    assert.match((await hits.first().textContent()) ?? '', /noise\.mp3$/);
+    await expect(hits.first()).toHaveText(/noise\.mp3$/);
     await dialog.getByLabel('Last day').fill('2020-01-01');
     await finds('Nothing was found');
     await dialog.getByLabel('First day').fill('2020-01-02');

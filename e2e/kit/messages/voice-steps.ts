@@ -1,12 +1,13 @@
 // Voice messages, with the microphone that Chromium imitates.
 
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import { accessibilityFaults } from '../browser/accessibility.ts';
 import { repeatSounds } from '../browser/brief-states.ts';
 import { choosePool } from '../browser/web-app.ts';
 import type { BrowserTest } from '../journey.ts';
+import { keepShot } from '../options.ts';
 import type { Person } from '../person.ts';
+import { becomes, expect } from '../waiting.ts';
 
 const RECORD = 'Record a voice message';
 const TWO_SECONDS_OR_MORE = /^0:(?!0[01])\d\d/;
@@ -24,39 +25,38 @@ export async function voiceSteps(test: BrowserTest, speaker: Person, listener: P
   await test.step('a recording is discarded, or kept until it is sent, and the microphone is released', async () => {
     await speaker.press(RECORD);
     await page.getByRole('timer').waitFor();
-    assert.deepEqual(await states(), ['live']);
+    await becomes(states, ['live']);
     assert.deepEqual(await accessibilityFaults(page), []);
     await page.keyboard.press('Escape');
     await speaker.press(RECORD);
     await page.getByRole('timer').getByText(TWO_SECONDS_OR_MORE).waitFor();
     await choosePool(speaker, 'My devices');
-    assert.equal(await page.getByRole('timer').count(), 0);
+    await expect(page.getByRole('timer')).toHaveCount(0);
     await choosePool(speaker, 'Harbour');
     await page.getByText('The recording has ended').waitFor();
     await speaker.press('Send the voice message');
     const voice = listener.page.getByRole('article', { name: 'Voice message' });
     await voice.getByRole('slider').waitFor();
-    assert.match((await voice.textContent()) ?? '', /^0:(?!00)\d\d$/, 'it says only its duration');
+    await expect(voice, 'it says only its duration').toHaveText(/^0:(?!00)\d\d$/);
     const loudest = voice.locator('.waveform i[style*="height: 100%"]');
     await loudest.first().waitFor();
     await listener.press('Play the voice message');
     await voice.locator('[data-played=true]').first().waitFor();
-    const { shotsDirectory } = test.options;
-    if (shotsDirectory) await listener.screenshot(join(shotsDirectory, 'voice.png'));
+    await keepShot(listener, 'voice');
     assert.deepEqual(await accessibilityFaults(listener.page), []);
-    assert.deepEqual(await states(), ['ended', 'ended']);
-    assert.equal(await voice.count(), 1);
+    await becomes(states, ['ended', 'ended']);
+    await expect(voice).toHaveCount(1);
   });
   await test.step('a narrow window stops recording when it shows the list of pools', async () => {
     const size = page.viewportSize();
     await page.setViewportSize({ width: 360, height: 740 });
     await speaker.press(RECORD);
     await page.getByRole('timer').waitFor();
-    assert.equal(await page.locator('.composer-row textarea').isVisible(), false);
+    await expect(page.locator('.composer-row textarea')).not.toBeVisible();
     await speaker.press('All pools');
     await page.getByText('The recording has ended').waitFor({ state: 'attached' });
-    assert.equal(await page.getByText('The recording has ended').isVisible(), false);
-    assert.deepEqual(await states(), ['ended', 'ended', 'ended']);
+    await expect(page.getByText('The recording has ended')).not.toBeVisible();
+    await becomes(states, ['ended', 'ended', 'ended']);
     await choosePool(speaker, 'Harbour');
     await speaker.press('Discard the recording');
     if (size !== null) await page.setViewportSize(size);
@@ -75,13 +75,12 @@ export async function voiceSteps(test: BrowserTest, speaker: Person, listener: P
     const panel = listener.page.getByRole('region', { name: / in Harbour$/ });
     await panel.getByText('0:01').waitFor();
     await panel.getByRole('button', { name: 'Pause parts.webm' }).click();
-    const { shotsDirectory } = test.options;
-    if (shotsDirectory) await listener.screenshot(join(shotsDirectory, 'voice-elsewhere.png'));
+    await keepShot(listener, 'voice-elsewhere');
     await choosePool(listener, 'Harbour');
     await panel.waitFor({ state: 'detached' });
-    assert.notEqual(await card.getByRole('slider').inputValue(), '0');
+    await expect(card.getByRole('slider')).not.toHaveValue('0');
     await card.getByRole('slider').press('Home');
-    assert.equal(await card.getByRole('slider').inputValue(), '0');
+    await expect(card.getByRole('slider')).toHaveValue('0');
   });
   await test.step('a file that is no sound says so', async () => {
     await speaker.drop('noise.mp3', 'audio/mpeg', Buffer.from('no sound'));

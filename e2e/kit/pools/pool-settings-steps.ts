@@ -8,6 +8,7 @@ import type { BrowserTest, ClusterTest } from '../journey.ts';
 import { act, message } from '../messages/message-actions.ts';
 import { isAtMessage } from '../messages/search-steps.ts';
 import type { Person } from '../person.ts';
+import { expect } from '../waiting.ts';
 import { changeMember } from './membership.ts';
 
 /** In all steps, Ada owns the pool Harbour, and Ben is a member at first. */
@@ -52,7 +53,7 @@ export async function ruleSteps(test: ClusterTest, ada: Person, ben: Person): Pr
     });
     await inSettings(ben, async (dialog) => {
       await dialog.getByRole('definition').getByText('30 days').waitFor();
-      assert.deepEqual(await dialog.getByRole('definition').allTextContents(), [
+      await expect(dialog.getByRole('definition')).toHaveText([
         'Only owners',
         'Only messages after they join',
         'Any owner alone',
@@ -91,13 +92,13 @@ export async function ruleSteps(test: ClusterTest, ada: Person, ben: Person): Pr
     await showsPool(cy, 'Harbour');
     await ada.say('welcome');
     await cy.reads('welcome');
-    assert.equal(await message(cy, 'all aboard').count(), 0);
+    await expect(message(cy, 'all aboard')).toHaveCount(0);
   });
   await test.step('a device that comes back names those that may have newer messages', async () => {
     const note = ada.page.getByText('There may be newer messages on a device that is offline');
-    assert.match((await note.textContent()) ?? '', /: Skipper \(.+\)\.$/);
+    await expect(note).toHaveText(/: Skipper \(.+\)\.$/);
     // By now the newcomer's page would have shown its notes, which wait for two seconds.
-    assert.equal(await cy.page.getByText(/not on this device yet|arrive as soon as/).count(), 0);
+    await expect(cy.page.getByText(/not on this device yet|arrive as soon as/)).toHaveCount(0);
     await ben.open(test.cluster.origin);
     await note.waitFor({ state: 'detached' });
   });

@@ -1,11 +1,11 @@
 // Gives real pages what a newer version would write, and checks that they ask for an update.
 import assert from 'node:assert/strict';
-import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { decodeServerFrame, encodeCbor } from '@rockpool/protocol';
 import { accessibilityFaults } from '../browser/accessibility.ts';
 import type { ClusterTest } from '../journey.ts';
 import { whisper } from '../messages/message-actions.ts';
+import { options } from '../options.ts';
 import type { Person } from '../person.ts';
 
 const NEWER = encodeCbor({ v: 2 });
@@ -18,9 +18,8 @@ export async function newerDataSteps(
 ): Promise<void> {
   const says = async (name: string, words: string) => {
     await reader.page.getByText(words).first().waitFor();
-    const { shotsDirectory } = test.options;
+    const { shotsDirectory } = options;
     if (shotsDirectory === undefined) return;
-    await mkdir(shotsDirectory, { recursive: true });
     await reader.page.screenshot({ path: join(shotsDirectory, `newer-${name}.png`) });
   };
 

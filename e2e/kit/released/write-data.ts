@@ -14,7 +14,7 @@ import { choosePool } from '../browser/web-app.ts';
 import { AgentDevice } from '../desktop/agent-device.ts';
 import { NotifiedBrowser } from '../devices/notified-browser.ts';
 import { digest } from '../files/digest.ts';
-import type { BrowserTest } from '../journey.ts';
+import { type BrowserTest, report } from '../journey.ts';
 import { Person } from '../person.ts';
 import { RunningCluster } from '../servers/cluster.ts';
 import { RELEASED, type ReleasedFacts } from './released-data.ts';
@@ -131,7 +131,7 @@ async function useDevices(test: BrowserTest, directory: string): Promise<void> {
   });
   await useEverything(scene).catch(async (error) => {
     for (const { name, page } of [ada, ben])
-      test.note(`${name} sees:\n${await page.locator('body').ariaSnapshot()}`);
+      report(`${name} sees:\n${await page.locator('body').ariaSnapshot()}`);
     throw error;
   });
   await test.step('they exchange texts and files', () => exchange(scene, directory));

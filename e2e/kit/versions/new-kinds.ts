@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout } from 'node:timers/promises';
 import type { ClientView, SendOptions } from '@rockpool/client-core';
-import type { ClusterTest } from '../journey.ts';
+import { type ClusterTest, report } from '../journey.ts';
 import type { Person } from '../person.ts';
 import { changeMember, inviteGroup, withdrawInvites } from '../pools/membership.ts';
 import { Device, unwrap } from './device.ts';
@@ -146,10 +146,7 @@ export async function assertOlderAreNamed({ eva, cam, eli, isLevel1 }: MixedPool
 }
 
 /** Only the pings remain that keep connections open, and the signal with which an agent looks for a copy (OWN-11). */
-export async function assertQuiet(
-  test: ClusterTest<MixedCluster>,
-  { ben, cam, dora, eli }: MixedPool,
-): Promise<void> {
+export async function assertQuiet({ ben, cam, dora, eli }: MixedPool): Promise<void> {
   const devices = [ben, cam, dora, eli];
   const startedMs = performance.now();
   for (const { traffic } of devices) traffic.reset();
@@ -159,7 +156,7 @@ export async function assertQuiet(
     if (busy === undefined) continue;
     sinceMs = performance.now();
     if (sinceMs - startedMs > SETTLE_MAX_MS) assert.deepEqual(busy.traffic.frames, {}, busy.name);
-    test.note(
+    report(
       `after ${Math.round(sinceMs - startedMs)} ms, ${busy.name}: ${Object.keys(busy.traffic.frames).join(', ')}`,
     );
     for (const { traffic } of devices) traffic.reset();
