@@ -19,7 +19,7 @@ const USAGE = `usage: npm run e2e -- [NAME …] [--tier TIER] [OPTION …]
   --seed N       repeats the random faults of chaos or disk
   --pairs WORDS  runs only the parts of nat or machine-faults with these words in their name
   --write        nat writes its results to docs/operating/nat-matrix.md, released-data the data of this commit to e2e/released`;
-const REPORT = join(import.meta.dirname, 'results', 'report.json');
+const REPORT = join(import.meta.dirname, 'test-results', 'report.json');
 
 const { values, positionals: names } = readArguments();
 const options: JourneyOptions = {

@@ -4,7 +4,7 @@ import { WAIT_MAX_MS } from './kit/waiting.ts';
 export default defineConfig({
   testDir: 'journeys',
   testMatch: '*.ts',
-  outputDir: 'results',
+  outputDir: 'test-results',
   // Node strips the types itself, so journeys load the product as its users do.
   build: { external: ['**/*'] },
   // Journeys that compete for the processor fail in ways that cannot be repeated.
@@ -15,7 +15,7 @@ export default defineConfig({
   reportSlowTests: null,
   reporter: [
     ['list', { printFailuresInline: true }],
-    ['json', { outputFile: 'results/report.json' }],
+    ['json', { outputFile: 'test-results/report.json' }],
   ],
   use: {
     actionTimeout: WAIT_MAX_MS,

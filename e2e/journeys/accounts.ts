@@ -13,7 +13,7 @@ journey.use({ clusterOptions: { nodes: 3 } });
 
 journey(
   'an operator and an administrator suspend accounts, set limits, and see a node stop',
-  tags({ tier: 'nightly' }),
+  tags({ tier: 'ci', features: ['admin'] }),
   ({ onCluster }) => runSteps(onCluster),
 );
 

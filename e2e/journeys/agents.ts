@@ -6,6 +6,7 @@ import { AgentDevice } from '../kit/desktop/agent-device.ts';
 import { digest } from '../kit/files/digest.ts';
 import { journey, tags } from '../kit/journey.ts';
 import { fileDetailsSay } from '../kit/messages/message-actions.ts';
+import { eventually } from '../kit/waiting.ts';
 
 const POOL = 'Tide tables';
 const FILE_BYTES = 4 * 1024 * 1024;
@@ -13,118 +14,112 @@ const SAVE_TIMEOUT_MS = 60_000;
 
 journey(
   'a browser and two agents in one pool exchange messages and files both ways',
-  tags({ tier: 'nightly' }),
+  tags({ tier: 'ci', features: ['messages', 'files'] }),
   async ({ onCluster: test }) => {
     const ada = await test.person('ada');
     const desk = await AgentDevice.create();
     const attic = await AgentDevice.create();
-    try {
-      await test.step('somebody has an account and a pool', async () => {
-        await ada.createAccount(await test.cluster.firstAdminLink());
-        // A new agent waits five seconds for a name that does not come.
-        await ada.rename('Ada');
-        await ada.createPool(POOL);
-      });
-      await test.step('two agents are added by their codes', async () => {
-        await desk.joinAccount(ada, 2);
-        await attic.joinAccount(ada, 3);
-        await ada.isConnectedTo(2);
-      });
-      await test.step('both agents receive a message from the browser', async () => {
-        await ada.say('low water at six');
-        await Promise.all([
-          desk.waitForMessage('low water at six'),
-          attic.waitForMessage('low water at six'),
-        ]);
-      });
-      await test.step('the browser and the other agent receive a message from an agent', async () => {
-        await desk.sendMessage('from the desk', POOL);
-        await Promise.all([ada.reads('from the desk'), attic.waitForMessage('from the desk')]);
-      });
-      await test.step('an agent answers by the id that the other one prints, and reacts', async () => {
-        const { out } = await attic.agent.run(['messages', '--from', POOL]);
-        const [, id = ''] = /^(\w{8}) .*: low water at six$/m.exec(out) ?? [];
-        for (const args of [
-          ['reply', id, 'then we walk'],
-          ['react', id, '👍'],
-        ]) {
-          const { code, errors } = await desk.agent.run(args);
-          assert.equal(code, 0, errors);
-        }
-        await ada.reads('then we walk');
-        await attic.agent.event(
-          'reacted',
-          ({ shortId, emoji }) => shortId === id && emoji === '👍',
-        );
-      });
-      await test.step('the browser and the other agent receive a file from an agent', async () => {
-        const path = await fileIn(desk.directory, 'from-desk.bin');
-        await desk.sendFile(path, POOL);
-        const [saved, received] = await Promise.all([
-          ada.save('from-desk.bin', SAVE_TIMEOUT_MS),
-          attic.receiveFile(),
-        ]);
-        assert.equal(await digest(saved), await digest(path));
+    for (const device of [desk, attic]) test.defer(() => device.leave());
+    await test.step('somebody has an account and a pool', async () => {
+      await ada.createAccount(await test.cluster.firstAdminLink());
+      // A new agent waits five seconds for a name that does not come.
+      await ada.rename('Ada');
+      await ada.createPool(POOL);
+    });
+    await test.step('two agents are added by their codes', async () => {
+      await desk.joinAccount(ada, 2);
+      await attic.joinAccount(ada, 3);
+      await ada.isConnectedTo(2);
+    });
+    await test.step('both agents receive a message from the browser', async () => {
+      await ada.say('low water at six');
+      await Promise.all([
+        desk.waitForMessage('low water at six'),
+        attic.waitForMessage('low water at six'),
+      ]);
+    });
+    await test.step('the browser and the other agent receive a message from an agent', async () => {
+      await desk.sendMessage('from the desk', POOL);
+      await Promise.all([ada.reads('from the desk'), attic.waitForMessage('from the desk')]);
+    });
+    await test.step('an agent answers by the id that the other one prints, and reacts', async () => {
+      const { out } = await attic.agent.run(['messages', '--from', POOL]);
+      const [, id = ''] = /^(\w{8}) .*: low water at six$/m.exec(out) ?? [];
+      for (const args of [
+        ['reply', id, 'then we walk'],
+        ['react', id, '👍'],
+      ]) {
+        const { code, errors } = await desk.agent.run(args);
+        assert.equal(code, 0, errors);
+      }
+      await ada.reads('then we walk');
+      await attic.agent.event('reacted', ({ shortId, emoji }) => shortId === id && emoji === '👍');
+    });
+    await test.step('the browser and the other agent receive a file from an agent', async () => {
+      const path = await fileIn(desk.directory, 'from-desk.bin');
+      await desk.sendFile(path, POOL);
+      const [saved, received] = await Promise.all([
+        ada.save('from-desk.bin', SAVE_TIMEOUT_MS),
+        attic.receiveFile(),
+      ]);
+      assert.equal(await digest(saved), await digest(path));
+      assert.equal(await digest(received), await digest(path));
+    });
+    await test.step('both agents receive a file from the browser', async () => {
+      const path = await fileIn(desk.directory, 'from-browser.bin');
+      await ada.attach(path);
+      for (const received of await Promise.all([desk.receiveFile(), attic.receiveFile()])) {
+        assert.match(received, /from-browser( \(2\))?\.bin$/);
         assert.equal(await digest(received), await digest(path));
-      });
-      await test.step('both agents receive a file from the browser', async () => {
-        const path = await fileIn(desk.directory, 'from-browser.bin');
-        await ada.attach(path);
-        for (const received of await Promise.all([desk.receiveFile(), attic.receiveFile()])) {
-          assert.match(received, /from-browser( \(2\))?\.bin$/);
-          assert.equal(await digest(received), await digest(path));
-        }
-        await fileDetailsSay(ada, 'from-browser.bin', /On 2 other devices/);
-      });
-      await test.step('the browser and the other agent receive a folder that is read in place', async () => {
-        const folder = join(desk.directory, 'charts');
-        await mkdir(join(folder, 'north'), { recursive: true });
-        const path = await fileIn(folder, 'north/bay.bin');
-        const sent = await desk.agent.run(['send', folder, '--to', POOL, '--json']);
-        assert.match(sent.out, /"isInPlace":true/, sent.errors);
-        assert.equal(
-          await digest(join(await attic.receiveFile(), 'north/bay.bin')),
-          await digest(path),
-        );
-        await ada.page
-          .getByLabel('Folder charts', { exact: true })
-          .getByText(/^1 file/)
-          .waitFor();
-      });
-      await test.step('the connection check of an agent reports the network and each connection', async () => {
-        const { code, out } = await checkAfterMove(desk);
-        const report = JSON.parse(out);
-        assert.equal(code, 0, out);
-        assert.ok(report.servers.length > 0 && report.servers.every(isAnswering), out);
-        assert.equal(report.peers.length, 2, out);
-        for (const peer of report.peers) {
-          assert.match(peer.words, /^Direct/);
-          assert.match(peer.pair, /^(host|srflx|prflx) to (host|srflx|prflx)/);
-          assert.equal(peer.relayed, false);
-          assert.ok(peer.roundTripMs >= 0 && peer.bytesPerSecond >= 0, out);
-          // The connection of two agents has moved to TLS, where no loss can be seen.
-          if (peer.kind === 'desktop') assert.equal(peer.lost, undefined, out);
-          else assert.ok(peer.lost >= 0 && peer.lost < 1, out);
-        }
-        const words = await desk.agent.run(['doctor', '--network']);
-        assert.match(words.out, / \d+ ms, \d+ % lost, .*\/s now · (host|srflx|prflx) to /);
-      });
-      await test.step('both agents stop after SIGTERM', async () => {
-        assert.deepEqual(await Promise.all([desk.stop(), attic.stop()]), [0, 0]);
-      });
-    } finally {
-      await Promise.all([desk.leave(), attic.leave()]);
-    }
+      }
+      await fileDetailsSay(ada, 'from-browser.bin', /On 2 other devices/);
+    });
+    await test.step('the browser and the other agent receive a folder that is read in place', async () => {
+      const folder = join(desk.directory, 'charts');
+      await mkdir(join(folder, 'north'), { recursive: true });
+      const path = await fileIn(folder, 'north/bay.bin');
+      const sent = await desk.agent.run(['send', folder, '--to', POOL, '--json']);
+      assert.match(sent.out, /"isInPlace":true/, sent.errors);
+      assert.equal(
+        await digest(join(await attic.receiveFile(), 'north/bay.bin')),
+        await digest(path),
+      );
+      await ada.page
+        .getByLabel('Folder charts', { exact: true })
+        .getByText(/^1 file/)
+        .waitFor();
+    });
+    await test.step('the connection check of an agent reports the network and each connection', async () => {
+      const { code, out } = await checkAfterMove(desk);
+      const report = JSON.parse(out);
+      assert.equal(code, 0, out);
+      assert.ok(report.servers.length > 0 && report.servers.every(isAnswering), out);
+      assert.equal(report.peers.length, 2, out);
+      for (const peer of report.peers) {
+        assert.match(peer.words, /^Direct/);
+        assert.match(peer.pair, /^(host|srflx|prflx) to (host|srflx|prflx)/);
+        assert.equal(peer.relayed, false);
+        assert.ok(peer.roundTripMs >= 0 && peer.bytesPerSecond >= 0, out);
+        // The connection of two agents has moved to TLS, where no loss can be seen.
+        if (peer.kind === 'desktop') assert.equal(peer.lost, undefined, out);
+        else assert.ok(peer.lost >= 0 && peer.lost < 1, out);
+      }
+      const words = await desk.agent.run(['doctor', '--network']);
+      assert.match(words.out, / \d+ ms, \d+ % lost, .*\/s now · (host|srflx|prflx) to /);
+    });
+    await test.step('both agents stop after SIGTERM', async () => {
+      assert.deepEqual(await Promise.all([desk.stop(), attic.stop()]), [0, 0]);
+    });
   },
 );
 
 /** Two agents whose first attempt to move to TLS has failed try again after 30 seconds. */
-async function checkAfterMove({ agent }: AgentDevice) {
-  const endMs = performance.now() + 45_000;
-  for (;;) {
+function checkAfterMove({ agent }: AgentDevice) {
+  return eventually(async () => {
     const result = await agent.run(['doctor', '--network', '--json']);
-    if (result.out.match(/"lost":/g)?.length !== 2 || performance.now() > endMs) return result;
-  }
+    assert.notEqual(result.out.match(/"lost":/g)?.length, 2, result.out);
+    return result;
+  });
 }
 
 function isAnswering(server: { answered: boolean; roundTripMs: number }): boolean {

@@ -24,7 +24,7 @@ interface Scene {
 
 journey(
   'twenty photos are one album on a phone, which is viewed, saved, answered and deleted',
-  tags({ tier: 'ci' }),
+  tags({ tier: 'ci', features: ['files'] }),
   async ({ onCluster: test }) => {
     const ada = await test.person('ada', { ...CALM, viewport: { width: 1280, height: 800 } });
     const ben = await test.person('ben', { ...CALM, ...PHONE, colorScheme: 'dark' });

@@ -15,7 +15,7 @@ const AWAY = 'about:blank';
 
 journey(
   'two people who are never online together talk and share a file through the always-on member',
-  tags({ tier: 'nightly' }),
+  tags({ tier: 'ci', features: ['always-on'] }),
   async ({ onCluster: test }) => {
     const operator = await test.person('operator');
     const ada = await test.person('ada');

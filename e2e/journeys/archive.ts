@@ -17,7 +17,7 @@ const SAVE_TIMEOUT_MS = 30_000;
 
 journey(
   'a person exports everything as a ZIP file, and imports it after the storage is lost',
-  tags({ tier: 'nightly' }),
+  tags({ tier: 'ci', features: ['archive'] }),
   async ({ onCluster: test }) => {
     const directory = await mkdtemp(join(tmpdir(), 'rockpool-archive-'));
     try {

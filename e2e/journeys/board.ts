@@ -6,7 +6,7 @@ import { becomes, expect } from '../kit/waiting.ts';
 
 journey(
   'two people draw on a whiteboard, see each other, draw while they are apart, and merge',
-  tags({ tier: 'nightly' }),
+  tags({ tier: 'ci', features: ['board'] }),
   async ({ onCluster: test }) => {
     const ada = await test.person('ada');
     const ben = await test.person('ben');

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import { accessibilityFaults } from '../kit/browser/accessibility.ts';
 import { journey, report, tags } from '../kit/journey.ts';
 import { broadcastCounter, copiesOf, crashRelay, gatherAudience } from '../kit/live/audience.ts';
 import { unplugCamera } from '../kit/live/counter-camera.ts';
 import { countPlayedBlocks } from '../kit/live/sound.ts';
-import { options } from '../kit/options.ts';
+import { keepShot } from '../kit/options.ts';
+import { becomes } from '../kit/waiting.ts';
 
 const LISTENERS = 8;
 
 journey(
   'one page broadcasts to eight while a page that forwards is killed',
-  tags({ tier: 'nightly' }),
+  tags({ tier: 'ci', features: ['broadcasts'] }),
   async ({ onCluster: test }) => {
     const { source, others } = await test.step('nine people are in a pool', async () =>
       gatherAudience(await test.cluster.firstAdminLink(), LISTENERS, (name) => test.person(name)));
@@ -20,12 +20,7 @@ journey(
     await test.step('the source sends three copies, and listeners the others', async () => {
       // Each page reports once a second, so a listener that has just moved is counted twice.
       const count = async () => (await Promise.all(viewers.map(copiesOf))).reduce((a, b) => a + b);
-      let copies = await count();
-      for (let tries = 0; copies !== LISTENERS - 3 && tries < 20; tries++) {
-        await source.page.waitForTimeout(500);
-        copies = await count();
-      }
-      assert.equal(copies, LISTENERS - 3);
+      await becomes(count, LISTENERS - 3);
     });
     const { remaining } = await test.step('a page that forwards is killed', async () => {
       // This fails unless all others see the picture again. The bench `live` measures how soon.
@@ -39,8 +34,7 @@ journey(
     await test.step('the panels have no accessibility faults', async () => {
       for (const person of [source, ben]) {
         assert.deepEqual(await accessibilityFaults(person.page), []);
-        const directory = options.shotsDirectory;
-        if (directory) await person.screenshot(join(directory, `broadcast-${person.name}.png`));
+        await keepShot(person, `broadcast-${person.name}`);
       }
     });
     await test.step('the camera disappears, and the sound goes on', async () => {

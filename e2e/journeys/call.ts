@@ -30,7 +30,7 @@ requires(() => NatLab.missingRequirement());
 
 journey(
   'a call of three survives a change of network and the death of all servers',
-  tags({ tier: 'ci' }),
+  tags({ tier: 'ci', features: ['calls'] }),
   async ({ running }) => {
     const lab = running.adopt(await NatLab.build(), (it) => it.remove());
     const servers = running.adopt(await LabServers.start(lab), (it) => it.end());

@@ -10,7 +10,7 @@ import { expect } from '../kit/waiting.ts';
 
 journey(
   'private chats: one tap on a member, an invite, and two people who start one at once',
-  tags({ tier: 'nightly' }),
+  tags({ tier: 'ci', features: ['chats'] }),
   async ({ onCluster: test }) => {
     const [ada, ben, cam] = [
       await test.person('ada'),

@@ -32,7 +32,7 @@ type People = Readonly<Record<'ada' | 'ben' | 'cam', Person>>;
 
 journey(
   'replies, edits, reactions, Markdown, tags, whispers, announcements and deleted messages',
-  tags({ tier: 'ci' }),
+  tags({ tier: 'ci', features: ['messages', 'reactions', 'whispers', 'receipts'] }),
   async ({ onCluster: test }) => {
     const ada = await test.person('ada', CALM);
     const ben = await test.person('ben', {

@@ -33,7 +33,7 @@ interface Group {
 
 journey(
   'two people forward, select, type, swipe, pin and archive, by keyboard and by touch',
-  tags({ tier: 'nightly' }),
+  tags({ tier: 'ci', features: ['forwarding', 'selecting', 'typing', 'pool-list', 'settings'] }),
   async ({ onCluster: test }) => {
     const permissions = ['clipboard-read', 'clipboard-write'];
     const ada = await test.person('ada', { ...DESKTOP, permissions });

@@ -25,7 +25,7 @@ const SAVE_TIMEOUT_MS = 30_000;
 
 journey(
   'folders, the control of downloads, previews, and a link for a visitor',
-  tags({ tier: 'ci' }),
+  tags({ tier: 'ci', features: ['files', 'file-links', 'storage'] }),
   async ({ onCluster: test }) => {
     const directory = await mkdtemp(join(tmpdir(), 'rockpool-files-'));
     try {

@@ -6,7 +6,7 @@ import { pictureSteps, ruleSteps } from '../kit/pools/pool-settings-steps.ts';
 
 journey(
   'voice messages, search, marked messages, the rules of a pool, and pictures',
-  tags({ tier: 'nightly' }),
+  tags({ tier: 'ci', features: ['search', 'pins', 'profiles'] }),
   async ({ onCluster: test }) => {
     const [ada, ben] = [await test.person('ada'), await test.person('ben')];
     await test.step('two people are in a pool', async () => {

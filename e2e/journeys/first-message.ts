@@ -7,7 +7,7 @@ journey.use({ clusterOptions: { nodes: 3 } });
 
 journey(
   'two people connect by an invite link and exchange messages while a node is killed',
-  tags({ tier: 'ci' }),
+  tags({ tier: 'ci', features: ['sign-in', 'pools'] }),
   async ({ onCluster: test }) => {
     const ada = await test.person('ada');
     const ben = await test.person('ben');

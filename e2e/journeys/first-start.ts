@@ -31,7 +31,7 @@ interface Scene {
 
 journey(
   'the app joins by an invite, sends in place, saves, exports and signs out in its window',
-  tags({ tier: 'nightly' }),
+  tags({ tier: 'ci', features: ['limits'] }),
   async ({ onCluster: test }) => {
     const desk = await AgentDevice.create();
     const desktop = await Desktop.start(desk.directory);

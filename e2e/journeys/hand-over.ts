@@ -12,7 +12,7 @@ const FILE = join(import.meta.dirname, '..', '..', 'LICENSE');
 
 journey(
   'a member hands a text and a file to a page without an account, by six digits',
-  tags({ tier: 'nightly' }),
+  tags({ tier: 'ci', features: ['hand-over'] }),
   async ({ onCluster: test }) => {
     const ada = await test.person('ada');
     const guest = await test.person('guest', { viewport: { width: 360, height: 700 } });

@@ -24,7 +24,7 @@ const IPHONE = { viewport: { width: 390, height: 760 }, isMobile: true, hasTouch
 
 journey(
   'the page as an app: installation, sharing, an update while writing, a start offline',
-  tags({ tier: 'nightly' }),
+  tags({ tier: 'ci', features: ['install'] }),
   async ({ directory, running }) => {
     const program = await Program.current();
     // Private windows install nothing.

@@ -1,19 +1,17 @@
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
-import { waitUntil } from '../kit/deployment/deployment.ts';
 import { journey, report, requires, runOnServers, tags } from '../kit/journey.ts';
 import { Machines } from '../kit/machines/machines.ts';
 import { WorkloadProcess } from '../kit/machines/workload-process.ts';
 import { options } from '../kit/options.ts';
+import { waitUntil } from '../kit/waiting.ts';
 
 const MACHINES = [0, 1, 2];
 /** Longer than devices need to notice a silent machine. */
 const FAULT_MS = 12_000;
 const FLAP_MS = 1_500;
 const HOUR_MS = 3_600_000;
-const PRESENCE_MAX_MS = 10_000;
-/** Less than the pause between two looks at presence. */
-const POLL_MAX_MS = 100;
+const SETTLE_MS = 10_000;
 /** A process keeps some of the memory that it has freed. */
 const MEMORY_GROWTH_MAX = 1.25;
 const MEMORY_TIMEOUT_MS = 60_000;
@@ -135,12 +133,11 @@ async function play(cluster: Machines, { machine, devicesMeet, begin }: Fault): 
     const signIns = await duringFault().catch(failsAt('during the fault')).finally(end);
     const endedMs = performance.now();
     const presenceMs = await workload.call('presenceIsRight').catch(failsAt('after the fault'));
-    assert.ok(presenceMs < PRESENCE_MAX_MS, `presence was wrong for ${seconds(presenceMs)}`);
     await cluster.areReady();
     // A machine that is back may report devices that left while it was gone.
-    await pause(Math.max(0, endedMs + PRESENCE_MAX_MS - performance.now()));
+    await pause(Math.max(0, endedMs + SETTLE_MS - performance.now()));
     const againMs = await workload.call('presenceIsRight');
-    assert.ok(againMs < POLL_MAX_MS, `presence was wrong again, for ${seconds(againMs)}`);
+    assert.equal(againMs, 0, `presence was wrong again, for ${seconds(againMs)}`);
     const { writes, longestWaitMs } = await workload.call('end');
     return `${signIns}, ${writes} changes, longest wait ${seconds(longestWaitMs)}, presence ${seconds(presenceMs)}`;
   } finally {

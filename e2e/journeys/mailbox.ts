@@ -29,7 +29,7 @@ journey.use({ clusterOptions: { nodes: 1, mailbox: true } });
 
 journey(
   'people whose phones are never open together talk; one is removed, one joins, one changes phones',
-  tags({ tier: 'ci' }),
+  tags({ tier: 'ci', features: ['mailbox'] }),
   async ({ onCluster: test }) => {
     const [ada, ben, cam, dan, newPhone] = [
       await test.person('ada', CALM_PHONE),

@@ -23,7 +23,7 @@ requires(() => NatLab.missingRequirement());
 
 journey(
   'machines on one network find each other and hand over files while no server runs',
-  tags({ tier: 'nightly' }),
+  tags({ tier: 'ci', features: ['nearby'] }),
   async ({ running }) => {
     const lab = running.adopt(await NatLab.build(), (it) => it.remove());
     const servers = running.adopt(await LabServers.start(lab), (it) => it.end());

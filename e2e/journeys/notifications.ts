@@ -28,7 +28,7 @@ interface Scene {
 
 journey(
   'a person hears of messages while a tab is open, and by Web Push while none is',
-  tags({ tier: 'ci' }),
+  tags({ tier: 'ci', features: ['notifications'] }),
   async ({ directory, running }) => {
     const stub = running.adopt(await PushServiceStub.start(), (it) => it.close());
     const env = { ROCKPOOL_PUSH_SERVICES: stub.origin };

@@ -25,7 +25,7 @@ journey.use({ clusterOptions: { nodes: 1, phoneAddress: '127.0.0.2' } });
 
 journey(
   'the introduction leads to a phone on the local network; touch, keyboard and zoom',
-  tags({ tier: 'ci' }),
+  tags({ tier: 'ci', features: ['help', 'sign-in'] }),
   async ({ onCluster: test }) => {
     const ada = await test.person('ada', { reducedMotion: 'reduce' });
     // As after the browser's warning about the certificate.
@@ -123,7 +123,7 @@ async function takePhoto(phone: Person): Promise<void> {
   const opened = phone.page.waitForEvent('filechooser');
   await phone.button('Take a photo').tap();
   const camera = await opened;
-  await expect(camera.element()).toHaveAttribute('capture', 'environment');
+  assert.equal(await camera.element().getAttribute('capture'), 'environment');
   await camera.setFiles({
     name: 'image.jpg',
     mimeType: 'image/jpeg',

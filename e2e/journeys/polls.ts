@@ -14,7 +14,7 @@ const WHAT = 'What do you bring?';
 
 journey(
   'two people ask, vote, change their votes and close a poll, by keyboard and on a phone',
-  tags({ tier: 'nightly' }),
+  tags({ tier: 'ci', features: ['polls'] }),
   async ({ onCluster: test }) => {
     const ada = await test.person('ada', { ...CALM, viewport: { width: 1280, height: 800 } });
     const ben = await test.person('ben', { ...CALM, ...PHONE, colorScheme: 'dark' });

@@ -8,7 +8,7 @@ const TEXT = 'The key is with the baker';
 
 journey(
   'an owner who was away removes a member, and what another one had read stays for all',
-  tags({ tier: 'nightly' }),
+  tags({ tier: 'ci', features: ['moderation'] }),
   async ({ onCluster: test }) => {
     const [ada, ben, cam] = [
       await test.person('ada'),

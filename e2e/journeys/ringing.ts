@@ -24,7 +24,7 @@ interface Scene {
 
 journey(
   'a call rings in one tab and in a closed browser, and is declined, missed and accepted',
-  tags({ tier: 'nightly' }),
+  tags({ tier: 'ci', features: ['ringing'] }),
   async ({ directory, running }) => {
     const stub = running.adopt(await PushServiceStub.start(), (it) => it.close());
     const env = { ROCKPOOL_PUSH_SERVICES: stub.origin };

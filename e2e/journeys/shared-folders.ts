@@ -12,25 +12,24 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { AgentDevice } from '../kit/desktop/agent-device.ts';
 import { digest } from '../kit/files/digest.ts';
 import { type ClusterTest, journey, requires, tags } from '../kit/journey.ts';
 import { forwardPort } from '../kit/network/forward-port.ts';
 import { NetworkNamespaces } from '../kit/network/network-namespaces.ts';
+import { expect, waitUntil } from '../kit/waiting.ts';
 
 const SIDES = ['desk', 'laptop'] as const;
 const FILM_BYTES = 64 * 2 ** 20;
 /** The film takes five seconds, so that the cable can be pulled in the middle. */
 const SLOW_CABLE = ['tbf', 'rate', '100mbit', 'burst', '64kb', 'latency', '50ms'];
 const WAIT_MAX_MS = 120_000;
-const POLL_MS = 50;
 
 requires(() => NetworkNamespaces.missingRequirement([{ program: 'tc', from: 'iproute2' }]));
 
 journey(
   'two agents keep a folder the same while their cable is pulled and put back',
-  tags({ tier: 'nightly' }),
+  tags({ tier: 'ci', features: ['shared-folders'] }),
   async ({ onCluster: test }) => {
     await using opened = new AsyncDisposableStack();
     const spaces = opened.adopt(await NetworkNamespaces.open('folders'), (it) => it.remove());
@@ -69,7 +68,7 @@ async function runSteps(
     mkdirSync(here);
     for (const name of ['plan.txt', 'old.txt', 'moved.txt']) writeFileSync(join(here, name), name);
     await folders(desk, 'share', here);
-    await until(async () => (await folders(laptop)).includes('offered'));
+    await expect.poll(() => folders(laptop), { timeout: WAIT_MAX_MS }).toContain('offered');
     await folders(laptop, 'join', 'Papers', there);
     await folders(laptop, 'get', 'Papers');
     assert.deepEqual(textsIn(there), textsIn(here));
@@ -77,12 +76,16 @@ async function runSteps(
   await test.step('the cable is pulled in the middle of a file', async () => {
     writeFileSync(join(here, 'film'), randomBytes(FILM_BYTES));
     const sizeOf = (name: string) => statSync(join(unfinished, name)).size;
-    await until(
+    await waitUntil(
+      'a part of the file has come',
+      WAIT_MAX_MS,
       () =>
         existsSync(unfinished) && readdirSync(unfinished).some((it) => sizeOf(it) > FILM_BYTES / 4),
     );
     await setCable('down');
-    await until(async () => (await folders(laptop, 'status')).includes('"reason":"unavailable"'));
+    await expect
+      .poll(() => folders(laptop, 'status'), { timeout: WAIT_MAX_MS })
+      .toContain('"reason":"unavailable"');
     assert.ok(!existsSync(join(there, 'film')));
   });
   await test.step('both change files, one of them the same', async () => {
@@ -90,11 +93,11 @@ async function runSteps(
     writeFileSync(join(there, 'plan.txt'), 'by the laptop');
     rmSync(join(there, 'old.txt'));
     renameSync(join(here, 'moved.txt'), join(here, 'renamed.txt'));
-    await until(async () => (await folders(desk)).includes('"state":"alone"'));
+    await expect.poll(() => folders(desk), { timeout: WAIT_MAX_MS }).toContain('"state":"alone"');
   });
   await test.step('the cable is put back, and both have everything', async () => {
     await setCable('up');
-    await until(async () => {
+    await waitUntil('both are up to date', WAIT_MAX_MS, async () => {
       const states = (await folders(desk)) + (await folders(laptop));
       const isSame = `${readdirSync(here).sort()}` === `${readdirSync(there).sort()}`;
       return isSame && states.match(/upToDate/g)?.length === 2;
@@ -119,10 +122,4 @@ async function folders({ agent }: AgentDevice, ...args: readonly string[]): Prom
 function textsIn(root: string): Record<string, string> {
   const names = readdirSync(root).filter((name) => name.endsWith('.txt'));
   return Object.fromEntries(names.map((name) => [name, readFileSync(join(root, name), 'utf8')]));
-}
-
-async function until(holds: () => boolean | Promise<boolean>): Promise<void> {
-  for (const endMs = performance.now() + WAIT_MAX_MS; !(await holds()); await sleep(POLL_MS)) {
-    assert.ok(performance.now() < endMs, `it does not happen: ${holds}`);
-  }
 }

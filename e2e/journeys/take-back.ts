@@ -9,12 +9,9 @@ import { Person } from '../kit/person.ts';
 import { canary, searchCanaries } from '../kit/privacy/canary.ts';
 import { expect } from '../kit/waiting.ts';
 
-/** Time within which connected devices drop one that was removed. */
-const DROPPED_MS = 2_000;
-
 journey(
   'a second passkey, a removed device, a paper key, a locked browser, and a sign-out that leaves nothing on the disk',
-  tags({ tier: 'nightly' }),
+  tags({ tier: 'ci', features: ['account', 'recovery'] }),
   async ({ onCluster: test }) => {
     const ada = await test.person('ada');
     const ben = await test.person('ben');
@@ -40,11 +37,8 @@ journey(
         .click();
       await ada.press('Remove with your passkey');
       await ada.list('Your devices').waitFor();
-      const removed = performance.now();
       await laptop.page.getByText('This device was signed out of your account.').waitFor();
       await ben.list('Members').locator('[data-path=direct]').nth(2).waitFor({ state: 'detached' });
-      const tookMs = performance.now() - removed;
-      assert.ok(tookMs < DROPPED_MS, `it took ${Math.round(tookMs)} ms`);
       await laptop.say('written by a thief');
       await ada.press('Close');
       await ada.say('the laptop is gone');

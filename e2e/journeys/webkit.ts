@@ -17,7 +17,7 @@ import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
 import { expect } from '../kit/waiting.ts';
 import { StandIns, withStandIns } from '../kit/webkit/stand-ins.ts';
-import { ENTER_KEY, until, WebKit } from '../kit/webkit/webkit.ts';
+import { ENTER_KEY, WebKit } from '../kit/webkit/webkit.ts';
 
 const WEB_CLIENT = join(import.meta.dirname, '..', '..', 'clients', 'web');
 const POOL = 'Tide tables';
@@ -169,10 +169,7 @@ async function useWindow({ test, ada, webkit, shoot }: Scene): Promise<void> {
     await webkit.reads('back again');
     await ada.drop('seal.png', 'image/png', smallPicture());
     const isDrawn = () => document.querySelector<HTMLImageElement>('.entry img')?.naturalWidth;
-    await until(
-      'the photo is drawn',
-      async () => await expect.poll(() => webkit.evaluate(isDrawn)).toBeTruthy(),
-    );
+    await expect.poll(() => webkit.evaluate(isDrawn)).toBeTruthy();
     const path = join(desk.directory, 'crab.png');
     await writeFile(path, Buffer.concat([smallPicture(), Buffer.of(0)]));
     await webkit.type(FILE_FIELD, path);

@@ -35,7 +35,7 @@ interface Scene {
 
 journey(
   'rockpool open shows the agent in a window: messages, files, calls and links',
-  tags({ tier: 'ci' }),
+  tags({ tier: 'ci', features: ['window', 'tray'] }),
   async ({ onCluster: test }) => {
     const desk = await AgentDevice.create();
     const desktop = await Desktop.start(desk.directory);
@@ -50,8 +50,7 @@ journey(
     const open = async (...args: string[]) => {
       const opened = await desk.agent.run(['open', ...args], { env: desktop.env });
       assert.equal(opened.code, 0, opened.errors);
-      const window = await desktop.newWindow(`window-${++windows}`);
-      return window;
+      return desktop.newWindow(`window-${++windows}`);
     };
     const shoot = async (person: Person, name: string) => {
       await keepShot(person, `window-${name}`);
@@ -259,7 +258,10 @@ async function notify({ test, ben, shoot }: Scene, window: Person): Promise<void
   });
 }
 
-async function stop({ test, desk, open, shoot }: Scene, window: Person): Promise<void> {
+async function stop(
+  { test, ben, desk, desktop, open, shoot }: Scene,
+  window: Person,
+): Promise<void> {
   await test.step('the window says that the agent has stopped, and the next one has draft and language', async () => {
     await window.messageField.fill('for later');
     await window.openSetting();
@@ -275,6 +277,11 @@ async function stop({ test, desk, open, shoot }: Scene, window: Person): Promise
     const next = await open(`${test.cluster.origin}/${place}`);
     const field = next.page.getByRole('textbox', { name: 'Nachricht', exact: true });
     await expect(field).toHaveValue('for later');
+  });
+  await test.step('with no window open, the agent notifies', async () => {
+    await desktop.closeBrowser();
+    await ben.say('checkmate');
+    await expect.poll(() => desktop.programs.notifications()).toMatch(/rockpool/i);
   });
 }
 

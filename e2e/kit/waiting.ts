@@ -15,6 +15,15 @@ export async function becomes<Value>(
   await expect.poll<unknown>(read, { intervals }).toStrictEqual(expected);
 }
 
+/** Waits for a condition with a deadline of its own, such as the start of containers. */
+export async function waitUntil(
+  message: string,
+  timeout: number,
+  holds: () => boolean | Promise<boolean>,
+): Promise<void> {
+  await expect.poll(holds, { message, timeout, intervals: [50, 50, 100, 250] }).toBe(true);
+}
+
 /** Waits until `read` no longer throws. It must only observe: an action that is repeated would hide a fault. */
 export async function eventually<Value>(
   read: () => Value | Promise<Value>,

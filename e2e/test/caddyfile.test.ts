@@ -7,15 +7,14 @@ import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
-import { setTimeout as pause } from 'node:timers/promises';
 import { freeTcpPort } from '@rockpool/server';
 import { generate } from 'selfsigned';
 import t, { type Test } from 'tap';
 import { isOnPath } from '../kit/is-on-path.ts';
+import { becomes } from '../kit/waiting.ts';
 
 const CADDYFILE = join(import.meta.dirname, '..', '..', 'deploy', 'Caddyfile');
 const PROGRAM = 'caddy';
-const TRIES_MAX = 100;
 
 /** Answers every request, and greets every socket, with its name. */
 async function openNode(name: string) {
@@ -75,12 +74,10 @@ async function openFrontDoor(
 }
 
 async function untilPage(port: number, name: string): Promise<void> {
-  for (let tried = 0; tried < TRIES_MAX; tried += 1) {
+  await becomes(async () => {
     const answer = await fetch(`http://localhost:${port}/`).catch(() => undefined);
-    if ((await answer?.text()) === name) return;
-    await pause(100);
-  }
-  throw new Error(`no page from node ${name}`);
+    return answer?.text();
+  }, name);
 }
 
 async function socketOf(t: Test, port: number, path: string): Promise<unknown> {

@@ -6,11 +6,11 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { initCluster } from '@rockpool/cluster';
 import { LEVEL } from '@rockpool/protocol';
 import { freeTcpPorts, freeUdpPort, readConfig, startNode } from '@rockpool/server';
 import t, { type Test } from 'tap';
+import { becomes, eventually } from '../kit/waiting.ts';
 
 const MONITORING = join(import.meta.dirname, '../../deploy/monitoring');
 const COMMAND = join(import.meta.dirname, '../../bin/rockpool.cjs');
@@ -74,7 +74,7 @@ async function readMetrics(t: Test): Promise<string> {
   if (!read.ok) throw new Error(read.problems.join());
   const node = await startNode({ config: read.config, logSink: () => {} });
   t.teardown(() => node.stop());
-  while (!(await node.status()).ready) await pause(50);
+  await becomes(async () => (await node.status()).ready, true);
   return (await fetch(`http://127.0.0.1:${metrics}/metrics`)).text();
 }
 
@@ -85,11 +85,9 @@ async function readMailboxMetrics(t: Test): Promise<string> {
   const mailbox = spawn(process.execPath, args, { stdio: 'ignore' });
   const ended = once(mailbox, 'exit');
   try {
-    while (mailbox.exitCode === null) {
-      const answer = await fetch(`http://127.0.0.1:${metrics}/metrics`).catch(() => pause(50));
-      if (answer !== undefined) return await answer.text();
-    }
-    throw new Error('the mailbox has ended');
+    return await eventually(async () =>
+      (await fetch(`http://127.0.0.1:${metrics}/metrics`)).text(),
+    );
   } finally {
     mailbox.kill();
     await ended;

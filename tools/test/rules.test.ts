@@ -8,6 +8,7 @@ import { documentNames } from '../rules/document-names.ts';
 import { durableWrites } from '../rules/durable-writes.ts';
 import { emptyCatches } from '../rules/empty-catches.ts';
 import { errorUse, renderErrorPage } from '../rules/error-table.ts';
+import { featureJourneys } from '../rules/feature-journeys.ts';
 import { fileName } from '../rules/file-name.ts';
 import { hasSelectors } from '../rules/has-selectors.ts';
 import { importDirections } from '../rules/import-directions.ts';
@@ -44,6 +45,19 @@ function findingsIn(rule: Rule, files: Record<string, string>): string[] {
     .check(Object.entries(files).map(([path, text]) => ({ path, text })))
     .map((finding) => `${finding.path}:${finding.line}`);
 }
+
+t.test('a feature without a journey in CI is found, and so is a name of no feature', async (t) => {
+  const [feature, journey] = ['clients/web/src/features/polls', 'e2e/journeys/a.ts'];
+  const findings = (text: string) =>
+    findingsIn(featureJourneys, { [`${feature}/a.ts`]: '', [journey]: text });
+  t.same(findings("  tags({\n tier: 'ci',\n features: ['polls'],\n }),"), []);
+  t.same(findings("  tags({ tier: 'nightly', features: ['polls'] }),"), [`${feature}:1`]);
+  t.same(findings("  // tags({ tier: 'ci', features: ['polls'] }),"), [
+    `${journey}:1`,
+    `${feature}:1`,
+  ]);
+  t.same(findings("  tags({ tier: 'ci', features: ['polls', 'pols'] }),"), [`${journey}:1`]);
+});
 
 t.test('a comparison that a later level would break is found', async (t) => {
   const path = 'clients/core/src/a.ts';

@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { toBase64url } from '@rockpool/protocol';
 import { encodeMailboxTicket } from '@rockpool/protocol/mailbox';
 import { stunReturnsOurPort } from '../servers/stun-request.ts';
-import { type Deployment, waitUntil } from './deployment.ts';
+import { waitUntil } from '../waiting.ts';
+import type { Deployment } from './deployment.ts';
 import type { Settings } from './operator.ts';
 import { inlineOf, settingsOf } from './page-commands.ts';
 

@@ -3,9 +3,9 @@
 import { createHash, X509Certificate } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { AgentDevice } from '../desktop/agent-device.ts';
 import type { Servers } from '../servers/servers.ts';
+import { waitUntil } from '../waiting.ts';
 import {
   askFrontDoor,
   type FrontDoorRequest,
@@ -20,7 +20,6 @@ export const OWN_HOST = { 'pool.example.org': HOST };
 const AUTHORITY = '/data/caddy/pki/authorities/local';
 const HEALTHY_TIMEOUT_MS = 100_000;
 const RESTARTED_TIMEOUT_MS = 60_000;
-const POLL_MS = 500;
 const LAST_LOG_LINES = '40';
 const README = 'deploy/README.md';
 
@@ -273,18 +272,6 @@ async function waitUntilHealthy(engine: LabEngine, nodes: readonly number[]): Pr
       ? cause
       : new Error(`${waiting.join(' and ')}: not healthy`, { cause });
   });
-}
-
-export async function waitUntil(
-  what: string,
-  timeoutMs: number,
-  condition: () => Promise<boolean>,
-): Promise<void> {
-  const endMs = performance.now() + timeoutMs;
-  while (!(await condition())) {
-    if (performance.now() > endMs) throw new Error(`not within ${timeoutMs} ms: ${what}`);
-    await pause(POLL_MS);
-  }
 }
 
 export function otherThan(node: number, nodes: readonly number[]): number {

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Deployment, waitUntil } from './deployment.ts';
+import { waitUntil } from '../waiting.ts';
+import type { Deployment } from './deployment.ts';
 import { caddyImage } from './lab-engine.ts';
 import { blockOf, inlineOf, settingsOf } from './page-commands.ts';
 

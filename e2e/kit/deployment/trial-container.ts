@@ -4,7 +4,8 @@ import assert from 'node:assert/strict';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Deployment, waitUntil } from './deployment.ts';
+import { waitUntil } from '../waiting.ts';
+import type { Deployment } from './deployment.ts';
 import { caddyImage } from './lab-engine.ts';
 import { blockOf } from './page-commands.ts';
 

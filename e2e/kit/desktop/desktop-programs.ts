@@ -28,7 +28,7 @@ export class DesktopPrograms {
     const scripts = {
       zenity: 'cat "$0.answer"',
       'dbus-send': 'exit 1',
-      'notify-send': 'exit 0',
+      'notify-send': 'echo "$@" >> "$0.shown"',
       'xdg-open': `case $1 in file:*) exec ${browser} "$1";; esac; printf %s "$1" > "$0.shown"`,
     };
     for (const [name, script] of Object.entries(scripts))
@@ -50,6 +50,11 @@ export class DesktopPrograms {
     await save();
     await becomes(async () => (await added()).length, 1);
     return join(this.downloads, ...(await added()));
+  }
+
+  /** The arguments of the notifications that the agent has shown. */
+  notifications(): Promise<string> {
+    return readFile(join(this.#bin, 'notify-send.shown'), 'utf8').catch(() => '');
   }
 
   /** Waits until the file manager shows this directory. */

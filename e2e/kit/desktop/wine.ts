@@ -5,13 +5,13 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import * as fs from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { waitUntil } from '../waiting.ts';
 import type { Debian13 } from './debian-13.ts';
 
 /** The name has what paths and command lines get wrong. */
 const USER = 'Jörg M';
 const RELAY = 'C:\\relay.mts';
-const POLL_MS = 100;
+const PRINTED_TIMEOUT_MS = 300_000;
 
 export const PROFILE = `C:\\users\\${USER}`;
 
@@ -36,14 +36,16 @@ export class WineProgram {
     return fs.readFileSync(`${this.#files}.out`, 'utf8');
   }
 
-  /** Resolves to the first group of the pattern, once the program has printed it. The journey's step limits the time. */
+  /** Resolves to the first group of the pattern, once the program has printed it. */
   async printed(pattern: RegExp): Promise<string> {
-    for (; ; await sleep(POLL_MS)) {
-      const hadEnded = this.#hasEnded;
-      const found = pattern.exec(this.output);
-      if (found !== null) return found[1] ?? found[0];
-      assert.ok(!hadEnded, `it has ended without printing ${pattern}: ${this.output}`);
-    }
+    await waitUntil(
+      `it prints ${pattern}`,
+      PRINTED_TIMEOUT_MS,
+      () => this.#hasEnded || pattern.test(this.output),
+    );
+    const found = pattern.exec(this.output);
+    assert.ok(found, `it has ended without printing ${pattern}: ${this.output}`);
+    return found[1] ?? found[0];
   }
 
   /** For a program of `Wine.startNode`. */

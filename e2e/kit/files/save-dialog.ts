@@ -31,8 +31,10 @@ export async function savedFile(page: Page, nameEnd: string): Promise<Uint8Array
   const address = await page.evaluate(async (end) => {
     const saving = window as unknown as Saving;
     let file: File | undefined;
+    const deadline = AbortSignal.timeout(60_000);
     // What is written appears only when the file is closed.
     while (!file?.name.endsWith(end) || file.size === 0) {
+      deadline.throwIfAborted();
       await new Promise((resolve) => setTimeout(resolve, 50));
       file = await saving.saved?.getFile();
     }

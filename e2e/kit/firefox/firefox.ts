@@ -4,15 +4,11 @@ import { once } from 'node:events';
 import { access, constants, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Participant } from '../journey.ts';
+import { eventually } from '../waiting.ts';
 import { Marionette } from './marionette.ts';
 
 const PROGRAM = '/usr/bin/firefox-esr';
-const START_TRIES_MAX = 600;
-const START_TRY_MS = 200;
-const WAIT_TRIES_MAX = 300;
-const WAIT_TRY_MS = 200;
 const ELEMENT = 'element-6066-11e4-a52e-4f735466cecf';
 
 const ENTER_KEY = '\uE007';
@@ -155,32 +151,18 @@ export class Firefox implements Participant {
 
   /** Waits for an element. */
   async #find(xpath: string): Promise<string> {
-    let last: unknown;
-    for (let tries = 0; tries < WAIT_TRIES_MAX; tries += 1) {
-      try {
-        const query = { using: 'xpath', value: xpath };
-        const found = await this.#marionette.send('WebDriver:FindElement', query);
-        return (found as { value: Record<string, string> }).value[ELEMENT] ?? '';
-      } catch (error) {
-        last = error;
-        await sleep(WAIT_TRY_MS);
-      }
-    }
-    throw new Error(`element not found: ${xpath}`, { cause: last });
+    const query = { using: 'xpath', value: xpath };
+    const found = await eventually(() => this.#marionette.send('WebDriver:FindElement', query));
+    return (found as { value: Record<string, string> }).value[ELEMENT] ?? '';
   }
 }
 
 /** Firefox writes the port to a file in the profile when it listens. */
 async function connectToFirefox(profile: string, child: ChildProcess): Promise<Marionette> {
-  for (let tries = 0; tries < START_TRIES_MAX; tries += 1) {
+  return eventually(async () => {
     if (child.exitCode !== null) throw new Error('Firefox ended at once');
-    try {
-      return await Marionette.connect(await portIn(profile));
-    } catch {
-      await sleep(START_TRY_MS);
-    }
-  }
-  throw new Error('Firefox does not listen');
+    return Marionette.connect(await portIn(profile));
+  });
 }
 
 async function portIn(profile: string): Promise<number> {

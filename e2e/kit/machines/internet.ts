@@ -4,8 +4,8 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, open, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { waitUntil } from '../deployment/deployment.ts';
 import type { NeededProgram } from '../network/network-namespaces.ts';
+import { waitUntil } from '../waiting.ts';
 
 const AUTHORITY = 'acme.test';
 const STARTED_TIMEOUT_MS = 30_000;

@@ -5,9 +5,9 @@ import { once } from 'node:events';
 import { cp, mkdir, open, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { waitUntil } from '../deployment/deployment.ts';
 import type { LabEngine } from '../deployment/lab-engine.ts';
 import { Operator, run } from '../deployment/operator.ts';
+import { waitUntil } from '../waiting.ts';
 
 const ENGINE_TIMEOUT_MS = 60_000;
 const READY_TIMEOUT_MS = 120_000;

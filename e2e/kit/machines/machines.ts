@@ -4,12 +4,13 @@ import { join } from 'node:path';
 import { runCommand } from '@rockpool/desktop/testing';
 import { Namespaces } from '../chaos/namespaces.ts';
 import type { Route } from '../chaos/test-network.ts';
-import { keyHash, waitUntil } from '../deployment/deployment.ts';
+import { keyHash } from '../deployment/deployment.ts';
 import { caddyImage, LabEngine } from '../deployment/lab-engine.ts';
 import { run } from '../deployment/operator.ts';
 import { blockOf, inlineOf, type Placeholders, settingsOf } from '../deployment/page-commands.ts';
 import { NetworkNamespaces } from '../network/network-namespaces.ts';
 import type { Servers } from '../servers/servers.ts';
+import { waitUntil } from '../waiting.ts';
 import { INTERNET_PROGRAMS, Internet } from './internet.ts';
 import { Machine } from './machine.ts';
 

@@ -5,8 +5,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { createRockpool, type PoolView, type Rockpool } from '@rockpool/client-core';
 import { FakeAuthenticator, TestWorld } from '@rockpool/client-core/testing';
 import { nodeSockets, systemClock } from '@rockpool/desktop/testing';
-import { waitUntil } from '../deployment/deployment.ts';
 import { unwrap } from '../versions/device.ts';
+import { waitUntil } from '../waiting.ts';
 
 /** Slow enough for POOL_INVITES_OPEN_MAX. */
 const WRITE_EVERY_MS = 1_000;
@@ -64,12 +64,13 @@ export class Workload {
     return tookMs;
   }
 
-  /** Resolves to the milliseconds until each device sees exactly the others online. */
+  /** Resolves to the milliseconds until each device sees exactly the others online: 0 if they do already. */
   async presenceIsRight(): Promise<number> {
     const startedMs = performance.now();
     const open = [...this.#writers, ...this.#leavers];
     const expected = String(open.map((device) => device.view().me?.deviceId).sort());
     const isRight = async () => open.every((device) => String(this.#online(device)) === expected);
+    if (await isRight()) return 0;
     await waitUntil('presence is right', WAIT_MAX_MS, isRight).catch((error: Error) => {
       throw new Error([error.message, ...open.map((device) => this.#describe(device))].join('\n'));
     });

@@ -6,18 +6,17 @@ import { globSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { freeTcpPort } from '@rockpool/server';
 import { isOnPath } from '../is-on-path.ts';
 import type { Participant } from '../journey.ts';
+import { eventually } from '../waiting.ts';
 
 const DRIVER = 'WebKitWebDriver';
 const BROWSER = '/usr/lib/*/webkit2gtk-4.1/MiniBrowser';
 /** Safari has these, and this port has them turned off. */
 const FEATURES = '+AccessHandle,+FileSystem,+StorageAPI,+StorageAPIEstimate';
 const WAIT_MS = 30_000;
-const TRY_MS = 100;
 const ELEMENT = 'element-6066-11e4-a52e-4f735466cecf';
 export const ENTER_KEY = '\uE007';
 
@@ -67,7 +66,7 @@ export class WebKit implements Participant {
     const address = ['--host=127.0.0.1', `--port=${port}`];
     this.#children.push(spawn(DRIVER, address, { env, stdio: 'ignore', detached: true }));
     this.#url = `http://127.0.0.1:${port}`;
-    await until('the driver listens', () => this.#send('/status'));
+    await eventually(() => this.#send('/status'));
     const [binary] = globSync(BROWSER);
     const args = ['--automation', `--features=${FEATURES}`, '--geometry=1280x900'];
     const capabilities = { alwaysMatch: { 'webkitgtk:browserOptions': { binary, args } } };
@@ -98,16 +97,17 @@ export class WebKit implements Participant {
   }
 
   async click(xpath: string): Promise<void> {
-    await until(xpath, async () => this.#send(`${await this.#find(xpath)}/click`, {}));
+    // WebDriver refuses a click on a covered or replaced element, so the page gets only one.
+    await eventually(async () => this.#send(`${await this.#find(xpath)}/click`, {}));
   }
 
   /** For a field for files, `text` is a path. */
   async type(xpath: string, text: string): Promise<void> {
-    await this.#send(`${await until(xpath, () => this.#find(xpath))}/value`, { text });
+    await this.#send(`${await eventually(() => this.#find(xpath))}/value`, { text });
   }
 
   async sees(xpath: string): Promise<void> {
-    await until(xpath, () => this.#find(xpath));
+    await eventually(() => this.#find(xpath));
   }
 
   reads(text: string): Promise<void> {
@@ -147,18 +147,5 @@ export class WebKit implements Participant {
     // The caller gets the failure.
     this.#last = sent.catch(() => {});
     return sent;
-  }
-}
-
-/** Repeats an attempt until it does not fail. */
-export async function until<Value>(what: string, attempt: () => Promise<Value>): Promise<Value> {
-  const endMs = performance.now() + WAIT_MS;
-  for (;;) {
-    try {
-      return await attempt();
-    } catch (cause) {
-      if (performance.now() > endMs) throw new Error(`${what}: ${cause}`, { cause });
-      await sleep(TRY_MS);
-    }
   }
 }
