@@ -10,7 +10,9 @@ const { findNode24 } = require('./node-24.cjs');
 
 const NODE_MAJOR_MIN = 24;
 const SOURCE = path.join(__dirname, 'main.ts');
-const MAIN = fs.existsSync(SOURCE) ? SOURCE : path.join(__dirname, '..', 'dist', 'main.js');
+const MAIN = fs.existsSync(SOURCE)
+  ? testBundle() || SOURCE
+  : path.join(__dirname, '..', 'dist', 'main.js');
 
 // Cache the compiled code, which halves the start time of the next command.
 const CACHE = cacheDirectory();
@@ -31,6 +33,12 @@ if (Number(process.versions.node.split('.')[0]) >= NODE_MAJOR_MIN) {
     process.exit(1);
   }
   runWith(node);
+}
+
+/** What tools/test-bundle.ts has made of this clone. Tests also start other clones, which must run their own code. */
+function testBundle() {
+  const bundle = process.env.TEST_BUNDLE || '';
+  return bundle.startsWith(path.join(__dirname, '..', 'node_modules', '.cache')) && bundle;
 }
 
 /** A directory of this user only: in a shared one, other users could replace the code that this user runs. */

@@ -6,6 +6,7 @@ import { basename, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import type { JSONReport } from '@playwright/test/reporter';
+import { startProgramsFromBundle } from '../tools/test-bundle.ts';
 import { type JourneyOptions, OPTIONS_VARIABLE } from './kit/options.ts';
 
 const USAGE = `usage: npm run e2e -- [NAME …] [--tier TIER] [OPTION …]
@@ -48,7 +49,7 @@ const playwright = [
 
 if (values.help) print(USAGE);
 else if (values.list) list();
-else run();
+else await run();
 
 function list(): void {
   const { stdout } = spawnSync(process.execPath, [...playwright, '--list', '--reporter=json']);
@@ -58,7 +59,8 @@ function list(): void {
     print(`${basename(file, '.ts').padEnd(20)} ${tags[0]?.padEnd(8)} ${title}`);
 }
 
-function run(): void {
+async function run(): Promise<void> {
+  await startProgramsFromBundle();
   if (options.shotsDirectory !== undefined) mkdirSync(options.shotsDirectory, { recursive: true });
   rmSync(REPORT, { force: true });
   const env = { ...process.env, [OPTIONS_VARIABLE]: JSON.stringify(options) };

@@ -5,6 +5,7 @@ import { globSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import t from 'tap';
 import { LONGEST_TESTS } from './longest-tests.ts';
+import { startProgramsFromBundle } from './test-bundle.ts';
 import { PARALLEL_FILES_MAX, runInSlots } from './test-slots.ts';
 
 const LONG_TEST = /^bench\/|^e2e\/|\.long\.test\.ts$/;
@@ -28,6 +29,7 @@ if (files.length === 0) {
   process.exit(1);
 }
 
+await startProgramsFromBundle();
 t.setTimeout(0);
 t.jobs = PARALLEL_FILES_MAX;
 // Do not print tap's report of this process. After a failure it still exits with code 1.

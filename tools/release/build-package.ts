@@ -4,9 +4,10 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { build, type Plugin } from 'rolldown';
+import { build } from 'rolldown';
 import { buildWebClient } from '../../server/src/launcher/web-build.ts';
 import { buildLibrary } from './build-library.ts';
+import { bundleOptions } from './bundle-options.ts';
 import { licensesOf } from './licenses.ts';
 
 interface Manifest {
@@ -22,51 +23,13 @@ interface Manifest {
 const ROOT = join(import.meta.dirname, '..', '..');
 const DIST = join(ROOT, 'dist');
 
-/** The command, and every module that a thread or a child process loads by its file name. */
-const ENTRIES = {
-  main: 'bin/main.ts',
-  demo: 'e2e/demo.ts',
-  'thread-main': 'cluster/src/thread/thread-main.ts',
-  'tray-main': 'clients/desktop/src/features/tray/tray-main.ts',
-  'batch-worker': 'stun/src/batched/batch-worker.ts',
-  'directory-machine': 'server/src/directory-machine.ts',
-};
-
-const MODULE_URL = /new URL\('\.\/([\w-]+)\.ts', import\.meta\.url\)/g;
-
-/** Replaces .ts by .js in the URLs of entries. The rest stays right, because all entries are in dist/ itself. */
-const moduleUrls: Plugin = {
-  name: 'module-urls',
-  transform(code, id) {
-    if (id.includes('node_modules')) return null;
-    return code.replaceAll(MODULE_URL, (_, name: string) => {
-      if (!(name in ENTRIES)) throw new Error(`${id}: add ${name}.ts to the entries of the bundle`);
-      return `new URL('./${name}.js', import.meta.url)`;
-    });
-  },
-};
-
 const { name, version, license, bin, engines, dependencies, optionalDependencies } =
   readManifest(ROOT);
 await buildWebClient(ROOT, () => console.log('Building the web client …'));
 rmSync(DIST, { recursive: true, force: true });
 const external = Object.keys({ ...dependencies, ...optionalDependencies });
 await buildLibrary(DIST, external);
-const { output } = await build({
-  cwd: ROOT,
-  input: ENTRIES,
-  platform: 'node',
-  external,
-  // Some packages have a main file that bundlers cannot follow.
-  resolve: { mainFields: ['module', 'main'] },
-  plugins: [moduleUrls],
-  output: {
-    dir: DIST,
-    format: 'esm',
-    entryFileNames: '[name].js',
-    chunkFileNames: '[name]-[hash].js',
-  },
-});
+const { output } = await build(bundleOptions(DIST, external));
 const modules = output.flatMap((chunk) => (chunk.type === 'chunk' ? chunk.moduleIds : []));
 // The web client contains files of these as they are.
 const copied = ['@fontsource-variable/inter', 'libheif-js', 'pdfjs-dist'].map((it) =>

@@ -225,6 +225,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
     packages: 'any',
     node: true,
   },
+  { path: 'e2e/main.ts', files: ['e2e', 'tools/test-bundle.ts'], packages: 'any', node: true },
   { path: 'bench', files: ['bench'], packages: 'any', node: true },
   {
     path: 'tools/release',
@@ -232,6 +233,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
     packages: ['rolldown', 'typescript'],
     node: true,
   },
+  { path: 'tools/test-bundle.ts', files: ['tools'], packages: ['rolldown'], node: true },
   { path: 'tools/interface', files: ['tools/interface'], packages: ['typescript'], node: true },
   { path: 'tools/rules/jsx-text.ts', files: ['tools'], packages: ['rolldown'], node: false },
   // Generators import the tables that they document.

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 
 /** The entry file of `rockpool`, which runs with the same Node as the tests. */
-export const COMMAND = join(import.meta.dirname, '../../../bin/main.ts');
+export const COMMAND = join(import.meta.dirname, '../../../bin/rockpool.cjs');
 
 export const ROCKPOOL: readonly string[] = [process.execPath, COMMAND];
 

@@ -11,7 +11,7 @@ import type { LocalNode } from '../../src/launcher/launcher-file.ts';
 import { choosePorts } from '../../src/launcher/local-ports.ts';
 import { ORIGIN } from './test-cluster.ts';
 
-const MAIN = join(import.meta.dirname, '..', '..', '..', 'bin', 'main.ts');
+const MAIN = join(import.meta.dirname, '..', '..', '..', 'bin', 'rockpool.cjs');
 const WAIT_MAX_MS = 120_000;
 const POLL_MS = 50;
 

@@ -1,0 +1,42 @@
+// How the `rockpool` command is bundled, for the package and for tests.
+
+import { join } from 'node:path';
+import type { BuildOptions, Plugin } from 'rolldown';
+
+/** The command, and every module that a thread or a child process loads by its file name. */
+const ENTRIES = {
+  main: 'bin/main.ts',
+  demo: 'e2e/demo.ts',
+  'thread-main': 'cluster/src/thread/thread-main.ts',
+  'tray-main': 'clients/desktop/src/features/tray/tray-main.ts',
+  'batch-worker': 'stun/src/batched/batch-worker.ts',
+  'directory-machine': 'server/src/directory-machine.ts',
+};
+
+const MODULE_URL = /new URL\('\.\/([\w-]+)\.ts', import\.meta\.url\)/g;
+
+/** Replaces .ts by .js in the URLs of entries. The rest stays right, because all entries are in one directory. */
+const moduleUrls: Plugin = {
+  name: 'module-urls',
+  transform(code, id) {
+    if (id.includes('node_modules')) return null;
+    return code.replaceAll(MODULE_URL, (_, name: string) => {
+      if (!(name in ENTRIES)) throw new Error(`${id}: add ${name}.ts to the entries of the bundle`);
+      return `new URL('./${name}.js', import.meta.url)`;
+    });
+  },
+};
+
+/** `external`: the packages that are installed beside the bundle. */
+export function bundleOptions(dir: string, external: string[]): BuildOptions {
+  return {
+    cwd: join(import.meta.dirname, '..', '..'),
+    input: ENTRIES,
+    platform: 'node',
+    external,
+    // Some packages have a main file that bundlers cannot follow.
+    resolve: { mainFields: ['module', 'main'] },
+    plugins: [moduleUrls],
+    output: { dir, format: 'esm', entryFileNames: '[name].js', chunkFileNames: '[name]-[hash].js' },
+  };
+}
