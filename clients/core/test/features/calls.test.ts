@@ -1,0 +1,146 @@
+// Who is in a call, and the signals between its devices.
+import { encodeCbor } from '@rockpool/protocol';
+import t from 'tap';
+import type { CallEvents, CallSignal } from '../../src/index.ts';
+import { act, join, threeInAPool, userOf } from '../../testing/conversation.ts';
+import { type TestClient, twoInAPool } from '../../testing/index.ts';
+import { changeSent, connectionTo, sentBy } from '../../testing/relayed-pair.ts';
+
+const VOICE = { hasMicrophone: true, hasCamera: false, hasScreen: false };
+const OFFER: CallSignal = { kind: 'offer', round: 1, text: 'v=0\r\n' };
+
+function caller(client: TestClient) {
+  const seen = {
+    state: { others: [] } as Parameters<CallEvents['onState']>[0],
+    signals: [] as CallSignal[],
+  };
+  const joining = client.rockpool.joinCall(client.pool.id, VOICE, {
+    onState: (state) => Object.assign(seen, { state }),
+    onSignal: (_link, signal) => seen.signals.push(signal),
+  });
+  return { seen, joining, link: () => seen.state.others[0]?.link ?? '' };
+}
+
+async function enter(client: TestClient) {
+  const { joining, ...rest } = caller(client);
+  const call = await client.succeeds(joining);
+  await client.world.time.pass(1_000);
+  return { call, ...rest };
+}
+
+t.test('[CALL-2] signals pass between the current sessions, also without servers', async (t) => {
+  const { world, a, b, c } = await threeInAPool();
+  for (const client of [a, b, c]) client.breakNodePath();
+  const [ada, ben] = [await enter(a), await enter(b)];
+  t.same(
+    c.pool.callers?.map(({ userId }) => userId),
+    [a, b].map(userOf),
+  );
+  t.same([ada, ben].map(({ seen }) => seen.state.others[0]?.isOffering).sort(), [false, true]);
+  const frames = sentBy(a);
+  ada.call.signal(ada.link(), OFFER);
+  ada.call.setMedia({ ...VOICE, hasCamera: true });
+  await world.time.pass(1_000);
+  t.same(ben.seen.signals, [OFFER]);
+  t.has(ben.seen.state.others, [{ userId: userOf(a), hasCamera: true }]);
+
+  const linkBefore = ada.link();
+  const again = await enter(b);
+  t.equal(ben.seen.state.end, 'left');
+  t.not(ada.link(), linkBefore);
+  for (const frame of frames) if (frame.type === 'live') connectionTo(a, b).send(frame);
+  await world.time.pass(1_000);
+  t.same(again.seen.signals, [], 'a signal for the former session is ignored');
+  again.call.leave();
+  await world.time.pass(1_000);
+  t.same([ada.seen.state.others, c.pool.callers?.length], [[], 1]);
+});
+
+t.test('[CALL-1] a call has six devices, also if more join at once', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  const all = [a, b];
+  while (all.length < 7) all.push(await join(a, world.device()));
+  await world.time.until('all are connected', () => all.every((it) => it.connectedDevices === 6));
+  const callers = all.map(caller);
+  await world.time.pass(2_000);
+  const [out, ...more] = callers.filter(({ seen }) => seen.state.end === 'full');
+  t.same(more, []);
+  t.equal(callers.filter(({ seen }) => seen.state.others.length === 5).length, 6);
+  const late = all[callers.findIndex(({ seen }) => seen === out?.seen)] ?? a;
+  t.equal(await late.failureOf(caller(late).joining), 'CALL_FULL');
+  await all.find((it) => it !== late)?.losePower();
+  await world.time.pass(9_000);
+  const { seen } = await enter(late);
+  const stayed = callers.filter((it) => it.seen.state.end === undefined);
+  const met = stayed.filter((it) =>
+    it.seen.state.others.some(({ userId }) => userId === userOf(late)),
+  );
+  t.same([seen.state.end, met.length], [undefined, 5], 'the place of a vanished caller is free');
+});
+
+t.test('[CALL-1] where only owners write, members join calls but start none', async (t) => {
+  const { a, b } = await twoInAPool();
+  await act(a, (rockpool, pool) => rockpool.setRules(pool, { writers: 'owners' }));
+  t.equal(await b.failureOf(caller(b).joining), 'POOL_OWNERS_WRITE');
+  const ada = await enter(a);
+  const ben = await enter(b);
+  t.equal(ada.seen.state.others.length, 1);
+  await act(a, (rockpool, pool) => rockpool.endMembership(pool, userOf(b)));
+  t.same([ada.seen.state.others, ben.seen.state.end], [[], 'left']);
+});
+
+t.test('[CALL-1] a newcomer who claims to have come first pushes nobody out', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  const all = [a, b];
+  while (all.length < 6) all.push(await join(a, world.device()));
+  const intruder = await join(a, world.device());
+  const callers = [];
+  for (const client of all) callers.push(await enter(client));
+  await world.time.pass(11_000);
+  const claim = { session: new Uint8Array(16), since: 0, microphone: 1, camera: 0, screen: 0 };
+  intruder.room.topics.add('call', (host) => {
+    host.announce(encodeCbor(claim));
+    return { onFrame() {}, onAnnounced() {}, wanted: () => [], stop() {} };
+  });
+  await world.time.pass(2_000);
+  const partners = callers.flatMap(({ seen }) => seen.state.others.map(({ userId }) => userId));
+  t.same([partners.length, partners.includes(userOf(intruder))], [30, false]);
+});
+
+t.test('[CALL-4] a caller that vanishes is gone within 10 s, and may come back', async (t) => {
+  const { world, a, b, c } = await threeInAPool();
+  const ada = await enter(a);
+  await enter(b);
+  const link = ada.link();
+  const seen = () => [
+    a.pool.callers?.length,
+    c.pool.callers?.length,
+    ada.seen.state.others[0]?.isSilent,
+  ];
+  for (let second = 0; second < 20; second++) {
+    await world.time.pass(1_000);
+    t.same(seen(), [2, 2, false]);
+  }
+  changeSent(b, { control: () => undefined });
+  await world.time.pass(9_000);
+  t.same(seen(), [1, 1, true], 'also for a member who is not in the call');
+  changeSent(b, {});
+  await world.time.pass(4_000);
+  t.same([...seen(), ada.link()], [2, 2, false, link], 'the connection for sound was kept');
+});
+
+t.test('[CALL-4] a released caller, which has no beat, stays in the call', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  const ada = await enter(a);
+  const released = { session: new Uint8Array(16), since: 0, microphone: 1, camera: 0, screen: 0 };
+  b.room.topics.add('call', (host) => {
+    host.announce(encodeCbor(released));
+    return { onFrame() {}, onAnnounced() {}, wanted: () => [], stop() {} };
+  });
+  await world.time.pass(15_000);
+  t.equal(a.pool.callers?.length, 2);
+  t.strictSame(
+    ada.seen.state.others.map(({ isSilent }) => isSilent),
+    [undefined],
+  );
+});

@@ -1,0 +1,118 @@
+// Whispers reach devices that their author did not know of, and count as delivered only where they can be read.
+
+import t from 'tap';
+import { messageAt, restart, say, threeInAPool, userOf } from '../../../testing/conversation.ts';
+import {
+  furtherDevice,
+  reopen,
+  stopAll,
+  type TestClient,
+  twoInAPool,
+} from '../../../testing/index.ts';
+
+const settle = ({ world }: TestClient) => world.time.pass(30_000);
+const whisper = (from: TestClient, to: TestClient, text: string) =>
+  say(from, text, { whisperTo: userOf(to) });
+
+async function grantsOf({ room, world }: TestClient): Promise<number> {
+  const reads = [...room.logs.logs()].map(({ key, length }) =>
+    room.logs.reader.read(key, 0, length),
+  );
+  const records = await world.time.settled(Promise.all(reads));
+  return records.flat().filter(({ header }) => header.kind === 'grant').length;
+}
+
+t.test('[CON-8] a new phone reads the whispers to and from a lost one', async (t) => {
+  const { placeA, placeC, a, b, c } = await threeInAPool();
+  await whisper(a, c, 'from the old phone');
+  await a.stop();
+  const waiting = await whisper(c, a, 'while it was lost');
+  await c.stop();
+  const { place, client: phone } = await furtherDevice(placeA);
+  await settle(phone);
+  t.same(phone.texts, []);
+  await phone.stop();
+
+  const author = await reopen(placeC);
+  await settle(author);
+  t.equal(messageAt(author, waiting).heldByOthers, 0, 'the phone stores it, but has no key');
+  await author.stop();
+  let again = await reopen(place);
+  await settle(again);
+  t.same(again.texts, ['from the old phone', 'while it was lost'], 'through a third member');
+  t.same([again.pool.unread, b.texts], [1, []]);
+  again = await restart(again, place);
+  t.equal(again.texts.length, 2);
+
+  const later = await reopen(placeC);
+  await settle(later);
+  t.equal(messageAt(later, waiting).heldByOthers, 1);
+  t.equal(await grantsOf(later), 1, 'one grant has both keys, also after a restart');
+  await stopAll(b, again, later);
+});
+
+t.test(
+  'a whisper is not sealed to a device that was removed while its author was away',
+  async (t) => {
+    const { world, placeA, placeB, a, b } = await twoInAPool();
+    await stopAll(a, b);
+    const { place, client: fresh } = await furtherDevice(placeB);
+    await fresh.succeeds(fresh.rockpool.shutOutDevice(b.view.me?.deviceId ?? ''));
+    await fresh.stop();
+    const author = await reopen(placeA);
+    await world.time.until('it is online', () => author.view.server.status === 'online');
+    await whisper(author, b, 'for the new one');
+    const again = await reopen(place);
+    await settle(again);
+    t.same([again.texts, await grantsOf(author)], [['for the new one'], 0]);
+    await stopAll(author, again);
+  },
+);
+
+t.test('a whisper that was written without a server is sealed again afterwards', async (t) => {
+  const { world, placeA, placeB, a, b } = await twoInAPool();
+  await stopAll(a, b);
+  const { client: fresh } = await furtherDevice(placeB);
+  const author = placeA.open();
+  world.cluster.keepOut(author.tab);
+  await author.until('it has started', () => author.view.pools.length === 1);
+  await world.time.pass(60_000);
+  const id = await whisper(author, b, 'on the train');
+  world.cluster.letThrough(author.tab);
+  await settle(author);
+  t.same([fresh.texts, messageAt(author, id).heldByOthers], [['on the train'], 1]);
+  await stopAll(author, fresh);
+});
+
+t.test('renewed keys need no grant', async (t) => {
+  const { world, placeA, placeB, a, b } = await twoInAPool();
+  const id = await whisper(a, b, 'long ago');
+  await settle(a);
+  let clients = [a, b] as const;
+  for (let renewals = 0; renewals < 2; renewals++) {
+    await stopAll(...clients);
+    world.time.jump(61 * 24 * 3600 * 1000);
+    clients = [await reopen(placeA), await reopen(placeB)];
+    await settle(a);
+  }
+  const [author, recipient] = clients;
+  t.same([recipient.texts, await grantsOf(author)], [['long ago'], 0]);
+  t.equal(messageAt(author, id).heldByOthers, 1);
+  await stopAll(...clients);
+});
+
+t.test('a whisper that opens with a key from another own device is unread there', async (t) => {
+  const { a: before, b, c, placeA } = await threeInAPool();
+  const id = await whisper(b, before, 'not read yet');
+  await stopAll(before, b);
+  const { client: phone } = await furtherDevice(placeA);
+  await settle(phone);
+  t.same(phone.texts, [], 'a third member has brought it without a key');
+  const a = await reopen(placeA);
+  await settle(phone);
+  t.same([phone.texts, phone.pool.unread], [['not read yet'], 1]);
+  a.rockpool.markShown(a.pool.id, [id]);
+  await settle(phone);
+  t.equal(phone.pool.unread, 0);
+  await stopAll(a, c, phone);
+});

@@ -1,0 +1,33 @@
+// After a failure thousands of clients return at once. One that gave up waiting would lose its place in the node's queue.
+
+import t from 'tap';
+import { HEARTBEAT_MS, HEARTBEAT_SILENCE_MS, REQUEST_TIMEOUT_MS } from '../../src/net/limits.ts';
+import { twoInAPool } from '../../testing/test-client.ts';
+
+/** A device starts again. The node answers its `auth` late, and everything else only if `isAlive`. */
+async function returnToCrowdedNode(waitMs: number, isAlive: boolean) {
+  const { world, placeB, b } = await twoInAPool();
+  const { time, cluster } = world;
+  await b.stop();
+  const before = new Set(cluster.sockets);
+  const opened = new Set<object>();
+  cluster.tamper = (frame, socket) => {
+    if (before.has(socket)) return frame;
+    opened.add(socket);
+    if (frame.type === 'hello' || (isAlive && frame.type !== 'ok')) return frame;
+    if (isAlive) time.after(waitMs, () => socket.pushBytes(cluster.encode(frame)));
+    return undefined;
+  };
+  const client = placeB.open();
+  await time.pass(waitMs + 1_000);
+  return { sockets: opened.size, status: client.view.server.status };
+}
+
+t.test('[GW-25] a device waits for its turn at a node that answers its heartbeats', async (t) => {
+  t.same(await returnToCrowdedNode(4 * REQUEST_TIMEOUT_MS, true), { sockets: 1, status: 'online' });
+});
+
+t.test('[GW-25] a device leaves a node that falls silent while it waits', async (t) => {
+  const { sockets } = await returnToCrowdedNode(HEARTBEAT_MS + HEARTBEAT_SILENCE_MS, false);
+  t.equal(sockets, 2);
+});

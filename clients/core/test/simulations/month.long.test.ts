@@ -1,0 +1,75 @@
+// A few seeds of `npm run sim:month`, and what its own parts must do.
+
+import t from 'tap';
+import { Violation } from '../../testing/month/model/violation.ts';
+import { replay, simulateMonth } from '../../testing/month/month.ts';
+import { shrink } from '../../testing/month/shrink.ts';
+import { parsePlan, type Step, textOf } from '../../testing/month/steps.ts';
+
+t.test('people who come at different times for 120 days break no property', async (t) => {
+  const done = new Set<string>();
+  for (const seed of [1, 2, 3]) {
+    const { violation, counts } = await simulateMonth({ seed, people: 4, days: 120 });
+    t.equal(violation?.message, undefined, `npm run sim:month -- --seed ${seed}`);
+    for (const verb of Object.keys(counts)) done.add(verb);
+  }
+  const verbs = ['edit', 'delete', 'whisper', 'file', 'read', 'remove', 'shut-out', 'restore'];
+  for (const verb of verbs) t.ok(done.has(verb), verb);
+});
+
+t.test(
+  'with a mailbox that fails at times, also devices that never meet get everything',
+  async (t) => {
+    for (const [mailbox, seed] of [
+      ['together', 1],
+      ['apart', 1],
+      ['apart', 2],
+    ] as const) {
+      const { violation, counts } = await simulateMonth({ seed, people: 3, days: 40, mailbox });
+      const command = `npm run sim:month -- --seed ${seed} --people 3 --days 40 --mailbox ${mailbox}`;
+      t.equal(violation?.message, undefined, command);
+      t.ok(counts['mailbox'] && counts['send']);
+    }
+  },
+);
+
+t.test('devices that never meet differ without the mailbox', async (t) => {
+  const run = async (last: string) => {
+    const plan = `use-mailbox apart; a1 invite i1 1; b1 join i1; a1 send m1; seconds 3; ${last}; b1 come; seconds 3`;
+    let shown: unknown;
+    await replay(1, parsePlan(plan), (_step, _wasPossible, scene) => {
+      shown = scene.running.map((it) => scene.screenOf(it)?.messages.map(({ label }) => label));
+    });
+    return shown;
+  };
+  t.same([await run('a1 go'), await run('a1 go; mailbox empty')], [[['m1']], [[]]]);
+});
+
+t.test('a seed decides the whole run, and its steps repeat it', async (t) => {
+  const options = { seed: 4, people: 3, days: 7 };
+  const first = await simulateMonth(options);
+  t.equal(first.violation?.message, undefined);
+  t.equal((await simulateMonth(options)).trace, first.trace);
+  const printed = first.steps.map(textOf).join('; ');
+  t.equal((await replay(options.seed, parsePlan(printed))).trace, first.trace);
+});
+
+t.test('another seed gives the same steps other keys', async (t) => {
+  const steps = parsePlan('a1 send m1');
+  t.not((await replay(1, steps)).trace, (await replay(2, steps)).trace);
+});
+
+t.test('a failure shrinks to the steps that it needs', async (t) => {
+  const run = (steps: readonly Step[]) =>
+    replay(1, steps, (step, wasPossible) => {
+      if (step.verb === 'edit' && wasPossible) throw new Violation('works', 'an edit was made');
+    });
+  const plan = 'a1 send m1; a2 sign-in phone; a1 send m2; hours 5; a1 go; a1 edit m2 e3; meet';
+  const { steps } = await shrink(await run(parsePlan(plan)), run);
+  t.same(steps.map(textOf), ['a1 send m2', 'a1 edit m2 e3']);
+});
+
+t.test('a step that is unknown, or lacks an argument, is refused', async (t) => {
+  t.throws(() => parsePlan('a1 dance'), /unknown step: a1 dance/);
+  t.throws(() => parsePlan('a1 edit m1'), /must have the form: edit MESSAGE EDIT/);
+});
