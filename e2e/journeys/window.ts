@@ -281,7 +281,7 @@ async function stop(
   await test.step('with no window open, the agent notifies', async () => {
     await desktop.closeBrowser();
     await ben.say('checkmate');
-    await expect.poll(() => desktop.programs.notifications()).toMatch(/rockpool/i);
+    await expect.poll(() => desktop.programs.notifications()).toContain('Neue Nachricht');
   });
 }
 
