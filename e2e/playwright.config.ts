@@ -1,7 +1,10 @@
 import { defineConfig } from '@playwright/test';
+import type { WorkerOptions } from './kit/journey.ts';
 import { WAIT_MAX_MS } from './kit/waiting.ts';
 
-export default defineConfig({
+const isCi = process.env['CI'] !== undefined;
+
+export default defineConfig<object, WorkerOptions>({
   testDir: 'journeys',
   testMatch: '*.ts',
   outputDir: 'test-results',
@@ -11,7 +14,7 @@ export default defineConfig({
   workers: 1,
   // Several faults of the product have shown only as a journey that failed now and then.
   retries: 0,
-  forbidOnly: process.env['CI'] !== undefined,
+  forbidOnly: isCi,
   reportSlowTests: null,
   reporter: [
     ['list', { printFailuresInline: true }],
@@ -21,11 +24,11 @@ export default defineConfig({
     actionTimeout: WAIT_MAX_MS,
     navigationTimeout: WAIT_MAX_MS,
     screenshot: 'only-on-failure',
-    // The trace has the page before and after each action. A film as well would keep a core busy.
-    trace: { mode: 'retain-on-failure', screenshots: false },
+    // Snapshots of the page at each action take a fifth of the processor time, and a film takes more.
+    trace: { mode: 'retain-on-failure', screenshots: false, snapshots: !isCi },
   },
   projects: [
-    { name: 'ci', grep: /@ci\b/, timeout: 15 * 60_000 },
+    { name: 'ci', grep: /@ci\b/, timeout: 15 * 60_000, use: { usesHeadlessShell: true } },
     { name: 'nightly', grep: /@nightly\b/, timeout: 120 * 60_000 },
   ],
 });

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test as base, type TestDetails } from '@playwright/test';
 import type { Browser, BrowserContextOptions } from 'playwright-core';
-import { type BrowserOptions, openBrowser } from './browser/browser.ts';
+import { type BrowserOptions, headlessShell, openBrowser } from './browser/browser.ts';
 import { openBrowserIn } from './browser/namespace-browser.ts';
 import { Person } from './person.ts';
 import type { Places } from './privacy/canary.ts';
@@ -24,11 +24,18 @@ interface Fixtures {
   running: AsyncDisposableStack;
 }
 
-export const journey = base.extend<Fixtures, { browserOptions: BrowserOptions }>({
+export interface WorkerOptions {
+  browserOptions: BrowserOptions;
+  usesHeadlessShell: boolean;
+}
+
+export const journey = base.extend<Fixtures, WorkerOptions>({
+  usesHeadlessShell: [false, { option: true, scope: 'worker' }],
   browserOptions: [{}, { option: true, scope: 'worker' }],
   clusterOptions: [{ nodes: 1 }, { option: true }],
-  browser: async ({ browserOptions }, use) => {
-    await using browser = await openBrowser(browserOptions);
+  browser: async ({ browserOptions, usesHeadlessShell }, use) => {
+    const shell = usesHeadlessShell && { browser: await headlessShell() };
+    await using browser = await openBrowser({ ...shell, ...browserOptions });
     await use(browser);
   },
   inBrowser: async ({ browser }, use) => {

@@ -5,6 +5,7 @@ import { type Browser, type BrowserContext, chromium } from 'playwright-core';
 import { packagedChromium } from './packaged-chromium.ts';
 
 const SYSTEM_CHROMIUM = '/usr/bin/chromium';
+const HEADLESS_SHELL = '/usr/bin/chromium-headless-shell';
 const WINDOWED_BROWSERS = [
   SYSTEM_CHROMIUM,
   '/usr/bin/chromium-browser',
@@ -41,6 +42,12 @@ export async function preferredBrowser(): Promise<InstalledBrowser> {
   const packaged = await packagedChromium();
   if (packaged) return { name: 'packaged', ...packaged };
   throw new Error(`no browser: install Debian's "chromium", expected at ${SYSTEM_CHROMIUM}`);
+}
+
+/** Chromium without its own controls, if it is installed. It needs less processor time, but shows no notifications. */
+export async function headlessShell(): Promise<InstalledBrowser> {
+  if (!(await isExecutable(HEADLESS_SHELL))) return preferredBrowser();
+  return { name: 'system', executablePath: HEADLESS_SHELL, env: {} };
 }
 
 export interface BrowserOptions {
