@@ -25,6 +25,11 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
       - run: chown --recursive root .
       - run: .ci/run
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: traces
+          path: e2e/test-results
   other-systems:
     strategy:
       fail-fast: false
