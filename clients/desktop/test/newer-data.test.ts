@@ -74,6 +74,33 @@ t.test('a newer store or settings file is refused with the advice to update', as
   await t.rejects(savedServer(path), { code: 'AGENT_STORE_VERSION' });
 });
 
+t.test('a folder with a newer or damaged index is refused, and nothing is lost', async (t) => {
+  const { network, a, b } = await pair(t, { one: '1' });
+  const prefix = `shared-folder/${b.folder.settings.id}/`;
+  await b.stop();
+  t.equal(new TextDecoder().decode(await b.store.get(`${prefix}version`)), '{"v":1}');
+  const putBack = await b.backUpStore();
+  for (const [key, row, code] of [
+    ['version', '{"v":2}', 'AGENT_STORE_VERSION'],
+    ['h/0', '["one",{"kind":"file"}]', 'AGENT_STORE_DAMAGED'],
+    ['generation', '{', 'AGENT_STORE_DAMAGED'],
+  ] as const) {
+    await b.store.write([[prefix + key, Buffer.from(row)]]);
+    const before = await b.store.list('');
+    await t.rejects(b.start(), { code });
+    t.same(await b.store.list(''), before);
+    await putBack();
+  }
+  await b.start();
+  a.write('two', '2');
+  network.connect(a, b);
+  await holds(b, { one: '1', two: '2' });
+  await b.folders.leave(b.folder);
+  t.ok(await b.store.get(`${prefix}version`), 'the version stays with the index');
+  await b.store.write([[`${prefix}version`, Buffer.from('{"v":2}')]]);
+  await t.rejects(b.join(), { code: 'AGENT_STORE_VERSION' });
+});
+
 const viewOf = ({ folder }: TestDevice) =>
   ({ pools: [{ id: folder.settings.pool, name: 'Harbour' }] }) as unknown as ClientView;
 

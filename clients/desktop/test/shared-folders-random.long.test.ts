@@ -11,6 +11,7 @@ import * as commands from './kit/folder-commands.ts';
 import { labelsOf, nameIn } from './kit/folder-contents.ts';
 import { CURRENT, type TestDevice, TestNetwork, TIMING, treeOf } from './kit/folder-devices.ts';
 import * as edits from './kit/folder-edits.ts';
+import { holds, pair } from './kit/folder-pair.ts';
 import { releasedFolders } from './kit/folder-released.ts';
 import { Dice, Run, type Step } from './kit/folder-run.ts';
 
@@ -143,3 +144,14 @@ for (let seed = FIRST; seed <= LAST; seed++) {
     if (!t.passing()) t.comment(await run.story());
   });
 }
+
+t.test('a released agent goes on with the index of this version, and the reverse', async (t) => {
+  const { network, a, b } = await pair(t, { one: '1' });
+  for (const [text, program] of Object.entries({ released: RELEASED, current: CURRENT })) {
+    b.program = program;
+    await b.start();
+    network.connect(a, b);
+    b.write('one', text);
+    await holds(a, { one: text });
+  }
+});

@@ -78,7 +78,7 @@ export class TestDevice {
   id: string;
   readonly user: Bytes;
   readonly root: string;
-  readonly program: FolderProgram;
+  program: FolderProgram;
   /** By id, the former ones too. */
   readonly publicKeys = new Map<string, KeyObject>();
   readonly peers = new Map<string, LivePeer>();
@@ -225,6 +225,10 @@ export class TestDevice {
     this.#privateKey = this.#drawKeys();
     for (const other of this.#network.devices) other.topic?.onAnnounced(former);
     await this.start();
+  }
+
+  get store(): MemoryStore {
+    return this.#store;
   }
 
   /** Returns the function that puts the store back as it is now, while the device is stopped. */

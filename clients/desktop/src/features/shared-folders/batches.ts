@@ -12,6 +12,7 @@ import {
 import type { DatedBatch } from './folder-index/past.ts';
 import { BIN_DAYS, DAY_MS, HISTORY_BATCHES_MAX, HISTORY_BYTES_MAX } from './limits.ts';
 import { pace } from './pace.ts';
+import { timesShape } from './row-shapes.ts';
 import type { Rows } from './rows.ts';
 
 const [CURRENT, REPLACED, TIMES] = ['b/', 'r/', 't/'];
@@ -45,7 +46,7 @@ export class Batches {
 
   /** Yields the current batches from the store. Those that version b3f8dd52 stored have no time. */
   async *stored(): AsyncGenerator<{ bytes: Bytes; madeMs: number | undefined }> {
-    const times = new Map(await this.#rows.listJson<Times>(TIMES));
+    const times = new Map(await this.#rows.listJson(TIMES, timesShape));
     for (const [id, bytes] of await this.#rows.list(CURRENT)) {
       yield { bytes, madeMs: times.get(id)?.madeMs };
     }
@@ -114,7 +115,7 @@ export class Batches {
 
   /** The replaced batches. Those that have not been written to the store yet are missing. */
   async replaced(): Promise<ReadonlyMap<string, ReplacedBatch>> {
-    const times = new Map(await this.#rows.listJson<Times>(TIMES));
+    const times = new Map(await this.#rows.listJson(TIMES, timesShape));
     const rows = (await this.#rows.list(REPLACED)).map(([id, bytes]) => {
       const { madeMs = 0, replacedMs = 0 } = times.get(id) ?? {};
       return [id, { bytes, madeMs, replacedMs }] as const;
@@ -136,9 +137,8 @@ export class Batches {
 
   /** Deletes old history. `nowMs` is undefined while the clock may be wrong. */
   async prune(nowMs: number | undefined): Promise<void> {
-    type Row = Times & { readonly size?: number };
-    const rows = await this.#rows.listJson<Row>(TIMES);
-    const lifeOf = ({ madeMs, replacedMs = madeMs }: Row) => replacedMs - madeMs;
+    const rows = await this.#rows.listJson(TIMES, timesShape);
+    const lifeOf = ({ madeMs, replacedMs = madeMs }: Times) => replacedMs - madeMs;
     const replaced = rows.filter(([id]) => !this.#current.has(id));
     let [count, bytes] = [0, 0];
     for (const [id, { replacedMs, size = 0 }] of replaced.sort(

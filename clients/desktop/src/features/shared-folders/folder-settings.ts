@@ -4,7 +4,10 @@ import { randomBytes } from 'node:crypto';
 import type { StorePort } from '@rockpool/client-core';
 import { encodeCbor } from '@rockpool/protocol';
 import { type FolderDefinition, readAnnouncedFolders } from '@rockpool/protocol/live';
+import { AgentError } from '../../platform/agent-errors.ts';
 import { isWithin } from './folder-index/paths.ts';
+import { decodeRow, settingsShape } from './row-shapes.ts';
+import { Rows } from './rows.ts';
 
 const PREFIX = 'shared-folders/';
 
@@ -78,11 +81,16 @@ export function saveSettings(store: StorePort, settings: FolderSettings): Promis
   return store.write([[settingsKey(settings.id), row]]);
 }
 
+/** Rejects with AgentError before any folder is opened, if one has rows of a newer version. */
 export async function loadSettings(store: StorePort): Promise<readonly FolderSettings[]> {
-  return (await store.list(PREFIX)).map(([, row]) => {
-    const stored = JSON.parse(Buffer.from(row).toString());
+  const rows = await store.list(PREFIX);
+  for (const [key] of rows) await new Rows(store, key.slice(PREFIX.length)).requireKnownVersion();
+  return rows.map(([key, row]) => {
+    const stored = decodeRow(key, row, settingsShape);
     const read = readAnnouncedFolders(Buffer.from(stored.definition, 'base64'));
-    if (!read.ok) throw new Error(`a stored folder cannot be read: ${read.detail}`);
-    return { ...stored, definition: read.value[0] };
+    const [definition] = read.ok ? read.value : [];
+    if (definition === undefined)
+      throw new AgentError('AGENT_STORE_DAMAGED', `The row ${key} has no definition.`);
+    return { ...stored, definition };
   });
 }

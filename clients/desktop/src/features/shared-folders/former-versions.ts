@@ -4,6 +4,7 @@
 
 import type { FolderContent } from '@rockpool/protocol/live';
 import { sha256 } from './blocks.ts';
+import { formerShape } from './row-shapes.ts';
 import type { Rows } from './rows.ts';
 
 const PREFIX = 'f/';
@@ -17,7 +18,7 @@ export class FormerVersions {
   }
 
   async load(): Promise<void> {
-    for (const [, [path, key]] of await this.#rows.listJson<[string, string]>(PREFIX)) {
+    for (const [, [path, key]] of await this.#rows.listJson(PREFIX, formerShape)) {
       this.#byPath.set(path, [key]);
     }
   }

@@ -5,6 +5,7 @@ import { FOLDER_OWN_NAME } from '@rockpool/protocol/live';
 import { renameSync } from '@rockpool/system/files';
 import { type Continuity, continuityOf, type Mark } from './folder-index/continuity.ts';
 import { drawWriter } from './folder-settings.ts';
+import { markShape } from './row-shapes.ts';
 import type { Rows } from './rows.ts';
 import { birthOf, type Tree } from './tree.ts';
 
@@ -24,7 +25,7 @@ export class Generation {
   }
 
   static async load(tree: Tree, rows: Rows, firstWriter: number): Promise<Generation> {
-    const [stored] = await rows.listJson<Mark>(ROW);
+    const [stored] = await rows.listJson(ROW, markShape);
     const first = { writer: firstWriter, generation: 0, identity: '' };
     return new Generation(tree, rows, stored?.[1] ?? first);
   }

@@ -11,6 +11,7 @@ import { ancestorsOf, isConflictCopy, isLitter, parentOf } from './folder-index/
 import { FormerVersions } from './former-versions.ts';
 import type { Generation } from './generation.ts';
 import { SHARED_VECTORS_MAX } from './limits.ts';
+import { heldShape } from './row-shapes.ts';
 import type { Rows } from './rows.ts';
 
 export interface Held extends Known {
@@ -58,7 +59,7 @@ export class Ledger {
     }
     // The rows are read in parts, because memory used for all of them at once would not be fully returned to the system.
     for (const digit of '0123456789abcdef') {
-      for (const [, [path, held]] of await rows.listJson<[string, Held]>(`h/${digit}`)) {
+      for (const [, [path, held]] of await rows.listJson(`h/${digit}`, heldShape)) {
         ledger.#remember(path, held);
       }
     }

@@ -1,7 +1,11 @@
 // The rows of one shared folder in the agent's store. Changes are gathered, and written together.
 
 import type { StorePort } from '@rockpool/client-core';
-import type { Bytes } from '@rockpool/protocol';
+import type { Bytes, Shape } from '@rockpool/protocol';
+import { decodeRow, INDEX_VERSION, versionShape } from './row-shapes.ts';
+
+const VERSION_ROW = 'version';
+const VERSION = Buffer.from(JSON.stringify({ v: INDEX_VERSION }));
 
 export class Rows {
   readonly #store: StorePort;
@@ -11,6 +15,11 @@ export class Rows {
   constructor(store: StorePort, folder: string) {
     this.#store = store;
     this.#prefix = `shared-folder/${folder}/`;
+  }
+
+  /** Rejects with AgentError if a newer version has written the rows. To be called before anything is read or changed. */
+  async requireKnownVersion(): Promise<void> {
+    await this.listJson(VERSION_ROW, versionShape);
   }
 
   get hasUnwritten(): boolean {
@@ -32,14 +41,14 @@ export class Rows {
     return (await this.#store.list(whole)).map(([key, row]) => [key.slice(whole.length), row]);
   }
 
-  async listJson<T>(prefix: string): Promise<(readonly [string, T])[]> {
+  async listJson<T>(prefix: string, shape: Shape<T>): Promise<(readonly [string, T])[]> {
     const rows = await this.list(prefix);
-    return rows.map(([key, row]) => [key, JSON.parse(Buffer.from(row).toString())]);
+    return rows.map(([key, row]) => [key, decodeRow(this.#prefix + prefix + key, row, shape)]);
   }
 
   /** Writes the present changes at once, after `first` has made durable what they describe. They are kept if that fails. */
   async write(first: () => Promise<void>): Promise<void> {
-    const rows = this.#unwritten;
+    const rows = this.#unwritten.set(VERSION_ROW, VERSION);
     this.#unwritten = new Map();
     try {
       await first();
@@ -50,10 +59,12 @@ export class Rows {
     }
   }
 
-  /** Deletes the folder's rows, except those with a prefix in `kept`. Also deletes the store's row `also`. */
+  /** Deletes the folder's rows, except its version and those with a prefix in `kept`. Also deletes the store's row `also`. */
   async erase(kept: readonly string[], also: string): Promise<void> {
     const keys = (await this.list('')).map(([key]) => key);
-    const gone = keys.filter((key) => !kept.some((prefix) => key.startsWith(prefix)));
+    const gone = keys.filter(
+      (key) => ![VERSION_ROW, ...kept].some((prefix) => key.startsWith(prefix)),
+    );
     const rows = [also, ...gone.map((key) => this.#prefix + key)];
     await this.#store.write(rows.map((key) => [key, undefined]));
   }

@@ -28,6 +28,7 @@ import type { Following } from './following.ts';
 import { removeMarks } from './generation.ts';
 import { FOLDER_TIMING, type Timing } from './limits.ts';
 import { reasonOf } from './problem.ts';
+import { Rows } from './rows.ts';
 import { Tree } from './tree.ts';
 
 export interface SharedFoldersOptions {
@@ -133,6 +134,8 @@ export class SharedFolders {
       const id = toHex(folderIdOf(Buffer.from(pool, 'hex'), definition));
       const present = this.joined.get(id)?.settings.root;
       if (present !== undefined) throw new AgentError('SHARED_FOLDER_JOINED', present);
+      // The index stays when a folder is left.
+      await new Rows(this.#options.store, id).requireKnownVersion();
       const all = [...this.#inPool(pool).map(({ settings }) => settings.definition), definition];
       if (!readAnnouncedFolders(encodeCbor(all)).ok)
         throw new AgentError('SHARED_FOLDERS_TOO_MANY');

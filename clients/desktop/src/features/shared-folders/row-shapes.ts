@@ -1,0 +1,93 @@
+// The shapes of the shared folders' rows, which are JSON. Each must also fit what all releases have stored.
+
+import { array, type Bytes, map, oneOf, type Shape, tuple } from '@rockpool/protocol';
+import { AgentError } from '../../platform/agent-errors.ts';
+
+const ofType =
+  <T>(type: string): Shape<T> =>
+  (value) =>
+    typeof value === type ? undefined : `must be a ${type}`;
+// Paths and times come from file systems, so the protocol's rules for texts and integers do not hold for them.
+const [text, number, flag] = [
+  ofType<string>('string'),
+  ofType<number>('number'),
+  ofType<boolean>('boolean'),
+];
+const paths = array(text, Infinity);
+
+/** A map that may have further fields, as releases have stored whole objects. A field that matters needs a new version. */
+const fields: typeof map = (required, optional) => {
+  const shape = map(required, optional);
+  // `known` makes a copy, which is slow for a folder of many files.
+  return (value) => shape(value) && shape(shape.known?.(value));
+};
+
+/** The version of all rows of one folder. Releases up to 08f46f77 neither write nor read it, and have version 1. */
+export const INDEX_VERSION = 1;
+export const versionShape = map({ v: oneOf(INDEX_VERSION) });
+
+export const settingsShape = fields(
+  {
+    id: text,
+    pool: text,
+    definition: text,
+    root: text,
+    writer: number,
+    isReadOnly: flag,
+    wanted: paths,
+    binBytes: number,
+    isEmptied: flag,
+  },
+  {
+    freed: paths,
+    binLoss: fields({ atMs: number, versions: number, files: number }),
+    isPaused: flag,
+    isRecovering: flag,
+    ignoresLitter: flag,
+    historySinceMs: number,
+    ignoreRules: text,
+  },
+);
+
+export const heldShape = tuple(
+  text,
+  fields(
+    {
+      kind: oneOf('deleted', 'folder', 'link', 'file'),
+      size: number,
+      data: text,
+      isExecutable: flag,
+      modifiedMs: number,
+      vector: array(tuple(number, number), Infinity),
+      stamp: text,
+      hasExecuteBit: flag,
+    },
+    { isUnshared: flag, hashes: text, birth: text, since: number },
+  ),
+);
+
+export const timesShape = fields({ madeMs: number }, { replacedMs: number, size: number });
+export const formerShape = tuple(text, text);
+export const markShape = fields({ writer: number, generation: number, identity: text });
+export const binnedShape = fields(
+  { path: text, version: number, size: number, modifiedMs: number },
+  { data: text, hashes: text },
+);
+export const deviceShape = fields(
+  { files: number, bytes: number, atMs: number, generation: number },
+  { inStepMs: number },
+);
+
+/** Throws AgentError, because a row that was skipped could count as a deleted file. */
+export function decodeRow<T>(key: string, row: Bytes, shape: Shape<T>): T {
+  let value: unknown;
+  try {
+    value = JSON.parse(Buffer.from(row).toString());
+  } catch {
+    throw new AgentError('AGENT_STORE_DAMAGED', `The row ${key} is no JSON.`);
+  }
+  const problem = shape(value);
+  if (problem === undefined) return value as T;
+  const code = shape.isNewer?.(value) ? 'AGENT_STORE_VERSION' : 'AGENT_STORE_DAMAGED';
+  throw new AgentError(code, `The row ${key} does not fit: ${problem}.`);
+}
