@@ -3,11 +3,13 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { type Command, runInTurn } from './run-in-turn.ts';
+import { STAGES } from './test-stages.ts';
 
 const FOLDERS = 'clients/desktop/test/shared-folders-random.long.test.ts';
 
 const parts = new Map<string, Command>([
-  ['long-tests', ['npm', 'test', '--', '.long.']],
+  // Without TEST_SEED, each night tries other seeds than CI.
+  ...STAGES.map((stage) => [`${stage}-tests`, ['npm', 'test', '--', '--stage', stage]] as const),
   ['sim', ['npm', 'run', 'sim', '--', '--seeds', '2000']],
   ['sim:mesh', ['npm', 'run', 'sim:mesh', '--', '--seeds', '500']],
   ['sim:month', ['npm', 'run', 'sim:month', '--', '--seeds', '200']],
@@ -20,7 +22,6 @@ const parts = new Map<string, Command>([
   ['sim:month-mutants', ['npm', 'run', 'sim:month', '--', '--mutants']],
   ['sim:folders', ['env', 'FOLDER_SEEDS=1-200', 'FOLDER_STEPS=300', 'node', FOLDERS]],
   ['fuzz', ['env', 'FUZZ_SCALE=50', 'npm', 'test', '--', '/fuzz.test.ts']],
-  ['bench', ['npm', 'test', '--', 'bench/']],
   ...nightlyJourneys().map((name) => [name, ['npm', 'run', 'e2e', '--', name]] as const),
 ]);
 

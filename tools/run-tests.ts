@@ -1,76 +1,121 @@
-// `npm test`: runs every test file in its own process, some in parallel. Prints one line per file with its time, followed by
-// the output of the file if it failed. `npm test -- WORDS` runs the files with one of these words in their path. Without
-// words it omits the long tests: the simulations in files named *.long.test.ts, bench/ and e2e/.
+// `npm test`: runs the test files of a stage, or those with one of the given words in their path. Prints one line per file,
+// followed by the output of the file if it failed.
+import { fork } from 'node:child_process';
+import { randomInt } from 'node:crypto';
+import { once } from 'node:events';
 import { globSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { join, sep } from 'node:path';
-import t from 'tap';
-import { LONGEST_TESTS } from './longest-tests.ts';
+import { parseArgs } from 'node:util';
 import { startProgramsFromBundle } from './test-bundle.ts';
-import { PARALLEL_FILES_MAX, runInSlots } from './test-slots.ts';
+import type { FileResult } from './test-main.ts';
+import { STAGES, sharesProcess, stageOf } from './test-stages.ts';
 
-const LONG_TEST = /^bench\/|^e2e\/|\.long\.test\.ts$/;
-const TEST_MAIN = join(import.meta.dirname, 'test-main.ts');
+/** One more than there are cores, because many files wait for timers and connections. */
+const PROCESSES = Math.min(availableParallelism() + 1, 8);
 /** It only ends a file that hangs. On a busy machine a file can take ten times as long as usual. */
 const FILE_TIMEOUT_MS = 600_000;
+const EXIT_TIMEOUT_MS = 5000;
 
-const words = process.argv.slice(2);
-const found = globSync('**/*.test.ts', { exclude: ['**/node_modules', '**/.tap'] })
-  .map((file) => file.replaceAll(sep, '/'))
-  .sort();
-const files = [
-  ...LONGEST_TESTS.filter((file) => found.includes(file)),
-  ...found.filter((file) => !LONGEST_TESTS.includes(file)),
-].filter((file) => {
-  if (words.length > 0) return words.some((word) => file.includes(word));
-  return !LONG_TEST.test(file);
+const { values, positionals: words } = parseArgs({
+  allowPositionals: true,
+  options: { stage: { type: 'string' } },
 });
-if (files.length === 0) {
-  process.stderr.write('No test file has one of these words in its path.\n');
-  process.exit(1);
-}
+const stage = values.stage ?? (words.length === 0 ? 'quick' : undefined);
+if (stage !== undefined && !STAGES.some((it) => it === stage))
+  refuse(`The stages are ${STAGES.join(', ')}.`);
+const seed = process.env['TEST_SEED'] || String(randomInt(1e9));
+if (!/^\d{1,15}$/.test(seed)) refuse('TEST_SEED must be a whole number.');
+const waiting = globSync('**/*.test.ts', { exclude: ['**/node_modules', '**/.tap'] })
+  .map((file) => file.replaceAll(sep, '/'))
+  .filter((file) => stage === undefined || stageOf(file) === stage)
+  .filter((file) => words.length === 0 || words.some((word) => file.includes(word)))
+  .sort();
+if (waiting.length === 0) refuse('No test file has one of these words in its path.');
 
-await startProgramsFromBundle();
-t.setTimeout(0);
-t.jobs = PARALLEL_FILES_MAX;
-// Do not print tap's report of this process. After a failure it still exits with code 1.
-t.register();
-t.resume();
-const failed = (await runInSlots(files, run)).filter((file) => file !== undefined);
-for (const file of failed) print(`FAIL  ${file}`);
-print(`${t.counts.pass} passed, ${Math.max(t.counts.fail, failed.length)} failed`);
+print(`TEST_SEED=${seed}`);
+if (waiting.some((file) => stageOf(file) !== 'quick' || file.includes('/integration/')))
+  await startProgramsFromBundle();
+const counts = { pass: 0, fail: 0 };
+const failed: string[] = [];
+await Promise.all(Array.from({ length: PROCESSES }, runWaitingFiles));
+for (const file of failed) print(`FAIL  TEST_SEED=${seed} npm test -- ${file}`);
+print(`${counts.pass} passed, ${counts.fail} failed`);
 if (failed.length > 0) process.exitCode = 1;
 
-/** Resolves to the file if it failed. */
-async function run(file: string): Promise<string | undefined> {
-  // tap sets NODE_OPTIONS to record loaded modules for coverage, in the test and in all of its child processes. `env`
-  // restores the original value, so that nodes and agents run as in production and start faster.
-  const options = `NODE_OPTIONS=${process.env['NODE_OPTIONS'] ?? ''}`;
-  const main = [process.execPath, TEST_MAIN, file];
-  // Windows has no `env`.
-  const [program = '', ...args] = sep === '/' ? ['env', options, ...main] : main;
-  const running = t.spawn(program, args, {
-    name: file,
-    buffered: true,
-    timeout: FILE_TIMEOUT_MS,
-    env: { ...process.env, TAP_TIMEOUT: String(FILE_TIMEOUT_MS / 1000) },
-  });
-  const { subtest } = running;
-  if (subtest === null) throw new Error(`${file} was not started`);
-  const startedMs = performance.now();
-  let output = '';
-  subtest.parser.on('line', (line) => {
-    output += line;
-  });
-  const results = await running;
-  const seconds = ((performance.now() - startedMs) / 1000).toFixed(1).padStart(5);
-  // A file without assertions counts as failed.
-  if (results?.ok && results.count > 0) {
-    print(`ok   ${seconds} s  ${file}`);
-    return undefined;
+async function runWaitingFiles(): Promise<void> {
+  let shared: ReturnType<typeof startProcess> | undefined;
+  for (let file = waiting.shift(); file !== undefined; file = waiting.shift()) {
+    if (sharesProcess(file)) shared ??= startProcess();
+    const child = (sharesProcess(file) && shared) || startProcess();
+    const startedMs = performance.now();
+    const { ok, pass, fail, processorMs } = await child.run(file);
+    const line = `${seconds(performance.now() - startedMs)} ${seconds(processorMs)} CPU  ${file}`;
+    counts.pass += pass;
+    if (ok) {
+      print(`ok   ${line}`);
+      if (child !== shared) await child.end();
+    } else {
+      counts.fail += Math.max(fail, 1);
+      failed.push(file);
+      // What a failed file has left behind must not fail the next one.
+      if (child === shared) shared = undefined;
+      print(`FAIL ${line}\n${await child.end()}`);
+    }
   }
-  const { exitCode, signal } = subtest.options;
-  print(`FAIL ${seconds} s  ${file}\n${output}ended with ${signal ?? `code ${exitCode}`}\n`);
-  return file;
+  await shared?.end();
+}
+
+function startProcess() {
+  const child = fork(join(import.meta.dirname, 'test-main.ts'), {
+    env: { ...process.env, TEST_SEED: seed, TAP_TIMEOUT: '0' },
+    stdio: ['ignore', 'pipe', 'inherit', 'ipc'],
+  });
+  let output = '';
+  child.stdout?.setEncoding('utf8').on('data', (text) => {
+    output += text;
+  });
+  const exited = once(child, 'exit');
+  const closed = Promise.all([exited, child.stdout && once(child.stdout, 'close')]);
+  const kill = (why: string) => {
+    output += `${why}\n`;
+    child.kill('SIGKILL');
+    // Its children may hold the pipe open.
+    child.stdout?.destroy();
+  };
+  return {
+    async run(file: string): Promise<FileResult> {
+      output = '';
+      const timer = setTimeout(kill, FILE_TIMEOUT_MS, 'The file has not ended in time.');
+      // If the process has died, `exited` says so.
+      child.send(file, () => {});
+      const answered = new Promise<FileResult>((resolve) => {
+        // tap sends messages too.
+        child.on('message', (message: FileResult) => 'ok' in message && resolve(message));
+      });
+      const result = await Promise.race([answered, exited.then(() => undefined)]);
+      child.removeAllListeners('message');
+      clearTimeout(timer);
+      return result ?? { ok: false, pass: 0, fail: 1, processorMs: 0 };
+    },
+    /** Resolves to the output of the last file. */
+    async end(): Promise<string> {
+      const timer = setTimeout(kill, EXIT_TIMEOUT_MS, 'The file has left something running.');
+      if (child.connected) child.disconnect();
+      await closed;
+      clearTimeout(timer);
+      return `${output}ended with ${child.signalCode ?? `code ${child.exitCode}`}\n`;
+    },
+  };
+}
+
+function seconds(ms: number): string {
+  return `${(ms / 1000).toFixed(1).padStart(5)} s`;
+}
+
+function refuse(why: string): never {
+  process.stderr.write(`${why}\n`);
+  process.exit(1);
 }
 
 function print(line: string): void {

@@ -1,21 +1,85 @@
-// Runs the test file that is its argument, without tap's tracking of promises. That tracking takes up to a quarter of the
-// processor time, and only tells which subtest an uncaught error came from. Such an error still fails the file, and
-// `npx tap FILE` names the subtest.
+// A process of `npm test`. It runs the test files that its parent sends, one after another, and answers with their results.
 import asyncHooks from 'node:async_hooks';
-import { syncBuiltinESMExports } from 'node:module';
+import { registerHooks, syncBuiltinESMExports } from 'node:module';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import fc from 'fast-check';
+import { setCurrent } from './test-current.ts';
 
+export interface FileResult {
+  readonly ok: boolean;
+  readonly pass: number;
+  readonly fail: number;
+  readonly processorMs: number;
+}
+
+// tap's tracking of promises takes up to a quarter of the processor time, and only tells which subtest an uncaught error came
+// from. Such an error still fails the file, and `npx tap FILE` names the subtest.
 const inactive: asyncHooks.AsyncHook = { enable: () => inactive, disable: () => inactive };
 asyncHooks.createHook = () => inactive;
 syncBuiltinESMExports();
+const { Test } = await import('tap');
 
-const file = resolve(process.argv[2] ?? '');
-// tap names the directories of a test after the main script.
-process.argv.splice(1, 2, file);
-const { default: t } = await import('tap');
-process.on('uncaughtException', (error) => {
-  // A test that expects such an error has its own listener.
-  if (process.listenerCount('uncaughtException') === 1) t.threw(error);
+const CURRENT = import.meta.resolve('./test-current.ts');
+const PAGE = import.meta.resolve('../clients/web/src/');
+let fileCount = 0;
+registerHooks({
+  resolve(specifier, context, next) {
+    const found = next(specifier === 'tap' ? CURRENT : specifier, context);
+    // The modules of the page keep state, and read globals while they load, so each file gets its own.
+    return found.url.startsWith(PAGE) ? { ...found, url: `${found.url}?${fileCount}` } : found;
+  },
 });
-await import(pathToFileURL(file).href);
+fc.configureGlobal({ seed: Number(process.env['TEST_SEED']) });
+
+process.on('message', async (file: string) => {
+  process.channel?.unref();
+  const restore = saveGlobals();
+  const result = await run(file);
+  restore();
+  process.channel?.ref();
+  process.send?.(result);
+});
+
+async function run(file: string): Promise<FileResult> {
+  const before = process.cpuUsage();
+  fileCount++;
+  // tap names the directories of a test after the main script, and the engine's kit seeds by it.
+  process.argv[1] = resolve(file);
+  const test = new Test({ name: file, cb: () => import(pathToFileURL(resolve(file)).href) });
+  setCurrent(test);
+  test.on('data', (text) => process.stdout.write(text));
+  const onError = (error: Error) => {
+    // A test that expects such an error has its own listener.
+    if (process.listenerCount('uncaughtException') > 1) return;
+    if (test.results === undefined) return void test.threw(error);
+    process.stdout.write(`not ok ${test.count + 1} - ${error?.message}\n${error?.stack}\n`);
+    process.exit(1);
+  };
+  process.on('uncaughtException', onError);
+  // A file is over when its process would end, so nothing of it runs beside the next one. A failed one may never get there.
+  await new Promise<void>((over) => {
+    process.once('beforeExit', () => over());
+    test.runMain(() => test.passing() || over());
+  });
+  process.off('uncaughtException', onError);
+  const isFinished = test.results !== undefined;
+  if (!isFinished) test.endAll();
+  const { user, system } = process.cpuUsage(before);
+  const { pass, fail } = test.counts;
+  const ok = isFinished && test.passing() && test.count > 0 && !process.exitCode;
+  return { ok, pass, fail, processorMs: (user + system) / 1000 };
+}
+
+/** Returns a function that sets the global names and the environment back. */
+function saveGlobals(): () => void {
+  const env = { ...process.env };
+  const globals = Object.getOwnPropertyDescriptors(globalThis);
+  return () => {
+    for (const name of Object.keys(process.env)) if (!(name in env)) delete process.env[name];
+    Object.assign(process.env, env);
+    for (const name of Object.getOwnPropertyNames(globalThis))
+      if (!(name in globals)) Reflect.deleteProperty(globalThis, name);
+    Object.defineProperties(globalThis, globals);
+  };
+}

@@ -122,7 +122,7 @@ async function rowsOf(nodes: ToyCluster, at: number): Promise<Map<string, number
 t.test(
   'after repeated kill -9 every acknowledged write is on every node exactly once',
   async (t) => {
-    const seed = Date.now() % 1_000_000;
+    const seed = Number(process.env['TEST_SEED'] ?? Date.now()) % 1_000_000;
     t.comment(`seed ${seed}`);
     const random = new Random(seed);
     const { nodes } = await setUp(t);

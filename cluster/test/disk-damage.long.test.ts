@@ -103,7 +103,7 @@ async function wake(nodes: TestNodes): Promise<(readonly [string, number])[] | s
 t.test(
   'any damage to one disk is refused with a code or has no effect, and nothing is lost',
   async (t) => {
-    const seed = Date.now() % 1_000_000;
+    const seed = Number(process.env['TEST_SEED'] ?? Date.now()) % 1_000_000;
     t.comment(`seed ${seed}`);
     const whole = await mkdtemp(join(tmpdir(), 'rockpool-disk-damage-'));
     const nodes = await TestNodes.init(counterMachine, 3);
@@ -141,7 +141,7 @@ t.test(
 t.test(
   'a log truncated at any byte, and single flipped bits in any file, are handled too',
   async (t) => {
-    const seed = Date.now() % 1_000_000;
+    const seed = Number(process.env['TEST_SEED'] ?? Date.now()) % 1_000_000;
     t.comment(`seed ${seed}`);
     const node = await DamagedNode.make();
     t.teardown(() => node.remove());

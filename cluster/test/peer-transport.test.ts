@@ -1,5 +1,5 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import { createServer, type Server, type TLSSocket } from 'node:tls';
+import { until } from '@rockpool/system/testing';
 import t, { type Test } from 'tap';
 import {
   decodePeerFrame,
@@ -31,6 +31,8 @@ function headerFrom(sender: string, receiver: string): FrameHeader {
 
 interface Told {
   readonly lost: string[];
+  /** The time by the rounds of keepalives. Unlike real time, it stands still while the process does not run. */
+  roundsMs: number;
   readonly refused: PromiseWithResolvers<string>;
   /** Called at each change with the new state. */
   changed: (isConnected: boolean) => void;
@@ -45,6 +47,7 @@ function transportOf(
 ) {
   const told: Told = {
     lost: [],
+    roundsMs: 0,
     refused: Promise.withResolvers<string>(),
     changed: () => {},
   };
@@ -68,7 +71,15 @@ function transportOf(
     onLost: (id) => told.lost.push(id),
     onRefused: (error) => told.refused.resolve(error.code),
   };
-  const transport: PeerTransport = new PeerTransport(ports, tlsConnections(hosts));
+  const tls = tlsConnections(hosts);
+  const transport: PeerTransport = new PeerTransport(ports, {
+    ...tls,
+    every: (intervalMs, run) =>
+      tls.every(intervalMs, () => {
+        told.roundsMs += intervalMs;
+        run();
+      }),
+  });
   return { transport, told };
 }
 
@@ -110,22 +121,22 @@ async function facing(
     await new Promise((resolve) => server.close(resolve));
   });
   await transport.start({ host: '127.0.0.1', port: 0 });
-  return { transport, peer, self, lost: told.lost, refused: told.refused.promise };
+  return { transport, peer, self, told, lost: told.lost, refused: told.refused.promise };
 }
 
 t.test(
   'a peer that closes connections at once is redialled with back-off, and each loss is reported',
   async (t) => {
-    const times: number[] = [];
-    const fifth = Promise.withResolvers<void>();
+    const timers = t.capture(globalThis, 'setTimeout', setTimeout);
+    let connections = 0;
     const { lost } = await facing(t, (socket) => {
-      times.push(performance.now());
-      if (times.length === 5) fifth.resolve();
+      connections++;
       socket.destroy();
     });
-    await fifth.promise;
-    const took = (times[4] ?? 0) - (times[0] ?? 0);
-    t.ok(took >= 700, `five connections took ${Math.round(took)} ms`);
+    await until(() => connections >= 5);
+    const redials = timers.args().filter(([run]) => String(run).includes('.dial()'));
+    const waitedMs = redials.slice(0, 4).reduce((sum, [, delayMs]) => sum + Number(delayMs), 0);
+    t.ok(waitedMs >= 700, `the delays between five connections add up to ${waitedMs} ms`);
     t.ok(lost.length >= 4, 'frames were sent on each, though the peer never counted as connected');
   },
 );
@@ -170,10 +181,10 @@ t.test(
 t.test('[PEER-3] a connection on which the peer never answers is replaced', async (t) => {
   const times: number[] = [];
   const second = Promise.withResolvers<void>();
-  const { lost } = await facing(t, (socket) => {
+  const { lost, told } = await facing(t, (socket) => {
     // Node decrypts only what is read; without this the end of the connection would go unnoticed.
     socket.resume();
-    times.push(performance.now());
+    times.push(told.roundsMs);
     if (times.length === 2) second.resolve();
   });
   await second.promise;
@@ -303,21 +314,21 @@ async function twoThroughProxies(test: Test) {
   listening.a = await ends[0].transport.start(anyPort);
   listening.b = await ends[1].transport.start(anyPort);
   await connected;
-  return { toA, toB, all };
+  return { toA, toB, all, told: ends[0].told };
 }
 
 t.test('several silent failures of connections in a row are detected and repaired', async (t) => {
-  const { toA, toB, all } = await twoThroughProxies(t);
+  const { toA, toB, all, told } = await twoThroughProxies(t);
   for (const proxies of [[toA, toB], [toB], [toA], [toA, toB]]) {
-    const cutMs = performance.now();
+    const cutMs = told.roundsMs;
     const cut = all(false);
     for (const proxy of proxies) proxy.silence();
     await cut;
-    const seenMs = performance.now();
+    const seenMs = told.roundsMs;
     const mended = all(true);
     for (const proxy of proxies) proxy.speak();
     await mended;
-    const [seen, took] = [seenMs - cutMs, performance.now() - seenMs];
+    const [seen, took] = [seenMs - cutMs, told.roundsMs - seenMs];
     t.ok(seen < 3_000, `both ends saw it after ${Math.round(seen)} ms`);
     t.ok(took < 4_000, `both were connected again after ${Math.round(took)} ms`);
   }
@@ -332,9 +343,8 @@ t.test('[PEER-1] both connections with a key end when the list names another', a
   const other = transportOf(peer, self, peerKey, () => `127.0.0.1:${ports[0]}`).transport;
   t.teardown(() => Promise.all([one.stop(), other.stop()]));
   for (const each of [one, other]) ports.push(await each.start({ host: '127.0.0.1', port: 0 }));
-  while (!one.isConnected(peer.id)) await pause(10);
+  await until(() => one.isConnected(peer.id));
   listed.fingerprint = certificateFingerprint(await makeNodeKey('b', peerKey));
-  while (one.troubleWith(peer.id) !== 'otherKey' || !one.refusals['PEER_UNKNOWN_KEY'])
-    await pause(10);
+  await until(() => one.troubleWith(peer.id) === 'otherKey' && one.refusals['PEER_UNKNOWN_KEY']);
   t.notOk(one.isConnected(peer.id));
 });

@@ -1,3 +1,4 @@
+import { turnUntil } from '@rockpool/system/testing';
 import t from 'tap';
 import { EMPTY_CONFIGURATION } from '../src/core/configuration.ts';
 import { type ReceivedSnapshot, SnapshotReceiver } from '../src/driver/snapshot-receiver.ts';
@@ -150,7 +151,7 @@ async function brokenOffAt(number: number, chunkBytes?: number) {
   const chunk = (one: SnapshotChunk) => (isCut.value && one.number === number ? [] : [one]);
   const both = await pair({ ...PERFECT, chunk }, chunkBytes);
   both.sender.want(1, 'b', 3);
-  while (both.sent.at(-1) !== number) await turn();
+  await turnUntil(() => both.sent.at(-1) === number);
   isCut.value = false;
   both.sent.length = 0;
   return both;

@@ -5,7 +5,7 @@ import { PROCESS_FAULTS } from '../kit/chaos/nemesis.ts';
 import { runChaos } from '../kit/chaos/run-chaos.ts';
 
 t.test('histories are linearizable while nodes are killed and paused', async (t) => {
-  const seed = Date.now() % 1_000_000;
+  const seed = Number(process.env['TEST_SEED'] ?? Date.now()) % 1_000_000;
   // The run is longer than the longest pause between faults, so that it has at least one fault.
   const lines: string[] = [];
   const report = (line: string): void => void lines.push(line);

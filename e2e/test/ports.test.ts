@@ -3,12 +3,15 @@
 import type { IcePaths } from '@rockpool/client-core';
 import { Side, type SideSignal } from '@rockpool/client-core/suites';
 import { nativePeers } from '@rockpool/desktop';
-import { hasTurnServer, revealedBy, TurnServer } from '@rockpool/desktop/testing';
+import { revealedBy, TurnServer } from '@rockpool/desktop/testing';
 import { sdpFingerprint } from '@rockpool/protocol';
+import { requirePrograms } from '@rockpool/system/testing';
 import type { Page } from 'playwright-core';
 import t, { type Test } from 'tap';
 import { openBrowser } from '../kit/browser/browser.ts';
 import { PortsPage, type SuiteOutcome } from '../kit/browser/ports-page.ts';
+
+requirePrograms({ turnserver: 'coturn' });
 
 type TurnAccess = NonNullable<IcePaths['turn']>;
 
@@ -128,49 +131,44 @@ t.test('an ICE restart in the browser closes the connection of the desktop', asy
   await close();
 });
 
-if (hasTurnServer()) {
-  for (const begins of ['the browser', 'the desktop'] as const) {
-    t.test(
-      `[CLI-12] ${begins} starts a connection with hidden addresses: it uses a relay and reveals no address`,
-      async (t) => {
-        const turn = await TurnServer.start();
-        t.teardown(() => turn.stop());
-        const server = { urls: [turn.url], ...turn.credentials() };
-        const page = await ports.visit(browser);
-        const paths = { stun: [], turn: server, relayOnly: true };
-        const { side, said, close } = await desktopSide(page, begins === 'the browser', paths);
-        const line = begins === 'the desktop' ? side.create('bulk') : side.channel('bulk');
-        await line.until('the channel opens', () => line.isOpen);
-        line.channel?.send(Uint8Array.of(1));
-        await line.until('the frame was returned', () => line.received.length === 1);
-        t.equal((await side.connection.stats()).relayed, true);
-        // The browser updates its statistics with a delay.
-        await page.waitForFunction(isRelayedInPage, undefined, { timeout: STATISTICS_MAX_MS });
-        for (const text of [said.byBrowser.join('\n'), said.byDesktop.join('\n')]) {
-          t.match(text, / typ relay /);
-          t.same(revealedBy([text]), []);
-        }
-        await close();
-      },
-    );
-  }
-
+for (const begins of ['the browser', 'the desktop'] as const) {
   t.test(
-    '[CLI-12] a browser renews relay credentials and path of an open connection',
+    `[CLI-12] ${begins} starts a connection with hidden addresses: it uses a relay and reveals no address`,
     async (t) => {
       const turn = await TurnServer.start();
       t.teardown(() => turn.stop());
+      const server = { urls: [turn.url], ...turn.credentials() };
       const page = await ports.visit(browser);
-      const renewed = await page.evaluate(renewInPage, [
-        { urls: [turn.url], ...turn.credentials(60) },
-        { urls: [turn.url], ...turn.credentials(120) },
-      ] as const);
-      t.match(renewed, { taken: true, relayed: true, echoed: true });
-      t.not(renewed.before, renewed.after, 'the path has changed');
-      await page.context().close();
+      const paths = { stun: [], turn: server, relayOnly: true };
+      const { side, said, close } = await desktopSide(page, begins === 'the browser', paths);
+      const line = begins === 'the desktop' ? side.create('bulk') : side.channel('bulk');
+      await line.until('the channel opens', () => line.isOpen);
+      line.channel?.send(Uint8Array.of(1));
+      await line.until('the frame was returned', () => line.received.length === 1);
+      t.equal((await side.connection.stats()).relayed, true);
+      // The browser updates its statistics with a delay.
+      await page.waitForFunction(isRelayedInPage, undefined, { timeout: STATISTICS_MAX_MS });
+      for (const text of [said.byBrowser.join('\n'), said.byDesktop.join('\n')]) {
+        t.match(text, / typ relay /);
+        t.same(revealedBy([text]), []);
+      }
+      await close();
     },
   );
 }
+
+t.test('[CLI-12] a browser renews relay credentials and path of an open connection', async (t) => {
+  const turn = await TurnServer.start();
+  t.teardown(() => turn.stop());
+  const page = await ports.visit(browser);
+  const renewed = await page.evaluate(renewInPage, [
+    { urls: [turn.url], ...turn.credentials(60) },
+    { urls: [turn.url], ...turn.credentials(120) },
+  ] as const);
+  t.match(renewed, { taken: true, relayed: true, echoed: true });
+  t.not(renewed.before, renewed.after, 'the path has changed');
+  await page.context().close();
+});
 
 async function passes(t: Test, page: Page, suite: (typeof SUITES)[number]): Promise<void> {
   const outcomes = await page.evaluate(

@@ -8,7 +8,7 @@ import { request } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
+import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import { blockOf } from '../kit/deployment/page-commands.ts';
 import { isOnPath } from '../kit/is-on-path.ts';
@@ -16,7 +16,6 @@ import { isOnPath } from '../kit/is-on-path.ts';
 const HOST = 'pool.example.org';
 /** The visitor's address, which differs from the proxy's. */
 const VISITOR = '127.0.0.9';
-const TRIES_MAX = 300;
 /** Traefik goes by the ending, the others take any. */
 const CONFIG = 'config.yml';
 const MODULES = '/usr/lib/apache2/modules';
@@ -152,10 +151,7 @@ for (const { program, heading, around, args } of PROXIES) {
       const [answer]: IncomingMessage[] = await once(asked, 'response');
       return JSON.parse((await answer!.toArray()).join(''));
     };
-    let seen: unknown;
-    for (let tried = 0; seen === undefined && tried < TRIES_MAX; tried += 1) {
-      seen = await read().catch(() => pause(100));
-    }
+    const seen = await until('the proxy answers', () => read().catch(() => undefined));
     // The proxy must replace X-Forwarded-For, because nodes trust addresses from proxies.
     t.same(seen, [HOST, VISITOR]);
     const asked = ask(port, { connection: 'Upgrade', upgrade: 'websocket' });

@@ -5,8 +5,8 @@ import { once } from 'node:events';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { until } from '@rockpool/system/testing';
 import t, { type Test } from 'tap';
 import { NetworkNamespaces } from '../kit/network/network-namespaces.ts';
 
@@ -19,7 +19,6 @@ const ANOTHER = '203.0.113.3';
 const NEIGHBOUR = '10.99.0.2';
 const MOUNTS = 'for file in hosts nsswitch.conf; do mount --bind $file /etc/$file; done; exec "$0"';
 const WITH_OWN_NAMES = ['unshare', '--mount', 'sh', '-ec', MOUNTS];
-const READY_TRIES_MAX = 100;
 
 const missingRequirement = await NetworkNamespaces.missingRequirement([
   { program: 'turnserver', from: 'coturn' },
@@ -67,14 +66,12 @@ async function startRelay(t: Test, addresses: readonly string[], inDns = [PUBLIC
   }
   const at = addresses[0]!;
   const ask = ['timeout', '1', 'turnutils_stunclient', '-p', '3479', at];
-  for (let tried = 0; tried < READY_TRIES_MAX; tried += 1) {
-    const answers = namespaces.run('outside', ask).then(
+  await until('the relay answers', () =>
+    namespaces.run('outside', ask).then(
       () => true,
       () => false,
-    );
-    if (await answers) break;
-    await pause(100);
-  }
+    ),
+  );
   const secret = await readFile(join(dir, 'secret'), 'utf8');
   const client = ['turnutils_uclient', '-c', '-u', 'member', '-W', secret, '-p', '3479', '-n', '3'];
   /** Sends packets through the relay to an address, or back to the client through the relay. Resolves to coturn's output. */
@@ -87,39 +84,36 @@ async function startRelay(t: Test, addresses: readonly string[], inDns = [PUBLIC
   return { send, name, start, relay };
 }
 
-if (missingRequirement === undefined) {
-  t.test('the relay forwards packets to the internet, but not to its local network', async (t) => {
-    const { send } = await startRelay(t, [PUBLIC, PRIVATE]);
-    t.match(await send(ANOTHER), /Total lost packets 0/);
-    t.match(await send(NEIGHBOUR), /403 \(Forbidden IP\)/);
-  });
+if (missingRequirement !== undefined) throw new Error(missingRequirement);
 
-  t.test(
-    'behind address translation, two devices connect through its public address',
-    async (t) => {
-      const { send } = await startRelay(t, [PRIVATE]);
-      t.match(await send('itself'), /Total lost packets 0/);
-      t.match(await send(NEIGHBOUR), /403 \(Forbidden IP\)/);
-    },
-  );
+t.test('the relay forwards packets to the internet, but not to its local network', async (t) => {
+  const { send } = await startRelay(t, [PUBLIC, PRIVATE]);
+  t.match(await send(ANOTHER), /Total lost packets 0/);
+  t.match(await send(NEIGHBOUR), /403 \(Forbidden IP\)/);
+});
 
-  t.test('of several addresses in DNS, the relay takes the one that it is told', async (t) => {
-    const { send } = await startRelay(t, [PRIVATE], [ANOTHER, PUBLIC], { RELAY_ADDRESS: PUBLIC });
-    t.match(await send('itself'), /Total lost packets 0/);
-  });
+t.test('behind address translation, two devices connect through its public address', async (t) => {
+  const { send } = await startRelay(t, [PRIVATE]);
+  t.match(await send('itself'), /Total lost packets 0/);
+  t.match(await send(NEIGHBOUR), /403 \(Forbidden IP\)/);
+});
 
-  t.test('the relay outlasts a failed lookup, and ends when its address changes', async (t) => {
-    const { name, relay } = await startRelay(t, [PRIVATE]);
-    await name([]);
-    for (let failed = 0; failed < 2; ) {
-      if (String(await once(relay.stderr, 'data')).includes('has no address')) failed += 1;
-    }
-    t.equal(relay.exitCode, null);
-    await Promise.all([once(relay, 'exit'), name([ANOTHER])]);
-  });
+t.test('of several addresses in DNS, the relay takes the one that it is told', async (t) => {
+  const { send } = await startRelay(t, [PRIVATE], [ANOTHER, PUBLIC], { RELAY_ADDRESS: PUBLIC });
+  t.match(await send('itself'), /Total lost packets 0/);
+});
 
-  t.test('a relay whose port is taken names the setting', async (t) => {
-    const { start } = await startRelay(t, [PUBLIC, PRIVATE]);
-    t.match(String(await once(start().stderr, 'data')), /has port 3479.*RELAY_PORT/);
-  });
-}
+t.test('the relay outlasts a failed lookup, and ends when its address changes', async (t) => {
+  const { name, relay } = await startRelay(t, [PRIVATE]);
+  await name([]);
+  for (let failed = 0; failed < 2; ) {
+    if (String(await once(relay.stderr, 'data')).includes('has no address')) failed += 1;
+  }
+  t.equal(relay.exitCode, null);
+  await Promise.all([once(relay, 'exit'), name([ANOTHER])]);
+});
+
+t.test('a relay whose port is taken names the setting', async (t) => {
+  const { start } = await startRelay(t, [PUBLIC, PRIVATE]);
+  t.match(String(await once(start().stderr, 'data')), /has port 3479.*RELAY_PORT/);
+});

@@ -105,9 +105,9 @@ t.test('the choice is fast even with the maximum number of links and many forks'
     at = next;
   }
   while (links.length < BRANCH_LINKS_MAX) add(at);
-  const before = process.cpuUsage();
+  const before = process.threadCpuUsage();
   t.equal(chooseBranch(ROOT, links)?.kind, 'open');
-  const { user } = process.cpuUsage(before);
+  const { user } = process.threadCpuUsage(before);
   t.ok(user < CPU_MAX_MICROSECONDS, `${user} microseconds`);
   t.end();
 });

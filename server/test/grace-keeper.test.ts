@@ -1,4 +1,5 @@
 import { createTestPerson } from '@rockpool/protocol/testing';
+import { turnUntil } from '@rockpool/system/testing';
 import t from 'tap';
 import { createGraceKeeper } from '../src/background/create-grace-keeper.ts';
 import { branchesOf, graceStatus } from '../src/directory/grace-queries.ts';
@@ -25,7 +26,7 @@ function keeperOf(cluster: RestoredCluster) {
     const run = next;
     next = undefined;
     run?.();
-    while (next === undefined) await new Promise(setImmediate);
+    await turnUntil(() => next !== undefined);
   };
   return { keeper, runRound, failures };
 }

@@ -1,4 +1,5 @@
 import { type Ref, slotOf, toHex } from '@rockpool/protocol';
+import { turnUntil } from '@rockpool/system/testing';
 import t from 'tap';
 import type { DirectoryView } from '../src/commands/directory-view.ts';
 import type { DirectoryEvent } from '../src/directory/events.ts';
@@ -307,14 +308,14 @@ t.test('[GW-25] news for many sockets takes several turns, and skips who has lef
   hub.nodesChanged([]);
   const told = () => sockets.filter((socket) => socket.last('nodes')).length;
   t.equal(told(), 1);
-  while (told() < 3) await turn();
+  await turnUntil(() => told() >= 3);
   const [first, second, third] = sockets;
   first!.push = () => void setImmediate(() => hub.detach(third!));
   const bela = new FakeSocket(BELA, 22);
   await network.watch(hub, bela);
   const seesBela = (socket?: FakeSocket) =>
     socket?.last('presence')?.devices.some(({ device }) => device[0] === 22);
-  while (!seesBela(bela)) await turn();
+  await turnUntil(() => seesBela(bela));
   t.same([seesBela(second), seesBela(third)], [true, false]);
 });
 

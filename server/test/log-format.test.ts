@@ -11,10 +11,11 @@ function logged(format: string, log: (app: ReturnType<typeof createApp>) => void
 }
 
 t.test('JSON lines have what those of released nodes had, and an ISO time', async (t) => {
+  const beforeMs = Date.now();
   const [line = ''] = logged('json', ({ log }) => log.warn({ node: '2' }, 'a peer is away'));
   const { time, timestamp, ...others } = JSON.parse(line);
   t.match(others, { level: 40, pid: process.pid, hostname: String, node: '2', msg: /away/ });
-  t.ok(Math.abs(Date.now() - time) < 60_000);
+  t.ok(beforeMs <= time && time <= Date.now());
   t.equal(timestamp, new Date(time).toISOString());
 });
 

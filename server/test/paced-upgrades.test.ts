@@ -1,6 +1,7 @@
 import { Server } from 'node:http';
 import { PassThrough } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { turnUntil } from '@rockpool/system/testing';
 import t from 'tap';
 import { PART_MS, PacedQueue } from '../src/limits/paced-queue.ts';
 import { pacedUpgrades } from '../src/ws/paced-upgrades.ts';
@@ -25,7 +26,7 @@ t.test(
     const { upgraded } = arriveTogether(4);
     await nextTurn();
     t.same(upgraded, [0, 1]);
-    while (upgraded.length < 4) await nextTurn();
+    await turnUntil(() => upgraded.length >= 4);
     t.same(upgraded, [0, 1, 2, 3]);
   },
 );
@@ -33,6 +34,6 @@ t.test(
 t.test('a connection that fails while it waits is not upgraded', async (t) => {
   const { sockets, upgraded } = arriveTogether(4);
   sockets[2]?.emit('error', new Error('reset by the client'));
-  while (!upgraded.includes(3)) await nextTurn();
+  await turnUntil(() => upgraded.includes(3));
   t.same(upgraded, [0, 1, 3]);
 });

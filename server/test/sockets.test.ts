@@ -6,6 +6,7 @@ import {
   type Ref,
   type ServerFrame,
 } from '@rockpool/protocol';
+import { turnUntil } from '@rockpool/system/testing';
 import fc from 'fast-check';
 import t from 'tap';
 import { addressKey, RATE_LIMITS, RateLimits } from '../src/limits/rate-limits.ts';
@@ -378,7 +379,7 @@ t.test('[GW-25] a node takes 20,000 sockets, and does not ping them in one turn'
   clock.nowMs = HEARTBEAT_MS;
   gate.sweep();
   t.ok(socket.pings < 100);
-  while (socket.pings < 20_000) await new Promise((resolve) => setImmediate(resolve));
+  await turnUntil(() => socket.pings >= 20_000);
   t.notOk(socket.terminated);
 });
 

@@ -1,5 +1,7 @@
 // A server that listens on all addresses of a machine. Like a NAT, the client's socket accepts answers only from the
 // address that it sent the request to.
+
+import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import { platformHasBatches } from '../src/batched/libc.ts';
 import { portableUdp } from '../src/portable-udp.ts';
@@ -61,9 +63,9 @@ t.test(
     if (process.platform !== 'linux') return;
     t.equal(await ask('127.0.0.3', port), 'STUN_UNREACHABLE');
     there.add('127.0.0.3');
-    while ((await ask('127.0.0.3', port)) !== 'answered');
+    await until(async () => (await ask('127.0.0.3', port)) === 'answered');
     there.delete('127.0.0.2');
-    while ((await ask('127.0.0.2', port)) === 'answered');
+    await until(async () => (await ask('127.0.0.2', port)) !== 'answered');
     t.equal(await ask('127.0.0.1', port), 'answered', 'the other sockets stay open');
   },
 );

@@ -1,6 +1,7 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { createRequire } from 'node:module';
+import { turnUntil } from '@rockpool/system/testing';
 import t, { type Test } from 'tap';
 import { probeStun } from '../src/probe.ts';
 import { type StunServerOptions, startStunServer } from '../src/server.ts';
@@ -146,7 +147,7 @@ forEachTransport((t, startServer) => {
     for (let count = 0; count < 50; count += 1) socket.send(message(), server.port, '127.0.0.1');
     const other = await client(t, 'udp6');
     t.equal((await answerTo(other, message(), server.port)).length, 44);
-    while (server.metrics().outcomes.limited < 47 || answers < 3) await nextTurn();
+    await turnUntil(() => server.metrics().outcomes.limited >= 47 && answers >= 3);
     t.equal(server.metrics().outcomes.success, 4);
   });
 

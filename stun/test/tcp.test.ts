@@ -1,6 +1,7 @@
 // STUN over TCP: framing, and the connections that the server closes.
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import { turnUntil } from '@rockpool/system/testing';
 import fc from 'fast-check';
 import t, { type Test } from 'tap';
 import { StreamFramer } from '../src/codec/stream-framer.ts';
@@ -89,7 +90,7 @@ t.test('[STUN-15] an invalid message closes the connection', async (t) => {
     socket.write(bytes);
     await ended(socket);
   }
-  while (server.metrics().tcp.open > 0) await nextTurn();
+  await turnUntil(() => server.metrics().tcp.open <= 0);
   t.match(server.metrics().tcp, { accepted: bad.length, cutOff: bad.length });
 });
 
@@ -103,7 +104,7 @@ t.test('[STUN-16] a connection without a complete message in time is closed', as
   t.teardown(() => clearInterval(dribble));
   await Promise.all([ended(silent), ended(dribbling)]);
   t.ok(at < long.length, 'its first message was not complete');
-  while (server.metrics().tcp.open > 0) await nextTurn();
+  await turnUntil(() => server.metrics().tcp.open <= 0);
   t.equal(server.metrics().tcp.cutOff, 2);
 });
 
@@ -116,7 +117,7 @@ t.test('[STUN-16] the number of connections is limited, per source and in total'
   await ended(await client(t, server, '::1'));
   t.match(server.metrics().tcp, { open: 3, accepted: 3, refused: 2 });
   kept[0]?.destroy();
-  while (server.metrics().tcp.open > 2) await nextTurn();
+  await turnUntil(() => server.metrics().tcp.open <= 2);
   const next = await client(t, server);
   next.write(message());
   t.equal((await read(next, 32)).length, 32, 'a closed connection makes room for a new one');
@@ -147,7 +148,7 @@ t.test(
     });
     for (let round = 1; round <= rounds; round += 1) {
       reading.write(thousand);
-      while (readBytes < round * 1_000 * 32 && !reading.destroyed) await nextTurn();
+      await turnUntil(() => readBytes >= round * 1_000 * 32 || reading.destroyed);
     }
     t.equal(server.metrics().tcp.cutOff, 0);
     const deaf = await client(t, server);

@@ -1,7 +1,10 @@
-// For tests that run under the rules of Windows on Linux, and as they are on Windows and macOS.
+// What the tests of all packages need of the system: waiting, other programs, and the rules of Windows on Linux.
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, statSync } from 'node:fs';
+
+export { requirePrograms, requireRoot } from './requirements.ts';
+export { turnUntil, until } from './until.ts';
 
 /** Under the rules of Windows, this bit of a file's mode stands for the mark of a download. */
 export const MARK_BIT = 0o1000;

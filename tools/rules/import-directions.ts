@@ -19,7 +19,7 @@ interface FolderRule {
   readonly node: boolean;
 }
 
-const TEST_PACKAGES = ['tap', 'fast-check'];
+const TEST_PACKAGES = ['tap', 'fast-check', '@rockpool/system'];
 const PROTOCOL = '@rockpool/protocol';
 const CLI = '@rockpool/cli';
 const STORAGE = '@rockpool/storage';

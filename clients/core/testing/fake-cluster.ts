@@ -30,7 +30,7 @@ import {
   validatePoolLink,
   validateUserLink,
 } from '@rockpool/protocol';
-import { type FakeCrypto, REAL_CRYPTO } from './fake-crypto.ts';
+import { type FakeCrypto, fakeCrypto } from './fake-crypto.ts';
 import { FakeMailbox } from './fake-mailbox.ts';
 import { FakeNotify } from './fake-notify.ts';
 import { FakePairing } from './fake-pairing.ts';
@@ -110,7 +110,7 @@ export class FakeCluster {
   /** All bytes that the nodes have received. */
   readonly seen: Bytes[] = [];
 
-  constructor(time: VirtualTime, nodeCount = 3, crypto = REAL_CRYPTO) {
+  constructor(time: VirtualTime, nodeCount = 3, crypto = fakeCrypto()) {
     this.time = time;
     this.crypto = crypto;
     this.mailbox = new FakeMailbox(time);

@@ -1,17 +1,15 @@
-// The randomness and the signatures that the fakes use themselves. A simulation replaces them with ones that a seed decides.
+// The randomness and the signatures that the fakes use themselves.
 
-import type { Bytes, SignatureCheck } from '@rockpool/protocol';
 import { createTestPasskey, verifyChecks } from '@rockpool/protocol/testing';
-import { pooledRandomBytes } from './pooled-random.ts';
+import { type FakeCrypto, seededFakeCrypto } from './seeded-crypto.ts';
+import { hasCheapCryptography, newDice, randomBytes } from './test-seed.ts';
 
-export interface FakeCrypto {
-  bytes(length: number): Bytes;
-  verifyChecks(checks: readonly SignatureCheck[]): boolean;
-  readonly createPasskey: typeof createTestPasskey;
+export type { FakeCrypto };
+
+const bytes = (length: number) => new Uint8Array(randomBytes(length));
+
+export const REAL_CRYPTO: FakeCrypto = { bytes, verifyChecks, createPasskey: createTestPasskey };
+
+export function fakeCrypto(): FakeCrypto {
+  return hasCheapCryptography() ? { ...seededFakeCrypto(newDice()), bytes } : REAL_CRYPTO;
 }
-
-export const REAL_CRYPTO: FakeCrypto = {
-  bytes: pooledRandomBytes,
-  verifyChecks,
-  createPasskey: createTestPasskey,
-};

@@ -1,8 +1,8 @@
 // Direct connections in one process. All devices have one address, and differ in their ports.
 
-import { randomBytes } from 'node:crypto';
 import { equalBytes } from '@rockpool/protocol';
 import type { TlsPort, TlsSocket, TlsSocketEvents } from '../src/base/ports.ts';
+import { randomBytes } from './test-seed.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
 interface Listener {

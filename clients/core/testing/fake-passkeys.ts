@@ -3,7 +3,7 @@
 import { equalBytes } from '@rockpool/protocol';
 import type { TestPasskey } from '@rockpool/protocol/testing';
 import type { PasskeyFailure, PasskeyPort } from '../src/base/ports.ts';
-import { type FakeCrypto, REAL_CRYPTO } from './fake-crypto.ts';
+import { type FakeCrypto, fakeCrypto } from './fake-crypto.ts';
 
 export class FakeAuthenticator {
   readonly passkeys: { readonly passkey: TestPasskey; readonly handle: Uint8Array }[] = [];
@@ -17,7 +17,7 @@ export class FakeAuthenticator {
   confirm: () => Promise<void> = async () => {};
   readonly #crypto: FakeCrypto;
 
-  constructor(crypto = REAL_CRYPTO) {
+  constructor(crypto = fakeCrypto()) {
     this.#crypto = crypto;
   }
 

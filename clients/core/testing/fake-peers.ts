@@ -12,7 +12,7 @@ import type {
   PeerConnectionPort,
 } from '../src/base/ports.ts';
 import { FakeChannel } from './fake-channel.ts';
-import { type FakeCrypto, REAL_CRYPTO } from './fake-crypto.ts';
+import { type FakeCrypto, fakeCrypto } from './fake-crypto.ts';
 import type { FakeLinks } from './fake-links.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
@@ -39,7 +39,7 @@ export class FakePeerNetwork {
   /** The platform refuses to create connections. */
   isExhausted = false;
 
-  constructor(time: VirtualTime, crypto = REAL_CRYPTO) {
+  constructor(time: VirtualTime, crypto = fakeCrypto()) {
     this.crypto = crypto;
     this.time = time;
   }

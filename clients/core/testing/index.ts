@@ -6,6 +6,7 @@ export { Engine } from '../src/engine/engine.ts';
 export { AUTH_TIMEOUT_MS, HELLO_TIMEOUT_MS } from '../src/net/limits.ts';
 export { rockpoolOf } from '../src/rockpool.ts';
 export { FAKE_ORIGIN, FAKE_RP_ID, FakeCluster } from './fake-cluster.ts';
+export { REAL_CRYPTO } from './fake-crypto.ts';
 export { FakeAuthenticator } from './fake-passkeys.ts';
 export { FakePeerNetwork } from './fake-peers.ts';
 export { broadcastWithChurn } from './live/churn.ts';
@@ -23,6 +24,7 @@ export {
   TestWorld,
   twoInAPool,
 } from './test-client.ts';
+export { useRealCryptography } from './test-seed.ts';
 export { addDeviceTo } from './two-devices.ts';
 export { VirtualTime } from './virtual-time.ts';
 export { writtenConversation } from './written-conversation.ts';

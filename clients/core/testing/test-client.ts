@@ -3,6 +3,7 @@
 import { webcrypto } from 'node:crypto';
 import { toBase64url } from '@rockpool/protocol';
 import { Engine } from '../src/engine/engine.ts';
+import { FEATURES } from '../src/features.ts';
 import {
   type ActionResult,
   type ClientView,
@@ -22,11 +23,20 @@ import { FakeNetwork } from './fake-network.ts';
 import { FakeAuthenticator } from './fake-passkeys.ts';
 import { FakePeerNetwork } from './fake-peers.ts';
 import { fakeSockets } from './fake-sockets.ts';
+import { loadFolders } from './load-folders.ts';
 import { MemoryBlobs, MemoryKeys, MemoryStore } from './memory-store.ts';
-import { pooledRandomBytes } from './pooled-random.ts';
+import { seededCryptoPort, seededDeviceKeys } from './seeded-crypto.ts';
+import { hasCheapCryptography, isSeeded, newDice } from './test-seed.ts';
 import { VirtualTime } from './virtual-time.ts';
 
+// Otherwise the first test of a process would see another order of events than the later ones.
+if (isSeeded()) {
+  await loadFolders('engine', 'features', 'net');
+  for (const feature of FEATURES) if ('load' in feature) await feature.load();
+}
+
 export class TestWorld {
+  readonly hasCheapCryptography = hasCheapCryptography();
   readonly time = new VirtualTime();
   readonly cluster = new FakeCluster(this.time);
   readonly peers = new FakePeerNetwork(this.time);
@@ -93,12 +103,13 @@ export class TestDevice {
   platform(fragment = '', owner: object = {}): Platform {
     const { time, cluster, peers } = this.world;
     const subtle = webcrypto.subtle as unknown as Parameters<typeof createWebCrypto>[0];
+    const dice = this.world.hasCheapCryptography ? newDice() : undefined;
     return {
       clock: {
         nowMs: () => time.nowMs() + this.clockAheadMs,
         after: (delayMs, run) => time.after(delayMs, run),
       },
-      random: { bytes: pooledRandomBytes },
+      random: { bytes: cluster.crypto.bytes },
       sockets: fakeSockets(cluster, owner),
       http: cluster.mailbox.port(() => !cluster.isKeptOut(owner)),
       peers: peers.port(owner, this.level),
@@ -106,8 +117,11 @@ export class TestDevice {
       network: this.network,
       store: tracked(time, this.store),
       blobs: tracked(time, this.blobs),
-      keys: tracked(time, createDeviceKeys(subtle, this.keys)),
-      crypto: tracked(time, createWebCrypto(subtle)),
+      keys: tracked(
+        time,
+        dice ? seededDeviceKeys(dice, this.keys) : createDeviceKeys(subtle, this.keys),
+      ),
+      crypto: tracked(time, dice ? seededCryptoPort(dice) : createWebCrypto(subtle)),
       passkeys: this.authenticator.port(FAKE_ORIGIN),
       deviceKind: this.kind,
       ...(this.deviceName === undefined ? {} : { deviceName: this.deviceName }),

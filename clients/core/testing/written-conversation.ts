@@ -1,7 +1,6 @@
 // Writes a year of conversation directly as rows of the store, with their index. The signatures are empty, which works
 // because a device does not verify stored records again.
 
-import { randomBytes } from 'node:crypto';
 import {
   type AnyHeader,
   type Bytes,
@@ -22,6 +21,7 @@ import { LogSummaries } from '../src/records/logs/log-summaries.ts';
 import { RecordIndex } from '../src/records/logs/record-index.ts';
 import { INCARNATION_BYTES } from '../src/records/logs/stored-records.ts';
 import { seeded } from './seeded.ts';
+import { randomBytes } from './test-seed.ts';
 import { EMPTY_SIGNATURE, recordIn } from './written-history.ts';
 
 const YEAR_MS = 365 * 24 * 3_600_000;

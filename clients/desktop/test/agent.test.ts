@@ -3,6 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import type { LinkingView } from '@rockpool/client-core';
 import { addDeviceTo, fileOf, TestWorld } from '@rockpool/client-core/testing';
+import { turnUntil } from '@rockpool/system/testing';
 import t from 'tap';
 import type { AgentProgress } from '../src/agent/control-messages.ts';
 import type { Caller } from '../src/agent/control-server.ts';
@@ -108,7 +109,7 @@ t.test('the agent links itself, reports new entries but no earlier ones, and sto
     },
   });
   // The agent's control socket opens in real time, so the necessary virtual time is unknown.
-  while (!hasStatus) await world.time.pass(100);
+  await turnUntil(() => world.time.pass(100).then(() => hasStatus));
   await world.time.until('linked', () => linked);
   await world.time.until('connected', () => ada.connectedDevices === 1);
   await world.time.pass(2_000);
@@ -146,7 +147,7 @@ t.test('an agent that reaches no server warns, and stops with the reason on day 
       },
     },
   }).then(() => undefined, failureOf);
-  while (status !== 'online') await world.time.pass(100);
+  await turnUntil(() => world.time.pass(100).then(() => status === 'online'));
   world.cluster.stopAll();
   world.time.jump(76 * day);
   await world.time.pass(day / 2);
@@ -335,7 +336,7 @@ t.test('an agent that was removed from the account stops, and can be signed out'
       },
     },
   }).then(() => undefined, failureOf);
-  while (!isReady) await world.time.pass(100);
+  await turnUntil(() => world.time.pass(100).then(() => isReady));
   t.match(await world.time.settled(running, 60_000), { code: 'AGENT_REMOVED' });
   t.equal(
     await world.time.settled(signOut(place.platform(), new AbortController().signal)),

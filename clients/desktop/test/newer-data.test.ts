@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { ClientView } from '@rockpool/client-core';
 import { twoInAPool } from '@rockpool/client-core/testing';
 import { encodeCbor } from '@rockpool/protocol';
+import { turnUntil, until } from '@rockpool/system/testing';
 import t from 'tap';
 import type { PoolWarning } from '../src/agent/pool-warnings.ts';
 import { runAgent } from '../src/agent/run-agent.ts';
@@ -16,7 +17,7 @@ import { folderLines } from '../src/features/shared-folders/folder-words.ts';
 import { openDeviceStore, ROW_KIND } from '../src/platform/adapters/store.ts';
 import { openDataDirectory } from '../src/platform/data-directory.ts';
 import { savedServer } from '../src/platform/settings.ts';
-import { type TestDevice, until } from './kit/folder-devices.ts';
+import { type TestDevice } from './kit/folder-devices.ts';
 import { holds, pair } from './kit/folder-pair.ts';
 import { features } from './kit/request-handler.ts';
 import { runHere } from './kit/run-here.ts';
@@ -48,7 +49,7 @@ t.test('a newer statement is reported once, and stays in the status', async (t) 
     },
   });
   // The agent's control socket opens in real time, so the necessary virtual time is unknown.
-  while (!hasStarted) await world.time.pass(100);
+  await turnUntil(() => world.time.pass(100).then(() => hasStarted));
   await world.time.until('warned', () => warnings.length > 0);
   await world.time.pass(5_000);
   t.equal(warnings.length, 1);

@@ -1,8 +1,9 @@
 // A directory or a store from an earlier time is never taken for the person's changes.
 import { cpSync, mkdirSync, renameSync, rmSync, statSync, utimesSync } from 'node:fs';
+import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import { continuityOf } from '../src/features/shared-folders/folder-index/continuity.ts';
-import { type TestDevice, until } from './kit/folder-devices.ts';
+import { type TestDevice } from './kit/folder-devices.ts';
 import { holds, networkFor, pair } from './kit/folder-pair.ts';
 
 const textsOf = (tree: Record<string, string>) => Object.values(tree).sort();

@@ -1,9 +1,9 @@
 // Files that a person leaves out of a shared folder must never reach another device.
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import { folderWarnings } from '../src/features/shared-folders/folder-warnings.ts';
 import { Tree } from '../src/features/shared-folders/tree.ts';
-import { until } from './kit/folder-devices.ts';
 import { holds, pair } from './kit/folder-pair.ts';
 import { shortDirectory } from './kit/short-directory.ts';
 

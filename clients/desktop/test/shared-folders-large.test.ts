@@ -3,10 +3,11 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, renameSync, rmSync, statSync, truncateSync } from 'node:fs';
 import { getHeapStatistics } from 'node:v8';
+import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import { LARGE_FILE_BYTES } from '../src/features/shared-folders/limits.ts';
 import { releaseMemoryAfterStart, releaseMemoryAtRest } from '../src/platform/release-memory.ts';
-import { type TestDevice, until } from './kit/folder-devices.ts';
+import { type TestDevice } from './kit/folder-devices.ts';
 import { holds, pair } from './kit/folder-pair.ts';
 
 /** The file is a hole, so it takes no space. */

@@ -14,11 +14,12 @@ import {
 } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { turnUntil, until } from '@rockpool/system/testing';
 import t from 'tap';
 import { countsOf, problemsOf } from '../src/features/shared-folders/folder-facts.ts';
 import { folderWarnings } from '../src/features/shared-folders/folder-warnings.ts';
 import { FREE_BYTES_MIN } from '../src/features/shared-folders/limits.ts';
-import { type TestDevice, until } from './kit/folder-devices.ts';
+import { type TestDevice } from './kit/folder-devices.ts';
 import { binOf, holds, pair } from './kit/folder-pair.ts';
 
 const PHOTOS = Array.from({ length: 20 }, (_, at) => `photos/${at}`);
@@ -193,10 +194,11 @@ t.test('a log that never stops growing arrives', async (t) => {
   a.folder.parts.timing.settleMs = 5_000;
   t.teardown(() => void Object.assign(a.folder.parts.timing, { settleMs: 12 }));
   a.write('log', randomBytes(600_000));
-  while (!existsSync(b.at('log'))) {
+  await turnUntil(async () => {
     appendFileSync(a.at('log'), 'a line\n');
     await sleep(1);
-  }
+    return existsSync(b.at('log'));
+  });
   const { size } = statSync(b.at('log'));
   t.ok(size >= 600_000);
   t.ok(readFileSync(b.at('log')).equals(readFileSync(a.at('log')).subarray(0, size)));

@@ -12,13 +12,14 @@ import {
   readFolderFrame,
   readFolderPieces,
 } from '@rockpool/protocol/live';
+import { until } from '@rockpool/system/testing';
 import fc from 'fast-check';
 import t from 'tap';
 import { acceptedChanges } from '../src/features/shared-folders/batch-rules.ts';
 import { countsOf, problemsOf } from '../src/features/shared-folders/folder-facts.ts';
 import { DELETED, FOLDER } from '../src/features/shared-folders/folder-index/folder-index.ts';
 import type { FolderTopic } from '../src/features/shared-folders/folder-topic.ts';
-import { type TestDevice, treeOf, until } from './kit/folder-devices.ts';
+import { type TestDevice, treeOf } from './kit/folder-devices.ts';
 import { holds, networkFor, pair } from './kit/folder-pair.ts';
 
 const topicOf = (device: TestDevice) => device.topic as FolderTopic;

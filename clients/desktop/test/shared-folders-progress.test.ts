@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { renameSync, rmSync, statSync, utimesSync } from 'node:fs';
 import type { ProgramTopic } from '@rockpool/client-core';
 import { readFolderFrame } from '@rockpool/protocol/live';
+import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import {
   devicesOf,
@@ -13,7 +14,7 @@ import {
 import { giveUp } from '../src/features/shared-folders/folder-past.ts';
 import { freeFiles, waitForSecondCopy, want } from '../src/features/shared-folders/folder-waits.ts';
 import { folderWarnings } from '../src/features/shared-folders/folder-warnings.ts';
-import { type TestDevice, until } from './kit/folder-devices.ts';
+import { type TestDevice } from './kit/folder-devices.ts';
 import { holds, networkFor, pair, taskOf } from './kit/folder-pair.ts';
 
 const othersOf = (it: TestDevice) => devicesOf(it.folders, it.folder);

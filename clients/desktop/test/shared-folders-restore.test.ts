@@ -1,5 +1,6 @@
 // The commands that bring files back or let go of them must lose nothing themselves.
 import { renameSync, rmSync } from 'node:fs';
+import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import {
   countsOf,
@@ -9,7 +10,7 @@ import {
 import { giveUp, restoreFiles } from '../src/features/shared-folders/folder-past.ts';
 import { freeFiles } from '../src/features/shared-folders/folder-waits.ts';
 import { folderLines } from '../src/features/shared-folders/folder-words.ts';
-import { type TestDevice, until } from './kit/folder-devices.ts';
+import { type TestDevice } from './kit/folder-devices.ts';
 import { pair, taskOf } from './kit/folder-pair.ts';
 
 async function restore(device: TestDevice, path: string): Promise<string> {

@@ -4,6 +4,7 @@ import fs from 'node:fs/promises';
 import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import type { FolderRequests } from '@rockpool/client-core/window';
+import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import { keepChosen } from '../src/agent/chosen-paths.ts';
 import type { RequestContext } from '../src/agent/request.ts';
@@ -11,7 +12,7 @@ import { namesOfConflict } from '../src/features/shared-folders/folder-index/pat
 import { countExistingFiles } from '../src/features/shared-folders/requests.ts';
 import { nearestOnDisk } from '../src/features/shared-folders/window/places.ts';
 import { FOLDER_SCREENS } from '../src/features/shared-folders/window/window-requests.ts';
-import { type TestDevice, treeOf, until } from './kit/folder-devices.ts';
+import { type TestDevice, treeOf } from './kit/folder-devices.ts';
 import { binOf, holds, networkFor, pair } from './kit/folder-pair.ts';
 
 type Input<Op extends keyof FolderRequests> = Parameters<FolderRequests[Op]>[0];

@@ -13,10 +13,11 @@ import {
 } from 'node:fs';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import { countsOf, pathsOf, problemsOf } from '../src/features/shared-folders/folder-facts.ts';
 import { restore } from '../src/features/shared-folders/restore.ts';
-import { type TestDevice, treeOf, until } from './kit/folder-devices.ts';
+import { type TestDevice, treeOf } from './kit/folder-devices.ts';
 import { binOf, holds, pair } from './kit/folder-pair.ts';
 
 const BLOCK_BYTES = 256 * 1024;

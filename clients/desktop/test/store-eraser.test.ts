@@ -3,8 +3,8 @@
 import { randomBytes } from 'node:crypto';
 import { cp, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { openLevelStore } from '@rockpool/storage';
+import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import { openDeviceStore, ROW_KIND } from '../src/platform/adapters/store.ts';
 import { openDataDirectory } from '../src/platform/data-directory.ts';
@@ -47,7 +47,7 @@ t.test('a value that was still in the log is erased while the store is open', as
     ],
     ['a', 'b'],
   );
-  for (let tries = 0; tries < 300 && (await hasSecret(path)); tries++) await sleep(100);
+  await until(async () => !(await hasSecret(path)));
   t.notOk(await hasSecret(path));
   t.same(await rows.list(''), [['a', new Uint8Array(KEPT)]]);
   await close();

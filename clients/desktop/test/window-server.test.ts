@@ -15,6 +15,7 @@ import {
   type Welcome,
   WINDOW_SUBPROTOCOL,
 } from '@rockpool/client-core/window';
+import { turnUntil } from '@rockpool/system/testing';
 import fc from 'fast-check';
 import t, { type Test } from 'tap';
 import { WebSocket } from 'ws';
@@ -68,7 +69,7 @@ async function settled<Result>(call: Promise<unknown>): Promise<Result> {
   const done = call.finally(() => {
     isDone = true;
   });
-  while (!isDone) await Promise.all([world.time.pass(10), new Promise(setImmediate)]);
+  await turnUntil(() => isDone || world.time.pass(10).then(() => isDone));
   return (await done) as Result;
 }
 

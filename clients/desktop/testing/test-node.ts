@@ -3,11 +3,9 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdir, rename } from 'node:fs/promises';
 import { join } from 'node:path';
-import { freeTcpPort } from '@rockpool/server';
+import { freeTcpPort, freeTcpPorts, openFrontDoor } from '@rockpool/server';
+import { until } from '@rockpool/system/testing';
 import { COMMAND, type CommandResult, runCommand } from './run-command.ts';
-
-const READY_MAX_MS = 60_000;
-const READY_POLL_MS = 50;
 
 export class TestNode {
   readonly origin: string;
@@ -24,23 +22,39 @@ export class TestNode {
   static async start(dir: string, more: Readonly<Record<string, string>> = {}): Promise<TestNode> {
     const [http, peer] = [await freeTcpPort(), await freeTcpPort()];
     const origin = more['ROCKPOOL_PUBLIC_ORIGIN'] ?? `http://localhost:${http}`;
-    const env = {
-      ROCKPOOL_DATA: join(dir, 'node'),
-      ROCKPOOL_PUBLIC_ORIGIN: origin,
-      ROCKPOOL_HTTP_PORT: String(http),
-      ROCKPOOL_PEER_ADDRESS: '127.0.0.1',
-      ROCKPOOL_PEER_PORT: String(peer),
-      ROCKPOOL_STUN_PORT: '0',
-      ROCKPOOL_METRICS_PORT: '0',
-      ROCKPOOL_WEB_DIR: dir,
-      ...more,
-    };
+    const env = { ...settingsOf(dir, 'node', origin, http, peer), ...more };
     await mkdir(dir, { recursive: true });
     const created = await runCommand(['init', '--data', join(dir, 'node')], { env });
     if (created.code !== 0) throw new Error(created.errors);
     const node = new TestNode(origin, env);
     await node.#ready();
     return node;
+  }
+
+  /** Starts a cluster of three nodes behind one origin. */
+  static async startThree(dir: string) {
+    const [port = 0, ...ports] = await freeTcpPorts(7);
+    const upstreams = ['1', '2', '3'].map((name, at) => ({
+      name,
+      port: ports[at] ?? 0,
+      peer: ports[at + 3],
+    }));
+    const list = upstreams.map(({ name, peer }) => `${name}=127.0.0.1:${peer}`).join();
+    const created = await runCommand(['init', '--data', dir, '--nodes', list]);
+    if (created.code !== 0) throw new Error(created.errors);
+    const door = await openFrontDoor({ port, upstreams });
+    const { origin } = door;
+    const nodes = upstreams.map(
+      ({ name, port, peer }) =>
+        new TestNode(origin, settingsOf(dir, `node-${name}`, origin, port, peer)),
+    );
+    for (const [at, node] of nodes.entries()) await node.#ready(`http://localhost:${ports[at]}`);
+    for (const node of nodes) await node.#ready();
+    return {
+      origin,
+      adminFragment: async () => (await nodes[0]?.adminFragment()) ?? '',
+      stop: () => Promise.all([door.close(), ...nodes.map((node) => node.stop())]),
+    };
   }
 
   async firstAdminLink(): Promise<string> {
@@ -76,20 +90,32 @@ export class TestNode {
     if (this.#child.exitCode === null && this.#child.kill('SIGTERM')) await exited;
   }
 
-  async #ready(): Promise<void> {
-    const deadline = performance.now() + READY_MAX_MS;
-    for (;;) {
-      const answer = await fetch(`${this.origin}/readyz`).catch((error: Error) => error);
-      if (answer instanceof Response && answer.ok) return;
-      const { exitCode } = this.#child;
-      if (exitCode !== null) throw new Error(`the node ended with code ${exitCode}`);
-      if (performance.now() > deadline) {
-        const last = answer instanceof Response ? await answer.text() : answer.cause;
-        throw new Error(`the node did not become ready: ${last}`);
-      }
-      await new Promise((resolve) => setTimeout(resolve, READY_POLL_MS));
-    }
+  async #ready(origin = this.origin): Promise<void> {
+    let last: unknown;
+    await until(
+      () => `the node is ready: ${last}`,
+      async () => {
+        const { exitCode } = this.#child;
+        if (exitCode !== null) throw new Error(`the node ended with code ${exitCode}`);
+        const answer = await fetch(`${origin}/readyz`).catch((error: Error) => error);
+        last = answer instanceof Response ? await answer.text() : answer.cause;
+        return answer instanceof Response && answer.ok;
+      },
+    );
   }
+}
+
+function settingsOf(dir: string, name: string, origin: string, http = 0, peer = 0) {
+  return {
+    ROCKPOOL_DATA: join(dir, name),
+    ROCKPOOL_PUBLIC_ORIGIN: origin,
+    ROCKPOOL_HTTP_PORT: String(http),
+    ROCKPOOL_PEER_ADDRESS: '127.0.0.1',
+    ROCKPOOL_PEER_PORT: String(peer),
+    ROCKPOOL_STUN_PORT: '0',
+    ROCKPOOL_METRICS_PORT: '0',
+    ROCKPOOL_WEB_DIR: dir,
+  };
 }
 
 /** Shows the node's errors with those of the test, and drops its log, which it writes to standard output. */

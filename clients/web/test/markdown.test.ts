@@ -141,11 +141,11 @@ t.test('the longest texts take linear time, whatever they repeat', async (t) => 
   const people = [{ userId: 'a', name: 'a' }];
   for (const unit of [...marks, ...addresses]) {
     const text = `${unit.repeat(TEXT_CHARACTERS_MAX / unit.length)}@ www.`;
-    const before = process.cpuUsage();
+    const before = process.threadCpuUsage();
     parseMarkdown(text);
     splitAtLinks(text);
     splitAtTags(text, people);
-    const ms = process.cpuUsage(before).user / 1000;
+    const ms = process.threadCpuUsage(before).user / 1000;
     t.ok(ms < CPU_MS_MAX, `${JSON.stringify(unit)}: ${ms} ms`);
   }
 });

@@ -151,7 +151,7 @@ async function heldElsewhere() {
   // Other files are available without a delay.
   await awake.write('e2', 0, Uint8Array.of(1));
   sleeping.close();
-  while (!(await write())) await shortDelay();
+  await until(async () => await write());
   const later = [...(await awake.read('e1', 0, 3))];
   await Promise.all([awake.remove('e1'), awake.remove('e2')]);
   awake.close();
@@ -214,13 +214,23 @@ async function renew(first: TurnAccess, second: TurnAccess) {
   const before = ufragOf(left.sdp);
   const taken = left.connection.takePaths({ stun: [], turn: second, relayOnly: true });
   left.connection.restartIce();
-  while (ufragOf(left.sdp) === before || left.connection.signalingState !== 'stable')
-    await shortDelay();
+  await until(
+    async () => ufragOf(left.sdp) !== before && left.connection.signalingState === 'stable',
+  );
   line.channel?.send(Uint8Array.of(1));
   await other.until('it arrives', () => other.received.length === 1);
   // Statistics are updated shortly after the first bytes. The calling test has a deadline.
-  while (!(await left.connection.stats()).relayed) await shortDelay();
+  await until(async () => (await left.connection.stats()).relayed);
   return { taken, relayed: true, echoed: true, before, after: ufragOf(left.sdp) };
+}
+
+/** This file runs in a page, which cannot load the helper of the other tests. */
+async function until(holds: () => Promise<unknown>): Promise<void> {
+  const deadline = AbortSignal.timeout(60_000);
+  while (!(await holds())) {
+    deadline.throwIfAborted();
+    await shortDelay();
+  }
 }
 
 function shortDelay(): Promise<void> {

@@ -1,13 +1,10 @@
-// Tabs with Node's own Web Locks and broadcast channels, and an engine that only records what it is asked.
-import { setTimeout } from 'node:timers/promises';
 import type { ClientView, FileSource, Rockpool } from '@rockpool/client-core';
+import { until } from '@rockpool/system/testing';
 import t, { type Test } from 'tap';
 import { ENGINE_LOCK, TAB_CHANNEL } from '../src/platform/tabs/messages.ts';
 import { Tab, type TabOptions, type TabState } from '../src/platform/tabs/tab.ts';
 
 const GONE = { ok: false, error: { code: 'DEVICE_FAILED', message: '', remedy: '' } } as const;
-const POLL_MS = 5;
-const POLLS_MAX = 4_000;
 
 class FakeEngine {
   isStopped = false;
@@ -85,13 +82,6 @@ async function hostAndGuest(t: Test, guestOptions: Partial<TabOptions<FakeEngine
   const guest = openTab(t, guestOptions);
   await guest.becomes('guest');
   return { host, guest, engine: host.engines[0] as FakeEngine };
-}
-
-async function until(isDone: () => boolean): Promise<void> {
-  for (let polls = 0; !isDone(); polls++) {
-    if (polls === POLLS_MAX) throw new Error(`it never happened that ${isDone}`);
-    await setTimeout(POLL_MS);
-  }
 }
 
 t.test('a second tab uses the engine of the first', async (t) => {

@@ -196,7 +196,7 @@ export const DURABILITY: readonly Mutant[] = [
   {
     id: 'D13b',
     mistake: 'an old disk is accepted once it has written as many batches as it had lost',
-    reportedIn: 'this repository: cluster/test/peer-port.test.ts',
+    reportedIn: 'this repository: cluster/test/peer-port.programs.test.ts',
     file: 'peer/peer-store-states.ts',
     edits: [['return claim.bootBatch <= known.batch;', 'return claim.batch <= known.batch;']],
   },

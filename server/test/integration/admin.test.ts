@@ -6,6 +6,7 @@ import {
   type Overview,
 } from '@rockpool/protocol';
 import { createTestPerson } from '@rockpool/protocol/testing';
+import { until } from '@rockpool/system/testing';
 import t, { type Test } from 'tap';
 import { NodeReports } from '../../src/admin/node-reports.ts';
 import { overviewOf, reportOf } from '../../src/admin/overview.ts';
@@ -21,7 +22,6 @@ const HERE = { origin: ORIGIN, rpId: 'localhost' };
 const OVERVIEW = { op: 'overview' } as const;
 const NOT_ADMIN = { code: 'AUTH_NOT_ADMIN' };
 const OK = { type: 'ok' };
-const POLL_MS = 100;
 
 const ask = (client: TestClient, request: AdminRequest) =>
   client.request({ type: 'admin', request });
@@ -40,12 +40,11 @@ async function start(t: Test, ...how: Parameters<typeof TestCluster.start>) {
 }
 
 async function overviewWhen(client: TestClient, is: (overview: Overview) => boolean) {
-  for (;;) {
+  return until(async () => {
     const answer = await ask(client, OVERVIEW);
     if (answer.type !== 'overview') throw new Error(JSON.stringify(answer));
-    if (is(answer.overview)) return answer.overview;
-    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
-  }
+    return is(answer.overview) && answer.overview;
+  });
 }
 
 t.test('one node', async (t) => {

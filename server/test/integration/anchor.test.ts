@@ -1,5 +1,6 @@
 import { ANCHOR_POOL } from '@rockpool/protocol';
 import { createTestDevice, createTestPerson, createTestPool } from '@rockpool/protocol/testing';
+import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import { RATE_LIMITS } from '../../src/limits/rate-limits.ts';
 import { run } from '../kit/run-command.ts';
@@ -55,7 +56,7 @@ t.test(
     const pool = createTestPool(admin.person);
     t.match(await admin.browser.statement('pool', pool.ref, pool.genesis), OK);
     await allowPools('1');
-    while ((await offered()) !== undefined);
+    await until(async () => (await offered()) === undefined);
     t.match(await invite(), { code: 'SIGNAL_OFFLINE' });
     t.match(await admin.anchor.request({ type: 'anchorOffer' }), { code: 'CHAIN_QUOTA' });
     await allowPools('2');

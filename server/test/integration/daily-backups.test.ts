@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { COMMAND_PATH } from '@rockpool/cli';
 import { createTestPerson } from '@rockpool/protocol/testing';
+import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import { backupFailure } from '../../src/backup/backup-file.ts';
 import { dailyName, dayOf } from '../../src/backup/backup-names.ts';
@@ -12,18 +13,13 @@ import { run } from '../kit/run-command.ts';
 import { ORIGIN, TestCluster } from '../kit/test-cluster.ts';
 
 const DAY_MS = 24 * 3600 * 1000;
-const WAIT_MAX_MS = 30_000;
 const folder = t.testdir();
 const cluster = await TestCluster.start(3, { ROCKPOOL_BACKUP_DIR: folder });
 t.teardown(() => cluster.discard());
 const { identity, bytes } = await (async () => {
   const { realm } = (await cluster.running.get('1')!.status()).cluster;
   const path = join(folder, dailyName(realm, dayOf(Date.now()), false));
-  const deadline = performance.now() + WAIT_MAX_MS;
-  while (!(await everyNodeHasSeenIt())) {
-    if (performance.now() > deadline) throw new Error('no backup was made');
-    await new Promise((resolve) => setTimeout(resolve, 50));
-  }
+  await until('a backup is made', everyNodeHasSeenIt);
   return { identity: { realm }, bytes: await readFile(path) };
 })();
 
@@ -192,8 +188,7 @@ t.test(
     t.match(await run('verify', copy), { code: 0, out: /^1 account, 0 pools$/m });
     t.match(await run('backup', '-', ...data), { code: 2, errors: /a terminal would damage/ });
 
-    while (!(await status()).includes('holds 1 account'))
-      await new Promise((resolve) => setTimeout(resolve, 200));
+    await until(async () => (await status()).includes('holds 1 account'));
     const daily = join(folder, dailyName(identity.realm, dayOf(Date.now()), false));
     t.match(await run('verify', daily), { out: /^1 account, 0 pools$/m });
   },

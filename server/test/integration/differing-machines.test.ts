@@ -1,15 +1,14 @@
 // Nodes whose settings differ, or that are away, as on several machines.
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { type Environment, VERSION } from '@rockpool/cli';
+import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import { makeKey } from '../../src/backup/backup-key.ts';
 import { ClusterBackupKey } from '../../src/backup/cluster-backup-key.ts';
 import { run } from '../kit/run-command.ts';
 import { TestCluster } from '../kit/test-cluster.ts';
 
-const WAIT_MAX_MS = 30_000;
 const dir = t.testdir({ backups: {}, a: { secret: 'one' }, b: { secret: 'other' } });
 const BACKUPS = { ROCKPOOL_BACKUP_DIR: join(dir, 'backups') };
 const { publicKey } = await makeKey();
@@ -18,14 +17,6 @@ t.teardown(() => cluster.discard());
 
 const at = (node: string, ...args: string[]) => run(...args, '--data', cluster.dataDir(node));
 const statusOf = (node: string) => cluster.running.get(node)!.status();
-
-async function until(is: () => Promise<unknown>): Promise<void> {
-  const endMs = performance.now() + WAIT_MAX_MS;
-  while (!(await is())) {
-    if (performance.now() > endMs) throw new Error(`not in time: ${is}`);
-    await pause(50);
-  }
-}
 
 async function restart(node: string, settings: Environment = {}): Promise<void> {
   await cluster.stopNode(node);

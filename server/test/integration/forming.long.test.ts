@@ -3,7 +3,7 @@
 
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
+import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import { waitingWords } from '../../src/control/start-signal.ts';
 import { NodeProcesses } from '../kit/node-processes.ts';
@@ -41,7 +41,7 @@ async function loseData(name: string): Promise<void> {
 }
 
 async function waits(name: string, words: RegExp): Promise<void> {
-  while (!words.test(await waitingWords(nodes.dataDir(name)))) await setTimeout(100);
+  await until(async () => words.test(await waitingWords(nodes.dataDir(name))));
 }
 
 /** Resolves when each of these nodes is ready, lists only these, and knows three voters in each group. */

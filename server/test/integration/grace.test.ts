@@ -2,9 +2,9 @@
 
 import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
 import { peekPoolStatement, peekUserStatement, type StoredLink } from '@rockpool/protocol';
 import { createTestPerson, createTestPool, type TestPerson } from '@rockpool/protocol/testing';
+import { until } from '@rockpool/system/testing';
 import t, { type Test } from 'tap';
 import { askBranches, askStatus } from '../../src/control/control-client.ts';
 import { run } from '../kit/run-command.ts';
@@ -12,15 +12,6 @@ import type { TestClient } from '../kit/test-client.ts';
 import { ORIGIN, TestCluster } from '../kit/test-cluster.ts';
 
 const HERE = { origin: ORIGIN, rpId: 'localhost' };
-const WAIT_MAX_MS = 60_000;
-
-async function until(what: string, isSo: () => Promise<boolean>): Promise<void> {
-  const deadline = performance.now() + WAIT_MAX_MS;
-  while (!(await isSo())) {
-    if (performance.now() > deadline) throw new Error(`it never came to be: ${what}`);
-    await setTimeout(50);
-  }
-}
 
 /** Creates a cluster of one node with an account and a pool, and a backup of it. */
 async function backedUp(test: Test) {

@@ -1,20 +1,10 @@
 import { mkdtemp, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import { freeTcpPort, isTcpPortFree } from '../../src/launcher/free-ports.ts';
 import { type LocalCluster, startLocalCluster } from '../../src/launcher/local-cluster.ts';
-
-const WAIT_MAX_MS = 40_000;
-const POLL_MS = 100;
-
-async function until(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
-  const deadline = performance.now() + WAIT_MAX_MS;
-  while (!(await holds())) {
-    if (performance.now() > deadline) throw new Error(`waited in vain for: ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
-  }
-}
 
 const pidOf = async (cluster: LocalCluster, name: string) =>
   (await cluster.lines()).find((line) => line.name === name)?.pid;

@@ -6,6 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { NOTIFY_REQUEST_BYTES_MAX } from '@rockpool/protocol/push';
 import { createTestPerson, createTestPool, PushServiceStub } from '@rockpool/protocol/testing';
+import { until } from '@rockpool/system/testing';
 import t, { type Test } from 'tap';
 import { choosePorts } from '../../src/launcher/local-ports.ts';
 import { createNotifyService } from '../../src/push/notify-service.ts';
@@ -42,7 +43,7 @@ async function start(t: Test, nodes: 1 | 3, settings = {}, level?: number) {
     (await fetch(`http://127.0.0.1:${cluster.running.get('1')!.metricsPort}/metrics`)).text();
   const counted = async (outcome: string, count: number) => {
     const line = `rockpool_pushes_total{outcome="${outcome}"} ${count}\n`;
-    while (!(await metrics()).includes(line));
+    await until(async () => (await metrics()).includes(line));
   };
   return { cluster, ada, ben, pool, owner, at, node: at('1'), counted };
 }

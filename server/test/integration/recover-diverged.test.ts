@@ -1,16 +1,14 @@
 // Recovers from a disk with a link that was never committed. The lost nodes had committed other links in its place.
 
-import { setTimeout } from 'node:timers/promises';
 import { writeAlone } from '@rockpool/cluster/testing';
 import { LEVEL } from '@rockpool/protocol';
 import { createTestPerson } from '@rockpool/protocol/testing';
+import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import { askStatus } from '../../src/control/control-client.ts';
 import { encodeCommand } from '../../src/directory/commands.ts';
 import { run } from '../kit/run-command.ts';
 import { ORIGIN, TestCluster } from '../kit/test-cluster.ts';
-
-const WAIT_MAX_MS = 60_000;
 
 t.test(
   '[DIR-25] a link that only the remaining disk has loses against acknowledged ones',
@@ -57,11 +55,3 @@ t.test(
     });
   },
 );
-
-async function until(what: string, isSo: () => Promise<boolean>): Promise<void> {
-  const deadline = performance.now() + WAIT_MAX_MS;
-  while (!(await isSo())) {
-    if (performance.now() > deadline) throw new Error(`it never came to be: ${what}`);
-    await setTimeout(50);
-  }
-}

@@ -3,8 +3,8 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { LEVEL } from '@rockpool/protocol';
+import { until } from '@rockpool/system/testing';
 import t, { type Test } from 'tap';
 import { run } from '../kit/run-command.ts';
 import { ORIGIN, TestCluster } from '../kit/test-cluster.ts';
@@ -22,7 +22,7 @@ t.test('an operator holds and finishes the upgrade of a cluster of level 1', asy
     await cluster.ready();
   };
   const risesAtMs = async () => JSON.parse((await upgrade('--json')).out).level.risesAtMs;
-  while ((await risesAtMs()) === undefined) await pause(50);
+  await until(async () => (await risesAtMs()) !== undefined);
   const before = await risesAtMs();
   await restart();
   t.ok(Math.abs((await risesAtMs()) - before) < 10, 'a restart does not begin the wait anew');

@@ -4,7 +4,7 @@ import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
+import { until } from '@rockpool/system/testing';
 import { askStatus } from '../../src/control/control-client.ts';
 import type { NodeStatus } from '../../src/control/control-messages.ts';
 import type { LocalNode } from '../../src/launcher/launcher-file.ts';
@@ -12,8 +12,6 @@ import { choosePorts } from '../../src/launcher/local-ports.ts';
 import { ORIGIN } from './test-cluster.ts';
 
 const MAIN = join(import.meta.dirname, '..', '..', '..', 'bin', 'rockpool.cjs');
-const WAIT_MAX_MS = 120_000;
-const POLL_MS = 50;
 
 export interface Ended {
   readonly code: number;
@@ -100,13 +98,10 @@ export class NodeProcesses {
   }
 
   async until(name: string, isSo: (status: NodeStatus) => boolean): Promise<NodeStatus> {
-    const deadlineMs = performance.now() + WAIT_MAX_MS;
-    for (;;) {
+    return until(`node ${name} has ${isSo}`, async () => {
       const status = await this.status(name).catch(() => undefined);
-      if (status !== undefined && isSo(status)) return status;
-      if (performance.now() > deadlineMs) throw new Error(`node ${name} did not come that far`);
-      await setTimeout(POLL_MS);
-    }
+      return status !== undefined && isSo(status) && status;
+    });
   }
 
   async discard(): Promise<void> {

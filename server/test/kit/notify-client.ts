@@ -13,10 +13,8 @@ import {
   pushSealInfo,
 } from '@rockpool/protocol/push';
 import type { TestPerson } from '@rockpool/protocol/testing';
+import { until } from '@rockpool/system/testing';
 import { seal } from '../../src/push/seals.ts';
-
-const WAIT_MAX_MS = 20_000;
-const POLL_MS = 25;
 
 export class NotifyClient {
   readonly url: string;
@@ -31,14 +29,10 @@ export class NotifyClient {
 
   /** Waits until the node has them. */
   async keys() {
-    const deadline = performance.now() + WAIT_MAX_MS;
-    for (;;) {
-      const answer = await fetch(this.url);
-      const keys = decodeCbor(await answer.bytes(), notifyKeysShape, 1024);
-      if (keys.ok) return keys.value;
-      if (performance.now() > deadline) throw new Error(`no keys: ${answer.status}`);
-      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
-    }
+    return until('the node has keys', async () => {
+      const keys = decodeCbor(await (await fetch(this.url)).bytes(), notifyKeysShape, 1024);
+      return keys.ok && keys.value;
+    });
   }
 
   async pushTo(

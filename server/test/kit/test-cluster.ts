@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import type { Environment } from '@rockpool/cli';
 import { initCluster } from '@rockpool/cluster';
 import { fromBase64url, LEVEL } from '@rockpool/protocol';
+import { until } from '@rockpool/system/testing';
 import { askFirstAdminInvite } from '../../src/control/control-client.ts';
 import { type Config, type RunningNode, readConfig, startNode } from '../../src/index.ts';
 import type { LocalNode } from '../../src/launcher/launcher-file.ts';
@@ -13,8 +14,6 @@ import { choosePorts, STUN_PORT_SHARED } from '../../src/launcher/local-ports.ts
 import { TestClient } from './test-client.ts';
 
 export const ORIGIN = 'http://localhost:8080';
-const READY_MAX_MS = 30_000;
-const READY_POLL_MS = 25;
 
 export class TestCluster {
   readonly dir: string;
@@ -70,13 +69,10 @@ export class TestCluster {
 
   /** Resolves when all running nodes are ready. */
   async ready(): Promise<void> {
-    const deadline = performance.now() + READY_MAX_MS;
-    for (;;) {
+    await until('the nodes are ready', async () => {
       const states = await Promise.all([...this.running.values()].map((node) => node.status()));
-      if (states.every(({ ready }) => ready)) return;
-      if (performance.now() > deadline) throw new Error('the nodes did not become ready');
-      await new Promise((resolve) => setTimeout(resolve, READY_POLL_MS));
-    }
+      return states.every(({ ready }) => ready);
+    });
   }
 
   client(name: string, origin = ORIGIN, query = ''): Promise<TestClient> {

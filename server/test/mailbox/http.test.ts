@@ -1,10 +1,10 @@
 // The mailbox as devices meet it.
 import { once } from 'node:events';
 import { request } from 'node:http';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { decodeCbor, toHex } from '@rockpool/protocol';
 import { MAILBOX_ITEM_BYTES_MAX } from '@rockpool/protocol/limits';
 import { mailboxInfoShape } from '@rockpool/protocol/mailbox';
+import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import { freeTcpPort } from '../../src/index.ts';
 import { startMailbox } from '../../src/mailbox/start-mailbox.ts';
@@ -28,7 +28,7 @@ async function watchedMailbox(t: Parameters<typeof testMailbox>[0]) {
   const mailbox = await testMailbox(t, { metrics: { address: '127.0.0.1', port }, nowMs });
   const metrics = async () => (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
   const waiting = async (count: number) => {
-    while (!(await metrics()).includes(`rockpool_mailbox_waits ${count}\n`)) await sleep(20);
+    await until(async () => (await metrics()).includes(`rockpool_mailbox_waits ${count}\n`));
   };
   return { ...mailbox, metrics, waiting, clock };
 }
@@ -113,7 +113,7 @@ t.test('[BOX-2] a wait ends at a change, at its time, and at shutdown', async (t
 t.test('[BOX-1] a ticket that does not fit makes the mailbox ask, but not each time', async (t) => {
   const { as, node } = await testMailbox(t);
   const eventually = async (caller: Caller) => {
-    while ((await caller.status('look')) !== 200) await sleep(100);
+    await until(async () => (await caller.status('look')) === 200);
   };
   node.isDown = true;
   t.equal(await as(1).status('look'), 503);

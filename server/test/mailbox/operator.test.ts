@@ -1,7 +1,7 @@
 // What an operator gets wrong, and how the mailbox shows it.
 import { renameSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import { freeTcpPort } from '../../src/index.ts';
 import { readLauncherOptions } from '../../src/launcher/launcher-options.ts';
@@ -30,7 +30,7 @@ t.test('[BOX-2] a mailbox that has no key for tickets yet answers 503', async (t
   const more = { nodes: [node.origin], metrics: { address: '127.0.0.1', port } };
   const { origin, logged } = await testMailbox(t, more);
   const metrics = async () => (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
-  while (!logged.join().includes('--nodes')) await sleep(10);
+  await until(() => logged.join().includes('--nodes'));
   t.equal((await fetch(`${origin}/mailbox`)).status, 503);
   t.match(await metrics(), 'rockpool_mailbox_has_key 0');
   node.isDown = false;
@@ -45,7 +45,7 @@ t.test('a directory that is lost while the mailbox runs is made anew', async (t)
   await as(1).ask('put', { items: [item(0, 1)] });
   renameSync(dataDir, join(root, 'lost'));
   const file = { items: [item(0, 1, { kind: 'file' })] };
-  while ((await as(1).status('put', file)) !== 200) await sleep(100);
+  await until(async () => (await as(1).status('put', file)) === 200);
   const { streams } = await as(1).ask('look', {});
   t.same(
     streams.map(({ kind }) => kind),

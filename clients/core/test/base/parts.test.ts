@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto';
 import {
   BLOCK_BYTES,
   type Bytes,
@@ -30,6 +29,7 @@ import { laterTime, tickClock } from '../../src/records/logs/hybrid-clock.ts';
 import { compareKeys, Timeline, type TimelineKey } from '../../src/records/timeline.ts';
 import type { TextEntry } from '../../src/view/entries.ts';
 import { MemoryStore, twoInAPool } from '../../testing/index.ts';
+import { randomBytes } from '../../testing/test-seed.ts';
 
 t.test('rows put while a batch is written go into one next batch, in order', async (t) => {
   const store = new MemoryStore();

@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto';
 import { BLOCK_BYTES, merkleTree, verifyMerkleProof } from '@rockpool/protocol';
 import t from 'tap';
 import { draftProofs } from '../../src/blocks/files/draft-blocks.ts';
@@ -6,6 +5,7 @@ import { DRAFT_BYTES_MIN } from '../../src/blocks/limits.ts';
 import { threeInAPool, userOf } from '../../testing/conversation.ts';
 import { contentHash, hashOf, requestsTo, untilComplete } from '../../testing/files.ts';
 import { fileOf, stopAll, type TestClient, TestWorld, twoInAPool } from '../../testing/index.ts';
+import { randomBytes } from '../../testing/test-seed.ts';
 
 const CONTENT = randomBytes(DRAFT_BYTES_MIN + 1234);
 const BLOCKS = DRAFT_BYTES_MIN / BLOCK_BYTES + 1;

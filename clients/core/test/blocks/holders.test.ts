@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto';
 import { encodeCbor, toHex, type VectorEntry } from '@rockpool/protocol';
 import t from 'tap';
 import type { Platform } from '../../src/base/ports.ts';
@@ -6,6 +5,7 @@ import { RowWriter } from '../../src/base/store/row-writer.ts';
 import { RecordHolders } from '../../src/pool/delivery/holders.ts';
 import { logKeyOf } from '../../src/records/logs/device-log.ts';
 import { MemoryStore } from '../../testing/index.ts';
+import { randomBytes } from '../../testing/test-seed.ts';
 
 const LOGS = 1_250;
 const pool = randomBytes(32);

@@ -1,6 +1,6 @@
 // Files found at startup: those of the first version, and those of interrupted runs.
 
-import { createHash, randomBytes } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import {
   BLOCK_BYTES,
   type Bytes,
@@ -20,6 +20,7 @@ import type { FileStores } from '../../src/blocks/files/shared-file.ts';
 import { loadStoredFiles } from '../../src/blocks/files/stored-files.ts';
 import type { FileSource } from '../../src/index.ts';
 import { fileOf, MemoryBlobs, MemoryStore } from '../../testing/index.ts';
+import { randomBytes } from '../../testing/test-seed.ts';
 
 function imported(platform: Platform, stores: FileStores, source: FileSource) {
   const blob = randomBytes(16).toString('hex');

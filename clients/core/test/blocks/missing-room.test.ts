@@ -1,9 +1,9 @@
-import { randomBytes } from 'node:crypto';
 import { BLOCK_BYTES } from '@rockpool/protocol';
 import t from 'tap';
 import { act } from '../../testing/conversation.ts';
 import { offer, transferOf, untilComplete } from '../../testing/files.ts';
 import { fileOf, stopAll, twoInAPool } from '../../testing/index.ts';
+import { randomBytes } from '../../testing/test-seed.ts';
 
 t.test('[FILE-18] both sides know that a file does not come for lack of room', async (t) => {
   const { world, a, b, placeB } = await twoInAPool();

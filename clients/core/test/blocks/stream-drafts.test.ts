@@ -1,9 +1,9 @@
-import { randomBytes } from 'node:crypto';
 import { BLOCK_BYTES } from '@rockpool/protocol';
 import t from 'tap';
 import { FREE_BYTES_RESERVED } from '../../src/blocks/limits.ts';
 import { contentHash, hashOf, requestsTo, untilComplete } from '../../testing/files.ts';
 import { fileOf, stopAll, type TestClient, twoInAPool } from '../../testing/index.ts';
+import { randomBytes } from '../../testing/test-seed.ts';
 
 /** Offers a stream. `flow` lets this many further blocks of it be read, and lets time pass. */
 function offerStream(a: TestClient, content: Uint8Array) {

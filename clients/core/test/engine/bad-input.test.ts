@@ -1,6 +1,5 @@
 // Invalid input from servers, other devices or the own store is refused and changes nothing.
 
-import { randomBytes } from 'node:crypto';
 import {
   BLOCK_BYTES,
   type Bytes,
@@ -23,6 +22,9 @@ import {
 import t from 'tap';
 import { extendPool, type PoolChain } from '../../src/identity/chains/held-chain.ts';
 import { fileOf, type TestClient, type TestWorld, twoInAPool } from '../../testing/index.ts';
+import { randomBytes, useRealCryptography } from '../../testing/test-seed.ts';
+
+useRealCryptography(t);
 
 const random = (length: number): Bytes => new Uint8Array(randomBytes(length));
 

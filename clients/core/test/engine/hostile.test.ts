@@ -1,4 +1,4 @@
-import { createHash, randomBytes } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import {
   decodeCbor,
   decodeChannelFrame,
@@ -28,6 +28,9 @@ import { readOwnChain } from '../../src/features/sign-in/passkey-sign-in.ts';
 import { emptyLog } from '../../src/records/logs/device-log.ts';
 import { validateRecord } from '../../src/records/logs/validate-record.ts';
 import { FakeAuthenticator, TestWorld, twoInAPool } from '../../testing/index.ts';
+import { randomBytes, useRealCryptography } from '../../testing/test-seed.ts';
+
+useRealCryptography(t);
 
 const subtle = globalThis.crypto.subtle as unknown as Parameters<typeof createWebCrypto>[0];
 const crypto = createWebCrypto(subtle);

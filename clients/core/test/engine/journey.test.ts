@@ -1,7 +1,7 @@
-import { randomBytes } from 'node:crypto';
 import { INVITE_LIFE_MAX_MS } from '@rockpool/protocol';
 import t from 'tap';
 import { FakeAuthenticator, fileOf, TestWorld, twoInAPool } from '../../testing/index.ts';
+import { randomBytes } from '../../testing/test-seed.ts';
 
 t.test('two people meet in a pool and write to each other', async (t) => {
   const { world, a, b } = await twoInAPool();

@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto';
 import {
   ANCHOR_POOL,
   BLOCK_BYTES,
@@ -12,6 +11,7 @@ import { DiskLimit } from '../../src/features/always-on/disk-limit.ts';
 import { type AlwaysOnNews, MemoryBlobs, withAlwaysOn } from '../../src/index.ts';
 import { furtherDevice } from '../../testing/own-devices.ts';
 import { fileOf, TestClient, twoInAPool } from '../../testing/test-client.ts';
+import { randomBytes } from '../../testing/test-seed.ts';
 
 /** Ada and Ben in a pool. Ben has an agent with room for this many blocks; it was an ordinary one before. */
 async function withAnchor(blocks: number, isForEverybody = false) {

@@ -1,6 +1,5 @@
 // What a person exports on one device is there again after an import on another.
 
-import { randomBytes } from 'node:crypto';
 import { encodeCbor } from '@rockpool/protocol';
 import fc from 'fast-check';
 import t from 'tap';
@@ -16,6 +15,7 @@ import {
   textsOf,
   twoInAPool,
 } from '../../testing/index.ts';
+import { randomBytes } from '../../testing/test-seed.ts';
 
 type Contents = Map<string, Uint8Array>;
 

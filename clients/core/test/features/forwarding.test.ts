@@ -1,10 +1,10 @@
-import { randomBytes } from 'node:crypto';
 import { BLOCK_BYTES } from '@rockpool/protocol';
 import t from 'tap';
 import type { Id } from '../../src/index.ts';
 import { act, join, restart, say, userOf } from '../../testing/conversation.ts';
 import { hashOf, offer, transferOf, untilComplete } from '../../testing/files.ts';
 import { fileOf, stopAll, type TestClient, twoInAPool } from '../../testing/index.ts';
+import { randomBytes } from '../../testing/test-seed.ts';
 
 const DAY_MS = 24 * 60 * 60 * 1000;
 const PHOTO = randomBytes(6 * BLOCK_BYTES);

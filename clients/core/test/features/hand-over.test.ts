@@ -4,6 +4,9 @@ import { decodeHandOverStep, type HandOverStep } from '@rockpool/protocol/live';
 import t from 'tap';
 import { takeOver } from '../../src/index.ts';
 import { twoInAPool } from '../../testing/index.ts';
+import { useRealCryptography } from '../../testing/test-seed.ts';
+
+useRealCryptography(t);
 
 const HANDED = { kind: 'text', value: 'the door code is 4711' } as const;
 

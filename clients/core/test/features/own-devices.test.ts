@@ -1,6 +1,5 @@
 // What the devices of one person share, with or without a common pool.
 
-import { randomBytes } from 'node:crypto';
 import { PICTURE_BYTES_MAX } from '@rockpool/protocol';
 import t from 'tap';
 import {
@@ -13,6 +12,7 @@ import {
   textsOf,
   twoInAPool,
 } from '../../testing/index.ts';
+import { randomBytes } from '../../testing/test-seed.ts';
 
 const HOUR_MS = 3_600_000;
 

@@ -14,6 +14,9 @@ import { compareKeys } from '../../src/records/timeline.ts';
 import { act, join, messageAt, say, storedText, userOf } from '../../testing/conversation.ts';
 import type { TestClient } from '../../testing/index.ts';
 import { fileOf, furtherDevice, reopen, stopAll, twoInAPool } from '../../testing/index.ts';
+import { useRealCryptography } from '../../testing/test-seed.ts';
+
+useRealCryptography(t);
 
 const ZONE = 'Europe/Berlin';
 const MOMENT_MS = 2_000;

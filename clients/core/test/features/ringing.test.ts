@@ -19,6 +19,7 @@ import {
   type TestDevice,
   twoInAPool,
 } from '../../testing/index.ts';
+import { useRealCryptography } from '../../testing/test-seed.ts';
 
 const VOICE = { hasMicrophone: true, hasCamera: false, hasScreen: false };
 const MOMENT_MS = 1_000;
@@ -223,6 +224,7 @@ t.test('[RING-1] whoever was away finds a missed call in the mailbox', async (t)
 });
 
 t.test('[RING-4] a closed browser is told of a call at once, and of its end', async (t) => {
+  useRealCryptography(t);
   const { world, a, b, placeB } = await twoInAPool();
   const browser = createTestSubscription('https://push.example/send/ben');
   const { endpoint, key, auth } = browser;

@@ -1,7 +1,7 @@
 // The search over everything on a device, and the jump to a date.
 
 import { encodeCbor } from '@rockpool/protocol';
-import t from 'tap';
+import t, { type Test } from 'tap';
 import { ENTRIES_PER_JUMP } from '../../src/features/search/limits.ts';
 import type { Entry, SearchQuery } from '../../src/index.ts';
 import { RECORDS_PER_SUMMARY } from '../../src/records/limits.ts';
@@ -16,6 +16,7 @@ import {
   twoInAPool,
   writtenConversation,
 } from '../../testing/index.ts';
+import { useRealCryptography } from '../../testing/test-seed.ts';
 
 async function found(client: TestClient, query: SearchQuery): Promise<readonly string[]> {
   const { hits, progress } = await client.succeeds(client.rockpool.search(query));
@@ -64,7 +65,8 @@ t.test('finds what messages say now, by words, person, kind and time', async (t)
 });
 
 /** A device with 1,000 messages by one person, `#0.` to `#999.`, of which its view has 50. */
-async function longHistory() {
+async function longHistory(t: Test) {
+  useRealCryptography(t);
   const world = new TestWorld();
   const place = world.device();
   const first = place.open(world.adminFragment);
@@ -85,7 +87,7 @@ const withoutOrigin = (entries: readonly Entry[] = []) =>
   entries.map(({ wasStored: _, ...rest }) => rest);
 
 t.test('the first search reads summaries, and finds old messages with their notes', async (t) => {
-  const { place, all, client } = await longHistory();
+  const { place, all, client } = await longHistory(t);
   const reads = countReads(place.store);
   t.match(await found(client, { words: '#0.' }), { length: 1, 0: /#0\.$/ });
   t.ok(reads.count < 200, `only the last pages are read as records: ${reads.count}`);
@@ -98,7 +100,7 @@ t.test('the first search reads summaries, and finds old messages with their note
 });
 
 t.test('a store without summaries gets them at a start, or from a search', async (t) => {
-  const { place, client } = await longHistory();
+  const { place, client } = await longHistory(t);
   const summaries = await place.store.list('summary');
   const remove = () => place.store.write(summaries.map(([key]) => [key, undefined]));
   await remove();
@@ -126,7 +128,7 @@ t.test('a retraction leaves no copy of its text in a summary', async (t) => {
 });
 
 t.test('a jump reads only the messages around its place, and more on both sides', async (t) => {
-  const { place, all, client } = await longHistory();
+  const { place, all, client } = await longHistory(t);
   const from = async (timeMs = Number.NaN) => {
     const { entryId } = await client.succeeds(client.rockpool.showFrom(client.pool.id, { timeMs }));
     await client.world.time.pass(1_000);
@@ -150,7 +152,7 @@ t.test('a jump reads only the messages around its place, and more on both sides'
 });
 
 t.test('entries at the place of a jump change, and leave the memory at the next', async (t) => {
-  const { all, client } = await longHistory();
+  const { all, client } = await longHistory(t);
   const jumpTo = (entryId: string) =>
     client.succeeds(client.rockpool.showFrom(client.pool.id, { entryId }));
   const [entryId = '', next = '', far = ''] = [10, 11, 600].map((at) => all[at]?.id);

@@ -7,6 +7,9 @@ import { Engine } from '../../src/engine/engine.ts';
 import { renewDevice } from '../../src/identity/renew-device.ts';
 import { rockpoolOf } from '../../src/rockpool.ts';
 import { fileOf, TestClient, type TestDevice, twoInAPool } from '../../testing/index.ts';
+import { useRealCryptography } from '../../testing/test-seed.ts';
+
+useRealCryptography(t);
 
 /** Opens a tab in which the keys that the device has now count as exposed. */
 function openExposed(place: TestDevice, exposed: string): TestClient {

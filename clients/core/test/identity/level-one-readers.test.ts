@@ -17,6 +17,9 @@ import t from 'tap';
 import { newestState } from '../../src/identity/chains/held-chain.ts';
 import { levelOnePoolLinks, levelOneUserLinks } from '../../src/pool/members/level-one-readers.ts';
 import { type TestClient, TestWorld, twoInAPool } from '../../testing/index.ts';
+import { useRealCryptography } from '../../testing/test-seed.ts';
+
+useRealCryptography(t);
 
 /** Adds a link of a later kind to the pool's chain at the nodes, and on those devices that know the kind. */
 async function addLaterLink(world: TestWorld, readers: readonly TestClient[]): Promise<StoredLink> {

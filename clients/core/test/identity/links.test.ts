@@ -1,9 +1,9 @@
 // Links with the additions of messengers, mail programs and people.
 
-import { randomBytes } from 'node:crypto';
 import { encodeInviteLink, encodePairingLink, toBase64url, toHex } from '@rockpool/protocol';
 import t from 'tap';
 import { readArrival } from '../../src/identity/arrival.ts';
+import { randomBytes } from '../../testing/test-seed.ts';
 
 const bytes = (length: number) => new Uint8Array(randomBytes(length));
 

@@ -11,6 +11,7 @@ import { PairingAttempt } from '../../src/identity/pairing/pairing-attempt.ts';
 import type { NodeConnection } from '../../src/net/session/node-connection.ts';
 import type { ClusterSocket } from '../../testing/fake-cluster.ts';
 import { type TestClient, VirtualTime } from '../../testing/index.ts';
+import { useRealCryptography } from '../../testing/test-seed.ts';
 import {
   addDeviceTo,
   pairUntilDigits,
@@ -19,6 +20,8 @@ import {
   waitForCode,
   withAccount,
 } from '../../testing/two-devices.ts';
+
+useRealCryptography(t);
 
 type Place = Awaited<ReturnType<typeof withAccount>>;
 

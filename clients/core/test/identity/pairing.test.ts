@@ -13,6 +13,7 @@ import t from 'tap';
 import { NETWORK_CHANGE_SILENCE_MS } from '../../src/net/limits.ts';
 import type { ClusterSocket } from '../../testing/fake-cluster.ts';
 import { TestWorld } from '../../testing/index.ts';
+import { useRealCryptography } from '../../testing/test-seed.ts';
 import {
   addDeviceTo,
   pairUntilDigits,
@@ -21,6 +22,8 @@ import {
   waitForCode,
   withAccount,
 } from '../../testing/two-devices.ts';
+
+useRealCryptography(t);
 
 t.test('[MEET-1] a device is added by a code once a person has confirmed the digits', async (t) => {
   const place = await withAccount();

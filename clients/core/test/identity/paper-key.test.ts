@@ -4,7 +4,10 @@ import type { ServerFrame } from '@rockpool/protocol';
 import { createTestPerson } from '@rockpool/protocol/testing';
 import t from 'tap';
 import { type TestClient, TestWorld } from '../../testing/index.ts';
+import { useRealCryptography } from '../../testing/test-seed.ts';
 import { addDeviceTo, withAccount } from '../../testing/two-devices.ts';
+
+useRealCryptography(t);
 
 const notices = ({ view }: TestClient) => view.notices.map(({ text }) => text);
 

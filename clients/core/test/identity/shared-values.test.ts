@@ -1,6 +1,5 @@
 // The values that a person's devices share, under conflicts, wrong clocks, old copies and broken programs.
 
-import { randomBytes } from 'node:crypto';
 import {
   encodeCbor,
   SHARED_SECTION_VALUES_MAX,
@@ -20,6 +19,7 @@ import {
   textsOf,
   twoInAPool,
 } from '../../testing/index.ts';
+import { randomBytes } from '../../testing/test-seed.ts';
 
 const YEAR_MS = 365 * 24 * 3_600_000;
 

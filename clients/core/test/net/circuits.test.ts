@@ -1,6 +1,5 @@
 // Two devices without a direct path, connected through an honest third one.
 
-import { randomBytes } from 'node:crypto';
 import { WINDOW_BYTES } from '@rockpool/protocol/circuit';
 import t from 'tap';
 import { CIRCUIT_KEY_MS, RELAY_BUFFER_HIGH_BYTES } from '../../src/net/limits.ts';
@@ -9,6 +8,9 @@ import { FakeLinks } from '../../testing/fake-links.ts';
 import { contentHash, hashOf, transferOf, untilComplete } from '../../testing/files.ts';
 import { fileOf, reopen, stopAll, type TestClient } from '../../testing/index.ts';
 import { connectionTo, deviceOf, pathTo, relayedPair, sentBy } from '../../testing/relayed-pair.ts';
+import { randomBytes, useRealCryptography } from '../../testing/test-seed.ts';
+
+useRealCryptography(t);
 
 const MIB = 1024 * 1024;
 const relayingOf = (client: TestClient) => client.succeeds(client.rockpool.relaying());

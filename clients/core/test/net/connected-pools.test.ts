@@ -1,6 +1,5 @@
 // In which pools phones and always-on devices are connected.
 
-import { randomBytes } from 'node:crypto';
 import { toHex } from '@rockpool/protocol';
 import t from 'tap';
 import { BUSY_POOLS_MAX, TURN_MS, TURNS_PER_ROUND } from '../../src/engine/limits.ts';
@@ -17,6 +16,7 @@ import {
   textsOf,
   twoInAPool,
 } from '../../testing/index.ts';
+import { randomBytes } from '../../testing/test-seed.ts';
 
 const ROUND_MS = TURN_MS * TURNS_PER_ROUND;
 

@@ -1,5 +1,4 @@
 // Two programs move their connection from WebRTC to TLS.
-import { randomBytes } from 'node:crypto';
 import { CHANNEL_FRAME_BYTES_MAX, concatBytes, encodeCbor, toHex } from '@rockpool/protocol';
 import { directSignInput } from '@rockpool/protocol/extra';
 import fc from 'fast-check';
@@ -13,6 +12,7 @@ import {
 } from '../../src/net/mesh/extra/limits.ts';
 import { StreamReader, streamHeader } from '../../src/net/mesh/extra/stream-frames.ts';
 import type { TestClient, TestWorld } from '../../testing/index.ts';
+import { randomBytes } from '../../testing/test-seed.ts';
 import { connectionOf, twoPrograms } from '../../testing/two-programs.ts';
 
 /** The ends of TLS sockets and of WebRTC connections that are open. */

@@ -1,11 +1,11 @@
 // Opening and closing of parallel connections, and who may have extra ones at all.
-import { randomBytes } from 'node:crypto';
 import { encodeCbor } from '@rockpool/protocol';
 import { type ExtraSignal, readExtraSignal } from '@rockpool/protocol/extra';
 import fc from 'fast-check';
 import t from 'tap';
 import { EXTRA_IDLE_MS, EXTRA_SILENCE_MS } from '../../src/net/mesh/extra/limits.ts';
 import type { TestClient } from '../../testing/index.ts';
+import { randomBytes } from '../../testing/test-seed.ts';
 import { connectionOf, twoPrograms } from '../../testing/two-programs.ts';
 
 const BROWSERS = { direct: [false, false], delayMs: 50 } as const;

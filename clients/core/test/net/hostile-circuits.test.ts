@@ -1,6 +1,5 @@
 // Members who misuse circuits, as the relay or as one of the ends.
 
-import { randomBytes } from 'node:crypto';
 import { type ChannelFrame, fromHex } from '@rockpool/protocol';
 import { type CircuitOffer, encodeBulkPiece } from '@rockpool/protocol/circuit';
 import t from 'tap';
@@ -20,6 +19,9 @@ import {
   relayPenalties,
   sentBy,
 } from '../../testing/relayed-pair.ts';
+import { randomBytes, useRealCryptography } from '../../testing/test-seed.ts';
+
+useRealCryptography(t);
 
 const isData = (frame: ChannelFrame) => frame.type === 'circuitData';
 const flipped = (bytes: Uint8Array) => bytes.map((it, at) => (at === bytes.length - 1 ? ~it : it));

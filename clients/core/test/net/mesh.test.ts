@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto';
 import { type SignedDescription, sha256Bytes, toHex, utf8 } from '@rockpool/protocol';
 import { createTestDevice, signatureVerifierSuite } from '@rockpool/protocol/testing';
 import fc from 'fast-check';
@@ -33,6 +32,9 @@ import {
   twoInAPool,
   VirtualTime,
 } from '../../testing/index.ts';
+import { randomBytes, useRealCryptography } from '../../testing/test-seed.ts';
+
+useRealCryptography(t);
 
 const subtle = globalThis.crypto.subtle as unknown as Parameters<typeof createWebCrypto>[0];
 const crypto = createWebCrypto(subtle);

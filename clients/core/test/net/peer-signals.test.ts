@@ -1,6 +1,5 @@
 // Devices that meet through members instead of through the servers.
 
-import { randomBytes } from 'node:crypto';
 import { fromHex } from '@rockpool/protocol';
 import t from 'tap';
 import { PASSED_PER_MINUTE_MAX } from '../../src/net/limits.ts';
@@ -15,6 +14,7 @@ import {
   relayPenalties,
   sentBy,
 } from '../../testing/relayed-pair.ts';
+import { randomBytes } from '../../testing/test-seed.ts';
 
 function countServerSignals({ cluster }: TestWorld) {
   const seen = { signals: 0 };

@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto';
 import t from 'tap';
 import {
   REST_FIRST_MS,
@@ -12,6 +11,7 @@ import { say, threeInAPool } from '../../testing/conversation.ts';
 import { offer, transferOf, untilComplete } from '../../testing/files.ts';
 import { fileOf, stopAll, twoInAPool } from '../../testing/index.ts';
 import { changeSent, connectionTo, pathTo } from '../../testing/relayed-pair.ts';
+import { randomBytes } from '../../testing/test-seed.ts';
 import { VirtualTime } from '../../testing/virtual-time.ts';
 
 t.test('[MESH-7] three broken promises begin a rest, and each further one is longer', async (t) => {

@@ -1,6 +1,5 @@
 // For whom a person's messages wait.
 
-import { randomBytes } from 'node:crypto';
 import { fromHex, readChannelFrame } from '@rockpool/protocol';
 import t from 'tap';
 import { deliveryInWords } from '../../src/index.ts';
@@ -15,6 +14,7 @@ import {
   type TestClient,
   twoInAPool,
 } from '../../testing/index.ts';
+import { randomBytes } from '../../testing/test-seed.ts';
 
 const words = ({ pool }: TestClient) => deliveryInWords(pool.delivery ?? []);
 

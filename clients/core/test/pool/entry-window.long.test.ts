@@ -16,6 +16,9 @@ import {
   twoInAPool,
   writtenPool,
 } from '../../testing/index.ts';
+import { useRealCryptography } from '../../testing/test-seed.ts';
+
+useRealCryptography(t);
 
 const SHOWN = 20;
 const numbered = (count: number) => Array.from({ length: count }, (_, at) => `message ${at}`);

@@ -17,6 +17,7 @@ import {
   twoInAPool,
   writtenPool,
 } from '../../testing/index.ts';
+import { useRealCryptography } from '../../testing/test-seed.ts';
 
 const DAY_MS = 24 * 3600 * 1000;
 const ROW_MS = 10;
@@ -25,6 +26,7 @@ const MESSAGES = 1_500;
 t.test(
   '[CON-5] expired messages vanish from view and search before they are deleted',
   async (t) => {
+    useRealCryptography(t);
     const world = new TestWorld();
     const pool = writtenPool(world, [createTestPerson({ nowMs: world.time.nowMs() })]);
     const place = world.device();

@@ -1,7 +1,6 @@
 // Device logs under hostile peers, failing disks and restored stores: no record is lost or shown twice, and
 // no device uses up the space of the others.
 
-import { randomBytes } from 'node:crypto';
 import {
   type Bytes,
   decodeChannelFrame,
@@ -23,6 +22,7 @@ import { MovedRecords } from '../../src/records/logs/moved-records.ts';
 import { PoolLog } from '../../src/records/logs/pool-log.ts';
 import { PeerSync, type SentLogs } from '../../src/records/sync/peer-sync.ts';
 import { MemoryStore, twoInAPool } from '../../testing/index.ts';
+import { randomBytes } from '../../testing/test-seed.ts';
 
 const QUOTA = Object.assign(new Error('full'), { name: 'QuotaExceededError' });
 

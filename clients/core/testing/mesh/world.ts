@@ -1,8 +1,8 @@
 // One pool in the simulated network, what its members do, and what is counted.
 
-import { readdirSync } from 'node:fs';
 import type { Bytes, ChannelFrame, Ref } from '@rockpool/protocol';
 import { type HeldRecord, type Position, positionOf } from '../../src/records/logs/device-log.ts';
+import { loadFolders } from '../load-folders.ts';
 import { SimClock } from './clock.ts';
 import type { SimConnection } from './connection.ts';
 import { Device, type OfferedFile, type Surroundings } from './device.ts';
@@ -15,18 +15,9 @@ const SYNC_FRAMES = new Set(['vector', 'want', 'records', 'page', 'early', 'bodi
 
 let loading: Promise<void> | undefined;
 
-/** Virtual time would run on while the product waits for a file of its code. */
 export function loadLazyCode(): Promise<void> {
-  loading ??= importAll();
+  loading ??= loadFolders('net/mesh', 'records/sync', 'blocks/files');
   return loading;
-}
-
-async function importAll(): Promise<void> {
-  for (const name of ['net/mesh', 'records/sync', 'blocks/files']) {
-    const folder = new URL(`../../src/${name}/`, import.meta.url);
-    const files = readdirSync(folder, { recursive: true, encoding: 'utf8' });
-    for (const file of files) if (file.endsWith('.ts')) await import(new URL(file, folder).href);
-  }
 }
 
 export class World implements Surroundings {

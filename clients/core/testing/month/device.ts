@@ -6,7 +6,7 @@ import { FakeNetwork } from '../fake-network.ts';
 import { fakeSockets } from '../fake-sockets.ts';
 import { MemoryBlobs, MemoryStore } from '../memory-store.ts';
 import type { Dice } from '../mesh/dice.ts';
-import { type StoredKeys, seededCryptoPort, seededKeyPort } from './seeded-crypto.ts';
+import { type StoredKeys, seededCryptoPort, seededKeyPort } from '../seeded-crypto.ts';
 import { personOf } from './steps.ts';
 import type { World } from './world.ts';
 

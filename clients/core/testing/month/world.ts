@@ -5,8 +5,8 @@ import { FakeCluster } from '../fake-cluster.ts';
 import { FakeAuthenticator } from '../fake-passkeys.ts';
 import { FakePeerNetwork } from '../fake-peers.ts';
 import { Dice } from '../mesh/dice.ts';
+import { seededFakeCrypto } from '../seeded-crypto.ts';
 import { VirtualTime } from '../virtual-time.ts';
-import { seededFakeCrypto } from './seeded-crypto.ts';
 
 export class World {
   readonly time = new VirtualTime();

@@ -7,6 +7,8 @@ import type { PeerConnectionPort } from '../../src/base/ports.ts';
 import { type TestChannel, TestSide } from './connected-peers.ts';
 import { isEqual, isRefused, pattern, type SuiteTest, withTimeout } from './suite-test.ts';
 
+const POLLS_MAX = 6000;
+
 export interface Transport {
   readonly left: PeerConnectionPort;
   readonly right: PeerConnectionPort;
@@ -203,7 +205,12 @@ export function transportSuite(t: SuiteTest, { left, right }: Transport): void {
 /** Browsers add the path to the statistics some time after the connection opens. */
 async function statsWithPath({ connection }: TestSide): Promise<PathMeasurement> {
   let stats = await connection.stats();
-  while (stats.relayed === undefined && connection.signalingState !== 'closed') {
+  for (
+    let polls = 0;
+    stats.relayed === undefined && connection.signalingState !== 'closed';
+    polls++
+  ) {
+    if (polls === POLLS_MAX) throw new Error('the connection never told its path');
     await new Promise((resolve) => setTimeout(resolve, 10));
     stats = await connection.stats();
   }

@@ -24,6 +24,7 @@ import {
 } from '@rockpool/client-core';
 import { type Bytes, encodeCbor, toHex } from '@rockpool/protocol';
 import type { FolderDefinition } from '@rockpool/protocol/live';
+import { until } from '@rockpool/system/testing';
 import { TransferLimits } from '../../src/features/limits/transfer-limits.ts';
 import type { Folder } from '../../src/features/shared-folders/folder.ts';
 import { stateOf } from '../../src/features/shared-folders/folder-facts.ts';
@@ -48,17 +49,6 @@ export const TIMING: Timing = {
   lastingMs: 100,
   recallMs: 1_000,
 };
-const WAIT_MAX_MS = 20_000;
-const POLL_MS = 5;
-
-export async function until(what: string | (() => string), holds: () => boolean): Promise<void> {
-  const endMs = performance.now() + WAIT_MAX_MS;
-  while (!holds()) {
-    if (performance.now() > endMs)
-      throw new Error(`timeout: ${typeof what === 'string' ? what : what()}`);
-    await sleep(POLL_MS);
-  }
-}
 
 /** By path: the text of a file, with `*` if it is executable; `/` for a folder; `-> target` for a link. */
 export function treeOf(root: string, folder = ''): Record<string, string> {

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
+import { until } from '@rockpool/system/testing';
 import type { Joining } from '../../src/features/shared-folders/shared-folders.ts';
-import { type TestDevice, TestNetwork, until } from './folder-devices.ts';
+import { type TestDevice, TestNetwork } from './folder-devices.ts';
 import { shortDirectory } from './short-directory.ts';
 
 type Test = Parameters<typeof shortDirectory>[0];

@@ -1,11 +1,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
 import { freeTcpPorts, openFrontDoor } from '@rockpool/server';
+import { until } from '@rockpool/system/testing';
 import { COMMAND, TestNode } from '../../testing/index.ts';
-
-const READY_POLL_MS = 50;
 
 /** A node and a mailbox behind one origin. Unlike `rockpool up`, it does not build the web client. */
 export async function startNodeWithMailbox(dir: string, ...mailboxOptions: readonly string[]) {
@@ -23,10 +21,10 @@ export async function startNodeWithMailbox(dir: string, ...mailboxOptions: reado
     ROCKPOOL_PUBLIC_ORIGIN: door.origin,
     ROCKPOOL_HTTP_PORT: `${nodePort}`,
   });
-  while (!(await fetch(`${door.origin}/mailbox`)).ok) {
+  await until('the mailbox answers', async () => {
     if (mailbox.exitCode !== null) throw new Error(`the mailbox ended with ${mailbox.exitCode}`);
-    await setTimeout(READY_POLL_MS);
-  }
+    return (await fetch(`${door.origin}/mailbox`)).ok;
+  });
   const stop = async () => {
     mailbox.kill('SIGTERM');
     await Promise.all([ended, node.stop(), door.close()]);

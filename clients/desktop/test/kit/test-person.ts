@@ -6,7 +6,7 @@ import {
   type Platform,
   type Rockpool,
 } from '@rockpool/client-core';
-import { FakeAuthenticator } from '@rockpool/client-core/testing';
+import { FakeAuthenticator, REAL_CRYPTO } from '@rockpool/client-core/testing';
 import { cleanup } from 'node-datachannel';
 import { type DesktopPlatform, openDesktopPlatform } from '../../src/index.ts';
 
@@ -41,7 +41,7 @@ export class TestPerson {
       },
       arrivalFragment: fragment,
     });
-    const passkeys = new FakeAuthenticator().port(origin);
+    const passkeys = new FakeAuthenticator(REAL_CRYPTO).port(origin);
     const { platform } = desktop;
     watch?.(platform);
     const rockpool = createRockpool({ ...platform, arrivalFragment: fragment, passkeys });

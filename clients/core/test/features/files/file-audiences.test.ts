@@ -1,6 +1,5 @@
 // One file that is offered to several audiences: in two pools, or in a pool and in a whisper.
 
-import { randomBytes } from 'node:crypto';
 import { BLOCK_BYTES, toHex } from '@rockpool/protocol';
 import t from 'tap';
 import { tagOf } from '../../../src/features/mailbox/statuses.ts';
@@ -9,6 +8,7 @@ import type { Id } from '../../../src/index.ts';
 import { joinApart, threeApart, visit } from '../../../testing/apart.ts';
 import { offer, transferOf, untilComplete } from '../../../testing/files.ts';
 import { fileOf, stopAll, type TestClient } from '../../../testing/index.ts';
+import { randomBytes } from '../../../testing/test-seed.ts';
 
 const photo = fileOf('seal.jpg', randomBytes(BLOCK_BYTES + 100), 'image/jpeg');
 const map = fileOf('map.png', randomBytes(100));

@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto';
 import t from 'tap';
 import { CACHE_CHECK_MS, CACHE_GRACE_MS } from '../../../src/features/files/limits.ts';
 import { createRockpool } from '../../../src/index.ts';
@@ -11,6 +10,7 @@ import {
   type TestDevice,
   twoInAPool,
 } from '../../../testing/index.ts';
+import { randomBytes } from '../../../testing/test-seed.ts';
 
 /** Sends files of 1,000 bytes one after another. */
 async function send(from: TestClient, to: TestClient, names: string) {

@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto';
 import { BLOCK_BYTES } from '@rockpool/protocol';
 import t from 'tap';
 import { READ_WAIT_MS, SAMPLE_BLOCKS } from '../../../src/blocks/limits.ts';
@@ -12,6 +11,7 @@ import {
   untilComplete,
 } from '../../../testing/files.ts';
 import { fileOf, furtherDevice, stopAll, twoInAPool } from '../../../testing/index.ts';
+import { randomBytes } from '../../../testing/test-seed.ts';
 
 const CONTENT = randomBytes(BLOCK_BYTES * 40 + 5);
 const FILM = fileOf('film.mkv', CONTENT);

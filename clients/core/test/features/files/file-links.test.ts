@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto';
 import { toBase64url } from '@rockpool/protocol';
 import { decodeFileLink } from '@rockpool/protocol/file-link';
 import t from 'tap';
@@ -13,6 +12,9 @@ import { act, restart, storedText, userOf } from '../../../testing/conversation.
 import { hashOf, offer, untilComplete } from '../../../testing/files.ts';
 import { fileOf, stopAll, TestClient, TestWorld, twoInAPool } from '../../../testing/index.ts';
 import { furtherDevice, reopen } from '../../../testing/own-devices.ts';
+import { randomBytes, useRealCryptography } from '../../../testing/test-seed.ts';
+
+useRealCryptography(t);
 
 const HOUR_MS = 3_600_000;
 const CONTENT = randomBytes(12_000_000);

@@ -1,7 +1,8 @@
-import { createHash, randomBytes } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import { BLOCK_BYTES, decodeBlockFrame, encodeBlockFrame } from '@rockpool/protocol';
 import t from 'tap';
 import { fileOf, type TestClient, TestWorld, twoInAPool } from '../../../testing/index.ts';
+import { randomBytes } from '../../../testing/test-seed.ts';
 
 const hash = (content: Uint8Array) => createHash('sha256').update(content).digest('hex');
 

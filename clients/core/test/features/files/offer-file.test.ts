@@ -1,7 +1,7 @@
-import { randomBytes } from 'node:crypto';
 import { BLOCK_BYTES } from '@rockpool/protocol';
 import t from 'tap';
 import { fileOf, twoInAPool } from '../../../testing/index.ts';
+import { randomBytes } from '../../../testing/test-seed.ts';
 import { addDeviceTo, withAccount } from '../../../testing/two-devices.ts';
 
 t.test('a file that changes while it is read is not offered, and the error says why', async (t) => {

@@ -1,8 +1,8 @@
-import { randomBytes } from 'node:crypto';
 import t from 'tap';
 import { act } from '../../../testing/conversation.ts';
 import { offer, transferOf, untilComplete } from '../../../testing/files.ts';
 import { fileOf, stopAll, twoInAPool } from '../../../testing/index.ts';
+import { randomBytes } from '../../../testing/test-seed.ts';
 
 t.test('a file that was deleted here comes by itself when it is sent again', async (t) => {
   const { world, a, b } = await twoInAPool();

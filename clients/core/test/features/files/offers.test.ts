@@ -1,7 +1,7 @@
 // Offers may be false: none may give access to files of another pool, replace a stored file, or fill the
 // memory.
 
-import { createHash, randomBytes } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import {
   BLOCK_BYTES,
   type Bytes,
@@ -18,6 +18,7 @@ import { Swarm } from '../../../src/blocks/files/swarm.ts';
 import { FREE_BYTES_RESERVED } from '../../../src/blocks/limits.ts';
 import type { Peer } from '../../../src/net/mesh/peer.ts';
 import { fileOf, MemoryBlobs, MemoryStore, twoInAPool } from '../../../testing/index.ts';
+import { randomBytes } from '../../../testing/test-seed.ts';
 
 const OURS = '0a'.repeat(32);
 const OTHER = '0b'.repeat(32);

@@ -14,6 +14,7 @@ import {
 } from '../../../testing/conversation.ts';
 import { stopAll, type TestClient } from '../../../testing/index.ts';
 import type { MemoryStore } from '../../../testing/memory-store.ts';
+import { useRealCryptography } from '../../../testing/test-seed.ts';
 
 const DAY_MS = 24 * 3600 * 1000;
 const PIXELS = 'the pixels of a small picture';
@@ -130,6 +131,8 @@ t.test('[CON-11] a whisper keeps its file for those who cannot read its preview'
 });
 
 t.test('deleting twenty photos waits for the disk about as often as deleting two', async (t) => {
+  // Writes are gathered while a signature takes time, and the seeded ones take none.
+  useRealCryptography(t);
   const { world, a, b, c } = await threeInAPool();
   const writesFor = async (count: number) => {
     const ids: Id[] = [];

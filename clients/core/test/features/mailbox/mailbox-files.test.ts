@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto';
 import { BLOCK_BYTES, toHex } from '@rockpool/protocol';
 import t from 'tap';
 import type { Id } from '../../../src/index.ts';
@@ -8,6 +7,7 @@ import type { FakeMailbox } from '../../../testing/fake-mailbox.ts';
 import { contentHash, hashOf, offer, transferOf, untilComplete } from '../../../testing/files.ts';
 import { furtherDevice } from '../../../testing/own-devices.ts';
 import { fileOf, type TestClient, TestWorld, twoInAPool } from '../../../testing/test-client.ts';
+import { randomBytes } from '../../../testing/test-seed.ts';
 
 const blocksIn = ({ disk }: FakeMailbox) => disk.items.filter(({ kind }) => kind === 'file');
 const stateOf = ({ pool }: TestClient, id: Id) => pool.mailbox?.files[id];

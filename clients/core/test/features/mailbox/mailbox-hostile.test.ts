@@ -17,6 +17,9 @@ import type { FakeMailbox, StoredItem } from '../../../testing/fake-mailbox.ts';
 import { offer, untilComplete } from '../../../testing/files.ts';
 import { furtherDevice } from '../../../testing/own-devices.ts';
 import { fileOf, type TestDevice, TestWorld, twoInAPool } from '../../../testing/test-client.ts';
+import { useRealCryptography } from '../../../testing/test-seed.ts';
+
+useRealCryptography(t);
 
 const latin1 = (all: readonly Bytes[]) =>
   all.map((it) => Buffer.from(it).toString('latin1')).join();

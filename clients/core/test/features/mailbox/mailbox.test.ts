@@ -11,6 +11,7 @@ import {
 import { act, messageAt, say, threeInAPool } from '../../../testing/conversation.ts';
 import { furtherDevice, textsOf } from '../../../testing/own-devices.ts';
 import { TestWorld, twoInAPool } from '../../../testing/test-client.ts';
+import { useRealCryptography } from '../../../testing/test-seed.ts';
 import { writtenMembers } from '../../../testing/written-members.ts';
 
 const putsOf = (world: TestWorld) =>
@@ -282,6 +283,7 @@ t.test('a mailbox that loses everything gets a record three times a day', async 
 t.test(
   '[BOX-12] [BOX-15] in a large pool, a message is one item and needs no status',
   async (t) => {
+    useRealCryptography(t);
     const world = new TestWorld();
     const { mailbox } = world.cluster;
     mailbox.state = 'up';

@@ -1,8 +1,8 @@
 // Muting and blocking somebody for oneself.
 
-import { randomBytes } from 'node:crypto';
 import t from 'tap';
 import { fileOf, twoInAPool } from '../../../testing/index.ts';
+import { randomBytes } from '../../../testing/test-seed.ts';
 
 t.test(
   'who is muted is not counted, and who is blocked sends no files by themselves',

@@ -1,6 +1,5 @@
 // Proofs that a device has broken the rules, and what owners see of them.
 
-import { randomBytes } from 'node:crypto';
 import {
   type Bytes,
   decodeRecord,
@@ -16,6 +15,7 @@ import { REPORT_DELAY_MS } from '../../../src/features/moderation/limits.ts';
 import { restart, say, threeInAPool, userOf } from '../../../testing/conversation.ts';
 import { reopen, stopAll, type TestClient } from '../../../testing/index.ts';
 import { connectionTo, deviceOf } from '../../../testing/relayed-pair.ts';
+import { randomBytes } from '../../../testing/test-seed.ts';
 
 const REPORTED_MS = 2 * REPORT_DELAY_MS + 2_000;
 

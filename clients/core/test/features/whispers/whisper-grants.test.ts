@@ -9,6 +9,9 @@ import {
   type TestClient,
   twoInAPool,
 } from '../../../testing/index.ts';
+import { useRealCryptography } from '../../../testing/test-seed.ts';
+
+useRealCryptography(t);
 
 const settle = ({ world }: TestClient) => world.time.pass(30_000);
 const whisper = (from: TestClient, to: TestClient, text: string) =>

@@ -21,6 +21,9 @@ import {
   type TestClient,
   twoInAPool,
 } from '../../../testing/index.ts';
+import { useRealCryptography } from '../../../testing/test-seed.ts';
+
+useRealCryptography(t);
 
 const DAY_MS = 24 * 3600 * 1000;
 const CONTENT = new Uint8Array(1000).fill(7);
