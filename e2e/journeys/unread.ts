@@ -76,6 +76,18 @@ journey(
       await expect(ben.list('Messages').getByText('New messages')).toHaveCount(0);
       await ben.page.waitForFunction(() => !/^\(/.test(document.title));
     });
+    await test.step('messages that scroll by while Ben watches the end are read', async () => {
+      // With this clock stopped, no row is on the screen for long, however slow the machine is.
+      await ben.page.evaluate(() => {
+        const nowMs = performance.now();
+        performance.now = () => nowMs;
+      });
+      for (const day of ['Friday', 'Saturday', 'Sunday', 'Monday']) {
+        await ada.say(`Plan for ${day}${'\nWalk'.repeat(8)}`);
+        await isInSight(ben, `Plan for ${day}`);
+      }
+      await expect(ben.page.locator('.pool-rail-unread')).toHaveCount(0);
+    });
   },
 );
 

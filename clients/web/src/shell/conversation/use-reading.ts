@@ -8,6 +8,8 @@ import type { EntryScroll } from './use-entry-scroll.ts';
 
 /** Missed messages arrive in several parts, the newest first. After a pause of this length, all have come. */
 const CATCHING_UP_MS = 3_000;
+/** An older message was missed, even if it arrives while the person watches. */
+const JUST_WRITTEN_MS = 10_000;
 
 export interface Reading {
   /** The message at which the line "New messages" stands. It stays until the person writes, or others arrive unseen. */
@@ -43,6 +45,7 @@ export function useReading(pool: PoolView, scroll: EntryScroll, isSeen: boolean)
   const [line, setLine] = useLine(pool, scroll);
   const isMissed = useCatchingUp(pool, scroll, unread);
   const hadUnseen = useRef(false);
+  const watch = useWatching(entries, unreadIds);
 
   /** Returns whether to look again, because a message has not been on the screen long enough. */
   const look = useEffectEvent((): boolean => {
@@ -55,7 +58,10 @@ export function useReading(pool: PoolView, scroll: EntryScroll, isSeen: boolean)
     }
     const { first, last } = screen.measure(list);
     const idAt = (at: number) => entries[at]?.id ?? '';
-    const missed = unread.find((at) => isMissed(entries[at]));
+    const watched = watch(isSeen && atEnd ? unread.filter((at) => at >= first && at <= last) : []);
+    if (watched.size > 0) rockpool.markShown(pool.id, [...watched]);
+    const others = unread.filter((at) => !unreadIds[at]?.every((id) => watched.has(id)));
+    const missed = others.find((at) => isMissed(entries[at]));
     if (missed !== undefined && missed < first) {
       const isFirstUnlisted = missed === 0 && unlisted > 0;
       scroll.seekUnread(isFirstUnlisted ? undefined : idAt(missed));
@@ -65,7 +71,7 @@ export function useReading(pool: PoolView, scroll: EntryScroll, isSeen: boolean)
     const read = screen.lasting(shown);
     if (read.length > 0) rockpool.markShown(pool.id, read);
     // A list that follows its end is about to show the messages below, so they do not count as unseen.
-    const unseen = unread.find((at) => !isSeen || at < first || (at > last && !atEnd));
+    const unseen = others.find((at) => !isSeen || at < first || (at > last && !atEnd));
     if (unseen !== undefined && !hadUnseen.current) setLine(idAt(unseen));
     hadUnseen.current = unseen !== undefined;
     return read.length < shown.length;
@@ -91,6 +97,24 @@ export function useReading(pool: PoolView, scroll: EntryScroll, isSeen: boolean)
     above: unread.filter((at) => at < first).length + (isGapBelow ? 0 : unlisted),
     below: below.length + (isGapBelow ? unlisted : 0),
     next: below[0] === last + 1 ? undefined : entries[below[0] ?? -1]?.id,
+  };
+}
+
+/**
+ * Returns a function that takes the rows before a person who watches the end, and gives the unread messages that they saw being
+ * written. Those count as read at once, because the next message may push them off the screen.
+ */
+function useWatching(entries: readonly Entry[], unreadIds: readonly (readonly Id[])[]) {
+  const [openedMs] = useState(Date.now);
+  const watched = useRef<ReadonlySet<Id>>(new Set());
+  return (rows: readonly number[]) => {
+    const sinceMs = Math.max(openedMs, Date.now() - JUST_WRITTEN_MS);
+    const isNew = (at: number) => rows.includes(at) && (entries[at]?.timeMs ?? 0) >= sinceMs;
+    // Until the engine has marked one, the list must not go back to it.
+    watched.current = new Set(
+      unreadIds.flatMap((ids, at) => ids.filter((id) => isNew(at) || watched.current.has(id))),
+    );
+    return watched.current;
   };
 }
 
