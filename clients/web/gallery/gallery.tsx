@@ -38,7 +38,10 @@ const report = search.get('report') ?? '';
 const scene = scenes[name];
 let nextScene: typeof scene;
 addEventListener('scene', (event) => {
-  nextScene = scenes[(event as CustomEvent<string>).detail];
+  // In place of a name, the event may have changes to the person's account.
+  const { detail } = event as CustomEvent<string | Partial<typeof me>>;
+  if (typeof detail === 'string') nextScene = scenes[detail];
+  else if (scene?.me) nextScene = { ...scene, me: { ...scene.me, ...detail } };
 });
 const Page = PAGES[name] ?? App;
 const root = document.getElementById('root');

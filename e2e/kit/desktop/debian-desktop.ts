@@ -209,19 +209,8 @@ echo 'export CHROMIUM_FLAGS="$CHROMIUM_FLAGS ${flags.join(' ')}"' > /etc/chromiu
     return found as Page;
   }
 
-  /** Clicks with the real pointer. If the page moves at the last moment and the click misses, cancels it and tries again. */
-  async click(control: Locator): Promise<void> {
-    await becomes(async () => {
-      await this.#aimAt(control);
-      const click = await control.evaluateHandle(catchStrayClick);
-      await this.run('xdotool', 'click', '1');
-      // A click that has hit may leave the page.
-      return click.evaluate(({ isStray }) => isStray).catch(() => false);
-    }, false);
-  }
-
   /** Aims again if the control has moved while the pointer was on its way. */
-  async #aimAt(control: Locator): Promise<void> {
+  async click(control: Locator): Promise<void> {
     let before: string;
     let place = await this.#placeOf(control);
     do {
@@ -229,6 +218,7 @@ echo 'export CHROMIUM_FLAGS="$CHROMIUM_FLAGS ${flags.join(' ')}"' > /etc/chromiu
       await this.run('xdotool', 'mousemove', ...place.map(String));
       place = await this.#placeOf(control);
     } while (place.join() !== before);
+    await this.run('xdotool', 'click', '1');
   }
 
   /** The middle of a control on the screen. */
@@ -311,24 +301,4 @@ echo 'export CHROMIUM_FLAGS="$CHROMIUM_FLAGS ${flags.join(' ')}"' > /etc/chromiu
   async #clickAt(x: number, y: number): Promise<void> {
     await this.run('xdotool', 'mousemove', `${Math.round(x)}`, `${Math.round(y)}`, 'click', '1');
   }
-}
-
-/** Runs in the page. Cancels the next click if it misses this element. */
-function catchStrayClick(element: Element) {
-  const isStray = new Promise<boolean>((resolve) => {
-    const onClick = (event: Event) => {
-      const isMissed = !event.composedPath().includes(element);
-      resolve(isMissed);
-      if (!isMissed) return;
-      event.preventDefault();
-      event.stopImmediatePropagation();
-    };
-    addEventListener('click', onClick, { capture: true, once: true });
-    // A control that opens a menu of the system gets no click.
-    setTimeout(() => {
-      removeEventListener('click', onClick, { capture: true });
-      resolve(false);
-    }, 2_000);
-  });
-  return { isStray };
 }

@@ -21,7 +21,7 @@ export interface Feature {
   /** By the name in `?dialog=NAME` or `?dialog=NAME/ID`. Anybody can type an address, so each checks its conditions. */
   readonly dialogs?: Readonly<Record<string, FunctionComponent<DialogProps>>>;
 
-  /** Lines above all panes. */
+  /** Lines about the device or the account, in whichever pane is shown. */
   readonly pageBars?: readonly FunctionComponent[];
   /** Parts that are there as long as the page is, and show a dialog or nothing. */
   readonly pageParts?: readonly FunctionComponent<{ readonly pool: PoolView | undefined }>[];

@@ -23,6 +23,7 @@ import { Dialogs } from './dialogs.tsx';
 import { isConversationCovered, LiveBriefs } from './live/live-frames.tsx';
 import { LocationQuestion } from './location/location-notes.tsx';
 import { useOpenPool } from './open-pool.ts';
+import { PageBars, PlaceOfBars } from './page-bars.tsx';
 import { inListOrder } from './rail/list-order.ts';
 import { PoolRail } from './rail/pool-rail.tsx';
 import { drawAll, useSlots } from './slots.ts';
@@ -49,11 +50,17 @@ export function Home() {
     return () => clearTimeout(timer);
   }, []);
   useVisibleArea();
-  return (
-    <div className="signed-in">
+  const bars = (
+    <>
       {storageWarnings && <StorageWarningBar notes={storageWarnings} />}
       {drawAll(pageBars, {})}
-      <Panes />
+    </>
+  );
+  return (
+    <div className="signed-in">
+      <PageBars bars={bars}>
+        <Panes />
+      </PageBars>
     </div>
   );
 }
@@ -74,6 +81,7 @@ function Panes() {
   const isConversationShown = shown === 'conversation' || !isOnePane;
   const isCovered = useHeld(isConversationCovered);
   const isRead = usePageInUse() && isConversationShown && !isCovered;
+  const bars = isConversationShown && <PlaceOfBars />;
   const seenId = isRead ? active?.id : undefined;
   const draftOf = useDrafts(listed, seenId);
   const outbox = useOutbox();
@@ -91,6 +99,7 @@ function Panes() {
         activeId={active?.id}
         draftOf={(id) => (id === active?.id && !isOnePane ? '' : draftOf(id).text)}
         onOpen={openPool}
+        bars={isOnePane && shown === 'pools' && <PlaceOfBars />}
       />
       <main className="home-main">
         {/* The panels share their height, so that the conversation keeps some. */}
@@ -104,6 +113,7 @@ function Panes() {
         {open === undefined && (
           <section className="no-pools">{drawAll(slots.withoutPools, {})}</section>
         )}
+        {active === undefined && bars}
         {active !== undefined && (
           <Conversation
             key={active.id}
@@ -111,6 +121,7 @@ function Panes() {
             draft={draftOf(active.id)}
             outbox={outbox}
             isSeen={isRead}
+            bars={bars}
             detailsOpen={details.isOpen}
             onBack={() => places.returnTo({ pane: 'pools' })}
             onDetails={details.toggle}
@@ -206,6 +217,7 @@ function Details(props: {
         </>
       )}
       {drawAll(isOwn ? ownDetailSections : detailSections, { pool, onShow: props.onShow })}
+      {isOnlyPane && <PlaceOfBars />}
     </Pane>
   );
 }

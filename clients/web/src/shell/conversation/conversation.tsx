@@ -8,7 +8,7 @@ import {
   RefreshCw,
   UserPlus,
 } from 'lucide-react';
-import { useMemo } from 'react';
+import { type ReactNode, useMemo } from 'react';
 import { fromEngine } from '../../platform/language/language.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useView } from '../../platform/services.ts';
@@ -48,6 +48,7 @@ export function Conversation(props: {
   readonly outbox: Outbox;
   /** The person is at this page, and the conversation is not covered. */
   readonly isSeen: boolean;
+  readonly bars: ReactNode;
   readonly detailsOpen: boolean;
   readonly onBack: () => void;
   readonly onDetails: () => void;
@@ -118,6 +119,7 @@ export function Conversation(props: {
       </header>
       {pool.alarm !== undefined && <AlarmBanner alarm={pool.alarm} />}
       {drawAll(poolBars, { pool })}
+      {props.bars}
       {isOwn && !isWritten && !pool.hasOlder ? (
         <EmptyOwnPool pool={pool} />
       ) : isEmpty || (awaitsHistory && !isWritten) ? (

@@ -244,13 +244,20 @@ function useStayAtEnd(
   // Runs after every render, because each new entry or row height causes one.
   useLayoutEffect(stayAtEnd);
   useEffect(() => {
-    if (scroller.current === null) return;
+    const list = scroller.current;
+    if (list === null) return;
+    let before = list.getBoundingClientRect();
     // The window changes its size, and the input field below the list grows while the person types.
     const observer = new ResizeObserver(() => {
+      const now = list.getBoundingClientRect();
+      // A bar above the list has come or gone, and the messages must stay under the pointer.
+      if (!latest.current.atEnd && Math.abs(now.bottom - before.bottom) < ROUNDING_PX)
+        list.scrollTop += now.top - before.top;
+      before = now;
       updateAtEnd();
       stayAtEnd();
     });
-    observer.observe(scroller.current);
+    observer.observe(list);
     return () => observer.disconnect();
   }, [scroller, updateAtEnd, stayAtEnd]);
 

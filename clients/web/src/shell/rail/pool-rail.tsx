@@ -40,6 +40,7 @@ export function PoolRail(props: {
   /** The unsent text to show for a pool. */
   readonly draftOf: (poolId: Id) => string;
   readonly onOpen: (poolId: Id) => void;
+  readonly bars: ReactNode;
 }) {
   const view = useView();
   const isOnlyPane = useMediaQuery(ONE_PANE);
@@ -104,6 +105,7 @@ export function PoolRail(props: {
         </button>
       )}
       {drawAll(railNotes, { pools: props.pools })}
+      {props.bars}
       <footer className="pool-rail-foot">
         {drawAll(railFoot, {})}
         <div className="pool-rail-me">

@@ -1,0 +1,64 @@
+// A bar that arrives unasked moves no control at which a person may be aiming.
+import t from 'tap';
+import { openBrowser } from '../kit/browser/browser.ts';
+import { Gallery } from '../kit/gallery/gallery.ts';
+
+const DESKTOP = { width: 1280, height: 800 };
+const PHONE = { width: 390, height: 844 };
+const CASES = [
+  { scene: 'conversation', viewport: DESKTOP },
+  { scene: 'long', viewport: DESKTOP, isScrolledUp: true },
+  { scene: 'empty-pool', viewport: DESKTOP },
+  { scene: 'no-pools', viewport: DESKTOP },
+  { scene: 'conversation', viewport: PHONE },
+  { scene: 'conversation', viewport: PHONE, pane: 'All pools' },
+  { scene: 'conversation', viewport: PHONE, pane: 'Members and files' },
+];
+
+const gallery = await Gallery.open();
+const browser = await openBrowser({ hasBriefPages: true });
+t.teardown(async () => {
+  await browser.close();
+  await gallery.close();
+});
+
+for (const { scene, viewport, pane, isScrolledUp } of CASES) {
+  t.test(`a late bar moves nothing in "${pane ?? scene}" at ${viewport.width} px`, async (t) => {
+    const visit = await gallery.visit(browser, { name: scene, colorScheme: 'light', viewport });
+    t.teardown(() => visit.close());
+    const { page } = visit;
+    await visit.show(scene);
+    if (pane) await page.getByRole('button', { name: pane, exact: true }).click();
+    await page.evaluate(() => document.fonts.ready);
+    await visit.settle();
+    if (isScrolledUp) {
+      await page.locator('.entry-list').evaluate((list) => list.scrollBy(0, -500));
+      await page.locator('.entry-list-new').waitFor();
+      await visit.settle();
+    }
+    const moved = await page.evaluateHandle(watchControls);
+    await page.evaluate(() => {
+      const detail = { firstSync: { deviceIds: ['d7'], poolIds: [] } };
+      dispatchEvent(new CustomEvent('scene', { detail }));
+    });
+    const bar = page.getByText('This device is new');
+    await bar.waitFor();
+    t.same(await visit.faults(), []);
+    t.same(await moved.evaluate((find) => find()), []);
+    const { y } = (await bar.boundingBox())!;
+    t.ok(y >= 0 && y < viewport.height, 'the bar is in sight');
+  });
+}
+
+/** Runs in the page. The function that it returns names the controls and messages that were in sight and have moved. */
+function watchControls() {
+  const before = [...document.querySelectorAll('button, a, input, textarea, .entry')]
+    .map((element) => ({ element, box: element.getBoundingClientRect() }))
+    .filter(({ element, box: { x, y, width, height } }) =>
+      element.contains(document.elementFromPoint(x + width / 2, y + height / 2)),
+    );
+  return () =>
+    before
+      .filter(({ element, box }) => Math.abs(element.getBoundingClientRect().y - box.y) > 1)
+      .map(({ element }) => element.ariaLabel ?? element.textContent);
+}
