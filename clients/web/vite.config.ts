@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { brotliCompressSync, gzipSync } from 'node:zlib';
 import react from '@vitejs/plugin-react';
 import { defineConfig, type Plugin } from 'vite';
-import { chunkGroups } from './plugins/chunks.ts';
+import { CHUNK_GROUPS } from './plugins/chunks.ts';
 import { messages } from './plugins/messages.ts';
 import { BUILD_TARGET, tooOldPage } from './plugins/oldest-browsers.ts';
 import { pdfCmaps } from './plugins/pdf-cmaps.ts';
@@ -69,9 +69,9 @@ export default defineConfig({
     sourcemap: true,
     // Otherwise the order of the rules would depend on which dialog was opened first.
     cssCodeSplit: false,
-    // e2e/test/first-load.test.ts limits what is transferred.
-    chunkSizeWarningLimit: 600,
-    rolldownOptions: { output: { codeSplitting: { groups: chunkGroups() } } },
+    // e2e/test/first-load.test.ts watches what is transferred.
+    chunkSizeWarningLimit: 1_000,
+    rolldownOptions: { output: { codeSplitting: { groups: CHUNK_GROUPS } } },
   },
   worker: { format: 'es' },
 });

@@ -6,9 +6,10 @@ import { openBrowser } from '../kit/browser/browser.ts';
 import { Person } from '../kit/person.ts';
 import { RunningCluster } from '../kit/servers/cluster.ts';
 
-const POOL_BYTES_MAX = 400_000;
+const RECORDED_BYTES = 400_000;
+const JUMP_PERCENT = 5;
 /** The code of the export, in the engine and in the page. */
-const EXPORT_PARTS = ['archive', 'devices-dialog', 'zip-file'];
+const EXPORT_PARTS = ['engine', 'devices-dialog', 'zip-file'];
 const WITHOUT_WORKER = { serviceWorkers: 'block' } as const;
 
 const cluster = await RunningCluster.start({ nodes: 1 });
@@ -18,7 +19,7 @@ t.teardown(async () => {
   await cluster.discard();
 });
 
-t.test(`a pool is on the screen after at most ${POOL_BYTES_MAX} bytes`, async (t) => {
+t.test('the bytes until a pool is on the screen have not jumped', async (t) => {
   const ada = await Person.arrive(browser, 'Ada', WITHOUT_WORKER);
   await ada.createAccount(await cluster.firstAdminLink());
   await ada.createPool('Harbour');
@@ -36,14 +37,20 @@ t.test(`a pool is on the screen after at most ${POOL_BYTES_MAX} bytes`, async (t
   );
   const bytes = loaded.reduce((sum, { transferSize }) => sum + transferSize, 0);
   t.ok(loaded.some(({ name, transferSize }) => name.includes('/home-') && transferSize > 0));
-  t.ok(bytes <= POOL_BYTES_MAX, `${bytes} bytes: ${JSON.stringify(loaded)}`);
+  // The runner hides the standard output of a file that passes.
+  process.stderr.write(`A pool is shown after ${bytes} bytes; ${RECORDED_BYTES} are recorded.\n`);
+  t.ok(
+    Math.abs(bytes / RECORDED_BYTES - 1) * 100 < JUMP_PERCENT,
+    `the size is within ${JUMP_PERCENT} % of the recorded one`,
+    { remedy: `If that is intended, set RECORDED_BYTES in this file to ${bytes}.`, loaded },
+  );
 });
 
 t.test('parts that failed to load are tried again, and the report names them', async (t) => {
   await replaceCluster();
   const permissions = ['clipboard-read', 'clipboard-write'];
   const ada = await Person.arrive(browser, 'Ada', { ...WITHOUT_WORKER, permissions });
-  for (const part of ['home', 'connection-dialog'])
+  for (const part of ['home', 'devices-dialog'])
     await ada.page.route(`**/${part}-*`, (route) => route.abort());
   await ada.open(await cluster.firstAdminLink());
   await ada.press('Create account');
@@ -54,15 +61,18 @@ t.test('parts that failed to load are tried again, and the report names them', a
   await ada.button('Create pool').waitFor();
   await ada.createPool('Harbour');
 
-  await ada.openSetting('Connection check');
+  await ada.openSetting('Account');
   await ada.page.getByText('This part of the page could not be loaded.').waitFor();
   await ada.page.unrouteAll();
   await ada.press('Try again');
+  await ada.button('Close my account').waitFor();
+  await ada.page.keyboard.press('Escape');
+  await ada.openSetting('Connection check');
   await ada.press('Copy a report');
   await ada.page.getByText('Copied. It has the last errors').waitFor();
   const report = await ada.page.evaluate(() => navigator.clipboard.readText());
   t.match(report, /^Rockpool \d.*, Chrome on Linux\n/);
-  t.match(report, /A part of the page was not loaded\. TypeError: .*connection-dialog/);
+  t.match(report, /A part of the page was not loaded\. TypeError: .*devices-dialog/);
   t.notMatch(report, /Harbour|it does not answer/);
 });
 

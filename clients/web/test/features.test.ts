@@ -83,7 +83,7 @@ t.test('each dialog that the source opens by its name exists', async (t) => {
   );
   t.ok(opened.includes('help'));
   const { inWindow } = await importFromPage<typeof WindowFeature>('features/window/feature.tsx');
-  const dialogs = { ...slots.dialogs, ...inWindow().dialogs };
+  const dialogs = { ...slots.dialogs, ...inWindow.dialogs };
   // The dialog of invites is a part of the page, because it keeps its link while it is closed.
   t.same([...new Set(opened.filter((name) => !(name in dialogs)))], ['invite']);
 });

@@ -12,7 +12,6 @@ import { goTo, openDialog, openPool, places, usePlace } from '../platform/place/
 import { useServices, useView } from '../platform/services.ts';
 import { Button, IconButton } from '../ui/button.tsx';
 import { useHeld } from '../ui/held.ts';
-import { FailedRunDialog } from '../ui/on-use.tsx';
 import { poolName } from '../ui/pool-name.ts';
 import { ONE_PANE, useMediaQuery, usePageInUse } from '../ui/use-screen.ts';
 import { useVisibleArea } from '../ui/use-visible-area.ts';
@@ -139,7 +138,6 @@ function Panes() {
       <Dialogs pool={active} pools={listed} draftOf={draftOf} outbox={outbox} />
       {drawAll(slots.pageParts, { pool: active })}
       <LocationQuestion />
-      <FailedRunDialog />
     </div>
   );
 }

@@ -3,7 +3,12 @@
 import type { Capabilities, ClientView } from '@rockpool/client-core';
 import { Component, type FunctionComponent, type ReactNode, useEffect, useState } from 'react';
 import english from '../../messages/en/page.json' with { type: 'json' };
+import { PairThisDevice } from '../features/account/pair-this-device.tsx';
+import { AccountClosed } from '../features/account/welcome/account-closed.tsx';
 import { Blocked } from '../features/account/welcome/blocked.tsx';
+import { BorrowedWelcome } from '../features/account/welcome/borrowed-welcome.tsx';
+import { PaperKeySignIn } from '../features/account/welcome/paper-key-sign-in.tsx';
+import { PhoneWelcome } from '../features/account/welcome/phone-welcome.tsx';
 import { Welcome } from '../features/account/welcome/welcome.tsx';
 import { isAtPhoneAddress } from '../platform/address-kind.ts';
 import { texts } from '../platform/language/texts.ts';
@@ -13,7 +18,7 @@ import { type AppServices, ServicesContext, useServices, useView } from '../plat
 import { Button } from '../ui/button.tsx';
 import { CopyReport, Failure } from '../ui/failure.tsx';
 import { Notices } from '../ui/notices.tsx';
-import { contentOnUse, type Loading, onUse } from '../ui/on-use.tsx';
+import { type Loading, onUse } from '../ui/on-use.tsx';
 import { WelcomeFrame } from '../ui/welcome-frame.tsx';
 
 const t = texts('page', english);
@@ -93,21 +98,6 @@ export function loadPanesEarly(): void {
 }
 
 const SignedIn = onUse(panes, ScreenPlaceholder);
-const AccountClosed = screenOnUse(
-  async () => (await import('../features/account/welcome/account-closed.tsx')).AccountClosed,
-);
-const PhoneWelcome = screenOnUse(
-  async () => (await import('../features/account/welcome/phone-welcome.tsx')).PhoneWelcome,
-);
-const BorrowedWelcome = screenOnUse(
-  async () => (await import('../features/account/welcome/borrowed-welcome.tsx')).BorrowedWelcome,
-);
-const PairThisDevice = contentOnUse(
-  async () => (await import('../features/account/pair-this-device.tsx')).PairThisDevice,
-);
-const PaperKeySignIn = contentOnUse(
-  async () => (await import('../features/account/welcome/paper-key-sign-in.tsx')).PaperKeySignIn,
-);
 
 export function App() {
   const view = useView();
@@ -139,10 +129,6 @@ function Stage({ view }: { readonly view: ClientView }) {
     case 'signedIn':
       return <SignedIn />;
   }
-}
-
-function screenOnUse(load: () => Promise<FunctionComponent>): FunctionComponent {
-  return onUse(new LoadedOnUse(load), ScreenPlaceholder);
 }
 
 function ScreenPlaceholder({ hasFailed, retry }: Loading) {

@@ -19,6 +19,7 @@ import { browserHttp } from '../platform/adapters/http.ts';
 import { browserKeyStore } from '../platform/adapters/key-store.ts';
 import { linkedBlobs } from '../platform/adapters/linked-blobs.ts';
 import { browserNetwork } from '../platform/adapters/network.ts';
+import { endNotifications } from '../platform/adapters/notifications.ts';
 import { browserPasskeys } from '../platform/adapters/passkeys.ts';
 import { browserPeers } from '../platform/adapters/peer-connections.ts';
 import {
@@ -59,10 +60,7 @@ export async function startStored(
     blobs.close();
     await database.close();
     await deleteSiteData();
-    // Without a network and a service worker this cannot be loaded, but then there are no notifications either.
-    await import('../platform/adapters/notifications.ts')
-      .then(({ endNotifications }) => endNotifications())
-      .catch(logged('Notifications were not ended.'));
+    await endNotifications().catch(logged('Notifications were not ended.'));
     return openClearedPage(isAccountClosed);
   };
   const storage = { database, store, blobs };

@@ -1,4 +1,4 @@
-// Parts of the page whose code is loaded when they are first shown. `React.lazy` is not used, because it remembers a
+// Screens whose code is loaded when they are first shown. `React.lazy` is not used, because it remembers a
 // failure for good, and shows its fallback for at least 300 ms.
 
 import { type FunctionComponent, useEffect, useState, useSyncExternalStore } from 'react';
@@ -6,7 +6,6 @@ import { LoadedOnUse, loadedSoon } from '../platform/loaded-on-use.ts';
 import { Button } from './button.tsx';
 import { Dialog } from './dialog.tsx';
 import { Failure } from './failure.tsx';
-import { Held, useHeld } from './held.ts';
 import { ownError } from './own-error.ts';
 import { t } from './texts.ts';
 
@@ -18,11 +17,6 @@ export interface Loading {
   readonly retry: () => void;
 }
 
-/** Undefined until something has loaded the code. */
-export function useLoaded<Value>(code: LoadedOnUse<Value>): Value | undefined {
-  return useSyncExternalStore(code.subscribe, () => code.loaded);
-}
-
 /** Shows `Placeholder` until the part is there. A failure is tried again on request, and when the network returns. */
 export function onUse<Props extends object>(
   part: LoadedOnUse<FunctionComponent<Props>>,
@@ -30,7 +24,7 @@ export function onUse<Props extends object>(
 ): FunctionComponent<Props> {
   return function OnUse(props) {
     const [hasFailed, setFailed] = useState(false);
-    const Part = useLoaded(part);
+    const Part = useSyncExternalStore(part.subscribe, () => part.loaded);
     const isLoaded = Part !== undefined;
     useEffect(() => {
       if (isLoaded) return;
@@ -51,35 +45,11 @@ export function dialogOnUse<Props extends { readonly onClose: () => void }>(
   return onUse(loadedSoon(load), DialogPlaceholder);
 }
 
-/** A part of a pane that is loaded like such a dialog. */
-export function partOnUse<Props extends object>(
-  load: () => Promise<FunctionComponent<Props>>,
-): FunctionComponent<Props> {
-  return onUse(loadedSoon(load), ContentPlaceholder);
-}
-
 /** The content of a dialog that is too large to load for those who never open it. */
 export function contentOnUse<Props extends object>(
   load: () => Promise<FunctionComponent<Props>>,
 ): FunctionComponent<Props> {
   return onUse(new LoadedOnUse(load), ContentPlaceholder);
-}
-
-/** Tries again what `runOnUse` could not load. */
-const failedRun = new Held<(() => void) | undefined>(undefined);
-
-/** Runs code for a button. Loaded code runs synchronously, so that the browser treats it as a result of the click. */
-export function runOnUse<Value>(code: LoadedOnUse<Value>, run: (value: Value) => void): void {
-  failedRun.set(undefined);
-  if (code.loaded !== undefined) run(code.loaded);
-  else code.load().then(run, () => failedRun.set(() => runOnUse(code, run)));
-}
-
-export function FailedRunDialog() {
-  const retry = useHeld(failedRun);
-  return (
-    retry && <DialogPlaceholder hasFailed retry={retry} onClose={() => failedRun.set(undefined)} />
-  );
 }
 
 function DialogPlaceholder({ onClose, ...loading }: Loading & { readonly onClose: () => void }) {

@@ -1,16 +1,14 @@
 // [CHAT-6] Once one of the two is out of the pool that stores a whisper, it reaches neither them nor the devices that they add
 // later. So the device that wrote it writes it again in the chat's own pool.
 
-import { loadOnce } from '../../base/load-once.ts';
 import { logOf } from '../../base/log.ts';
 import { Turns } from '../../base/turns.ts';
 import type { EngineContext } from '../../engine/context.ts';
 import type { Message } from '../../pool/notes/marked-entry.ts';
 import type { Id } from '../../view/entries.ts';
+import { forward } from '../forwarding/forward.ts';
 import type { Chat } from './chat-list.ts';
 import { copyOf } from './chat-room.ts';
-
-const loadForward = loadOnce(() => import('../forwarding/forward.ts'));
 
 export class Resender {
   readonly #engine: EngineContext;
@@ -50,7 +48,7 @@ export class Resender {
 
   /** The copies come first, because a message that is shown twice is better than one that is hidden. */
   async #resend({ main }: Chat, whispers: readonly Message[]): Promise<void> {
-    const [{ forward }, { id }] = [await loadForward(), main.room];
+    const { id } = main.room;
     const ids = whispers.map((it) => it.id);
     const copied = await forward(this.#engine, id, ids, id, { isQuiet: true });
     if (!copied.ok) throw new Error(copied.error.code);

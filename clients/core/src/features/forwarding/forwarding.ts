@@ -1,13 +1,10 @@
-import { loadOnce } from '../../base/load-once.ts';
 import type { EngineContext } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
 import { noteKind } from '../../pool/notes/notes.ts';
 import type { forwarding } from './api.ts';
+import { forward, saveEntry } from './forward.ts';
 
 const FORWARDED = noteKind('forwarded', { read: () => true, countsUnconfirmed: true });
-
-/** Showing a pool needs only the marker. */
-const loadActions = loadOnce(() => import('./forward.ts'));
 
 export function start(engine: EngineContext): PartOf<typeof forwarding> {
   return {
@@ -21,8 +18,8 @@ export function start(engine: EngineContext): PartOf<typeof forwarding> {
             : {},
       },
       actions: {
-        forward: async (...args) => (await loadActions()).forward(engine, room.id, ...args),
-        saveEntry: async (entryId) => (await loadActions()).saveEntry(engine, room.id, entryId),
+        forward: (...args) => forward(engine, room.id, ...args),
+        saveEntry: (entryId) => saveEntry(engine, room.id, entryId),
       },
     }),
   };

@@ -14,23 +14,21 @@ import { useServices, useView } from '../../platform/services.ts';
 import { notBorrowed } from '../../shell/dialogs.tsx';
 import type { DialogProps, Feature } from '../../shell/feature.ts';
 import { Button } from '../../ui/button.tsx';
-import { dialogOnUse, partOnUse } from '../../ui/on-use.tsx';
+import { dialogOnUse } from '../../ui/on-use.tsx';
 import { dayInWords, timeInWords } from '../../ui/words.ts';
 import type { RefusalReason } from './bar-dialogs.tsx';
+import {
+  FinishRemovalDialog,
+  ShutOutDialog,
+  SignOutDialog,
+  StartAnewDialog,
+} from './bar-dialogs.tsx';
 import type { DevicesStep } from './devices-dialog.tsx';
+import { HideAddress } from './hide-address.tsx';
 
 const t = texts('account-bars', english);
 
 const DevicesDialog = dialogOnUse(async () => (await import('./devices-dialog.tsx')).DevicesDialog);
-const SignOutDialog = dialogOnUse(async () => (await import('./bar-dialogs.tsx')).SignOutDialog);
-const ShutOutDialog = dialogOnUse(async () => (await import('./bar-dialogs.tsx')).ShutOutDialog);
-const FinishRemovalDialog = dialogOnUse(
-  async () => (await import('./bar-dialogs.tsx')).FinishRemovalDialog,
-);
-const StartAnewDialog = dialogOnUse(
-  async () => (await import('./bar-dialogs.tsx')).StartAnewDialog,
-);
-const HideAddress = partOnUse(async () => (await import('./hide-address.tsx')).HideAddress);
 
 export const account: Feature = {
   dialogs: {

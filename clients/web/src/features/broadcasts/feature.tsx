@@ -2,9 +2,6 @@
 
 import type { PoolView } from '@rockpool/client-core';
 import { RadioTower } from 'lucide-react';
-import english from '../../../messages/en/broadcast-bar.json' with { type: 'json' };
-import { texts } from '../../platform/language/texts.ts';
-import { loadedSoon } from '../../platform/loaded-on-use.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useServices } from '../../platform/services.ts';
 import { inPool } from '../../shell/dialogs.tsx';
@@ -13,30 +10,17 @@ import { LiveBar } from '../../shell/live/live-frames.tsx';
 import { mayWrite } from '../../shell/rights.ts';
 import { Button } from '../../ui/button.tsx';
 import { useHeld } from '../../ui/held.ts';
-import { dialogOnUse, runOnUse, useLoaded } from '../../ui/on-use.tsx';
 import { useSettled } from '../../ui/use-settled.ts';
+import { BroadcastDialog } from './broadcast-dialog.tsx';
+import { BroadcastPanels } from './broadcast-panels.tsx';
 import { broadcastInWords } from './broadcast-words.ts';
-
-const t = texts('broadcast-bar', english);
-
-const broadcastCode = loadedSoon(async () => {
-  const [{ sending }, { listening, startListening }, { BroadcastPanels }] = await Promise.all([
-    import('./sending.ts'),
-    import('./listening.ts'),
-    import('./broadcast-panels.tsx'),
-  ]);
-  return { sending, listening, startListening, BroadcastPanels };
-});
-
-// Load the panel's code before the dialog, so that the microphone is never on without a panel that shows it.
-const BroadcastDialog = dialogOnUse(async () => {
-  await broadcastCode.load();
-  return (await import('./broadcast-dialog.tsx')).BroadcastDialog;
-});
+import { listening, startListening } from './listening.ts';
+import { sending } from './sending.ts';
+import { t } from './texts.ts';
 
 export const broadcasts: Feature = {
   dialogs: { broadcast: inPool(BroadcastDialog) },
-  panels: [Panels],
+  panels: [BroadcastPanels],
   railLines: [(pool) => pool.broadcasts && t('inList')],
   liveChoices: [broadcastChoice],
   poolBars: [OwnBroadcastBar, BroadcastBars],
@@ -48,7 +32,7 @@ const BARS_MAX = 3;
 const isSource = (pool: PoolView) => pool.broadcasts?.some(({ isHere }) => isHere) === true;
 
 function broadcastChoice(pool: PoolView): LiveChoice | undefined {
-  const isSending = broadcastCode.loaded?.sending.get() !== undefined || isSource(pool);
+  const isSending = sending.get() !== undefined || isSource(pool);
   if (isSending || !mayWrite(pool)) return undefined;
   const icon = <RadioTower aria-hidden="true" />;
   return { text: t('start'), icon, choose: () => openDialog('broadcast') };
@@ -56,8 +40,7 @@ function broadcastChoice(pool: PoolView): LiveChoice | undefined {
 
 /** Says that this device broadcasts from another tab, which no panel of this page shows. */
 function OwnBroadcastBar({ pool }: { readonly pool: PoolView }) {
-  const isElsewhere =
-    useHeld(useLoaded(broadcastCode)?.sending)?.choice.poolId !== pool.id && isSource(pool);
+  const isElsewhere = useHeld(sending)?.choice.poolId !== pool.id && isSource(pool);
   // `isElsewhere` is also true for a moment while this page starts or ends a broadcast.
   if (!(useSettled(isElsewhere, false) && isElsewhere)) return null;
   return <LiveBar icon={<RadioTower aria-hidden="true" />} text={t('liveElsewhere')} />;
@@ -65,7 +48,7 @@ function OwnBroadcastBar({ pool }: { readonly pool: PoolView }) {
 
 function BroadcastBars({ pool }: { readonly pool: PoolView }) {
   const { rockpool } = useServices();
-  const heard = useHeld(useLoaded(broadcastCode)?.listening)?.broadcast.id;
+  const heard = useHeld(listening)?.broadcast.id;
   const others = (pool.broadcasts ?? []).filter(({ id, isHere }) => !isHere && id !== heard);
   const shown = others.toSorted((a, b) => b.listeners - a.listeners).slice(0, BARS_MAX);
   return others
@@ -81,19 +64,9 @@ function BroadcastBars({ pool }: { readonly pool: PoolView }) {
           </>
         }
       >
-        <Button
-          look="primary"
-          onClick={() =>
-            runOnUse(broadcastCode, (code) => code.startListening(rockpool, pool.id, broadcast))
-          }
-        >
+        <Button look="primary" onClick={() => startListening(rockpool, pool.id, broadcast)}>
           {t(broadcast.video ? 'watch' : 'listen')}
         </Button>
       </LiveBar>
     ));
-}
-
-function Panels() {
-  const code = useLoaded(broadcastCode);
-  return code && <code.BroadcastPanels />;
 }

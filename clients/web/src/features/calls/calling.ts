@@ -54,7 +54,8 @@ const CALL_LOCK = 'rockpool-call';
 /** A browser is in one call at a time. */
 export const calling = new Held<Calling | undefined>(undefined);
 
-export function joinCall(rockpool: Rockpool, poolId: Id, start: CallStart): void {
+/** Starts or joins the call of a pool, and leaves any other one. */
+export function joinCall(rockpool: Rockpool, poolId: Id, start: CallStart = {}): void {
   calling.get()?.leave();
   calling.set(new Calling(rockpool, poolId, start));
 }

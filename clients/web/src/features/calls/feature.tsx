@@ -1,55 +1,46 @@
 // Calls among the members of a pool.
 
-import type { Id, PoolView, Rockpool } from '@rockpool/client-core';
+import type { PoolView, Rockpool } from '@rockpool/client-core';
 import { CALL_DEVICES_MAX } from '@rockpool/protocol/limits';
 import { MicOff, Phone, Video } from 'lucide-react';
 import english from '../../../messages/en/calls.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
-import { loadedSoon } from '../../platform/loaded-on-use.ts';
 import { useServices } from '../../platform/services.ts';
 import type { Feature, LiveChoice } from '../../shell/feature.ts';
 import { LiveBar, nameOf } from '../../shell/live/live-frames.tsx';
 import { mayWrite } from '../../shell/rights.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { useHeld } from '../../ui/held.ts';
-import { runOnUse, useLoaded } from '../../ui/on-use.tsx';
 import { listInWords } from '../../ui/words.ts';
-import type { CallStart } from './calling.ts';
+import { CallPanel } from './call-panel.tsx';
+import { calling, joinCall } from './calling.ts';
 
 const t = texts('calls', english);
 
-const callCode = loadedSoon(async () => {
-  const [{ calling, joinCall }, { CallPanel }] = await Promise.all([
-    import('./calling.ts'),
-    import('./call-panel.tsx'),
-  ]);
-  return { calling, joinCall, CallPanel };
-});
-
 export const calls: Feature = {
-  panels: [Panel],
+  panels: [CallPanel],
   railLines: [({ callers }) => callers && t('inList')],
   liveChoices: [callChoice, videoChoice],
   poolBars: [CallBar],
 };
 
 function callChoice(pool: PoolView, rockpool: Rockpool): LiveChoice | undefined {
-  const isIn = callCode.loaded?.calling.get()?.poolId === pool.id;
+  const isIn = calling.get()?.poolId === pool.id;
   if (isIn || (pool.callers === undefined && !mayWrite(pool))) return undefined;
   const text = t(pool.callers ? 'joinCall' : 'start');
-  return { text, icon: <Phone aria-hidden="true" />, choose: () => enterCall(rockpool, pool.id) };
+  return { text, icon: <Phone aria-hidden="true" />, choose: () => joinCall(rockpool, pool.id) };
 }
 
 function videoChoice(pool: PoolView, rockpool: Rockpool): LiveChoice | undefined {
   if (callChoice(pool, rockpool) === undefined) return undefined;
-  const choose = () => enterCall(rockpool, pool.id, { hasCamera: true, hasPreview: true });
+  const choose = () => joinCall(rockpool, pool.id, { hasCamera: true, hasPreview: true });
   const text = t(pool.callers ? 'joinVideo' : 'startVideo');
   return { text, icon: <Video aria-hidden="true" />, choose };
 }
 
 function CallBar({ pool }: { readonly pool: PoolView }) {
   const { rockpool } = useServices();
-  const isIn = useHeld(useLoaded(callCode)?.calling)?.poolId === pool.id;
+  const isIn = useHeld(calling)?.poolId === pool.id;
   if (pool.callers === undefined || isIn) return null;
   const names = [...new Set(pool.callers.map(({ userId }) => nameOf(pool, userId)))];
   return (
@@ -64,23 +55,13 @@ function CallBar({ pool }: { readonly pool: PoolView }) {
           <IconButton
             label={t('joinMuted')}
             icon={<MicOff />}
-            onClick={() => enterCall(rockpool, pool.id, { isMuted: true })}
+            onClick={() => joinCall(rockpool, pool.id, { isMuted: true })}
           />
-          <Button look="primary" onClick={() => enterCall(rockpool, pool.id)}>
+          <Button look="primary" onClick={() => joinCall(rockpool, pool.id)}>
             {t('join')}
           </Button>
         </>
       )}
     </LiveBar>
   );
-}
-
-/** Starts or joins the call of a pool, and leaves any other one. */
-export function enterCall(rockpool: Rockpool, poolId: Id, start: CallStart = {}): void {
-  runOnUse(callCode, ({ joinCall }) => joinCall(rockpool, poolId, start));
-}
-
-function Panel() {
-  const code = useLoaded(callCode);
-  return code && <code.CallPanel />;
 }

@@ -4,13 +4,9 @@ import { Wifi } from 'lucide-react';
 import english from '../../../messages/en/doctor.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 import type { Feature } from '../../shell/feature.ts';
-import { dialogOnUse } from '../../ui/on-use.tsx';
+import { ConnectionDialog } from './connection-dialog.tsx';
 
 const t = texts('doctor', english);
-
-const ConnectionDialog = dialogOnUse(
-  async () => (await import('./connection-dialog.tsx')).ConnectionDialog,
-);
 
 export const doctor: Feature = {
   dialogs: { connection: ConnectionDialog },

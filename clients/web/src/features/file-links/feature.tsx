@@ -1,16 +1,14 @@
 // Links to a file for people without an account.
 
 import { Share2 } from 'lucide-react';
-import english from '../../../messages/en/message-actions.json' with { type: 'json' };
+import english from '../../../messages/en/file-links.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 import { ofFile } from '../../shell/dialogs.tsx';
 import type { Feature } from '../../shell/feature.ts';
 import { isAlbum } from '../../shell/message/albums.ts';
-import { dialogOnUse } from '../../ui/on-use.tsx';
+import { LinkDialog } from './link-dialog.tsx';
 
-const t = texts('message-actions', english);
-
-const LinkDialog = dialogOnUse(async () => (await import('./link-dialog.tsx')).LinkDialog);
+const t = texts('file-links', english);
 
 export const fileLinks: Feature = {
   dialogs: { 'file-link': ofFile(LinkDialog) },

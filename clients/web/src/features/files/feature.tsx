@@ -10,50 +10,29 @@ import {
   HardDriveDownload,
   type LucideIcon,
 } from 'lucide-react';
-import { loadedSoon } from '../../platform/loaded-on-use.ts';
 import { inPool, ofFile } from '../../shell/dialogs.tsx';
-import {
-  atEnd,
-  type Feature,
-  type MessageAction,
-  type MessageBodyProps,
-  type PopupProps,
-} from '../../shell/feature.ts';
+import { atEnd, type Feature, type MessageAction, type PopupProps } from '../../shell/feature.ts';
 import { ConfirmAtMessage } from '../../shell/message/action-menu.tsx';
 import { filesOf, forEachPart } from '../../shell/message/albums.ts';
 import { useMessageContext } from '../../shell/message/message-context.ts';
 import { isPicture, isVoice } from '../../shell/pictures/preview-kind.ts';
 import type { Message } from '../../shell/rights.ts';
-import { fileName } from '../../ui/file-name.ts';
-import { dialogOnUse, type Loading, onUse, partOnUse } from '../../ui/on-use.tsx';
-import { withCommas } from '../../ui/words.ts';
+import { dialogOnUse } from '../../ui/on-use.tsx';
+import { QuotedPicture } from './albums/quoted-picture.tsx';
+import { FileBody } from './file-body.tsx';
+import { FileFacts } from './file-facts.tsx';
+import { FolderDialog } from './folders/folder-dialog.tsx';
 import { fileMenu, nextStep } from './next-step.ts';
+import { ViewerDialog } from './preview/viewer-dialog.tsx';
+import { SaveFiles } from './save-files.tsx';
 import { SharedButton } from './shared/shared-button.tsx';
+import { SharedDialog } from './shared/shared-dialog.tsx';
 import { t } from './texts.ts';
 import { Transfers } from './transfers.tsx';
 import { PlayingPanel } from './voice/playing-panel.tsx';
 import { VoiceInComposer } from './voice/voice-button.tsx';
 
-const FolderDialog = dialogOnUse(
-  async () => (await import('./folders/folder-dialog.tsx')).FolderDialog,
-);
-const ViewerDialog = dialogOnUse(
-  async () => (await import('./preview/viewer-dialog.tsx')).ViewerDialog,
-);
 const AlbumViewer = dialogOnUse(async () => (await import('./albums/viewer.tsx')).AlbumViewer);
-const SharedDialog = dialogOnUse(
-  async () => (await import('./shared/shared-dialog.tsx')).SharedDialog,
-);
-const SaveFiles = dialogOnUse(async () => (await import('./save-files.tsx')).SaveFiles);
-const FileFacts = partOnUse(async () => (await import('./file-facts.tsx')).FileFacts);
-const FileBody = onUse(
-  loadedSoon(async () => (await import('./file-body.tsx')).FileBody),
-  NotDrawn,
-);
-const QuotedPicture = onUse(
-  loadedSoon(async () => (await import('./albums/quoted-picture.tsx')).QuotedPicture),
-  () => null,
-);
 
 type FileAct = (rockpool: Rockpool, poolId: Id, entryId: Id) => Promise<ActionResult>;
 
@@ -97,17 +76,6 @@ export const files: Feature = {
   ],
   detailControls: [SharedButton],
 };
-
-/** Nothing is shown for the moment in which the code is loaded. */
-function NotDrawn({ entry, text, hasFailed }: MessageBodyProps & Loading) {
-  const names = hasFailed && withCommas(filesOf(entry).map(fileName));
-  return (
-    <>
-      {names && <p className="entry-text">{names}</p>}
-      {text}
-    </>
-  );
-}
 
 type MenuName = keyof ReturnType<typeof fileMenu>;
 

@@ -7,6 +7,7 @@ import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import { log, logged } from '../../platform/log.ts';
 import type { AppServices } from '../../platform/services.ts';
 import { ownError } from '../../ui/own-error.ts';
+import { saveByAgent } from '../window/agent-work.ts';
 import { t } from './texts.ts';
 
 const SLICE_BYTES = 4 * 1024 * 1024;
@@ -28,7 +29,6 @@ export async function saveToDisk(
   entry: FileEntry,
 ): Promise<ActionResult<unknown>> {
   if (askAgent) {
-    const { saveByAgent } = await import('../window/agent-work.ts');
     return saveByAgent(askAgent, { poolId, entryId: entry.id });
   }
   const opened = await rockpool.openFile(poolId, entry.id);

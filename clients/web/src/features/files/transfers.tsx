@@ -1,14 +1,16 @@
 import type { PoolView } from '@rockpool/client-core';
-import { loadedSoon } from '../../platform/loaded-on-use.ts';
 import { isMoving } from '../../shell/composer/keep-open-note.tsx';
-import { onUse } from '../../ui/on-use.tsx';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { useWakeLock } from '../../ui/use-wake-lock.ts';
-
-const TransfersCard = onUse(
-  loadedSoon(async () => (await import('./transfers-card.tsx')).TransfersCard),
-  () => null,
-);
+import type { FileEntry } from '@rockpool/client-core';
+import { isSending, KeepOpenNote } from '../../shell/composer/keep-open-note.tsx';
+import { fileName } from '../../ui/file-name.ts';
+import { Phrases } from '../../ui/phrases.tsx';
+import { ProgressBar } from '../../ui/progress-bar.tsx';
+import { bytesInWords } from '../../ui/words.ts';
+import { t } from './texts.ts';
+import { transferWords } from './transfer-words.ts';
+import './transfers.css';
 
 /** Sums up the active transfers of all pools in one card, and guards against closing the page meanwhile. */
 export function Transfers({ pools }: { readonly pools: readonly PoolView[] }) {
@@ -19,4 +21,41 @@ export function Transfers({ pools }: { readonly pools: readonly PoolView[] }) {
   useLeaveGuard(active.length > 0 || servesOriginal);
   useWakeLock(active.length > 0);
   return active.length > 0 && <TransfersCard active={active} />;
+}
+
+function TransfersCard({ active }: { readonly active: readonly FileEntry[] }) {
+  const [first] = active;
+  if (first === undefined) return null;
+  const bytes = active.reduce((sum, entry) => sum + bytesTransferred(entry), 0);
+  const size = active.reduce((sum, entry) => sum + entry.size, 0);
+  const [name, words] =
+    active.length === 1
+      ? [fileName(first), transferWords(first)]
+      : [
+          t('several', { count: active.length }),
+          t('partOf', { part: bytesInWords(bytes), size: bytesInWords(size) }),
+        ];
+  return (
+    <section className="transfers" aria-label={t('transfers')}>
+      <h2>{t('transfers')}</h2>
+      <ul className="transfers-list">
+        <li>
+          <p className="transfers-name" dir="auto">
+            {name}
+          </p>
+          <p className="soft small">
+            <Phrases text={words} />
+          </p>
+          <ProgressBar label={t('progress', { name })} value={bytes} max={Math.max(1, size)} />
+        </li>
+      </ul>
+      <KeepOpenNote reason="moving" />
+    </section>
+  );
+}
+
+function bytesTransferred(entry: FileEntry): number {
+  return isSending(entry)
+    ? Math.min(entry.size, entry.transfer.bytesSent)
+    : entry.transfer.bytesHeld;
 }

@@ -5,11 +5,9 @@ import english from '../../../messages/en/message-actions.json' with { type: 'js
 import { texts } from '../../platform/language/texts.ts';
 import type { Feature } from '../../shell/feature.ts';
 import { whisperedTo } from '../../shell/rights.ts';
-import { dialogOnUse } from '../../ui/on-use.tsx';
+import { ForwardDialog } from './forward-dialog.tsx';
 
 const t = texts('message-actions', english);
-
-const ForwardDialog = dialogOnUse(async () => (await import('./forward-dialog.tsx')).ForwardDialog);
 
 export const forwarding: Feature = {
   messageActions: [

@@ -1,18 +1,11 @@
 // Giving files to somebody nearby by a code.
 
 import { HandHelping } from 'lucide-react';
-import english from '../../../messages/en/hand-over-buttons.json' with { type: 'json' };
-import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useView } from '../../platform/services.ts';
 import type { DialogProps, Feature } from '../../shell/feature.ts';
-import { dialogOnUse } from '../../ui/on-use.tsx';
-
-const t = texts('hand-over-buttons', english);
-
-const HandOverDialog = dialogOnUse(
-  async () => (await import('./hand-over-dialog.tsx')).HandOverDialog,
-);
+import { HandOverDialog } from './hand-over-dialog.tsx';
+import { t } from './texts.ts';
 
 export const handOver: Feature = {
   dialogs: { nearby: NearbyDialog },

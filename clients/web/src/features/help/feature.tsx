@@ -6,12 +6,10 @@ import { texts } from '../../platform/language/texts.ts';
 import { useView } from '../../platform/services.ts';
 import { atEnd, type Feature } from '../../shell/feature.ts';
 import { isFullDevice } from '../../shell/rights.ts';
-import { dialogOnUse } from '../../ui/on-use.tsx';
+import { HelpDialog } from './help-dialog.tsx';
 import { FirstIntroduction, IntroductionDialog, IntroductionOffer } from './introduction.tsx';
 
 const t = texts('help', english);
-
-const HelpDialog = dialogOnUse(async () => (await import('./help-dialog.tsx')).HelpDialog);
 
 export const help: Feature = {
   dialogs: { help: HelpDialog, introduction: IntroductionDialog },

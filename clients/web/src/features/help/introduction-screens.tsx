@@ -1,19 +1,15 @@
 import { ArrowLeftRight, Moon, Smartphone } from 'lucide-react';
 import { useRef, useState } from 'react';
 import { flushSync } from 'react-dom';
-import english from '../../../messages/en/introduction-screens.json' with { type: 'json' };
+import english from '../../../messages/en/introduction.json' with { type: 'json' };
 import { isAtPhoneAddress, useOriginForPhone } from '../../platform/address-kind.ts';
 import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useView } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
-import { partOnUse } from '../../ui/on-use.tsx';
+import { PhoneAddress } from '../account/phone-address.tsx';
 
-const PhoneAddress = partOnUse(
-  async () => (await import('../account/phone-address.tsx')).PhoneAddress,
-);
-
-const t = texts('introduction-screens', english);
+const t = texts('introduction', english);
 
 const SCREENS = [
   { name: 'direct', Icon: ArrowLeftRight },

@@ -8,13 +8,10 @@ import { useView } from '../../platform/services.ts';
 import { focusPane } from '../../shell/focus.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
-import { dialogOnUse, partOnUse } from '../../ui/on-use.tsx';
+import { Screens } from './introduction-screens.tsx';
 import './introduction.css';
 
 const t = texts('introduction', english);
-
-const loadScreens = async () => (await import('./introduction-screens.tsx')).Screens;
-const Screens = partOnUse(loadScreens);
 
 const seen = pageFlag('rockpool-introduction-seen');
 
@@ -62,12 +59,10 @@ export function IntroductionOffer() {
   );
 }
 
-/** The dialog opens together with its screens, so that their heading gets the focus. */
-export const IntroductionDialog = dialogOnUse(async () => {
-  const Loaded = await loadScreens();
-  return ({ onClose }: { readonly onClose: () => void }) => (
+export function IntroductionDialog({ onClose }: { readonly onClose: () => void }) {
+  return (
     <Dialog title={t('title')} onClose={onClose}>
-      <Loaded look="primary" onEnd={onClose} />
+      <Screens look="primary" onEnd={onClose} />
     </Dialog>
   );
-});
+}

@@ -14,14 +14,12 @@ import { notBorrowed } from '../../shell/dialogs.tsx';
 import type { DialogProps, Feature } from '../../shell/feature.ts';
 import { isFullDevice } from '../../shell/rights.ts';
 import { Button } from '../../ui/button.tsx';
-import { dialogOnUse } from '../../ui/on-use.tsx';
 import { WindowDialog } from '../window/window-notes.tsx';
+import { InstallDialog } from './install-dialog.tsx';
+import { ShareDialog } from './share-dialog.tsx';
 import './install.css';
 
 const t = texts('install', english);
-
-const InstallDialog = dialogOnUse(async () => (await import('./install-dialog.tsx')).InstallDialog);
-const ShareDialog = dialogOnUse(async () => (await import('./share-dialog.tsx')).ShareDialog);
 
 export const install: Feature = {
   dialogs: {

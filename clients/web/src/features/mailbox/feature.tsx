@@ -2,11 +2,9 @@
 
 import { useView } from '../../platform/services.ts';
 import type { Feature, PoolProps } from '../../shell/feature.ts';
-import { partOnUse } from '../../ui/on-use.tsx';
 import { LeaveWarning } from './leave-warning.tsx';
 import { useMailboxNote } from './mailbox-bar.tsx';
-
-const Section = partOnUse(async () => (await import('./mailbox-switch.tsx')).MailboxSection);
+import { MailboxSection } from './mailbox-switch.tsx';
 
 export const mailbox: Feature = {
   poolNotes: [useMailboxNote],
@@ -17,5 +15,5 @@ export const mailbox: Feature = {
 
 function MailboxDetails({ pool }: PoolProps) {
   const { me } = useView();
-  return (pool.mailbox?.isOn || me?.mailbox !== undefined) && <Section pool={pool} />;
+  return (pool.mailbox?.isOn || me?.mailbox !== undefined) && <MailboxSection pool={pool} />;
 }

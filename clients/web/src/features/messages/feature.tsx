@@ -25,13 +25,9 @@ import {
   whisperPartners,
 } from '../../shell/rights.ts';
 import { copyText } from '../../ui/copy-text.ts';
-import { dialogOnUse } from '../../ui/on-use.tsx';
+import { MessageDetails } from './message-details.tsx';
 
 const t = texts('message-actions', english);
-
-const MessageDetails = dialogOnUse(
-  async () => (await import('./message-details.tsx')).MessageDetails,
-);
 
 export const messages: Feature = {
   messageActions: [

@@ -2,26 +2,18 @@
 
 import type { PoolView } from '@rockpool/client-core';
 import { ShieldAlert } from 'lucide-react';
-import english from '../../../messages/en/report-bar.json' with { type: 'json' };
+import english from '../../../messages/en/reports.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
-import { loadedSoon } from '../../platform/loaded-on-use.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { inPool } from '../../shell/dialogs.tsx';
 import type { Feature } from '../../shell/feature.ts';
 import { Button } from '../../ui/button.tsx';
-import { dialogOnUse, onUse } from '../../ui/on-use.tsx';
+import { ReportsDialog } from './reports-dialog.tsx';
+import { UnconfirmedBar } from './unconfirmed-bar.tsx';
+import { UnconfirmedDialog } from './unconfirmed-dialog.tsx';
 import './reports-bar.css';
 
-const t = texts('report-bar', english);
-
-const ReportsDialog = dialogOnUse(async () => (await import('./reports-dialog.tsx')).ReportsDialog);
-const UnconfirmedBar = onUse(
-  loadedSoon(async () => (await import('./unconfirmed-bar.tsx')).UnconfirmedBar),
-  () => null,
-);
-const UnconfirmedDialog = dialogOnUse(
-  async () => (await import('./unconfirmed-dialog.tsx')).UnconfirmedDialog,
-);
+const t = texts('reports', english);
 
 export const moderation: Feature = {
   dialogs: { reports: inPool(ReportsDialog), unconfirmed: inPool(UnconfirmedDialog) },

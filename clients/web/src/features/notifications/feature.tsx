@@ -13,18 +13,14 @@ import type { DialogProps, Feature } from '../../shell/feature.ts';
 import { isFullDevice } from '../../shell/rights.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
-import { dialogOnUse } from '../../ui/on-use.tsx';
 import { SelectField } from '../../ui/select-field.tsx';
 import { useAction } from '../../ui/use-action.ts';
+import { NotificationsDialog } from './notifications-dialog.tsx';
 import { Notifier } from './notifier.tsx';
 import { setSetting, turnOn, useNotificationSettings } from './settings.ts';
 import './notifications.css';
 
 const t = texts('notifications', english);
-
-const NotificationsDialog = dialogOnUse(
-  async () => (await import('./notifications-dialog.tsx')).NotificationsDialog,
-);
 
 export const notifications: Feature = {
   dialogs: { notifications: notBorrowed<DialogProps>(NotificationsDialog) },

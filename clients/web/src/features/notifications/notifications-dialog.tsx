@@ -1,6 +1,6 @@
 import { notifiesWithoutWindow } from '@rockpool/client-core/news';
 import type { QuietHours } from '@rockpool/protocol/push';
-import english from '../../../messages/en/notifications-dialog.json' with { type: 'json' };
+import english from '../../../messages/en/notifications.json' with { type: 'json' };
 import trayEnglish from '../../../messages/en/tray.json' with { type: 'json' };
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import { texts } from '../../platform/language/texts.ts';
@@ -15,7 +15,7 @@ import { useAction } from '../../ui/use-action.ts';
 import { setSetting, turnOn, useNotificationSettings, useSetting } from './settings.ts';
 import './notifications.css';
 
-const t = texts('notifications-dialog', english);
+const t = texts('notifications', english);
 const inWindow = texts('tray', trayEnglish);
 
 const NIGHT: QuietHours = { from: 22 * 60, to: 7 * 60 };

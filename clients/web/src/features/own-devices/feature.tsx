@@ -5,16 +5,12 @@ import { openDialog } from '../../platform/place/use-place.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { atEnd, type Feature } from '../../shell/feature.ts';
 import { Button } from '../../ui/button.tsx';
-import { partOnUse } from '../../ui/on-use.tsx';
 import { useSettled } from '../../ui/use-settled.ts';
 import { InWebClient } from '../window/window-notes.tsx';
 import { firstSyncInWords } from './first-sync-words.ts';
+import { OwnPoolDetails } from './own-pool-details.tsx';
 import { t } from './texts.ts';
 import './own-pool.css';
-
-const OwnPoolDetails = partOnUse(
-  async () => (await import('./own-pool-details.tsx')).OwnPoolDetails,
-);
 
 export const ownDevices: Feature = {
   pageBars: [atEnd(FirstSyncNote)],

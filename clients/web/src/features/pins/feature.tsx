@@ -22,13 +22,11 @@ import { namesInWords, notSeenBy } from '../../shell/message/people-in-words.ts'
 import { mayModerate } from '../../shell/rights.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { fileName } from '../../ui/file-name.ts';
-import { dialogOnUse } from '../../ui/on-use.tsx';
+import { MarkedDialog } from './marked-dialog.tsx';
 import { isImportant, marksOf } from './marks.ts';
 import './marked.css';
 
 const t = texts('pins', english);
-
-const MarkedDialog = dialogOnUse(async () => (await import('./marked-dialog.tsx')).MarkedDialog);
 
 export const pins: Feature = {
   dialogs: { marked: inPool(MarkedDialog) },

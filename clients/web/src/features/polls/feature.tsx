@@ -9,12 +9,10 @@ import type { ComposerProps, Feature, PopupProps } from '../../shell/feature.ts'
 import { ConfirmAtMessage } from '../../shell/message/action-menu.tsx';
 import { hasAllFeatures, type Message, maySend, mayWrite } from '../../shell/rights.ts';
 import { IconButton } from '../../ui/button.tsx';
-import { dialogOnUse, partOnUse } from '../../ui/on-use.tsx';
+import { AskDialog } from './ask-dialog.tsx';
+import { PollCard } from './poll-card.tsx';
 import { t } from './texts.ts';
 import './polls.css';
-
-const AskDialog = dialogOnUse(async () => (await import('./ask-dialog.tsx')).AskDialog);
-const PollCard = partOnUse(async () => (await import('./poll-card.tsx')).PollCard);
 
 export const polls: Feature = {
   dialogs: {

@@ -4,30 +4,16 @@ import { useDialog } from '../../platform/place/use-place.ts';
 import { useView } from '../../platform/services.ts';
 import { inSharedPool, notBorrowed } from '../../shell/dialogs.tsx';
 import { atEnd, type DialogProps, type Feature, type PoolProps } from '../../shell/feature.ts';
-import { dialogOnUse, partOnUse } from '../../ui/on-use.tsx';
 import { CreatePoolDialog, NoPools } from './create-pool.tsx';
+import { InviteDialog } from './invites/invite-dialog.tsx';
 import { useMadeInvite } from './invites/use-made-invite.ts';
 import { JoinInvitedPool } from './join-invited-pool.tsx';
+import { IgnoredPeople } from './members/ignored-people.tsx';
+import { LeaveDialog } from './members/leave-dialog.tsx';
+import { MemberDialog } from './members/member-dialog.tsx';
 import { MemberList, MembershipButtons } from './members/member-list.tsx';
-
-const RenamePoolDialog = dialogOnUse(
-  async () => (await import('./rename-pool-dialog.tsx')).RenamePoolDialog,
-);
-const SettingsDialog = dialogOnUse(
-  async () => (await import('./rules/settings-dialog.tsx')).SettingsDialog,
-);
-const LeaveDialog = dialogOnUse(
-  async () => (await import('./members/leave-dialog.tsx')).LeaveDialog,
-);
-const MemberDialog = dialogOnUse(
-  async () => (await import('./members/member-dialog.tsx')).MemberDialog,
-);
-const InviteDialog = dialogOnUse(
-  async () => (await import('./invites/invite-dialog.tsx')).InviteDialog,
-);
-const IgnoredPeople = partOnUse(
-  async () => (await import('./members/ignored-people.tsx')).IgnoredPeople,
-);
+import { RenamePoolDialog } from './rename-pool-dialog.tsx';
+import { SettingsDialog } from './rules/settings-dialog.tsx';
 
 export const pools: Feature = {
   dialogs: {

@@ -1,9 +1,7 @@
 import { useEffect } from 'react';
 import { openPool } from '../../platform/place/use-place.ts';
 import { useServices, useView } from '../../platform/services.ts';
-import { dialogOnUse } from '../../ui/on-use.tsx';
-
-const ArrivalDialog = dialogOnUse(async () => (await import('./arrival-dialog.tsx')).ArrivalDialog);
+import { ArrivalDialog } from './arrival-dialog.tsx';
 
 /** Acts on the link that a signed-in person has opened: a member is taken to the pool, and others get a dialog. */
 export function JoinInvitedPool() {

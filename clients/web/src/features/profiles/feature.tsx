@@ -2,10 +2,8 @@
 
 import { inSharedPool } from '../../shell/dialogs.tsx';
 import type { Feature } from '../../shell/feature.ts';
-import { dialogOnUse } from '../../ui/on-use.tsx';
-
-const ProfileDialog = dialogOnUse(async () => (await import('./profile-dialog.tsx')).ProfileDialog);
-const AliasDialog = dialogOnUse(async () => (await import('./alias-dialog.tsx')).AliasDialog);
+import { AliasDialog } from './alias-dialog.tsx';
+import { ProfileDialog } from './profile-dialog.tsx';
 
 export const profiles: Feature = {
   dialogs: {

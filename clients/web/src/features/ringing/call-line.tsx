@@ -8,7 +8,7 @@ import { useMessageContext } from '../../shell/message/message-context.ts';
 import { beginningOf } from '../../shell/message/quote.tsx';
 import { maySend, mayWrite } from '../../shell/rights.ts';
 import { Button } from '../../ui/button.tsx';
-import { enterCall } from '../calls/feature.tsx';
+import { joinCall } from '../calls/calling.ts';
 import { t } from './texts.ts';
 import './ringing.css';
 
@@ -32,7 +32,7 @@ function CallBack({ isMine, tabIndex }: { readonly isMine: boolean; readonly tab
   const { pool } = usePool(useMessageContext().poolId);
   if (pool === undefined || pool.callers || !mayWrite(pool) || !maySend(pool)) return null;
   return (
-    <Button look="quiet" tabIndex={tabIndex} onClick={() => enterCall(rockpool, pool.id)}>
+    <Button look="quiet" tabIndex={tabIndex} onClick={() => joinCall(rockpool, pool.id)}>
       {t(isMine ? 'callAgain' : 'callBack')}
     </Button>
   );

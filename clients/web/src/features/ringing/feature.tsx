@@ -1,17 +1,10 @@
 // Calls that ring, and the line that each leaves in the conversation.
 
-import { loadedSoon } from '../../platform/loaded-on-use.ts';
 import { useView } from '../../platform/services.ts';
 import type { Feature } from '../../shell/feature.ts';
-import { onUse, partOnUse } from '../../ui/on-use.tsx';
-
-const load = () => import('./parts.ts');
-const IncomingCall = onUse(
-  loadedSoon(async () => (await load()).IncomingCall),
-  () => null,
-);
-const OwnCall = partOnUse(async () => (await load()).OwnCall);
-const CallLine = partOnUse(async () => (await load()).CallLine);
+import { CallLine } from './call-line.tsx';
+import { IncomingCall } from './incoming-call.tsx';
+import { OwnCall } from './own-call.tsx';
 
 export const ringing: Feature = {
   pageParts: [Ringer],

@@ -13,7 +13,7 @@ import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { poolName } from '../../ui/pool-name.ts';
 import { useAction } from '../../ui/use-action.ts';
-import { enterCall } from '../calls/feature.tsx';
+import { joinCall } from '../calls/calling.ts';
 import { t } from './texts.ts';
 import { useChosenTab } from './use-chosen-tab.ts';
 import { useTone } from './use-tone.ts';
@@ -48,7 +48,7 @@ function Ringing(props: {
   const accept = (hasCamera: boolean) => {
     onClose();
     openPool(pool.id);
-    enterCall(rockpool, pool.id, { isAnswer: true, hasCamera });
+    joinCall(rockpool, pool.id, { isAnswer: true, hasCamera });
   };
   const decline = () => run(() => rockpool.declineCall(pool.id, call.entryId));
   // No button gets the focus, because the next key of somebody who is typing would press it.

@@ -1,17 +1,12 @@
 // Finding messages by their words or their day.
 
 import { Search } from 'lucide-react';
-import english from '../../../messages/en/search-buttons.json' with { type: 'json' };
-import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import type { Feature } from '../../shell/feature.ts';
 import { IconButton } from '../../ui/button.tsx';
-import { dialogOnUse } from '../../ui/on-use.tsx';
-
-const t = texts('search-buttons', english);
-
-const SearchDialog = dialogOnUse(async () => (await import('./search-dialog.tsx')).SearchDialog);
-const DateDialog = dialogOnUse(async () => (await import('./date-dialog.tsx')).DateDialog);
+import { DateDialog } from './date-dialog.tsx';
+import { SearchDialog } from './search-dialog.tsx';
+import { t } from './texts.ts';
 
 export const search: Feature = {
   dialogs: {

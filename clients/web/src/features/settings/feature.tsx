@@ -2,11 +2,7 @@
 
 import { SETTINGS_DIALOG } from '../../shell/dialogs.tsx';
 import type { Feature } from '../../shell/feature.ts';
-import { dialogOnUse } from '../../ui/on-use.tsx';
-
-const SettingsScreen = dialogOnUse(
-  async () => (await import('./settings-screen.tsx')).SettingsScreen,
-);
+import { SettingsScreen } from './settings-screen.tsx';
 
 export const settings: Feature = {
   dialogs: { [SETTINGS_DIALOG]: SettingsScreen },

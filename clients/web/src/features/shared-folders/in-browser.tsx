@@ -9,7 +9,7 @@ import { openDialog } from '../../platform/place/use-place.ts';
 import type { DialogProps, PoolProps } from '../../shell/feature.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
-import './styles.ts';
+import './shared-folders.css';
 
 const t = texts('shared-folders-app', english);
 

@@ -12,7 +12,7 @@ import { ShareDialog } from './share-and-join.tsx';
 import { t } from './texts.ts';
 import { useFolders, useFollowFolders } from './use-agent.tsx';
 import { facts, stateInWords } from './words.ts';
-import './styles.ts';
+import './shared-folders.css';
 
 const open = (id: string) => openDialog(`shared-folders/${id}`);
 

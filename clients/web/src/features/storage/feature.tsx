@@ -4,12 +4,10 @@ import { HardDrive } from 'lucide-react';
 import english from '../../../messages/en/storage.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 import type { Feature } from '../../shell/feature.ts';
-import { dialogOnUse } from '../../ui/on-use.tsx';
 import { PoolLimit } from './pool-limit.tsx';
+import { StorageDialog } from './storage-dialog.tsx';
 
 const t = texts('storage', english);
-
-const StorageDialog = dialogOnUse(async () => (await import('./storage-dialog.tsx')).StorageDialog);
 
 export const storage: Feature = {
   dialogs: { storage: StorageDialog },

@@ -1,6 +1,6 @@
 import type { FileSettings, Id, PoolView, StorageView } from '@rockpool/client-core';
 import { useState } from 'react';
-import english from '../../../messages/en/storage-dialog.json' with { type: 'json' };
+import english from '../../../messages/en/storage.json' with { type: 'json' };
 import { networkConnection } from '../../platform/adapters/network.ts';
 import { texts } from '../../platform/language/texts.ts';
 import { useServices } from '../../platform/services.ts';
@@ -16,7 +16,7 @@ import { LinkList, useFileLinks } from '../file-links/link-list.tsx';
 import { askOptions, cacheOptions, useStorage } from './pool-limit.tsx';
 import './storage.css';
 
-const t = texts('storage-dialog', english);
+const t = texts('storage', english);
 
 const REFRESH_MS = 2_000;
 /** What one click frees at most. */

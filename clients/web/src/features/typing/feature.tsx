@@ -3,9 +3,9 @@
 import type { PoolView } from '@rockpool/client-core';
 import type { Feature, PoolProps } from '../../shell/feature.ts';
 import { shownName } from '../../ui/distinct-name.ts';
-import { partOnUse } from '../../ui/on-use.tsx';
 import { listInWords } from '../../ui/words.ts';
 import { t } from './texts.ts';
+import { TypingSwitch } from './typing-switch.tsx';
 import './typing.css';
 
 const NAMED_MAX = 2;
@@ -13,7 +13,7 @@ const NAMED_MAX = 2;
 export const typing: Feature = {
   railLines: [typingInWords],
   listParts: [TypingLine],
-  privacySettings: [partOnUse(async () => (await import('./typing-switch.tsx')).TypingSwitch)],
+  privacySettings: [TypingSwitch],
 };
 
 /** It is no live region, because it would interrupt a screen reader at each pause of each writer. */

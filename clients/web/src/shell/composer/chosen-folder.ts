@@ -5,9 +5,9 @@ import {
   type FileSource,
   FOLDER_ENTRIES_MAX,
   type FolderMember,
+  packFolder,
 } from '@rockpool/client-core';
 import { toCleanLine, utf8 } from '@rockpool/protocol';
-import { loadedSoon } from '../../platform/loaded-on-use.ts';
 import { fileToSend } from '../location/photo-location.ts';
 import { t } from './texts.ts';
 
@@ -31,7 +31,6 @@ class Unreadable extends Error {
 export type List = (add: (found: Found) => void) => Promise<void>;
 
 const TELL_MS = 100;
-const packing = loadedSoon(() => import('./pack-folder.ts'));
 
 export class ChosenFolder {
   readonly key = crypto.randomUUID();
@@ -86,7 +85,7 @@ export class ChosenFolder {
     const nowMs = Date.now();
     const newestMs = sorted.reduce((ms, { file }) => Math.max(ms, file?.lastModified ?? 0), 0);
     const times = folderTimes(sorted);
-    return (await packing.load()).packFolder(
+    return packFolder(
       this.name,
       sorted.map((found) => this.#memberOf(found, times.get(found.path) ?? (newestMs || nowMs))),
     );

@@ -12,20 +12,20 @@ import {
   useRef,
   useState,
 } from 'react';
+import { chooseThroughAgent } from '../../platform/adapters/agent-files.ts';
 import { canPickHandles, pickFiles } from '../../platform/adapters/file-handles.ts';
-import { loadedSoon } from '../../platform/loaded-on-use.ts';
 import { places } from '../../platform/place/use-place.ts';
 import { useServices } from '../../platform/services.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
 import { Failure } from '../../ui/failure.tsx';
-import { onUse, partOnUse } from '../../ui/on-use.tsx';
 import { Popup } from '../../ui/popup.tsx';
 import { isTouchScreen } from '../../ui/touch.ts';
 import { focusFirstOf, isFocusLost } from '../focus.ts';
 import { EmojiGrid } from '../message/emoji-grid.tsx';
 import { mayWrite } from '../rights.ts';
 import { drawAll, useSlots } from '../slots.ts';
+import { Attachments } from './attachments.tsx';
 import {
   EditNote,
   OnlyOwnersWrite,
@@ -37,6 +37,7 @@ import {
 import type { Draft } from './draft.ts';
 import { FolderButton } from './folder-button.tsx';
 import type { Outbox } from './outbox.ts';
+import { OutgoingList } from './outgoing-list.tsx';
 import { t } from './texts.ts';
 import { pastedFiles, type Transferred } from './transferred-files.ts';
 import { type Sending, useSending } from './use-sending.ts';
@@ -52,17 +53,6 @@ const INPUT_METHOD_KEY_CODE = 229;
 
 /** Without `autocomplete="off"`, the browser saves the text with its open tabs, even if this page encrypts drafts. */
 const NOT_IN_BROWSER_FILES = 'off';
-
-const Attachments = partOnUse(async () => (await import('./attachments.tsx')).Attachments);
-
-/** Without its code, the person still learns that sending has failed. */
-const OutgoingList = onUse(
-  loadedSoon(async () => (await import('./outgoing-list.tsx')).OutgoingList),
-  ({ items, hasFailed }) => {
-    const error = hasFailed && items.find((item) => item.error)?.error;
-    return error && <Failure error={error} />;
-  },
-);
 
 interface FieldProps {
   readonly pool: PoolView;
@@ -309,7 +299,6 @@ function FileButton(
   const pick = async () => {
     if (props.accept !== undefined || isTouchScreen()) return undefined;
     if (askAgent === undefined) return canPickHandles() ? pickFiles() : undefined;
-    const { chooseThroughAgent } = await import('../../platform/adapters/agent-files.ts');
     return chooseThroughAgent(askAgent, props.label);
   };
   const choose = async () => {

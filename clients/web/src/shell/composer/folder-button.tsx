@@ -3,6 +3,7 @@ import { useRef, useSyncExternalStore } from 'react';
 import { useServices } from '../../platform/services.ts';
 import { IconButton } from '../../ui/button.tsx';
 import { bytesInWords } from '../../ui/words.ts';
+import { chooseFolderThroughAgent } from './agent-folder.ts';
 import { type ChosenFolder, inputFolder, pickedFolder } from './chosen-folder.ts';
 import { pickFolder } from './pick-folder.ts';
 import { t } from './texts.ts';
@@ -17,7 +18,6 @@ export function FolderButton(props: {
   const { askAgent } = useServices();
   const choose = async () => {
     if (askAgent !== undefined) {
-      const { chooseFolderThroughAgent } = await import('./agent-folder.ts');
       if (await chooseFolderThroughAgent(askAgent, props.onChosen)) return;
     }
     // Unlike an input, this way gives empty folders too.

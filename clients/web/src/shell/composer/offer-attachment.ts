@@ -4,18 +4,16 @@ import type { ActionResult, FileOffer, FilePreview, FileSource } from '@rockpool
 import { handleOf } from '../../platform/adapters/file-handles.ts';
 import { fileSource } from '../../platform/adapters/file-source.ts';
 import { LINKED_BYTES_MIN, type Original } from '../../platform/adapters/linked-blobs.ts';
-import { loadedSoon } from '../../platform/loaded-on-use.ts';
 import { logged } from '../../platform/log.ts';
 import { askAboutLocation } from '../location/open-questions.ts';
 import { fileToSend, keepsLocation, unsureAmong } from '../location/photo-location.ts';
+import { previewOf, smallerPhoto } from '../pictures/prepare.ts';
 import { described, isPicture, recordedVoices } from '../pictures/preview-kind.ts';
 import { ChosenFolder } from './chosen-folder.ts';
 
 export type Attachment = File | ChosenFolder;
 
 const PROGRESS_MS = 250;
-
-const preparing = loadedSoon(() => import('../pictures/prepare.ts'));
 
 /** Never rejects: a file that cannot be drawn is sent as it is, without a preview. */
 export async function prepared(
@@ -25,7 +23,6 @@ export async function prepared(
   if (!(chosen instanceof File) || !(isPicture(described(chosen)) || recordedVoices.has(chosen)))
     return { file: chosen };
   const prepare = async () => {
-    const { previewOf, smallerPhoto } = await preparing.load();
     // A smaller photo has no location.
     const file = isSmaller && !keepsLocation.has(chosen) ? await smallerPhoto(chosen) : chosen;
     return { file, preview: await previewOf(file) };

@@ -3,8 +3,8 @@
 
 import { Turns } from '@rockpool/client-core/turns';
 import { chosenOf } from '../../platform/adapters/file-source.ts';
-import { loadedSoon } from '../../platform/loaded-on-use.ts';
 import { log } from '../../platform/log.ts';
+import { eraseLocation } from './erase-location.ts';
 
 export interface LocationFinding {
   /** The same file, unless a location was removed. */
@@ -16,9 +16,6 @@ export interface LocationFinding {
 /** A name or type never decides what is changed. It only tells that an unknown content is meant as a photo. */
 const PHOTO_NAME = /\.(jpe?g|jxl|hei[cf]|hif|avif|webp|png|tiff?|dng|raw)$/i;
 const PHOTO_TYPE = /^image\/(?!svg)/;
-
-/** If this code cannot be loaded, the person is asked about each file. */
-const eraser = loadedSoon(async () => (await import('./erase-location.ts')).eraseLocation);
 
 /** The photos whose location the person wants to send. */
 export const keepsLocation = new WeakSet<File>();
@@ -52,7 +49,7 @@ export async function unsureAmong(files: readonly File[]): Promise<readonly File
 async function examine(file: File): Promise<LocationFinding> {
   const { name, type, lastModified } = file;
   try {
-    const { kind, erased, doubt } = await (await eraser.load())(file);
+    const { kind, erased, doubt } = await eraseLocation(file);
     if (kind === 'video') return { withoutLocation: file, rest: erased ? 'video' : 'nothing' };
     // The agent reads this file from the disk itself, so the page cannot remove its location, and the person must be asked.
     if (erased && chosenOf(file)) return { withoutLocation: file, rest: 'unsure' };

@@ -1,7 +1,5 @@
 import type { PoolView } from '@rockpool/client-core';
 import { useState } from 'react';
-import english from '../../../../messages/en/member-dialogs.json' with { type: 'json' };
-import { texts } from '../../../platform/language/texts.ts';
 import { useServices } from '../../../platform/services.ts';
 import { isOnlyOwner } from '../../../shell/rights.ts';
 import { Button } from '../../../ui/button.tsx';
@@ -11,8 +9,7 @@ import { poolName } from '../../../ui/pool-name.ts';
 import { SelectField } from '../../../ui/select-field.tsx';
 import { useAction } from '../../../ui/use-action.ts';
 import { UnsentCaution } from '../../account/unsent-caution.tsx';
-
-const t = texts('member-dialogs', english);
+import { t } from './texts.ts';
 
 /** Leaves a pool. The only owner first chooses another one. */
 export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: () => void }) {

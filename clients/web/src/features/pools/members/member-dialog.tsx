@@ -1,7 +1,5 @@
 import type { MemberView, PoolView } from '@rockpool/client-core';
 import { useState } from 'react';
-import english from '../../../../messages/en/member-dialogs.json' with { type: 'json' };
-import { texts } from '../../../platform/language/texts.ts';
 import { useServices } from '../../../platform/services.ts';
 import { Avatar } from '../../../ui/avatar.tsx';
 import { Button } from '../../../ui/button.tsx';
@@ -14,10 +12,8 @@ import { withCommas } from '../../../ui/words.ts';
 import { alwaysOnInWords } from '../../always-on/keepers.ts';
 import { IgnorePerson } from './ignored-people.tsx';
 import { updateFirst } from './older-versions.ts';
-import { presenceInWords } from './texts.ts';
+import { presenceInWords, t } from './texts.ts';
 import '../../../shell/details.css';
-
-const t = texts('member-dialogs', english);
 
 /** What this person can change about a member. */
 export function MemberDialog(props: {
