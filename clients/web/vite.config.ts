@@ -4,13 +4,14 @@ import { brotliCompressSync, gzipSync } from 'node:zlib';
 import react from '@vitejs/plugin-react';
 import { defineConfig, type Plugin } from 'vite';
 import { CHUNK_GROUPS } from './plugins/chunks.ts';
+import { pageLicenses } from './plugins/licenses.ts';
 import { messages } from './plugins/messages.ts';
 import { BUILD_TARGET, tooOldPage } from './plugins/oldest-browsers.ts';
 import { pdfCmaps } from './plugins/pdf-cmaps.ts';
 import { serviceWorker } from './plugins/service-worker.ts';
 
 /** Files that browsers load; source maps are only for developers. */
-const COMPRESSED = /\.(css|html|js|mjs|svg|wasm|webmanifest)$/;
+const COMPRESSED = /\.(css|html|js|mjs|svg|txt|wasm|webmanifest)$/;
 /** Brotli would add ten seconds to each build. */
 const GZIP_ONLY = /\.(mjs|wasm)$/;
 
@@ -49,6 +50,8 @@ function nameVersion(): Plugin {
   };
 }
 
+const licenses = pageLicenses();
+
 // The page has a strict Content-Security-Policy: nothing inline, nothing from other origins.
 export default defineConfig({
   plugins: [
@@ -57,7 +60,9 @@ export default defineConfig({
     nameVersion(),
     tooOldPage(),
     pdfCmaps(),
-    serviceWorker(),
+    licenses.collect,
+    serviceWorker([licenses.collect]),
+    licenses.emit,
     precompress(),
   ],
   // The test runner installs an older React in the workspace root.
@@ -73,5 +78,5 @@ export default defineConfig({
     chunkSizeWarningLimit: 1_000,
     rolldownOptions: { output: { codeSplitting: { groups: CHUNK_GROUPS } } },
   },
-  worker: { format: 'es' },
+  worker: { format: 'es', plugins: () => [licenses.collect] },
 });

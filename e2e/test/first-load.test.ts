@@ -1,5 +1,5 @@
 // What a browser loads until it shows a pool, and what happens if it cannot load a part of the page.
-import { rm } from 'node:fs/promises';
+import { readFile, rm } from 'node:fs/promises';
 import t from 'tap';
 import { accessibilityFaults } from '../kit/browser/accessibility.ts';
 import { openBrowser } from '../kit/browser/browser.ts';
@@ -93,6 +93,27 @@ t.test('a page that has been open for a moment exports without servers', async (
   await ada.page.getByRole('button', { name: /^Export \(about/ }).click();
   t.match((await download).suggestedFilename(), /^rockpool-.*\.zip$/);
   await ada.page.getByText('Everything is saved.').waitFor();
+});
+
+t.test('Settings leads to the licences of all libraries in the page', async (t) => {
+  await replaceCluster();
+  const ada = await Person.arrive(browser, 'Ada');
+  await ada.createAccount(await cluster.firstAdminLink());
+  await ada.openSetting();
+  const opened = ada.page.context().waitForEvent('page');
+  await ada.page.getByRole('link', { name: 'Open-source licences' }).click();
+  const tab = await opened;
+  await tab.waitForURL('**/licenses.txt');
+  const text = await tab.locator('pre').innerText();
+  const manifest = new URL('../../clients/web/package.json', import.meta.url);
+  const { dependencies } = JSON.parse(await readFile(manifest, 'utf8'));
+  const missing = Object.entries(dependencies).filter(
+    ([name, version]) => !name.startsWith('@rockpool/') && !text.includes(`${name} ${version} (`),
+  );
+  t.same(missing, []);
+  // These come with another library, a worker, a font and a file of WebAssembly.
+  for (const words of ['lib0 ', 'GNU LESSER GENERAL', 'SIL OPEN FONT LICENSE', 'de Louvain'])
+    t.ok(text.includes(words), words);
 });
 
 t.test('a browser that knows a former cluster can start anew', async (t) => {

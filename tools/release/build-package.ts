@@ -8,7 +8,7 @@ import { build } from 'rolldown';
 import { buildWebClient } from '../../server/src/launcher/web-build.ts';
 import { buildLibrary } from './build-library.ts';
 import { bundleOptions } from './bundle-options.ts';
-import { licensesOf } from './licenses.ts';
+import { licensesOf } from '../../clients/web/plugins/licenses.ts';
 
 interface Manifest {
   readonly name: string;
@@ -31,11 +31,8 @@ const external = Object.keys({ ...dependencies, ...optionalDependencies });
 await buildLibrary(DIST, external);
 const { output } = await build(bundleOptions(DIST, external));
 const modules = output.flatMap((chunk) => (chunk.type === 'chunk' ? chunk.moduleIds : []));
-// The web client contains files of these as they are.
-const copied = ['@fontsource-variable/inter', 'libheif-js', 'pdfjs-dist'].map((it) =>
-  join(ROOT, 'node_modules', it),
-);
-writeFileSync(join(DIST, 'LICENSES.txt'), licensesOf([...modules, ...copied]));
+const ofPage = readFileSync(join(ROOT, 'clients', 'web', 'dist', 'licenses.txt'), 'utf8');
+writeFileSync(join(DIST, 'LICENSES.txt'), licensesOf(modules, ofPage));
 
 const installed = { name, version, license, bin, engines, dependencies, optionalDependencies };
 writeLock(join(DIST, 'package'), installed);

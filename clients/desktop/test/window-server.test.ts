@@ -30,6 +30,7 @@ const webDirectory = `${t.testdir({
   web: {
     'index.html': '<html lang="en"><link rel="manifest" href="/manifest.webmanifest" /></html>',
     'sw.js': 'worker',
+    'licenses.txt': 'licences',
     assets: { 'first.js': 'script' },
   },
   'private.js': 'private',
@@ -72,6 +73,11 @@ async function settled<Result>(call: Promise<unknown>): Promise<Result> {
   await turnUntil(() => isDone || world.time.pass(10).then(() => isDone));
   return (await done) as Result;
 }
+
+t.test('the licences are served as text, which a browser shows', async (t) => {
+  const { headers, body } = await (await start(t)).get('/licenses.txt');
+  t.same([headers['content-type'], body], ['text/plain; charset=utf-8', 'licences']);
+});
 
 t.test('a token opens one window, whose key works for reloads', async (t) => {
   const { token, connect, hostname } = await start(t);

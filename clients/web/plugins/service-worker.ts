@@ -13,7 +13,7 @@ const PAGE = 'index.html';
 /** The decoders of PDF and HEIC and the character maps take megabytes, so only those who need them load them. */
 const NOT_CACHED = /\.(map|mjs|wasm)$|^assets\/(cmaps|too-old-texts)-|^sw-remove\.js$/;
 
-export function serviceWorker(): Plugin {
+export function serviceWorker(plugins: readonly Plugin[] = []): Plugin {
   return {
     name: 'rockpool-service-worker',
     apply: 'build',
@@ -22,7 +22,8 @@ export function serviceWorker(): Plugin {
       const page = bundle[PAGE];
       // Test pages have no service worker.
       if (page?.type !== 'asset') return;
-      const source = await bundleWorker(describeBuild(Object.values(bundle), String(page.source)));
+      const described = describeBuild(Object.values(bundle), String(page.source));
+      const source = await bundleWorker(described, plugins);
       this.emitFile({ type: 'asset', fileName: 'sw.js', source });
     },
   };
@@ -51,13 +52,13 @@ function describeBuild(outputs: readonly Rolldown.OutputBundle[string][], page: 
 }
 
 /** One classic script, because older versions of Firefox run no module as a service worker. */
-async function bundleWorker(described: Build): Promise<string> {
+async function bundleWorker(described: Build, plugins: readonly Plugin[]): Promise<string> {
   const built = (await build({
     root: ROOT,
     configFile: false,
     publicDir: false,
     logLevel: 'warn',
-    plugins: [messages()],
+    plugins: [messages(), ...plugins],
     define: { BUILD: JSON.stringify(described) },
     build: {
       write: false,

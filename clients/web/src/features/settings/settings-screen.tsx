@@ -54,6 +54,11 @@ export function SettingsScreen({ onClose }: { readonly onClose: () => void }) {
         <TranslationNote />
       )}
       <p className="dialog-section soft small">{serversInWords(view.server)}</p>
+      <p className="small">
+        <a href="/licenses.txt" target="_blank" rel="noreferrer">
+          {t('licenses')}
+        </a>
+      </p>
     </Dialog>
   );
 }
