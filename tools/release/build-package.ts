@@ -5,10 +5,10 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'rolldown';
+import { licensesOf } from '../../clients/web/plugins/licenses.ts';
 import { buildWebClient } from '../../server/src/launcher/web-build.ts';
 import { buildLibrary } from './build-library.ts';
 import { bundleOptions } from './bundle-options.ts';
-import { licensesOf } from '../../clients/web/plugins/licenses.ts';
 
 interface Manifest {
   readonly name: string;

@@ -229,7 +229,12 @@ const FOLDER_RULES: readonly FolderRule[] = [
   { path: 'bench', files: ['bench'], packages: 'any', node: true },
   {
     path: 'tools/release',
-    files: ['tools/release', 'clients/web/plugins/licenses.ts', 'server/src/launcher/web-build.ts', 'system/src/desktop'],
+    files: [
+      'tools/release',
+      'clients/web/plugins/licenses.ts',
+      'server/src/launcher/web-build.ts',
+      'system/src/desktop',
+    ],
     packages: ['rolldown', 'typescript'],
     node: true,
   },

@@ -26,12 +26,15 @@ import { fileMenu, nextStep } from './next-step.ts';
 import { ViewerDialog } from './preview/viewer-dialog.tsx';
 import { SaveFiles } from './save-files.tsx';
 import { SharedButton } from './shared/shared-button.tsx';
-import { SharedDialog } from './shared/shared-dialog.tsx';
 import { t } from './texts.ts';
 import { Transfers } from './transfers.tsx';
 import { PlayingPanel } from './voice/playing-panel.tsx';
 import { VoiceInComposer } from './voice/voice-button.tsx';
 
+// These two screens need PhotoSwipe.
+const SharedDialog = dialogOnUse(
+  async () => (await import('./shared/shared-dialog.tsx')).SharedDialog,
+);
 const AlbumViewer = dialogOnUse(async () => (await import('./albums/viewer.tsx')).AlbumViewer);
 
 type FileAct = (rockpool: Rockpool, poolId: Id, entryId: Id) => Promise<ActionResult>;

@@ -1,12 +1,10 @@
-import type { PoolView } from '@rockpool/client-core';
-import { isMoving } from '../../shell/composer/keep-open-note.tsx';
-import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
-import { useWakeLock } from '../../ui/use-wake-lock.ts';
-import type { FileEntry } from '@rockpool/client-core';
-import { isSending, KeepOpenNote } from '../../shell/composer/keep-open-note.tsx';
+import type { FileEntry, PoolView } from '@rockpool/client-core';
+import { isMoving, isSending, KeepOpenNote } from '../../shell/composer/keep-open-note.tsx';
 import { fileName } from '../../ui/file-name.ts';
 import { Phrases } from '../../ui/phrases.tsx';
 import { ProgressBar } from '../../ui/progress-bar.tsx';
+import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
+import { useWakeLock } from '../../ui/use-wake-lock.ts';
 import { bytesInWords } from '../../ui/words.ts';
 import { t } from './texts.ts';
 import { transferWords } from './transfer-words.ts';
