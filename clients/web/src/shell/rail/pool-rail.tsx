@@ -104,8 +104,8 @@ export function PoolRail(props: {
           {t('newPool')}
         </button>
       )}
-      {drawAll(railNotes, { pools: props.pools })}
       {props.bars}
+      {drawAll(railNotes, { pools: props.pools })}
       <footer className="pool-rail-foot">
         {drawAll(railFoot, {})}
         <div className="pool-rail-me">
