@@ -2,8 +2,8 @@
 
 import { Turns } from '@rockpool/client-core/turns';
 import { trustedWorkerUrl } from '../../platform/adapters/trusted-types.ts';
+import { logged } from '../../platform/log.ts';
 import { IMAGE_PIXELS_MAX, type ImageFault, imageFault } from '../../ui/shown-images.ts';
-import workerUrl from './heic-worker.ts?worker&url';
 
 const CONVERSION_MS_MAX = 60_000;
 
@@ -19,7 +19,10 @@ export async function displayable(image: Blob): Promise<Blob | ImageFault> {
 
 /** Each image gets a new worker. Ending the worker frees its memory, and stops it if a damaged file makes it hang. */
 async function convert(image: Blob): Promise<Blob | ImageFault> {
-  const worker = new Worker(trustedWorkerUrl(workerUrl), { type: 'module' });
+  // Only the bundler can resolve this import, and tests load this file without it.
+  const url = await import('./heic-worker.ts?worker&url').catch(logged('libheif was not loaded.'));
+  if (!url) return 'unreadable';
+  const worker = new Worker(trustedWorkerUrl(url.default), { type: 'module' });
   const { promise, resolve } = Promise.withResolvers<Blob | ImageFault>();
   const timer = setTimeout(() => resolve('unreadable'), CONVERSION_MS_MAX);
   worker.onmessage = ({ data }) => resolve(data);
