@@ -104,7 +104,7 @@ t.test('Settings leads to the licences of all libraries in the page', async (t) 
   await ada.page.getByRole('link', { name: 'Open-source licences' }).click();
   const tab = await opened;
   await tab.waitForURL('**/licenses.txt');
-  const text = await tab.locator('pre').innerText();
+  const text = (await tab.locator('pre').textContent())!;
   const manifest = new URL('../../clients/web/package.json', import.meta.url);
   const { dependencies } = JSON.parse(await readFile(manifest, 'utf8'));
   const missing = Object.entries(dependencies).filter(

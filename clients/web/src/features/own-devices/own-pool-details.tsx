@@ -82,7 +82,7 @@ const TRANSFERS_SHOWN = 20;
 const REFRESH_MS = 2_000;
 
 /** The files that the person's devices have sent and received in all pools. */
-export function TransferHistory() {
+function TransferHistory() {
   const { rockpool } = useServices();
   const { me, pools, ownPool } = useView();
   const [transfers, setTransfers] = useState(() => rockpool.transfers());

@@ -188,7 +188,7 @@ function moveAmongHits(event: KeyboardEvent<HTMLElement>): void {
   stops[at + (isDown ? 1 : -1)]?.focus();
 }
 
-export function SearchFilters(props: {
+function SearchFilters(props: {
   /** These pools are searched. */
   readonly pools: readonly PoolView[];
   readonly result: SearchResult | undefined;
@@ -250,7 +250,7 @@ interface Answer {
 }
 
 /** Repeats the search: quickly until all stored messages are read, and then with long pauses. */
-export function useSearch(query: SearchQuery) {
+function useSearch(query: SearchQuery) {
   const { rockpool } = useServices();
   const [answer, setAnswer] = useState<Answer>();
   const [isSlow, setIsSlow] = useState(false);

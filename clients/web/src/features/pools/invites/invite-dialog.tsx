@@ -173,7 +173,7 @@ function LocalLinkCaution() {
 }
 
 /** The invites of a pool that can still be used, whoever made them. */
-export function OpenInvites({ pool }: { readonly pool: PoolView }) {
+function OpenInvites({ pool }: { readonly pool: PoolView }) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
   if (pool.invites.length === 0) return null;
