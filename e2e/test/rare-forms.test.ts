@@ -3,25 +3,32 @@ import { X509Certificate } from 'node:crypto';
 import { type BigIntStats, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseEnv } from 'node:util';
-import { brotliDecompressSync } from 'node:zlib';
-import { reopen, stopAll, TestWorld } from '@rockpool/client-core/testing';
+import { reopen, stopAll, TestWorld, textsOf } from '@rockpool/client-core/testing';
 import { toHex } from '@rockpool/protocol';
 import { readConfig } from '@rockpool/server';
 import t from 'tap';
 import { readAlwaysOn } from '../../cli/src/always-on-options.ts';
 import { serviceOf } from '../../cli/src/service/services.ts';
 import { stateOf } from '../../cli/src/service/unit-file.ts';
+import { isLeft } from '../../clients/core/testing/apart.ts';
+import { LostOriginals } from '../../clients/desktop/src/features/files/lost-originals.ts';
 import { OwnReceiver } from '../../clients/desktop/src/features/nearby/own-receiver.ts';
+import { FormerVersions } from '../../clients/desktop/src/features/shared-folders/former-versions.ts';
+import { Rows } from '../../clients/desktop/src/features/shared-folders/rows.ts';
 import { InPlaceOriginals } from '../../clients/desktop/src/platform/adapters/in-place-originals.ts';
 import { openMasterKey } from '../../clients/desktop/src/platform/adapters/master-key.ts';
 import { decodeOriginal, stampOf } from '../../clients/desktop/src/platform/originals/original.ts';
 import { OwnMedia } from '../../clients/web/src/features/calls/own-media.ts';
 import { chosenLanguage } from '../../clients/web/src/platform/language/choice.ts';
 import { LevelHold } from '../../cluster/src/node/level-hold.ts';
+import { collectedChains, overruledLinks } from '../../server/src/directory/grace-queries.ts';
+import { prefixOf } from '../../server/src/directory/keys.ts';
+import { pairingTries, pendingAccount, userState } from '../../server/src/directory/queries.ts';
+import { outboxRow } from '../../server/src/directory/rows.ts';
 import { readLauncherFile } from '../../server/src/launcher/launcher-file.ts';
 import { phoneCertificate } from '../../server/src/launcher/phone-certificate.ts';
+import { RestoredCluster } from '../../server/test/directory/restored-cluster.ts';
 import * as rare from '../kit/released/rare-forms.ts';
-import { FIRST_RELEASE, RELEASED, ReleasedData } from '../kit/released/released-data.ts';
 
 const bytes = (hex = '') => new Uint8Array(Buffer.from(hex, 'hex'));
 rare.fakeNearbyNetwork();
@@ -62,15 +69,17 @@ async function open(kept: rare.KeptDevice, world = worldOf(kept.cluster)) {
   return Object.assign(client, { device });
 }
 
-for (const commit of ReleasedData.commits().filter((name) => name !== FIRST_RELEASE)) {
-  const packed = readFileSync(join(RELEASED, commit, rare.RARE_FILE));
-  const forms: rare.RareForms = JSON.parse(brotliDecompressSync(packed).toString());
+function openAlone(kept: rare.KeptDevice) {
+  const world = worldOf(kept.cluster);
+  world.cluster.stopAll();
+  return open(kept, world);
+}
+
+for (const [commit, forms] of rare.rareSamples()) {
   const { ben, renewing, renewed, replacing, last, everyday } = forms.devices;
 
   t.test(`${commit}: choices, a report and two histories are known without a server`, async (t) => {
-    const world = worldOf(last.cluster);
-    world.cluster.stopAll();
-    const a = await open(last, world);
+    const a = await openAlone(last);
     t.has(a.view.me, { hidesAddress: true, quietHours: rare.QUIET_HOURS });
     const ignored = Object.values(a.pool.ignored ?? {}).map(({ name, how }) => `${name} ${how}`);
     t.same(ignored.sort(), ['Ben muted', 'Cem blocked']);
@@ -138,6 +147,91 @@ for (const commit of ReleasedData.commits().filter((name) => name !== FIRST_RELE
         await b.stop();
       },
     );
+  }
+
+  const { later, directory } = forms;
+  if (later !== undefined) {
+    t.test(`${commit}: a poll, notes, rulings and the order of arrival stay`, async (t) => {
+      const b = await openAlone(later.ruled);
+      const [poll, hello] = b.pool.entries.filter(({ kind }) => kind === 'text');
+      t.has(poll, {
+        author: { name: rare.LONG_NAME },
+        poll: { isClosed: true, options: [{ isMine: false }, { text: 'Friday', isMine: true }] },
+      });
+      t.has(hello, { text: 'hello', mentions: [b.view.me?.userId] });
+      t.same(b.texts.slice(-5), ['early', 'from the tablet', 'confirmed', 'kept', 'confirmed']);
+      t.notOk(b.pool.entries.some((it) => it.kind === 'text' && it.isUnconfirmed));
+      const [wave = 0, early = Infinity] = b.pool.entries
+        .filter(({ kind }) => kind === 'text')
+        .slice(-6)
+        .map((it) => it.timeMs);
+      t.ok(early - wave < 60_000, 'a clock that was an hour ahead does not count');
+      t.equal((await b.succeeds(b.rockpool.search({ words: 'wave 42' }))).hits.length, 1);
+      await b.stop();
+    });
+
+    t.test(
+      `${commit}: a private chat, a moved message and an agent's rare rows stay`,
+      async (t) => {
+        const b = await openAlone(later.talked);
+        const chat = b.view.pools.find((it) => it.chat);
+        t.has(chat?.chat, { state: 'open', partner: { name: rare.LONG_NAME } });
+        t.same(textsOf(chat), ['just us?', 'just us']);
+        t.same(textsOf(b.view.pools.find((it) => !it.chat)).slice(-3), [
+          'left',
+          'forgotten',
+          'moved',
+        ]);
+        t.same((await LostOriginals.load(b.device.store)).update(rare.VIEW_WITH_LOSS), []);
+        const former = new FormerVersions(new Rows(b.device.store, 'folder'));
+        await former.load();
+        t.ok(former.has('ignored', rare.IGNORED));
+        await b.stop();
+      },
+    );
+
+    t.test(`${commit}: a device still knows what it waits for`, async (t) => {
+      const invited = await openAlone(later.invited);
+      t.has(invited.pool.invitedAs, { pool: 'Reef' });
+      const fresh = await openAlone(later.fresh);
+      t.same(fresh.view.me?.firstSync?.poolIds, [fresh.pool.id]);
+      const suspended = await openAlone(later.suspended);
+      t.equal(suspended.pool.members.length, 2);
+      const behind = await openAlone(later.behind);
+      t.has(behind.pool.entries.at(-1), { text: 'beyond', reactions: [{ emoji: '👍' }] });
+      t.equal(behind.pool.missing, 2);
+      const catchingUp = await openAlone(later.catchingUp);
+      t.ok((catchingUp.pool.missing ?? 0) > 2);
+      await stopAll(invited, fresh, suspended, behind, catchingUp);
+    });
+
+    t.test(`${commit}: a device knows what it has left in the mailbox`, async (t) => {
+      const a = await openAlone(later.mailing);
+      t.ok(
+        isLeft(a, a.pool.entries.find((it) => it.kind === 'text' && it.text === 'left')?.id ?? ''),
+      );
+      const { cluster, time } = a.world;
+      cluster.mailbox.state = 'up';
+      cluster.startAll();
+      await time.pass(120_000);
+      t.same(await a.device.store.list('mailboxDrops/'), [], 'the deletion that was due is done');
+      await a.stop();
+    });
+  }
+
+  if (directory !== undefined) {
+    t.test(`${commit}: a directory goes on after its grace period`, async (t) => {
+      const cluster = Object.assign(new RestoredCluster(), { timeMs: directory.timeMs });
+      cluster.load(directory.rows);
+      t.same(await overruledLinks(cluster, 0), { links: 1, chains: 1 });
+      const outbox = await cluster.scanGroup(0, { prefix: prefixOf('outbox'), limit: 9 });
+      t.equal(outbox.map(({ value }) => outboxRow.decode(value)).length, 1);
+      const { ref } = (await collectedChains(cluster, 0).next()).value;
+      t.ok(await pendingAccount(cluster, ref));
+      t.has(await pairingTries(cluster, ref), { count: 1 });
+      t.equal(await cluster.settle(ref), 'ok');
+      t.equal((await userState(cluster, ref))?.devices.length, 2);
+    });
   }
 
   t.test(`${commit}: the page has its language and its devices for calls`, async (t) => {

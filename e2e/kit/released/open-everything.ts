@@ -4,28 +4,31 @@ import { cp, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { AgentProcess, runCommand } from '@rockpool/desktop/testing';
 import type { Browser, BrowserContext } from 'playwright-core';
+import { connect } from '../../../clients/desktop/src/connect.ts';
 import { openProfile } from '../browser/browser.ts';
 import { choosePool, hasDraft } from '../browser/web-app.ts';
 import { BoardPage } from '../live/board-page.ts';
 import { message, messageSays } from '../messages/message-actions.ts';
 import { Person } from '../person.ts';
 import { inSettings } from '../pools/pool-settings-steps.ts';
+import { eventually, WAIT_MAX_MS } from '../waiting.ts';
 import type { Answers } from './answers.ts';
 import type { ReleasedData } from './released-data.ts';
 import {
   emptyHome,
-  eventually,
   HARBOUR,
   HOME,
   NOTICES,
   outputOf,
+  PARCEL,
+  POST,
+  READER,
   repeatablePasskeySecrets,
   TEXTS,
   withNode,
 } from './sample.ts';
 import { shiftClock } from './shift-clock.ts';
 
-const POOLS_OF_ADA = 5;
 const ACCOUNTS = ['accounts', 'accounts settings'];
 
 export class Everything {
@@ -52,15 +55,16 @@ export class Everything {
     const [decrypted, key] = [this.#at('decrypted'), ['--key', this.#at('backup-key')]];
     const restore = ['restore', this.#at('backup.age'), ...key, '--data', decrypted];
     await outputOf(runCommand(restore, { rockpool }));
-    for (const directory of [plain, decrypted]) {
-      await withNode(rockpool, directory, (run) => this.#answers.compare('node', run, ACCOUNTS));
-    }
-    await withNode(rockpool, this.#at('restored'), async (run) => {
+    const comparing = [plain, decrypted].map((directory) =>
+      withNode(rockpool, directory, (run) => this.#answers.compare('node', run, ACCOUNTS)),
+    );
+    const inGrace = withNode(rockpool, this.#at('restored'), async (run) => {
       assert.match(await outputOf(run(['grace'])), /^grace period for /);
       await eventually(() => outputOf(run(['backup', this.#at('later.age')])));
       const later = await readFile(this.#at('later.age'), 'latin1');
       assert.ok(later.startsWith('age-encryption'), 'the node has lost its key for backups');
     });
+    await Promise.all([...comparing, inGrace]);
   }
 
   /** To be called before an agent starts. */
@@ -77,6 +81,12 @@ export class Everything {
       ...['folders list Papers', 'folders versions Papers'],
     ]);
     assert.equal(await outputOf(run(['files', 'save', 'trip', 'plan.txt', '-'])), TEXTS.oldPlan);
+    if (this.#data.facts.hasMailbox) {
+      const program = await connect({ data: agent.data });
+      const missed = program.events({ resume: READER }).next();
+      const { value } = await missed.finally(() => program.close());
+      assert.partialDeepStrictEqual(value, { event: 'message', text: TEXTS.letter });
+    }
     const window = await this.#personIn(await this.#browser.newContext());
     await window.open(await outputOf(run(['open', '--print'])));
     await hasDraft(window, TEXTS.windowDraft);
@@ -130,13 +140,18 @@ export class Everything {
     await choosePool(ben, HARBOUR);
     await hasDraft(ben, TEXTS.lockedDraft);
     await showsHarbour(ben);
+    if (!this.#data.facts.hasMailbox) return;
+    await choosePool(ben, POST);
+    await ben.list('Messages').getByText(TEXTS.poll).first().waitFor();
+    await ben.reads(TEXTS.letter);
+    assert.equal(await readFile(await ben.save(PARCEL.name, WAIT_MAX_MS), 'utf8'), PARCEL.content);
   }
 
   async inExportOfPage(): Promise<void> {
     await using context = await this.#browser.newContext();
     const ada = await this.#arrive(context, 'ada');
     await ada.press('Sign in with a passkey');
-    await importFrom(ada, 'Import a ZIP file', this.#at('export.zip'));
+    await this.#importFrom(ada, 'Import a ZIP file', this.#at('export.zip'));
   }
 
   async inExportOfAgent(): Promise<void> {
@@ -146,7 +161,7 @@ export class Everything {
     const code = await readFile(this.#at('paper-key'), 'utf8');
     await ada.page.getByRole('textbox', { name: 'Paper key' }).fill(code);
     await ada.press('Make a new passkey');
-    await importFrom(ada, 'Import a folder', this.#at('export'));
+    await this.#importFrom(ada, 'Import a folder', this.#at('export'));
   }
 
   async #arrive(context: BrowserContext, passkeysOf?: string): Promise<Person> {
@@ -168,19 +183,19 @@ export class Everything {
   #at(name: string): string {
     return join(this.#data.more, name);
   }
-}
 
-async function importFrom(ada: Person, field: string, path: string): Promise<void> {
-  // An import leaves out the pools that a new device has not learned of yet.
-  const pools = ada.page.locator('.pool-rail-item');
-  await pools.nth(POOLS_OF_ADA - 1).waitFor();
-  await ada.openSetting('Account');
-  await ada.press('Export or import everything');
-  await ada.page.getByLabel(field).setInputFiles(path);
-  await ada.page.getByText(/^Imported \d+ messages and \d+ files\./).waitFor();
-  await ada.page.keyboard.press('Escape');
-  await choosePool(ada, HARBOUR);
-  await showsWhatAllSee(ada);
+  async #importFrom(ada: Person, field: string, path: string): Promise<void> {
+    // An import leaves out the pools that a new device has not learned of yet.
+    const pools = ada.page.locator('.pool-rail-item');
+    await pools.nth(this.#data.facts.hasMailbox ? 5 : 4).waitFor();
+    await ada.openSetting('Account');
+    await ada.press('Export or import everything');
+    await ada.page.getByLabel(field).setInputFiles(path);
+    await ada.page.getByText(/^Imported \d+ messages and \d+ files\./).waitFor();
+    await ada.page.keyboard.press('Escape');
+    await choosePool(ada, HARBOUR);
+    await showsWhatAllSee(ada);
+  }
 }
 
 async function showsHarbour(person: Person): Promise<void> {

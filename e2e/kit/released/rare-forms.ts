@@ -1,6 +1,10 @@
 // What the writer and the test of rare.json.br agree on. Kept data contains these values, so never change one.
+
+import { globSync, readFileSync } from 'node:fs';
 import { registerHooks } from 'node:module';
-import type { Platform } from '@rockpool/client-core';
+import { basename, dirname, join } from 'node:path';
+import { brotliDecompressSync } from 'node:zlib';
+import type { ClientView, Platform } from '@rockpool/client-core';
 
 /** Bytes in hex, by name. */
 export type HexByName = Record<string, string>;
@@ -24,6 +28,13 @@ export interface RareForms {
     /** Ben's device with a preview, a forwarded file, a call, a pinned and an archived pool. b3f8dd52 had none of these. */
     everyday?: KeptDevice;
   };
+  /** The devices of a second cluster, since 08f46f77. */
+  readonly later?: Record<
+    'invited' | 'fresh' | 'talked' | 'ruled' | 'suspended' | 'catchingUp' | 'behind' | 'mailing',
+    KeptDevice
+  >;
+  /** The rows of a directory after a grace period, as `MemoryCluster` dumps them. Since 08f46f77. */
+  readonly directory?: { readonly timeMs: number; readonly rows: readonly string[] };
   readonly files: HexByName;
   readonly keyring: HexByName;
   readonly localStorage: Record<string, string>;
@@ -41,6 +52,29 @@ export const QUIET_HOURS = { from: 1320, to: 420 };
 export const CALL_DEVICES = { microphone: 'headset', camera: 'front', speaker: 'desk' };
 export const NODES = [{ name: 'a', httpPort: 81, peerPort: 82, metricsPort: 83, stunPort: 84 }];
 export const PHONE_ADDRESS = '192.0.2.1';
+
+export const LONG_NAME = `Ann ${'of the long name '.repeat(6)}`.trim();
+export const IGNORED = {
+  kind: 'file',
+  size: 1,
+  data: 'ab',
+  isExecutable: false,
+  modifiedMs: 0,
+} as const;
+
+/** The sample of each release that has one, and that of the forms which were added since. */
+export function rareSamples(): (readonly [name: string, RareForms])[] {
+  const cwd = join(import.meta.dirname, '..', '..');
+  return globSync([`released/*/${RARE_FILE}`, `unreleased/${RARE_FILE}`], { cwd }).map((path) => [
+    basename(dirname(path)),
+    JSON.parse(brotliDecompressSync(readFileSync(join(cwd, path))).toString()),
+  ]);
+}
+
+/** As much of a view as the agent needs to notice a lost original. */
+export const VIEW_WITH_LOSS = {
+  pools: [{ id: 'pool', files: [{ id: 'entry', transfer: { isOriginalLost: true } }] }],
+} as unknown as ClientView;
 
 export function fakeLocalStorage(values: Record<string, string>): void {
   const value = {

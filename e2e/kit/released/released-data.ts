@@ -1,7 +1,7 @@
 // The data that a released version has stored, in e2e/released/COMMIT. Tests open copies of it.
 import { execFile } from 'node:child_process';
-import { readdirSync } from 'node:fs';
-import { copyFile, mkdir, readFile } from 'node:fs/promises';
+import { readdirSync, readFileSync } from 'node:fs';
+import { copyFile, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
@@ -26,6 +26,8 @@ export interface ReleasedFacts {
   /** Written while the browser was closed. */
   readonly messageOfAgent: string;
   readonly files: readonly ReleasedFile[];
+  /** Since 08f46f77. The data then also has a poll, and the events of a program that resumes. */
+  readonly hasMailbox?: true;
 }
 
 interface ReleasedFile {
@@ -34,6 +36,9 @@ interface ReleasedFile {
   /** Whether `rockpool receive` has yet to save it. */
   readonly offeredToAgent: boolean;
 }
+
+const factsOf = (commit: string): ReleasedFacts =>
+  JSON.parse(readFileSync(join(RELEASED, commit, 'facts.json'), 'utf8'));
 
 export class ReleasedData {
   readonly facts: ReleasedFacts;
@@ -61,17 +66,17 @@ export class ReleasedData {
     this.clockOffsetMs = Date.parse(facts.clock) - Date.now();
   }
 
-  /** The commits whose data is kept. */
+  /** The commits whose data is kept, the newest first. */
   static commits(): readonly string[] {
     const entries = readdirSync(RELEASED, { withFileTypes: true });
-    return entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
+    const commits = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
+    return commits.sort((a, b) => factsOf(b).clock.localeCompare(factsOf(a).clock));
   }
 
   /** Copies the data of a commit to an empty directory. */
   static async unpack(commit: string, directory: string): Promise<ReleasedData> {
     const from = join(RELEASED, commit);
-    const facts: ReleasedFacts = JSON.parse(await readFile(join(from, 'facts.json'), 'utf8'));
-    const data = new ReleasedData(facts, directory);
+    const data = new ReleasedData(factsOf(commit), directory);
     await copyFile(join(from, 'backup'), data.backup);
     const later = commit === FIRST_RELEASE ? [] : (['locked', 'more'] as const);
     for (const part of ['cluster', 'agent', 'profile', ...later] as const) {

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, rm } from 'node:fs/promises';
-import { setTimeout } from 'node:timers/promises';
 import { type CommandResult, runCommand } from '@rockpool/desktop/testing';
 import { freeTcpPorts } from '@rockpool/server';
+import { eventually } from '../waiting.ts';
 
 /** Fixed, because browsers keep their data by origin. */
 export const PORT = 27480;
@@ -14,6 +14,11 @@ export const HOME = '/tmp/rockpool-released-home';
 /** The pool with all that the first release could not store. */
 export const HARBOUR = 'Harbour';
 export const NOTICES = 'Notices';
+/** Only this pool has a mailbox, which would otherwise bring a device what its own data lacks. */
+export const POST = 'Post';
+/** Two blocks. */
+export const PARCEL = { name: 'parcel.bin', content: 'kelp '.repeat(53_000) };
+export const READER = 'archivist';
 export const TEXTS = {
   question: 'Who brings the bucket?',
   answer: 'I do',
@@ -29,10 +34,9 @@ export const TEXTS = {
   onBoard: 'Low water',
   oldPlan: 'the first plan',
   plan: 'the second, better plan',
+  letter: 'left in the mailbox',
+  poll: 'Which day?',
 } as const;
-
-const WAIT_MAX_MS = 120_000;
-const POLL_MS = 250;
 
 export async function emptyHome(): Promise<void> {
   await rm(HOME, { recursive: true, force: true });
@@ -43,18 +47,6 @@ export async function outputOf(command: Promise<CommandResult>): Promise<string>
   const { code, out, errors } = await command;
   assert.equal(code, 0, errors + out);
   return out.trim();
-}
-
-/** Repeats the assertions until they hold. */
-export async function eventually(assertions: () => Promise<unknown>): Promise<void> {
-  for (const endMs = performance.now() + WAIT_MAX_MS; ; await setTimeout(POLL_MS)) {
-    try {
-      await assertions();
-      return;
-    } catch (error) {
-      if (performance.now() > endMs) throw error;
-    }
-  }
 }
 
 /** Runs a cluster of one node while `use` gives it commands. */

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { connect } from '../../../clients/desktop/src/connect.ts';
 import { choosePool } from '../browser/web-app.ts';
 import type { AgentDevice } from '../desktop/agent-device.ts';
 import { smallPicture } from '../files/picture.ts';
@@ -11,7 +12,8 @@ import { act, message, messageSays, whisper } from '../messages/message-actions.
 import { Person } from '../person.ts';
 import { changeMember, inviteGroup, withdrawInvites } from '../pools/membership.ts';
 import { choose, choosePicture, inSettings } from '../pools/pool-settings-steps.ts';
-import { eventually, HARBOUR, HOME, NOTICES, outputOf, TEXTS } from './sample.ts';
+import { eventually } from '../waiting.ts';
+import { HARBOUR, HOME, NOTICES, outputOf, PARCEL, POST, READER, TEXTS } from './sample.ts';
 
 export interface Scene {
   readonly test: BrowserTest;
@@ -32,7 +34,30 @@ export async function useEverything(scene: Scene): Promise<void> {
   await test.step('people converse and draw', () => converse(scene));
   await test.step('agents get files, folders and settings', () => useAgents(scene));
   await test.step('people choose settings and leave drafts', () => chooseSettings(scene));
+  await test.step('a pool gets a mailbox and a poll', () => openMailbox(scene));
   await test.step('a paper key, exports and a lock are made', () => safeguard(scene));
+}
+
+async function openMailbox({ ada, ben, desk }: Scene): Promise<void> {
+  await run(desk, 'pools', 'new', POST, '--no-keep');
+  await choosePool(ada, POST);
+  await ben.joinAsMember(await ada.invite());
+  await run(desk, 'pools', 'mailbox', POST, 'on');
+  await run(desk, 'polls', 'ask', TEXTS.poll, 'Monday', 'Friday', '--to', POST);
+  await ben.list('Messages').getByText(TEXTS.poll).first().waitFor();
+}
+
+/** To be called last. Ben is away, and so is a program that resumes its events. */
+export async function leaveMail({ ben, desk, keeper }: Scene): Promise<void> {
+  await ben.leave();
+  await keeper.stop();
+  const program = await connect({ data: desk.agent.data });
+  program.events({ resume: READER });
+  await program.pools();
+  program.close();
+  await run(desk, 'say', TEXTS.letter, '--to', POST);
+  await writeFile(join(HOME, PARCEL.name), PARCEL.content);
+  await run(desk, 'send', join(HOME, PARCEL.name), '--to', POST);
 }
 
 async function changeMembers({ test, ada, ben }: Scene): Promise<void> {

@@ -17,17 +17,10 @@ import { digest } from '../files/digest.ts';
 import { type BrowserTest, report } from '../journey.ts';
 import { Person } from '../person.ts';
 import { RunningCluster } from '../servers/cluster.ts';
+import { eventually } from '../waiting.ts';
 import { RELEASED, type ReleasedFacts } from './released-data.ts';
-import {
-  emptyHome,
-  eventually,
-  HOME,
-  outputOf,
-  PORT,
-  repeatablePasskeySecrets,
-  withNode,
-} from './sample.ts';
-import { type Scene, useEverything } from './use-everything.ts';
+import { emptyHome, HOME, outputOf, PORT, repeatablePasskeySecrets, withNode } from './sample.ts';
+import { leaveMail, type Scene, useEverything } from './use-everything.ts';
 
 /** See clients/web/src/platform/adapters/reserve.ts. */
 const RESERVE_BYTES = 16 * 1024 * 1024;
@@ -86,6 +79,7 @@ export async function writeReleasedData(test: BrowserTest): Promise<string> {
       messages: MESSAGES,
       messageOfAgent: MESSAGE_OF_AGENT,
       files,
+      hasMailbox: true,
     };
     await writeFile(join(to, 'facts.json'), `${JSON.stringify(facts, null, 2)}\n`);
     return commit;
@@ -100,7 +94,7 @@ async function useDevices(test: BrowserTest, directory: string): Promise<void> {
   const stub = opened.adopt(await PushServiceStub.start(), (it) => it.close());
   const env = { ROCKPOOL_PUSH_SERVICES: stub.origin };
   const dataDirectory = join(directory, 'cluster');
-  const cluster = await RunningCluster.start({ dataDirectory, port: PORT, env });
+  const cluster = await RunningCluster.start({ dataDirectory, port: PORT, env, mailbox: true });
   opened.defer(() => cluster.discard());
   await emptyHome();
   opened.defer(async () => {
@@ -135,6 +129,7 @@ async function useDevices(test: BrowserTest, directory: string): Promise<void> {
     throw error;
   });
   await test.step('they exchange texts and files', () => exchange(scene, directory));
+  await test.step('a text and a file wait in the mailbox', () => leaveMail(scene));
 }
 
 /** Does what facts.json says. */

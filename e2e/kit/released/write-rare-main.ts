@@ -7,7 +7,10 @@ import { mock } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { brotliCompressSync } from 'node:zlib';
 import type * as Testing from '@rockpool/client-core/testing';
-import { toHex } from '@rockpool/protocol';
+import { toHex, type WireRecord } from '@rockpool/protocol';
+import type * as Chains from '@rockpool/protocol/testing';
+import type * as Steps from '../../../clients/core/testing/conversation.ts';
+import type * as Restored from '../../../server/test/directory/restored-cluster.ts';
 import * as rare from './rare-forms.ts';
 
 const [checkout, to] = process.argv.slice(2).map((path) => resolve(path));
@@ -25,7 +28,7 @@ mock.method(crypto.subtle, 'generateKey', (kind: EcKeyGenParams, _: boolean, use
   generate(kind, true, uses),
 );
 
-function keptCluster(): rare.KeptDevice['cluster'] {
+function keptCluster({ time, cluster }: Testing.TestWorld): rare.KeptDevice['cluster'] {
   const [users = [], pools = []] = [cluster.users, cluster.pools].map((chains) =>
     [...chains.values()]
       .flatMap(({ links }) => links)
@@ -34,14 +37,13 @@ function keptCluster(): rare.KeptDevice['cluster'] {
   return { realm: toHex(cluster.realm), id: toHex(cluster.id), nowMs: time.nowMs(), users, pools };
 }
 
-/** A device whose `keep` adds all that it stores to the sample. */
-function keptDevice() {
-  const device = world.device();
+/** A device whose `keep` returns all that it stores. */
+function keptDevice(device = world.device()) {
   const [puts, links] = [mock.method(device.keys, 'put'), mock.method(device.blobs, 'link')];
-  const keep = async (as: keyof typeof devices) => {
+  const keep = async () => {
     const linked = links.mock.calls.map((call) => call.arguments[0]);
     const kept: rare.KeptDevice = {
-      cluster: keptCluster(),
+      cluster: keptCluster(device.world),
       kind: device.kind,
       rows: {},
       blobs: {},
@@ -57,7 +59,7 @@ function keptDevice() {
       const pair = await device.keys.get(name);
       if (pair) kept.keys[name] = await crypto.subtle.exportKey('jwk', pair.privateKey);
     }
-    devices[as] = kept;
+    return kept;
   };
   return Object.assign(device, { keep });
 }
@@ -65,13 +67,15 @@ function keptDevice() {
 /** Runs these devices, and only these, for `use` and a minute before and after it. */
 async function session(
   online: readonly Testing.TestDevice[],
-  use: (first: Testing.TestClient) => Promise<unknown> = async () => {},
+  use: (first: Testing.TestClient, last: Testing.TestClient) => Promise<unknown> = async () => {},
 ) {
   const clients = [];
   for (const device of online) clients.push(await reopen(device));
-  assert.ok(clients[0]);
+  const [first, last] = [clients[0], clients.at(-1)];
+  assert.ok(first && last);
+  const { time } = first.world;
   await time.pass(60_000);
-  await use(clients[0]);
+  await use(first, last);
   await time.pass(60_000);
   await stopAll(...clients);
 }
@@ -106,7 +110,7 @@ await session([ben], (b) =>
 ada.blobs.bytesMax = rare.DOWNLOAD.length - 1;
 await session([ada, ben]);
 await session([ben], (b) => b.succeeds(b.rockpool.sendText(poolId, 'psst', { whisperTo })));
-await ben.keep('ben');
+devices.ben = await ben.keep();
 
 // Ada gets none of this, because Ben stays away from now on.
 await session([ben], async (b) => {
@@ -123,20 +127,20 @@ await session([ben], async (b) => {
   await b.succeeds(b.rockpool.setListPlace(poolId, 'pinned'));
   await b.succeeds(b.rockpool.setListPlace(cove.poolId, 'archived'));
 });
-await ben.keep('everyday');
+devices.everyday = await ben.keep();
 
 /** Runs Ada's device, and keeps it as if it had lost power right after writing this row. */
 async function interrupt(row: string, as: keyof typeof devices) {
   const write = ada.store.write.bind(ada.store);
   ada.store.write = async (rows) => {
     await write(rows);
-    if (!devices[as] && rows.some(([key]) => key === row)) await ada.keep(as);
+    if (!devices[as] && rows.some(([key]) => key === row)) devices[as] = await ada.keep();
   };
   await session([ada]);
 }
 time.jump(61 * 86_400_000);
 await interrupt('renewal', 'renewing');
-await ada.keep('renewed');
+devices.renewed = await ada.keep();
 // A device that becomes always-on replaces its keys, and ends the former ones.
 ada.kind = 'anchor';
 await interrupt('account', 'replacing');
@@ -161,7 +165,188 @@ await session([ada], async (a) => {
   await session([other.place], (again) => again.inviteFragment());
   await a.succeeds(a.rockpool.hideAddress(true));
 });
-await ada.keep('last');
+devices.last = await ada.keep();
+
+// The two histories have stopped that pool, so the rest happens in a second cluster.
+const second = new TestWorld();
+const later = {} as NonNullable<rare.RareForms['later']>;
+const [ann, bob] = [keptDevice(second.device()), keptDevice(second.device())];
+const {
+  act,
+  say,
+  openWithSlowWrites,
+  userOf,
+  join: joinPool,
+}: typeof Steps = await load('clients/core/testing/conversation');
+const founder = ann.open(second.adminFragment);
+await founder.succeeds(founder.rockpool.createAccount());
+await founder.succeeds(founder.rockpool.createPool('Reef'));
+await founder.room.write('profile', { v: 1, name: rare.LONG_NAME, hue: 0 });
+const invite = await founder.succeeds(founder.rockpool.invite(founder.pool.id));
+await founder.stop();
+const invited = bob.open(new URL(invite.namedLink ?? '').hash.slice(1));
+await invited.succeeds(invited.rockpool.createAccount('Bob'));
+await invited.stop();
+later.invited = await bob.keep();
+
+await session([ann, bob], async (a, b) => {
+  const poll = { question: 'Which day?', options: ['Monday', 'Friday'] };
+  const { entryId } = await a.succeeds(a.rockpool.createPoll(a.pool.id, poll));
+  const hello = await say(a, 'hello', { mentions: [userOf(b)] });
+  await act(b, (it, pool) => it.vote(pool, entryId, [1]));
+  await act(a, (it, pool) => it.closePoll(pool, entryId));
+  await act(a, (it, pool) => it.markEntry(pool, hello, 'confirm', true));
+  await say(a, 'psst', { whisperTo: userOf(b) });
+  // A full page of each log gets a summary.
+  for (let count = 0; count < 100; count++) {
+    const wave = await say(a, `wave ${count}`);
+    await act(a, (it, pool) => it.react(pool, wave, '👍', true));
+  }
+  ann.clockAheadMs = 3_600_000;
+  await say(a, 'early', { replyTo: hello });
+  ann.clockAheadMs = 0;
+  await b.succeeds(b.rockpool.search({ words: 'wave' }));
+});
+second.time.jump(2 * 3_600_000);
+
+// A new device waits for its first sync, is granted the key of the whisper, and closes its logs.
+const tablet = keptDevice(second.device(bob.authenticator));
+const fresh = tablet.open();
+await fresh.succeeds(fresh.rockpool.signIn());
+await second.time.pass(5_000);
+await fresh.stop();
+later.fresh = await tablet.keep();
+await session([tablet, ann, bob], async (c) => {
+  await say(c, 'from the tablet');
+  await c.succeeds(c.rockpool.signOut());
+});
+
+// Two rulings: Ann removes a member whose last message only Bob has.
+for (const keeps of [true, false]) {
+  const guest = second.device();
+  let userId = '';
+  await session([ann], async (a) => {
+    const client = await joinPool(a, guest);
+    userId = userOf(client);
+    await say(client, 'confirmed');
+    await second.time.pass(5_000);
+    await client.stop();
+  });
+  await session([guest, bob], (c) => say(c, keeps ? 'kept' : 'disowned'));
+  await session([ann], (a) => act(a, (it, pool) => it.endMembership(pool, userId)));
+  await session([ann, bob], (a) =>
+    act(a, (it, pool) => it.decideUnconfirmed(pool, a.pool.unconfirmed?.[0]?.id ?? '', keeps)),
+  );
+}
+later.ruled = await bob.keep();
+
+// Bob hears of a removal from Ann alone.
+await session([ann, bob], async (a, b) => {
+  const guest = await joinPool(a, second.device());
+  await second.time.pass(5_000);
+  second.cluster.keepOut(b.tab);
+  await act(a, (it, pool) => it.endMembership(pool, userOf(guest)));
+  await guest.stop();
+});
+later.suspended = await bob.keep();
+await session([ann, bob]);
+
+// Bob gets a header without its body, and a record beyond a gap, in both logs.
+const wires: WireRecord[] = [];
+await session([ann], async (a) => {
+  for (const text of ['awaited', 'in the gap', 'beyond']) {
+    const entryId = await say(a, text);
+    await act(a, (it, pool) => it.react(pool, entryId, '👍', true));
+  }
+  const { logs } = a.room;
+  for (const key of logs.ownKeys) {
+    const [awaited, , beyond] = (await logs.reader.read(key, 0, Infinity)).slice(-3);
+    assert.ok(awaited && beyond);
+    wires.push({ record: awaited.wire.record }, beyond.wire);
+  }
+});
+await session([bob], (b) => second.time.settled(b.room.peers.sync.receive(wires)));
+later.behind = await bob.keep();
+
+// Bob has missed so much that he shows the newest message before he has stored the others.
+await session([ann], async (a) => {
+  for (let count = 0; count < 300; count++) await say(a, `ripple ${count}`);
+});
+const slow = await openWithSlowWrites(bob, 20);
+const ahead = await reopen(ann);
+await slow.until('the length is saved', () => bob.store.rows.has(`known/${slow.pool.id}`));
+later.catchingUp = await bob.keep();
+await second.time.pass(120_000);
+await second.time.settled(stopAll(slow, ahead));
+
+// Ann leaves two messages in the mailbox, and deletes one while the mailbox is down.
+second.cluster.mailbox.state = 'up';
+await session([ann], async (a) => {
+  await act(a, (it, pool) => it.setMailbox(pool, true));
+  await say(a, 'left');
+  const regretted = await say(a, 'regretted');
+  await second.time.pass(60_000);
+  second.cluster.mailbox.state = 'down';
+  await act(a, (it, pool) => it.retract(pool, regretted));
+});
+later.mailing = await ann.keep();
+
+// Bob's device is set back, and moves what it has written since to a new log.
+const backup = bob.store.copy();
+await session([bob, ann], (b) => say(b, 'forgotten'));
+bob.store = backup;
+await session([bob], (b) => say(b, 'moved'));
+await session([ann, bob], async (a, b) => {
+  const reef = a.pool.id;
+  const chat = await a.succeeds(a.rockpool.startChat(reef, userOf(b)));
+  await a.succeeds(a.rockpool.sendText(chat.poolId, 'just us?'));
+  await second.time.pass(5_000);
+  await b.succeeds(b.rockpool.startChat(reef, userOf(a)));
+  await second.time.pass(5_000);
+  await b.succeeds(b.rockpool.sendText(chat.poolId, 'just us'));
+});
+const ofAgent = (path: string) => load(`clients/desktop/src/features/${path}`);
+(await (await ofAgent('files/lost-originals')).LostOriginals.load(bob.store)).update(
+  rare.VIEW_WITH_LOSS,
+);
+const rows = new (await ofAgent('shared-folders/rows')).Rows(bob.store, 'folder');
+new (await ofAgent('shared-folders/former-versions')).FormerVersions(rows).store(
+  'ignored',
+  rare.IGNORED,
+);
+await rows.write(async () => {});
+later.talked = await bob.keep();
+
+// A restored directory with a pool's undelivered message, a settled fork, and an account that is pending, has tried a
+// code and has a link that was brought back.
+const { RestoredCluster, NOW }: typeof Restored = await load(
+  'server/test/directory/restored-cluster',
+);
+const { createTestPerson, createTestPool }: typeof Chains = await load('protocol/testing/index');
+const restored = new RestoredCluster();
+const [anna, pending] = [createTestPerson({ nowMs: NOW }), createTestPerson({ nowMs: NOW })];
+const pool = createTestPool(anna, { nowMs: NOW });
+restored.loadUser(anna);
+restored.loadPool(pool, [anna]);
+for (const { envelope } of pending.links)
+  restored.apply(pending.ref[0], {
+    kind: 'putUserGenesis',
+    envelope,
+    admittedBy: { by: 'pool', pool: pool.ref },
+  });
+restored.apply(pending.ref[0], {
+  kind: 'tryMeeting',
+  user: pending.ref,
+  device: pending.device.id,
+});
+restored.startGracePeriod();
+for (const branch of [anna.fork(), anna, pending]) {
+  branch.append(branch.deviceAdd({ nowMs: NOW }).envelope, NOW);
+  assert.deepEqual(restored.offerUserLinks(branch, 0), ['ok']);
+}
+restored.endGracePeriod();
+await restored.settle(anna.ref);
+assert.equal(await restored.settle(anna.ref, anna.head[1]), 'ok');
 
 const localStorage = {};
 rare.fakeLocalStorage(localStorage);
@@ -214,11 +399,14 @@ await originals.add(
 const paths = fs.globSync('**').filter((path) => fs.statSync(path).isFile());
 const forms: rare.RareForms = {
   devices,
+  later,
+  directory: { timeMs: restored.timeMs, rows: restored.dump() },
   files: Object.fromEntries(paths.map((path) => [path, fs.readFileSync(path, 'hex')])),
   keyring,
   localStorage,
   originalStats: [size, mtimeNs, ctimeNs].map(String),
 };
+fs.mkdirSync(to, { recursive: true });
 fs.writeFileSync(join(to, rare.RARE_FILE), brotliCompressSync(JSON.stringify(forms)), {
   flag: 'wx',
 });

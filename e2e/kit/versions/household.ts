@@ -9,7 +9,7 @@ import type { Browser } from 'playwright-core';
 import { AgentDevice } from '../desktop/agent-device.ts';
 import { digest } from '../files/digest.ts';
 import { Person } from '../person.ts';
-import { eventually } from '../released/sample.ts';
+import { eventually } from '../waiting.ts';
 import type { Program } from './program.ts';
 
 const FILE_BYTES = 300_000;

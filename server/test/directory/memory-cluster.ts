@@ -135,6 +135,17 @@ export class MemoryCluster {
     return [...this.#rows].map(([name, { value }]) => `${name} ${toHex(value)}`).sort();
   }
 
+  /** Takes the rows of a dump. */
+  load(dump: readonly string[]): void {
+    const bytes = (hex = '') => new Uint8Array(Buffer.from(hex, 'hex'));
+    for (const [slot, key, value] of dump.map((line) => line.split(' ')))
+      this.#rows.set(`${slot} ${key}`, {
+        slot: Number(slot) || 0,
+        key: bytes(key),
+        value: bytes(value),
+      });
+  }
+
   /** The number of rows whose key starts with this letter. */
   count(prefix: string): number {
     const first = toHex(new TextEncoder().encode(prefix));
