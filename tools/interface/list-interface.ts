@@ -19,7 +19,10 @@ export interface Command {
   readonly usage: string;
 }
 
-export async function listInterface(root: string): Promise<Listing> {
+export async function listInterface(
+  root: string,
+  onUnmarked?: (name: string) => void,
+): Promise<Listing> {
   const { workspaces = [] } = manifestIn(root);
   const entries = entriesOf(root, workspaces);
   const load = (name: string) => import(pathToFileURL(entries.get(name) ?? name).href);
@@ -36,7 +39,7 @@ export async function listInterface(root: string): Promise<Listing> {
   const variables = matches([...sources, 'bin/*.*'], /\bROCKPOOL_\w*[A-Z\d]\b/g);
   const ofCompose = matches(['deploy/*.yml'], /(?<=[^$]\$\{)[A-Z]\w+/g);
   return new Map([
-    ...listExports(entries),
+    ...listExports(entries, onUnmarked),
     ...listCommands(groups.flatMap((group) => group?.commands ?? [])),
     ...variables.map((name) => [`variable:${name}`, 'string'] as const),
     ...ofCompose.map((name) => [`compose-variable:${name}`, 'string'] as const),

@@ -74,6 +74,19 @@ t.test('changes of exports are told apart', async (t) => {
   }
 });
 
+t.test('internal exports are left out, and unmarked ones are reported', async (t) => {
+  const directory = t.testdir({
+    'inner.mts':
+      '/** @internal */\nexport const a = 1;\n/** @public */\nexport const b = 1;\nexport type C = 1;',
+    'index.mts': "export { a, b, type C } from './inner.mts';",
+  });
+  const unmarked: string[] = [];
+  const listing = listExports(new Map([['m', join(directory, 'index.mts')]]), (it) =>
+    unmarked.push(it),
+  );
+  t.same([[...listing.keys()].sort(), unmarked], [['m:b', 'm:type:C'], ['m:C']]);
+});
+
 t.test('a command, word, flag or variable may come but not go', async (t) => {
   const few = listCommands([
     { name: 'pools', usage: 'rockpool pools show\nSee --json of others.' },
