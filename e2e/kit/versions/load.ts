@@ -1,14 +1,19 @@
 // People who use a cluster all the time, and notice when it does not serve them.
+import assert from 'node:assert/strict';
 import { setTimeout } from 'node:timers/promises';
+import { eventually, WAIT_MAX_MS } from '../waiting.ts';
 import type { Device } from './device.ts';
 
-/** Slow enough for POOL_INVITES_OPEN_MAX. */
+/** Between two calls of `isServed`, so that writers stay below POOL_INVITES_OPEN_MAX however long a restart takes. */
+const SUCCESSES_MAX = 60;
 const WRITE_EVERY_MS = 700;
 /**
  * Others answer OFFERS_PER_MINUTE_MAX offers of a device, and none for the rest of that minute. They also do not restart
  * a connection that is younger than RESTART_AFTER_MS.
  */
 const CONNECT_EVERY_MS = 4_000;
+/** The running task must end, the device must open again, and the next task must succeed. */
+const SERVED_MAX_MS = 3 * WAIT_MAX_MS;
 const RETRY_AFTER_MS = 100;
 
 /** Repeats a task, and measures the longest time in which it did not succeed. */
@@ -19,8 +24,9 @@ export abstract class Load {
   /** How often each error was met. */
   readonly errors = new Map<string, number>();
   readonly #pauseMs: number;
-  /** Who waits for the success of a task that has not begun yet. */
-  readonly #waiting: (() => void)[] = [];
+  /** The numbers of the newest task, and of the newest that has succeeded. */
+  readonly #newest = { begun: 0, served: 0 };
+  #pausesAt = SUCCESSES_MAX;
   #isEnding = false;
   #running: Promise<void> | undefined;
 
@@ -40,7 +46,9 @@ export abstract class Load {
 
   /** Resolves when a task that began after this call has succeeded. */
   isServed(): Promise<void> {
-    return new Promise((resolve) => this.#waiting.push(resolve));
+    this.#pausesAt = this.successes + SUCCESSES_MAX;
+    const { begun } = this.#newest;
+    return eventually(() => assert.ok(this.#newest.served > begun, this.figures), SERVED_MAX_MS);
   }
 
   get figures(): string {
@@ -57,17 +65,17 @@ export abstract class Load {
   async #repeat(): Promise<void> {
     let waitingSinceMs = performance.now();
     while (!this.#isEnding) {
-      const waiting = this.#waiting.length;
+      this.#newest.begun += 1;
       const error = await this.task().catch((reason: Error) => reason);
-      // Failures count too, or a cluster that never serves again would go unnoticed.
       this.longestWaitMs = Math.max(this.longestWaitMs, performance.now() - waitingSinceMs);
       if (error instanceof Error) {
         this.errors.set(error.message, (this.errors.get(error.message) ?? 0) + 1);
         await setTimeout(RETRY_AFTER_MS);
       } else {
         this.successes += 1;
-        for (const resolve of this.#waiting.splice(0, waiting)) resolve();
-        await setTimeout(this.#pauseMs);
+        this.#newest.served = this.#newest.begun;
+        do await setTimeout(this.#pauseMs);
+        while (this.successes >= this.#pausesAt && !this.#isEnding);
         await this.prepare();
         waitingSinceMs = performance.now();
       }

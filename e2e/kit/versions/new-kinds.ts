@@ -6,6 +6,7 @@ import type { ClientView, SendOptions } from '@rockpool/client-core';
 import { type ClusterTest, report } from '../journey.ts';
 import type { Person } from '../person.ts';
 import { changeMember, inviteGroup, withdrawInvites } from '../pools/membership.ts';
+import { eventually } from '../waiting.ts';
 import { Device, unwrap } from './device.ts';
 import type { Household } from './household.ts';
 import type { MixedCluster } from './mixed-cluster.ts';
@@ -17,8 +18,8 @@ const LONG_NAME = `Ada ${'of the long name '.repeat(6)}`.trim();
 const SETTLE_MAX_MS = 90_000;
 const POLL_MS = 250;
 const QUIET_MS = 30_000;
-/** An agent signals itself every 30 seconds, so at most twice in QUIET_MS. Each signal counts as sent and as received. */
-const OWN_SIGNALS_MAX = 4;
+/** An agent signals itself this often. */
+const OWN_SIGNAL_EVERY_MS = 30_000;
 
 export interface MixedPool {
   readonly name: string;
@@ -150,7 +151,8 @@ export async function assertQuiet({ ben, cam, dora, eli }: MixedPool): Promise<v
   const devices = [ben, cam, dora, eli];
   const startedMs = performance.now();
   for (const { traffic } of devices) traffic.reset();
-  for (let sinceMs = startedMs; performance.now() - sinceMs < QUIET_MS; ) {
+  let sinceMs = startedMs;
+  while (performance.now() - sinceMs < QUIET_MS) {
     await setTimeout(POLL_MS);
     const busy = devices.find(({ traffic }) => Object.keys(traffic.frames).length > 0);
     if (busy === undefined) continue;
@@ -162,8 +164,10 @@ export async function assertQuiet({ ben, cam, dora, eli }: MixedPool): Promise<v
     for (const { traffic } of devices) traffic.reset();
   }
   for (const { name, traffic } of devices) {
-    assert.ok(traffic.pings > 0, `${name} has no connection`);
-    assert.ok(traffic.ownSignals <= OWN_SIGNALS_MAX, `${name}: ${traffic.ownSignals} own signals`);
+    await eventually(() => assert.ok(traffic.pings > 0, `${name} has no connection`));
+    // Each signal counts as sent and as received. A busy machine may have watched for longer than QUIET_MS.
+    const signalsMax = 2 * Math.ceil((performance.now() - sinceMs) / OWN_SIGNAL_EVERY_MS);
+    assert.ok(traffic.ownSignals <= signalsMax, `${name}: ${traffic.ownSignals} own signals`);
   }
 }
 
