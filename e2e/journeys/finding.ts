@@ -4,6 +4,9 @@ import { searchSteps } from '../kit/messages/search-steps.ts';
 import { voiceSteps } from '../kit/messages/voice-steps.ts';
 import { pictureSteps, ruleSteps } from '../kit/pools/pool-settings-steps.ts';
 
+// The headless shell cannot refuse the microphone as a browser does.
+journey.use({ usesHeadlessShell: false });
+
 journey(
   'voice messages, search, marked messages, the rules of a pool, and pictures',
   tags({ tier: 'ci', features: ['search', 'pins', 'profiles'] }),
