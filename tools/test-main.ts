@@ -34,9 +34,9 @@ fc.configureGlobal({ seed: Number(process.env['TEST_SEED']) });
 
 process.on('message', async (file: string) => {
   process.channel?.unref();
-  const restore = saveGlobals();
+  const restores = [globalThis, navigator, process.env].map(save);
   const result = await run(file);
-  restore();
+  for (const restore of restores) restore();
   process.channel?.ref();
   process.send?.(result);
 });
@@ -71,15 +71,12 @@ async function run(file: string): Promise<FileResult> {
   return { ok, pass, fail, processorMs: (user + system) / 1000 };
 }
 
-/** Returns a function that sets the global names and the environment back. */
-function saveGlobals(): () => void {
-  const env = { ...process.env };
-  const globals = Object.getOwnPropertyDescriptors(globalThis);
+/** Returns a function that sets the properties back. It throws if one is not configurable, which fails the file that made it. */
+function save(object: object): () => void {
+  const saved = Object.getOwnPropertyDescriptors(object);
   return () => {
-    for (const name of Object.keys(process.env)) if (!(name in env)) delete process.env[name];
-    Object.assign(process.env, env);
-    for (const name of Object.getOwnPropertyNames(globalThis))
-      if (!(name in globals)) Reflect.deleteProperty(globalThis, name);
-    Object.defineProperties(globalThis, globals);
+    for (const name of Object.getOwnPropertyNames(object))
+      if (!(name in saved)) delete (object as Record<string, unknown>)[name];
+    Object.defineProperties(object, saved);
   };
 }

@@ -151,7 +151,7 @@ t.test('a request gets progress events, sends slices, and gets a result', async 
   const changed = { read: async () => undefined };
   t.match(await failure(agent.request(FILES.offer, offer, changed)), { code: 'SEND_CHANGED' });
   const slice = { pool: 'p', entry: 'e', offset: 0, length: 1 } as const;
-  t.same(await agent.request(FILES.slice, slice), content);
+  t.equal(Buffer.compare(await agent.request(FILES.slice, slice), content), 0);
   t.match(await failure(agent.request(MESSAGES.say, { pool: 'p', text: 'x' })), {
     code: 'POOL_UNKNOWN',
     message: 'You are not in a pool with this name. "x".',

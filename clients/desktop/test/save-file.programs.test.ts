@@ -40,7 +40,7 @@ t.test('a file is saved completely, with the default permissions', async (t) => 
     onBytes: (bytes) => void progress.push(bytes),
   });
   t.equal(path, join(directory, 'a.bin'));
-  t.same(new Uint8Array(readFileSync(path)), content);
+  t.ok(readFileSync(path).equals(content));
   t.same(progress, [1_048_576, 2_097_152, 2_500_000]);
   t.equal(statSync(path).mode & 0o777, 0o666 & ~process.umask());
   t.equal(

@@ -158,7 +158,10 @@ t.test('starting a call rings, and accepting one does not ring back', async (t) 
   const nothing = () => {};
   const events = { addEventListener: nothing, removeEventListener: nothing };
   Object.assign(globalThis, events, { window: events, document: events });
-  Object.defineProperty(globalThis, 'localStorage', { value: { getItem: () => null } });
+  Object.defineProperty(globalThis, 'localStorage', {
+    configurable: true,
+    value: { getItem: () => null },
+  });
   const rung: string[] = [];
   const rockpool = {
     joinCall: async () => ({ ok: true, value: { setMedia: nothing, leave: nothing } }),

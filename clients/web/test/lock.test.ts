@@ -297,7 +297,7 @@ t.test('a file for whose copy the disk has no space stays open and usable', asyn
   const { plain } = await storedNames(browser.blobs);
   t.ok(plain.length > 0);
   const blobs = partlySealedBlobs(browser.blobs, lock.seal, new Set(plain));
-  t.same(await blobs.read('aa', 0, FILE.length), FILE);
+  t.equal(Buffer.compare(await blobs.read('aa', 0, FILE.length), FILE), 0);
   t.same([...(await blobs.names())].sort(), ['aa', 'bb']);
   browser.blobs.bytesMax = Number.POSITIVE_INFINITY;
   await finishLocking(browser.places(), lock.seal, nothing);

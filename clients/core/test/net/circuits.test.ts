@@ -10,8 +10,6 @@ import { fileOf, reopen, stopAll, type TestClient } from '../../testing/index.ts
 import { connectionTo, deviceOf, pathTo, relayedPair, sentBy } from '../../testing/relayed-pair.ts';
 import { randomBytes, useRealCryptography } from '../../testing/test-seed.ts';
 
-useRealCryptography(t);
-
 const MIB = 1024 * 1024;
 const relayingOf = (client: TestClient) => client.succeeds(client.rockpool.relaying());
 
@@ -24,6 +22,7 @@ async function whisperFile(from: TestClient, to: TestClient, content: Uint8Array
 }
 
 t.test('[CIR-1] a pair without a direct path is connected through a member', async (t) => {
+  useRealCryptography(t);
   const { world, relay, a, b, joinedMs } = await relayedPair();
   t.ok(world.time.nowMs() - joinedMs < 2_000, 'while the direct attempt still runs');
   t.match(pathTo(a, b), { path: 'relayed', throughDeviceId: deviceOf(relay) });
@@ -150,6 +149,7 @@ t.test('[CIR-1] when the relay leaves, an always-on device is preferred to a pho
 });
 
 t.test('[CIR-3] a circuit goes on with new keys after an hour', async (t) => {
+  useRealCryptography(t);
   const { world, relay, a, b } = await relayedPair();
   const frames = sentBy(a);
   await world.time.pass(1_000);
