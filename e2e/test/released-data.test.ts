@@ -2,8 +2,15 @@ import { globSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import t from 'tap';
+import { Folder } from '../../clients/desktop/src/features/shared-folders/folder.ts';
+import { loadSettings } from '../../clients/desktop/src/features/shared-folders/folder-settings.ts';
+import { FOLDER_TIMING } from '../../clients/desktop/src/features/shared-folders/limits.ts';
+import { Tree } from '../../clients/desktop/src/features/shared-folders/tree.ts';
+import { openDeviceStore, ROW_KIND } from '../../clients/desktop/src/platform/adapters/store.ts';
+import { openDataDirectory } from '../../clients/desktop/src/platform/data-directory.ts';
+import { shortDirectory } from '../../clients/desktop/test/kit/short-directory.ts';
 import { digest } from '../kit/files/digest.ts';
-import { RELEASED, ReleasedData } from '../kit/released/released-data.ts';
+import { FIRST_RELEASE, RELEASED, ReleasedData } from '../kit/released/released-data.ts';
 
 for (const commit of ReleasedData.commits()) {
   t.test(`changes to a copy leave the data of ${commit} as it is`, async (t) => {
@@ -17,5 +24,22 @@ for (const commit of ReleasedData.commits()) {
     t.ok(unpacked.length > files.length);
     for (const { parentPath, name } of unpacked) await writeFile(join(parentPath, name), 'changed');
     t.same(await digests(), before);
+  });
+
+  if (commit === FIRST_RELEASE) continue;
+  t.test(`the index of a shared folder of ${commit} has the shapes of this version`, async (t) => {
+    const { agent, more } = await ReleasedData.unpack(commit, shortDirectory(t));
+    const opened = await openDeviceStore(await openDataDirectory(agent), t.error);
+    const store = opened.rows(ROW_KIND.engine);
+    const [settings] = await loadSettings(store);
+    if (settings === undefined) throw new Error('the agent has no folder');
+    const tree = new Tree(join(more, 'home', 'Copy'), settings.writer);
+    t.ok(tree.hasMarker());
+    const folder = await Folder.open(settings, { store, tree, timing: FOLDER_TIMING });
+    const { ledger, bin, stop } = folder.parts;
+    t.same([...ledger.allHeld().keys()], ['plan.txt']);
+    t.same((await bin.list('', stop)).map(({ path }) => path).sort(), ['map.txt', 'plan.txt']);
+    await folder.close();
+    await opened.close();
   });
 }

@@ -205,26 +205,19 @@ const FOLDER_RULES: readonly FolderRule[] = [
   },
 
   { path: 'e2e', files: ['e2e'], packages: 'any', node: true },
-  {
-    // Gives each stored form to the module that reads it. Most of those are not exported.
-    path: 'e2e/test/rare-forms.test.ts',
-    files: [
-      'e2e',
-      'cli/src',
-      'clients/desktop/src',
-      'clients/web/src',
-      'cluster/src',
-      'server/src',
-    ],
-    packages: 'any',
+  // These give each stored form to the module that reads or writes it. Most of those are not exported.
+  ...[
+    'e2e/kit/released',
+    'e2e/test/machine-forms.test.ts',
+    'e2e/test/rare-forms.test.ts',
+    'e2e/test/released-data.test.ts',
+    'e2e/test/sampled-forms.test.ts',
+  ].map((path) => ({
+    path,
+    files: ['e2e', 'cli/src', 'clients', 'cluster/src', 'protocol/src', 'server'],
+    packages: 'any' as const,
     node: true,
-  },
-  {
-    path: 'e2e/test/machine-forms.test.ts',
-    files: ['e2e', 'clients/desktop', 'server'],
-    packages: 'any',
-    node: true,
-  },
+  })),
   { path: 'e2e/main.ts', files: ['e2e', 'tools/test-bundle.ts'], packages: 'any', node: true },
   { path: 'bench', files: ['bench'], packages: 'any', node: true },
   {

@@ -38,6 +38,8 @@ export const TEXTS = {
   poll: 'Which day?',
 } as const;
 
+const READY_TIMEOUT_MS = 120_000;
+
 export async function emptyHome(): Promise<void> {
   await rm(HOME, { recursive: true, force: true });
   await mkdir(HOME, { mode: 0o700 });
@@ -74,7 +76,8 @@ export async function withNode(
   });
   const closed = once(node, 'close');
   try {
-    await eventually(async () => assert.ok((await fetch(`http://127.0.0.1:${http}/readyz`)).ok));
+    const readyz = `http://127.0.0.1:${http}/readyz`;
+    await eventually(async () => assert.ok((await fetch(readyz)).ok), READY_TIMEOUT_MS);
     await use((command) => runCommand(command, { rockpool, env }));
   } finally {
     node.kill();
