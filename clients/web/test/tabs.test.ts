@@ -1,4 +1,5 @@
 import type { ClientView, FileSource, Rockpool } from '@rockpool/client-core';
+import { TAB_PROTOCOL } from '@rockpool/client-core/remote';
 import { until } from '@rockpool/system/testing';
 import t, { type Test } from 'tap';
 import { ENGINE_LOCK, TAB_CHANNEL } from '../src/platform/tabs/messages.ts';
@@ -175,6 +176,22 @@ t.test('a newer build takes over, and the older one never starts again', async (
   newer.tab.close();
   await older.becomes('outdated');
   t.equal(older.engines.length, 1);
+});
+
+t.test('an older tab waits for a newer one that is slow to start', async (t) => {
+  const release = Promise.withResolvers<void>();
+  const held = navigator.locks.request(ENGINE_LOCK, () => release.promise);
+  const channel = new BroadcastChannel(TAB_CHANNEL);
+  t.teardown(() => channel.close());
+  let questions = 0;
+  channel.onmessage = () => questions++;
+  const older = openTab(t, { isVisible: () => true });
+  const host = { term: 't', build: 'two', loadedMs: Number.MAX_VALUE, state: 'starting' };
+  channel.postMessage({ type: 'host', protocol: TAB_PROTOCOL, ...host });
+  await Promise.race([held, until(() => questions > 10 || older.states.length > 0)]);
+  t.same(older.states, []);
+  release.resolve();
+  await older.becomes('outdated');
 });
 
 t.test('a tab does not use a host of another protocol', async (t) => {

@@ -225,6 +225,8 @@ export class Tab<Engine extends TabEngine> {
       return;
     }
     this.#hasMetNewerBuild ||= host.build !== build;
+    // Taking over would only end this page, with its attached files, and a new build is slow to start.
+    if (this.#hasMetNewerBuild) this.#unansweredMax = UNANSWERED_MAX_AT_MOST;
     if (host.protocol !== TAB_PROTOCOL) return void this.#end({ kind: 'outdated' });
     const guest = this.#backend;
     if (guest instanceof GuestTab && guest.term === host.term && guest.check()) return;
