@@ -4,6 +4,7 @@ import { registerHooks, syncBuiltinESMExports } from 'node:module';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import fc from 'fast-check';
+import type { TestOpts } from 'tap';
 import { setCurrent } from './test-current.ts';
 
 export interface FileResult {
@@ -46,7 +47,8 @@ async function run(file: string): Promise<FileResult> {
   fileCount++;
   // tap names the directories of a test after the main script, and the engine's kit seeds by it.
   process.argv[1] = resolve(file);
-  const test = new Test({ name: file, cb: () => import(pathToFileURL(resolve(file)).href) });
+  const options: TestOpts = { name: file, cb: () => import(pathToFileURL(resolve(file)).href) };
+  const test = new Test(options);
   setCurrent(test);
   test.on('data', (text) => process.stdout.write(text));
   const onError = (error: Error) => {

@@ -25,7 +25,7 @@ async function restart(node: string, settings: Environment = {}): Promise<void> 
   for (const each of cluster.running.keys()) await sees(each, cluster.running.size - 1);
 }
 
-function sees(node: string, count: number): Promise<void> {
+function sees(node: string, count: number): Promise<boolean> {
   return until(async () => {
     return (
       (await statusOf(node)).cluster.peers.filter(({ connected }) => connected).length === count

@@ -26,7 +26,9 @@ async function watchedMailbox(t: Parameters<typeof testMailbox>[0]) {
   const clock = { aheadMs: 0 };
   const nowMs = () => Date.now() + clock.aheadMs;
   const mailbox = await testMailbox(t, { metrics: { address: '127.0.0.1', port }, nowMs });
-  const metrics = async () => (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
+  // On a busy machine, the server may close an idle connection just when it is used again.
+  const headers = { connection: 'close' };
+  const metrics = async () => (await fetch(`http://127.0.0.1:${port}/metrics`, { headers })).text();
   const waiting = async (count: number) => {
     await until(async () => (await metrics()).includes(`rockpool_mailbox_waits ${count}\n`));
   };
