@@ -34,10 +34,6 @@ async function answerTo(socket: Socket, request: Uint8Array, port: number) {
   return answer;
 }
 
-function nextTurn(): Promise<void> {
-  return new Promise((resolve) => setImmediate(resolve));
-}
-
 forEachTransport((t, startServer) => {
   async function start(t: Test, options: Partial<StunServerOptions> = {}) {
     const server = await startServer({ port: 0, addresses: LOOPBACK, ...options });

@@ -32,10 +32,6 @@ async function read(socket: Socket, wanted: number): Promise<Buffer> {
   return bytes;
 }
 
-function nextTurn(): Promise<void> {
-  return new Promise((resolve) => setImmediate(resolve));
-}
-
 /** Resolves when the connection is closed. */
 function ended(socket: Socket): Promise<void> {
   socket.resume();

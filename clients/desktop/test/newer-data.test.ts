@@ -17,7 +17,7 @@ import { folderLines } from '../src/features/shared-folders/folder-words.ts';
 import { openDeviceStore, ROW_KIND } from '../src/platform/adapters/store.ts';
 import { openDataDirectory } from '../src/platform/data-directory.ts';
 import { savedServer } from '../src/platform/settings.ts';
-import { type TestDevice } from './kit/folder-devices.ts';
+import type { TestDevice } from './kit/folder-devices.ts';
 import { holds, pair } from './kit/folder-pair.ts';
 import { features } from './kit/request-handler.ts';
 import { runHere } from './kit/run-here.ts';

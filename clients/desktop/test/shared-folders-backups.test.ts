@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, renameSync, rmSync, statSync, utimesSync } from 'nod
 import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import { continuityOf } from '../src/features/shared-folders/folder-index/continuity.ts';
-import { type TestDevice } from './kit/folder-devices.ts';
+import type { TestDevice } from './kit/folder-devices.ts';
 import { holds, networkFor, pair } from './kit/folder-pair.ts';
 
 const textsOf = (tree: Record<string, string>) => Object.values(tree).sort();

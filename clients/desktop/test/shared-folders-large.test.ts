@@ -7,7 +7,7 @@ import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import { LARGE_FILE_BYTES } from '../src/features/shared-folders/limits.ts';
 import { releaseMemoryAfterStart, releaseMemoryAtRest } from '../src/platform/release-memory.ts';
-import { type TestDevice } from './kit/folder-devices.ts';
+import type { TestDevice } from './kit/folder-devices.ts';
 import { holds, pair } from './kit/folder-pair.ts';
 
 /** The file is a hole, so it takes no space. */
@@ -17,7 +17,7 @@ function writeZeros(device: TestDevice, path: string, bytes: number): void {
   renameSync(device.at('.rockpool/zeros'), device.at(path));
 }
 
-function arrival(device: TestDevice, path: string): Promise<void> {
+function arrival(device: TestDevice, path: string): Promise<boolean> {
   return until(`${path} arrives`, () => existsSync(device.at(path)));
 }
 

@@ -19,7 +19,7 @@ import t from 'tap';
 import { countsOf, problemsOf } from '../src/features/shared-folders/folder-facts.ts';
 import { folderWarnings } from '../src/features/shared-folders/folder-warnings.ts';
 import { FREE_BYTES_MIN } from '../src/features/shared-folders/limits.ts';
-import { type TestDevice } from './kit/folder-devices.ts';
+import type { TestDevice } from './kit/folder-devices.ts';
 import { binOf, holds, pair } from './kit/folder-pair.ts';
 
 const PHOTOS = Array.from({ length: 20 }, (_, at) => `photos/${at}`);

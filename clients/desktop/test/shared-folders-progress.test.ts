@@ -14,7 +14,7 @@ import {
 import { giveUp } from '../src/features/shared-folders/folder-past.ts';
 import { freeFiles, waitForSecondCopy, want } from '../src/features/shared-folders/folder-waits.ts';
 import { folderWarnings } from '../src/features/shared-folders/folder-warnings.ts';
-import { type TestDevice } from './kit/folder-devices.ts';
+import type { TestDevice } from './kit/folder-devices.ts';
 import { holds, networkFor, pair, taskOf } from './kit/folder-pair.ts';
 
 const othersOf = (it: TestDevice) => devicesOf(it.folders, it.folder);

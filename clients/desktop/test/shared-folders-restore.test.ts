@@ -10,7 +10,7 @@ import {
 import { giveUp, restoreFiles } from '../src/features/shared-folders/folder-past.ts';
 import { freeFiles } from '../src/features/shared-folders/folder-waits.ts';
 import { folderLines } from '../src/features/shared-folders/folder-words.ts';
-import { type TestDevice } from './kit/folder-devices.ts';
+import type { TestDevice } from './kit/folder-devices.ts';
 import { pair, taskOf } from './kit/folder-pair.ts';
 
 async function restore(device: TestDevice, path: string): Promise<string> {

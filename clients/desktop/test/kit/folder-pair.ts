@@ -29,7 +29,7 @@ export async function pair(
 }
 
 /** Resolves when the device has exactly this tree. */
-export function holds(device: TestDevice, tree: Record<string, string>): Promise<void> {
+export function holds(device: TestDevice, tree: Record<string, string>): Promise<boolean> {
   return until(
     () => JSON.stringify(device.tree()),
     () => isDeepStrictEqual(device.tree(), tree),
