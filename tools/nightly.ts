@@ -22,7 +22,9 @@ const parts = new Map<string, Command>([
   ['sim:month-mutants', ['npm', 'run', 'sim:month', '--', '--mutants']],
   ['sim:folders', ['env', 'FOLDER_SEEDS=1-200', 'FOLDER_STEPS=300', 'node', FOLDERS]],
   ['fuzz', ['env', 'FUZZ_SCALE=50', 'npm', 'test', '--', '/fuzz.test.ts']],
-  ...nightlyJourneys().map((name) => [name, ['npm', 'run', 'e2e', '--', name]] as const),
+  ...nightlyJourneys().map(
+    (name) => [name, ['npm', 'run', 'e2e', '--', name, '--tier', 'nightly']] as const,
+  ),
 ]);
 
 const names = process.argv.slice(2);
