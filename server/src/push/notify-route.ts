@@ -105,22 +105,37 @@ async function refusalOf(
   { commands, limits }: NotifyRouteOptions,
 ): Promise<ErrorCode | undefined> {
   const { view, verify, realm, nowMs } = commands;
-  const state = await view.connectingUser(request.user);
-  const entry = state && findDevice(state, request.device);
   const message = notifySignInput(realm, request);
-  // An unknown device costs the same work as a wrong signature.
-  const point = entry?.keys.sign ?? DECOY.point;
-  const isSigned = verify([{ kind: 'p256', point, message, signature: request.sig }]);
+  const isProven = async () => {
+    const state = await view.connectingUser(request.user);
+    const entry = state && findDevice(state, request.device);
+    // An unknown device costs the same work as a wrong signature.
+    const point = entry?.keys.sign ?? DECOY.point;
+    const isSigned = verify([{ kind: 'p256', point, message, signature: request.sig }]);
+    return entry !== undefined && isSigned && isDeviceActive(entry, nowMs());
+  };
   const isRecent = Math.abs(request.time - nowMs()) <= CLOCK_SKEW_MAX_MS;
-  if (!entry || !isSigned || !isRecent || !isDeviceActive(entry, nowMs())) return 'AUTH_PROOF';
+  if (!isRecent || !(await holds(commands, request.user, isProven))) return 'AUTH_PROOF';
   if (await view.isSuspended(request.user)) return 'AUTH_SUSPENDED';
   if ((await limits.take('notifyDevices', toHex(request.device))) !== undefined)
     return 'LIMIT_RATE';
   return (await isMember(commands, request.pool, request.user)) ? undefined : 'SIGNAL_NOT_MEMBER';
 }
 
-async function isMember({ view }: CommandContext, pool: Ref, user: Ref): Promise<boolean> {
-  return (await view.poolMembers(pool))?.has(toHex(user[1])) === true;
+function isMember(commands: CommandContext, pool: Ref, user: Ref): Promise<boolean> {
+  const isListed = async () => (await commands.view.poolMembers(pool))?.has(toHex(user[1]));
+  return holds(commands, pool, isListed);
+}
+
+/** A device or member may just have been added through another node, so this node catches up before it says no. */
+async function holds(
+  { view }: CommandContext,
+  chain: Ref,
+  check: () => Promise<boolean | undefined>,
+): Promise<boolean> {
+  if (await check()) return true;
+  await view.catchUp(chain);
+  return (await check()) === true;
 }
 
 /**
@@ -147,7 +162,7 @@ async function start(
   const { ignored, quiet } = rules.value;
   const isWanted =
     (await isMember(commands, pool, push.user)) &&
-    (await commands.view.deviceActive(push.user, push.device)) &&
+    (await holds(commands, push.user, () => commands.view.deviceActive(push.user, push.device))) &&
     !(quiet && isQuiet(quiet, zone, commands.nowMs())) &&
     !ignored.some((id) => equalBytes(id, sender[1].subarray(0, IGNORED_ID_BYTES)));
   // A newer message of the pool replaces one that still waits. The push service cannot compare the topics of two browsers.

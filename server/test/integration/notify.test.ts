@@ -4,10 +4,12 @@ import { randomBytes } from 'node:crypto';
 import { readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
+import type { Ref } from '@rockpool/protocol';
 import { NOTIFY_REQUEST_BYTES_MAX } from '@rockpool/protocol/push';
 import { createTestPerson, createTestPool, PushServiceStub } from '@rockpool/protocol/testing';
 import { until } from '@rockpool/system/testing';
 import t, { type Test } from 'tap';
+import { DirectoryView } from '../../src/commands/directory-view.ts';
 import { choosePorts } from '../../src/launcher/local-ports.ts';
 import { createNotifyService } from '../../src/push/notify-service.ts';
 import { NotifyClient } from '../kit/notify-client.ts';
@@ -100,6 +102,22 @@ t.test('[PUSH-6] a node forwards only for members, to members who want it', asyn
   t.same(await node.send(ada, [toAda]), [0], 'the next sender learns that it is gone');
   t.same([(await stub.next()).status, (await stub.next()).status], [307, 410]);
   t.notMatch(cluster.logged.join(''), '/send/');
+});
+
+t.test('[PUSH-6] a node that lags catches up before it refuses or drops a push', async (t) => {
+  const { ada, ben, pool, node } = await start(t, 1);
+  const { endpoint } = stub.subscribe((await node.keys()).vapid!);
+  const lagging = new Set([ada.ref, ben.ref, pool.ref].map(([, id]) => id.join()));
+  const view = DirectoryView.prototype;
+  t.capture(view, 'catchUp', async (ref: Ref) => void lagging.delete(ref[1].join()));
+  for (const name of ['connectingUser', 'poolMembers'] as const) {
+    const read: (ref: Ref) => unknown = view[name];
+    t.capture(view, name, async function (this: DirectoryView, ref: Ref) {
+      return lagging.has(ref[1].join()) ? undefined : read.call(this, ref);
+    });
+  }
+  if (t.same(await node.send(ada, [await node.pushTo(ben, endpoint)]), []))
+    t.match(await stub.next(), { endpoint, status: 201 });
 });
 
 t.test('[PUSH-8] all nodes have one key, also after a renewal and a restart', async (t) => {
