@@ -13,7 +13,7 @@ const PRELOAD = `
   if (program.endsWith('rockpool.cjs')) {
     const node = process.version.replace(/^v\\d+/, '20');
     Object.defineProperty(process, 'versions', { value: { ...process.versions, node } });
-  } else if (program.endsWith('main.ts') && process.env.TEST_SIGNAL) process.kill(process.pid, process.env.TEST_SIGNAL);
+  } else if (/main.[jt]s$/.test(program) && process.env.TEST_SIGNAL) process.kill(process.pid, process.env.TEST_SIGNAL);
 `;
 
 t.test('a command that a signal ends gives 128 and the number of the signal', async (t) => {

@@ -10,6 +10,8 @@ import { shortDirectory } from './kit/short-directory.ts';
 import { stopForGood, TestPerson } from './kit/test-person.ts';
 
 process.env['NODE_OPTIONS'] = WINDOWS_RULES;
+// These rules act through system/src/platform.ts, of which a bundle has its own copy.
+delete process.env['TEST_BUNDLE'];
 t.setTimeout(180_000);
 
 const dir = shortDirectory(t);
