@@ -7,6 +7,9 @@ import { countPlayedBlocks } from '../kit/live/sound.ts';
 import { keepShot } from '../kit/options.ts';
 import { becomes } from '../kit/waiting.ts';
 
+// The headless shell has no microphone.
+journey.use({ usesHeadlessShell: false });
+
 journey(
   'one page broadcasts to four while the page that forwards is killed',
   tags({ tier: 'ci', features: ['broadcasts'] }),

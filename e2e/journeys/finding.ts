@@ -4,7 +4,7 @@ import { searchSteps } from '../kit/messages/search-steps.ts';
 import { voiceSteps } from '../kit/messages/voice-steps.ts';
 import { pictureSteps, ruleSteps } from '../kit/pools/pool-settings-steps.ts';
 
-// The headless shell cannot refuse the microphone as a browser does.
+// The headless shell has no microphone.
 journey.use({ usesHeadlessShell: false });
 
 journey(

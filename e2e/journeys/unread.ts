@@ -13,7 +13,7 @@ const READING_MS = 1_000;
 
 journey(
   'people who come at different times are led to what they have not had on the screen',
-  tags({ tier: 'nightly' }),
+  tags({ tier: 'ci', features: ['messages'] }),
   async ({ onCluster: test }) => {
     const [ada, ben] = [await test.person('ada'), await test.person('ben')];
     const shoot = (person: Person, name: string) => keepShot(person, `unread-${name}`);

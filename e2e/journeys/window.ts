@@ -33,6 +33,9 @@ interface Scene {
   shoot(person: Person, name: string): Promise<void>;
 }
 
+// The headless shell has no microphone.
+journey.use({ usesHeadlessShell: false });
+
 journey(
   'rockpool open shows the agent in a window: messages, files, calls and links',
   tags({ tier: 'ci', features: ['window', 'tray'] }),

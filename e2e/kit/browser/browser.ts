@@ -44,7 +44,7 @@ export async function preferredBrowser(): Promise<InstalledBrowser> {
   throw new Error(`no browser: install Debian's "chromium", expected at ${SYSTEM_CHROMIUM}`);
 }
 
-/** Chromium without its own controls, if it is installed. It needs less processor time, but shows no notifications. */
+/** Chromium without its own controls, if it is installed. It needs less processor time, but has no microphone or notifications. */
 export async function headlessShell(): Promise<InstalledBrowser> {
   if (!(await isExecutable(HEADLESS_SHELL))) return preferredBrowser();
   return { name: 'system', executablePath: HEADLESS_SHELL, env: {} };
