@@ -41,7 +41,13 @@ export class LabProcess {
     const said = once(child.stdout ?? child, 'data', {
       signal: AbortSignal.timeout(READY_TIMEOUT_MS),
     });
-    const ended = once(child, 'exit').then(() => Promise.reject(new Error(`${what} ended`)));
+    let errors = '';
+    child.stderr?.on('data', (text) => {
+      errors += text;
+    });
+    const ended = once(child, 'close').then(() =>
+      Promise.reject(new Error(`${what} ended: ${errors}`)),
+    );
     ended.catch(() => {});
     await Promise.race([said, ended]);
   }
