@@ -51,7 +51,13 @@ journey(
     test.defer(close);
     let windows = 0;
     const open = async (...args: string[]) => {
-      const opened = await desk.agent.run(['open', ...args], { env: desktop.env });
+      // Without a session bus, the tray notifies through the stand-in for notify-send.
+      const env = {
+        ...desktop.env,
+        ROCKPOOL_AGENT_TRAY: 'on',
+        DBUS_SESSION_BUS_ADDRESS: 'disabled:',
+      };
+      const opened = await desk.agent.run(['open', ...args], { env });
       assert.equal(opened.code, 0, opened.errors);
       return desktop.newWindow(`window-${++windows}`);
     };
