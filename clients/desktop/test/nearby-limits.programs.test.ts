@@ -3,22 +3,39 @@
 import { randomBytes } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { until } from '@rockpool/system/testing';
 import t from 'tap';
+import { TransferLimits } from '../src/features/limits/transfer-limits.ts';
 import { TestNode } from '../testing/index.ts';
 import { linkAgent } from './kit/link-agent.ts';
 import { runHere } from './kit/run-here.ts';
 import { shortDirectory } from './kit/short-directory.ts';
 import { stopForGood, TestPerson } from './kit/test-person.ts';
+import { waitingClock } from './kit/waiting-clock.ts';
 
 const dir = shortDirectory(t);
 const node = await TestNode.start(join(dir, 'server'));
 const ada = await TestPerson.create(join(dir, 'ada'), node.origin, await node.adminFragment());
 const agent = await linkAgent(join(dir, 'a'), ada);
 await stopForGood([ada]);
+await agent.end('SIGTERM');
+
+// The agent starts again in this process, so that its limits can have a clock that tells how long they held bytes back.
+const [clock, load] = [waitingClock(), TransferLimits.load];
+t.intercept(TransferLimits, 'load', {
+  value: (host: Parameters<typeof load>[0]) => load({ ...host, clock }),
+});
+const ended = Promise.withResolvers<void>();
+const running = runHere(agent.data, ['agent', '--json'], {
+  env: agent.env,
+  stopped: ended.promise,
+});
 t.teardown(async () => {
-  await agent.end('SIGTERM');
+  ended.resolve();
+  await running;
   await node.stop();
 });
+await until(async () => (await runHere(agent.data, ['limits'])).code === 0);
 
 const NO_AGENT = join(dir, 'none');
 const [file, content] = [join(dir, 'film.bin'), randomBytes(1_200_000)];
@@ -47,9 +64,9 @@ async function handOver(from: string, to: string, ...what: string[]) {
     },
   );
   const address = `127.0.0.1:${await port.promise}`;
-  const startMs = performance.now();
+  const startMs = clock.nowMs();
   const sent = await runHere(from, ['nearby', 'send', ...what, '--to', address], { input: yes() });
-  const tookMs = performance.now() - startMs;
+  const tookMs = clock.nowMs() - startMs;
   if (sent.code !== 0) stopped.resolve();
   return { sent, received: await receiving, tookMs };
 }
@@ -77,8 +94,8 @@ t.test('the receiver of the agent keeps to the rate', async (t) => {
   await limit('--down', '400KB');
   const on = await runHere(agent.data, ['nearby', 'on', '--into', join(dir, 'own'), '--json']);
   const send = ['nearby', 'send', file, '--to', `127.0.0.1:${on.events[0].port}`];
-  const startMs = performance.now();
+  const startMs = clock.nowMs();
   t.equal((await runHere(agent.data, send)).code, 0);
-  t.ok(performance.now() - startMs > LIMITED_MS_MIN);
+  t.ok(clock.nowMs() - startMs > LIMITED_MS_MIN);
   t.ok(readFileSync(join(dir, 'own', 'film.bin')).equals(content));
 });

@@ -225,10 +225,11 @@ t.test('the limits of either device hold content back, but no names', async (t) 
     a.write(direction, randomBytes(3 * BLOCK_BYTES));
     await until('the name arrives', () => countsOf(b.folder).neededFiles === 1);
     await until('b has asked', () => direction === 'down' || b.state === 'incomplete');
-    const beganMs = performance.now();
+    const beganMs = device.limitsClock.nowMs();
     await device.limits?.change({ hours: [0, 1440], [direction]: 8 * BLOCK_BYTES });
     await until('it arrives', () => existsSync(b.at(direction)));
-    t.ok(performance.now() - beganMs > 190, `${direction}: two blocks take a quarter of a second`);
+    const waitedMs = device.limitsClock.nowMs() - beganMs;
+    t.ok(waitedMs > 190, `${direction}: two blocks take a quarter of a second`);
     await device.limits?.change({ [direction]: 0 });
     await network.agree();
   }

@@ -12,7 +12,7 @@ type Event = Readonly<Record<string, unknown>> & { readonly event: string };
 
 export class AgentProcess {
   readonly data: string;
-  readonly #env: Readonly<Record<string, string>>;
+  readonly env: Readonly<Record<string, string>>;
   readonly #enter: readonly string[];
   readonly #rockpool: readonly string[];
   readonly #events: Event[] = [];
@@ -30,7 +30,7 @@ export class AgentProcess {
     this.#rockpool = rockpool;
     this.data = data;
     this.#enter = enter;
-    this.#env = env;
+    this.env = env;
   }
 
   /** An agent with this data directory, and its passphrase in a file beside it. It is not started yet. See RunOptions for the others. */
@@ -56,7 +56,7 @@ export class AgentProcess {
     const line = [...this.#enter, ...this.#rockpool, 'agent', '--json', ...args];
     const [program = process.execPath, ...rest] = line;
     const child = spawn(program, rest, {
-      env: { ...process.env, ...this.#env },
+      env: { ...process.env, ...this.env },
       stdio: ['pipe', 'pipe', 'pipe'],
     });
     this.#child = child;
@@ -96,7 +96,7 @@ export class AgentProcess {
   }
 
   run(args: readonly string[], options: RunOptions = {}): Promise<CommandResult> {
-    const env = { ...this.#env, ...options.env };
+    const env = { ...this.env, ...options.env };
     return runCommand(args, { enter: this.#enter, rockpool: this.#rockpool, ...options, env });
   }
 

@@ -31,7 +31,7 @@ import { stateOf } from '../../src/features/shared-folders/folder-facts.ts';
 import type { Timing } from '../../src/features/shared-folders/limits.ts';
 import { type Joining, SharedFolders } from '../../src/features/shared-folders/shared-folders.ts';
 import { Tree } from '../../src/features/shared-folders/tree.ts';
-import { systemClock } from '../../src/platform/adapters/clock.ts';
+import { waitingClock } from './waiting-clock.ts';
 
 /** The code that a device runs. */
 export const CURRENT = { SharedFolders, Tree, stateOf };
@@ -75,6 +75,7 @@ export class TestDevice {
   announcement: Bytes | undefined;
   topic: ProgramTopic | undefined;
   limits: TransferLimits | undefined;
+  readonly limitsClock = waitingClock();
   isRemoved = false;
   hasExpired = false;
   /** As if no server had corrected it. */
@@ -177,7 +178,7 @@ export class TestDevice {
       return tree;
     };
     const network = {} as NetworkPort;
-    const transferLimits = await TransferLimits.load({ clock: systemClock, network, store });
+    const transferLimits = await TransferLimits.load({ clock: this.limitsClock, network, store });
     const dataDirectory = join(this.#network.directory, 'data');
     const folders = await this.program.SharedFolders.load({
       store,
