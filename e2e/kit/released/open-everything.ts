@@ -11,7 +11,7 @@ import { BoardPage } from '../live/board-page.ts';
 import { message, messageSays } from '../messages/message-actions.ts';
 import { Person } from '../person.ts';
 import { inSettings } from '../pools/pool-settings-steps.ts';
-import { eventually, WAIT_MAX_MS } from '../waiting.ts';
+import { WAIT_MAX_MS } from '../waiting.ts';
 import type { Answers } from './answers.ts';
 import type { ReleasedData } from './released-data.ts';
 import {
@@ -60,7 +60,7 @@ export class Everything {
     );
     const inGrace = withNode(rockpool, this.#at('restored'), async (run) => {
       assert.match(await outputOf(run(['grace'])), /^grace period for /);
-      await eventually(() => outputOf(run(['backup', this.#at('later.age')])));
+      await outputOf(run(['backup', this.#at('later.age')]));
       const later = await readFile(this.#at('later.age'), 'latin1');
       assert.ok(later.startsWith('age-encryption'), 'the node has lost its key for backups');
     });

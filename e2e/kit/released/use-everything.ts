@@ -142,7 +142,8 @@ async function useAgents({ ada, desk, keeper }: Scene): Promise<void> {
   ]);
   await run(desk, 'files', 'link', 'crab.png', '--for', '7d');
   await run(desk, 'receive', '--once', '--into', HOME);
-  await eventually(() => run(desk, 'folders', 'join', 'Papers', copy, '--bin', '50MB'));
+  await eventually(async () => assert.match(await run(desk, 'folders'), /Papers/));
+  await run(desk, 'folders', 'join', 'Papers', copy, '--bin', '50MB');
   await run(desk, 'folders', 'get', 'Papers');
   await rm(join(papers, 'map.txt'));
   await writeFile(join(papers, 'plan.txt'), TEXTS.plan);

@@ -17,7 +17,6 @@ import { digest } from '../files/digest.ts';
 import { type BrowserTest, report } from '../journey.ts';
 import { Person } from '../person.ts';
 import { RunningCluster } from '../servers/cluster.ts';
-import { eventually } from '../waiting.ts';
 import { RELEASED, type ReleasedFacts } from './released-data.ts';
 import { emptyHome, HOME, outputOf, PORT, repeatablePasskeySecrets, withNode } from './sample.ts';
 import { leaveMail, type Scene, useEverything } from './use-everything.ts';
@@ -163,7 +162,7 @@ async function operate(directory: string): Promise<void> {
     await onNode('accounts', 'suspend', accounts.find(({ pools }) => pools === 0).id);
     await onNode('token', '--print');
     await onNode('renew-key');
-    await eventually(() => onNode('backup', at('backup')));
+    await onNode('backup', at('backup'));
   } finally {
     await plain.stop();
   }
@@ -175,7 +174,7 @@ async function operate(directory: string): Promise<void> {
   await run('restore', at('backup'), '--data', at('restored'));
   const rockpool = ['env', `ROCKPOOL_BACKUP_KEY=${key}`, process.execPath, COMMAND];
   await withNode(rockpool, at('restored'), (command) =>
-    eventually(() => outputOf(command(['backup', at('more/backup.age')]))),
+    outputOf(command(['backup', at('more/backup.age')])),
   );
   await run(
     'restore',

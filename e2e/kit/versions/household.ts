@@ -9,7 +9,7 @@ import type { Browser } from 'playwright-core';
 import { AgentDevice } from '../desktop/agent-device.ts';
 import { digest } from '../files/digest.ts';
 import { Person } from '../person.ts';
-import { eventually } from '../waiting.ts';
+import { becomes } from '../waiting.ts';
 import type { Program } from './program.ts';
 
 const FILE_BYTES = 300_000;
@@ -81,12 +81,13 @@ export class Household {
 
   /** A page with a service worker fetches a new version in the background, and has it after a later reload. */
   async updatePage(program: Program): Promise<void> {
-    await eventually(async () => {
-      await this.person.reload();
-      // The class of a release does not know where the current page names its node.
-      await Person.prototype.hearsOfServers.call(this.person, /Connected through node/);
-      if (!(await this.pageIsOf(program))) throw new Error('the page keeps its version');
-    });
+    const offer = this.person.page.getByText('A new version of Rockpool is ready');
+    await this.person.reload();
+    await becomes(async () => (await this.pageIsOf(program)) || (await offer.isVisible()), true);
+    await this.person.reload();
+    // The class of a release does not know where the current page names its node.
+    await Person.prototype.hearsOfServers.call(this.person, /Connected through node/);
+    if (!(await this.pageIsOf(program))) throw new Error('the page keeps its version');
   }
 
   async rename(name: string, others: readonly Household[]): Promise<void> {
