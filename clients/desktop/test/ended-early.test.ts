@@ -9,6 +9,7 @@ import { receiveCommand } from '../src/features/files/receive-command.ts';
 import { sendCommand } from '../src/features/files/send-command.ts';
 import { NO_LIMITS } from '../src/features/limits/limit-settings.ts';
 import { sayCommand, textOf } from '../src/features/messages/writing-commands.ts';
+import { heldTimeout } from './kit/held-timeout.ts';
 import { shortDirectory } from './kit/short-directory.ts';
 
 const never = new Promise<never>(() => {});
@@ -27,12 +28,20 @@ const agent: RequestHandler = async (request, caller) => {
   return request['name'] === 'slow.bin' ? never : { value: { entryId: request['name'] } };
 };
 
-/** Runs a command, and interrupts it when its last line matches `until`. Without `until` it needs a --timeout. */
-async function run(t: Test, command: Subcommand, args: readonly string[], until?: RegExp) {
+/** Runs a command, and ends it by Ctrl-C or by its --timeout when it shows a line that matches `until`, or waits for input. */
+async function run(
+  t: Test,
+  command: Subcommand,
+  given: readonly string[],
+  until: RegExp,
+  endedBy: 'Ctrl-C' | 'timeout' = 'Ctrl-C',
+) {
   const dataDirectory = shortDirectory(t);
   const server = await startControlServer(dataDirectory, agent);
   t.teardown(() => server.close());
   const stop = Promise.withResolvers<void>();
+  const timeout = endedBy === 'timeout' ? heldTimeout(t) : undefined;
+  const [args, end] = [[...given, ...(timeout?.args ?? [])], timeout?.end ?? stop.resolve];
   const printed = { errors: '', out: '' };
   const terminal = {
     out: (text: string) => {
@@ -40,15 +49,16 @@ async function run(t: Test, command: Subcommand, args: readonly string[], until?
     },
     error: (text: string) => {
       printed.errors += `${text}\n`;
+      if (until.test(text)) end();
     },
     draw: (text: string) => {
-      if (until?.test(text)) stop.resolve();
+      if (until.test(text)) end();
     },
     interactive: false,
     columns: () => 80,
     input: (async function* () {
       yield new TextEncoder().encode('a text without an end');
-      if (until !== undefined) stop.resolve();
+      end();
       await never;
     })(),
   };
@@ -64,7 +74,13 @@ function files(t: Test): readonly [string, string] {
 
 t.test('send lists the files that were not offered before its timeout', async (t) => {
   const [, slow] = files(t);
-  const ended = await run(t, sendCommand, [slow, '--to', 'book', '--timeout', '0.5', '--json']);
+  const ended = await run(
+    t,
+    sendCommand,
+    [slow, '--to', 'book', '--json'],
+    /reading slow\.bin/,
+    'timeout',
+  );
   t.equal(ended.code, 4);
   t.match(ended.errors, `Not offered: ${slow}. Run the same command again`);
   t.notMatch(ended.errors, /The agent delivers/);
@@ -83,7 +99,7 @@ t.test('send lists the files that were not offered before Ctrl-C', async (t) => 
 
 t.test('receive names the file that it was saving when it ended', async (t) => {
   const into = t.testdir();
-  const ended = await run(t, receiveCommand, ['--into', into, '--timeout', '0.5']);
+  const ended = await run(t, receiveCommand, ['--into', into], /^Saving film/, 'timeout');
   t.match(ended, { code: 4, out: '' });
   t.match(ended.errors, /^Saving film\.mkv \(9 B\) from Ada in Book club\n/);
   t.match(ended.errors, /Not saved: film\.mkv\. .* from its beginning\./);
@@ -91,7 +107,7 @@ t.test('receive names the file that it was saving when it ended', async (t) => {
 });
 
 t.test('say can be ended while it waits for input', async (t) => {
-  t.match(await run(t, sayCommand, ['-', '--to', 'book', '--timeout', '0.5']), { code: 4 });
+  t.match(await run(t, sayCommand, ['-', '--to', 'book'], /./, 'timeout'), { code: 4 });
   t.match(await run(t, sayCommand, ['-', '--to', 'book'], /./), { code: 130, errors: '' });
 });
 

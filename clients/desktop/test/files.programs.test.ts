@@ -7,6 +7,7 @@ import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import { connect } from '../src/connect.ts';
 import { type AgentProcess, TestNode } from '../testing/index.ts';
+import { heldTimeout } from './kit/held-timeout.ts';
 import { linkAgent } from './kit/link-agent.ts';
 import { runHere } from './kit/run-here.ts';
 import { shortDirectory } from './kit/short-directory.ts';
@@ -215,7 +216,11 @@ t.test('a `send` that is interrupted leaves copies, unless it has --in-place', a
   t.ok(contents[1]?.equals((await files(b, 'save', 'dumps', 'one', '-')).bytes));
   t.match(await interrupted(write('placed'), '--in-place'), { errors: /Leave the originals/ });
   t.match(await listed(a, 'placed'), { state: 'original' });
-  t.match(await send(`${dir}/placed`, '--timeout', '1'), { code: 4, errors: /Copying/ });
+  const timeout = heldTimeout(t);
+  const again = await runHere(a.data, ['send', `${dir}/placed`, '--to', 'book', ...timeout.args], {
+    onError: (line) => /^placed is already offered/.test(line) && timeout.end(),
+  });
+  t.match(again, { code: 4, errors: /Copying/ });
   t.match(await listed(a, 'placed'), { state: 'here' });
 });
 
