@@ -10,7 +10,7 @@ import { promisify } from 'node:util';
 import { freeTcpPort } from '@rockpool/server';
 import { isOnPath } from '../is-on-path.ts';
 import type { Participant } from '../journey.ts';
-import { eventually } from '../waiting.ts';
+import { becomes, eventually } from '../waiting.ts';
 
 const DRIVER = 'WebKitWebDriver';
 const BROWSER = '/usr/lib/*/webkit2gtk-4.1/MiniBrowser';
@@ -97,8 +97,8 @@ export class WebKit implements Participant {
   }
 
   async click(xpath: string): Promise<void> {
-    // WebDriver refuses a click on a covered or replaced element, so the page gets only one.
-    await eventually(async () => this.#send(`${await this.#find(xpath)}/click`, {}));
+    await becomes(() => this.evaluate(isUnderPointer, xpath), true);
+    await this.#send(`${await this.#find(xpath)}/click`, {});
   }
 
   /** For a field for files, `text` is a path. */
@@ -148,4 +148,18 @@ export class WebKit implements Participant {
     this.#last = sent.catch(() => {});
     return sent;
   }
+}
+
+/** Runs in the page. WebDriver does not wait until an element is at rest and uncovered, as Playwright does. */
+function isUnderPointer(xpath: string): boolean {
+  const element = document.evaluate(xpath, document).iterateNext();
+  if (!(element instanceof Element)) return false;
+  const isMoving = document.getAnimations().some(({ playState, effect }) => {
+    return playState === 'running' && effect?.getTiming().iterations !== Number.POSITIVE_INFINITY;
+  });
+  element.scrollIntoView({ block: 'nearest' });
+  const { left, top, width, height } = element.getBoundingClientRect();
+  return (
+    !isMoving && element.contains(document.elementFromPoint(left + width / 2, top + height / 2))
+  );
 }
