@@ -37,10 +37,7 @@ for (const { scene, viewport, pane, isScrolledUp } of CASES) {
       await visit.settle();
     }
     const moved = await page.evaluateHandle(watchControls);
-    await page.evaluate(() => {
-      const detail = { firstSync: { deviceIds: ['d7'], poolIds: [] } };
-      dispatchEvent(new CustomEvent('scene', { detail }));
-    });
+    await page.evaluate(bringBar);
     const bar = page.getByText('This device is new');
     await bar.waitFor();
     t.same(await visit.faults(), []);
@@ -48,6 +45,29 @@ for (const { scene, viewport, pane, isScrolledUp } of CASES) {
     const { y } = (await bar.boundingBox())!;
     t.ok(y >= 0 && y < viewport.height, 'the bar is in sight');
   });
+}
+
+t.test('a bar stays on the page when the window changes its width', async (t) => {
+  const name = 'conversation';
+  const visit = await gallery.visit(browser, { name, colorScheme: 'light', viewport: DESKTOP });
+  t.teardown(() => visit.close());
+  const { page } = visit;
+  await visit.show(name);
+  await page.evaluate(bringBar);
+  const bar = page.getByText('This device is new');
+  await bar.waitFor();
+  for (const viewport of [PHONE, DESKTOP]) {
+    await page.setViewportSize(viewport);
+    const details = page.getByLabel('Details', { exact: true });
+    await details.waitFor({ state: viewport === PHONE ? 'detached' : 'visible' });
+    t.ok(await bar.isVisible(), `at ${viewport.width} px`);
+  }
+});
+
+/** Runs in the page. */
+function bringBar() {
+  const detail = { firstSync: { deviceIds: ['d7'], poolIds: [] } };
+  dispatchEvent(new CustomEvent('scene', { detail }));
 }
 
 /** Runs in the page. The function that it returns names the controls and messages that were in sight and have moved. */

@@ -130,6 +130,7 @@ function Panes() {
       {active !== undefined && details.isOpen && (
         <Details
           pool={active}
+          isOnlyPane={isOnePane && shown === 'details'}
           onShow={(entryId) => goTo({ poolId: active.id, entryId })}
           onClose={details.toggle}
         />
@@ -186,15 +187,18 @@ function StorageWarningBar({ notes }: { readonly notes: StorageWarnings }) {
 
 function Details(props: {
   readonly pool: PoolView;
+  /**
+   * On a narrow screen, this pane is the page's main content. The parent decides that: a media query of its own could change one
+   * render earlier, and this pane would take the bars away with it.
+   */
+  readonly isOnlyPane: boolean;
   /** Scrolls to an entry in the conversation. */
   readonly onShow: (entryId: Id) => void;
   readonly onClose: () => void;
 }) {
-  const { pool } = props;
+  const { pool, isOnlyPane } = props;
   const isOwn = pool.id === useView().ownPool?.id;
   const { detailSections, detailButtons, detailControls, ownDetailSections } = useSlots();
-  // On a narrow screen, this pane is the page's main content.
-  const isOnlyPane = useMediaQuery(ONE_PANE);
   const Pane = isOnlyPane ? 'main' : 'aside';
   return (
     <Pane className="details" aria-label={t('details')}>
