@@ -10,7 +10,7 @@ import { type ClusterTest, journey, tags } from '../kit/journey.ts';
 import { act, message } from '../kit/messages/message-actions.ts';
 import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
-import { becomes, expect } from '../kit/waiting.ts';
+import { becomes, eventually, expect } from '../kit/waiting.ts';
 
 const CALM = { reducedMotion: 'reduce' } as const;
 const CAPTION = 'From the ridge, see https://example.org/route';
@@ -123,7 +123,7 @@ async function sendOthers(test: ClusterTest, { ada, ben }: Scene): Promise<void>
     await ada.press('Send');
     await ada.press('View IMG_22.jpg');
     const photo = ada.page.getByRole('dialog').getByRole('img', { name: 'IMG_22.jpg' });
-    await becomes(() => photo.evaluate(widthOf), 2048);
+    await eventually(async () => assert.equal(await photo.evaluate(widthOf), 2048));
     await ada.press('Close');
   });
   await test.step('the details lead to media, files and links', async () => {

@@ -12,6 +12,7 @@ import { VirtualAuthenticator } from './browser/authenticator.ts';
 import type { DesktopPrograms } from './desktop/desktop-programs.ts';
 import { useFileInputs } from './files/save-dialog.ts';
 import { Wire } from './privacy/wire.ts';
+import { eventually } from './waiting.ts';
 
 /** Long, because a busy machine can freeze and journeys do not measure speed. */
 const ACTION_TIMEOUT_MS = 60_000;
@@ -245,7 +246,10 @@ export class Person {
     await picture.waitFor();
     const isDrawn = (image: HTMLElement | SVGElement) =>
       image instanceof HTMLImageElement && image.decode().then(() => image.naturalWidth > 0);
-    if (!(await picture.evaluate(isDrawn))) throw new Error(`${fileName} has no visible preview`);
+    // Decoding fails if the picture replaces its preview meanwhile.
+    await eventually(async () => {
+      if (!(await picture.evaluate(isDrawn))) throw new Error(`${fileName} has no visible preview`);
+    });
   }
 
   /** Waits until a part of the file has arrived, and not all of it. Its sender needs `slowUploads`. */
