@@ -2,11 +2,15 @@ import assert from 'node:assert/strict';
 import { accessibilityFaults } from '../kit/browser/accessibility.ts';
 import { PHONE, touchFaults } from '../kit/browser/touch-checks.ts';
 import { journey, tags } from '../kit/journey.ts';
+import { chooseLive } from '../kit/live/audience.ts';
 import { act, message, messageSays, offeredActions } from '../kit/messages/message-actions.ts';
 import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
 import { inviteGroup } from '../kit/pools/membership.ts';
-import { expect } from '../kit/waiting.ts';
+import { becomes, expect } from '../kit/waiting.ts';
+
+// The headless shell has no microphone.
+journey.use({ usesHeadlessShell: false });
 
 journey(
   'private chats: one tap on a member, an invite, and two people who start one at once',
@@ -72,6 +76,28 @@ journey(
       await check(ben, 'phone');
       await check(ada, 'open');
     });
+    await test.step('a call outlasts a reload, and ends for both when one hangs up', async () => {
+      for (const { page } of [ada, ben]) await page.context().grantPermissions(['microphone']);
+      const watched = await ada.page.evaluateHandle(watchSound);
+      const sound = () => watched.evaluate((it) => it());
+      await chooseLive(ada, 'Start a call');
+      await ben.press('Accept');
+      await becomes(sound, { microphones: 1, chimes: 1 });
+      ben.page.once('dialog', (question) => void question.accept());
+      await ben.reload();
+      await ada.page.getByText('Nobody else is here').waitFor();
+      await ben.press('Join');
+      await becomes(sound, { microphones: 1, chimes: 2 });
+      await ben.page.getByText(/With .?Ada.? · \d+:\d\d/).waitFor();
+      await ben.press('Hang up');
+      await becomes(sound, { microphones: 0, chimes: 2 });
+      await ada.button('Hang up').waitFor({ state: 'detached' });
+      await chooseLive(ada, 'Start a call');
+      await ben.press('Decline');
+      await ada.page.getByRole('main').getByText('Declined call').waitFor();
+      await becomes(sound, { microphones: 0, chimes: 2 });
+      await check(ada, 'calls');
+    });
     await test.step('the pool shows nothing of it, to anybody', async () => {
       await ada.open(group);
       for (const person of [ada, cam]) {
@@ -107,3 +133,21 @@ journey(
     });
   },
 );
+
+/** Runs in a page. Returns a function that counts its open microphones, and the tones that it has played once. */
+function watchSound() {
+  const tracks: MediaStreamTrack[] = [];
+  let chimes = 0;
+  const capture = navigator.mediaDevices.getUserMedia.bind(navigator.mediaDevices);
+  navigator.mediaDevices.getUserMedia = async (wish) => {
+    const stream = await capture(wish);
+    tracks.push(...stream.getAudioTracks());
+    return stream;
+  };
+  const { start } = AudioBufferSourceNode.prototype;
+  AudioBufferSourceNode.prototype.start = function (this: AudioBufferSourceNode) {
+    if (!this.loop) chimes++;
+    start.call(this);
+  };
+  return () => ({ microphones: tracks.filter((it) => it.readyState === 'live').length, chimes });
+}

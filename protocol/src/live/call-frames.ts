@@ -28,8 +28,8 @@ const frameShape = union('type', {
     round: uint(),
     text: bytesUpTo(SIGNAL_BODY_BYTES_MAX),
   }),
-  /** Needs no signature, so a page can still send it while it closes. */
-  left: map({ type: oneOf('left'), from: session }),
+  /** Needs no signature, so a page can still send it while it closes. With `away`, its person has not hung up. */
+  left: map({ type: oneOf('left'), from: session }, { away: oneOf(1) }),
 });
 export type CallFrame = ShapeType<typeof frameShape>;
 

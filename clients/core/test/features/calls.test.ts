@@ -1,28 +1,29 @@
 // Who is in a call, and the signals between its devices.
 import { encodeCbor } from '@rockpool/protocol';
 import t from 'tap';
+import { CALL_ALONE_IN_CHAT_MS, CALL_ALONE_MS } from '../../src/features/calls/limits.ts';
 import type { CallEvents, CallSignal } from '../../src/index.ts';
 import { act, join, threeInAPool, userOf } from '../../testing/conversation.ts';
-import { type TestClient, twoInAPool } from '../../testing/index.ts';
+import { furtherDevice, type TestClient, twoInAPool } from '../../testing/index.ts';
 import { changeSent, connectionTo, sentBy } from '../../testing/relayed-pair.ts';
 
 const VOICE = { hasMicrophone: true, hasCamera: false, hasScreen: false };
 const OFFER: CallSignal = { kind: 'offer', round: 1, text: 'v=0\r\n' };
 
-function caller(client: TestClient) {
+function caller(client: TestClient, poolId = client.pool.id) {
   const seen = {
     state: { others: [] } as Parameters<CallEvents['onState']>[0],
     signals: [] as CallSignal[],
   };
-  const joining = client.rockpool.joinCall(client.pool.id, VOICE, {
+  const joining = client.rockpool.joinCall(poolId, VOICE, {
     onState: (state) => Object.assign(seen, { state }),
     onSignal: (_link, signal) => seen.signals.push(signal),
   });
   return { seen, joining, link: () => seen.state.others[0]?.link ?? '' };
 }
 
-async function enter(client: TestClient) {
-  const { joining, ...rest } = caller(client);
+async function enter(client: TestClient, poolId?: string) {
+  const { joining, ...rest } = caller(client, poolId);
   const call = await client.succeeds(joining);
   await client.world.time.pass(1_000);
   return { call, ...rest };
@@ -61,7 +62,7 @@ t.test('[CALL-1] a call has six devices, also if more join at once', async (t) =
   const all = [a, b];
   while (all.length < 7) all.push(await join(a, world.device()));
   await world.time.until('all are connected', () => all.every((it) => it.connectedDevices === 6));
-  const callers = all.map(caller);
+  const callers = all.map((it) => caller(it));
   await world.time.pass(2_000);
   const [out, ...more] = callers.filter(({ seen }) => seen.state.end === 'full');
   t.same(more, []);
@@ -143,4 +144,96 @@ t.test('[CALL-4] a released caller, which has no beat, stays in the call', async
     ada.seen.state.others.map(({ isSilent }) => isSilent),
     [undefined],
   );
+});
+
+/** Two people who have an open private chat. */
+async function inAChat() {
+  const two = await twoInAPool();
+  const { world, a, b } = two;
+  const { poolId: id } = await a.succeeds(a.rockpool.startChat(a.pool.id, userOf(b)));
+  await a.succeeds(a.rockpool.sendText(id, 'May I call?'));
+  await world.time.pass(3_000);
+  await b.succeeds(b.rockpool.startChat(b.pool.id, userOf(a)));
+  await world.time.pass(5_000);
+  return { ...two, id };
+}
+
+const OVER = { others: [], end: 'left', reason: 'over' };
+const ALONE = { others: [], end: 'left', reason: 'alone' };
+
+t.test('[CALL-5] in a private chat, hanging up ends the call on all devices', async (t) => {
+  const { world, a, b, placeA, placeB, id } = await inAChat();
+  const [{ client: a2 }, { client: b2 }] = [
+    await furtherDevice(placeA),
+    await furtherDevice(placeB),
+  ];
+  await world.time.pass(20_000);
+  const adas = [await enter(a, id), await enter(a2, id)];
+  const bens = [await enter(b, id), await enter(b2, id)];
+  const states = async (hangsUp: (typeof bens)[number] | undefined) => {
+    hangsUp?.call.leave();
+    await world.time.pass(1_000);
+    return adas.map(({ seen }) => seen.state);
+  };
+  t.same(
+    (await states(bens[0])).map(({ end }) => end),
+    [undefined, undefined],
+    'one device of two',
+  );
+  t.same(await states(bens[1]), [OVER, OVER]);
+});
+
+t.test('[CALL-5] in a private chat, a call that is declined or not answered ends', async (t) => {
+  const { world, a, b, id } = await inAChat();
+  const chatOf = ({ view }: TestClient) => view.pools.find((it) => it.id === id);
+  const call = async () => {
+    const { seen } = await enter(a, id);
+    await a.succeeds(a.rockpool.ring(id));
+    await world.time.pass(1_000);
+    return seen;
+  };
+  const declined = await call();
+  await b.succeeds(b.rockpool.declineCall(id, chatOf(b)?.incomingCall?.entryId ?? ''));
+  await world.time.pass(1_000);
+  t.same(declined.state, OVER);
+  const unanswered = await call();
+  await world.time.pass(CALL_ALONE_IN_CHAT_MS - 4_000);
+  t.equal(unanswered.state.end, undefined);
+  await world.time.pass(4_000);
+  t.same([unanswered.state, chatOf(b)?.callers], [OVER, undefined]);
+  const lines = chatOf(b)?.entries.flatMap((it) => (it.kind === 'text' && it.ring?.state) || []);
+  t.same(lines, ['declined', 'missed']);
+});
+
+t.test(
+  '[CALL-5] a call waits for a partner who reloads or is cut off, but not for ever',
+  async (t) => {
+    const { world, a, b, id } = await inAChat();
+    const ada = await enter(a, id);
+    (await enter(b, id)).call.leave({ isAway: true });
+    await world.time.pass(CALL_ALONE_IN_CHAT_MS - 5_000);
+    await enter(b, id);
+    const ben = await enter(b, id);
+    changeSent(b, { control: () => undefined });
+    await world.time.pass(15_000);
+    changeSent(b, {});
+    await world.time.pass(2 * CALL_ALONE_IN_CHAT_MS);
+    for (const { seen } of [ada, ben])
+      t.same([seen.state.end, seen.state.others.length], [undefined, 1]);
+    await b.losePower();
+    await world.time.pass(80_000);
+    t.same(ada.seen.state, ALONE);
+  },
+);
+
+t.test('[CALL-5] in a pool, the last caller stays for five minutes', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  const ada = await enter(a);
+  const ben = await enter(b);
+  await world.time.pass(CALL_ALONE_MS);
+  ben.call.leave();
+  await world.time.pass(CALL_ALONE_MS - 1_000);
+  t.equal(ada.seen.state.end, undefined);
+  await world.time.pass(2_000);
+  t.same([ada.seen.state, b.pool.callers], [ALONE, undefined]);
 });

@@ -45,6 +45,11 @@ export interface CallEvents {
   onState(state: {
     readonly others: readonly OtherCaller[];
     readonly end?: 'left' | 'full';
+    /**
+     * Why the engine has left by itself. `over`: the partner of a private chat has hung up, declined or not answered.
+     * `alone`: nobody else has been in the call for too long.
+     */
+    readonly reason?: 'over' | 'alone';
   }): unknown;
   onSignal(connectionId: string, signal: CallSignal): unknown;
 }
@@ -55,7 +60,8 @@ export interface Call {
   signal(connectionId: string, signal: CallSignal): void;
   /** Undefined while no connection is allowed. */
   paths(): Promise<IcePaths | undefined>;
-  leave(): void;
+  /** `isAway`: the person has not hung up, as when their page is reloaded, so the partner of a private chat waits for them. */
+  leave(options?: { readonly isAway?: boolean }): void;
 }
 
 declare module '../../view/pool.ts' {

@@ -19,6 +19,8 @@ import type { LivePeer, Topic, TopicHost } from '../../pool/live/topic.ts';
 import type { Call, CallEvents, Caller, CallMedia, CallSignal, calls } from './api.ts';
 import { failed } from './api.ts';
 import {
+  CALL_ALONE_IN_CHAT_MS,
+  CALL_ALONE_MS,
   CALL_BEAT_MS,
   CALL_RACE_MS,
   CALL_SIGNALS_PER_MINUTE_MAX,
@@ -29,7 +31,10 @@ import { Silences } from './silences.ts';
 interface CallHost extends TopicHost {
   paths(): IcePaths | undefined;
   hidesAddress(): boolean;
+  isChat(): boolean;
 }
+
+type End = Omit<Parameters<CallEvents['onState']>[0], 'others'>;
 
 interface Own {
   announced: AnnouncedCaller;
@@ -37,16 +42,21 @@ interface Own {
   readonly events: CallEvents;
   cancelState?: () => void;
   cancelBeat?: () => void;
+  /** Set while this device is alone in the call. */
+  cancelAlone?: (() => void) | undefined;
+  hasMet?: boolean;
 }
 
 export function start({ paths }: EngineContext): PartOf<typeof calls> {
   const addresses = { paths: () => paths.current(), hidesAddress: () => paths.hidesAddress };
   return {
     pool: (room) => {
-      const call = room.topics.add('call', (host) => new PoolCall({ ...host, ...addresses }));
+      const more = { ...addresses, isChat: () => room.authors.chatPeople !== undefined };
+      const call = room.topics.add('call', (host) => new PoolCall({ ...host, ...more }));
       return {
         view: () => (call.view().length > 0 ? { callers: call.view() } : {}),
         isBusy: () => call.isJoined,
+        onPublished: ({ ownCall }) => ownCall?.state === 'declined' && call.onPartnerEnded(),
         actions: { joinCall: (media, events) => call.join(media, events) },
       };
     },
@@ -84,7 +94,7 @@ class PoolCall implements Topic {
     const present = this.#others.filter(([device]) => !this.#silences.has(device));
     if (present.length >= CALL_DEVICES_MAX) return failed('CALL_FULL');
     if (present.length === 0 && !mayWrite(self)) return failed('POOL_OWNERS_WRITE');
-    if (this.#own !== undefined) this.#leave(this.#own, 'left');
+    if (this.#own !== undefined) this.#leave(this.#own);
     const announced = { session: random.bytes(16), since: Math.floor(serverMs()), ...flags(media) };
     const own: Own = { announced, events, hidesAddress: hidesAddress() };
     this.#own = own;
@@ -93,13 +103,19 @@ class PoolCall implements Topic {
       setMedia: (next) => this.#announce(own, flags(next)),
       signal: (connectionId, signal) => this.#signal(own, connectionId, signal),
       paths: async () => paths(),
-      leave: () => this.#leave(own, 'left'),
+      leave: (options) => this.#leave(own, { end: 'left' }, options?.isAway !== true),
     });
   }
 
   stop(): void {
-    if (this.#own !== undefined) this.#leave(this.#own, 'left');
+    if (this.#own !== undefined) this.#leave(this.#own);
     this.#silences.stop();
+  }
+
+  /** [CALL-5] The other person has hung up or declined. They may still be in the call with another device. */
+  onPartnerEnded(): void {
+    if (this.#own !== undefined && this.#host.isChat() && this.#company().length === 0)
+      this.#leave(this.#own, { end: 'left', reason: 'over' }, true);
   }
 
   wanted(): readonly string[] {
@@ -120,8 +136,12 @@ class PoolCall implements Topic {
     if (!read.ok || !this.#limit.allows(peer.device)) return;
     const [frame, own] = [read.value, this.#own];
     if (frame.type === 'left') {
+      const isCurrent = this.#company().some(
+        ([device, { session }]) => device === peer.device && equalBytes(session, frame.from),
+      );
       this.#left.set(peer.device, frame.from);
       this.#update();
+      if (isCurrent && !frame.away) this.onPartnerEnded();
       return;
     }
     const [, other] = this.#partners().find(([device]) => device === peer.device) ?? [];
@@ -152,6 +172,28 @@ class PoolCall implements Topic {
     return this.#own === undefined ? [] : this.#others.slice(0, CALL_DEVICES_MAX - 1);
   }
 
+  /** The partners for whom the call goes on. A silent one counts, because their sound may still arrive. */
+  #company(): readonly (readonly [device: string, AnnouncedCaller])[] {
+    const { isChat, self } = this.#host;
+    const isOwn = (device: string) => this.#userOf(device) === this.#userOf(self);
+    return this.#partners().filter(([device]) => !(isChat() && isOwn(device)));
+  }
+
+  /** [CALL-5] */
+  #watchAlone(own: Own): void {
+    const { clock, isChat } = this.#host;
+    if (this.#company().length > 0) {
+      own.cancelAlone?.();
+      own.cancelAlone = undefined;
+      own.hasMet = true;
+      return;
+    }
+    const reason = isChat() && !own.hasMet ? 'over' : 'alone';
+    own.cancelAlone ??= clock.after(isChat() ? CALL_ALONE_IN_CHAT_MS : CALL_ALONE_MS, () =>
+      this.#leave(own, { end: 'left', reason }, true),
+    );
+  }
+
   /** [CALL-4] */
   #beat(own: Own, beat: number): void {
     own.cancelBeat = this.#host.clock.after(CALL_BEAT_MS, () => this.#beat(own, beat + 1));
@@ -165,17 +207,23 @@ class PoolCall implements Topic {
     this.#update();
   }
 
-  #leave(own: Own, end: 'left' | 'full'): void {
+  #leave(own: Own, end: End = { end: 'left' }, hasHungUp = false): void {
     if (own !== this.#own) return;
+    const left: CallFrame = {
+      type: 'left',
+      from: own.announced.session,
+      ...(!hasHungUp && { away: 1 }),
+    };
     for (const [device] of this.#partners()) {
       const peer = this.#host.peers.get(device);
-      if (peer !== undefined) this.#send(peer, { type: 'left', from: own.announced.session });
+      if (peer !== undefined) this.#send(peer, left);
     }
     this.#own = undefined;
     own.cancelState?.();
     own.cancelBeat?.();
+    own.cancelAlone?.();
     this.#host.announce();
-    this.#notify(own, () => own.events.onState({ others: [], end }));
+    this.#notify(own, () => own.events.onState({ others: [], ...end }));
     this.#host.onWantedChanged();
     this.#update();
   }
@@ -208,8 +256,9 @@ class PoolCall implements Topic {
     if (own === undefined) return;
     const isNew = Math.abs(this.#host.serverMs() - own.announced.since) < CALL_RACE_MS;
     const place = present.findIndex(([device]) => device === self);
-    if (isNew && place >= CALL_DEVICES_MAX) this.#leave(own, 'full');
+    if (isNew && place >= CALL_DEVICES_MAX) this.#leave(own, { end: 'full' });
     else {
+      this.#watchAlone(own);
       this.#host.onWantedChanged();
       this.#tell(own);
     }
@@ -235,13 +284,17 @@ class PoolCall implements Topic {
   }
 
   #callerOf(deviceId: string, { microphone, camera, screen }: AnnouncedCaller): Caller {
-    const user = this.#host.device(deviceId)?.user[1];
     const media = { hasMicrophone: !!microphone, hasCamera: !!camera, hasScreen: !!screen };
-    return { deviceId, userId: user ? toHex(user) : '', ...media };
+    return { deviceId, userId: this.#userOf(deviceId), ...media };
+  }
+
+  #userOf(device: string): string {
+    const user = this.#host.device(device)?.user[1];
+    return user ? toHex(user) : '';
   }
 
   #notify(own: Own, call: () => unknown): void {
-    notify(call, () => this.#leave(own, 'left'));
+    notify(call, () => this.#leave(own));
   }
 
   #send(peer: LivePeer, frame: CallFrame): void {

@@ -8,3 +8,7 @@ export const CALL_SIGNALS_PER_MINUTE_MAX = 600;
 export const CALL_BEAT_MS = 3_000;
 /** A device whose announcement has not changed for this long counts as gone from the call, until it changes again. */
 export const CALL_SILENCE_MS = 8_000;
+/** A device leaves a call in which it has been alone for this long, so that a forgotten microphone does not stay open. */
+export const CALL_ALONE_MS = 5 * 60_000;
+/** The same in a private chat. It is as long as a call rings, and is enough to reload a page and join again. */
+export const CALL_ALONE_IN_CHAT_MS = 45_000;

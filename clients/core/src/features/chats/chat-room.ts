@@ -1,13 +1,11 @@
 // What one open pool knows of private chats: whether it is one, and the whispers in it that belong to one.
 
-import { toHex } from '@rockpool/protocol';
 import type { Marker, Message } from '../../pool/notes/marked-entry.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import type { NewestRecords } from '../../records/readers.ts';
 import type { Id } from '../../view/entries.ts';
-import { peopleOfChat } from './chat-chain.ts';
 import { inviteIn, type Thread, threadsIn } from './threads.ts';
 
 /** The key of the setting by which the founder names the partner, who is not in the chain until they join. */
@@ -38,7 +36,6 @@ export class ChatRoom {
   readonly #copies: NewestRecords<Copy>;
   /** Only pools with an invite or with a whispered answer are searched for threads. */
   #mayHaveThreads = false;
-  #people: { readonly head: string; readonly all: readonly Id[] | undefined } | undefined;
 
   constructor(room: PoolRoom) {
     this.room = room;
@@ -61,20 +58,16 @@ export class ChatRoom {
   /** Undefined unless the pool is a private chat. It is none if somebody other than the named partner has used the invite. */
   get partner(): Id | undefined {
     const { room } = this;
-    const head = toHex(room.head[1]);
-    if (this.#people?.head !== head) {
-      const links = room.isOwn ? undefined : room.host.chains.pool(room.ref)?.links;
-      this.#people = { head, all: links && peopleOfChat(links) };
-    }
-    if (this.#people.all === undefined) return undefined;
-    const joined = this.#people.all.find((id) => id !== room.userId);
+    const people = room.authors.chatPeople;
+    if (people === undefined) return undefined;
+    const joined = people.find((id) => id !== room.userId);
     const named = this.#named.of(room.userId) ?? joined;
     return joined === undefined || joined === named ? named : undefined;
   }
 
   /** Whether the partner has ever joined, even if they have left since. */
   get wasJoined(): boolean {
-    return this.partner !== undefined && this.#people?.all?.length === 2;
+    return this.partner !== undefined && this.room.authors.chatPeople?.length === 2;
   }
 
   get hasPartner(): boolean {

@@ -11,6 +11,7 @@ import {
   positionOf,
 } from '../../records/logs/device-log.ts';
 import { joinsWithoutHistory } from '../rules/hiding-invite.ts';
+import { peopleOfChat } from './chat-chain.ts';
 import type { Members } from './members.ts';
 
 /** A link of the pool's chain. */
@@ -33,6 +34,7 @@ export class RecordAuthors {
   readonly #hidingJoins = new WeakMap<object, boolean>();
   /** By the state after a person's last join. */
   readonly #absences = new WeakMap<object, readonly Absence[]>();
+  #chat: { readonly state: object; readonly people: readonly string[] | undefined } | undefined;
   /** [REC-15] */
   readonly isUnconfirmed: (position: Position) => boolean;
 
@@ -113,6 +115,16 @@ export class RecordAuthors {
     const hides = this.#hidingJoins.get(state) ?? joinsWithoutHistory(chain, seq);
     this.#hidingJoins.set(state, hides);
     return hides;
+  }
+
+  /** [CHAT-1] All who have ever been in the pool (hex), if it is a private chat. */
+  get chatPeople(): readonly string[] | undefined {
+    const { state, isOwn } = this.#members;
+    if (this.#chat?.state !== state) {
+      const links = isOwn ? undefined : this.#chains.pool(this.#pool)?.links;
+      this.#chat = { state, people: links && peopleOfChat(links) };
+    }
+    return this.#chat.people;
   }
 
   get #states() {

@@ -10,17 +10,25 @@ import { useHeld } from '../../ui/held.ts';
 import type { Calling } from './calling.ts';
 import { largeOf, tilesOf } from './partners.ts';
 import { t } from './texts.ts';
+import { useTone } from './use-tone.ts';
 
 export function Voices({ call }: { readonly call: Calling }) {
-  const { partners } = useHeld(call.state);
+  const { partners, arrivals } = useHeld(call.state);
   return (
     <div className="call-voices" hidden>
+      {arrivals > 0 && <Chime key={arrivals} />}
       {partners.map(
         ({ link, tracks: { microphone } }) =>
           microphone && <Voice key={link} track={microphone} {...{ call, link }} />,
       )}
     </div>
   );
+}
+
+/** Nobody begins to listen unnoticed, even if the person does not look at the page. */
+function Chime() {
+  useTone('joined');
+  return null;
 }
 
 function Voice(props: {

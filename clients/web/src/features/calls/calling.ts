@@ -32,6 +32,8 @@ export interface CallingState {
   /** The links whose sound the browser refuses to play. */
   readonly unplayed: readonly string[];
   readonly isSpeakerRefused?: boolean;
+  /** Grows whenever somebody begins to hear this page. */
+  readonly arrivals: number;
   /** Why the call has ended without the person's wish. */
   readonly error?: ActionError;
 }
@@ -45,7 +47,7 @@ export interface CallStart {
   readonly isAnswer?: boolean;
 }
 
-const ENDS = { full: ownError(t, 'full'), left: ownError(t, 'ended') };
+const ENDS = { full: ownError(t, 'full'), left: ownError(t, 'ended'), alone: ownError(t, 'alone') };
 /** The engine reports every second. A silence of this length means that it has moved to another tab, so it is asked again. */
 const ENGINE_SILENCE_MS = 4_000;
 
@@ -66,6 +68,7 @@ export class Calling {
     isPreview: true,
     isLarge: true,
     unplayed: [],
+    arrivals: 0,
   });
   readonly media = new OwnMedia();
   readonly poolId: Id;
@@ -90,7 +93,7 @@ export class Calling {
       clearInterval(timer);
       unwatch();
     };
-    addEventListener('pagehide', () => this.leave(), { signal });
+    addEventListener('pagehide', () => this.leave({ isAway: true }), { signal });
     this.media.state.subscribe(() => {
       this.#use((call) => call.setMedia(this.#sentMedia()));
       this.#eachLink((link) => link.onSentChanged());
@@ -118,8 +121,8 @@ export class Calling {
       .catch((cause) => cause?.name === 'AbortError' && this.#end(ENDS.left));
   }
 
-  leave(): void {
-    this.#end();
+  leave({ isAway = false } = {}): void {
+    this.#end(undefined, isAway);
     if (calling.get() === this) calling.set(undefined);
   }
 
@@ -127,8 +130,12 @@ export class Calling {
     const attempt = ++this.#attempt;
     const isCurrent = () => attempt === this.#attempt && !this.#ended.signal.aborted;
     const events: CallEvents = {
-      onState: ({ others, end }) => {
-        if (isCurrent()) end ? this.#end(ENDS[end]) : this.#onOthers(others);
+      onState: ({ others, end, reason }) => {
+        if (!isCurrent()) return;
+        // The line of the call in the conversation says what has become of it.
+        if (reason === 'over') this.leave();
+        else if (end) this.#end(ENDS[reason ?? end]);
+        else this.#onOthers(others);
       },
       onSignal: (id, signal) => this.#linkOf(id)?.onSignal(signal),
     };
@@ -161,6 +168,8 @@ export class Calling {
     for (const { link } of before) if (!others.some((it) => it.link === link)) link.close();
     this.#others = others;
     this.#showPartners();
+    if (callers.some(({ deviceId }) => !before.some(({ caller }) => caller.deviceId === deviceId)))
+      this.state.change({ arrivals: this.state.get().arrivals + 1 });
     if (others.length !== before.length) this.#eachLink((link) => link.onSentChanged());
   }
 
@@ -210,11 +219,11 @@ export class Calling {
       );
   }
 
-  #end(error?: ActionError): void {
+  #end(error: ActionError | undefined, isAway = true): void {
     if (this.#ended.signal.aborted) return;
     this.#ended.abort();
     clearTimeout(this.#watch);
-    this.#use((call) => call.leave());
+    this.#use((call) => call.leave({ isAway }));
     this.#eachLink((link) => link.close());
     this.#others = [];
     this.media.capture.close();

@@ -14,9 +14,9 @@ import { Failure } from '../../ui/failure.tsx';
 import { poolName } from '../../ui/pool-name.ts';
 import { useAction } from '../../ui/use-action.ts';
 import { joinCall } from '../calls/calling.ts';
+import { useTone } from '../calls/use-tone.ts';
 import { t } from './texts.ts';
 import { useChosenTab } from './use-chosen-tab.ts';
-import { useTone } from './use-tone.ts';
 import './ringing.css';
 
 /** Shows one call at a time. Closing the dialog only silences it, and tells nobody. */

@@ -1,8 +1,8 @@
 import type { PoolProps } from '../../shell/feature.ts';
 import { nameOf } from '../../shell/live/live-frames.tsx';
 import { listInWords } from '../../ui/words.ts';
+import { useTone } from '../calls/use-tone.ts';
 import { t } from './texts.ts';
-import { useTone } from './use-tone.ts';
 import './ringing.css';
 
 /** Tells a caller what has become of the call, until somebody joins it. */

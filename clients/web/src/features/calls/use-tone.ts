@@ -1,4 +1,4 @@
-// The sounds of ringing. They are computed, so that nothing has to be fetched, and looped by the browser, which delays the
+// The sounds of calls. They are computed, so that nothing has to be fetched, and looped by the browser, which delays the
 // timers of a tab in the background.
 
 import { useEffect } from 'react';
@@ -16,6 +16,14 @@ const TONES = {
   /** For somebody who is in another call. */
   waiting: { loudness: 0.1, notes: [[0, 0.25, 659]] },
   outgoing: { loudness: 0.15, notes: [[0, 1.2, 425]] },
+  /** It sounds once. */
+  joined: {
+    loudness: 0.25,
+    notes: [
+      [0, 0.2, 523],
+      [0.12, 0.4, 784],
+    ],
+  },
 } satisfies Record<string, { loudness: number; notes: Note[] }>;
 
 const LOOP_SECONDS = 3.5;
@@ -29,7 +37,7 @@ export function useTone(name: keyof typeof TONES | undefined): void {
     const context = new AudioContext();
     const source = new AudioBufferSourceNode(context, {
       buffer: bufferOf(context.sampleRate, TONES[name]),
-      loop: true,
+      loop: name !== 'joined',
     });
     source.connect(context.destination);
     source.start();
@@ -37,10 +45,9 @@ export function useTone(name: keyof typeof TONES | undefined): void {
     const resume = () => void context.resume().catch(logged('The ring tone did not start.'));
     for (const type of ['pointerup', 'keydown'])
       addEventListener(type, resume, { signal: gone.signal });
-    return () => {
-      gone.abort();
-      context.close().catch(logged('The ring tone did not end.'));
-    };
+    gone.signal.onabort = () => void context.close().catch(logged('The ring tone did not end.'));
+    source.onended = () => gone.abort();
+    return () => gone.abort();
   }, [name]);
 }
 
