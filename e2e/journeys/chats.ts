@@ -98,6 +98,16 @@ journey(
       await becomes(sound, { microphones: 0, chimes: 2 });
       await check(ada, 'calls');
     });
+    await test.step('adding people starts a new pool, whose invite goes to the partner', async () => {
+      await ada.press('Add people');
+      const dialog = ada.page.getByRole('dialog', { name: 'New pool' });
+      await dialog.getByText('This chat stays between the two of you').waitFor();
+      await check(ada, 'add-people');
+      await ada.poolNameField.fill('Keys');
+      await ada.poolNameField.press('Enter');
+      await isIn(ada, 'Keys');
+      await ben.page.locator(`.entry a[href^="${test.cluster.origin}/#"]`).waitFor();
+    });
     await test.step('the pool shows nothing of it, to anybody', async () => {
       await ada.open(group);
       for (const person of [ada, cam]) {

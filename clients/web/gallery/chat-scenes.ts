@@ -1,4 +1,4 @@
-// A private chat, the request for one, and a list with pinned and archived pools.
+// A private chat, the request for one, a former one, and a list with pinned and archived pools.
 
 import type { ClientView, PersonView, PoolView, TextEntry } from '@rockpool/client-core';
 import { ada, leo } from './example-members.ts';
@@ -33,6 +33,7 @@ export function chatScenes(home: ClientView, pool: PoolView): Record<string, Cli
   return {
     chat: { ...home, pools: [chat] },
     'chat-request': { ...home, pools: [asked] },
+    'chat-opened': { ...home, pools: [{ ...pool, wasChatUntil: leo }] },
     archived: {
       ...home,
       pools: [

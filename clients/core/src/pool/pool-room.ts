@@ -132,6 +132,7 @@ export class PoolRoom {
       ...{ platform, writer, session, pool, authors, logs },
       device: this.deviceId,
       rules: this.rules,
+      firstLogsCite: () => this.levelOne.head()[0],
       isBehind: () => this.peers.sync.isBehind,
       onExpired: (beforeMs) => this.#onExpired(beforeMs),
     });

@@ -5,6 +5,7 @@ import { toHex, type VectorEntry } from '@rockpool/protocol';
 import { logOf } from '../base/log.ts';
 import { joined } from '../base/text/wording.ts';
 import { FREE_SPACE } from '../base/texts.ts';
+import { withholdFrom } from '../blocks/files/audience.ts';
 import { knows } from '../net/mesh/levels.ts';
 import type { Peer, PeerHandlers } from '../net/mesh/peer.ts';
 import { deviceOf, logKeyOf, type Position } from '../records/logs/device-log.ts';
@@ -37,6 +38,7 @@ export interface PeersRoom {
   readonly keeping: Keeping;
   readonly entries: PoolEntries;
   readonly logs: PoolLogs;
+  readonly history: { readonly isReading: boolean };
   readonly review: Review;
   readonly topics: Topics;
   readonly parts: ReadonlyMap<string, PoolPart>;
@@ -162,6 +164,15 @@ export class RoomPeers {
     this.trafficMs = this.#room.host.platform.clock.nowMs();
   }
 
+  /** [CHAT-7] A released device may have told a third person of the chat's files. */
+  #isPrivateFrom({ user }: Peer, fileId: string): boolean {
+    const { keeping, entries, history } = this.#room;
+    if (keeping.chatClosedTo(user) === undefined) return false;
+    const offers = entries.files.offersOf(fileId);
+    // No entry offers the files of a shared folder. But the entry may also be among those that are not read yet.
+    return offers.length === 0 ? history.isReading : offers.every((it) => keeping.isPrivate(it));
+  }
+
   add(peer: Peer): PeerHandlers {
     const { sync, deliveries } = this;
     const { review, topics } = this.#room;
@@ -169,6 +180,7 @@ export class RoomPeers {
     deliveries.addPeer(peer);
     sync.addPeer(peer);
     review.addPeer(peer);
+    withholdFrom(peer, (fileId) => this.#isPrivateFrom(peer, fileId));
     exchange.addPeer(peer);
     if (knows(peer, 'liveTopics')) topics.addPeer(peer);
     const ofParts = [...this.#room.parts.values()].flatMap((part) => part.onPeer?.(peer) ?? []);

@@ -1,9 +1,12 @@
 import t from 'tap';
 import { inviteText } from '../../src/features/chats/threads.ts';
+import { signInvite } from '../../src/features/pools/create.ts';
 import { deliveryMark, type Id, type PoolView, type TextEntry } from '../../src/index.ts';
+import type { PoolRoom } from '../../src/pool/pool-room.ts';
 import { DAY_MS, threeApart, visit } from '../../testing/apart.ts';
 import { threeInAPool, userOf } from '../../testing/conversation.ts';
 import { stopAll, type TestClient } from '../../testing/index.ts';
+import { changeSent } from '../../testing/relayed-pair.ts';
 import { fileOf } from '../../testing/test-client.ts';
 
 const chatsOf = ({ view }: TestClient) => view.pools.filter(({ chat }) => chat);
@@ -32,6 +35,15 @@ async function write(client: TestClient, text: string, replyTo?: Id): Promise<vo
   await client.succeeds(client.rockpool.sendText(chatOf(client).id, text, options));
   await client.world.time.pass(3_000);
 }
+
+/** Resolves with the fragment of an invite to a chat, as released devices make one. */
+async function inviteAsReleased(client: TestClient, id: Id): Promise<string> {
+  const invite = signInvite(client.engine, roomOf(client, id), 1, 'member');
+  return new URL((await client.succeeds(invite)).link).hash.slice(1);
+}
+
+const roomOf = ({ engine }: TestClient, id: Id) => engine.rooms.get(id) as PoolRoom;
+const poolAt = ({ view }: TestClient, id: Id) => view.pools.find((it) => it.id === id) as PoolView;
 
 async function named() {
   const three = await threeInAPool();
@@ -299,8 +311,7 @@ t.test(
 t.test('[CHAT-1] a third member makes it an ordinary pool, and gets no whisper', async (t) => {
   const { a, b, c, world } = await chatting();
   const { id } = chatOf(b);
-  const { link } = await b.succeeds(b.rockpool.invite(id));
-  await a.succeeds(a.rockpool.acceptInvite(new URL(link).hash.slice(1)));
+  await a.succeeds(a.rockpool.acceptInvite(await inviteAsReleased(b, id)));
   await world.time.pass(10_000);
   for (const client of [a, b, c]) {
     const pool = client.view.pools.find((it) => it.id === id);
@@ -308,6 +319,114 @@ t.test('[CHAT-1] a third member makes it an ordinary pool, and gets no whisper',
   }
   t.same(textsIn(c.pool), ['Hello'], 'the early message is a whisper in the group again');
   await stopAll(a, b, c);
+});
+
+t.test('[CHAT-7] a chat takes no invite, before or after the partner has joined', async (t) => {
+  const { a, b, c, world } = await named();
+  const id = await open(b, userOf(c));
+  t.equal(await b.failureOf(b.rockpool.invite(id)), 'POOL_IS_CHAT');
+  await write(b, 'Hello');
+  await open(c, userOf(b));
+  await world.time.pass(5_000);
+  t.equal(await c.failureOf(c.rockpool.invite(id, 5)), 'POOL_IS_CHAT');
+  t.same(chatOf(c).invites, []);
+  await stopAll(a, b, c);
+});
+
+t.test(
+  '[CHAT-7] a third person gets no history whatever the rules say, and the two are told',
+  async (t) => {
+    const { a, b, c, world, placeB } = await chatting();
+    const { id } = chatOf(b);
+    await write(c, 'Secret');
+    await b.succeeds(
+      b.rockpool.editText(
+        id,
+        (await b.succeeds(b.rockpool.sendText(id, 'Typo'))).entryId,
+        'Edited',
+      ),
+    );
+    const fragment = await inviteAsReleased(b, id);
+    await world.time.pass(1_000);
+    await c.stop();
+    await a.succeeds(a.rockpool.acceptInvite(fragment));
+    await world.time.pass(10_000);
+    for (const history of ['sinceJoining', 'all'] as const)
+      await b.succeeds(b.rockpool.setRules(id, { history }));
+    await b.succeeds(b.rockpool.sendText(id, 'For three'));
+    await world.time.pass(30_000);
+    t.same(textsIn(poolAt(a, id)), ['For three']);
+    t.same([poolAt(b, id).wasChatUntil?.name, poolAt(a, id).wasChatUntil], ['Ada', undefined]);
+    const laptop = world.device(placeB.authenticator).open();
+    await laptop.succeeds(laptop.rockpool.signIn());
+    await world.time.pass(20_000);
+    t.same(textsIn(poolAt(laptop, id)), ['Secret', 'Edited', 'For three']);
+    await stopAll(a, b, laptop);
+  },
+);
+
+t.test('[CHAT-7] what is written in ignorance of the third person stays private', async (t) => {
+  const { a, b, c, world } = await chatting();
+  const { id } = chatOf(b);
+  const fragment = await inviteAsReleased(b, id);
+  await b.stop();
+  c.breakNodePath();
+  await a.succeeds(a.rockpool.acceptInvite(fragment));
+  await world.time.pass(1_000);
+  await write(c, 'Secret');
+  await c.until('it knows', () => poolAt(c, id).wasChatUntil !== undefined);
+  await c.succeeds(c.rockpool.sendText(id, 'For three'));
+  await world.time.pass(30_000);
+  t.same(textsIn(poolAt(a, id)), ['For three']);
+  await stopAll(a, c);
+});
+
+t.test(
+  '[CHAT-7] a third person keeps what a released device gave, and gets no file from ours',
+  async (t) => {
+    const { a, b, c, placeA, placeC, world } = await chatting();
+    const { id } = chatOf(b);
+    await write(c, 'Secret');
+    await c.succeeds(c.rockpool.offerFile(id, fileOf('private.txt', new Uint8Array(9))));
+    await world.time.pass(3_000);
+    await c.stop();
+    // This device passes on records as a released one, and is gone before it is asked for the file.
+    roomOf(b, id).keeping.sentTo = async (_device, records) => records;
+    changeSent(b, { bulk: () => undefined });
+    await a.succeeds(a.rockpool.acceptInvite(await inviteAsReleased(b, id)));
+    await world.time.pass(10_000);
+    await stopAll(a, b);
+    const [third, partner] = [placeA.open(), placeC.open()];
+    await world.time.pass(5_000);
+    await partner.succeeds(partner.rockpool.offerFile(id, fileOf('later.txt', new Uint8Array(8))));
+    await world.time.pass(30_000);
+    t.same(textsIn(poolAt(third, id)), ['Secret']);
+    const { files } = roomOf(third, id);
+    t.same(
+      poolAt(third, id).files.map((it) => [it.name, files.hasCome(it.id)]),
+      [
+        ['private.txt', false],
+        ['later.txt', true],
+      ],
+    );
+    await stopAll(third, partner);
+  },
+);
+
+t.test('[CHAT-7] a third person gets no earlier key of the mailbox', async (t) => {
+  const { a, b, c, userB, userC } = await threeApart();
+  const id = await visit(b, (it) =>
+    open(it, userC).then((id) => write(it, 'Hello').then(() => id)),
+  );
+  await visit(c, (it) => open(it, userB));
+  for (const place of [b, c, b, c, b]) await visit(place);
+  await visit(c, (it) => write(it, 'Secret'));
+  const fragment = await visit(b, (it) => inviteAsReleased(it, id));
+  await visit(a, (it) => it.succeeds(it.rockpool.acceptInvite(fragment)));
+  await visit(c, (it) => it.succeeds(it.rockpool.sendText(id, 'For three')));
+  for (const place of [a, b, c, a, b, c]) await visit(place);
+  await visit(a, (it) => t.same(textsIn(poolAt(it, id)), ['For three']));
+  await visit(b, (it) => t.same(textsIn(poolAt(it, id)), ['Secret', 'For three']));
 });
 
 t.test('[CHAT-3] two people who are never online together chat from the first visit', async (t) => {

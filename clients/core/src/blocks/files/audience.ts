@@ -5,6 +5,7 @@ import { sha256Bytes, toHex, utf8 } from '@rockpool/protocol';
 import type { Peer } from '../../net/mesh/peer.ts';
 
 const known = new WeakMap<Peer, readonly string[]>();
+const withheld = new WeakMap<Peer, (fileId: string) => boolean>();
 
 export function memberAudience(pool: string, user: string): string {
   return toHex(sha256Bytes(utf8(`${pool}/${user}`)));
@@ -20,4 +21,16 @@ export function audiencesOf(peer: Peer): readonly string[] {
 /** The smallest of these that the device belongs to. */
 export function audienceAmong(pools: ReadonlySet<string>, peer: Peer): string | undefined {
   return audiencesOf(peer).find((audience) => pools.has(audience));
+}
+
+/** Keeps some files from a device, although it belongs to their audience. */
+export function withholdFrom(peer: Peer, isWithheld: (fileId: string) => boolean): void {
+  withheld.set(peer, isWithheld);
+}
+
+export function isServedTo(
+  peer: Peer,
+  file: { readonly id: string; readonly servedPools: ReadonlySet<string> },
+): boolean {
+  return audienceAmong(file.servedPools, peer) !== undefined && !withheld.get(peer)?.(file.id);
 }

@@ -7,7 +7,7 @@ import { failureOf } from '../../base/store/store-failure.ts';
 import type { FileConnection, Peer } from '../../net/mesh/peer.ts';
 import { FILES_SOUGHT_MAX, UNREADABLE_PAUSE_MS } from '../limits.ts';
 import { TransferActivity } from './activity.ts';
-import { audienceAmong, audiencesOf } from './audience.ts';
+import { audiencesOf, isServedTo } from './audience.ts';
 import { BlockReuse, type ReuseHost } from './block-reuse.ts';
 import { Download, type DownloadHost } from './download.ts';
 import { DownloadQueue } from './download-queue.ts';
@@ -303,7 +303,7 @@ export class BlockExchange {
   #answerSeek(peer: Peer, root: Bytes): void {
     setNoRoom(this.#registry.ofRoot(root), peer, false, this.#host);
     for (const { file } of this.#registry.ofRoot(root)) {
-      if (!audienceAmong(file.servedPools, peer)) continue;
+      if (!isServedTo(peer, file)) continue;
       this.#ifStillHere(file, () => sendHave(peer, file, haveFrames(file)));
     }
   }
@@ -393,9 +393,9 @@ export class BlockExchange {
   }
 
   /** [FILE-5] Whether the device may already download the file from here in another pool. Then it need not prove that it has it. */
-  #isServedElsewhere({ servedPools }: SharedFile, device: string): boolean {
+  #isServedElsewhere(file: SharedFile, device: string): boolean {
     const peers = [...this.#peers.keys()];
-    return peers.some((peer) => peer.device === device && audienceAmong(servedPools, peer));
+    return peers.some((peer) => peer.device === device && isServedTo(peer, file));
   }
 
   #fetchSample(fileState: FileState, peer: Peer, audiences: readonly string[]): void {

@@ -5,7 +5,7 @@ import { type Bytes, toHex } from '@rockpool/protocol';
 import type { Clock } from '../../base/ports.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 import { SIZES_PER_ROOT_MAX } from '../limits.ts';
-import { audienceAmong, audiencesOf } from './audience.ts';
+import { audiencesOf, isServedTo } from './audience.ts';
 import { AwaitedFiles } from './awaited-files.ts';
 import { createFileState, type FileState } from './file-state.ts';
 import type { SharedFile } from './shared-file.ts';
@@ -38,7 +38,7 @@ export class FileRegistry {
     let best: FileState | undefined;
     for (const fileState of this.ofRoot(root)) {
       const { file } = fileState;
-      if (!audienceAmong(file.servedPools, peer) || !file.held.has(block)) continue;
+      if (!isServedTo(peer, file) || !file.held.has(block)) continue;
       if (file.complete) return fileState;
       if (best === undefined || file.held.count > best.file.held.count) best = fileState;
     }

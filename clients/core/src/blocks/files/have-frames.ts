@@ -1,7 +1,7 @@
 import type { Bytes, ChannelFrame } from '@rockpool/protocol';
 import { knows } from '../../net/mesh/levels.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
-import { audienceAmong, audiencesOf } from './audience.ts';
+import { audiencesOf, isServedTo } from './audience.ts';
 import type { SharedFile } from './shared-file.ts';
 
 export type Have = Extract<ChannelFrame, { type: 'have' }>;
@@ -48,9 +48,9 @@ export function haveNothing(root: Bytes): Have {
 }
 
 /** [FILE-19] Sends the frames if the file is served to the device, and says for which audience. */
-export function sendHave(peer: Peer, { servedPools }: SharedFile, frames: readonly Have[]): void {
-  if (!audienceAmong(servedPools, peer)) return;
-  const whispered = servedPools.has(peer.pool) ? 0 : 1;
+export function sendHave(peer: Peer, file: SharedFile, frames: readonly Have[]): void {
+  if (!isServedTo(peer, file)) return;
+  const whispered = file.servedPools.has(peer.pool) ? 0 : 1;
   for (const frame of frames) {
     if (knows(peer, 'whisperedFiles')) peer.send({ ...frame, whispered });
     else if (whispered === 0) peer.send(frame);

@@ -31,7 +31,8 @@ export async function addServerAnchor(
   room: PoolRoom,
 ): Promise<ActionResult> {
   const result = await invite(engine, room);
-  if (!result.ok) engine.notify('bad', failureText(failed('ANCHOR_ABSENT')));
+  if (!result.ok && result.error.code !== 'POOL_IS_CHAT')
+    engine.notify('bad', failureText(failed('ANCHOR_ABSENT')));
   return result;
 }
 

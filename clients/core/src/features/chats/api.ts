@@ -29,6 +29,8 @@ declare module '../../view/pool.ts' {
   interface PoolView {
     /** The pool is a private chat. Its name, colour and picture are those of the partner, who is in `members` while it starts. */
     readonly chat?: ChatView;
+    /** The pool was this person's private chat until a released program let this third person in. */
+    readonly wasChatUntil?: PersonView;
     /** Their whispers are among this pool's `entries` and `unread`, so that they can be read before the chat is accepted. */
     readonly chatRequests?: readonly ChatRequest[];
   }

@@ -1,11 +1,12 @@
 import { succeeded } from '../../base/result.ts';
+import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import { Turns } from '../../base/turns.ts';
 import type { ActionCall, EngineContext } from '../../engine/context.ts';
 import type { Acted, PartOf } from '../../engine/feature.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
 import { failedFinally, type SendOptions } from '../../pool/write-message.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
-import type { Id } from '../../view/entries.ts';
+import type { Id, PersonView } from '../../view/entries.ts';
 import { type chats, failed } from './api.ts';
 import { type Chat, ChatList } from './chat-list.ts';
 import { FollowUp } from './follow-up.ts';
@@ -26,15 +27,24 @@ export function start(engine: EngineContext): PartOf<typeof chats> {
   const resender = new Resender(engine);
   return {
     stop: () => followUp.stop(),
-    pool: (room) => ({
-      marker: list.add(room).marker,
-      actions: { startChat: (userId) => turns.run(() => startChat(engine, list, room, userId)) },
-      onShown: (entryIds) => {
-        const chat = list.of(room.id);
-        for (const [source, ids] of chat ? guestsOf(engine, chat) : [])
-          source.unread.markShown(entryIds === 'all' ? ids : entryIds);
-      },
-    }),
+    pool: (room) => {
+      let wasChatUntil: PersonView | undefined;
+      return {
+        marker: list.add(room).marker,
+        view: () => {
+          const { third } = room.authors.openedChat ?? {};
+          const isTold = third !== undefined && room.keeping.chatClosedTo(third) !== undefined;
+          wasChatUntil = reuseIfEqual(wasChatUntil, isTold ? room.people.person(third) : undefined);
+          return wasChatUntil ? { wasChatUntil } : {};
+        },
+        actions: { startChat: (userId) => turns.run(() => startChat(engine, list, room, userId)) },
+        onShown: (entryIds) => {
+          const chat = list.of(room.id);
+          for (const [source, ids] of chat ? guestsOf(engine, chat) : [])
+            source.unread.markShown(entryIds === 'all' ? ids : entryIds);
+        },
+      };
+    },
     pools: (pools) => {
       const threads = list.threads();
       const all = list.chats(threads);

@@ -5,13 +5,13 @@ import { type ActionResult, failedBy, succeeded } from '../../base/result.ts';
 import { nameFailure } from '../../base/text/name-failure.ts';
 import type { EngineContext } from '../../engine/context.ts';
 import type { Acted, PoolPartOf } from '../../engine/feature.ts';
-import { chatSalt, peopleOfChat, SALT_RANDOM_BYTES } from '../../pool/members/chat-chain.ts';
+import { chatIn, chatSalt, SALT_RANDOM_BYTES } from '../../pool/members/chat-chain.ts';
 import { isTextOrFile } from '../../pool/notes/marked-entry.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
 import { prepareMessage } from '../../pool/write-message.ts';
 import type { Id, TextEntry } from '../../view/entries.ts';
 import type { mailbox } from '../mailbox/api.ts';
-import { createInvite, createPool } from '../pools/create.ts';
+import { createPool, signInvite } from '../pools/create.ts';
 import { endMembership } from '../pools/take-back.ts';
 import { joinPool, proveInvite } from '../sign-in/join-pool.ts';
 import { failed } from './api.ts';
@@ -23,7 +23,7 @@ type Started = Acted<{ readonly poolId: Id }>;
 
 /** Makes a chat with a member of `shared`, whose mailbox switch it takes over. */
 export async function createChat(engine: EngineContext, shared: PoolRoom, partner: Id): Started {
-  // Released clients show this name, and so do all once a third person has joined.
+  // Released clients show this name, and so do all once one of them has let a third person in.
   const name = [shared.userId, partner].map((id) => shared.people.person(id).name).join(' & ');
   const salt = chatSalt(engine.platform.random.bytes(SALT_RANDOM_BYTES));
   const made = await createPool(engine, nameFailure(name, POOL_NAME_BYTES_MAX) ? '' : name, salt);
@@ -50,7 +50,7 @@ export async function invitePartner(
   if (through === undefined) return failed('CHAT_ENDED');
   const write = await prepareMessage(through.room, { whisperTo: partner });
   if (!write.ok) return write;
-  const invite = await createInvite(engine, main.room, 1, 'owner');
+  const invite = await signInvite(engine, main.room, 1, 'owner');
   return invite.ok ? write.value({ text: inviteText(invite.value.link) }) : invite;
 }
 
@@ -72,9 +72,9 @@ export async function acceptChat(
   if (preview === 'offline' || (!preview.ok && !preview.code.startsWith('CHAIN_')))
     return failedBy(preview);
   // Anybody can whisper these words with an invite to any pool.
-  const people = preview.ok ? peopleOfChat(preview.value.links) : undefined;
+  const chat = preview.ok ? chatIn(preview.value.links) : undefined;
   const two = [whisper.author.userId, shared.userId];
-  if (!people?.every((id) => two.includes(id))) return undefined;
+  if (chat?.opened || !chat?.people.every((id) => two.includes(id))) return undefined;
   const joined = await joinPool(engine, invite);
   const room = joined.ok ? engine.rooms.get(joined.value.poolId) : undefined;
   if (room !== undefined) await takeOverAlias(shared, room);

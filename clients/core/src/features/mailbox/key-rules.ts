@@ -32,12 +32,15 @@ export class KeyRules {
       members.isNewer ||
       host.chains.isNewer('pool', room.ref) ||
       all.some(([, { devices }]) => [...devices].some(isSuspended));
+    const opened = authors.openedChat;
     for (const [user, { entry }] of all) {
       const seq = entry.joinedSeq;
       // The invite counts too, because the setting that hides the history may not be here yet.
       const wasTold = authors.wasInvitedWithoutHistory(seq) && !rules.wasOpenedSince(seq);
       const isLate = wasTold || rules.hidesHistoryFrom(seq) === true;
       if (isLate) this.#late.set(user, { seq, ms: this.#states[seq]?.timeMs ?? 0 });
+      else if (opened && !opened.people.includes(user))
+        this.#late.set(user, { seq: opened.seq, ms: opened.timeMs });
     }
   }
 
@@ -57,7 +60,10 @@ export class KeyRules {
   }
 
   /** The highest `before` of a key that may seal what was written then. */
-  beforeFor({ poolSeq, ms }: Written): number {
+  beforeFor(written: Written): number {
+    const { authors, keeping } = this.#room;
+    if (authors.openedChat && keeping.isPrivate(written)) return authors.openedChat.seq;
+    const { poolSeq, ms } = written;
     const later = [...this.#late.values()].filter((join) => poolSeq < join.seq && ms < join.ms);
     return Math.min(FOR_ALL, ...later.map(({ seq }) => seq));
   }

@@ -43,6 +43,10 @@ const ERRORS = {
     message: 'You are the only owner of this pool.',
     remedy: 'Make another member an owner first.',
   },
+  POOL_IS_CHAT: {
+    message: 'Nobody else can be invited to a private chat.',
+    remedy: 'Create a pool, and invite everybody to that.',
+  },
   RULE_REFUSED: {
     message: 'This setting has no such value.',
     remedy: 'Choose 1 to 10 owners, or 0 to 3650 days.',
@@ -63,7 +67,7 @@ export const pools = {
   actions: {
     createPool: onDevice<(name: string) => Acted<{ readonly poolId: Id }>>({ order: 'inTurn' }),
     renamePool: inPool<(poolId: Id, name: string) => Acted>({ isNotForOwnPool: true }),
-    /** `uses`: how many people the link admits; 1 by default. */
+    /** `uses`: how many people the link admits; 1 by default. A private chat takes no invite. */
     invite: inPool<(poolId: Id, uses?: number) => Acted<InviteView>>({
       isNotForOwnPool: true,
       order: 'inTurn',

@@ -11,14 +11,14 @@ import {
   utf8,
 } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
-import { failed, failedBy, succeeded } from '../../base/result.ts';
+import { failedBy, succeeded } from '../../base/result.ts';
 import type { EngineContext } from '../../engine/context.ts';
 import { withLimitExplained } from '../../engine/pool-limit.ts';
 import { newestState } from '../../identity/chains/held-chain.ts';
 import { ownAuthor, signStatement, submitPoolLink } from '../../identity/submit-link.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
 import { INVITE_LIFE_MS } from '../../pool/rules/hiding-invite.ts';
-import type { InviteView } from './api.ts';
+import { failed, type InviteView } from './api.ts';
 
 const TRIES_MAX = 3;
 
@@ -56,11 +56,22 @@ export async function createPool(
   return failed('CHAIN_STALE');
 }
 
+/** [CHAT-7] */
 export async function createInvite(
   engine: EngineContext,
   room: PoolRoom,
   uses = 1,
-  role: 'member' | 'owner' = 'member',
+): Promise<ActionResult<InviteView>> {
+  if (room.authors.chatPeople !== undefined) return failed('POOL_IS_CHAT');
+  return signInvite(engine, room, uses, 'member');
+}
+
+/** Unlike `createInvite`, it also invites into a private chat, so there only the partner may get the link. */
+export async function signInvite(
+  engine: EngineContext,
+  room: PoolRoom,
+  uses: number,
+  role: 'member' | 'owner',
 ): Promise<ActionResult<InviteView>> {
   const account = engine.account();
   if (account === undefined) return failed('AUTH_REQUIRED');

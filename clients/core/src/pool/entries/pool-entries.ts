@@ -296,6 +296,7 @@ export class PoolEntries {
     const transfer = this.files.add(id, {
       ...bare.file,
       timeMs: bare.entry.timeMs,
+      written: origin.written,
       isAutomatic: !this.#host.ignored.isBlocked(author.userId),
       whispered: whisper && { from: author.userId, to: toHex(whisper.to) },
     });
@@ -472,7 +473,8 @@ export class PoolEntries {
     const { rules, keeping } = this.#host;
     const { holders } = this;
     const all = holders.count(...position);
-    if (written === undefined || !rules.hasHiddenHistory) return all;
+    if (written === undefined || !(rules.hasHiddenHistory || keeping.isPrivate(written)))
+      return all;
     const { opened } = rules;
     // A device fetches the bodies when it learns that the history is open.
     const lacksBody = (device: string) =>

@@ -6,6 +6,7 @@ import { offerKey, requestKey } from '../../blocks/files/file-use.ts';
 import { fileId, type SharedFile } from '../../blocks/files/shared-file.ts';
 import type { Swarm } from '../../blocks/files/swarm.ts';
 import type { FileEntry } from '../../view/entries.ts';
+import type { Written } from '../rules/rules.ts';
 import { type TransferPeople, transferView } from './transfer-view.ts';
 
 /** The two users (hex) of a whisper. */
@@ -21,6 +22,7 @@ export interface FileOfEntry {
   readonly isAutomatic: boolean;
   readonly whispered?: Whispered | undefined;
   readonly timeMs?: number;
+  readonly written?: Written;
 }
 
 export interface OfferedFile {
@@ -52,6 +54,8 @@ export class PoolFiles {
   readonly #byEntry = new Map<string, OfferedFile>();
   /** By entry. */
   readonly #whispered = new Map<string, Whispered>();
+  /** By entry. */
+  readonly #written = new Map<string, Written>();
 
   constructor(host: PoolFilesHost) {
     this.#host = host;
@@ -67,6 +71,7 @@ export class PoolFiles {
     this.#byId.set(id, file);
     this.#byEntry.set(entryId, file);
     if (whispered !== undefined) this.#whispered.set(entryId, whispered);
+    if (offer.written !== undefined) this.#written.set(entryId, offer.written);
     // Update again afterwards, because the swarm's events do not reach a pool that is still being opened.
     void this.#offer(entryId, file, isAutomatic ? offer.timeMs : undefined);
     return this.#transfer(file, whispered);
@@ -185,6 +190,7 @@ export class PoolFiles {
     const file = this.#byEntry.get(entryId);
     this.#byEntry.delete(entryId);
     this.#whispered.delete(entryId);
+    this.#written.delete(entryId);
     file?.entries.delete(entryId);
     if (file?.entries.size === 0) this.#byId.delete(file.id);
   }
@@ -213,6 +219,11 @@ export class PoolFiles {
   /** Ids of the entries that offer the file with this id. */
   entriesOf(id: string): Iterable<string> {
     return this.#byId.get(id)?.entries ?? [];
+  }
+
+  /** When each of those entries was written. */
+  offersOf(id: string): readonly Written[] {
+    return [...this.entriesOf(id)].flatMap((entryId) => this.#written.get(entryId) ?? []);
   }
 
   /** Shows the new transfer state of a file. */

@@ -17,17 +17,31 @@ export function chatSalt(random: Bytes): Bytes {
   return concatBytes(SALT_START, random);
 }
 
-/** All who have ever been in the chat (hex), its founder first. Undefined if the pool is no private chat. */
-export function peopleOfChat(links: readonly StoredLink[]): readonly string[] | undefined {
-  const people = new Set<string>();
-  for (const { envelope } of links) {
+/** [CHAT-7] A pool that was a private chat until a third person joined. Users are hex. */
+export interface OpenedChat {
+  readonly people: readonly string[];
+  readonly third: string;
+  /** The link with which that person joined. */
+  readonly seq: number;
+  readonly timeMs: number;
+}
+
+/** `people`: the first two who have been in the pool (hex), its founder first. Undefined if it did not begin as a private chat. */
+export function chatIn(
+  links: readonly StoredLink[],
+): { readonly people: readonly string[]; readonly opened?: OpenedChat } | undefined {
+  const people: string[] = [];
+  for (const [seq, { envelope, time }] of links.entries()) {
     const peeked = peekPoolStatement(envelope);
     if (!peeked.ok) return undefined;
     const { statement, author } = peeked.value;
     if (statement.kind === 'pool.genesis') {
       if (!equalBytes(statement.salt.subarray(0, SALT_START.length), SALT_START)) return undefined;
     } else if (statement.kind !== 'pool.join') continue;
-    if (people.add(toHex(author.user[1])).size > 2) return undefined;
+    const user = toHex(author.user[1]);
+    if (people.includes(user)) continue;
+    if (people.length === 2) return { people, opened: { people, third: user, seq, timeMs: time } };
+    people.push(user);
   }
-  return [...people];
+  return { people };
 }

@@ -11,7 +11,7 @@ import {
   positionOf,
 } from '../../records/logs/device-log.ts';
 import { joinsWithoutHistory } from '../rules/hiding-invite.ts';
-import { peopleOfChat } from './chat-chain.ts';
+import { chatIn, type OpenedChat } from './chat-chain.ts';
 import type { Members } from './members.ts';
 
 /** A link of the pool's chain. */
@@ -34,7 +34,7 @@ export class RecordAuthors {
   readonly #hidingJoins = new WeakMap<object, boolean>();
   /** By the state after a person's last join. */
   readonly #absences = new WeakMap<object, readonly Absence[]>();
-  #chat: { readonly state: object; readonly people: readonly string[] | undefined } | undefined;
+  #lastChat: { readonly state: object; readonly chat: ReturnType<typeof chatIn> } | undefined;
   /** [REC-15] */
   readonly isUnconfirmed: (position: Position) => boolean;
 
@@ -119,12 +119,20 @@ export class RecordAuthors {
 
   /** [CHAT-1] All who have ever been in the pool (hex), if it is a private chat. */
   get chatPeople(): readonly string[] | undefined {
+    return this.openedChat ? undefined : this.#chat?.people;
+  }
+
+  get openedChat(): OpenedChat | undefined {
+    return this.#chat?.opened;
+  }
+
+  get #chat() {
     const { state, isOwn } = this.#members;
-    if (this.#chat?.state !== state) {
+    if (this.#lastChat?.state !== state) {
       const links = isOwn ? undefined : this.#chains.pool(this.#pool)?.links;
-      this.#chat = { state, people: links && peopleOfChat(links) };
+      this.#lastChat = { state, chat: links && chatIn(links) };
     }
-    return this.#chat.people;
+    return this.#lastChat.chat;
   }
 
   get #states() {

@@ -23,6 +23,7 @@ import { type HeldRecord, shownTime } from '../../records/logs/device-log.ts';
 import { isExpiringNote, wholeOf } from '../../records/logs/expiring-notes.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import { EXPIRY_CHECK_MS, EXPIRY_PAUSE_MS, EXPIRY_PAUSES_MAX } from '../limits.ts';
+import type { OpenedChat } from '../members/chat-chain.ts';
 import type { Absence, RecordAuthors } from '../members/record-authors.ts';
 import { DAY_MS, type Rules, type Written } from './rules.ts';
 
@@ -53,6 +54,8 @@ export interface KeepingHost {
   readonly rules: Rules;
   readonly authors: RecordAuthors;
   logs(): PoolLogs;
+  /** The seq of the link that a first log cites, which may be older than its author knows. */
+  firstLogsCite(): number;
   /** Whether a connected device has records that are not here yet. */
   isBehind(): boolean;
   /** Messages from before this time are being deleted. */
@@ -133,22 +136,54 @@ export class Keeping {
   }
 
   isHiddenFrom(device: string, written: Written): boolean {
-    return this.#hiddenAbsences(device).some((it) => isDuring(it, written));
+    return (
+      this.isPrivateFrom(device, written) ||
+      this.#hiddenAbsences(device).some((it) => isDuring(it, written))
+    );
+  }
+
+  /** [CHAT-7] Whether it was written for the two people of a chat, by a device that knew of no third one. */
+  isPrivate({ poolSeq, ms }: Written): boolean {
+    const { authors, firstLogsCite } = this.#host;
+    const opened = authors.openedChat;
+    if (opened === undefined || poolSeq >= opened.seq) return false;
+    return ms < opened.timeMs || firstLogsCite() >= opened.seq;
+  }
+
+  isPrivateFrom(device: string, written: Written): boolean {
+    return (
+      this.chatClosedTo(this.#host.authors.userOf(device)) !== undefined && this.isPrivate(written)
+    );
+  }
+
+  /**
+   * [CHAT-7] The former chat, if this device keeps it from a user (hex). Only the devices of its two people do, so that a
+   * third person loses nothing that a released device has given them.
+   */
+  chatClosedTo(user: string | undefined): OpenedChat | undefined {
+    const { authors, device } = this.#host;
+    const opened = authors.openedChat;
+    const wasIn = (id = '') => opened?.people.includes(id);
+    return opened && wasIn(authors.userOf(device)) && !wasIn(user) ? opened : undefined;
   }
 
   /** Whether the rule hid it from the device when its person joined. The history may have been opened since. */
   wasHiddenFrom(device: string, written: Written): boolean {
-    return this.#onceHiddenAbsences(device).some((it) => isDuring(it, written));
+    return (
+      this.isPrivateFrom(device, written) ||
+      this.#onceHiddenAbsences(device).some((it) => isDuring(it, written))
+    );
   }
 
   /** The time of the last join before which messages were hidden from a member (hex), if there is one. */
   hiddenBeforeMs(user: string): number | undefined {
-    return this.#onceHiddenAbsences(this.#host.authors.deviceOf(user) ?? '').at(-1)?.joined.timeMs;
+    const absence = this.#onceHiddenAbsences(this.#host.authors.deviceOf(user) ?? '').at(-1);
+    return (absence?.joined ?? this.chatClosedTo(user))?.timeMs;
   }
 
   /** The records as a device (hex) gets them. */
   async sentTo(device: string, records: readonly HeldRecord[]): Promise<readonly HeldRecord[]> {
-    if (this.#hiddenAbsences(device).length === 0) return records;
+    if (this.#hiddenAbsences(device).length === 0 && !this.#host.authors.openedChat) return records;
     const sent = records.map(async (record) => {
       const whole = wholeOf(record);
       const message = whole && (await this.#host.logs().reader.find(whole));

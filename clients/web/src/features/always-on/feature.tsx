@@ -25,7 +25,9 @@ function AlwaysOn({ pool }: { readonly pool: PoolView }) {
   const hasAnchor = pool.members.some(({ devices }) =>
     devices.some(({ kind }) => kind === 'anchor'),
   );
-  const canAdd = useServerAnchor(pool.role === 'owner' && !hasAnchor && !usesMailbox(pool));
+  const canAdd = useServerAnchor(
+    pool.role === 'owner' && !pool.chat && !hasAnchor && !usesMailbox(pool),
+  );
   if (words === undefined && !canChoose && !canAdd) return null;
   return (
     <section>

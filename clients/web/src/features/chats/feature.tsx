@@ -8,7 +8,7 @@ import {
   type PoolView,
   type Rockpool,
 } from '@rockpool/client-core';
-import { MessageCircle, X } from 'lucide-react';
+import { MessageCircle, TriangleAlert, X } from 'lucide-react';
 import { useState } from 'react';
 import { flushSync } from 'react-dom';
 import english from '../../../messages/en/chats.json' with { type: 'json' };
@@ -24,6 +24,7 @@ import type {
   PoolsProps,
 } from '../../shell/feature.ts';
 import { focusPane } from '../../shell/focus.ts';
+import { LiveBar } from '../../shell/live/live-frames.tsx';
 import { withAlbums } from '../../shell/message/albums.ts';
 import { useMessageContext } from '../../shell/message/message-context.ts';
 import { Unread } from '../../shell/rail/pool-rail.tsx';
@@ -45,6 +46,10 @@ export const chats: Feature = {
   memberButtons: [ChatButton],
   pageParts: [Opening],
   railRows: [Requests],
+  poolBars: [
+    ({ pool }) =>
+      pool.wasChatUntil && <Opened key={pool.id} poolId={pool.id} third={pool.wasChatUntil} />,
+  ],
   messageBodies: [{ takes: ({ isChatInvite }) => isChatInvite === true, Body: Invite }],
   messageActions: [
     {
@@ -112,6 +117,26 @@ function Invite({ entry: { author }, tabIndex }: MessageBodyProps) {
         {t('accept')}
       </Button>
     </div>
+  );
+}
+
+/** It stays until it is answered, because the person may go on writing as if only one other could read it. */
+function Opened({ poolId, third }: { readonly poolId: Id; readonly third: PersonView }) {
+  const known = pageFlag(`rockpool-chat-opened-${poolId}`);
+  const [isKnown, setKnown] = useState(known.isSet);
+  if (isKnown) return null;
+  const dismiss = () => {
+    known.set(true);
+    setKnown(true);
+    focusPane('conversation');
+  };
+  return (
+    <LiveBar
+      icon={<TriangleAlert aria-hidden="true" />}
+      text={t('opened', { name: shownName(third) })}
+    >
+      <Button onClick={dismiss}>{t('understood')}</Button>
+    </LiveBar>
   );
 }
 

@@ -1,4 +1,4 @@
-import type { Id } from '@rockpool/client-core';
+import type { Id, PoolView } from '@rockpool/client-core';
 import { POOL_NAME_BYTES_MAX } from '@rockpool/protocol';
 import { MonitorSmartphone } from 'lucide-react';
 import { useState } from 'react';
@@ -11,6 +11,7 @@ import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';
+import { poolName } from '../../ui/pool-name.ts';
 import { tooLongInWords } from '../../ui/too-long.ts';
 import { useAction } from '../../ui/use-action.ts';
 import { serverAnchorInWords, useServerAnchor } from '../always-on/keepers.ts';
@@ -103,6 +104,35 @@ export function CreatePoolDialog(props: { readonly onClose: () => void }) {
           openNewPool(poolId);
         }}
       />
+    </Dialog>
+  );
+}
+
+/** "Add people" in a private chat. Whoever joined the chat itself could read it. */
+export function PoolFromChatDialog(props: {
+  readonly chat: PoolView;
+  readonly onClose: () => void;
+}) {
+  const { chat, onClose } = props;
+  const { rockpool } = useServices();
+  const { error, run } = useAction();
+  const [isCreated, setIsCreated] = useState(false);
+  const invitePartner = async (poolId: Id) => {
+    setIsCreated(true);
+    const invite = await run(() => rockpool.invite(poolId));
+    if (!invite.ok) return;
+    const sent = await run(() =>
+      rockpool.sendText(chat.id, invite.value.namedLink ?? invite.value.link),
+    );
+    if (!sent.ok) return;
+    onClose();
+    openNewPool(poolId);
+  };
+  return (
+    <Dialog title={t('newPool')} onClose={onClose}>
+      <p>{t('fromChat', { name: poolName(chat) })}</p>
+      {error !== undefined && <Failure error={error} />}
+      {!isCreated && <CreatePoolForm onCreated={invitePartner} />}
     </Dialog>
   );
 }

@@ -4,7 +4,7 @@ import { useDialog } from '../../platform/place/use-place.ts';
 import { useView } from '../../platform/services.ts';
 import { inSharedPool, notBorrowed } from '../../shell/dialogs.tsx';
 import { atEnd, type DialogProps, type Feature, type PoolProps } from '../../shell/feature.ts';
-import { CreatePoolDialog, NoPools } from './create-pool.tsx';
+import { CreatePoolDialog, NoPools, PoolFromChatDialog } from './create-pool.tsx';
 import { InviteDialog } from './invites/invite-dialog.tsx';
 import { useMadeInvite } from './invites/use-made-invite.ts';
 import { JoinInvitedPool } from './join-invited-pool.tsx';
@@ -42,5 +42,6 @@ function Inviting({ pool }: PoolProps) {
   const { ownPool } = useView();
   const { isOpen, close } = useDialog('invite', pool.role === 'owner' && pool.id !== ownPool?.id);
   const [made, setMade] = useMadeInvite(pool.id, isOpen);
+  if (pool.chat) return isOpen && <PoolFromChatDialog chat={pool} onClose={close} />;
   return isOpen && <InviteDialog pool={pool} made={made} onMade={setMade} onClose={close} />;
 }
