@@ -1,11 +1,14 @@
 import fc from 'fast-check';
 import t from 'tap';
+import { SURPLUS_ITEMS_MAX } from '../src/encoding/value-builder.ts';
 import {
   array,
   bytes,
   CBOR_DEPTH_MAX,
   concatBytes,
   decodeCbor,
+  decodeKnownFields,
+  decodeSecondBody,
   ERRORS,
   encodeCbor,
   equalBytes,
@@ -15,6 +18,7 @@ import {
   lines,
   map,
   oneOf,
+  readFrame,
   type Shape,
   sha256Bytes,
   signInput,
@@ -118,6 +122,30 @@ t.test('[ENC-3] the size limit is checked before anything is parsed', async (t) 
   const refused = decodeCbor(encoded, anything, encoded.length - 1);
   t.match(refused, { ok: false, code: 'PROTOCOL_TOO_LARGE' });
 });
+
+t.test(
+  '[ENC-3] what a shape allows is built, however much a newer version has added',
+  async (t) => {
+    const many = <T>(item: T) => Array.from({ length: 2 * SURPLUS_ITEMS_MAX }, () => item);
+    const rows = array(map({ at: tuple(uint(), text(4)) }), 2 * SURPLUS_ITEMS_MAX);
+    const shape = union('type', {
+      few: map({ type: oneOf('few'), rows: array(uint(), 1) }),
+      many: map({ type: oneOf('many'), rows }),
+    });
+    const value = { type: 'many', rows: many({ at: [1, 'ä'] }) };
+    t.strictSame(decodeCbor(encodeCbor(value), shape, Infinity), { ok: true, value });
+    for (const added of [{ a: many(0) }, { rows: many({ at: [1, 'ä'], b: [] }) }]) {
+      const newer = encodeCbor({ ...value, ...added });
+      t.strictSame(decodeKnownFields(newer, shape, Infinity), { ok: true, value });
+      t.match(decodeCbor(newer, shape, Infinity), { code: 'PROTOCOL_MALFORMED' });
+    }
+    const unknown = encodeCbor({ v: 2, type: 'other', a: many(0) });
+    t.match(readFrame(unknown, shape, Infinity), { code: 'PROTOCOL_UNKNOWN_FRAME' });
+    t.same(decodeSecondBody('setting', unknown), { ok: true, value: { kind: 'unknown' } });
+    const tooMany = encodeCbor({ type: 'few', rows: many(0) });
+    t.match(readFrame(tooMany, shape, Infinity), { code: 'PROTOCOL_MALFORMED' });
+  },
+);
 
 t.test('[ENC-3] nesting up to the limit is accepted, deeper nesting is refused', async (t) => {
   const nested = (depth: number): unknown => (depth === 0 ? 1 : [nested(depth - 1)]);

@@ -2,11 +2,13 @@
 // refuses every other form: integers that are longer than necessary, unsorted or repeated keys, floats, tags,
 // indefinite lengths, invalid UTF-8.
 
-import { decode as decodeAny, encode } from 'cborg';
+import { encode } from 'cborg';
 import type { Bytes } from './bytes.ts';
 import { isDeterministic } from './deterministic.ts';
+import { ANYTHING } from './outline.ts';
 import { accept, type Result, refuse } from './result.ts';
 import type { Shape } from './shape.ts';
+import { ValueBuilder } from './value-builder.ts';
 
 /** The values that this protocol encodes. Maps have text keys. */
 export type Cbor = number | string | Bytes | readonly Cbor[] | { readonly [key: string]: Cbor };
@@ -24,10 +26,10 @@ export function encodeCbor(value: Cbor | object): Bytes {
 
 /**
  * Decodes exactly one value of the given shape from all of `bytes`. Never throws.
- * The size limit is checked before anything is parsed.
+ * The size limit is checked before anything is parsed, and little is built for which the shape has no room.
  */
 export function decodeCbor<T>(bytes: Bytes, shape: Shape<T>, bytesMax: number): Result<T> {
-  return decode(bytes, shape, bytesMax, (value) => value);
+  return decode(bytes, shape, bytesMax);
 }
 
 /**
@@ -42,7 +44,7 @@ function decode<T>(
   bytes: Bytes,
   shape: Shape<T>,
   bytesMax: number,
-  read: (value: unknown) => unknown,
+  read?: (value: unknown) => unknown,
 ): Result<T> {
   if (bytes.length > bytesMax) {
     return refuse('PROTOCOL_TOO_LARGE', `${bytes.length} bytes; the limit is ${bytesMax}`);
@@ -50,14 +52,12 @@ function decode<T>(
   if (!isDeterministic(bytes, CBOR_DEPTH_MAX)) {
     return refuse('PROTOCOL_MALFORMED', 'not deterministic CBOR, or nested too deeply');
   }
-  let value: unknown;
-  try {
-    value = decodeAny(bytes, { strict: true, allowBigInt: false, rejectDuplicateMapKeys: true });
-  } catch (cause) {
-    return refuse('PROTOCOL_MALFORMED', cause instanceof Error ? cause.message : 'undecodable');
-  }
+  const builder = new ValueBuilder(bytes);
+  const value = builder.build(shape.outline ?? ANYTHING);
+  if (builder.isCut && read === undefined)
+    return refuse('PROTOCOL_MALFORMED', shape(value) ?? 'has an unknown field');
   if (shape(value) === undefined) return accept(value as T);
-  const kept = read(value);
+  const kept = read?.(value) ?? value;
   const problem = shape(kept);
   if (problem === undefined) return accept(kept as T);
   const refusal = refuse('PROTOCOL_MALFORMED', problem);

@@ -2,13 +2,13 @@
 // allocates nothing, and it limits the nesting, so that a few bytes of nested arrays cannot exhaust the decoder's stack.
 
 import type { Bytes } from './bytes.ts';
+import { MAJOR } from './outline.ts';
 
 const UTF8 = new TextDecoder('utf-8', { fatal: true });
 const BYTE_ORDER_MARK = [0xef, 0xbb, 0xbf];
-const MAJOR = { integer: 0, bytes: 2, text: 3, array: 4, map: 5 } as const;
 
 /**
- * Allows unsigned integers, bytes, text, and arrays and maps (with text keys) that are nested at most `depthMax`
+ * Allows safe unsigned integers, bytes, text, and arrays and maps (with text keys) that are nested at most `depthMax`
  * deep.
  */
 export function isDeterministic(bytes: Bytes, depthMax: number): boolean {
@@ -16,7 +16,7 @@ export function isDeterministic(bytes: Bytes, depthMax: number): boolean {
 }
 
 /** The end of the item that begins at `at`; undefined if it is truncated or not deterministic. */
-function itemEnd(bytes: Bytes, at: number, depth: number): number | undefined {
+export function itemEnd(bytes: Bytes, at: number, depth: number): number | undefined {
   const major = (bytes[at] ?? 0xff) >> 5;
   const info = (bytes[at] ?? 0xff) & 31;
   const extra = info < 24 ? 0 : 1 << (info - 24);
@@ -27,7 +27,7 @@ function itemEnd(bytes: Bytes, at: number, depth: number): number | undefined {
   if (extra > 0 && argument < (extra === 1 ? 24 : 2 ** (4 * extra))) return undefined;
   const start = at + 1 + extra;
   const end = start + argument;
-  if (major === MAJOR.integer) return start;
+  if (major === MAJOR.integer) return Number.isSafeInteger(argument) ? start : undefined;
   if (major === MAJOR.bytes) return end <= bytes.length ? end : undefined;
   if (major === MAJOR.text)
     return end <= bytes.length && isText(bytes, start, end) ? end : undefined;

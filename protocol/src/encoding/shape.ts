@@ -3,6 +3,7 @@
 // reader that ignored a signed field could miss a restriction; `known` removes them from what nobody signed.
 
 import { SLOTS } from '../limits.ts';
+import { ANYTHING, either, NOTHING, type Outline, outlineOf } from './outline.ts';
 import { type TextRule, textProblem } from './text.ts';
 
 /** `T` is the type of the values that match; ShapeType reads it. */
@@ -16,6 +17,11 @@ export interface Shape<T> {
    * an enumeration, a further field, or a longer tuple. Shapes that cannot grow omit it.
    */
   readonly isNewer?: (value: unknown) => boolean;
+  /**
+   * Limits what a decoder builds. Without it, only the size of a message does.
+   * @internal
+   */
+  readonly outline?: Outline;
 }
 
 export type ShapeType<S> = S extends Shape<infer T> ? T : never;
@@ -25,38 +31,60 @@ type MapType<R extends Fields, O extends Fields> = {
   readonly [K in keyof R]: ShapeType<R[K]>;
 } & { readonly [K in keyof O]?: ShapeType<O[K]> };
 
+function scalar<T>(major: 'integer' | 'bytes' | 'text', check: Shape<T>): Shape<T> {
+  return Object.assign(check, { outline: outlineOf(major) });
+}
+
+function outlineOfAny(shapes: readonly Shape<unknown>[]): Outline {
+  return shapes.reduce((all, { outline = ANYTHING }) => either(all, outline), NOTHING);
+}
+
+/**
+ * A text with a rule of its own.
+ * @internal
+ */
+export function textThat(isValid: (text: string) => boolean, problem: string): Shape<string> {
+  return scalar('text', (value) =>
+    typeof value === 'string' && isValid(value) ? undefined : problem,
+  );
+}
+
 export function bytes(length: number): Shape<Uint8Array> {
-  return (value) =>
+  return scalar('bytes', (value) =>
     value instanceof Uint8Array && value.length === length
       ? undefined
-      : `must have ${length} bytes`;
+      : `must have ${length} bytes`,
+  );
 }
 
 export function bytesUpTo(max: number, min = 0): Shape<Uint8Array> {
-  return (value) =>
+  return scalar('bytes', (value) =>
     value instanceof Uint8Array && value.length >= min && value.length <= max
       ? undefined
-      : `must have ${min} to ${max} bytes`;
+      : `must have ${min} to ${max} bytes`,
+  );
 }
 
 export function uint(max: number = Number.MAX_SAFE_INTEGER): Shape<number> {
-  return (value) =>
+  return scalar('integer', (value) =>
     typeof value === 'number' && Number.isSafeInteger(value) && value >= 0 && value <= max
       ? undefined
-      : `must be an integer from 0 to ${max}`;
+      : `must be an integer from 0 to ${max}`,
+  );
 }
 
 /** One line of text: NFC, without control, bidirectional or invisible characters. The limit is in UTF-8 bytes. */
 export function text(bytesMax: number, isRequired?: 'required'): Shape<string> {
-  return (value) =>
+  return scalar('text', (value) =>
     value === '' && isRequired !== undefined
       ? 'must not be empty'
-      : textValueProblem(value, bytesMax, 'line');
+      : textValueProblem(value, bytesMax, 'line'),
+  );
 }
 
 /** Like `text`, but line breaks and tabs are allowed (message bodies). */
 export function lines(bytesMax: number): Shape<string> {
-  return (value) => textValueProblem(value, bytesMax, 'lines');
+  return scalar('text', (value) => textValueProblem(value, bytesMax, 'lines'));
 }
 
 function textValueProblem(value: unknown, bytesMax: number, rule: TextRule): string | undefined {
@@ -76,7 +104,11 @@ export function oneOf<const T extends string | number>(...values: readonly T[]):
         ? typeof value === 'number' && value > it
         : typeof value === 'string' && value !== it,
     );
-  return Object.assign(check, { isNewer });
+  const outlines = values.map((it) => outlineOf(typeof it === 'number' ? 'integer' : 'text'));
+  return Object.assign(check, {
+    isNewer,
+    outline: outlines.reduce((a, b) => either(a, b), NOTHING),
+  });
 }
 
 export function array<T>(item: Shape<T>, max: number, min = 0): Shape<readonly T[]> {
@@ -93,9 +125,11 @@ export function array<T>(item: Shape<T>, max: number, min = 0): Shape<readonly T
   const { known } = item;
   const isNewer = (value: unknown) =>
     Array.isArray(value) && value.some((it) => item.isNewer?.(it));
-  if (known === undefined) return Object.assign(check, { isNewer });
+  const outline = outlineOf('array', { lengthMax: max, item: item.outline ?? ANYTHING });
+  if (known === undefined) return Object.assign(check, { isNewer, outline });
   return Object.assign(check, {
     isNewer,
+    outline,
     known: (value: unknown) => (Array.isArray(value) ? value.map(known) : value),
   });
 }
@@ -116,7 +150,8 @@ export function tuple<const T extends readonly Shape<unknown>[]>(
   const isNewer = (value: unknown) =>
     Array.isArray(value) &&
     (value.length > items.length || items.some((item, i) => item.isNewer?.(value[i])));
-  return Object.assign(check, { isNewer });
+  const outline = outlineOf('array', { lengthMax: items.length, item: outlineOfAny(items) });
+  return Object.assign(check, { isNewer, outline });
 }
 
 export function map<R extends Fields, O extends Fields = Record<never, never>>(
@@ -158,7 +193,9 @@ export function map<R extends Fields, O extends Fields = Record<never, never>>(
       return !Object.hasOwn(shapes, name) || shapes[name]?.isNewer?.(field);
     });
   };
-  return Object.assign(check, { known, isNewer });
+  const all = Object.entries({ ...others, ...required });
+  const fields = new Map(all.map(([name, { outline = ANYTHING }]) => [name, outline]));
+  return Object.assign(check, { known, isNewer, outline: outlineOf('map', { fields }) });
 }
 
 function isMap(value: unknown): value is Record<string, unknown> {
@@ -187,7 +224,7 @@ export function union<const M extends Readonly<Record<string, Shape<unknown>>>>(
     const member = memberOf(value);
     return member === undefined ? typeof value[tag] === 'string' : member.isNewer?.(value) === true;
   };
-  return Object.assign(check, { known, isNewer });
+  return Object.assign(check, { known, isNewer, outline: outlineOfAny(Object.values(members)) });
 }
 
 /** [slot, id]: every reference to a user or a pool carries its slot. */

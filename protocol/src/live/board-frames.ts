@@ -9,7 +9,7 @@ import { BOARD_DISTANCE_MAX, BOARD_PREVIEW_BYTES_MAX, LIVE_FRAME_BYTES_MAX } fro
 /** From the left or upper edge of the board. */
 const coordinate = uint(2 * BOARD_DISTANCE_MAX);
 
-const frameShape = union('type', {
+export const frameShape = union('type', {
   /** Replaces the sender's frame before. */
   show: map(
     { type: oneOf('show') },

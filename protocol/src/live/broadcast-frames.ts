@@ -81,7 +81,7 @@ const packetShape = map(
 );
 export type Packet = ShapeType<typeof packetShape>;
 
-const frameShape = union('type', {
+export const frameShape = union('type', {
   /** Asks whether the other side could be this side's parent. `slots`: how many children this side can serve. */
   seek: map({ type: oneOf('seek'), id, slots }),
   /** The answer to `seek`. `seq` and `time` are those of this side's newest packet, and `loss` is in percent. */

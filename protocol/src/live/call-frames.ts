@@ -18,7 +18,7 @@ const callerShape = map(
 );
 export type AnnouncedCaller = ShapeType<typeof callerShape>;
 
-const frameShape = union('type', {
+export const frameShape = union('type', {
   /** `round` grows with each offer. `text` is UTF-8: a description or a candidate. */
   signal: map({
     type: oneOf('signal'),

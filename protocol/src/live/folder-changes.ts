@@ -12,6 +12,7 @@ import {
   oneOf,
   type Shape,
   type ShapeType,
+  textThat,
   tuple,
   uint,
 } from '../encoding/shape.ts';
@@ -64,8 +65,7 @@ function isLonger(text: string, bytesMax: number): boolean {
 const KINDS = ['deleted', 'folder', 'link', 'file', 'file'] as const;
 const EXECUTABLE = 4;
 
-const pathShape: Shape<string> = (value) =>
-  typeof value === 'string' && isFolderPath(value) ? undefined : 'must be a path in the folder';
+const pathShape = textThat(isFolderPath, 'must be a path in the folder');
 const rowShape = tuple(
   pathShape,
   array(tuple(uint(), uint()), FOLDER_VECTOR_ENTRIES_MAX, 1),
@@ -78,7 +78,8 @@ type Row = ShapeType<typeof rowShape>;
 
 const changeShape: Shape<Row> = Object.assign(
   (value: unknown) => rowShape(value) ?? rowProblem(value as Row),
-  { isNewer: (value: unknown) => rowShape.isNewer?.(value) === true },
+  // This copies `isNewer` and `outline`.
+  { ...rowShape },
 );
 
 function rowProblem([, vector, code, size, data]: Row): string | undefined {
@@ -94,7 +95,7 @@ function rowProblem([, vector, code, size, data]: Row): string | undefined {
   return fits ? undefined : 'must have the size and data of its kind';
 }
 
-const changesShape = array(changeShape, FOLDER_BATCH_CHANGES_MAX, 1);
+export const changesShape = array(changeShape, FOLDER_BATCH_CHANGES_MAX, 1);
 const batchShape = map({
   author: bytes(32),
   changes: bytesUpTo(FOLDER_BATCH_BYTES_MAX),

@@ -61,7 +61,7 @@ export function readKnownFolders(body: Bytes): {
 }
 
 const flag = oneOf(0, 1);
-const frameShape = union('type', {
+export const frameShape = union('type', {
   /** With `reports`, the sender also knows `progress`, `recall` and `recalled`. */
   list: map({ type: oneOf('list'), folder: id, after: uint(), hasMore: flag }, { reports: flag }),
   ids: map(

@@ -1,7 +1,16 @@
 // What a browser reads once it has decrypted a push. It is JSON, because browsers' developer tools deliver only text.
 
 import { type Bytes, utf8 } from '../encoding/bytes.ts';
-import { lines, map, oneOf, type Shape, type ShapeType, text, uint } from '../encoding/shape.ts';
+import {
+  lines,
+  map,
+  oneOf,
+  type Shape,
+  type ShapeType,
+  text,
+  textThat,
+  uint,
+} from '../encoding/shape.ts';
 import {
   DISPLAY_NAME_BYTES_MAX,
   POOL_NAME_BYTES_MAX,
@@ -11,7 +20,7 @@ import {
 
 /** Ids become parts of an address, where other characters could open a dialog. */
 function id(pattern: RegExp): Shape<string> {
-  return (value) => (typeof value === 'string' && pattern.test(value) ? undefined : 'is no id');
+  return textThat((text) => pattern.test(text), 'is no id');
 }
 
 /** The newest of `count` messages. For a file, `text` is its name. */

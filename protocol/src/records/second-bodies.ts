@@ -1,9 +1,9 @@
 // The bodies of the records in second logs. Each feature declares its kinds in a file of ./kinds.
 
 import type { Bytes } from '../encoding/bytes.ts';
-import { decodeCbor } from '../encoding/cbor.ts';
+import { decodeCbor, decodeKnownFields } from '../encoding/cbor.ts';
 import { accept, type Result } from '../encoding/result.ts';
-import type { Shape, ShapeType } from '../encoding/shape.ts';
+import { map, type Shape, type ShapeType, uint } from '../encoding/shape.ts';
 import { RECORD_BODY_BYTES_MAX } from '../limits.ts';
 import { BOARD_KINDS } from './kinds/board.ts';
 import type { SecondKindRules } from './kinds/kind.ts';
@@ -49,13 +49,10 @@ export type SecondBody =
   | { readonly [K in SecondKind]: { readonly kind: K } & SecondBodies[K] }[SecondKind]
   | { readonly kind: 'unknown' };
 
-const withVersion: Shape<{ readonly v: number }> = (value) =>
-  typeof value === 'object' && value !== null && 'v' in value && typeof value.v === 'number'
-    ? undefined
-    : 'has no version';
+const withVersion = map({ v: uint() });
 
 export function decodeSecondBody(kind: string, body: Bytes): Result<SecondBody> {
-  const version = decodeCbor(body, withVersion, RECORD_BODY_BYTES_MAX);
+  const version = decodeKnownFields(body, withVersion, RECORD_BODY_BYTES_MAX);
   if (!version.ok) return version;
   if (!isSecondKind(kind) || version.value.v !== 1) return accept({ kind: 'unknown' });
   const shape: Shape<object> = secondBodyShapes[kind];

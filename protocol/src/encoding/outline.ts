@@ -1,0 +1,32 @@
+// An outline is what a decoder must know of a shape before it has built a value: which types may stand at a place, and how long
+// arrays may be. It allows all that the shape allows, and may allow more.
+
+/** The major types of CBOR that this protocol uses. */
+export const MAJOR = { integer: 0, bytes: 2, text: 3, array: 4, map: 5 } as const;
+
+/** @internal */
+export interface Outline {
+  /** A bit for each major type. */
+  readonly majors: number;
+  readonly lengthMax?: number;
+  readonly item?: Outline;
+  readonly fields?: ReadonlyMap<string, Outline>;
+}
+
+export const NOTHING: Outline = { majors: 0 };
+/** Only the size of the message limits it. */
+export const ANYTHING: Outline = { majors: ~0 };
+
+export function outlineOf(major: keyof typeof MAJOR, inside?: Omit<Outline, 'majors'>): Outline {
+  return { majors: 1 << MAJOR[major], ...inside };
+}
+
+/** Allows what either allows. */
+export function either(a: Outline = NOTHING, b: Outline = NOTHING): Outline {
+  if (a === NOTHING || b === ANYTHING) return b;
+  if (b === NOTHING || a === ANYTHING) return a;
+  const fields = new Map(a.fields);
+  for (const [name, field] of b.fields ?? []) fields.set(name, either(fields.get(name), field));
+  const lengthMax = Math.max(a.lengthMax ?? 0, b.lengthMax ?? 0);
+  return { majors: a.majors | b.majors, lengthMax, item: either(a.item, b.item), fields };
+}

@@ -1,0 +1,105 @@
+// [ENC-3] Builds the value of deterministic CBOR, as far as an outline has room for it. An item of one byte can take two hundred
+// in memory, so the size of a message is no sufficient limit. Libraries build all of a value before anybody can check it.
+
+import type { Bytes } from './bytes.ts';
+import { itemEnd } from './deterministic.ts';
+import { ANYTHING, MAJOR, NOTHING, type Outline } from './outline.ts';
+
+/**
+ * Items without room in the outline are built up to this number, so that shapes can tell what is wrong or newer. It is more than
+ * a statement can have.
+ */
+export const SURPLUS_ITEMS_MAX = 4096;
+/** A loop decodes ASCII up to this length faster than a TextDecoder. */
+const SHORT_TEXT_BYTES_MAX = 12;
+const UTF8 = new TextDecoder();
+
+export class ValueBuilder {
+  readonly #bytes: Bytes;
+  #at = 0;
+  #surplus = 0;
+
+  /** The bytes must have passed `isDeterministic`. */
+  constructor(bytes: Bytes) {
+    // The `slice` of a Buffer would not copy.
+    this.#bytes = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
+  }
+
+  /** Whether something was left out. That is an unknown field, or stands as null, which no shape with an outline allows. */
+  get isCut(): boolean {
+    return this.#surplus > SURPLUS_ITEMS_MAX;
+  }
+
+  build(outline: Outline): unknown {
+    const start = this.#at;
+    const major = (this.#bytes[start] ?? 0) >> 5;
+    const argument = this.#argument();
+    const isTooLong = major === MAJOR.array && argument > (outline.lengthMax ?? Infinity);
+    const fits = (outline.majors & (1 << major)) !== 0 && !isTooLong;
+    if (!fits && !this.#hasRoomFor(major === MAJOR.array ? argument + 1 : 1)) {
+      this.#skip(start);
+      return null;
+    }
+    if (major === MAJOR.integer) return argument;
+    if (major === MAJOR.text) return this.#text(argument);
+    if (major === MAJOR.map) return this.#map(argument, fits ? outline : NOTHING);
+    if (major === MAJOR.array) {
+      const item = fits ? (outline.item ?? ANYTHING) : NOTHING;
+      const items = new Array<unknown>(argument);
+      for (let i = 0; i < argument; i++) items[i] = this.build(item);
+      return items;
+    }
+    this.#at += argument;
+    return this.#bytes.slice(this.#at - argument, this.#at);
+  }
+
+  #map(count: number, outline: Outline): object {
+    const map: Record<string, unknown> = {};
+    for (let i = 0; i < count; i++) {
+      const name = this.#text(this.#argument());
+      const field = outline === ANYTHING ? ANYTHING : outline.fields?.get(name);
+      if (field === undefined && !this.#hasRoomFor(1)) {
+        this.#skip(this.#at);
+        continue;
+      }
+      const value = this.build(field ?? NOTHING);
+      // Assigning this name would change the object's prototype.
+      if (name === '__proto__') {
+        const ordinary = { configurable: true, enumerable: true, writable: true };
+        Object.defineProperty(map, name, { value, ...ordinary });
+      } else map[name] = value;
+    }
+    return map;
+  }
+
+  #hasRoomFor(items: number): boolean {
+    this.#surplus += items;
+    return !this.isCut;
+  }
+
+  #skip(start: number): void {
+    this.#at = itemEnd(this.#bytes, start, Infinity) ?? this.#bytes.length;
+  }
+
+  #argument(): number {
+    const info = (this.#bytes[this.#at++] ?? 0) & 31;
+    if (info < 24) return info;
+    let argument = 0;
+    for (let left = 1 << (info - 24); left > 0; left--)
+      argument = argument * 256 + (this.#bytes[this.#at++] ?? 0);
+    return argument;
+  }
+
+  #text(length: number): string {
+    const [start, end] = [this.#at, this.#at + length];
+    this.#at = end;
+    let text = '';
+    for (let at = start; at < end; at++) {
+      const byte = this.#bytes[at] ?? 0;
+      if (byte >= 0x80 || length > SHORT_TEXT_BYTES_MAX)
+        return UTF8.decode(this.#bytes.subarray(start, end));
+      text += String.fromCharCode(byte);
+    }
+    return text;
+  }
+}
