@@ -114,6 +114,17 @@ export class Database {
     return this.#next.written;
   }
 
+  /** Rewrites the files in which rows of the range were deleted. No row may have the key of one of its ends. */
+  async erase({ from, to }: KeyRange): Promise<void> {
+    await this.#last;
+    // Compacting an empty range only replaces the log by a table.
+    await this.level.compact(from, from);
+    // A row and its deletion may now share a table of the deepest level, which LevelDB compacts only if a table above
+    // overlaps it (google/leveldb#454). Deleting the ends of the range makes such a table.
+    await this.write([from, to].map((key) => ({ key, payload: null })));
+    await this.level.compact(from, to);
+  }
+
   async close(): Promise<void> {
     await Promise.allSettled([this.#last]);
     await this.level.close();

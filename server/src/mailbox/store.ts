@@ -40,6 +40,9 @@ const BOXES_MAX = 100_000;
 const READ_TRIES_MAX = 8;
 /** LevelDB frees the space of deleted rows only in a compaction. One is asked for when this much, and a quarter of the tables, is deleted. */
 const GARBAGE_BYTES_MIN = 64_000_000;
+/** Deleted items are erased from LevelDB's files this often. A large database is given longer, so that it takes a twentieth of the time. */
+export const ERASE_EVERY_MS = 60_000;
+const PAUSES_PER_ERASING = 20;
 /** About what the row of an item and its deletion take. */
 const ROW_BYTES = 300;
 
@@ -68,10 +71,14 @@ export class Store {
   readonly #writes = new Map<string, Promise<void>>();
   #lastOrder = 0;
   #garbageBytes = 0;
+  /** The keys among which deleted items may still be in the files. Nothing tells what was left before the start. */
+  #unerased: KeyRange | undefined = rowRange('d');
+  #eraseAtMs: number;
 
   private constructor(options: StoreOptions, database: Database) {
     this.#options = options;
     this.#database = database;
+    this.#eraseAtMs = options.nowMs() + ERASE_EVERY_MS;
     this.#blocks = new BlockFiles(join(options.dataDir, 'blocks'));
     this.catalog = new Catalog(options.quotas, newId);
   }
@@ -192,16 +199,44 @@ export class Store {
     this.catalog.remove(gone);
     this.#options.ended('dropped', gone.length);
     await this.#commit(gone, [{ key: switchKey(pool), payload: encodeSwitch(value) }], pool);
-    if (gone.length > 0) this.#inBackground(this.#compact(rowRange('d', pool)));
+    if (gone.length > 0) this.#inBackground(this.#erase(rowRange('d', pool)));
   }
 
   /** Deletes what has expired in boxes that nobody asks for, and frees the space of deleted rows. */
   async sweep(): Promise<void> {
     for (const pool of [...this.catalog.boxes.keys()]) this.#expire(pool);
+    await this.#eraseIfDue();
     if (this.#garbageBytes < GARBAGE_BYTES_MIN) return;
     if (this.#garbageBytes < (await this.#database.level.tableBytes(rowRange('d'))) / 4) return;
     this.#garbageBytes = 0;
-    for (const table of ['d', 'i'] as const) await this.#compact(rowRange(table));
+    for (const table of ['d', 'i'] as const) await this.#erase(rowRange(table));
+  }
+
+  /** [BOX-3] Members keep the keys for weeks, so whoever gets the disk and a device could read what was deleted. */
+  async #eraseIfDue(): Promise<void> {
+    const { nowMs } = this.#options;
+    const [range, startMs] = [this.#unerased, nowMs()];
+    if (range === undefined || startMs < this.#eraseAtMs) return;
+    this.#unerased = undefined;
+    await this.#erase(range);
+    const pauseMs = Math.max(ERASE_EVERY_MS, PAUSES_PER_ERASING * (nowMs() - startMs));
+    this.#eraseAtMs = nowMs() + pauseMs;
+  }
+
+  #eraseLater(range: KeyRange): void {
+    const { from, to } = this.#unerased ?? range;
+    this.#unerased = {
+      from: Buffer.compare(range.from, from) < 0 ? range.from : from,
+      to: Buffer.compare(range.to, to) > 0 ? range.to : to,
+    };
+  }
+
+  /** It writes, and a failed write ends the use of this store. */
+  #erase(range: KeyRange): Promise<void> {
+    return this.#database.erase(range).catch((error: unknown) => {
+      this.hasFailed = true;
+      throw error;
+    });
   }
 
   isGone(): Promise<boolean> {
@@ -294,6 +329,7 @@ export class Store {
   async #commit(gone: readonly Item[], operations: Operation[] = [], pool?: string): Promise<void> {
     const pools = new Set(pool === undefined ? [] : [pool]);
     const files: number[] = [];
+    const withContent = new Set<string>();
     for (const item of gone) {
       const { stream, id, bytes } = item;
       const { kind, box } = stream;
@@ -301,9 +337,12 @@ export class Store {
       operations.push({ key: itemKey(box.pool, item), payload: null });
       if (kind === 'file') files.push(id);
       else operations.push({ key: dataKey(box.pool, id), payload: null });
+      // Each visit replaces a status, which has nothing that a person wrote.
+      if (kind === 'records' || kind === 'key') withContent.add(box.pool);
       this.#garbageBytes += ROW_BYTES + (kind === 'file' ? 0 : bytes);
     }
     const written = this.#database.write(operations);
+    for (const changed of withContent) this.#eraseLater(rowRange('d', changed));
     for (const changed of pools) this.#writes.set(changed, written);
     await written.catch((error: unknown) => {
       this.hasFailed = true;
@@ -315,10 +354,6 @@ export class Store {
     }
     // Files that a crash leaves here are removed at the next start.
     await this.#blocks.remove(files);
-  }
-
-  #compact({ from, to }: KeyRange): Promise<void> {
-    return this.#database.level.compact(from, to);
   }
 
   #inBackground(work: Promise<void>): void {

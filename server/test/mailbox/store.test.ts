@@ -1,5 +1,5 @@
 // The store against a simple model, and the rules of eviction.
-import { readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { encodeCbor } from '@rockpool/protocol';
 import { MAILBOX_ANSWER_BYTES_MAX, MAILBOX_NAME_BYTES_MAX } from '@rockpool/protocol/limits';
@@ -7,7 +7,7 @@ import { type MailboxItem, type MailboxStream, mergeRanges } from '@rockpool/pro
 import t, { type Test } from 'tap';
 import type { Quotas } from '../../src/mailbox/catalog/make-room.ts';
 import { COUNTS_MAX } from '../../src/mailbox/start-mailbox.ts';
-import { type Asker, Store } from '../../src/mailbox/store.ts';
+import { type Asker, ERASE_EVERY_MS, Store } from '../../src/mailbox/store.ts';
 import { DAY_MS, id, item, part } from './kit.ts';
 
 const KINDS = ['key', 'status', 'records', 'file'] as const;
@@ -298,6 +298,34 @@ t.test('the space of deleted items is freed without further requests', async (t)
   await box.store.drop(as(1), [part(1)]);
   await box.store.sweep();
   t.ok(onDisk() < 1e6, `${onDisk()} bytes`);
+});
+
+t.test('[BOX-3] an item that has ended leaves the files within a minute', async (t) => {
+  const box = await openStore(t);
+  const dir = join(box.dataDir, 'mailbox.leveldb');
+  const words = ['dropped', 'replaced', 'expired', 'restarted', 'kept'].map(
+    (it) => `the ${it} one`,
+  );
+  const put = (pool: number, at: number, lifeMs = DAY_MS) =>
+    box.store.put(as(1, pool), [item(0, 1, { data: Buffer.from(words[at] ?? ''), lifeMs })]);
+  const onDiskLater = async () => {
+    box.nowMs += ERASE_EVERY_MS;
+    await box.store.sweep();
+    await box.store.close();
+    const files = readdirSync(dir).map((name) => readFileSync(join(dir, name)));
+    await box.restart();
+    return words.filter((word) => files.some((file) => file.includes(word)));
+  };
+  // This ends the erasing of everything, with which a store begins.
+  box.nowMs += ERASE_EVERY_MS;
+  await box.store.sweep();
+  await Promise.all([put(101, 0), put(100, 1), put(102, 2, 1000), put(103, 3)]);
+  await box.store.drop(as(1, 101), [part(1)]);
+  await put(100, 4);
+  t.same(await onDiskLater(), words.slice(3));
+  await box.store.drop(as(1, 103), [part(1)]);
+  await box.restart();
+  t.same(await onDiskLater(), words.slice(4));
 });
 
 t.test('[BOX-2] a switch to off also stops a file that is being written', async (t) => {
