@@ -52,7 +52,11 @@ export class PoolValues {
 
   /** Whether one of these values is about this pool. */
   isAmong(section: string, keys: readonly string[]): boolean {
-    return section === this.#marks || keys.some((key) => key.startsWith(this.#pool));
+    return (
+      section === this.#marks ||
+      section === 'ignored' ||
+      keys.some((key) => key.startsWith(this.#pool))
+    );
   }
 
   /** The name under which another device knows the pool. */
@@ -76,19 +80,37 @@ export class PoolValues {
     return this.shared.set('keep', this.#pool, isKept ? 1 : 0);
   }
 
-  /** The users (hex) that the person muted or blocked. */
+  /** The users (hex) that the person muted in this pool, or blocked in any. */
   ignored(): ReadonlyMap<string, Ignored> {
     const prefix = `${this.#pool}.`;
     const ignored = new Map<string, Ignored>();
     for (const key of this.shared.keys('ignored').toSorted()) {
-      const how = key.startsWith(prefix) && this.shared.get('ignored', key, ignoredShape);
-      if (how) ignored.set(key.slice(prefix.length), how);
+      const [user, how] = [key.slice(prefix.length), this.shared.get('ignored', key, ignoredShape)];
+      const isMuted = how === 'muted' && key.startsWith(prefix) && !ignored.has(user);
+      if (isMuted || how === 'blocked') ignored.set(user, how);
     }
     return ignored;
   }
 
-  setIgnored(user: string, how: Ignored | undefined): Promise<void> {
-    return this.shared.set('ignored', `${this.#pool}.${user}`, how);
+  /** Whether the person has muted or blocked the user in this very pool. */
+  wasIgnoredHere(user: string): boolean {
+    return this.shared.get('ignored', `${this.#pool}.${user}`, ignoredShape) !== undefined;
+  }
+
+  /** A block is stored under the pool in which it was made, where released devices look for it. It is lifted from any pool. */
+  async setIgnored(user: string, how: Ignored | undefined): Promise<void> {
+    const { shared } = this;
+    const own = `${this.#pool}.${user}`;
+    const isLifted = (key: string) =>
+      how !== 'blocked' &&
+      key !== own &&
+      key.endsWith(`.${user}`) &&
+      shared.get('ignored', key, ignoredShape) === 'blocked';
+    const lifted = shared
+      .keys('ignored')
+      .filter(isLifted)
+      .map((key) => shared.set('ignored', key, undefined));
+    await Promise.all([...lifted, shared.set('ignored', own, how)]);
   }
 
   /** How many records of a log the person has read. The mark is the version of its value, so it cannot go back. */

@@ -167,7 +167,7 @@ export class RoomView {
       files: entries.fileEntries(),
       ...this.#room.unread.view(),
       ...(delivery.length > 0 ? { delivery } : {}),
-      ignored: this.#room.ignored.view(entries.people),
+      ignored: this.#room.ignored.view(entries.people, members),
       invites: this.#invites(),
       ...(alarm === undefined ? {} : { alarm }),
     };

@@ -321,6 +321,14 @@ t.test('[CHAT-1] a third member makes it an ordinary pool, and gets no whisper',
   await stopAll(a, b, c);
 });
 
+t.test('the partner can be blocked in a chat that they have not joined', async (t) => {
+  const { a, b, c, world } = await named();
+  await b.succeeds(b.rockpool.ignore(await open(b, userOf(c)), userOf(c), 'blocked'));
+  await world.time.pass(1_000);
+  for (const pool of [chatOf(b), groupOf(b)]) t.equal(pool.ignored[userOf(c)]?.how, 'blocked');
+  await stopAll(a, b, c);
+});
+
 t.test('[CHAT-7] a chat takes no invite, before or after the partner has joined', async (t) => {
   const { a, b, c, world } = await named();
   const id = await open(b, userOf(c));

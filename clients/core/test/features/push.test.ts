@@ -196,6 +196,19 @@ t.test('[PUSH-2] only the nodes learn endpoint, zone, quiet hours and who is mut
   await a.stop();
 });
 
+t.test('[PUSH-2] the nodes learn of a block that was made in another pool', async (t) => {
+  const { a, b, ben, notify, benLeaves, says } = await subscribed();
+  const before = await newestPush(a, ben.deviceId);
+  const ada = a.view.me!.userId;
+  const { poolId } = await b.succeeds(b.rockpool.createPool('Attic'));
+  await b.succeeds(b.rockpool.ignore(poolId, ada, 'blocked'));
+  await benLeaves();
+  await says('Hello');
+  t.same(notify.pushes[0]?.rules.ignored.map(toHex), [ada.slice(0, 16)]);
+  t.ok((await newestPush(a, ben.deviceId)).version > before.version);
+  await a.stop();
+});
+
 t.test('[PUSH-2] a record is written only for a change, and outlasts restarts', async (t) => {
   const { a, b, placeA, placeB, ben, subscription, notify, texts, settle } = await subscribed();
   const newest = () => newestPush(a, ben.deviceId);

@@ -200,6 +200,39 @@ t.test('[RING-3] a private chat rings once its request is accepted', async (t) =
   await stopAll(a, b);
 });
 
+t.test(
+  '[RING-3] a block holds in every pool, also after leaving, until it is lifted in any',
+  async (t) => {
+    const { world, a, b } = await twoInAPool();
+    const [shared, ada] = [a.pool.id, userOf(a)];
+    const { poolId } = await a.succeeds(a.rockpool.startChat(shared, userOf(b)));
+    await a.succeeds(a.rockpool.sendText(poolId, 'Hello'));
+    await world.time.pass(3_000);
+    await b.succeeds(b.rockpool.startChat(shared, ada));
+    const alone = await b.succeeds(b.rockpool.createPool('Attic'));
+    await world.time.pass(5_000);
+    const at = (id: string) => b.view.pools.find((pool) => pool.id === id);
+    const reaches = async () => {
+      b.rockpool.markShown(poolId, 'all');
+      const hangUp = await enter(a, poolId);
+      const seen = [rings(b), at(poolId)?.unread, at(poolId)?.ignored[ada]?.how];
+      await hangUp();
+      return seen;
+    };
+    await b.succeeds(b.rockpool.ignore(shared, ada, 'muted'));
+    t.same(await reaches(), [true, 1, undefined], 'muting is for one pool');
+    await b.succeeds(b.rockpool.ignore(shared, ada, 'blocked'));
+    t.same(await reaches(), [false, 0, 'blocked']);
+    t.same(at(alone.poolId)?.ignored, {}, 'a pool lists no strangers');
+    await b.succeeds(b.rockpool.endMembership(shared, userOf(b)));
+    await world.time.pass(5_000);
+    t.same(await reaches(), [false, 0, 'blocked']);
+    await b.succeeds(b.rockpool.ignore(poolId, ada));
+    t.same(await reaches(), [true, 1, undefined]);
+    await stopAll(a, b);
+  },
+);
+
 t.test('[RING-2] a device without ringing shows a text, joins, and rings nobody', async (t) => {
   const { world, a, b, placeB } = await twoInAPool();
   await b.stop();

@@ -49,9 +49,8 @@ export class ChatList {
     return all.flatMap((it) => it.threads(partners));
   }
 
-  /** Whether the person has blocked this user in any pool. One block is enough to refuse their invites to a chat. */
   isBlocked(userId: Id): boolean {
-    return this.#all().some(({ room }) => room.isMember && room.ignored.isBlocked(userId));
+    return this.#all().some(({ room }) => room.ignored.isBlocked(userId));
   }
 
   chats(threads = this.threads()): readonly Chat[] {

@@ -84,7 +84,7 @@ export class ShownChats {
     const threads = all.filter(({ partner }) => partner === userId);
     const whispered = threads.map(({ poolId, messages }): Guests[number] => {
       const source = pools.find(({ id }) => id === poolId);
-      // An open chat has its own list of blocked people.
+      // In an open chat the partner is a member, so its own `ignored` hides them.
       const isBlocked = state !== 'open' && source?.ignored[userId]?.how === 'blocked';
       const wanted = messages.filter((it) => (it.mine || !isBlocked) && !copyOf(copies, it));
       return [source ?? {}, wanted.map((it) => this.#shown(it, threads, 'chat'))];

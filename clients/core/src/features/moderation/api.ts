@@ -28,7 +28,7 @@ declare module '../../view/pool.ts' {
 export const moderation = {
   name: 'moderation',
   actions: {
-    /** Mutes or blocks somebody on all devices of this person; nobody else learns it. Without `how`, the person is ignored no more. */
+    /** Mutes somebody in this pool, or blocks them in all, on all devices of this person; nobody else learns it. Without `how`, the person is ignored no more. */
     ignore: inPool<(poolId: Id, userId: Id, how?: Ignored) => Acted>({
       isNotForOwnPool: true,
       isLocal: true,

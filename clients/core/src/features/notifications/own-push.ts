@@ -122,7 +122,10 @@ export class OwnPush {
     const pool = room.ref[1];
     const [level, version] = [notifyLevelOf(room), wishesVersionOf(room)];
     const quiet = quietHoursOf(room.values.shared);
+    // Somebody who is blocked may join while this device sleeps. But there is room for only so many, so members come first.
+    const rank = (id: string) => Number(!room.authors.isMember(id));
     const ignored = [...room.values.ignored().keys()]
+      .sort((a, b) => rank(a) - rank(b))
       .flatMap((id) => fromHex(id)?.slice(0, IGNORED_ID_BYTES) ?? [])
       .slice(0, PUSH_IGNORED_MAX);
     const rules = { ignored, ...(quiet && { quiet }) };

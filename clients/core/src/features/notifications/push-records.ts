@@ -71,12 +71,11 @@ export function notifyLevelOf({ values, id }: PoolRoom): NotifyLevel | undefined
   return values.shared.get('notify', id, notifyLevelShape);
 }
 
-/** The newest version among the level, the quiet hours and the ignored people. */
+/** The newest version among the level, the quiet hours and the ignored people, whom any pool may have blocked. */
 export function wishesVersionOf({ values: { shared }, id }: PoolRoom): number {
-  const ignored = shared.keys('ignored').filter((key) => key.startsWith(id));
   return Math.max(
     shared.version('notify', id),
     shared.version('quiet', 'hours'),
-    ...ignored.map((key) => shared.version('ignored', key)),
+    ...shared.keys('ignored').map((key) => shared.version('ignored', key)),
   );
 }

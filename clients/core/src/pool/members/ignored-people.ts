@@ -1,18 +1,20 @@
-// Whom this person muted or blocked in a pool. Only the person's own devices know it.
+// Whom this person muted in a pool, or blocked anywhere. Only the person's own devices know it.
 
+import { toHex } from '@rockpool/protocol';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import type { Entry } from '../../view/entries.ts';
 import type { Ignored, PoolView } from '../../view/pool.ts';
 import type { PoolValues } from '../pool-values.ts';
+import type { Members } from './members.ts';
 import type { People } from './people.ts';
 
 export class IgnoredPeople {
-  readonly #values: Pick<PoolValues, 'ignored'>;
+  readonly #values: Pick<PoolValues, 'ignored' | 'wasIgnoredHere'>;
   /** By user id (hex). */
   #all: ReadonlyMap<string, Ignored>;
   #view: PoolView['ignored'] = {};
 
-  constructor(values: Pick<PoolValues, 'ignored'>) {
+  constructor(values: Pick<PoolValues, 'ignored' | 'wasIgnoredHere'>) {
     this.#values = values;
     this.#all = values.ignored();
   }
@@ -26,9 +28,15 @@ export class IgnoredPeople {
     );
   }
 
-  /** Returns the same object until somebody is added, removed or renamed. */
-  view(people: People): PoolView['ignored'] {
-    const ignored = [...this.#all].map(([id, how]) => [id, { ...people.person(id), how }] as const);
+  /** It lacks strangers who were blocked elsewhere. Returns the same object until somebody is added, removed or renamed. */
+  view(people: People, members: Members): PoolView['ignored'] {
+    const wasHere = ([id]: readonly [string, Ignored]) =>
+      this.#values.wasIgnoredHere(id) ||
+      members.all().has(id) ||
+      members.state.former?.some(({ user }) => toHex(user[1]) === id);
+    const ignored = [...this.#all]
+      .filter(wasHere)
+      .map(([id, how]) => [id, { ...people.person(id), how }] as const);
     this.#view = reuseIfEqual(this.#view, Object.fromEntries(ignored));
     return this.#view;
   }
