@@ -103,8 +103,8 @@ journey(
       const dialog = ada.page.getByRole('dialog', { name: 'New pool' });
       await dialog.getByText('This chat stays between the two of you').waitFor();
       await check(ada, 'add-people');
-      await ada.poolNameField.fill('Keys');
-      await ada.poolNameField.press('Enter');
+      await dialog.getByRole('textbox').fill('Keys');
+      await dialog.getByRole('textbox').press('Enter');
       await isIn(ada, 'Keys');
       await ben.page.locator(`.entry a[href^="${test.cluster.origin}/#"]`).waitFor();
     });

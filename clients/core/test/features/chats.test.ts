@@ -347,13 +347,8 @@ t.test(
     const { a, b, c, world, placeB } = await chatting();
     const { id } = chatOf(b);
     await write(c, 'Secret');
-    await b.succeeds(
-      b.rockpool.editText(
-        id,
-        (await b.succeeds(b.rockpool.sendText(id, 'Typo'))).entryId,
-        'Edited',
-      ),
-    );
+    await write(b, 'Typo');
+  await b.succeeds(b.rockpool.editText(id, lastOf(b).id, 'Edited'));
     const fragment = await inviteAsReleased(b, id);
     await world.time.pass(1_000);
     await c.stop();
