@@ -135,7 +135,7 @@ function Opened({ poolId, third }: { readonly poolId: Id; readonly third: Person
       icon={<TriangleAlert aria-hidden="true" />}
       text={t('opened', { name: shownName(third) })}
     >
-      <Button onClick={dismiss}>{t('understood')}</Button>
+      <IconButton label={t('understood')} icon={<X />} onClick={dismiss} />
     </LiveBar>
   );
 }
