@@ -348,7 +348,7 @@ t.test(
     const { id } = chatOf(b);
     await write(c, 'Secret');
     await write(b, 'Typo');
-  await b.succeeds(b.rockpool.editText(id, lastOf(b).id, 'Edited'));
+    await b.succeeds(b.rockpool.editText(id, lastOf(b).id, 'Edited'));
     const fragment = await inviteAsReleased(b, id);
     await world.time.pass(1_000);
     await c.stop();
