@@ -125,7 +125,11 @@ export class PoolRoom {
     this.alarm = new PoolAlarm(chains, pool, members, changed);
     this.chainEnds = new ChainEnds(authors, (logKey) => this.logs.log(logKey)?.head);
     this.removals = new RemovalExchange({ chains, suspensions, pool, nowMs });
-    this.rules = new Rules({ isByOwner: authors.isByOwner, changed: () => this.#onRulesChanged() });
+    this.rules = new Rules({
+      citesOwnership: (record) => authors.citesOwnership(record),
+      isUnconfirmed: authors.isUnconfirmed,
+      changed: () => this.#onRulesChanged(),
+    });
     // The rules read each record first, because the other readers depend on them.
     this.#readers.push(this.rules);
     this.keeping = new Keeping({

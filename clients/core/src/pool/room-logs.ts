@@ -12,11 +12,13 @@ import type { PoolRoomHost } from './pool-room-host.ts';
 import type { Review } from './removal/review.ts';
 import type { RoomPeers } from './room-peers.ts';
 import type { Keeping } from './rules/keeping.ts';
+import type { Rules } from './rules/rules.ts';
 import type { UnreadMessages } from './unread/unread-messages.ts';
 
 interface Room extends RoomWithChains {
   readonly host: PoolRoomHost;
   readonly self: Account;
+  readonly rules: Rules;
   readonly keeping: Keeping;
   readonly entries: PoolEntries;
   readonly unread: UnreadMessages;
@@ -89,15 +91,19 @@ function recordEvents(room: Room, readers: readonly RecordReader[]) {
     },
     onReplaced: (place, copies) => unread.onReplaced(place, copies),
     onCut: (logKey, length) => {
-      for (const reader of [...readers, entries]) reader.cut?.(logKey, length);
-      // A log that is only read again keeps its length, and its unread messages.
+      // A log that is only read again keeps its length, and its unread messages. It also keeps its rules, because an earlier
+      // time limit would delete in the meantime.
+      const held = room.logs.log(logKey)?.length ?? 0;
+      for (const reader of [...readers, entries])
+        reader.cut?.(logKey, reader === room.rules ? held : length);
       const firstLoose = room.logs.looseOf(logKey)[0]?.header.seq ?? Infinity;
-      unread.remove(logKey, [room.logs.log(logKey)?.length ?? 0, firstLoose]);
+      unread.remove(logKey, [held, firstLoose]);
     },
   } satisfies Partial<PoolLogsHost>;
 }
 
 function onEndsChanged(room: Room, isShownChanged: boolean): void {
+  room.rules.update();
   room.peers.sync.onEndsChanged();
   room.review.update();
   room.host.followUpRemovalsSoon();

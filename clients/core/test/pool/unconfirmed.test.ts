@@ -152,11 +152,11 @@ t.test('disowned records are hidden, and what they had deleted comes back', asyn
   await stopAll(owner, witness);
 });
 
-t.test('until they are kept, they affect nobody else’s messages', async (t) => {
+t.test('until they are kept, they change no picture, pin, reaction or right', async (t) => {
   const { placeA, placeB, a, b, c } = await threeInAPool();
   await act(a, (it, pool) => it.setRole(pool, userOf(c), 'owner'));
   await act(a, (it, pool) => it.setPoolPicture(pool, jpeg(1)));
-  const [rules, other] = [await say(a, 'House rules'), await say(b, 'Mine')];
+  const rules = await say(a, 'House rules');
   await act(c, (it, pool) => it.markEntry(pool, rules, 'pin', true));
   await act(c, (it, pool) => it.react(pool, rules, '👍', true));
   const stateOf = (client: TestClient) => {
@@ -169,7 +169,6 @@ t.test('until they are kept, they affect nobody else’s messages', async (t) =>
   await act(c, (it, pool) => it.setPoolPicture(pool, jpeg(2)));
   await act(c, (it, pool) => it.markEntry(pool, rules, 'pin', false));
   await act(c, (it, pool) => it.react(pool, rules, '👍', false));
-  await act(c, (it, pool) => it.retract(pool, other));
   await act(c, (it, pool) => it.setRules(pool, { writers: 'owners' }));
   const after = stateOf(b);
   await stopAll(b, c);
@@ -186,7 +185,7 @@ t.test('until they are kept, they affect nobody else’s messages', async (t) =>
   await stopAll(owner, witness);
 });
 
-t.test('a message that they had deleted is said to be missing until it is back', async (t) => {
+t.test('a message whose deletion is disowned is said to be missing until it is back', async (t) => {
   const { placeA, placeB, a, b, c } = await threeInAPool();
   await act(a, (it, pool) => it.setRole(pool, userOf(c), 'owner'));
   const other = await say(b, 'Mine');
@@ -195,8 +194,15 @@ t.test('a message that they had deleted is said to be missing until it is back',
   await stopAll(b, c);
   let owner = await reopen(placeA);
   await act(owner, (it, pool) => it.endMembership(pool, userOf(c)));
+  let witness = await reopen(placeB);
+  await settle(witness);
+  await witness.stop();
+  await answer(owner, false);
+  const [, log = ''] = owner.room.logs.ownKeys;
+  const rulings = await a.world.time.settled(owner.room.logs.reader.read(log, 0, Infinity));
   await owner.stop();
-  const witness = await reopen(placeB);
+  witness = await reopen(placeB);
+  await a.world.time.settled(witness.room.peers.sync.receive(rulings.map(({ wire }) => wire)));
   await settle(witness);
   t.same([shown(witness), witness.pool.missing], [[], 1]);
   owner = await reopen(placeA);

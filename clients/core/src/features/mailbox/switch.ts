@@ -2,6 +2,7 @@
 
 import { type Bytes, encodeCbor, equalBytes, wireRecordShape } from '@rockpool/protocol';
 import type { PoolRoom } from '../../pool/pool-room.ts';
+import { type Position, positionOf } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import type { NewestRecords } from '../../records/readers.ts';
 import type { Box } from './box.ts';
@@ -14,6 +15,7 @@ interface Setting {
   readonly on: 0 | 1;
   /** The CBOR of its record. */
   readonly setting: Bytes;
+  readonly position: Position;
 }
 
 export class Switch {
@@ -32,15 +34,22 @@ export class Switch {
       changed,
       read: (record) => {
         const body = record.header.kind === 'setting' ? secondBodyOf(record) : undefined;
-        if (body?.kind !== 'setting' || body.key !== KEY || !room.authors.isByOwner(record))
+        if (body?.kind !== 'setting' || body.key !== KEY || !room.authors.citesOwnership(record))
           return undefined;
-        return [KEY, { on: body.value === 'on' ? 1 : 0, setting: encodeCbor(record.wire) }];
+        const on = body.value === 'on' ? 1 : 0;
+        return [KEY, { on, setting: encodeCbor(record.wire), position: positionOf(record) }];
       },
     });
   }
 
   get isOn(): boolean {
-    return this.#settings.of(KEY)?.on === 1;
+    return this.#confirmed?.on === 1;
+  }
+
+  /** [REC-15] While the newest setting is unconfirmed, this device neither uploads nor empties the box. */
+  get #confirmed(): Setting | undefined {
+    const newest = this.#settings.of(KEY);
+    return newest && this.#room.authors.isUnconfirmed(newest.position) ? undefined : newest;
   }
 
   /** Whether an owner has ever chosen, so that the box may have something of this device. */
@@ -49,7 +58,7 @@ export class Switch {
   }
 
   async set(isOn: boolean): Promise<void> {
-    if (isOn !== this.isOn)
+    if (isOn !== this.isOn || this.#confirmed !== this.#settings.of(KEY))
       await this.#room.writeSecond('setting', { v: 1, key: KEY, value: isOn ? 'on' : 'off' });
   }
 
@@ -67,12 +76,12 @@ export class Switch {
 
   /** An owner's device gives the box the newest setting. `read` must have run, because the box may have a newer one. */
   async write(): Promise<void> {
-    const [setting, there] = [this.#settings.of(KEY), this.#box.switch];
+    const [setting, there] = [this.#confirmed, this.#box.switch];
     if (setting === undefined || !this.#room.isOwner) return;
     if (there?.on === setting.on && equalBytes(there.setting, setting.setting)) return;
     const nowMs = this.#room.host.platform.clock.nowMs();
     if (there && this.#sent?.setting === setting && nowMs < this.#sent.ms + SWITCH_PAUSE_MS) return;
-    await this.#box.setSwitch({ v: 1, ...setting });
+    await this.#box.setSwitch({ v: 1, on: setting.on, setting: setting.setting });
     this.#sent = { setting, ms: nowMs };
   }
 }

@@ -186,6 +186,8 @@ export class PoolEntries {
     const notRead = logOf(platform, 'pool').warning('An older message could not be read.');
     return new EntryMarks({
       ...authors,
+      // Of an owner's unconfirmed notes only deletions are read, and their lines must still say who has deleted.
+      isByOwner: (record) => authors.citesOwnership(record),
       self: this.#selfUser,
       person: this.#records.person,
       window: this.window,

@@ -160,8 +160,10 @@ export class Keeping {
 
   #hiddenAbsences(device: string): readonly Absence[] {
     const { rules, authors } = this.#host;
+    const isHere = device === this.#host.device;
     const hides = ({ joined: { seq } }: Absence) =>
-      rules.hidesHistoryFrom(seq) ?? authors.wasInvitedWithoutHistory(seq);
+      (isHere ? rules.hidesHistoryHere(seq) : rules.hidesHistoryFrom(seq)) ??
+      authors.wasInvitedWithoutHistory(seq);
     return authors.absencesOf(device).filter(hides);
   }
 

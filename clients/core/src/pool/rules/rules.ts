@@ -14,8 +14,9 @@ interface Change {
   readonly poolSeq: number;
   readonly key: TimelineKey;
   readonly rule: Partial<PoolRules>;
+  readonly isUnconfirmed: boolean;
   /** All rules as they are after this change. */
-  after: PoolRules;
+  readonly after: PoolRules;
 }
 
 /** Undefined if this version does not know the rule or the value. */
@@ -30,7 +31,8 @@ export function parseRule(name: string, value: string): Partial<PoolRules> | und
 }
 
 export interface RulesHost {
-  isByOwner(record: HeldRecord): boolean;
+  citesOwnership(record: HeldRecord): boolean;
+  isUnconfirmed(position: Position): boolean;
   changed(): void;
 }
 
@@ -40,6 +42,8 @@ export type Written = Pick<HeldRecord['header'], 'poolSeq' | 'ms'>;
 export class Rules {
   readonly #host: RulesHost;
   /** Sorted by the cited link first, so that a former owner, who must cite an old link, cannot overrule a later change. */
+  #all: readonly Change[] = [];
+  /** Those that count. */
   #changes: readonly Change[] = [];
 
   constructor(host: RulesHost) {
@@ -78,10 +82,12 @@ export class Rules {
 
   /** Whether the member who joined with this link gets no earlier messages. Undefined if no setting is about that. */
   hidesHistoryFrom(joinedSeq: number): boolean | undefined {
-    if (!this.#changes.some(({ rule }) => rule.history !== undefined)) return undefined;
-    const open = this.#changes.findLastIndex(({ after }) => after.history === 'all');
-    const since = this.#changes[open + 1];
-    return since !== undefined && since.poolSeq < joinedSeq;
+    return hidesHistory(this.#changes, joinedSeq);
+  }
+
+  /** [REC-15] The same for this device's own person, who must not delete what an unconfirmed change has opened to them. */
+  hidesHistoryHere(joinedSeq: number): boolean | undefined {
+    return hidesHistory(this.#all, joinedSeq);
   }
 
   /** Whether the history was hidden from that member when they joined, whatever was set later. */
@@ -100,31 +106,58 @@ export class Rules {
   add(record: HeldRecord): void {
     const body = record.header.kind === 'setting' ? secondBodyOf(record) : undefined;
     const rule = body?.kind === 'setting' ? parseRule(body.key, body.value) : undefined;
-    if (rule === undefined || this.#changes.some((it) => isOf(it, record))) return;
-    if (!this.#host.isByOwner(record)) return;
+    if (rule === undefined || this.#all.some((it) => isOf(it, record))) return;
+    if (!this.#host.citesOwnership(record)) return;
     const [position, key, { poolSeq }] = [positionOf(record), keyOf(record), record.header];
-    this.#use([...this.#changes, { position, poolSeq, key, rule, after: DEFAULT_RULES }]);
+    const change = { position, poolSeq, key, rule, isUnconfirmed: false, after: DEFAULT_RULES };
+    this.#use([...this.#all, change]);
   }
 
   remove(record: HeldRecord): void {
-    if (record.header.kind === 'setting')
-      this.#use(this.#changes.filter((it) => !isOf(it, record)));
+    if (record.header.kind === 'setting') this.#use(this.#all.filter((it) => !isOf(it, record)));
   }
 
   /** The records of a log from seq `length` on do not count any more. */
   cut(logKey: string, length: number): void {
-    this.#use(this.#changes.filter(({ position: [key, seq] }) => key !== logKey || seq < length));
+    this.#use(this.#all.filter(({ position: [key, seq] }) => key !== logKey || seq < length));
   }
 
-  #use(changes: Change[]): void {
-    if (changes.length === this.#changes.length) return;
-    changes.sort((a, b) => a.poolSeq - b.poolSeq || compareKeys(a.key, b.key));
-    for (const [at, change] of changes.entries()) {
-      change.after = { ...(changes[at - 1]?.after ?? DEFAULT_RULES), ...change.rule };
-    }
-    this.#changes = changes;
+  /** To be called when records have become unconfirmed or confirmed. */
+  update(): void {
+    this.#use(this.#all);
+  }
+
+  #use(unsorted: readonly Change[]): void {
+    const all = unsorted
+      .map((it) => ({ ...it, isUnconfirmed: this.#host.isUnconfirmed(it.position) }))
+      .sort((a, b) => a.poolSeq - b.poolSeq || compareKeys(a.key, b.key));
+    const isSame = (it: Change, at: number) => it.isUnconfirmed === this.#all[at]?.isUnconfirmed;
+    if (all.length === this.#all.length && all.every(isSame)) return;
+    this.#all = applied(all, () => true);
+    this.#changes = applied(all, (it, before) => !it.isUnconfirmed || isCautious(it.rule, before));
     this.#host.changed();
   }
+}
+
+function applied(all: readonly Change[], counts: (it: Change, before: PoolRules) => boolean) {
+  const changes: Change[] = [];
+  for (const change of all) {
+    const before = changes.at(-1)?.after ?? DEFAULT_RULES;
+    if (counts(change, before)) changes.push({ ...change, after: { ...before, ...change.rule } });
+  }
+  return changes;
+}
+
+/** [REC-15] Whether a change keeps messages for longer, or hides them. Unlike deleting and revealing, a ruling can undo that. */
+function isCautious({ keptDays, history }: Partial<PoolRules>, before: PoolRules): boolean {
+  if (keptDays === undefined) return history === 'sinceJoining';
+  return (keptDays || Infinity) > (before.keptDays || Infinity);
+}
+
+function hidesHistory(changes: readonly Change[], joinedSeq: number): boolean | undefined {
+  if (!changes.some(({ rule }) => rule.history !== undefined)) return undefined;
+  const since = changes[changes.findLastIndex(({ after }) => after.history === 'all') + 1];
+  return since !== undefined && since.poolSeq < joinedSeq;
 }
 
 function isOf({ position }: Change, { logKey, header }: HeldRecord): boolean {

@@ -31,8 +31,11 @@ const ROW_BYTES_MAX = 64 * 1024;
 /** These kinds change which other records count, which only a whole log can justify. They wait unread until the gap closes. */
 const WAITING_KINDS = ['closed', 'moved', 'ruling'];
 
-/** A message, and what its author says about it. */
-const MESSAGE_KINDS = ['text', 'file', 'whisper', 'edit', 'reply', 'mention', 'poll', 'preview'];
+/** A message and what its author says about it, and the acts without which a device could delete or reveal more. */
+const STAYING_KINDS = [
+  ...['text', 'file', 'whisper', 'edit', 'reply', 'mention', 'poll', 'preview'],
+  ...['retract', 'setting'],
+];
 
 /** A record beyond a gap, whose signature is valid if its author is known. */
 export interface BeyondGap {
@@ -223,7 +226,7 @@ export class LooseRecords {
 
   /**
    * Removes the records for which `isDropped` holds, and those that were moved. Of those that the end of their log does not vouch
-   * for, messages stay as unconfirmed (REC-15) unless they are disowned, because the person may have read them.
+   * for, the STAYING_KINDS stay as unconfirmed (REC-15) unless they are disowned, because the person may have read them.
    */
   async judge(isDropped = (_: HeldRecord) => false): Promise<void> {
     const { moved, isDisowned } = this.#host;
@@ -232,7 +235,7 @@ export class LooseRecords {
     for (const record of [...this.logKeys()].flatMap((logKey) => this.of(logKey).toReversed())) {
       const { id, logKey, header } = record;
       const isWithin = this.#isWithinEnd(record);
-      const mayStay = isWithin || (MESSAGE_KINDS.includes(header.kind) && !isDisowned(logKey));
+      const mayStay = isWithin || (STAYING_KINDS.includes(header.kind) && !isDisowned(logKey));
       if (!mayStay || isDropped(record) || moved.copiesOf(logKey, id).length > 0) {
         this.#forget(record);
         dropped.push(record);

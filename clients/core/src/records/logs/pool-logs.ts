@@ -110,7 +110,7 @@ export class PoolLogs {
       read: (key, from, to) => this.#kindOf(key).read(key, from, to),
       isTooLate: ({ header: { device, ms } }) =>
         host.userOf(device) !== undefined && !host.recordContext().mayGrow(device, ms),
-      undo: (record, isDisowned) => this.#undoRetraction(record, isDisowned),
+      undo: (record) => this.#undoRetraction(record, true),
     });
     const bodies = new KeptBodies({
       ...host,

@@ -1,5 +1,5 @@
 // [REC-15] The records that this device accepted before it learned that their log ends earlier. They stay, but are not
-// passed on and affect nobody else's messages, until a ruling keeps or disowns them.
+// passed on, until a ruling keeps or disowns them.
 
 import { equalBytes } from '@rockpool/protocol';
 import { RECORDS_PER_READ } from '../limits.ts';
@@ -13,8 +13,8 @@ export interface UnconfirmedRecordsHost {
   read(logKey: string, from: number, to: number): Promise<readonly HeldRecord[]>;
   /** Whether the record was written after its device was shut out. */
   isTooLate(record: HeldRecord): boolean;
-  /** Takes back what a record has deleted of others' messages, or with `isDisowned` of any. */
-  undo(record: HeldRecord, isDisowned: boolean): Promise<void>;
+  /** Takes back what a disowned record has deleted. */
+  undo(record: HeldRecord): Promise<void>;
 }
 
 /** The kinds that a program writes by itself. No person is asked to rule on a log that has only these beyond its end. */
@@ -121,7 +121,7 @@ export class UnconfirmedRecords {
     for (let at = from; at < length; at += RECORDS_PER_READ) {
       for (const record of await this.#host.read(key, at, at + RECORDS_PER_READ)) {
         hasContent ||= !BOOKKEEPING.includes(record.header.kind);
-        if (!isForked) await this.#host.undo(record, isDisowned);
+        if (isDisowned && !isForked) await this.#host.undo(record);
       }
     }
     return { from, isDisowned, isForked, hasContent };

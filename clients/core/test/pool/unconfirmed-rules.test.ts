@@ -1,0 +1,167 @@
+// Until a ruling, a removal makes no device delete more or reveal more than before.
+
+import t from 'tap';
+import type { PoolRules } from '../../src/index.ts';
+import { DAY_MS, threeApart, visit } from '../../testing/apart.ts';
+import { act, join, restart, say, threeInAPool, userOf } from '../../testing/conversation.ts';
+import { reopen, stopAll, type TestClient, type TestDevice } from '../../testing/index.ts';
+
+const settle = ({ world }: TestClient) => world.time.pass(30_000);
+const setRules = (client: TestClient, rules: Partial<PoolRules>) =>
+  act(client, (it, pool) => it.setRules(pool, rules));
+
+/** The owner C acts while the owner A is away, and B gets it. Then A, alone, removes C and leaves. */
+async function afterRemoval(
+  rules: Partial<PoolRules>,
+  steps: (c: TestClient, b: TestClient) => Promise<unknown>,
+) {
+  const { world, placeA, placeB, a, b, c } = await threeInAPool();
+  await act(a, (it, pool) => it.setRole(pool, userOf(c), 'owner'));
+  await setRules(a, rules);
+  await say(b, 'early');
+  await settle(a);
+  await a.stop();
+  await steps(c, b);
+  await settle(c);
+  await stopAll(b, c);
+  await visit(placeA, (owner) => act(owner, (it, pool) => it.endMembership(pool, userOf(c))));
+  const witness = await reopen(placeB);
+  await settle(witness);
+  return { world, placeA, placeB, witness };
+}
+
+async function rule(owner: TestClient, keeps: boolean): Promise<void> {
+  await settle(owner);
+  const id = owner.pool.unconfirmed?.[0]?.id ?? '';
+  await act(owner, (it, pool) => it.decideUnconfirmed(pool, id, keeps));
+  await settle(owner);
+}
+
+for (const keptDays of [0, 30]) {
+  t.test(`[REC-15] a time limit that was raised to ${keptDays} does not return`, async (t) => {
+    const { placeA, placeB, witness } = await afterRemoval({ keptDays: 7 }, async (c) => {
+      await setRules(c, { keptDays });
+      c.world.time.jump(9 * DAY_MS);
+    });
+    t.same([witness.texts, witness.pool.rules?.keptDays], [['early'], keptDays]);
+    const again = await restart(witness, placeB);
+    await settle(again);
+    t.same(again.texts, ['early'], 'also after a restart');
+    const owner = await reopen(placeA);
+    await rule(owner, true);
+    t.same([owner.texts, again.texts], [['early'], ['early']]);
+    await stopAll(owner, again);
+  });
+}
+
+t.test('[REC-15] it returns once the change is disowned', async (t) => {
+  const { placeA, witness } = await afterRemoval({ keptDays: 7 }, (c) =>
+    setRules(c, { keptDays: 0 }),
+  );
+  const owner = await reopen(placeA);
+  await rule(owner, false);
+  t.equal(witness.pool.rules?.keptDays, 7);
+  await stopAll(owner, witness);
+});
+
+t.test('[REC-15] an unconfirmed shorter limit deletes nothing further', async (t) => {
+  const { world, witness } = await afterRemoval({}, (c) => setRules(c, { keptDays: 7 }));
+  world.time.jump(9 * DAY_MS);
+  await world.time.pass(11 * 60_000);
+  t.same(witness.texts, ['early']);
+  await witness.stop();
+});
+
+for (const [before, after] of [
+  ['all', 'sinceJoining'],
+  ['sinceJoining', 'all'],
+] as const) {
+  t.test(`[REC-15] a newcomer gets no history after a change to ${after}`, async (t) => {
+    const { world, placeA, placeB, witness } = await afterRemoval({ history: before }, (c) =>
+      setRules(c, { history: after }),
+    );
+    await witness.stop();
+    const invite = await visit(placeA, (owner) => owner.inviteFragment());
+    const newcomer = world.device().open(invite);
+    await newcomer.succeeds(newcomer.rockpool.createAccount());
+    const again = await reopen(placeB);
+    await settle(again);
+    await say(again, 'welcome');
+    await settle(again);
+    t.same(newcomer.texts, ['welcome']);
+    await stopAll(again, newcomer);
+  });
+}
+
+t.test('[REC-15] a newcomer keeps the history that the removed had opened', async (t) => {
+  const places: TestDevice[] = [];
+  const { witness } = await afterRemoval({ history: 'sinceJoining' }, async (c) => {
+    places.push(c.world.device());
+    const joined = await join(c, places[0]!);
+    await setRules(c, { history: 'all' });
+    await settle(c);
+    await joined.stop();
+  });
+  await witness.stop();
+  const newcomer = await reopen(places[0]!);
+  await settle(newcomer);
+  t.same(newcomer.texts, ['early']);
+  await newcomer.stop();
+});
+
+t.test('[REC-15] a message that the removed had deleted stays so until a ruling', async (t) => {
+  const { placeA, placeB, witness } = await afterRemoval({}, (c, b) =>
+    act(c, (it, pool) => it.retract(pool, b.pool.entries.at(-1)?.id ?? '')),
+  );
+  const owner = await reopen(placeA);
+  const again = await restart(witness, placeB);
+  await settle(again);
+  const line = again.pool.entries.find(({ kind }) => kind === 'retracted');
+  t.same([again.texts, owner.texts], [[], ['early']]);
+  t.hasProp(line ?? {}, 'by', 'it does not seem as if the author had deleted it');
+  await rule(owner, false);
+  t.same(again.texts, ['early']);
+  await stopAll(owner, again);
+});
+
+t.test('[REC-15] a mailbox that the removed had turned off gets no uploads', async (t) => {
+  const { world, mailbox, a, b, c, userC } = await threeApart();
+  await visit(a, (owner) => act(owner, (it, pool) => it.setRole(pool, userC, 'owner')));
+  mailbox.state = 'down';
+  await visit(b, () => visit(c, (owner) => act(owner, (it, pool) => it.setMailbox(pool, false))));
+  await visit(a, (owner) => act(owner, (it, pool) => it.endMembership(pool, userC)));
+  mailbox.state = 'up';
+  const witness = await reopen(b);
+  await world.time.pass(30_000);
+  t.notOk(witness.pool.mailbox?.isOn);
+  await witness.stop();
+});
+
+t.test('[CLI-22] rules and deletions beyond a gap count in the same way', async (t) => {
+  const { world, placeA, placeB, a, b, c } = await threeInAPool();
+  await act(a, (it, pool) => it.setRole(pool, userOf(c), 'owner'));
+  await setRules(a, { keptDays: 7 });
+  const [, regretted] = [await say(b, 'early'), await say(b, 'regretted')];
+  await settle(a);
+  await stopAll(a, b);
+  await setRules(c, { confirmations: 2 });
+  await setRules(c, { keptDays: 0 });
+  await setRules(c, { writers: 'owners' });
+  await act(c, (it, pool) => it.retract(pool, regretted));
+  const [, log = ''] = c.room.logs.ownKeys;
+  const loose = (await world.time.settled(c.room.logs.reader.read(log, 0, Infinity))).slice(-3);
+  await c.stop();
+  await visit(placeB, ({ room }) =>
+    world.time.settled(room.peers.sync.receive(loose.map(({ wire }) => wire))),
+  );
+  await visit(placeA, (owner) => act(owner, (it, pool) => it.endMembership(pool, userOf(c))));
+  let witness = await reopen(placeB);
+  const owner = await reopen(placeA);
+  for (const when of ['running', 'restarted']) {
+    await settle(witness);
+    t.same(witness.texts, ['early'], when);
+    t.has(witness.pool.rules, { keptDays: 0, writers: 'everybody' }, when);
+    witness = await restart(witness, placeB);
+  }
+  await stopAll(owner, witness);
+});
