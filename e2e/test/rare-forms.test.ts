@@ -219,6 +219,18 @@ for (const [commit, forms] of rare.rareSamples()) {
     });
   }
 
+  const removing = later?.removing;
+  if (removing !== undefined) {
+    t.test(`${commit}: the day of waiting for a lost device's records goes on`, async (t) => {
+      const world = worldOf(removing.cluster);
+      world.time.jump(86_400_000);
+      const a = await open(removing, world);
+      t.same(await a.device.store.list('logEndWait/'), [], 'its logs have ended');
+      t.equal((await a.device.store.list('mailboxListed/')).length, 1);
+      await a.stop();
+    });
+  }
+
   if (directory !== undefined) {
     t.test(`${commit}: a directory goes on after its grace period`, async (t) => {
       const cluster = Object.assign(new RestoredCluster(), { timeMs: directory.timeMs });

@@ -72,13 +72,21 @@ export async function restart(client: TestClient, place: TestDevice): Promise<Te
   return again;
 }
 
-/** Opens a device whose store takes virtual time for each row that it writes, and waits until it has read its pool. */
-export async function openWithSlowWrites(place: TestDevice, rowMs: number): Promise<TestClient> {
+/** Opens a device whose store takes virtual time for each row that it writes or reads, and waits until it has read its pool. */
+export async function openWithSlowWrites(
+  place: TestDevice,
+  rowMs: number,
+  readMs = 0,
+): Promise<TestClient> {
   const { world, store } = place;
   const tab = {};
+  const read = async <T>(rows: () => Promise<T>) => {
+    if (readMs > 0) await new Promise<void>((resolve) => world.time.after(readMs, resolve));
+    return rows();
+  };
   const slow: StorePort = {
-    get: (key) => store.get(key),
-    list: (prefix) => store.list(prefix),
+    get: (key) => read(() => store.get(key)),
+    list: (prefix) => read(() => store.list(prefix)),
     write: async (rows) => {
       await new Promise<void>((resolve) => world.time.after(rows.length * rowMs, resolve));
       return store.write(rows);

@@ -32,7 +32,10 @@ export interface RareForms {
   readonly later?: Record<
     'invited' | 'fresh' | 'talked' | 'ruled' | 'suspended' | 'catchingUp' | 'behind' | 'mailing',
     KeptDevice
-  >;
+  > & {
+    /** Not in 08f46f77. */
+    removing?: KeptDevice;
+  };
   /** The rows of a directory after a grace period, as `MemoryCluster` dumps them. Since 08f46f77. */
   readonly directory?: { readonly timeMs: number; readonly rows: readonly string[] };
   readonly files: HexByName;

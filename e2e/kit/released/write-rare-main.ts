@@ -317,6 +317,36 @@ new (await ofAgent('shared-folders/former-versions')).FormerVersions(rows).store
 await rows.write(async () => {});
 later.talked = await bob.keep();
 
+// Ann's new phone has no mailbox key when it removes a member, and has not heard everybody when it holds a lost device's logs.
+second.cluster.mailbox.state = 'up';
+const [visitor, lost] = [second.device(), second.device(ann.authenticator)];
+const phone = keptDevice(second.device(ann.authenticator));
+const ids = { visitor: '', lost: '' };
+await session([ann], async (a) => {
+  const reef = a.view.pools.find((it) => !it.chat)?.id ?? '';
+  const { link } = await a.succeeds(a.rockpool.invite(reef));
+  const guest = visitor.open(new URL(link).hash.slice(1));
+  await guest.succeeds(guest.rockpool.createAccount());
+  const old = lost.open();
+  await old.succeeds(old.rockpool.signIn());
+  await second.time.pass(60_000);
+  await old.succeeds(old.rockpool.sendText(reef, 'from the lost phone'));
+  await second.time.pass(60_000);
+  Object.assign(ids, { visitor: userOf(guest), lost: old.view.me?.deviceId });
+  await stopAll(guest, old);
+});
+await session([visitor], (c) => say(c, 'listed'));
+const replacing = phone.open();
+await replacing.succeeds(replacing.rockpool.signIn());
+await second.time.pass(60_000);
+const reefId = replacing.view.pools.find(({ members }) => members.length === 3)?.id ?? '';
+await replacing.succeeds(replacing.rockpool.endMembership(reefId, ids.visitor));
+await replacing.succeeds(replacing.rockpool.shutOutDevice(ids.lost));
+await replacing.stop();
+second.cluster.mailbox.state = 'down';
+await session([phone, ann]);
+later.removing = await phone.keep();
+
 // A restored directory with a pool's undelivered message, a settled fork, and an account that is pending, has tried a
 // code and has a link that was brought back.
 const { RestoredCluster, NOW }: typeof Restored = await load(

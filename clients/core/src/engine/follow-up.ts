@@ -8,14 +8,18 @@ import { isTemporaryDevice } from '../identity/temporary-device.ts';
 import { isPassing } from '../net/session/next-try.ts';
 import type { PoolDevice } from '../pool/members/members.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
-import { catchUp } from '../pool/removal/catch-up.ts';
+import { catchUp, mayLackRecords } from '../pool/removal/catch-up.ts';
 import { withEnd } from '../pool/removal/end-names.ts';
 import { deviceOf } from '../records/logs/device-log.ts';
 import type { EngineContext } from './context.ts';
-import { FOLLOW_UP_DELAY_MS, LOG_END_WAIT_MS, RETRY_MAX_MS } from './limits.ts';
+import { FOLLOW_UP_DELAY_MS, RETRY_MAX_MS } from './limits.ts';
+import { LogEndWaits } from './log-end-waits.ts';
 
 export class RemovalFollowUp {
   readonly #engine: EngineContext;
+  readonly #waits = new LogEndWaits();
+  /** By pool and device (hex): cancels the timer for the end of its wait. */
+  readonly #cancelWaits = new Map<string, () => void>();
   #running: Promise<unknown> = Promise.resolve();
   #cancelTimer: (() => void) | undefined;
   #refusals = 0;
@@ -25,7 +29,7 @@ export class RemovalFollowUp {
     this.#engine = engine;
   }
 
-  /** To be called when a chain has grown, and when records of an ended device have come. */
+  /** To be called when a chain has grown, when records of an ended device have come, and when another device was heard. */
   runSoon(delayMs = FOLLOW_UP_DELAY_MS): void {
     if (this.#isStopped) return;
     this.#cancelTimer ??= this.#engine.platform.clock.after(delayMs, () => {
@@ -45,6 +49,7 @@ export class RemovalFollowUp {
   stop(): void {
     this.#isStopped = true;
     this.#cancelTimer?.();
+    for (const cancel of this.#cancelWaits.values()) cancel();
   }
 
   async #followUpAll(): Promise<void> {
@@ -68,7 +73,16 @@ export class RemovalFollowUp {
     const engine = this.#engine;
     const ownDevices = [...(room.members.all().get(room.userId)?.devices.values() ?? [])];
     const invites = room.members.openInvites(engine.session.nowMs());
-    const ends = ownDevices.map((device) => () => endOfLogs(engine, room, device));
+    const ends: (() => PoolChange | undefined)[] = [];
+    for (const device of ownDevices) {
+      const id = toHex(device.device);
+      if (endOfLogs(room, device) === undefined) this.#waits.forget(room, id);
+      else {
+        const mayWait = await this.#mayWait(room, id);
+        const waits = () => mayWait && mayLackRecords(room, id);
+        ends.push(() => (waits() ? undefined : endOfLogs(room, device)));
+      }
+    }
     if (ends.some((end) => end() !== undefined)) await catchUp(room);
     const changes = [
       ...ends,
@@ -88,28 +102,29 @@ export class RemovalFollowUp {
     }
     return refusals;
   }
+
+  async #mayWait(room: PoolRoom, device: string): Promise<boolean> {
+    const [name, leftMs] = [`${room.id}/${device}`, await this.#waits.leftMs(room, device)];
+    this.#cancelWaits.get(name)?.();
+    if (leftMs <= 0 || this.#isStopped) return leftMs > 0;
+    this.#cancelWaits.set(
+      name,
+      this.#engine.platform.clock.after(leftMs, () => this.runSoon()),
+    );
+    return true;
+  }
 }
 
 /**
  * A device that was shut out could go on writing with old dates, so the chain says where its logs end. Devices that lack the
- * history would refuse all of it after an end without logs. While others are known to have more, this one waits for a day.
+ * history would refuse all of it after an end without logs.
  */
-function endOfLogs(
-  engine: EngineContext,
-  room: PoolRoom,
-  shutOut: PoolDevice,
-): PoolChange | undefined {
-  const { user, device, entry } = shutOut;
+function endOfLogs(room: PoolRoom, { user, device, entry }: PoolDevice): PoolChange | undefined {
   const id = toHex(device);
   if (entry.ended === undefined || entry.ended.by === 'device') return undefined;
   if (room.chainEnds.names(id)) return undefined;
   const logs = room.logs.endsOf(id).slice(-LOG_ENDS_MAX);
-  const isBehind = room.entries.holders
-    .lengthsElsewhere(id)
-    .some(([key, length]) => length > (room.logs.log(key)?.length ?? 0));
-  const endedMs = engine.chains.user(user)?.links[entry.ended.seq]?.time ?? 0;
-  const waits = isBehind && engine.session.nowMs() < endedMs + LOG_END_WAIT_MS;
-  return logs.length === 0 || waits ? undefined : { kind: 'pool.end', user, device, logs };
+  return logs.length === 0 ? undefined : { kind: 'pool.end', user, device, logs };
 }
 
 /** [POOL-11] An owner's device that was shut out may have made or known any invite of its time. */

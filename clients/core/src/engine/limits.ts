@@ -18,8 +18,10 @@ export const DEVICE_EXPIRY_CHECK_MS = 6 * 3600 * 1000;
 
 /** Changes of chains and arriving records are collected for this long before a device looks at what follows from a removal. */
 export const FOLLOW_UP_DELAY_MS = 1_000;
-/** How long a device waits for records of a removed one that others are known to have, before it ends the logs without them. */
+/** How long a device waits for records of a removed one that others may have, before it ends the logs without them. */
 export const LOG_END_WAIT_MS = 24 * 3600 * 1000;
+/** How long it must then be online, so that those who are online too can still send them. */
+export const LOG_END_LAST_WAIT_MS = 30_000;
 /** In a pool of up to this many members, a device reads all their chains each time it comes online. */
 export const MEMBERS_READ_MAX = 50;
 

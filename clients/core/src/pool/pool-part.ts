@@ -26,6 +26,10 @@ export interface PoolPart {
   onPeer?(peer: Peer): PartHandlers | undefined;
   /** Fetches the records that wait for this device elsewhere than on connected devices. */
   catchUp?(): Promise<unknown>;
+  /** Whether records of a device (hex) that are not here may still wait there. Undefined if this part cannot tell. */
+  hasMoreOf?(device: string): boolean | undefined;
+  /** This device is about to remove another member (hex). */
+  onRemoving?(user: string): void;
   /** The newest entries are loaded. */
   onOpened?(): void;
   /** The chain of the pool or of a member has grown. */

@@ -180,6 +180,7 @@ export class RoomPeers {
         if (frame.type === 'vector' && !this.#missing.has(peer)) {
           this.#missing.set(peer, frame.entries);
           this.#met = new Set(this.#met).add(peer.device);
+          this.#room.host.followUpRemovalsSoon();
           this.#room.changed();
         }
         if (frame.type === 'draft' && this.#room.ignored.isBlocked(peer.user)) return;

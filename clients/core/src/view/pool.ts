@@ -101,7 +101,7 @@ export interface UnconfirmedQuestion {
   readonly person: PersonView;
   /** They are from a device that this person has shut out. Otherwise from a member who was removed or has left. */
   readonly isOfLostDevice?: true;
-  /** The people whose devices hold them. */
+  /** The people whose devices hold them. Empty if they come from the mailbox. */
   readonly witnesses: readonly PersonView[];
   /** The oldest first. */
   readonly messages: readonly UnconfirmedMessage[];

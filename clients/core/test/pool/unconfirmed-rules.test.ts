@@ -3,7 +3,15 @@
 import t from 'tap';
 import type { PoolRules } from '../../src/index.ts';
 import { DAY_MS, threeApart, visit } from '../../testing/apart.ts';
-import { act, join, restart, say, threeInAPool, userOf } from '../../testing/conversation.ts';
+import {
+  act,
+  join,
+  openWithSlowWrites,
+  restart,
+  say,
+  threeInAPool,
+  userOf,
+} from '../../testing/conversation.ts';
 import { reopen, stopAll, type TestClient, type TestDevice } from '../../testing/index.ts';
 
 const settle = ({ world }: TestClient) => world.time.pass(30_000);
@@ -53,6 +61,26 @@ for (const keptDays of [0, 30]) {
     await stopAll(owner, again);
   });
 }
+
+t.test('[REC-15] nor does it return for a moment while a slow store is read', async (t) => {
+  const { world, placeA, placeB, a, b, c } = await threeInAPool();
+  await act(a, (it, pool) => it.setRole(pool, userOf(c), 'owner'));
+  await setRules(a, { keptDays: 7 });
+  await a.stop();
+  await setRules(c, { keptDays: 0 });
+  await say(c, 'lifted');
+  await act(c, (it, pool) => it.react(pool, c.pool.entries.at(-1)?.id ?? '', '👍', true));
+  await stopAll(b, c);
+  await visit(placeA, (owner) => act(owner, (it, pool) => it.endMembership(pool, userOf(c))));
+  world.cluster.stopAll();
+  const slow = await openWithSlowWrites(placeB, 0, 100);
+  const limits = new Set<number | undefined>();
+  slow.rockpool.subscribe(() => limits.add(slow.pool.rules?.keptDays));
+  world.cluster.startAll();
+  await settle(slow);
+  t.same([slow.pool.members.length, [...limits]], [2, [0]]);
+  await slow.stop();
+});
 
 t.test('[REC-15] it returns once the change is disowned', async (t) => {
   const { placeA, witness } = await afterRemoval({ keptDays: 7 }, (c) =>

@@ -223,6 +223,8 @@ t.test('only its own person rules on a lost device', async (t) => {
   a.world.cluster.keepOut(a.tab);
   const again = await reopen(place);
   await again.succeeds(again.rockpool.shutOutDevice(c.view.me?.deviceId ?? ''));
+  a.world.time.jump(DAY_MS);
+  await again.until('the logs end', () => again.room.chainEnds.names(toHex(log!.device)), DAY_MS);
   await again.stop();
   a.world.cluster.letThrough(a.tab);
   const member = await reopen(placeB);

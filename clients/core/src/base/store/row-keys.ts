@@ -104,6 +104,8 @@ export const rowKeys = {
   invitedAs: 'invitedAs/',
   /** The hash of what this device's newest `push` record says. */
   push: (pool: Bytes) => `push/${toHex(pool)}`,
+  /** When this device began to wait with the end of the logs of a lost device (hex). */
+  logEndWait: (pool: Bytes, device: string) => `logEndWait/${toHex(pool)}/${device}`,
   keeping: (pool: Bytes) => `keeping/${toHex(pool)}`,
   whisperKey: (record: Bytes) => `whisper/${toHex(record)}`,
   /** By the tag of a whisper that this device wrote: how much of the recipient's chain it knew then. */

@@ -118,11 +118,26 @@ export class RecordFetcher {
 
   /** Whether the box has records of a log that are beyond a gap here. */
   get hasGap(): boolean {
+    return this.shortLogs().length > 0;
+  }
+
+  /** The logs of which the box lists more than is here. */
+  shortLogs(): readonly string[] {
     const isShort = (logKey: string) =>
       this.#index
         .ofLog(logKey)
         .some(({ stream }) => this.#lengthOf(logKey) < this.#endOf(logKey, endOf(stream)));
-    return this.#index.logKeys().some(isShort);
+    return this.#index.logKeys().filter(isShort);
+  }
+
+  /** The records that one request for this part brings, by seq. They are neither verified nor stored. */
+  async read(part: LogPart): Promise<ReadonlyMap<number, WireRecord | undefined>> {
+    const [answer] = await this.#box.read([part]);
+    const { records = [], ranges = [] } = answer ? await this.#open(answer) : {};
+    const seqs = ranges.flatMap(([from, to]) =>
+      Array.from({ length: to - from }, (_, at) => from + at),
+    );
+    return new Map(seqs.map((seq, at) => [seq, records[at]]));
   }
 
   #lengthOf(logKey: string): number {

@@ -29,6 +29,8 @@ export class MailboxInPool implements PoolPartOf<typeof mailbox>, Watched {
   readonly #writer: Writer;
   #role: 'none' | 'member' | 'owner' = 'none';
   #view: PoolMailbox | undefined;
+  /** The follow-up of a removal may be reading the box, and must not start itself again by that. */
+  #isCatchingUp = false;
 
   constructor(engine: EngineContext, service: MailboxService, room: PoolRoom) {
     this.ref = room.ref;
@@ -49,6 +51,7 @@ export class MailboxInPool implements PoolPartOf<typeof mailbox>, Watched {
       onFetched: (hasNews) => {
         this.#writer.tasks.upkeep.runAfter(hasNews ? 0 : CONFIRMATION_WAIT_MS);
         this.#writer.tasks.files.runAfter(0);
+        if (hasNews && !this.#isCatchingUp) room.host.followUpRemovalsSoon();
       },
     });
     this.#writer = new Writer(this.#parts, this.#reader);
@@ -91,8 +94,28 @@ export class MailboxInPool implements PoolPartOf<typeof mailbox>, Watched {
   async catchUp(): Promise<void> {
     await this.#parts.service.readInfo();
     if (!this.#reader.isUsable) return;
-    await this.look();
-    await this.#reader.tasks.records.run();
+    this.#isCatchingUp = true;
+    try {
+      await this.look();
+      await this.#reader.tasks.records.run();
+    } finally {
+      this.#isCatchingUp = false;
+    }
+  }
+
+  hasMoreOf(device: string): boolean | undefined {
+    const { keys, statuses, recordFetcher, service } = this.#parts;
+    const isListed = recordFetcher.shortLogs().some((logKey) => deviceOf(logKey) === device);
+    if (isListed || keys.lacking().length > 0 || statuses.nameMoreOf(device)) return true;
+    // A box without statuses may have been emptied.
+    const isRead = this.#reader.stage === 'fetched' && !service.isDown && statuses.all.size > 0;
+    return isRead && this.#parts.switch.isOn ? false : undefined;
+  }
+
+  onRemoving(user: string): void {
+    const { keys, recordFetcher, removals } = this.#parts;
+    const isRead = this.#reader.stage === 'fetched' && !recordFetcher.hasGap;
+    if (!isRead || keys.lacking().length > 0) removals.saveListing(user);
   }
 
   onOnline(): void {
@@ -150,6 +173,8 @@ export class MailboxInPool implements PoolPartOf<typeof mailbox>, Watched {
     const { own, upkeep } = this.#writer.tasks;
     if (record.header.kind === 'setting') keys.outdate();
     if (isNew && ['retract', 'setting'].includes(record.header.kind)) this.#writer.onDeletion();
+    if (isNew && record.header.kind === 'ruling' && this.#reader.stage !== 'unread')
+      this.#reader.tasks.records.runAfter(GATHER_MS);
     if (!isNew || !this.#parts.switch.isOn) return;
     if (drops.onRecord(record)) upkeep.runAfter(GATHER_MS);
     if (deviceOf(record.logKey) !== room.deviceId) upkeep.runAfter(STATUS_DELAY_MS);

@@ -10,6 +10,7 @@ import { Keys } from './keys.ts';
 import { Needs } from './needs.ts';
 import { Offers } from './offers.ts';
 import { OwnItems } from './own-items.ts';
+import { Removals } from './removals.ts';
 import type { MailboxService } from './service.ts';
 import { Statuses } from './statuses.ts';
 import { StreamIndex } from './stream-index.ts';
@@ -39,11 +40,13 @@ export function createParts(
   const [needs, offers, left] = [new Needs(room, statuses), new Offers(room), new OwnItems(room)];
   const common = { room, service, box, keys, index, statuses, needs, offers, left };
   const fileBytesMax = () => (typeof service.offer === 'object' ? service.offer.fileBytesMax : 0);
+  const recordFetcher = new RecordFetcher(room, box, index);
   return {
     ...common,
     switch: new Switch(room, box, events.onSwitched),
     drops: new Drops(common),
-    recordFetcher: new RecordFetcher(room, box, index),
+    recordFetcher,
+    removals: new Removals(room, box, index, recordFetcher),
     recordUploader: new RecordUploader(common),
     fileFetcher: new FileFetcher(room, box, index, offers),
     fileUploader: new FileUploader({ ...common, fileBytesMax }),

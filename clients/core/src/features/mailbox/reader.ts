@@ -64,6 +64,7 @@ export class Reader {
     const wasEmptied = box.switch === undefined;
     this.#events.onFetched(isFirst || isBehind || hasStatuses || this.waitsForKey || wasEmptied);
     void this.tasks.files.run();
+    await this.#parts.removals.review();
     if (!isSwitchRead || !isFetched) throw new NotNow('later');
   }
 

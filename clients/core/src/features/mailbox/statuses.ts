@@ -190,6 +190,17 @@ export class Statuses {
     return isSame;
   }
 
+  /** Whether a status names more of a log of this device (hex) than is here. A log that is not here at all could be anybody's. */
+  nameMoreOf(device: string): boolean {
+    const held = new Map([...this.#room.logs.logs()].map((log) => [this.logTag(log.key), log]));
+    const isLonger = ([tag, { readable }]: [string, { readonly readable: number }]) => {
+      const log = held.get(tag);
+      return readable > (log?.length ?? 0) && (log === undefined || deviceOf(log.key) === device);
+    };
+    const isInUse = (id: string) => this.#room.device(id) !== undefined;
+    return [...this.all].some(([id, { logs }]) => isInUse(id) && [...logs].some(isLonger));
+  }
+
   /** How much of a log a status says is there. A device that has other records than this one has none that count. */
   lengthIn(device: string, status: DeviceStatus, logKey: string): number {
     const readable = status.logs.get(this.logTag(logKey))?.readable ?? 0;

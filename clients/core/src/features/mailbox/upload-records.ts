@@ -101,7 +101,10 @@ export class RecordUploader {
   /** The newest records that are due. They matter most, and a new message must not wait behind history. */
   async #nextRun(logKey: string): Promise<Run | undefined> {
     const { room, needs } = this.#host;
-    const length = room.logs.confirmedLength(logKey);
+    const { logs } = room;
+    // [BOX-20] Readers store nothing beyond the end of a removal, and whoever may rule is asked about it.
+    const awaiting = logs.ends.removalEndOf(logKey) ? logs.unconfirmed.awaitingRuling() : [];
+    const length = awaiting.find(([key]) => key === logKey)?.[1] ?? logs.confirmedLength(logKey);
     const lacking = (await needs.of(logKey)).filter(({ from }) => from < length);
     if (lacking.length === 0) return undefined;
     const needed: Range = [Math.min(...lacking.map(({ from }) => from)), length];

@@ -20,6 +20,7 @@ export async function endMembership(
   if (!room.members.all().has(userId)) return failed('CHAIN_UNKNOWN');
   if (isOnlyOwner(engine, room, userId)) return failed('POOL_ONLY_OWNER');
   await catchUp(room);
+  if (userId !== room.userId) for (const part of room.parts.values()) part.onRemoving?.(userId);
   const submitted = await changePool(engine, room.ref, () => {
     const member = room.members.all().get(userId);
     if (member === undefined) return undefined;

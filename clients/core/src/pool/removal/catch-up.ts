@@ -1,6 +1,7 @@
 // [BOX-18] Whoever ends a log first fetches what its author has left elsewhere. Otherwise those records would count for nobody.
 
 import { logOf } from '../../base/log.ts';
+import { deviceOf } from '../../records/logs/device-log.ts';
 import type { PoolRoom } from '../pool-room.ts';
 import { CATCH_UP_MS } from './limits.ts';
 
@@ -13,4 +14,18 @@ export function catchUp({ parts, host: { platform } }: PoolRoom): Promise<unknow
     const cancel = platform.clock.after(CATCH_UP_MS, () => resolve(undefined));
     void fetched.finally(cancel).then(resolve);
   });
+}
+
+/** [POOL-15] Whether others may have records of a device (hex) that are not here: some are known, or somebody was not heard. */
+export function mayLackRecords(room: PoolRoom, device: string): boolean {
+  const { logs, entries, parts, peers, members, host } = room;
+  const isShort = entries.holders
+    .lengthsElsewhere(device)
+    .some(([key, length]) => length > (logs.log(key)?.length ?? 0));
+  const hasGap = logs.logsWithLoose().some((key) => deviceOf(key) === device);
+  const ofParts = [...parts.values()].map((part) => part.hasMoreOf?.(device));
+  if (isShort || hasGap || ofParts.includes(true)) return true;
+  const isAlone = members.devicesInUse(host.session.nowMs()) <= 1;
+  const hasHeardAll = peers.met.size > 0 && room.view().unheard === undefined;
+  return !(isAlone || hasHeardAll || ofParts.includes(false));
 }

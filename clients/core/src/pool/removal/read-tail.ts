@@ -14,6 +14,7 @@ import { type HeldRecord, logKeyOf } from '../../records/logs/device-log.ts';
 import type { End } from '../../records/logs/log-ends.ts';
 import { isSigned } from '../../records/logs/received-records.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
+import { BOOKKEEPING } from '../../records/logs/unconfirmed-records.ts';
 import { validateBody } from '../../records/logs/validate-record.ts';
 import type { UnconfirmedMessage } from '../../view/pool.ts';
 import {
@@ -22,10 +23,10 @@ import {
   UNCONFIRMED_SHOWN_MAX,
 } from './limits.ts';
 
-/** A device that holds records beyond an end: a connected one, or this one. */
+/** What holds records beyond an end: a connected device, this one, or the mailbox. */
 export interface Witness {
-  /** Its person (hex). */
-  readonly user: string;
+  /** Its person (hex). The mailbox has none. */
+  readonly user: string | undefined;
   /** A page of a log, from this seq on. Empty if it sends none. */
   read(logKey: string, from: number): Promise<readonly WireRecord[]>;
 }
@@ -33,7 +34,9 @@ export interface Witness {
 /** Verified records that continue a log from seq `from`. `count` and `id` are the end that a ruling would name. */
 export interface Tail extends End {
   readonly from: number;
-  readonly witness: string;
+  readonly witness: string | undefined;
+  /** False if a program has written all of it by itself. */
+  readonly hasContent: boolean;
   /** The first of its texts, files, edits and deletions. */
   readonly messages: readonly UnconfirmedMessage[];
   /** The number of its other records that a person has caused, such as further messages, whispers and reactions. */
@@ -51,20 +54,29 @@ export interface TailHost {
 
 const COUNTED_KINDS = ['text', 'file', 'edit', 'whisper', 'retract', 'reaction', 'board'];
 
-/** Stops before the first record that is not valid. */
+/** Stops before the first record that is not valid, or not of one of the `kinds`. */
 export async function readTail(
   host: TailHost,
   witness: Witness,
   { logKey, end, length }: { logKey: string; end: End; length: number },
+  kinds?: readonly string[],
 ): Promise<Tail> {
   const messages: UnconfirmedMessage[] = [];
-  const tail = { ...end, from: end.count, witness: witness.user, messages, more: 0 };
+  const tail = {
+    ...end,
+    from: end.count,
+    witness: witness.user,
+    messages,
+    more: 0,
+    hasContent: false,
+  };
   const upTo = Math.min(length, end.count + UNCONFIRMED_RECORDS_MAX);
   for (let before = -1; before < tail.count && tail.count < upTo; ) {
     before = tail.count;
     for (const wire of await witness.read(logKey, tail.count)) {
       const record = await nextRecord(host, wire, logKey, tail);
-      if (record === undefined) return tail;
+      if (record === undefined || kinds?.includes(record.header.kind) === false) return tail;
+      tail.hasContent ||= !BOOKKEEPING.includes(record.header.kind);
       const hasRoom = messages.length < UNCONFIRMED_SHOWN_MAX;
       const message = hasRoom ? await messageOf(host, record) : undefined;
       if (message !== undefined) messages.push(message);

@@ -1,6 +1,6 @@
 // [REC-16] Shows unconfirmed records to the person who may rule on them. A witness names its logs to that person's devices, which
-// fetch and verify the records and ask the person. No device decides by itself, because a witness could be lying together with
-// whoever was removed.
+// fetch and verify the records and ask the person. A witness could be lying together with whoever was removed, so a device
+// decides by itself only about what provably was there before.
 
 import {
   type ChannelFrame,
@@ -14,6 +14,7 @@ import { RULING_LOGS_MAX } from '@rockpool/protocol/conversation';
 import { knows } from '../../net/mesh/levels.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 import {
+  deviceOf,
   type HeldRecord,
   type LogLength,
   logIdOf,
@@ -21,6 +22,7 @@ import {
 } from '../../records/logs/device-log.ts';
 import type { End } from '../../records/logs/log-ends.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
+import { BOOKKEEPING } from '../../records/logs/unconfirmed-records.ts';
 import { firstPage } from '../../records/sync/peer-sync.ts';
 import type { PersonView } from '../../view/entries.ts';
 import type { UnconfirmedQuestion } from '../../view/pool.ts';
@@ -36,6 +38,8 @@ export interface ReviewHost extends TailHost {
   readonly user: string;
   /** Whether a device (hex) may rule on a log now. */
   hasSay(device: string, logKey: string): boolean;
+  /** Whether its own person has removed a device (hex). */
+  isShutOut(device: string): boolean;
   /** The records as a device (hex) gets them. */
   sentTo(device: string, records: readonly HeldRecord[]): Promise<readonly HeldRecord[]>;
   /** Messages from before this time have expired. */
@@ -46,6 +50,13 @@ export interface ReviewHost extends TailHost {
   /** The store could not be read or written. */
   failed(cause: unknown): void;
 }
+
+/** A ruling cannot be undone, so one that nobody is asked for keeps no deletion, no edit and no owner's act. */
+const KINDS_KEPT_UNASKED = [
+  ...['text', 'file', 'whisper', 'reply', 'mention', 'forwarded', 'preview', 'ring'],
+  ...['poll', 'vote', 'reaction', 'profile', 'name'],
+  ...BOOKKEEPING,
+];
 
 interface Neighbour extends Witness {
   /** The logs that the neighbour last said it holds. `told` has the logs that this device last named to it. */
@@ -92,7 +103,7 @@ export class Review {
   update(): void {
     for (const [peer, neighbour] of this.#neighbours) this.#tell(peer, neighbour);
     for (const [logKey, tail] of this.#tails) {
-      if (this.#openEndOf(logKey)?.count !== tail.from) this.#tails.delete(logKey);
+      if (this.openEndOf(logKey)?.count !== tail.from) this.#tails.delete(logKey);
     }
     this.#readSoon();
   }
@@ -151,7 +162,7 @@ export class Review {
   }
 
   /** The end of a log beyond which this person may still rule. */
-  #openEndOf(logKey: string): End | undefined {
+  openEndOf(logKey: string): End | undefined {
     const { logs, hasSay, device } = this.#host;
     const isOpen = hasSay(device, logKey) && !logs.ends.isDisowned(logKey);
     return isOpen ? logs.ends.removalEndOf(logKey) : undefined;
@@ -172,30 +183,49 @@ export class Review {
       const records = await logs.reader.read(logKey, from, from + RECORDS_PER_FRAME_MAX);
       return records.map(({ wire }) => wire);
     };
-    await this.#readFrom({ user, read }, logs.unconfirmed.awaitingRuling());
+    await this.readFrom({ user, read }, logs.unconfirmed.awaitingRuling());
     for (const neighbour of [...this.#neighbours.values()]) {
-      await this.#readFrom(neighbour, neighbour.claims);
+      await this.readFrom(neighbour, neighbour.claims);
     }
   }
 
   /** All logs of a witness become a question together, so that the person is asked once. */
-  async #readFrom(witness: Witness, claims: readonly LogLength[]): Promise<void> {
+  async readFrom(witness: Witness, claims: readonly LogLength[]): Promise<void> {
     const found = new Map<string, Tail>();
     for (const [logKey, length] of claims) {
-      const end = this.#isStopped ? undefined : this.#openEndOf(logKey);
+      const end = this.#isStopped ? undefined : this.openEndOf(logKey);
       if (end === undefined) continue;
-      const before = this.#tails.get(logKey);
-      // Of two witnesses with the same records, the person trusts their own devices more.
-      const isCloser = witness.user === this.#host.user && before?.witness !== witness.user;
-      const needed = Math.max(end.count + 1, (before?.count ?? 0) + Number(!isCloser));
-      if (length < needed) continue;
+      if (length <= end.count || !this.#isBetter(witness, logKey, length)) continue;
       const tail = await readTail(this.#host, witness, { logKey, end, length });
-      if (tail.count >= needed) found.set(logKey, tail);
+      if (tail.hasContent) found.set(logKey, tail);
     }
     for (const [logKey, tail] of found) {
-      if (this.#openEndOf(logKey)?.count === tail.from) this.#tails.set(logKey, tail);
+      const isOpen = this.openEndOf(logKey)?.count === tail.from;
+      if (isOpen && this.#isBetter(witness, logKey, tail.count)) this.#tails.set(logKey, tail);
     }
     if (found.size > 0) this.#host.changed();
+  }
+
+  /** Of two witnesses with the same records, the person trusts their own devices most, and the mailbox least. */
+  #isBetter({ user }: Witness, logKey: string, length: number): boolean {
+    const before = this.#tails.get(logKey);
+    const trustIn = (it: string | undefined) => (it === this.#host.user ? 2 : it ? 1 : 0);
+    if (before?.count === length) return trustIn(user) > trustIn(before.witness);
+    return length > (before?.count ?? 0);
+  }
+
+  /** Keeps, without asking, the messages that this witness provably had before their author's membership ended. */
+  async keepProven(witness: Witness, claims: readonly LogLength[]): Promise<void> {
+    const kept: [logKey: string, Tail][] = [];
+    for (const [logKey, length] of claims) {
+      const end = this.openEndOf(logKey);
+      // A thief may have had such a device long before the membership ended.
+      if (end === undefined || this.#host.isShutOut(deviceOf(logKey))) continue;
+      const tail = await readTail(this.#host, witness, { logKey, end, length }, KINDS_KEPT_UNASKED);
+      if (tail.hasContent) kept.push([logKey, tail]);
+    }
+    const isOpen = ([logKey, { from }]: [string, Tail]) => this.openEndOf(logKey)?.count === from;
+    if (!this.#isStopped) await this.#rule(kept.filter(isOpen), true);
   }
 
   /** A statement can end at most 64 logs. If this device holds further logs itself, it rules to keep them without asking. */
@@ -204,7 +234,7 @@ export class Review {
     const unnamed = [...logs.logs()].filter(({ key }) => {
       const subject = logs.unconfirmed.from(key) === 0 ? chainEnds.subjectOf(key) : undefined;
       const isFull = subject && chainEnds.newest(subject.id)?.logs.length === LOG_ENDS_MAX;
-      return isFull && !subject.isDevice && this.#openEndOf(key)?.count === 0;
+      return isFull && !subject.isDevice && this.openEndOf(key)?.count === 0;
     });
     const ends = unnamed.map(
       ({ key, length, head }) => [key, { count: length, id: head }] as const,
@@ -232,7 +262,7 @@ export class Review {
         id,
         person: person(subject?.user ?? ''),
         ...(subject?.isDevice && { isOfLostDevice: true as const }),
-        witnesses: [...new Set(tails.map(([, { witness }]) => witness))].map(person),
+        witnesses: [...new Set(tails.flatMap(([, { witness }]) => witness ?? []))].map(person),
         messages,
         more: tails.reduce((sum, [, { more }]) => sum + more, all.length - messages.length),
       };

@@ -72,6 +72,7 @@ export function createReview(room: ReviewedRoom, writeRuling: ReviewHost['writeR
       if (record === undefined || author === undefined) return undefined;
       return { author: room.people.person(author).name, timeMs: shownTime(record).ms };
     },
+    isShutOut: (device) => room.members.device(device)?.ending?.isShutOut === true,
     sentTo: (device, records) => keeping.sentTo(device, records),
     expiredBeforeMs: () => keeping.deletedBeforeMs,
     person: (user) => room.people.person(user),

@@ -228,6 +228,11 @@ export class PoolLogs {
     return this.#first.loose.logKeys();
   }
 
+  /** The same for both kinds of logs. */
+  logsWithLoose(): readonly string[] {
+    return [...this.#first.loose.logKeys(), ...this.#second.loose.logKeys()];
+  }
+
   /** The length of a log up to its newest record here, which may be a loose one. */
   reachOf(logKey: string): number {
     return (this.looseOf(logKey).at(-1)?.header.seq ?? (this.log(logKey)?.length ?? 0) - 1) + 1;

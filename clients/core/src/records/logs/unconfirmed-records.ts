@@ -18,7 +18,7 @@ export interface UnconfirmedRecordsHost {
 }
 
 /** The kinds that a program writes by itself. No person is asked to rule on a log that has only these beyond its end. */
-const BOOKKEEPING = [
+export const BOOKKEEPING = [
   'seen',
   'acknowledge',
   'push',

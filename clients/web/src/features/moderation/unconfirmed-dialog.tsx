@@ -56,7 +56,7 @@ function Question({ question }: { readonly question: UnconfirmedQuestion }) {
       <p data-first tabIndex={-1}>
         {isOfLostDevice ? t('lead.device') : t('lead.member', { name: person.name })}{' '}
         {others.length === 0
-          ? t('witness.self')
+          ? t(witnesses.length === 0 ? 'witness.mailbox' : 'witness.self')
           : t('witness.others', { names: listInWords(others) })}
       </p>
       {messages.length + more > 0 && (

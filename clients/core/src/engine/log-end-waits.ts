@@ -1,0 +1,38 @@
+// [POOL-15] How long a device that is behind waits before it ends the logs of a lost one. The day begins when it first holds
+// some of them, because a new phone may get its first record long after the removal.
+
+import { decodeCbor, encodeCbor, map, oneOf, uint } from '@rockpool/protocol';
+import { rowKeys } from '../base/store/row-keys.ts';
+import type { PoolRoom } from '../pool/pool-room.ts';
+import { LOG_END_LAST_WAIT_MS, LOG_END_WAIT_MS } from './limits.ts';
+
+const rowShape = map({ v: oneOf(1), sinceMs: uint() });
+const ROW_BYTES_MAX = 64;
+
+export class LogEndWaits {
+  /** By the key of their rows. */
+  readonly #waits = new Map<string, { readonly untilMs: number; readonly isLast?: true }>();
+
+  /** Begins the wait for a device (hex), unless it has begun. Resolves with the time that is left of it. */
+  async leftMs({ host, ref }: PoolRoom, device: string): Promise<number> {
+    const key = rowKeys.logEndWait(ref[1], device);
+    const nowMs = Math.floor(host.session.nowMs());
+    let wait = this.#waits.get(key);
+    if (wait === undefined) {
+      const row = await host.platform.store.get(key);
+      const stored = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
+      if (!stored?.ok) host.writer.putUnawaited(key, encodeCbor({ v: 1, sinceMs: nowMs }));
+      wait = { untilMs: (stored?.ok ? stored.value.sinceMs : nowMs) + LOG_END_WAIT_MS };
+    }
+    // The device may have been closed for the whole day, and has not connected to anybody yet.
+    if (nowMs >= wait.untilMs && !wait.isLast)
+      wait = { untilMs: nowMs + LOG_END_LAST_WAIT_MS, isLast: true };
+    this.#waits.set(key, wait);
+    return wait.untilMs - nowMs;
+  }
+
+  forget({ host, ref }: PoolRoom, device: string): void {
+    const key = rowKeys.logEndWait(ref[1], device);
+    if (this.#waits.delete(key)) host.writer.putUnawaited(key, undefined);
+  }
+}

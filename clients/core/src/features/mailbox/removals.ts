@@ -1,0 +1,100 @@
+// [BOX-20] The box as a witness: it may have records that lie beyond the end of a removed author's log.
+
+import { array, bytes, encodeCbor, map, oneOf, toHex, type WireRecord } from '@rockpool/protocol';
+import { MAILBOX_STREAMS_MAX } from '@rockpool/protocol/limits';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Witness } from '../../pool/removal/read-tail.ts';
+import { deviceOf, type LogLength } from '../../records/logs/device-log.ts';
+import { type Box, endOf, type Stream } from './box.ts';
+import type { RecordFetcher } from './fetch-records.ts';
+import { decoded, TAG_BYTES } from './forms.ts';
+import { tagOf } from './statuses.ts';
+import type { Source, StreamIndex } from './stream-index.ts';
+
+const rowShape = map({ v: oneOf(1), streams: array(bytes(TAG_BYTES), MAILBOX_STREAMS_MAX) });
+
+export class Removals {
+  readonly #room: PoolRoom;
+  readonly #box: Box;
+  readonly #index: StreamIndex;
+  readonly #fetcher: RecordFetcher;
+  /** The ends and the streams that the last review has seen. */
+  #reviewed = '';
+
+  constructor(room: PoolRoom, box: Box, index: StreamIndex, fetcher: RecordFetcher) {
+    this.#room = room;
+    this.#box = box;
+    this.#index = index;
+    this.#fetcher = fetcher;
+  }
+
+  /** Stores what the box lists before a member (hex) is removed. This device may lack the key that tells whose records they are. */
+  saveListing(user: string): void {
+    const streams = this.#box.ofKind('records').slice(0, MAILBOX_STREAMS_MAX).map(stateOf);
+    if (streams.length === 0) return;
+    this.#room.host.writer.putUnawaited(this.#rowKey(user), encodeCbor({ v: 1, streams }));
+  }
+
+  #rowKey(user: string): string {
+    return `mailboxListed/${this.#room.id}/${user}`;
+  }
+
+  /** Keeps what was listed before the removal, and has the person asked about the rest. */
+  async review(): Promise<void> {
+    const { review } = this.#room;
+    const endOfLog = (logKey: string) => review.openEndOf(logKey)?.count ?? Infinity;
+    const all = (logKey: string) => this.#index.ofLog(logKey);
+    const logKeys = this.#index.logKeys().filter((key) => lengthIn(all(key)) > endOfLog(key));
+    const state = logKeys
+      .flatMap((key) => [endOfLog(key), ...all(key).map(({ stream }) => toHex(stateOf(stream)))])
+      .join();
+    if (state === this.#reviewed) return;
+    const listed = new Map<string, readonly Source[]>();
+    for (const logKey of logKeys) listed.set(logKey, await this.#listedBefore(logKey));
+    await review.keepProven(...this.#witness(listed));
+    await review.readFrom(...this.#witness(new Map(logKeys.map((key) => [key, all(key)]))));
+    this.#reviewed = state;
+  }
+
+  /** The streams of a log that have not changed since this device removed its author. */
+  async #listedBefore(logKey: string): Promise<readonly Source[]> {
+    const { host, authors } = this.#room;
+    const row = await host.platform.store.get(this.#rowKey(authors.userOf(deviceOf(logKey)) ?? ''));
+    const listed = new Set(decoded(row, rowShape)?.streams.map(toHex));
+    return this.#index.ofLog(logKey).filter(({ stream }) => listed.has(toHex(stateOf(stream))));
+  }
+
+  #witness(byLog: ReadonlyMap<string, readonly Source[]>): [Witness, readonly LogLength[]] {
+    const read = (logKey: string, from: number) =>
+      this.#read(logKey, byLog.get(logKey) ?? [], from);
+    return [{ user: undefined, read }, [...byLog].map(([key, all]) => [key, lengthIn(all)])];
+  }
+
+  /** The layer `headers` only fills the gaps, because the person must see what they keep. */
+  async #read(logKey: string, sources: readonly Source[], from: number) {
+    const whole = sources.filter(({ layer }) => layer === 'whole');
+    const starts = whole.flatMap(({ stream }) => stream.ranges.map(([start]) => start));
+    for (const source of new Set([...whole, ...sources])) {
+      const range = source.stream.ranges.find(([start, end]) => start <= from && from < end);
+      if (range === undefined) continue;
+      const to = Math.min(range[1], ...starts.filter((start) => start > from));
+      const bySeq = await this.#fetcher.read({ ...source, logKey, range: [from, to] });
+      const page: WireRecord[] = [];
+      for (let next = bySeq.get(from); next && from + page.length < to; ) {
+        page.push(next);
+        next = bySeq.get(from + page.length);
+      }
+      if (page.length > 0) return page;
+    }
+    return [];
+  }
+}
+
+function lengthIn(sources: readonly Source[]): number {
+  return Math.max(0, ...sources.map(({ stream }) => endOf(stream)));
+}
+
+/** It changes with each item that is put or replaced. */
+function stateOf({ id, version, ranges }: Stream) {
+  return tagOf(`${id}/${version}/${ranges.join()}`);
+}

@@ -1,0 +1,130 @@
+// A removal ends access, not the past, also if it is made on a device that is behind and nobody else is online.
+
+import t from 'tap';
+import { DAY_MS, threeApart, visit } from '../../../testing/apart.ts';
+import { act, say, userOf } from '../../../testing/conversation.ts';
+import type { TestClient, TestDevice } from '../../../testing/test-client.ts';
+
+const shown = ({ pool }: TestClient) =>
+  pool.entries.flatMap((it) => (it.kind === 'text' ? it.text + (it.isUnconfirmed ? '?' : '') : []));
+const questionsOf = ({ pool }: TestClient) =>
+  (pool.unconfirmed ?? []).map(({ witnesses, messages }) => ({
+    witnesses,
+    texts: messages.map(({ text }) => text),
+  }));
+const keep = (client: TestClient) =>
+  act(client, (it, pool) =>
+    it.decideUnconfirmed(pool, client.pool.unconfirmed?.[0]?.id ?? '', true),
+  );
+
+async function rounds(count: number, ...places: readonly TestDevice[]): Promise<void> {
+  for (let round = 0; round < count; round++) for (const place of places) await visit(place);
+}
+
+/** The same person signs in on an empty device, and does these steps there. */
+async function newPhone(old: TestDevice, steps?: (client: TestClient) => Promise<unknown>) {
+  const place = old.world.device(old.authenticator);
+  await visit(place, async (client) => {
+    await client.succeeds(client.rockpool.signIn());
+    await old.world.time.pass(10_000);
+    await steps?.(client);
+  });
+  return place;
+}
+
+const idOf = (place: TestDevice) => visit(place, ({ view }) => view.me?.deviceId ?? '');
+const shutOut = (id: string) => (client: TestClient) =>
+  client.succeeds(client.rockpool.shutOutDevice(id));
+const hasEnded = (place: TestDevice, id: string) =>
+  visit(place, ({ room }) => room.chainEnds.names(id));
+
+for (const isOn of [true, false]) {
+  t.test(`[POOL-15] a laptop that is behind ends no logs, mailbox: ${isOn}`, async (t) => {
+    const { world, a, b, c } = await threeApart();
+    const laptop = await newPhone(b);
+    await visit(b, (client) => say(client, 'old'));
+    await rounds(2, laptop, a, c);
+    await visit(a, (client) => act(client, (it, pool) => it.setMailbox(pool, isOn)));
+    await rounds(1, laptop, b, c);
+    await visit(c, () => visit(b, (client) => say(client, 'missed')));
+    world.time.jump(35 * DAY_MS);
+    await visit(c, () => visit(b, (client) => say(client, 'new')));
+    const lost = await idOf(b);
+    await visit(laptop, shutOut(lost));
+    t.same(await visit(c, shown), ['old', 'missed', 'new']);
+    await visit(a, () => visit(c, () => visit(laptop)));
+    t.ok(await hasEnded(c, lost), 'they end once it has caught up');
+    for (const place of [c, laptop]) t.same(await visit(place, shown), ['old', 'missed', 'new']);
+  });
+}
+
+t.test('[POOL-15] the mailbox alone can tell that a device has caught up', async (t) => {
+  const { a, b, c } = await threeApart();
+  await visit(b, (client) => say(client, 'before'));
+  const lost = await idOf(b);
+  const phone = await newPhone(b, shutOut(lost));
+  await rounds(2, c, phone);
+  t.same([await hasEnded(a, lost), await visit(a, shown)], [true, ['before']]);
+});
+
+t.test('[POOL-15] the wait lasts a day from the first logs, and then for a meeting', async (t) => {
+  const { world, mailbox, b, c } = await threeApart();
+  mailbox.state = 'down';
+  await visit(c, () => visit(b, (client) => say(client, 'before')));
+  const lost = await idOf(b);
+  const phone = await newPhone(b, shutOut(lost));
+  world.time.jump(3 * DAY_MS);
+  const stay = () => world.time.pass(60_000);
+  await visit(c, () => visit(phone, stay));
+  t.notOk(await hasEnded(c, lost), 'one member was not heard');
+  world.time.jump(DAY_MS);
+  await visit(phone);
+  t.notOk(await hasEnded(c, lost), 'others may be connecting');
+  await visit(phone, stay);
+  t.ok(await hasEnded(c, lost));
+  t.notOk([...phone.store.rows.keys()].some((key) => key.startsWith('logEndWait/')));
+});
+
+t.test('[BOX-20] an owner is asked about what somebody left there before leaving', async (t) => {
+  const { a, b, c } = await threeApart();
+  await visit(b, (client) => say(client, 'Goodbye'));
+  await newPhone(b, (client) => act(client, (it, pool) => it.endMembership(pool, userOf(client))));
+  await visit(a, async (owner) => {
+    t.same([shown(owner), questionsOf(owner)], [[], [{ witnesses: [], texts: ['Goodbye'] }]]);
+    await keep(owner);
+    t.same(shown(owner), ['Goodbye']);
+  });
+  t.same(await visit(c, shown), ['Goodbye']);
+});
+
+t.test('[BOX-20] what was listed at a removal is kept unasked, up to an edit', async (t) => {
+  const { a, b, c, userB } = await threeApart();
+  await visit(b, async (client) => {
+    const id = await say(client, 'Hut is 40');
+    await act(client, (it, pool) => it.editText(pool, id, 'Hut is 55'));
+  });
+  const phone = await newPhone(a, (it) => act(it, (it, pool) => it.endMembership(pool, userB)));
+  await rounds(2, c, phone);
+  t.same(await visit(c, shown), ['Hut is 40']);
+  await visit(phone, async (owner) => {
+    t.same(questionsOf(owner), [{ witnesses: [], texts: ['Hut is 55'] }]);
+    await keep(owner);
+  });
+  t.same(await visit(c, shown), ['Hut is 55']);
+});
+
+t.test('[BOX-20] a witness leaves its records there, and they need a ruling', async (t) => {
+  const { mailbox, a, b, c, userB } = await threeApart();
+  await visit(b, (client) => say(client, 'listed'));
+  mailbox.state = 'down';
+  await visit(c, () => visit(b, (client) => say(client, 'witnessed')));
+  mailbox.state = 'up';
+  const phone = await newPhone(a, (it) => act(it, (it, pool) => it.endMembership(pool, userB)));
+  await rounds(2, c, phone);
+  t.same(await visit(c, shown), ['listed', 'witnessed?']);
+  await visit(phone, async (owner) => {
+    t.same(questionsOf(owner), [{ witnesses: [], texts: ['witnessed'] }]);
+    await keep(owner);
+  });
+  for (const place of [c, a]) t.same(await visit(place, shown), ['listed', 'witnessed']);
+});
