@@ -3,12 +3,14 @@ import { useState } from 'react';
 import { useServices } from '../../../platform/services.ts';
 import { isOnlyOwner } from '../../../shell/rights.ts';
 import { Button } from '../../../ui/button.tsx';
+import { Caution } from '../../../ui/caution.tsx';
 import { Dialog } from '../../../ui/dialog.tsx';
 import { Failure } from '../../../ui/failure.tsx';
 import { poolName } from '../../../ui/pool-name.ts';
 import { SelectField } from '../../../ui/select-field.tsx';
 import { useAction } from '../../../ui/use-action.ts';
 import { UnsentCaution } from '../../account/unsent-caution.tsx';
+import { mayLackOwnMessages } from './own-messages.ts';
 import { t } from './texts.ts';
 
 /** Leaves a pool. The only owner first chooses another one. */
@@ -38,6 +40,7 @@ export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: 
             : t('leaving.effect')}
       </p>
       {others.length > 0 && <UnsentCaution pools={[pool]} without="person" />}
+      {mayLackOwnMessages(pool) && <Caution>{t('leaving.behind')}</Caution>}
       {needsOwner && (
         <SelectField
           label={t('leaving.successor')}

@@ -1,0 +1,22 @@
+import type { PoolView } from '@rockpool/client-core';
+import t from 'tap';
+import { mayLackOwnMessages } from '../src/features/pools/members/own-messages.ts';
+
+function poolWith(ownDevices: readonly string[], fields: object): PoolView {
+  const own = [{ deviceId: 'this', isThis: true }, ...ownDevices.map((deviceId) => ({ deviceId }))];
+  const members = [{ isMe: true, devices: own }, { devices: [{ deviceId: 'other' }] }];
+  const entries = [{ kind: 'text', mine: true }];
+  return { members, entries, unheard: [...ownDevices, 'other'], ...fields } as unknown as PoolView;
+}
+
+t.test('somebody who leaves is told if this device may be behind', async (t) => {
+  const isTold = (...args: Parameters<typeof poolWith>) => mayLackOwnMessages(poolWith(...args));
+  t.ok(isTold(['laptop'], {}), 'it has heard nobody');
+  t.ok(isTold([], { entries: [] }), 'it is new');
+  t.ok(isTold([], { mailbox: { isOn: true, waitsForKey: true } }));
+  t.ok(isTold([], { unheard: [], missing: 3 }));
+  t.ok(isTold(['laptop'], { mailbox: { isOn: true, trouble: 'down' } }));
+  t.notOk(isTold([], {}), 'the person has written only here');
+  t.notOk(isTold(['laptop'], { unheard: ['laptop'] }), 'it has met a member');
+  t.notOk(isTold(['laptop'], { mailbox: { isOn: true } }), 'it has read the mailbox');
+});
