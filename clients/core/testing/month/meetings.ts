@@ -9,6 +9,7 @@ import { checkGone, checkGoneFromDisk } from './model/gone.ts';
 import { EXPIRY_PAUSE_MS, mayPauseExpiry } from './model/limits.ts';
 import { checkSame } from './model/same.ts';
 import type { Screen, Screens } from './model/screen.ts';
+import { shareLimits } from './model/time-limits.ts';
 import { Violation } from './model/violation.ts';
 import { POOL_STEPS } from './pool-steps.ts';
 import type { Scene } from './scene.ts';
@@ -60,6 +61,7 @@ export async function meet(scene: Scene): Promise<Screens> {
     }),
   );
   facts.hearOfRemovals(met.keys());
+  shareLimits(facts, [...met.keys()]);
   checkSame(facts, met);
   for (const device of present) {
     checkGoneFromDisk(facts, device.name, met, await tracesOnDisk(device.disk));

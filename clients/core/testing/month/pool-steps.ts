@@ -2,6 +2,8 @@
 
 import type { PoolRules } from '../../src/index.ts';
 import type { InPool, PoolStep } from './message-steps.ts';
+import { checkShown } from './model/stays.ts';
+import { seeLimit, setLimit } from './model/time-limits.ts';
 import type { DeviceVerb } from './steps.ts';
 
 const JPEG_START = [0xff, 0xd8, 0xff];
@@ -43,12 +45,19 @@ export const POOL_STEPS = {
   },
   keep: (at, person) => rule(at, person, true),
   disown: (at, person) => rule(at, person, false),
+  shows: async ({ scene, device }, label) => {
+    checkShown(device.name, scene.screenOf(device), label);
+    return true;
+  },
 } satisfies Partial<Record<DeviceVerb, PoolStep>>;
 
 async function setRules({ scene, device, pool }: InPool, rules: Partial<PoolRules>) {
+  const [{ facts }, before] = [scene, pool.rules?.keptDays ?? 0];
+  seeLimit(facts, device.name, before);
   if (!(await scene.attempt(device.rockpool.setRules(pool.id, rules)))) return false;
-  const rule = { keptDays: rules.keptDays ?? 0, hidesHistory: rules.history === 'sinceJoining' };
-  scene.facts.settings.push({ ...scene.facts.act(device.name), ...rule });
+  const { keptDays = before, history } = rules;
+  facts.settings.push({ ...facts.act(device.name), hidesHistory: history === 'sinceJoining' });
+  if (keptDays !== before) setLimit(facts, device.name, keptDays);
   return true;
 }
 

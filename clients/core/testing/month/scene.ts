@@ -9,6 +9,7 @@ import { Facts } from './model/facts.ts';
 import { checkRemoved } from './model/removed.ts';
 import type { Screen, Screens } from './model/screen.ts';
 import { checkStays } from './model/stays.ts';
+import { seeLimit } from './model/time-limits.ts';
 import { checkUnread } from './model/unread.ts';
 import { Violation } from './model/violation.ts';
 import { readScreen } from './read-screen.ts';
@@ -140,7 +141,9 @@ export class Scene {
       this.facts.noteKeys(device.name, id);
     }
     const screen = this.screenOf(device);
-    if (screen !== undefined) this.facts.see(device.name, screen);
+    if (screen === undefined) return undefined;
+    this.facts.see(device.name, screen);
+    seeLimit(this.facts, device.name, screen.keptDays);
     return screen;
   }
 }

@@ -24,6 +24,7 @@ export const DEVICE_VERBS = {
   remove: 'PERSON',
   keep: 'PERSON',
   disown: 'PERSON',
+  shows: 'MESSAGE',
   'kept-days': 'DAYS',
   history: 'RULE',
   picture: 'NUMBER',

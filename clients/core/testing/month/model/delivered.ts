@@ -2,14 +2,9 @@
 
 import { personOf } from '../steps.ts';
 import type { Facts, Message } from './facts.ts';
-import {
-  isOfExpiredSignIn,
-  mayBeForked,
-  mayBeWithheld,
-  mayHaveExpired,
-  mayLackMailboxKey,
-} from './limits.ts';
+import { isOfExpiredSignIn, mayBeForked, mayBeWithheld, mayLackMailboxKey } from './limits.ts';
 import type { Screen } from './screen.ts';
+import { isTooOldSomewhere } from './time-limits.ts';
 import { Violation } from './violation.ts';
 
 export function checkDelivered(facts: Facts, device: string, screen: Screen): void {
@@ -17,7 +12,7 @@ export function checkDelivered(facts: Facts, device: string, screen: Screen): vo
     const message = facts.message(label);
     const isOwn = message.author === personOf(device) && !message.isNote;
     // The recipient may have learned at the same time that it is deleted or too old.
-    const mayBeGone = message.deletions.length > 0 || mayHaveExpired(facts, message);
+    const mayBeGone = message.deletions.length > 0 || isTooOldSomewhere(facts, message);
     // Devices tell how long a log is there, so another record in the same place counts for it.
     const isDue = isOwn && !mayBeGone && !mayBeForked(facts, message.written);
     return isDue ? [{ message, copies }] : [];

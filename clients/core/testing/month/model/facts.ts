@@ -25,6 +25,12 @@ export interface Act {
   readonly knownRemovals: ReadonlySet<Removal>;
 }
 
+/** A change of the pool's time limit. */
+export interface TimeLimit extends Act {
+  readonly keptDays: number;
+  readonly overrules: ReadonlySet<TimeLimit>;
+}
+
 type Moment = Pick<Act, 'keys' | 'order'>;
 
 export interface Message {
@@ -55,6 +61,10 @@ export interface DeviceFacts {
   /** The labels of the messages and edits that it has listed, and of the messages that it has listed as read. */
   readonly seen: Set<string>;
   readonly read: Set<string>;
+  /** The time limits that it is known to have heard of, each with the latest time at which it did. */
+  readonly heardLimits: Map<TimeLimit, number>;
+  /** When it was last seen running. */
+  seenMs: number;
   /** Its present id. */
   keys: string;
   backup: Moment | undefined;
@@ -77,7 +87,8 @@ export class Facts {
   /** The times outside the pool of those who joined while newcomers may have got no history. */
   readonly hiddenTimes: { person: string; fromMs: number; toMs: number }[] = [];
   /** Changes of the rules and the picture. */
-  readonly settings: (Act & { readonly keptDays?: number; readonly hidesHistory?: boolean })[] = [];
+  readonly settings: (Act & { readonly hidesHistory?: boolean })[] = [];
+  readonly limits: TimeLimit[] = [];
   /** `spared`: the texts that the ruling device showed as confirmed. */
   readonly disownings: { readonly person: string; readonly spared: ReadonlySet<string> }[] = [];
   readonly drafts: (Act & { readonly label: string })[] = [];
@@ -96,6 +107,8 @@ export class Facts {
       isStolen: false,
       isBeyondMending: false,
       knownRemovals,
+      heardLimits: new Map(),
+      seenMs: 0,
       seen,
       read,
       ...backups,
@@ -207,6 +220,7 @@ export class Facts {
   #forget(name: string): void {
     this.device(name).seen.clear();
     this.device(name).read.clear();
+    this.device(name).heardLimits.clear();
   }
 
   covers({ of, finders }: Removal, device: string): boolean {
@@ -230,6 +244,7 @@ export class Facts {
   /** Notes what a device lists. */
   see(name: string, screen: Screen): void {
     const device = this.device(name);
+    device.seenMs = this.nowMs();
     for (const shown of screen.messages) {
       const { ids, times, shownOn } = this.message(shown.label);
       ids.add(shown.id);

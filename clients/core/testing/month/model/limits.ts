@@ -11,14 +11,6 @@ const EXPIRY_LAG_MS = 11 * 60_000;
 /** A device deletes nothing for so long while another one names records that do not come. */
 export const EXPIRY_PAUSE_MS = 5 * 60_000;
 
-/** Some device may apply a time limit to it. One that has not heard that a limit was lifted goes on deleting. */
-export function mayHaveExpired(facts: Facts, { isNote, times }: Message): boolean {
-  const ageMs = facts.nowMs() - Math.min(...times);
-  return (
-    !isNote && facts.settings.some(({ keptDays = 0 }) => keptDays > 0 && ageMs > keptDays * DAY_MS)
-  );
-}
-
 export function hasExpired(facts: Facts, { isNote, times }: Message, keptDays: number): boolean {
   const ageMs = facts.nowMs() - Math.max(...times);
   return !isNote && keptDays > 0 && ageMs > keptDays * DAY_MS + EXPIRY_LAG_MS;

@@ -2,9 +2,17 @@
 
 import { personOf } from '../steps.ts';
 import type { Facts } from './facts.ts';
-import { mayBeDisowned, mayBeForked, mayBeWithheld, mayHaveExpired } from './limits.ts';
-import type { Screen } from './screen.ts';
+import { mayBeDisowned, mayBeForked, mayBeWithheld } from './limits.ts';
+import { find, type Screen } from './screen.ts';
+import { isTooOldOn } from './time-limits.ts';
 import { Violation } from './violation.ts';
+
+/** For the step `shows`, with which a plan says that nobody should have had to be asked, or that they were. */
+export function checkShown(device: string, screen: Screen | undefined, label: string): void {
+  const shown = screen && find(screen, label);
+  if (shown?.isUnconfirmed !== false)
+    throw new Violation('stays', `${device} ${shown ? 'marks' : 'lacks'} ${label}`);
+}
 
 export function checkStays(facts: Facts, device: string, screen: Screen): void {
   const listed = new Set<string>();
@@ -21,7 +29,7 @@ export function checkStays(facts: Facts, device: string, screen: Screen): void {
     if (listed.has(label) || message === undefined) continue;
     const mayBeGone =
       message.deletions.length > 0 ||
-      mayHaveExpired(facts, message) ||
+      isTooOldOn(facts, message, device) ||
       mayBeWithheld(facts, message, personOf(device)) ||
       [label, message.label].some((it) => mayBeDisowned(facts, it));
     if (!mayBeGone)

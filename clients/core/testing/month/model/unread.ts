@@ -2,8 +2,9 @@
 
 import { personOf } from '../steps.ts';
 import type { Facts, Message } from './facts.ts';
-import { isContested, mayHaveExpired } from './limits.ts';
+import { isContested } from './limits.ts';
 import type { Screen } from './screen.ts';
+import { isTooOldSomewhere } from './time-limits.ts';
 import { Violation } from './violation.ts';
 
 export function checkUnread(facts: Facts, device: string, screen: Screen): void {
@@ -20,7 +21,7 @@ export function checkUnread(facts: Facts, device: string, screen: Screen): void 
     // A read mark also covers earlier messages that are expired or deleted. Such a message can come back, and then counts as
     // read: if the time limit was lifted, or if the device that deleted it is removed.
     const mayHaveReturned =
-      mayHaveExpired(facts, message) || message.deletions.some((it) => isContested(facts, it));
+      isTooOldSomewhere(facts, message) || message.deletions.some((it) => isContested(facts, it));
     const mayBePassed = mayHaveReturned || isOvertaken(facts, message, person);
     if (!isUnread && !message.readBy.has(person) && !mayBePassed) {
       throw new Violation(

@@ -96,6 +96,33 @@ export const MUTANTS: readonly Mutant[] = [
     violates: 'stays',
   },
   {
+    id: 'returning-limit',
+    mistake: 'a time limit returns when the device that has lifted it is removed',
+    edits: [['pool/rules/rules.ts', 'isCautious(it.rule, before)', 'false']],
+    seed: 1,
+    steps:
+      'a1 invite i0 2; b1 join i0; a1 kept-days 7; a2 sign-in browser; meet; a2 go; a1 kept-days 0; b1 send m1; meet; a1 go; b1 go; hours 220; a2 shut-out a1; hours 25; meet; a2 go; b1 come; meet',
+    violates: 'stays',
+  },
+  {
+    id: 'hasty-end',
+    mistake: 'a device that is behind ends the logs of a lost one at once',
+    edits: [['engine/follow-up.ts', 'mayWait && mayLackRecords(room, id)', 'false']],
+    seed: 1,
+    steps:
+      'a1 invite i0 2; b1 join i0; a1 send m1; a2 sign-in browser; meet; a2 go; a1 send m2; meet; a1 go; b1 go; a2 shut-out a1; meet; a2 go; b1 come; meet; b1 shows m2',
+    violates: 'stays',
+  },
+  {
+    id: 'unread-box',
+    mistake: 'what waits in the mailbox is lost when its author leaves from a new phone',
+    edits: [['features/mailbox/reader.ts', 'await this.#parts.removals.review();', '']],
+    seed: 1,
+    steps:
+      'use-mailbox apart; a1 invite i0 2; b1 join i0; a1 come; seconds 15; b1 send m1; seconds 15; b2 sign-in browser; seconds 15; b2 remove b; gather; a1 shows m1',
+    violates: 'stays',
+  },
+  {
     id: 'newest-unread',
     mistake: 'the unread messages are found by counting back from the end',
     edits: [

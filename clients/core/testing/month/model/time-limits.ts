@@ -1,0 +1,62 @@
+// Which time limit may have deleted a message on a device. A limit applies there until the device has heard of a later one.
+
+import { personOf } from '../steps.ts';
+import type { Facts, Message, TimeLimit } from './facts.ts';
+import { isContested, mayBeForked } from './limits.ts';
+
+const DAY_MS = 24 * 3_600_000;
+
+/** A device has changed the limit. That overrules the limits which it had heard of, and no concurrent one. */
+export function setLimit(facts: Facts, device: string, keptDays: number): void {
+  const heard = [...facts.device(device).heardLimits.keys()];
+  const overrules = new Set(heard.flatMap((it) => [it, ...it.overrules]));
+  const limit = { ...facts.act(device), keptDays, overrules };
+  facts.limits.push(limit);
+  hear(facts, device, limit);
+}
+
+/** A device shows this number of days. If several changes have set it, the device has heard at least the earliest. */
+export function seeLimit(facts: Facts, device: string, keptDays: number): void {
+  const sure = sureLimits(facts, device);
+  if (keptDays === 0 && sure.length === 0) return;
+  const possible = facts.limits.filter(
+    (it) => it.keptDays === keptDays && !sure.some(({ overrules }) => overrules.has(it)),
+  );
+  const [earliest, ...others] = possible;
+  if (earliest && others.every(({ overrules }) => overrules.has(earliest)))
+    hear(facts, device, earliest);
+}
+
+/** These devices have met. */
+export function shareLimits(facts: Facts, devices: readonly string[]): void {
+  for (const limit of new Set(devices.flatMap((it) => sureLimits(facts, it))))
+    for (const device of devices) hear(facts, device, limit);
+}
+
+function hear(facts: Facts, device: string, limit: TimeLimit): void {
+  const { heardLimits } = facts.device(device);
+  if (!heardLimits.has(limit)) heardLimits.set(limit, facts.nowMs());
+}
+
+function sureLimits(facts: Facts, device: string): readonly TimeLimit[] {
+  const heard = [...facts.device(device).heardLimits.keys()];
+  return heard.filter((it) => !isContested(facts, it) && !mayBeForked(facts, it));
+}
+
+/** It became too old while a limit applied on this device. A removal brings no limit back; only a person's ruling does. */
+export function isTooOldOn(facts: Facts, { isNote, times }: Message, device: string): boolean {
+  const { heardLimits, seenMs } = facts.device(device);
+  const mayBeDisowned = (it: TimeLimit) =>
+    isContested(facts, it) && facts.disownings.some(({ person }) => person === personOf(it.device));
+  const lasting = [...heardLimits].filter(([it]) => !mayBeDisowned(it) && !mayBeForked(facts, it));
+  const hasDeleted = (limit: TimeLimit) => {
+    const heardMs = lasting.filter(([it]) => it.overrules.has(limit)).map(([, ms]) => ms);
+    const ageMs = Math.min(seenMs, ...heardMs) - Math.min(...times);
+    return limit.keptDays > 0 && limit.timeMs <= seenMs && ageMs > limit.keptDays * DAY_MS;
+  };
+  return !isNote && facts.limits.some(hasDeleted);
+}
+
+export function isTooOldSomewhere(facts: Facts, message: Message): boolean {
+  return [...facts.devices.keys()].some((device) => isTooOldOn(facts, message, device));
+}
