@@ -9,8 +9,7 @@ import { isPassing } from '../net/session/next-try.ts';
 import type { PoolDevice } from '../pool/members/members.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
 import { catchUp, mayLackRecords } from '../pool/removal/catch-up.ts';
-import { withEnd } from '../pool/removal/end-names.ts';
-import { deviceOf } from '../records/logs/device-log.ts';
+import { withKeptEnd } from '../pool/removal/end-names.ts';
 import type { EngineContext } from './context.ts';
 import { FOLLOW_UP_DELAY_MS, RETRY_MAX_MS } from './limits.ts';
 import { LogEndWaits } from './log-end-waits.ts';
@@ -159,10 +158,8 @@ function correction(room: PoolRoom, subject: string): PoolChange | undefined {
   const hasEffect = device === undefined ? room.members.has(user) : room.view().invites.length > 0;
   const kept = [...(room.review.keptEnds().get(subject) ?? [])];
   let { logs } = statement;
-  for (const [logKey, end] of kept) {
-    const isReplaced = room.members.renewedAs(deviceOf(logKey)) !== undefined;
-    logs = withEnd(logs, room.chainEnds.nameOf(logKey, isReplaced), end);
-  }
+  for (const [logKey, end] of kept)
+    logs = withKeptEnd(logs, logKey, room.chainEnds.nameOf(logKey), end);
   if (hasEffect || kept.length === 0 || logs.length > LOG_ENDS_MAX) return undefined;
   return { kind: 'pool.end', user, ...(device && { device }), logs };
 }

@@ -1,6 +1,6 @@
 import { type LogEnd, NO_RECORD, toHex } from '@rockpool/protocol';
 import t from 'tap';
-import { endsByName, entriesFor, withEnd } from '../../src/pool/removal/end-names.ts';
+import { endsByName, entriesFor, withEnd, withKeptEnd } from '../../src/pool/removal/end-names.ts';
 
 const name = (byte: number) => new Uint8Array(16).fill(byte);
 const id = (byte: number) => new Uint8Array(32).fill(byte);
@@ -13,11 +13,24 @@ const keys = (device: number, count: number, isReplaced: boolean) => ({
 const entry = (byte: number, count: number): LogEnd => [name(byte), count, id(count)];
 
 t.test('[POOL-15] each log has a name of its own, also after two renewals of one key', (t) => {
-  t.same(entriesFor([keys(3, 7, false), keys(2, 5, false), keys(1, 9, true)], []), [
+  t.same(entriesFor([keys(3, 7, false), keys(2, 5, false), keys(1, 4, true)], []), [
     entry(0x10, 7),
     entry(0x12, 5),
-    entry(0x11, 9),
+    entry(0x11, 4),
   ]);
+  t.end();
+});
+
+t.test('[POOL-15] the incarnation has the longest end, also after a correction', (t) => {
+  const entries = entriesFor([keys(3, 7, false), keys(1, 9, true)], []);
+  t.same(entries, [entry(0x13, 7), entry(0x11, 9), entry(0x10, 9)]);
+  const kept = (count: number) =>
+    withKeptEnd(entries, `${toHex(id(3))}/${toHex(name(0x10))}`, name(0x13), {
+      count,
+      id: id(count),
+    });
+  t.same(kept(8), [entry(0x13, 8), entry(0x11, 9), entry(0x10, 9)]);
+  t.same(kept(12), [entry(0x13, 12), entry(0x11, 9), entry(0x10, 12)]);
   t.end();
 });
 

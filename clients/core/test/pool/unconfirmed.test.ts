@@ -1,6 +1,6 @@
 // A remover may lack what others have received from the removed. Nothing that they have seen vanishes for that reason.
 
-import { LOG_ENDS_MAX, type LogEnd, peekPoolStatement, toHex } from '@rockpool/protocol';
+import { LOG_ENDS_MAX, peekPoolStatement, toHex } from '@rockpool/protocol';
 import t from 'tap';
 import { changePool } from '../../src/identity/submit-link.ts';
 import { HIDDEN_RECORDS_KEPT_MS } from '../../src/records/limits.ts';
@@ -306,10 +306,15 @@ async function withRenewedKeys() {
   return pool;
 }
 
-/** The entries that b3f8dd52 finds for the incarnations of these logs. */
-function endsForReleased(reader: TestClient, former: TestClient, logs: readonly LogEnd[]) {
-  const entries = reader.room.chainEnds.newest(userOf(former))?.logs ?? [];
-  return logs.map(([name]) => entries.find(([it]) => toHex(it) === toHex(name)));
+/** The logs of a former member that b3f8dd52 would cut. It ends all logs of an incarnation at the first entry of that name. */
+function cutByReleased({ room }: TestClient, former: TestClient): readonly string[] {
+  const entries = room.chainEnds.newest(userOf(former))?.logs ?? [];
+  const countOf = (name: Uint8Array) => entries.find(([it]) => toHex(it) === toHex(name))?.[1] ?? 0;
+  return [...room.logs.logs()]
+    .filter(({ device }) => room.authors.userOf(toHex(device)) === userOf(former))
+    .flatMap(({ key, incarnation }) =>
+      room.logs.confirmedLength(key) > countOf(incarnation) ? key : [],
+    );
 }
 
 const SEASONS = ['in spring', 'in summer', 'and again', 'in autumn'];
@@ -318,13 +323,12 @@ t.test('[POOL-15] what a former member wrote with each of their keys stays', asy
   for (const remover of ['a', 'c'] as const) {
     const { world, placeB, ...clients } = await withRenewedKeys();
     const { a, c } = clients;
-    const newest = a.room.logs.endsOf(c.view.me?.deviceId ?? '');
     await act(clients[remover], (it, pool) => it.endMembership(pool, userOf(c)));
     const [b, newcomer] = [await restart(clients.b, placeB), await join(a, world.device())];
     await settle(newcomer);
     for (const client of [a, b, newcomer]) t.same(shown(client), SEASONS);
     t.equal(a.pool.unconfirmed, undefined);
-    t.same(endsForReleased(a, c, newest), newest);
+    t.same(cutByReleased(a, c), []);
     await stopAll(a, b, c, newcomer);
   }
 });
@@ -336,9 +340,31 @@ t.test('[POOL-15] it also stays where b3f8dd52 has given those logs one name', a
   const change = { kind: 'pool.end', user: c.engine.account()!.user, logs } as const;
   await world.time.settled(changePool(a.engine, a.room.ref, change));
   const restarted = await restart(b, placeB);
-  await settle(restarted);
-  for (const client of [a, restarted]) t.same(shown(client), SEASONS);
-  await stopAll(a, restarted, c);
+  const newcomer = await join(a, world.device());
+  await settle(newcomer);
+  for (const client of [a, restarted, newcomer]) t.same(shown(client), SEASONS);
+  await stopAll(a, restarted, c, newcomer);
+});
+
+t.test('[POOL-15] a log ends at its own last record among those of one name', async (t) => {
+  const { world, a, b, c } = await withRenewedKeys();
+  const { logs, members } = a.room;
+  const [oldest = '', ...later] = members.all().get(userOf(c))?.devices.keys() ?? [];
+  const log = [...logs.logs()].find(({ key }) => key.startsWith(oldest) && !logs.isSecond(key))!;
+  const records = await world.time.settled(logs.reader.read(log.key, 0, log.length));
+  const short = [log.incarnation, log.length - 1, records.at(-2)!.id] as const;
+  const longer = [log.incarnation, log.length + 5, new Uint8Array(32).fill(1)] as const;
+  const ends = [...later.reverse().flatMap((id) => logs.endsOf(id)), longer, short];
+  const change = { kind: 'pool.end', user: c.engine.account()!.user, logs: ends } as const;
+  await world.time.settled(changePool(a.engine, a.room.ref, change));
+  const fragment = await a.inviteFragment();
+  await stopAll(a, b, c);
+  const newcomer = world.device().open(fragment);
+  await newcomer.succeeds(newcomer.rockpool.createAccount());
+  await settle(newcomer);
+  await world.time.settled(newcomer.room.peers.sync.receive(records.map(({ wire }) => wire)));
+  t.equal(newcomer.room.logs.log(log.key)?.length, log.length - 1);
+  await newcomer.stop();
 });
 
 t.test(
@@ -359,8 +385,7 @@ t.test(
     await settle(newcomer);
     for (const client of [owner, witness, newcomer])
       t.same(shown(client), [...SEASONS, 'in winter']);
-    const newest = witness.room.logs.endsOf(c.view.me?.deviceId ?? '');
-    t.same(endsForReleased(owner, c, newest), newest);
+    t.same(cutByReleased(witness, c), []);
     await stopAll(owner, witness, newcomer);
   },
 );
@@ -379,9 +404,8 @@ t.test('[POOL-15] an owner who lacks the log of the newest keys is asked about i
   await stopAll(b, c);
   const owner = await reopen(placeA);
   await settle(owner);
-  const held = owner.room.logs.endsOf(former);
   await act(owner, (it, pool) => it.endMembership(pool, userOf(c)));
-  t.same(endsForReleased(owner, c, held), held);
+  t.same(cutByReleased(owner, c), []);
   const witness = await reopen(placeB);
   await settle(witness);
   t.same(shown(witness), ['one', 'two', 'three', 'four ?']);
@@ -390,6 +414,7 @@ t.test('[POOL-15] an owner who lacks the log of the newest keys is asked about i
   await settle(newcomer);
   for (const client of [owner, witness, newcomer])
     t.same(shown(client), ['one', 'two', 'three', 'four']);
+  t.same(cutByReleased(witness, c), []);
   await stopAll(owner, witness, newcomer);
 });
 

@@ -78,6 +78,11 @@ export class RecordAuthors {
     return this.#members.all().get(user)?.devices.keys().next().value;
   }
 
+  /** Whether a device (hex) has renewed its keys since. */
+  isReplaced(device: string): boolean {
+    return this.#members.renewedAs(device) !== undefined;
+  }
+
   isMember(user: string): boolean {
     return this.#members.all().has(user);
   }

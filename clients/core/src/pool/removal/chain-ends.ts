@@ -17,6 +17,8 @@ export interface ChainEndsHost {
   /** The member or former member (hex) who owns the device (hex). */
   userOf(device: string): string | undefined;
   isMember(user: string): boolean;
+  /** Whether a device (hex) has renewed its keys since. */
+  isReplaced(device: string): boolean;
 }
 
 /** What the statements about one device, or about a whole user, say. */
@@ -96,17 +98,24 @@ export class ChainEnds {
     return named ?? (isOut ? NOTHING : undefined);
   }
 
-  /** If several ends share a name, takes the one that matches the last record held here, or else the first, as b3f8dd52 does. */
+  /**
+   * If several ends share a name, takes the one that matches the last record held here. Until then, the newest keys have the
+   * first, and a log of replaced keys may reach the longest.
+   */
   #endIn(ended: Ended | undefined, logKey: string): End | undefined {
     if (ended === undefined) return undefined;
     const [, incarnation = ''] = logKey.split('/');
     const ends = ended.logs.get(toHex(mixedName(logKey))) ?? ended.logs.get(incarnation) ?? [];
     const head = ends.length > 1 ? this.#headOf(logKey) : undefined;
-    return ends.find(({ id }) => head !== undefined && equalBytes(id, head)) ?? ends[0];
+    const held = ends.find(({ id }) => head !== undefined && equalBytes(id, head));
+    if (held || ends.length < 2 || !this.#host.isReplaced(deviceOf(logKey))) return held ?? ends[0];
+    const among = ends.flatMap(({ count, id }) => (count > 0 ? [id] : []));
+    return { ...ends.reduce((a, b) => (b.count > a.count ? b : a)), among };
   }
 
-  /** The name under which a correction must give a log's end. `isReplaced`: its device has renewed its keys since. */
-  nameOf(logKey: string, isReplaced: boolean): Bytes {
+  /** The name under which a correction must give a log's end. */
+  nameOf(logKey: string): Bytes {
+    const isReplaced = this.#host.isReplaced(deviceOf(logKey));
     const [subject, mixed] = [this.subjectOf(logKey), mixedName(logKey)];
     const isMixed = isReplaced || this.#ended.get(subject?.id ?? '')?.logs.has(toHex(mixed));
     return isMixed && !subject?.isDevice ? mixed : logIdOf(logKey)[1];

@@ -1,5 +1,5 @@
 // [POOL-15] The names of logs in a `pool.end`. An entry has no field for the device, and a device keeps its incarnations when it
-// renews its keys. So the incarnation names the log of the newest keys, and the logs of replaced keys get a mixed name.
+// renews its keys. So the incarnation names the log of the newest keys if that is the longest, and all others get a mixed name.
 
 import { type Bytes, equalBytes, type LogEnd, NO_RECORD, toHex } from '@rockpool/protocol';
 import { logIdOf } from '../../records/logs/device-log.ts';
@@ -22,11 +22,13 @@ export function mixedName(logKey: string): Bytes {
 
 /**
  * The entries for a person's logs, given with the newest keys first. b3f8dd52 reads only the newest statement, so the entries
- * of an `earlier` one are repeated. It knows no mixed names, so a copy follows for each incarnation that has no entry yet.
+ * of an `earlier` one are repeated. It knows no mixed names, and cuts all logs of an incarnation at one count. So a copy of
+ * the longest end follows for each incarnation that has no entry yet.
  */
 export function entriesFor(all: readonly EndsOfKeys[], earlier: readonly LogEnd[]): LogEnd[] {
   const named: LogEnd[] = [];
   const lacking: LogEnd[] = [];
+  const longestFirst = all.flatMap(({ ends }) => ends).sort((a, b) => b[1] - a[1]);
   /** By device id: the incarnations of its logs, and of those that it wrote with later keys. */
   const incarnations = new Map<string, readonly Bytes[]>();
   for (const { device, renewedAs, ends } of all) {
@@ -37,14 +39,31 @@ export function entriesFor(all: readonly EndsOfKeys[], earlier: readonly LogEnd[
     for (const incarnation of later) lacking.push([nameOf(incarnation), 0, NO_RECORD]);
     for (const [incarnation, ...end] of ends) {
       // A restored backup can renew the same keys again, so two keys that are not replaced may share an incarnation too.
-      const isMixed =
-        renewedAs !== undefined || named.some(([name]) => equalBytes(name, incarnation));
+      const isSame = ([name]: LogEnd) => equalBytes(name, incarnation);
+      const isShorter = end[0] < (longestFirst.find(isSame)?.[1] ?? 0);
+      const isMixed = renewedAs !== undefined || isShorter || named.some(isSame);
       named.push([isMixed ? nameOf(incarnation) : incarnation, ...end]);
     }
   }
-  const entries = [...named, ...earlier, ...all.flatMap(({ ends }) => ends), ...lacking];
+  const entries = [...named, ...earlier, ...longestFirst, ...lacking];
   const names = entries.map(([name]) => toHex(name));
   return entries.filter(([name], at) => names.indexOf(toHex(name)) === at);
+}
+
+/** Gives a log the end that a ruling has kept. A copy under its incarnation stays that of the longest end. */
+export function withKeptEnd(
+  entries: readonly LogEnd[],
+  logKey: string,
+  name: Bytes,
+  end: End,
+): readonly LogEnd[] {
+  const [, incarnation] = logIdOf(logKey);
+  const plain = entries.find(([it]) => equalBytes(it, incarnation));
+  const isCopy = plain && entries.find(([, , last]) => equalBytes(last, plain[2])) !== plain;
+  if (!isCopy) return withEnd(entries, name, end);
+  const others = entries.filter((it) => it !== plain);
+  const copy: LogEnd = end.count > plain[1] ? [incarnation, end.count, end.id] : plain;
+  return [...withEnd(others, mixedName(logKey), end), copy];
 }
 
 /** Gives the first entry of this name another end, and its copy too. Adds an entry if there is none. */

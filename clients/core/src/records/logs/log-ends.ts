@@ -9,6 +9,8 @@ import { secondBodyOf } from './second-body.ts';
 export interface End {
   readonly count: number;
   readonly id: Bytes;
+  /** [POOL-15] Set if this is only the longest of several ends. The log ends at the first record that has one of these ids. */
+  readonly among?: readonly Bytes[];
 }
 
 /** The end of a log whose author's logs have ended, but which neither the chain nor a `closed` record names. */

@@ -63,11 +63,14 @@ export function validateInPool(
 ): Result<undefined> {
   const { header } = signed;
   const end = context.endOf(logKey);
-  if (end !== undefined && header.seq >= end.count) {
+  const isLast = (id: Bytes) => (end?.among ?? []).some((it) => equalBytes(it, id));
+  if (end !== undefined && (header.seq >= end.count || isLast(header.previous))) {
     return refuse('RECORD_FOREIGN', 'the log ended before this record');
   }
-  if (end?.count === header.seq + 1 && !equalBytes(recordLink(signed.headerBytes), end.id)) {
-    return refuse('RECORD_FOREIGN', 'the log ends with another record');
+  if (end?.count === header.seq + 1) {
+    const id = recordLink(signed.headerBytes);
+    if (!equalBytes(id, end.id) && !isLast(id))
+      return refuse('RECORD_FOREIGN', 'the log ends with another record');
   }
   const head = context.headAt(header.poolSeq);
   if (head === undefined)
