@@ -107,6 +107,8 @@ export interface UnconfirmedQuestion {
   readonly messages: readonly UnconfirmedMessage[];
   /** The number of further messages, whispers, deletions, reactions and drawings. */
   readonly more: number;
+  /** The rules that they set, which count for good only if they are kept. Omitted if there are none. */
+  readonly rules?: Partial<PoolRules>;
 }
 
 /** `muted`: counts as read. `blocked`: also hidden, and files come on request only. */

@@ -84,9 +84,12 @@ t.test('[REC-15] nor does it return for a moment while a slow store is read', as
 
 t.test('[REC-15] it returns once the change is disowned', async (t) => {
   const { placeA, witness } = await afterRemoval({ keptDays: 7 }, (c) =>
-    setRules(c, { keptDays: 0 }),
+    setRules(c, { keptDays: 0, history: 'sinceJoining' }),
   );
   const owner = await reopen(placeA);
+  await settle(owner);
+  const [question] = owner.pool.unconfirmed ?? [];
+  t.same(question?.rules, { keptDays: 0, history: 'sinceJoining' }, '[REC-16] it lists them');
   await rule(owner, false);
   t.equal(witness.pool.rules?.keptDays, 7);
   await stopAll(owner, witness);

@@ -16,7 +16,8 @@ import { isSigned } from '../../records/logs/received-records.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { BOOKKEEPING } from '../../records/logs/unconfirmed-records.ts';
 import { validateBody } from '../../records/logs/validate-record.ts';
-import type { UnconfirmedMessage } from '../../view/pool.ts';
+import type { PoolRules, UnconfirmedMessage } from '../../view/pool.ts';
+import { ruleIn } from '../rules/rules.ts';
 import {
   UNCONFIRMED_CHARACTERS_MAX,
   UNCONFIRMED_RECORDS_MAX,
@@ -41,11 +42,14 @@ export interface Tail extends End {
   readonly messages: readonly UnconfirmedMessage[];
   /** The number of its other records that a person has caused, such as further messages, whispers and reactions. */
   readonly more: number;
+  /** What its settings by an owner say. */
+  readonly rules: Partial<PoolRules>;
 }
 
 export interface TailHost {
   readonly platform: Platform;
   signingPoint(device: Bytes): Bytes | undefined;
+  citesOwnership(record: HeldRecord): boolean;
   /** Who wrote the message with this record id, and when. Undefined unless this device has it. */
   messageWithId(
     id: Bytes,
@@ -69,6 +73,7 @@ export async function readTail(
     messages,
     more: 0,
     hasContent: false,
+    rules: {},
   };
   const upTo = Math.min(length, end.count + UNCONFIRMED_RECORDS_MAX);
   for (let before = -1; before < tail.count && tail.count < upTo; ) {
@@ -77,6 +82,7 @@ export async function readTail(
       const record = await nextRecord(host, wire, logKey, tail);
       if (record === undefined || kinds?.includes(record.header.kind) === false) return tail;
       tail.hasContent ||= !BOOKKEEPING.includes(record.header.kind);
+      if (host.citesOwnership(record)) Object.assign(tail.rules, ruleIn(record));
       const hasRoom = messages.length < UNCONFIRMED_SHOWN_MAX;
       const message = hasRoom ? await messageOf(host, record) : undefined;
       if (message !== undefined) messages.push(message);

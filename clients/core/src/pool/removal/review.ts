@@ -258,6 +258,7 @@ export class Review {
       const all = tails.flatMap(([, { messages }]) => messages).sort((a, b) => a.timeMs - b.timeMs);
       const kept = all.filter(({ timeMs }) => timeMs >= this.#host.expiredBeforeMs());
       const messages = kept.slice(0, UNCONFIRMED_SHOWN_MAX);
+      const rules = Object.assign({}, ...tails.map(([, tail]) => tail.rules));
       return {
         id,
         person: person(subject?.user ?? ''),
@@ -265,6 +266,7 @@ export class Review {
         witnesses: [...new Set(tails.flatMap(([, { witness }]) => witness ?? []))].map(person),
         messages,
         more: tails.reduce((sum, [, { more }]) => sum + more, all.length - messages.length),
+        ...(Object.keys(rules).length > 0 && { rules }),
       };
     });
   }

@@ -66,6 +66,7 @@ export function createReview(room: ReviewedRoom, writeRuling: ReviewHost['writeR
     device: room.deviceId,
     user: room.userId,
     signingPoint: (device) => room.members.device(toHex(device))?.sign,
+    citesOwnership: (record) => room.authors.citesOwnership(record),
     messageWithId: async (id) => {
       const record = await logs.reader.find(id);
       const author = record && room.authors.authorOf(record);

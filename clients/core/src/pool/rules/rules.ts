@@ -30,6 +30,12 @@ export function parseRule(name: string, value: string): Partial<PoolRules> | und
   return name === 'keptDays' && number <= KEPT_DAYS_MAX ? { [name]: number } : undefined;
 }
 
+/** What a record of any kind sets, whoever has written it. */
+export function ruleIn(record: HeldRecord): Partial<PoolRules> | undefined {
+  const body = record.header.kind === 'setting' ? secondBodyOf(record) : undefined;
+  return body?.kind === 'setting' ? parseRule(body.key, body.value) : undefined;
+}
+
 export interface RulesHost {
   citesOwnership(record: HeldRecord): boolean;
   isUnconfirmed(position: Position): boolean;
@@ -104,8 +110,7 @@ export class Rules {
 
   /** Reads a record of any kind. */
   add(record: HeldRecord): void {
-    const body = record.header.kind === 'setting' ? secondBodyOf(record) : undefined;
-    const rule = body?.kind === 'setting' ? parseRule(body.key, body.value) : undefined;
+    const rule = ruleIn(record);
     if (rule === undefined || this.#all.some((it) => isOf(it, record))) return;
     if (!this.#host.citesOwnership(record)) return;
     const [position, key, { poolSeq }] = [positionOf(record), keyOf(record), record.header];

@@ -1,8 +1,14 @@
-import type { PoolView, UnconfirmedMessage, UnconfirmedQuestion } from '@rockpool/client-core';
+import type {
+  PoolRules,
+  PoolView,
+  UnconfirmedMessage,
+  UnconfirmedQuestion,
+} from '@rockpool/client-core';
 import english from '../../../messages/en/unconfirmed.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
+import { Caution } from '../../ui/caution.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { useAction } from '../../ui/use-action.ts';
@@ -48,7 +54,7 @@ export function UnconfirmedDialog(props: {
 }
 
 function Question({ question }: { readonly question: UnconfirmedQuestion }) {
-  const { person, isOfLostDevice, witnesses, messages, more } = question;
+  const { person, isOfLostDevice, witnesses, messages, more, rules } = question;
   const { me } = useView();
   const others = witnesses.filter(({ userId }) => userId !== me?.userId).map(({ name }) => name);
   return (
@@ -72,8 +78,19 @@ function Question({ question }: { readonly question: UnconfirmedQuestion }) {
           {more > 0 && <li className="soft small">{t('more', { count: more })}</li>}
         </ul>
       )}
+      {rules !== undefined && <Caution>{rulesInWords(rules)}</Caution>}
     </>
   );
+}
+
+function rulesInWords({ keptDays, history, ...others }: Partial<PoolRules>): string {
+  const sentences = [
+    keptDays === 0 && t('rules.lifted'),
+    keptDays && t('rules.limit', { count: keptDays }),
+    history && t(history === 'all' ? 'rules.opened' : 'rules.hidden'),
+    Object.keys(others).length > 0 && t('rules.others'),
+  ];
+  return sentences.filter(Boolean).join(' ');
 }
 
 function messageInWords({ kind, text, writtenMs = 0 }: UnconfirmedMessage): string {
