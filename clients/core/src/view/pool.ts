@@ -101,12 +101,14 @@ export interface UnconfirmedQuestion {
   readonly person: PersonView;
   /** They are from a device that this person has shut out. Otherwise from a member who was removed or has left. */
   readonly isOfLostDevice?: true;
-  /** The people whose devices hold them. */
+  /** The people whose devices hold them. Empty if they come from the mailbox. */
   readonly witnesses: readonly PersonView[];
   /** The oldest first. */
   readonly messages: readonly UnconfirmedMessage[];
   /** The number of further messages, whispers, deletions, reactions and drawings. */
   readonly more: number;
+  /** The rules that they set, which count for good only if they are kept. Omitted if there are none. */
+  readonly rules?: Partial<PoolRules>;
 }
 
 /** `muted`: counts as read. `blocked`: also hidden, and files come on request only. */

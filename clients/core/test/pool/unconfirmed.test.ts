@@ -1,6 +1,6 @@
 // A remover may lack what others have received from the removed. Nothing that they have seen vanishes for that reason.
 
-import { LOG_ENDS_MAX, type LogEnd, peekPoolStatement, toHex } from '@rockpool/protocol';
+import { LOG_ENDS_MAX, peekPoolStatement, toHex } from '@rockpool/protocol';
 import t from 'tap';
 import { changePool } from '../../src/identity/submit-link.ts';
 import { HIDDEN_RECORDS_KEPT_MS } from '../../src/records/limits.ts';
@@ -152,11 +152,11 @@ t.test('disowned records are hidden, and what they had deleted comes back', asyn
   await stopAll(owner, witness);
 });
 
-t.test('until they are kept, they affect nobody else’s messages', async (t) => {
+t.test('until they are kept, they change no picture, pin, reaction or right', async (t) => {
   const { placeA, placeB, a, b, c } = await threeInAPool();
   await act(a, (it, pool) => it.setRole(pool, userOf(c), 'owner'));
   await act(a, (it, pool) => it.setPoolPicture(pool, jpeg(1)));
-  const [rules, other] = [await say(a, 'House rules'), await say(b, 'Mine')];
+  const rules = await say(a, 'House rules');
   await act(c, (it, pool) => it.markEntry(pool, rules, 'pin', true));
   await act(c, (it, pool) => it.react(pool, rules, '👍', true));
   const stateOf = (client: TestClient) => {
@@ -169,7 +169,6 @@ t.test('until they are kept, they affect nobody else’s messages', async (t) =>
   await act(c, (it, pool) => it.setPoolPicture(pool, jpeg(2)));
   await act(c, (it, pool) => it.markEntry(pool, rules, 'pin', false));
   await act(c, (it, pool) => it.react(pool, rules, '👍', false));
-  await act(c, (it, pool) => it.retract(pool, other));
   await act(c, (it, pool) => it.setRules(pool, { writers: 'owners' }));
   const after = stateOf(b);
   await stopAll(b, c);
@@ -186,7 +185,7 @@ t.test('until they are kept, they affect nobody else’s messages', async (t) =>
   await stopAll(owner, witness);
 });
 
-t.test('a message that they had deleted is said to be missing until it is back', async (t) => {
+t.test('a message whose deletion is disowned is said to be missing until it is back', async (t) => {
   const { placeA, placeB, a, b, c } = await threeInAPool();
   await act(a, (it, pool) => it.setRole(pool, userOf(c), 'owner'));
   const other = await say(b, 'Mine');
@@ -195,8 +194,15 @@ t.test('a message that they had deleted is said to be missing until it is back',
   await stopAll(b, c);
   let owner = await reopen(placeA);
   await act(owner, (it, pool) => it.endMembership(pool, userOf(c)));
+  let witness = await reopen(placeB);
+  await settle(witness);
+  await witness.stop();
+  await answer(owner, false);
+  const [, log = ''] = owner.room.logs.ownKeys;
+  const rulings = await a.world.time.settled(owner.room.logs.reader.read(log, 0, Infinity));
   await owner.stop();
-  const witness = await reopen(placeB);
+  witness = await reopen(placeB);
+  await a.world.time.settled(witness.room.peers.sync.receive(rulings.map(({ wire }) => wire)));
   await settle(witness);
   t.same([shown(witness), witness.pool.missing], [[], 1]);
   owner = await reopen(placeA);
@@ -217,6 +223,8 @@ t.test('only its own person rules on a lost device', async (t) => {
   a.world.cluster.keepOut(a.tab);
   const again = await reopen(place);
   await again.succeeds(again.rockpool.shutOutDevice(c.view.me?.deviceId ?? ''));
+  a.world.time.jump(DAY_MS);
+  await again.until('the logs end', () => again.room.chainEnds.names(toHex(log!.device)), DAY_MS);
   await again.stop();
   a.world.cluster.letThrough(a.tab);
   const member = await reopen(placeB);
@@ -298,10 +306,15 @@ async function withRenewedKeys() {
   return pool;
 }
 
-/** The entries that b3f8dd52 finds for the incarnations of these logs. */
-function endsForReleased(reader: TestClient, former: TestClient, logs: readonly LogEnd[]) {
-  const entries = reader.room.chainEnds.newest(userOf(former))?.logs ?? [];
-  return logs.map(([name]) => entries.find(([it]) => toHex(it) === toHex(name)));
+/** The logs of a former member that b3f8dd52 would cut. It ends all logs of an incarnation at the first entry of that name. */
+function cutByReleased({ room }: TestClient, former: TestClient): readonly string[] {
+  const entries = room.chainEnds.newest(userOf(former))?.logs ?? [];
+  const countOf = (name: Uint8Array) => entries.find(([it]) => toHex(it) === toHex(name))?.[1] ?? 0;
+  return [...room.logs.logs()]
+    .filter(({ device }) => room.authors.userOf(toHex(device)) === userOf(former))
+    .flatMap(({ key, incarnation }) =>
+      room.logs.confirmedLength(key) > countOf(incarnation) ? key : [],
+    );
 }
 
 const SEASONS = ['in spring', 'in summer', 'and again', 'in autumn'];
@@ -310,13 +323,12 @@ t.test('[POOL-15] what a former member wrote with each of their keys stays', asy
   for (const remover of ['a', 'c'] as const) {
     const { world, placeB, ...clients } = await withRenewedKeys();
     const { a, c } = clients;
-    const newest = a.room.logs.endsOf(c.view.me?.deviceId ?? '');
     await act(clients[remover], (it, pool) => it.endMembership(pool, userOf(c)));
     const [b, newcomer] = [await restart(clients.b, placeB), await join(a, world.device())];
     await settle(newcomer);
     for (const client of [a, b, newcomer]) t.same(shown(client), SEASONS);
     t.equal(a.pool.unconfirmed, undefined);
-    t.same(endsForReleased(a, c, newest), newest);
+    t.same(cutByReleased(a, c), []);
     await stopAll(a, b, c, newcomer);
   }
 });
@@ -328,9 +340,31 @@ t.test('[POOL-15] it also stays where b3f8dd52 has given those logs one name', a
   const change = { kind: 'pool.end', user: c.engine.account()!.user, logs } as const;
   await world.time.settled(changePool(a.engine, a.room.ref, change));
   const restarted = await restart(b, placeB);
-  await settle(restarted);
-  for (const client of [a, restarted]) t.same(shown(client), SEASONS);
-  await stopAll(a, restarted, c);
+  const newcomer = await join(a, world.device());
+  await settle(newcomer);
+  for (const client of [a, restarted, newcomer]) t.same(shown(client), SEASONS);
+  await stopAll(a, restarted, c, newcomer);
+});
+
+t.test('[POOL-15] a log ends at its own last record among those of one name', async (t) => {
+  const { world, a, b, c } = await withRenewedKeys();
+  const { logs, members } = a.room;
+  const [oldest = '', ...later] = members.all().get(userOf(c))?.devices.keys() ?? [];
+  const log = [...logs.logs()].find(({ key }) => key.startsWith(oldest) && !logs.isSecond(key))!;
+  const records = await world.time.settled(logs.reader.read(log.key, 0, log.length));
+  const short = [log.incarnation, log.length - 1, records.at(-2)!.id] as const;
+  const longer = [log.incarnation, log.length + 5, new Uint8Array(32).fill(1)] as const;
+  const ends = [...later.reverse().flatMap((id) => logs.endsOf(id)), longer, short];
+  const change = { kind: 'pool.end', user: c.engine.account()!.user, logs: ends } as const;
+  await world.time.settled(changePool(a.engine, a.room.ref, change));
+  const fragment = await a.inviteFragment();
+  await stopAll(a, b, c);
+  const newcomer = world.device().open(fragment);
+  await newcomer.succeeds(newcomer.rockpool.createAccount());
+  await settle(newcomer);
+  await world.time.settled(newcomer.room.peers.sync.receive(records.map(({ wire }) => wire)));
+  t.equal(newcomer.room.logs.log(log.key)?.length, log.length - 1);
+  await newcomer.stop();
 });
 
 t.test(
@@ -351,8 +385,7 @@ t.test(
     await settle(newcomer);
     for (const client of [owner, witness, newcomer])
       t.same(shown(client), [...SEASONS, 'in winter']);
-    const newest = witness.room.logs.endsOf(c.view.me?.deviceId ?? '');
-    t.same(endsForReleased(owner, c, newest), newest);
+    t.same(cutByReleased(witness, c), []);
     await stopAll(owner, witness, newcomer);
   },
 );
@@ -371,9 +404,8 @@ t.test('[POOL-15] an owner who lacks the log of the newest keys is asked about i
   await stopAll(b, c);
   const owner = await reopen(placeA);
   await settle(owner);
-  const held = owner.room.logs.endsOf(former);
   await act(owner, (it, pool) => it.endMembership(pool, userOf(c)));
-  t.same(endsForReleased(owner, c, held), held);
+  t.same(cutByReleased(owner, c), []);
   const witness = await reopen(placeB);
   await settle(witness);
   t.same(shown(witness), ['one', 'two', 'three', 'four ?']);
@@ -382,6 +414,7 @@ t.test('[POOL-15] an owner who lacks the log of the newest keys is asked about i
   await settle(newcomer);
   for (const client of [owner, witness, newcomer])
     t.same(shown(client), ['one', 'two', 'three', 'four']);
+  t.same(cutByReleased(witness, c), []);
   await stopAll(owner, witness, newcomer);
 });
 

@@ -66,12 +66,14 @@ export function createReview(room: ReviewedRoom, writeRuling: ReviewHost['writeR
     device: room.deviceId,
     user: room.userId,
     signingPoint: (device) => room.members.device(toHex(device))?.sign,
+    citesOwnership: (record) => room.authors.citesOwnership(record),
     messageWithId: async (id) => {
       const record = await logs.reader.find(id);
       const author = record && room.authors.authorOf(record);
       if (record === undefined || author === undefined) return undefined;
       return { author: room.people.person(author).name, timeMs: shownTime(record).ms };
     },
+    isShutOut: (device) => room.members.device(device)?.ending?.isShutOut === true,
     sentTo: (device, records) => keeping.sentTo(device, records),
     expiredBeforeMs: () => keeping.deletedBeforeMs,
     person: (user) => room.people.person(user),

@@ -110,7 +110,7 @@ export class PoolLogs {
       read: (key, from, to) => this.#kindOf(key).read(key, from, to),
       isTooLate: ({ header: { device, ms } }) =>
         host.userOf(device) !== undefined && !host.recordContext().mayGrow(device, ms),
-      undo: (record, isDisowned) => this.#undoRetraction(record, isDisowned),
+      undo: (record) => this.#undoRetraction(record, true),
     });
     const bodies = new KeptBodies({
       ...host,
@@ -226,6 +226,11 @@ export class PoolLogs {
   /** The keys of the first logs that have loose records. */
   logsWithGaps(): Iterable<string> {
     return this.#first.loose.logKeys();
+  }
+
+  /** The same for both kinds of logs. */
+  logsWithLoose(): readonly string[] {
+    return [...this.#first.loose.logKeys(), ...this.#second.loose.logKeys()];
   }
 
   /** The length of a log up to its newest record here, which may be a loose one. */
