@@ -10,6 +10,7 @@ import {
   isDeviceActive,
   type PoolState,
   type Ref,
+  type StoredLink,
   slotOf,
   toHex,
   type UserState,
@@ -21,6 +22,7 @@ import {
   branchesOf,
   graceOf,
   gracesOf,
+  isOverruled,
   lastEndMs,
   poolBranchState,
   userBranchState,
@@ -31,6 +33,7 @@ import {
   admins,
   type ChainName,
   type ChainPage,
+  chainLink,
   chainPage,
   firstAdmin,
   formerPoolsOf,
@@ -128,6 +131,14 @@ export class DirectoryView {
 
   page(chain: ChainName, ref: Ref, from: number): Promise<ChainPage | undefined> {
     return chainPage(this.#cluster, chain, ref, from);
+  }
+
+  link(chain: ChainName, ref: Ref, seq: number): Promise<StoredLink | undefined> {
+    return chainLink(this.#cluster, chain, ref, seq);
+  }
+
+  isOverruled(ref: Ref, hash: Bytes): Promise<boolean> {
+    return isOverruled(this.#cluster, ref, hash);
   }
 
   /** The grace period of the group that contains this chain. */

@@ -122,7 +122,7 @@ async function offerPool(context: CommandContext, grace: GraceRow, frame: OfferF
  * A lost pool is accepted only if its founder may create a pool now. Otherwise anybody could sign an account and a pool that vouches
  * for it, and one invite would lead to many permanent accounts.
  */
-async function checkFounder(
+export async function checkFounder(
   { view }: CommandContext,
   ref: Ref,
   [first]: readonly StoredLink[],
@@ -154,7 +154,7 @@ interface KnownAuthor {
   readonly seq: number;
 }
 
-async function knownAuthors(
+export async function knownAuthors(
   { view }: CommandContext,
   pool: Ref,
   links: readonly StoredLink[],
@@ -175,7 +175,7 @@ async function knownAuthors(
 }
 
 /** The newer links of the authors: first those that this cluster has, with their log times, then those that only the client has. */
-async function evidenceFor(
+export async function evidenceFor(
   { view, nowMs }: CommandContext,
   grace: GraceRow,
   known: ReadonlyMap<string, KnownAuthor>,

@@ -8,7 +8,7 @@ import {
   poolBranchRow,
 } from './branch-rows.ts';
 import { type GraceRow, graceEndMs, graceRow } from './grace.ts';
-import { branchesKey, branchStateKey, GRACE_KEY, prefixOf } from './keys.ts';
+import { branchesKey, branchStateKey, GRACE_KEY, overruledLinkKey, prefixOf } from './keys.ts';
 import type { Bytes, GroupReader, RowReader } from './ports.ts';
 import { userStateRow } from './rows.ts';
 
@@ -68,6 +68,11 @@ export async function poolBranchState(
 ): Promise<PoolBranchState | undefined> {
   const row = await reader.get(pool[0], branchStateKey(pool[1], hash));
   return row && poolBranchRow.decode(row);
+}
+
+/** Whether the link is in a branch that was not chosen. */
+export async function isOverruled(reader: RowReader, ref: Ref, hash: Bytes): Promise<boolean> {
+  return (await reader.get(ref[0], overruledLinkKey(ref[1], hash))) !== undefined;
 }
 
 /** Counts the links of branches that were not chosen, and their chains. Counts at most OVERRULED_PER_SCAN_MAX links. */

@@ -98,6 +98,17 @@ export async function userByPaperKey(
   return row && userState(reader, paperKeyRow.decode(row).user);
 }
 
+export async function chainLink(
+  reader: RowReader,
+  chain: ChainName,
+  [slot, id]: Ref,
+  seq: number,
+): Promise<StoredLink | undefined> {
+  if (seq > CHAIN_LINKS_MAX) return undefined;
+  const row = await reader.get(slot, (chain === 'user' ? userLinkKey : poolLinkKey)(id, seq));
+  return row && linkRow.decode(row);
+}
+
 /**
  * The links from seq `from` on, as many as fit into one frame. Undefined if there is no such chain. The chain's state is large, so it is
  * read only if there are no links to return.

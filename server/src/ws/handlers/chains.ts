@@ -3,9 +3,10 @@
 import { type ClientFrame, type Ref, type Refusal, refuse } from '@rockpool/protocol';
 import { appendLink } from '../../commands/append-link.ts';
 import { explainConflict } from '../../commands/explain-conflict.ts';
+import { lateOffer } from '../../commands/late-offer.ts';
 import { offerLinks } from '../../commands/offer-links.ts';
 import { readChain } from '../../commands/read-chain.ts';
-import { graceEndMs } from '../../directory/grace.ts';
+import { graceEndMs, isCollecting } from '../../directory/grace.ts';
 import type { ChainName, ChainPage } from '../../directory/queries.ts';
 import type { Answer, RefusedAnswer, Session } from '../session.ts';
 import { remember, userOf } from '../session-state.ts';
@@ -46,7 +47,8 @@ async function withGraceRetry(
 }
 
 export async function handleOffer({ commands }: GatewayContext, frame: Frame<'offer'>): Handled {
-  const taken = await offerLinks(commands, frame);
+  const isInGrace = isCollecting(await commands.view.grace(frame.ref), commands.nowMs());
+  const taken = await (isInGrace ? offerLinks : lateOffer)(commands, frame);
   return taken.ok ? { type: 'ok' } : taken;
 }
 

@@ -1,0 +1,152 @@
+// Judges links that a client offers outside a grace period. The cluster lacks them if its data directories were put back from a copy.
+// But anybody can sign a link and call it lost, so the node appends only what revokes and could be submitted now.
+
+import {
+  accept,
+  type Bytes,
+  equalBytes,
+  type OpenPoolEnvelope,
+  type OpenUserEnvelope,
+  peekPoolStatement,
+  peekUserStatement,
+  type Result,
+  refuse,
+  revokedBy,
+  type SignatureCheck,
+  type StoredLink,
+  toHex,
+} from '@rockpool/protocol';
+import type { GraceRow } from '../directory/grace.ts';
+import type { ChainName } from '../directory/queries.ts';
+import { validatePoolBranch, validateUserBranch } from '../directory/validate-branch.ts';
+import { appendLink } from './append-link.ts';
+import { withCluster } from './cluster-refusal.ts';
+import type { CommandContext } from './command-context.ts';
+import { checkFounder, evidenceFor, knownAuthors, type OfferFrame } from './offer-links.ts';
+
+interface Offered {
+  readonly link: StoredLink;
+  readonly opened: OpenUserEnvelope | OpenPoolEnvelope;
+}
+
+const NOTHING_NEW = refuse('CHAIN_LATE', 'lost links are no longer collected');
+/** The same for a link that is valid and for one that is not, so that the answer tells a stranger nothing about the chain. */
+const LACKING = refuse('CHAIN_UNKNOWN', 'the cluster lacks these links');
+
+/** [GW-28] Succeeds if the cluster lacked some of the links, and has appended them all. */
+export function lateOffer(context: CommandContext, frame: OfferFrame): Promise<Result<unknown>> {
+  return withCluster(async () => {
+    const offered: Offered[] = [];
+    for (const link of frame.links) {
+      const opened = open(frame.chain, link);
+      if (!opened.ok) return opened;
+      offered.push({ link, opened: opened.value });
+    }
+    if ((await unknownAmong(context, frame, offered)).length === 0) return NOTHING_NEW;
+    // Perhaps this node only lags behind.
+    await context.cluster.barrier(frame.ref[0]);
+    if ((await context.view.branches(frame.ref)) !== undefined)
+      return refuse('CHAIN_GRACE', 'a branch of the chain has not been chosen yet');
+    const lost = await unknownAmong(context, frame, offered);
+    for (const first of lost) {
+      if (!(await isGenuine(context, frame, first))) return LACKING;
+      if (!(await appendIfRevoking(context, frame, first))) return LACKING;
+    }
+    return lost.length === 0 ? NOTHING_NEW : accept(undefined);
+  });
+}
+
+function open(chain: ChainName, { envelope }: StoredLink): Result<Offered['opened']> {
+  return chain === 'user' ? peekUserStatement(envelope) : peekPoolStatement(envelope);
+}
+
+async function hashAt(
+  { view }: CommandContext,
+  { chain, ref }: OfferFrame,
+  seq: number,
+): Promise<Bytes | undefined> {
+  const link = await view.link(chain, ref, seq);
+  const opened = link && open(chain, link);
+  return opened?.ok ? opened.value.hash : undefined;
+}
+
+/** The links from the first one on that is neither in the chain nor in a branch that was not chosen. */
+async function unknownAmong(
+  context: CommandContext,
+  frame: OfferFrame,
+  offered: readonly Offered[],
+): Promise<readonly Offered[]> {
+  for (const [at, { opened }] of offered.entries()) {
+    const here = await hashAt(context, frame, opened.seq);
+    if (here !== undefined && equalBytes(here, opened.hash)) continue;
+    if (!(await context.view.isOverruled(frame.ref, opened.hash))) return offered.slice(at);
+  }
+  return [];
+}
+
+/** Whether the link follows one of the chain, and was valid at the time that its bearer claims. */
+async function isGenuine(
+  context: CommandContext,
+  frame: OfferFrame,
+  first: Offered,
+): Promise<boolean> {
+  const checked = await validate(context, frame, [first], 0);
+  return checked.ok && context.verify(checked.value.checks);
+}
+
+/**
+ * Validates links as a grace period would in which links count from `lostFrom` on. If the chain has gone on without them, its newest
+ * state stands in for the one that they follow, because a stranger must not make the node replay a chain.
+ */
+async function validate(
+  context: CommandContext,
+  frame: OfferFrame,
+  lost: readonly Offered[],
+  lostFrom: number,
+): Promise<Result<{ readonly checks: readonly SignatureCheck[] }>> {
+  const { view, cluster, nowMs } = context;
+  const { chain, ref } = frame;
+  const links = lost.map(({ link }) => link);
+  const seq = (lost[0]?.opened.seq ?? 0) - 1;
+  const head = seq < 0 ? undefined : await hashAt(context, frame, seq);
+  const grace: GraceRow = { id: new Uint8Array(0), lengthMs: 0, lostFrom };
+  const rules = { level: cluster.level, grace, nowMs: nowMs() };
+  if (chain === 'user') {
+    const state = await view.user(ref);
+    // The first link of an account shows nothing, since anybody can make one.
+    if (state === undefined || head === undefined) return LACKING;
+    return validateUserBranch({ ...state, seq, head, timeMs: 0 }, links, rules);
+  }
+  const state = await view.pool(ref);
+  const base = state && head && { state: { ...state, seq, head, timeMs: 0 }, authors: [] };
+  if (base === undefined && (seq >= 0 || !(await checkFounder(context, ref, links)).ok))
+    return LACKING;
+  const known = await knownAuthors(context, ref, links, base);
+  const evidence = await evidenceFor(context, grace, known, frame.evidence);
+  if (!evidence.ok) return evidence;
+  const kept = (user: Bytes) => known.get(toHex(user))?.state;
+  return validatePoolBranch(base, links, { kept, evidence: evidence.value }, rules);
+}
+
+async function appendIfRevoking(
+  context: CommandContext,
+  { chain, ref }: OfferFrame,
+  { link: { envelope }, opened }: Offered,
+): Promise<boolean> {
+  if (revokedBy(opened.statement).length === 0) return false;
+  const { view, cluster } = context;
+  const by = 'author' in opened ? opened.author.user : ref;
+  await cluster.barrier(by[0]);
+  // No socket vouches for the signer here, and a pool's link can cite the author's chain from before the device was shut out.
+  if ('author' in opened && !(await view.deviceActive(by, opened.author.device))) return false;
+  if (await view.isSuspended(by)) return false;
+  const appended = await appendLink(context, by, {
+    type: 'statement',
+    re: 0,
+    chain,
+    ref,
+    envelope,
+  });
+  if (chain === 'pool') view.poolChanged(ref);
+  return appended.ok;
+}
