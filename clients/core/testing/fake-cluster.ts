@@ -22,6 +22,7 @@ import {
   type Ref,
   type Result,
   refuse,
+  revokedBy,
   type ServerFrame,
   type StoredLink,
   toHex,
@@ -34,7 +35,7 @@ import { type FakeCrypto, fakeCrypto } from './fake-crypto.ts';
 import { FakeMailbox } from './fake-mailbox.ts';
 import { FakeNotify } from './fake-notify.ts';
 import { FakePairing } from './fake-pairing.ts';
-import { FakeRecoveryWindow } from './fake-recovery-window.ts';
+import { FakeRecoveryWindow, type OfferFrame } from './fake-recovery-window.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
 export interface StoredChain<State> {
@@ -172,6 +173,20 @@ export class FakeCluster {
     for (const envelope of this.recovery?.linksToAppend('pool') ?? [])
       this.#assertOk(this.appendPool(envelope));
     this.recovery = undefined;
+  }
+
+  /** [GW-28] The refusal of an offer outside a grace period. */
+  lateOffer({ chain: name, ref, links }: OfferFrame): ErrorCode | undefined {
+    const held = (name === 'user' ? this.users : this.pools).get(toHex(ref[1]))?.links ?? [];
+    const lost = links.filter((link) => !held.some((it) => equalBytes(it.envelope, link.envelope)));
+    if (lost.length === 0 || this.level < 2) return 'CHAIN_LATE';
+    for (const { envelope } of lost) {
+      const peeked = name === 'user' ? peekUserStatement(envelope) : peekPoolStatement(envelope);
+      if (!peeked.ok || revokedBy(peeked.value.statement).length === 0) return 'CHAIN_UNKNOWN';
+      const done = name === 'user' ? this.appendUser(envelope) : this.appendPool(envelope);
+      if (!done.ok) return 'CHAIN_UNKNOWN';
+    }
+    return undefined;
   }
 
   #assertOk(done: Result<unknown>): void {

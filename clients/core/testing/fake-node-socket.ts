@@ -198,7 +198,8 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
       }
       case 'offer': {
         const { recovery: grace } = this.#cluster;
-        const refused = grace === undefined ? 'CHAIN_LATE' : grace.addOffer(frame);
+        const refused =
+          grace === undefined ? this.#cluster.lateOffer(frame) : grace.addOffer(frame);
         if (refused === undefined) return { type: 'ok' };
         return refused === 'LIMIT_RATE'
           ? refusal(refused, { retryAfterMs: 5_000 })

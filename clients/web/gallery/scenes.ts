@@ -313,6 +313,7 @@ export const scenes: Readonly<Record<string, ClientView>> = {
   borrowed: { ...signedIn, me: { ...me, temporaryUntilMs: NOW_MS + 60 * MINUTE_MS } },
   'shut-out': { ...home, server: { ...home.server, status: 'offline', isDeviceUnknown: true } },
   moved: { ...home, server: { ...home.server, movedTo: 'https://pool.example.net' } },
+  'servers-behind': { ...home, server: { ...home.server, isBehind: true } },
   suspended: { ...home, server: { ...home.server, status: 'offline', isSuspended: true } },
   admin: { ...home, server: { ...home.server, isAdmin: true } },
   'admin-trouble': { ...home, server: { ...home.server, isAdmin: true, level: 1 } },

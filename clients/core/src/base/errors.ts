@@ -39,6 +39,11 @@ export const ENGINE_ERRORS = {
     message: 'A part of Rockpool could not be loaded.',
     remedy: 'Check the network and try again. If it fails again, reload the page.',
   },
+  SERVERS_BEHIND: {
+    message: 'The servers have lost recent changes of an account or pool.',
+    remedy:
+      'Everything stays on this device. Tell whoever runs the servers: they can bring the changes back from it.',
+  },
   ACTION_INPUT: {
     message: 'The action was called with a value that it does not take.',
     remedy: 'Compare the arguments with its documentation.',

@@ -131,13 +131,18 @@ class ActionRunner {
   /** Publishes the view first, so that the caller of an action finds its effect there. */
   #finish(result: Result): Result {
     this.#engine.publishNow();
-    if (result.ok || result.error.code !== 'OFFLINE') return result;
+    if (result.ok || !BEHIND_CODES.includes(result.error.code)) return result;
+    const { isDeviceUnknown, isSuspended, isBehind } = this.#engine.session.view();
+    if (isBehind) return failed('SERVERS_BEHIND');
+    if (result.error.code !== 'OFFLINE') return result;
     // Servers that refuse this device answer no request, but they can be reached.
-    const { isDeviceUnknown, isSuspended } = this.#engine.session.view();
     if (isSuspended) return failed('AUTH_SUSPENDED');
     return isDeviceUnknown ? failed('AUTH_DEVICE_UNKNOWN') : result;
   }
 }
+
+/** How changes fail while the servers lack links of the chain, or the device itself. */
+const BEHIND_CODES = ['OFFLINE', 'CHAIN_CONFLICT', 'CHAIN_STALE', 'CHAIN_UNKNOWN'];
 
 /** The cast is safe, because the list of features has checked the types of the handlers. */
 function handlerOf(part: object, name: string): Call {

@@ -16,6 +16,7 @@ import type { Ask } from '../net/session/node-request.ts';
 import type { EngineContext } from './context.ts';
 import { addedDeviceNotices } from './device-notices.ts';
 import { MEMBERS_READ_MAX } from './limits.ts';
+import { LostLinks } from './lost-links.ts';
 import type { Retries, Tried } from './retries.ts';
 import { say } from './texts.ts';
 
@@ -29,6 +30,7 @@ const CHAINS_AT_ONCE = 8;
 const REFRESHES_REMEMBERED_MAX = 1_000;
 
 export class ChainFollower {
+  readonly lost: LostLinks;
   readonly #engine: EngineContext;
   readonly #retries: Retries;
   /** Number of links in the account's chain that need no notice any more: announced, or older than this run. */
@@ -43,6 +45,7 @@ export class ChainFollower {
   constructor(engine: EngineContext, retries: Retries) {
     this.#engine = engine;
     this.#retries = retries;
+    this.lost = new LostLinks(engine, retries);
   }
 
   /** Reads all chains after a socket was authenticated, because pushes may have been missed. */
@@ -60,6 +63,7 @@ export class ChainFollower {
     await Promise.all([...refs, ...others].map((ref) => this.#readPool(ref)));
     if (session.hello?.grace !== undefined)
       await this.#retries.run('restore', () => this.#restoreAll());
+    await this.lost.check();
     return undefined;
   }
 
@@ -124,6 +128,7 @@ export class ChainFollower {
         users.slice(at, at + CHAINS_AT_ONCE).map((user) => this.#refreshUser(user)),
       );
     }
+    await this.lost.check();
   }
 
   /** Nodes report only what happens while this device is online. Former members may have added devices before they left. */
@@ -159,7 +164,7 @@ export class ChainFollower {
   onChanged(changed: Changed): Promise<void> {
     const reading = this.#readChanged(changed).finally(() => this.#reading.delete(reading));
     this.#reading.add(reading);
-    return reading;
+    return reading.then(() => this.lost.onChanged(changed.ref));
   }
 
   async #readChanged({ chain, ref, link, evidence }: Changed): Promise<void> {

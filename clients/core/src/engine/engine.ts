@@ -126,6 +126,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
       device: () => this.#sessionDevice(),
       onOnline: () => this.#onOnline(),
       onDeviceUnknown: (ask) => this.#follower.restoreUnknownDevice(ask),
+      isForgotten: (ask) => this.#follower.lost.isForgotten(ask),
       onPush: (frame) => this.#onServerFrame(frame),
       onServerTime: () => {
         for (const room of this.rooms.values()) this.#background(room.onServerTime());

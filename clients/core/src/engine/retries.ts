@@ -41,7 +41,7 @@ export class Retries {
 
   /** Resolves after the first try. Replaces waiting work of the same name. */
   async run(name: string, work: () => Promise<Tried>, tries = 0): Promise<void> {
-    const { clock, random, isOnline, background } = this.#host;
+    const { random, isOnline } = this.#host;
     const generation = this.#generation;
     this.#cancel(name);
     const tried = tries === 0 || isOnline() ? await work() : 'offline';
@@ -52,7 +52,14 @@ export class Retries {
     const waitMs =
       Math.min(askedMs, RETRY_AFTER_MAX_MS) +
       backoffMs({ firstMs: RETRY_FIRST_MS, maxMs: RETRY_MAX_MS }, tries, random);
-    const again = () => background(this.run(name, work, tries + 1));
+    this.runLater(name, work, waitMs, tries + 1);
+  }
+
+  /** Replaces waiting work of the same name. */
+  runLater(name: string, work: () => Promise<Tried>, waitMs: number, tries = 0): void {
+    const { clock, background } = this.#host;
+    this.#cancel(name);
+    const again = () => background(this.run(name, work, tries));
     this.#waiting.set(name, clock.after(waitMs, again));
   }
 

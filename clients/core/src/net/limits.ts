@@ -25,6 +25,8 @@ export const RECONNECT_FIRST_MS = 120;
 export const RECONNECT_MAX_MS = 8_000;
 /** The longest pause while the servers do not know this device. Only a restored backup could change their answer. */
 export const UNKNOWN_DEVICE_RECONNECT_MAX_MS = 10 * 60_000;
+/** The same for a device that the servers have lost. Their operator may let it back in at any moment. */
+export const FORGOTTEN_DEVICE_RECONNECT_MAX_MS = 60_000;
 /** How long the view reports that a node is running again. */
 export const NODE_BACK_SHOWN_MS = 10_000;
 /** How long a node counts as stopped after its socket broke, whatever the other nodes report. */

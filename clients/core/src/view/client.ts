@@ -57,6 +57,8 @@ export interface ServerView {
   readonly isOtherCluster?: true;
   /** The servers do not accept this device any more: it was signed out elsewhere, or its account was deleted. */
   readonly isDeviceUnknown?: true;
+  /** The servers lack changes that this device has, perhaps the device itself. Their operator can bring them back from it. */
+  readonly isBehind?: true;
   /** Whoever runs the servers has suspended this account. Devices that are connected with each other stay so. */
   readonly isSuspended?: true;
   /** The node that this device last connected to lets it use `administer`. */

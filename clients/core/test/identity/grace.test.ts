@@ -1,6 +1,6 @@
 import { toHex } from '@rockpool/protocol';
 import t from 'tap';
-import { type TestClient, TestWorld, twoInAPool } from '../../testing/test-client.ts';
+import { type TestClient, twoInAPool } from '../../testing/test-client.ts';
 
 const DAY_MS = 24 * 3600 * 1000;
 
@@ -80,22 +80,6 @@ t.test('[CLI-13] busy servers get the links later', async (t) => {
   cluster.recovery!.refusals = 20;
   await world.time.until('it brought them back', () => (cluster.recovery?.offers.length ?? 0) > 0);
   t.equal(cluster.recovery!.refusals, 0);
-  await stopped(a);
-});
-
-t.test('outside a recovery window, no links are sent', async (t) => {
-  const world = new TestWorld();
-  const a = world.device().open(world.adminFragment);
-  await a.succeeds(a.rockpool.createAccount());
-  await a.succeeds(a.rockpool.createPool('Harbour'));
-  const [pool] = [...world.cluster.pools.values()];
-  await a.succeeds(a.rockpool.invite(a.pool.id));
-  world.cluster.restore(new Map([[toHex(pool!.ref[1]), 1]]), DAY_MS);
-  const { recovery: grace } = world.cluster;
-  world.cluster.recovery = undefined;
-  await a.until('it is online again', () => a.view.server.status === 'online');
-  await world.time.pass(1_000);
-  t.same(grace?.offers, []);
   await stopped(a);
 });
 

@@ -1,6 +1,6 @@
 // The requests that belong to no feature. The commands of all features use them to find pools, members and messages.
 
-import type { ClientView } from '@rockpool/client-core';
+import { CLIENT_ERRORS, type ClientView } from '@rockpool/client-core';
 import { MESSAGE_TEXT_BYTES_MAX, map, POOL_NAME_BYTES_MAX } from '@rockpool/protocol';
 import { AgentError } from '../platform/agent-errors.ts';
 import { chooseRecipient } from './choose.ts';
@@ -15,6 +15,7 @@ import { waitForView, waitForViewUpTo } from './wait-for-view.ts';
 
 /** The wait is short, because `rockpool open` must also work offline. */
 const SERVER_WAIT_MS = 2_000;
+const BEHIND = CLIENT_ERRORS.SERVERS_BEHIND;
 
 export interface AgentStatus {
   readonly server: 'connecting' | 'online' | 'offline';
@@ -58,12 +59,13 @@ async function agentStatus({
   ...context
 }: RequestContext): Promise<AgentStatus> {
   const isSettled = ({ server }: ClientView) =>
-    server.status !== 'connecting' || server.isDeviceUnknown;
+    server.status !== 'connecting' || server.isDeviceUnknown || server.isBehind;
   await waitForViewUpTo(SERVER_WAIT_MS, { rockpool, clock }, gone, isSettled);
   const { server, me, pools } = rockpool.view();
   if (server.isDeviceUnknown || me?.isRemoved) throw new AgentError('AGENT_REMOVED');
   const ofPools = context.warnings();
   const warnings = [
+    server.isBehind && `${BEHIND.message} ${BEHIND.remedy}`,
     me?.copyWarning,
     me?.cannotConnect,
     me?.signInWarning,

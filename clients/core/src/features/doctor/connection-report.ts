@@ -1,6 +1,7 @@
 // The result of a connection check: a summary and the findings behind it.
 
 import type { NetworkMeasurement, ServerMeasurement } from '../../base/network/measurement.ts';
+import { failed, failureText } from '../../base/result.ts';
 import { type Text, textIn, type Worded, worded } from '../../base/text/wording.ts';
 import { clockText } from '../../base/text/words.ts';
 import {
@@ -32,6 +33,7 @@ export interface ConnectionMeasurements extends Worded<'copyWarning'> {
   /** Another cluster answers at this address, which does not know this device. */
   readonly isOtherCluster?: boolean | undefined;
   readonly isSuspended?: boolean | undefined;
+  readonly isBehind?: boolean | undefined;
   readonly copyWarning?: string | undefined;
   /** Set if this device's clock is wrong. */
   readonly clockAheadMs?: number | undefined;
@@ -65,6 +67,7 @@ function troubleBeforeAll(measured: ConnectionMeasurements): Text | undefined {
     return say('summary.otherCluster');
   }
   if (measured.isSuspended) return say('summary.suspended');
+  if (measured.isBehind && !measured.serverOnline) return failureText(failed('SERVERS_BEHIND'));
   return measured.copyWarning === undefined ? undefined : textIn(measured, 'copyWarning');
 }
 

@@ -97,6 +97,15 @@ export class Chains {
     return this.#serverHeads.get(`${name}/${toHex(ref[1])}`);
   }
 
+  /** The chains of which the servers have shown fewer links than are stored here, or other ones. */
+  differingChains(): readonly { readonly name: ChainName; readonly ref: Ref }[] {
+    const of = (name: ChainName, chains: Iterable<{ readonly ref: Ref }>) =>
+      [...chains]
+        .filter(({ ref }) => this.serverHead(name, ref) !== undefined || this.isForked(name, ref))
+        .map(({ ref }) => ({ name, ref }));
+    return [...of('pool', this.#pools.values()), ...of('user', this.#users.values())];
+  }
+
   /** Whether the chain goes on with a link that this version does not know. */
   isNewer(name: ChainName, ref: Ref): boolean {
     return this.#newer.has(`${name}/${toHex(ref[1])}`);

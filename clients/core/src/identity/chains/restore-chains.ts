@@ -33,7 +33,7 @@ export interface RestorePorts {
   readonly isUnknownDevice?: boolean;
 }
 
-interface RestoredChain {
+export interface RestoredChain {
   readonly name: ChainName;
   readonly ref: Ref;
   /** A pool that lists the user as a member, so that the servers accept an account that they lost. */
@@ -185,4 +185,30 @@ export async function restoreChains(all: RestorePorts, user: Ref | undefined): P
       add(member.user, ref);
   }
   for (const place of people.values()) await restoreChain(ports, place);
+}
+
+/**
+ * [CLI-30] Outside a grace period, offers the servers the first links of a chain that they lack. They append those that revoke.
+ * Resolves to whether they say that they still lack some, which nodes of earlier releases never do.
+ */
+export async function showLostLinks(all: RestorePorts, target: RestoredChain): Promise<boolean> {
+  const ports = { ...all, ask: retryWhenLimited(all) };
+  const { name, ref } = target;
+  const chain = name === 'user' ? ports.chains.user(ref) : ports.chains.pool(ref);
+  if (chain === undefined) return false;
+  const head = ports.isUnknownDevice ? undefined : ports.chains.serverHead(name, ref);
+  // The servers have all links before `from`, and lack one of those that were offered at `lacking`.
+  let from = typeof head === 'object' && includesLink(chain, ...head) ? head[0] + 1 : 0;
+  let lacking = chain.links.length;
+  while (from < lacking) {
+    const middle = Math.floor((from + lacking - 1) / 2);
+    const { frame, next } = offerFrame(ports, target, chain, middle);
+    const answer = await ports.ask(frame);
+    if (answer === 'offline') break;
+    if (answer.ok) [from, lacking] = [next, chain.links.length];
+    else if (answer.code === 'CHAIN_LATE') from = next;
+    else if (answer.code === 'CHAIN_UNKNOWN') lacking = middle;
+    else break;
+  }
+  return lacking < chain.links.length;
 }

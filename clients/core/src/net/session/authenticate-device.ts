@@ -45,9 +45,14 @@ export async function authenticateDevice(
   const answer = await connection.request(request, AUTH_TIMEOUT_MS);
   if (restoreLinks === undefined || answer === 'closed' || !isLostByServers(answer, hello))
     return answer;
-  await restoreLinks(async (asked) => {
+  await restoreLinks(askOver(connection));
+  return connection.request(request, AUTH_TIMEOUT_MS);
+}
+
+/** Asks over a socket that need not be authenticated, and over no other. */
+export function askOver(connection: NodeConnection): Ask {
+  return async (asked) => {
     const response = await connection.request(asked);
     return response === 'closed' ? 'offline' : response;
-  });
-  return connection.request(request, AUTH_TIMEOUT_MS);
+  };
 }

@@ -3,6 +3,11 @@
 import type { Refusal, ServerHello } from '@rockpool/protocol';
 import { failed } from '../../base/result.ts';
 import { type Text, textIn } from '../../base/text/wording.ts';
+import {
+  FORGOTTEN_DEVICE_RECONNECT_MAX_MS,
+  RECONNECT_MAX_MS,
+  UNKNOWN_DEVICE_RECONNECT_MAX_MS,
+} from '../limits.ts';
 import { say } from '../texts.ts';
 import type { RequestOutcome } from './node-connection.ts';
 
@@ -10,8 +15,14 @@ import type { RequestOutcome } from './node-connection.ts';
 export const REFUSED_VIEWS = {
   cluster: { isOtherCluster: true },
   device: { isDeviceUnknown: true },
+  forgotten: { isBehind: true },
   suspended: { isSuspended: true },
 } as const;
+
+export function reconnectMaxMs(refused: keyof typeof REFUSED_VIEWS | undefined): number {
+  if (refused === 'forgotten') return FORGOTTEN_DEVICE_RECONNECT_MAX_MS;
+  return refused === 'device' ? UNKNOWN_DEVICE_RECONNECT_MAX_MS : RECONNECT_MAX_MS;
+}
 
 /** Undefined if the next try may succeed. */
 export function refusedAs(

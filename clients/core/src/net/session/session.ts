@@ -18,13 +18,11 @@ import {
   NODE_BACK_SHOWN_MS,
   NODE_SUSPECT_MS,
   RECONNECT_FIRST_MS,
-  RECONNECT_MAX_MS,
   REQUEST_TIMEOUT_MS,
   REQUEST_TRIES_MAX,
-  UNKNOWN_DEVICE_RECONNECT_MAX_MS,
 } from '../limits.ts';
 import { say } from '../texts.ts';
-import { authenticateDevice, type SessionDevice } from './authenticate-device.ts';
+import { askOver, authenticateDevice, type SessionDevice } from './authenticate-device.ts';
 import { helloView } from './hello-view.ts';
 import { nextPath, nextTry, otherNodes } from './next-try.ts';
 import { isCrash, NodeConnection } from './node-connection.ts';
@@ -37,7 +35,7 @@ import {
   type NodeStatuses,
   nodeViews,
 } from './node-status.ts';
-import { REFUSED_VIEWS, refusalMessage, refusedAs } from './refusals.ts';
+import { REFUSED_VIEWS, reconnectMaxMs, refusalMessage, refusedAs } from './refusals.ts';
 import { ServerClock } from './server-clock.ts';
 
 export interface SessionHost {
@@ -46,6 +44,8 @@ export interface SessionHost {
   onOnline(): void;
   /** The servers were restored from an older state without this device. Send them the stored links with `ask`. */
   onDeviceUnknown(ask: Ask): Promise<void>;
+  /** Whether the servers refuse this device because they have lost it. Undefined if they did not say. */
+  isForgotten(ask: Ask): Promise<boolean | undefined>;
   onPush(frame: ServerFrame): void;
   /** This device's clock was compared with the servers' for the first time, or after it was set. */
   onServerTime(): void;
@@ -69,6 +69,7 @@ export class Session {
   #connection: NodeConnection | undefined;
   #isAuthenticated = false;
   #isAdmin = false;
+  #isBehind = false;
   #nodes: NodeStatuses = [];
   #lastNodeList: readonly NodeState[] = [];
   /** Node whose socket broke. Reported as stopped once another node responds: our network may be the cause. */
@@ -111,6 +112,7 @@ export class Session {
       ...(mayLackMajority(this.#nodes) && { mayLackMajority: true as const }),
       ...helloView(this.#lastHello, this.nowMs()),
       ...(aheadMs === 0 ? {} : { clockAheadMs: aheadMs }),
+      ...(this.#isBehind && this.#isAuthenticated && { isBehind: true as const }),
       ...(this.#refused === undefined ? {} : REFUSED_VIEWS[this.#refused]),
       ...(this.#isAdmin && !this.#refused && { isAdmin: true as const }),
     };
@@ -118,6 +120,13 @@ export class Session {
       return { ...base, status: this.#attempt >= SILENT_ATTEMPTS_MAX ? 'offline' : 'connecting' };
     }
     return { ...base, status: 'online', node: hello.name };
+  }
+
+  /** Whether the servers lack links that this device has. */
+  setBehind(isBehind: boolean): void {
+    if (isBehind === this.#isBehind) return;
+    this.#isBehind = isBehind;
+    this.#host.onChange();
   }
 
   get hello(): ServerHello | undefined {
@@ -283,7 +292,7 @@ export class Session {
     });
     if (connection !== this.#connection || connection.ended) return false;
     if (answer === 'closed' || !answer.ok) {
-      if (answer !== 'closed' && notifies) this.#onRefused(answer, hello);
+      if (answer !== 'closed' && notifies) await this.#onRefused(connection, answer, hello);
       connection.close();
       return false;
     }
@@ -338,8 +347,7 @@ export class Session {
     this.#attempt++;
     if (this.#attempt === SILENT_ATTEMPTS_MAX + 1 && !this.#refused)
       this.#notifyTrouble(say('serversUnreachable'));
-    const maxMs = this.#refused === 'device' ? UNKNOWN_DEVICE_RECONNECT_MAX_MS : RECONNECT_MAX_MS;
-    const range = { firstMs: RECONNECT_FIRST_MS, maxMs };
+    const range = { firstMs: RECONNECT_FIRST_MS, maxMs: reconnectMaxMs(this.#refused) };
     const wait = backoffMs(range, this.#attempt - 1, this.#platform.random);
     this.#cancelRetry();
     this.#cancelRetry = this.#platform.clock.after(wait, () =>
@@ -386,13 +394,18 @@ export class Session {
     for (const waiter of [...this.#waiters]) if (waiter.need === need) waiter.settle(ready);
   }
 
-  #onRefused(refusal: Refusal, hello: ServerHello): void {
+  async #onRefused(connection: NodeConnection, refusal: Refusal, hello: ServerHello) {
     const refused = refusedAs(refusal, hello);
-    if (refused === undefined) this.#notifyTrouble(refusalMessage(refusal, hello));
-    else {
-      this.#refused = refused;
-      this.#settleWaiters('auth');
+    if (refused === undefined) {
+      if (this.#refused === 'forgotten') this.#refused = undefined;
+      return this.#notifyTrouble(refusalMessage(refusal, hello));
     }
+    // A device that counts as signed out is offered to delete its data, so in doubt the next attempt decides.
+    const mayBeLost = refused === 'device' && this.#refused !== 'device';
+    const isForgotten = mayBeLost && (await this.#host.isForgotten(askOver(connection)));
+    if (isForgotten === undefined || this.#isAuthenticated) return;
+    this.#refused = isForgotten ? 'forgotten' : refused;
+    this.#settleWaiters('auth');
   }
 
   /** Shows a lasting problem once, until the next success. */

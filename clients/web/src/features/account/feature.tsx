@@ -117,6 +117,7 @@ function AccountBars() {
         />
       )}
       {server.isOtherCluster && startAnew('otherCluster')}
+      {server.isBehind && <Bar text={t('behind')} />}
       {server.isSuspended && me !== undefined && (
         <Bar text={rich(t, 'suspended', { accountId: me.accountId })} />
       )}

@@ -34,6 +34,7 @@ function troubleOf(server: ServerView) {
   const bad = (text: string) => ({ tone: 'bad', text });
   if (server.isOtherCluster) return bad(t('otherCluster'));
   if (server.isDeviceUnknown) return bad(t('signedOut'));
+  if (server.isBehind) return bad(t('behind'));
   if (server.isSuspended) return bad(t('suspended'));
   if (server.status === 'offline') return bad(offlineInWords() ?? t('offline'));
   if (server.clockAheadMs !== undefined) return bad(translated(clockText(server.clockAheadMs)));

@@ -36,7 +36,7 @@ export function InviteDialog(props: {
   readonly onClose: () => void;
 }) {
   const { rockpool } = useServices();
-  const { status, isDeviceUnknown, isSuspended } = useView().server;
+  const { status, isDeviceUnknown, isSuspended, isBehind } = useView().server;
   const isOnline = status === 'online';
   const { busy, error, run } = useAction();
   const history = props.pool.rules?.history ?? 'all';
@@ -75,7 +75,7 @@ export function InviteDialog(props: {
         <p role="status">
           {isOnline || asked.current
             ? t('making')
-            : isDeviceUnknown || isSuspended
+            : isDeviceUnknown || isSuspended || isBehind
               ? t('refused')
               : t('offline')}
         </p>

@@ -1,0 +1,145 @@
+// The servers lose links, and open no grace period: their data was put back from a copy.
+
+import { toHex } from '@rockpool/protocol';
+import t from 'tap';
+import { FakeRecoveryWindow } from '../../testing/fake-recovery-window.ts';
+import { type TestClient, TestWorld, twoInAPool } from '../../testing/test-client.ts';
+import { withAccount } from '../../testing/two-devices.ts';
+
+const HOUR_MS = 3_600_000;
+
+/** Returns the function that puts back the chains as they are now. */
+function copyOf({ cluster }: TestWorld): () => void {
+  const chains = () => [...cluster.users, ...cluster.pools];
+  const copy = new Map(chains().map(([id, { links }]) => [id, links.length]));
+  return () => {
+    cluster.restore(new Map(chains().map(([id]) => [id, copy.get(id) ?? 0])), 0);
+    cluster.recovery = undefined;
+  };
+}
+
+function beginGrace({ cluster, time }: TestWorld): void {
+  cluster.stopAll();
+  const chains = { user: cluster.users, pool: cluster.pools };
+  cluster.recovery = new FakeRecoveryWindow(time.nowMs() + HOUR_MS, chains);
+  cluster.startAll();
+}
+
+const offersOf = ({ cluster }: TestWorld) => {
+  const offers: unknown[] = [];
+  cluster.refuses = (frame) => void (frame.type === 'offer' && offers.push(frame));
+  return offers;
+};
+
+async function stopped(...clients: readonly TestClient[]): Promise<void> {
+  for (const client of clients) await client.stop();
+}
+
+t.test('[CLI-30] a device gives the servers a removal that they have lost', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  const putBack = copyOf(world);
+  const ben = b.engine.account()!.user;
+  await a.succeeds(a.rockpool.endMembership(a.pool.id, toHex(ben[1])));
+  await stopped(b);
+  putBack();
+  t.equal(world.cluster.poolsOf(ben).length, 1);
+  await world.time.until('he is out again', () => world.cluster.poolsOf(ben).length === 0);
+  await a.succeeds(a.rockpool.invite(a.pool.id));
+  t.equal(a.view.server.isBehind, undefined);
+  await stopped(a);
+});
+
+t.test('[CLI-30] a device gives the servers the lost end of another member’s phone', async (t) => {
+  const { world, placeA, a, b } = await twoInAPool();
+  const phone = world.device(placeA.authenticator).open();
+  await phone.succeeds(phone.rockpool.signIn());
+  await world.time.until('all are connected', () => b.connectedDevices === 2);
+  const putBack = copyOf(world);
+  await a.succeeds(a.rockpool.shutOutDevice(phone.view.me!.deviceId));
+  await phone.until('it is refused', () => phone.view.server.isDeviceUnknown === true);
+  await world.time.pass(60_000);
+  await stopped(a, phone);
+  const { links } = world.cluster.users.get(a.view.me!.userId)!;
+  const { length } = links;
+  putBack();
+  t.equal(links.length, length - 1);
+  await world.time.until('the phone has ended again', () => links.length === length);
+  await stopped(b);
+});
+
+t.test('[CLI-31] devices that are ahead say so, keep everything, and get back in', async (t) => {
+  const world = new TestWorld();
+  const a = world.device().open(world.adminFragment);
+  await a.succeeds(a.rockpool.createAccount());
+  await a.succeeds(a.rockpool.createPool('Harbour'));
+  const putBack = copyOf(world);
+  const b = world.device().open(await a.inviteFragment());
+  await b.succeeds(b.rockpool.createAccount());
+  await a.sendText('welcome');
+  await b.until('it came', () => b.texts.includes('welcome'));
+  let wasSignedOut = false;
+  b.rockpool.subscribe(() => {
+    wasSignedOut ||= b.view.server.isDeviceUnknown === true;
+  });
+  let busy = 3;
+  world.cluster.refuses = ({ type }) =>
+    type === 'offer' && busy-- > 0 ? { code: 'CLUSTER_UNAVAILABLE' } : undefined;
+  putBack();
+  await world.time.until('both say so', () => [a, b].every(({ view }) => view.server.isBehind));
+  t.equal(await a.failureOf(a.rockpool.invite(a.pool.id)), 'SERVERS_BEHIND');
+  t.equal(await b.failureOf(b.rockpool.createPool('Mine')), 'SERVERS_BEHIND');
+  await world.time.pass(HOUR_MS);
+  const offers = offersOf(world);
+  await world.time.pass(HOUR_MS);
+  t.ok(offers.length > 0 && offers.length < 200, `${offers.length} offers in an hour`);
+  t.same([a.pool.members.length, b.pool.members.length, b.texts], [2, 2, ['welcome']]);
+
+  beginGrace(world);
+  await world.time.until('both speak of the grace period instead', () =>
+    [a, b].every(({ view: { server } }) => server.graceEndsMs !== undefined && !server.isBehind),
+  );
+  world.cluster.endGrace();
+  await b.until('it is in again', () => b.view.server.status === 'online');
+  await a.succeeds(a.rockpool.invite(a.pool.id));
+  t.equal(wasSignedOut, false);
+  await stopped(a, b);
+});
+
+t.test(
+  '[CLI-31] a lost device of an account that the servers know is not signed out',
+  async (t) => {
+    const world = new TestWorld();
+    const place = world.device();
+    const a = place.open(world.adminFragment);
+    await a.succeeds(a.rockpool.createAccount());
+    const putBack = copyOf(world);
+    const phone = world.device(place.authenticator).open();
+    await phone.succeeds(phone.rockpool.signIn());
+    await stopped(a);
+    putBack();
+    await phone.until('it says so', () => phone.view.server.isBehind === true);
+    t.equal(phone.view.server.isDeviceUnknown, undefined);
+    await stopped(phone);
+  },
+);
+
+t.test('[CLI-30] nodes of an earlier release are seen to be behind too', async (t) => {
+  const world = new TestWorld();
+  const { a, n } = await withAccount(world);
+  const putBack = copyOf(world);
+  await a.succeeds(a.rockpool.invite(a.pool.id));
+  world.cluster.refuses = ({ type }) => (type === 'offer' ? { code: 'CHAIN_LATE' } : undefined);
+  putBack();
+  await a.until('it says so', () => a.view.server.isBehind === true);
+  t.equal(await a.failureOf(a.rockpool.invite(a.pool.id)), 'SERVERS_BEHIND');
+  await stopped(a, n);
+});
+
+t.test('servers that have lost nothing are offered nothing', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  const offers = offersOf(world);
+  copyOf(world)();
+  await world.time.pass(HOUR_MS);
+  t.same([offers, a.view.server.status], [[], 'online']);
+  await stopped(a, b);
+});
