@@ -33,6 +33,7 @@ tests:
       - { series: 'rockpool_clock_off{instance="node-1"}', values: "0x9 _x4 1x3 0x95" }
       - { series: 'rockpool_peer_behind{instance="node-1",peer="2"}', values: "0x110" }
       - { series: 'rockpool_full_disks{instance="node-1"}', values: "0x110" }
+      - { series: 'rockpool_lost_chains{instance="node-1"}', values: "0x110" }
       - { series: 'rockpool_disk_free_bytes{instance="node-1"}', values: "5e9x110" }
       - { series: 'rockpool_disk_free_min_bytes{instance="node-1"}', values: "256e6x110" }
       - { series: 'rockpool_branched_chains{instance="node-1",state="undecided"}', values: "0x110" }
@@ -99,6 +100,7 @@ tests:
       - { series: 'rockpool_peer_behind{instance="node-1",peer="2"}', values: "1x300" }
       - { series: 'rockpool_peer_behind{instance="node-3",peer="2"}', values: "1x300" }
       - { series: 'rockpool_full_disks{instance="node-1"}', values: "1x300" }
+      - { series: 'rockpool_lost_chains{instance="node-1"}', values: "2x300" }
       - { series: 'rockpool_disk_free_bytes{instance="node-1"}', values: "104857600x300" }
       - { series: 'rockpool_disk_free_bytes{instance="node-2"}', values: "536870912x300" }
       - { series: 'rockpool_disk_free_min_bytes{instance="node-1"}', values: "256e6x300" }
@@ -129,6 +131,7 @@ tests:
         eval_time: 25h
         exp_samples:
           - { value: 1, labels: '{alertname="RockpoolBackupOld"}' }
+          - { value: 1, labels: '{alertname="RockpoolChangesLost"}' }
           - { value: 1, labels: '{alertname="RockpoolClockOff"}' }
           - { value: 1, labels: '{alertname="RockpoolCommitsSlow"}' }
           - { value: 1, labels: '{alertname="RockpoolConnectionsRefused"}' }

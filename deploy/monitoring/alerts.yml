@@ -44,6 +44,14 @@ groups:
           summary: Node {{ $labels.peer }} lost data that it had confirmed, and is not counted any more
           next_step: Replace the node and its disk (docs/operating/operations.md, "A disk died").
 
+      - alert: RockpoolChangesLost
+        expr: max(rockpool_lost_chains) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Devices have shown changes of {{ $value }} accounts or pools that the cluster has lost"
+          next_step: Run what `rockpool status` says (docs/operating/backup.md, "Gone back in time").
+
       - alert: RockpoolDiskFull
         expr: max(rockpool_full_disks) > 0
         for: 1m

@@ -21,8 +21,10 @@ import { completeConfig, type GivenConfig } from './complete-config.ts';
 import { type Config, pageOrigins } from './config.ts';
 import type { NodeStatus } from './control/control-messages.ts';
 import { startControl } from './control/start-control.ts';
+import { decodeEvent } from './directory/events.ts';
 import { graceStatus } from './directory/grace-queries.ts';
 import { directoryModule } from './directory-machine.ts';
+import { LostChanges } from './health/lost-changes.ts';
 import { networkView } from './health/network-view.ts';
 import { ServiceWatch } from './health/service-watch.ts';
 import { askStunCounters } from './health/stun-counters.ts';
@@ -47,6 +49,7 @@ import { keepServedHost } from './passkey-hosts.ts';
 import { notifyRoute } from './push/notify-route.ts';
 import { PushSecret } from './push/push-secret.ts';
 import { createSignaling, type Signaling } from './signaling/create-signaling.ts';
+import { announceGrace } from './ws/announce-grace.ts';
 import { Gateway } from './ws/gateway.ts';
 import { createRoute } from './ws/router.ts';
 import { websocketRoute } from './ws/websocket-route.ts';
@@ -94,6 +97,7 @@ interface Parts {
   readonly pushSecret: PushSecret;
   readonly tickets: TicketIssuer;
   readonly watch: ServiceWatch;
+  readonly lost: LostChanges;
 }
 
 /** Starts the node of a data directory. Rejects with NodeError, StunError or a listen error. */
@@ -118,6 +122,13 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   });
   cluster.nodes.onPeerChange(({ connected }) => {
     if (connected && connectedPeers(cluster).length === 1) parts.gateway.checkSockets();
+  });
+  const announce = announceGrace(cluster, parts.clock.nowMs, () => parts.gateway.sendToFrontDoor());
+  cluster.onEvent(({ event }) => {
+    const decoded = decodeEvent(event);
+    if (!decoded.ok || decoded.value.event !== 'graceChanged') return;
+    parts.lost.clear();
+    announce().catch((err) => app.log.warn({ err }, 'the grace period could not be announced'));
   });
   const closers: Closer[] = [
     () => cluster.stop(),
@@ -168,7 +179,16 @@ function compose(
   const commands = { cluster, view, party, realm: ids.realm, verify, nowMs, committed };
   const administration = new Administration(commands, app.log);
   const report = administration.reports.receive;
-  const signaling = createSignaling({ cluster, view, metrics, log: app.log, nowMs, report });
+  const lost = new LostChanges(cluster, app.log);
+  const signaling = createSignaling({
+    cluster,
+    view,
+    metrics,
+    log: app.log,
+    nowMs,
+    report,
+    lost: (message) => lost.receive(message),
+  });
   const { hub, pairings } = signaling;
   const limits = new RateLimits(options.allowances);
   const pushSecret = new PushSecret(cluster, config.dataDir, (err) => {
@@ -179,7 +199,7 @@ function compose(
     hub,
     pairings,
     route: createRoute(
-      { commands, hub, pairings, administration, tickets, nodeId: ids.node, relays },
+      { commands, hub, pairings, administration, lost, tickets, nodeId: ids.node, relays },
       limits,
     ),
     log: app.log,
@@ -209,7 +229,7 @@ function compose(
       };
     },
   });
-  const forClients = { signaling, gateway, limits, administration, clock, addresses };
+  const forClients = { signaling, gateway, limits, administration, clock, addresses, lost };
   return { settings, app, cluster, metrics, view, commands, pushSecret, tickets, ...forClients };
 }
 
@@ -245,6 +265,7 @@ async function startServices(
     stun: async () => stun?.metrics() ?? askStunCounters(env),
     services: () => parts.watch.services,
     grace: () => graceStatus(cluster, Date.now()),
+    lostChains: () => parts.lost.status()?.chains ?? 0,
     backup: backups.state,
   });
   const listener = await startMetrics(config, metrics);
@@ -283,6 +304,7 @@ async function nodeStatus(
 ): Promise<NodeStatus> {
   const { cluster, view, gateway, settings, watch } = parts;
   const grace = await graceStatus(cluster, Date.now());
+  const lost = parts.lost.status();
   const [unclaimed, ready] = [await view.unclaimed(), await cluster.ready()];
   const status = await cluster.status();
   const [backup, backupKey] = [backups.state(status), key.current];
@@ -294,6 +316,7 @@ async function nodeStatus(
     sockets: gateway.counts(),
     cluster: status,
     ...(grace === undefined ? {} : { grace }),
+    ...(lost === undefined ? {} : { lost }),
     ...(backup === undefined ? {} : { backup }),
     ...(backupKey === undefined ? {} : { backupKey, isBackupKeyLearned: key.isLearned }),
     stunUrls: settings.config.stunUrls,

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { command, type Environment, UsageError } from '@rockpool/cli';
 import { askFacts, askPeers, ControlError } from '../control/control-client.ts';
 import { type Finding, findingsText } from '../findings/finding.ts';
-import { undecided } from '../findings/next-step.ts';
+import { lostChanges, undecided } from '../findings/next-step.ts';
 import { nodeFindings, relayFindings } from '../findings/node-findings.ts';
 import { serviceFindings } from '../findings/service-findings.ts';
 import { readHostName } from '../host-name.ts';
@@ -67,11 +67,11 @@ async function checkNode(dataDir: string): Promise<readonly Finding[]> {
     publicOrigin: origin,
     status: { stunUrls = [] },
   } = facts;
-  const grace = undecided(facts.status);
+  const steps = [lostChanges(facts.status), undecided(facts.status)];
   const isIsolated = CONTAINER_FILES.some((path) => existsSync(path));
   return [
     ...nodeFindings(facts, Date.now()),
-    ...(grace === undefined ? [] : [{ ...grace, check: 'node', tone: 'bad' } as const]),
+    ...steps.flatMap((step) => (step ? [{ ...step, check: 'node', tone: 'bad' } as const] : [])),
     ...relayFindings(facts, peers),
     ...serviceFindings(facts.status),
     ...(await publicFindings({ origin, stunUrls }, { isIsolated })),

@@ -3,6 +3,7 @@
 import { UsageError } from '@rockpool/cli';
 import { GRACE_MAX_MS } from '@rockpool/protocol';
 import type { GraceStatus } from '../directory/grace-queries.ts';
+import type { LostStatus } from '../health/lost-changes.ts';
 import { chainsOf, durationOf } from '../phrases.ts';
 
 const HOUR_MS = 3_600_000;
@@ -14,9 +15,9 @@ export const GRACE_OPTION = {
   help: `how long devices may bring back changes that the cluster lacks; in this time new changes are refused. 0 to ${HOURS_MAX} [${GRACE_HOURS}]; 0 only if nothing is missing`,
 } as const;
 
-export function readGrace(text = GRACE_HOURS): number {
+export function readGrace(text = GRACE_HOURS, flag = '--grace'): number {
   const hours = /^\d{1,3}(\.\d{1,3})?$/.test(text) ? Number(text) : Number.NaN;
-  if (!(hours <= HOURS_MAX)) throw new UsageError(`--grace takes hours, from 0 to ${HOURS_MAX}`);
+  if (!(hours <= HOURS_MAX)) throw new UsageError(`${flag} takes hours, from 0 to ${HOURS_MAX}`);
   return Math.round(hours * HOUR_MS);
 }
 
@@ -26,6 +27,10 @@ export function graceMessage(graceMs: number): string {
     `For ${graceMs / HOUR_MS} h after its first start, the cluster refuses new changes and collects lost changes from devices.`,
     'Messages and files are not affected. rockpool status shows the time left; rockpool grace --end ends the period early.',
   ].join('\n');
+}
+
+export function lostLine({ chains, sinceMs }: LostStatus): string {
+  return `the cluster has lost changes of ${chainsOf(chains)}, the oldest from ${new Date(sinceMs).toISOString()}`;
 }
 
 /** The state of the period, for `rockpool status` and `rockpool grace`. */

@@ -8,7 +8,7 @@ import { nextSteps } from '../findings/next-step.ts';
 import { serviceFindings } from '../findings/service-findings.ts';
 import type { StunStatus } from '../observability/stun-status.ts';
 import { durationOf, groupsOf } from '../phrases.ts';
-import { graceLines } from './grace-period.ts';
+import { graceLines, lostLine } from './grace-period.ts';
 import { byName, levelText, peerLevelText } from './level-text.ts';
 import { whyNoLeader } from './why-no-leader.ts';
 
@@ -68,6 +68,7 @@ export function statusText(view: StatusView): string {
   if (backup !== undefined) lines.push(...backupLines(backup, nowMs));
   lines.push(...serviceFindings(status).map(({ words }) => words));
   if (grace !== undefined) lines.push(...graceLines(grace, nowMs));
+  if (status.lost !== undefined) lines.push(lostLine(status.lost));
   if (isClockOff) lines.push('clock of this node differs from the others by seconds: check NTP');
   lines.push(
     ...full.map((name) => {

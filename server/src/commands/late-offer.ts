@@ -1,5 +1,6 @@
 // Judges links that a client offers outside a grace period. The cluster lacks them if its data directories were put back from a copy.
-// But anybody can sign a link and call it lost, so the node appends only what revokes and could be submitted now.
+// But anybody can sign a link and call it lost, so the node appends only what revokes and could be submitted now. The rest is
+// the operator's decision.
 
 import {
   accept,
@@ -19,6 +20,7 @@ import {
 import type { GraceRow } from '../directory/grace.ts';
 import type { ChainName } from '../directory/queries.ts';
 import { validatePoolBranch, validateUserBranch } from '../directory/validate-branch.ts';
+import type { LostLink } from '../health/lost-changes.ts';
 import { appendLink } from './append-link.ts';
 import { withCluster } from './cluster-refusal.ts';
 import type { CommandContext } from './command-context.ts';
@@ -33,8 +35,12 @@ const NOTHING_NEW = refuse('CHAIN_LATE', 'lost links are no longer collected');
 /** The same for a link that is valid and for one that is not, so that the answer tells a stranger nothing about the chain. */
 const LACKING = refuse('CHAIN_UNKNOWN', 'the cluster lacks these links');
 
-/** [GW-28] Succeeds if the cluster lacked some of the links, and has appended them all. */
-export function lateOffer(context: CommandContext, frame: OfferFrame): Promise<Result<unknown>> {
+/** [GW-28] Succeeds if the cluster lacked some of the links, and has appended them all. `report` tells the operator of a valid one. */
+export function lateOffer(
+  context: CommandContext,
+  frame: OfferFrame,
+  report: (link: LostLink) => void,
+): Promise<Result<unknown>> {
   return withCluster(async () => {
     const offered: Offered[] = [];
     for (const link of frame.links) {
@@ -48,9 +54,12 @@ export function lateOffer(context: CommandContext, frame: OfferFrame): Promise<R
     if ((await context.view.branches(frame.ref)) !== undefined)
       return refuse('CHAIN_GRACE', 'a branch of the chain has not been chosen yet');
     const lost = await unknownAmong(context, frame, offered);
-    for (const first of lost) {
+    for (const [at, first] of lost.entries()) {
       if (!(await isGenuine(context, frame, first))) return LACKING;
-      if (!(await appendIfRevoking(context, frame, first))) return LACKING;
+      const isAppended = await appendIfRevoking(context, frame, first);
+      const needsRestore = !isAppended && !(await canBeCollected(context, frame, lost.slice(at)));
+      report({ sinceMs: Math.min(first.link.time, context.nowMs()), needsRestore });
+      if (!isAppended) return LACKING;
     }
     return lost.length === 0 ? NOTHING_NEW : accept(undefined);
   });
@@ -92,6 +101,20 @@ async function isGenuine(
 ): Promise<boolean> {
   const checked = await validate(context, frame, [first], 0);
   return checked.ok && context.verify(checked.value.checks);
+}
+
+/** Whether a grace period that begins now would accept the links. It judges none by an earlier time than its own opening. */
+async function canBeCollected(
+  context: CommandContext,
+  frame: OfferFrame,
+  lost: readonly Offered[],
+): Promise<boolean> {
+  const [first] = lost;
+  if (first === undefined) return true;
+  const rival = await hashAt(context, frame, first.opened.seq);
+  // Another device may have brought the same removal meanwhile.
+  if (rival !== undefined) return equalBytes(rival, first.opened.hash);
+  return (await validate(context, frame, lost, context.nowMs())).ok;
 }
 
 /**

@@ -99,6 +99,16 @@ export async function askReload(dataDir: string, env?: Environment): Promise<Rel
   return (await ask(dataDir, { op: 'reload', environment })) as Reloaded;
 }
 
+/** Opens a grace period in a running cluster. Rejects with ControlError. */
+export async function askGraceBegin(dataDir: string, lengthMs: number): Promise<void> {
+  await ask(dataDir, { op: 'begin-grace', lengthMs: String(lengthMs) });
+}
+
+/** Ends the report of the lost changes that devices have shown so far. Rejects with ControlError. */
+export async function askDismissLost(dataDir: string): Promise<void> {
+  await ask(dataDir, { op: 'dismiss-lost' });
+}
+
 /** Ends the grace period: no more lost links are collected, and branches are chosen. Rejects with ControlError. */
 export async function askGraceEnd(dataDir: string): Promise<GraceEndAnswer> {
   return (await ask(dataDir, { op: 'end-grace' })) as GraceEndAnswer;

@@ -4,6 +4,7 @@ import type { ClusterStatus } from '@rockpool/cluster';
 import type { Overview } from '@rockpool/protocol';
 import type { BackupState } from '../backup/daily-backups.ts';
 import type { GraceStatus } from '../directory/grace-queries.ts';
+import type { LostStatus } from '../health/lost-changes.ts';
 import type { ServiceHealth } from '../observability/service-health.ts';
 import type { StunStatus } from '../observability/stun-status.ts';
 
@@ -16,6 +17,8 @@ export type AccountChange = 'suspend' | 'resume' | 'promote' | 'demote';
 export type ControlRequest =
   | { readonly op: 'status' | 'facts' | 'peers' | 'invite-first-admin' | 'backup' }
   | { readonly op: 'end-grace' | 'branches' }
+  | { readonly op: 'dismiss-lost' }
+  | { readonly op: 'begin-grace'; readonly lengthMs: string }
   | { readonly op: 'finish-upgrade' | 'hold-upgrade' }
   | { readonly op: 'accounts' | 'account-settings' }
   /** The account's id. */
@@ -59,7 +62,9 @@ const FIELDS = {
   peers: [],
   'invite-first-admin': [],
   backup: [],
+  'begin-grace': ['lengthMs'],
   'end-grace': [],
+  'dismiss-lost': [],
   branches: [],
   'finish-upgrade': [],
   'hold-upgrade': [],
@@ -91,6 +96,8 @@ export interface NodeStatus {
   readonly cluster: ClusterStatus;
   /** Only after a restore or recovery, until the grace period is over and all branches are chosen. */
   readonly grace?: GraceStatus;
+  /** Only if devices have shown changes that the cluster has lost, since the last grace period or start. */
+  readonly lost?: LostStatus;
   /** Missing if this node makes no daily backups. */
   readonly backup?: BackupState;
   /** The public key that encrypts backups; missing if they are not encrypted. */

@@ -1,8 +1,9 @@
-// Handles the operator's requests about the grace period: to end it early, to list the chains for which no rule can choose a branch,
+// Handles the operator's requests about the grace period: to begin it, to end it early, to list the chains for which no rule can choose a branch,
 // and to choose one.
 
+import { randomBytes } from 'node:crypto';
 import { type Cluster, ClusterError } from '@rockpool/cluster';
-import { accountId, type Bytes, fromHex, toHex } from '@rockpool/protocol';
+import { accountId, type Bytes, fromHex, GRACE_MAX_MS, toHex } from '@rockpool/protocol';
 import { slotsOfGroups } from '../background/background-cluster.ts';
 import { encodeSettleChain } from '../background/create-grace-keeper.ts';
 import type { BranchesRow } from '../directory/branch-rows.ts';
@@ -23,7 +24,10 @@ import type {
   UndecidedChain,
 } from './control-messages.ts';
 
-type GraceRequest = Extract<ControlRequest, { op: 'end-grace' | 'branches' | 'take-branch' }>;
+type GraceRequest = Extract<
+  ControlRequest,
+  { op: 'begin-grace' | 'end-grace' | 'branches' | 'take-branch' }
+>;
 
 /** Chains in one answer, and branches of each. */
 const CHAINS_LISTED_MAX = 32;
@@ -35,6 +39,8 @@ export async function handleGraceRequest(
 ): Promise<ControlAnswer> {
   try {
     switch (request.op) {
+      case 'begin-grace':
+        return await beginGrace(cluster, Number(request.lengthMs));
       case 'end-grace':
         return await endGrace(cluster);
       case 'branches':
@@ -46,6 +52,25 @@ export async function handleGraceRequest(
     if (!(error instanceof ClusterError)) throw error;
     return { ok: false, code: error.code, detail: error.message };
   }
+}
+
+/** Shards that collect already are left as they are, so that a command that failed half way can be repeated. */
+async function beginGrace(cluster: Cluster, lengthMs: number): Promise<ControlAnswer> {
+  if (!Number.isInteger(lengthMs) || lengthMs <= 0 || lengthMs > GRACE_MAX_MS) {
+    return { ok: false, code: 'PROTOCOL_MALFORMED', detail: 'no grace period has this length' };
+  }
+  const grace = new Uint8Array(randomBytes(16));
+  for (const [group, slot] of slotsOfGroups(cluster)) {
+    await cluster.barrier(slot);
+    if (isCollecting(await graceOf(cluster, group), Date.now())) continue;
+    const refused = await submit(
+      cluster,
+      slot,
+      encodeCommand({ kind: 'openGrace', grace, lengthMs }),
+    );
+    if (refused !== undefined) return refused;
+  }
+  return { ok: true, value: {} };
 }
 
 async function endGrace(cluster: Cluster): Promise<ControlAnswer> {

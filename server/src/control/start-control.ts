@@ -37,6 +37,7 @@ export interface ControlledNode {
   readonly commands: CommandContext;
   readonly log: FastifyBaseLogger;
   readonly pushSecret: { check(): Promise<void> };
+  readonly lost: { dismiss(): void };
   status(): Promise<NodeStatus>;
   peers(): Promise<readonly PeerFigures[]>;
 }
@@ -70,6 +71,10 @@ export async function startControl(node: ControlledNode): Promise<ControlServer 
       case 'account-settings':
       case 'set-account-settings':
         return handleAccountsRequest(commands, request);
+      case 'dismiss-lost':
+        node.lost.dismiss();
+        return { ok: true, value: {} };
+      case 'begin-grace':
       case 'end-grace':
       case 'branches':
       case 'take-branch':

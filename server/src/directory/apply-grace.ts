@@ -1,5 +1,5 @@
-// Commands about the grace period of a group. The restore or recovery opens it in the log of every shard, the group's first leader starts
-// it, and it ends by time or by the operator. Each command contains the period's id, so that a late one cannot affect another period.
+// Commands about the grace period of a group. A restore, a recovery or the operator opens it in the log of every shard, the group's leader
+// starts it, and it ends by time or by the operator. Each command contains the period's id, so that a late one cannot affect another period.
 
 import { equalBytes } from '@rockpool/protocol';
 import type { CommandOf } from './commands.ts';

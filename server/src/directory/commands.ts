@@ -76,7 +76,7 @@ export const commandShape = union('kind', {
   outboxDone: map({ v, kind: oneOf('outboxDone'), id: bytes(32) }),
   /** Sent to the user's slot: drops an account that was admitted by an invite and never joined. */
   dropPending: map({ v, kind: oneOf('dropPending'), user: refShape }),
-  /** Sent to any slot of a group, as the first command after a restore or recovery. Until the grace period ends, chains only collect lost links. */
+  /** Sent to any slot of a group, as the first command after a restore or recovery, or by the operator. Until the grace period ends, chains only collect lost links. */
   openGrace: map({ v, kind: oneOf('openGrace'), grace, lengthMs: uint(GRACE_MAX_MS) }),
   /** Sent to any slot of the group: it has a leader, so the grace period starts. */
   beginGrace: map({ v, kind: oneOf('beginGrace'), grace }),

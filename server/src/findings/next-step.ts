@@ -22,6 +22,7 @@ export function nextSteps(status: NodeStatus): readonly Step[] {
     absence(status),
     lostData(cluster),
     fullDisk(cluster),
+    lostChanges(status),
     undecided(status),
     upgrade(cluster),
     growth(cluster),
@@ -91,6 +92,19 @@ export function fullDisk({ full }: ClusterStatus): Step | undefined {
     tone: 'bad',
     words: 'changes are refused for lack of disk space',
     remedy: `Free some at ${nodesOf(full)}: rockpool doctor there says how much.`,
+  };
+}
+
+export function lostChanges({ lost }: NodeStatus): Step | undefined {
+  if (lost === undefined) return undefined;
+  const time = `${new Date(lost.sinceMs).toISOString().slice(0, 16)}Z`;
+  const act = lost.needsRestore
+    ? `restore a backup from before ${time} (docs/operating/backup.md, "Gone back in time")`
+    : 'run rockpool grace --begin';
+  return {
+    tone: 'bad',
+    words: 'devices have shown changes that the servers have lost',
+    remedy: `If the data of the nodes was put back from a copy, ${act}. If not, run rockpool grace --dismiss.`,
   };
 }
 

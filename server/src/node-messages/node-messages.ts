@@ -30,6 +30,9 @@ export const PRESENCE_ENTRIES_PER_MESSAGE_MAX = 400;
 /** Messages that one full state may take: enough if every socket of a node watches 64 pools. */
 export const RESET_PARTS_MAX = 2048;
 
+/** The latest time that a Date can hold. */
+const DATE_MAX_MS = 8.64e15;
+
 const v = oneOf(1);
 /** Identifies the sender's data directory (incarnation) and its current run (boot). */
 const source = { incarnation: bytes(16), boot: uint() };
@@ -97,6 +100,16 @@ const nodeMessageShape = union('type', {
     figures: nodeFiguresShape,
     findings: findingsShape,
   }),
+  /** A client has shown the sender a link of this chain that the cluster lacks. */
+  lost: map({
+    v,
+    type: oneOf('lost'),
+    chain: bytes(32),
+    since: uint(DATE_MAX_MS),
+    restore: oneOf(0, 1),
+  }),
+  /** The operator wants to hear no more of the chains that were shown so far. */
+  lostDismissed: map({ v, type: oneOf('lostDismissed') }),
 });
 export type NodeMessage = ShapeType<typeof nodeMessageShape>;
 /** What a node sends about the devices that are connected to it. */
@@ -105,6 +118,7 @@ export type PresenceMessage = PresenceUpdate | Extract<NodeMessage, { type: 'ask
 export type SignalMessage = Extract<NodeMessage, { type: 'signal' }>;
 export type PairingMessage = Extract<NodeMessage, { type: 'meet' | 'met' | 'pass' | 'part' }>;
 export type ReportMessage = Extract<NodeMessage, { type: 'askReport' | 'report' }>;
+export type LostMessage = Extract<NodeMessage, { type: 'lost' | 'lostDismissed' }>;
 export type OnlineEntry = ShapeType<typeof onlineEntry>;
 export type ChangeEntry = ShapeType<typeof changeEntry>;
 

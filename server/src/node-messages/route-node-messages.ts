@@ -3,6 +3,7 @@
 import type { Bytes } from '@rockpool/protocol';
 import {
   decodeNodeMessage,
+  type LostMessage,
   type PairingMessage,
   type PresenceMessage,
   type ReportMessage,
@@ -16,6 +17,7 @@ export interface NodeMessageHandlers {
   signal(node: string, message: SignalMessage): void;
   pairing(node: string, message: PairingMessage): void;
   report(node: string, message: ReportMessage): void;
+  lost(message: LostMessage): void;
   /** The message could not be decoded. */
   refused(node: string, code: string): void;
 }
@@ -43,6 +45,9 @@ export function routeNodeMessages(
       case 'askReport':
       case 'report':
         return handlers.report(node, message);
+      case 'lost':
+      case 'lostDismissed':
+        return handlers.lost(message);
       case 'meet':
       case 'met':
       case 'pass':

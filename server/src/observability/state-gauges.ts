@@ -18,6 +18,7 @@ export interface MetricSources {
   stun(): Promise<StunMetrics | undefined>;
   services(): readonly ServiceHealth[];
   grace(): Promise<GraceStatus | undefined>;
+  lostChains(): number;
   /** Undefined if this node makes no daily backups. */
   backup(status: ClusterStatus): BackupState | undefined;
 }
@@ -25,6 +26,7 @@ export interface MetricSources {
 const LOOP_LAG_HELP =
   "Longest delay of the event loop of the cluster's thread within the last 10 to 20 s";
 const UNDECIDED_HELP = 'Accounts and pools whose history is not chosen yet after a restore';
+const LOST_HELP = 'Accounts and pools of which devices have shown changes that the cluster lost';
 
 type MakeGauge = ReturnType<typeof gaugeMaker>;
 
@@ -59,6 +61,7 @@ export function stateGauges(registry: Registry, sources: MetricSources): () => P
     'End of the grace period after a restore; 0 if there is none',
     [],
   );
+  const lost = gauge('rockpool_lost_chains', LOST_HELP, []);
   const branched = gauge('rockpool_branched_chains', UNDECIDED_HELP, ['state']);
   const behind = gauge('rockpool_peer_behind', '1 if the peer lost confirmed data', ['peer']);
   const showHealth = healthGauges(gauge);
@@ -86,6 +89,7 @@ export function stateGauges(registry: Registry, sources: MetricSources): () => P
     graceEnd.set((grace?.endsAtMs ?? 0) / 1000);
     branched.set({ state: 'collected' }, (grace?.chains ?? 0) - (grace?.undecided ?? 0));
     branched.set({ state: 'undecided' }, grace?.undecided ?? 0);
+    lost.set(sources.lostChains());
     for (const { group, role, appliedIndex, commitIndex } of status.groups) {
       leads.set({ group }, role === 'leader' ? 1 : 0);
       applied.set({ group }, appliedIndex);

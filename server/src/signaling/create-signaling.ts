@@ -28,6 +28,7 @@ export interface SignalingOptions {
     error(fields: object, message: string): void;
   };
   readonly report: NodeMessageHandlers['report'];
+  readonly lost: NodeMessageHandlers['lost'];
   /** Wall clock in milliseconds. */
   readonly nowMs: () => number;
 }
@@ -68,6 +69,7 @@ export function createSignaling(options: SignalingOptions): Signaling {
     signal: (_node, message) => void hub.deliver(message),
     pairing: (node, message) => pairings.receive(node, message),
     report: options.report,
+    lost: options.lost,
     refused: (node, code) => {
       metrics.refused(code);
       log.warn({ node, code }, 'refused an invalid message from another node');

@@ -10,7 +10,9 @@ import {
   type MemberChange,
   type TestPerson,
 } from '@rockpool/protocol/testing';
+import { until } from '@rockpool/system/testing';
 import t, { type Test } from 'tap';
+import { askStatus } from '../../src/control/control-client.ts';
 import { run } from '../kit/run-command.ts';
 import { ORIGIN, TestCluster } from '../kit/test-cluster.ts';
 
@@ -106,13 +108,98 @@ t.test('[GW-28] a removal that could not be submitted is not appended as lost', 
   const [byThief, byOwner] = [pool.change(anna, end(ben), phone), pool.change(anna, end(ben))];
   const forged = pool.change(anna, end(ben), { ...createTestDevice(), id: anna.device.id });
   await submit(anna, 'user', anna.change({ devices: [phone.id] }));
-  t.equal(await offered(byThief), 'CHAIN_UNKNOWN', 'it cites the account as it was');
   t.equal(await offered(forged), 'CHAIN_UNKNOWN');
   t.equal(await offered(pool.change(ben, end(anna))), 'CHAIN_UNKNOWN', 'he is no owner');
+  const stranger = createTestPerson(HERE);
+  const { ref, links } = createTestPool(stranger);
+  t.equal(await offer('user', stranger.ref, stranger.links), 'CHAIN_UNKNOWN');
+  t.equal(await offer('pool', ref, links, { evidence: stranger.links }), 'CHAIN_UNKNOWN');
+  t.equal((await askStatus(cluster.dataDir('1'))).lost, undefined, '[GW-29] nobody is alerted');
+  t.equal(await offered(byThief), 'CHAIN_UNKNOWN', 'it cites the account as it was');
   const account = [accountId(anna.ref), '--data', cluster.dataDir('1')];
   t.match(await run('accounts', 'suspend', ...account), { code: 0 });
   t.equal(await offered(byOwner), 'CHAIN_UNKNOWN', 'she is suspended');
   await run('accounts', 'resume', ...account);
   t.same(await poolLinks(), before);
   t.equal(await offered(byOwner), 'ok');
+});
+
+t.test(
+  '[GW-29] [GW-30] the operator is told at each node, and begins a grace period',
+  async (t) => {
+    const { cluster, anna, ben, pool, submit, admit, putBack, offer, poolLinks } = await copied(
+      t,
+      3,
+    );
+    const [kept, [, parent]] = [pool.links.length, pool.head];
+    const cleo = createTestPerson(HERE);
+    await admit(cleo);
+    await submit(anna, 'pool', pool.change(anna, end(ben)));
+    await putBack();
+    await until('all nodes are connected', async () => {
+      const { peers } = (await askStatus(cluster.dataDir('1'))).cluster;
+      return peers.every(({ connected }) => connected);
+    });
+    const lost = pool.links.slice(kept);
+    const offerPool = () => offer('pool', pool.ref, lost, { parent, evidence: cleo.links });
+    t.equal(await offerPool(), 'CHAIN_UNKNOWN');
+    t.equal((await poolLinks()).length, kept);
+    const data = cluster.dataDir('2');
+    await until('another node knows', async () => (await askStatus(data)).lost !== undefined);
+    t.same((await askStatus(data)).lost, {
+      chains: 1,
+      sinceMs: lost[0]?.time,
+      needsRestore: false,
+    });
+    t.match((await run('status', '--data', data)).out, /has lost changes of 1 account or pool/);
+    const advice = /servers have lost.*put back from a copy, run rockpool grace --begin/s;
+    t.match(await run('doctor', '--data', data), { code: 1, out: advice });
+    t.match(cluster.logged.join(), /devices have changes that the cluster has lost/);
+    const metrics = await fetch(
+      `http://127.0.0.1:${cluster.running.get('2')?.metricsPort}/metrics`,
+    );
+    t.match(await metrics.text(), /^rockpool_lost_chains 1$/m);
+    const admin = await cluster.client('1', ORIGIN, '?level=2');
+    await admin.auth(anna);
+    const overview = await admin.request({ type: 'admin', request: { op: 'overview' } });
+    t.match(JSON.stringify(overview), advice);
+
+    t.match(await run('grace', '--begin', '--hours', '0', '--data', data), { code: 2 });
+    t.match(await run('grace', '--begin', '--end', '--data', data), { code: 2 });
+    const begun = { code: 0, out: /^grace period for 5 h more/ };
+    t.match(await run('grace', '--begin', '--hours', '5', '--data', data), begun);
+    t.match(await run('grace', '--begin', '--data', data), begun, 'a repetition changes nothing');
+    await admin.push('drain');
+    t.ok((await cluster.client('1')).hello.grace);
+    t.equal((await askStatus(data)).lost, undefined);
+    t.equal(await offerPool(), 'ok');
+    t.equal(await offer('user', cleo.ref, cleo.links, { pool: pool.ref }), 'ok');
+    await run('grace', '--end', '--data', data);
+    await until('all is settled', async () => (await askStatus(data)).grace === undefined);
+    t.same(await poolLinks(), envelopes(pool.links));
+    t.match(await (await cluster.client('2')).auth(cleo), { type: 'ok' });
+  },
+);
+
+t.test('[GW-29] what a grace period cannot bring back calls for a restore', async (t) => {
+  const { cluster, anna, pool, submit, putBack, offer } = await copied(t, 1);
+  const other = pool.invite(anna).envelope;
+  await submit(anna, 'pool', pool.invite(anna).envelope);
+  await putBack();
+  const data = cluster.dataDir('1');
+  const client = await cluster.client('1');
+  await client.auth(anna);
+  t.match(await client.statement('pool', pool.ref, other), { type: 'ok' });
+  t.equal(await offer('pool', pool.ref, pool.links), 'CHAIN_UNKNOWN');
+  t.match((await run('status', '--data', data)).out, /^Next: .*restore a backup from before 2/m);
+  t.match(await run('grace', '--dismiss', '--data', data), { code: 0 });
+  await offer('pool', pool.ref, pool.links);
+  t.equal((await askStatus(data)).lost, undefined, 'the pool is not reported again');
+
+  const time = Date.now() - 3_600_000;
+  const { envelope } = anna.deviceAdd({ nowMs: time });
+  t.equal(await offer('user', anna.ref, [{ envelope, time }]), 'CHAIN_UNKNOWN');
+  const { lost } = await askStatus(data);
+  t.same(lost, { chains: 1, sinceMs: time, needsRestore: true }, 'the sign-in has expired');
+  t.match((await run('grace', '--begin', '--data', data)).out, /Only a restore brings them back/);
 });

@@ -106,6 +106,7 @@ export class HubNetwork {
       signal: (_node, message) => void hub.deliver(message),
       pairing: () => {},
       report: () => {},
+      lost: () => {},
       refused: (_node, code) => void this.refused.push(code),
     });
     const directory: HubDirectory = {

@@ -46,9 +46,14 @@ async function withGraceRetry(
   return endMs === undefined ? refusal : { ...refusal, retryAfterMs: endMs - nowMs() };
 }
 
-export async function handleOffer({ commands }: GatewayContext, frame: Frame<'offer'>): Handled {
+export async function handleOffer(
+  { commands, lost }: GatewayContext,
+  frame: Frame<'offer'>,
+): Handled {
   const isInGrace = isCollecting(await commands.view.grace(frame.ref), commands.nowMs());
-  const taken = await (isInGrace ? offerLinks : lateOffer)(commands, frame);
+  const taken = await (isInGrace
+    ? offerLinks(commands, frame)
+    : lateOffer(commands, frame, (link) => lost.note(frame.ref[1], link)));
   return taken.ok ? { type: 'ok' } : taken;
 }
 

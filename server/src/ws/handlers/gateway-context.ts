@@ -2,6 +2,7 @@
 
 import type { Administration } from '../../admin/administration.ts';
 import type { CommandContext } from '../../commands/command-context.ts';
+import type { LostChanges } from '../../health/lost-changes.ts';
 import type { TicketIssuer } from '../../mailbox/ticket-issuer.ts';
 import type { Pairings } from '../../pairing/pairings.ts';
 import type { SignalingHub } from '../../signaling/signaling-hub.ts';
@@ -12,6 +13,7 @@ export interface GatewayContext {
   readonly hub: SignalingHub;
   readonly pairings: Pairings;
   readonly administration: Administration;
+  readonly lost: LostChanges;
   readonly tickets: TicketIssuer;
   readonly nodeId: Uint8Array;
   /** TURN servers and new credentials for them. */

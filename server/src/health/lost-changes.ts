@@ -1,0 +1,97 @@
+// Remembers the chains of which clients have shown links that the cluster lacks, and tells the other nodes, so that the operator hears
+// of it at any of them. Nothing is stored: devices show their links again after a restart.
+
+import type { Cluster } from '@rockpool/cluster';
+import { type Bytes, toHex } from '@rockpool/protocol';
+import { encodeNodeMessage, type LostMessage } from '../node-messages/node-messages.ts';
+import { connectedPeers } from '../node-states.ts';
+
+const CHAINS_MAX = 1_000;
+/** A node that was away learns of a chain when a device shows it again after this time. */
+const REPEAT_PAUSE_MS = 60_000;
+
+/** @internal */
+export interface LostStatus {
+  /** Accounts and pools. */
+  readonly chains: number;
+  /** When the oldest of the links was appended, as devices claim. */
+  readonly sinceMs: number;
+  /** A grace period cannot bring all back, because a link has expired, or its chain has gone on without it. */
+  readonly needsRestore: boolean;
+}
+
+export type LostLink = Omit<LostStatus, 'chains'>;
+
+interface LostChain extends LostLink {
+  readonly toldMs: number;
+  readonly isDismissed: boolean;
+}
+
+export class LostChanges {
+  readonly #cluster: Cluster;
+  readonly #log: { warn(fields: object, message: string): void };
+  readonly #chains = new Map<string, LostChain>();
+
+  constructor(cluster: Cluster, log: { warn(fields: object, message: string): void }) {
+    this.#cluster = cluster;
+    this.#log = log;
+  }
+
+  status(): LostStatus | undefined {
+    const chains = [...this.#chains.values()].filter(({ isDismissed }) => !isDismissed);
+    if (chains.length === 0) return undefined;
+    return {
+      chains: chains.length,
+      sinceMs: Math.min(...chains.map(({ sinceMs }) => sinceMs)),
+      needsRestore: chains.some(({ needsRestore }) => needsRestore),
+    };
+  }
+
+  /** A client of this node has shown the link. */
+  note(chain: Bytes, link: LostLink): void {
+    if (!this.#add(chain, link)) return;
+    const restore = link.needsRestore ? 1 : 0;
+    this.#tellPeers({ v: 1, type: 'lost', chain, since: link.sinceMs, restore });
+  }
+
+  /** Ignores the chains that were shown so far, until a grace period or a restart. */
+  dismiss(): void {
+    this.receive({ v: 1, type: 'lostDismissed' });
+    this.#tellPeers({ v: 1, type: 'lostDismissed' });
+  }
+
+  receive(message: LostMessage): void {
+    if (message.type === 'lost') {
+      this.#add(message.chain, { sinceMs: message.since, needsRestore: message.restore === 1 });
+      return;
+    }
+    for (const [id, chain] of this.#chains) this.#chains.set(id, { ...chain, isDismissed: true });
+  }
+
+  /** What a grace period does not bring back is shown again after it. */
+  clear(): void {
+    this.#chains.clear();
+  }
+
+  /** Whether the other nodes should hear of it. */
+  #add(chain: Bytes, link: LostLink): boolean {
+    const before = this.#chains.get(toHex(chain));
+    if (before === undefined ? this.#chains.size >= CHAINS_MAX : before.isDismissed) return false;
+    const needsRestore = link.needsRestore || before?.needsRestore === true;
+    const isNews = needsRestore !== before?.needsRestore;
+    const toldMs = performance.now();
+    if (!isNews && toldMs - before.toldMs < REPEAT_PAUSE_MS) return false;
+    const sinceMs = Math.min(link.sinceMs, before?.sinceMs ?? link.sinceMs);
+    this.#chains.set(toHex(chain), { sinceMs, needsRestore, toldMs, isDismissed: false });
+    if (isNews) {
+      const message = 'devices have changes that the cluster has lost: run rockpool status';
+      this.#log.warn({ since: new Date(sinceMs).toISOString(), needsRestore }, message);
+    }
+    return true;
+  }
+
+  #tellPeers(message: LostMessage): void {
+    const bytes = encodeNodeMessage(message);
+    for (const { id } of connectedPeers(this.#cluster)) this.#cluster.nodes.send(id, bytes);
+  }
+}

@@ -1,0 +1,25 @@
+// Clients learn of a grace period from `hello`. When one opens while they are connected, they are asked to connect anew.
+
+import type { Cluster } from '@rockpool/cluster';
+import { toHex } from '@rockpool/protocol';
+import { slotsOfGroups } from '../background/background-cluster.ts';
+import { isCollecting } from '../directory/grace.ts';
+import { graceOf } from '../directory/grace-queries.ts';
+
+/** Returns the function to call whenever the grace period of a group has changed. */
+export function announceGrace(
+  cluster: Cluster,
+  nowMs: () => number,
+  reconnectClients: () => void,
+): () => Promise<void> {
+  let announced: string | undefined;
+  return async () => {
+    const shards = [...slotsOfGroups(cluster).keys()];
+    const graces = await Promise.all(shards.map((group) => graceOf(cluster, group)));
+    // A client offers its links once for each socket, so all shards must be collecting by then.
+    if (!graces.every((grace) => isCollecting(grace, nowMs()))) return;
+    const ids = graces.map(({ id }) => toHex(id)).join();
+    if (ids !== announced) reconnectClients();
+    announced = ids;
+  };
+}
