@@ -1,7 +1,8 @@
 // The servers lose links, and open no grace period: their data was put back from a copy.
 
-import { toHex } from '@rockpool/protocol';
+import { encodeCbor, toHex } from '@rockpool/protocol';
 import t from 'tap';
+import { ownAuthor, signStatement } from '../../src/identity/submit-link.ts';
 import { FakeRecoveryWindow } from '../../testing/fake-recovery-window.ts';
 import { type TestClient, TestWorld, twoInAPool } from '../../testing/test-client.ts';
 import { withAccount } from '../../testing/two-devices.ts';
@@ -133,6 +134,30 @@ t.test('[CLI-30] nodes of an earlier release are seen to be behind too', async (
   await a.until('it says so', () => a.view.server.isBehind === true);
   t.equal(await a.failureOf(a.rockpool.invite(a.pool.id)), 'SERVERS_BEHIND');
   await stopped(a, n);
+});
+
+t.test('[CLI-13] a device that has seen two histories brings back its own', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  const { cluster } = world;
+  const { ref, links } = cluster.pools.get(a.pool.id)!;
+  const [putBack, kept] = [copyOf(world), links.length];
+  await a.succeeds(a.rockpool.setRole(a.pool.id, b.view.me!.userId, 'owner'));
+  const change = { kind: 'pool.role', user: b.engine.account()!.user, role: 'owner' };
+  await stopped(b);
+  const place = { pool: ref, seq: kept, prev: a.engine.chains.pool(ref)!.states[kept - 1]!.head };
+  const time = world.time.nowMs() + 1;
+  const rival = encodeCbor({ v: 1, ...place, time, author: ownAuthor(a.engine), ...change });
+  const envelope = await signStatement(a.engine, rival);
+  const own = links.at(-1)!.envelope;
+  putBack();
+  t.ok(cluster.appendPool(envelope).ok);
+  const offers = offersOf(world);
+  await a.until('it has seen both', () => a.pool.alarm?.level === 'stop');
+  await world.time.until('it has shown the servers its own', () => offers.length > 0);
+  cluster.restore(new Map([[a.pool.id, kept]]), HOUR_MS);
+  await world.time.until('it is offered', () => cluster.recovery!.offers.length > 0);
+  t.same(cluster.recovery!.offers[0]?.links[0]?.envelope, own);
+  await stopped(a);
 });
 
 t.test('servers that have lost nothing are offered nothing', async (t) => {

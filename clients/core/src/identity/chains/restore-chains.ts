@@ -46,7 +46,7 @@ async function restoreChain(ports: RestorePorts, target: RestoredChain): Promise
   const { name, ref } = target;
   const chain = name === 'user' ? chains.user(ref) : chains.pool(ref);
   const serverHead = isUnknownDevice ? 'unknown' : chains.serverHead(name, ref);
-  if (chain === undefined || serverHead === undefined || chains.isForked(name, ref)) return;
+  if (chain === undefined || serverHead === undefined) return;
   let next =
     serverHead === 'unknown' ? await findFirstMissing(ports, target, chain) : serverHead[0] + 1;
   // The servers have another history, which a person has to examine.
