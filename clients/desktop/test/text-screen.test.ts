@@ -66,6 +66,8 @@ t.test('the agent says once that its sign-in will end, and that it has ended', a
   t.equal(printed.filter((line) => line === me.signInWarning).length, 1);
   screen.status({ ...VIEW, me, server: { ...VIEW.server, isSuspended: true } });
   t.match(printed.at(-1), `Your account ${me.accountId} is suspended: ask`);
+  screen.status({ ...VIEW, me, server: { ...VIEW.server, isBehind: true } });
+  t.match(printed.at(-1), 'The servers have lost recent changes');
   screen.signInEnded(Date.UTC(2027, 2, 18));
   t.match(printed.at(-1), /signed in until 2027-03-18\. Add it to your account again/);
   screen.close();

@@ -179,6 +179,7 @@ t.test('[GW-17] the operator chooses between two equal histories', async (t) => 
     anna.deviceAdd({ by: anna.device }).envelope,
   );
   t.match(closed, { code: 'CHAIN_UNDECIDED' });
+  t.match(await offer(again, 'user', one), { code: 'CHAIN_GRACE' }, '[GW-28] it is not lost');
   const auth = async (device: typeof added.device) =>
     (await cluster.client('1')).auth(anna, device);
   t.match(await auth(added.device), { code: 'CHAIN_UNDECIDED' }, 'a device of a branch waits');
@@ -203,6 +204,7 @@ t.test('[GW-17] the operator chooses between two equal histories', async (t) => 
     links: two.links.map(({ envelope }) => ({ envelope })),
   });
   t.match(await auth(added.device), { code: 'AUTH_DEVICE_UNKNOWN' }, 'its branch was not chosen');
+  t.match(await offer(again, 'user', one), { code: 'CHAIN_LATE' }, '[GW-28] nor is it lost now');
   t.match(await run('branches', '--data', dataDir), {
     out: /No account or pool.*evidence: 1 link of histories.*1 account or pool/s,
   });
