@@ -92,7 +92,7 @@ t.test('[GW-28] nodes that went back in time append lost removals, and nothing e
   t.match(await thief.auth(anna, phone), { type: 'ok' }, 'the phone is back');
   await removed.auth(ben);
   t.equal(await offer('user', anna.ref, anna.links), 'ok');
-  t.match(await thief.closed, { reason: 'AUTH_DEVICE_UNKNOWN' });
+  t.match(await (await cluster.client('1')).auth(anna, phone), { code: 'AUTH_DEVICE_UNKNOWN' });
   t.equal(await offer('user', anna.ref, anna.links), 'CHAIN_LATE', 'nothing is missing now');
   t.equal(await offer('pool', pool.ref, pool.links), 'CHAIN_UNKNOWN');
   t.same(await poolLinks(), envelopes(pool.links.slice(0, -1)), 'the removal, but no invite');
