@@ -9,6 +9,7 @@ import {
   ControlError,
 } from '../control/control-client.ts';
 import { lostChanges } from '../findings/next-step.ts';
+import { GONE_BACK_PAGE } from '../phrases.ts';
 import { graceLines, lostLine, readGrace } from './grace-period.ts';
 import { startedNodeDirectory } from './wait-for-start.ts';
 
@@ -61,7 +62,7 @@ async function beginPeriod(data: string, lengthMs: number): Promise<string> {
   await askGraceBegin(data, lengthMs);
   const state = await stateText(data);
   return lost?.needsRestore
-    ? `${state}\nSome changes will not come back this way. Only a restore brings them back (docs/operating/backup.md, "Gone back in time").`
+    ? `${state}\nSome changes will not come back this way. Only a restore brings them back (${GONE_BACK_PAGE}).`
     : state;
 }
 

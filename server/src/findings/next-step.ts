@@ -2,7 +2,7 @@
 
 import { type ClusterStatus, type NodeInfo, type Place, parseAddress } from '@rockpool/cluster';
 import type { NodeStatus } from '../control/control-messages.ts';
-import { COMPOSE_LOSS_PAGE, chainsOf, joinWithAnd } from '../phrases.ts';
+import { COMPOSE_LOSS_PAGE, chainsOf, GONE_BACK_PAGE, joinWithAnd } from '../phrases.ts';
 
 export interface Step {
   /** fair: everything works, and could be safer. */
@@ -99,7 +99,7 @@ export function lostChanges({ lost }: NodeStatus): Step | undefined {
   if (lost === undefined) return undefined;
   const time = `${new Date(lost.sinceMs).toISOString().slice(0, 16)}Z`;
   const act = lost.needsRestore
-    ? `restore a backup from before ${time} (docs/operating/backup.md, "Gone back in time")`
+    ? `restore a backup from before ${time} (${GONE_BACK_PAGE})`
     : 'run rockpool grace --begin';
   return {
     tone: 'bad',
