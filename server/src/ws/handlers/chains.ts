@@ -3,9 +3,10 @@
 import { type ClientFrame, type Ref, type Refusal, refuse } from '@rockpool/protocol';
 import { appendLink } from '../../commands/append-link.ts';
 import { explainConflict } from '../../commands/explain-conflict.ts';
+import { lateOffer } from '../../commands/late-offer.ts';
 import { offerLinks } from '../../commands/offer-links.ts';
 import { readChain } from '../../commands/read-chain.ts';
-import { graceEndMs } from '../../directory/grace.ts';
+import { graceEndMs, isCollecting } from '../../directory/grace.ts';
 import type { ChainName, ChainPage } from '../../directory/queries.ts';
 import type { Answer, RefusedAnswer, Session } from '../session.ts';
 import { remember, userOf } from '../session-state.ts';
@@ -45,8 +46,14 @@ async function withGraceRetry(
   return endMs === undefined ? refusal : { ...refusal, retryAfterMs: endMs - nowMs() };
 }
 
-export async function handleOffer({ commands }: GatewayContext, frame: Frame<'offer'>): Handled {
-  const taken = await offerLinks(commands, frame);
+export async function handleOffer(
+  { commands, lost }: GatewayContext,
+  frame: Frame<'offer'>,
+): Handled {
+  const isInGrace = isCollecting(await commands.view.grace(frame.ref), commands.nowMs());
+  const taken = await (isInGrace
+    ? offerLinks(commands, frame)
+    : lateOffer(commands, frame, (link) => lost.note(frame.ref[1], link)));
   return taken.ok ? { type: 'ok' } : taken;
 }
 
