@@ -1,16 +1,17 @@
 // Two people in one pool: Ada with a browser in one home, Ben with a browser and an agent in the other. Cleo's agent, on
 // the internet between them, joins when a test asks for it.
+import assert from 'node:assert/strict';
 import type { Locator } from 'playwright-core';
 import { type NamespaceBrowser, openBrowserIn } from '../browser/namespace-browser.ts';
 import { AgentDevice } from '../desktop/agent-device.ts';
 import { Person } from '../person.ts';
+import { eventually } from '../waiting.ts';
 import type { LabServers } from './lab-servers.ts';
 import type { Outcome, Seen } from './matrix.ts';
 import { INTERNET, type NatLab } from './nat-lab.ts';
 
 export const POOL = 'Two shores';
 const OUTCOME_TIMEOUT_MS = 60_000;
-const RELOADS_MAX = 5;
 /** In the order of the list of members. */
 const DEVICES = ['browser', 'agent'] as const;
 const PATHS: Partial<Record<Outcome, string>> = { direct: 'direct', member: 'relayed' };
@@ -122,16 +123,11 @@ export class LabPeople {
   }
 }
 
-/** Retries, because a browser aborts requests when the network changes. */
+/** A browser aborts its requests when it notices that the network has changed, so this waits until one passes. */
 async function reload(person: Person): Promise<void> {
-  for (let tries = 1; ; tries += 1) {
-    try {
-      await person.reload();
-      return;
-    } catch (error) {
-      if (tries === RELOADS_MAX || !/net::ERR_/.test(String(error))) throw error;
-    }
-  }
+  const isServed = () => fetch('/livez', { cache: 'no-store' }).then(({ ok }) => ok);
+  await eventually(async () => assert.ok(await person.page.evaluate(isServed)));
+  await person.reload();
 }
 
 /** Reads both values at the same time. */
