@@ -2,6 +2,7 @@
 // But anybody can sign a link and call it lost, so the node appends only what revokes and could be submitted now. The rest is
 // the operator's decision.
 
+import { refuseForeignOrigin } from '@rockpool/auth';
 import {
   accept,
   type Bytes,
@@ -42,6 +43,8 @@ export function lateOffer(
   report: (link: LostLink) => void,
 ): Promise<Result<unknown>> {
   return withCluster(async () => {
+    const foreign = refuseForeignOrigin(context.party, [...frame.links, ...frame.evidence]);
+    if (foreign !== undefined) return foreign;
     const offered: Offered[] = [];
     for (const link of frame.links) {
       const opened = open(frame.chain, link);
