@@ -147,6 +147,8 @@ export type {
   AlbumPlace,
   FileOffer,
   FilePreview,
+  /** @internal */
+  LastCopy,
   StorageUse,
   StorageView,
   Transfer,

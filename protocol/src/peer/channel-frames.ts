@@ -160,7 +160,11 @@ export const channelFrameShape = union('type', {
     { whispered: oneOf(0, 1) },
   ),
   /** Asks which blocks of these files the other side has. */
-  seek: map({ type: oneOf('seek'), roots: array(root, 256, 1) }),
+  seek: map(
+    { type: oneOf('seek'), roots: array(root, 256, 1) },
+    /** The other side also answers for the files that it lacks. */
+    { all: oneOf(1) },
+  ),
   /** Asks for one block. The other side sends it on a bulk channel with this transfer number. */
   request: map(
     { type: oneOf('request'), transfer: uint(2 ** 32 - 1), root, block: blockIndex },

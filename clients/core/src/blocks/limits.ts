@@ -92,3 +92,14 @@ export const SPEED_SAMPLE_MS = 500;
 export const PICK_SCAN_BLOCKS_MAX = 4096;
 /** Blocks that are hashed at once while a file is imported. */
 export const HASH_PARALLEL_BLOCKS = 4;
+/** So many devices keep a file, including that of its author. */
+export const COPIES_KEPT = 3;
+/** With three, the devices of a small pool could hardly make room. */
+export const COPIES_KEPT_IN_SMALL_POOL = 2;
+export const SMALL_POOL_DEVICES_MAX = 4;
+/** Other devices whose copy of a file is remembered. */
+export const COPIES_KNOWN_MAX = 32;
+/** A copy counts for this long after its device has confirmed it. */
+export const COPY_TRUSTED_MS = 30 * 86_400_000;
+/** A confirmation replaces a stored one only after this time, so that not each meeting writes a row for each file. */
+export const COPY_RENEWED_MS = 7 * 86_400_000;

@@ -69,6 +69,23 @@ t.test('a file with a link stays, and a pinned one is deleted after newer ones',
   t.same(held(anchor), ['linked', 'own']);
 });
 
+t.test('[FILE-21] at the disk limit a last copy stays, and the agent says so', async (t) => {
+  const { a, b, anchor, offer, rest, news } = await withAnchor(2);
+  for (const name of ['last', 'plain']) await offer(a, name, 1);
+  const drop = async (name: string) => {
+    const id = a.files.find((file) => file.name === name)?.id ?? '';
+    for (const it of [a, b]) await it.succeeds(it.rockpool.deleteFileHere(it.pool.id, id));
+    await rest();
+  };
+  await drop('last');
+  await offer(a, 'new', 1);
+  t.same(held(anchor), ['last', 'new']);
+  await drop('new');
+  await offer(a, 'late', 1);
+  t.same(held(anchor), ['last', 'new']);
+  t.match(news.at(-1), { event: 'skipped', name: 'late', lastCopyBytes: 2 * BLOCK_BYTES });
+});
+
 t.test('a stream ends at the disk limit, and leaves nothing', async (t) => {
   const { anchor, place } = await withAnchor(3);
   const read = async (_offset: number, length: number) => randomBytes(length);

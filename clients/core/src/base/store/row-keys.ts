@@ -117,6 +117,9 @@ export const rowKeys = {
   file: (id: string) => `file/${id}`,
   files: 'file/',
   fileUse: (id: string) => `fileUse/${id}`,
+  fileCopies: (id: string) => `fileCopies/${id}`,
+  /** It exists while files come only on request, because too many must stay. */
+  fileCacheFull: 'fileCacheFull',
   fileLinks: (user: Bytes) => `fileLink/${toHex(user)}/`,
   fileSettings: 'fileSettings',
   relayQuota: 'relayQuota',

@@ -21,7 +21,9 @@ import {
   haveNothing,
   newHaveFrames,
   sendHave,
+  sendLack,
 } from './have-frames.ts';
+import type { KnownCopies } from './known-copies.ts';
 import { setNoRoom, tellIfNoRoom } from './missing-room.ts';
 import { PausedFiles } from './paused-files.ts';
 import { ReceivedDrafts, type ReceivedDraftsHost } from './received-drafts.ts';
@@ -38,6 +40,7 @@ import { Upload } from './upload.ts';
 export interface ExchangeHost
   extends Pick<ReceivedDraftsHost, 'accepts' | 'newBlobName'>,
     ReuseHost {
+  readonly copies: KnownCopies;
   save(file: SharedFile): void;
   /** The state of the file with this id has changed. */
   onChanged(id: string): void;
@@ -118,7 +121,7 @@ export class BlockExchange {
   addPeer(peer: Peer): void {
     const hasEnoughDownloads = () => this.#downloads.countFrom(peer) >= FILES_SOUGHT_MAX;
     const { clock, transferLimits } = this.#host.platform;
-    const seeker = new FileSeeker(clock, peer, hasEnoughDownloads);
+    const seeker = new FileSeeker(clock, peer, hasEnoughDownloads, this.#host.copies);
     const requests = new BlockRequests(peer, () => this.#downloads.pumpSoon(), transferLimits);
     this.#peers.set(peer, { uploads: new Map(), seeker, requests });
     seeker.add(this.#registry.sharedWith(peer));
@@ -167,7 +170,7 @@ export class BlockExchange {
     if (state === undefined) return;
     switch (frame.type) {
       case 'seek':
-        for (const root of frame.roots) this.#answerSeek(peer, root);
+        for (const root of frame.roots) this.#answerSeek(peer, root, frame.all === 1);
         break;
       case 'have':
         for (const fileState of this.#registry.ofRoot(frame.root))
@@ -222,6 +225,14 @@ export class BlockExchange {
     if (fileState === undefined || fileState.completeOn.has(device)) return;
     fileState.completeOn.add(device);
     this.#host.onChanged(id);
+  }
+
+  /** [FILE-20] The devices (hex) that have confirmed a copy of the file. */
+  copiesOf(id: string): readonly string[] {
+    const isConnected = (device: string) =>
+      this.#registry.get(id)?.completeOn.has(device) === true &&
+      [...this.#peers.keys()].some((peer) => peer.device === device);
+    return this.#host.copies.of(id, isConnected);
   }
 
   /** The blocks that somebody waits for, the most urgent first. There are none while a connected device sends the file. */
@@ -300,12 +311,14 @@ export class BlockExchange {
     for (const peer of this.#peers.keys()) sendHave(peer, file, frames);
   }
 
-  #answerSeek(peer: Peer, root: Bytes): void {
-    setNoRoom(this.#registry.ofRoot(root), peer, false, this.#host);
-    for (const { file } of this.#registry.ofRoot(root)) {
-      if (!isServedTo(peer, file)) continue;
+  #answerSeek(peer: Peer, root: Bytes, isForAll: boolean): void {
+    const known = this.#registry.ofRoot(root);
+    setNoRoom(known, peer, false, this.#host);
+    const served = known.filter(({ file }) => isServedTo(peer, file));
+    for (const { file } of served)
       this.#ifStillHere(file, () => sendHave(peer, file, haveFrames(file)));
-    }
+    // [FILE-20] The answer is the same for a file that is unknown, deleted, or here for others.
+    if (isForAll && served.every(({ file }) => file.held.count === 0)) sendLack(peer, root);
   }
 
   /**
@@ -368,6 +381,7 @@ export class BlockExchange {
     const shown = () =>
       [completeOn.size, connectedHolders.size, fileState.download?.isQueued].join();
     const before = shown();
+    const isNews = this.#host.copies.note(file, peer.device, all);
     if (all) {
       completeOn.add(peer.device);
       fileState.partlyOn.delete(peer.device);
@@ -389,7 +403,7 @@ export class BlockExchange {
       else this.#fetchSample(fileState, peer, audiences);
     }
     tellIfNoRoom(fileState, [peer]);
-    if (before !== shown()) this.#host.onChanged(file.id);
+    if (isNews || before !== shown()) this.#host.onChanged(file.id);
   }
 
   /** [FILE-5] Whether the device may already download the file from here in another pool. Then it need not prove that it has it. */
@@ -481,6 +495,7 @@ export class BlockExchange {
     fileState.connectedHolders.clear();
     // Reads may have completed it. Only a file that this device offered is complete without being wanted.
     file.wanted = true;
+    this.#host.copies.save(file.id);
     if (file.use.usedMs > 0) file.use.usedMs = this.#now();
     this.#host.onChanged(file.id);
     this.#host.onDownloaded(file.id);

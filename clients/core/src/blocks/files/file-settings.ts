@@ -49,6 +49,8 @@ export interface FileSettingsHost {
 
 export class StoredFileSettings {
   current: FileSettings;
+  /** [FILE-23] So many files must stay that others come only on request. */
+  isFull = false;
   readonly #host: FileSettingsHost;
 
   constructor(host: FileSettingsHost) {
@@ -65,7 +67,10 @@ export class StoredFileSettings {
   }
 
   async load(): Promise<void> {
-    const row = await this.#host.platform.store.get(rowKeys.fileSettings);
+    const { store } = this.#host.platform;
+    const keys = [rowKeys.fileSettings, rowKeys.fileCacheFull];
+    const [row, full] = await Promise.all(keys.map((key) => store.get(key)));
+    this.isFull = full !== undefined;
     const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
     if (!decoded?.ok) return;
     const { v: _, pools, ...limits } = decoded.value;
@@ -81,6 +86,13 @@ export class StoredFileSettings {
     await this.#host.writer.put(rowKeys.fileSettings, encodeCbor(row));
     this.current = settings;
     return true;
+  }
+
+  /** It is stored, because a start decides on downloads before it knows which files must stay. */
+  async setFull(isFull: boolean): Promise<void> {
+    if (isFull === this.isFull) return;
+    this.isFull = isFull;
+    await this.#host.writer.put(rowKeys.fileCacheFull, isFull ? encodeCbor({ v: 1 }) : undefined);
   }
 
   /** [FILE-13] Whether a file of this size in this pool (hex) is downloaded without a request. */

@@ -23,6 +23,7 @@ const FLAGS = [
   ['isInPlace', 'isLinked'],
   ['isOlderThanCache', 'isOlderThanCache'],
   ['isThroughMember', 'isThroughMember'],
+  ['wasSpare', 'wasSpare'],
 ] as const;
 /** A flag that begins like this names an audience. Earlier versions ignore such a flag, but would refuse a further field. */
 const REQUEST_FLAG = 'for:';
@@ -52,6 +53,8 @@ export interface FileUse {
   isOlderThanCache: boolean;
   /** A member's device has relayed at least one of its blocks. */
   isThroughMember: boolean;
+  /** The cache has deleted it, and not the person. It comes again if this device becomes one of its keepers. */
+  wasSpare: boolean;
   /** When it was last requested or opened; 0 if never. */
   usedMs: number;
   /** The time of its newest offer. A newer one brings a deleted file back. */
@@ -99,6 +102,7 @@ export function newFileUse(): FileUse {
     ...flags,
     isPaused: false,
     isThroughMember: false,
+    wasSpare: false,
     usedMs: 0,
     offeredMs: 0,
     requests: new Set(),

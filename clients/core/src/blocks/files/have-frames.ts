@@ -1,4 +1,4 @@
-import type { Bytes, ChannelFrame } from '@rockpool/protocol';
+import { type Bytes, type ChannelFrame, equalBytes, sha256Bytes } from '@rockpool/protocol';
 import { knows } from '../../net/mesh/levels.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 import { audiencesOf, isServedTo } from './audience.ts';
@@ -6,6 +6,7 @@ import type { SharedFile } from './shared-file.ts';
 
 export type Have = Extract<ChannelFrame, { type: 'have' }>;
 
+const EMPTY_ROOT = sha256Bytes(new Uint8Array(0));
 const PAGE_BYTES = 32 * 1024;
 /** Changes that are closer together than this share a frame, because one frame is then shorter than two. */
 const GAP_BYTES = 128;
@@ -45,6 +46,11 @@ export function newHaveFrames({ root, held }: SharedFile, told: Bytes): readonly
 /** Says that the file was deleted here. */
 export function haveNothing(root: Bytes): Have {
   return { type: 'have', root, blocks: 0, from: 0, bits: new Uint8Array(0) };
+}
+
+/** Says that a file is not here. Of the empty file, the same frame would say that it is. */
+export function sendLack(peer: Peer, root: Bytes): void {
+  if (!equalBytes(root, EMPTY_ROOT)) peer.send(haveNothing(root));
 }
 
 /** [FILE-19] Sends the frames if the file is served to the device, and says for which audience. */

@@ -91,7 +91,7 @@ export class Offers {
   async acceptsDraft(pool: string, { size, addedBytes, isStream }: DraftGrowth): Promise<boolean> {
     const { platform, registry, settings } = this.#host;
     if (platform.fetchesOnRequest || !settings.comesByItself(pool, size)) return false;
-    if (!this.#fitsCache(pool, size)) return false;
+    if (!this.#fitsCache(pool, size) || this.#isFull(pool)) return false;
     if (!isStream) for (const { file } of registry.all()) if (file.size === size) return false;
     return addedBytes <= (await this.#freeBytesLeft());
   }
@@ -122,7 +122,7 @@ export class Offers {
       const missing = size - file.bytesStored;
       if (automaticIn !== undefined && !platform.fetchesOnRequest && !file.use.isDeclined) {
         const comes = this.#fitsCache(pool, missing) && settings.comesByItself(automaticIn, size);
-        file.wanted ||= comes && missing <= freeBytes;
+        file.wanted ||= comes && missing <= freeBytes && !this.#isFull(pool);
         fileState.wasTooLargeForDisk = comes && !file.wanted;
       }
       if (!file.wanted) continue;
@@ -140,6 +140,10 @@ export class Offers {
     const { registry, settings, isOwnPool } = this.#host;
     if (bytes <= SMALL_FILE_BYTES_MAX || isOwnPool(pool)) return true;
     return registry.awaited.bytes + bytes <= settings.current.cacheBytes;
+  }
+
+  #isFull(pool: string): boolean {
+    return this.#host.settings.isFull && !this.#host.isOwnPool(pool);
   }
 
   /** Free space for further automatic downloads, after those that are pending. */

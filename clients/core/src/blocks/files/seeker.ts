@@ -6,18 +6,23 @@ import type { Peer } from '../../net/mesh/peer.ts';
 import { FILES_SOUGHT_MAX, SEEK_PAUSE_MS } from '../limits.ts';
 import { audiencesOf } from './audience.ts';
 import type { FileState } from './file-state.ts';
+import type { KnownCopies } from './known-copies.ts';
 
 export class FileSeeker {
   readonly #clock: Clock;
   readonly #peer: Peer;
   readonly #hasEnoughDownloads: () => boolean;
+  readonly #copies: KnownCopies;
+  /** The files that were asked for on this connection. */
+  readonly #asked = new WeakSet<FileState>();
   /** Files that are missing here are asked for first; for complete ones only the number of copies matters. */
   readonly #missing: FileState[] = [];
   readonly #complete: FileState[] = [];
   #pausing = false;
 
   /** `hasEnoughDownloads`: whether this device already provides enough downloads. */
-  constructor(clock: Clock, peer: Peer, hasEnoughDownloads: () => boolean) {
+  constructor(clock: Clock, peer: Peer, hasEnoughDownloads: () => boolean, copies: KnownCopies) {
+    this.#copies = copies;
     this.#clock = clock;
     this.#peer = peer;
     this.#hasEnoughDownloads = hasEnoughDownloads;
@@ -33,8 +38,12 @@ export class FileSeeker {
 
   #sendPage(): void {
     if (this.#missing.length + this.#complete.length === 0) return;
-    const roots = this.#hasEnoughDownloads() ? [] : this.#takePage();
-    if (roots.length > 0 && !this.#peer.send({ type: 'seek', roots })) return;
+    const files = this.#hasEnoughDownloads() ? [] : this.#takePage();
+    const roots = files.map(({ root }) => root);
+    // [FILE-20] The device may have deleted its copy since the last connection.
+    const all = files.some(({ id }) => this.#copies.has(id, this.#peer.device));
+    if (roots.length > 0 && !this.#peer.send({ type: 'seek', roots, ...(all && { all: 1 }) }))
+      return;
     this.#pausing = true;
     this.#clock.after(SEEK_PAUSE_MS, () => {
       this.#pausing = false;
@@ -43,18 +52,19 @@ export class FileSeeker {
   }
 
   #takePage() {
-    const roots: Uint8Array[] = [];
-    while (roots.length < FILES_SOUGHT_MAX) {
+    const files: FileState['file'][] = [];
+    while (files.length < FILES_SOUGHT_MAX) {
       const next = this.#missing.pop() ?? this.#complete.pop();
       if (next === undefined) break;
       const { file, completeOn, pools } = next;
       // [FILE-5] A file from another pool is served in this one only after a device has said here that it has it.
-      const isKnown = file.complete && completeOn.has(this.#peer.device);
+      const isKnown = file.complete && completeOn.has(this.#peer.device) && this.#asked.has(next);
+      this.#asked.add(next);
       const isUnproven = audiencesOf(this.#peer).some(
         (it) => pools.has(it) && !file.servedPools.has(it),
       );
-      if (!isKnown || isUnproven) roots.push(file.root);
+      if (!isKnown || isUnproven) files.push(file);
     }
-    return roots;
+    return files;
   }
 }

@@ -11,6 +11,7 @@ import { type FileState, type TransferFacts, transferFacts } from './file-state.
 import { isBetterContent, poolOfOffer, requestKey } from './file-use.ts';
 import { HashPages } from './hash-pages.ts';
 import { importFile } from './import-file.ts';
+import { KnownCopies } from './known-copies.ts';
 import { type OfferedFile, Offers } from './offers.ts';
 import type { FileStores, SharedFile } from './shared-file.ts';
 import { loadStoredFile, loadStoredFiles } from './stored-files.ts';
@@ -32,6 +33,7 @@ export class Swarm {
   readonly #stores: FileStores;
   readonly #registry: FileRegistry;
   readonly #offers: Offers;
+  readonly #copies: KnownCopies;
   /** Pending writes. `stop` waits for them before the store is closed. */
   readonly #writes = new Set<Promise<unknown>>();
   readonly #runningOffers = new Map<string, Promise<unknown>>();
@@ -46,9 +48,11 @@ export class Swarm {
     this.#stores = { store, writer, blobs, pages: new HashPages(store) };
     this.#registry = registry;
     this.settings = new StoredFileSettings(host);
+    this.#copies = new KnownCopies(this.#stores, platform.clock);
     this.exchange = new BlockExchange({
       platform,
       registry,
+      copies: this.#copies,
       isOwnPool,
       onChanged,
       onDownloaded,
@@ -78,7 +82,9 @@ export class Swarm {
   /** Loads the files that this device stores, which all other methods need. */
   load(): Promise<void> {
     this.#loading ??= this.settings.load().then(async () => {
-      for (const file of await loadStoredFiles(this.#stores)) this.#registry.add(file);
+      const files = loadStoredFiles(this.#stores);
+      await this.#copies.load(files);
+      for (const file of await files) this.#registry.add(file);
     });
     return this.#loading;
   }
@@ -202,6 +208,7 @@ export class Swarm {
     if (fileState === undefined || this.#stopped) return;
     if (!this.#registry.withdraw(fileState, pools)) return this.#save(fileState.file);
     const written = fileState.download?.written();
+    this.#copies.forget(id);
     this.exchange.endDownload(fileState);
     fileState.reads.cancel();
     await this.#trackWrite(fileState.file.remove(written));
@@ -221,16 +228,19 @@ export class Swarm {
     file.use.requests.clear();
     file.use.isDeclined ||= isDeclined;
     file.use.isPaused ||= isDeclined;
+    file.use.wasSpare = false;
     this.#replace(fileState, file);
     this.#save(file);
   }
 
   /** Deletes a file's content. Its row stays, and says that it is not wanted. */
-  async dropContent(id: string): Promise<void> {
+  async dropContent(id: string, { wasSpare = false } = {}): Promise<void> {
     const fileState = this.#registry.get(id);
     if (fileState === undefined) return;
     const { file, download } = fileState;
     const empty = file.withoutContent(this.#offers.newBlobName());
+    empty.use.wasSpare = wasSpare;
+    this.#copies.forget(id);
     this.#replace(fileState, empty);
     fileState.reads.cancel();
     this.exchange.announceDeletion(file);

@@ -18,10 +18,10 @@ interface AboutFile {
 export type AlwaysOnNews =
   /** The content of a file was deleted for the disk limit. */
   | ({ readonly event: 'deleted' } & AboutFile)
-  /** A file is not downloaded, because it does not fit. */
-  | ({ readonly event: 'skipped' } & AboutFile)
-  /** Messages and the device's own offers alone exceed the limit. */
-  | { readonly event: 'overLimit' }
+  /** A file is not downloaded, because it does not fit. `lastCopyBytes`: what the last copies of others' files take. */
+  | ({ readonly event: 'skipped'; readonly lastCopyBytes?: number } & AboutFile)
+  /** Messages and the files that must stay exceed the limit. */
+  | { readonly event: 'overLimit'; readonly lastCopyBytes?: number }
   /** Whether the servers accept that this device offers itself to everybody. */
   | { readonly event: 'offering'; readonly refusal?: ActionError }
   /** The agent could not join a pool with an invite that answered its offer. */

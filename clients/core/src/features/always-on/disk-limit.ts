@@ -3,8 +3,10 @@
 
 import type { BlobPort } from '../../base/ports.ts';
 import { Turns } from '../../base/turns.ts';
+import { isLastCopy } from '../../blocks/files/keepers.ts';
 import type { SharedFile } from '../../blocks/files/shared-file.ts';
 import type { EngineContext } from '../../engine/context.ts';
+import { FileKeepers } from '../../pool/entries/file-keepers.ts';
 import type { FileEntry } from '../../view/entries.ts';
 import type { AlwaysOnNews } from './always-on-news.ts';
 import { DISK_LEFT_FREE_BYTES } from './limits.ts';
@@ -99,7 +101,8 @@ export class DiskLimit {
       await this.#measure();
       this.#onRanked();
       const isOverLimit = !(await this.#makeRoom(0));
-      if (isOverLimit && !this.#isOverLimit) this.#host.report({ event: 'overLimit' });
+      if (isOverLimit && !this.#isOverLimit)
+        this.#host.report({ event: 'overLimit', ...this.#lastCopies() });
       this.#isOverLimit = isOverLimit;
       await this.#chooseDownloads();
     });
@@ -128,7 +131,7 @@ export class DiskLimit {
     this.#usedBytes += bytes;
   }
 
-  /** Returns a test of whether a file is never deleted: the person has offered it, keeps it, or has a valid link to it. */
+  /** Returns a test of whether a file is never deleted: the person has offered it, keeps it, or has a valid link to it, or it is a last copy. */
   #stays(): (file: SharedFile | undefined) => boolean {
     const engine = this.#host.engine();
     const rooms = [...engine.rooms.values()];
@@ -137,9 +140,28 @@ export class DiskLimit {
         .filesInUse()
         .flatMap((entryId) => rooms.map(({ files }) => files.ofEntry(entryId)?.id)),
     );
+    const keepers = new FileKeepers(engine.rooms);
     // Only a file that this device has offered is complete without being wanted.
     return (file) =>
-      file?.complete === true && (!file.wanted || file.use.isKept || linked.has(file.id));
+      file?.complete === true &&
+      (!file.wanted ||
+        file.use.isKept ||
+        linked.has(file.id) ||
+        isLastCopy(keepers.standing(file.id)));
+  }
+
+  /** What the person could save elsewhere to make room. */
+  #lastCopies(): { lastCopyBytes?: number } {
+    const { swarm, rooms } = this.#host.engine();
+    const keepers = new FileKeepers(rooms);
+    const lastCopyBytes = swarm
+      .files()
+      .filter(
+        ({ id, complete, wanted, use }) =>
+          complete && wanted && !use.isKept && isLastCopy(keepers.standing(id)),
+      )
+      .reduce((sum, { bytesStored }) => sum + bytesStored, 0);
+    return lastCopyBytes > 0 ? { lastCopyBytes } : {};
   }
 
   #bytesForOthers(): number {
@@ -233,7 +255,8 @@ export class DiskLimit {
   }
 
   #reportSkipped(ranked: RankedFile): void {
-    if (!this.#skipped.has(ranked.id)) this.#host.report({ event: 'skipped', ...about(ranked) });
+    if (!this.#skipped.has(ranked.id))
+      this.#host.report({ event: 'skipped', ...about(ranked), ...this.#lastCopies() });
     this.#skipped.add(ranked.id);
   }
 }

@@ -11,9 +11,34 @@ import type { Id } from '../../view/entries.ts';
 export interface StorageUse {
   /** Of all files here, without originals that are read in place. */
   readonly bytes: number;
-  /** The part of `bytes` that may be deleted to make room: what is not kept, pinned, unsent or on its way. */
+  /** The part of `bytes` that may be deleted to make room: what is not kept, pinned, unsent, on its way or a last copy. */
   readonly freeableBytes: number;
   readonly files: number;
+  /** The files of which no other device is known to have a copy. */
+  readonly onlyHereFiles?: number;
+  readonly onlyHereBytes?: number;
+  /** What could be freed too, if it were not for the last copies. */
+  readonly lastCopyBytes?: number;
+}
+
+/** A file that could be gone for everybody if this device deleted it. */
+export interface LastCopy {
+  readonly poolId: Id;
+  readonly entryId: Id;
+  readonly size: number;
+  /** No other copy is known. Otherwise there are some, but their devices rely on this one. */
+  readonly isOnlyHere?: true;
+  /** It is not deleted to make room, because it is kept, pinned, unsent, linked or in "My devices". */
+  readonly isNeeded?: true;
+}
+
+declare module '../../view/account.ts' {
+  interface Me {
+    /** By how much the files that this device keeps for its pools exceed `cacheBytes`. The person must make room. */
+    readonly storageExcessBytes?: number;
+    /** The excess is so large that files come only on request. */
+    readonly isStorageFull?: true;
+  }
 }
 
 export interface StorageView extends StorageUse {
@@ -85,6 +110,10 @@ const ERRORS = {
     message: 'The file was changed or deleted while it was read.',
     remedy: 'Wait until the file is written completely, then choose it again.',
   },
+  FILE_LAST_COPY: {
+    message: 'This may be the last copy of the file.',
+    remedy: 'Save it before you delete it.',
+  },
   FILE_ORIGINAL_LOST: {
     message: 'The original of this file was moved, changed or deleted.',
     remedy: 'Send it again, or download it from a device that has it.',
@@ -138,14 +167,18 @@ export const files = {
     pauseFile: inPool<(poolId: Id, entryId: Id) => Acted>({ isLocal: true }),
     /**
      * Cancels a download, or deletes this device's copy; never an original. The file comes again with `fetchFile` or a new offer. Refused
-     * while no recipient has a file that this device offers.
+     * while no recipient has a file that this device offers and, with `keepsLastCopy`, if it is a last copy.
      */
-    deleteFileHere: inPool<(poolId: Id, entryId: Id) => Acted>({ isLocal: true }),
+    deleteFileHere: inPool<
+      (poolId: Id, entryId: Id, options?: { readonly keepsLastCopy?: boolean }) => Acted
+    >({ isLocal: true }),
     /** A kept file is fetched, and never deleted to make room. */
     keepFile: inPool<(poolId: Id, entryId: Id, isKept: boolean) => Acted>({ isLocal: true }),
     /** Adds to the history of transfers where the file was saved: a path, or the name that a browser gave it. */
     noteSaved: inPool<(poolId: Id, entryId: Id, savedAs: string) => Acted>({ isLocal: true }),
     storage: onDevice<() => Acted<StorageView>>(),
+    /** The oldest last copies that take space here, of one pool or of all. `deleteFileHere` deletes one. */
+    lastCopies: onDevice<(poolId?: Id) => Acted<readonly LastCopy[]>>(),
     /** Changes the given settings. `askAboveBytesByPool` is replaced as a whole. */
     setFileSettings: onDevice<(settings: Partial<FileSettings>) => Acted>(),
     /** Deletes the oldest freeable files, of one pool or of all, until this much is freed or none is left. */

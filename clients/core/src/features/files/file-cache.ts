@@ -1,11 +1,20 @@
-// Keeps the automatically downloaded files within the size that the person set, and reports what takes up the space.
+// Keeps files within the size that the person set, as far as other devices keep them, and reports what takes up the space.
 
 import { logOf } from '../../base/log.ts';
 import { poolOfOffer } from '../../blocks/files/file-use.ts';
+import { isLastCopy, type Standing } from '../../blocks/files/keepers.ts';
 import type { SharedFile } from '../../blocks/files/shared-file.ts';
+import { FREE_BYTES_RESERVED } from '../../blocks/limits.ts';
 import type { EngineContext } from '../../engine/context.ts';
-import type { StorageUse, StorageView } from './api.ts';
-import { CACHE_CHECK_MS, CACHE_GRACE_MS } from './limits.ts';
+import { FileKeepers } from '../../pool/entries/file-keepers.ts';
+import type { Me } from '../../view/account.ts';
+import type { LastCopy, StorageUse, StorageView } from './api.ts';
+import {
+  CACHE_CHECK_MS,
+  CACHE_FULL_TIMES,
+  CACHE_GRACE_MS,
+  LAST_COPIES_LISTED_MAX,
+} from './limits.ts';
 
 interface StoredFile {
   readonly file: SharedFile;
@@ -13,13 +22,18 @@ interface StoredFile {
   readonly pools: Set<string>;
   /** The time of its newest offer or use. */
   timeMs: number;
-  isFreeable: boolean;
+  /** It stays whoever else has it. */
+  isNeeded: boolean;
+  readonly standing: Standing;
+  offer?: Pick<LastCopy, 'poolId' | 'entryId'>;
 }
 
 export class FileCache {
+  excess: Pick<Me, 'storageExcessBytes' | 'isStorageFull'> = {};
   readonly #engine: EngineContext;
   #cancelCheck: (() => void) | undefined;
   #isStopped = false;
+  #haveDevicesChanged = true;
 
   constructor(engine: EngineContext) {
     this.#engine = engine;
@@ -41,6 +55,11 @@ export class FileCache {
     });
   }
 
+  onDevicesChanged(): void {
+    this.#haveDevicesChanged = true;
+    this.checkSoon();
+  }
+
   async view(): Promise<StorageView> {
     const { swarm, platform, rooms } = this.#engine;
     const [stored, freeBytes] = await Promise.all([this.#stored(), platform.blobs.room()]);
@@ -52,33 +71,112 @@ export class FileCache {
     return { ...useOf(stored), settings, pools, ...(freeBytes !== undefined && { freeBytes }) };
   }
 
-  /** Returns the bytes that were freed. */
+  async lastCopies(pool?: string): Promise<readonly LastCopy[]> {
+    return oldestFirst(await this.#stored(pool))
+      .flatMap(({ file, offer, standing, isNeeded }) => {
+        if (offer === undefined || !isLastCopy(standing)) return [];
+        const isOnlyHere = standing === 'only';
+        if (isNeeded && !isOnlyHere) return [];
+        return {
+          ...offer,
+          size: file.size,
+          ...(isOnlyHere && { isOnlyHere }),
+          ...(isNeeded && { isNeeded }),
+        };
+      })
+      .slice(0, LAST_COPIES_LISTED_MAX);
+  }
+
+  async isLastCopy({ id }: SharedFile): Promise<boolean> {
+    await this.#allRead();
+    return isLastCopy(new FileKeepers(this.#engine.rooms).standing(id));
+  }
+
+  /** Spare copies go before those of a keeper. Returns the bytes that were freed. */
   async freeUp(bytes: number, pool?: string): Promise<number> {
-    const isInPool = ({ pools }: StoredFile) => pool === undefined || pools.has(pool);
-    return this.#deleteOldest((await this.#stored()).filter(isInPool), bytes);
+    const stored = await this.#stored(pool);
+    const only = (wanted: Standing) => stored.filter(({ standing }) => standing === wanted);
+    const freed = await this.#deleteOldest(only('spare'), bytes);
+    return freed + (await this.#deleteOldest(only('keeper'), bytes - freed));
   }
 
   async #check(): Promise<void> {
     const { swarm, platform } = this.#engine;
     const { cacheBytes } = swarm.settings.current;
     if (this.#engine.isStarting) return this.checkSoon();
-    if (bytesOf(swarm.files().filter(takesSpace)) <= cacheBytes) return;
-    const cached = (await this.#stored()).filter(({ file }) => !file.use.isOlderThanCache);
-    const excess = useOf(cached).freeableBytes - cacheBytes;
-    // A file that is larger than the cache must stay until the person has saved it.
+    if (this.#haveDevicesChanged) await this.#fetchAsKeeper();
+    if (bytesOf(swarm.files()) <= cacheBytes) return this.#setExcess(0);
+    const cached = (await this.#stored()).filter(countsForCache);
+    const excess = sizeOf(cached) - cacheBytes;
+    // This device is no keeper of a file that is larger than its cache. But that must stay until the person has saved it.
     const beforeMs = platform.clock.nowMs() - CACHE_GRACE_MS;
-    const unused = cached.filter(({ file }) => file.use.usedMs < beforeMs);
-    if ((await this.#deleteOldest(unused, excess)) < excess) this.checkSoon();
+    const spare = cached.filter(({ file, standing }) =>
+      file.size > cacheBytes ? !isLastCopy(standing) : standing === 'spare',
+    );
+    const unused = spare.filter(({ file }) => file.use.usedMs < beforeMs);
+    const freed = await this.#deleteOldest(unused, excess, { wasSpare: true });
+    if (freed < Math.min(excess, sizeOf(spare))) this.checkSoon();
+    await this.#setExcess(Math.max(0, excess - sizeOf(spare)));
   }
 
-  async #deleteOldest(stored: readonly StoredFile[], bytes: number): Promise<number> {
-    const { swarm } = this.#engine;
+  async #setExcess(bytes: number): Promise<void> {
+    const { swarm, rooms } = this.#engine;
+    const { settings } = swarm;
+    const isFull = bytes > (CACHE_FULL_TIMES - 1) * settings.current.cacheBytes;
+    const wasFull = settings.isFull;
+    if (this.#isStopped) return;
+    if (bytes !== (this.excess.storageExcessBytes ?? 0) || isFull !== wasFull) {
+      this.excess = {
+        ...(bytes > 0 && { storageExcessBytes: bytes }),
+        ...(isFull && { isStorageFull: true }),
+      };
+      this.#engine.changed();
+    }
+    await settings.setFull(isFull);
+    if (wasFull && !isFull) for (const room of rooms.values()) room.files.retryWithoutRoom();
+  }
+
+  /** [FILE-22] Takes the place of a keeper that is gone, as far as that fits. */
+  async #fetchAsKeeper(): Promise<void> {
+    const { swarm, rooms, platform } = this.#engine;
+    this.#haveDevicesChanged = false;
+    const dropped = swarm
+      .files()
+      .filter(({ use, wanted, complete }) => use.wasSpare && !wanted && !complete);
+    if (dropped.length === 0) return;
+    const [stored, free = Number.POSITIVE_INFINITY] = await Promise.all([
+      this.#stored(),
+      platform.blobs.room(),
+    ]);
+    const kept = stored.filter((it) => countsForCache(it) && it.standing !== 'spare');
+    let leftBytes = Math.min(
+      swarm.settings.current.cacheBytes - sizeOf(kept),
+      free - FREE_BYTES_RESERVED,
+    );
+    const keepers = new FileKeepers(rooms);
+    for (const { id, size } of dropped) {
+      const offer = size <= leftBytes && !this.#isStopped ? keepers.offerToKeep(id) : undefined;
+      if (!offer?.room.files.wouldFetch(offer.entryId)) continue;
+      leftBytes -= size;
+      await offer.room.files.fetch(offer.entryId);
+    }
+  }
+
+  async #deleteOldest(
+    stored: readonly StoredFile[],
+    bytes: number,
+    marks?: { wasSpare: boolean },
+  ): Promise<number> {
+    const { swarm, rooms } = this.#engine;
+    const keepers = new FileKeepers(rooms);
     let freed = 0;
-    for (const { file, isFreeable } of stored.toSorted((a, b) => a.timeMs - b.timeMs)) {
+    for (const { file, isNeeded, standing } of oldestFirst(stored)) {
       if (freed >= bytes || this.#isStopped) break;
-      if (!isFreeable || swarm.file(file.id) !== file || this.#isNeeded(file)) continue;
+      if (isNeeded || swarm.file(file.id) !== file || this.#isNeeded(file)) continue;
+      // Another device may have deleted its copy while earlier files were deleted here.
+      if (file.complete && ![standing, 'spare'].includes(keepers.standing(file.id))) continue;
       freed += file.bytesStored;
-      await swarm.dropContent(file.id);
+      await swarm.dropContent(file.id, marks);
     }
     return freed;
   }
@@ -106,15 +204,23 @@ export class FileCache {
     return wanted && (use.usedMs > 0 || state === 'receiving' || queued === true);
   }
 
-  /** Waits until all pools are read, because any of them may have pinned a file. */
-  async #stored(): Promise<readonly StoredFile[]> {
-    const { swarm, rooms, replacing } = this.#engine;
+  /** Any pool may have pinned a file, or rely on it. */
+  async #allRead(): Promise<void> {
+    const { rooms, replacing } = this.#engine;
     await replacing;
     await Promise.all([...rooms.values()].map((room) => room.allEntries()));
+  }
+
+  /** The files of one pool, or of all. */
+  async #stored(pool?: string): Promise<readonly StoredFile[]> {
+    const { swarm, rooms } = this.#engine;
+    await this.#allRead();
+    const keepers = new FileKeepers(rooms);
     const stored = new Map<string, StoredFile>();
-    for (const file of swarm.files().filter(takesSpace)) {
-      const timeMs = file.use.usedMs;
-      stored.set(file.id, { file, pools: new Set(), timeMs, isFreeable: !this.#isNeeded(file) });
+    for (const file of swarm.files().filter(({ bytesStored }) => bytesStored > 0)) {
+      const standing = file.complete ? keepers.standing(file.id) : 'spare';
+      const [timeMs, isNeeded] = [file.use.usedMs, this.#isNeeded(file)];
+      stored.set(file.id, { file, pools: new Set(), timeMs, isNeeded, standing });
     }
     const inUse = new Set(this.#engine.filesInUse());
     for (const room of rooms.values()) {
@@ -122,26 +228,41 @@ export class FileCache {
         const known = stored.get(room.files.ofEntry(entry.id)?.id ?? '');
         if (known === undefined) continue;
         known.pools.add(room.id);
+        if (room.isMember) known.offer ??= { poolId: room.id, entryId: entry.id };
         known.timeMs = Math.max(known.timeMs, entry.timeMs);
-        if (room.isOwn || entry.isPinned || inUse.has(entry.id)) known.isFreeable = false;
+        if (room.isOwn || entry.isPinned || inUse.has(entry.id)) known.isNeeded = true;
       }
     }
-    return [...stored.values()];
+    return [...stored.values()].filter(({ pools }) => pool === undefined || pools.has(pool));
   }
 }
 
-function takesSpace({ bytesStored }: SharedFile): boolean {
-  return bytesStored > 0;
+function countsForCache({ file, isNeeded }: StoredFile): boolean {
+  return !isNeeded && !file.use.isOlderThanCache;
+}
+
+function oldestFirst(stored: readonly StoredFile[]): readonly StoredFile[] {
+  return stored.toSorted((a, b) => a.timeMs - b.timeMs);
 }
 
 function bytesOf(files: readonly SharedFile[]): number {
   return files.reduce((sum, { bytesStored }) => sum + bytesStored, 0);
 }
 
+function sizeOf(stored: readonly StoredFile[]): number {
+  return bytesOf(stored.map(({ file }) => file));
+}
+
 function useOf(stored: readonly StoredFile[]): StorageUse {
+  const unneeded = stored.filter(({ isNeeded }) => !isNeeded);
+  const lastCopyBytes = sizeOf(unneeded.filter(({ standing }) => isLastCopy(standing)));
+  const onlyHere = stored.filter(({ standing }) => standing === 'only');
   return {
-    bytes: bytesOf(stored.map(({ file }) => file)),
-    freeableBytes: bytesOf(stored.flatMap(({ file, isFreeable }) => (isFreeable ? [file] : []))),
+    bytes: sizeOf(stored),
+    freeableBytes: sizeOf(unneeded) - lastCopyBytes,
     files: stored.length,
+    onlyHereFiles: onlyHere.length,
+    onlyHereBytes: sizeOf(onlyHere),
+    lastCopyBytes,
   };
 }

@@ -18,6 +18,7 @@ export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof 
     load: async () => cache.checkSoon(),
     actions: {
       storage: async () => succeeded(await cache.view()),
+      lastCopies: async (poolId) => succeeded(await cache.lastCopies(poolId)),
       freeUp: async (bytes, poolId) => succeeded({ freedBytes: await cache.freeUp(bytes, poolId) }),
       setFileSettings: async (changes) => {
         if (!(await swarm.settings.change(changes))) return failed('SIZE_INVALID');
@@ -26,6 +27,7 @@ export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof 
       },
       transfers: () => history.list(),
     },
+    me: () => cache.excess,
     pool: (room) => poolPart(engine, room, cache, history),
     onFileChanged: () => cache.checkSoon(),
     onDownloaded: (fileId) => history.onDownloaded(fileId),
@@ -33,7 +35,10 @@ export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof 
       cache.checkSoon();
       history.onUploaded(fileId, pool);
     },
-    onDeleted: history.forgetting.request,
+    onDeleted: () => {
+      cache.checkSoon();
+      history.forgetting.request();
+    },
     onValuesChanged: (section, _, from) => {
       if (section === 'transfer' && from !== undefined) history.forgetting.request();
     },
@@ -59,6 +64,7 @@ function poolPart(
   }
   return {
     marker: previewMarker,
+    onMembersChanged: () => cache.onDevicesChanged(),
     onSent: (entryId) => void history.note(room, entryId, { direction: 'sent' }),
     actions: {
       offerFile: (source, options) => offerFile(engine, room, { ...options, source }),
@@ -67,9 +73,11 @@ function poolPart(
       fetchFile: async (entryId) =>
         (await room.files.fetch(entryId)) ? succeeded() : failed('CHAIN_UNKNOWN'),
       pauseFile: (entryId) => withFile(entryId, (id) => swarm.pause(id, true)),
-      deleteFileHere: async (entryId) => {
+      deleteFileHere: async (entryId, options) => {
         const file = swarm.file(room.files.ofEntry(entryId)?.id ?? '');
         if (file?.complete && cache.isUnsent(file)) return failed('FILE_UNSENT');
+        if (options?.keepsLastCopy && file?.complete && (await cache.isLastCopy(file)))
+          return failed('FILE_LAST_COPY');
         const result = await withFile(entryId, (id) => swarm.dropContent(id));
         engine.onDeleted();
         return result;

@@ -185,6 +185,13 @@ export class PoolFiles {
     }
   }
 
+  /** Decides again on the files that have not come for lack of room. */
+  retryWithoutRoom(): void {
+    for (const [entryId, file] of this.#byEntry) {
+      if (this.#host.swarm.transferFacts(file.id)?.marks.lacksRoom) void this.#offer(entryId, file);
+    }
+  }
+
   /** Removes a file entry. */
   remove(entryId: string): void {
     const file = this.#byEntry.get(entryId);
@@ -210,6 +217,11 @@ export class PoolFiles {
   /** The file that an entry offers. */
   ofEntry(entryId: string): OfferedFile | undefined {
     return this.#byEntry.get(entryId);
+  }
+
+  /** Between whom, and when, an entry was written. */
+  offerOf(entryId: string) {
+    return { whispered: this.#whispered.get(entryId), written: this.#written.get(entryId) };
   }
 
   all(): Iterable<OfferedFile> {

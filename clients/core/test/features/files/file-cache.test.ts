@@ -1,8 +1,9 @@
 import t from 'tap';
+import { standingOf } from '../../../src/blocks/files/keepers.ts';
 import { CACHE_CHECK_MS, CACHE_GRACE_MS } from '../../../src/features/files/limits.ts';
 import { createRockpool } from '../../../src/index.ts';
 import { act, restart, threeInAPool, userOf } from '../../../testing/conversation.ts';
-import { offer, transferOf, untilComplete } from '../../../testing/files.ts';
+import { hashOf, offer, transferOf, untilComplete } from '../../../testing/files.ts';
 import {
   fileOf,
   stopAll,
@@ -12,15 +13,23 @@ import {
 } from '../../../testing/index.ts';
 import { randomBytes } from '../../../testing/test-seed.ts';
 
-/** Sends files of 1,000 bytes one after another. */
-async function send(from: TestClient, to: TestClient, names: string) {
+/** Sends files of 1,000 bytes one after another. With a `keeper`, files that it keeps and `to` need not. */
+async function send(from: TestClient, to: TestClient, names: string, keeper?: TestClient) {
   const ids: string[] = [];
   for (const name of names) {
-    ids.push(await offer(from, fileOf(name, randomBytes(1000))));
+    ids.push(await offer(from, fileOf(name, keeper ? keptBy(keeper, to) : randomBytes(1000))));
     await untilComplete(to, ids.at(-1) ?? '');
     await from.world.time.pass(1_000);
   }
   return ids;
+}
+
+function keptBy(keeper: TestClient, other: TestClient): Uint8Array {
+  const [first, self] = [keeper.room.deviceId, other.room.deviceId];
+  const content = randomBytes(1000);
+  const fileId = hashOf(Uint8Array.of(0, ...content));
+  const offered = { fileId, author: '', self, candidates: new Set([first, self]) };
+  return standingOf(offered, [first]) === 'first' ? keptBy(keeper, other) : content;
 }
 
 async function asIfStoredEarlier(client: TestClient, place: TestDevice) {
@@ -34,13 +43,13 @@ const here = ({ files }: TestClient) =>
   files.flatMap(({ name, transfer }) => (transfer.state === 'complete' ? [name] : [])).join('');
 
 t.test('a full cache deletes the oldest files, but none that is kept or pinned', async (t) => {
-  const { world, a, b, placeB } = await twoInAPool();
-  const [kept = '', pinned = ''] = await send(a, b, 'ab');
+  const { world, a, b, c, placeB } = await threeInAPool();
+  const [kept = '', pinned = ''] = await send(a, b, 'ab', c);
   await act(b, (rockpool, pool) => rockpool.keepFile(pool, kept, true));
   await act(a, (rockpool, pool) => rockpool.markEntry(pool, pinned, 'pin', true));
   await act(b, (rockpool) => rockpool.setFileSettings({ cacheBytes: 2500 }));
   const again = await restart(b, placeB);
-  await send(a, again, 'cdef');
+  await send(a, again, 'cdef', c);
   await world.time.pass(CACHE_CHECK_MS);
   t.equal(here(again), 'abef');
   t.match(await again.succeeds(again.rockpool.storage()), {
@@ -48,12 +57,12 @@ t.test('a full cache deletes the oldest files, but none that is kept or pinned',
     freeableBytes: 2000,
     pools: [{ poolId: again.pool.id, bytes: 4000, files: 4 }],
   });
-  await stopAll(a, again);
+  await stopAll(a, again, c);
 });
 
 t.test('freeing space spares what is unsent or in “My devices”', async (t) => {
   const { a, b } = await twoInAPool();
-  await send(a, b, 'abc');
+  await send(b, a, 'abc');
   await b.stop();
   await offer(a, fileOf('u', randomBytes(1000)));
   const own = await offer(a, fileOf('own', randomBytes(1000)), a.ownPool.id);

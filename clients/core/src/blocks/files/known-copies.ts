@@ -1,0 +1,85 @@
+// [FILE-20] Which other devices have said that they have all of a file, and when. It is stored for the files that are complete
+// here, because phones are seldom online together.
+
+import {
+  array,
+  bytes,
+  decodeCbor,
+  encodeCbor,
+  fromHex,
+  map,
+  oneOf,
+  toHex,
+  tuple,
+  uint,
+} from '@rockpool/protocol';
+import type { Clock } from '../../base/ports.ts';
+import { rowKeys } from '../../base/store/row-keys.ts';
+import { COPIES_KNOWN_MAX, COPY_RENEWED_MS, COPY_TRUSTED_MS } from '../limits.ts';
+import type { FileStores, SharedFile } from './shared-file.ts';
+
+const ROW_BYTES_MAX = 4096;
+const rowShape = map({ v: oneOf(1), copies: array(tuple(bytes(32), uint()), COPIES_KNOWN_MAX) });
+
+export class KnownCopies {
+  readonly #stores: Pick<FileStores, 'store' | 'writer'>;
+  readonly #clock: Clock;
+  /** By file, then by device (hex), the oldest first. */
+  readonly #confirmedMs = new Map<string, Map<string, number>>();
+
+  constructor(stores: Pick<FileStores, 'store' | 'writer'>, clock: Clock) {
+    this.#stores = stores;
+    this.#clock = clock;
+  }
+
+  /** Deletes the rows of files that are not complete here. An earlier version leaves those behind. */
+  async load(loading: Promise<readonly SharedFile[]>): Promise<void> {
+    const prefix = rowKeys.fileCopies('');
+    const [rows, files] = await Promise.all([this.#stores.store.list(prefix), loading]);
+    const complete = new Set(files.flatMap(({ id, complete }) => (complete ? id : [])));
+    for (const [key, row] of rows) {
+      const id = key.slice(prefix.length);
+      const decoded = decodeCbor(row, rowShape, ROW_BYTES_MAX);
+      if (decoded.ok && complete.has(id))
+        this.#confirmedMs.set(id, new Map(decoded.value.copies.map(([it, ms]) => [toHex(it), ms])));
+      else this.#stores.writer.putUnawaited(key, undefined);
+    }
+  }
+
+  /** The devices (hex) whose copy counts. A connected device would have said that it has deleted its copy. */
+  of(id: string, isConnected: (device: string) => boolean): readonly string[] {
+    const sinceMs = this.#clock.nowMs() - COPY_TRUSTED_MS;
+    const all = [...(this.#confirmedMs.get(id) ?? [])];
+    return all.flatMap(([device, ms]) => (ms > sinceMs || isConnected(device) ? device : []));
+  }
+
+  has(id: string, device: string): boolean {
+    return this.#confirmedMs.get(id)?.has(device) === true;
+  }
+
+  /** Returns whether anything has changed. */
+  note(file: SharedFile, device: string, hasAll: boolean): boolean {
+    const nowMs = Math.floor(this.#clock.nowMs());
+    const copies = this.#confirmedMs.get(file.id) ?? new Map<string, number>();
+    const beforeMs = copies.get(device);
+    if (beforeMs === undefined ? !hasAll : hasAll && nowMs - beforeMs < COPY_RENEWED_MS)
+      return false;
+    copies.delete(device);
+    if (hasAll) copies.set(device, nowMs);
+    for (const oldest of [...copies.keys()].slice(0, -COPIES_KNOWN_MAX)) copies.delete(oldest);
+    this.#confirmedMs.set(file.id, copies);
+    if (file.complete) this.save(file.id);
+    return true;
+  }
+
+  save(id: string): void {
+    const known = [...(this.#confirmedMs.get(id) ?? [])];
+    const copies = known.map(([device, ms]) => [fromHex(device) ?? new Uint8Array(32), ms]);
+    const row = copies.length > 0 ? encodeCbor({ v: 1, copies }) : undefined;
+    this.#stores.writer.putUnawaited(rowKeys.fileCopies(id), row);
+  }
+
+  forget(id: string): void {
+    if (this.#confirmedMs.delete(id)) this.save(id);
+  }
+}

@@ -1,0 +1,71 @@
+// Applies the order of blocks/files/keepers.ts to the pools of this device, as they are at one moment.
+
+import type { KeptOffer, Standing } from '../../blocks/files/keepers.ts';
+import { isKeeper, mostNeeded, standingOf } from '../../blocks/files/keepers.ts';
+import { deviceOf } from '../../records/logs/device-log.ts';
+import { recordPlace } from '../../records/logs/entry-id.ts';
+import type { PoolRoom } from '../pool-room.ts';
+
+export class FileKeepers {
+  readonly #rooms: readonly PoolRoom[];
+  readonly #candidates = new Map<PoolRoom, ReadonlySet<string>>();
+
+  constructor(rooms: ReadonlyMap<string, PoolRoom>) {
+    this.#rooms = [...rooms.values()].filter(({ isMember }) => isMember);
+  }
+
+  /** Of a file that is complete here. */
+  standing(fileId: string): Standing {
+    const standings = this.#offersOf(fileId).map(({ room, entryId }) => {
+      const { members, host, deviceId } = room;
+      const holders = host.swarm.exchange
+        .copiesOf(fileId)
+        .flatMap((device) => members.deviceInUse(device, host.session.nowMs()) ?? [])
+        .filter((device) => device !== deviceId && mayHave(room, entryId, device))
+        .map((device) => firstId(room, device));
+      return standingOf(this.#kept(room, entryId, fileId), holders);
+    });
+    return mostNeeded(standings);
+  }
+
+  /** An offer for which this device should have the file. */
+  offerToKeep(fileId: string): { room: PoolRoom; entryId: string } | undefined {
+    return this.#offersOf(fileId).find(({ room, entryId }) =>
+      isKeeper(this.#kept(room, entryId, fileId), (device) => mayHave(room, entryId, device)),
+    );
+  }
+
+  #offersOf(fileId: string) {
+    return this.#rooms.flatMap((room) =>
+      Array.from(room.files.entriesOf(fileId), (entryId) => ({ room, entryId })),
+    );
+  }
+
+  #kept(room: PoolRoom, entryId: string, fileId: string): KeptOffer {
+    const candidates = this.#candidates.get(room) ?? candidatesIn(room);
+    this.#candidates.set(room, candidates);
+    const author = firstId(room, deviceOf(recordPlace(entryId)[0]));
+    return { fileId, author, self: firstId(room, room.deviceId), candidates };
+  }
+}
+
+/** The full devices in use that keep files by these rules. */
+function candidatesIn(room: PoolRoom): ReadonlySet<string> {
+  const { members, host } = room;
+  const nowMs = host.session.nowMs();
+  const devices = [...members.all().values()].flatMap(({ devices }) => [...devices.keys()]);
+  const inUse = devices.filter((device) => members.deviceInUse(device, nowMs) === device);
+  return new Set(inUse.map((device) => firstId(room, device)));
+}
+
+function mayHave({ files, authors, keeping }: PoolRoom, entryId: string, device: string): boolean {
+  const { whispered, written } = files.offerOf(entryId);
+  if (whispered === undefined) return !(written && keeping.isHiddenFrom(device, written));
+  const user = authors.userOf(device);
+  return user === whispered.from || user === whispered.to;
+}
+
+function firstId(room: PoolRoom, device: string): string {
+  const former = room.members.formerOf(device);
+  return former === undefined ? device : firstId(room, former);
+}
