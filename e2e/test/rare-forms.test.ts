@@ -219,6 +219,20 @@ for (const [commit, forms] of rare.rareSamples()) {
     });
   }
 
+  const keeping = later?.keeping;
+  if (keeping !== undefined) {
+    t.test(`${commit}: the copies of other devices are known without meeting them`, async (t) => {
+      const b = await openAlone(keeping);
+      t.has(await b.succeeds(b.rockpool.storage()), {
+        files: 3,
+        freeableBytes: 3,
+        onlyHereFiles: 0,
+      });
+      t.has(b.view.me, { storageExcessBytes: 2, isStorageFull: true });
+      await b.stop();
+    });
+  }
+
   const removing = later?.removing;
   if (removing !== undefined) {
     t.test(`${commit}: the day of waiting for a lost device's records goes on`, async (t) => {

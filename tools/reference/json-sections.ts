@@ -84,11 +84,14 @@ export const SECTIONS: readonly Section[] = [
         'A text that only one member may read. It has the same fields as `message`, and another name so that a program which passes on messages does not publish it.',
       progress: 'A file is being downloaded.',
       noRoom: 'A file is not downloaded, because the disk is almost full.',
+      cacheFull:
+        'The files that this device keeps for its pools exceed the limit of the cache. With `isStopped`, new files come only on request.',
       originalLost:
         'A file that was read in place has changed or is gone. `isUnsent` means that nobody else has it.',
       deleted:
         'A file was deleted for the disk limit. It has only `size` if no pool offers it any more.',
-      skipped: 'A file is not downloaded, because it does not fit into the disk limit.',
+      skipped:
+        'A file is not downloaded, because it does not fit into the disk limit. `lastCopyBytes` is what last copies take of it.',
       overLimit: 'The disk limit is exceeded, and nothing more can be deleted.',
       offering:
         'With --for-everybody: the agent offers to keep pools. It has `refusal` if the servers do not accept that.',
@@ -190,6 +193,7 @@ export const SECTIONS: readonly Section[] = [
       shown: 'The result of `show`.',
       transfer: 'One line of `history`.',
       cache: 'The result of `cache`.',
+      lastCopy: 'One for each file of `cache --last-copies`, the oldest first.',
       link: 'The result of `link`, or one line of `links`.',
       unlinked: 'The result of `unlink`.',
     },

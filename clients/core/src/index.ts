@@ -147,8 +147,6 @@ export type {
   AlbumPlace,
   FileOffer,
   FilePreview,
-  /** @internal */
-  LastCopy,
   StorageUse,
   StorageView,
   Transfer,

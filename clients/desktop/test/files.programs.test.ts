@@ -165,6 +165,36 @@ t.test('the limits decide what comes by itself, and the cache can be freed', asy
   t.match(await files(b, 'get', 'asked.bin'), { code: 1, errors: /FILE_UNKNOWN/ });
 });
 
+t.test('last copies are listed, saved before they go, and deleted after a question', async (t) => {
+  await files(a, 'cache', '--free', 'all', '--into', join(dir, 'earlier'));
+  const contents = ['one', 'two', 'three'].map((name) => [name, randomBytes(1000)] as const);
+  await files(b, 'cache', '--ask-above', '2kB', '--pool', 'book');
+  for (const [name, content] of contents) await send(write(`${name}.last`, content));
+  await files(b, 'cache', '--ask-above', '1kB', '--pool', 'book');
+  await files(b, 'delete', 'three.last');
+  await until(async () => (await listed(a, 'three.last'))?.devices === 0);
+  t.match(await files(a, 'cache', '--limit', '2kB', '--free', 'all'), {
+    out: /Freed 0 [\s\S]*1 file with 1\.0 KB is only on this device[\s\S]*Last copies take 3\.0 KB/,
+  });
+  t.match(await a.event('cacheFull'), { excessBytes: 1000 });
+  t.match(await files(a, 'cache', '--last-copies'), {
+    out: /rely on this one +one\.last\n.*two\.last\n.*none known +three\.last/,
+  });
+  const moved = await files(a, 'cache', '--free', '2kB', '--into', join(dir, 'moved'), '--json');
+  t.match(moved.events, [{ event: 'saved' }, { event: 'saved' }, { freedBytes: 2000, files: 1 }]);
+  for (const [name, content] of contents.slice(0, 2))
+    t.ok(fs.readFileSync(join(dir, 'moved', `${name}.last`)).equals(content));
+  const answer = (line: string) =>
+    runHere(a.data, ['files', 'delete', 'three.last'], {
+      isTyped: true,
+      input: [Buffer.from(line)],
+    });
+  t.match(await answer('\n'), { code: 0, errors: /last copy of three\.last[\s\S]*stays\.$/ });
+  t.match(await listed(a, 'three.last'), { state: 'here' });
+  t.match(await answer('y\n'), { code: 0, errors: /is deleted/ });
+  await files(a, 'cache', '--limit', '20GB');
+});
+
 /** Calls `change` when the file is offered. Ben's agent does not download it by itself. */
 function sendAnd(path: string, change: () => void) {
   const onError = (line: string) => line.includes('is offered') && change();
@@ -301,4 +331,20 @@ t.test('the library sends, saves, links and deletes a folder', async (t) => {
   await receiver.unlink(link);
   await receiver.deleteHere(message);
   t.match(await listed(b, 'notes'), { state: 'onRequest', bytes: 0 });
+});
+
+t.test('a sign-out at a terminal asks if files exist only on this device', async (t) => {
+  await b.end('SIGTERM');
+  await send(write('alone.bin', randomBytes(1000)), '--no-wait');
+  await a.end('SIGTERM');
+  const env = {
+    ROCKPOOL_PASSPHRASE_FILE: `${a.data}.passphrase`,
+    DBUS_SESSION_BUS_ADDRESS: 'unix:path=/nonexistent',
+  };
+  const answer = (line: string) =>
+    runHere(a.data, ['agent', '--sign-out'], { env, isTyped: true, input: [Buffer.from(line)] });
+  const before = blobBytes(a);
+  t.match(await answer('n\n'), { code: 1, errors: /only on this device[\s\S]*SIGN_OUT_DECLINED/ });
+  t.equal(blobBytes(a), before);
+  t.match(await answer('y\n'), { code: 0, out: /signed out/ });
 });

@@ -317,6 +317,16 @@ new (await ofAgent('shared-folders/former-versions')).FormerVersions(rows).store
 await rows.write(async () => {});
 later.talked = await bob.keep();
 
+// Bob keeps more of Ann's files than he has room for.
+await session([ann, bob], async (a, b) => {
+  const reef = a.view.pools.find((it) => !it.chat)?.id ?? '';
+  for (const byte of [1, 2, 3])
+    await a.succeeds(a.rockpool.offerFile(reef, fileOf(`kept ${byte}`, Uint8Array.of(byte))));
+  await second.time.pass(5_000);
+  await b.succeeds(b.rockpool.setFileSettings({ cacheBytes: 1 }));
+});
+later.keeping = await bob.keep();
+
 // Ann's new phone has no mailbox key when it removes a member, and has not heard everybody when it holds a lost device's logs.
 second.cluster.mailbox.state = 'up';
 const [visitor, lost] = [second.device(), second.device(ann.authenticator)];

@@ -1,12 +1,19 @@
 // Signs this device out for good: first on the servers, then by deleting what it stores.
 
-import { createRockpool, type Platform } from '@rockpool/client-core';
+import { createRockpool, type Platform, type StorageUse } from '@rockpool/client-core';
 import { waitForViewUpTo } from './wait-for-view.ts';
 
 const SERVER_WAIT_MS = 20_000;
 
-/** Resolves to whether the servers know that this device is signed out. The caller then deletes the device's data. */
-export async function signOut(platform: Platform, stop: AbortSignal): Promise<boolean> {
+/**
+ * Resolves to whether the servers know that this device is signed out. The caller then deletes the device's data. `check` can stop
+ * that by throwing.
+ */
+export async function signOut(
+  platform: Platform,
+  stop: AbortSignal,
+  check?: (use: StorageUse) => Promise<void>,
+): Promise<boolean> {
   const rockpool = createRockpool(platform);
   const engine = { rockpool, clock: platform.clock };
   try {
@@ -15,6 +22,8 @@ export async function signOut(platform: Platform, stop: AbortSignal): Promise<bo
       if (stage !== 'signedIn' || server.isDeviceUnknown) return 'gone';
       return server.status === 'online' ? 'known' : undefined;
     });
+    const storage = check && (await rockpool.storage());
+    if (storage?.ok) await check?.(storage.value);
     return state === 'known' ? (await rockpool.signOut()).ok : state === 'gone';
   } finally {
     await rockpool.stop();

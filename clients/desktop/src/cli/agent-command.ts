@@ -9,17 +9,19 @@ import {
   type Subcommand,
   UsageError,
 } from '@rockpool/cli';
-import type { Platform } from '@rockpool/client-core';
+import { bytesInWords, countInWords, type Platform, type StorageUse } from '@rockpool/client-core';
 import { chooseMode } from '../agent/always-on-settings.ts';
 import { runAgent } from '../agent/run-agent.ts';
 import type { AgentFeature, LoadedFeatures } from '../agent/running-features.ts';
 import { loadForAgent } from '../agent/running-features.ts';
 import { signOut } from '../agent/sign-out.ts';
+import { AgentError } from '../platform/agent-errors.ts';
 import { deleteDeviceData } from '../platform/data-directory.ts';
 import { failureOf } from '../platform/failure.ts';
 import { jsonLine } from '../platform/plain-text.ts';
 import { accountDirectory, chooseServer, saveServer } from '../platform/settings.ts';
 import { textLog } from '../platform/text-log.ts';
+import { askPerson, canAsk } from './ask-person.ts';
 import { directPortWarning, readDirectPort } from './direct-port-option.ts';
 import { InputLines } from './input-lines.ts';
 import { JsonScreen } from './json-screen.ts';
@@ -170,8 +172,15 @@ async function run(
 
 async function endDevice(context: CommandContext, start: AgentStart): Promise<void> {
   const { dataDirectory, json, stop } = start;
+  const check = async ({ onlyHereFiles = 0, onlyHereBytes = 0 }: StorageUse) => {
+    if (onlyHereFiles === 0 || json || !canAsk(context.terminal)) return;
+    const files = `${countInWords(onlyHereFiles, 'file', 'files')} with ${bytesInWords(onlyHereBytes)}`;
+    const question = `${files} may exist only on this device. Sign out, and delete everything here?`;
+    if (!(await askPerson(context.terminal, question, stop.signal)))
+      throw new AgentError('SIGN_OUT_DECLINED');
+  };
   const isKnownToServers = await withPlatform(context, start, context.terminal.error, (platform) =>
-    signOut(platform, stop.signal),
+    signOut(platform, stop.signal, check),
   );
   await deleteDeviceData(dataDirectory);
   if (json) return context.terminal.out(jsonLine({ event: 'signedOut', isKnownToServers }));

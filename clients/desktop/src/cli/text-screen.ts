@@ -250,6 +250,11 @@ function modeInWords({ isAlwaysOn, diskLimitBytes }: AgentMode): string {
   return `This device ${isAlwaysOn ? 'is always on, with' : 'has'} ${limit}.`;
 }
 
+function lastCopiesInWords({ lastCopyBytes }: { readonly lastCopyBytes?: number }): string {
+  if (lastCopyBytes === undefined) return '';
+  return ` Last copies take ${bytesInWords(lastCopyBytes)}; \`rockpool files cache --free SIZE --into DIR\` moves them.`;
+}
+
 function newsInWords(news: AlwaysOnNews): string {
   switch (news.event) {
     case 'deleted':
@@ -261,10 +266,10 @@ function newsInWords(news: AlwaysOnNews): string {
         news.event === 'deleted'
           ? 'was deleted here to stay within the disk limit'
           : 'is not downloaded, because it does not fit into the disk limit';
-      return `${file} (${bytesInWords(size)}) ${what}.`;
+      return `${file} (${bytesInWords(size)}) ${what}.${news.event === 'skipped' ? lastCopiesInWords(news) : ''}`;
     }
     case 'overLimit':
-      return 'Messages and your own files alone exceed the disk limit, or less than 1 GB of the disk is free. Messages still arrive; files do not.';
+      return `Messages and the files that must stay exceed the disk limit, or less than 1 GB of the disk is free. Messages still arrive; files do not.${lastCopiesInWords(news)}`;
     case 'offering': {
       if (news.refusal === undefined)
         return 'People on this server can have their new pools kept here.';

@@ -189,6 +189,10 @@ export const AGENT_ERRORS = {
     'An original was lost before anybody had it.',
     'Send it again, with --copy if it cannot stay as it is.',
   ),
+  SIGN_OUT_DECLINED: entry(
+    'This device is not signed out.',
+    'Start the agent; `rockpool files cache --last-copies` lists the files to save.',
+  ),
   FILE_UNKNOWN: entry(
     'No file has this id or name.',
     '`rockpool files` lists the files with their ids.',

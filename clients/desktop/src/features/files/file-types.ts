@@ -48,6 +48,13 @@ export interface ListedFile {
   readonly isWhisper?: true;
 }
 
+export interface ListedLastCopy extends ListedFile {
+  /** No other copy is known. Otherwise there are some, but their devices rely on this one. */
+  readonly isOnlyHere?: true;
+  /** It is not deleted to make room. */
+  readonly isNeeded?: true;
+}
+
 export interface ListedTransfer extends Omit<Transfer, 'poolId' | 'deviceId' | 'entryId'> {
   readonly pool: Named;
   readonly device: Named;

@@ -2,9 +2,11 @@
 
 import type { CommandContext, OptionValues } from '@rockpool/cli';
 import type { AgentProgress } from '../../agent/control-messages.ts';
+import { askPerson, canAsk } from '../../cli/ask-person.ts';
 import type { LiveLine } from '../../cli/live-line.ts';
 import { progressLine } from '../../cli/progress-line.ts';
 import { AGENT_OPTIONS, type AgentTask } from '../../cli/with-agent.ts';
+import { failureOf } from '../../platform/failure.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
 import type { FILE_ACTIONS, ListedFile } from './file-types.ts';
 import { FILES } from './requests.ts';
@@ -13,12 +15,19 @@ export const FILES_OPTIONS = {
   from: { value: 'POOL', help: 'only the files of this pool; me: of My devices' },
   'no-wait': { help: 'do not wait until the download is complete' },
   remove: { help: 'the file may be deleted to make room again' },
-  into: { value: 'DIR', help: 'the directory to save in (default: the current one)' },
+  into: {
+    value: 'DIR',
+    help: 'the directory to save in (default: the current one); with --free, last copies move there',
+  },
   limit: {
     value: 'SIZE',
-    help: 'beyond this size, such as 20GB, the oldest files are deleted; or none',
+    help: 'beyond this size, such as 20GB, the oldest spare copies are deleted; or none',
   },
-  free: { value: 'SIZE', help: 'delete the oldest files now until this much is freed; or all' },
+  free: {
+    value: 'SIZE',
+    help: 'delete the oldest files that another device keeps until this much is freed; or all',
+  },
+  'last-copies': { help: 'list the files that could be gone for everybody without this device' },
   'ask-above': {
     value: 'SIZE',
     help: 'larger files come only on request; or none; with --pool also default',
@@ -95,18 +104,38 @@ function changeAction(changeFor: (options: FilesOptions) => Change): FilesAction
       files.set(file.entry, file);
     }
     for (const file of files.values()) {
-      await task.agent.request(FILES.changeFile, {
-        action,
-        pool: file.pool.id,
-        entry: file.entry,
-      });
-      if (!waits) reportOn(task, file, RESULTS[action]);
+      const isDone = await change(task, action, file);
+      if (!isDone) task.line.printMessage(plainLine(`${file.name} stays.`));
+      else if (!waits) reportOn(task, file, RESULTS[action]);
     }
     for (const file of waits ? files.values() : []) {
       await download(task, file);
       reportOn(task, file, ['received', 'is here; `rockpool files save` saves it.']);
     }
   };
+}
+
+/** False if the person wants to keep a last copy. */
+async function change(
+  { agent, context, signal, json }: FilesTask,
+  action: Change,
+  file: ListedFile,
+) {
+  const input = { action, pool: file.pool.id, entry: file.entry };
+  const asks = action === 'delete' && !json && canAsk(context.terminal);
+  // An agent of an earlier version knows no last copies, and would refuse the request.
+  if (asks && (await agent.request(FILES.cache, {})).lastCopyBytes !== undefined) {
+    try {
+      await agent.request(FILES.changeFile, { ...input, keepsLastCopy: true });
+      return true;
+    } catch (error) {
+      if (failureOf(error)?.code !== 'FILE_LAST_COPY') throw error;
+    }
+    const question = `This may be the last copy of ${file.name}; \`rockpool files save ${file.shortId}\` saves it. Delete it?`;
+    if (!(await askPerson(context.terminal, plainLine(question), signal))) return false;
+  }
+  await agent.request(FILES.changeFile, input);
+  return true;
 }
 
 function reportOn(task: FilesTask, file: ListedFile, [event, words]: readonly [string, string]) {

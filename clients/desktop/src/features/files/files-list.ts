@@ -8,6 +8,7 @@ import { jsonLine } from '../../platform/plain-text.ts';
 import { membersOf } from '../../platform/saving/save-part.ts';
 import type { CacheUse, FileState, ListedFile, ListedTransfer, PoolUse } from './file-types.ts';
 import { type FilesAction, type FilesTask, fileNamed, printList } from './files-action.ts';
+import { listLastCopies, moveLastCopies } from './files-last-copies.ts';
 import { FILES, listOf } from './requests.ts';
 import { withReceivedFile } from './save-received.ts';
 
@@ -100,11 +101,12 @@ const NO_LIMIT = Number.MAX_SAFE_INTEGER;
 
 export const cacheAction: FilesAction = (
   _,
-  { limit, free, 'ask-above': ask, from, pool = from },
+  { limit, free, into, 'ask-above': ask, 'last-copies': isListed, from, pool = from },
 ) => {
   if (pool !== undefined && limit !== undefined) {
     throw new UsageError('--limit applies to all pools together, so leave out --pool');
   }
+  if (into !== undefined && free === undefined) throw new UsageError('--into needs --free');
   const changes = {
     ...(limit !== undefined && { limitBytes: sizeOf('--limit', limit, 'none') }),
     ...(free !== undefined && { freeBytes: sizeOf('--free', free, 'all') }),
@@ -112,8 +114,15 @@ export const cacheAction: FilesAction = (
       askAboveBytes: ask === 'default' && pool ? null : sizeOf('--ask-above', ask, 'none'),
     }),
   };
-  return async ({ agent, source, line, json }) => {
-    const use = await agent.request(FILES.cache, { ...source, ...changes });
+  return async (task) => {
+    const { agent, source, line, json } = task;
+    let use = await agent.request(FILES.cache, { ...source, ...changes });
+    const { freedBytes = 0 } = use;
+    if (into !== undefined) {
+      const moved = await moveLastCopies(task, (changes.freeBytes ?? 0) - freedBytes, into);
+      use = { ...(await agent.request(FILES.cache, {})), freedBytes: freedBytes + moved };
+    }
+    if (isListed) return listLastCopies(task);
     const all = await listOf(agent, { of: 'cache' });
     const pools = all.filter((it) => it.pool.id === (source.pool ?? it.pool.id));
     if (json) return line.printResult(jsonLine({ event: 'cache', ...use, pools }));
@@ -130,11 +139,16 @@ function sizeOf(option: string, typed: string, unlimited: string): number {
 
 function summaryOf(use: CacheUse): string {
   const { bytes, files, freeableBytes, limitBytes, askAboveBytes, freeBytes, freedBytes } = use;
+  const { onlyHereFiles = 0, onlyHereBytes = 0, lastCopyBytes = 0 } = use;
   const limit = limitBytes === NO_LIMIT ? 'no limit' : `a limit of ${bytesInWords(limitBytes)}`;
   const comingBytesMax = Math.min(askAboveBytes, limitBytes);
   return [
     freedBytes !== undefined && `Freed ${bytesInWords(freedBytes)}.`,
     `The cache has ${countInWords(files, 'file', 'files')} with ${bytesInWords(bytes)}, and ${limit}; ${bytesInWords(freeableBytes)} can be freed.`,
+    onlyHereFiles > 0 &&
+      `${countInWords(onlyHereFiles, 'file', 'files')} with ${bytesInWords(onlyHereBytes)} ${onlyHereFiles === 1 ? 'is' : 'are'} only on this device, as far as it knows.`,
+    lastCopyBytes > 0 &&
+      `Last copies take ${bytesInWords(lastCopyBytes)}: --last-copies lists them, and --free SIZE --into DIR moves them.`,
     freeBytes !== undefined && `The disk has ${bytesInWords(freeBytes)} free.`,
     comingBytesMax !== NO_LIMIT &&
       `Files above ${bytesInWords(comingBytesMax)} come only on request, except from your own devices.`,

@@ -4,9 +4,10 @@ import type { ClientView, FileEntry, Id, PoolView, Rockpool } from '@rockpool/cl
 import { withSlashes } from '@rockpool/system/paths';
 import { isBlocked, shortMessageId } from '../../agent/find-messages.ts';
 import { allPools } from '../../agent/pool-facts.ts';
+import { unwrap } from '../../agent/request.ts';
 import { waitForView } from '../../agent/wait-for-view.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
-import type { FileState, ListedFile, ListedTransfer } from './file-types.ts';
+import type { FileState, ListedFile, ListedLastCopy, ListedTransfer } from './file-types.ts';
 import { checkOriginals } from './lost-originals.ts';
 
 const NAMES_SHOWN_MAX = 5;
@@ -17,6 +18,24 @@ export async function listFiles(rockpool: Rockpool, gone: AbortSignal, only?: Id
     await checkOriginals(rockpool, pool.id, pool.files);
   }
   return filesOf(await poolsRead(rockpool, gone, only)).map(listedFile);
+}
+
+export async function listLastCopies(
+  rockpool: Rockpool,
+  gone: AbortSignal,
+  only?: Id,
+): Promise<readonly ListedLastCopy[]> {
+  const copies = unwrap(await rockpool.lastCopies(only));
+  const pools = await poolsRead(rockpool, gone, undefined);
+  const shown = new Map(
+    pools.flatMap((pool) => pool.files.map((entry) => [entry.id, { pool, entry }] as const)),
+  );
+  return copies.flatMap(({ entryId, isOnlyHere, isNeeded }) => {
+    const file = shown.get(entryId);
+    return file
+      ? { ...listedFile(file), ...(isOnlyHere && { isOnlyHere }), ...(isNeeded && { isNeeded }) }
+      : [];
+  });
 }
 
 /** An id comes before a name, because anybody can choose any name. */

@@ -34,7 +34,7 @@ import { RECORD_BYTES_MAX } from '../../platform/originals/original.ts';
 import type { CacheUse, ListedLink, PoolUse } from './file-types.ts';
 import { DELIVERIES_MAX, FILE_ACTIONS } from './file-types.ts';
 import { limitedProgress } from './limited-progress.ts';
-import { findFile, listFiles, listTransfers, poolNamed } from './list-files.ts';
+import { findFile, listFiles, listLastCopies, listTransfers, poolNamed } from './list-files.ts';
 import { nextFile, wholeFile } from './next-file.ts';
 import { takeOriginal, takePipe, takeSlices } from './take-offers.ts';
 import { waitForDelivery } from './wait-for-delivery.ts';
@@ -47,7 +47,7 @@ const offer = {
 };
 /** `again` makes a new offer even if this device already offers the same file. */
 const offerOptions = { replyTo: anyId, whisperTo: anyId, again: flag };
-const changeShape = map({ ...file, action: oneOf(...FILE_ACTIONS) });
+const changeShape = map({ ...file, action: oneOf(...FILE_ACTIONS) }, { keepsLastCopy: flag });
 const sliceShape = map(
   { ...file, offset: uint(FILE_BYTES_MAX), length: uint(SLICE_BYTES_MAX) },
   { isEarly: flag },
@@ -60,6 +60,8 @@ const cacheShape = map(
 
 const LISTS = {
   files: ({ rockpool, gone }: RequestContext, pool?: Id) => listFiles(rockpool, gone, pool),
+  lastCopies: ({ rockpool, gone }: RequestContext, pool?: Id) =>
+    listLastCopies(rockpool, gone, pool),
   history: async ({ rockpool }: RequestContext, pool?: Id) => listTransfers(rockpool, pool),
   cache: ({ rockpool }: RequestContext) => useByPool(rockpool),
   links: async ({ rockpool }: RequestContext, pool?: Id) =>
@@ -112,7 +114,7 @@ export const FILES = requestTable({
   ),
   /** Begins a list. A connection has only one list at a time. */
   list: request(
-    map({ of: oneOf('files', 'history', 'cache', 'links') }, { pool: anyId }),
+    map({ of: oneOf('files', 'history', 'cache', 'links', 'lastCopies') }, { pool: anyId }),
     async ({ of, pool }, context) => pages.open(context.caller, await LISTS[of](context, pool)),
   ),
   /** Returns the next items of that list, and none at its end. */
@@ -176,14 +178,14 @@ function listedLink(rockpool: Rockpool, { poolId, entryId, ...link }: FileLinkVi
 }
 
 async function changeFile(
-  { action, pool, entry }: ShapeType<typeof changeShape>,
+  { action, pool, entry, keepsLastCopy = false }: ShapeType<typeof changeShape>,
   { rockpool, saved }: RequestContext,
 ): Promise<void> {
   if (action === 'get') return unwrap(await rockpool.fetchFile(pool, entry));
   if (action === 'pause') return unwrap(await rockpool.pauseFile(pool, entry));
   if (action === 'retract') return unwrap(await rockpool.retract(pool, entry));
   if (action !== 'delete') return unwrap(await rockpool.keepFile(pool, entry, action === 'keep'));
-  unwrap(await rockpool.deleteFileHere(pool, entry));
+  unwrap(await rockpool.deleteFileHere(pool, entry, { keepsLastCopy }));
   // Otherwise the next `receive` would download it again.
   await saved.markSaved(pool, entry);
 }

@@ -29,13 +29,19 @@ export async function start({ platform, tell }: AgentHost, rockpool: Rockpool): 
   const lost = await LostOriginals.load(platform.store);
   const fileLimits = new FileLimits(rockpool);
   const missingRoom = new MissingRoomReport();
+  let told = 0;
   return {
     provides: { saved, fileLimits },
     onSignedIn: () => fileLimits.load(),
     markNews: (news) => fileLimits.mark(news),
     onView(view) {
+      const { storageExcessBytes: excessBytes, isStorageFull } = view.me ?? {};
+      const severity = Number(excessBytes !== undefined) + Number(isStorageFull === true);
+      if (severity > told) tell(cacheFullNotice(excessBytes ?? 0, isStorageFull));
+      told = severity;
       for (const { pool, entry } of lost.update(view)) tell(lostNotice(pool, entry));
-      for (const { pool, entry } of missingRoom.update(view)) tell(noRoomNotice(pool, entry));
+      for (const { pool, entry } of missingRoom.update(view))
+        if (!isStorageFull) tell(noRoomNotice(pool, entry));
     },
   };
 }
@@ -63,6 +69,14 @@ function noRoomNotice(pool: PoolView, entry: FileEntry): Notice {
     text: plainLine(
       `The disk has too little free space for ${file}. Make room, then run \`rockpool receive\`.`,
     ),
+  };
+}
+
+function cacheFullNotice(excessBytes: number, isStopped: true | undefined): Notice {
+  const result = isStopped ? ' New files come only on request.' : '';
+  return {
+    json: { event: 'cacheFull', excessBytes, ...(isStopped && { isStopped }) },
+    text: `Files that this device keeps for its pools exceed the limit by ${bytesInWords(excessBytes)}.${result} \`rockpool files cache --free SIZE --into DIR\` makes room, and saves last copies first.`,
   };
 }
 

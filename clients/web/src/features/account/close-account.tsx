@@ -6,8 +6,10 @@ import { Failure } from '../../ui/failure.tsx';
 import { Step } from '../../ui/step.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { withCommas } from '../../ui/words.ts';
+import { OnlyHereCaution } from '../storage/only-here-caution.tsx';
 import { forgetPasskeys } from './forget-passkeys.ts';
 import { t } from './texts.ts';
+import { unsentIn } from './unsent.ts';
 import { UnsentCaution } from './unsent-caution.tsx';
 
 /** Ends the account for good, and deletes what this device stores. */
@@ -30,6 +32,7 @@ export function CloseAccount({ onCancel }: { readonly onCancel: () => void }) {
         {t('close.effect')}
       </p>
       <UnsentCaution pools={pools} without="person" />
+      <OnlyHereCaution named={unsentIn(pools).files.length} />
       {orphaned.length > 0 && <p>{t('close.onlyOwner', { pools: withCommas(orphaned) })}</p>}
       {error !== undefined && <Failure error={error} />}
       <div className="dialog-actions">

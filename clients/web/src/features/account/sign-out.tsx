@@ -11,7 +11,9 @@ import { poolName } from '../../ui/pool-name.ts';
 import { Step } from '../../ui/step.tsx';
 import { isLeaveGuarded, releaseLeaveGuards } from '../../ui/use-leave-guard.ts';
 import { withCommas } from '../../ui/words.ts';
+import { OnlyHereCaution } from '../storage/only-here-caution.tsx';
 import { t } from './texts.ts';
+import { unsentIn } from './unsent.ts';
 import { UnsentCaution } from './unsent-caution.tsx';
 
 /** Signs this device out and deletes all that it stores. This also works offline; other devices then drop it later. */
@@ -35,6 +37,7 @@ export function SignOut({ onCancel }: { readonly onCancel: () => void }) {
         {t('leave.effect')} {server.isSuspended ? t('leave.suspended') : t('leave.canReturn')}
       </p>
       <UnsentCaution pools={pools} without="device" />
+      <OnlyHereCaution named={unsentIn(pools).files.length} />
       {isLeaveGuarded() && <Caution>{t('leave.sending')}</Caution>}
       {abandoned.length > 0 && (
         <Caution>{t('leave.onlyHere', { pools: withCommas(abandoned) })}</Caution>

@@ -75,7 +75,9 @@ export const files: Feature = {
     ),
     fileAction('unkeep', HardDrive, (rockpool, poolId, id) => rockpool.keepFile(poolId, id, false)),
     fileAction('cancelDownload', CircleX, deleteHere),
-    fileAction('deleteHere', Eraser, deleteHere),
+    fileAction('deleteHere', Eraser, (rockpool, poolId, id) =>
+      rockpool.deleteFileHere(poolId, id, { keepsLastCopy: true }),
+    ),
   ],
   detailControls: [SharedButton],
 };
@@ -95,10 +97,13 @@ function fileAction(name: MenuName, Icon: LucideIcon, act: FileAct): MessageActi
     isRare: name !== 'fetch' && name !== 'cancelDownload',
     isAllowed: (entry) => filesFor(name, entry).length > 0,
     run: (entry, { rockpool, poolId, succeeds, open }) => {
-      const all = filesFor(name, entry);
-      const hasOnlyCopy = all.some(({ transfer }) => transfer.completeOn <= 1);
-      if (name === 'deleteHere' && hasOnlyCopy) open(DeleteOnlyCopy);
-      else void succeeds(forEachPart(all, (id) => act(rockpool, poolId, id)));
+      const askIfLast = (result: ActionResult): ActionResult => {
+        if (result.ok || result.error.code !== 'FILE_LAST_COPY') return result;
+        open(DeleteLastCopy);
+        return { ok: true, value: undefined };
+      };
+      const acting = forEachPart(filesFor(name, entry), (id) => act(rockpool, poolId, id));
+      void succeeds(acting.then(askIfLast));
     },
   };
 }
@@ -107,7 +112,7 @@ function Save({ entry, onClose }: PopupProps) {
   return <SaveFiles files={filesOf(entry)} poolId={useMessageContext().poolId} onClose={onClose} />;
 }
 
-function DeleteOnlyCopy(props: PopupProps) {
+function DeleteLastCopy(props: PopupProps) {
   const remove = async (rockpool: Rockpool, poolId: Id) => {
     const removed = await forEachPart(filesFor('deleteHere', props.entry), (id) =>
       deleteHere(rockpool, poolId, id),

@@ -14,10 +14,13 @@ import { saveToDisk, slicesOf } from './save-to-disk.ts';
 import { type SaveOptions, saveZip } from './save-zip.ts';
 import { t } from './texts.ts';
 
+type PoolOf = (entryId: Id) => Id;
+
 /** Saves one file, or several as a ZIP file, as soon as it is rendered. Closing its dialog cancels that. */
 export function SaveFiles(props: {
   readonly files: readonly FileEntry[];
-  readonly poolId: Id;
+  /** A function, if the files are from several pools. */
+  readonly poolId: Id | PoolOf;
   readonly onClose: () => void;
 }) {
   const { files, poolId, onClose } = props;
@@ -29,7 +32,8 @@ export function SaveFiles(props: {
     if (saving.current !== undefined) return;
     saving.current = new AbortController();
     const options = { signal: saving.current.signal, onBytes: setBytes };
-    const saved = await saveAll(services, poolId, files, options).catch(failedUnexpectedly);
+    const poolOf = typeof poolId === 'string' ? () => poolId : poolId;
+    const saved = await saveAll(services, poolOf, files, options).catch(failedUnexpectedly);
     if (saved.ok) onClose();
     else setError(saved.error);
   });
@@ -53,20 +57,20 @@ export function SaveFiles(props: {
 
 async function saveAll(
   services: AppServices,
-  poolId: Id,
+  poolOf: PoolOf,
   files: readonly FileEntry[],
   options: SaveOptions,
 ): Promise<ActionResult<unknown>> {
   const [first] = files;
   if (first === undefined) throw new Error('there is no file to save');
-  if (services.askAgent) return saveEach(services.askAgent, poolId, files, options);
-  if (files.length === 1) return saveToDisk(services, poolId, first);
+  if (services.askAgent) return saveEach(services.askAgent, poolOf, files, options);
+  if (files.length === 1) return saveToDisk(services, poolOf(first.id), first);
   const paths = namesInZip(files.map(({ name }) => name));
   const entries = files.map(({ id, timeMs }, at) => ({
     path: paths[at] ?? '',
     modifiedMs: timeMs,
     async *content() {
-      const opened = await services.rockpool.openFile(poolId, id);
+      const opened = await services.rockpool.openFile(poolOf(id), id);
       if (!opened.ok) throw new Error(opened.error.message);
       yield* slicesOf(opened.value);
     },
@@ -77,14 +81,14 @@ async function saveAll(
 
 async function saveEach(
   askAgent: AskAgent,
-  poolId: Id,
+  poolOf: PoolOf,
   files: readonly FileEntry[],
   { signal, onBytes }: SaveOptions,
 ): Promise<ActionResult<unknown>> {
   let before = 0;
   for (const { id: entryId, size } of files) {
     const progress = { signal, onBytes: (bytes: number) => onBytes(before + bytes) };
-    const saved = await saveByAgent(askAgent, { poolId, entryId }, progress);
+    const saved = await saveByAgent(askAgent, { poolId: poolOf(entryId), entryId }, progress);
     if (!saved.ok || signal.aborted) return saved;
     before += size;
   }

@@ -4,6 +4,7 @@ import { HardDrive } from 'lucide-react';
 import english from '../../../messages/en/storage.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 import type { Feature } from '../../shell/feature.ts';
+import { StorageFullNote } from './last-copies.tsx';
 import { PoolLimit } from './pool-limit.tsx';
 import { StorageDialog } from './storage-dialog.tsx';
 
@@ -11,6 +12,7 @@ const t = texts('storage', english);
 
 export const storage: Feature = {
   dialogs: { storage: StorageDialog },
+  railNotes: [StorageFullNote],
   settings: [
     { dialog: 'storage', Icon: HardDrive, label: () => t('tool'), hint: () => t('toolHint') },
   ],

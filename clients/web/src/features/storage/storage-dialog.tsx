@@ -13,6 +13,7 @@ import { ProgressBar } from '../../ui/progress-bar.tsx';
 import { SelectField } from '../../ui/select-field.tsx';
 import { bytesInWords } from '../../ui/words.ts';
 import { LinkList, useFileLinks } from '../file-links/link-list.tsx';
+import { LastCopies } from './last-copies.tsx';
 import { askOptions, cacheOptions, useStorage } from './pool-limit.tsx';
 import './storage.css';
 
@@ -31,13 +32,15 @@ export function StorageDialog(props: {
   const { storage, busy, error, change } = useStorage(REFRESH_MS);
   const { links, refresh } = useFileLinks();
   const [freed, setFreed] = useState<number>();
+  const onFreed = (bytes: number) => {
+    setFreed(bytes);
+    // The button may be gone now.
+    document.querySelector<HTMLElement>('.storage-use')?.focus();
+  };
   const freeUp = async (bytes: number, poolId?: Id) => {
     if (busy) return;
     const result = await change(() => rockpool.freeUp(bytes, poolId));
-    if (!result.ok) return;
-    setFreed(result.value.freedBytes);
-    // The button may be gone now.
-    document.querySelector<HTMLElement>('.storage-use')?.focus();
+    if (result.ok) onFreed(result.value.freedBytes);
   };
   return (
     <Dialog title={t('title')} onClose={props.onClose}>
@@ -46,6 +49,7 @@ export function StorageDialog(props: {
       {storage !== undefined && (
         <>
           <Use storage={storage} freed={freed} busy={busy} onFree={freeUp} />
+          <LastCopies storage={storage} pools={props.pools} onFreed={onFreed} />
           <PoolUses storage={storage} pools={props.pools} onFree={freeUp} />
           {!isBorrowed && (
             <Limits storage={storage} onSet={(to) => change(() => rockpool.setFileSettings(to))} />
@@ -67,7 +71,7 @@ interface UseProps {
 }
 
 function Use(props: UseProps & { readonly freed: number | undefined; readonly busy: boolean }) {
-  const { bytes, files, freeableBytes, settings } = props.storage;
+  const { bytes, files, freeableBytes, lastCopyBytes, settings } = props.storage;
   const offered = Math.min(FREED_BYTES, freeableBytes);
   const limit = bytesInWords(settings.cacheBytes);
   return (
@@ -82,7 +86,9 @@ function Use(props: UseProps & { readonly freed: number | undefined; readonly bu
       <p role="status">
         {props.freed !== undefined && t('freed', { size: bytesInWords(props.freed) })}
       </p>
-      {bytes > 0 && <p className="soft small">{t(offered > 0 ? 'freeHint' : 'nothingToFree')}</p>}
+      {(offered > 0 || (bytes > 0 && !lastCopyBytes)) && (
+        <p className="soft small">{t(offered > 0 ? 'freeHint' : 'nothingToFree')}</p>
+      )}
     </div>
   );
 }

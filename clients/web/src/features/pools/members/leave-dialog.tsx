@@ -9,7 +9,9 @@ import { Failure } from '../../../ui/failure.tsx';
 import { poolName } from '../../../ui/pool-name.ts';
 import { SelectField } from '../../../ui/select-field.tsx';
 import { useAction } from '../../../ui/use-action.ts';
+import { unsentIn } from '../../account/unsent.ts';
 import { UnsentCaution } from '../../account/unsent-caution.tsx';
+import { OnlyHereCaution } from '../../storage/only-here-caution.tsx';
 import { mayLackOwnMessages } from './own-messages.ts';
 import { t } from './texts.ts';
 
@@ -40,6 +42,9 @@ export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: 
             : t('leaving.effect')}
       </p>
       {others.length > 0 && <UnsentCaution pools={[pool]} without="person" />}
+      {others.length > 0 && (
+        <OnlyHereCaution poolId={pool.id} named={unsentIn([pool]).files.length} />
+      )}
       {mayLackOwnMessages(pool) && <Caution>{t('leaving.behind')}</Caution>}
       {needsOwner && (
         <SelectField

@@ -1,0 +1,25 @@
+import type { Id } from '@rockpool/client-core';
+import english from '../../../messages/en/storage.json' with { type: 'json' };
+import { texts } from '../../platform/language/texts.ts';
+import { openDialog } from '../../platform/place/use-place.ts';
+import { Button } from '../../ui/button.tsx';
+import { Caution } from '../../ui/caution.tsx';
+import { bytesInWords } from '../../ui/words.ts';
+import { useStorage } from './pool-limit.tsx';
+
+const t = texts('storage', english);
+
+/** Warns before a step that deletes this device's files, of one pool or of all. `named`: so many have a warning already. */
+export function OnlyHereCaution(props: { readonly poolId?: Id; readonly named?: number }) {
+  const { storage } = useStorage();
+  const { poolId, named = 0 } = props;
+  const use = poolId === undefined ? storage : storage?.pools.find((it) => it.poolId === poolId);
+  const { onlyHereFiles: count = 0, onlyHereBytes = 0 } = use ?? {};
+  if (count <= named) return null;
+  return (
+    <>
+      <Caution>{t('last.onlyHere', { count, size: bytesInWords(onlyHereBytes) })}</Caution>
+      <Button onClick={() => openDialog('storage')}>{t('last.saveFirst')}</Button>
+    </>
+  );
+}
