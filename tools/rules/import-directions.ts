@@ -146,6 +146,12 @@ const FOLDER_RULES: readonly FolderRule[] = [
     node: false,
   },
   { path: 'clients/core/testing', files: ['clients/core'], packages: 'any', node: true },
+  {
+    path: 'clients/core/testing/month/engines.ts',
+    files: ['clients/core', 'e2e/kit/versions/program.ts'],
+    packages: [],
+    node: true,
+  },
   { path: 'clients/core/test', files: ['clients/core'], packages: 'any', node: true },
   {
     path: 'clients/web/src',

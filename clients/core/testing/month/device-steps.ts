@@ -50,6 +50,7 @@ export const ARRIVAL_STEPS = {
     const isRemoved = scene.facts.removals.some(({ of }) => of === origin);
     if (backup === undefined || !isRemoved || scene.devices.has(name)) return false;
     const device = new Device(scene.world, name, kind);
+    device.version = scene.devices.get(origin)?.version ?? 'today';
     device.disk = await copyOf(backup);
     scene.devices.set(name, device);
     scene.facts.addDevice(name, origin).isStolen = true;
@@ -63,6 +64,13 @@ export const DEVICE_STEPS = {
   go: (scene, device) => scene.stop(device).then(() => true),
   crash: (scene, device) => scene.stop(device, 'powerFailure').then(() => true),
   restart,
+  update: async (scene, device) => {
+    if (device.version === 'today') return false;
+    await scene.stop(device);
+    device.version = 'today';
+    await scene.start(device);
+    return true;
+  },
   'lose-server': async (scene, device) => {
     await scene.start(device);
     device.loseServer();
@@ -110,8 +118,11 @@ export const DEVICE_STEPS = {
       .filter(({ deviceId, formerIds = [] }) => [deviceId, ...formerIds].some((id) => ids?.has(id)))
       .map(({ deviceId }) => deviceId);
     if (listed === undefined) return false;
-    if (!(await scene.attempt(device.rockpool.shutOutDevice(listed, undefined, others))))
-      return false;
+    // 0.2.0 takes one entry of the list at a time.
+    for (const id of device.version === '0.2.0' ? [listed, ...others] : [listed]) {
+      if (!(await scene.attempt(device.rockpool.shutOutDevice(id, undefined, others))))
+        return false;
+    }
     facts.device(name).isStolen = true;
     facts.remove(device.name, name);
     return true;
@@ -138,7 +149,7 @@ async function restart(scene: Scene, device: Device): Promise<boolean> {
   await world.time.pass(100);
   const after = scene.screenOf(device);
   if (after === undefined) throw new Violation('restart', `${device.name} shows the pool no more`);
-  checkRestart(facts, device.name, before, after);
+  if (device.version !== '0.2.0') checkRestart(facts, device.name, before, after);
   device.regainServer();
   return true;
 }

@@ -1,13 +1,14 @@
 // One device: its disk, and the engine while it runs. Only the engine's public actions and its view are used.
 
-import { createRockpool, type Platform, type PoolView, type Rockpool } from '../../src/index.ts';
+import type { Platform, PoolView, Rockpool } from '../../src/index.ts';
 import { FAKE_ORIGIN } from '../fake-cluster.ts';
 import { FakeNetwork } from '../fake-network.ts';
 import { fakeSockets } from '../fake-sockets.ts';
 import { MemoryBlobs, MemoryStore } from '../memory-store.ts';
 import type { Dice } from '../mesh/dice.ts';
 import { type StoredKeys, seededCryptoPort, seededKeyPort } from '../seeded-crypto.ts';
-import { personOf } from './steps.ts';
+import { engineOf } from './engines.ts';
+import { personOf, type Version } from './steps.ts';
 import type { World } from './world.ts';
 
 export interface Disk {
@@ -30,6 +31,8 @@ export class Device {
     ids: new Set(),
   };
   backup: Disk | undefined;
+  /** What it runs from its next start on. A backup has only the data. */
+  version: Version;
   /** These two last until it stops. */
   clockAheadMs = 0;
   isCutOff = false;
@@ -42,6 +45,7 @@ export class Device {
   constructor(world: World, name: string, kind: Platform['deviceKind']) {
     this.name = name;
     this.kind = kind;
+    this.version = world.version;
     this.#world = world;
     this.#dice = world.dice(name);
   }
@@ -64,7 +68,7 @@ export class Device {
     await this.#world.beforeStart();
     this.#tab = {};
     if (this.isCutOff) this.#world.cluster.keepOut(this.#tab);
-    const rockpool = createRockpool(this.#platform(fragment));
+    const rockpool = engineOf(this.version)(this.#platform(fragment));
     this.#rockpool = rockpool;
     await this.#world.time.until(`${this.name} has read its store`, () => {
       const { stage, pools, ownPool } = rockpool.view();

@@ -62,8 +62,8 @@ export async function meet(scene: Scene): Promise<Screens> {
   );
   facts.hearOfRemovals(met.keys());
   shareLimits(facts, [...met.keys()]);
-  checkSame(facts, met);
-  for (const device of present) {
+  scene.released.checkSame(met);
+  for (const device of present.filter(({ version }) => version !== '0.2.0')) {
     checkGoneFromDisk(facts, device.name, met, await tracesOnDisk(device.disk));
     checkGone(facts, device.name, met, await world.time.settled(tracesInLists(device)));
   }
@@ -73,16 +73,18 @@ export async function meet(scene: Scene): Promise<Screens> {
 export async function checkExport(scene: Scene, device: Device): Promise<boolean> {
   const met = await meet(scene);
   if (!met.has(device.name)) return false;
-  checkGone(scene.facts, device.name, met, await scene.world.time.settled(tracesInExport(device)));
+  const traces = await scene.world.time.settled(tracesInExport(device));
+  if (device.version !== '0.2.0') checkGone(scene.facts, device.name, met, traces);
   return true;
 }
 
-/** All remaining devices meet, and keep what they are asked about. Afterwards each has everything. */
+/** All remaining devices are updated, meet, and keep what they are asked about. Afterwards each has everything. */
 export async function gather(scene: Scene): Promise<void> {
   const { world, facts } = scene;
   for (const device of scene.running) await scene.stop(device);
   world.cluster.startAll();
   const remaining = [...scene.devices.values()].filter(({ name }) => facts.remains(name));
+  for (const device of remaining) device.version = 'today';
   if (scene.mailboxMode === 'apart') return takeTurns(scene, remaining);
   const [hub = [], ...others] = Map.groupBy(remaining, ({ name }) => personOf(name)).values();
   const groups = [others.splice(0, PEOPLE_PER_GROUP).flat()];

@@ -73,15 +73,22 @@ export const MESSAGE_STEPS = {
   },
   read: async ({ scene, device, pool }, which) => {
     const { facts } = scene;
+    // 0.2.0 counts all of a pool as read that is on the screen.
+    const isWhole = device.version === '0.2.0';
     const shown = (scene.screenOf(device)?.messages ?? []).filter(({ label }) => {
-      return !facts.message(label).isNote && (which === 'all' || which.split(',').includes(label));
+      return (
+        !facts.message(label).isNote &&
+        (isWhole || which === 'all' || which.split(',').includes(label))
+      );
     });
     // As in the page, the pool is on the screen, and only the entries that are named count as read.
     device.rockpool.setActivePool(pool.id, [], [pool.id]);
-    device.rockpool.markShown(
-      pool.id,
-      shown.map(({ id }) => id),
-    );
+    if (isWhole) device.rockpool.setActivePool(undefined);
+    else
+      device.rockpool.markShown(
+        pool.id,
+        shown.map(({ id }) => id),
+      );
     for (const { label } of shown) {
       facts.message(label).readBy.add(personOf(device.name));
       facts.device(device.name).read.add(label);

@@ -1,25 +1,33 @@
 // Runs the plan of a seed, or given steps. docs/internals/testing.md describes the simulation.
 
+import { loadRelease } from './engines.ts';
 import { type PlanOptions, planOf } from './planner.ts';
 import { type Outcome, play, type Watcher } from './play.ts';
-import { parsePlan, type Step } from './steps.ts';
+import { parsePlan, RELEASES, type Release, type Step } from './steps.ts';
 
 /** The engine loads parts of itself when it first needs them. That takes real time, which would change the order of events. */
-const WARM_UP =
-  'use-mailbox together; a1 invite i1 1; b1 join i1; a1 file m1; a1 whisper m2 b; a1 draft m3; a1 export';
+const WARM_UP = 'a1 invite i1 1; b1 join i1; a1 file m1; a1 whisper m2 b; a1 draft m3; a1 export';
 
-let warmedUp: Promise<unknown> | undefined;
+const warmedUp = new Set<string>();
 
-function warmUp(): Promise<unknown> {
-  warmedUp ??= play(0, () => parsePlan(WARM_UP));
-  return warmedUp;
+async function warmUp(releases: readonly Release[]): Promise<void> {
+  for (const version of ['today', ...releases] as const) {
+    if (warmedUp.has(version)) continue;
+    if (version !== 'today') await loadRelease(version);
+    const mailbox = version === '0.2.0' ? '' : 'use-mailbox together';
+    const { violation } = await play(0, () =>
+      parsePlan(`install ${version}; ${mailbox}; ${WARM_UP}`),
+    );
+    if (violation !== undefined) throw violation;
+    warmedUp.add(version);
+  }
 }
 
 export async function simulateMonth(
   { seed, ...options }: PlanOptions & { readonly seed: number },
   watch?: Watcher,
 ): Promise<Outcome> {
-  await warmUp();
+  await warmUp(RELEASES);
   return play(seed, (scene) => planOf(scene, options), watch);
 }
 
@@ -29,6 +37,6 @@ export async function replay(
   steps: readonly Step[],
   watch?: Watcher,
 ): Promise<Outcome> {
-  await warmUp();
+  await warmUp(RELEASES.filter((it) => steps.some(({ args }) => args.includes(it))));
   return play(seed, () => steps, watch);
 }

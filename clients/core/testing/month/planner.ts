@@ -11,6 +11,8 @@ import {
   type MailboxMode,
   parseStep,
   personOf,
+  RELEASES,
+  type Release,
   type Step,
 } from './steps.ts';
 
@@ -37,6 +39,8 @@ class Planner {
   readonly #dice: Dice;
   /** A time limit soon deletes most of what the other checks are about, so only some pools get one. */
   readonly #hasTimeLimits: boolean;
+  /** Most devices begin with one of these, and are updated one by one. */
+  readonly #releases: readonly Release[];
   #labels = 0;
   #people = 1;
 
@@ -45,14 +49,19 @@ class Planner {
     this.#options = options;
     this.#dice = scene.world.dice('the plan');
     this.#hasTimeLimits = this.#dice.chance(0.3);
+    const dice = scene.world.dice('the ingredients');
+    this.#releases = dice.chance(0.4) ? dice.pick([['0.2.0'], ['0.3.0'], RELEASES]) : [];
   }
 
   *steps(): Steps {
     const { people, days, mailbox } = this.#options;
+    // The founder turns the mailbox on, which 0.2.0 cannot.
+    yield* this.#install(this.#releases.filter((it) => !mailbox || it !== '0.2.0'));
     if (mailbox) yield `use-mailbox ${mailbox}`;
     yield `${FOUNDER} invite i0 ${people - 1}`;
     while (this.#people < people) {
       const device = this.#newPerson();
+      yield* this.#install();
       yield* [`${device} join i0`, `${device} go`];
     }
     yield* [`a2 sign-in ${this.#dice.pick(KINDS)}`, `${FOUNDER} role b owner`];
@@ -64,12 +73,19 @@ class Planner {
       yield* this.#leave();
       yield `hours ${Math.ceil(pause * hoursEach)}`;
       if (mailbox) yield* this.#changeMailbox();
+      yield* this.#install();
       yield* this.#visit();
       if (mailbox) yield* this.#changeMailbox();
       // Only a meeting of everybody shows whether a device that was set back has mended its logs.
       if (this.#scene.facts.mendable().length > 0 && this.#dice.chance(0.15)) yield 'gather';
     }
     yield 'gather';
+  }
+
+  *#install(releases = this.#releases): Steps {
+    const isOld = releases.length > 0 && this.#dice.chance(0.6);
+    const version = isOld ? this.#dice.pick(releases) : 'today';
+    if (version !== this.#scene.world.version) yield `install ${version}`;
   }
 
   *#changeMailbox(): Steps {
@@ -82,7 +98,9 @@ class Planner {
     const dice = this.#dice;
     if (dice.chance(0.06)) return yield* this.#writeWithWrongClock();
     for (let count = dice.pick(DEVICES_TOGETHER); count > 0; count--) {
-      yield `${dice.pick(dice.chance(0.1) ? this.#unaware() : this.#remaining())} come`;
+      const name = dice.pick(dice.chance(0.1) ? this.#unaware() : this.#remaining());
+      const isOld = this.#scene.devices.get(name)?.version !== 'today';
+      yield `${name} ${isOld && dice.chance(0.12) ? 'update' : 'come'}`;
     }
     if (dice.chance(0.7)) yield 'seconds 2';
     for (let count = dice.between(2, 7); count > 0; count--) {

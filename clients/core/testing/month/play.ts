@@ -8,7 +8,7 @@ import { MESSAGE_STEPS, type PoolStep } from './message-steps.ts';
 import { Violation } from './model/violation.ts';
 import { POOL_STEPS } from './pool-steps.ts';
 import { Scene } from './scene.ts';
-import { type DeviceVerb, FOUNDER, type Step, type WorldVerb } from './steps.ts';
+import { type DeviceVerb, FOUNDER, type Step, VERSIONS, type WorldVerb } from './steps.ts';
 
 /** Long enough for a view to be published, and so short that the next step may come while devices still connect. */
 const STEP_MS = 50;
@@ -26,6 +26,11 @@ export interface Outcome {
 export type Watcher = (step: Step, wasPossible: boolean, scene: Scene) => void;
 
 const WORLD_STEPS: Record<WorldVerb, (scene: Scene, argument: string) => unknown> = {
+  install: ({ world }, named) => {
+    const version = VERSIONS.find((it) => it === named);
+    if (version === undefined) throw new Error(`the versions are: ${VERSIONS.join(', ')}`);
+    world.version = version;
+  },
   hours: ({ world }, hours) => world.time.jump(Number(hours) * 3_600_000),
   seconds: ({ world }, seconds) => world.time.pass(Number(seconds) * 1_000),
   'stop-node': ({ world }, name) => world.cluster.stop(name),
@@ -44,7 +49,7 @@ const IN_POOL_STEPS = {
   export: ({ scene, device }) => checkExport(scene, device),
 } satisfies Partial<Record<DeviceVerb, PoolStep>>;
 
-/** The plan may look at the scene to choose its next step. The founder of the pool is there from the start. */
+/** The plan may look at the scene to choose its next step. The founder of the pool is there from the start, or after a first `install`. */
 export async function play(
   seed: number,
   plan: (scene: Scene) => Iterable<Step>,
@@ -55,8 +60,8 @@ export async function play(
   const hash = createHash('sha256');
   let violation: Violation | undefined;
   try {
-    await found(scene);
     for (const step of plan(scene)) {
+      if (scene.devices.size === 0 && step.verb !== 'install') await found(scene);
       steps.push(step);
       const wasPossible = await take(scene, step);
       if (wasPossible) counts[step.verb] = (counts[step.verb] ?? 0) + 1;

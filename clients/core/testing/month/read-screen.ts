@@ -3,15 +3,24 @@
 import { type ClientView, type Entry, isUnread, type PoolView } from '../../src/index.ts';
 import { labelsIn } from './labels.ts';
 import type { Screen, Shown } from './model/screen.ts';
+import type { Version } from './steps.ts';
 
 type PersonOf = (userId: string) => string;
 
 /** Undefined unless the device shows the pool. */
-export function readScreen(view: ClientView, personOf: PersonOf): Screen | undefined {
+export function readScreen(
+  view: ClientView,
+  personOf: PersonOf,
+  version: Version,
+): Screen | undefined {
   const { pools, ownPool, me } = view;
   const [pool] = pools;
   if (pool === undefined) return undefined;
-  const shownIn = (it: PoolView) => it.entries.flatMap((entry) => shownOf(it, entry, personOf));
+  // 0.2.0 does not say which messages are unread, so none is known to be read.
+  const shownIn = (it: PoolView) =>
+    it.entries
+      .flatMap((entry) => shownOf(it, entry, personOf))
+      .map((shown) => (version === '0.2.0' ? { ...shown, isUnread: true } : shown));
   const delivery = pool.delivery ?? [];
   return {
     messages: [...shownIn(pool), ...(ownPool === undefined ? [] : shownIn(ownPool))],

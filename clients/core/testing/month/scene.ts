@@ -6,6 +6,7 @@ import { resultOf, tracesOnDisk } from './find-traces.ts';
 import { checkDelivered } from './model/delivered.ts';
 import { checkDraftEnds } from './model/drafts.ts';
 import { Facts } from './model/facts.ts';
+import { ReleasedFaults } from './model/released.ts';
 import { checkRemoved } from './model/removed.ts';
 import type { Screen, Screens } from './model/screen.ts';
 import { checkStays } from './model/stays.ts';
@@ -26,6 +27,7 @@ export interface Invite {
 export class Scene {
   readonly world: World;
   readonly facts: Facts;
+  readonly released: ReleasedFaults;
   readonly mailbox: WatchedMailbox;
   /** Undefined while the servers have no mailbox. */
   mailboxMode: MailboxMode | undefined;
@@ -38,6 +40,10 @@ export class Scene {
   constructor(seed: number) {
     this.world = new World(seed);
     this.facts = new Facts(() => this.world.time.nowMs());
+    this.released = new ReleasedFaults(
+      this.facts,
+      (it) => this.devices.get(it)?.version ?? 'today',
+    );
     this.mailbox = new WatchedMailbox(this.world.cluster.mailbox);
     this.world.beforeStart = async () => {
       if (this.mailboxMode === 'apart') for (const device of this.running) await this.stop(device);
@@ -88,6 +94,7 @@ export class Scene {
     // Any action publishes the view, which may lack what has come in the last milliseconds.
     await this.world.time.settled(device.rockpool.fileLinks());
     this.#see(device);
+    await this.#noteLeaks();
     await device.stop(how);
   }
 
@@ -106,7 +113,8 @@ export class Scene {
     const personOfUser = (id: string) => [...this.userIds].find(([, it]) => it === id)?.[0] ?? id;
     if (!device.isOn) return undefined;
     const view = device.rockpool.view();
-    if (!this.#screens.has(view)) this.#screens.set(view, readScreen(view, personOfUser));
+    if (!this.#screens.has(view))
+      this.#screens.set(view, readScreen(view, personOfUser, device.version));
     return this.#screens.get(view);
   }
 
@@ -114,10 +122,12 @@ export class Scene {
   async look(): Promise<Screens> {
     const { facts } = this;
     const screens = new Map<string, Screen>();
+    await this.#noteLeaks();
     for (const device of this.running) {
       const { name, disk } = device;
       const screen = this.#see(device);
-      if (!facts.remains(name)) checkRemoved(facts, name, await tracesOnDisk(disk));
+      if (!facts.remains(name))
+        checkRemoved(facts, name, this.released.withoutLeaked(await tracesOnDisk(disk)));
       else if (screen !== undefined) screens.set(name, screen);
     }
     this.mailbox.look();
@@ -126,11 +136,20 @@ export class Scene {
     }
     for (const [name, screen] of screens) {
       checkStays(facts, name, screen);
+      if (this.devices.get(name)?.version === '0.2.0') continue;
       checkUnread(facts, name, screen);
       checkDelivered(facts, name, screen);
       checkDraftEnds(facts, name, screen);
     }
     return screens;
+  }
+
+  async #noteLeaks(): Promise<void> {
+    const { released, running } = this;
+    for (const { name, disk } of running) {
+      if (running.some((other) => released.mayServe(name, other.name)))
+        released.leak(await tracesOnDisk(disk));
+    }
   }
 
   #see(device: Device): Screen | undefined {
@@ -143,6 +162,7 @@ export class Scene {
     const screen = this.screenOf(device);
     if (screen === undefined) return undefined;
     this.facts.see(device.name, screen);
+    this.released.see(device.name, screen);
     seeLimit(this.facts, device.name, screen.keptDays);
     return screen;
   }

@@ -7,6 +7,7 @@ export const DEVICE_VERBS = {
   go: '',
   crash: '',
   restart: '',
+  update: '',
   'lose-server': '',
   'wrong-clock': 'DAYS',
   'sign-in': 'KIND',
@@ -45,6 +46,7 @@ export const DEVICE_VERBS = {
 } as const;
 
 export const WORLD_VERBS = {
+  install: 'VERSION',
   hours: 'NUMBER',
   seconds: 'NUMBER',
   'stop-node': 'NAME',
@@ -60,6 +62,11 @@ export const WORLD_VERBS = {
 /** `apart`: no two devices are ever online together. */
 export const MAILBOX_MODES = ['together', 'apart'] as const;
 export type MailboxMode = (typeof MAILBOX_MODES)[number];
+
+export const RELEASES = ['0.2.0', '0.3.0'] as const;
+export type Release = (typeof RELEASES)[number];
+export const VERSIONS = [...RELEASES, 'today'] as const;
+export type Version = (typeof VERSIONS)[number];
 
 export const MAILBOX_EVENTS = ['up', 'down', 'full', 'silent', 'empty', 'copy', 'restore'] as const;
 

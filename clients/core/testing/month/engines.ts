@@ -1,0 +1,32 @@
+// Today's engine, and those of the last two releases, which are unpacked from the git history.
+
+import { glob } from 'node:fs/promises';
+import { createRockpool } from '../../src/index.ts';
+import type { Release, Version } from './steps.ts';
+
+/** Of what today's engine offers, the steps use only what the release has too. */
+type Engine = typeof createRockpool;
+
+const COMMITS: Record<Release, string> = { '0.2.0': 'b3f8dd52', '0.3.0': '08f46f77' };
+const SOURCES = 'clients/core/src';
+
+const engines = new Map<Version, Engine>([['today', createRockpool]]);
+
+/** Loads all its modules, because virtual time does not wait for an import. */
+export async function loadRelease(release: Release): Promise<void> {
+  const { Program } = await import('../../../../e2e/kit/versions/program.ts');
+  const missing = await Program.missingCommit(COMMITS[release]);
+  if (missing !== undefined) throw new Error(missing);
+  const program = await Program.releasedWithoutPage(COMMITS[release]);
+  const index = await program.load<{ createRockpool: Engine }>(`${SOURCES}/index.ts`);
+  for await (const path of glob(`${SOURCES}/**/*.ts`, { cwd: program.root })) {
+    await program.load(path);
+  }
+  engines.set(release, index.createRockpool);
+}
+
+export function engineOf(version: Version): Engine {
+  const engine = engines.get(version);
+  if (engine === undefined) throw new Error(`the engine of ${version} is not loaded`);
+  return engine;
+}

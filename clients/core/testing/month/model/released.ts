@@ -1,0 +1,103 @@
+// What a device may do while it runs a release. These faults cannot be mended there. All else is demanded of it too, and after
+// its update everything is. docs/internals/testing.md lists them.
+
+import { personOf, type Version } from '../steps.ts';
+import type { Act, Facts, Message } from './facts.ts';
+import { isContested } from './limits.ts';
+import { checkSame } from './same.ts';
+import type { Screen, Screens, Shown, Traces } from './screen.ts';
+
+const DAY_MS = 24 * 3_600_000;
+
+export class ReleasedFaults {
+  readonly #facts: Facts;
+  readonly #versionOf: (device: string) => Version;
+  /** The texts that a release may have passed on to somebody who should not get them. */
+  readonly #leaked = new Set<string>();
+  /** 0.2.0 does not count a whisper as unread if its key comes later, and the update takes over its count. */
+  readonly #uncounted = new Set<string>();
+
+  constructor(facts: Facts, versionOf: (device: string) => Version) {
+    this.#facts = facts;
+    this.#versionOf = versionOf;
+  }
+
+  /** The device need not keep what its release may hide. After its update, `same` demands that it gets that again. */
+  see(device: string, screen: Screen): void {
+    const [facts, version] = [this.#facts, this.#versionOf(device)];
+    if (version === 'today') return;
+    const listed = new Set(screen.messages.flatMap(({ label, edits }) => [label, ...edits]));
+    for (const [label, { message, act }] of facts.texts) {
+      // 0.2.0 hides what the remover lacked, and cuts the logs of renewed keys at the wrong place.
+      const isCut =
+        version === '0.2.0' && [message.written, act].some((it) => isByRemoved(facts, it));
+      if (!listed.has(label)) {
+        if (isCut || mayHaveReturnedLimit(facts, message)) facts.device(device).seen.delete(label);
+      } else if (version === '0.2.0' && message.readers?.[1] === personOf(device)) {
+        message.readBy.add(personOf(device));
+        this.#uncounted.add(label);
+      }
+    }
+  }
+
+  /** 0.2.0 hears of a removal only from the servers, and ends neither the former keys nor the invites of a removed device. */
+  mayServe(device: string, other: string): boolean {
+    const facts = this.#facts;
+    if (this.#versionOf(device) !== '0.2.0' || !facts.remains(device)) return false;
+    const isCopy = facts.device(other).origin !== other;
+    return facts.removals
+      .filter((it) => !it.isOver && facts.covers(it, other))
+      .some((it) => isCopy || it.finders.size > 0 || !facts.device(device).knownRemovals.has(it));
+  }
+
+  leak(traces: Traces): void {
+    for (const label of traces.keys()) this.#leaked.add(label);
+  }
+
+  withoutLeaked(traces: Traces): Traces {
+    return new Map([...traces].filter(([label]) => !this.#leaked.has(label)));
+  }
+
+  /** Beside a release, nothing is compared that a removal touches. Beside 0.2.0, neither are drafts and unread marks. */
+  checkSame(screens: Screens): void {
+    const facts = this.#facts;
+    const changed = (change: (screen: Screen) => Screen, among = [...screens]) =>
+      new Map(among.map(([name, screen]) => [name, change(screen)]));
+    const updated = [...screens].filter(([name]) => this.#versionOf(name) === 'today');
+    const counted = (it: Shown) => (this.#uncounted.has(it.label) ? asRead(it) : it);
+    checkSame(
+      facts,
+      changed((screen) => ({ ...screen, messages: screen.messages.map(counted) }), updated),
+    );
+    if (updated.length === screens.size) return;
+    const isOldest = [...screens.keys()].some((name) => this.#versionOf(name) === '0.2.0');
+    const isTouched = (act: Act) => (isOldest ? isByRemoved : isContested)(facts, act);
+    const isComparable = ({ label }: Shown) =>
+      !facts.message(label).acts.some(isTouched) &&
+      !mayHaveReturnedLimit(facts, facts.message(label));
+    const comparable = (screen: Screen): Screen => ({
+      ...screen,
+      ...(isOldest && { draft: undefined }),
+      ...(facts.settings.some(isTouched) && { history: '', picture: undefined }),
+      ...(facts.limits.some(isTouched) && { keptDays: 0 }),
+      messages: screen.messages.filter(isComparable).map(isOldest ? asRead : counted),
+    });
+    checkSame(facts, changed(comparable));
+  }
+}
+
+function asRead(shown: Shown): Shown {
+  return { ...shown, isUnread: false };
+}
+
+/** Its device or person was removed, whenever that was. */
+function isByRemoved(facts: Facts, { device }: Act): boolean {
+  return facts.removals.some((it) => facts.covers(it, device));
+}
+
+/** Both releases apply a time limit again if its change is among what the remover lacked. */
+function mayHaveReturnedLimit(facts: Facts, { isNote, times }: Message): boolean {
+  const ageMs = facts.nowMs() - Math.min(...times);
+  const returned = facts.limits.flatMap((it) => (isByRemoved(facts, it) ? [...it.overrules] : []));
+  return !isNote && returned.some(({ keptDays }) => keptDays > 0 && ageMs > keptDays * DAY_MS);
+}
