@@ -163,6 +163,16 @@ export const FULL_NAME_BYTES_MAX = 1024;
 export const REACTION_BYTES_MAX = 64;
 /** Logs that one `seen` record names. */
 export const SEEN_LOGS_MAX = 256;
+/**
+ * The abilities that a device names.
+ * @internal
+ */
+export const ABILITIES_MAX = 64;
+/**
+ * The version of a device's program, and the name of each ability.
+ * @internal
+ */
+export const PROGRAM_WORD_BYTES_MAX = 32;
 export const SETTING_KEY_BYTES_MAX = 32;
 export const SETTING_VALUE_BYTES_MAX = 4096;
 /** A person's picture, as JPEG. */

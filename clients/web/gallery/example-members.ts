@@ -29,6 +29,7 @@ export const members: readonly MemberView[] = [
         path: 'direct',
         roundTripMs: 3,
         isOlder: true,
+        lacks: ['mailbox', 'removals'],
       },
       { deviceId: 'd3', kind: 'phone', isThis: false, path: 'connecting' },
     ],

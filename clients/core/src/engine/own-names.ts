@@ -11,6 +11,7 @@ import {
   saveProfile,
 } from '../identity/account.ts';
 import type { NameTag } from '../pool/members/people.ts';
+import { OWN_PROGRAM } from '../pool/members/programs.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
 
 export interface OwnNamesHost {
@@ -28,6 +29,7 @@ export class OwnNames {
   #device: string | undefined;
   /** The device name that is being written, or was written last. */
   readonly #written = new WeakMap<PoolRoom, string>();
+  readonly #programWrites = new WeakMap<PoolRoom, Promise<unknown>>();
 
   constructor(host: OwnNamesHost) {
     this.#host = host;
@@ -68,6 +70,7 @@ export class OwnNames {
     const { chosen } = this;
     const userId = this.#userId;
     if (userId === undefined || !room.isMember) return;
+    await this.#shareProgram(room);
     const known = room.people.tag(userId);
     if (chosen !== undefined && (known?.name !== chosen.name || known.hue !== chosen.hue)) {
       await room.write('profile', { v: 1, name: chosen.name, hue: chosen.hue });
@@ -84,7 +87,18 @@ export class OwnNames {
     }
   }
 
+  /** [REC-17] It comes before the names, so that a name without it shows a released program. */
+  async #shareProgram(room: PoolRoom): Promise<void> {
+    if (room.programs.isNamedAsOwn(room.deviceId)) return;
+    const writing =
+      this.#programWrites.get(room) ??
+      room.writeSecond('program', OWN_PROGRAM).finally(() => this.#programWrites.delete(room));
+    this.#programWrites.set(room, writing);
+    await writing;
+  }
+
   async #shareDevice(room: PoolRoom): Promise<void> {
+    await this.#shareProgram(room);
     const account = this.#host.account();
     const name = this.device;
     if (account === undefined || name === undefined) return;

@@ -33,6 +33,7 @@ import { Members } from './members/members.ts';
 import type { People } from './members/people.ts';
 import { PoolAlarm } from './members/pool-alarm.ts';
 import { deviceNameIn } from './members/pool-names.ts';
+import { Programs } from './members/programs.ts';
 import { RecordAuthors } from './members/record-authors.ts';
 import type { PoolPart } from './pool-part.ts';
 import type { PoolRoomHost } from './pool-room-host.ts';
@@ -74,6 +75,7 @@ export class PoolRoom {
   readonly keeping: Keeping;
   /** By device (hex). Each device writes its own. */
   readonly deviceNames: NewestRecords<string>;
+  readonly programs: Programs;
   readonly entries: PoolEntries;
   readonly unread: UnreadMessages;
   readonly known: KnownLengths;
@@ -140,10 +142,20 @@ export class PoolRoom {
       isBehind: () => this.peers.sync.isBehind,
       onExpired: (beforeMs) => this.#onExpired(beforeMs),
     });
+    const deviceChanged = (device: string) => this.memberChanged(authors.userOf(device) ?? '');
     this.deviceNames = this.newestRecords({
       read: deviceNameIn,
-      changed: (_, device) => this.memberChanged(authors.userOf(device) ?? ''),
+      changed: (_, device) => deviceChanged(device),
     });
+    this.programs = new Programs({
+      newestRecords: (rule) => this.newestRecords(rule),
+      idsOf: (device) => this.logs.idsOf(device),
+      changed: (device) => {
+        deviceChanged(device);
+        changed();
+      },
+    });
+    this.#readers.push(this.programs);
     this.entries = new PoolEntries({
       ...{ platform, writer, pool, self, members, authors, logs, nowMs, changed },
       ...{ swarm: host.swarm, entriesShown: host.entriesShown },
@@ -460,6 +472,7 @@ export class PoolRoom {
   /** Devices (hex) came online, went offline or have another path. */
   pathsChanged(devices: Iterable<string> = []): void {
     for (const device of devices) {
+      if (this.host.mesh.path(this.id, device).isOlder) this.programs.onIntroduced(device);
       this.#view.members.deviceChanged(device);
       this.peers.onPathChanged(device);
     }

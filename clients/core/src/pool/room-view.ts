@@ -12,6 +12,7 @@ import type { StoredHistory } from './entries/stored-history.ts';
 import { MemberViews } from './members/member-views.ts';
 import { membershipChange } from './members/membership-change.ts';
 import type { PoolAlarm } from './members/pool-alarm.ts';
+import type { Programs } from './members/programs.ts';
 import type { PoolValues } from './pool-values.ts';
 import type { PeersRoom, RoomPeers } from './room-peers.ts';
 import type { Rules } from './rules/rules.ts';
@@ -25,6 +26,7 @@ export interface ViewedRoom extends PeersRoom {
   readonly values: PoolValues;
   readonly rules: Rules;
   readonly deviceNames: NewestRecords<string>;
+  readonly programs: Programs;
   readonly unread: UnreadMessages;
   readonly known: KnownLengths;
   readonly alarm: PoolAlarm;
@@ -50,6 +52,7 @@ export class RoomView {
       members,
       people: entries.people,
       deviceNames: room.deviceNames,
+      programs: room.programs,
       additions: (user) =>
         Object.assign({}, ...[...room.parts.values()].map((part) => part.memberView?.(user))),
       mesh: host.mesh,

@@ -25,6 +25,16 @@ export interface PathTrouble {
   readonly help: string;
 }
 
+/**
+ * What other devices need to know that a device can do.
+ * - `mailbox`: it fetches what waits in a pool's mailbox.
+ * - `removals`: it erases and hides nothing because somebody was removed, has left or has lost a device.
+ * @internal
+ */
+export const ABILITIES = ['mailbox', 'removals'] as const;
+/** @internal */
+export type Ability = (typeof ABILITIES)[number];
+
 export interface DeviceView {
   readonly deviceId: Id;
   /** Omitted while it is not known. */
@@ -37,6 +47,10 @@ export interface DeviceView {
   readonly roundTripMs?: number;
   /** The device runs an older version, which cannot show everything. */
   readonly isOlder?: boolean;
+  /** As the device has named it, also while it is away. Releases up to 0.3.0 name none. */
+  readonly version?: string;
+  /** What the device is not known to do until it is updated. Omitted if it lacks nothing, or has not been heard of yet. */
+  readonly lacks?: readonly Ability[];
   /** Why attempts to connect have failed so far, if `path` is `unreachable`. They continue. */
   readonly trouble?: PathTrouble;
 }

@@ -99,6 +99,7 @@ t.test('a view rebuilds only the changed member', (t) => {
     members,
     people,
     deviceNames: { of: () => undefined },
+    programs: { view: () => ({}) },
     additions: () => ({}),
     mesh: { path },
     selfUser: idOf(1),

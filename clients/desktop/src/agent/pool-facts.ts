@@ -49,6 +49,8 @@ export interface PoolMembers {
     readonly invite?: string;
     /** Omitted if there are none. */
     readonly connections?: readonly Connection[];
+    /** What some device of theirs is not known to do until it is updated. Omitted if there is nothing. */
+    readonly lacks?: readonly string[];
   }[];
   readonly invites: readonly OpenInviteView[];
 }
@@ -124,6 +126,9 @@ export function poolMembers(pool: PoolView): PoolMembers {
     members: pool.members.map((member) => {
       const { userId: id, name, role, isMe, online, inviteId } = member;
       const connections = connectionsOf(member, pool);
+      const lacks = [...new Set(member.devices.flatMap(({ lacks = [] }) => lacks))].filter(
+        (ability) => ability !== 'mailbox' || pool.mailbox?.isOn,
+      );
       return {
         id,
         name,
@@ -132,6 +137,7 @@ export function poolMembers(pool: PoolView): PoolMembers {
         online,
         ...(inviteId && { invite: inviteId }),
         ...(connections.length > 0 && { connections }),
+        ...(lacks.length > 0 && { lacks }),
       };
     }),
     invites: pool.invites,

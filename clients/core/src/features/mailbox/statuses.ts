@@ -123,6 +123,7 @@ export class Statuses {
     });
     const author = members.device(device);
     if (author === undefined || !equalBytes(author.user[1], stream.account)) return undefined;
+    this.#room.programs.onShown(device, 'mailbox');
     const [content, sig] =
       decoded(sealed && (await key?.cipher.open(item, sealed[1])), signedStatusShape) ?? [];
     const status = decoded(content, statusShape);

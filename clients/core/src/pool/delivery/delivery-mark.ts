@@ -8,7 +8,7 @@ import { has } from '../unread/runs.ts';
 export interface DeliveryMark {
   /**
    * - `here`: no recipient is known to have it, and it is not in the mailbox.
-   * - `left`: all of it is in the mailbox.
+   * - `left`: it is left in the mailbox.
    * - `delivered`: at least one recipient has all of it.
    * - `seen`: it is delivered, and somebody has said that they have seen it.
    */
@@ -19,8 +19,10 @@ export interface DeliveryMark {
   readonly awaited: readonly Id[];
   /** No recipient is missing from `reached`. */
   readonly isWithAll: boolean;
-  /** All of it is in the mailbox, also if some have it already. */
+  /** All of it is in the mailbox, also if some have it already. False if nobody for whom it waits can fetch it there. */
   readonly isLeft: boolean;
+  /** Those in `awaited` whose devices all need an update to fetch from the pool's mailbox. Omitted if there are none. */
+  readonly outdated?: readonly Id[];
   /** The number of other devices that are known to have all of it, including the person's own. */
   readonly copies: number;
 }
@@ -39,13 +41,26 @@ export function deliveryMark(entry: Message, pool: Pool): DeliveryMark | undefin
   const ofRecord = recordReach(entry, pool);
   const { isDelivered, all, ...reach } =
     entry.kind === 'file' ? contentReach(entry, pool, ofRecord) : ofRecord;
-  const isLeft = isInMailbox(entry, pool);
+  const outdated = pool.mailbox?.isOn ? cannotFetch(reach.awaited, pool) : [];
+  const isForNobody = outdated.length > 0 && outdated.length === reach.awaited.length;
+  const isLeft = !isForNobody && isInMailbox(entry, pool);
   const isKnown = entry.kind === 'text' || entry.transfer.isUnsent || !ofRecord.isDelivered;
   if (!isDelivered && !isLeft && !isKnown) return undefined;
   // Whoever has seen the card of a file, or a text before its edit, may still lack the message.
   const isSeen = isDelivered && (entry.seenBy?.length ?? 0) > 0;
   const state = isSeen ? 'seen' : isDelivered ? 'delivered' : isLeft ? 'left' : 'here';
-  return { state, ...reach, isWithAll: all > 0 && reach.reached.length === all, isLeft };
+  const isWithAll = all > 0 && reach.reached.length === all;
+  return { state, ...reach, isWithAll, isLeft, ...(outdated.length > 0 && { outdated }) };
+}
+
+/** The recipients, members or devices, to whom the mailbox brings nothing. */
+function cannotFetch(recipients: readonly Id[], { members }: Pool): readonly Id[] {
+  if (recipients.length === 0) return [];
+  const outdated = members.flatMap(({ userId, devices }) => {
+    const ids = devices.flatMap((it) => (it.lacks?.includes('mailbox') ? it.deviceId : []));
+    return ids.length > 0 && ids.length === devices.length ? [userId, ...ids] : ids;
+  });
+  return recipients.filter((id) => outdated.includes(id));
 }
 
 /** Who has the text with its newest edit, or the card of the file. */

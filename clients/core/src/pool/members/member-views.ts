@@ -1,19 +1,21 @@
 // The members of a pool for the view. Only changed members are built again; the others keep their object
 // identity.
 
-import { mayOverrule, type Ref, toHex } from '@rockpool/protocol';
+import { mayOverrule, type Ref, toHex, VERSION } from '@rockpool/protocol';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import type { Mesh } from '../../net/mesh/mesh.ts';
 import type { NewestRecords } from '../../records/readers.ts';
 import type { DeviceView, MemberView } from '../../view/pool.ts';
 import type { Member, Members } from './members.ts';
 import type { People } from './people.ts';
+import type { Programs } from './programs.ts';
 
 export interface MemberViewsHost {
   readonly pool: Ref;
   readonly members: Members;
   readonly people: People;
   readonly deviceNames: Pick<NewestRecords<string>, 'of'>;
+  readonly programs: Pick<Programs, 'view'>;
   readonly mesh: Pick<Mesh, 'path'>;
   readonly selfUser: string;
   readonly selfDevice: string;
@@ -118,7 +120,8 @@ export class MemberViews {
       if (path.path === 'offline' && this.#host.members.renewedAs(deviceId)) continue;
       const name = deviceNames.of(deviceId);
       const named = name === undefined ? {} : { name };
-      devices.push({ deviceId, kind: entry.keys.kind, isThis, ...named, ...path });
+      const program = isThis ? { version: VERSION } : this.#host.programs.view(deviceId);
+      devices.push({ deviceId, kind: entry.keys.kind, isThis, ...named, ...program, ...path });
     }
     const online = devices.some((device) => device.path !== 'offline');
     const self = this.#host.members.all().get(selfUser)?.entry;

@@ -24,6 +24,7 @@ export const BOOKKEEPING = [
   'push',
   'pushRecords',
   'device',
+  'program',
   'grant',
   'closed',
   'report',

@@ -40,3 +40,10 @@ export function faultInWords(pool: Named, report: ReportSummary): string {
   ];
   return `${plainLine(pool.name)}  ${lines.map(plainLine).join('\n  ')}`;
 }
+
+export function mayEraseInWords(members: readonly { readonly name: string }[]): string {
+  const names = members.map(({ name }) => name).join(', ');
+  return plainLine(
+    `Devices of ${names} have an older version, which may hide or erase earlier messages after a removal. Ask them to update.`,
+  );
+}

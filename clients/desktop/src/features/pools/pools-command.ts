@@ -20,7 +20,7 @@ import { AgentError } from '../../platform/agent-errors.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
 import { mailboxAction } from '../mailbox/mailbox-action.ts';
 import { MAILBOX } from '../mailbox/requests.ts';
-import { connectionRow, faultInWords } from './pool-words.ts';
+import { connectionRow, faultInWords, mayEraseInWords } from './pool-words.ts';
 import { POOLS } from './requests.ts';
 
 export const poolsCommand = command({
@@ -209,7 +209,8 @@ const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
     }
     const people = members.map((member) => {
       const state = member.isMe ? 'you' : member.online ? 'online' : 'offline';
-      return [member.name, shortId(member.id), member.role, state];
+      const update = member.lacks ? `, needs an update for: ${member.lacks.join(', ')}` : '';
+      return [member.name, shortId(member.id), member.role, state + update];
     });
     use.terminal.out(textTable(['member', 'id', 'role', ''], people));
     const paths = members.flatMap(({ connections = [] }) => connections.map(connectionRow));
@@ -262,6 +263,8 @@ const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
       choice,
     );
     await use.agent.request(POOLS.endMembership, { pool: pool.id, user: person.id });
+    const erasing = members.filter((it) => it !== person && it.lacks?.includes('removals'));
+    if (erasing.length > 0) use.terminal.error(mayEraseInWords(erasing));
     const withdrawn = options['keep-invites'] === true ? [] : invites;
     for (const { id: invite } of withdrawn) {
       await use.agent.request(POOLS.withdraw, { pool: pool.id, invite });

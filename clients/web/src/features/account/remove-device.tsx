@@ -9,6 +9,7 @@ import { poolName } from '../../ui/pool-name.ts';
 import { Step } from '../../ui/step.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { withCommas } from '../../ui/words.ts';
+import { mayErase } from '../pools/members/older-versions.ts';
 import { forgetPasskeys, mayLockOtherBrowser } from './forget-passkeys.ts';
 import { t } from './texts.ts';
 
@@ -32,6 +33,7 @@ export function RemoveDevice(props: {
   const removesPasskey = isChosen && !isOnlyPasskey && !isLocking;
   const [alsoIds, setAlsoIds] = useState<readonly Id[]>([]);
   const inviting = pools.filter(({ role, invites }) => role === 'owner' && invites.length > 0);
+  const erasing = mayErase(pools, device.deviceId);
   const remove = async () => {
     const lost = removesPasskey ? passkey : undefined;
     if (!(await run(() => rockpool.shutOutDevice(device.deviceId, lost?.passkeyId, alsoIds))).ok)
@@ -56,6 +58,7 @@ export function RemoveDevice(props: {
           })}
         </p>
       )}
+      {erasing !== undefined && <p>{erasing}</p>}
       <AddedDevices device={device} chosenIds={alsoIds} onChange={setAlsoIds} />
       {passkey !== undefined && !isOnlyPasskey && !isLocking && (
         <div className="dialog-choice">

@@ -12,10 +12,15 @@ export function markInWords(
   file: MailboxFile | undefined,
   namesOf: (ids: readonly Id[]) => string,
 ): string {
-  const { state, reached, awaited, isLeft } = mark;
-  const names = namesOf(awaited);
-  if (state === 'left') return awaited.length > 0 ? t('mark.leftFor', { names }) : t('mark.left');
-  const rest = awaited.length > 0 && t(isLeft ? 'mark.restLeft' : 'mark.restWaits', { names });
+  const { state, reached, awaited, outdated = [], isLeft } = mark;
+  const others = awaited.filter((id) => !outdated.includes(id));
+  const names = namesOf(others);
+  const update = outdated.length > 0 && t('mark.restOutdated', { names: namesOf(outdated) });
+  if (state === 'left') {
+    const left = others.length > 0 ? t('mark.leftFor', { names }) : t('mark.left');
+    return update ? `${left} · ${update}` : left;
+  }
+  const rest = others.length > 0 && t(isLeft ? 'mark.restLeft' : 'mark.restWaits', { names });
   const first =
     state === 'here'
       ? hereInWords(entry, mark)
@@ -25,7 +30,7 @@ export function markInWords(
           ? t('mark.deliveredTo', { names: namesOf(reached) })
           : t('mark.delivered');
   const hasAll = state !== 'here' && awaited.length === 0;
-  return [first, rest, !hasAll && fileInWords(entry, file)].filter(Boolean).join(' · ');
+  return [first, rest, update, !hasAll && fileInWords(entry, file)].filter(Boolean).join(' · ');
 }
 
 function hereInWords({ whisperTo }: Message, { copies, awaited }: DeliveryMark): string {

@@ -10,6 +10,7 @@ import { poolName } from '../../../ui/pool-name.ts';
 import { SelectField } from '../../../ui/select-field.tsx';
 import { useAction } from '../../../ui/use-action.ts';
 import { UnsentCaution } from '../../account/unsent-caution.tsx';
+import { mayErase } from './older-versions.ts';
 import { mayLackOwnMessages } from './own-messages.ts';
 import { t } from './texts.ts';
 
@@ -22,6 +23,7 @@ export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: 
   const needsOwner = isOnlyOwner(pool);
   const [heir, setHeir] = useState(others[0]?.userId ?? '');
   const me = pool.members.find(({ isMe }) => isMe);
+  const erasing = mayErase([pool], me?.userId ?? '');
   const leave = async () => {
     if (needsOwner && !(await run(() => rockpool.setRole(pool.id, heir, 'owner'))).ok) return;
     const left = await run(() => rockpool.endMembership(pool.id, me?.userId ?? ''));
@@ -41,6 +43,7 @@ export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: 
       </p>
       {others.length > 0 && <UnsentCaution pools={[pool]} without="person" />}
       {mayLackOwnMessages(pool) && <Caution>{t('leaving.behind')}</Caution>}
+      {erasing !== undefined && <Caution>{erasing}</Caution>}
       {needsOwner && (
         <SelectField
           label={t('leaving.successor')}

@@ -11,7 +11,7 @@ import { useAction } from '../../../ui/use-action.ts';
 import { withCommas } from '../../../ui/words.ts';
 import { alwaysOnInWords } from '../../always-on/keepers.ts';
 import { IgnorePerson } from './ignored-people.tsx';
-import { updateFirst } from './older-versions.ts';
+import { mayErase, updateFirst } from './older-versions.ts';
 import { presenceInWords, t } from './texts.ts';
 import '../../../shell/details.css';
 
@@ -63,6 +63,7 @@ function OwnerChoices(props: {
     .filter((it) => !it.isMe && it !== member && it.devices.some(({ isOlder }) => isOlder))
     .map((it) => it.name);
   const caution = isRemovable ? updateFirst(pool, 'membership') : undefined;
+  const erasing = mayErase([pool], userId);
   // An owner may have made or seen any of the open invites, so the dialog warns that they will end.
   const invitesEnd = role === 'owner' && pool.invites.length > 0 ? t('role.invitesEnd') : '';
   const change = async (to: 'owner' | 'member') => {
@@ -110,6 +111,7 @@ function OwnerChoices(props: {
           {older.length > 0 && (
             <p className="small">{t('removal.older', { names: withCommas(older), name })}</p>
           )}
+          {erasing !== undefined && <Caution>{erasing}</Caution>}
           <Button look="danger" busy={busy} onClick={remove}>
             {t('removal.action')}
           </Button>

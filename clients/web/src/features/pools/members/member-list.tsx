@@ -14,6 +14,7 @@ import { sharesName, shownName } from '../../../ui/distinct-name.ts';
 import { PersonName } from '../../../ui/person-name.tsx';
 import { Phrases } from '../../../ui/phrases.tsx';
 import { onlineFirst, presenceOf } from '../../../ui/presence.ts';
+import { needsUpdate } from './older-versions.ts';
 import { presenceInWords, t } from './texts.ts';
 import '../../../ui/two-lines.css';
 
@@ -40,6 +41,7 @@ export function MemberList({ pool }: PoolProps) {
               hasDevices={hasDevices}
               isOwner={pool.role === 'owner' && pool.chat === undefined}
               hasRoles={pool.chat === undefined}
+              hasMailbox={pool.mailbox?.isOn === true}
               isShared={sharesName(member, pool.members)}
               relays={member.devices.some((it) => it.throughDeviceId) ? pool.members : NOBODY}
             />
@@ -84,6 +86,7 @@ const Member = memo(function Member({
   member,
   hasDevices,
   hasRoles,
+  hasMailbox,
   isShared,
   isOwner,
   relays,
@@ -92,6 +95,7 @@ const Member = memo(function Member({
   readonly member: MemberView;
   readonly hasDevices: boolean;
   readonly hasRoles: boolean;
+  readonly hasMailbox: boolean;
   readonly isShared: boolean;
   /** Whether the person who looks at the list is an owner. */
   readonly isOwner: boolean;
@@ -99,6 +103,7 @@ const Member = memo(function Member({
   readonly relays: readonly MemberView[];
 }) {
   const presence = presenceOf(member);
+  const update = needsUpdate(member, hasMailbox);
   const { memberButtons } = useSlots();
   return (
     <li className="details-member">
@@ -114,6 +119,7 @@ const Member = memo(function Member({
           )}
         </p>
         <p className="soft small">{presenceInWords(presence)}</p>
+        {update !== undefined && <p className="soft small">{update}</p>}
         <ul>
           {member.devices.map((device) => (
             <Device
@@ -148,6 +154,7 @@ function Device(props: {
 }) {
   const { device, path, trouble } = props;
   const { Icon, name } = DEVICE_KINDS[device.kind];
+  const version = device.version ?? ((device.isOlder || device.lacks) && t('olderVersion'));
   return (
     <li
       className="details-device small"
@@ -158,7 +165,7 @@ function Device(props: {
     >
       <Icon aria-hidden="true" />
       <bdi className="two-lines">{device.name ?? name}</bdi> ·{' '}
-      <Phrases text={device.isOlder ? `${path} · ${t('olderVersion')}` : path} />
+      <Phrases text={version ? `${path} · ${version}` : path} />
       {device.path === 'connecting' && <LoaderCircle aria-hidden="true" />}
       {device.path === 'unreachable' && <Unplug aria-hidden="true" />}
       {trouble !== undefined && <Trouble trouble={trouble} />}

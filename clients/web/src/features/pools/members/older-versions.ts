@@ -1,17 +1,41 @@
-// A warning before changes of a pool that the first release cannot read. It stops reading the pool's chain there.
+// Who has to update, and for what.
 
-import type { PoolView } from '@rockpool/client-core';
+import type { DeviceView, MemberView, PoolView } from '@rockpool/client-core';
 import { listInWords } from '../../../ui/words.ts';
 import { t } from './texts.ts';
 
-/** Undefined if no connected device has an older version. */
+/**
+ * A warning before changes of a pool that the first release cannot read. It stops reading the pool's chain there. Undefined if no
+ * connected device has that release.
+ */
 export function updateFirst(
   { members }: Pick<PoolView, 'members'>,
   change: 'invite' | 'membership',
 ): string | undefined {
   const older = members.filter(({ devices }) => devices.some(({ isOlder }) => isOlder));
-  if (older.length === 0) return undefined;
-  const people = older.filter(({ isMe }) => !isMe).map(({ name }) => name);
-  const names = listInWords(older.length > people.length ? [...people, t('update.you')] : people);
-  return t(`update.${change}`, { names });
+  return older.length === 0 ? undefined : t(`update.${change}`, { names: namesOf(older) });
+}
+
+/** A warning before a member or device with this id ends in these pools. Undefined if all that remain keep their messages. */
+export function mayErase(pools: readonly PoolView[], ending: string): string | undefined {
+  const erases = ({ deviceId, lacks }: DeviceView) =>
+    deviceId !== ending && lacks?.includes('removals');
+  const older = pools
+    .flatMap(({ members }) => members)
+    .filter(({ userId, devices }) => userId !== ending && devices.some(erases));
+  const once = [...new Map(older.map((it) => [it.userId, it])).values()];
+  return once.length === 0 ? undefined : t('update.removal', { names: namesOf(once) });
+}
+
+/** For example "Needs an update for the mailbox". Undefined if the member's devices lack nothing that this pool uses. */
+export function needsUpdate({ devices }: MemberView, hasMailbox: boolean): string | undefined {
+  const lacks = [...new Set(devices.flatMap(({ lacks = [] }) => lacks))];
+  const used = lacks.filter((it) => hasMailbox || it !== 'mailbox');
+  if (used.length === 0) return undefined;
+  return t('update.needed', { uses: listInWords(used.map((it) => t(`update.for.${it}`))) });
+}
+
+function namesOf(members: readonly MemberView[]): string {
+  const others = members.filter(({ isMe }) => !isMe).map(({ name }) => name);
+  return listInWords(members.length > others.length ? [...others, t('update.you')] : others);
 }

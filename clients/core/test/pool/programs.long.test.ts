@@ -1,0 +1,107 @@
+// Today's engine beside those of the last two releases.
+
+import { readFileSync } from 'node:fs';
+import t from 'tap';
+import { deliveryMark, type Id } from '../../src/index.ts';
+import { ABILITIES } from '../../src/view/pool.ts';
+import { DAY_MS } from '../../testing/apart.ts';
+import { act, messageAt, say, userOf } from '../../testing/conversation.ts';
+import { stopAll, TestClient, type TestDevice, TestWorld } from '../../testing/index.ts';
+import { engineOf, loadRelease } from '../../testing/month/engines.ts';
+import type { Version } from '../../testing/month/steps.ts';
+
+const manifest = readFileSync(new URL('../../../../package.json', import.meta.url), 'utf8');
+const { version } = JSON.parse(manifest) as { version: string };
+await loadRelease('0.2.0');
+await loadRelease('0.3.0');
+
+async function open(place: TestDevice, release: Version, fragment = ''): Promise<TestClient> {
+  const tab = {};
+  place.deviceName = 'Laptop';
+  const client = new TestClient(place.world, engineOf(release)(place.platform(fragment, tab)), tab);
+  await place.world.time.pass(5_000);
+  return client;
+}
+
+/** An owner with today's engine, and one member for each of these. The mailbox is on, and all are connected. */
+async function poolWith(...releases: readonly Version[]) {
+  const world = new TestWorld();
+  world.cluster.mailbox.state = 'up';
+  const place = world.device();
+  const owner = await open(place, 'today', world.adminFragment);
+  await owner.succeeds(owner.rockpool.createAccount());
+  await owner.succeeds(owner.rockpool.createPool('Club'));
+  await act(owner, (it, id) => it.setMailbox(id, true));
+  const members = [];
+  for (const release of releases) {
+    const place = world.device();
+    const client = await open(place, release, await owner.inviteFragment());
+    await client.succeeds(client.rockpool.createAccount());
+    await world.time.pass(40_000);
+    members.push({ place, client, id: userOf(client) });
+  }
+  return { world, place, owner, members };
+}
+
+function programOf({ pool }: TestClient, user: Id) {
+  const devices = pool.members.find(({ userId }) => userId === user)?.devices ?? [];
+  return devices.map(({ version, lacks }) => ({ version, lacks }));
+}
+
+t.test('[REC-17] a device knows who must update for what, also while they are away', async (t) => {
+  const { world, place, owner, members } = await poolWith('0.2.0', '0.3.0', 'today');
+  await stopAll(owner, ...members.map(({ client }) => client));
+  const again = await open(place, 'today');
+  t.same(
+    members.flatMap(({ id }) => programOf(again, id)),
+    [
+      { version: undefined, lacks: ABILITIES },
+      { version: undefined, lacks: ABILITIES.filter((it) => it !== 'mailbox') },
+      { version, lacks: undefined },
+    ],
+  );
+  for (const { place, id } of members) {
+    const updated = await open(place, 'today');
+    await world.time.pass(10_000);
+    await updated.stop();
+    t.same(programOf(again, id), [{ version, lacks: undefined }]);
+  }
+  await again.stop();
+});
+
+t.test(
+  '[REC-17] a message is not left in the mailbox for a device that cannot fetch it',
+  async (t) => {
+    const { world, owner, members } = await poolWith('0.2.0', '0.3.0');
+    const [old, newer] = members;
+    if (old === undefined || newer === undefined) throw new Error('a member is missing');
+    await stopAll(old.client, newer.client);
+    const id = await say(owner, 'at six');
+    await world.time.pass(30_000);
+    const mark = () => deliveryMark(messageAt(owner, id), owner.pool);
+    t.hasStrict(mark(), { state: 'left', awaited: [old.id, newer.id], outdated: [old.id] });
+    const back = await open(newer.place, '0.3.0');
+    await world.time.pass(30_000);
+    t.hasStrict(mark(), { state: 'delivered', awaited: [old.id], isLeft: false });
+    await stopAll(owner, back);
+  },
+);
+
+t.test('[REC-17] a device names its program once, and again under new keys', async (t) => {
+  const { world, owner, members } = await poolWith('today');
+  const [member] = members;
+  if (member === undefined) throw new Error('the member is missing');
+  const rowsOf = async ({ store }: TestDevice) => (await store.list('record2/')).length;
+  await member.client.stop();
+  const before = await rowsOf(member.place);
+  await (await open(member.place, 'today')).stop();
+  t.ok(before > 0);
+  t.equal(await rowsOf(member.place), before);
+  world.time.jump(61 * DAY_MS);
+  await (await open(member.place, 'today')).stop();
+  const renewed = await open(member.place, 'today');
+  await world.time.pass(60_000);
+  t.not(renewed.view.me?.deviceId, member.client.view.me?.deviceId);
+  t.same(programOf(owner, member.id), [{ version, lacks: undefined }]);
+  await stopAll(owner, renewed);
+});
