@@ -42,9 +42,11 @@ export class GrantWriter {
     const { members } = room;
     await room.allEntries();
     if (this.#isStopped || !room.isMember || room.isSendingPaused) return;
-    for (const [other, all] of Map.groupBy(this.#keys.readers.all(), (it) => it.other)) {
-      const member = members.all().get(other);
-      const due = member === undefined ? [] : this.#lackingKeys(other, all);
+    // Somebody who has left grants nothing to this person's new devices, so this device does that in their place.
+    const readerOf = ({ other }: OpenedWhisper) => (members.all().has(other) ? other : room.userId);
+    for (const [user, all] of Map.groupBy(this.#keys.readers.all(), readerOf)) {
+      const member = members.all().get(user);
+      const due = this.#lackingKeys(user, all);
       for (let at = 0; member !== undefined && at < due.length; at += GRANT_KEYS_MAX) {
         const keys = due.slice(at, at + GRANT_KEYS_MAX);
         const sealed = await this.#keys.sealGrant(member.entry.user, keys);
@@ -55,7 +57,7 @@ export class GrantWriter {
     }
   }
 
-  /** The whispers in `all` that some device of the other person (hex) cannot open. */
+  /** The whispers in `all` that some device of this member (hex) may be unable to open. */
   #lackingKeys(other: string, all: readonly OpenedWhisper[]): readonly OpenedWhisper[] {
     const { host, members, authors, peers } = this.#room;
     const member = members.all().get(other);
@@ -65,6 +67,13 @@ export class GrantWriter {
     const devices = [...member.devices.keys()].filter(
       (it) => members.deviceInUse(it, nowMs) === it,
     );
+    if (other === this.#room.userId) {
+      const others = devices.filter((it) => it !== this.#room.deviceId);
+      return all.filter(({ tag }) => {
+        const seq = this.#keys.readers.ownSeqOf(tag);
+        return !others.every((device) => wasThere(chain, device, { seq }));
+      });
+    }
     return all.filter(({ position, isOwn }) => {
       // A grant beyond the end of its log is passed on to nobody.
       const [whisper, ...grants] = this.#keys.readers.sealsOf(position);

@@ -163,7 +163,8 @@ export class WhisperKeys {
     if (grant === undefined) return [];
     if (!isStored) this.#keep(record, key);
     const tags = grant.keys.map(([tag]) => tag);
-    if (isOwn) this.readers.addGrant(tags, { position: positionOf(record), seq: grant.seq });
+    if (isOwn && toHex(grant.to) === author) this.readers.addOwnGrant(tags, grant.seq);
+    else if (isOwn) this.readers.addGrant(tags, { position: positionOf(record), seq: grant.seq });
     for (const [tag, granted] of grant.keys) {
       const byAuthor = this.#granted.get(toHex(tag)) ?? new Map<string, Bytes>();
       this.#granted.set(toHex(tag), byAuthor.set(author, granted));

@@ -28,6 +28,9 @@ export class WhisperReaders {
   /** The grants of this person's devices, by the tag (hex) of the whisper, then by their position. */
   readonly #grants = new Map<string, Map<string, Seal>>();
 
+  /** By the tag (hex) of a whisper: the newest seq of this person's own chain for which one of their devices has granted it. */
+  readonly #ownSeqs = new Map<string, number>();
+
   add(whisper: OpenedWhisper): void {
     this.#opened.set(whisper.position.join(), whisper);
   }
@@ -42,6 +45,14 @@ export class WhisperReaders {
       const seals = this.#grants.get(tag) ?? new Map<string, Seal>();
       this.#grants.set(tag, seals.set(seal.position.join(), seal));
     }
+  }
+
+  addOwnGrant(tags: readonly Bytes[], seq: number): void {
+    for (const tag of tags) this.#ownSeqs.set(toHex(tag), Math.max(seq, this.ownSeqOf(tag)));
+  }
+
+  ownSeqOf(tag: Bytes): number {
+    return this.#ownSeqs.get(toHex(tag)) ?? -1;
   }
 
   get hasGrants(): boolean {
@@ -71,6 +82,6 @@ export function opens(chain: UserChain, device: string, { seq }: Seal): boolean 
 }
 
 /** Whether the device (hex) was in the account at the time of the seal, whatever keys it had. */
-export function wasThere(chain: UserChain, device: string, { seq }: Seal): boolean {
+export function wasThere(chain: UserChain, device: string, { seq }: Pick<Seal, 'seq'>): boolean {
   return (accountHistory(chain).arrivedSeq.get(device) ?? Number.POSITIVE_INFINITY) <= seq;
 }

@@ -1,7 +1,14 @@
 // Whispers reach devices that their author did not know of, and count as delivered only where they can be read.
 
 import t from 'tap';
-import { messageAt, restart, say, threeInAPool, userOf } from '../../../testing/conversation.ts';
+import {
+  act,
+  messageAt,
+  restart,
+  say,
+  threeInAPool,
+  userOf,
+} from '../../../testing/conversation.ts';
 import {
   furtherDevice,
   reopen,
@@ -85,6 +92,26 @@ t.test('a whisper that was written without a server is sealed again afterwards',
   await settle(author);
   t.same([fresh.texts, messageAt(author, id).heldByOthers], [['on the train'], 1]);
   await stopAll(author, fresh);
+});
+
+t.test('[CON-8] once the other person has left, an own device grants in their place', async (t) => {
+  const { placeC, a, b, c } = await threeInAPool();
+  await whisper(c, b, 'between us');
+  await act(b, (it, pool) => it.endMembership(pool, userOf(b)));
+  await settle(c);
+  t.equal(await grantsOf(c), 0, 'it has no other device');
+  await stopAll(b, c);
+  const { place, client: phone } = await furtherDevice(placeC);
+  await phone.stop();
+  let author = await reopen(placeC);
+  await settle(author);
+  author = await restart(author, placeC);
+  await settle(author);
+  await author.stop();
+  const again = await reopen(place);
+  await settle(again);
+  t.same([again.texts, a.texts, await grantsOf(again)], [['between us'], [], 1]);
+  await stopAll(a, again);
 });
 
 t.test('renewed keys need no grant', async (t) => {
