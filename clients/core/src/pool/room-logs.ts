@@ -2,7 +2,7 @@
 
 import { logOf } from '../base/log.ts';
 import type { Account } from '../identity/account.ts';
-import { deviceOf, type HeldRecord } from '../records/logs/device-log.ts';
+import { deviceOf, type HeldRecord, positionOf } from '../records/logs/device-log.ts';
 import { PoolLogs, type PoolLogsHost } from '../records/logs/pool-logs.ts';
 import type { RecordReader } from '../records/readers.ts';
 import type { KnownLengths } from './delivery/known-lengths.ts';
@@ -60,8 +60,7 @@ export function createLogs(room: Room, readers: readonly RecordReader[]): PoolLo
 function recordEvents(room: Room, readers: readonly RecordReader[]) {
   const { host, entries, unread } = room;
   const log = logOf(host.platform, 'pool');
-  const removeUnread = ({ logKey, header: { seq } }: HeldRecord) =>
-    unread.remove(logKey, [seq, seq + 1]);
+  const removeUnread = (record: HeldRecord) => unread.onRemoved(positionOf(record));
   return {
     onEarly: (record) => {
       room.known.addEarly(record);
@@ -73,6 +72,8 @@ function recordEvents(room: Room, readers: readonly RecordReader[]) {
     },
     onStored: (record, wasEarly) => {
       for (const reader of readers) reader.add(record, true);
+      if (isUnshown(record) && !room.logs.ownKeys.includes(record.logKey))
+        unread.addAbsent(positionOf(record));
       unread.add(entries.add(record, wasEarly));
       if (!room.members.mayWrite(deviceOf(record.logKey))) host.followUpRemovalsSoon();
       if (record.wire.body === undefined || record.header.kind === 'retract') host.onDeleted();
@@ -100,6 +101,11 @@ function recordEvents(room: Room, readers: readonly RecordReader[]) {
       unread.remove(logKey, [held, firstLoose]);
     },
   } satisfies Partial<PoolLogsHost>;
+}
+
+/** A whisper is opened after it has been stored. */
+function isUnshown({ header: { kind }, wire }: HeldRecord): boolean {
+  return kind === 'whisper' || (wire.body === undefined && (kind === 'text' || kind === 'file'));
 }
 
 function onEndsChanged(room: Room, isShownChanged: boolean): void {

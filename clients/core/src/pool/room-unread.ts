@@ -29,14 +29,7 @@ export function createUnread(room: Room): UnreadMessages {
   const { host, values, members, ignored } = room;
   return new UnreadMessages({
     ...{ platform: host.platform, writer: host.writer, pool: room.ref, changed: room.changed },
-    values: {
-      readLength: (logKey) => values.readLength(logKey),
-      readRuns: () => values.readRuns(),
-      setReadRuns: (runs) => values.setReadRuns(runs),
-      // A read mark skips records that are not messages, but stops at one without its body, which may still become a message.
-      markRead: (logKey, length) =>
-        values.markRead(logKey, Math.min(length, room.logs.missingBodies.first(logKey))),
-    },
+    values,
     // In "My devices", a message from one of the person's devices is unread on the others.
     isNews: (entry): entry is Entry =>
       (entry?.kind === 'text' || entry?.kind === 'file' || entry?.kind === 'unreadable') &&

@@ -2,6 +2,7 @@ import { encodeCbor, fromHex } from '@rockpool/protocol';
 import t from 'tap';
 import { rowKeys } from '../../src/base/store/row-keys.ts';
 import { isUnread } from '../../src/index.ts';
+import { AbsentMessages } from '../../src/pool/unread/absent-messages.ts';
 import { has, type Runs, sizeOf, withoutRun, withRun } from '../../src/pool/unread/runs.ts';
 import { recordPlace } from '../../src/records/logs/entry-id.ts';
 import {
@@ -199,6 +200,57 @@ t.test('a message whose text comes after later ones were read is unread', async 
   await world.time.pass(10_000);
   t.same([member.texts.length, member.pool.unread], [2, 1]);
   await stopAll(author, member, newcomer);
+});
+
+t.test('a message that nobody saw is unread when a ruling undoes its deletion', async (t) => {
+  const { world, placeA, placeB, a, b, c } = await threeInAPool();
+  await act(a, (it, pool) => it.setRole(pool, userOf(c), 'owner'));
+  const [unseen, seen] = [await say(a, 'unseen'), await say(a, 'seen')];
+  await a.stop();
+  await act(c, (it, pool) => it.retract(pool, unseen));
+  await show(b, [seen]);
+  await stopAll(b, c);
+  const owner = await reopen(placeA);
+  await act(owner, (it, pool) => it.endMembership(pool, userOf(c)));
+  const reader = await reopen(placeB);
+  await world.time.pass(30_000);
+  await act(owner, (it, id) =>
+    it.decideUnconfirmed(id, owner.pool.unconfirmed?.[0]?.id ?? '', false),
+  );
+  await world.time.pass(30_000);
+  t.same([reader.texts, unreadTexts(reader)], [['unseen', 'seen'], ['unseen']]);
+  await stopAll(owner, reader);
+});
+
+t.test('a whisper that a device cannot open stays unread when it reads a later one', async (t) => {
+  const { world, placeB, a, b } = await twoInAPool();
+  await say(a, 'first', { whisperTo: userOf(b) });
+  await stopAll(b);
+  const { client: phone } = await furtherDevice(placeB);
+  await phone.until('it is connected', () => phone.connectedDevices === 1);
+  const { entryId = '' } = await a.succeeds(
+    a.rockpool.sendText(a.pool.id, 'second', { whisperTo: userOf(b) }),
+  );
+  await phone.until('it has the whisper', () => phone.texts.length > 0);
+  await a.stop();
+  t.same(phone.texts, ['second'], 'no grant has come');
+  await show(phone, [entryId]);
+  const laptop = await reopen(placeB);
+  await world.time.pass(30_000);
+  t.same([unreadTexts(phone), unreadTexts(laptop)], [['first'], ['first']]);
+  await show(laptop, 'all');
+  t.same([phone.pool.unread, laptop.pool.unread], [0, 0]);
+  await stopAll(phone, laptop);
+});
+
+t.test('only the newest runs of absent messages are kept', async (t) => {
+  const absent = new AbsentMessages();
+  absent.add('quiet', [0, 1]);
+  for (let seq = 0; seq < 1_000; seq += 2) absent.add('busy', [seq, seq + 1]);
+  t.same(
+    [absent.of('quiet'), absent.of('busy').length, absent.of('busy').at(-1)],
+    [[[0, 1]], 31, [998, 999]],
+  );
 });
 
 t.test('[REC-11] a restore neither hides lost messages nor repeats new ones', async (t) => {

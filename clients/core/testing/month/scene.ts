@@ -6,6 +6,7 @@ import { resultOf, tracesOnDisk } from './find-traces.ts';
 import { checkDelivered } from './model/delivered.ts';
 import { checkDraftEnds } from './model/drafts.ts';
 import { Facts } from './model/facts.ts';
+import { checkStaysDeleted } from './model/gone.ts';
 import { ReleasedFaults } from './model/released.ts';
 import { checkRemoved } from './model/removed.ts';
 import type { Screen, Screens } from './model/screen.ts';
@@ -136,6 +137,7 @@ export class Scene {
     }
     for (const [name, screen] of screens) {
       checkStays(facts, name, screen);
+      checkStaysDeleted(facts, name, screen);
       if (this.devices.get(name)?.version === '0.2.0') continue;
       checkUnread(facts, name, screen);
       checkDelivered(facts, name, screen);

@@ -88,6 +88,7 @@ export const rowKeys = {
   forks: 'fork/',
   fork: (name: ChainName, id: Bytes) => `fork/${name}/${toHex(id)}`,
   unreadRuns: (pool: Bytes) => `unreadRuns/${toHex(pool)}`,
+  absentRuns: (pool: Bytes) => `absentRuns/${toHex(pool)}`,
   /** `pool` and `unread` name the rows in which earlier versions kept the counts of unread messages. */
   pool: (pool: Bytes) => `pool/${toHex(pool)}`,
   unread: (pool: Bytes) => `unread/${toHex(pool)}`,

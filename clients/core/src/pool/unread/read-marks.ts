@@ -63,10 +63,11 @@ export class ReadMarks {
   }
 
   /**
-   * Shares what was read here, and returns the new marks. `withoutNews` returns the length up to which a log has no unread
-   * message. With it, a mark can skip the records that are not messages, which nobody reads.
+   * Shares what was read here, and returns up to where the logs have nothing left to read. `withoutNews` returns the length up
+   * to which a log has no unread message. With it, a mark can skip the records that are not messages, which nobody reads.
+   * `absentIn` returns those that it must not skip, because they may still become messages.
    */
-  share(withoutNews: (logKey: string) => number): Lengths {
+  share(withoutNews: (logKey: string) => number, absentIn: (logKey: string) => Runs): Lengths {
     if (this.#unshared.size === 0) return [];
     const marks = [...this.#unshared].map((logKey) => {
       const read = this.of(logKey);
@@ -76,7 +77,14 @@ export class ReadMarks {
     this.#unshared.clear();
     // Values count at once. If the store is full, they come back from the other devices.
     const marked = marks.filter(([logKey, length]) => length > this.#values.readLength(logKey));
-    const writes = marked.map(([logKey, length]) => this.#values.markRead(logKey, length));
+    const writes = marked.map(([logKey, length]) => {
+      const passed = absentIn(logKey).reduce(withoutRun, [[0, length]]);
+      const runs = passed.reduce(withRun, this.#marked(logKey));
+      this.#runs.set(logKey, runs);
+      const [from, to] = runs[0] ?? [0, 0];
+      const isFurther = from === 0 && to > this.#values.readLength(logKey);
+      return isFurther ? this.#values.markRead(logKey, to) : undefined;
+    });
     const beyond = [...this.#runs].flatMap(([logKey, runs]) =>
       withoutRun(runs, [0, this.#values.readLength(logKey)]).map(
         (run) => [logKey, ...run] as const,

@@ -24,6 +24,7 @@ const ROW_BYTES_MAX = 16 * 1024 * 1024;
 const runsShape = array(tuple(uint(), uint()), RUNS_MAX);
 const logsShape = array(tuple(text(128), runsShape), 2 * RECORD_LOGS_MAX);
 const rowShape = map({ v: oneOf(1), logs: logsShape }, { readHere: logsShape, reused: logsShape });
+const absentShape = map({ v: oneOf(1), logs: logsShape });
 const totalShape = map({ v: oneOf(1), unread: uint() });
 /** Log key, count, and the seq after the newest unread entry. */
 const countsShape = array(tuple(text(128), uint(), uint()), RECORD_LOGS_MAX);
@@ -52,6 +53,7 @@ export async function loadUnread(store: StorePort, pool: Bytes) {
     logs: sorted(row?.logs),
     readHere: sorted(row?.readHere),
     reused: sorted(row?.reused),
+    absent: sorted((await read(rowKeys.absentRuns(pool), absentShape))?.logs),
     former,
   };
 }
@@ -66,6 +68,11 @@ export function unreadRow(logs: RunsByLog, readHere: RunsByLog, reused: RunsByLo
     readHere: limited(readHere),
     reused: limited(reused),
   });
+}
+
+/** It is a row of its own, because released versions would refuse a further field. Undefined if there is nothing to store. */
+export function absentRow(logs: RunsByLog): Bytes | undefined {
+  return logs.length === 0 ? undefined : encodeCbor({ v: 1, logs });
 }
 
 /**

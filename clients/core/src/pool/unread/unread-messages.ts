@@ -10,9 +10,16 @@ import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import type { Entry } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
+import { AbsentMessages } from './absent-messages.ts';
 import { type Lengths, type MarkValues, ReadMarks } from './read-marks.ts';
 import { has, type Run, type Runs, sizeOf, withoutRun, withRun } from './runs.ts';
-import { countedEntries, type FormerCounts, loadUnread, unreadRow } from './stored-unread.ts';
+import {
+  absentRow,
+  countedEntries,
+  type FormerCounts,
+  loadUnread,
+  unreadRow,
+} from './stored-unread.ts';
 
 const SAVE_DELAY_MS = 300;
 
@@ -35,6 +42,8 @@ export class UnreadMessages {
   readonly #host: UnreadMessagesHost;
   readonly #marks: ReadMarks;
   readonly #byLog = new Map<string, Runs>();
+  readonly #absent = new AbsentMessages();
+  #isAbsentSaved = true;
   /** The counts of an earlier version, until `migrate` has found their messages. */
   #former: FormerCounts | undefined;
   #hasFormerRows = false;
@@ -58,10 +67,11 @@ export class UnreadMessages {
 
   async load(): Promise<void> {
     const { platform, pool } = this.#host;
-    const { logs, readHere, reused, former } = await loadUnread(platform.store, pool[1]);
+    const { logs, readHere, reused, absent, former } = await loadUnread(platform.store, pool[1]);
     for (const [logKey, runs] of readHere) this.#marks.readHere.set(logKey, runs);
     for (const [logKey, runs] of reused) this.#marks.reused.set(logKey, runs);
     for (const [logKey, runs] of logs) this.#byLog.set(logKey, runs);
+    for (const [logKey, runs] of absent) this.#absent.byLog.set(logKey, runs);
     this.#former = former;
     this.#hasFormerRows = former !== undefined;
     this.#view = undefined;
@@ -83,7 +93,29 @@ export class UnreadMessages {
 
   /** A record has arrived, or a whisper was opened. */
   add(entry: Entry | undefined): void {
+    if (entry === undefined || entry.kind === 'retracted') return;
+    const [logKey, seq] = recordPlace(entry.id);
+    if (this.#absent.remove(logKey, [seq, seq + 1])) this.#onAbsentChanged();
     if (this.#host.isNews(entry)) this.#add(entry.id);
+  }
+
+  /** A record of somebody else has arrived that is a message, but cannot be shown, or not yet. */
+  addAbsent([logKey, seq]: Position): void {
+    if (has(this.#marks.of(logKey), seq)) return;
+    this.#absent.add(logKey, [seq, seq + 1]);
+    this.#onAbsentChanged();
+  }
+
+  /** A message was deleted, has expired or does not count any more. If it comes back, it is as unread as it was. */
+  onRemoved(position: Position): void {
+    const [logKey, seq] = position;
+    if (has(this.#byLog.get(logKey) ?? [], seq)) this.addAbsent(position);
+    this.remove(logKey, [seq, seq + 1]);
+  }
+
+  #onAbsentChanged(): void {
+    this.#isAbsentSaved = false;
+    this.#saveSoon();
   }
 
   #add(id: string): void {
@@ -93,7 +125,6 @@ export class UnreadMessages {
     this.#set(logKey, withRun(this.#byLog.get(logKey) ?? [], [seq, seq + 1]));
   }
 
-  /** These records were deleted, have expired or do not count any more. */
   remove(logKey: string, run: Run): void {
     const runs = this.#byLog.get(logKey);
     if (runs !== undefined) this.#set(logKey, withoutRun(runs, run));
@@ -147,6 +178,10 @@ export class UnreadMessages {
     for (const [logKey, runs] of this.#byLog) {
       this.#set(logKey, this.#marks.of(logKey).reduce(withoutRun, runs));
     }
+    for (const logKey of [...this.#absent.byLog.keys()]) {
+      for (const run of this.#marks.of(logKey))
+        if (this.#absent.remove(logKey, run)) this.#onAbsentChanged();
+    }
   }
 
   /** The oldest unread message. Drops older ones that no longer count as unread, such as those of somebody muted since. */
@@ -166,7 +201,8 @@ export class UnreadMessages {
   }
 
   #read(logKey: string, run: Run): void {
-    if (this.#marks.add(logKey, run)) this.#saveSoon();
+    for (const shown of this.#absent.of(logKey).reduce(withoutRun, [run]))
+      if (this.#marks.add(logKey, shown)) this.#saveSoon();
     this.remove(logKey, run);
   }
 
@@ -204,6 +240,15 @@ export class UnreadMessages {
     );
     const row = unreadRow(stored, [...this.#marks.readHere], [...this.#marks.reused]);
     const writes = [writer.put(rowKeys.unreadRuns(pool), row)];
+    if (!this.#isAbsentSaved) {
+      this.#isAbsentSaved = true;
+      const saving = writer.put(rowKeys.absentRuns(pool), absentRow([...this.#absent.byLog]));
+      writes.push(
+        saving.catch(() => {
+          this.#isAbsentSaved = false;
+        }),
+      );
+    }
     if (this.#hasFormerRows && this.#former === undefined) {
       this.#hasFormerRows = false;
       for (const key of [rowKeys.pool(pool), rowKeys.unread(pool)]) {
@@ -216,6 +261,11 @@ export class UnreadMessages {
       this.needsMigration
         ? 0
         : Math.min(this.#lengthOf(key), this.#byLog.get(key)?.[0]?.[0] ?? Infinity);
-    onRead(this.#marks.share(withoutNews));
+    // Missing bodies that came before an update are not among the absent messages.
+    const absentIn = (key: string) => {
+      const [absent, first] = [this.#absent.of(key), logs().missingBodies.first(key)];
+      return has(absent, first) ? absent : withRun(absent, [first, Infinity]);
+    };
+    onRead(this.#marks.share(withoutNews, absentIn));
   }
 }

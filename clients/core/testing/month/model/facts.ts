@@ -61,6 +61,8 @@ export interface DeviceFacts {
   /** The labels of the messages and edits that it has listed, and of the messages that it has listed as read. */
   readonly seen: Set<string>;
   readonly read: Set<string>;
+  /** The ids of the entries that it has listed as deleted. */
+  readonly deleted: Set<string>;
   /** The time limits that it is known to have heard of, each with the latest time at which it did. */
   readonly heardLimits: Map<TimeLimit, number>;
   /** When it was last seen running. */
@@ -107,6 +109,7 @@ export class Facts {
       isStolen: false,
       isBeyondMending: false,
       knownRemovals,
+      deleted: new Set(),
       heardLimits: new Map(),
       seenMs: 0,
       seen,
@@ -220,6 +223,7 @@ export class Facts {
   #forget(name: string): void {
     this.device(name).seen.clear();
     this.device(name).read.clear();
+    this.device(name).deleted.clear();
     this.device(name).heardLimits.clear();
   }
 
@@ -245,6 +249,7 @@ export class Facts {
   see(name: string, screen: Screen): void {
     const device = this.device(name);
     device.seenMs = this.nowMs();
+    for (const id of screen.deletedIds) device.deleted.add(id);
     for (const shown of screen.messages) {
       const { ids, times, shownOn } = this.message(shown.label);
       ids.add(shown.id);

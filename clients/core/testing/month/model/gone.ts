@@ -6,10 +6,11 @@ import {
   isContested,
   mayBeDisowned,
   mayBeForked,
+  mayBeOverruled,
   mayKeepEdit,
   mayKeepName,
 } from './limits.ts';
-import type { Screens, Traces } from './screen.ts';
+import type { Screen, Screens, Traces } from './screen.ts';
 import { Violation } from './violation.ts';
 
 /** `met`: the devices that have just met, among them this one. */
@@ -21,7 +22,8 @@ export function checkGone(facts: Facts, device: string, met: Screens, traces: Tr
     const isExpired =
       hasExpired(facts, message, keptDays) && !mayKeepEdit(facts, label, device, met);
     const isDeleted =
-      isKnownAsDeleted(facts, message, met) && !mayKeepName(facts, message, device, met);
+      (isDeletedOn(facts, message, device) || isKnownAsDeleted(facts, message, met)) &&
+      !mayKeepName(facts, message, device, met);
     if (!isExpired && !isDeleted) continue;
     const reason = `${message.label} ${isExpired ? 'has expired' : 'was deleted'}`;
     throw new Violation('gone', `${device} has ${label} in ${place}, although ${reason}`);
@@ -37,6 +39,19 @@ export function checkGoneFromDisk(
 ): void {
   const due = [...traces].filter(([label]) => !mayBeDisowned(facts, label));
   checkGone(facts, device, met, new Map(due));
+}
+
+/** A message that a device has shown as deleted comes back there only by a person's ruling. */
+export function checkStaysDeleted(facts: Facts, device: string, { messages }: Screen): void {
+  const back = messages.find(({ label }) => isDeletedOn(facts, facts.message(label), device));
+  if (back !== undefined)
+    throw new Violation('gone', `${device} has shown ${back.label} as deleted, and shows it again`);
+}
+
+function isDeletedOn(facts: Facts, { written, deletions, ids }: Message, device: string): boolean {
+  const mayBeUndone = (act: Act) => mayBeOverruled(facts, act) || mayBeForked(facts, act);
+  if (mayBeForked(facts, written) || deletions.some(mayBeUndone)) return false;
+  return [...ids].some((id) => facts.device(device).deleted.has(id));
 }
 
 function isKnownAsDeleted(

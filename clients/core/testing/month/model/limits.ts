@@ -79,6 +79,12 @@ export function mayBeDisowned(facts: Facts, label: string): boolean {
   return facts.disownings.some((it) => it.person === personOf(act.device) && !it.spared.has(label));
 }
 
+/** A person has ruled against what the remover lacked of its author. */
+export function mayBeOverruled(facts: Facts, act: Act): boolean {
+  const isAuthor = ({ person }: { readonly person: string }) => person === personOf(act.device);
+  return isContested(facts, act) && facts.disownings.some(isAuthor);
+}
+
 /** A device that was set back to a backup may have written two records for one place, until it meets those who hold both. */
 export function mayBeForked(facts: Facts, { device, keys, order }: Act): boolean {
   const { setBackTo } = facts.device(device);

@@ -26,6 +26,8 @@ export class ReleasedFaults {
   see(device: string, screen: Screen): void {
     const [facts, version] = [this.#facts, this.#versionOf(device)];
     if (version === 'today') return;
+    // Both releases take back an owner's deletion that the remover lacked.
+    facts.device(device).deleted.clear();
     const listed = new Set(screen.messages.flatMap(({ label, edits }) => [label, ...edits]));
     for (const [label, { message, act }] of facts.texts) {
       // 0.2.0 hides what the remover lacked, and cuts the logs of renewed keys at the wrong place.

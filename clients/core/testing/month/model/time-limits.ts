@@ -1,8 +1,7 @@
 // Which time limit may have deleted a message on a device. A limit applies there until the device has heard of a later one.
 
-import { personOf } from '../steps.ts';
 import type { Facts, Message, TimeLimit } from './facts.ts';
-import { isContested, mayBeForked } from './limits.ts';
+import { isContested, mayBeForked, mayBeOverruled } from './limits.ts';
 
 const DAY_MS = 24 * 3_600_000;
 
@@ -46,9 +45,9 @@ function sureLimits(facts: Facts, device: string): readonly TimeLimit[] {
 /** It became too old while a limit applied on this device. A removal brings no limit back; only a person's ruling does. */
 export function isTooOldOn(facts: Facts, { isNote, times }: Message, device: string): boolean {
   const { heardLimits, seenMs } = facts.device(device);
-  const mayBeDisowned = (it: TimeLimit) =>
-    isContested(facts, it) && facts.disownings.some(({ person }) => person === personOf(it.device));
-  const lasting = [...heardLimits].filter(([it]) => !mayBeDisowned(it) && !mayBeForked(facts, it));
+  const lasting = [...heardLimits].filter(
+    ([it]) => !mayBeOverruled(facts, it) && !mayBeForked(facts, it),
+  );
   const hasDeleted = (limit: TimeLimit) => {
     const heardMs = lasting.filter(([it]) => it.overrules.has(limit)).map(([, ms]) => ms);
     const ageMs = Math.min(seenMs, ...heardMs) - Math.min(...times);

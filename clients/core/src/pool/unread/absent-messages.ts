@@ -1,0 +1,33 @@
+// Records that nobody has seen here because they cannot be shown: deleted, expired or hidden messages, and whispers without a key.
+// Each may still become a message, after a ruling, a lifted time limit or a grant. So read marks must leave them out.
+
+import { type Run, type Runs, withoutRun, withRun } from './runs.ts';
+
+/** Each run splits what a person's devices share as read. Most never become messages, so the oldest are given up. */
+const RUNS_MAX = 32;
+
+export class AbsentMessages {
+  readonly byLog = new Map<string, Runs>();
+
+  of(logKey: string): Runs {
+    return this.byLog.get(logKey) ?? [];
+  }
+
+  add(logKey: string, run: Run): void {
+    this.byLog.set(logKey, withRun(this.of(logKey), run));
+    const all = [...this.byLog];
+    if (all.reduce((sum, [, runs]) => sum + runs.length, 0) <= RUNS_MAX) return;
+    const [key, [oldest]] = all.reduce((most, it) => (it[1].length > most[1].length ? it : most));
+    if (oldest !== undefined) this.remove(key, oldest);
+  }
+
+  /** Returns whether any of it was absent. */
+  remove(logKey: string, run: Run): boolean {
+    const before = this.byLog.get(logKey);
+    if (before === undefined) return false;
+    const runs = withoutRun(before, run);
+    if (runs.length === 0) this.byLog.delete(logKey);
+    else this.byLog.set(logKey, runs);
+    return runs !== before;
+  }
+}
