@@ -16,7 +16,7 @@ journey(
       await test.person('cam'),
     ];
     const shoot = (person: Person, name: string) => keepShot(person, `removal-${name}`);
-    const mark = ben.list('Messages').getByText(/^Others may not see this/);
+    const mark = ben.list('Messages').getByText(/^Not everybody may have/);
     const pool = await test.step('three people are in a pool', async () => {
       await ada.createAccount(await test.cluster.firstAdminLink());
       await ada.createPool('Hill walkers');

@@ -123,6 +123,8 @@ export interface UnconfirmedQuestion {
   readonly more: number;
   /** The rules that they set, which count for good only if they are kept. Omitted if there are none. */
   readonly rules?: Partial<PoolRules>;
+  /** Whether they turn the mailbox on or off. Omitted if they do neither. */
+  readonly hasMailbox?: boolean;
 }
 
 /** `muted`: counts as read. `blocked`: also hidden, and files come on request only. */

@@ -155,6 +155,19 @@ t.test('[REC-15] a message that the removed had deleted stays so until a ruling'
   await stopAll(owner, again);
 });
 
+t.test('[REC-16] the question says that the removed has switched the mailbox', async (t) => {
+  const { placeA, witness } = await afterRemoval({}, (c) => {
+    c.world.cluster.mailbox.state = 'up';
+    return c.world.time.settled(
+      c.room.writeSecond('setting', { v: 1, key: 'mailbox', value: 'on' }),
+    );
+  });
+  const owner = await reopen(placeA);
+  await settle(owner);
+  t.equal(owner.pool.unconfirmed?.[0]?.hasMailbox, true);
+  await stopAll(owner, witness);
+});
+
 t.test('[REC-15] a mailbox that the removed had turned off gets no uploads', async (t) => {
   const { world, mailbox, a, b, c, userC } = await threeApart();
   await visit(a, (owner) => act(owner, (it, pool) => it.setRole(pool, userC, 'owner')));

@@ -2,6 +2,7 @@
 
 import { type Bytes, encodeCbor, equalBytes, wireRecordShape } from '@rockpool/protocol';
 import type { PoolRoom } from '../../pool/pool-room.ts';
+import { MAILBOX_SETTING } from '../../pool/rules/rules.ts';
 import { type Position, positionOf } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import type { NewestRecords } from '../../records/readers.ts';
@@ -9,7 +10,7 @@ import type { Box } from './box.ts';
 import { decoded } from './forms.ts';
 import { SWITCH_PAUSE_MS } from './limits.ts';
 
-const KEY = 'mailbox';
+const KEY = MAILBOX_SETTING;
 
 interface Setting {
   readonly on: 0 | 1;

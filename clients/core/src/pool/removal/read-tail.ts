@@ -17,7 +17,7 @@ import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { BOOKKEEPING } from '../../records/logs/unconfirmed-records.ts';
 import { validateBody } from '../../records/logs/validate-record.ts';
 import type { PoolRules, UnconfirmedMessage } from '../../view/pool.ts';
-import { ruleIn } from '../rules/rules.ts';
+import { MAILBOX_SETTING, ruleIn } from '../rules/rules.ts';
 import {
   UNCONFIRMED_CHARACTERS_MAX,
   UNCONFIRMED_RECORDS_MAX,
@@ -44,6 +44,8 @@ export interface Tail extends End {
   readonly more: number;
   /** What its settings by an owner say. */
   readonly rules: Partial<PoolRules>;
+  /** How they leave the mailbox, if they switch it. */
+  readonly hasMailbox?: boolean;
 }
 
 export interface TailHost {
@@ -82,7 +84,10 @@ export async function readTail(
       const record = await nextRecord(host, wire, logKey, tail);
       if (record === undefined || kinds?.includes(record.header.kind) === false) return tail;
       tail.hasContent ||= !BOOKKEEPING.includes(record.header.kind);
-      if (host.citesOwnership(record)) Object.assign(tail.rules, ruleIn(record));
+      if (host.citesOwnership(record)) {
+        Object.assign(tail.rules, ruleIn(record));
+        Object.assign(tail, switchIn(record));
+      }
       const hasRoom = messages.length < UNCONFIRMED_SHOWN_MAX;
       const message = hasRoom ? await messageOf(host, record) : undefined;
       if (message !== undefined) messages.push(message);
@@ -92,6 +97,12 @@ export async function readTail(
     }
   }
   return tail;
+}
+
+function switchIn(record: HeldRecord): Pick<Tail, 'hasMailbox'> {
+  const body = record.header.kind === 'setting' ? secondBodyOf(record) : undefined;
+  const isSwitch = body?.kind === 'setting' && body.key === MAILBOX_SETTING;
+  return isSwitch ? { hasMailbox: body.value === 'on' } : {};
 }
 
 async function nextRecord(

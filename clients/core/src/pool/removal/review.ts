@@ -259,6 +259,7 @@ export class Review {
       const kept = all.filter(({ timeMs }) => timeMs >= this.#host.expiredBeforeMs());
       const messages = kept.slice(0, UNCONFIRMED_SHOWN_MAX);
       const rules = Object.assign({}, ...tails.map(([, tail]) => tail.rules));
+      const hasMailbox = tails.map(([, it]) => it.hasMailbox).findLast((it) => it !== undefined);
       return {
         id,
         person: person(subject?.user ?? ''),
@@ -267,6 +268,7 @@ export class Review {
         messages,
         more: tails.reduce((sum, [, { more }]) => sum + more, all.length - messages.length),
         ...(Object.keys(rules).length > 0 && { rules }),
+        ...(hasMailbox !== undefined && { hasMailbox }),
       };
     });
   }

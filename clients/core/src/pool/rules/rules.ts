@@ -8,6 +8,8 @@ import type { PoolRules } from '../../view/pool.ts';
 import { CONFIRMATIONS_MAX, KEPT_DAYS_MAX } from '../limits.ts';
 
 export const DAY_MS = 24 * 3600 * 1000;
+/** [BOX-5] The key of the setting that switches the mailbox. It is no part of `PoolRules`. */
+export const MAILBOX_SETTING = 'mailbox';
 
 interface Change {
   readonly position: Position;

@@ -54,7 +54,7 @@ export function UnconfirmedDialog(props: {
 }
 
 function Question({ question }: { readonly question: UnconfirmedQuestion }) {
-  const { person, isOfLostDevice, witnesses, messages, more, rules } = question;
+  const { person, isOfLostDevice, witnesses, messages, more, rules, hasMailbox } = question;
   const { me } = useView();
   const others = witnesses.filter(({ userId }) => userId !== me?.userId).map(({ name }) => name);
   return (
@@ -78,16 +78,22 @@ function Question({ question }: { readonly question: UnconfirmedQuestion }) {
           {more > 0 && <li className="soft small">{t('more', { count: more })}</li>}
         </ul>
       )}
-      {rules !== undefined && <Caution>{rulesInWords(rules)}</Caution>}
+      {(rules !== undefined || hasMailbox !== undefined) && (
+        <Caution>{rulesInWords(rules ?? {}, hasMailbox)}</Caution>
+      )}
     </>
   );
 }
 
-function rulesInWords({ keptDays, history, ...others }: Partial<PoolRules>): string {
+function rulesInWords(
+  { keptDays, history, ...others }: Partial<PoolRules>,
+  hasMailbox?: boolean,
+): string {
   const sentences = [
     keptDays === 0 && t('rules.lifted'),
     keptDays && t('rules.limit', { count: keptDays }),
     history && t(history === 'all' ? 'rules.opened' : 'rules.hidden'),
+    hasMailbox !== undefined && t(hasMailbox ? 'rules.mailboxOn' : 'rules.mailboxOff'),
     Object.keys(others).length > 0 && t('rules.others'),
   ];
   return sentences.filter(Boolean).join(' ');

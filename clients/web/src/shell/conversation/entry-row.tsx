@@ -29,11 +29,15 @@ export const EntryRow = memo(function EntryRow(props: EntryRowProps) {
   const { entry, before, hidden, isFirstUnread } = props;
   const day = dayInWords(entry.timeMs, Date.now());
   const newDay = before === undefined || dayInWords(before.timeMs, Date.now()) !== day;
-  const isApart = newDay || isFirstUnread || props.followsHidden;
+  const isOtherRun = isUnconfirmed(entry) !== isUnconfirmed(before);
+  const isApart = newDay || isFirstUnread || props.followsHidden || isOtherRun;
   return (
     <>
       {newDay && <p className="entry-day">{day}</p>}
       {isFirstUnread && <p className="entry-unread">{t('unreadLine')}</p>}
+      {isOtherRun && isUnconfirmed(entry) && (
+        <p className="entry-joined soft small">{t('unconfirmedLine')}</p>
+      )}
       {entry.kind === 'retracted' ? (
         <Retracted entry={entry} />
       ) : entry.kind !== 'text' && entry.kind !== 'file' ? (
@@ -48,6 +52,10 @@ export const EntryRow = memo(function EntryRow(props: EntryRowProps) {
     </>
   );
 });
+
+function isUnconfirmed(entry: Entry | undefined): boolean {
+  return (entry?.kind === 'text' || entry?.kind === 'file') && entry.isUnconfirmed === true;
+}
 
 function continues(entry: Message, before: Entry): boolean {
   return (

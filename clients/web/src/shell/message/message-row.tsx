@@ -170,11 +170,10 @@ function Text(props: {
 
 function Labels({ entry }: { readonly entry: Message }) {
   const whisperTo = whisperedTo(entry);
-  const { isPinned, importance, mine, isUnconfirmed, isForwarded } = entry;
+  const { isPinned, importance, mine, isForwarded } = entry;
   const isImportant = importance?.missing === 0;
   const isFolded = mine && entry.isUnpermitted;
-  if (!whisperTo && !isPinned && !isImportant && !isFolded && !isUnconfirmed && !isForwarded)
-    return null;
+  if (!whisperTo && !isPinned && !isImportant && !isFolded && !isForwarded) return null;
   return (
     <p className="entry-labels small">
       {whisperTo && (
@@ -196,7 +195,6 @@ function Labels({ entry }: { readonly entry: Message }) {
         </span>
       )}
       {isFolded && <span>{t('foldedForOthers')}</span>}
-      {isUnconfirmed && <span>{t('byRemoved')}</span>}
       {isPinned && (
         <span>
           <Pin aria-hidden="true" />
