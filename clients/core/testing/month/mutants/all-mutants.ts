@@ -149,6 +149,36 @@ export const MUTANTS: readonly Mutant[] = [
     violates: 'unread',
   },
   {
+    id: 'passed-absent',
+    mistake:
+      'a read mark passes a deleted message that nobody has seen, and a ruling brings it back',
+    edits: [['pool/unread/unread-messages.ts', 'this.#absent.add(logKey, [seq, seq + 1]);', '']],
+    seed: 1,
+    steps:
+      'a1 invite i0 2; b1 join i0; c1 join i0; a1 role c owner; a1 send m1; a1 send m2; meet; a1 go; c1 delete m1; meet; b1 read all; seconds 5; c1 go; b1 go; a1 remove c; b1 come; meet; a1 disown c; meet; meet',
+    violates: 'unread',
+  },
+  {
+    id: 'returning-deletion',
+    mistake: 'a deletion that the remover lacked is undone without a ruling',
+    edits: [
+      ['records/logs/unconfirmed-records.ts', 'if (isDisowned && !isForked)', 'if (!isForked)'],
+    ],
+    seed: 1,
+    steps:
+      'a1 invite i0 2; b1 join i0; c1 join i0; a1 role c owner; a1 send m1; meet; a1 go; c1 delete m1; meet; c1 go; b1 go; a1 remove c; b1 come; meet',
+    violates: 'gone',
+  },
+  {
+    id: 'ungranted-whisper',
+    mistake: 'a new device gets no key of a whisper whose other person has left',
+    edits: [['features/whispers/grant-writer.ts', '? other : room.userId', '? other : other']],
+    seed: 24,
+    steps:
+      'use-mailbox apart; a1 invite i0 3; b1 join i0; c1 join i0; a1 role b owner; c1 whisper m1 a; seconds 15; a1 come; seconds 15; a1 remove a; c2 sign-in browser; gather',
+    violates: 'same',
+  },
+  {
     id: 'open-is-read',
     mistake: 'a pool on the screen counts as wholly read',
     edits: [['engine/engine.ts', 'isShown && !scrolled.includes(room.id)', 'isShown']],
