@@ -10,6 +10,7 @@ import t from 'tap';
 import { readAlwaysOn } from '../../cli/src/always-on-options.ts';
 import { serviceOf } from '../../cli/src/service/services.ts';
 import { stateOf } from '../../cli/src/service/unit-file.ts';
+import { loadUnread } from '../../clients/core/src/pool/unread/stored-unread.ts';
 import { isLeft } from '../../clients/core/testing/apart.ts';
 import { LostOriginals } from '../../clients/desktop/src/features/files/lost-originals.ts';
 import { OwnReceiver } from '../../clients/desktop/src/features/nearby/own-receiver.ts';
@@ -228,6 +229,15 @@ for (const [commit, forms] of rare.rareSamples()) {
       t.same(await a.device.store.list('logEndWait/'), [], 'its logs have ended');
       t.equal((await a.device.store.list('mailboxListed/')).length, 1);
       await a.stop();
+    });
+
+    t.test(`${commit}: a device knows what others run, and what nobody has seen`, async (t) => {
+      const b = await openAlone(later?.talked ?? removing);
+      const devices = b.pool.members.flatMap((it) => (it.isMe ? [] : it.devices));
+      t.same([...new Set(devices.map(({ version }) => version))], ['0.3.0']);
+      const { absent } = await loadUnread(b.device.store, b.room.ref[1]);
+      t.ok(absent.length > 0, 'the message that was deleted before it came');
+      await b.stop();
     });
   }
 

@@ -1,11 +1,17 @@
-import type { MemberView } from '@rockpool/client-core';
+import type { DeliveryMark, MemberView, TextEntry } from '@rockpool/client-core';
 import t from 'tap';
-import { updateFirst } from '../src/features/pools/members/older-versions.ts';
+import {
+  mayErase,
+  needsUpdate,
+  updateFirst,
+} from '../src/features/pools/members/older-versions.ts';
+import { markInWords } from '../src/shell/message/mark-in-words.ts';
 
 function member(name: string, isMe: boolean, isOlder: boolean): MemberView {
   const device = { deviceId: name, kind: 'browser', isThis: false, path: 'direct' } as const;
   const person = { userId: name, name, hue: 1, role: 'member', isMe } as const;
-  const devices = [device, { ...device, ...(isOlder && { isOlder }) }];
+  const older = { isOlder, lacks: ['mailbox', 'removals'] } as const;
+  const devices = [device, { ...device, deviceId: `${name} 2`, ...(isOlder && older) }];
   return { ...person, isRemovable: true, online: true, devices };
 }
 
@@ -16,5 +22,28 @@ t.test('people with older versions are named before a change that those cannot r
   t.match(
     told(...all),
     /^Devices of Ben and you have an older version\. Update them first: after a change here, /,
+  );
+});
+
+t.test('a removal warns of the remaining devices that would erase', async (t) => {
+  const pool = { members: [member('Ada', true, true), member('Ben', false, true)] };
+  t.match(mayErase([pool, pool], 'Cy'), 'on some devices (Ben and you)');
+  t.match(mayErase([pool], 'Ada 2'), '(Ben)', 'not of the lost device');
+  t.match(mayErase([pool], 'Ben'), '(you)', 'nor of the removed member');
+  t.equal(mayErase([{ members: [member('Ada', true, false)] }], 'Ben'), undefined);
+});
+
+t.test('a member needs an update only for what the pool uses', async (t) => {
+  t.equal(needsUpdate(member('Ben', false, false), true), undefined);
+  t.equal(needsUpdate(member('Ben', false, true), false), 'Needs an update for safe removals');
+  t.match(needsUpdate(member('Ben', false, true), true), 'for the mailbox and safe removals');
+});
+
+t.test('a mark does not say that the mailbox serves somebody who must update', async (t) => {
+  const left = { state: 'left', reached: [], isWithAll: false, isLeft: true, copies: 0 } as const;
+  const mark: DeliveryMark = { ...left, awaited: ['Ben', 'Cy'], outdated: ['Cy'] };
+  t.equal(
+    markInWords({ kind: 'text' } as TextEntry, mark, undefined, (ids) => ids.join()),
+    'Left in the mailbox for Ben · waits for Cy to update or be online with you',
   );
 });

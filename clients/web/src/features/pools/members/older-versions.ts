@@ -17,7 +17,10 @@ export function updateFirst(
 }
 
 /** A warning before a member or device with this id ends in these pools. Undefined if all that remain keep their messages. */
-export function mayErase(pools: readonly PoolView[], ending: string): string | undefined {
+export function mayErase(
+  pools: readonly Pick<PoolView, 'members'>[],
+  ending: string,
+): string | undefined {
   const erases = ({ deviceId, lacks }: DeviceView) =>
     deviceId !== ending && lacks?.includes('removals');
   const older = pools
