@@ -12,6 +12,7 @@ import { useAction } from '../../../ui/use-action.ts';
 import { unsentIn } from '../../account/unsent.ts';
 import { UnsentCaution } from '../../account/unsent-caution.tsx';
 import { OnlyHereCaution } from '../../storage/only-here-caution.tsx';
+import { mayErase } from './older-versions.ts';
 import { mayLackOwnMessages } from './own-messages.ts';
 import { t } from './texts.ts';
 
@@ -24,6 +25,7 @@ export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: 
   const needsOwner = isOnlyOwner(pool);
   const [heir, setHeir] = useState(others[0]?.userId ?? '');
   const me = pool.members.find(({ isMe }) => isMe);
+  const erasing = mayErase([pool], me?.userId ?? '');
   const leave = async () => {
     if (needsOwner && !(await run(() => rockpool.setRole(pool.id, heir, 'owner'))).ok) return;
     const left = await run(() => rockpool.endMembership(pool.id, me?.userId ?? ''));
@@ -46,6 +48,7 @@ export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: 
         <OnlyHereCaution poolId={pool.id} named={unsentIn([pool]).files.length} />
       )}
       {mayLackOwnMessages(pool) && <Caution>{t('leaving.behind')}</Caution>}
+      {erasing !== undefined && <Caution>{erasing}</Caution>}
       {needsOwner && (
         <SelectField
           label={t('leaving.successor')}
