@@ -29,9 +29,10 @@ export interface PathTrouble {
  * What other devices need to know that a device can do.
  * - `mailbox`: it fetches what waits in a pool's mailbox.
  * - `removals`: it erases and hides nothing because somebody was removed, has left or has lost a device.
+ * - `keepers`: it deletes no file that other devices rely on without a question.
  * @internal
  */
-export const ABILITIES = ['mailbox', 'removals'] as const;
+export const ABILITIES = ['mailbox', 'removals', 'keepers'] as const;
 /** @internal */
 export type Ability = (typeof ABILITIES)[number];
 

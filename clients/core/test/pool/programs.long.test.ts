@@ -6,7 +6,7 @@ import { deliveryMark, type Id } from '../../src/index.ts';
 import { ABILITIES } from '../../src/view/pool.ts';
 import { DAY_MS } from '../../testing/apart.ts';
 import { act, messageAt, say, userOf } from '../../testing/conversation.ts';
-import { stopAll, TestClient, type TestDevice, TestWorld } from '../../testing/index.ts';
+import { fileOf, stopAll, TestClient, type TestDevice, TestWorld } from '../../testing/index.ts';
 import { engineOf, loadRelease } from '../../testing/month/engines.ts';
 import type { Version } from '../../testing/month/steps.ts';
 
@@ -86,6 +86,21 @@ t.test(
     await stopAll(owner, back);
   },
 );
+
+t.test('[FILE-21] nobody relies on the copies of devices that have not updated', async (t) => {
+  const { world, owner, members } = await poolWith('0.2.0', '0.3.0');
+  for (const [byte, { client }] of members.entries())
+    await client.succeeds(client.rockpool.offerFile(client.pool.id, fileOf('a', Uint8Array.of(byte))));
+  await world.time.pass(10_000);
+  const storage = () => owner.succeeds(owner.rockpool.storage());
+  t.match(await storage(), { bytes: 2, freeableBytes: 0, onlyHereFiles: 0 });
+  await stopAll(...members.map(({ client }) => client));
+  const updated = [];
+  for (const { place } of members) updated.push(await open(place, 'today'));
+  await world.time.pass(10_000);
+  t.match(await storage(), { freeableBytes: 2 });
+  await stopAll(owner, ...updated);
+});
 
 t.test('[REC-17] a device names its program once, and again under new keys', async (t) => {
   const { world, owner, members } = await poolWith('today');

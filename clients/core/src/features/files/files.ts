@@ -64,6 +64,7 @@ function poolPart(
   }
   return {
     marker: previewMarker,
+    readers: [{ add: ({ header }) => header.kind === 'program' && cache.onDevicesChanged() }],
     onMembersChanged: () => cache.onDevicesChanged(),
     onSent: (entryId) => void history.note(room, entryId, { direction: 'sent' }),
     actions: {

@@ -51,11 +51,15 @@ export class FileKeepers {
 
 /** The full devices in use that keep files by these rules. */
 function candidatesIn(room: PoolRoom): ReadonlySet<string> {
-  const { members, host } = room;
+  const { members, programs, host, self, deviceId } = room;
   const nowMs = host.session.nowMs();
   const devices = [...members.all().values()].flatMap(({ devices }) => [...devices.keys()]);
-  const inUse = devices.filter((device) => members.deviceInUse(device, nowMs) === device);
-  return new Set(inUse.map((device) => firstId(room, device)));
+  // This device keeps its place before it has named its abilities, and after its sign-in has expired.
+  const isCandidate = (device: string) =>
+    device === deviceId
+      ? !members.isTemporary(self.device)
+      : programs.has(device, 'keepers') && members.deviceInUse(device, nowMs) === device;
+  return new Set(devices.filter(isCandidate).map((device) => firstId(room, device)));
 }
 
 function mayHave({ files, authors, keeping }: PoolRoom, entryId: string, device: string): boolean {

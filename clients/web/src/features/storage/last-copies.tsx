@@ -102,7 +102,7 @@ function Choice({ copies, storage, onFreed }: Props & { readonly copies: readonl
   const isAll = chosen.length === copies.length;
   return (
     <>
-      <Button look="quiet" onClick={() => choose(isAll ? [] : copies.map((it) => it.entryId))}>
+      <Button look="quiet" autoFocus onClick={() => choose(isAll ? [] : copies.map((it) => it.entryId))}>
         {t(isAll ? 'last.none' : 'last.all')}
       </Button>
       <fieldset className="storage-copies" disabled={busy}>
@@ -113,7 +113,7 @@ function Choice({ copies, storage, onFreed }: Props & { readonly copies: readonl
       </fieldset>
       {error !== undefined && <Failure error={error} />}
       {step === 'asking' && (
-        <div role="alert">
+        <div role="alert" tabIndex={-1} ref={takeFocus}>
           <Caution>{t('last.question', { count: unneeded.length })}</Caution>
         </div>
       )}
@@ -140,6 +140,12 @@ function Choice({ copies, storage, onFreed }: Props & { readonly copies: readonl
       )}
     </>
   );
+}
+
+/** The button that had the focus is gone, and a second press must not reach the one that deletes. */
+function takeFocus(question: HTMLElement | null): void {
+  question?.focus();
+  question?.nextElementSibling?.scrollIntoView({ block: 'nearest' });
 }
 
 function Row(props: { readonly copy: Copy; readonly isChosen: boolean; toggle(id: Id): void }) {
