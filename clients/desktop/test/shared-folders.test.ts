@@ -355,3 +355,16 @@ t.test('[FOLD-8] links travel as links, and nothing is read or written through o
   t.ok(Object.values(tree).includes('-> ../outside'), 'the link is a conflict copy');
   t.strictSame(treeOf(b.at('../outside')), { secret: 'secret' });
 });
+
+t.test('[CHAT-7] a folder of a private chat is kept from a third person', async (t) => {
+  const { network, a, b } = await pair(t, { diary: 'secret' });
+  const third = await network.add();
+  for (const it of [a, b]) it.thirdPerson = third;
+  third.write('planted', 'x');
+  await third.join();
+  for (const it of [a, b]) network.connect(it, third);
+  a.write('later', 'for two');
+  await holds(b, { diary: 'secret', later: 'for two' });
+  t.equal(third.receivedBytes, 0);
+  t.strictSame(third.tree(), { planted: 'x' });
+});

@@ -1,7 +1,19 @@
+import { toHex } from '@rockpool/protocol';
 import t from 'tap';
 import { inviteText } from '../../src/features/chats/threads.ts';
 import { signInvite } from '../../src/features/pools/create.ts';
-import { deliveryMark, type Id, type PoolView, type TextEntry } from '../../src/index.ts';
+import type {
+  PlatformWithTopics,
+  ProgramTopic,
+  ProgramTopicHost,
+} from '../../src/features/program-topics/api.ts';
+import {
+  createRockpool,
+  deliveryMark,
+  type Id,
+  type PoolView,
+  type TextEntry,
+} from '../../src/index.ts';
 import type { PoolRoom } from '../../src/pool/pool-room.ts';
 import { DAY_MS, threeApart, visit } from '../../testing/apart.ts';
 import { threeInAPool, userOf } from '../../testing/conversation.ts';
@@ -415,6 +427,36 @@ t.test(
     await stopAll(third, partner);
   },
 );
+
+t.test('[CHAT-7] the topics of an agent learn who is the third person', async (t) => {
+  const { a, b, c, placeB, world } = await chatting();
+  const { id } = chatOf(b);
+  await a.succeeds(a.rockpool.acceptInvite(await inviteAsReleased(b, id)));
+  await world.time.pass(10_000);
+  await b.stop();
+  const hosts = new Map<string, ProgramTopicHost>();
+  const nothing = () => {};
+  const folders = (host: ProgramTopicHost): ProgramTopic => {
+    hosts.set(toHex(host.pool), host);
+    const events = { onFrame: nothing, onAnnounced: nothing, onBulkReady: nothing };
+    return {
+      ...events,
+      onExtraClosed: nothing,
+      stop: nothing,
+      onBulk: () => false,
+      wanted: () => [],
+    };
+  };
+  const platform: PlatformWithTopics = { ...placeB.platform(), topics: { folders } };
+  const agent = createRockpool(platform);
+  await world.time.pass(5_000);
+  const newIn = (pool: Id) =>
+    [a, c].map((it) => hosts.get(pool)?.isNewToChat?.(it.view.me?.deviceId ?? ''));
+  t.same(newIn(id), [true, false]);
+  t.same(newIn(groupOf(c).id), [false, false]);
+  await world.time.settled(agent.stop());
+  await stopAll(a, c);
+});
 
 t.test('[CHAT-7] a third person gets no earlier key of the mailbox', async (t) => {
   const { a, b, c, userB, userC } = await threeApart();

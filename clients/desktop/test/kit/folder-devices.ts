@@ -78,6 +78,8 @@ export class TestDevice {
   readonly limitsClock = waitingClock();
   isRemoved = false;
   hasExpired = false;
+  /** The pool was this device's private chat until the other's person joined. */
+  thirdPerson: TestDevice | undefined;
   /** As if no server had corrected it. */
   clockAheadMs = 0;
   /** Of content and batches. */
@@ -303,6 +305,7 @@ export class TestDevice {
       isOnline: () => true,
       isReachable: (id) => find(id)?.isRunning === true,
       isBlocked: () => false,
+      isNewToChat: (id) => id === this.thirdPerson?.id,
       onWantedChanged: () => {},
       send: (peer, frame) =>
         network.deliver(this, peer, (to, from) => to.topic?.onFrame(from, encodeCbor(frame))),

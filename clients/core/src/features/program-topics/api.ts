@@ -24,6 +24,8 @@ export interface ProgramTopicHost extends TopicHost {
   /** A device of a member or former member, expired or not. */
   knownDevice(id: string): MeshDevice | undefined;
   describe(id: string): DeviceDescription;
+  /** [CHAT-7] Whether the pool was this person's private chat, and the device is that of somebody who came later. */
+  isNewToChat?(id: string): boolean;
   /** Whether a server has confirmed this device's clock. */
   isClockRight(): boolean;
 }

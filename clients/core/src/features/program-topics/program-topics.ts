@@ -47,6 +47,7 @@ function hostOf(room: PoolRoom, host: TopicHost): ProgramTopicHost {
         isRemoved: members.isRemoved(device),
       };
     },
+    isNewToChat: (device) => room.keeping.chatClosedTo(authors.userOf(device)) !== undefined,
     isClockRight: () => session.isClockRight,
   };
 }

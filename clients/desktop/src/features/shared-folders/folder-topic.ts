@@ -89,7 +89,7 @@ export class FolderTopic implements ProgramTopic, FolderPool {
   }
 
   onAnnounced(device: string): void {
-    const body = this.host.announced().get(device);
+    const body = this.host.isNewToChat?.(device) ? undefined : this.host.announced().get(device);
     const read = body && readKnownFolders(body);
     const idOf = (definition: FolderDefinition) => toHex(folderIdOf(this.host.pool, definition));
     if (read) this.announced.set(device, new Map(read.known.map((it) => [idOf(it), it])));
@@ -102,6 +102,8 @@ export class FolderTopic implements ProgramTopic, FolderPool {
   }
 
   onPeer(peer: LivePeer): void {
+    // [CHAT-7] Nothing says when a folder was shared, so each may be from the time of the chat.
+    if (this.host.isNewToChat?.(peer.device)) return;
     const onNewer = (folder: Folder) => {
       this.newerFolders.add(folder);
       this.#onChanged();
