@@ -139,13 +139,14 @@ t.test('only the files of the build are served, with the headers of a node', asy
   t.equal((await get('/', {}, 'POST')).status, 405);
 });
 
-t.test('a frame that is too large or no packet closes only its window', async (t) => {
+t.test('[ENC-3] a frame that is too large or no packet closes only its window', async (t) => {
   const { token, connect } = await start(t);
   const other = await connect(token());
   const frames = [
     [new Uint8Array(FRAME_BYTES_MAX + 1), 1009],
     [encodePacket([1, null] as never), 1007],
     [new Uint8Array(100_000).fill(0x81), 1007],
+    [encodePacket([1, { answer: 1, value: Array(2 ** 20).fill({}) }]), 1007],
     ['text', 1007],
   ] as const;
   for (const [frame, code] of frames) {

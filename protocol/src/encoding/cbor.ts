@@ -34,10 +34,16 @@ export function decodeCbor<T>(bytes: Bytes, shape: Shape<T>, bytesMax: number): 
 
 /**
  * Like decodeCbor, but drops unknown fields, which a newer version may have added. Not for signed bytes: a reader that
- * ignored a signed field could miss a restriction.
+ * ignored a signed field could miss a restriction. `containersMax` limits all arrays and maps together, for a shape whose own
+ * limits multiply.
  */
-export function decodeKnownFields<T>(bytes: Bytes, shape: Shape<T>, bytesMax: number): Result<T> {
-  return decode(bytes, shape, bytesMax, (value) => shape.known?.(value) ?? value);
+export function decodeKnownFields<T>(
+  bytes: Bytes,
+  shape: Shape<T>,
+  bytesMax: number,
+  containersMax?: number,
+): Result<T> {
+  return decode(bytes, shape, bytesMax, (value) => shape.known?.(value) ?? value, containersMax);
 }
 
 function decode<T>(
@@ -45,6 +51,7 @@ function decode<T>(
   shape: Shape<T>,
   bytesMax: number,
   read?: (value: unknown) => unknown,
+  containersMax?: number,
 ): Result<T> {
   if (bytes.length > bytesMax) {
     return refuse('PROTOCOL_TOO_LARGE', `${bytes.length} bytes; the limit is ${bytesMax}`);
@@ -52,8 +59,9 @@ function decode<T>(
   if (!isDeterministic(bytes, CBOR_DEPTH_MAX)) {
     return refuse('PROTOCOL_MALFORMED', 'not deterministic CBOR, or nested too deeply');
   }
-  const builder = new ValueBuilder(bytes);
+  const builder = new ValueBuilder(bytes, containersMax);
   const value = builder.build(shape.outline ?? ANYTHING);
+  if (builder.isTooLarge) return refuse('PROTOCOL_TOO_LARGE', 'too many arrays and maps');
   if (builder.isCut && read === undefined)
     return refuse('PROTOCOL_MALFORMED', shape(value) ?? 'has an unknown field');
   if (shape(value) === undefined) return accept(value as T);

@@ -18,9 +18,11 @@ export class ValueBuilder {
   readonly #bytes: Bytes;
   #at = 0;
   #surplus = 0;
+  #containersLeft: number;
 
   /** The bytes must have passed `isDeterministic`. */
-  constructor(bytes: Bytes) {
+  constructor(bytes: Bytes, containersMax = Infinity) {
+    this.#containersLeft = containersMax;
     // The `slice` of a Buffer would not copy.
     this.#bytes = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
   }
@@ -30,13 +32,19 @@ export class ValueBuilder {
     return this.#surplus > SURPLUS_ITEMS_MAX;
   }
 
+  /** Whether it has stopped at the limit of arrays and maps. The value is then of no use. */
+  get isTooLarge(): boolean {
+    return this.#containersLeft < 0;
+  }
+
   build(outline: Outline): unknown {
     const start = this.#at;
     const major = (this.#bytes[start] ?? 0) >> 5;
     const argument = this.#argument();
     const isTooLong = major === MAJOR.array && argument > (outline.lengthMax ?? Infinity);
     const fits = (outline.majors & (1 << major)) !== 0 && !isTooLong;
-    if (!fits && !this.#hasRoomFor(major === MAJOR.array ? argument + 1 : 1)) {
+    if (major >= MAJOR.array) this.#containersLeft--;
+    if (this.isTooLarge || (!fits && !this.#hasRoomFor(major === MAJOR.array ? argument + 1 : 1))) {
       this.#skip(start);
       return null;
     }

@@ -1,7 +1,7 @@
 // What a window and its agent add to the protocol between tabs: the frames on their WebSocket, and the first answer.
 // It is an entry of its own, so that the first load of the web client does not contain it.
 
-import { decode, encode } from 'cborg';
+import { decode, encode, Tokenizer } from 'cborg';
 import { isPlainObject } from './patch.ts';
 import type { Packet } from './rpc.ts';
 
@@ -42,10 +42,32 @@ export function encodePacket(packet: Packet): Uint8Array {
   return encode(packet, { mapSorter: () => 0 });
 }
 
-/** Undefined if the bytes are no packet. Never throws. */
-export function decodePacket(bytes: Uint8Array): Packet | undefined {
+/**
+ * [ENC-3] Packets have floats, booleans and keys in any order, which the protocol's decoder refuses. So the library decodes them,
+ * and is stopped after so many items.
+ */
+function countingTokenizer(bytes: Uint8Array, itemsMax: number) {
+  // The `slice` of a Buffer would not copy.
+  const plain = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
+  const tokens = new Tokenizer(plain, { allowUndefined: true, allowBigInt: true });
+  let items = 0;
+  return {
+    done: () => tokens.done(),
+    pos: () => tokens.pos(),
+    next() {
+      if (++items > itemsMax) throw new RangeError('the packet has too many items');
+      return tokens.next();
+    },
+  };
+}
+
+/** Undefined if the bytes are no packet, or have more items than that. Never throws. */
+export function decodePacket(
+  bytes: Uint8Array,
+  itemsMax = Number.POSITIVE_INFINITY,
+): Packet | undefined {
   try {
-    const packet: unknown = decode(bytes);
+    const packet: unknown = decode(bytes, { tokenizer: countingTokenizer(bytes, itemsMax) });
     const isPacket =
       Array.isArray(packet) && typeof packet[0] === 'number' && isPlainObject(packet[1]);
     return isPacket ? (packet as unknown as Packet) : undefined;

@@ -67,3 +67,5 @@ export const TROUBLE_SHOWN_MS = 60_000;
 export const ITEM_LIFE_SHARE_MIN = 0.95;
 /** For this long after a device has learned of a deletion or a new setting, items that vanish are not called lost. */
 export const DELETION_EXPLAINS_MS = 60_000;
+/** [ENC-3] Arrays and maps in an answer. A full box lists two for each of its streams, and one for each of its 200,000 items. */
+export const ANSWER_CONTAINERS_MAX = 262_144;

@@ -29,6 +29,7 @@ import type { EngineContext } from '../../engine/context.ts';
 import { isTemporaryDevice } from '../../identity/temporary-device.ts';
 import type { MailboxOffer } from './api.ts';
 import {
+  ANSWER_CONTAINERS_MAX,
   INFO_RENEWAL_MS,
   REQUEST_TIMEOUT_MS,
   TICKET_RENEWAL_MS,
@@ -255,7 +256,7 @@ export class MailboxService {
     const shape = MAILBOX_REQUESTS[name].answer as Shape<MailboxAnswer<Name>>;
     const read =
       answer?.status === 200
-        ? decodeKnownFields(answer.body, shape, MAILBOX_ANSWER_BYTES_MAX)
+        ? decodeKnownFields(answer.body, shape, MAILBOX_ANSWER_BYTES_MAX, ANSWER_CONTAINERS_MAX)
         : undefined;
     if (!read?.ok) throw this.#failed(answer?.status);
     this.#unanswered = 0;

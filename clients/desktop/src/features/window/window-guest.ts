@@ -13,6 +13,8 @@ import type { PageValues } from './page-values.ts';
 
 /** A window that reads nothing any more is disconnected. It connects again when it runs. */
 const UNSENT_BYTES_MAX = 256 * 1024 * 1024;
+/** Of a packet from a window. An item of one byte can take two hundred in memory. */
+const PACKET_ITEMS_MAX = 131_072;
 /** RFC 6455, 7.4.1. */
 const INVALID_DATA = 1007;
 
@@ -96,7 +98,7 @@ export function channelOf(socket: WebSocket): Channel {
     listen(receive) {
       socket.on('message', (data: Buffer, isBinary) => {
         if (socket.readyState !== socket.OPEN) return;
-        const packet = isBinary ? decodePacket(data) : undefined;
+        const packet = isBinary ? decodePacket(data, PACKET_ITEMS_MAX) : undefined;
         if (packet === undefined) socket.close(INVALID_DATA);
         else receive(packet);
       });
