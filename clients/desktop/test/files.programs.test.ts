@@ -347,4 +347,5 @@ t.test('a sign-out at a terminal asks if files exist only on this device', async
   t.match(await answer('n\n'), { code: 1, errors: /only on this device[\s\S]*SIGN_OUT_DECLINED/ });
   t.equal(blobBytes(a), before);
   t.match(await answer('y\n'), { code: 0, out: /signed out/ });
+  await stopForGood([]);
 });

@@ -90,7 +90,9 @@ t.test(
 t.test('[FILE-21] nobody relies on the copies of devices that have not updated', async (t) => {
   const { world, owner, members } = await poolWith('0.2.0', '0.3.0');
   for (const [byte, { client }] of members.entries())
-    await client.succeeds(client.rockpool.offerFile(client.pool.id, fileOf('a', Uint8Array.of(byte))));
+    await client.succeeds(
+      client.rockpool.offerFile(client.pool.id, fileOf('a', Uint8Array.of(byte))),
+    );
   await world.time.pass(10_000);
   const storage = () => owner.succeeds(owner.rockpool.storage());
   t.match(await storage(), { bytes: 2, freeableBytes: 0, onlyHereFiles: 0 });

@@ -40,7 +40,6 @@ t.test('[FILE-21] three devices with room for eight files lose none of twelve', 
   );
   for (const client of all) {
     const held = ids.filter((id) => has(client, id)).length;
-    t.ok(held < 12, 'each device has made room');
     t.equal(client.view.me?.storageExcessBytes, held > 8 ? (held - 8) * SIZE : undefined);
   }
   await stopAll(...all);

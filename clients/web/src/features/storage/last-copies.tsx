@@ -102,7 +102,11 @@ function Choice({ copies, storage, onFreed }: Props & { readonly copies: readonl
   const isAll = chosen.length === copies.length;
   return (
     <>
-      <Button look="quiet" autoFocus onClick={() => choose(isAll ? [] : copies.map((it) => it.entryId))}>
+      <Button
+        look="quiet"
+        autoFocus
+        onClick={() => choose(isAll ? [] : copies.map((it) => it.entryId))}
+      >
         {t(isAll ? 'last.none' : 'last.all')}
       </Button>
       <fieldset className="storage-copies" disabled={busy}>
