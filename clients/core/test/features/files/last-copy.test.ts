@@ -149,6 +149,20 @@ t.test('[FILE-22] when a keeper is removed, the next one fetches the files again
   await stopAll(a, again, c);
 });
 
+t.test('[FILE-21] new keys do not change who relies on whom', async (t) => {
+  const { world, a, b, placeA, placeB } = await twoInAPool();
+  await send(a, 12);
+  const before = a.view.me?.deviceId;
+  await stopAll(a, b);
+  world.time.jump(2 * COPY_TRUSTED_MS + 86_400_000);
+  const [ada, ben] = [await reopen(placeA), await reopen(placeB)];
+  await world.time.pass(60_000);
+  t.not(ada.view.me?.deviceId, before);
+  t.match(await storageOf(ada), { freeableBytes: 0, onlyHereFiles: 0 });
+  t.match(await storageOf(ben), { freeableBytes: 12 * SIZE });
+  await stopAll(ada, ben);
+});
+
 t.test('the copy of a removed member does not count', async (t) => {
   const { a, b } = await twoInAPool();
   await send(b, 1);
