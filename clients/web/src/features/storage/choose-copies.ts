@@ -3,7 +3,7 @@ import type { FileEntry, Id, PoolView, Rockpool, StorageView } from '@rockpool/c
 type LastCopy = Extract<Awaited<ReturnType<Rockpool['lastCopies']>>, { ok: true }>['value'][number];
 export type Copy = LastCopy & { readonly pool: PoolView; readonly entry: FileEntry };
 
-/** The part of the limit that is freed beyond the excess, so that the next photo does not bring the question back. */
+/** The part of the limit that last copies should leave free, so that the next photo does not bring the question back. */
 const HEADROOM = 0.25;
 
 /** A private chat may show an entry in another pool than the one that stores it. */
@@ -20,13 +20,12 @@ export function inPools(copies: readonly LastCopy[], pools: readonly PoolView[])
 /** What is chosen at first: the oldest files that make enough room or, if none is needed, those that exist only here. */
 export function copiesToFree(
   copies: readonly LastCopy[],
-  { settings }: Pick<StorageView, 'settings'>,
-  excessBytes: number | undefined,
+  { settings, lastCopyBytes = 0 }: StorageView,
 ): ReadonlySet<Id> {
-  if (excessBytes === undefined)
+  let missing = lastCopyBytes - settings.cacheBytes * (1 - HEADROOM);
+  if (missing <= 0)
     return new Set(copies.flatMap(({ entryId, isOnlyHere }) => (isOnlyHere ? entryId : [])));
   const chosen = new Set<Id>();
-  let missing = excessBytes + settings.cacheBytes * HEADROOM;
   for (const { entryId, size, isNeeded } of copies) {
     if (isNeeded || missing <= 0) continue;
     chosen.add(entryId);

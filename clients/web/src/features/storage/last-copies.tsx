@@ -78,8 +78,7 @@ function ReadCopies(props: Props) {
 
 function Choice({ copies, storage, onFreed }: Props & { readonly copies: readonly Copy[] }) {
   const { rockpool } = useServices();
-  const excessBytes = useView().me?.storageExcessBytes;
-  const [ids, setIds] = useState(() => copiesToFree(copies, storage, excessBytes));
+  const [ids, setIds] = useState(() => copiesToFree(copies, storage));
   const [step, setStep] = useState<'saving' | 'asking'>();
   const { busy, error, run } = useAction();
   const chosen = copies.filter(({ entryId }) => ids.has(entryId));
