@@ -231,6 +231,19 @@ for (const [commit, forms] of rare.rareSamples()) {
     });
   }
 
+  const erasing = later?.erasing;
+  if (erasing !== undefined) {
+    t.test(`${commit}: the erasing of a pool that was left goes on`, async (t) => {
+      const b = await openAlone(erasing);
+      const [left] = b.view.me?.leftPoolIds ?? [];
+      t.ok(`erasing/${left}` in erasing.rows);
+      for (const prefix of ['erasing/', `record/${left}`])
+        t.same(await b.device.store.list(prefix), []);
+      t.same(textsOf(b.pool), ['just us?', 'just us']);
+      await b.stop();
+    });
+  }
+
   if (directory !== undefined) {
     t.test(`${commit}: a directory goes on after its grace period`, async (t) => {
       const cluster = Object.assign(new RestoredCluster(), { timeMs: directory.timeMs });

@@ -153,6 +153,7 @@ export type {
 } from './features/files/api.ts';
 export type { Handed, HandOver, HandOverEvents } from './features/hand-over/api.ts';
 export { takeOver } from './features/hand-over/hand-over.ts';
+export { mayLackOwnMessages, unsentDeletionsIn, unsentIn } from './features/messages/unsent.ts';
 export type { Report } from './features/moderation/api.ts';
 export type { BrowserSubscription } from './features/notifications/api.ts';
 export type { FirstSync } from './features/own-devices/api.ts';

@@ -1,5 +1,6 @@
 // The commands that change pools and the account, with a real node, an agent and real WebRTC connections.
 
+import { existsSync, globSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileOf } from '@rockpool/client-core/testing';
@@ -90,6 +91,36 @@ t.test('a text and a file go to one of the own devices, and come from there', as
   t.notMatch(await run('pools', '--json'), /My devices|kept/);
   t.match(await run('pools', 'drop', 'film'), /stay offline in Film club/);
   await ada.until('it knows', ({ pools }) => pools.some(({ isNotKept }) => isNotKept));
+});
+
+t.test('leaving warns of what would be lost, and stops no script', async (t) => {
+  await run('pools', 'new', 'Choir');
+  const { out: link } = await runHere(agent.data, ['pools', 'invite', 'choir']);
+  const dan = await TestPerson.create(
+    join(dir, 'dan'),
+    node.origin,
+    link.trim().split('#')[1] ?? '',
+  );
+  await stopForGood([dan]);
+  const choir = () => ada.rockpool.view().pools.find(({ name }) => name === 'Choir');
+  await ada.until('Dan has joined', () => choir()?.members.length === 2);
+  const { id = '', members = [] } = choir() ?? {};
+  await ada.rockpool.setRole(id, members.find(({ isMe }) => !isMe)?.userId ?? '', 'owner');
+  await ada.rockpool.sendText(id, 'the unsent words');
+  await agent.event('message', ({ text }) => text === 'the unsent words');
+  const { promise: stopped, resolve: pressCtrlC } = Promise.withResolvers<void>();
+  const onError = (line: string) => void (line.includes('Ctrl-C to stay') && pressCtrlC());
+  const leave = ['pools', 'leave', 'choir'];
+  const stayed = await runHere(agent.data, leave, { isTyped: true, stopped, onError });
+  t.match(stayed, { code: 130, errors: /^1 message of yours is with nobody else/ });
+  t.match(await run('pools'), /Choir/);
+  const isOnDisk = () =>
+    globSync(join(agent.data, '**/*.{log,ldb}')).some(
+      (path) => existsSync(path) && readFileSync(path).includes('unsent words'),
+    );
+  t.ok(isOnDisk());
+  t.match(await run(...leave), /will be lost\.\nYou have left Choir/);
+  await until(() => !isOnDisk());
 });
 
 t.test('a device is renamed, and a lost one removed with a passkey elsewhere', async (t) => {

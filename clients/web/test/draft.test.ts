@@ -7,6 +7,7 @@ function storageOf(charactersMax = 100) {
   const rows = new Map<string, string>();
   return {
     rows,
+    keys: () => rows.keys(),
     getItem: (key: string) => rows.get(key) ?? null,
     removeItem: (key: string) => void rows.delete(key),
     setItem(key: string, value: string) {
@@ -144,4 +145,17 @@ t.test('what was written before the member was chosen becomes the whisper', asyn
   t.strictSame(content(draft().to(undefined)), ['', [], undefined]);
   draft().whisper('cam');
   t.strictSame(content(), ['', [], undefined], 'it does not move on to another member');
+});
+
+t.test('the drafts of a pool that was left are erased, and no others', async (t) => {
+  const storage = storageOf();
+  const drafts = new Drafts(storage);
+  drafts.of('ada', 'zoo', ignore).write('to all');
+  drafts.of('ada', 'zoo', ignore).attach({ files: [file], folders: [] });
+  drafts.of('ada', 'zoo', ignore).to('ben').write('psst');
+  storage.setItem('rockpool-agreed-draft/ada/zoo', 'to all');
+  drafts.of('ada', 'club', ignore).write('stays');
+  drafts.of('ben', 'zoo', ignore).write('stays too');
+  drafts.erase('ada', ['zoo']);
+  t.same([[...storage.rows.values()], drafts.hasUnsavedContent], [['stays', 'stays too'], false]);
 });

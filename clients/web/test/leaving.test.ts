@@ -1,6 +1,5 @@
-import type { PoolView } from '@rockpool/client-core';
+import { mayLackOwnMessages, type PoolView } from '@rockpool/client-core';
 import t from 'tap';
-import { mayLackOwnMessages } from '../src/features/pools/members/own-messages.ts';
 
 function poolWith(ownDevices: readonly string[], fields: object): PoolView {
   const own = [{ deviceId: 'this', isThis: true }, ...ownDevices.map((deviceId) => ({ deviceId }))];

@@ -23,3 +23,14 @@ t.test('only a recent message that somebody waits for is warned of', async (t) =
   t.equal(isWarned({ ...a.pool, mailbox: { isOn: true, left, files: {} } }), false);
   await stopAll(a);
 });
+
+t.test('a recent deletion that nobody has is warned of', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  const { entryId = '' } = await a.succeeds(a.rockpool.sendText(a.pool.id, 'regretted'));
+  await world.time.pass(3_600_000);
+  await b.stop();
+  await a.succeeds(a.rockpool.retract(a.pool.id, entryId));
+  const nowMs = world.time.nowMs();
+  t.same([hasOnlyHere(a.pool, nowMs), hasOnlyHere(a.pool, nowMs + 3_600_000)], [true, false]);
+  await stopAll(a);
+});

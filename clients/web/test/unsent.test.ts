@@ -1,8 +1,9 @@
 // What leaving or signing out would lose.
 
-import { fileOf, furtherDevice, stopAll, twoInAPool } from '@rockpool/client-core/testing';
+import { unsentIn } from '@rockpool/client-core';
+import { fileOf, furtherDevice, reopen, stopAll, twoInAPool } from '@rockpool/client-core/testing';
 import t from 'tap';
-import { unsentIn } from '../src/features/account/unsent.ts';
+import { threeApart, visit } from '../../core/testing/apart.ts';
 
 t.test('a file is unsent while others have only its card', async (t) => {
   const { world, a, b } = await twoInAPool();
@@ -14,7 +15,7 @@ t.test('a file is unsent while others have only its card', async (t) => {
   t.match(unsentIn([a.pool]), { texts: 0, files: [{ name: 'film.mkv' }] });
   await b.succeeds(b.rockpool.fetchFile(b.pool.id, b.files[0]?.id ?? ''));
   await world.time.pass(5_000);
-  t.same(unsentIn([a.pool]), { texts: 0, files: [] });
+  t.same(unsentIn([a.pool]), { texts: 0, files: [], hasDeletions: false });
   await stopAll(a, b);
 });
 
@@ -57,4 +58,45 @@ t.test('a message that has reached a member through another one is not unsent', 
     'a newcomer has no copy',
   );
   await a.stop();
+});
+
+t.test('a deletion is unsent until somebody else has it, however old its message is', async (t) => {
+  const { world, a, b, placeA, placeB } = await twoInAPool();
+  const { entryId = '' } = await a.succeeds(a.rockpool.sendText(a.pool.id, 'regretted'));
+  for (let count = 0; count < 30; count++) await a.sendText('later');
+  await world.time.pass(5_000);
+  await b.stop();
+  await a.succeeds(a.rockpool.retract(a.pool.id, entryId));
+  await a.stop();
+  placeA.entriesShown = 5;
+  const again = await reopen(placeA);
+  const lost = async () => {
+    await world.time.pass(30_000);
+    return (['device', 'person'] as const).map((it) => unsentIn([again.pool], it).hasDeletions);
+  };
+  t.same(await lost(), [true, true]);
+  const { client: phone } = await furtherDevice(placeA);
+  t.same(await lost(), [false, true]);
+  const back = await reopen(placeB);
+  t.same(await lost(), [false, false]);
+  await stopAll(again, phone, back);
+});
+
+t.test('a deletion that waits in the mailbox is sent', async (t) => {
+  const { world, mailbox, a, b, c } = await threeApart();
+  const sent = await visit(a, (it) => it.succeeds(it.rockpool.sendText(it.pool.id, 'regretted')));
+  await visit(b);
+  await visit(a, async (it) => {
+    mailbox.state = 'down';
+    await it.succeeds(it.rockpool.retract(it.pool.id, sent.entryId ?? ''));
+    t.ok(unsentIn([it.pool], 'person').hasDeletions);
+    mailbox.state = 'up';
+    await world.time.pass(300_000);
+    t.notOk(unsentIn([it.pool], 'person').hasDeletions);
+  });
+  for (const place of [b, c, a]) await visit(place);
+  await world.time.pass(40 * 86_400_000);
+  await visit(a, (it) =>
+    t.notOk(unsentIn([it.pool], 'person').hasDeletions, 'also once it has expired there'),
+  );
 });

@@ -35,6 +35,8 @@ export interface RareForms {
   > & {
     /** Not in 08f46f77. */
     removing?: KeptDevice;
+    /** Not in 08f46f77. */
+    erasing?: KeptDevice;
   };
   /** The rows of a directory after a grace period, as `MemoryCluster` dumps them. Since 08f46f77. */
   readonly directory?: { readonly timeMs: number; readonly rows: readonly string[] };

@@ -347,6 +347,15 @@ second.cluster.mailbox.state = 'down';
 await session([phone, ann]);
 later.removing = await phone.keep();
 
+// Bob leaves, and his device loses power when it has begun to erase the pool.
+const writeOfBob = bob.store.write.bind(bob.store);
+bob.store.write = async (rows) => {
+  await writeOfBob(rows);
+  if (rows.some(([key, row]) => key === `erasing/${reefId}` && row))
+    later.erasing = await bob.keep();
+};
+await session([bob], (b) => b.succeeds(b.rockpool.endMembership(reefId, userOf(b))));
+
 // A restored directory with a pool's undelivered message, a settled fork, and an account that is pending, has tried a
 // code and has a link that was brought back.
 const { RestoredCluster, NOW }: typeof Restored = await load(

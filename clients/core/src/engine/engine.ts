@@ -258,7 +258,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     if (account !== undefined && !(await hasExpired(this.platform, account))) {
       this.#account = account;
       await this.#signIn(account);
-      for (const ref of this.chains.poolRefs()) await this.signedIn?.open(ref);
+      for (const ref of this.chains.poolRefs()) await this.signedIn?.openStored(ref);
     } else if (account !== undefined) this.#showSignInEnded(account);
     if (this.#stopped) return;
     this.#setStage(this.#account === undefined ? 'signedOut' : 'signedIn');

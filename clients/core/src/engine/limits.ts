@@ -37,3 +37,7 @@ export const BUSY_POOLS_MAX = 2;
 export const TRAFFIC_PAUSE_MS = 3_000;
 
 export const VIEW_INTERVAL_MS = 16;
+/** A pool that was left is erased after this time, in which a device that starts may learn that the person has joined again. */
+export const LEFT_POOL_DELAY_MS = 2_000;
+/** What could not be erased of it is tried again after this time. */
+export const LEFT_POOL_RECHECK_MS = 3_600_000;

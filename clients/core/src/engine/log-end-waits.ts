@@ -9,15 +9,23 @@ import { LOG_END_LAST_WAIT_MS, LOG_END_WAIT_MS } from './limits.ts';
 const rowShape = map({ v: oneOf(1), sinceMs: uint() });
 const ROW_BYTES_MAX = 64;
 
+interface Wait {
+  readonly untilMs: number;
+  readonly isLast?: true;
+}
+
 export class LogEndWaits {
-  /** By the key of their rows. */
-  readonly #waits = new Map<string, { readonly untilMs: number; readonly isLast?: true }>();
+  /** By the key of their rows. They end with their room, whose rows may be erased. */
+  readonly #waits = new WeakMap<PoolRoom, Map<string, Wait>>();
 
   /** Begins the wait for a device (hex), unless it has begun. Resolves with the time that is left of it. */
-  async leftMs({ host, ref }: PoolRoom, device: string): Promise<number> {
+  async leftMs(room: PoolRoom, device: string): Promise<number> {
+    const { host, ref } = room;
+    const waits = this.#waits.get(room) ?? new Map<string, Wait>();
+    this.#waits.set(room, waits);
     const key = rowKeys.logEndWait(ref[1], device);
     const nowMs = Math.floor(host.session.nowMs());
-    let wait = this.#waits.get(key);
+    let wait = waits.get(key);
     if (wait === undefined) {
       const row = await host.platform.store.get(key);
       const stored = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
@@ -27,12 +35,12 @@ export class LogEndWaits {
     // The device may have been closed for the whole day, and has not connected to anybody yet.
     if (nowMs >= wait.untilMs && !wait.isLast)
       wait = { untilMs: nowMs + LOG_END_LAST_WAIT_MS, isLast: true };
-    this.#waits.set(key, wait);
+    waits.set(key, wait);
     return wait.untilMs - nowMs;
   }
 
-  forget({ host, ref }: PoolRoom, device: string): void {
-    const key = rowKeys.logEndWait(ref[1], device);
-    if (this.#waits.delete(key)) host.writer.putUnawaited(key, undefined);
+  forget(room: PoolRoom, device: string): void {
+    const key = rowKeys.logEndWait(room.ref[1], device);
+    if (this.#waits.get(room)?.delete(key)) room.host.writer.putUnawaited(key, undefined);
   }
 }

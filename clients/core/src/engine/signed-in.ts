@@ -2,6 +2,8 @@
 
 import type { Ref } from '@rockpool/protocol';
 import { toHex } from '@rockpool/protocol';
+import { logOf } from '../base/log.ts';
+import { rowKeys } from '../base/store/row-keys.ts';
 import { Swarm } from '../blocks/files/swarm.ts';
 import type { Account } from '../identity/account.ts';
 import { SharedValues } from '../identity/values/shared-values.ts';
@@ -9,8 +11,10 @@ import { PoolRoom } from '../pool/pool-room.ts';
 import { Suspensions } from '../pool/removal/suspensions.ts';
 import { ConnectedPools } from './connected-pools.ts';
 import type { EngineContext, SignIn } from './context.ts';
+import { finishErasing } from './erase-rows.ts';
 import type { FeatureHost } from './feature-host.ts';
 import { RemovalFollowUp } from './follow-up.ts';
+import { LeftPools } from './left-pools.ts';
 
 export interface SignedInHost extends EngineContext {
   readonly rooms: Map<string, PoolRoom>;
@@ -52,6 +56,7 @@ export class SignedIn implements SignIn {
   readonly followUp: RemovalFollowUp;
   readonly #engine: SignedInHost;
   readonly #suspensions: Suspensions;
+  readonly #left: LeftPools;
   readonly #opening = new Map<string, Promise<PoolRoom>>();
   #isClosed = false;
 
@@ -67,6 +72,7 @@ export class SignedIn implements SignIn {
       onChanged: (section, keys, from) => this.#onValuesChanged(section, keys, from),
     });
     this.followUp = new RemovalFollowUp(engine);
+    this.#left = new LeftPools(engine, (ref, whileClosed) => this.#reopen(ref, whileClosed));
     this.#suspensions = new Suspensions(engine, () => {
       for (const room of rooms.values()) room.readMembers();
     });
@@ -87,10 +93,31 @@ export class SignedIn implements SignIn {
     const id = toHex(ref[1]);
     const held = this.#engine.rooms.get(id);
     if (held !== undefined) return Promise.resolve(held);
-    const opening =
-      this.#opening.get(id) ?? this.#loadRoom(ref).finally(() => this.#opening.delete(id));
+    return this.#opening.get(id) ?? this.#openAfter(ref, finishErasing(this.#engine, ref));
+  }
+
+  /** Like `open`, but does not wait for a pool whose erasing an earlier run has begun, which may take minutes. */
+  async openStored(ref: Ref): Promise<void> {
+    const { platform } = this.#engine;
+    if ((await platform.store.get(rowKeys.erasing(ref[1]))) === undefined) await this.open(ref);
+    else logOf(platform, 'engine').spawn(this.open(ref), 'A pool that was left is erased later.');
+  }
+
+  #openAfter(ref: Ref, work: Promise<unknown>): Promise<PoolRoom> {
+    const id = toHex(ref[1]);
+    const opening = work.then(() => this.#loadRoom(ref)).finally(() => this.#opening.delete(id));
     this.#opening.set(id, opening);
     return opening;
+  }
+
+  async #reopen(ref: Ref, whileClosed: () => Promise<void>): Promise<void> {
+    const engine = this.#engine;
+    const id = toHex(ref[1]);
+    const closed = Promise.resolve(engine.rooms.get(id)?.close());
+    engine.rooms.delete(id);
+    const erased = closed.then(whileClosed).then(() => finishErasing(engine, ref));
+    // The person may have joined again meanwhile.
+    if ((await this.#openAfter(ref, erased)).isMember) engine.onPoolsChanged();
   }
 
   /** Closes and opens all pools again, after this device has got new keys. */
@@ -116,6 +143,7 @@ export class SignedIn implements SignIn {
     void room.allEntries().then(() => engine.onDeleted());
     this.followUp.runSoon();
     engine.rooms.set(room.id, room);
+    if (!room.isMember) this.#left.check.request();
     this.pools.update();
     room.valuesChanged();
     room.readMembers();
@@ -125,6 +153,7 @@ export class SignedIn implements SignIn {
   /** The chain of a pool or user has grown. */
   onChainChanged(): void {
     this.#suspensions.onChainChanged();
+    this.#left.check.request();
     this.followUp.runSoon();
   }
 
@@ -141,6 +170,7 @@ export class SignedIn implements SignIn {
   close(): Promise<unknown> {
     this.#isClosed = true;
     this.followUp.stop();
+    this.#left.stop();
     this.pools.stop();
     const closing = [...this.#engine.rooms.values()].map((room) => room.close());
     // Those who have asked for these pools get their failures.

@@ -30,6 +30,12 @@ export interface PoolPart {
   hasMoreOf?(device: string): boolean | undefined;
   /** This device is about to remove another member (hex). */
   onRemoving?(user: string): void;
+  /** The person has left the pool, which is about to be erased. Removes what the feature keeps of it elsewhere. May be repeated. */
+  onLeft?(): Promise<unknown>;
+  /** Whether nothing of the pool may be erased for now. */
+  outlastsLeaving?(): boolean;
+  /** The whispers that must outlast leaving for now, because another pool shows them. */
+  whispersInUse?(): readonly Id[];
   /** The newest entries are loaded. */
   onOpened?(): void;
   /** The chain of the pool or of a member has grown. */

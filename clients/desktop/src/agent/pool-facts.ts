@@ -8,7 +8,7 @@ import type {
   OpenInviteView,
   PoolView,
 } from '@rockpool/client-core';
-import { findMemberDevice } from '@rockpool/client-core';
+import { findMemberDevice, mayLackOwnMessages, unsentIn } from '@rockpool/client-core';
 import { AgentError } from '../platform/agent-errors.ts';
 import type { AgentProgress } from './control-messages.ts';
 import type { Connection, Named, ReportSummary } from './pool-events.ts';
@@ -51,6 +51,12 @@ export interface PoolMembers {
     readonly connections?: readonly Connection[];
   }[];
   readonly invites: readonly OpenInviteView[];
+  /** What leaving now would cost. Agents of released versions omit it. */
+  readonly leaving?: {
+    readonly unsentMessages: number;
+    readonly hasUnsentDeletions: boolean;
+    readonly isBehind: boolean;
+  };
 }
 
 type Role = 'owner' | 'member';
@@ -119,6 +125,7 @@ export function poolWithId({ pools }: ClientView, id: string): PoolView {
 }
 
 export function poolMembers(pool: PoolView): PoolMembers {
+  const { texts, files, hasDeletions } = unsentIn(pool.members.length > 1 ? [pool] : [], 'person');
   return {
     role: pool.role,
     members: pool.members.map((member) => {
@@ -135,6 +142,11 @@ export function poolMembers(pool: PoolView): PoolMembers {
       };
     }),
     invites: pool.invites,
+    leaving: {
+      unsentMessages: texts + files.length,
+      hasUnsentDeletions: hasDeletions,
+      isBehind: mayLackOwnMessages(pool),
+    },
   };
 }
 

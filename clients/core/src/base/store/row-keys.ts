@@ -69,6 +69,25 @@ export function positionIn(key: string): readonly [logKey: string, seq: number] 
   return [`${device}/${incarnation}`, Number(seq)];
 }
 
+/** The names of a pool's rows, which are followed by a slash and its id. A new name must be added here, or its rows outlast leaving. */
+const INDEX_ROWS = ['indexed', 'summary', 'id', 'note', 'mark'];
+const LOG_ROWS = ['record', 'loose', 'arrival', 'names', 'log'];
+const OTHER_ROWS = [
+  ...['pool', 'unread', 'unreadRuns', 'known', 'awaited', 'delivered', 'vector', 'push'],
+  ...['logEndWait', 'mailboxLeft', 'mailboxListed', 'mailboxDrops'],
+];
+const ROWS_FOR_WHISPERS = ['hidden', 'keeping', 'retraction'];
+
+/** The prefixes of all rows of a pool apart from its chain, or of all that its whispers do not need. */
+export function poolPrefixes(pool: Bytes, keepsWhispers: boolean): readonly string[] {
+  const second = (names: readonly string[]) => names.map((name) => `${name}2`);
+  const names = [
+    ...(keepsWhispers ? [] : [...second(LOG_ROWS), ...ROWS_FOR_WHISPERS]),
+    ...[...LOG_ROWS, ...INDEX_ROWS, ...second(INDEX_ROWS), ...OTHER_ROWS],
+  ];
+  return names.map((name) => `${name}/${toHex(pool)}`);
+}
+
 export const rowKeys = {
   storeVersion: 'storeVersion',
   account: 'account',
@@ -106,6 +125,8 @@ export const rowKeys = {
   push: (pool: Bytes) => `push/${toHex(pool)}`,
   /** When this device began to wait with the end of the logs of a lost device (hex). */
   logEndWait: (pool: Bytes, device: string) => `logEndWait/${toHex(pool)}/${device}`,
+  /** It exists while the rows of a pool that was left are being erased. */
+  erasing: (pool: Bytes) => `erasing/${toHex(pool)}`,
   keeping: (pool: Bytes) => `keeping/${toHex(pool)}`,
   whisperKey: (record: Bytes) => `whisper/${toHex(record)}`,
   /** By the tag of a whisper that this device wrote: how much of the recipient's chain it knew then. */

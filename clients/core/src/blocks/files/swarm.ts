@@ -207,6 +207,18 @@ export class Swarm {
     await this.#trackWrite(fileState.file.remove(written));
   }
 
+  /** Withdraws all files but the `kept` ones (ids) from these pools. Rejects if some may be left. */
+  async withdrawAll(pools: ReadonlySet<string>, kept: ReadonlySet<string>): Promise<void> {
+    await this.#offers.settled();
+    for (const { file, pools: offeredIn } of [...this.#registry.all()]) {
+      const from = [...offeredIn, ...file.servedPools].filter((pool) => pools.has(pool));
+      if (from.length === 0 || kept.has(file.id)) continue;
+      await this.runningOffer(file.id);
+      await this.withdraw(file.id, from);
+    }
+    if (this.#stopped) throw new Error('the engine was stopped');
+  }
+
   /** Adds an offer that was read in a pool. */
   addOffer(offer: OfferedFile): Promise<void> {
     return this.#offers.add(offer);

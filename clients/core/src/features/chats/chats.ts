@@ -3,12 +3,14 @@ import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import { Turns } from '../../base/turns.ts';
 import type { ActionCall, EngineContext } from '../../engine/context.ts';
 import type { Acted, PartOf } from '../../engine/feature.ts';
+import type { Message } from '../../pool/notes/marked-entry.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
 import { failedFinally, type SendOptions } from '../../pool/write-message.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { Id, PersonView } from '../../view/entries.ts';
 import { type chats, failed } from './api.ts';
 import { type Chat, ChatList } from './chat-list.ts';
+import { copyOf } from './chat-room.ts';
 import { FollowUp } from './follow-up.ts';
 import { acceptChat, createChat, invitePartner } from './membership.ts';
 import { Resender } from './resender.ts';
@@ -38,6 +40,10 @@ export function start(engine: EngineContext): PartOf<typeof chats> {
           return wasChatUntil ? { wasChatUntil } : {};
         },
         actions: { startChat: (userId) => turns.run(() => startChat(engine, list, room, userId)) },
+        // A pool that has given way has no messages, and its id must go on leading to the chat.
+        outlastsLeaving: () =>
+          list.of(room.id)?.others.some((it) => it.room === room && !it.wasJoined) === true,
+        whispersInUse: () => list.chats().flatMap((chat) => uncopiedIn(chat, room.id)),
         onShown: (entryIds) => {
           const chat = list.of(room.id);
           for (const [source, ids] of chat ? guestsOf(engine, chat) : [])
@@ -97,6 +103,17 @@ async function startChat(
   return list.reaches(shared, userId)
     ? createChat(engine, shared, userId)
     : failed('POOL_OWNERS_WRITE');
+}
+
+/** [CHAT-6] The chat's whispers in a pool, until this device has a copy of each. Only the whole thread says what belongs to it. */
+function uncopiedIn({ main, threads }: Chat, poolId: Id): readonly Id[] {
+  const isCopied = (whisper: Message) => {
+    const [logKey, seq] = recordPlace(copyOf(main.copies, whisper)?.copyId ?? '');
+    return seq < (main.room.logs.log(logKey)?.length ?? 0);
+  };
+  return threads
+    .filter((it) => it.poolId === poolId && !it.messages.every(isCopied))
+    .flatMap(({ invites, messages }) => [...invites, ...messages].map(({ id }) => id));
 }
 
 /** The other pools that store messages of the chat, each with the ids of those messages. */

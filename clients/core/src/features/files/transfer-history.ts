@@ -18,6 +18,7 @@ import { logOf } from '../../base/log.ts';
 import { Soon } from '../../base/soon.ts';
 import { truncate } from '../../base/text/clean-text.ts';
 import type { EngineContext } from '../../engine/context.ts';
+import { leftAtMs } from '../../engine/left-pools.ts';
 import type { SharedValues } from '../../identity/values/shared-values.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
 import type { FileEntry, Id } from '../../view/entries.ts';
@@ -83,6 +84,7 @@ export class OwnTransfers {
     const room = this.#engine.rooms.get(poolId);
     if (this.#isStopped || room === undefined || entryId === undefined) return false;
     if (room.files.ofEntry(entryId) !== undefined) return false;
+    if (offeredMs <= (leftAtMs(room) ?? -1)) return true;
     const record = await room.record(entryId);
     if (this.#isStopped) return false;
     // This device may never get the offer's record. Without the record, the time of the offer decides.

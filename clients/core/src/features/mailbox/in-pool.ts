@@ -70,8 +70,8 @@ export class MailboxInPool implements PoolPartOf<typeof mailbox>, Watched {
   }
 
   onOpened(): void {
-    const { room, service, left, drops } = this.#parts;
-    const loaded = Promise.all([left.load(), drops.load()]);
+    const { room, service, left, drops, removals } = this.#parts;
+    const loaded = Promise.all([left.load(), drops.load(), removals.forgetOldListings()]);
     logOf(room.host.platform, 'mailbox').spawn(
       loaded,
       'What was left in the mailbox was not read.',

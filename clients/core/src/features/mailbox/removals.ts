@@ -1,7 +1,7 @@
 // [BOX-20] The box as a witness: it may have records that lie beyond the end of a removed author's log.
 
 import { array, bytes, encodeCbor, map, oneOf, toHex, type WireRecord } from '@rockpool/protocol';
-import { MAILBOX_STREAMS_MAX } from '@rockpool/protocol/limits';
+import { MAILBOX_ITEM_LIFE_MAX_MS, MAILBOX_STREAMS_MAX } from '@rockpool/protocol/limits';
 import type { PoolRoom } from '../../pool/pool-room.ts';
 import type { Witness } from '../../pool/removal/read-tail.ts';
 import { deviceOf, type LogLength } from '../../records/logs/device-log.ts';
@@ -33,6 +33,20 @@ export class Removals {
     const streams = this.#box.ofKind('records').slice(0, MAILBOX_STREAMS_MAX).map(stateOf);
     if (streams.length === 0) return;
     this.#room.host.writer.putUnawaited(this.#rowKey(user), encodeCbor({ v: 1, streams }));
+  }
+
+  /** Deletes the listings whose items have all expired. */
+  async forgetOldListings(): Promise<void> {
+    const { host, ref, members } = this.#room;
+    const prefix = this.#rowKey('');
+    for (const [key] of await host.platform.store.list(prefix)) {
+      const user = key.slice(prefix.length);
+      const ended = members.state.former?.findLast((it) => toHex(it.user[1]) === user);
+      const endedMs = ended && host.chains.pool(ref)?.links[ended.endedSeq]?.time;
+      const isOld = host.session.nowMs() > (endedMs ?? Infinity) + MAILBOX_ITEM_LIFE_MAX_MS;
+      // A member's listing may belong to a removal that is under way.
+      if (isOld && !members.all().has(user)) host.writer.putUnawaited(key, undefined);
+    }
   }
 
   #rowKey(user: string): string {

@@ -27,6 +27,22 @@ declare module '../../base/errors.ts' {
   }
 }
 
+/** The newest of some deletions that were made on this device. No device of another member is known to have it. */
+export interface UnsentDeletion {
+  /** The place of its record, in the form of an entry's id. */
+  readonly id: Id;
+  readonly timeMs: number;
+  /** The number of the person's other devices that have it. */
+  readonly copies: number;
+}
+
+declare module '../../view/pool.ts' {
+  interface PoolView {
+    /** Omitted if there are none. They may wait in the mailbox. */
+    readonly unsentDeletions?: readonly UnsentDeletion[];
+  }
+}
+
 export const failed = failuresOf(ERRORS);
 
 export const messages = {

@@ -13,6 +13,7 @@ import { failedFinally, prepareMessage, withMessage } from '../../pool/write-mes
 import type { Id } from '../../view/entries.ts';
 import type { messages } from './api.ts';
 import { failed } from './api.ts';
+import { UnsentDeletions } from './unsent-deletions.ts';
 
 export function start({ rooms }: EngineContext): PartOf<typeof messages> {
   return {
@@ -25,13 +26,18 @@ export function start({ rooms }: EngineContext): PartOf<typeof messages> {
         for (const part of room?.parts.values() ?? []) part.onShown?.(entryIds);
       },
     },
-    pool: (room) => ({
-      actions: {
-        sendText: (text, options) => sendText(room, text, options),
-        editText: (entryId, text) => editText(room, entryId, text),
-        retract: (entryId) => retract(room, entryId),
-      },
-    }),
+    pool: (room) => {
+      const deletions = new UnsentDeletions(room);
+      return {
+        readers: [deletions],
+        view: () => deletions.view(),
+        actions: {
+          sendText: (text, options) => sendText(room, text, options),
+          editText: (entryId, text) => editText(room, entryId, text),
+          retract: (entryId) => retract(room, entryId),
+        },
+      };
+    },
   };
 }
 

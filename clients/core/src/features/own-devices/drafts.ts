@@ -65,6 +65,15 @@ export class Drafts {
     await this.#values.raise('draft', this.#pool, version + 1, { ...value, text: '' });
   }
 
+  /** Removes the draft on all devices. Here too, any newer draft wins. */
+  erase(): Promise<unknown> {
+    const values = this.#values;
+    const keys = this.#read()?.text ? [this.#pool, `${this.#pool}.reply`] : [];
+    return Promise.all(
+      keys.map((it) => values.raise('draft', it, values.version('draft', it) + 1)),
+    );
+  }
+
   async #set(text: string, replyTo?: Id): Promise<void> {
     const before = this.#read();
     const after = (before?.device === this.#device ? before.after : before?.version) ?? 0;

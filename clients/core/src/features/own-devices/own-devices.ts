@@ -90,6 +90,7 @@ class OwnDevices implements PartOf<typeof ownDevices> {
       view: ({ entries }) => drafts.view(entries),
       isBusy: () => this.#firstSync.awaits(room.id),
       onPeer: (peer) => (room.isOwn ? this.#addPeer(peer) : undefined),
+      onLeft: () => Promise.all([drafts.erase(), room.values.list(false)]),
       onValuesChanged: () => {
         const draft = drafts.takeOverwrittenDraft();
         if (draft !== undefined)

@@ -28,6 +28,8 @@ declare module '../../view/account.ts' {
   interface Me {
     /** The pools from which the person was removed, until `dismissRemoval`; omitted if there is none. */
     readonly removedFrom?: readonly RemovalNote[];
+    /** The pools that the person has left, of which a client must keep nothing; omitted if there is none. */
+    readonly leftPoolIds?: readonly Id[];
   }
 }
 

@@ -3,6 +3,7 @@ import { succeeded } from '../../base/result.ts';
 import { nameFailure } from '../../base/text/name-failure.ts';
 import type { EngineContext, SignIn } from '../../engine/context.ts';
 import type { Acted, PartOf } from '../../engine/feature.ts';
+import { leftAtMs } from '../../engine/left-pools.ts';
 import { membershipChange } from '../../pool/members/membership-change.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
 import { parseRule } from '../../pool/rules/rules.ts';
@@ -18,6 +19,7 @@ import { say } from './texts.ts';
 export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof pools> {
   const notes = new RemovalNotes(values, (cause) => engine.fail('A removal was not noted.', cause));
   const naming = new Map<string, string>();
+  const left = new Set<string>();
   const invited = invitedNamesOf(engine);
   return {
     load: () => invited.load(),
@@ -34,7 +36,10 @@ export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof 
     },
     me: () => {
       const removedFrom = notes.all().filter(({ poolId }) => !engine.rooms.get(poolId)?.isMember);
-      return removedFrom.length > 0 ? { removedFrom } : {};
+      return {
+        ...(removedFrom.length > 0 && { removedFrom }),
+        ...(left.size > 0 && { leftPoolIds: [...left] }),
+      };
     },
     pool: (room) => {
       let wasMember = room.isMember;
@@ -57,6 +62,8 @@ export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof 
           if (!hasInventedName) invited.forget(room.id);
         },
         onMembersChanged: () => {
+          if (leftAtMs(room) === undefined) left.delete(room.id);
+          else left.add(room.id);
           if (wasMember === room.isMember) return;
           wasMember = room.isMember;
           if (room.isMember) notes.dismiss(room.id);

@@ -128,3 +128,15 @@ t.test('[BOX-20] a witness leaves its records there, and they need a ruling', as
   });
   for (const place of [c, a]) t.same(await visit(place, shown), ['listed', 'witnessed']);
 });
+
+t.test('the listing of a removal is deleted once its items have expired', async (t) => {
+  const { world, a, b, userB } = await threeApart();
+  await visit(b, (client) => say(client, 'Hut is 40'));
+  const phone = await newPhone(a, (it) => act(it, (it, pool) => it.endMembership(pool, userB)));
+  const listingsAfter = async (days: number) => {
+    await world.time.pass(days * DAY_MS);
+    await visit(phone);
+    return (await phone.store.list('mailboxListed/')).length;
+  };
+  t.same([await listingsAfter(29), await listingsAfter(2)], [1, 0]);
+});

@@ -1,8 +1,9 @@
-// Describes paths through members, and reports. The names in these texts come from other people.
+// Describes paths through members, reports, and the cost of leaving. The names in these texts come from other people.
 
-import { deviceInWords } from '@rockpool/client-core';
+import { countInWords, deviceInWords } from '@rockpool/client-core';
 import { shortId } from '../../agent/choose.ts';
 import type { Connection, Named, ReportSummary } from '../../agent/pool-events.ts';
+import type { PoolMembers } from '../../agent/pool-facts.ts';
 import { plainLine } from '../../platform/plain-text.ts';
 
 const PATHS: Readonly<Record<Connection['path'], string>> = {
@@ -39,4 +40,16 @@ export function faultInWords(pool: Named, report: ReportSummary): string {
     `To dismiss this report: rockpool pools dismiss ${names}`,
   ];
   return `${plainLine(pool.name)}  ${lines.map(plainLine).join('\n  ')}`;
+}
+
+export function leavingWarnings({ leaving }: PoolMembers): readonly string[] {
+  const { unsentMessages = 0, hasUnsentDeletions, isBehind } = leaving ?? {};
+  const unsent = countInWords(unsentMessages, 'message of yours is', 'messages of yours are');
+  return [
+    unsentMessages > 0 && `${unsent} with nobody else yet and will be lost.`,
+    hasUnsentDeletions &&
+      'Something that you deleted is still with the others, and will stay there.',
+    isBehind &&
+      'This device may lack messages that you wrote on another one. An owner then has to decide whether everybody gets them.',
+  ].filter((warning) => typeof warning === 'string');
 }

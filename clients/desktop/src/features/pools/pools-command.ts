@@ -1,5 +1,6 @@
 // `rockpool pools`: lists the pools that other commands accept for --to and --from, and changes them.
 
+import { setTimeout as pause } from 'node:timers/promises';
 import { type CommandContext, command, UsageError } from '@rockpool/cli';
 import { countInWords } from '@rockpool/client-core';
 import { INVITE_USES_MAX } from '@rockpool/protocol';
@@ -20,8 +21,11 @@ import { AgentError } from '../../platform/agent-errors.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
 import { mailboxAction } from '../mailbox/mailbox-action.ts';
 import { MAILBOX } from '../mailbox/requests.ts';
-import { connectionRow, faultInWords } from './pool-words.ts';
+import { connectionRow, faultInWords, leavingWarnings } from './pool-words.ts';
 import { POOLS } from './requests.ts';
+
+/** A question would stop scripts that run in a terminal, so the person gets this long to press Ctrl-C instead. */
+const LEAVE_PAUSE_MS = 10_000;
 
 export const poolsCommand = command({
   name: 'pools',
@@ -46,6 +50,8 @@ export const poolsCommand = command({
     'keep, drop': 'says whether your always-on devices take part in a pool; at first they do',
     mailbox:
       'shows whether messages wait on the server, which cannot read them; an owner turns that on, or off, which deletes what waits; POOL can be me',
+    leave:
+      'ends your membership, and erases the pool from your devices; in a terminal it first waits 10 seconds if something would be lost',
     invite: 'prints a link with which one person can join, or N people',
     withdraw: 'makes an open invite useless',
     remove: 'ends a membership and withdraws the open invites; what the person wrote stays',
@@ -78,7 +84,9 @@ export const poolsCommand = command({
       throw new UsageError(`rockpool pools ${word} takes ${action.takes.join(' ')}`);
     }
     const run = action.prepare(given, options);
-    return withAgent(context, options, ({ agent, server }) => run({ agent, server, terminal }));
+    return withAgent(context, options, ({ agent, server, signal }) =>
+      run({ agent, server, signal, terminal }),
+    );
   },
 });
 
@@ -137,6 +145,7 @@ interface Use {
   /** The address of the account's server. */
   readonly server: string | undefined;
   readonly terminal: CommandContext['terminal'];
+  readonly signal: AbortSignal;
 }
 
 interface PoolAction {
@@ -279,15 +288,33 @@ const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
     report(use, options, { event: 'dismissed', user, name }, text);
   }),
   leave: inPool([], async (use, pool, _, options) => {
-    const { members } = await membersOf(use, pool);
-    const me = members.find(({ isMe }) => isMe);
+    const facts = await membersOf(use, pool);
+    const me = facts.members.find(({ isMe }) => isMe);
+    const warnings = leavingWarnings(facts);
+    if (options.json !== true) await warnOfLeaving(use, warnings);
     await use.agent.request(POOLS.endMembership, { pool: pool.id, user: me?.id ?? '' });
     const text = `You have left ${pool.name}. What you wrote stays with the others.`;
-    report(use, options, { event: 'left', id: pool.id, name: pool.name }, text);
+    report(
+      use,
+      options,
+      { event: 'left', id: pool.id, name: pool.name, ...(warnings.length > 0 && { warnings }) },
+      text,
+    );
   }),
   owner: roleAction('owner', 'can invite and remove people now'),
   member: roleAction('member', 'can invite and remove nobody any more'),
 };
+
+async function warnOfLeaving(
+  { terminal, signal }: Use,
+  warnings: readonly string[],
+): Promise<void> {
+  for (const warning of warnings) terminal.error(warning);
+  if (warnings.length === 0 || terminal.askSecret === undefined) return;
+  terminal.error(`Leaving in ${LEAVE_PAUSE_MS / 1000} seconds (Ctrl-C to stay)`);
+  // After Ctrl-C the connection is closed, so the next request ends the command.
+  await pause(LEAVE_PAUSE_MS, undefined, { signal }).catch(() => {});
+}
 
 async function setKept(
   use: Use,

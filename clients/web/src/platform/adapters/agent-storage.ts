@@ -59,6 +59,10 @@ export class AgentValues implements PageStorage {
     for (const change of this.#unsaved.values()) this.#send(change);
   }
 
+  keys(): Iterable<string> {
+    return this.#values.keys();
+  }
+
   getItem(key: string): string | null {
     return this.#values.get(key) ?? null;
   }

@@ -9,7 +9,14 @@ const { location } = globalThis as { readonly location?: Location };
 
 export const isBorrowedComputer = location?.pathname === BORROWED_PAGE;
 
-export type PageStorage = Pick<Storage, 'getItem' | 'setItem' | 'removeItem'>;
+export type PageStorage = Pick<Storage, 'getItem' | 'setItem' | 'removeItem'> & {
+  keys?(): Iterable<string>;
+};
+
+/** localStorage has no `keys`, but has its keys as properties. */
+export function keysIn(storage: PageStorage): readonly string[] {
+  return [...(storage.keys?.() ?? Object.keys(storage))];
+}
 
 /** Returns the storage for small settings and drafts. */
 export function pageStorage(): PageStorage {
@@ -25,6 +32,7 @@ export function setPageStorage(storage: PageStorage): void {
 
 const values = new Map<string, string>();
 const memoryStorage = {
+  keys: () => values.keys(),
   getItem: (key: string) => values.get(key) ?? null,
   setItem: (key: string, value: string) => void values.set(key, value),
   removeItem: (key: string) => void values.delete(key),

@@ -3,6 +3,7 @@
 // whisper's draft, so it cannot become a message to everybody.
 
 import type { Id } from '@rockpool/client-core';
+import { keysIn, type PageStorage } from '../../platform/adapters/borrowed-computer.ts';
 import { grouped, ungrouped, withAdded, without } from './attached.ts';
 import type { ChosenFolder } from './chosen-folder.ts';
 import type { Attachment } from './offer-attachment.ts';
@@ -50,7 +51,7 @@ type OnChange = (isSharedTextChanged: boolean) => void;
 const NOTHING: Transferred = { files: [], folders: [] };
 
 export class Drafts {
-  readonly #storage: Pick<Storage, 'getItem' | 'setItem' | 'removeItem'>;
+  readonly #storage: PageStorage;
   /** Values that did not fit into the storage. */
   readonly #unstored = new Map<string, string>();
   readonly #attached = new Map<string, Transferred>();
@@ -58,7 +59,7 @@ export class Drafts {
   /** To whom this tab whispers, by pool. It is kept in memory, so that another tab cannot change it while the person types. */
   readonly #partners = new Map<string, Id>();
 
-  constructor(storage: Pick<Storage, 'getItem' | 'setItem' | 'removeItem'>) {
+  constructor(storage: PageStorage) {
     this.#storage = storage;
   }
 
@@ -76,6 +77,17 @@ export class Drafts {
     const partner = this.#partners.get(poolKey) ?? (this.#read(`${poolKey}/open`) || undefined);
     if (partner !== undefined) this.#partners.set(poolKey, partner);
     return this.#draft(poolKey, partner, onChange);
+  }
+
+  /** Erases the drafts of pools that the person has left, with the copies that DraftSharing stores. */
+  erase(userId: Id, poolIds: readonly Id[]): void {
+    const isLeft = (key: string) => {
+      const [name = '', user, pool = ''] = key.split('/');
+      return name.endsWith('-draft') && user === userId && poolIds.includes(pool);
+    };
+    for (const key of keysIn(this.#storage).filter(isLeft)) this.#storage.removeItem(key);
+    for (const held of [this.#unstored, this.#attached, this.#edits, this.#partners])
+      for (const key of [...held.keys()].filter(isLeft)) held.delete(key);
   }
 
   #draft(poolKey: string, whisperTo: Id | undefined, onChange: OnChange): Draft {

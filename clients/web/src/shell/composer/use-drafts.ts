@@ -17,7 +17,7 @@ export function useDrafts(
   seenId: Id | undefined,
 ): (poolId: Id) => Draft {
   const { rockpool } = useServices();
-  const userId = useView().me?.userId ?? '';
+  const { userId = '', leftPoolIds } = useView().me ?? {};
   const [, redraw] = useReducer((changes: number) => changes + 1, 0);
   const [drafts] = useState(() => {
     draftsOfTab ??= new Drafts(pageStorage());
@@ -61,6 +61,10 @@ export function useDrafts(
         moveDraft(from, () => drafts.of(userId, id, redraw));
     }
   }, [drafts, userId, pools]);
+  // After the effect above, because the pool that a chat replaces is left.
+  useEffect(() => {
+    if (leftPoolIds !== undefined) drafts.erase(userId, leftPoolIds);
+  }, [drafts, userId, leftPoolIds]);
   useEffect(() => {
     addEventListener('storage', redraw);
     return () => removeEventListener('storage', redraw);

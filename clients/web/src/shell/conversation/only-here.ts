@@ -1,6 +1,6 @@
 // The person's messages that would stay behind if the page were closed now.
 
-import { deliveryMark, type PoolView } from '@rockpool/client-core';
+import { deliveryMark, type PoolView, unsentDeletionsIn } from '@rockpool/client-core';
 import type { Message } from '../rights.ts';
 
 /** By then the person knows that the message waits, and a warning would only be in the way. */
@@ -11,11 +11,12 @@ export function usesMailbox({ mailbox }: Pick<PoolView, 'mailbox'>): boolean {
   return mailbox?.isOn === true && mailbox.trouble === undefined;
 }
 
-/** Whether somebody waits for a recent message that neither another device nor the mailbox has. */
+/** Whether somebody waits for a recent message or deletion that neither another device nor the mailbox has. */
 export function hasOnlyHere(pool: PoolView, nowMs: number): boolean {
   const others = pool.members.flatMap(({ devices }) => devices).filter(({ isThis }) => !isThis);
   const isOwnPool = pool.members.some(({ userId }) => userId === pool.id);
   if (isOwnPool ? others.length === 0 : pool.members.length === 1) return false;
+  if (unsentDeletionsIn(pool).some(({ timeMs }) => nowMs - timeMs <= WARNED_MS)) return true;
   // Every connected device carries a whispered text on, although it is not counted as a copy.
   const isConnected = others.some(({ path }) => path === 'direct' || path === 'relayed');
   const isOnlyHere = (entry: Message) => {

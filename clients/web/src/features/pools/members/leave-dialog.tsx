@@ -1,4 +1,4 @@
-import type { PoolView } from '@rockpool/client-core';
+import { mayLackOwnMessages, type PoolView } from '@rockpool/client-core';
 import { useState } from 'react';
 import { useServices } from '../../../platform/services.ts';
 import { isOnlyOwner } from '../../../shell/rights.ts';
@@ -10,7 +10,6 @@ import { poolName } from '../../../ui/pool-name.ts';
 import { SelectField } from '../../../ui/select-field.tsx';
 import { useAction } from '../../../ui/use-action.ts';
 import { UnsentCaution } from '../../account/unsent-caution.tsx';
-import { mayLackOwnMessages } from './own-messages.ts';
 import { t } from './texts.ts';
 
 /** Leaves a pool. The only owner first chooses another one. */

@@ -26,6 +26,7 @@ export async function sealedPageStorage(store: StorePort): Promise<PageStorage> 
     );
   };
   return {
+    keys: () => values.keys(),
     getItem: (key) => values.get(key) ?? null,
     setItem(key, value) {
       values.set(key, value);

@@ -1,0 +1,87 @@
+// Erases the rows of a closed pool in small batches. A mark is stored first and removed last, and a pool that has it is not
+// opened, because a part of a log must never be taken for the whole.
+
+import {
+  type Bytes,
+  decodeAnyRecord,
+  decodeCbor,
+  encodeCbor,
+  map,
+  oneOf,
+  type Ref,
+  type WireRecord,
+  wireRecordShape,
+} from '@rockpool/protocol';
+import type { StorePort } from '../base/ports.ts';
+import { logKeys, poolPrefixes, positionIn, rowKeys } from '../base/store/row-keys.ts';
+import type { RowWriter } from '../base/store/row-writer.ts';
+import { entryId } from '../records/logs/entry-id.ts';
+
+interface Host {
+  readonly platform: { readonly store: StorePort };
+  readonly writer: RowWriter;
+}
+
+const PAGE_DIGITS = 3;
+const PAGE_ROWS = 10 ** PAGE_DIGITS;
+const ROW_BYTES_MAX = 64 * 1024;
+const markShape = map({ v: oneOf(1), keepsWhispers: oneOf(0, 1) });
+/** The kinds of records that decide whether a whisper opens, and whether it still counts. */
+const KINDS_FOR_WHISPERS = new Set(['grant', 'retract', 'moved', 'closed', 'ruling', 'setting']);
+
+/** If some whispers are kept, so are the second logs, in which the other records lose their bodies. */
+export async function beginErasing(host: Host, [, pool]: Ref, whispers: ReadonlySet<string>) {
+  const { platform, writer } = host;
+  const { records, looseRecords } = logKeys(pool, 'second');
+  const stripped: (readonly [string, Bytes])[] = [];
+  for (const prefix of whispers.size > 0 ? [records, looseRecords] : []) {
+    for (const [key, row] of await platform.store.list(prefix)) {
+      const bare = whispers.has(entryId(...positionIn(key))) ? undefined : withoutBody(row);
+      if (bare !== undefined) stripped.push([key, bare]);
+    }
+  }
+  const mark = encodeCbor({ v: 1, keepsWhispers: whispers.size > 0 ? 1 : 0 });
+  // One batch, because only a new index has the missing bodies fetched after joining again.
+  await Promise.all([
+    ...stripped.map(([key, row]) => writer.erase(key, row)),
+    writer.put(rowKeys.erasing(pool), mark),
+  ]);
+}
+
+/** Undefined if the row stays as it is. */
+function withoutBody(row: Bytes): Bytes | undefined {
+  const wire = decodeCbor<WireRecord>(row, wireRecordShape, ROW_BYTES_MAX);
+  if (!wire.ok || wire.value.body === undefined) return undefined;
+  const { record } = wire.value;
+  const signed = decodeAnyRecord(record);
+  const isNeeded = signed.ok && KINDS_FOR_WHISPERS.has(signed.value.header.kind);
+  return isNeeded ? undefined : encodeCbor({ record });
+}
+
+/** Does nothing unless erasing has begun. */
+export async function finishErasing({ platform: { store }, writer }: Host, [, pool]: Ref) {
+  const row = await store.get(rowKeys.erasing(pool));
+  if (row === undefined) return;
+  const mark = decodeCbor(row, markShape, ROW_BYTES_MAX);
+  const prefixes = poolPrefixes(pool, mark.ok && mark.value.keepsWhispers === 1);
+  const logs = (['first', 'second'] as const).map((log) => logKeys(pool, log).records);
+  for (const prefix of prefixes) {
+    const isLog = logs.includes(`${prefix}/`);
+    for (const page of [...(isLog ? await pagesOfLogs(store, `${prefix}/`) : []), prefix]) {
+      const keys = (await store.list(page)).map(([key]) => key);
+      for (let at = 0; at < keys.length; at += PAGE_ROWS)
+        await Promise.all(keys.slice(at, at + PAGE_ROWS).map((key) => writer.erase(key)));
+    }
+  }
+  await writer.put(rowKeys.erasing(pool), undefined);
+}
+
+/** The prefixes that list the records of these logs a page at a time. The newest come first, so no page is read twice. */
+async function pagesOfLogs(store: StorePort, records: string): Promise<readonly string[]> {
+  return ((await store.lastOfEach?.(records)) ?? []).flatMap(([key]) => {
+    const digits = key.length - key.lastIndexOf('/') - 1 - PAGE_DIGITS;
+    const last = Math.floor(positionIn(key)[1] / PAGE_ROWS);
+    const log = key.slice(0, -digits - PAGE_DIGITS);
+    return Array.from({ length: last + 1 }, (_, at) => log + `${last - at}`.padStart(digits, '0'));
+  });
+}

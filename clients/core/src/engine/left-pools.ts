@@ -1,0 +1,94 @@
+// [CLI-32] Erases the pools that the person has left. The chain stays, and with it an empty room, as for a pool in which this
+// device has never been online. So joining again needs nothing special.
+
+import { findFormerMember, type Ref, toHex } from '@rockpool/protocol';
+import { logOf } from '../base/log.ts';
+import { Soon } from '../base/soon.ts';
+import { Turns } from '../base/turns.ts';
+import { memberAudience } from '../blocks/files/audience.ts';
+import { membershipChange } from '../pool/members/membership-change.ts';
+import type { PoolRoom } from '../pool/pool-room.ts';
+import type { Id } from '../view/entries.ts';
+import type { EngineContext } from './context.ts';
+import { beginErasing } from './erase-rows.ts';
+import { LEFT_POOL_DELAY_MS, LEFT_POOL_RECHECK_MS } from './limits.ts';
+
+/** When the person left the pool by their own signature. Undefined for a member, after a removal, and if the chain has forked. */
+export function leftAtMs({ host, ref, self, userId, members, isMember }: PoolRoom) {
+  const chain = host.chains.pool(ref);
+  if (isMember || chain === undefined || host.chains.isForked('pool', ref)) return undefined;
+  const seq = findFormerMember(members.state, self.user)?.endedSeq;
+  const end = seq === undefined ? undefined : membershipChange(chain, seq);
+  return end && toHex(end.author) === userId ? chain.links[end.seq]?.time : undefined;
+}
+
+/** Closes the room at once, runs `whileClosed`, and opens the pool again. */
+type Reopen = (ref: Ref, whileClosed: () => Promise<void>) => Promise<unknown>;
+
+export class LeftPools {
+  readonly check: Soon;
+  readonly #recheck: Soon;
+  readonly #engine: EngineContext;
+  readonly #reopen: Reopen;
+  #isStopped = false;
+
+  constructor(engine: EngineContext, reopen: Reopen) {
+    const { platform } = engine;
+    const turns = new Turns();
+    this.#engine = engine;
+    this.#reopen = reopen;
+    this.check = new Soon(platform.clock, LEFT_POOL_DELAY_MS, () =>
+      logOf(platform, 'engine').spawn(
+        turns.run(() => this.#eraseAll()),
+        'A pool that was left is erased later.',
+      ),
+    );
+    this.#recheck = new Soon(platform.clock, LEFT_POOL_RECHECK_MS, this.check.request);
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.check.stop();
+    this.#recheck.stop();
+  }
+
+  async #eraseAll(): Promise<void> {
+    const engine = this.#engine;
+    if (engine.isStarting) return this.check.request();
+    for (const room of [...engine.rooms.values()]) {
+      if (leftAtMs(room) === undefined || logKeysOf(room).length === 0) continue;
+      this.#recheck.request();
+      // Any other pool may offer one of its files, or show some of its whispers.
+      await Promise.all([...engine.rooms.values()].map((it) => it.allEntries()));
+      if (this.#isStopped) return;
+      const parts = [...room.parts.values()];
+      if (parts.some((part) => part.outlastsLeaving?.())) continue;
+      await Promise.all(parts.map((part) => part.onLeft?.()));
+      await engine.replacing;
+      const isStillLeft = engine.rooms.get(room.id) === room && leftAtMs(room) !== undefined;
+      if (isStillLeft && !this.#isStopped) await this.#erase(room);
+    }
+  }
+
+  async #erase(room: PoolRoom): Promise<void> {
+    const kept = new Set([...room.parts.values()].flatMap((it) => it.whispersInUse?.() ?? []));
+    if (kept.size > 0 && logKeysOf(room).every((key) => room.logs.isSecond(key))) return;
+    await this.#reopen(room.ref, async () => {
+      await this.#withdrawFiles(room, kept);
+      await beginErasing(this.#engine, room.ref, kept);
+    });
+  }
+
+  /** The files go first, because only the records say which they are. */
+  #withdrawFiles({ id, members, files }: PoolRoom, kept: ReadonlySet<Id>): Promise<void> {
+    const { members: present, former = [] } = members.state;
+    const whispered = [...present, ...former].map(({ user }) => memberAudience(id, toHex(user[1])));
+    const keptFiles = new Set([...kept].flatMap((entryId) => files.ofEntry(entryId)?.id ?? []));
+    return this.#engine.swarm.withdrawAll(new Set([id, ...whispered]), keptFiles);
+  }
+}
+
+function logKeysOf({ logs }: PoolRoom): readonly string[] {
+  const held = [...logs.logs()].filter(({ length }) => length > 0);
+  return [...held.map(({ key }) => key), ...logs.logsWithLoose()];
+}

@@ -1,0 +1,44 @@
+// The deletions that were made on this device, and that nobody else is known to have.
+
+import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
+import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
+import type { RecordReader } from '../../records/readers.ts';
+import type { Id } from '../../view/entries.ts';
+import type { PoolView } from '../../view/pool.ts';
+import type { UnsentDeletion } from './api.ts';
+
+export class UnsentDeletions implements RecordReader {
+  readonly #room: PoolRoom;
+  /** By log, the newest deletion. Whoever has it has the earlier ones too. */
+  readonly #newest = new Map<string, { readonly id: Id; readonly timeMs: number }>();
+  #last: readonly UnsentDeletion[] | undefined;
+
+  constructor(room: PoolRoom) {
+    this.#room = room;
+  }
+
+  add({ logKey, header: { kind, seq, ms } }: HeldRecord): void {
+    if (kind !== 'retract') return;
+    const { members, deviceId, host } = this.#room;
+    if (members.deviceInUse(deviceOf(logKey), host.session.nowMs()) !== deviceId) return;
+    const before = this.#newest.get(logKey);
+    if (before !== undefined && recordPlace(before.id)[1] >= seq) return;
+    this.#newest.set(logKey, { id: entryId(logKey, seq), timeMs: ms });
+    this.#room.changed();
+  }
+
+  view(): Pick<PoolView, 'unsentDeletions'> {
+    const { entries, authors, userId, isOwn, logs } = this.#room;
+    const unsent = [...this.#newest.values()].flatMap((deletion) => {
+      const [logKey, seq] = recordPlace(deletion.id);
+      if (seq >= (logs.log(logKey)?.length ?? 0)) return [];
+      const holders = entries.holders.devicesWith(logKey, seq);
+      if (holders.some((device) => isOwn || authors.userOf(device) !== userId)) return [];
+      return { ...deletion, copies: entries.holders.count(logKey, seq) };
+    });
+    this.#last = reuseIfEqual(this.#last, unsent);
+    return unsent.length > 0 ? { unsentDeletions: this.#last } : {};
+  }
+}

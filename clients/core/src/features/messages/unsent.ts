@@ -1,0 +1,77 @@
+// What a client warns of before the person closes it, signs out or leaves a pool.
+
+import { deliveryMark } from '../../pool/delivery/delivery-mark.ts';
+import type { Message } from '../../pool/notes/marked-entry.ts';
+import { has } from '../../pool/unread/runs.ts';
+import { recordPlace } from '../../records/logs/entry-id.ts';
+import type { FileEntry } from '../../view/entries.ts';
+import type { PoolView } from '../../view/pool.ts';
+import type { UnsentDeletion } from './api.ts';
+
+interface Unsent {
+  readonly texts: number;
+  /** Others may have a file's card, but none of them has its content. */
+  readonly files: readonly FileEntry[];
+  /** Others would keep something that this person has deleted. */
+  readonly hasDeletions: boolean;
+}
+
+/**
+ * The deletions that nobody would get without this device, or without all of the person's devices.
+ * @internal
+ */
+export function unsentDeletionsIn(
+  { id, members, mailbox, unsentDeletions = [] }: PoolView,
+  without: 'device' | 'person' = 'device',
+): readonly UnsentDeletion[] {
+  const [first] = members;
+  const recipients = first?.userId === id ? first.devices : members;
+  if (recipients.length === 1) return [];
+  return unsentDeletions.filter((it) => {
+    const [logKey, seq] = recordPlace(it.id);
+    return !has(mailbox?.left[logKey] ?? [], seq) && (without === 'person' || it.copies === 0);
+  });
+}
+
+/**
+ * What this person has sent, and would be lost without this device, or without all of their devices.
+ * @internal
+ */
+export function unsentIn(
+  pools: readonly PoolView[],
+  without: 'device' | 'person' = 'device',
+): Unsent {
+  const unsent = pools.map((pool) => {
+    const isUnsent = (entry: Message) => {
+      const mark = deliveryMark(entry, pool);
+      if (mark?.state !== 'here') return false;
+      if (entry.kind === 'file' && entry.transfer.isUnsent) return true;
+      return entry.heldByOthers === 0 || (without === 'person' && mark.awaited.length > 0);
+    };
+    return {
+      texts: pool.entries.filter((entry) => entry.kind === 'text' && isUnsent(entry)),
+      files: pool.files.filter(isUnsent),
+    };
+  });
+  return {
+    texts: unsent.flatMap((it) => it.texts).length,
+    files: unsent.flatMap((it) => it.files),
+    hasDeletions: pools.some((pool) => unsentDeletionsIn(pool, without).length > 0),
+  };
+}
+
+/**
+ * Leaving ends a person's logs where this device has them, so what it lacks counts only after an owner's ruling.
+ * @internal
+ */
+export function mayLackOwnMessages(pool: PoolView): boolean {
+  const { members, entries, mailbox, missing, unheard = [] } = pool;
+  if (members.every(({ isMe }) => isMe)) return false;
+  if (missing !== undefined || mailbox?.waitsForKey || mailbox?.isFetching) return true;
+  if (mailbox?.isOn && mailbox.trouble === undefined) return false;
+  const others = members.flatMap(({ devices }) => devices).filter(({ isThis }) => !isThis);
+  const hasHeard = others.some(({ deviceId }) => !unheard.includes(deviceId));
+  // A phone that replaces a removed one is the person's only device, and has none of their messages.
+  const hasOnlyThis = members.find(({ isMe }) => isMe)?.devices.length === 1;
+  return !hasHeard && !(hasOnlyThis && entries.some(({ kind, mine }) => mine && kind === 'text'));
+}
