@@ -20,6 +20,7 @@ const parts = new Map<string, Command>([
   ['sim:month-apart', ['npm', 'run', 'sim:month', '--', '--seeds', '50', '--mailbox', 'apart']],
   ['sim:month-large', ['npm', 'run', 'sim:month', '--', '--people', '50']],
   ['sim:month-mutants', ['npm', 'run', 'sim:month', '--', '--mutants']],
+  ['mutants', ['npm', 'run', 'mutants']],
   ['sim:folders', ['env', 'FOLDER_SEEDS=1-200', 'FOLDER_STEPS=300', 'node', FOLDERS]],
   ['fuzz', ['env', 'FUZZ_SCALE=50', 'npm', 'test', '--', '/fuzz.test.ts']],
   ...nightlyJourneys().map(

@@ -238,6 +238,12 @@ const FOLDER_RULES: readonly FolderRule[] = [
     node: true,
   },
   { path: 'tools/test-bundle.ts', files: ['tools'], packages: ['rolldown'], node: true },
+  {
+    path: 'tools/mutants',
+    files: ['tools/mutants', 'clients/core/testing/month/mutants/mutant.ts'],
+    packages: [],
+    node: true,
+  },
   { path: 'tools/interface', files: ['tools/interface'], packages: ['typescript'], node: true },
   { path: 'tools/rules/jsx-text.ts', files: ['tools'], packages: ['rolldown'], node: false },
   // Generators import the tables that they document.

@@ -31,3 +31,11 @@ export async function reopen(place: TestDevice): Promise<TestClient> {
 export async function stopAll(...clients: readonly TestClient[]): Promise<void> {
   for (const client of clients) await client.stop();
 }
+
+/** Signs in for an hour with the passkey of this device. */
+export async function borrowedComputer({ world, authenticator }: TestDevice): Promise<TestClient> {
+  const client = world.device(authenticator).open();
+  await client.succeeds(client.rockpool.signIn(3_600_000));
+  await world.time.pass(5_000);
+  return client;
+}

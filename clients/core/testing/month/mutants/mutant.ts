@@ -17,12 +17,12 @@ export interface Mutant {
 
 const SOURCES = new URL('../../../src/', import.meta.url).href;
 
-/** To be called before the engine is loaded. */
-export function putBack({ id, edits }: Mutant): void {
+/** To be called before the engine is loaded. `sources` is the URL to which the files are relative. */
+export function putBack({ id, edits }: Pick<Mutant, 'id' | 'edits'>, sources = SOURCES): void {
   registerHooks({
     load: (url, context, nextLoad) => {
       const loaded = nextLoad(url, context);
-      const due = edits.filter(([file]) => url === SOURCES + file);
+      const due = edits.filter(([file]) => url === sources + file);
       if (due.length === 0) return loaded;
       const source = due.reduce((text, [file, from, to]) => {
         const parts = text.split(from);

@@ -1,0 +1,310 @@
+// Whose statuses, settings and streams count, and what a device uploads or drops. tools/mutants/ checks each condition.
+
+import { encodeCbor, signInput, toHex } from '@rockpool/protocol';
+import t from 'tap';
+import type { Status } from '../../../src/features/mailbox/forms.ts';
+import { FOR_ALL } from '../../../src/features/mailbox/key-rules.ts';
+import type { Reader } from '../../../src/features/mailbox/reader.ts';
+import { tagOf } from '../../../src/features/mailbox/statuses.ts';
+import { Writer } from '../../../src/features/mailbox/writer.ts';
+import { act, join, say, threeInAPool, userOf } from '../../../testing/conversation.ts';
+import { offer, untilComplete } from '../../../testing/files.ts';
+import { borrowedComputer, furtherDevice, stopAll } from '../../../testing/own-devices.ts';
+import { pretend } from '../../../testing/pretend.ts';
+import { fileOf, type TestClient, TestWorld, twoInAPool } from '../../../testing/test-client.ts';
+import { LocalBox } from './kit.ts';
+
+type Parts = ReturnType<LocalBox['partsOf']>;
+
+const LATER = { reason: 'later' };
+const NO_NEWS = { failed: [], has: [], wants: [], contradicting: [], hasGap: false };
+const FILE = fileOf('map.txt', new Uint8Array(9));
+const latin1 = (bytes?: Uint8Array) => Buffer.from(bytes ?? []).toString('latin1');
+
+async function upload({ room, recordUploader, fileUploader, read, done }: Parts): Promise<void> {
+  await read();
+  const logKeys = [...room.logs.logs()].map(({ key }) => key);
+  while (await done(recordUploader.uploadSome(logKeys)));
+  while ((await done(fileUploader.uploadSome())) === 'uploaded');
+}
+
+/** All that these parts can open of the items of a kind. */
+async function opened(box: LocalBox, parts: Parts, kind: 'records' | 'file'): Promise<string[]> {
+  await parts.read();
+  const opening = box.ofKind(kind).map((it) => parts.keys.of(it.name)?.cipher.open(it, it.data));
+  return (await parts.done(Promise.all(opening))).flatMap((plain) => (plain ? latin1(plain) : []));
+}
+
+interface Forgery extends Partial<Status> {
+  readonly signer?: TestClient;
+  readonly uploader?: TestClient;
+}
+
+/** Puts a status of `author` into the box, as the protocol says it, apart from `forgery`. */
+async function putStatus(box: LocalBox, author: TestClient, forgery: Forgery = {}) {
+  const { signer = author, uploader = author, ...more } = forgery;
+  const { keys, box: own, read, done } = box.partsOf(uploader);
+  const { ref, self } = author.room;
+  const { hasGap: _, ...news } = NO_NEWS;
+  const status = encodeCbor({ v: 1, pool: ref[1], ms: 5, logs: [], ...news, ...more });
+  const place = { kind: 'status', name: self.device, from: 0, to: 1 } as const;
+  await read();
+  const key = await done(keys.forSealing(FOR_ALL));
+  const sig = await done(signer.engine.sign(signInput('mailboxstatus', status)));
+  const sealed = [key.id, await done(key.cipher.seal(place, [encodeCbor([status, sig])]))];
+  await done(own.put([{ ...place, lifeMs: 1, data: encodeCbor({ v: 1, lacks: [], sealed }) }]));
+}
+
+async function readStatuses({ read, done, statuses }: Parts) {
+  await read();
+  await done(statuses.read());
+  return statuses.all;
+}
+
+t.test('[BOX-15] a status counts only as its device has signed it for this pool', async (t) => {
+  const { a, b, c } = await threeInAPool();
+  const timeRead = async (...forgeries: Forgery[]) => {
+    const box = new LocalBox();
+    const parts = box.partsOf(a);
+    for (const forgery of forgeries) {
+      await putStatus(box, b, forgery);
+      await readStatuses(parts);
+    }
+    return parts.statuses.all.get(b.room.deviceId)?.ms;
+  };
+  t.equal(await timeRead({}), 5);
+  t.equal(await timeRead({}, { ms: 4 }), 5, 'an earlier one');
+  for (const forgery of [{ signer: c }, { uploader: c }, { pool: new Uint8Array(32) }])
+    t.equal(await timeRead(forgery), undefined, Object.keys(forgery).join());
+  await stopAll(a, b, c);
+});
+
+t.test('[BOX-15] the status of a device that is out is no receipt', async (t) => {
+  const { world, a, b, c, placeB } = await threeInAPool();
+  const { client: phone } = await furtherDevice(placeB);
+  await say(a, 'first');
+  await world.time.pass(5_000);
+  const [box, [logKey = '']] = [new LocalBox(), a.room.logs.ownKeys];
+  const devices = [b, c, phone].map(({ room }) => room.deviceId);
+  const { length = 0, head = new Uint8Array() } = a.room.logs.log(logKey) ?? {};
+  for (const client of [b, c, phone])
+    await putStatus(box, client, { logs: [[tagOf(logKey), length, head.slice(0, 8), length]] });
+  await phone.succeeds(phone.rockpool.signOut());
+  await act(a, (it, pool) => it.endMembership(pool, userOf(c)));
+  const parts = box.partsOf(a);
+  t.equal((await readStatuses(parts)).size, 3);
+  const counted = t.capture(a.room.entries, 'updateHolders');
+  await parts.done(parts.statuses.count());
+  t.same(
+    counted().map(({ args }) => args[0]),
+    devices.slice(0, 1),
+  );
+  await stopAll(a, b, c, phone);
+});
+
+t.test('[BOX-7] nothing is sent if the device has paused since it chose the key', async (t) => {
+  const { a, b } = await twoInAPool();
+  await b.stop();
+  await offer(a, FILE);
+  const steps = {
+    records: (it: Parts) => it.recordUploader.uploadSome(a.room.logs.ownKeys.slice(0, 1)),
+    file: (it: Parts) => it.fileUploader.uploadSome(),
+    status: (it: Parts) => it.statuses.write(NO_NEWS, true),
+  };
+  await a.world.time.pass(60_000);
+  for (const [kind, step] of Object.entries(steps)) {
+    const box = new LocalBox();
+    const parts = box.partsOf(a);
+    const key = await parts.done(parts.keys.forSealing(FOR_ALL));
+    pretend(parts.keys, 'forSealing', async () => key);
+    parts.state.maySeal = false;
+    await t.rejects(parts.done<unknown>(step(parts)), LATER, kind);
+    t.same(box.items, box.ofKind('key'), kind);
+  }
+  await stopAll(a);
+});
+
+t.test('[BOX-5] only an owner turns the mailbox on, and tells the box', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  const box = new LocalBox();
+  const [ofOwner, ofMember] = [box.partsOf(a), box.partsOf(b)];
+  t.equal(await b.failureOf(b.rockpool.setMailbox(b.pool.id, true)), 'POOL_OWNERS_ONLY');
+  await ofMember.done(ofMember.switch.set(true));
+  await world.time.pass(5_000);
+  t.same([ofOwner.switch.isOn, ofMember.switch.isOn], [false, false]);
+  await act(a, (it, pool) => it.setMailbox(pool, true));
+  await ofMember.done(ofMember.switch.write());
+  t.same([ofMember.switch.isOn, box.switches.length], [true, 0]);
+  await ofOwner.done(ofOwner.switch.write());
+  t.equal(box.switches.length, 1);
+  pretend(b.room.authors, 'isUnconfirmed', () => true);
+  t.notOk(ofMember.switch.isOn, '[REC-15] while the setting is unconfirmed');
+  await stopAll(a, b);
+});
+
+t.test('[BOX-5] [BOX-7] a device uploads only with the switch and the chains', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  await b.stop();
+  await offer(a, FILE);
+  await world.time.pass(60_000);
+  const kindsUploaded = async (isOn: boolean, hasReadChains: boolean) => {
+    const box = new LocalBox();
+    const parts = box.partsOf(a);
+    pretend(parts.switch, 'isOn', isOn);
+    parts.service.hasReadChains = hasReadChains;
+    const writer = new Writer(parts, { isUsable: true, stage: 'fetched' } as Reader);
+    for (const task of Object.values(writer.tasks)) await parts.done(task.run());
+    for (const task of Object.values(writer.tasks)) task.stop();
+    return [...new Set(box.items.map(({ kind }) => kind))].sort();
+  };
+  t.same(await kindsUploaded(true, true), ['file', 'key', 'records', 'status']);
+  t.same([await kindsUploaded(false, true), await kindsUploaded(true, false)], [[], []]);
+  await stopAll(a);
+});
+
+t.test('[BOX-1] a borrowed computer is offered no mailbox', async (t) => {
+  const world = new TestWorld();
+  world.cluster.mailbox.state = 'up';
+  const { a, b, placeB } = await twoInAPool(world);
+  const cafe = await borrowedComputer(placeB);
+  t.same([b.view.me?.mailbox !== undefined, cafe.view.me?.mailbox], [true, undefined]);
+  await stopAll(a, b, cafe);
+});
+
+t.test("[BOX-13] only the owner who has deleted drops another's items", async (t) => {
+  const { world, a, b, c } = await threeInAPool();
+  await c.stop();
+  const ofMember = [await say(b, 'one'), await say(b, 'two')] as const;
+  const box = new LocalBox();
+  await upload(box.partsOf(b));
+  // The same items once more, as if the owner had uploaded them too.
+  const account = a.room.self.user[1];
+  box.items.push(...box.ofKind('records').map((it) => ({ ...it, account })));
+  const all = [a, b].map((client) => box.partsOf(client));
+  /** For each of the two, the accounts whose items it drops after this deletion. */
+  const dropsAfter = async ({ room }: TestClient, entryId: string) => {
+    const message = await world.time.settled(room.record(entryId));
+    const written = message ? await world.time.settled(room.logs.retract(message)) : [];
+    room.peers.sync.onWritten(written.map(({ logKey }) => logKey));
+    await world.time.pass(1_000);
+    const accounts = [];
+    for (const { read, drops, done } of all) {
+      await read();
+      for (const record of written) drops.onRecord(record);
+      await done(drops.carryOut());
+      accounts.push([...new Set(box.dropped.splice(0).map((it) => toHex(it.account)))]);
+    }
+    return accounts;
+  };
+  t.same(await dropsAfter(b, ofMember[0]), [[userOf(a)], [userOf(b)]]);
+  t.same(await dropsAfter(a, ofMember[1]), [[userOf(b), userOf(a)], [userOf(b)]]);
+  await stopAll(a, b);
+});
+
+t.test('[BOX-9] a late member opens no earlier text, edit or file', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  await act(a, (it, pool) => it.setRules(pool, { history: 'sinceJoining' }));
+  await b.stop();
+  const id = await say(a, 'hidden text');
+  await offer(a, FILE);
+  await world.time.pass(1_000);
+  const c = await join(a, world.device());
+  await world.time.pass(60_000);
+  await act(a, (it, pool) => it.editText(pool, id, 'hidden edit'));
+  await say(a, 'for all');
+  const box = new LocalBox();
+  await upload(box.partsOf(a));
+  const found = async (client: TestClient) => {
+    const parts = box.partsOf(client);
+    const texts = (await opened(box, parts, 'records')).join().match(/hidden \w{4}|for all/g);
+    return [texts?.sort(), (await opened(box, parts, 'file')).length];
+  };
+  t.same(await found(a), [['for all', 'hidden edit', 'hidden text'], 1]);
+  t.same(await found(c), [['for all'], 0]);
+  await stopAll(a, c);
+});
+
+t.test('[BOX-9] somebody who has joined again seals nothing of their first time', async (t) => {
+  const { world, a, b, c } = await threeInAPool();
+  await act(a, (it, pool) => it.setRules(pool, { history: 'sinceJoining' }));
+  await a.stop();
+  await say(b, 'of the first time');
+  await offer(b, FILE);
+  await world.time.pass(60_000);
+  const box = new LocalBox();
+  const parts = box.partsOf(b);
+  const { rules } = parts.keys;
+  pretend(rules, 'hasLateMembers', true);
+  pretend(rules, 'beforeFor', () => 1);
+  pretend(rules, 'admits', (user: string, before: number) => user !== userOf(b) || before > 1);
+  const chosen = t.capture(parts.keys, 'forSealing', parts.keys.forSealing);
+  await upload(parts);
+  t.same(new Set(chosen().map(({ args }) => args[0])), new Set([FOR_ALL]));
+  t.same(box.ofKind('file'), []);
+  t.notMatch((await opened(box, parts, 'records')).join(), 'of the first time');
+  await stopAll(b, c);
+});
+
+t.test("[BOX-12] an author does not rely on another account's copies", async (t) => {
+  const { world, a, b, c } = await threeInAPool();
+  await c.stop();
+  await untilComplete(b, await offer(a, FILE));
+  await world.time.pass(60_000);
+  const box = new LocalBox();
+  await upload(box.partsOf(a));
+  const [own, other] = [a, b].map(({ room }) => room.self.user[1]);
+  const kinds = ['records', 'file'];
+  for (const item of box.items.filter(({ kind }) => kinds.includes(kind)))
+    Object.assign(item, { account: other });
+  const before = box.items.length;
+  await upload(box.partsOf(a));
+  const again = box.items.slice(before).filter(({ account }) => account === own);
+  t.same([...new Set(again.map(({ kind }) => kind))], kinds);
+  await stopAll(a, b);
+});
+
+t.test("[BOX-16] the pool's key alone tells nothing of a whispered file", async (t) => {
+  const { world, a, b, c } = await threeInAPool();
+  const whisperTo = userOf(b);
+  await b.stop();
+  const sent = await a.succeeds(a.rockpool.offerFile(a.pool.id, FILE, { whisperTo }));
+  await world.time.pass(60_000);
+  const box = new LocalBox();
+  const parts = box.partsOf(a);
+  await upload(parts);
+  t.same(
+    box.ofKind('file').map(({ reader }) => reader && toHex(reader)),
+    [whisperTo],
+  );
+  t.same(await opened(box, box.partsOf(c), 'file'), []);
+  const [{ tag } = {}] = parts.offers.all();
+  t.ok(tag);
+  t.notSame(tag, tagOf(sent.entryId));
+  await stopAll(a, c);
+});
+
+t.test('[BOX-20] a listing proves only the streams that have not changed since', async (t) => {
+  const { a, b, c } = await threeInAPool();
+  await c.stop();
+  const [box, [logKey]] = [new LocalBox(), b.room.logs.ownKeys];
+  const [parts, ofAuthor] = [box.partsOf(a), box.partsOf(b)];
+  const leave = async (text: string) => {
+    await say(b, text);
+    await upload(ofAuthor);
+    await parts.read();
+  };
+  pretend(a.room.review, 'openEndOf', (key: string) => (key === logKey ? { count: 0 } : undefined));
+  pretend(a.room.review, 'readFrom', async () => {});
+  const proven = t.capture(a.room.review, 'keepProven');
+  const provenLength = async () => {
+    await parts.done(parts.removals.review());
+    return proven().at(-1)?.args[1][0][1];
+  };
+  await leave('listed');
+  parts.removals.saveListing(userOf(b));
+  await a.world.time.pass(1_000);
+  t.equal(await provenLength(), b.room.logs.log(logKey ?? '')?.length);
+  await leave('afterwards');
+  t.equal(await provenLength(), 0);
+  await stopAll(a, b);
+});

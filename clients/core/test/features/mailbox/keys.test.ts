@@ -1,0 +1,269 @@
+// Which keys a device opens, chooses, makes and grants. tools/mutants/ checks that each condition is needed here.
+
+import {
+  type Bytes,
+  concatBytes,
+  encodeCbor,
+  refuse,
+  signInput,
+  taggedHash,
+  utf8,
+} from '@rockpool/protocol';
+import t from 'tap';
+import { Cipher } from '../../../src/features/mailbox/cipher.ts';
+import type { KeyStatement } from '../../../src/features/mailbox/forms.ts';
+import { FOR_ALL } from '../../../src/features/mailbox/key-rules.ts';
+import { KEYS_PER_ACCOUNT_MAX } from '../../../src/features/mailbox/limits.ts';
+import { DAY_MS } from '../../../testing/apart.ts';
+import { act, join, threeInAPool, userOf } from '../../../testing/conversation.ts';
+import { borrowedComputer, furtherDevice, reopen, stopAll } from '../../../testing/own-devices.ts';
+import { pretend } from '../../../testing/pretend.ts';
+import { type TestClient, TestWorld, twoInAPool } from '../../../testing/test-client.ts';
+import { randomBytes } from '../../../testing/test-seed.ts';
+import { LocalBox, statementOf } from './kit.ts';
+
+const LATER = { reason: 'later' };
+const bytes = (length: number) => new Uint8Array(randomBytes(length));
+
+interface Forgery extends Partial<KeyStatement> {
+  readonly signer?: TestClient;
+  readonly granted?: Bytes;
+  readonly listedAs?: Bytes;
+}
+
+/** Puts a key of `maker` with a grant for `reader` into the box, as the protocol says it, apart from `forgery`. */
+async function putKey(box: LocalBox, maker: TestClient, reader: TestClient, forgery: Forgery = {}) {
+  const secret = bytes(32);
+  const { signer = maker, granted = secret, listedAs, ...more } = forgery;
+  const hash = taggedHash('mailboxsecret', secret);
+  const statement = encodeCbor(statementOf(maker.room, { secret: hash, ...more }));
+  const id = taggedHash('mailboxkey', statement).slice(0, 16);
+  const { self, members, deviceId, host } = reader.room;
+  const info = concatBytes(utf8('rockpool/mailbox-grant/v1\0'), id, self.device);
+  const [sig, sealed] = await maker.world.time.settled(
+    Promise.all([
+      signer.engine.sign(signInput('mailboxkey', statement)),
+      host.platform.crypto.seal(members.device(deviceId)?.ecdh ?? id, granted, info),
+    ]),
+  );
+  const data = encodeCbor({ v: 1, statement, sig, grants: [[self.device.slice(0, 16), sealed]] });
+  const [name, account] = [concatBytes(listedAs ?? id, self.device), maker.room.self.user[1]];
+  box.items.push({ account, kind: 'key', name, from: 0, to: 1, lifeMs: 1, data });
+  return { id };
+}
+
+/** `b` is online, and hears nothing unless it asks a node. The others are closed. `lost` is a second device of `a`. */
+async function withDeafDevice() {
+  const { world, a, b, c, placeA } = await threeInAPool();
+  const { client: phone, place: placePhone } = await furtherDevice(placeA);
+  await world.time.pass(5_000);
+  const ids = { lost: phone.room.deviceId, userC: userOf(c), deviceC: c.room.deviceId };
+  await stopAll(a, c, phone);
+  const pushes = ['changed', 'signal', 'presence', 'online', 'onlineChanged'];
+  world.cluster.tamper = (frame) => (pushes.includes(frame.type) ? undefined : frame);
+  const owner = await reopen(placeA);
+  await world.time.pass(60_000);
+  const box = new LocalBox();
+  return { world, a: owner, b, box, parts: box.partsOf(b), placePhone, ...ids };
+}
+
+t.test('[BOX-6] a key counts only as a full device of this pool has signed it', async (t) => {
+  const { world, a, b, placeA } = await twoInAPool();
+  const cafe = await borrowedComputer(placeA);
+  const opens = async (forgery: Forgery, maker = a) => {
+    const box = new LocalBox();
+    const { id } = await putKey(box, maker, b, forgery);
+    const parts = box.partsOf(b);
+    await parts.read();
+    return parts.keys.of(id) !== undefined;
+  };
+  const nowMs = Math.floor(world.time.nowMs());
+  t.ok(await opens({}));
+  t.notOk(await opens({}, cafe), 'a borrowed computer');
+  const forgeries: Record<string, Forgery> = {
+    'another pool': { pool: bytes(32) },
+    'another account': { user: b.room.self.user },
+    'an unknown device': { device: bytes(32) },
+    'another signer': { signer: b },
+    'another secret': { granted: bytes(32) },
+    'from the future': { ms: nowMs + DAY_MS },
+    'too old': { ms: nowMs - 62 * DAY_MS },
+  };
+  for (const [what, forgery] of Object.entries(forgeries)) t.notOk(await opens(forgery), what);
+  await stopAll(a, b, cafe);
+});
+
+t.test("[BOX-8] the grants of one key do not count as another's", async (t) => {
+  const { a, b } = await twoInAPool();
+  const box = new LocalBox();
+  const key = await putKey(box, a, a);
+  await putKey(box, b, b, { listedAs: key.id });
+  const parts = box.partsOf(a);
+  await parts.read();
+  t.same((await parts.done(parts.keys.forSealing(FOR_ALL))).id, key.id);
+  const other = box.partsOf(b);
+  await other.read();
+  t.ok(other.keys.of(key.id));
+  await stopAll(a, b);
+});
+
+t.test('[BOX-6] only the newest keys of an account count', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  const [box, keys] = [new LocalBox(), [] as { id: Bytes }[]];
+  for (let age = 0; age <= KEYS_PER_ACCOUNT_MAX; age++)
+    keys.push(await putKey(box, a, b, { ms: Math.floor(world.time.nowMs()) - age }));
+  const parts = box.partsOf(b);
+  await parts.read();
+  t.same(
+    keys.filter(({ id }) => !parts.keys.of(id)),
+    keys.slice(-1),
+  );
+  await stopAll(a, b);
+});
+
+t.test('[BOX-7] a device seals nothing while it may lack a removal', async (t) => {
+  const { world, a, b, c } = await threeInAPool();
+  const { keys, state, done } = new LocalBox().partsOf(b);
+  const key = await done(keys.forSealing(FOR_ALL));
+  const refuses = async (why: string) => {
+    await t.rejects(done(keys.forSealing(FOR_ALL)), LATER, why);
+    t.throws(() => keys.checkSealing([key]), LATER, why);
+  };
+  state.maySeal = false;
+  await refuses('it has not read the chains');
+  state.maySeal = true;
+  const undo = pretend(b.room, 'isSendingPaused', true);
+  await refuses('a chain has forked');
+  undo();
+  keys.checkSealing([key]);
+  world.cluster.keepOut(b.tab);
+  await act(a, (it, pool) => it.endMembership(pool, userOf(c)));
+  await refuses('only a device has shown the removal');
+  await stopAll(a, b, c);
+});
+
+t.test('[BOX-7] a key is replaced after 30 days, and after an ending', async (t) => {
+  const { world, a, b, c } = await threeInAPool();
+  const box = new LocalBox();
+  const old = await putKey(box, a, b, { ms: Math.floor(world.time.nowMs()) - 31 * DAY_MS });
+  const { keys, done, read } = box.partsOf(b);
+  await read();
+  const key = await done(keys.forSealing(FOR_ALL));
+  t.notSame(key.id, old.id);
+  t.equal(await done(keys.forSealing(FOR_ALL)), key);
+  await act(a, (it, pool) => it.endMembership(pool, userOf(c)));
+  t.throws(() => keys.checkSealing([key]), LATER);
+  t.not(await done(keys.forSealing(FOR_ALL)), key);
+  await stopAll(a, b, c);
+});
+
+t.test('[BOX-9] a key reaches no late member who must not read what it seals', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  await act(a, (it, pool) => it.setRules(pool, { history: 'sinceJoining' }));
+  const box = new LocalBox();
+  const { keys, done } = box.partsOf(a);
+  const earlier = await done(keys.forSealing(FOR_ALL));
+  const c = await join(a, world.device());
+  await world.time.pass(5_000);
+  const wide = await done(keys.forSealing(FOR_ALL));
+  const anew = box.partsOf(b);
+  const narrow = await anew.done(anew.keys.forSealing(a.room.head[0]));
+  t.same(
+    [earlier, narrow, wide].map((key) => box.hasGrant(key, c.room.deviceId)),
+    [false, false, true],
+  );
+  await stopAll(a, b, c);
+});
+
+t.test('[BOX-6] a device reads all chains anew before it makes a key', async (t) => {
+  const { a, b, box, parts, lost, userC, deviceC } = await withDeafDevice();
+  await act(a, (it) => it.shutOutDevice(lost));
+  await act(a, (it, pool) => it.endMembership(pool, userC));
+  t.ok(b.room.device(lost) && b.room.device(deviceC), 'it has not heard');
+  const key = await parts.done(parts.keys.forSealing(FOR_ALL));
+  t.same([box.hasGrant(key, lost), box.hasGrant(key, deviceC)], [false, false]);
+  t.same([key.statement.head, key.statement.endings], [a.room.head, statementOf(a.room).endings]);
+  await stopAll(a, b);
+});
+
+t.test("[BOX-6] also for an ending that the pool's chain does not mention", async (t) => {
+  const { world, a, b, parts, placePhone, lost } = await withDeafDevice();
+  const phone = await reopen(placePhone);
+  await world.time.pass(5_000);
+  await phone.succeeds(phone.rockpool.signOut());
+  t.ok(b.room.device(lost), 'it has not heard');
+  const { statement } = await parts.done(parts.keys.forSealing(FOR_ALL));
+  t.equal(statement.endings.length, 1);
+  await stopAll(a, b, phone);
+});
+
+t.test('[BOX-6] it makes none while it cannot read them', async (t) => {
+  const { a, b } = await twoInAPool();
+  for (const result of ['offline', refuse('CLUSTER_UNAVAILABLE', 'no leader')]) {
+    const { keys, done } = new LocalBox().partsOf(b);
+    const undo = pretend(b.engine.chains, 'refreshUser', async () => result);
+    await t.rejects(done(keys.forSealing(FOR_ALL)), LATER);
+    undo();
+  }
+  await stopAll(a, b);
+});
+
+t.test('[BOX-7] a device that is not online in the pool reads its chain each time', async (t) => {
+  const { world, a, b, parts, userC } = await withDeafDevice();
+  const key = await parts.done(parts.keys.forSealing(FOR_ALL));
+  await act(a, (it, pool) => it.endMembership(pool, userC));
+  await world.time.pass(11_000);
+  pretend(b.engine, 'connectedRoom', () => undefined);
+  t.not(await parts.done(parts.keys.forSealing(FOR_ALL)), key);
+  await stopAll(a, b);
+});
+
+t.test("[BOX-7] another's key makes a device read the chain whose ending it names", async (t) => {
+  const { world, a, b, box, parts, lost } = await withDeafDevice();
+  await parts.done(parts.keys.forSealing(FOR_ALL));
+  await act(a, (it) => it.shutOutDevice(lost));
+  await world.time.pass(11_000);
+  const newer = await putKey(box, a, b);
+  await parts.read();
+  t.ok(b.room.device(lost), 'it has not heard');
+  t.same((await parts.done(parts.keys.forSealing(FOR_ALL))).id, newer.id);
+  await stopAll(a, b);
+});
+
+t.test("[BOX-8] a device reads the recipients' chains before it grants", async (t) => {
+  const { a, b, box, parts, lost, deviceC } = await withDeafDevice();
+  const key = await putKey(box, b, b);
+  await act(a, (it) => it.shutOutDevice(lost));
+  await parts.read();
+  await parts.done(parts.keys.forSealing(FOR_ALL));
+  t.same([box.hasGrant(key, lost), box.hasGrant(key, deviceC)], [false, true]);
+  await stopAll(a, b);
+});
+
+t.test('[BOX-8] a grant is not sent if something has changed while it was sealed', async (t) => {
+  const { a, b } = await twoInAPool();
+  const { crypto } = b.engine.platform;
+  const { seal } = crypto;
+  for (const change of ['a pause', 'an ending']) {
+    const box = new LocalBox();
+    const { keys, state, done } = box.partsOf(b);
+    t.capture(crypto, 'seal', (...args: Parameters<typeof seal>) => {
+      if (change === 'a pause') state.maySeal = false;
+      else pretend(b.room, 'device', () => undefined);
+      return seal(...args);
+    });
+    await t.rejects(done(keys.forSealing(FOR_ALL)), LATER, change);
+    t.same(box.items, []);
+  }
+  await stopAll(a, b);
+});
+
+t.test('[BOX-10] an item opens only in its stream and its range', async (t) => {
+  const world = new TestWorld();
+  const cipher = new Cipher(world.device().platform(), bytes(16), bytes(32));
+  const place = { kind: 'records', name: bytes(20), from: 1, to: 2 } as const;
+  const sealed = await world.time.settled(cipher.seal(place, [utf8('text')]));
+  const places = [place, { ...place, name: bytes(20) }, { ...place, from: 0 }];
+  const opened = await world.time.settled(Promise.all(places.map((it) => cipher.open(it, sealed))));
+  t.same(opened, [utf8('text'), undefined, undefined]);
+});

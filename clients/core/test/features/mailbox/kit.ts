@@ -1,0 +1,86 @@
+// The parts of the mailbox beside a real room, over a box of their own. So a test decides what is in the box, and when each step runs.
+
+import { type Bytes, encodeCbor, toHex } from '@rockpool/protocol';
+import type { MailboxItem, MailboxPart, MailboxRequest } from '@rockpool/protocol/mailbox';
+import { decoded, grantsShape, type KeyStatement } from '../../../src/features/mailbox/forms.ts';
+import { KeyRules } from '../../../src/features/mailbox/key-rules.ts';
+import { createParts } from '../../../src/features/mailbox/parts.ts';
+import type { MailboxService } from '../../../src/features/mailbox/service.ts';
+import type { PoolRoom } from '../../../src/pool/pool-room.ts';
+import type { TestClient } from '../../../testing/test-client.ts';
+
+export type Stored = MailboxItem & { readonly account: Bytes };
+
+const streamOf = ({ account, kind, name }: Stored | MailboxPart) =>
+  toHex(encodeCbor([account, kind, name]));
+
+/** It refuses nothing, and never drops. */
+export class LocalBox {
+  readonly items: Stored[] = [];
+  readonly dropped: MailboxPart[] = [];
+  readonly switches: unknown[] = [];
+
+  /** The parts of a device. They learn of new links as those of the engine do. */
+  partsOf({ engine, room, world }: TestClient) {
+    const account = room.self.user[1];
+    const ask = async (_pool: unknown, name: string, request: object) =>
+      this.#answer(name, request, account);
+    const service = { ask, offer: { fileBytesMax: 1e9 }, isUsable: true, hasReadChains: true };
+    const state = { maySeal: true };
+    const events = { maySeal: () => state.maySeal, onLooked() {}, onSwitched() {} };
+    const parts = createParts(engine, service as unknown as MailboxService, room, events);
+    room.parts.set(`beside ${room.parts.size}`, { onMembersChanged: () => parts.keys.outdate() });
+    const done = <T>(work: Promise<T>) => world.time.settled(work);
+    const read = async () => {
+      await parts.box.look();
+      await parts.keys.read();
+      await parts.index.update();
+    };
+    return { ...parts, state, done, read: () => done(read()) };
+  }
+
+  ofKind(kind: Stored['kind']): readonly Stored[] {
+    return this.items.filter((it) => it.kind === kind);
+  }
+
+  /** Whether the device has a grant of the key. */
+  hasGrant({ id }: { readonly id: Bytes }, device: string): boolean {
+    return this.ofKind('key')
+      .filter(({ name }) => toHex(name).startsWith(toHex(id)))
+      .flatMap(({ data }) => decoded(data, grantsShape)?.grants ?? [])
+      .some(([short]) => device.startsWith(toHex(short)));
+  }
+
+  #answer(name: string, request: object, account: Bytes): object {
+    const { items = [], parts = [] } = request as Partial<
+      MailboxRequest<'put'> & MailboxRequest<'read'>
+    >;
+    this.items.push(...items.map((item) => ({ ...item, account })));
+    if (name === 'drop') this.dropped.push(...parts);
+    if (name === 'switch') this.switches.push(request);
+    const byStream = Map.groupBy(this.items, streamOf);
+    const streams = [...byStream.values()].map((all) => ({
+      ...all[0],
+      version: all.length,
+      ranges: all.map(({ from, to }) => [from, to]),
+    }));
+    // The newest item of a range replaces the earlier ones.
+    const found = parts.flatMap((part, place) => {
+      const all = byStream.get(streamOf(part)) ?? [];
+      const newest = new Map(all.map((it) => [it.from, [place, it.from, it.to, it.data]]));
+      return [...newest.values()];
+    });
+    return { whole: 1, cursor: Uint8Array.of(1), streams, items: found };
+  }
+}
+
+/** The statement of a key that this device would make now. */
+export function statementOf(room: PoolRoom, more: Partial<KeyStatement> = {}): KeyStatement {
+  const { ref, self, head, host } = room;
+  return {
+    ...{ v: 1, pool: ref[1], secret: new Uint8Array(32), user: self.user, device: self.device },
+    ...{ head, ms: Math.floor(host.session.nowMs()), before: head[0] + 1 },
+    endings: new KeyRules(room).endings,
+    ...more,
+  };
+}

@@ -1,0 +1,207 @@
+// Who rules on the records beyond the end of a log, and which of them count. tools/mutants/ checks each condition.
+
+import { type ChannelFrame, LOG_ENDS_MAX, NO_RECORD, type WireRecord } from '@rockpool/protocol';
+import t from 'tap';
+import type { Peer } from '../../src/net/mesh/peer.ts';
+import type { PoolRoom } from '../../src/pool/pool-room.ts';
+import { readTail, type TailHost } from '../../src/pool/removal/read-tail.ts';
+import { mayRule } from '../../src/pool/removal/rulers.ts';
+import { type HeldRecord, logIdOf } from '../../src/records/logs/device-log.ts';
+import { act, say, threeInAPool, userOf } from '../../testing/conversation.ts';
+import { borrowedComputer, furtherDevice, reopen, stopAll } from '../../testing/own-devices.ts';
+import { pretend } from '../../testing/pretend.ts';
+import { type TestClient, twoInAPool } from '../../testing/test-client.ts';
+
+const logsOf = ({ room }: TestClient) => room.logs.ownKeys as [first: string, second: string];
+
+const wiresOf = async (client: TestClient, logKey: string) =>
+  (await client.world.time.settled(client.room.logs.reader.read(logKey, 0, Infinity))).map(
+    ({ wire }) => wire,
+  );
+
+/** The owner `a` has removed `c`, and `b` has shut out the phone `lost`. `a` has a borrowed computer too. */
+async function afterTwoRemovals() {
+  const { world, a, b, c, placeA, placeB } = await threeInAPool();
+  const { client: lost } = await furtherDevice(placeB);
+  const cafe = await borrowedComputer(placeA);
+  for (const client of [c, lost]) await say(client, 'in time');
+  const [[ofMember], [ofLost]] = [logsOf(c), logsOf(lost)];
+  await lost.stop();
+  await act(a, (it, pool) => it.endMembership(pool, userOf(c)));
+  await act(b, (it) => it.shutOutDevice(lost.room.deviceId));
+  await world.time.pass(60_000);
+  return { a, b, c, lost, cafe, ofMember, ofLost };
+}
+
+t.test('[REC-16] owners rule on a former member, and a person on their lost device', async (t) => {
+  const { a, b, c, lost, cafe, ofMember, ofLost } = await afterTwoRemovals();
+  const { room } = a;
+  const rules = (by: TestClient, logKey: string, more: Partial<HeldRecord['header']> = {}) => {
+    const header = { device: by.room.self.device, seq: 0, poolSeq: room.head[0], ...more };
+    return mayRule(room, { header, logKey: logsOf(by)[0] } as HeldRecord, logKey);
+  };
+  const devices = [a, b, lost, cafe];
+  const all = (may: (by: TestClient, logKey: string) => boolean, among = devices) =>
+    [ofMember, ofLost].map((logKey) =>
+      among.filter((by) => may(by, logKey)).map((it) => devices.indexOf(it)),
+    );
+  t.same(all(rules), [[0], [1]]);
+  const isAsked = ({ room }: TestClient, logKey: string) => !!room.review.openEndOf(logKey);
+  t.same(all(isAsked, [a, b, cafe]), [[0], [1]]);
+  t.notOk(rules(a, ofMember, { poolSeq: 1 }), 'it cites a link before the removal');
+  const undoEnd = pretend(room.chainEnds, 'endOf', () => ({ count: 1, id: NO_RECORD }));
+  t.same([rules(a, ofMember), rules(a, ofMember, { seq: 1 })], [true, false], 'its own log ends');
+  undoEnd();
+  pretend(room.members, 'mayWrite', () => false);
+  t.same([rules(a, ofMember), isAsked(a, ofMember)], [false, false], 'it is shut out');
+  await stopAll(a, b, c, cafe);
+});
+
+t.test('[REC-16] only the signed continuation of a log is shown to who rules', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  for (const client of [a, a, b, b]) await say(client, 'text');
+  await world.time.settled(b.room.writeSecond('setting', { v: 1, key: 'keptDays', value: '1' }));
+  const [[first, second], { members, host }] = [logsOf(b), a.room];
+  const wires = await wiresOf(b, first);
+  const tailOf = (
+    given: readonly WireRecord[],
+    more = {},
+    key = first,
+    also: Partial<TailHost> = {},
+  ) => {
+    const signingPoint = () => members.device(b.room.deviceId)?.sign;
+    const rest = { citesOwnership: () => false, messageWithId: async () => undefined };
+    const read = async (_: string, from: number) => (from === end.count ? given : []);
+    const end = { count: 0, id: NO_RECORD, ...more };
+    const tailHost = { platform: host.platform, signingPoint, ...rest, ...also };
+    return world.time.settled(
+      readTail(tailHost, { user: undefined, read }, { logKey: key, end, length: 99 }),
+    );
+  };
+  const isRefused = async (...args: Parameters<typeof tailOf>) => {
+    const { from, count } = await tailOf(...args);
+    return count === from;
+  };
+  t.equal((await tailOf(wires)).count, wires.length);
+  const otherBody = wires.map(({ record }) => ({ record, body: Uint8Array.of(1) }));
+  t.ok(await isRefused(otherBody), 'another body');
+  t.ok(await isRefused(wires, { count: 1 }), 'another seq');
+  t.ok(await isRefused(wires, { id: new Uint8Array(32).fill(1) }), 'after another record');
+  t.ok(await isRefused(wires, {}, second), 'another log');
+  const signingPoint = () => members.device(a.room.deviceId)?.sign;
+  t.ok(await isRefused(wires, {}, first, { signingPoint }), 'another key');
+  const settings = await wiresOf(b, second);
+  const rulesIf = async (isOwner: boolean) =>
+    (await tailOf(settings, {}, second, { citesOwnership: () => isOwner })).rules;
+  t.same([await rulesIf(true), await rulesIf(false)], [{ keptDays: 1 }, {}]);
+  await stopAll(a, b);
+});
+
+/** `c` is an owner, and does `act` while `a` is away. `b` gets it. Then `a`, alone, removes `c`. */
+async function withWitness(step: (c: TestClient, entryId: string) => Promise<unknown>) {
+  const { world, a, b, c, placeA, placeB } = await threeInAPool();
+  await act(a, (it, pool) => it.setRole(pool, userOf(c), 'owner'));
+  const entryId = await say(c, 'in time');
+  await a.stop();
+  await step(c, entryId);
+  const logKeys = logsOf(c);
+  const wires = new Map<string, readonly WireRecord[]>();
+  for (const key of logKeys) wires.set(key, await wiresOf(c, key));
+  await stopAll(b, c);
+  const owner = await reopen(placeA);
+  await act(owner, (it, pool) => it.endMembership(pool, userOf(c)));
+  const read = async (key: string, from: number) => wires.get(key)?.slice(from) ?? [];
+  const claims = [...wires].map(([key, { length }]) => [key, length] as const);
+  const witness = [{ user: undefined, read }, claims] as const;
+  const keepsUnasked = async () => {
+    await world.time.settled(owner.room.review.keepProven(...witness));
+    return [...owner.room.logs.ends.ruledLogs()].length > 0;
+  };
+  return { world, owner, placeA, placeB, logKeys, witness, keepsUnasked };
+}
+const writeLate = (c: TestClient) => say(c, 'late');
+
+t.test("[BOX-20] no deletion, edit, rule or lost device's record is kept unasked", async (t) => {
+  const steps: Record<string, Parameters<typeof withWitness>[0]> = {
+    deletion: (c, id) => act(c, (it, pool) => it.retract(pool, id)),
+    edit: (c, id) => act(c, (it, pool) => it.editText(pool, id, 'edited')),
+    rule: (c) => act(c, (it, pool) => it.setRules(pool, { keptDays: 1 })),
+  };
+  for (const [name, step] of Object.entries(steps)) {
+    const { owner, keepsUnasked } = await withWitness(step);
+    t.notOk(await keepsUnasked(), name);
+    await owner.stop();
+  }
+  const { owner, logKeys, keepsUnasked } = await withWitness(writeLate);
+  const device = owner.room.members.device(logKeys[0].split('/')[0] ?? '') ?? { ending: undefined };
+  pretend(device, 'ending', { isShutOut: true });
+  t.notOk(await keepsUnasked(), 'a lost device');
+  pretend(device, 'ending', undefined);
+  t.ok(await keepsUnasked(), 'a text');
+  t.equal(owner.room.review.keptEnds().size, 1);
+  pretend(owner.room.members, 'mayWrite', () => false);
+  t.equal(owner.room.review.keptEnds().size, 0, '[POOL-9] only who has the say corrects the chain');
+  await owner.stop();
+});
+
+t.test('[REC-16] what was disowned is not asked about again', async (t) => {
+  const { world, owner, witness } = await withWitness(writeLate);
+  const { review } = owner.room;
+  await world.time.settled(review.readFrom(...witness));
+  t.ok(await world.time.settled(review.decide(review.questions()[0]?.id ?? '', false)));
+  await world.time.pass(5_000);
+  await world.time.settled(review.readFrom(...witness));
+  t.same(review.questions(), []);
+  await owner.stop();
+});
+
+t.test('[REC-16] a witness shows its records only to a device that may rule', async (t) => {
+  const { world, owner, placeB, logKeys } = await withWitness(writeLate);
+  await owner.stop();
+  const witness = await reopen(placeB);
+  await world.time.pass(10_000);
+  const { review, keeping, logs } = witness.room;
+  const shownTo = async ({ deviceId: device, userId: user }: PoolRoom) => {
+    const frames: ChannelFrame[] = [];
+    const peer = {
+      level: 2,
+      device,
+      user,
+      send: (it: ChannelFrame) => frames.push(it) > 0,
+    } as Peer;
+    review.addPeer(peer);
+    const from = (logs.log(logKeys[0])?.length ?? 0) - 1;
+    review.onFrame(peer, { type: 'askUnconfirmed', log: [...logIdOf(logKeys[0]), from] });
+    await world.time.pass(1_000);
+    review.removePeer(peer);
+    return frames.map((it) => (it.type === 'unconfirmedRecords' ? it.records.length : it.type));
+  };
+  t.same([await shownTo(owner.room), await shownTo(witness.room)], [['unconfirmed', 1], [0]]);
+  pretend(keeping, 'sentTo', async () => []);
+  t.same(await shownTo(owner.room), ['unconfirmed', 0], 'and only as that device gets records');
+  await witness.stop();
+});
+
+t.test("[POOL-15] only a member's log for which a statement had no room is kept", async (t) => {
+  const { world, a, b, c } = await threeInAPool();
+  await say(c, 'in time');
+  const [logKey] = logsOf(c);
+  const { logs, chainEnds, review } = a.room;
+  pretend(logs, 'endsOf', () => []);
+  await stopAll(b, c);
+  await act(a, (it, pool) => it.endMembership(pool, userOf(c)));
+  const isKept = async () => {
+    review.update();
+    await world.time.pass(500);
+    return [...logs.ends.ruledLogs()].includes(logKey);
+  };
+  t.notOk(await isKept(), 'it had room');
+  const [statement, subject] = [chainEnds.newest(userOf(c)), chainEnds.subjectOf(logKey)];
+  pretend(chainEnds, 'newest', () => ({ ...statement, logs: { length: LOG_ENDS_MAX } }));
+  const ofDevice = { ...subject, user: userOf(a), isDevice: true };
+  const undo = pretend(chainEnds, 'subjectOf', () => ofDevice);
+  t.notOk(await isKept(), 'a lost device');
+  undo();
+  t.ok(await isKept());
+  await a.stop();
+});

@@ -1,0 +1,302 @@
+// [BOX-5] to [BOX-20] What a device checks before it trusts a key, seals with it, or gives it to somebody.
+
+import { mutantsOf } from './mutant.ts';
+
+const source = (name: string) => `clients/core/src/features/mailbox/${name}.ts`;
+const test = (name: string) => `clients/core/test/features/mailbox/${name}.test.ts`;
+
+export const MAILBOX_MUTANTS = [
+  ...mutantsOf(source('key-rules'), test('key-rules'), [
+    ["a member's chain that is too new is ignored", 'members.isNewer ||', ''],
+    ["a pool's chain that is too new is ignored", "host.chains.isNewer('pool', room.ref) ||", ''],
+    [
+      'a removal that only devices have shown is ignored',
+      '!ending && members.isRemoved(id)',
+      'false',
+    ],
+    ['a removal in the chain stops all sealing', '!ending && members', 'members'],
+    ['an invite without history is ignored', 'wasTold || rules', 'rules'],
+    ['a history that was opened stays hidden', ' && !rules.wasOpenedSince(seq)', ''],
+    ['the rule that hides the history is ignored', ' || rules.hidesHistoryFrom(seq) === true', ''],
+    ['a third person in a chat is not late', 'opened && !opened.people.includes(user)', 'false'],
+    ['the two people of a chat are late', ' && !opened.people.includes(user)', ''],
+    [
+      "a chat's private record is sealed for all",
+      'authors.openedChat && keeping.isPrivate(written)',
+      'false',
+    ],
+    [
+      "a borrowed computer's end counts",
+      "filter(({ entry }) => entry.capability === 'full')",
+      'filter(() => true)',
+    ],
+    [
+      'only the first ending counts',
+      'Math.max(...full.map(({ ending }) => ending?.seq ?? -1))',
+      'Math.min(...full.map(({ ending }) => ending?.seq ?? Infinity))',
+    ],
+    ['what cites a join is hidden from the joiner', 'poolSeq < join.seq && ', ''],
+    ['what is later than a join is hidden from the joiner', ' && ms < join.ms', ''],
+    [
+      'only the last late member counts',
+      'Math.min(FOR_ALL, ...later.map(({ seq }) => seq))',
+      'later.at(-1)?.seq ?? FOR_ALL',
+    ],
+    ['a late member gets the key of their own join', '?? -1) < before', '?? -1) <= before'],
+    [
+      'a key for more members seals',
+      'seq < key.before === seq < before',
+      'seq < key.before || seq >= before',
+    ],
+    [
+      'a key for fewer members seals',
+      'seq < key.before === seq < before',
+      'seq >= key.before || seq < before',
+    ],
+    ['the key of an unknown device seals', 'maker !== undefined &&', 'maker === undefined ||'],
+    ['the key of an ended device seals', 'maker.ending === undefined &&', ''],
+    ['the key of a former member seals', 'members.has(maker.user) &&', ''],
+    [
+      "a late member's key seals earlier messages",
+      'this.admits(toHex(maker.user[1]), key.before) &&',
+      '',
+    ],
+    ['a key with an unknown head seals', 'this.hasHead(key) &&', ''],
+    [
+      'a key from before the end of a membership seals',
+      'endedThen === (members.state.former?.length ?? 0) &&',
+      '',
+    ],
+    [
+      'a key from before the end of a device seals',
+      'equalBytes(encodeCbor(key.endings), this.#encodedEndings)',
+      'true',
+    ],
+    ['the hash of a head is not compared', ' && equalBytes(state.head, hash)', ''],
+    [
+      'the hash of an ending is not compared',
+      ' && equalBytes(head.subarray(0, SHORT_ID_BYTES), hash)',
+      '',
+    ],
+    ['a key with an unknown head is granted', 'if (!this.hasHead(key)) return [];', ''],
+    ['a member with an unknown ending gets a grant', '!unknown.has(member) && ', ''],
+    ['a late member gets a grant', ' && this.admits(user, key.before)', ''],
+    ['a borrowed computer gets a grant', "entry.capability === 'full' && this.#room", 'this.#room'],
+    ['an ended device gets a grant', ' && this.#room.device(id)', ''],
+  ]),
+  ...mutantsOf(source('keys'), test('keys'), [
+    [
+      'a key counts under the name of another',
+      'if (toHex(id) !== shortHex(stream.name)) return [];',
+      '',
+    ],
+    ["another pool's key counts", 'equalBytes(pool, ref[1]) &&', ''],
+    ['a key counts for another account', 'equalBytes(maker.user[1], user[1]) &&', ''],
+    ["a borrowed computer's key counts", "maker.entry.capability === 'full'", 'true'],
+    [
+      'the signature is not verified',
+      'await host.platform.crypto.verifyP256(maker.sign, message, sig)',
+      'true',
+    ],
+    ['a key of an unknown device counts', 'it.sig && isAlive', 'isAlive'],
+    [
+      'a grant may have another secret',
+      ' || !equalBytes(hashOf(secret), key.statement.secret)',
+      '',
+    ],
+    ['a key from the future counts', 'ms < nowMs + CLOCK_SKEW_MAX_MS && ', ''],
+    ['a key counts for ever', ' && nowMs < ms + MAILBOX_KEY_LIFE_MAX_MS', ''],
+    ['an account has any number of keys', 'it.slice(0, KEYS_PER_ACCOUNT_MAX)', 'it'],
+    ['a grant is not bound to its device', ', keyId, device);', ', keyId);'],
+    [
+      'a key is chosen before the device may seal',
+      '      this.#checkAllowed();\n      if (!this.#host.isF',
+      '      if (!this.#host.isF',
+    ],
+    ['a device seals before it has read the chains', '!maySeal() || ', ''],
+    ['a device seals in a forked pool', 'room.isSendingPaused || ', ''],
+    ['a device seals while it may miss a removal', ' || this.rules.mayMissRemoval', ''],
+    ['the chain of a resting pool is not read', '!this.#host.isFollowed()', 'false'],
+    ["an ending in another's key is not looked up", '!this.#hasReadEndings)', 'false)'],
+    [
+      'a new key does not make its endings looked up',
+      'if (changed.length > 0) this.#hasReadEndings = false;',
+      '',
+    ],
+    ['the last check ignores a pause', 'void {\n    this.#checkAllowed();', 'void {'],
+    ['the last check ignores a new ending', '!this.rules.excludesAllEnded(statement))', 'false)'],
+    ['an old key seals', 'nowMs < statement.ms + KEY_SEALS_MS &&', ''],
+    ['a key that an ended device has is chosen', 'this.rules.excludesAllEnded(statement) &&', ''],
+    ['a key for other members is chosen', 'this.rules.hasSameAudience(statement, before)', 'true'],
+    [
+      "a key is made without reading the pool's chain",
+      '    await this.#readChains([room.ref]);\n',
+      '',
+    ],
+    [
+      "a key is made without reading the members' chains",
+      'await this.#readChains([...room.members.all().values()].map(({ entry }) => entry.user));',
+      '',
+    ],
+    [
+      'a key is for all who join later',
+      'Math.min(before, head[0] + 1)',
+      'Math.min(before, 2 ** 30)',
+    ],
+    ['a key is for late members too', 'Math.min(before, head[0] + 1)', 'head[0] + 1'],
+    [
+      "a key is granted without reading the recipients' chains",
+      'await this.#readChains(this.#withoutGrant(key).map(({ user }) => user));',
+      '',
+    ],
+    [
+      'a grant is sent after a pause has begun',
+      '    this.#checkAllowed();\n    if (!devices',
+      '    if (!devices',
+    ],
+    [
+      'a grant is sent to a device that has just ended',
+      '!devices.every(({ device }) => room.device(toHex(device)))',
+      'false',
+    ],
+    ['a chain counts as read without a server', "result === 'offline' || ", ''],
+    [
+      'a chain counts as read after a passing refusal',
+      "typeof result === 'object' && isPassing(result.code)",
+      'false',
+    ],
+  ]),
+  ...mutantsOf(source('statuses'), test('authority'), [
+    ["a status counts in another's stream", ' || !equalBytes(author.user[1], stream.account)', ''],
+    ["another pool's status counts", 'equalBytes(status.pool, ref[1]) &&', ''],
+    [
+      'a status needs no signature',
+      '(await host.platform.crypto.verifyP256(',
+      '(await ((..._) => true)(',
+    ],
+    [
+      'a status that does not verify counts as empty',
+      'if (sealed !== undefined && !isSigned) return undefined;',
+      '',
+    ],
+    [
+      'an earlier status replaces a later one',
+      'read.ms < (this.all.get(device)?.ms ?? 0)',
+      'false',
+    ],
+    ["a former member's status is a receipt", 'members.isRemoved(device) || ', ''],
+    [
+      "an ended device's status is a receipt",
+      ' || members.device(device)?.ending !== undefined',
+      '',
+    ],
+    [
+      'a status is sent without the last check',
+      'if (key !== undefined) this.#keys.checkSealing([key]);',
+      '',
+    ],
+  ]),
+  ...mutantsOf(source('switch'), test('authority'), [
+    ["a member's setting counts", ' || !room.authors.citesOwnership(record)', ''],
+    ["a member's device sends the switch", ' || !this.#room.isOwner', ''],
+    ['an unconfirmed setting counts', 'this.#room.authors.isUnconfirmed(newest.position)', 'false'],
+  ]),
+  ...mutantsOf(source('in-pool'), test('authority'), [
+    [
+      'a member may choose',
+      "if (!this.#parts.room.isOwner) return failed('POOL_OWNERS_ONLY');",
+      '',
+    ],
+  ]),
+  ...mutantsOf(source('service'), test('authority'), [
+    ['a borrowed computer uses the mailbox', ' || isTemporaryDevice(this.#engine)', ''],
+  ]),
+  ...mutantsOf(source('writer'), test('authority'), [
+    ['a device seals before it has read the chains', ' && this.#parts.service.hasReadChains', ''],
+    ['records go while the switch is off', 'if (!this.#parts.switch.isOn) return false;', ''],
+    [
+      'files go while the switch is off',
+      'while (this.isReady && this.#parts.switch.isOn)',
+      'while (this.isReady)',
+    ],
+    [
+      'a status is sealed while the switch is off',
+      'write(news, this.#parts.switch.isOn)',
+      'write(news, true)',
+    ],
+  ]),
+  ...mutantsOf(source('drops'), test('authority'), [
+    [
+      'an owner drops for the acts of others',
+      'it.isOwn && this.#room.isOwner',
+      'this.#room.isOwner',
+    ],
+    ['a member drops the items of others', 'it.isOwn && this.#room.isOwner', 'it.isOwn'],
+  ]),
+  ...mutantsOf(source('upload-records'), test('authority'), [
+    [
+      'records are sent without the last check',
+      'keys.checkSealing(sealed.map(({ key }) => key));',
+      '',
+    ],
+    ['earlier records are sealed for late members', '!keys.rules.hasLateMembers', 'true'],
+    ['an edit is sealed for more than its message', ', keys.rules.beforeFor(edited.header)', ''],
+    ['a late member seals earlier records', ' && keys.rules.admits(room.userId, before)', ''],
+    [
+      "another's stream counts as the author's",
+      '!needs.isOwn(logKey) || toHex(stream.account) === room.userId',
+      'true',
+    ],
+  ]),
+  ...mutantsOf(source('upload-files'), test('authority'), [
+    ['blocks are sent without the last check', 'keys.checkSealing([key]);', ''],
+    [
+      'an earlier file is sealed for late members',
+      'keys.forSealing(before)',
+      'keys.forSealing(Infinity)',
+    ],
+    ['a late member seals an earlier file', ' || !keys.rules.admits(room.userId, before)', ''],
+    [
+      "another's blocks count as the author's",
+      '!entry.mine || toHex(stream.account) === room.userId',
+      'true',
+    ],
+    ['a whispered file has no reader', '...(reader && { reader }),', ''],
+  ]),
+  ...mutantsOf(source('offers'), test('authority'), [
+    ["a whispered file needs only the pool's key", 'cipher.withWhisper(whisperKey)', 'cipher'],
+    [
+      'anybody can work out the tag of a whispered file',
+      'tagOf(entryId, whisperKey)',
+      'tagOf(entryId)',
+    ],
+  ]),
+  ...mutantsOf(source('cipher'), test('keys'), [
+    ['an item opens in another stream', '[kind, name, from, to]', '[kind, from, to]'],
+    ['an item opens in another range', '[kind, name, from, to]', '[kind, name]'],
+  ]),
+  ...mutantsOf(source('removals'), test('authority'), [
+    [
+      'what was not listed at a removal is kept unasked',
+      'listed.has(toHex(stateOf(stream)))',
+      'true',
+    ],
+    [
+      'a stream that has grown since counts as listed',
+      `tagOf(\`\${id}/\${version}/\${ranges.join()}\`)`,
+      'tagOf(id)',
+    ],
+  ]),
+  ...mutantsOf(
+    'clients/core/src/features/forwarding/forward.ts',
+    'clients/core/test/features/forwarding-refused.test.ts',
+    [
+      [
+        'a message goes into a forked pool',
+        "if (room.isSendingPaused) return failed('CHAIN_FORK');",
+        '',
+      ],
+      ['a message goes into a pool that was left', '!room?.isMember', '!room'],
+    ],
+  ),
+];

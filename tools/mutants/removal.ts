@@ -1,0 +1,130 @@
+// [REC-16] [POOL-15] [CLI-20] Whose word on a removal counts, and what lies beyond the end of a log.
+
+import { mutantsOf } from './mutant.ts';
+
+const source = (name: string) => `clients/core/src/pool/removal/${name}.ts`;
+const test = (name: string) => `clients/core/test/pool/${name}.test.ts`;
+
+export const REMOVAL_MUTANTS = [
+  ...mutantsOf(source('rulers'), test('rulers'), [
+    ['a ruling from before the removal counts', ' || header.poolSeq < subject.sinceSeq', ''],
+    ['a device that is shut out rules', 'members.mayWrite(device) : header', 'true : header'],
+    [
+      'a ruling beyond the end of its own log counts',
+      'header.seq < ownEnd.count',
+      'header.seq <= ownEnd.count',
+    ],
+    ['a borrowed computer rules', ' || members.isTemporary(header.device)', ''],
+    ["anybody rules on another's lost device", 'authors.userOf(device) === subject.user && ', ''],
+    ['a lost device rules on itself', ' && device !== subject.id', ''],
+    ['a member rules on a former member', ': authors.citesOwnership(ruling)', ': true'],
+    ['a borrowed computer is asked', "found?.entry.capability !== 'full'", '!found'],
+    ['a device that is shut out is asked', ' || !members.mayWrite(device))', ')'],
+    ["anybody is asked about another's lost device", '? user === subject.user :', '? true :'],
+    [
+      'a member is asked about a former member',
+      "members.all().get(user)?.entry.role === 'owner'",
+      'true',
+    ],
+  ]),
+  ...mutantsOf(source('read-tail'), test('rulers'), [
+    ['a record may have another body', ' || !validateBody(signed.value, wire).ok', ''],
+    ['a record may have any seq', 'header.seq === end.count && ', ''],
+    ['a record may follow another one', ' && equalBytes(header.previous, end.id)', ''],
+    [
+      'a record may be of another log',
+      ' || logKeyOf(header.device, header.incarnation) !== logKey',
+      '',
+    ],
+    [
+      'a record needs no signature',
+      'if (!(await isSigned(host, signed.value))) return undefined;',
+      '',
+    ],
+    ['any kind is kept unasked', ' || kinds?.includes(record.header.kind) === false', ''],
+    ["a member's setting is listed as a rule", 'if (host.citesOwnership(record)) Object', 'Object'],
+  ]),
+  ...mutantsOf(source('review'), test('rulers'), [
+    ['anybody is told of unconfirmed records', '.filter(([key]) => hasSay(peer.device, key))', ''],
+    ['anybody gets unconfirmed records', 'hasSay(peer.device, logKey) && ', ''],
+    ['a ruler gets what is hidden from them', 'await sentTo(peer.device, held)', 'held'],
+    ['anybody is asked', 'hasSay(device, logKey) && !logs', '!logs'],
+    ['what was disowned is asked about again', ' && !logs.ends.isDisowned(logKey)', ''],
+    ["a lost device's records are kept unasked", ' || this.#host.isShutOut(deviceOf(logKey))', ''],
+    ['a deletion is kept unasked', "...['poll', 'vote',", "...['retract', 'poll', 'vote',"],
+    ['an edit is kept unasked', "...['poll', 'vote',", "...['edit', 'poll', 'vote',"],
+    ["an owner's setting is kept unasked", "...['poll', 'vote',", "...['setting', 'poll', 'vote',"],
+    [
+      'an unnamed log is kept although the statement had room',
+      'return isFull && ',
+      'return subject && ',
+    ],
+    ["a lost device's unnamed log is kept unasked", ' && !subject.isDevice && this', ' && this'],
+    ['anybody corrects the chain', ' || !hasSay(device, logKey)) continue', ') continue'],
+  ]),
+  ...mutantsOf(source('chain-ends'), test('suspensions'), [
+    [
+      "a member's end overrides that of their lost device",
+      'this.#endIn(ofDevice, logKey) ?? this.#endIn(ofUser, logKey)',
+      'this.#endIn(ofUser, logKey) ?? this.#endIn(ofDevice, logKey)',
+    ],
+    ["a lost device's unnamed log goes on", 'ofDevice !== undefined || (', '('],
+    ["a former member's unnamed log goes on", '!this.#host.isMember(user)', 'false'],
+    ['the new log of somebody who has joined again ends', ' && !this.#host.isMember(user)', ''],
+    [
+      'owners rule on the lost device of a former member',
+      'this.#ended.has(device) ? device : user',
+      "this.#ended.has(user ?? '') ? user : device",
+    ],
+    ['a correction ends earlier rulings', 'sinceSeq: ended.firstSeq', 'sinceSeq: ended.newest.seq'],
+  ]),
+  ...mutantsOf(source('signed-removal'), test('suspensions'), [
+    ["the end of a device's logs suspends its person", ' || statement.device !== undefined', ''],
+    [
+      'the former keys of a device are not suspended',
+      'withFormerIds(deviceEndings(chain), id)',
+      'id',
+    ],
+    ['a link counts although a node has sent its place', 'seq < chain.links.length', 'false'],
+    ['an unknown device can sign', 'id, expiry: 0 }', 'id }'],
+  ]),
+  ...mutantsOf(source('suspensions'), test('suspensions'), [
+    ['a removal suspends other people too', 'if (!equalRefs(removal.user, user)) continue;', ''],
+    ['a removal holds in other pools too', ' && equalRefs(removal.pool, pool)', ''],
+    [
+      "a device's removal suspends all of its person",
+      'removal.devices?.includes(device)',
+      'removal.devices',
+    ],
+    ['a removal needs no signature', ' && (await chains.verify(checks))', ''],
+    [
+      'a removal needs no right',
+      'checks !== undefined && (await chains.verify(checks))',
+      'await chains.verify(checks ?? [])',
+    ],
+    ['a removal outlasts the link at its place', 'isSettled(chains, it) || ', ''],
+    ["a removal outlasts its signer's right", ' || !this.#checksOf(it)', ''],
+    ['a suspended device removes others', 'if (author && this.has(', 'if (false && this.has('],
+    ["somebody's own leaving ends itself", 'isOwn ? undefined : pool', 'pool'],
+    ['a suspended member removes others', 'isOwn ? undefined : pool', 'undefined'],
+  ]),
+  ...mutantsOf(source('removal-exchange'), test('suspensions'), [
+    [
+      'a device is told only after the pool has begun to send',
+      '    this.#tell(peer, listener);\n    const handlers = connect();',
+      '    const handlers = connect();\n    this.#tell(peer, listener);',
+    ],
+    ['frames pass while a removal is verified', '        waiting = [];\n', ''],
+    ['frames pass after a removal that cannot be judged', 'if (!isKnown) return peer.close();', ''],
+    [
+      'somebody who has joined again is told of as removed',
+      ' || findMember(state, user)) return []',
+      ') return []',
+    ],
+    ["another pool's removal is told", 'it.pool ? equalRefs(it.pool, pool) :', 'it.pool ? true :'],
+    ["a stranger's lost device is told of", ': findMember(state, it.user))', ': true)'],
+    ['lost devices are not told of', '[...newest, ...ofMembers', '[...ofMembers'],
+    ['former members are not told of', '...ofMembers, ...shown]', '...shown]'],
+    ['what other devices have shown is not passed on', ', ...shown]', ']'],
+  ]),
+];
