@@ -42,7 +42,7 @@ export const REMOVAL_MUTANTS = [
       '',
     ],
     ['any kind is kept unasked', ' || kinds?.includes(record.header.kind) === false', ''],
-    ["a member's setting is listed as a rule", 'if (host.citesOwnership(record)) Object', 'Object'],
+    ["a member's setting is listed as a rule", 'if (host.citesOwnership(record))', 'if (true)'],
   ]),
   ...mutantsOf(source('review'), test('rulers'), [
     ['anybody is told of unconfirmed records', '.filter(([key]) => hasSay(peer.device, key))', ''],

@@ -1,6 +1,7 @@
 // What stays on a person's devices of a pool that they are out of.
 
 import t from 'tap';
+import { logKeys, poolPrefixes, rowKeys } from '../../src/base/store/row-keys.ts';
 import { createRockpool, type StorePort } from '../../src/index.ts';
 import { threeApart, visit } from '../../testing/apart.ts';
 import { act, say, storedText, userOf } from '../../testing/conversation.ts';
@@ -128,6 +129,18 @@ t.test('[CLI-32] erasing goes on, whichever write the page has stopped at', asyn
     await visit(place, ({ view }) => t.same(view.notices, []));
     t.same(await remainsOf(place, poolId), NOTHING);
   }
+});
+
+t.test('each row that is named after a pool is erased with it', async (t) => {
+  const pool = new Uint8Array(32).fill(1);
+  const ofPool = Object.values(rowKeys).filter((it) => /^\(pool\b/.test(`${it}`));
+  const ofLogs = [logKeys(pool, 'first'), logKeys(pool, 'second')].flatMap(Object.values);
+  const keys = [...ofPool, ...ofLogs].map((it) => (it.call ? it(pool, pool, 0) : it));
+  const isErased = (key: string) => poolPrefixes(pool, false).some((it) => key.startsWith(it));
+  t.same(
+    keys.filter((key) => !isErased(key)),
+    [rowKeys.erasing(pool)],
+  );
 });
 
 t.test('a log of several pages is erased', async (t) => {

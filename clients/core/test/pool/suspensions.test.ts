@@ -1,6 +1,13 @@
 // Which removals count, where they end logs, and whom they are passed on to. tools/mutants/ checks each condition.
 
-import { type Bytes, type ChannelFrame, type LogEnd, type Ref, replayUser, toHex } from '@rockpool/protocol';
+import {
+  type Bytes,
+  type ChannelFrame,
+  type LogEnd,
+  type Ref,
+  replayUser,
+  toHex,
+} from '@rockpool/protocol';
 import {
   authorsAmong,
   createTestDevice,
@@ -106,7 +113,9 @@ t.test("[CLI-20] a node's link at its place counts instead", async (t) => {
 });
 
 t.test('[USR-23] a removal of a device names its former keys too', async (t) => {
-  const { ben, phone, host } = offlineDevice();
+  const { ben, host } = offlineDevice();
+  const { envelope, device: phone } = ben.deviceAdd({ expiry: ben.state.timeMs + 86_400_000 });
+  ben.append(envelope);
   const renewed = ben.deviceAdd({ by: phone });
   ben.append(renewed.envelope);
   const removal = readRemoval(host.chains, ben.change({ devices: [renewed.device.id] }));

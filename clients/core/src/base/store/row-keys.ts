@@ -74,7 +74,7 @@ const INDEX_ROWS = ['indexed', 'summary', 'id', 'note', 'mark'];
 const LOG_ROWS = ['record', 'loose', 'arrival', 'names', 'log'];
 const OTHER_ROWS = [
   ...['pool', 'unread', 'unreadRuns', 'known', 'awaited', 'delivered', 'vector', 'push'],
-  ...['logEndWait', 'mailboxLeft', 'mailboxListed', 'mailboxDrops'],
+  ...['absentRuns', 'logEndWait', 'mailboxLeft', 'mailboxListed', 'mailboxDrops'],
 ];
 const ROWS_FOR_WHISPERS = ['hidden', 'keeping', 'retraction'];
 
@@ -107,6 +107,7 @@ export const rowKeys = {
   forks: 'fork/',
   fork: (name: ChainName, id: Bytes) => `fork/${name}/${toHex(id)}`,
   unreadRuns: (pool: Bytes) => `unreadRuns/${toHex(pool)}`,
+  absentRuns: (pool: Bytes) => `absentRuns/${toHex(pool)}`,
   /** `pool` and `unread` name the rows in which earlier versions kept the counts of unread messages. */
   pool: (pool: Bytes) => `pool/${toHex(pool)}`,
   unread: (pool: Bytes) => `unread/${toHex(pool)}`,

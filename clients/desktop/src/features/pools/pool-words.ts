@@ -53,3 +53,10 @@ export function leavingWarnings({ leaving }: PoolMembers): readonly string[] {
       'This device may lack messages that you wrote on another one. An owner then has to decide whether everybody gets them.',
   ].filter((warning) => typeof warning === 'string');
 }
+
+export function mayEraseInWords(members: readonly { readonly name: string }[]): string {
+  const names = members.map(({ name }) => name).join(', ');
+  return plainLine(
+    `Devices of ${names} have an older version, which may hide or erase earlier messages after a removal. Ask them to update.`,
+  );
+}
