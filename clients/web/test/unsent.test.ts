@@ -3,7 +3,6 @@
 import { unsentIn } from '@rockpool/client-core';
 import { fileOf, furtherDevice, reopen, stopAll, twoInAPool } from '@rockpool/client-core/testing';
 import t from 'tap';
-import { threeApart, visit } from '../../core/testing/apart.ts';
 
 t.test('a file is unsent while others have only its card', async (t) => {
   const { world, a, b } = await twoInAPool();
@@ -80,23 +79,4 @@ t.test('a deletion is unsent until somebody else has it, however old its message
   const back = await reopen(placeB);
   t.same(await lost(), [false, false]);
   await stopAll(again, phone, back);
-});
-
-t.test('a deletion that waits in the mailbox is sent', async (t) => {
-  const { world, mailbox, a, b, c } = await threeApart();
-  const sent = await visit(a, (it) => it.succeeds(it.rockpool.sendText(it.pool.id, 'regretted')));
-  await visit(b);
-  await visit(a, async (it) => {
-    mailbox.state = 'down';
-    await it.succeeds(it.rockpool.retract(it.pool.id, sent.entryId ?? ''));
-    t.ok(unsentIn([it.pool], 'person').hasDeletions);
-    mailbox.state = 'up';
-    await world.time.pass(300_000);
-    t.notOk(unsentIn([it.pool], 'person').hasDeletions);
-  });
-  for (const place of [b, c, a]) await visit(place);
-  await world.time.pass(40 * 86_400_000);
-  await visit(a, (it) =>
-    t.notOk(unsentIn([it.pool], 'person').hasDeletions, 'also once it has expired there'),
-  );
 });

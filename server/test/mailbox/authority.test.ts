@@ -2,6 +2,7 @@
 
 import { until } from '@rockpool/system/testing';
 import t from 'tap';
+import { Refusal } from '../../src/mailbox/refusal.ts';
 import { COUNTS_MAX } from '../../src/mailbox/start-mailbox.ts';
 import { Store } from '../../src/mailbox/store.ts';
 import { Caller, id, item, KeyServer, part, testMailbox } from './kit.ts';
@@ -39,7 +40,7 @@ t.test("[BOX-2] the store itself refuses a member's switch", async (t) => {
     ...{ log: { info() {}, warn() {} }, nowMs: Date.now, ended() {}, changed() {} },
   });
   const member = { pool: id(100), user: id(2), owner: 0 } as const;
-  await t.rejects(store.switch(member, { on: 0, setting }), { status: 403 });
+  await t.rejects(store.switch(member, { v: 1, on: 0, setting }), new Refusal('forbidden'));
   await store.close();
 });
 

@@ -2,7 +2,7 @@
 
 import t from 'tap';
 import { logKeys, poolPrefixes, rowKeys } from '../../src/base/store/row-keys.ts';
-import { createRockpool, type StorePort } from '../../src/index.ts';
+import { createRockpool, type StorePort, unsentIn } from '../../src/index.ts';
 import { threeApart, visit } from '../../testing/apart.ts';
 import { act, say, storedText, userOf } from '../../testing/conversation.ts';
 import { contentHash, hashOf, offer, untilComplete } from '../../testing/files.ts';
@@ -217,4 +217,23 @@ t.test('joining again while whispers are kept brings the rest back', async (t) =
   const pool = b.view.pools.find(({ id }) => id === poolId);
   t.same(textsOf(pool), ['secret edit', 'secret two', 'secret whisper']);
   await stopAll(back, b);
+});
+
+t.test('a deletion that waits in the mailbox is sent', async (t) => {
+  const { world, mailbox, a, b, c } = await threeApart();
+  const sent = await visit(a, (it) => it.succeeds(it.rockpool.sendText(it.pool.id, 'regretted')));
+  await visit(b);
+  await visit(a, async (it) => {
+    mailbox.state = 'down';
+    await it.succeeds(it.rockpool.retract(it.pool.id, sent.entryId ?? ''));
+    t.ok(unsentIn([it.pool], 'person').hasDeletions);
+    mailbox.state = 'up';
+    await world.time.pass(300_000);
+    t.notOk(unsentIn([it.pool], 'person').hasDeletions);
+  });
+  for (const place of [b, c, a]) await visit(place);
+  await world.time.pass(40 * 86_400_000);
+  await visit(a, (it) =>
+    t.notOk(unsentIn([it.pool], 'person').hasDeletions, 'also once it has expired there'),
+  );
 });

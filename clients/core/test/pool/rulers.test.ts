@@ -139,7 +139,7 @@ t.test("[BOX-20] no deletion, edit, rule or lost device's record is kept unasked
   pretend(device, 'ending', undefined);
   t.ok(await keepsUnasked(), 'a text');
   t.equal(owner.room.review.keptEnds().size, 1);
-  pretend(owner.room.members, 'mayWrite', () => false);
+  pretend(owner.room.members, 'all', () => new Map());
   t.equal(owner.room.review.keptEnds().size, 0, '[POOL-9] only who has the say corrects the chain');
   await owner.stop();
 });

@@ -23,7 +23,7 @@ import { RowWriter } from '../../src/base/store/row-writer.ts';
 import type { Peer, PeerHandlers } from '../../src/net/mesh/peer.ts';
 import { ChainEnds } from '../../src/pool/removal/chain-ends.ts';
 import { RemovalExchange } from '../../src/pool/removal/removal-exchange.ts';
-import { readRemoval } from '../../src/pool/removal/signed-removal.ts';
+import { checksOf, readRemoval } from '../../src/pool/removal/signed-removal.ts';
 import { Suspensions, type SuspensionsHost } from '../../src/pool/removal/suspensions.ts';
 import { MemoryStore } from '../../testing/memory-store.ts';
 
@@ -74,20 +74,18 @@ t.test('[CLI-20] a removal suspends only whom it names, and only there', async (
 });
 
 t.test('[CLI-20] it needs a right and a signature', async (t) => {
-  const { ada, ben, cem, phone, pool, suspensions } = offlineDevice();
+  const { ada, ben, cem, phone, pool, host, suspensions } = offlineDevice();
   const unknown = createTestDevice();
-  const forged = end(pool, ada, cem);
-  const signed = pool.change(ada, { kind: 'pool.end', user: cem.ref, logs: [] });
-  // Two signatures of one link differ only in their 64 bytes.
-  const at = forged.findIndex((byte, place) => byte !== signed[place]);
-  forged[at + 8] = (forged[at + 8] ?? 0) ^ 1;
+  const change = { kind: 'pool.end', user: cem.ref, logs: [] } as const;
+  const forged = pool.change(ada, change, { ...unknown, id: ada.device.id });
   const ofLogs = { kind: 'pool.end', user: ben.ref, device: phone.id, logs: [] } as const;
   t.equal(await suspensions.add(end(pool, cem, ben)), false, 'by a member');
   t.equal(await suspensions.add(forged), false, 'forged');
   t.equal(suspensions.add(pool.change(ben, ofLogs)), undefined, 'it only ends logs');
   // It would be checked against the key of Ben's first device.
   const signer = { ...ben.device, id: unknown.id };
-  t.equal(await suspensions.add(ben.change({ devices: [unknown.id, phone.id] }, signer)), false);
+  const signedOut = readRemoval(host.chains, ben.change({ devices: [unknown.id] }, signer));
+  t.equal(checksOf(host.chains, signedOut!, host.session.nowMs()), undefined);
   t.same(suspensions.all(), []);
 });
 

@@ -6,6 +6,7 @@ import type { Status } from '../../../src/features/mailbox/forms.ts';
 import { FOR_ALL } from '../../../src/features/mailbox/key-rules.ts';
 import type { Reader } from '../../../src/features/mailbox/reader.ts';
 import { tagOf } from '../../../src/features/mailbox/statuses.ts';
+import { NotNow } from '../../../src/features/mailbox/task.ts';
 import { Writer } from '../../../src/features/mailbox/writer.ts';
 import { act, join, say, threeInAPool, userOf } from '../../../testing/conversation.ts';
 import { offer, untilComplete } from '../../../testing/files.ts';
@@ -16,7 +17,7 @@ import { LocalBox } from './kit.ts';
 
 type Parts = ReturnType<LocalBox['partsOf']>;
 
-const LATER = { reason: 'later' };
+const LATER = new NotNow('later');
 const NO_NEWS = { failed: [], has: [], wants: [], contradicting: [], hasGap: false };
 const FILE = fileOf('map.txt', new Uint8Array(9));
 const latin1 = (bytes?: Uint8Array) => Buffer.from(bytes ?? []).toString('latin1');
@@ -298,7 +299,7 @@ t.test('[BOX-20] a listing proves only the streams that have not changed since',
   const proven = t.capture(a.room.review, 'keepProven');
   const provenLength = async () => {
     await parts.done(parts.removals.review());
-    return proven().at(-1)?.args[1][0][1];
+    return proven().at(-1)?.args[1][0]?.[1];
   };
   await leave('listed');
   parts.removals.saveListing(userOf(b));

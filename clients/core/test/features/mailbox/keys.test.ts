@@ -14,6 +14,7 @@ import { Cipher } from '../../../src/features/mailbox/cipher.ts';
 import type { KeyStatement } from '../../../src/features/mailbox/forms.ts';
 import { FOR_ALL } from '../../../src/features/mailbox/key-rules.ts';
 import { KEYS_PER_ACCOUNT_MAX } from '../../../src/features/mailbox/limits.ts';
+import { NotNow } from '../../../src/features/mailbox/task.ts';
 import { DAY_MS } from '../../../testing/apart.ts';
 import { act, join, threeInAPool, userOf } from '../../../testing/conversation.ts';
 import { borrowedComputer, furtherDevice, reopen, stopAll } from '../../../testing/own-devices.ts';
@@ -22,7 +23,7 @@ import { type TestClient, TestWorld, twoInAPool } from '../../../testing/test-cl
 import { randomBytes } from '../../../testing/test-seed.ts';
 import { LocalBox, statementOf } from './kit.ts';
 
-const LATER = { reason: 'later' };
+const LATER = new NotNow('later');
 const bytes = (length: number) => new Uint8Array(randomBytes(length));
 
 interface Forgery extends Partial<KeyStatement> {
