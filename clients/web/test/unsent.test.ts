@@ -1,8 +1,8 @@
 // What leaving or signing out would lose.
 
-import { fileOf, furtherDevice, stopAll, twoInAPool } from '@rockpool/client-core/testing';
+import { unsentIn } from '@rockpool/client-core';
+import { fileOf, furtherDevice, reopen, stopAll, twoInAPool } from '@rockpool/client-core/testing';
 import t from 'tap';
-import { unsentIn } from '../src/features/account/unsent.ts';
 
 t.test('a file is unsent while others have only its card', async (t) => {
   const { world, a, b } = await twoInAPool();
@@ -14,7 +14,7 @@ t.test('a file is unsent while others have only its card', async (t) => {
   t.match(unsentIn([a.pool]), { texts: 0, files: [{ name: 'film.mkv' }] });
   await b.succeeds(b.rockpool.fetchFile(b.pool.id, b.files[0]?.id ?? ''));
   await world.time.pass(5_000);
-  t.same(unsentIn([a.pool]), { texts: 0, files: [] });
+  t.same(unsentIn([a.pool]), { texts: 0, files: [], hasDeletions: false });
   await stopAll(a, b);
 });
 
@@ -57,4 +57,26 @@ t.test('a message that has reached a member through another one is not unsent', 
     'a newcomer has no copy',
   );
   await a.stop();
+});
+
+t.test('a deletion is unsent until somebody else has it, however old its message is', async (t) => {
+  const { world, a, b, placeA, placeB } = await twoInAPool();
+  const { entryId = '' } = await a.succeeds(a.rockpool.sendText(a.pool.id, 'regretted'));
+  for (let count = 0; count < 30; count++) await a.sendText('later');
+  await world.time.pass(5_000);
+  await b.stop();
+  await a.succeeds(a.rockpool.retract(a.pool.id, entryId));
+  await a.stop();
+  placeA.entriesShown = 5;
+  const again = await reopen(placeA);
+  const lost = async () => {
+    await world.time.pass(30_000);
+    return (['device', 'person'] as const).map((it) => unsentIn([again.pool], it).hasDeletions);
+  };
+  t.same(await lost(), [true, true]);
+  const { client: phone } = await furtherDevice(placeA);
+  t.same(await lost(), [false, true]);
+  const back = await reopen(placeB);
+  t.same(await lost(), [false, false]);
+  await stopAll(again, phone, back);
 });

@@ -8,7 +8,7 @@ import type {
   OpenInviteView,
   PoolView,
 } from '@rockpool/client-core';
-import { findMemberDevice } from '@rockpool/client-core';
+import { findMemberDevice, mayLackOwnMessages, unsentIn } from '@rockpool/client-core';
 import { AgentError } from '../platform/agent-errors.ts';
 import type { AgentProgress } from './control-messages.ts';
 import type { Connection, Named, ReportSummary } from './pool-events.ts';
@@ -53,6 +53,12 @@ export interface PoolMembers {
     readonly lacks?: readonly string[];
   }[];
   readonly invites: readonly OpenInviteView[];
+  /** What leaving now would cost. Agents of released versions omit it. */
+  readonly leaving?: {
+    readonly unsentMessages: number;
+    readonly hasUnsentDeletions: boolean;
+    readonly isBehind: boolean;
+  };
 }
 
 type Role = 'owner' | 'member';
@@ -121,6 +127,7 @@ export function poolWithId({ pools }: ClientView, id: string): PoolView {
 }
 
 export function poolMembers(pool: PoolView): PoolMembers {
+  const { texts, files, hasDeletions } = unsentIn(pool.members.length > 1 ? [pool] : [], 'person');
   return {
     role: pool.role,
     members: pool.members.map((member) => {
@@ -141,6 +148,11 @@ export function poolMembers(pool: PoolView): PoolMembers {
       };
     }),
     invites: pool.invites,
+    leaving: {
+      unsentMessages: texts + files.length,
+      hasUnsentDeletions: hasDeletions,
+      isBehind: mayLackOwnMessages(pool),
+    },
   };
 }
 

@@ -1,4 +1,4 @@
-import type { PoolView } from '@rockpool/client-core';
+import { mayLackOwnMessages, type PoolView } from '@rockpool/client-core';
 import { useState } from 'react';
 import { useServices } from '../../../platform/services.ts';
 import { isOnlyOwner } from '../../../shell/rights.ts';
@@ -13,7 +13,6 @@ import { unsentIn } from '../../account/unsent.ts';
 import { UnsentCaution } from '../../account/unsent-caution.tsx';
 import { OnlyHereCaution } from '../../storage/only-here-caution.tsx';
 import { mayErase } from './older-versions.ts';
-import { mayLackOwnMessages } from './own-messages.ts';
 import { t } from './texts.ts';
 
 /** Leaves a pool. The only owner first chooses another one. */
