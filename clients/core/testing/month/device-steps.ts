@@ -24,19 +24,24 @@ export const ARRIVAL_STEPS = {
     return scene.addDevice(name, { kind }, ({ rockpool }) => rockpool.signIn());
   },
   join: async (scene, name, invite) => {
-    const { facts } = scene;
-    const [device, fragment] = [scene.devices.get(name), scene.invites.get(invite)?.fragment];
-    if (fragment === undefined || facts.members.has(personOf(name))) return false;
+    const [device, { fragment, pool } = {}] = [scene.devices.get(name), scene.invites.get(invite)];
+    if (fragment === undefined || pool === undefined) return false;
+    const [{ facts }, person] = [pool, personOf(name)];
+    // Until the partner has joined, the model would take a newcomer for them.
+    if (facts.members.has(person) || (pool.name === 'chat' && facts.members.size < 2)) return false;
     if (device !== undefined) await scene.start(device);
     const hasJoined = device
       ? await scene.attempt(device.rockpool.acceptInvite(fragment))
       : await signUp(scene, name, fragment);
-    if (hasJoined) facts.join(name);
-    return hasJoined;
+    if (!hasJoined) return false;
+    if (pool.name === 'chat') facts.hiddenTimes.push({ person, fromMs: 0, toMs: facts.nowMs() });
+    facts.join(name);
+    return true;
   },
   find: async (scene, name, label) => {
-    const { facts } = scene;
     const invite = scene.invites.get(label);
+    const { facts, released } = invite?.pool ?? scene.pool;
+    if (invite && released.withOpenInvites.has(invite.device)) return false;
     const removal =
       invite && facts.removals.find((it) => !it.isOver && facts.covers(it, invite.device));
     // A device that signs out takes nothing back, so its invites stay open.
@@ -53,7 +58,7 @@ export const ARRIVAL_STEPS = {
     device.version = scene.devices.get(origin)?.version ?? 'today';
     device.disk = await copyOf(backup);
     scene.devices.set(name, device);
-    scene.facts.addDevice(name, origin).isStolen = true;
+    for (const facts of scene.allFacts) facts.addDevice(name, origin).isStolen = true;
     await device.start();
     return true;
   },
@@ -86,31 +91,31 @@ export const DEVICE_STEPS = {
   copy: async (scene, device) => {
     await scene.stop(device);
     device.backup = await copyOf(device.disk);
-    scene.facts.copy(device.name);
+    for (const facts of scene.allFacts) facts.copy(device.name);
     return true;
   },
   restore: async (scene, device) => {
-    if (device.backup === undefined || !scene.facts.remains(device.name)) return false;
+    if (device.backup === undefined || !scene.isInUse(device.name)) return false;
     await scene.stop(device);
     device.disk = await copyOf(device.backup);
-    scene.facts.restore(device.name);
+    for (const facts of scene.allFacts) facts.restore(device.name);
     return true;
   },
   stolen: async (scene, device) => {
-    scene.facts.device(device.name).isStolen = true;
+    for (const facts of scene.allFacts) facts.device(device.name).isStolen = true;
     return true;
   },
   'sign-out': async (scene, device) => {
-    if (!scene.facts.remains(device.name)) return false;
+    if (!scene.isInUse(device.name)) return false;
     await scene.start(device);
     if (!(await scene.attempt(device.rockpool.signOut()))) return false;
-    scene.facts.remove(device.name, device.name);
+    for (const facts of scene.allFacts) facts.remove(device.name, device.name);
     await scene.stop(device);
     return true;
   },
   'shut-out': async (scene, device, name) => {
-    const { facts, devices, world } = scene;
-    if (!facts.remains(device.name) || name === device.name) return false;
+    const { devices, world } = scene;
+    if (!scene.isInUse(device.name) || name === device.name) return false;
     await scene.start(device);
     await world.time.pass(QUIET_MS);
     const ids = devices.get(name)?.ids;
@@ -123,8 +128,11 @@ export const DEVICE_STEPS = {
       if (!(await scene.attempt(device.rockpool.shutOutDevice(id, undefined, others))))
         return false;
     }
-    facts.device(name).isStolen = true;
-    facts.remove(device.name, name);
+    for (const { facts, released } of Object.values(scene.pools)) {
+      if (device.version === '0.2.0') released.withOpenInvites.add(name);
+      facts.device(name).isStolen = true;
+      facts.remove(device.name, name);
+    }
     return true;
   },
 } satisfies Partial<Record<DeviceVerb, DeviceStep>>;
@@ -138,18 +146,24 @@ export function signUp(scene: Scene, name: string, fragment: string): Promise<bo
 
 /** It starts again without the servers, so that it shows only what it has stored. */
 async function restart(scene: Scene, device: Device): Promise<boolean> {
-  const { facts, world } = scene;
-  if (!device.isOn || !facts.remains(device.name) || device.clockAheadMs !== 0) return false;
+  const { world } = scene;
+  if (!device.isOn || !scene.isInUse(device.name) || device.clockAheadMs !== 0) return false;
   await world.time.pass(QUIET_MS);
-  const before = scene.screenOf(device);
-  if (before === undefined) return false;
+  const shown = scene.madePools.flatMap((pool) => {
+    const before = scene.screensIn(pool).get(device.name);
+    return before ? [{ pool, before }] : [];
+  });
+  if (shown.length === 0) return false;
   await scene.stop(device);
   device.isCutOff = true;
   await device.start();
   await world.time.pass(100);
-  const after = scene.screenOf(device);
-  if (after === undefined) throw new Violation('restart', `${device.name} shows the pool no more`);
-  if (device.version !== '0.2.0') checkRestart(facts, device.name, before, after);
+  for (const { pool, before } of shown) {
+    const after = scene.screenOf(device, pool);
+    if (after === undefined)
+      throw new Violation('restart', `${device.name} shows the ${pool.name} no more`);
+    if (device.version !== '0.2.0') checkRestart(pool.facts, device.name, before, after);
+  }
   device.regainServer();
   return true;
 }

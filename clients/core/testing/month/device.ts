@@ -1,6 +1,6 @@
 // One device: its disk, and the engine while it runs. Only the engine's public actions and its view are used.
 
-import type { Platform, PoolView, Rockpool } from '../../src/index.ts';
+import type { Platform, Rockpool } from '../../src/index.ts';
 import { FAKE_ORIGIN } from '../fake-cluster.ts';
 import { FakeNetwork } from '../fake-network.ts';
 import { fakeSockets } from '../fake-sockets.ts';
@@ -57,10 +57,6 @@ export class Device {
   get rockpool(): Rockpool {
     if (this.#rockpool === undefined) throw new Error(`${this.name} is off`);
     return this.#rockpool;
-  }
-
-  get pool(): PoolView | undefined {
-    return this.#rockpool?.view().pools[0];
   }
 
   /** Resolves once it shows all that it has stored. */

@@ -7,13 +7,15 @@ import { checkNothingWaits } from './model/delivered.ts';
 import { checkNewestDraft } from './model/drafts.ts';
 import { checkGone, checkGoneFromDisk } from './model/gone.ts';
 import { EXPIRY_PAUSE_MS, mayPauseExpiry } from './model/limits.ts';
-import { checkSame } from './model/same.ts';
-import type { Screen, Screens } from './model/screen.ts';
+import type { Screen, Screens, Traces } from './model/screen.ts';
 import { shareLimits } from './model/time-limits.ts';
 import { Violation } from './model/violation.ts';
+import type { Pool } from './pool.ts';
 import { POOL_STEPS } from './pool-steps.ts';
 import type { Scene } from './scene.ts';
 import { FOUNDER, MAILBOX_MODES, personOf } from './steps.ts';
+
+type Meeting = ReadonlyMap<Pool, Screens>;
 
 /** A phone looks into a pool every 48 seconds, and may have just missed its turn. */
 const IN_STEP_MS = 60_000;
@@ -35,55 +37,70 @@ export async function useMailbox(scene: Scene, mode: string): Promise<void> {
   await scene.stop(founder);
   await scene.start(founder);
   await scene.world.time.pass(TURN_MS);
-  await scene.succeed(founder.rockpool.setMailbox(founder.pool?.id ?? '', true));
+  await scene.succeed(founder.rockpool.setMailbox(scene.pools.club.id ?? '', true));
 }
 
-/** Returns the screens of the remaining devices that reach the servers, and so each other. */
-export async function meet(scene: Scene): Promise<Screens> {
-  const { world, facts } = scene;
+/** Returns for each pool the screens of its remaining devices that reach the servers, and so each other. */
+export async function meet(scene: Scene): Promise<Meeting> {
+  const { world, madePools } = scene;
   await world.time.pass(IN_STEP_MS);
   // A sign-in that has expired while the device was running needs its person.
   const expired = scene.running.filter(({ rockpool }) => rockpool.view().stage === 'signedOut');
   for (const device of expired) {
-    if (facts.remains(device.name) && (await scene.signInAgain(device)))
+    if (scene.isInUse(device.name) && (await scene.signInAgain(device)))
       await world.time.pass(IN_STEP_MS);
   }
-  if (mayPauseExpiry(facts, await scene.look())) await world.time.pass(EXPIRY_PAUSE_MS);
-  const screens = await scene.look();
+  await scene.look();
+  if (madePools.some((pool) => mayPauseExpiry(pool.facts, scene.screensIn(pool)))) {
+    await world.time.pass(EXPIRY_PAUSE_MS);
+    await scene.look();
+  }
   const present = scene.running.filter(
-    (it) => facts.remains(it.name) && !it.isCutOff && world.hasServers,
+    (it) => scene.isInUse(it.name) && !it.isCutOff && world.hasServers,
   );
-  const met = new Map(
-    present.map(({ name }) => {
-      const screen = screens.get(name);
-      if (screen === undefined) throw new Violation('same', `${name} does not show the pool`);
-      return [name, screen];
-    }),
-  );
+  const meeting = new Map(madePools.map((pool) => [pool, meetIn(scene, pool, present)]));
+  for (const device of present) {
+    checkGoneIn(meeting, device, await tracesOnDisk(device.disk), checkGoneFromDisk);
+    checkGoneIn(meeting, device, await world.time.settled(tracesInLists(device)));
+  }
+  return meeting;
+}
+
+function meetIn(scene: Scene, pool: Pool, present: readonly Device[]): Screens {
+  const { facts, released } = pool;
+  const met = new Map<string, Screen>();
+  for (const device of present.filter(({ name }) => facts.remains(name))) {
+    const screen = scene.screenOf(device, pool);
+    if (screen === undefined)
+      throw new Violation('same', `${device.name} does not show the ${pool.name}`);
+    met.set(device.name, screen);
+  }
   facts.hearOfRemovals(met.keys());
   shareLimits(facts, [...met.keys()]);
-  scene.released.checkSame(met);
-  for (const device of present.filter(({ version }) => version !== '0.2.0')) {
-    checkGoneFromDisk(facts, device.name, met, await tracesOnDisk(device.disk));
-    checkGone(facts, device.name, met, await world.time.settled(tracesInLists(device)));
-  }
+  released.checkSame(met);
   return met;
 }
 
+function checkGoneIn(meeting: Meeting, device: Device, traces: Traces, check = checkGone): void {
+  if (device.version === '0.2.0') return;
+  for (const [{ facts }, met] of meeting) {
+    if (met.has(device.name)) check(facts, device.name, met, traces);
+  }
+}
+
 export async function checkExport(scene: Scene, device: Device): Promise<boolean> {
-  const met = await meet(scene);
-  if (!met.has(device.name)) return false;
-  const traces = await scene.world.time.settled(tracesInExport(device));
-  if (device.version !== '0.2.0') checkGone(scene.facts, device.name, met, traces);
+  const meeting = await meet(scene);
+  if (!meeting.get(scene.pool)?.has(device.name)) return false;
+  checkGoneIn(meeting, device, await scene.world.time.settled(tracesInExport(device)));
   return true;
 }
 
 /** All remaining devices are updated, meet, and keep what they are asked about. Afterwards each has everything. */
 export async function gather(scene: Scene): Promise<void> {
-  const { world, facts } = scene;
+  const { world } = scene;
   for (const device of scene.running) await scene.stop(device);
   world.cluster.startAll();
-  const remaining = [...scene.devices.values()].filter(({ name }) => facts.remains(name));
+  const remaining = [...scene.devices.values()].filter(({ name }) => scene.isInUse(name));
   for (const device of remaining) device.version = 'today';
   if (scene.mailboxMode === 'apart') return takeTurns(scene, remaining);
   const [hub = [], ...others] = Map.groupBy(remaining, ({ name }) => personOf(name)).values();
@@ -103,8 +120,8 @@ export async function gather(scene: Scene): Promise<void> {
 
 /** Like a meeting of everybody, but each device is online alone. Drafts and read marks do not travel through the mailbox. */
 async function takeTurns(scene: Scene, devices: readonly Device[]): Promise<void> {
-  const { world, facts } = scene;
-  const last = new Map<string, Screen>();
+  const { world } = scene;
+  const lastScreens = new Map(scene.madePools.map((pool) => [pool, new Map<string, Screen>()]));
   scene.mailbox.happen('up');
   for (let turn = 1; turn <= TURNS; turn++) {
     for (const device of devices) {
@@ -115,55 +132,63 @@ async function takeTurns(scene: Scene, devices: readonly Device[]): Promise<void
         await scene.succeed(device.rockpool.setMailbox(ownPool.id, true));
       }
       await answerQuestions(scene);
-      const screen = scene.screenOf(device);
-      if (screen !== undefined) last.set(device.name, screen);
+      for (const [pool, last] of lastScreens)
+        for (const [name, screen] of scene.screensIn(pool)) last.set(name, screen);
       if (turn === TURNS) await checkFiles(scene, device);
     }
   }
-  for (const device of facts.mendable()) device.setBackTo = undefined;
-  checkSame(facts, last, 'apart');
-  for (const { name, disk } of devices)
-    checkGoneFromDisk(facts, name, last, await tracesOnDisk(disk));
-  // The first sync of a new device is about those values, so it goes on waiting.
-  for (const [name, screen] of last)
-    checkNothingWaits(facts, name, { ...screen, isNew: false }, 'apart');
+  for (const [{ facts, released }, last] of lastScreens) {
+    for (const device of facts.mendable()) device.setBackTo = undefined;
+    released.checkSame(last, 'apart');
+    // The first sync of a new device is about those values, so it goes on waiting.
+    for (const [name, screen] of last)
+      checkNothingWaits(facts, name, { ...screen, isNew: false }, 'apart');
+  }
+  for (const device of devices)
+    checkGoneIn(lastScreens, device, await tracesOnDisk(device.disk), checkGoneFromDisk);
 }
 
 async function answerQuestions(scene: Scene): Promise<void> {
+  const chosen = scene.pool;
   for (let round = 0; round < RULING_ROUNDS_MAX; round++) {
-    const asked = [...(await meet(scene))].filter(([, { questions }]) => questions.length > 0);
+    const asked = [...(await meet(scene))].flatMap(([pool, met]) =>
+      [...met].flatMap(([name, { questions }]) => questions.map((it) => [pool, name, it] as const)),
+    );
     if (asked.length === 0) return;
-    for (const [name, { questions }] of asked) {
+    for (const [asking, name, person] of asked) {
       const device = scene.devices.get(name);
-      for (const person of questions) {
-        if (device?.pool) await POOL_STEPS.keep({ scene, device, pool: device.pool }, person);
-      }
+      const pool = device && asking.viewOn(device);
+      scene.pool = asking;
+      if (device && pool) await POOL_STEPS.keep({ scene, device, pool }, person);
     }
+    scene.pool = chosen;
   }
   throw new Violation('works', 'the questions about unconfirmed messages do not end');
 }
 
 async function checkComplete(scene: Scene): Promise<void> {
-  const { facts, world } = scene;
-  for (const device of facts.mendable()) device.setBackTo = undefined;
-  const met = await meet(scene);
-  for (const [name, screen] of met) {
-    checkNothingWaits(facts, name, screen);
-    checkNewestDraft(facts, name, screen);
+  for (const device of scene.allFacts.flatMap((it) => it.mendable())) device.setBackTo = undefined;
+  const meeting = await meet(scene);
+  for (const [{ facts }, met] of meeting) {
+    for (const [name, screen] of met) {
+      checkNothingWaits(facts, name, screen);
+      checkNewestDraft(facts, name, screen);
+    }
   }
   for (const device of scene.running) {
-    checkGone(facts, device.name, met, await world.time.settled(tracesInExport(device)));
+    checkGoneIn(meeting, device, await scene.world.time.settled(tracesInExport(device)));
     await checkFiles(scene, device);
   }
 }
 
-async function checkFiles(scene: Scene, { name, rockpool, pool }: Device): Promise<void> {
-  for (const entry of pool?.files ?? []) {
-    if (pool === undefined || entry.transfer.state !== 'complete') continue;
-    const [label = ''] = labelsIn(entry.name);
-    const file = await scene.succeed(rockpool.openFile(pool.id, entry.id));
-    const content = await scene.world.time.settled(file.read(0, file.size));
-    if (Buffer.compare(content, contentOfFile(label)) === 0) continue;
-    throw new Violation('same', `${name} has other bytes for ${label}`);
+async function checkFiles(scene: Scene, { name, rockpool }: Device): Promise<void> {
+  for (const pool of rockpool.view().pools) {
+    for (const entry of pool.files.filter(({ transfer }) => transfer.state === 'complete')) {
+      const [label = ''] = labelsIn(entry.name);
+      const file = await scene.succeed(rockpool.openFile(pool.id, entry.id));
+      const content = await scene.world.time.settled(file.read(0, file.size));
+      if (Buffer.compare(content, contentOfFile(label)) === 0) continue;
+      throw new Violation('same', `${name} has other bytes for ${label}`);
+    }
   }
 }

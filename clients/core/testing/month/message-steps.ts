@@ -3,8 +3,10 @@
 import type { ActionResult, PoolView, SendOptions } from '../../src/index.ts';
 import { fileOf } from '../test-client.ts';
 import type { Device } from './device.ts';
-import { contentOfFile, drafted, written } from './labels.ts';
+import { tracesOnDisk } from './find-traces.ts';
+import { contentOfFile, drafted, labelsIn, written } from './labels.ts';
 import { find } from './model/screen.ts';
+import type { Pool } from './pool.ts';
 import type { Scene } from './scene.ts';
 import { type DeviceVerb, personOf } from './steps.ts';
 
@@ -35,7 +37,7 @@ export const MESSAGE_STEPS = {
   'whisper-file': (at, label, to) => write(at, label, 'file', { to }),
   note: async ({ scene, device: { name, rockpool } }, label) => {
     const { ownPool } = rockpool.view();
-    if (ownPool === undefined) return false;
+    if (ownPool === undefined || scene.pool.name !== 'club') return false;
     await scene.succeed(rockpool.sendText(ownPool.id, written(label)));
     scene.facts.write(name, label, personOf(name));
     return true;
@@ -83,12 +85,15 @@ export const MESSAGE_STEPS = {
     });
     // As in the page, the pool is on the screen, and only the entries that are named count as read.
     device.rockpool.setActivePool(pool.id, [], [pool.id]);
-    if (isWhole) device.rockpool.setActivePool(undefined);
-    else
+    if (isWhole) {
+      device.rockpool.setActivePool(undefined);
+      scene.pool.released.read(device.name, await tracesOnDisk(device.disk));
+    } else {
       device.rockpool.markShown(
         pool.id,
         shown.map(({ id }) => id),
       );
+    }
     for (const { label } of shown) {
       facts.message(label).readBy.add(personOf(device.name));
       facts.device(device.name).read.add(label);
@@ -108,18 +113,38 @@ async function write(
   kind: 'text' | 'file',
   { to, ...more }: Pick<SendOptions, 'replyTo'> & { readonly to?: string } = {},
 ): Promise<boolean> {
-  if (scene.facts.texts.has(label)) return false;
+  if (scene.allFacts.some(({ texts }) => texts.has(label))) return false;
   const options = { ...more, ...(to !== undefined && { whisperTo: scene.userIds.get(to) ?? to }) };
   const sending =
     kind === 'text'
       ? device.rockpool.sendText(pool.id, written(label), options)
       : device.rockpool.offerFile(pool.id, fileOf(written(label), contentOfFile(label)), options);
   // Only a recipient or an answered message that has gone is a reason to refuse a member.
-  const mayFail = Object.keys(options).length > 0 || !scene.facts.remains(device.name);
+  // The first message of a chat needs a server for its invite.
+  const mayFail =
+    Object.keys(options).length > 0 ||
+    pool.chat?.state === 'starting' ||
+    !scene.facts.remains(device.name);
   if (!mayFail) await scene.succeed<unknown>(sending);
   else if (!(await scene.attempt(sending))) return false;
-  scene.facts.write(device.name, label, to, kind === 'file');
+  const { entryId } = await scene.succeed(sending);
+  const { chat, entries = [] } = scene.pool.viewOn(device) ?? {};
+  // [CHAT-3]
+  const isWhispered = entries.some((it) => it.id === entryId && 'isInChat' in it);
+  const partner = [...scene.userIds].find(([, id]) => id === chat?.partner.userId)?.[0];
+  const { facts } = isWhispered ? storingPool(scene, device, label) : scene.pool;
+  facts.write(device.name, label, isWhispered ? partner : to, kind === 'file');
   return true;
+}
+
+/** The view does not tell through which pool a chat has whispered. */
+function storingPool({ madePools }: Scene, { name, disk }: Device, label: string): Pool {
+  const keys = [...disk.store.rows].flatMap(([key, row]) =>
+    labelsIn(row).includes(label) ? key : [],
+  );
+  const pool = madePools.find(({ id }) => keys.some((key) => key.startsWith(`record2/${id}/`)));
+  if (pool === undefined) throw new Error(`${name} has stored ${label} in no pool`);
+  return pool;
 }
 
 /** Undefined unless the device shows the message, and the action succeeds. */

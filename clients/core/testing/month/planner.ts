@@ -4,11 +4,13 @@
 import type { Dice } from '../mesh/dice.ts';
 import { KINDS } from './device-steps.ts';
 import type { Screen } from './model/screen.ts';
+import type { Pool } from './pool.ts';
 import type { Scene } from './scene.ts';
 import {
   FOUNDER,
   MAILBOX_EVENTS,
   type MailboxMode,
+  type PoolName,
   parseStep,
   personOf,
   RELEASES,
@@ -28,6 +30,13 @@ const VISITS_PER_DAY = 1 / 6;
 const VISITS_MIN = 14;
 const DEVICES_TOGETHER = [1, 1, 1, 2, 2, 2, 2, 2, 3, 4];
 const DEVICES_PER_PERSON_MAX = 6;
+/** The people of the chat. They stay in their pools, so their first messages are never copied (CHAT-6). */
+const CHATTING = ['a', 'b'];
+const NOT_IN: Record<PoolName, readonly string[]> = {
+  club: [],
+  team: ['note'],
+  chat: ['note', 'draft', 'whisper'],
+};
 
 export function* planOf(scene: Scene, options: PlanOptions): Iterable<Step> {
   for (const step of new Planner(scene, options).steps()) yield parseStep(step);
@@ -41,6 +50,8 @@ class Planner {
   readonly #hasTimeLimits: boolean;
   /** Most devices begin with one of these, and are updated one by one. */
   readonly #releases: readonly Release[];
+  /** A second pool with other members, of whom two have a private chat. */
+  readonly #hasTeam: boolean;
   #labels = 0;
   #people = 1;
 
@@ -51,6 +62,7 @@ class Planner {
     this.#hasTimeLimits = this.#dice.chance(0.3);
     const dice = scene.world.dice('the ingredients');
     this.#releases = dice.chance(0.4) ? dice.pick([['0.2.0'], ['0.3.0'], RELEASES]) : [];
+    this.#hasTeam = dice.chance(0.35);
   }
 
   *steps(): Steps {
@@ -66,6 +78,7 @@ class Planner {
     }
     yield* [`a2 sign-in ${this.#dice.pick(KINDS)}`, `${FOUNDER} role b owner`];
     if (this.#hasTimeLimits) yield `${FOUNDER} kept-days ${this.#dice.pick([7, 30, 60])}`;
+    if (this.#hasTeam) yield* this.#makeTeam();
     const visits = Math.max(VISITS_MIN, Math.round(days * VISITS_PER_DAY));
     const pauses = Array.from({ length: visits }, () => this.#dice.between(1, 10) ** 2);
     const hoursEach = (24 * days) / pauses.reduce((sum, pause) => sum + pause);
@@ -77,9 +90,37 @@ class Planner {
       yield* this.#visit();
       if (mailbox) yield* this.#changeMailbox();
       // Only a meeting of everybody shows whether a device that was set back has mended its logs.
-      if (this.#scene.facts.mendable().length > 0 && this.#dice.chance(0.15)) yield 'gather';
+      if (this.#scene.allFacts.some((it) => it.mendable().length > 0) && this.#dice.chance(0.15))
+        yield 'gather';
     }
     yield 'gather';
+  }
+
+  *#makeTeam(): Steps {
+    const invite = this.#label('i');
+    yield* [`${FOUNDER} create`, 'in team', `${FOUNDER} invite ${invite} 2`];
+    for (const device of ['b1', this.#newPerson()]) yield `${device} join ${invite}`;
+    yield* [`${FOUNDER} role b owner`, 'seconds 15'];
+    if (this.#hasTimeLimits) yield `${FOUNDER} kept-days ${this.#dice.pick([7, 30, 60])}`;
+  }
+
+  /** The pauses leave time for the mailbox. */
+  *#startChat(): Steps {
+    const { team } = this.#scene.pools;
+    const able = this.#inUse().filter(
+      (it) => team.facts.remains(it) && this.#scene.devices.get(it)?.version !== '0.2.0',
+    );
+    const two = this.#dice.chance(0.5) ? CHATTING : CHATTING.toReversed();
+    const [first, second] = two.map((person) => able.findLast((it) => personOf(it) === person));
+    if (first === undefined || second === undefined) return;
+    yield* this.#enter('team');
+    yield* [`${first} come`, 'seconds 15', `${first} chat ${personOf(second)}`, 'in chat'];
+    yield* [`${first} send ${this.#label('m')}`, 'seconds 15', 'in team'];
+    yield* [`${second} come`, 'seconds 15', `${second} chat ${personOf(first)}`, 'seconds 15'];
+  }
+
+  *#enter(pool: PoolName): Steps {
+    if (this.#scene.pool.name !== pool) yield `in ${pool}`;
   }
 
   *#install(releases = this.#releases): Steps {
@@ -97,27 +138,34 @@ class Planner {
   *#visit(): Steps {
     const dice = this.#dice;
     if (dice.chance(0.06)) return yield* this.#writeWithWrongClock();
+    const { team, chat } = this.#scene.pools;
+    if (team.id !== undefined && chat.id === undefined && dice.chance(0.5))
+      yield* this.#startChat();
     for (let count = dice.pick(DEVICES_TOGETHER); count > 0; count--) {
-      const name = dice.pick(dice.chance(0.1) ? this.#unaware() : this.#remaining());
+      const name = dice.pick(dice.chance(0.1) ? this.#unaware() : this.#inUse());
       const isOld = this.#scene.devices.get(name)?.version !== 'today';
       yield `${name} ${isOld && dice.chance(0.12) ? 'update' : 'come'}`;
     }
     if (dice.chance(0.7)) yield 'seconds 2';
     for (let count = dice.between(2, 7); count > 0; count--) {
       const names = this.#scene.running.map(({ name }) => name);
-      if (names.length > 0) yield* this.#act(dice.pick(names));
+      if (names.length === 0) break;
+      const name = dice.pick(names);
+      const shown = this.#scene.madePools.filter((pool) => this.#screenOf(name, pool));
+      if (this.#hasTeam && shown.length > 0) yield* this.#enter(dice.pick(shown).name);
+      yield* this.#act(name);
     }
     if (this.#scene.world.cluster.nodes.some(({ up }) => !up)) yield 'start-servers';
     if (dice.chance(0.85)) yield 'meet';
-    yield* this.#rule();
+    for (const pool of this.#scene.madePools) yield* this.#rule(pool);
   }
 
   *#leave(): Steps {
     const dice = this.#dice;
-    const { running, facts } = this.#scene;
-    for (const { name, kind, isCutOff, backup } of running) {
+    const scene = this.#scene;
+    for (const { name, kind, isCutOff, backup } of scene.running) {
       if (dice.chance(0.3)) yield `${name} restart`;
-      if (kind === 'anchor' && !isCutOff && facts.remains(name) && dice.chance(0.4)) continue;
+      if (kind === 'anchor' && !isCutOff && scene.isInUse(name) && dice.chance(0.4)) continue;
       yield `${name} ${dice.chance(0.3) ? 'crash' : 'go'}`;
       if (backup === undefined && dice.chance(0.25)) yield `${name} copy`;
       else if (backup !== undefined && dice.chance(0.12)) yield `${name} restore`;
@@ -135,6 +183,9 @@ class Planner {
     else if (roll <= 81) yield this.#trouble(device);
     else if (roll <= 89) yield* this.#manageDevices(device);
     else yield* this.#managePool(device, screen);
+    const isOld = this.#scene.devices.get(device)?.version !== 'today';
+    if (this.#scene.pool.name === 'chat' && isOld && !isThief && this.#dice.chance(0.2))
+      yield* this.#addToChat(device);
   }
 
   *#write(device: string, { draft }: Screen): Steps {
@@ -155,7 +206,7 @@ class Planner {
       'whisper',
       'whisper',
     ];
-    const kind = dice.pick(kinds);
+    const kind = dice.pick(kinds.filter((it) => !NOT_IN[this.#scene.pool.name].includes(it)));
     if (kind !== 'whisper') yield `${device} ${kind} ${label}`;
     else yield `${device} ${dice.chance(0.25) ? 'whisper-file' : 'whisper'} ${label} ${to}`;
     if (kind === 'file' && dice.chance(0.3)) yield `${device} link ${label}`;
@@ -196,6 +247,7 @@ class Planner {
   }
 
   *#writeWithWrongClock(): Steps {
+    yield* this.#enter('club');
     const device = this.#dice.pick(this.#remaining());
     yield `${device} wrong-clock ${this.#dice.pick([-7, 7])}`;
     yield* [`${device} send ${this.#label('m')}`, `${device} note ${this.#label('m')}`];
@@ -267,14 +319,16 @@ class Planner {
     const dice = this.#dice;
     const { facts } = this.#scene;
     const person = personOf(device);
-    const mayShrink = facts.members.size > 2;
+    if (this.#scene.pool.name === 'chat') return yield* this.#addToChat(device);
+    const mayLeave = (it: string) =>
+      facts.members.size > 2 && !(this.#hasTeam && CHATTING.includes(it));
     if (!screen.members.includes(`${person} owner`)) {
-      if (mayShrink && dice.chance(0.15)) yield `${device} remove ${person}`;
+      if (mayLeave(person) && dice.chance(0.15)) yield `${device} remove ${person}`;
       return;
     }
     const other = dice.pick([...facts.members]);
     const roll = dice.between(1, 10);
-    if (roll <= 3 && mayShrink) yield* this.#removeMember(device, other);
+    if (roll <= 3 && mayLeave(other)) yield* this.#removeMember(device, other);
     else if (roll <= 5) yield* this.#invite(device);
     else if (roll <= 6) yield `${device} role ${other} ${dice.pick(['owner', 'owner', 'member'])}`;
     else if (roll <= 7)
@@ -282,6 +336,17 @@ class Planner {
     else if (roll <= 9 && this.#hasTimeLimits)
       yield `${device} kept-days ${dice.pick([0, 7, 30, 30])}`;
     else yield `${device} picture ${dice.between(0, 255)}`;
+  }
+
+  /** Only a release makes the invite. Mostly it has been updated when the third person comes. */
+  *#addToChat(device: string): Steps {
+    const { facts, invites } = this.#scene;
+    if (facts.members.size !== 2 || !facts.remains(device)) return;
+    const invite = this.#label('i');
+    yield `${device} invite ${invite} 1`;
+    if (!invites.has(invite)) return;
+    if (this.#dice.chance(0.7)) yield `${device} update`;
+    yield* [`${this.#newPerson()} join ${invite}`, 'meet'];
   }
 
   *#removeMember(remover: string, person: string): Steps {
@@ -307,19 +372,23 @@ class Planner {
     yield `${returns ? this.#dice.pick(former)[0] : this.#newPerson()} join ${invite}`;
   }
 
-  *#rule(): Steps {
+  *#rule(pool: Pool): Steps {
     for (const { name } of this.#scene.running) {
-      if (!this.#scene.facts.remains(name)) continue;
-      for (const person of this.#screenOf(name)?.questions ?? []) {
+      if (!pool.facts.remains(name)) continue;
+      for (const person of this.#screenOf(name, pool)?.questions ?? []) {
         if (this.#dice.chance(0.2)) continue;
+        yield* this.#enter(pool.name);
         yield* [`${name} ${this.#dice.chance(0.35) ? 'disown' : 'keep'} ${person}`, 'meet'];
       }
     }
   }
 
+  #inUse(): readonly string[] {
+    return this.#unaware().filter((name) => this.#scene.isInUse(name));
+  }
+
   #remaining(): readonly string[] {
-    const { facts } = this.#scene;
-    return [...facts.devices.keys()].filter((name) => facts.remains(name));
+    return this.#unaware().filter((name) => this.#scene.facts.remains(name));
   }
 
   /** Also the devices that are removed or stolen, and still show the pool until they hear of that. */
@@ -327,9 +396,9 @@ class Planner {
     return [...this.#scene.devices.keys()];
   }
 
-  #screenOf(name: string): Screen | undefined {
+  #screenOf(name: string, pool = this.#scene.pool): Screen | undefined {
     const device = this.#scene.devices.get(name);
-    return device && this.#scene.screenOf(device);
+    return device && this.#scene.screenOf(device, pool);
   }
 
   #label(kind: string): string {

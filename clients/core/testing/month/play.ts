@@ -5,10 +5,11 @@ import { toBase64url } from '@rockpool/protocol';
 import { ARRIVAL_STEPS, DEVICE_STEPS, signUp } from './device-steps.ts';
 import { checkExport, gather, meet, useMailbox } from './meetings.ts';
 import { MESSAGE_STEPS, type PoolStep } from './message-steps.ts';
+import { thirdPersons } from './model/private.ts';
 import { Violation } from './model/violation.ts';
 import { POOL_STEPS } from './pool-steps.ts';
 import { Scene } from './scene.ts';
-import { type DeviceVerb, FOUNDER, type Step, VERSIONS, type WorldVerb } from './steps.ts';
+import { type DeviceVerb, FOUNDER, POOLS, type Step, VERSIONS, type WorldVerb } from './steps.ts';
 
 /** Long enough for a view to be published, and so short that the next step may come while devices still connect. */
 const STEP_MS = 50;
@@ -30,6 +31,11 @@ const WORLD_STEPS: Record<WorldVerb, (scene: Scene, argument: string) => unknown
     const version = VERSIONS.find((it) => it === named);
     if (version === undefined) throw new Error(`the versions are: ${VERSIONS.join(', ')}`);
     world.version = version;
+  },
+  in: (scene, named) => {
+    const name = POOLS.find((it) => it === named);
+    if (name === undefined) throw new Error(`the pools are: ${POOLS.join(', ')}`);
+    scene.pool = scene.pools[name];
   },
   hours: ({ world }, hours) => world.time.jump(Number(hours) * 3_600_000),
   seconds: ({ world }, seconds) => world.time.pass(Number(seconds) * 1_000),
@@ -67,7 +73,8 @@ export async function play(
       if (wasPossible) counts[step.verb] = (counts[step.verb] ?? 0) + 1;
       await scene.world.time.pass(STEP_MS);
       watch?.(step, wasPossible, scene);
-      hash.update(JSON.stringify([...(await scene.look())]));
+      await scene.look();
+      hash.update(JSON.stringify(scene.madePools.flatMap((it) => [...scene.screensIn(it)])));
     }
   } catch (error) {
     const stack = error instanceof Error ? error.stack : undefined;
@@ -83,7 +90,8 @@ export async function play(
 async function found(scene: Scene): Promise<void> {
   const fragment = `admin=${toBase64url(scene.world.cluster.adminToken)}`;
   if (!(await signUp(scene, FOUNDER, fragment))) throw new Error('the founder got no account');
-  for (const { rockpool } of scene.running) await scene.succeed(rockpool.createPool('Club'));
+  for (const { rockpool } of scene.running)
+    scene.pool.id = (await scene.succeed(rockpool.createPool('Club'))).poolId;
   scene.facts.join(FOUNDER);
   await scene.look();
 }
@@ -100,8 +108,16 @@ async function take(scene: Scene, step: Step): Promise<boolean> {
   if (device === undefined) return false;
   if (isIn(DEVICE_STEPS, verb)) return DEVICE_STEPS[verb](scene, device, first);
   await scene.start(device);
-  const { pool } = device;
-  return pool !== undefined && IN_POOL_STEPS[verb]({ scene, device, pool }, first, second);
+  const pool = scene.pool.viewOn(device);
+  if (pool === undefined) return false;
+  const fromMs = scene.world.time.nowMs();
+  const wasPossible = await IN_POOL_STEPS[verb]({ scene, device, pool }, first, second);
+  // [CHAT-7] What is written in ignorance of a third person stays private.
+  for (const person of scene.pool.name === 'chat' ? thirdPersons(scene.facts) : []) {
+    if (pool.members.some(({ userId }) => userId === scene.userIds.get(person))) continue;
+    scene.facts.hiddenTimes.push({ person, fromMs, toMs: scene.world.time.nowMs() + 1 });
+  }
+  return wasPossible;
 }
 
 function isIn<T extends object>(table: T, verb: PropertyKey): verb is keyof T {

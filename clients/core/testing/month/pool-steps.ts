@@ -7,8 +7,31 @@ import { seeLimit, setLimit } from './model/time-limits.ts';
 import type { DeviceVerb } from './steps.ts';
 
 const JPEG_START = [0xff, 0xd8, 0xff];
+/** Who accepts a request after its invite has expired starts a second chat, which is not simulated. */
+const REQUEST_LIFE_MS = 6 * 24 * 3_600_000;
 
 export const POOL_STEPS = {
+  create: async ({ scene, device: { name, rockpool, version } }) => {
+    const { team } = scene.pools;
+    if (team.id !== undefined || (scene.mailboxMode && version === '0.2.0')) return false;
+    team.id = (await scene.succeed(rockpool.createPool('Team'))).poolId;
+    team.facts.join(name);
+    if (scene.mailboxMode) await scene.succeed(rockpool.setMailbox(team.id, true));
+    return true;
+  },
+  /** Starts the chat, or accepts the request for it. */
+  chat: async ({ scene, device, pool }, person) => {
+    const [{ chat, team }, userId] = [scene.pools, scene.userIds.get(person)];
+    const request = pool.chatRequests?.find(({ invite }) => invite.author.userId === userId);
+    const isAsked = request && scene.world.time.nowMs() - request.invite.timeMs < REQUEST_LIFE_MS;
+    if (userId === undefined || pool.id !== team.id || device.version === '0.2.0') return false;
+    if (chat.id !== undefined && !isAsked) return false;
+    const starting = device.rockpool.startChat(pool.id, userId);
+    if (!(await scene.attempt(starting))) return false;
+    chat.id ??= (await scene.succeed(starting)).poolId;
+    chat.facts.join(device.name);
+    return true;
+  },
   'kept-days': (at, days) => setRules(at, { keptDays: Number(days) }),
   history: (at, rule) => setRules(at, { history: rule === 'all' ? 'all' : 'sinceJoining' }),
   picture: async ({ scene, device, pool }, number) => {
@@ -22,7 +45,7 @@ export const POOL_STEPS = {
     if (!(await scene.attempt(inviting))) return false;
     const { id, link } = await scene.succeed(inviting);
     const fragment = link.slice(link.indexOf('#') + 1);
-    scene.invites.set(label, { id, fragment, device: device.name });
+    scene.invites.set(label, { id, fragment, device: device.name, pool: scene.pool });
     return true;
   },
   withdraw: async ({ scene, device, pool }, label) => {

@@ -3,33 +3,54 @@
 import { type ClientView, type Entry, isUnread, type PoolView } from '../../src/index.ts';
 import { labelsIn } from './labels.ts';
 import type { Screen, Shown } from './model/screen.ts';
+import type { Pool } from './pool.ts';
 import type { Version } from './steps.ts';
 
 type PersonOf = (userId: string) => string;
 
-/** Undefined unless the device shows the pool. */
+/**
+ * Undefined unless the device shows the pool. Notes count for the club. The first messages of the chat are whispers in another pool,
+ * whose rules apply to them, so they count for that.
+ */
 export function readScreen(
   view: ClientView,
+  { id, name, facts }: Pool,
   personOf: PersonOf,
   version: Version,
 ): Screen | undefined {
   const { pools, ownPool, me } = view;
-  const [pool] = pools;
+  const pool = pools.find((it) => it.id === id);
   if (pool === undefined) return undefined;
   // 0.2.0 does not say which messages are unread, so none is known to be read.
-  const shownIn = (it: PoolView) =>
-    it.entries
+  const shownIn = (it: PoolView, entries = it.entries) =>
+    entries
       .flatMap((entry) => shownOf(it, entry, personOf))
       .map((shown) => (version === '0.2.0' ? { ...shown, isUnread: true } : shown));
+  const isGuest = (entry: Entry) => 'isInChat' in entry;
+  const isElsewhere = (entry: Entry) => isGuest(entry) || 'isChatInvite' in entry;
+  const guests = pools
+    .flatMap((it) => shownIn(it, it.entries.filter(isGuest)))
+    .filter(({ label }) => facts.messages.has(label));
+  const notes = name === 'club' && ownPool !== undefined ? shownIn(ownPool) : [];
+  const unreadElsewhere = pool.entries.filter((it) => isElsewhere(it) && isUnread(pool, it.id));
   const delivery = pool.delivery ?? [];
+  // A chat that starts lists the partner, who may not have joined.
+  const members = name === 'chat' && pool.members.length <= 2 ? [] : pool.members;
   return {
-    messages: [...shownIn(pool), ...(ownPool === undefined ? [] : shownIn(ownPool))],
+    messages: [
+      ...shownIn(
+        pool,
+        pool.entries.filter((it) => !isElsewhere(it)),
+      ),
+      ...guests,
+      ...notes,
+    ],
     deletedIds: pool.entries.filter(({ kind }) => kind === 'retracted').map(({ id }) => id),
-    members: pool.members.map(({ userId, role }) => `${personOf(userId)} ${role}`),
+    members: members.map(({ userId, role }) => `${personOf(userId)} ${role}`),
     keptDays: pool.rules?.keptDays ?? 0,
     history: pool.rules?.history ?? 'all',
     picture: pool.picture,
-    unread: pool.unread,
+    unread: pool.unread - unreadElsewhere.length + guests.filter((it) => it.isUnread).length,
     draft: pool.draft?.split('-')[1],
     waiting: Object.fromEntries(delivery.map(({ id, waiting }) => [personOf(id), waiting])),
     questions: (pool.unconfirmed ?? []).map(({ person }) => personOf(person.userId)),

@@ -1,5 +1,6 @@
 // Runs seeds one after another, and prints each result with the command that shows more.
 
+import type { Shown } from './model/screen.ts';
 import { PROPERTIES } from './model/violation.ts';
 import { replay, simulateMonth } from './month.ts';
 import type { Options } from './options.ts';
@@ -43,16 +44,23 @@ function failureOf({ violation, steps }: Outcome, options: Options): string {
   ].join('\n');
 }
 
-/** Prints each step, and what the running devices show then: `*` is unread, and `?` unconfirmed. */
+/** `*` is unread, `?` unconfirmed, and `-` a file without its content. */
+function marked({ label, edits, isUnread, isUnconfirmed, hasContent }: Shown): string {
+  const marks = `${isUnread ? '*' : ''}${isUnconfirmed ? '?' : ''}${hasContent ? '' : '-'}`;
+  return `${[label, ...edits].join('>')}${marks}`;
+}
+
+/** Prints each step, and what the running devices show then in each pool. */
 function tracer(print: Print): Watcher {
   return (step, wasPossible, scene) => {
     print(`${textOf(step)}${wasPossible ? '' : '  (not possible)'}`);
     for (const device of scene.running) {
-      const shown = scene.screenOf(device)?.messages.map((it) => {
-        const marks = `${it.isUnread ? '*' : ''}${it.isUnconfirmed ? '?' : ''}`;
-        return `${[it.label, ...it.edits].join('>')}${marks}`;
-      });
-      print(`    ${device.name}: ${shown?.join(' ') ?? '(no pool)'}`);
+      const pools = scene.madePools.map(
+        (pool) =>
+          scene.screenOf(device, pool)?.messages.map(marked).join(' ') ?? `(no ${pool.name})`,
+      );
+      const release = device.version === 'today' ? '' : ` (${device.version})`;
+      print(`    ${device.name}${release}: ${pools.join(' | ')}`);
     }
   };
 }

@@ -5,16 +5,17 @@ import { Device } from './device.ts';
 import { resultOf, tracesOnDisk } from './find-traces.ts';
 import { checkDelivered } from './model/delivered.ts';
 import { checkDraftEnds } from './model/drafts.ts';
-import { Facts } from './model/facts.ts';
-import { ReleasedFaults } from './model/released.ts';
+import type { Facts } from './model/facts.ts';
+import { checkBelongs, checkOutsider, checkThirdPerson, thirdPersons } from './model/private.ts';
 import { checkRemoved } from './model/removed.ts';
-import type { Screen, Screens } from './model/screen.ts';
+import type { Screen, Screens, Traces } from './model/screen.ts';
 import { checkStays } from './model/stays.ts';
 import { seeLimit } from './model/time-limits.ts';
 import { checkUnread } from './model/unread.ts';
 import { Violation } from './model/violation.ts';
+import { Pool } from './pool.ts';
 import { readScreen } from './read-screen.ts';
-import { type MailboxMode, personOf } from './steps.ts';
+import { type MailboxMode, type PoolName, personOf } from './steps.ts';
 import { WatchedMailbox } from './watched-mailbox.ts';
 import { World } from './world.ts';
 
@@ -22,12 +23,14 @@ export interface Invite {
   readonly id: string;
   readonly fragment: string;
   readonly device: string;
+  readonly pool: Pool;
 }
 
 export class Scene {
   readonly world: World;
-  readonly facts: Facts;
-  readonly released: ReleasedFaults;
+  readonly pools: Readonly<Record<PoolName, Pool>>;
+  /** The one in which the steps act. */
+  pool: Pool;
   readonly mailbox: WatchedMailbox;
   /** Undefined while the servers have no mailbox. */
   mailboxMode: MailboxMode | undefined;
@@ -35,19 +38,40 @@ export class Scene {
   readonly invites = new Map<string, Invite>();
   /** By person. */
   readonly userIds = new Map<string, string>();
-  readonly #screens = new WeakMap<ClientView, Screen | undefined>();
+  readonly #screens = new WeakMap<ClientView, Map<Pool, Screen | undefined>>();
 
   constructor(seed: number) {
     this.world = new World(seed);
-    this.facts = new Facts(() => this.world.time.nowMs());
-    this.released = new ReleasedFaults(
-      this.facts,
-      (it) => this.devices.get(it)?.version ?? 'today',
-    );
+    const poolOf = (name: PoolName) =>
+      new Pool(
+        name,
+        () => this.world.time.nowMs(),
+        (device) => this.devices.get(device)?.version ?? 'today',
+      );
+    this.pools = { club: poolOf('club'), team: poolOf('team'), chat: poolOf('chat') };
+    this.pool = this.pools.club;
     this.mailbox = new WatchedMailbox(this.world.cluster.mailbox);
     this.world.beforeStart = async () => {
       if (this.mailboxMode === 'apart') for (const device of this.running) await this.stop(device);
     };
+  }
+
+  get facts(): Facts {
+    return this.pool.facts;
+  }
+
+  /** What happens to a device is a fact in each pool, also in those that are made later. */
+  get allFacts(): readonly Facts[] {
+    return Object.values(this.pools).map(({ facts }) => facts);
+  }
+
+  get madePools(): readonly Pool[] {
+    return Object.values(this.pools).filter(({ id }) => id !== undefined);
+  }
+
+  /** Whether it remains in any pool. */
+  isInUse(device: string): boolean {
+    return this.allFacts.some((facts) => facts.remains(device));
   }
 
   get running(): readonly Device[] {
@@ -69,7 +93,7 @@ export class Scene {
     }
     this.devices.set(name, device);
     this.userIds.set(personOf(name), me.userId);
-    this.facts.addDevice(name);
+    for (const facts of this.allFacts) facts.addDevice(name);
     this.#see(device);
     return true;
   }
@@ -79,14 +103,15 @@ export class Scene {
     if (device.isOn) return;
     await device.start();
     const isExpired = device.rockpool.view().stage === 'signedOut';
-    if (!isExpired || !this.facts.remains(device.name)) return;
+    if (!isExpired || !this.isInUse(device.name)) return;
     await this.signInAgain(device);
   }
 
   async signInAgain({ name, rockpool }: Device): Promise<boolean> {
     const isSignedIn = await this.attempt(rockpool.signIn());
-    if (isSignedIn) this.facts.device(name).signedInAgain = this.facts.act(name);
-    return isSignedIn;
+    if (!isSignedIn) return false;
+    for (const facts of this.allFacts) facts.device(name).signedInAgain = facts.act(name);
+    return true;
   }
 
   async stop(device: Device, how?: 'powerFailure'): Promise<void> {
@@ -109,61 +134,88 @@ export class Scene {
     return resultOf(await this.world.time.settled(action));
   }
 
-  screenOf(device: Device): Screen | undefined {
+  screenOf(device: Device, pool = this.pool): Screen | undefined {
     const personOfUser = (id: string) => [...this.userIds].find(([, it]) => it === id)?.[0] ?? id;
-    if (!device.isOn) return undefined;
+    if (!device.isOn || pool.id === undefined) return undefined;
     const view = device.rockpool.view();
-    if (!this.#screens.has(view))
-      this.#screens.set(view, readScreen(view, personOfUser, device.version));
-    return this.#screens.get(view);
+    const screens = this.#screens.get(view) ?? new Map<Pool, Screen | undefined>();
+    this.#screens.set(view, screens);
+    if (!screens.has(pool)) screens.set(pool, readScreen(view, pool, personOfUser, device.version));
+    return screens.get(pool);
   }
 
-  /** Checks what must hold at any moment. Returns the screens of the remaining devices that run. */
-  async look(): Promise<Screens> {
-    const { facts } = this;
-    const screens = new Map<string, Screen>();
+  /** The screens of the remaining devices that run. */
+  screensIn(pool: Pool): Screens {
+    return new Map(
+      this.running.flatMap((device) => {
+        const screen = pool.facts.remains(device.name) && this.screenOf(device, pool);
+        return screen ? [[device.name, screen] as const] : [];
+      }),
+    );
+  }
+
+  /** Checks what must hold at any moment. */
+  async look(): Promise<void> {
+    for (const device of this.running) this.#see(device);
     await this.#noteLeaks();
-    for (const device of this.running) {
-      const { name, disk } = device;
-      const screen = this.#see(device);
-      if (!facts.remains(name))
-        checkRemoved(facts, name, this.released.withoutLeaked(await tracesOnDisk(disk)));
-      else if (screen !== undefined) screens.set(name, screen);
-    }
     this.mailbox.look();
-    for (const [name, device] of this.devices) {
-      if (!facts.remains(name)) checkRemoved(facts, name, this.mailbox.tracesFor(device.disk));
+    for (const device of this.devices.values()) await this.#checkAccess(device);
+    for (const pool of this.madePools) {
+      for (const [name, screen] of this.screensIn(pool)) {
+        checkStays(pool.facts, name, screen);
+        if (this.devices.get(name)?.version === '0.2.0') continue;
+        checkUnread(pool.facts, name, screen);
+        checkDelivered(pool.facts, name, screen);
+        checkDraftEnds(pool.facts, name, screen);
+      }
     }
-    for (const [name, screen] of screens) {
-      checkStays(facts, name, screen);
-      if (this.devices.get(name)?.version === '0.2.0') continue;
-      checkUnread(facts, name, screen);
-      checkDelivered(facts, name, screen);
-      checkDraftEnds(facts, name, screen);
+  }
+
+  async #checkAccess({ name, disk, isOn }: Device): Promise<void> {
+    const { chat } = this.pools;
+    const closed = this.madePools.filter(({ facts }) => !facts.remains(name));
+    const isThird = thirdPersons(chat.facts).includes(personOf(name));
+    if (closed.length === 0 && !isThird) return;
+    const onDisk: Traces = isOn ? await tracesOnDisk(disk) : new Map();
+    const traces = new Map([...this.mailbox.tracesFor(disk), ...onDisk]);
+    for (const { facts, released } of closed) {
+      checkRemoved(facts, name, released.withoutLeaked(traces));
+      checkOutsider(facts, name, traces);
     }
-    return screens;
+    if (isThird) checkThirdPerson(chat.facts, name, chat.released.withoutLeaked(traces));
   }
 
   async #noteLeaks(): Promise<void> {
-    const { released, running } = this;
-    for (const { name, disk } of running) {
-      if (running.some((other) => released.mayServe(name, other.name)))
-        released.leak(await tracesOnDisk(disk));
+    const { running, pools } = this;
+    const { facts, released } = pools.chat;
+    const hasThird = running.some(({ name }) => thirdPersons(facts).includes(personOf(name)));
+    for (const { name, disk, version } of running) {
+      const leaking = this.madePools.filter((pool) =>
+        running.some((other) => pool.released.mayServe(name, other.name)),
+      );
+      if (released.mayOpenChat(name)) {
+        if (hasThird) leaking.push(pools.chat);
+        // It grants the keys of the mailbox, whether or not the third person is there.
+        if (this.mailboxMode && version === '0.3.0') released.leak(facts.texts.keys());
+      }
+      for (const pool of leaking) pool.released.leak((await tracesOnDisk(disk)).keys());
     }
   }
 
-  #see(device: Device): Screen | undefined {
+  #see(device: Device): void {
     const id = device.rockpool.view().me?.deviceId;
     if (id !== undefined) {
       device.ids.add(id);
       device.disk.ids.add(id);
-      this.facts.noteKeys(device.name, id);
+      for (const facts of this.allFacts) facts.noteKeys(device.name, id);
     }
-    const screen = this.screenOf(device);
-    if (screen === undefined) return undefined;
-    this.facts.see(device.name, screen);
-    this.released.see(device.name, screen);
-    seeLimit(this.facts, device.name, screen.keptDays);
-    return screen;
+    for (const pool of this.madePools) {
+      const screen = this.screenOf(device, pool);
+      if (screen === undefined) continue;
+      checkBelongs(pool.facts, device.name, screen);
+      pool.facts.see(device.name, screen);
+      pool.released.see(device.name, screen);
+      seeLimit(pool.facts, device.name, screen.keptDays);
+    }
   }
 }

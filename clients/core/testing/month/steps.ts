@@ -17,6 +17,8 @@ export const DEVICE_VERBS = {
   stolen: '',
   'from-copy': 'DEVICE',
   'shut-out': 'DEVICE',
+  create: '',
+  chat: 'PERSON',
   invite: 'INVITE USES',
   withdraw: 'INVITE',
   join: 'INVITE',
@@ -47,6 +49,7 @@ export const DEVICE_VERBS = {
 
 export const WORLD_VERBS = {
   install: 'VERSION',
+  in: 'POOL',
   hours: 'NUMBER',
   seconds: 'NUMBER',
   'stop-node': 'NAME',
@@ -62,6 +65,10 @@ export const WORLD_VERBS = {
 /** `apart`: no two devices are ever online together. */
 export const MAILBOX_MODES = ['together', 'apart'] as const;
 export type MailboxMode = (typeof MAILBOX_MODES)[number];
+
+/** The club is there from the start. The chat is started in the team. `in` chooses the pool of the next steps. */
+export const POOLS = ['club', 'team', 'chat'] as const;
+export type PoolName = (typeof POOLS)[number];
 
 export const RELEASES = ['0.2.0', '0.3.0'] as const;
 export type Release = (typeof RELEASES)[number];

@@ -231,7 +231,7 @@ export class Facts {
   /** Whether a member uses this device, and it is not removed. */
   remains(device: string): boolean {
     const isRemoved = this.removals.some((it) => !it.isOver && this.covers(it, device));
-    return !isRemoved && !this.device(device).isStolen;
+    return this.members.has(personOf(device)) && !isRemoved && !this.device(device).isStolen;
   }
 
   /** The devices were online with the servers for long enough to hear of everything. */

@@ -3,13 +3,16 @@
 
 import { personOf, type Version } from '../steps.ts';
 import type { Act, Facts, Message } from './facts.ts';
-import { isContested } from './limits.ts';
+import { isContested, mayBeForked } from './limits.ts';
+import { thirdPersons } from './private.ts';
 import { checkSame } from './same.ts';
 import type { Screen, Screens, Shown, Traces } from './screen.ts';
 
 const DAY_MS = 24 * 3_600_000;
 
 export class ReleasedFaults {
+  /** The devices that 0.2.0 has removed. It may leave their invites open, and whoever uses one is a member like any other. */
+  readonly withOpenInvites = new Set<string>();
   readonly #facts: Facts;
   readonly #versionOf: (device: string) => Version;
   /** The texts that a release may have passed on to somebody who should not get them. */
@@ -28,9 +31,10 @@ export class ReleasedFaults {
     if (version === 'today') return;
     const listed = new Set(screen.messages.flatMap(({ label, edits }) => [label, ...edits]));
     for (const [label, { message, act }] of facts.texts) {
-      // 0.2.0 hides what the remover lacked, and cuts the logs of renewed keys at the wrong place.
+      // 0.2.0 hides what the remover lacked, cuts the logs of renewed keys at the wrong place, and drops a forked branch.
       const isCut =
-        version === '0.2.0' && [message.written, act].some((it) => isByRemoved(facts, it));
+        version === '0.2.0' &&
+        [message.written, act].some((it) => isByRemoved(facts, it) || mayBeForked(facts, it));
       if (!listed.has(label)) {
         if (isCut || mayHaveReturnedLimit(facts, message)) facts.device(device).seen.delete(label);
       } else if (version === '0.2.0' && message.readers?.[1] === personOf(device)) {
@@ -40,18 +44,35 @@ export class ReleasedFaults {
     }
   }
 
-  /** 0.2.0 hears of a removal only from the servers, and ends neither the former keys nor the invites of a removed device. */
+  /** A read mark of 0.2.0 covers all that it holds, and the gaps before that. */
+  read(device: string, held: Traces): void {
+    const { texts, messages } = this.#facts;
+    const acts = [...held.keys()].flatMap((label) => texts.get(label)?.act ?? []);
+    for (const { written, readBy } of messages.values()) {
+      if (acts.some((it) => it.device === written.device && it.order >= written.order))
+        readBy.add(personOf(device));
+    }
+  }
+
+  /** 0.2.0 hears of a removal only from the servers, and does not end the former keys of a removed device. */
   mayServe(device: string, other: string): boolean {
     const facts = this.#facts;
     if (this.#versionOf(device) !== '0.2.0' || !facts.remains(device)) return false;
     const isCopy = facts.device(other).origin !== other;
     return facts.removals
       .filter((it) => !it.isOver && facts.covers(it, other))
-      .some((it) => isCopy || it.finders.size > 0 || !facts.device(device).knownRemovals.has(it));
+      .some((it) => isCopy || !facts.device(device).knownRemovals.has(it));
   }
 
-  leak(traces: Traces): void {
-    for (const label of traces.keys()) this.#leaked.add(label);
+  /** Both releases give a third person all of a chat. */
+  mayOpenChat(device: string): boolean {
+    const thirds = thirdPersons(this.#facts);
+    const isOfTwo = this.#facts.members.has(personOf(device)) && !thirds.includes(personOf(device));
+    return this.#versionOf(device) !== 'today' && isOfTwo && thirds.length > 0;
+  }
+
+  leak(labels: Iterable<string>): void {
+    for (const label of labels) this.#leaked.add(label);
   }
 
   withoutLeaked(traces: Traces): Traces {
@@ -59,7 +80,7 @@ export class ReleasedFaults {
   }
 
   /** Beside a release, nothing is compared that a removal touches. Beside 0.2.0, neither are drafts and unread marks. */
-  checkSame(screens: Screens): void {
+  checkSame(screens: Screens, how?: 'apart'): void {
     const facts = this.#facts;
     const changed = (change: (screen: Screen) => Screen, among = [...screens]) =>
       new Map(among.map(([name, screen]) => [name, change(screen)]));
@@ -68,6 +89,7 @@ export class ReleasedFaults {
     checkSame(
       facts,
       changed((screen) => ({ ...screen, messages: screen.messages.map(counted) }), updated),
+      how,
     );
     if (updated.length === screens.size) return;
     const isOldest = [...screens.keys()].some((name) => this.#versionOf(name) === '0.2.0');

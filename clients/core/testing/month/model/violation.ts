@@ -2,6 +2,7 @@ export const PROPERTIES = {
   stays:
     'What a remaining member has seen stays, unless it was deleted, has expired or was disowned.',
   removed: 'What is written by somebody who knows of a removal never reaches the removed.',
+  private: 'Nothing shows in another pool, or reaches somebody for whom it was not written.',
   delivered: '"Delivered" implies that the recipient can read it.',
   unread: 'Each message is unread until it was shown, and then stays read.',
   same: 'Devices that have met show the same.',

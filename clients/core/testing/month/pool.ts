@@ -1,0 +1,25 @@
+// One pool of a run, with the facts that the model has about it.
+
+import type { PoolView } from '../../src/index.ts';
+import type { Device } from './device.ts';
+import { Facts } from './model/facts.ts';
+import { ReleasedFaults } from './model/released.ts';
+import type { PoolName, Version } from './steps.ts';
+
+export class Pool {
+  readonly name: PoolName;
+  readonly facts: Facts;
+  readonly released: ReleasedFaults;
+  /** Undefined until somebody has made it. */
+  id: string | undefined;
+
+  constructor(name: PoolName, nowMs: () => number, versionOf: (device: string) => Version) {
+    this.name = name;
+    this.facts = new Facts(nowMs);
+    this.released = new ReleasedFaults(this.facts, versionOf);
+  }
+
+  viewOn(device: Device): PoolView | undefined {
+    return device.isOn ? device.rockpool.view().pools.find(({ id }) => id === this.id) : undefined;
+  }
+}
