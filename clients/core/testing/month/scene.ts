@@ -6,6 +6,7 @@ import { resultOf, tracesOnDisk } from './find-traces.ts';
 import { checkDelivered } from './model/delivered.ts';
 import { checkDraftEnds } from './model/drafts.ts';
 import type { Facts } from './model/facts.ts';
+import { checkStaysDeleted } from './model/gone.ts';
 import { checkBelongs, checkOutsider, checkThirdPerson, thirdPersons } from './model/private.ts';
 import { checkRemoved } from './model/removed.ts';
 import type { Screen, Screens, Traces } from './model/screen.ts';
@@ -163,6 +164,7 @@ export class Scene {
     for (const pool of this.madePools) {
       for (const [name, screen] of this.screensIn(pool)) {
         checkStays(pool.facts, name, screen);
+        checkStaysDeleted(pool.facts, name, screen);
         if (this.devices.get(name)?.version === '0.2.0') continue;
         checkUnread(pool.facts, name, screen);
         checkDelivered(pool.facts, name, screen);
