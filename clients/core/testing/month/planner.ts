@@ -52,6 +52,8 @@ class Planner {
   readonly #releases: readonly Release[];
   /** A second pool with other members, of whom two have a private chat. */
   readonly #hasTeam: boolean;
+  /** More files are sent, and most devices have room for one or two. */
+  readonly #hasSmallDisks: boolean;
   #labels = 0;
   #people = 1;
 
@@ -63,6 +65,7 @@ class Planner {
     const dice = scene.world.dice('the ingredients');
     this.#releases = dice.chance(0.4) ? dice.pick([['0.2.0'], ['0.3.0'], RELEASES]) : [];
     this.#hasTeam = dice.chance(0.35);
+    this.#hasSmallDisks = dice.chance(0.3);
   }
 
   *steps(): Steps {
@@ -175,6 +178,7 @@ class Planner {
   *#act(device: string): Steps {
     const screen = this.#screenOf(device);
     if (screen === undefined) return;
+    if (this.#hasSmallDisks) yield* this.#useDisk(device, screen);
     const roll = this.#dice.between(1, 100);
     const isThief = this.#scene.facts.device(device).isStolen;
     if (roll <= 40) yield* this.#write(device, screen);
@@ -186,6 +190,18 @@ class Planner {
     const isOld = this.#scene.devices.get(device)?.version !== 'today';
     if (this.#scene.pool.name === 'chat' && isOld && !isThief && this.#dice.chance(0.2))
       yield* this.#addToChat(device);
+  }
+
+  *#useDisk(device: string, { messages }: Screen): Steps {
+    const dice = this.#dice;
+    const { facts } = this.#scene;
+    const files = messages.filter((it) => it.hasContent && facts.message(it.label).isFile);
+    if (dice.chance(0.15)) yield `${device} file ${this.#label('m')}`;
+    if (!facts.device(device).isShortOfRoom) {
+      if (dice.chance(0.6)) yield `${device} small-disk ${dice.between(1, 2)}`;
+    } else if (dice.chance(0.15)) yield `${device} free-up`;
+    else if (files.length > 0 && dice.chance(0.15))
+      yield `${device} drop ${dice.pick(files).label} ${dice.chance(0.3) ? 'agree' : 'keep-last'}`;
   }
 
   *#write(device: string, { draft }: Screen): Steps {

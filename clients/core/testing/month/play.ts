@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 import { toBase64url } from '@rockpool/protocol';
 import { ARRIVAL_STEPS, DEVICE_STEPS, signUp } from './device-steps.ts';
+import { DISK_STEPS } from './disk-steps.ts';
 import { checkExport, gather, meet, useMailbox } from './meetings.ts';
 import { MESSAGE_STEPS, type PoolStep } from './message-steps.ts';
 import { thirdPersons } from './model/private.ts';
@@ -52,6 +53,7 @@ const WORLD_STEPS: Record<WorldVerb, (scene: Scene, argument: string) => unknown
 const IN_POOL_STEPS = {
   ...MESSAGE_STEPS,
   ...POOL_STEPS,
+  ...DISK_STEPS,
   export: ({ scene, device }) => checkExport(scene, device),
 } satisfies Partial<Record<DeviceVerb, PoolStep>>;
 

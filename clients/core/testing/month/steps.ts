@@ -44,6 +44,9 @@ export const DEVICE_VERBS = {
   pin: 'MESSAGE on|off',
   link: 'MESSAGE',
   read: 'MESSAGE,…|all',
+  'small-disk': 'FILES',
+  'free-up': '',
+  drop: 'MESSAGE keep-last|agree',
   export: '',
 } as const;
 

@@ -57,6 +57,8 @@ export interface DeviceFacts {
   /** The device from whose backup a thief has made this one; otherwise its own name. */
   readonly origin: string;
   isStolen: boolean;
+  /** It may lack files that others have. */
+  isShortOfRoom?: true;
   readonly knownRemovals: Set<Removal>;
   /** The labels of the messages and edits that it has listed, and of the messages that it has listed as read. */
   readonly seen: Set<string>;

@@ -1,6 +1,7 @@
 export const PROPERTIES = {
   stays:
     'What a remaining member has seen stays, unless it was deleted, has expired or was disowned.',
+  kept: 'A file that somebody had stays on some remaining device, unless a person agreed to drop it.',
   removed: 'What is written by somebody who knows of a removal never reaches the removed.',
   private: 'Nothing shows in another pool, or reaches somebody for whom it was not written.',
   delivered: '"Delivered" implies that the recipient can read it.',
