@@ -85,14 +85,15 @@ export const MESSAGE_STEPS = {
     });
     // As in the page, the pool is on the screen, and only the entries that are named count as read.
     device.rockpool.setActivePool(pool.id, [], [pool.id]);
-    if (isWhole) {
-      device.rockpool.setActivePool(undefined);
-      scene.pool.released.read(device.name, await tracesOnDisk(device.disk));
-    } else {
+    if (isWhole) device.rockpool.setActivePool(undefined);
+    else
       device.rockpool.markShown(
         pool.id,
         shown.map(({ id }) => id),
       );
+    if (device.version !== 'today') {
+      const labels = shown.map(({ label }) => label);
+      scene.pool.released.read(device.name, labels, await tracesOnDisk(device.disk));
     }
     for (const { label } of shown) {
       facts.message(label).readBy.add(personOf(device.name));

@@ -3,10 +3,11 @@
 
 import { personOf, type Version } from '../steps.ts';
 import type { Act, Facts, Message } from './facts.ts';
-import { isContested, mayBeForked } from './limits.ts';
+import { isContested, mayBeForked, mayBeWithheld } from './limits.ts';
 import { thirdPersons } from './private.ts';
 import { checkSame } from './same.ts';
 import type { Screen, Screens, Shown, Traces } from './screen.ts';
+import { isTooOldSomewhere } from './time-limits.ts';
 
 const DAY_MS = 24 * 3_600_000;
 
@@ -46,13 +47,17 @@ export class ReleasedFaults {
     }
   }
 
-  /** A read mark of 0.2.0 covers all that it holds, and the gaps before that. */
-  read(device: string, held: Traces): void {
-    const { texts, messages } = this.#facts;
-    const acts = [...held.keys()].flatMap((label) => texts.get(label)?.act ?? []);
-    for (const { written, readBy } of messages.values()) {
-      if (acts.some((it) => it.device === written.device && it.order >= written.order))
-        readBy.add(personOf(device));
+  /** The read marks of both releases pass records that the device cannot show. Those of 0.2.0 cover all it holds, with the gaps. */
+  read(device: string, read: readonly string[], held: Traces): void {
+    const [facts, version] = [this.#facts, this.#versionOf(device)];
+    const marked = version === '0.2.0' ? [...held.keys()] : read;
+    const acts = marked.flatMap((label) => facts.texts.get(label)?.act ?? []);
+    for (const message of facts.messages.values()) {
+      const { device: writer, order } = message.written;
+      const isPassed = acts.some((it) => it.device === writer && it.order >= order);
+      const isAbsent = mayBeAbsent(facts, message);
+      if (version === '0.2.0' ? isPassed || isAbsent : isPassed && isAbsent)
+        message.readBy.add(personOf(device));
     }
   }
 
@@ -124,4 +129,14 @@ function mayHaveReturnedLimit(facts: Facts, { isNote, times }: Message): boolean
   const ageMs = facts.nowMs() - Math.min(...times);
   const returned = facts.limits.flatMap((it) => (isByRemoved(facts, it) ? [...it.overrules] : []));
   return !isNote && returned.some(({ keptDays }) => keptDays > 0 && ageMs > keptDays * DAY_MS);
+}
+
+/** A device may hold its record, and lack the text or the key. */
+function mayBeAbsent(facts: Facts, message: Message): boolean {
+  return (
+    message.readers !== undefined ||
+    message.deletions.length > 0 ||
+    isTooOldSomewhere(facts, message) ||
+    facts.hiddenTimes.some(({ person }) => mayBeWithheld(facts, message, person))
+  );
 }
