@@ -1,7 +1,9 @@
 // The steps in which a person changes the pool: its rules, invites, roles and members, and rulings after a removal.
 
 import type { PoolRules } from '../../src/index.ts';
+import { tracesOnDisk } from './find-traces.ts';
 import type { InPool, PoolStep } from './message-steps.ts';
+import { checkLacks } from './model/private.ts';
 import { checkShown } from './model/stays.ts';
 import { seeLimit, setLimit } from './model/time-limits.ts';
 import type { DeviceVerb } from './steps.ts';
@@ -70,6 +72,10 @@ export const POOL_STEPS = {
   disown: (at, person) => rule(at, person, false),
   shows: async ({ scene, device }, label) => {
     checkShown(device.name, scene.screenOf(device), label);
+    return true;
+  },
+  lacks: async ({ scene, device }, label) => {
+    checkLacks(device.name, label, await tracesOnDisk(device.disk));
     return true;
   },
 } satisfies Partial<Record<DeviceVerb, PoolStep>>;

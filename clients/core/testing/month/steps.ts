@@ -28,6 +28,7 @@ export const DEVICE_VERBS = {
   keep: 'PERSON',
   disown: 'PERSON',
   shows: 'MESSAGE',
+  lacks: 'MESSAGE',
   'kept-days': 'DAYS',
   history: 'RULE',
   picture: 'NUMBER',

@@ -21,6 +21,12 @@ export function checkOutsider(facts: Facts, device: string, traces: Traces): voi
   }
 }
 
+/** For the step `lacks`, with which a plan says that the history is hidden from a newcomer. */
+export function checkLacks(device: string, label: string, traces: Traces): void {
+  const place = traces.get(label);
+  if (place !== undefined) throw new Violation('private', `${device} has ${label} in ${place}`);
+}
+
 /** [CHAT-7] Whoever is in a chat beside its first two people. */
 export function thirdPersons(chat: Facts): readonly string[] {
   return [...chat.members].slice(2);

@@ -8,6 +8,15 @@ const NO_GRANTS = [
   'return false;',
 ] as const;
 
+const VOID_RULES = ['pool/rules/rules.ts', 'isCautious(it.rule, before)', 'false'] as const;
+const NOTHING_PRIVATE = [
+  'pool/rules/keeping.ts',
+  'return ms < opened.timeMs || firstLogsCite() >= opened.seq;',
+  'return false;',
+] as const;
+const OPEN_CHAT =
+  'a1 invite i0 1; b1 join i0; a1 create; in team; a1 invite i1 1; b1 join i1; meet; a1 chat b; in chat; a1 send m1; meet; in team; b1 chat a; meet; in chat; a1 send m2; meet';
+
 export const MUTANTS: readonly Mutant[] = [
   {
     id: 'former-keys',
@@ -98,11 +107,60 @@ export const MUTANTS: readonly Mutant[] = [
   {
     id: 'returning-limit',
     mistake: 'a time limit returns when the device that has lifted it is removed',
-    edits: [['pool/rules/rules.ts', 'isCautious(it.rule, before)', 'false']],
+    edits: [VOID_RULES],
     seed: 1,
     steps:
       'a1 invite i0 2; b1 join i0; a1 kept-days 7; a2 sign-in browser; meet; a2 go; a1 kept-days 0; b1 send m1; meet; a1 go; b1 go; hours 220; a2 shut-out a1; hours 25; meet; a2 go; b1 come; meet',
     violates: 'stays',
+  },
+  {
+    id: 'returning-history',
+    mistake: 'newcomers get the history when the device that has hidden it is removed',
+    edits: [VOID_RULES],
+    seed: 1,
+    steps:
+      'a1 invite i0 1; b1 join i0; a1 role b owner; a2 sign-in browser; b1 send m1; meet; a2 go; a1 history sinceJoining; meet; a1 go; b1 go; a2 shut-out a1; hours 25; meet; a2 go; b1 come; meet; b1 invite i1 1; c1 join i1; seconds 60; c1 lacks m1',
+    violates: 'private',
+  },
+  {
+    id: 'open-chat',
+    mistake: '"Add people" shows a private chat to a third person',
+    edits: [
+      ['features/pools/create.ts', 'room.authors.chatPeople !== undefined', 'false'],
+      NOTHING_PRIVATE,
+    ],
+    seed: 1,
+    steps: `${OPEN_CHAT}; a1 invite i2 1; c1 join i2; meet`,
+    violates: 'private',
+  },
+  {
+    id: 'opened-chat',
+    mistake: 'updated devices give the past of a chat to a third person whom a release has invited',
+    edits: [NOTHING_PRIVATE],
+    seed: 1,
+    steps: `${OPEN_CHAT}; install 0.3.0; b2 sign-in browser; meet; b2 invite i2 1; b2 go; install today; c1 join i2; meet`,
+    violates: 'private',
+  },
+  {
+    id: 'first-end',
+    mistake:
+      'after a removal by 0.2.0, a new device ends the logs of all keys where the newest ends',
+    edits: [['pool/removal/chain-ends.ts', 'if (held || ends.length < 2 ||', 'if (true ||']],
+    seed: 1,
+    steps:
+      'install 0.2.0; a1 invite i0 1; b1 join i0; b1 send m1; b1 send m2; b1 send m3; b1 send m4; meet; a1 go; b1 go; hours 1470; a1 come; b1 come; meet; b1 send m5; meet; b1 go; a1 remove b; a1 update; install today; a2 sign-in browser; meet',
+    violates: 'same',
+  },
+  {
+    id: 'same-oldest',
+    mistake: 'all devices make room by dropping the same oldest files',
+    edits: [
+      ['blocks/files/keepers.ts', "if (holders.length === 0) return 'only';", "return 'spare';"],
+    ],
+    seed: 1,
+    steps:
+      'a1 invite i0 1; b1 join i0; a1 small-disk 1; b1 small-disk 1; a1 file m1; meet; a1 file m2; meet; hours 1; a1 file m3; meet',
+    violates: 'kept',
   },
   {
     id: 'hasty-end',
