@@ -105,3 +105,22 @@ t.test('[REC-17] a device names its program once, and again under new keys', asy
   t.same(programOf(owner, member.id), [{ version, lacks: undefined }]);
   await stopAll(owner, renewed);
 });
+
+t.test('[CON-8] a grant does not deliver a whisper to a device that cannot read it', async (t) => {
+  const { world, owner, members } = await poolWith('0.2.0');
+  const [member] = members;
+  if (member === undefined) throw new Error('the member is missing');
+  await member.client.stop();
+  const sending = owner.rockpool.sendText(owner.pool.id, 'psst', { whisperTo: member.id });
+  const { entryId } = await owner.succeeds(sending);
+  const place = world.device(member.place.authenticator);
+  const old = await open(place, '0.2.0');
+  await old.succeeds(old.rockpool.signIn());
+  await world.time.pass(60_000);
+  t.same([old.texts, messageAt(owner, entryId).heldByOthers], [[], 0]);
+  await old.stop();
+  const updated = await open(place, 'today');
+  await world.time.pass(60_000);
+  t.same([updated.texts, messageAt(owner, entryId).heldByOthers], [['psst'], 1]);
+  await stopAll(owner, updated);
+});

@@ -18,7 +18,7 @@ import type { Id } from '../../view/entries.ts';
 import type { whispers } from './api.ts';
 import { GrantWriter, writeSealed } from './grant-writer.ts';
 import { WhisperKeys } from './whisper-keys.ts';
-import { opens, wasThere } from './whisper-readers.ts';
+import { opens, type Seal, wasThere } from './whisper-readers.ts';
 
 export function start(): PartOf<typeof whispers> {
   return { pool: (room) => new Whispers(room) };
@@ -147,22 +147,31 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
 
   /** [CON-8] All devices store a whisper, but its author wants to know whether the recipient (hex) can read it. */
   copiesOf(position: Position, to: string): number {
-    const { host, authors, members, peers, entries } = this.#room;
+    const { host, authors, members, peers, entries, programs } = this.#room;
     const { holders } = entries;
     const deviceInUse = (device: string) => members.deviceInUse(device, host.session.nowMs());
     const [chain, seals] = [authors.chainOf(to), this.#keys.readers.sealsOf(position)];
     const holding = holders.devicesWith(...position).filter((it) => authors.userOf(it) === to);
     // Nobody seals it again for somebody who has left.
     if (chain === undefined) return Number(holding.length > 0);
+    // 0.2.0 reads no grants. They came with the release that brought the mailbox.
+    const reads = (device: string, seal: Seal) =>
+      seal === seals[0] || programs.has(device, 'mailbox');
     const readers = holding.filter((device) =>
-      seals.some((seal) => opens(chain, device, seal) && holders.has(device, ...seal.position)),
+      seals.some(
+        (seal) =>
+          opens(chain, device, seal) &&
+          reads(device, seal) &&
+          holders.has(device, ...seal.position),
+      ),
     );
     // A third device does not say which of the recipient's devices has it, so all of them must have a key.
     const devices = newestState(chain).devices.map(({ id }) => toHex(id));
     const inUse = devices.filter((device) => deviceInUse(device) === device);
     const isOnAny = seals.some(
       (seal) =>
-        peers.isDelivered(to, seal.position) && inUse.every((it) => wasThere(chain, it, seal)),
+        peers.isDelivered(to, seal.position) &&
+        inUse.every((it) => wasThere(chain, it, seal) && reads(it, seal)),
     );
     const count = new Set(readers.flatMap((device) => deviceInUse(device) ?? [])).size;
     return Math.max(
