@@ -1,5 +1,6 @@
 // Connects the logs of a pool to its room: what happens in the room when records come, go or stop counting.
 
+import { toHex } from '@rockpool/protocol';
 import { logOf } from '../base/log.ts';
 import type { Account } from '../identity/account.ts';
 import { deviceOf, type HeldRecord, positionOf } from '../records/logs/device-log.ts';
@@ -42,6 +43,8 @@ export function createLogs(room: Room, readers: readonly RecordReader[]): PoolLo
     hasStart: () => keeping.startMs > 0 || keeping.isWithholding,
     isExpired: (record) => keeping.isExpired(record),
     isWithheld: (record) => keeping.isWithheld(record),
+    isPrivate: ({ header }) =>
+      keeping.isPrivate(header) && !room.authors.openedChat?.people.includes(toHex(self.user[1])),
     isClockRight: () => session.isClockRight,
     lengthElsewhere: (logKey) => room.entries.holders.lengthElsewhere(logKey),
     onWritten: (logKey) => room.peers.sync.onWritten([logKey]),

@@ -416,7 +416,7 @@ t.test(
   },
 );
 
-t.test('[CHAT-7] a third person gets no earlier key of the mailbox', async (t) => {
+t.test('[CHAT-7] a third person gets no earlier mailbox key, and awaits nothing', async (t) => {
   const { a, b, c, userB, userC } = await threeApart();
   const id = await visit(b, (it) =>
     open(it, userC).then((id) => write(it, 'Hello').then(() => id)),
@@ -430,6 +430,7 @@ t.test('[CHAT-7] a third person gets no earlier key of the mailbox', async (t) =
   for (const place of [a, b, c, a, b, c]) await visit(place);
   await visit(a, (it) => t.same(textsIn(poolAt(it, id)), ['For three']));
   await visit(b, (it) => t.same(textsIn(poolAt(it, id)), ['Secret', 'For three']));
+  await visit(c, (it) => t.match(poolAt(it, id).delivery, [{ waiting: 0 }, { waiting: 0 }]));
 });
 
 t.test('[CHAT-3] two people who are never online together chat from the first visit', async (t) => {

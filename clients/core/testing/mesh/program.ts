@@ -152,6 +152,7 @@ export class Program implements Client {
       },
       isExpired: () => false,
       isWithheld: () => false,
+      isPrivate: () => false,
       isClockRight: () => true,
       lengthElsewhere: () => 0,
       onStored: ({ logKey, header }) => {

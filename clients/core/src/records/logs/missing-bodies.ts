@@ -24,6 +24,8 @@ const rowShape = tuple(text(128), uint());
 const ROW_BYTES_MAX = 256;
 
 export interface MissingBodiesHost extends Pick<PoolLogHost, 'writer' | 'pool'> {
+  /** [CHAT-7] It was written for the two people of a chat, and this person is neither. Only a release would send its body. */
+  isPrivate(record: HeldRecord): boolean;
   onAwaitedChanged(): void;
   onWriteFailed(cause: unknown): void;
 }
@@ -82,7 +84,8 @@ export class MissingBodies {
     const [id, position] = [toHex(record.id), positionOf(record)];
     this.#all.set(id, { id: record.id, position });
     this.#first = undefined;
-    if (!isNew || !AWAITED_KINDS.includes(record.header.kind)) return;
+    if (!isNew || !AWAITED_KINDS.includes(record.header.kind) || this.#host.isPrivate(record))
+      return;
     this.#awaited.set(id, position);
     this.#changed(this.#host.writer.put(this.#rowKey(id), encodeCbor(position)));
   }

@@ -63,7 +63,7 @@ export interface PoolLogsHost
     >,
     LogEndsHost,
     Pick<EarlyRecordsHost, 'onEarly' | 'onEarlyRemoved'>,
-    Pick<KeptBodiesHost, 'isByOwner' | 'onAwaitedChanged'>,
+    Pick<KeptBodiesHost, 'isByOwner' | 'isPrivate' | 'onAwaitedChanged'>,
     ExpiryRules {
   /** A record that no action waits for could not be stored. */
   onWriteFailed(cause: unknown): void;
