@@ -25,7 +25,8 @@ export const ARRIVAL_STEPS = {
   },
   join: async (scene, name, invite) => {
     const [device, { fragment, pool } = {}] = [scene.devices.get(name), scene.invites.get(invite)];
-    if (fragment === undefined || pool === undefined) return false;
+    // Without a server, a device that has not heard of its removal would say that it is a member already.
+    if (fragment === undefined || pool === undefined || device?.isCutOff) return false;
     const [{ facts }, person] = [pool, personOf(name)];
     // Until the partner has joined, the model would take a newcomer for them.
     if (facts.members.has(person) || (pool.name === 'chat' && facts.members.size < 2)) return false;

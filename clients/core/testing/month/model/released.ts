@@ -86,7 +86,7 @@ export class ReleasedFaults {
     return new Map([...traces].filter(([label]) => !this.#leaked.has(label)));
   }
 
-  /** Beside a release, nothing is compared that a removal touches. Beside 0.2.0, neither are drafts and unread marks. */
+  /** Beside a release, nothing is compared that a removal touches. Beside 0.2.0, neither are drafts, whispers and unread marks. */
   checkSame(screens: Screens, how?: 'apart'): void {
     const facts = this.#facts;
     const changed = (change: (screen: Screen) => Screen, among = [...screens]) =>
@@ -101,9 +101,12 @@ export class ReleasedFaults {
     if (updated.length === screens.size) return;
     const isOldest = [...screens.keys()].some((name) => this.#versionOf(name) === '0.2.0');
     const isTouched = (act: Act) => (isOldest ? isByRemoved : isContested)(facts, act);
-    const isComparable = ({ label }: Shown) =>
-      !facts.message(label).acts.some(isTouched) &&
-      !mayHaveReturnedLimit(facts, facts.message(label));
+    const isComparable = ({ label }: Shown) => {
+      const message = facts.message(label);
+      // 0.2.0 neither reads nor writes grants.
+      if (isOldest && message.readers !== undefined && !message.isNote) return false;
+      return !message.acts.some(isTouched) && !mayHaveReturnedLimit(facts, message);
+    };
     const comparable = (screen: Screen): Screen => ({
       ...screen,
       ...(isOldest && { draft: undefined }),
