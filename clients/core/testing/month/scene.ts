@@ -190,10 +190,11 @@ export class Scene {
   async #noteLeaks(): Promise<void> {
     const { running, pools } = this;
     const { facts, released } = pools.chat;
-    const hasThird = running.some(({ name }) => thirdPersons(facts).includes(personOf(name)));
+    const names = running.map(({ name }) => name);
+    const hasThird = names.some((name) => thirdPersons(facts).includes(personOf(name)));
     for (const { name, disk, version } of running) {
       const leaking = this.madePools.filter((pool) =>
-        running.some((other) => pool.released.mayServe(name, other.name)),
+        names.some((other) => pool.released.mayServe(name, other, names)),
       );
       if (released.mayOpenChat(name)) {
         if (hasThird) leaking.push(pools.chat);

@@ -61,14 +61,15 @@ export class ReleasedFaults {
     }
   }
 
-  /** 0.2.0 hears of a removal only from the servers, and does not end the former keys of a removed device. */
-  mayServe(device: string, other: string): boolean {
+  /** 0.2.0 neither tells its neighbours of a removal nor hears of one from them, and does not end the former keys of a device. */
+  mayServe(device: string, other: string, running: readonly string[]): boolean {
     const facts = this.#facts;
     if (this.#versionOf(device) !== '0.2.0' || !facts.remains(device)) return false;
+    const remaining = running.filter((name) => facts.remains(name));
     const isCopy = facts.device(other).origin !== other;
     return facts.removals
       .filter((it) => !it.isOver && facts.covers(it, other))
-      .some((it) => isCopy || !facts.device(device).knownRemovals.has(it));
+      .some((it) => isCopy || remaining.some((name) => !facts.device(name).knownRemovals.has(it)));
   }
 
   /** Both releases give a third person all of a chat. */
