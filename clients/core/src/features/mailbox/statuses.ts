@@ -22,6 +22,7 @@ import {
   STATUS_LOGS_MAX,
   STATUS_RENEWAL_MS,
 } from './limits.ts';
+import type { Switch } from './switch.ts';
 
 /** A status as this device has read it. Its logs and sets are by tag (hex). */
 export interface DeviceStatus {
@@ -209,8 +210,8 @@ export class Statuses {
     return isOwn ? Math.min(readable, this.#counted.get(device)?.get(logKey) ?? 0) : readable;
   }
 
-  /** Writes this device's status, unless the box has it. `maySeal` is false while the switch is not known to be on. */
-  async write(news: OwnNews, maySeal: boolean): Promise<void> {
+  /** Writes this device's status, unless the box has it. Until the switch is known to be on, it only asks, without a sealed part. */
+  async write(news: OwnNews, { isOn: maySeal, isBeyondGap }: Switch): Promise<void> {
     const { host, self } = this.#room;
     const lacks = this.#keys.lacking().slice(0, STATUS_FAULTS_MAX);
     const status = this.#compose(news);
@@ -225,7 +226,7 @@ export class Statuses {
     const isThere = stream && this.#own && status.ms < this.#own.ms + STATUS_RENEWAL_MS;
     if (
       (isThere && equalBytes(this.#own?.content ?? NO_BYTES, content)) ||
-      !(maySeal || lacks.length > 0)
+      !(maySeal || isBeyondGap || lacks.length > 0)
     )
       return;
     const place = { kind: 'status', name: self.device, from: 0, to: 1 } as const;

@@ -53,6 +53,12 @@ export class Switch {
     return newest && this.#room.authors.isUnconfirmed(newest.position) ? undefined : newest;
   }
 
+  /** The newest setting says `on`, but its author was removed, and it counts only once the records before it have come. */
+  get isBeyondGap(): boolean {
+    const newest = this.#settings.of(KEY);
+    return newest?.on === 1 && !this.isOn && this.#room.logs.looseAt(newest.position) !== undefined;
+  }
+
   /** Whether an owner has ever chosen, so that the box may have something of this device. */
   get wasChosen(): boolean {
     return this.#settings.size > 0;

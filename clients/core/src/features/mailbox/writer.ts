@@ -114,7 +114,7 @@ export class Writer {
       contradicting: [...recordFetcher.contradicting.values()],
       hasGap: recordFetcher.hasGap,
     };
-    await statuses.write(news, this.#parts.switch.isOn);
+    await statuses.write(news, this.#parts.switch);
   }
 
   /** Makes one request, if one is due. Resolves with whether it was. */

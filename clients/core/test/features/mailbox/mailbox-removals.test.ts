@@ -128,3 +128,28 @@ t.test('[BOX-20] a witness leaves its records there, and they need a ruling', as
   });
   for (const place of [c, a]) t.same(await visit(place, shown), ['listed', 'witnessed']);
 });
+
+t.test('[BOX-5] a device asks for the gap before a switch whose author was removed', async (t) => {
+  const { world, mailbox, a, b, c } = await threeApart();
+  await visit(a, (client) => say(client, 'old'));
+  // With a record after the switch, the end of the log does not vouch for the switch itself.
+  await visit(a, (client) => act(client, (it, pool) => it.setAlias(pool, 'Skipper')));
+  const laptop = await newPhone(a);
+  await rounds(3, a, laptop, b, c);
+  const lost = await idOf(a);
+  world.time.jump(31 * DAY_MS);
+  // The new phone gets the switch and a key, but cannot say what it lacks.
+  mailbox.state = 'full';
+  const phone = await newPhone(a);
+  mailbox.state = 'up';
+  await visit(a, (client) => say(client, 'new'));
+  mailbox.state = 'full';
+  await visit(phone, ({ texts }) => t.same(texts, ['new']));
+  mailbox.state = 'up';
+  await rounds(2, laptop, b);
+  await visit(laptop, shutOut(lost));
+  await rounds(4, laptop, b, phone);
+  await visit(phone, ({ texts, pool }) =>
+    t.same([texts, pool.mailbox?.isOn], [['old', 'new'], true]),
+  );
+});
