@@ -8,13 +8,13 @@ import { parsePlan, type Step, textOf } from '../../testing/month/steps.ts';
 
 t.test('people who come at different times for 120 days break no property', async (t) => {
   const done = new Set<string>();
-  for (const seed of [1, 2, 3]) {
+  for (const seed of [1, 2, 6]) {
     const { violation, counts } = await simulateMonth({ seed, people: 4, days: 120 });
     t.equal(violation?.message, undefined, `npm run sim:month -- --seed ${seed}`);
     for (const verb of Object.keys(counts)) done.add(verb);
   }
   const verbs = ['edit', 'delete', 'whisper', 'file', 'read', 'remove', 'shut-out', 'restore'];
-  for (const verb of verbs) t.ok(done.has(verb), verb);
+  for (const verb of [...verbs, 'update', 'chat', 'small-disk']) t.ok(done.has(verb), verb);
 });
 
 t.test(
