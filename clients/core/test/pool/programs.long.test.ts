@@ -129,7 +129,7 @@ t.test('[CON-8] a grant does not deliver a whisper to a device that cannot read 
   if (member === undefined) throw new Error('the member is missing');
   await member.client.stop();
   const sending = owner.rockpool.sendText(owner.pool.id, 'psst', { whisperTo: member.id });
-  const { entryId } = await owner.succeeds(sending);
+  const { entryId = '' } = await owner.succeeds(sending);
   const place = world.device(member.place.authenticator);
   const old = await open(place, '0.2.0');
   await old.succeeds(old.rockpool.signIn());

@@ -200,7 +200,7 @@ class Planner {
     if (!facts.device(device).isShortOfRoom) {
       if (dice.chance(0.6)) yield `${device} small-disk ${dice.between(1, 2)}`;
     } else if (dice.chance(0.15)) yield `${device} free-up`;
-    else if (files.length > 0 && dice.chance(0.15))
+    else if (files.length > 0 && dice.chance(0.2))
       yield `${device} drop ${dice.pick(files).label} ${dice.chance(0.3) ? 'agree' : 'keep-last'}`;
   }
 

@@ -74,7 +74,7 @@ export const POOL_STEPS = {
     checkShown(device.name, scene.screenOf(device), label);
     return true;
   },
-  lacks: async ({ scene, device }, label) => {
+  lacks: async ({ device }, label) => {
     checkLacks(device.name, label, await tracesOnDisk(device.disk));
     return true;
   },
