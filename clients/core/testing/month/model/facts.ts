@@ -57,6 +57,8 @@ export interface DeviceFacts {
   /** The device from whose backup a thief has made this one; otherwise its own name. */
   readonly origin: string;
   isStolen: boolean;
+  /** It may lack files that others have. */
+  isShortOfRoom?: true;
   readonly knownRemovals: Set<Removal>;
   /** The labels of the messages and edits that it has listed, and of the messages that it has listed as read. */
   readonly seen: Set<string>;
@@ -235,7 +237,7 @@ export class Facts {
   /** Whether a member uses this device, and it is not removed. */
   remains(device: string): boolean {
     const isRemoved = this.removals.some((it) => !it.isOver && this.covers(it, device));
-    return !isRemoved && !this.device(device).isStolen;
+    return this.members.has(personOf(device)) && !isRemoved && !this.device(device).isStolen;
   }
 
   /** The devices were online with the servers for long enough to hear of everything. */

@@ -3,13 +3,17 @@
 
 import { personOf, type Version } from '../steps.ts';
 import type { Act, Facts, Message } from './facts.ts';
-import { isContested } from './limits.ts';
+import { isContested, mayBeForked, mayBeWithheld } from './limits.ts';
+import { thirdPersons } from './private.ts';
 import { checkSame } from './same.ts';
 import type { Screen, Screens, Shown, Traces } from './screen.ts';
+import { isTooOldSomewhere } from './time-limits.ts';
 
 const DAY_MS = 24 * 3_600_000;
 
 export class ReleasedFaults {
+  /** The devices that 0.2.0 has removed. It may leave their invites open, and whoever uses one is a member like any other. */
+  readonly withOpenInvites = new Set<string>();
   readonly #facts: Facts;
   readonly #versionOf: (device: string) => Version;
   /** The texts that a release may have passed on to somebody who should not get them. */
@@ -30,9 +34,10 @@ export class ReleasedFaults {
     facts.device(device).deleted.clear();
     const listed = new Set(screen.messages.flatMap(({ label, edits }) => [label, ...edits]));
     for (const [label, { message, act }] of facts.texts) {
-      // 0.2.0 hides what the remover lacked, and cuts the logs of renewed keys at the wrong place.
+      // 0.2.0 hides what the remover lacked, cuts the logs of renewed keys at the wrong place, and drops a forked branch.
       const isCut =
-        version === '0.2.0' && [message.written, act].some((it) => isByRemoved(facts, it));
+        version === '0.2.0' &&
+        [message.written, act].some((it) => isByRemoved(facts, it) || mayBeForked(facts, it));
       if (!listed.has(label)) {
         if (isCut || mayHaveReturnedLimit(facts, message)) facts.device(device).seen.delete(label);
       } else if (version === '0.2.0' && message.readers?.[1] === personOf(device)) {
@@ -42,26 +47,48 @@ export class ReleasedFaults {
     }
   }
 
-  /** 0.2.0 hears of a removal only from the servers, and ends neither the former keys nor the invites of a removed device. */
-  mayServe(device: string, other: string): boolean {
+  /** The read marks of both releases pass records that the device cannot show. Those of 0.2.0 cover all it holds, with the gaps. */
+  read(device: string, read: readonly string[], held: Traces): void {
+    const [facts, version] = [this.#facts, this.#versionOf(device)];
+    const marked = version === '0.2.0' ? [...held.keys()] : read;
+    const acts = marked.flatMap((label) => facts.texts.get(label)?.act ?? []);
+    for (const message of facts.messages.values()) {
+      const { device: writer, order } = message.written;
+      const isPassed = acts.some((it) => it.device === writer && it.order >= order);
+      const isAbsent = mayBeAbsent(facts, message);
+      if (version === '0.2.0' ? isPassed || isAbsent : isPassed && isAbsent)
+        message.readBy.add(personOf(device));
+    }
+  }
+
+  /** 0.2.0 neither tells its neighbours of a removal nor hears of one from them, and does not end the former keys of a device. */
+  mayServe(device: string, other: string, running: readonly string[]): boolean {
     const facts = this.#facts;
     if (this.#versionOf(device) !== '0.2.0' || !facts.remains(device)) return false;
+    const remaining = running.filter((name) => facts.remains(name));
     const isCopy = facts.device(other).origin !== other;
     return facts.removals
       .filter((it) => !it.isOver && facts.covers(it, other))
-      .some((it) => isCopy || it.finders.size > 0 || !facts.device(device).knownRemovals.has(it));
+      .some((it) => isCopy || remaining.some((name) => !facts.device(name).knownRemovals.has(it)));
   }
 
-  leak(traces: Traces): void {
-    for (const label of traces.keys()) this.#leaked.add(label);
+  /** Both releases give a third person all of a chat. */
+  mayOpenChat(device: string): boolean {
+    const thirds = thirdPersons(this.#facts);
+    const isOfTwo = this.#facts.members.has(personOf(device)) && !thirds.includes(personOf(device));
+    return this.#versionOf(device) !== 'today' && isOfTwo && thirds.length > 0;
+  }
+
+  leak(labels: Iterable<string>): void {
+    for (const label of labels) this.#leaked.add(label);
   }
 
   withoutLeaked(traces: Traces): Traces {
     return new Map([...traces].filter(([label]) => !this.#leaked.has(label)));
   }
 
-  /** Beside a release, nothing is compared that a removal touches. Beside 0.2.0, neither are drafts and unread marks. */
-  checkSame(screens: Screens): void {
+  /** Beside a release, nothing is compared that a removal touches. Beside 0.2.0, neither are drafts, whispers and unread marks. */
+  checkSame(screens: Screens, how?: 'apart'): void {
     const facts = this.#facts;
     const changed = (change: (screen: Screen) => Screen, among = [...screens]) =>
       new Map(among.map(([name, screen]) => [name, change(screen)]));
@@ -70,13 +97,17 @@ export class ReleasedFaults {
     checkSame(
       facts,
       changed((screen) => ({ ...screen, messages: screen.messages.map(counted) }), updated),
+      how,
     );
     if (updated.length === screens.size) return;
     const isOldest = [...screens.keys()].some((name) => this.#versionOf(name) === '0.2.0');
     const isTouched = (act: Act) => (isOldest ? isByRemoved : isContested)(facts, act);
-    const isComparable = ({ label }: Shown) =>
-      !facts.message(label).acts.some(isTouched) &&
-      !mayHaveReturnedLimit(facts, facts.message(label));
+    const isComparable = ({ label }: Shown) => {
+      const message = facts.message(label);
+      // 0.2.0 neither reads nor writes grants.
+      if (isOldest && message.readers !== undefined && !message.isNote) return false;
+      return !message.acts.some(isTouched) && !mayHaveReturnedLimit(facts, message);
+    };
     const comparable = (screen: Screen): Screen => ({
       ...screen,
       ...(isOldest && { draft: undefined }),
@@ -102,4 +133,14 @@ function mayHaveReturnedLimit(facts: Facts, { isNote, times }: Message): boolean
   const ageMs = facts.nowMs() - Math.min(...times);
   const returned = facts.limits.flatMap((it) => (isByRemoved(facts, it) ? [...it.overrules] : []));
   return !isNote && returned.some(({ keptDays }) => keptDays > 0 && ageMs > keptDays * DAY_MS);
+}
+
+/** A device may hold its record, and lack the text or the key. */
+function mayBeAbsent(facts: Facts, message: Message): boolean {
+  return (
+    message.readers !== undefined ||
+    message.deletions.length > 0 ||
+    isTooOldSomewhere(facts, message) ||
+    facts.hiddenTimes.some(({ person }) => mayBeWithheld(facts, message, person))
+  );
 }
