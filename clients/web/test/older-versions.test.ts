@@ -1,10 +1,7 @@
 import type { DeliveryMark, MemberView, TextEntry } from '@rockpool/client-core';
 import t from 'tap';
-import {
-  mayErase,
-  needsUpdate,
-  updateFirst,
-} from '../src/features/pools/members/older-versions.ts';
+import { mayErase } from '../src/features/account/may-erase.ts';
+import { needsUpdate, updateFirst } from '../src/features/pools/members/older-versions.ts';
 import { markInWords } from '../src/shell/message/mark-in-words.ts';
 
 function member(name: string, isMe: boolean, isOlder: boolean): MemberView {

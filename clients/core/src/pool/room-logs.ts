@@ -64,6 +64,8 @@ function recordEvents(room: Room, readers: readonly RecordReader[]) {
   const { host, entries, unread } = room;
   const log = logOf(host.platform, 'pool');
   const removeUnread = (record: HeldRecord) => unread.onRemoved(positionOf(record));
+  // A record that loses its body is removed and stored again, which is no arrival.
+  const removed = new WeakSet<HeldRecord['header']>();
   return {
     onEarly: (record) => {
       room.known.addEarly(record);
@@ -75,8 +77,8 @@ function recordEvents(room: Room, readers: readonly RecordReader[]) {
     },
     onStored: (record, wasEarly) => {
       for (const reader of readers) reader.add(record, true);
-      if (isUnshown(record) && !room.logs.ownKeys.includes(record.logKey))
-        unread.addAbsent(positionOf(record));
+      const isArrival = !removed.has(record.header) && !room.logs.ownKeys.includes(record.logKey);
+      if (isArrival && isUnshown(record)) unread.addAbsent(positionOf(record));
       unread.add(entries.add(record, wasEarly));
       if (!room.members.mayWrite(deviceOf(record.logKey))) host.followUpRemovalsSoon();
       if (record.wire.body === undefined || record.header.kind === 'retract') host.onDeleted();
@@ -86,6 +88,7 @@ function recordEvents(room: Room, readers: readonly RecordReader[]) {
       entries.addStored(records);
     },
     onRemoved: (record) => {
+      removed.add(record.header);
       if (room.logs.isDeleted(record)) {
         const deleting = entries.deleteFileOf(record, () => room.allEntries());
         log.spawn(deleting, 'The file of a deleted message could not be deleted.');

@@ -69,7 +69,12 @@ t.test(
       'told',
       () => old.texts.length === 2 && kindsOf(b).includes('unreadable'),
     );
-    t.same(await oldRows.list('record2/'), []);
+    // This engine only speaks level 1, and still writes a second log of its own.
+    const isOwn = (key: string) => key.includes(`/${old.view.me?.deviceId}/`);
+    t.same(
+      (await oldRows.list('record2/')).filter(([key]) => !isOwn(key)),
+      [],
+    );
     await world.time.pass(2_000);
     let frames = 0;
     world.peers.tamper = (label, frame) => {

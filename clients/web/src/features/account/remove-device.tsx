@@ -9,8 +9,8 @@ import { poolName } from '../../ui/pool-name.ts';
 import { Step } from '../../ui/step.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { withCommas } from '../../ui/words.ts';
-import { mayErase } from '../pools/members/older-versions.ts';
 import { forgetPasskeys, mayLockOtherBrowser } from './forget-passkeys.ts';
+import { mayErase } from './may-erase.ts';
 import { t } from './texts.ts';
 
 /** Removes a device that was lost or given away. */

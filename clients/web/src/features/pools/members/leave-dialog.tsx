@@ -9,10 +9,10 @@ import { Failure } from '../../../ui/failure.tsx';
 import { poolName } from '../../../ui/pool-name.ts';
 import { SelectField } from '../../../ui/select-field.tsx';
 import { useAction } from '../../../ui/use-action.ts';
+import { mayErase } from '../../account/may-erase.ts';
 import { unsentIn } from '../../account/unsent.ts';
 import { UnsentCaution } from '../../account/unsent-caution.tsx';
 import { OnlyHereCaution } from '../../storage/only-here-caution.tsx';
-import { mayErase } from './older-versions.ts';
 import { t } from './texts.ts';
 
 /** Leaves a pool. The only owner first chooses another one. */

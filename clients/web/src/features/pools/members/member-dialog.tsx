@@ -9,9 +9,10 @@ import { Failure } from '../../../ui/failure.tsx';
 import { presenceOf } from '../../../ui/presence.ts';
 import { useAction } from '../../../ui/use-action.ts';
 import { withCommas } from '../../../ui/words.ts';
+import { mayErase } from '../../account/may-erase.ts';
 import { alwaysOnInWords } from '../../always-on/keepers.ts';
 import { IgnorePerson } from './ignored-people.tsx';
-import { mayErase, updateFirst } from './older-versions.ts';
+import { updateFirst } from './older-versions.ts';
 import { presenceInWords, t } from './texts.ts';
 import '../../../shell/details.css';
 

@@ -1,6 +1,6 @@
 // Who has to update, and for what.
 
-import type { DeviceView, MemberView, PoolView } from '@rockpool/client-core';
+import type { MemberView, PoolView } from '@rockpool/client-core';
 import { listInWords } from '../../../ui/words.ts';
 import { t } from './texts.ts';
 
@@ -14,20 +14,6 @@ export function updateFirst(
 ): string | undefined {
   const older = members.filter(({ devices }) => devices.some(({ isOlder }) => isOlder));
   return older.length === 0 ? undefined : t(`update.${change}`, { names: namesOf(older) });
-}
-
-/** A warning before a member or device with this id ends in these pools. Undefined if all that remain keep their messages. */
-export function mayErase(
-  pools: readonly Pick<PoolView, 'members'>[],
-  ending: string,
-): string | undefined {
-  const erases = ({ deviceId, lacks }: DeviceView) =>
-    deviceId !== ending && lacks?.includes('removals');
-  const older = pools
-    .flatMap(({ members }) => members)
-    .filter(({ userId, devices }) => userId !== ending && devices.some(erases));
-  const once = [...new Map(older.map((it) => [it.userId, it])).values()];
-  return once.length === 0 ? undefined : t('update.removal', { names: namesOf(once) });
 }
 
 /** For example "Needs an update for the mailbox". Undefined if the member's devices lack nothing that this pool uses. */
