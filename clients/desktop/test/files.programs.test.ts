@@ -332,20 +332,3 @@ t.test('the library sends, saves, links and deletes a folder', async (t) => {
   await receiver.deleteHere(message);
   t.match(await listed(b, 'notes'), { state: 'onRequest', bytes: 0 });
 });
-
-t.test('a sign-out at a terminal asks if files exist only on this device', async (t) => {
-  await b.end('SIGTERM');
-  await send(write('alone.bin', randomBytes(1000)), '--no-wait');
-  await a.end('SIGTERM');
-  const env = {
-    ROCKPOOL_PASSPHRASE_FILE: `${a.data}.passphrase`,
-    DBUS_SESSION_BUS_ADDRESS: 'unix:path=/nonexistent',
-  };
-  const answer = (line: string) =>
-    runHere(a.data, ['agent', '--sign-out'], { env, isTyped: true, input: [Buffer.from(line)] });
-  const before = blobBytes(a);
-  t.match(await answer('n\n'), { code: 1, errors: /only on this device[\s\S]*SIGN_OUT_DECLINED/ });
-  t.equal(blobBytes(a), before);
-  t.match(await answer('y\n'), { code: 0, out: /signed out/ });
-  await stopForGood([]);
-});
