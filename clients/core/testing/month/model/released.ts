@@ -38,6 +38,8 @@ export class ReleasedFaults {
       const isCut =
         version === '0.2.0' &&
         [message.written, act].some((it) => isByRemoved(facts, it) || mayBeForked(facts, it));
+      // It does not note which records it has shown, so the copy of one that a restored device has moved is news.
+      if (version === '0.2.0' && mayBeForked(facts, act)) facts.device(device).read.delete(label);
       if (!listed.has(label)) {
         if (isCut || mayHaveReturnedLimit(facts, message)) facts.device(device).seen.delete(label);
       } else if (version === '0.2.0' && message.readers?.[1] === personOf(device)) {

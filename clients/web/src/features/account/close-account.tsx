@@ -1,3 +1,4 @@
+import { unsentIn } from '@rockpool/client-core';
 import { logged } from '../../platform/log.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { isOnlyOwner } from '../../shell/rights.ts';
@@ -9,7 +10,6 @@ import { withCommas } from '../../ui/words.ts';
 import { OnlyHereCaution } from '../storage/only-here-caution.tsx';
 import { forgetPasskeys } from './forget-passkeys.ts';
 import { t } from './texts.ts';
-import { unsentIn } from './unsent.ts';
 import { UnsentCaution } from './unsent-caution.tsx';
 
 /** Ends the account for good, and deletes what this device stores. */

@@ -1,4 +1,5 @@
 import type { PoolView } from '@rockpool/client-core';
+import { unsentIn } from '@rockpool/client-core';
 import { useEffect, useState } from 'react';
 import { rich } from '../../platform/language/rich.ts';
 import { logged } from '../../platform/log.ts';
@@ -13,7 +14,6 @@ import { isLeaveGuarded, releaseLeaveGuards } from '../../ui/use-leave-guard.ts'
 import { withCommas } from '../../ui/words.ts';
 import { OnlyHereCaution } from '../storage/only-here-caution.tsx';
 import { t } from './texts.ts';
-import { unsentIn } from './unsent.ts';
 import { UnsentCaution } from './unsent-caution.tsx';
 
 /** Signs this device out and deletes all that it stores. This also works offline; other devices then drop it later. */

@@ -1,4 +1,4 @@
-import { mayLackOwnMessages, type PoolView } from '@rockpool/client-core';
+import { mayLackOwnMessages, type PoolView, unsentIn } from '@rockpool/client-core';
 import { useState } from 'react';
 import { useServices } from '../../../platform/services.ts';
 import { isOnlyOwner } from '../../../shell/rights.ts';
@@ -10,7 +10,6 @@ import { poolName } from '../../../ui/pool-name.ts';
 import { SelectField } from '../../../ui/select-field.tsx';
 import { useAction } from '../../../ui/use-action.ts';
 import { mayErase } from '../../account/may-erase.ts';
-import { unsentIn } from '../../account/unsent.ts';
 import { UnsentCaution } from '../../account/unsent-caution.tsx';
 import { OnlyHereCaution } from '../../storage/only-here-caution.tsx';
 import { t } from './texts.ts';
