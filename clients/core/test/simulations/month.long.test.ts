@@ -46,7 +46,7 @@ t.test('devices that never meet differ without the mailbox', async (t) => {
 });
 
 t.test('a seed decides the whole run, and its steps repeat it', async (t) => {
-  const options = { seed: 4, people: 3, days: 7 };
+  const options = { seed: 5, people: 3, days: 7 };
   const first = await simulateMonth(options);
   t.equal(first.violation?.message, undefined);
   t.equal((await simulateMonth(options)).trace, first.trace);

@@ -17,6 +17,9 @@ export interface StorageUse {
   /** The files of which no other device is known to have a copy. */
   readonly onlyHereFiles?: number;
   readonly onlyHereBytes?: number;
+  /** The files of which no other person is known to have a copy. Leaving erases those on all of this person's devices. */
+  readonly onlyMineFiles?: number;
+  readonly onlyMineBytes?: number;
   /** What could be freed too, if it were not for the last copies. */
   readonly lastCopyBytes?: number;
 }

@@ -25,6 +25,7 @@ interface StoredFile {
   /** It stays whoever else has it. */
   isNeeded: boolean;
   readonly standing: Standing;
+  readonly isOnlyMine: boolean;
   offer?: Pick<LastCopy, 'poolId' | 'entryId'>;
 }
 
@@ -220,7 +221,8 @@ export class FileCache {
     for (const file of swarm.files().filter(({ bytesStored }) => bytesStored > 0)) {
       const standing = file.complete ? keepers.standing(file.id) : 'spare';
       const [timeMs, isNeeded] = [file.use.usedMs, this.#isNeeded(file)];
-      stored.set(file.id, { file, pools: new Set(), timeMs, isNeeded, standing });
+      const isOnlyMine = file.complete && keepers.isOnlyMine(file.id);
+      stored.set(file.id, { file, pools: new Set(), timeMs, isNeeded, standing, isOnlyMine });
     }
     const inUse = new Set(this.#engine.filesInUse());
     for (const room of rooms.values()) {
@@ -257,12 +259,15 @@ function useOf(stored: readonly StoredFile[]): StorageUse {
   const unneeded = stored.filter(({ isNeeded }) => !isNeeded);
   const lastCopyBytes = sizeOf(unneeded.filter(({ standing }) => isLastCopy(standing)));
   const onlyHere = stored.filter(({ standing }) => standing === 'only');
+  const onlyMine = stored.filter(({ isOnlyMine }) => isOnlyMine);
   return {
     bytes: sizeOf(stored),
     freeableBytes: sizeOf(unneeded) - lastCopyBytes,
     files: stored.length,
     onlyHereFiles: onlyHere.length,
     onlyHereBytes: sizeOf(onlyHere),
+    onlyMineFiles: onlyMine.length,
+    onlyMineBytes: sizeOf(onlyMine),
     lastCopyBytes,
   };
 }

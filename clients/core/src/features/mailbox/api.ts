@@ -34,6 +34,8 @@ export interface PoolMailbox {
   readonly waitsForKey?: true;
   /** Records are being fetched from it. */
   readonly isFetching?: true;
+  /** It does not show that this device has all that the person's other devices have written. */
+  readonly mayLackOwn?: true;
   readonly trouble?: MailboxTrouble;
   /** For `isLeft`: by log of this person, the ranges of records that are there. */
   readonly left: Readonly<Record<string, readonly (readonly [from: number, to: number])[]>>;

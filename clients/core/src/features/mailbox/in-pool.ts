@@ -199,7 +199,7 @@ export class MailboxInPool implements PoolPartOf<typeof mailbox>, Watched {
   }
 
   view(): Partial<PoolView> {
-    const { room, service, left, index } = this.#parts;
+    const { room, service, left, index, statuses } = this.#parts;
     const { isOn } = this.#parts.switch;
     const { waitsForKey, isFetching, isFaulty } = this.#reader;
     if (!isOn && !waitsForKey && !isFetching) return {};
@@ -214,6 +214,7 @@ export class MailboxInPool implements PoolPartOf<typeof mailbox>, Watched {
       ...(listed.length > 0 && { listed }),
       ...(waitsForKey && { waitsForKey }),
       ...(isFetching && { isFetching }),
+      ...(statuses.mayLackOwn() && { mayLackOwn: true }),
       ...(trouble && { trouble }),
     });
     return { mailbox: this.#view };

@@ -203,6 +203,18 @@ export class Statuses {
     return [...this.all].some(([id, { logs }]) => isInUse(id) && [...logs].some(isLonger));
   }
 
+  /** Whether the person has had another device, and no status shows that all of its records are here. Items end after 30 days. */
+  mayLackOwn(): boolean {
+    const { members, logs, userId, deviceId } = this.#room;
+    const devices = members.all().get(userId)?.devices ?? new Map();
+    if ([...devices.keys()].every((id) => members.newestId(id) === deviceId)) return false;
+    const statuses = [...this.all.values()];
+    const isShort = ({ key, length }: { key: string; length: number }) =>
+      devices.has(deviceOf(key)) &&
+      statuses.some((it) => (it.logs.get(this.logTag(key))?.readable ?? 0) > length);
+    return statuses.length === 0 || [...logs.logs()].some(isShort);
+  }
+
   /** How much of a log a status says is there. A device that has other records than this one has none that count. */
   lengthIn(device: string, status: DeviceStatus, logKey: string): number {
     const readable = status.logs.get(this.logTag(logKey))?.readable ?? 0;

@@ -17,15 +17,17 @@ export class FileKeepers {
   /** Of a file that is complete here. */
   standing(fileId: string): Standing {
     const standings = this.#offersOf(fileId).map(({ room, entryId }) => {
-      const { members, host, deviceId } = room;
-      const holders = host.swarm.exchange
-        .copiesOf(fileId)
-        .flatMap((device) => members.deviceInUse(device, host.session.nowMs()) ?? [])
-        .filter((device) => device !== deviceId && mayHave(room, entryId, device))
-        .map((device) => firstId(room, device));
+      const holders = holdersOf(room, entryId, fileId).map((device) => firstId(room, device));
       return standingOf(this.#kept(room, entryId, fileId), holders);
     });
     return mostNeeded(standings);
+  }
+
+  /** Whether it is offered in a pool in which no device of another person is known to have it. */
+  isOnlyMine(fileId: string): boolean {
+    return this.#offersOf(fileId).some(({ room, entryId }) =>
+      holdersOf(room, entryId, fileId).every((it) => room.authors.userOf(it) === room.userId),
+    );
   }
 
   /** An offer for which this device should have the file. */
@@ -47,6 +49,15 @@ export class FileKeepers {
     const author = firstId(room, deviceOf(recordPlace(entryId)[0]));
     return { fileId, author, self: firstId(room, room.deviceId), candidates };
   }
+}
+
+/** The other devices in use that have confirmed a copy. */
+function holdersOf(room: PoolRoom, entryId: string, fileId: string): readonly string[] {
+  const { members, host, deviceId } = room;
+  return host.swarm.exchange
+    .copiesOf(fileId)
+    .flatMap((device) => members.deviceInUse(device, host.session.nowMs()) ?? [])
+    .filter((device) => device !== deviceId && mayHave(room, entryId, device));
 }
 
 /** The full devices in use that keep files by these rules. */

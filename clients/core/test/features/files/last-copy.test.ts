@@ -3,7 +3,14 @@ import { COPY_TRUSTED_MS } from '../../../src/blocks/limits.ts';
 import { CACHE_CHECK_MS } from '../../../src/features/files/limits.ts';
 import { act, join, restart, threeInAPool, userOf } from '../../../testing/conversation.ts';
 import { offer, transferOf, untilComplete } from '../../../testing/files.ts';
-import { fileOf, reopen, stopAll, type TestClient, twoInAPool } from '../../../testing/index.ts';
+import {
+  fileOf,
+  furtherDevice,
+  reopen,
+  stopAll,
+  type TestClient,
+  twoInAPool,
+} from '../../../testing/index.ts';
 import { randomBytes } from '../../../testing/test-seed.ts';
 
 const SIZE = 1000;
@@ -211,4 +218,15 @@ t.test('[FILE-23] at twice its limit a device takes files only on request', asyn
   await settle(a);
   t.ok(has(again, id), 'it comes once there is room');
   await stopAll(a, again);
+});
+
+t.test('a file that only the devices of one person have is named before they leave', async (t) => {
+  const { placeB, a, b } = await twoInAPool();
+  const { client: laptop } = await furtherDevice(placeB);
+  const [id = ''] = await send(a, 1);
+  await settle(a);
+  t.match(await storageOf(b), { onlyMineFiles: 0 });
+  await act(a, (it, pool) => it.deleteFileHere(pool, id));
+  t.match(await storageOf(b), { onlyHereFiles: 0, onlyMineFiles: 1, onlyMineBytes: SIZE });
+  await stopAll(a, b, laptop);
 });

@@ -1,6 +1,7 @@
 // A removal ends access, not the past, also if it is made on a device that is behind and nobody else is online.
 
 import t from 'tap';
+import { mayLackOwnMessages } from '../../../src/index.ts';
 import { DAY_MS, threeApart, visit } from '../../../testing/apart.ts';
 import { act, say, userOf } from '../../../testing/conversation.ts';
 import type { TestClient, TestDevice } from '../../../testing/test-client.ts';
@@ -165,3 +166,20 @@ t.test('[BOX-5] a device asks for the gap before a switch whose author was remov
     t.same([texts, pool.mailbox?.isOn], [['old', 'new'], true]),
   );
 });
+
+t.test(
+  'a device that was shut for longer than the mailbox keeps knows that it may be behind',
+  async (t) => {
+    const { world, a, b, c } = await threeApart();
+    const laptop = await newPhone(b);
+    await rounds(3, b, laptop, a, c);
+    const isBehind = () => visit(laptop, ({ pool }) => mayLackOwnMessages(pool));
+    t.equal(await isBehind(), false);
+    await visit(b, (client) => say(client, 'from the phone'));
+    await rounds(1, a, c);
+    world.time.jump(35 * DAY_MS);
+    t.equal(await isBehind(), true, 'the box is empty');
+    await rounds(3, a, laptop);
+    t.equal(await isBehind(), false);
+  },
+);

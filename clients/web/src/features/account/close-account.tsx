@@ -32,7 +32,7 @@ export function CloseAccount({ onCancel }: { readonly onCancel: () => void }) {
         {t('close.effect')}
       </p>
       <UnsentCaution pools={pools} without="person" />
-      <OnlyHereCaution named={unsentIn(pools).files.length} />
+      <OnlyHereCaution without="person" named={unsentIn(pools).files.length} />
       {orphaned.length > 0 && <p>{t('close.onlyOwner', { pools: withCommas(orphaned) })}</p>}
       {error !== undefined && <Failure error={error} />}
       <div className="dialog-actions">

@@ -9,16 +9,24 @@ import { useStorage } from './pool-limit.tsx';
 
 const t = texts('storage', english);
 
-/** Warns before a step that deletes this device's files, of one pool or of all. `named`: so many have a warning already. */
-export function OnlyHereCaution(props: { readonly poolId?: Id; readonly named?: number }) {
+/**
+ * Warns before a step that deletes the files of this device, or of all the person's devices, in one pool or in all. `named`: so
+ * many have a warning already.
+ */
+export function OnlyHereCaution(props: {
+  readonly poolId?: Id;
+  readonly named?: number;
+  readonly without?: 'device' | 'person';
+}) {
   const { storage } = useStorage();
   const { poolId, named = 0 } = props;
   const use = poolId === undefined ? storage : storage?.pools.find((it) => it.poolId === poolId);
-  const { onlyHereFiles: count = 0, onlyHereBytes = 0 } = use ?? {};
+  const only = props.without === 'person' ? 'onlyMine' : 'onlyHere';
+  const [count = 0, bytes = 0] = [use?.[`${only}Files`], use?.[`${only}Bytes`]];
   if (count <= named) return null;
   return (
     <>
-      <Caution>{t('last.onlyHere', { count, size: bytesInWords(onlyHereBytes) })}</Caution>
+      <Caution>{t(`last.${only}`, { count, size: bytesInWords(bytes) })}</Caution>
       <Button onClick={() => openDialog('storage')}>{t('last.saveFirst')}</Button>
     </>
   );

@@ -43,7 +43,7 @@ export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: 
       </p>
       {others.length > 0 && <UnsentCaution pools={[pool]} without="person" />}
       {others.length > 0 && (
-        <OnlyHereCaution poolId={pool.id} named={unsentIn([pool]).files.length} />
+        <OnlyHereCaution without="person" poolId={pool.id} named={unsentIn([pool]).files.length} />
       )}
       {mayLackOwnMessages(pool) && <Caution>{t('leaving.behind')}</Caution>}
       {erasing !== undefined && <Caution>{erasing}</Caution>}
