@@ -221,8 +221,8 @@ export const MAILBOX_MUTANTS = [
     ],
     [
       'a status is sealed while the switch is off',
-      'write(news, this.#parts.switch.isOn)',
-      'write(news, true)',
+      'write(news, this.#parts.switch)',
+      'write(news, { isOn: true, isBeyondGap: false })',
     ],
   ]),
   ...mutantsOf(source('drops'), test('authority'), [

@@ -27,6 +27,12 @@ export const REMOVAL_MUTANTS = [
       'true',
     ],
   ]),
+  ...mutantsOf(source('witnessed-rules'), test('unconfirmed-rules'), [
+    ['a witness brings a rule within the end', 'return isBeyondEnd && ', 'return '],
+    ['a witness brings a disowned rule', ' && !logs.ends.isDisowned(logKey)', ''],
+    ['a witness brings any record', ' && mayBeCautious({ header, wire })', ''],
+    ['no rule is taken from a witness', 'rules.length > 0', 'false'],
+  ]),
   ...mutantsOf(source('read-tail'), test('rulers'), [
     ['a record may have another body', ' || !validateBody(signed.value, wire).ok', ''],
     ['a record may have any seq', 'header.seq === end.count && ', ''],

@@ -1,6 +1,6 @@
 import type { DeliveryMark, MemberView, TextEntry } from '@rockpool/client-core';
 import t from 'tap';
-import { mayErase } from '../src/features/account/may-erase.ts';
+import { mayErase, mayEraseAtOnce } from '../src/features/account/may-erase.ts';
 import { needsUpdate, updateFirst } from '../src/features/pools/members/older-versions.ts';
 import { markInWords } from '../src/shell/message/mark-in-words.ts';
 
@@ -28,6 +28,13 @@ t.test('a removal warns of the remaining devices that would erase', async (t) =>
   t.match(mayErase([pool], 'Ada 2'), '(Ben)', 'not of the lost device');
   t.match(mayErase([pool], 'Ben'), '(you)', 'nor of the removed member');
   t.equal(mayErase([{ members: [member('Ada', true, false)] }], 'Ben'), undefined);
+});
+
+t.test('a device that knows no versions yet warns too', async (t) => {
+  const unknown = member('Ben', false, false);
+  const known = { ...unknown, devices: unknown.devices.map((it) => ({ ...it, version: '1.0' })) };
+  t.match(mayEraseAtOnce({ members: [unknown] }, 'Cy'), 'has not heard from everybody');
+  t.equal(mayEraseAtOnce({ members: [known] }, 'Cy'), undefined);
 });
 
 t.test('a member needs an update only for what the pool uses', async (t) => {

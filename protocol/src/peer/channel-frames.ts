@@ -140,6 +140,11 @@ export const channelFrameShape = union('type', {
     type: oneOf('unconfirmedRecords'),
     records: array(wireRecordShape, RECORDS_PER_FRAME_MAX),
   }),
+  /** Level 2. Unconfirmed settings that hide or keep more. Released devices ignore the frame. */
+  unconfirmedRules: map({
+    type: oneOf('unconfirmedRules'),
+    records: array(wireRecordShape, RECORDS_PER_FRAME_MAX, 1),
+  }),
   /** In a user's own pool: a hash of each section of the shared values that this side has. */
   digests: map({
     type: oneOf('digests'),

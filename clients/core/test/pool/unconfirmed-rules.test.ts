@@ -2,6 +2,7 @@
 
 import t from 'tap';
 import type { PoolRules } from '../../src/index.ts';
+import { takeWitnessedRules } from '../../src/pool/removal/witnessed-rules.ts';
 import { DAY_MS, threeApart, visit } from '../../testing/apart.ts';
 import {
   act,
@@ -12,7 +13,13 @@ import {
   threeInAPool,
   userOf,
 } from '../../testing/conversation.ts';
-import { reopen, stopAll, type TestClient, type TestDevice } from '../../testing/index.ts';
+import {
+  furtherDevice,
+  reopen,
+  stopAll,
+  type TestClient,
+  type TestDevice,
+} from '../../testing/index.ts';
 
 const settle = ({ world }: TestClient) => world.time.pass(30_000);
 const setRules = (client: TestClient, rules: Partial<PoolRules>) =>
@@ -208,4 +215,93 @@ t.test('[CLI-22] rules and deletions beyond a gap count in the same way', async 
     witness = await restart(witness, placeB);
   }
   await stopAll(owner, witness);
+});
+
+t.test(
+  '[REC-18] a device that gets messages from a witness gets the rules that protect them',
+  async (t) => {
+    const { world, placeA, placeB, witness } = await afterRemoval({ keptDays: 7 }, async (c) => {
+      await setRules(c, { history: 'sinceJoining', keptDays: 0, writers: 'owners' });
+    });
+    const { place, client: phone } = await furtherDevice(placeB);
+    await settle(phone);
+    await witness.stop();
+    world.time.jump(9 * DAY_MS);
+    const again = await restart(phone, place);
+    const rulesOf = ({ pool: { rules } }: TestClient) => [
+      rules?.history,
+      rules?.keptDays,
+      rules?.writers,
+    ];
+    t.same([again.texts, rulesOf(again)], [['early'], ['sinceJoining', 0, 'everybody']]);
+    const owner = await reopen(placeA);
+    await settle(owner);
+    t.same(rulesOf(owner), rulesOf(again), 'it passes them on');
+    const newcomer = await join(owner, world.device());
+    await settle(newcomer);
+    t.same(newcomer.texts, []);
+    const back = await reopen(placeB);
+    await rule(owner, false);
+    for (const client of [owner, again]) t.same(rulesOf(client), ['all', 7, 'everybody']);
+    await stopAll(owner, again, newcomer, back);
+  },
+);
+
+t.test('[REC-18] a witness cannot make others delete or reveal more', async (t) => {
+  const rules = { keptDays: 30, history: 'sinceJoining' } as const;
+  const { world, placeA, placeB, witness } = await afterRemoval(rules, async (c) => {
+    await setRules(c, { history: 'all', keptDays: 1 });
+    await act(c, (it, pool) =>
+      it.retract(pool, c.pool.entries.findLast(({ kind }) => kind === 'text')?.id ?? ''),
+    );
+  });
+  const { logs } = witness.room;
+  const tails = logs.unconfirmed
+    .awaitingRuling()
+    .map(([key, length]) => logs.reader.read(key, logs.unconfirmed.from(key), length));
+  const wires = (await world.time.settled(Promise.all(tails))).flat().map(({ wire }) => wire);
+  await witness.stop();
+  const owner = await reopen(placeA);
+  const forged = wires.map((it) => ({
+    ...it,
+    record: it.record.with(-1, ~(it.record.at(-1) ?? 0)),
+  }));
+  const loose = () => owner.room.logs.logsWithLoose().flatMap((it) => owner.room.logs.looseOf(it));
+  await world.time.settled(takeWitnessedRules(owner.room.logs, forged));
+  t.same([wires.length, loose().length], [3, 0]);
+  await world.time.settled(takeWitnessedRules(owner.room.logs, wires));
+  world.time.jump(2 * DAY_MS);
+  await settle(owner);
+  t.equal(loose().length, 1, 'the time limit');
+  t.match([owner.texts, owner.pool.rules], [['early'], rules]);
+  const back = await reopen(placeB);
+  await rule(owner, false);
+  const { ends } = owner.room.logs;
+  const taken: unknown[] = [];
+  const addFromPeer = async (...args: unknown[]) => taken.push(args) as never;
+  await takeWitnessedRules({ ends, addFromPeer }, wires);
+  const own = await world.time.settled(owner.room.logs.reader.readState());
+  await takeWitnessedRules(
+    { ends, addFromPeer },
+    own.map(({ wire }) => wire),
+  );
+  t.same([loose(), taken], [[], []], 'nor is a disowned rule taken, or one of a member');
+  await stopAll(owner, back);
+});
+
+t.test('[REC-18] such rules also come through the mailbox', async (t) => {
+  const { a, b, c, userC } = await threeApart();
+  await visit(a, (it) => act(it, (it, pool) => it.setRole(pool, userC, 'owner')));
+  await visit(c, (it) => setRules(it, { history: 'sinceJoining' }));
+  await visit(b);
+  const phone = a.world.device(a.authenticator);
+  await visit(phone, async (client) => {
+    await client.succeeds(client.rockpool.signIn());
+    await settle(client);
+    await act(client, (it, pool) => it.endMembership(pool, userC));
+  });
+  const fresh = b.world.device(b.authenticator);
+  await visit(fresh, (client) => client.succeeds(client.rockpool.signIn()));
+  for (const place of [b, fresh, b, fresh]) await visit(place, settle);
+  t.equal(await visit(fresh, ({ pool }) => pool.rules?.history), 'sinceJoining');
 });

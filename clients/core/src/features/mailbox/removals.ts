@@ -1,9 +1,20 @@
 // [BOX-20] The box as a witness: it may have records that lie beyond the end of a removed author's log.
 
-import { array, bytes, encodeCbor, map, oneOf, toHex, type WireRecord } from '@rockpool/protocol';
+import {
+  array,
+  bytes,
+  encodeCbor,
+  isOfSecondLog,
+  map,
+  oneOf,
+  toHex,
+  type WireRecord,
+} from '@rockpool/protocol';
 import { MAILBOX_ITEM_LIFE_MAX_MS, MAILBOX_STREAMS_MAX } from '@rockpool/protocol/limits';
 import type { PoolRoom } from '../../pool/pool-room.ts';
+import { UNCONFIRMED_RECORDS_MAX } from '../../pool/removal/limits.ts';
 import type { Witness } from '../../pool/removal/read-tail.ts';
+import { takeWitnessedRules } from '../../pool/removal/witnessed-rules.ts';
 import { deviceOf, type LogLength } from '../../records/logs/device-log.ts';
 import { type Box, endOf, type Stream } from './box.ts';
 import type { RecordFetcher } from './fetch-records.ts';
@@ -20,6 +31,8 @@ export class Removals {
   readonly #fetcher: RecordFetcher;
   /** The ends and the streams that the last review has seen. */
   #reviewed = '';
+  /** By log: up to where it was searched for rules. */
+  readonly #searched = new Map<string, number>();
 
   constructor(room: PoolRoom, box: Box, index: StreamIndex, fetcher: RecordFetcher) {
     this.#room = room;
@@ -56,6 +69,7 @@ export class Removals {
   /** Keeps what was listed before the removal, and has the person asked about the rest. */
   async review(): Promise<void> {
     const { review } = this.#room;
+    for (const logKey of this.#index.logKeys()) await this.#takeRules(logKey);
     const endOfLog = (logKey: string) => review.openEndOf(logKey)?.count ?? Infinity;
     const all = (logKey: string) => this.#index.ofLog(logKey);
     const logKeys = this.#index.logKeys().filter((key) => lengthIn(all(key)) > endOfLog(key));
@@ -68,6 +82,22 @@ export class Removals {
     await review.keepProven(...this.#witness(listed));
     await review.readFrom(...this.#witness(new Map(logKeys.map((key) => [key, all(key)]))));
     this.#reviewed = state;
+  }
+
+  /** [REC-18] */
+  async #takeRules(logKey: string): Promise<void> {
+    const { logs } = this.#room;
+    const end = logs.ends.removalEndOf(logKey)?.count;
+    if (end === undefined || logs.ends.isDisowned(logKey)) return;
+    const sources = this.#index.ofLog(logKey);
+    const upTo = Math.min(lengthIn(sources), end + UNCONFIRMED_RECORDS_MAX);
+    for (let at = Math.max(end, this.#searched.get(logKey) ?? 0); at < upTo; ) {
+      const page = await this.#read(logKey, sources, at);
+      if (page[0] === undefined) return;
+      await takeWitnessedRules(logs, page);
+      at = isOfSecondLog(page[0].record) ? at + page.length : Infinity;
+      this.#searched.set(logKey, at);
+    }
   }
 
   /** The streams of a log that have not changed since this device removed its author. */

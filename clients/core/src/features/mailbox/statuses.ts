@@ -223,7 +223,10 @@ export class Statuses {
   }
 
   /** Writes this device's status, unless the box has it. Until the switch is known to be on, it only asks, without a sealed part. */
-  async write(news: OwnNews, { isOn: maySeal, isBeyondGap }: Switch): Promise<void> {
+  async write(
+    news: OwnNews,
+    { isOn: maySeal, isBeyondGap }: Pick<Switch, 'isOn' | 'isBeyondGap'>,
+  ): Promise<void> {
     const { host, self } = this.#room;
     const lacks = this.#keys.lacking().slice(0, STATUS_FAULTS_MAX);
     const status = this.#compose(news);

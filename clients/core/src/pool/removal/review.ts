@@ -19,6 +19,7 @@ import {
   type LogLength,
   logIdOf,
   logKeyOf,
+  type Position,
 } from '../../records/logs/device-log.ts';
 import type { End } from '../../records/logs/log-ends.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
@@ -29,6 +30,7 @@ import type { UnconfirmedQuestion } from '../../view/pool.ts';
 import type { ChainEnds } from './chain-ends.ts';
 import { UNCONFIRMED_SHOWN_MAX, WITNESS_TIMEOUT_MS } from './limits.ts';
 import { readTail, type Tail, type TailHost, type Witness } from './read-tail.ts';
+import { takeWitnessedRules } from './witnessed-rules.ts';
 
 export interface ReviewHost extends TailHost {
   readonly logs: PoolLogs;
@@ -42,6 +44,8 @@ export interface ReviewHost extends TailHost {
   isShutOut(device: string): boolean;
   /** The records as a device (hex) gets them. */
   sentTo(device: string, records: readonly HeldRecord[]): Promise<readonly HeldRecord[]>;
+  /** The unconfirmed settings that this device applies. */
+  unconfirmedRules(): readonly Position[];
   /** Messages from before this time have expired. */
   expiredBeforeMs(): number;
   person(user: string): PersonView;
@@ -62,6 +66,9 @@ interface Neighbour extends Witness {
   /** The logs that the neighbour last said it holds. `told` has the logs that this device last named to it. */
   claims: readonly LogLength[];
   told: string;
+  /** The same for unconfirmed settings. They are kept, because this device may learn of the removal later. */
+  rules: readonly WireRecord[];
+  toldRules: string;
   onPage: ((records: readonly WireRecord[]) => void) | undefined;
 }
 
@@ -81,7 +88,15 @@ export class Review {
   addPeer(peer: Peer): void {
     if (!knows(peer, 'removals')) return;
     const read = (logKey: string, from: number) => this.#ask(peer, logKey, from);
-    const neighbour = { user: peer.user, read, claims: [], told: '', onPage: undefined };
+    const neighbour = {
+      user: peer.user,
+      read,
+      claims: [],
+      told: '',
+      rules: [],
+      toldRules: '',
+      onPage: undefined,
+    };
     this.#neighbours.set(peer, neighbour);
     this.#tell(peer, neighbour);
   }
@@ -115,6 +130,9 @@ export class Review {
       const claims = frame.logs.map(([id, log, length]): LogLength => [logKeyOf(id, log), length]);
       if (neighbour !== undefined) neighbour.claims = claims;
       this.#readSoon();
+    } else if (frame.type === 'unconfirmedRules') {
+      if (neighbour !== undefined) neighbour.rules = frame.records;
+      this.#readSoon();
     } else if (frame.type === 'askUnconfirmed') {
       const [device, incarnation, from] = frame.log;
       this.#answer(peer, logKeyOf(device, incarnation), from).catch(this.#host.failed);
@@ -132,12 +150,21 @@ export class Review {
 
   #tell(peer: Peer, neighbour: Neighbour): void {
     const { logs, hasSay } = this.#host;
+    this.#tellRules(peer, neighbour).catch(this.#host.failed);
     const all = logs.unconfirmed.awaitingRuling().filter(([key]) => hasSay(peer.device, key));
     const held = all.slice(0, RULING_LOGS_MAX);
     if (held.join() === neighbour.told) return;
     neighbour.told = held.join();
     const entries = held.map(([key, length]) => [...logIdOf(key), length] as const);
     if (entries.length > 0) peer.send({ type: 'unconfirmed', logs: entries });
+  }
+
+  async #tellRules(peer: Peer, neighbour: Neighbour): Promise<void> {
+    const positions = this.#host.unconfirmedRules().slice(-RECORDS_PER_FRAME_MAX);
+    if (positions.join() === neighbour.toldRules) return;
+    neighbour.toldRules = positions.join();
+    const records = firstPage(await this.#host.logs.reader.readAt(positions));
+    if (records.length > 0) peer.send({ type: 'unconfirmedRules', records });
   }
 
   async #answer(peer: Peer, logKey: string, from: number): Promise<void> {
@@ -178,6 +205,7 @@ export class Review {
     const { logs, user } = this.#host;
     this.#isReadingDue = false;
     if (this.#isStopped) return;
+    for (const { rules } of [...this.#neighbours.values()]) await takeWitnessedRules(logs, rules);
     await this.#keepUnnamed();
     const read = async (logKey: string, from: number) => {
       const records = await logs.reader.read(logKey, from, from + RECORDS_PER_FRAME_MAX);

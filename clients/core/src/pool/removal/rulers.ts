@@ -9,6 +9,7 @@ import type { Members } from '../members/members.ts';
 import type { People } from '../members/people.ts';
 import type { RecordAuthors } from '../members/record-authors.ts';
 import type { Keeping } from '../rules/keeping.ts';
+import type { Rules } from '../rules/rules.ts';
 import type { ChainEnds } from './chain-ends.ts';
 import type { ReviewHost } from './review.ts';
 import { Review } from './review.ts';
@@ -54,6 +55,7 @@ interface ReviewedRoom extends Room {
   readonly deviceId: string;
   readonly logs: PoolLogs;
   readonly keeping: Keeping;
+  readonly rules: Rules;
   readonly people: People;
   changed(): void;
   onReadFailed(cause: unknown): void;
@@ -75,6 +77,7 @@ export function createReview(room: ReviewedRoom, writeRuling: ReviewHost['writeR
     },
     isShutOut: (device) => room.members.device(device)?.ending?.isShutOut === true,
     sentTo: (device, records) => keeping.sentTo(device, records),
+    unconfirmedRules: () => room.rules.unconfirmed,
     expiredBeforeMs: () => keeping.deletedBeforeMs,
     person: (user) => room.people.person(user),
     hasSay: (device, logKey) => hasSay(room, device, logKey),

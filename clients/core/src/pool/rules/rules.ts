@@ -73,6 +73,13 @@ export class Rules {
     return this.#changes.findLast(({ rule }) => rule.history === 'all')?.position;
   }
 
+  /** The unconfirmed settings that count. */
+  get unconfirmed(): readonly Position[] {
+    return this.#changes.flatMap(({ isUnconfirmed, position }) =>
+      isUnconfirmed ? [position] : [],
+    );
+  }
+
   at(key: TimelineKey): PoolRules {
     return this.#changes.findLast((it) => compareKeys(it.key, key) < 0)?.after ?? DEFAULT_RULES;
   }

@@ -129,9 +129,13 @@ export class LooseRecords {
     return all.filter(isWanted).map(({ record }) => positionOf(record));
   }
 
-  /** Stores and shows those that are valid and new, or bring a missing body. They must be in the order of their logs. */
-  async add(beyond: readonly BeyondGap[]): Promise<LooseResult> {
-    const context = this.#host.recordContext();
+  /**
+   * Stores and shows those that are valid and new, or bring a missing body. They must be in the order of their logs.
+   * [REC-18] With `isWitnessed` they lie beyond the ends of their logs, and are unconfirmed.
+   */
+  async add(beyond: readonly BeyondGap[], isWitnessed = false): Promise<LooseResult> {
+    const withoutEnds = { endOf: () => undefined, mayGrow: () => true };
+    const context = { ...this.#host.recordContext(), ...(isWitnessed && withoutEnds) };
     const refused: ErrorCode[] = [];
     const added: { record: HeldRecord; before: HeldRecord | undefined }[] = [];
     let needsChains = false;
@@ -140,13 +144,14 @@ export class LooseRecords {
       const valid = validateInPool(signed, whole.wire, whole.logKey, context);
       needsChains ||= !valid.ok && valid.code === 'RECORD_CHAIN';
       const before = this.at(positionOf(whole));
-      const code = valid.ok ? this.#refusalOf(whole, isSigned, before) : valid.code;
+      const code = valid.ok ? this.#refusalOf(whole, isSigned, isWitnessed, before) : valid.code;
       if (code !== undefined) refused.push(code);
       if (code !== undefined || before?.wire.body !== undefined) continue;
       const isKept = whole.wire.body !== undefined && this.#host.keepsBody(whole);
       if (before !== undefined && !isKept) continue;
       const record = isKept ? whole : { ...whole, wire: { record: whole.wire.record } };
       this.#keep(record);
+      if (isWitnessed) this.#unconfirmed.add(positionOf(record).join());
       added.push({ record, before });
     }
     try {
@@ -161,13 +166,19 @@ export class LooseRecords {
     added.reverse();
     for (const { record, before } of added) this.#show(record, before);
     if (added.length > 0 && this.#unconfirmed.size > 0) await this.judge();
+    if (added.length > 0 && isWitnessed) this.#host.onLooseJudged();
     return { added: added.map(({ record }) => record), refused, needsChains };
   }
 
-  #refusalOf(record: HeldRecord, isSigned: boolean, before?: HeldRecord): ErrorCode | undefined {
+  #refusalOf(
+    record: HeldRecord,
+    isSigned: boolean,
+    isWitnessed: boolean,
+    before?: HeldRecord,
+  ): ErrorCode | undefined {
     if (!isSigned) return 'RECORD_SIGNATURE';
     if (before !== undefined && !equalBytes(before.id, record.id)) return 'RECORD_CHAIN';
-    if (before === undefined && !this.#isWithinEnd(record)) return 'RECORD_CHAIN';
+    if (!isWitnessed && before === undefined && !this.#isWithinEnd(record)) return 'RECORD_CHAIN';
     const more = sizeOf(record) - (before === undefined ? 0 : sizeOf(before));
     const ofAuthor = this.#bytesOf.get(this.#authorOf(record)) ?? 0;
     const fits =

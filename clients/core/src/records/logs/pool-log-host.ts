@@ -16,8 +16,11 @@ import type { MovedRecords } from './moved-records.ts';
 import type { Proof } from './proofs.ts';
 import type { RecordContext } from './validate-record.ts';
 
-/** Where records come from. `unconnected` is the mailbox or a push; only their records may become loose. */
-export type RecordSource = 'peer' | 'export' | 'unconnected';
+/**
+ * Where records come from. `unconnected` is the mailbox or a push; only their records may become loose. So may those of a `witness`,
+ * which lie beyond the end of their log (REC-18).
+ */
+export type RecordSource = 'peer' | 'export' | 'unconnected' | 'witness';
 
 export interface PoolLogHost {
   readonly platform: Platform;

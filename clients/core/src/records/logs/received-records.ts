@@ -66,7 +66,9 @@ export class ReceivedRecords {
     for (const [at, { signed, wire, logKey }] of received.entries()) {
       const { header } = signed;
       const log = grown.get(logKey) ?? this.#copyOfLog(logKey, header, grown);
-      if (from === 'unconnected' && log !== undefined && this.#mayBeLoose(header, log)) {
+      const isLoose = log !== undefined && this.#mayBeLoose(header, log, from);
+      if (from === 'witness' && !isLoose) continue;
+      if (isLoose) {
         const record = this.#recordOf(signed, wire, logKey);
         beyond.push({ signed, record, isSigned: signatures[at] === true });
         continue;
@@ -92,7 +94,7 @@ export class ReceivedRecords {
       this.#host.onStored(record, this.#loose.onStored(record) ? 'joined' : from);
     }
     await this.#loose.release(stored);
-    const loose = await this.#loose.add(beyond);
+    const loose = await this.#loose.add(beyond, from === 'witness');
     return {
       stored,
       loose: loose.added,
@@ -113,11 +115,15 @@ export class ReceivedRecords {
   }
 
   /** [CLI-22] What this device lacks of its own logs is recovered by CLI-3. */
-  #mayBeLoose({ device, seq, poolSeq, pool }: AnyHeader, log: DeviceLog): boolean {
+  #mayBeLoose(
+    { device, seq, poolSeq, pool }: AnyHeader,
+    log: DeviceLog,
+    from?: RecordSource,
+  ): boolean {
+    const isApart =
+      from === 'witness' ? seq >= log.length : from === 'unconnected' && seq > log.length;
     const isOwn = equalBytes(device, this.#host.self) || this.#host.isFormerSelf(device);
-    return (
-      !isOwn && seq > log.length && poolSeq >= log.poolSeq && equalBytes(pool, this.#host.pool)
-    );
+    return !isOwn && isApart && poolSeq >= log.poolSeq && equalBytes(pool, this.#host.pool);
   }
 
   /** A record that is loose keeps its time, and its body if it comes again without one. */

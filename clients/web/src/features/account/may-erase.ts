@@ -16,3 +16,14 @@ export function mayErase(
   const names = [...others.values(), ...(older.some(({ isMe }) => isMe) ? [t('removal.you')] : [])];
   return names.length === 0 ? undefined : t('removal.mayErase', { names: listInWords(names) });
 }
+
+/** The same before a membership ends. That ends logs at once, so it also warns if this device has not heard of some devices. */
+export function mayEraseAtOnce(
+  pool: Pick<PoolView, 'members'>,
+  ending: string,
+): string | undefined {
+  const isUnknown = ({ version, lacks }: DeviceView) =>
+    version === undefined && lacks === undefined;
+  const hasUnknown = pool.members.some((it) => it.userId !== ending && it.devices.some(isUnknown));
+  return mayErase([pool], ending) ?? (hasUnknown ? t('removal.unknownVersions') : undefined);
+}

@@ -9,7 +9,7 @@ import { Failure } from '../../../ui/failure.tsx';
 import { poolName } from '../../../ui/pool-name.ts';
 import { SelectField } from '../../../ui/select-field.tsx';
 import { useAction } from '../../../ui/use-action.ts';
-import { mayErase } from '../../account/may-erase.ts';
+import { mayEraseAtOnce } from '../../account/may-erase.ts';
 import { UnsentCaution } from '../../account/unsent-caution.tsx';
 import { OnlyHereCaution } from '../../storage/only-here-caution.tsx';
 import { t } from './texts.ts';
@@ -23,7 +23,7 @@ export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: 
   const needsOwner = isOnlyOwner(pool);
   const [heir, setHeir] = useState(others[0]?.userId ?? '');
   const me = pool.members.find(({ isMe }) => isMe);
-  const erasing = mayErase([pool], me?.userId ?? '');
+  const erasing = mayEraseAtOnce(pool, me?.userId ?? '');
   const leave = async () => {
     if (needsOwner && !(await run(() => rockpool.setRole(pool.id, heir, 'owner'))).ok) return;
     const left = await run(() => rockpool.endMembership(pool.id, me?.userId ?? ''));

@@ -9,7 +9,7 @@ import { Failure } from '../../../ui/failure.tsx';
 import { presenceOf } from '../../../ui/presence.ts';
 import { useAction } from '../../../ui/use-action.ts';
 import { withCommas } from '../../../ui/words.ts';
-import { mayErase } from '../../account/may-erase.ts';
+import { mayEraseAtOnce } from '../../account/may-erase.ts';
 import { alwaysOnInWords } from '../../always-on/keepers.ts';
 import { IgnorePerson } from './ignored-people.tsx';
 import { updateFirst } from './older-versions.ts';
@@ -64,7 +64,7 @@ function OwnerChoices(props: {
     .filter((it) => !it.isMe && it !== member && it.devices.some(({ isOlder }) => isOlder))
     .map((it) => it.name);
   const caution = isRemovable ? updateFirst(pool, 'membership') : undefined;
-  const erasing = mayErase([pool], userId);
+  const erasing = mayEraseAtOnce(pool, userId);
   // An owner may have made or seen any of the open invites, so the dialog warns that they will end.
   const invitesEnd = role === 'owner' && pool.invites.length > 0 ? t('role.invitesEnd') : '';
   const change = async (to: 'owner' | 'member') => {
