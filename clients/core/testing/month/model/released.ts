@@ -112,7 +112,8 @@ export class ReleasedFaults {
     };
     const comparable = (screen: Screen): Screen => ({
       ...screen,
-      ...(isOldest && { draft: undefined }),
+      // It also lists somebody who has joined again in their former place.
+      ...(isOldest && { draft: undefined, members: screen.members.toSorted() }),
       ...(facts.settings.some(isTouched) && { history: '', picture: undefined }),
       ...(facts.limits.some(isTouched) && { keptDays: 0 }),
       messages: screen.messages.filter(isComparable).map(isOldest ? asRead : counted),
