@@ -115,10 +115,14 @@ export class Scene {
     return true;
   }
 
+  /** Any action publishes the view, which may lack what has come in the last milliseconds. */
+  #publish(devices: readonly Device[]): Promise<unknown> {
+    return this.world.time.settled(Promise.all(devices.map((it) => it.rockpool.fileLinks())));
+  }
+
   async stop(device: Device, how?: 'powerFailure'): Promise<void> {
     if (!device.isOn) return;
-    // Any action publishes the view, which may lack what has come in the last milliseconds.
-    await this.world.time.settled(device.rockpool.fileLinks());
+    await this.#publish([device]);
     this.#see(device);
     await this.#noteLeaks();
     await device.stop(how);
@@ -157,6 +161,7 @@ export class Scene {
 
   /** Checks what must hold at any moment. */
   async look(): Promise<void> {
+    await this.#publish(this.running);
     for (const device of this.running) this.#see(device);
     await this.#noteLeaks();
     this.mailbox.look();
