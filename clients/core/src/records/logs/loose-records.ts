@@ -166,7 +166,8 @@ export class LooseRecords {
     added.reverse();
     for (const { record, before } of added) this.#show(record, before);
     if (added.length > 0 && this.#unconfirmed.size > 0) await this.judge();
-    if (isWitnessed && added.some(({ record }) => this.at(positionOf(record)))) this.#host.onLooseJudged();
+    if (isWitnessed && added.some(({ record }) => this.at(positionOf(record))))
+      this.#host.onLooseJudged();
     return { added: added.map(({ record }) => record), refused, needsChains };
   }
 
