@@ -40,11 +40,20 @@ export class Answers {
         for (const answer of found) this.#lines.push([question, answer]);
         writeFileSync(this.#path, this.#lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
       } else {
-        assert.partialDeepStrictEqual({ [question]: found }, { [question]: kept });
+        assert.partialDeepStrictEqual({ [question]: found.map(asReleased) }, { [question]: kept });
         assert.equal(found.length, kept.length, `${question} prints other lines`);
       }
     }
   }
+}
+
+/** Releases up to 0.3.0 counted last copies as freeable, and deleted them. Both parts must add up to that figure. */
+function asReleased(answer: unknown): unknown {
+  return JSON.parse(JSON.stringify(answer), (_, it) =>
+    it?.lastCopyBytes === undefined || it.freeableBytes === undefined
+      ? it
+      : { ...it, freeableBytes: it.freeableBytes + it.lastCopyBytes },
+  );
 }
 
 function parseLines<Line>(text: string): Line[] {
