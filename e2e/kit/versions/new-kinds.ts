@@ -123,11 +123,11 @@ export async function assertAllArrives({ name, ada, eva, ...devices }: MixedPool
   }
 }
 
-/** Current devices say which others cannot show everything, and raise no false alarm. */
+/** Current devices say which others need an update or cannot show everything, and raise no false alarm. */
 export async function assertOlderAreNamed({ eva, cam, eli, isLevel1 }: MixedPool): Promise<void> {
   await eva.person.press('Connection details');
   const note = eva.person.list('Members').getByText('older version').first();
-  await note.waitFor({ state: isLevel1 ? 'visible' : 'detached' });
+  await note.waitFor();
   for (const device of [cam, eli]) {
     // A device learns the level of another when they connect.
     await device.until('dora is connected', () =>
@@ -137,6 +137,8 @@ export async function assertOlderAreNamed({ eva, cam, eli, isLevel1 }: MixedPool
     );
     const { alarm, members } = device.pool;
     assert.equal(alarm, undefined, `${device.name}: ${alarm?.message}`);
+    const released = members.filter(({ devices }) => devices.some(({ lacks }) => lacks));
+    assert.deepEqual(released.map(({ name }) => name).sort(), [LONG_NAME, 'ben', 'dora']);
     const older = members.filter(({ devices }) => devices.some(({ isOlder }) => isOlder));
     assert.deepEqual(
       older.map(({ name }) => name).sort(),
