@@ -141,6 +141,7 @@ export class PoolRoom {
       firstLogsCite: () => this.levelOne.head()[0],
       isBehind: () => this.peers.sync.isBehind,
       onExpired: (beforeMs) => this.#onExpired(beforeMs),
+      onWithheld: () => this.entries.removeWithheldLines(),
     });
     const deviceChanged = (device: string) => this.memberChanged(authors.userOf(device) ?? '');
     this.deviceNames = this.newestRecords({

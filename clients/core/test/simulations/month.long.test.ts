@@ -78,6 +78,37 @@ t.test('a first sync ends although a backup has forked the log of its expired ke
   t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
 });
 
+t.test('a question lists no message that was deleted after it was read', async (t) => {
+  const plan = `a1 invite i0 3; b1 join i0; c1 join i0; a1 go; c1 send m1; c1 send m2; meet; b1 go
+    c1 go; a2 sign-in browser; a2 remove c; a2 go; b1 come; a1 come; meet; a1 role b owner
+    meet; b1 delete m1; meet`;
+  t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
+});
+
+t.test(
+  'a newcomer whose invite hides the history holds nothing for those who lack the rule',
+  async (t) => {
+    const plan = `a1 history sinceJoining; a1 invite i0 2; a1 go; b1 join i0; b1 send m1; c1 join i0
+    seconds 10`;
+    t.equal((await replay(2, parsePlan(plan))).violation?.message, undefined);
+  },
+);
+
+t.test('the line for a deleted message goes when it turns out to be hidden', async (t) => {
+  const plan = `a2 sign-in browser; a1 invite i0 1; meet; a2 go; a1 history sinceJoining; a1 go
+    a2 send m1; a2 delete m1; b1 join i0; meet; a1 come; meet; b1 restart`;
+  t.equal((await replay(3, parsePlan(plan))).violation?.message, undefined);
+});
+
+t.test(
+  'a backup that brings back moved records doubles none, and hides no later one',
+  async (t) => {
+    const plan = `a1 invite i0 1; b1 join i0; meet; b1 go; a1 wrong-clock 7; a1 send m1; a1 go; a1 copy
+    a1 come; b1 come; meet; b1 go; a1 go; a1 restore; hours 200; a1 send m2; gather`;
+    t.equal((await replay(4, parsePlan(plan))).violation?.message, undefined);
+  },
+);
+
 t.test('a seed decides the whole run, and its steps repeat it', async (t) => {
   const options = { seed: 5, people: 3, days: 7 };
   const first = await simulateMonth(options);

@@ -378,6 +378,18 @@ export class PoolEntries {
     this.#remove(expired.map(({ id }) => id));
   }
 
+  /** [CON-4] Removes the lines for deleted messages that are hidden here. They have no body with which they would go. */
+  removeWithheldLines(): void {
+    const { keeping, self } = this.#host;
+    const isWithheld = ({ kind, mine, id }: Entry) => {
+      const written = kind === 'retracted' && !mine ? this.marks.writtenOf(id) : undefined;
+      return written !== undefined && keeping.isHiddenFrom(toHex(self.device), written);
+    };
+    this.#remove(
+      this.#timeline.items().flatMap(({ entry }) => (isWithheld(entry) ? entry.id : [])),
+    );
+  }
+
   #remove(ids: readonly string[]): void {
     for (const id of ids) {
       this.#timeline.remove(id);
@@ -472,11 +484,11 @@ export class PoolEntries {
 
   /** [CON-4] Counts the other devices that have the message. Newcomers who store only its header do not count. */
   #copiesWithBody(position: Position, written: Written | undefined): number {
-    const { rules, keeping } = this.#host;
+    const { rules, keeping, authors } = this.#host;
     const { holders } = this;
     const all = holders.count(...position);
-    if (written === undefined || !(rules.hasHiddenHistory || keeping.isPrivate(written)))
-      return all;
+    const mayHide = rules.hasHiddenHistory || authors.hasMemberWithoutHistory;
+    if (written === undefined || !(mayHide || keeping.isPrivate(written))) return all;
     const { opened } = rules;
     // A device fetches the bodies when it learns that the history is open.
     const lacksBody = (device: string) =>

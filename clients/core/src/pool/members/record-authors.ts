@@ -32,6 +32,7 @@ export class RecordAuthors {
   readonly #members: Members;
   /** The key is the chain's state after a join, because another branch of the chain would not share that object. */
   readonly #hidingJoins = new WeakMap<object, boolean>();
+  readonly #hidingStates = new WeakMap<object, boolean>();
   /** By the state after a person's last join. */
   readonly #absences = new WeakMap<object, readonly Absence[]>();
   #lastChat: { readonly state: object; readonly chat: ReturnType<typeof chatIn> } | undefined;
@@ -122,6 +123,16 @@ export class RecordAuthors {
     if (chain === undefined || state === undefined) return false;
     const hides = this.#hidingJoins.get(state) ?? joinsWithoutHistory(chain, seq);
     this.#hidingJoins.set(state, hides);
+    return hides;
+  }
+
+  /** Whether a present member has joined with such an invite. The setting behind it may not be here yet. */
+  get hasMemberWithoutHistory(): boolean {
+    const { state } = this.#members;
+    const hides =
+      this.#hidingStates.get(state) ??
+      state.members.some(({ joinedSeq }) => this.wasInvitedWithoutHistory(joinedSeq));
+    this.#hidingStates.set(state, hides);
     return hides;
   }
 

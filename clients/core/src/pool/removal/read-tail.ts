@@ -39,7 +39,7 @@ export interface Tail extends End {
   /** False if a program has written all of it by itself. */
   readonly hasContent: boolean;
   /** The first of its texts, files, edits and deletions. */
-  readonly messages: readonly UnconfirmedMessage[];
+  readonly messages: readonly (readonly [HeldRecord, UnconfirmedMessage])[];
   /** The number of its other records that a person has caused, such as further messages, whispers and reactions. */
   readonly more: number;
   /** The number of its votes and pins, and of its messages that came without their words. */
@@ -74,7 +74,7 @@ export async function readTail(
   { logKey, end, length }: { logKey: string; end: End; length: number },
   onRecord?: (record: HeldRecord) => void,
 ): Promise<Tail> {
-  const messages: UnconfirmedMessage[] = [];
+  const messages: [HeldRecord, UnconfirmedMessage][] = [];
   const tail = {
     ...end,
     from: end.count,
@@ -99,7 +99,7 @@ export async function readTail(
       }
       const hasRoom = messages.length < UNCONFIRMED_SHOWN_MAX;
       const message = hasRoom ? await messageOf(host, record) : undefined;
-      if (message !== undefined) messages.push(message);
+      if (message !== undefined) messages.push([record, message]);
       else if (wire.body !== undefined && COUNTED_KINDS.includes(record.header.kind)) tail.more++;
       else if (UNLISTED_KINDS.includes(record.header.kind) && !host.isGone(record)) tail.unlisted++;
       Object.assign(tail, poolNameIn(record));

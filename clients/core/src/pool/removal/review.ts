@@ -300,7 +300,10 @@ export class Review {
     return [...this.#byQuestion()].flatMap(([id, tails]) => {
       const { person, chainEnds } = this.#host;
       const subject = chainEnds.subjectOf(tails[0]?.[0] ?? '');
-      const all = tails.flatMap(([, { messages }]) => messages).sort((a, b) => a.timeMs - b.timeMs);
+      const all = tails
+        .flatMap(([, { messages }]) => messages)
+        .flatMap(([record, message]) => (this.#host.logs.showsRetraction(record) ? [] : message))
+        .sort((a, b) => a.timeMs - b.timeMs);
       const kept = all.filter(({ timeMs }) => timeMs >= this.#host.expiredBeforeMs());
       const messages = kept.slice(0, UNCONFIRMED_SHOWN_MAX);
       const rules = Object.assign({}, ...tails.map(([, tail]) => tail.rules));

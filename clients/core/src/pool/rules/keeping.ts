@@ -60,6 +60,8 @@ export interface KeepingHost {
   isBehind(): boolean;
   /** Messages from before this time are being deleted. */
   onExpired(beforeMs: number): void;
+  /** The messages that are hidden from this device are being deleted. */
+  onWithheld(): void;
 }
 
 export class Keeping {
@@ -262,6 +264,7 @@ export class Keeping {
     const { logs, device } = this.#host;
     const join = this.#hiddenAbsences(device).at(-1)?.joined;
     if ((join !== undefined) === this.#done.has(DONE_WITHHELD)) return;
+    this.#host.onWithheld();
     await logs().expired.deleteLoose();
     for (const { key } of [...logs().logs()]) {
       for (let [from, to] = [-1, 0]; join !== undefined && from < to; ) {

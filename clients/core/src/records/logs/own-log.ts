@@ -84,6 +84,28 @@ export class OwnLog {
     return end ? signed.header.seq >= end.count : false;
   }
 
+  /**
+   * [REC-11] A backup may bring back records that this device has moved since. Others accept those no more, and so nothing that
+   * follows them in their log. Moves what follows, and returns that log.
+   */
+  async moveAllAfter(records: readonly HeldRecord[]): Promise<readonly DeviceLog[]> {
+    const { self, moved, isFormerSelf } = this.#host;
+    const shortened: DeviceLog[] = [];
+    for (const { id, logKey, header } of records.toSorted((a, b) => b.header.seq - a.header.seq)) {
+      const log = this.#held.byKey.get(logKey);
+      const isOwn = equalBytes(header.device, self) || isFormerSelf(header.device);
+      if (!isOwn || log === undefined || moved.copiesOf(logKey, id).length === 0) continue;
+      const after = await this.#held.read(log, header.seq + 1, log.length);
+      const kept = after.find((it) => moved.copiesOf(logKey, it.id).length === 0);
+      if (kept === undefined) continue;
+      const isCurrent = logKey === this.#held.ownKey;
+      const incarnation = isCurrent ? this.#createIncarnation() : this.#incarnation;
+      await this.#moveRecords(log, kept.header.seq, incarnation);
+      shortened.push(log);
+    }
+    return shortened;
+  }
+
   /** [REC-10] Takes this `closed` of the former keys out of its log. Returns that log. */
   async reopen({
     logKey,

@@ -183,6 +183,14 @@ export class PoolLog {
     });
   }
 
+  /** Like `OwnLog.moveAllAfter`, for the records with these ids. */
+  moveAllAfter(ids: readonly Bytes[]): Promise<readonly DeviceLog[]> {
+    return this.#enqueue(async () => {
+      const found = await Promise.all(ids.map((id) => this.#held.index.find(id)));
+      return this.#own.moveAllAfter(await this.#at(found.flat()));
+    });
+  }
+
   /** To be called when this device's clock may be correct again. True if a new log was started for that reason. */
   onClockSet(): Promise<boolean> {
     return this.#enqueue(() => this.#own.replaceLogFromFuture());
