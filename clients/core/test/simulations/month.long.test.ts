@@ -109,6 +109,16 @@ t.test(
   },
 );
 
+t.test(
+  'a backup that brings back moved records doubles none if its second log forks too',
+  async (t) => {
+    const plan = `a1 invite i0 1; b1 join i0; a1 send m0; meet; b1 go; a1 wrong-clock 7; a1 send m1
+    a1 go; a1 copy; a1 come; b1 come; meet; b1 go; a1 go; a1 restore; hours 200
+    a1 send m2; a1 edit m0 e3; gather`;
+    t.equal((await replay(4, parsePlan(plan))).violation?.message, undefined);
+  },
+);
+
 t.test('a seed decides the whole run, and its steps repeat it', async (t) => {
   const options = { seed: 5, people: 3, days: 7 };
   const first = await simulateMonth(options);

@@ -13,6 +13,7 @@ export class MovedRecords {
   readonly #copies = new Map<string, readonly Position[]>();
   /** The devices (hex) that have moved records, also by their former ids. */
   readonly #devices = new Set<string>();
+  readonly #newIds: Bytes[] = [];
   readonly #idsOf: (device: string) => readonly string[];
 
   /** `idsOf`: the ids (hex) whose records a device may move. */
@@ -27,13 +28,19 @@ export class MovedRecords {
   ): readonly (readonly [formerId: string, copy: Position])[] {
     const logKey = logKeyOf(device, incarnation);
     for (const id of this.#idsOf(toHex(device))) this.#devices.add(id);
-    return from.map(toHex).flatMap((id, at) => {
-      const copy = [logKey, first + at] as const;
+    return from.flatMap((bytes, at) => {
+      const [id, copy] = [toHex(bytes), [logKey, first + at] as const];
       if (this.#formerIds.get(copy.join('/')) === id) return [];
+      this.#newIds.push(bytes);
       this.#formerIds.set(copy.join('/'), id);
       this.#copies.set(id, [...(this.#copies.get(id) ?? []), copy]);
       return [[id, copy] as const];
     });
+  }
+
+  /** The former ids that were added since the last call. */
+  takeNewIds(): readonly Bytes[] {
+    return this.#newIds.splice(0);
   }
 
   /** The id that a record had in an earlier log of its device. */

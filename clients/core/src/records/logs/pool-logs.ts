@@ -41,7 +41,6 @@ import type { MissingBodies } from './missing-bodies.ts';
 import { MovedRecords, NO_LOG } from './moved-records.ts';
 import { PoolLog } from './pool-log.ts';
 import type { PoolLogHost, RecordSource, RecordsResult } from './pool-log-host.ts';
-import { secondBodyOf } from './second-body.ts';
 import { UnconfirmedRecords } from './unconfirmed-records.ts';
 import type { RecordContext } from './validate-record.ts';
 
@@ -491,18 +490,6 @@ export class PoolLogs {
     for (const { logKey } of written) this.#host.onWritten(logKey);
   }
 
-  /** Heeds the `moved` records among these that this device has written, and then lost with a restore. */
-  async #moveAllAfterMoved(stored: readonly HeldRecord[]): Promise<readonly DeviceLog[]> {
-    const ownIds = this.idsOf(toHex(this.#host.self));
-    const ids = stored.flatMap((record) => {
-      const isOwn = record.header.kind === 'moved' && ownIds.includes(deviceOf(record.logKey));
-      const body = isOwn ? secondBodyOf(record) : undefined;
-      return body?.kind === 'moved' ? body.from : [];
-    });
-    if (ids.length === 0) return [];
-    return [...(await this.#first.moveAllAfter(ids)), ...(await this.#second.moveAllAfter(ids))];
-  }
-
   /** [REC-11] Removes moved records from the ends of logs, once their copies are here. */
   async #dropMoved(): Promise<void> {
     const isStored = ([key, seq]: Position) => seq < (this.log(key)?.length ?? 0);
@@ -552,8 +539,12 @@ export class PoolLogs {
     const isFormer = closing !== undefined && this.#host.isFormerSelf(closing.record.header.device);
     const reopened = isFormer ? await this.#second.reopen(closing.record) : undefined;
     const stored = [...first.stored, ...second.stored];
-    rolledBack.push(...(await this.#moveAllAfterMoved(second.stored)));
-    if (stored.some(({ logKey }) => this.#moved.hasMoved(logKey))) await this.#dropMoved();
+    // The body of a `moved` may come after its header.
+    const movedIds = this.#moved.takeNewIds();
+    for (const log of movedIds.length > 0 ? [this.#first, this.#second] : [])
+      rolledBack.push(...(await log.moveAllAfter(movedIds)));
+    if (movedIds.length > 0 || stored.some(({ logKey }) => this.#moved.hasMoved(logKey)))
+      await this.#dropMoved();
     return {
       stored,
       loose: [...first.loose, ...second.loose],
