@@ -119,6 +119,13 @@ t.test(
   },
 );
 
+t.test('a whisper gets a grant if its writer knew only expired keys of a device', async (t) => {
+  const plan = `install 0.2.0; a1 invite i0 1; b1 join i0; meet; a2 sign-in phone; meet; a1 go; a2 go
+    b1 go; hours 1500; a2 come; b1 come; meet; b1 go; a2 sign-out; a1 come; seconds 10
+    a1 go; hours 800; b1 whisper m1 a; gather`;
+  t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
+});
+
 t.test('a seed decides the whole run, and its steps repeat it', async (t) => {
   const options = { seed: 5, people: 3, days: 7 };
   const first = await simulateMonth(options);

@@ -222,7 +222,7 @@ export class WhisperKeys {
     const { authors, members, programs, deviceId, userId } = this.#room;
     const row = await this.#platform.store.get(rowKeys.sealedFor(tag));
     const decoded = row && decodeCbor(row, sealedForShape, ROW_BYTES_MAX);
-    if (decoded?.ok) return { seq: decoded.value.seq };
+    if (decoded?.ok) return { seq: decoded.value.seq, timeMs: header.ms };
     const links = authors.chainOf(other)?.links ?? [];
     const writer = members.newestId(toHex(header.device));
     // An updated writer sends the grants for its earlier whispers by itself.
@@ -231,7 +231,7 @@ export class WhisperKeys {
       (writer === deviceId || !programs.has(writer, 'mailbox'));
     const seqAt = (ms: number) => links.findLastIndex(({ time }) => time <= ms);
     const sureSeq = mayBeOldest ? 0 : Math.max(0, seqAt(header.ms - UNHEARD_DEVICE_MS));
-    return { seq: seqAt(header.ms), sureSeq };
+    return { seq: seqAt(header.ms), sureSeq, timeMs: header.ms };
   }
 
   /**

@@ -3,7 +3,7 @@
 
 import { type Bytes, toHex } from '@rockpool/protocol';
 import { accountHistory } from '../../identity/chains/account-history.ts';
-import { deviceEndings } from '../../identity/chains/ended-devices.ts';
+import { deviceEndings, withFormerIds } from '../../identity/chains/ended-devices.ts';
 import { newestState, type UserChain } from '../../identity/chains/held-chain.ts';
 import type { Position } from '../../records/logs/device-log.ts';
 
@@ -13,6 +13,8 @@ export interface Seal {
   readonly seq: number;
   /** Set if `seq` is an estimate. The writer may not have known the devices that arrived after this link. */
   readonly sureSeq?: number;
+  /** When a whisper was written. Keys that had expired by then got no slot. */
+  readonly timeMs?: number;
 }
 
 /** A whisper that this device has opened. */
@@ -83,8 +85,14 @@ export function opens(chain: UserChain, device: string, seal: Seal): boolean {
   return entry !== undefined && entry.addedSeq <= seal.seq && wasThere(chain, device, seal);
 }
 
-/** Whether the device (hex) was in the account at the time of the seal, whatever keys it had. */
+/** Whether the writer of the seal knew the device (hex) as part of the account, whatever keys it had. */
 export function wasThere(chain: UserChain, device: string, seal: Omit<Seal, 'position'>): boolean {
   const arrivedSeq = accountHistory(chain).arrivedSeq.get(device) ?? Number.POSITIVE_INFINITY;
-  return arrivedSeq <= (seal.sureSeq ?? seal.seq);
+  const knownSeq = seal.sureSeq ?? seal.seq;
+  if (arrivedSeq > knownSeq || seal.timeMs === undefined) return arrivedSeq <= knownSeq;
+  const ids = withFormerIds(deviceEndings(chain), device);
+  const known = newestState(chain).devices.findLast(
+    ({ id, addedSeq }) => addedSeq <= knownSeq && ids.includes(toHex(id)),
+  );
+  return known !== undefined && known.expiry > seal.timeMs;
 }
