@@ -126,6 +126,12 @@ t.test('a whisper gets a grant if its writer knew only expired keys of a device'
   t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
 });
 
+t.test('a clock that is behind counts no expired keys beside the new sign-in of their device', async (t) => {
+  const plan = `a1 invite i0 1; b1 join i0; a1 send m1; meet; a1 go; b1 go; hours 1500; a1 come
+    seconds 10; a1 go; hours 700; b1 come; a1 come; meet; b1 go; a1 go; a1 wrong-clock -7`;
+  t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
+});
+
 t.test('a seed decides the whole run, and its steps repeat it', async (t) => {
   const options = { seed: 5, people: 3, days: 7 };
   const first = await simulateMonth(options);

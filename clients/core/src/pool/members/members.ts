@@ -160,8 +160,11 @@ export class Members {
   deviceInUse(id: string, nowMs: number): string | undefined {
     const next = this.renewedAs(id);
     if (next !== undefined) return this.deviceInUse(next, nowMs);
-    const isKept = this.#devices.get(id)?.entry.capability === 'full';
-    return isKept && this.activeDevice(id, nowMs) !== undefined ? id : undefined;
+    const found = this.#devices.get(id);
+    if (found?.entry.capability !== 'full') return undefined;
+    // With a clock that is behind, a device that has signed in again would count beside its expired keys.
+    const linkMs = this.#chains.user(found.user)?.links.at(-1)?.time ?? 0;
+    return this.activeDevice(id, Math.max(nowMs, linkMs)) === undefined ? undefined : id;
   }
 
   /** The number of devices for which `deviceInUse` returns their own id. */
