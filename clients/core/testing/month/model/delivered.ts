@@ -24,7 +24,9 @@ export function checkDelivered(facts: Facts, device: string, screen: Screen): vo
     );
     // A device that was set back still counts for what it had then, also under the keys that it has renewed since.
     const setBack = readers.filter(([life, other]) => life !== facts.lifeOf(other));
-    if (copies <= readers.length + new Set(setBack.map(([, other]) => other)).size) continue;
+    const claimed = [...message.claimedBy].filter((it) => !message.shownOn.has(facts.lifeOf(it)));
+    const further = new Set(setBack.map(([, other]) => other)).size + claimed.length;
+    if (copies <= readers.length + further) continue;
     const truth = `only ${readers.length} have shown it`;
     throw new Violation(
       'delivered',
@@ -37,6 +39,7 @@ export function checkDelivered(facts: Facts, device: string, screen: Screen): vo
       message.written.device === device &&
       !isOfExpiredSignIn(facts, message.written) &&
       !mayBeWithheld(facts, message, person) &&
+      ![...message.claimedBy].some((it) => personOf(it) === person) &&
       !hasShown(message, person);
     const lacking = open.filter(lacks).map(({ label }) => label);
     if (waiting >= lacking.length) continue;

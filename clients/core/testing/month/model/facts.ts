@@ -51,6 +51,8 @@ export interface Message {
   readonly times: Set<number>;
   /** The devices that have ever listed it, by `lifeOf`. */
   readonly shownOn: Map<string, string>;
+  /** The devices that may have said under 0.2.0 that they have it, when they had only its header. */
+  readonly claimedBy: Set<string>;
   /** The people who have had it on a screen. */
   readonly readBy: Set<string>;
 }
@@ -161,6 +163,7 @@ export class Facts {
       ids: new Set(),
       times: new Set(),
       shownOn: new Map(),
+      claimedBy: new Set(),
       readBy: new Set([author]),
     };
     this.messages.set(label, message);

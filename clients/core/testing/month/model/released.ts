@@ -42,6 +42,8 @@ export class ReleasedFaults {
       if (version === '0.2.0' && mayBeForked(facts, act)) facts.device(device).read.delete(label);
       if (!listed.has(label)) {
         if (isCut || mayHaveReturnedLimit(facts, message)) facts.device(device).seen.delete(label);
+        // A newcomer passes on the headers of what is hidden from them, and 0.2.0 does not say which bodies it lacks.
+        if (version === '0.2.0' && isHiddenFromAny(facts, message)) message.claimedBy.add(device);
       } else if (version === '0.2.0' && message.readers?.[1] === personOf(device)) {
         message.readBy.add(personOf(device));
         this.#uncounted.add(label);
@@ -166,6 +168,10 @@ function mayBeAbsent(facts: Facts, message: Message): boolean {
     message.readers !== undefined ||
     message.deletions.length > 0 ||
     isTooOldSomewhere(facts, message) ||
-    facts.hiddenTimes.some(({ person }) => mayBeWithheld(facts, message, person))
+    isHiddenFromAny(facts, message)
   );
+}
+
+function isHiddenFromAny(facts: Facts, message: Message): boolean {
+  return facts.hiddenTimes.some(({ person }) => mayBeWithheld(facts, message, person));
 }
