@@ -43,7 +43,7 @@ export function checkSame(facts: Facts, screens: Screens, how?: 'apart'): void {
     const { label, acts } = message;
     const isDue = ([, { keptDays }]: (typeof all)[number]) =>
       isExpiring(facts, message, keptDays) ||
-      (how === 'apart' && !hasSameRules && hasExpired(facts, message, keptDays));
+      (!hasSameRules && hasExpired(facts, message, keptDays));
     if (!acts.every(isSettled) || all.some(isDue)) continue;
     const among = all.filter(([device, screen]) => {
       const needsKey = how === 'apart' && find(screen, label) === undefined;
