@@ -132,6 +132,12 @@ t.test('a clock that is behind counts no expired keys beside the new sign-in of 
   t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
 });
 
+t.test('a removal that only neighbours have shown outlasts a restart after its signer has left', async (t) => {
+  const plan = `a1 invite i0 2; b1 join i0; c1 join i0; a2 sign-in desktop; meet; b1 lose-server
+    a1 remove c; meet; a1 sign-out; meet; b1 restart`;
+  t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
+});
+
 t.test('a seed decides the whole run, and its steps repeat it', async (t) => {
   const options = { seed: 5, people: 3, days: 7 };
   const first = await simulateMonth(options);

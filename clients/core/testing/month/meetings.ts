@@ -51,7 +51,9 @@ export async function meet(scene: Scene): Promise<Meeting> {
       await world.time.pass(IN_STEP_MS);
   }
   await scene.look();
-  if (madePools.some((pool) => mayPauseExpiry(pool.facts, scene.screensIn(pool)))) {
+  const stored = new Map<string, Traces>();
+  for (const { name, disk } of scene.running) stored.set(name, await tracesOnDisk(disk));
+  if (madePools.some((pool) => mayPauseExpiry(pool.facts, scene.screensIn(pool), stored))) {
     await world.time.pass(EXPIRY_PAUSE_MS);
     await scene.look();
   }

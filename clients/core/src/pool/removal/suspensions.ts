@@ -104,10 +104,15 @@ export class Suspensions {
     return true;
   }
 
-  /** Drops the removals whose seq the stored chain has reached, and those whose signers have lost their right to sign. */
+  /**
+   * Drops the removals whose seq the stored chain has reached, and those whose signers have lost their right to sign there. A
+   * signer who was only suspended afterwards may well have removed somebody before.
+   */
   onChainChanged(): void {
-    const { chains } = this.#host;
-    const over = this.all().filter((it) => isSettled(chains, it) || !this.#checksOf(it));
+    const { chains, session } = this.#host;
+    const over = this.all().filter(
+      (it) => isSettled(chains, it) || !checksOf(chains, it, session.nowMs()),
+    );
     for (const { id } of over) {
       this.#held.delete(id);
       this.#save(id, undefined);

@@ -2,7 +2,7 @@
 
 import { personOf } from '../steps.ts';
 import type { Act, Facts, Message } from './facts.ts';
-import type { Screen, Screens } from './screen.ts';
+import type { Screen, Screens, Traces } from './screen.ts';
 
 const DAY_MS = 24 * 3_600_000;
 /** A running device looks for expired messages every ten minutes. */
@@ -16,12 +16,19 @@ export function hasExpired(facts: Facts, { isNote, times }: Message, keptDays: n
   return !isNote && keptDays > 0 && ageMs > keptDays * DAY_MS + EXPIRY_LAG_MS;
 }
 
-/** A device shows what has expired, and may be waiting for the other branch of a forked log. */
-export function mayPauseExpiry(facts: Facts, screens: Screens): boolean {
+/** A device has what has expired, and may be waiting for the other branch of a forked log. `stored`: by device. */
+export function mayPauseExpiry(
+  facts: Facts,
+  screens: Screens,
+  stored: ReadonlyMap<string, Traces>,
+): boolean {
   const mayHaveFork = [...facts.devices.values()].some(({ setBackTo }) => setBackTo !== undefined);
-  const isLate = ({ messages, keptDays }: Screen) =>
-    messages.some(({ label }) => hasExpired(facts, facts.message(label), keptDays));
-  return mayHaveFork && [...screens.values()].some(isLate);
+  const isLate = ([device, { keptDays }]: [string, Screen]) =>
+    [...(stored.get(device)?.keys() ?? [])].some((label) => {
+      const message = facts.texts.get(label)?.message;
+      return message !== undefined && hasExpired(facts, message, keptDays);
+    });
+  return mayHaveFork && [...screens].some(isLate);
 }
 
 /** One device may have deleted it a few minutes before the others. */
