@@ -81,7 +81,8 @@ function recordEvents(room: Room, readers: readonly RecordReader[]) {
       if (isArrival && isUnshown(record)) unread.addAbsent(positionOf(record));
       unread.add(entries.add(record, wasEarly));
       if (!room.members.mayWrite(deviceOf(record.logKey))) host.followUpRemovalsSoon();
-      if (record.wire.body === undefined || record.header.kind === 'retract') host.onDeleted();
+      if (record.wire.body === undefined || ['retract', 'moved'].includes(record.header.kind))
+        host.onDeleted();
     },
     onRead: (records) => {
       for (const reader of readers) for (const record of records) reader.add(record, false);

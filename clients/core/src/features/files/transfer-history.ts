@@ -80,13 +80,18 @@ export class OwnTransfers {
     return transfersOf(this.#values);
   }
 
-  async #isDeleted({ poolId, entryId }: Transfer, offeredMs: number): Promise<boolean> {
+  async #isDeleted(transfer: Transfer, offeredMs: number): Promise<boolean> {
+    const { poolId, entryId, deviceId, size } = transfer;
     const room = this.#engine.rooms.get(poolId);
     if (this.#isStopped || room === undefined || entryId === undefined) return false;
-    if (room.files.ofEntry(entryId) !== undefined) return false;
+    const entry = room.entry(entryId);
+    if (entry?.kind === 'file' && entry.size === size) return false;
     if (offeredMs <= (leftAtMs(room) ?? -1)) return true;
     const record = await room.record(entryId);
     if (this.#isStopped) return false;
+    // [REC-11] This device had the offer in that place, so it was moved. A deletion of its copy would not be noticed.
+    const isOffer = entry === undefined && ['file', 'whisper'].includes(record?.header.kind ?? '');
+    if (!isOffer && room.members.newestId(deviceId) === room.deviceId) return true;
     // This device may never get the offer's record. Without the record, the time of the offer decides.
     return record ? room.logs.isDeleted(record) : offeredMs < room.keeping.deletedBeforeMs;
   }

@@ -51,13 +51,14 @@ export class FileKeepers {
   }
 }
 
-/** The other devices in use that have confirmed a copy. */
+/** The other devices in use that have confirmed a copy. If keys were renewed twice, a restore may have taken that copy. */
 function holdersOf(room: PoolRoom, entryId: string, fileId: string): readonly string[] {
-  const { members, host, deviceId } = room;
+  const { members, authors, host, deviceId } = room;
   return host.swarm.exchange
     .copiesOf(fileId)
     .flatMap((device) => members.deviceInUse(device, host.session.nowMs()) ?? [])
-    .filter((device) => device !== deviceId && mayHave(room, entryId, device));
+    .filter((device) => device !== deviceId && !authors.isReplaced(device))
+    .filter((device) => mayHave(room, entryId, device));
 }
 
 /** The full devices in use that keep files by these rules. */

@@ -2,7 +2,7 @@
 
 import { personOf } from '../steps.ts';
 import type { Facts } from './facts.ts';
-import { mayBeDisowned, mayBeForked, mayBeWithheld } from './limits.ts';
+import { mayBeDisowned, mayBeForked, mayBeWithheld, mayLackEdit } from './limits.ts';
 import { find, type Screen } from './screen.ts';
 import { isTooOldOn } from './time-limits.ts';
 import { Violation } from './violation.ts';
@@ -31,6 +31,7 @@ export function checkStays(facts: Facts, device: string, screen: Screen): void {
       message.deletions.length > 0 ||
       isTooOldOn(facts, message, device) ||
       mayBeWithheld(facts, message, personOf(device)) ||
+      (label !== message.label && mayLackEdit(facts, message, personOf(device))) ||
       [label, message.label].some((it) => mayBeDisowned(facts, it));
     if (!mayBeGone)
       throw new Violation('stays', `${device} has shown ${label}, and shows it no more`);
