@@ -138,15 +138,16 @@ t.test('a removal that only neighbours have shown outlasts a restart after its s
   t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
 });
 
-t.test('a copy counts no more for keys that a restored backup has renewed again', async (t) => {
-  const plan = `a1 invite i0 1; b1 join i0; meet; a1 copy; b1 go; hours 1500; a1 come; b1 come; meet
-    b1 file m1; meet; a1 restore; a1 come; meet; a1 sign-out; meet; b1 drop m1 keep-last`;
-  t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
-});
-
 t.test('the history of files keeps no name of a moved file that was deleted', async (t) => {
   const plan = `a1 invite i0 1; b1 join i0; meet; a1 copy; a1 send m1; meet; b1 go; a1 restore
     a1 file m2; a2 sign-in desktop; meet; b1 come; meet; a2 delete m2; meet`;
+  t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
+});
+
+t.test('a copy counts no more for keys that a restored backup has renewed again', async (t) => {
+  const plan = `a1 invite i0 1; b1 join i0; meet; a1 copy; b1 go; hours 1500; a1 come; b1 come; meet
+    a1 file m1; meet; b1 go; a1 restore; a1 come; seconds 10; a1 sign-out; b1 come; meet
+    b1 drop m1 keep-last`;
   t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
 });
 

@@ -25,7 +25,11 @@ export const MESSAGE_STEPS = {
   send: async (at, label) => {
     if (!(await write(at, label, 'text'))) return false;
     const { scene, device, pool } = at;
-    if (pool.draft === drafted(label)) await scene.succeed(device.rockpool.shareDraft(pool.id, ''));
+    if (pool.draft !== drafted(label)) return true;
+    await scene.succeed(device.rockpool.shareDraft(pool.id, ''));
+    // For 0.2.0, the emptied draft is the newest one.
+    if (device.version === '0.2.0')
+      scene.facts.drafts.push({ ...scene.facts.act(device.name), label });
     return true;
   },
   reply: async (at, label, to) => {

@@ -70,7 +70,8 @@ export function mayLackEdit(facts: Facts, message: Message, person: string): boo
 export function mayKeepEdit(facts: Facts, label: string, device: string, met: Screens): boolean {
   const { message, act } = facts.texts.get(label) ?? {};
   if (message === undefined || act === undefined || act === message.written) return false;
-  const isKnown = [...met.keys()].some((it) => message.shownOn.has(facts.lifeOf(it)));
+  const sources = isContested(facts, message.written) ? [device] : [...met.keys()];
+  const isKnown = sources.some((it) => message.shownOn.has(facts.lifeOf(it)));
   const edit = { ...message, times: new Set([act.timeMs]) };
   return !isKnown && !hasExpired(facts, edit, met.get(device)?.keptDays ?? 0);
 }
