@@ -254,8 +254,13 @@ export class Facts {
 
   /** Whether a member uses this device, and it is not removed. */
   remains(device: string): boolean {
+    return this.hasAccess(device) && !this.device(device).isStolen;
+  }
+
+  /** Also a stolen device has, until it is removed. */
+  hasAccess(device: string): boolean {
     const isRemoved = this.removals.some((it) => !it.isOver && this.covers(it, device));
-    return this.members.has(personOf(device)) && !isRemoved && !this.device(device).isStolen;
+    return this.members.has(personOf(device)) && !isRemoved;
   }
 
   /** The devices were online with the servers for long enough to hear of everything. */

@@ -68,7 +68,7 @@ export class ReleasedFaults {
   /** 0.2.0 neither tells its neighbours of a removal nor hears of one from them, and does not end the former keys of a device. */
   mayServe(device: string, other: string, running: readonly string[]): boolean {
     const facts = this.#facts;
-    if (this.#versionOf(device) !== '0.2.0' || !facts.remains(device)) return false;
+    if (this.#versionOf(device) !== '0.2.0' || !facts.hasAccess(device)) return false;
     const remaining = running.filter((name) => facts.remains(name));
     const isCopy = facts.device(other).origin !== other;
     return facts.removals
