@@ -151,6 +151,13 @@ t.test('a copy counts no more for keys that a restored backup has renewed again'
   t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
 });
 
+t.test('what a restored device had read stays read on all devices of its person', async (t) => {
+  const plan = `a1 invite i0 1; b1 join i0; b2 sign-in desktop; a1 send m1; a1 send m2; a1 send m3
+    a1 send m4; meet; a1 go; b2 copy; b2 read m2; meet; b1 go; b2 restore; b2 read m4
+    seconds 5; gather`;
+  t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
+});
+
 t.test('a seed decides the whole run, and its steps repeat it', async (t) => {
   const options = { seed: 5, people: 3, days: 7 };
   const first = await simulateMonth(options);

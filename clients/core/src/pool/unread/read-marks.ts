@@ -14,6 +14,8 @@ export class ReadMarks {
   readonly #values: MarkValues;
   /** By log key: positions that were read. Those below the log's read mark may be missing here. */
   readonly #runs = new Map<string, Runs>();
+  /** Those of them that the shared values had at the last update. */
+  #sharedRuns = new Map<string, Runs>();
   /** The logs of which something was read here, and is not shared yet. */
   readonly #unshared = new Set<string>();
   /** By log key: the newest positions that were read on this device. After a restore, others may hold other records there. */
@@ -55,11 +57,23 @@ export class ReadMarks {
     return true;
   }
 
-  /** Takes over the runs that the person's devices have shared. */
-  update(): void {
+  /**
+   * Takes over the runs that the person's devices have shared. Returns true if some must be shared again, because a restored
+   * device has replaced them with its older ones.
+   */
+  update(): boolean {
+    const before = this.#sharedRuns;
+    this.#sharedRuns = new Map();
     for (const [logKey, from, to] of this.#values.readRuns()) {
-      this.#runs.set(logKey, withRun(this.#runs.get(logKey) ?? [], [from, to]));
+      for (const byLog of [this.#runs, this.#sharedRuns])
+        byLog.set(logKey, withRun(byLog.get(logKey) ?? [], [from, to]));
     }
+    const lost = [...before].filter(([logKey, runs]) => {
+      const now = withRun(this.#sharedRuns.get(logKey) ?? [], [0, this.#values.readLength(logKey)]);
+      return now.reduce(withoutRun, runs).length > 0;
+    });
+    for (const [logKey] of lost) this.#unshared.add(logKey);
+    return lost.length > 0;
   }
 
   /**

@@ -174,7 +174,7 @@ export class UnreadMessages {
 
   /** Subtracts what the person has read on other devices. */
   onMarksChanged(): void {
-    this.#marks.update();
+    if (this.#marks.update()) this.#saveSoon();
     for (const [logKey, runs] of this.#byLog) {
       this.#set(logKey, this.#marks.of(logKey).reduce(withoutRun, runs));
     }
