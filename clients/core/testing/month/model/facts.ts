@@ -101,6 +101,8 @@ export class Facts {
   readonly disownings: { readonly person: string; readonly spared: ReadonlySet<string> }[] = [];
   readonly drafts: (Act & { readonly label: string })[] = [];
   readonly nowMs: () => number;
+  /** The restores that count as mended, because the remaining devices have met since. */
+  readonly #mended: { device: DeviceFacts; backup: Moment | undefined; timeMs: number }[] = [];
   #order = 0;
 
   constructor(nowMs: () => number) {
@@ -187,6 +189,12 @@ export class Facts {
       this.device(device).knownRemovals.add(removal);
     }
     this.members.add(person);
+    // Their device has missed those meetings, and may bring the other branch of a forked log.
+    for (const { device: restored, backup, timeMs } of this.#mended.toReversed()) {
+      if (earlier.length === 0 || timeMs < fromMs) break;
+      restored.setBackTo = backup;
+      restored.isBeyondMending ||= backup?.keys !== restored.keys;
+    }
   }
 
   remove(by: string, of: string): void {
@@ -236,6 +244,7 @@ export class Facts {
         for (const { deleted } of this.devices.values()) for (const id of ids) deleted.delete(id);
         ids.clear();
       }
+      this.#mended.push({ device, backup: device.setBackTo, timeMs: this.nowMs() });
       device.setBackTo = undefined;
     }
   }
