@@ -158,6 +158,13 @@ t.test('what a restored device had read stays read on all devices of its person'
   t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
 });
 
+t.test('a record that a restored device has moved a second time is there once', async (t) => {
+  const plan = `a1 invite i0 1; b1 join i0; meet; b1 go; a1 wrong-clock 7; a1 send m1; a1 go; a1 copy
+    a1 come; b1 come; meet; a1 send m2; meet; b1 go; a1 restore; a1 come; seconds 10
+    a1 send m3; gather`;
+  t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
+});
+
 t.test('a seed decides the whole run, and its steps repeat it', async (t) => {
   const options = { seed: 5, people: 3, days: 7 };
   const first = await simulateMonth(options);

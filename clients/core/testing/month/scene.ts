@@ -216,7 +216,10 @@ export class Scene {
     if (id !== undefined) {
       device.ids.add(id);
       device.disk.ids.add(id);
-      for (const facts of this.allFacts) facts.noteKeys(device.name, id);
+      for (const facts of this.allFacts) {
+        facts.noteKeys(device.name, id);
+        facts.device(device.name).isClockAhead = device.clockAheadMs > 0;
+      }
     }
     for (const pool of this.madePools) {
       const screen = this.screenOf(device, pool);

@@ -13,6 +13,8 @@ export class MovedRecords {
   readonly #copies = new Map<string, readonly Position[]>();
   /** The devices (hex) that have moved records, also by their former ids. */
   readonly #devices = new Set<string>();
+  /** The former ids (hex) that have several copies. */
+  readonly #doubled = new Set<string>();
   readonly #newIds: Bytes[] = [];
   readonly #idsOf: (device: string) => readonly string[];
 
@@ -33,9 +35,16 @@ export class MovedRecords {
       if (this.#formerIds.get(copy.join('/')) === id) return [];
       this.#newIds.push(bytes);
       this.#formerIds.set(copy.join('/'), id);
-      this.#copies.set(id, [...(this.#copies.get(id) ?? []), copy]);
+      const copies = [...(this.#copies.get(id) ?? []), copy];
+      this.#copies.set(id, copies);
+      if (copies.length > 1) this.#doubled.add(id);
       return [[id, copy] as const];
     });
+  }
+
+  /** The places of the copies, for each record that has several. */
+  get doubled(): readonly (readonly Position[])[] {
+    return [...this.#doubled].map((id) => this.#copies.get(id) ?? []);
   }
 
   /** The former ids that were added since the last call. */

@@ -490,6 +490,24 @@ export class PoolLogs {
     for (const { logKey } of written) this.#host.onWritten(logKey);
   }
 
+  /** [REC-11] After a restore, this device may have moved a record a second time. It then moves one copy onto the other. */
+  async #mergeDoubled(): Promise<void> {
+    const { self } = this.#host;
+    const ownIds = this.idsOf(toHex(self));
+    for (const positions of this.#moved.doubled) {
+      const own = positions.filter(([logKey]) => ownIds.includes(deviceOf(logKey)));
+      const held = own.length > 1 ? await this.reader.readAt(own) : [];
+      const copies = held.filter(({ logKey, id }) => !this.isMoved(logKey, id));
+      const kept = copies.find(({ header }) => equalBytes(header.device, self));
+      const body = kept?.wire.body;
+      if (kept === undefined || body === undefined) continue;
+      for (const copy of copies) {
+        if (copy.logKey !== kept.logKey && copy.wire.body && equalBytes(copy.wire.body, body))
+          await this.#writeMoved([copy], [kept.header.incarnation, kept.header.seq]);
+      }
+    }
+  }
+
   /** [REC-11] Removes moved records from the ends of logs, once their copies are here. */
   async #dropMoved(): Promise<void> {
     const isStored = ([key, seq]: Position) => seq < (this.log(key)?.length ?? 0);
@@ -539,6 +557,7 @@ export class PoolLogs {
     const isFormer = closing !== undefined && this.#host.isFormerSelf(closing.record.header.device);
     const reopened = isFormer ? await this.#second.reopen(closing.record) : undefined;
     const stored = [...first.stored, ...second.stored];
+    if (this.#moved.doubled.length > 0) await this.#mergeDoubled();
     // The body of a `moved` may come after its header.
     const movedIds = this.#moved.takeNewIds();
     for (const log of movedIds.length > 0 ? [this.#first, this.#second] : [])

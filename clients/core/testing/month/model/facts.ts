@@ -25,6 +25,8 @@ export interface Act {
   readonly order: number;
   readonly timeMs: number;
   readonly knownRemovals: ReadonlySet<Removal>;
+  /** The device's clock was ahead, so the device writes it again later. */
+  readonly isAhead: boolean;
 }
 
 /** A change of the pool's time limit. */
@@ -61,6 +63,7 @@ export interface DeviceFacts {
   /** The device from whose backup a thief has made this one; otherwise its own name. */
   readonly origin: string;
   isStolen: boolean;
+  isClockAhead?: boolean;
   /** It may lack files that others have. */
   isShortOfRoom?: true;
   readonly knownRemovals: Set<Removal>;
@@ -148,6 +151,7 @@ export class Facts {
       order: this.#order++,
       timeMs: this.nowMs(),
       knownRemovals,
+      isAhead: this.device(device).isClockAhead === true,
     };
   }
 
@@ -239,7 +243,7 @@ export class Facts {
   mend(): void {
     for (const device of this.mendable()) {
       for (const { ids, written } of this.messages.values()) {
-        const isForked = written.order > (device.setBackTo?.order ?? 0);
+        const isForked = written.isAhead || written.order > (device.setBackTo?.order ?? 0);
         if (this.device(written.device) !== device || !isForked) continue;
         for (const { deleted } of this.devices.values()) for (const id of ids) deleted.delete(id);
         ids.clear();

@@ -94,9 +94,9 @@ export function mayBeOverruled(facts: Facts, act: Act): boolean {
 }
 
 /** A device that was set back to a backup may have written two records for one place, until it meets those who hold both. */
-export function mayBeForked(facts: Facts, { device, keys, order }: Act): boolean {
+export function mayBeForked(facts: Facts, { device, keys, order, isAhead }: Act): boolean {
   const { setBackTo } = facts.device(device);
-  return setBackTo?.keys === keys && order > setBackTo.order;
+  return setBackTo?.keys === keys && (order > setBackTo.order || isAhead);
 }
 
 /** The person's history of files and links names it, but its message may never come here to tell that it was deleted. */
