@@ -80,6 +80,7 @@ function recordEvents(room: Room, readers: readonly RecordReader[]) {
       const isArrival = !removed.has(record.header) && !room.logs.ownKeys.includes(record.logKey);
       if (isArrival && isUnshown(record)) unread.addAbsent(positionOf(record));
       unread.add(entries.add(record, wasEarly));
+      if (record.header.kind === 'moved') unread.judgeVacated();
       if (!room.members.mayWrite(deviceOf(record.logKey))) host.followUpRemovalsSoon();
       if (record.wire.body === undefined || ['retract', 'moved'].includes(record.header.kind))
         host.onDeleted();

@@ -165,6 +165,20 @@ t.test('a record that a restored device has moved a second time is there once', 
   t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
 });
 
+t.test('what was read of a restored device marks no lost message as read on another device', async (t) => {
+  const plan = `a1 invite i0 2; b1 join i0; c1 join i0; b2 sign-in desktop; meet; b1 go; b2 go
+    a1 copy; a1 send m1; meet; c1 go; a1 restore; a1 send m2; b1 come; meet; b1 read all
+    seconds 5; gather`;
+  t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
+});
+
+t.test('a lost message that was read stays read where the one in its place was read too', async (t) => {
+  const plan = `a1 invite i0 1; b1 join i0; b2 sign-in desktop; meet; b2 go; a1 copy; a1 send m1; meet
+    b1 read all; seconds 5; b1 go; a1 restore; a1 send m2; b2 come; meet; b2 read all
+    seconds 5; gather`;
+  t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
+});
+
 t.test('a seed decides the whole run, and its steps repeat it', async (t) => {
   const options = { seed: 5, people: 3, days: 7 };
   const first = await simulateMonth(options);

@@ -2,9 +2,15 @@
 // was read beyond it (docs/internals/adr/0047-unread-by-message.md). Both are shared values.
 
 import type { PoolValues } from '../pool-values.ts';
-import { has, type Run, type Runs, withoutRun, withRun } from './runs.ts';
+import { has, type Run, type Runs, within, withoutRun, withRun } from './runs.ts';
 
 const RUNS_HERE_MAX = 16;
+
+/**
+ * [REC-11] After a restore, a position may have had two records, and a mark does not say which was read. So the runs of a log
+ * under these prefixes are positions that the marks do not count for, and those of them whose present record was read.
+ */
+const [VACATED, READ_AGAIN] = ['!', '*'];
 
 export type Lengths = readonly (readonly [logKey: string, length: number])[];
 
@@ -18,10 +24,9 @@ export class ReadMarks {
   #sharedRuns = new Map<string, Runs>();
   /** The logs of which something was read here, and is not shared yet. */
   readonly #unshared = new Set<string>();
+  #hasUnsharedRuns = false;
   /** By log key: the newest positions that were read on this device. After a restore, others may hold other records there. */
   readonly readHere = new Map<string, Runs>();
-  /** By log key: positions whose record was read and then moved away. The marks cover them, but the record now there is unread. */
-  readonly reused = new Map<string, Runs>();
 
   constructor(values: MarkValues) {
     this.#values = values;
@@ -29,7 +34,32 @@ export class ReadMarks {
 
   /** The positions whose records were read. */
   of(logKey: string): Runs {
-    return (this.reused.get(logKey) ?? []).reduce(withoutRun, this.#marked(logKey));
+    const readAgain = this.#runs.get(READ_AGAIN + logKey) ?? [];
+    return this.vacated(logKey).reduce(withoutRun, readAgain.reduce(withRun, this.#marked(logKey)));
+  }
+
+  /** The positions whose record was read and then moved away. The marks cover them, but the record now there is unread. */
+  vacated(logKey: string): Runs {
+    const readAgain = this.#runs.get(READ_AGAIN + logKey) ?? [];
+    return readAgain.reduce(withoutRun, this.#runs.get(VACATED + logKey) ?? []);
+  }
+
+  get logsWithVacated(): readonly string[] {
+    return [...this.#runs.keys()].flatMap((it) => (it.startsWith(VACATED) ? it.slice(1) : []));
+  }
+
+  addVacated(logKey: string, run: Run): void {
+    this.#addRun(VACATED + logKey, run);
+  }
+
+  /** The records that are now at these vacated positions were read. */
+  addReadAgain(logKey: string, run: Run): void {
+    this.#addRun(READ_AGAIN + logKey, run);
+  }
+
+  #addRun(key: string, run: Run): void {
+    this.#runs.set(key, withRun(this.#runs.get(key) ?? [], run));
+    this.#hasUnsharedRuns = true;
   }
 
   #marked(logKey: string): Runs {
@@ -42,8 +72,7 @@ export class ReadMarks {
     if (run[1] === 0 || read.some(([from, to]) => from <= run[0] && run[1] <= to)) return false;
     this.#runs.set(logKey, withRun(this.#marked(logKey), run));
     this.readHere.set(logKey, withRun(this.readHere.get(logKey) ?? [], run).slice(-RUNS_HERE_MAX));
-    const reused = this.reused.get(logKey);
-    if (reused !== undefined) this.reused.set(logKey, withoutRun(reused, run));
+    for (const again of within(this.vacated(logKey), [run])) this.addReadAgain(logKey, again);
     this.#unshared.add(logKey);
     return true;
   }
@@ -53,7 +82,7 @@ export class ReadMarks {
     const here = this.readHere.get(logKey) ?? [];
     if (!has(here, seq)) return false;
     this.readHere.set(logKey, withoutRun(here, [seq, seq + 1]));
-    this.reused.set(logKey, withRun(this.reused.get(logKey) ?? [], [seq, seq + 1]));
+    this.addVacated(logKey, [seq, seq + 1]);
     return true;
   }
 
@@ -68,12 +97,11 @@ export class ReadMarks {
       for (const byLog of [this.#runs, this.#sharedRuns])
         byLog.set(logKey, withRun(byLog.get(logKey) ?? [], [from, to]));
     }
-    const lost = [...before].filter(([logKey, runs]) => {
+    this.#hasUnsharedRuns ||= [...before].some(([logKey, runs]) => {
       const now = withRun(this.#sharedRuns.get(logKey) ?? [], [0, this.#values.readLength(logKey)]);
       return now.reduce(withoutRun, runs).length > 0;
     });
-    for (const [logKey] of lost) this.#unshared.add(logKey);
-    return lost.length > 0;
+    return this.#hasUnsharedRuns;
   }
 
   /**
@@ -82,7 +110,8 @@ export class ReadMarks {
    * `absentIn` returns those that it must not skip, because they may still become messages.
    */
   share(withoutNews: (logKey: string) => number, absentIn: (logKey: string) => Runs): Lengths {
-    if (this.#unshared.size === 0) return [];
+    if (this.#unshared.size === 0 && !this.#hasUnsharedRuns) return [];
+    this.#hasUnsharedRuns = false;
     const marks = [...this.#unshared].map((logKey) => {
       const read = this.of(logKey);
       const [first] = withRun(read, [0, Math.min(withoutNews(logKey), read.at(-1)?.[1] ?? 0)]);

@@ -36,3 +36,8 @@ export function withoutRun(runs: Runs, [from, to]: Run): Runs {
     )
     .filter((run) => run[0] < run[1]);
 }
+
+/** The positions that are in both. */
+export function within(runs: Runs, others: Runs): Runs {
+  return others.reduce(withoutRun, runs).reduce(withoutRun, runs);
+}

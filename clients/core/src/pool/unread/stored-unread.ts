@@ -58,16 +58,11 @@ export async function loadUnread(store: StorePort, pool: Bytes) {
   };
 }
 
-/** `logs`: the unread positions. `readHere`: those read on this device. `reused`: read ones that now hold another record. */
-export function unreadRow(logs: RunsByLog, readHere: RunsByLog, reused: RunsByLog): Bytes {
+/** `logs`: the unread positions. `readHere`: those read on this device. Only 0.3.0 wrote `reused`, the vacated ones. */
+export function unreadRow(logs: RunsByLog, readHere: RunsByLog): Bytes {
   const limited = (all: RunsByLog) =>
     all.filter(([, runs]) => runs.length > 0).map(([key, runs]) => [key, runs.slice(-RUNS_MAX)]);
-  return encodeCbor({
-    v: 1,
-    logs: limited(logs),
-    readHere: limited(readHere),
-    reused: limited(reused),
-  });
+  return encodeCbor({ v: 1, logs: limited(logs), readHere: limited(readHere) });
 }
 
 /** It is a row of its own, because released versions would refuse a further field. Undefined if there is nothing to store. */

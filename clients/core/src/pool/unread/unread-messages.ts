@@ -12,7 +12,7 @@ import type { Entry } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
 import { AbsentMessages } from './absent-messages.ts';
 import { type Lengths, type MarkValues, ReadMarks } from './read-marks.ts';
-import { has, type Run, type Runs, sizeOf, withoutRun, withRun } from './runs.ts';
+import { has, type Run, type Runs, sizeOf, within, withoutRun, withRun } from './runs.ts';
 import {
   absentRow,
   countedEntries,
@@ -42,6 +42,8 @@ export class UnreadMessages {
   readonly #host: UnreadMessagesHost;
   readonly #marks: ReadMarks;
   readonly #byLog = new Map<string, Runs>();
+  /** By log key: the messages that have come to count as read since the start, by the marks of other devices. */
+  readonly #readElsewhere = new Map<string, Runs>();
   readonly #absent = new AbsentMessages();
   #isAbsentSaved = true;
   /** The counts of an earlier version, until `migrate` has found their messages. */
@@ -69,7 +71,7 @@ export class UnreadMessages {
     const { platform, pool } = this.#host;
     const { logs, readHere, reused, absent, former } = await loadUnread(platform.store, pool[1]);
     for (const [logKey, runs] of readHere) this.#marks.readHere.set(logKey, runs);
-    for (const [logKey, runs] of reused) this.#marks.reused.set(logKey, runs);
+    for (const [logKey, runs] of reused) for (const run of runs) this.#marks.addVacated(logKey, run);
     for (const [logKey, runs] of logs) this.#byLog.set(logKey, runs);
     for (const [logKey, runs] of absent) this.#absent.byLog.set(logKey, runs);
     this.#former = former;
@@ -121,11 +123,18 @@ export class UnreadMessages {
   #add(id: string): void {
     const [logKey, seq] = recordPlace(id);
     if (this.#onScreen) this.#readUpTo(logKey, [seq, seq + 1]);
-    if (has(this.#marks.of(logKey), seq)) return;
-    this.#set(logKey, withRun(this.#byLog.get(logKey) ?? [], [seq, seq + 1]));
+    if (!has(this.#marks.of(logKey), seq))
+      this.#set(logKey, withRun(this.#byLog.get(logKey) ?? [], [seq, seq + 1]));
+    else if (!this.#onScreen) this.#noteReadElsewhere(logKey, [[seq, seq + 1]]);
+  }
+
+  #noteReadElsewhere(logKey: string, runs: Runs): void {
+    this.#readElsewhere.set(logKey, runs.reduce(withRun, this.#readElsewhere.get(logKey) ?? []));
   }
 
   remove(logKey: string, run: Run): void {
+    const elsewhere = this.#readElsewhere.get(logKey);
+    if (elsewhere !== undefined) this.#readElsewhere.set(logKey, withoutRun(elsewhere, run));
     const runs = this.#byLog.get(logKey);
     if (runs !== undefined) this.#set(logKey, withoutRun(runs, run));
   }
@@ -135,6 +144,27 @@ export class UnreadMessages {
     if (!this.#marks.vacate(logKey, seq)) return;
     for (const [key, at] of copies) this.#read(key, [at, at + 1]);
     this.#saveSoon();
+  }
+
+  /**
+   * [REC-11] Judges the positions that another device has vacated. A mark that has come with the repair may be meant for the
+   * moved record, so the message there is unread again. One that had been read before was really read.
+   */
+  judgeVacated(): void {
+    const logs = this.#host.logs();
+    for (const logKey of this.#marks.logsWithVacated) {
+      const { newest, length = 0 } = logs.log(logKey) ?? {};
+      // Until then, this device may have the moved records there.
+      if (newest === undefined || !logs.hasMoved(logKey) || logs.isMoved(logKey, newest.id)) continue;
+      const vacated = within(this.#marks.vacated(logKey), [[0, length]]);
+      const doubted = within(vacated, this.#readElsewhere.get(logKey) ?? []);
+      const unread = doubted.reduce(withRun, this.#byLog.get(logKey) ?? []);
+      if (doubted.length > 0) this.#set(logKey, unread);
+      for (const run of [...unread, ...this.#absent.of(logKey)].reduce(withoutRun, vacated)) {
+        this.#marks.addReadAgain(logKey, run);
+        this.#saveSoon();
+      }
+    }
   }
 
   markShown(entryIds: readonly string[]): void {
@@ -176,8 +206,11 @@ export class UnreadMessages {
   onMarksChanged(): void {
     if (this.#marks.update()) this.#saveSoon();
     for (const [logKey, runs] of this.#byLog) {
-      this.#set(logKey, this.#marks.of(logKey).reduce(withoutRun, runs));
+      const read = within(runs, this.#marks.of(logKey));
+      if (read.length > 0) this.#noteReadElsewhere(logKey, read);
+      this.#set(logKey, read.reduce(withoutRun, runs));
     }
+    this.judgeVacated();
     for (const logKey of [...this.#absent.byLog.keys()]) {
       for (const run of this.#marks.of(logKey))
         if (this.#absent.remove(logKey, run)) this.#onAbsentChanged();
@@ -238,7 +271,7 @@ export class UnreadMessages {
     const stored = [...this.#byLog].map(
       ([key, runs]) => [key, withoutRun(runs, [logs().reachOf(key), Infinity])] as const,
     );
-    const row = unreadRow(stored, [...this.#marks.readHere], [...this.#marks.reused]);
+    const row = unreadRow(stored, [...this.#marks.readHere]);
     const writes = [writer.put(rowKeys.unreadRuns(pool), row)];
     if (!this.#isAbsentSaved) {
       this.#isAbsentSaved = true;

@@ -310,6 +310,11 @@ export class PoolLogs {
     return former === undefined ? [device] : [device, former];
   }
 
+  /** Whether the device of this log has moved any record. */
+  hasMoved(logKey: string): boolean {
+    return this.#moved.hasMoved(logKey);
+  }
+
   /** Whether the device of this log has written the record with this id again in another log. */
   isMoved(logKey: string, id: Bytes): boolean {
     return this.#moved.copiesOf(logKey, id).length > 0;
