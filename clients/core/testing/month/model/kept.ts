@@ -22,7 +22,6 @@ export class Copies {
   /** A device may give up its copy only while another has one, of whose removal it has not heard. */
   see(device: string, screen: Screen, running: () => Screens): void {
     const facts = this.#facts;
-    if (!facts.remains(device)) return;
     const { knownRemovals } = facts.device(device);
     const isThere = (other: string) =>
       ![...knownRemovals].some((it) => !it.isOver && facts.covers(it, other));
@@ -32,7 +31,8 @@ export class Copies {
       const holders = this.#holders.get(label) ?? new Map<string, string>();
       this.#holders.set(label, holders);
       if (hasContent) holders.set(facts.lifeOf(device), device);
-      if (hasContent || !holders.delete(facts.lifeOf(device))) continue;
+      // Others rely on a stolen device too, and cannot know what it drops.
+      if (hasContent || !facts.remains(device) || !holders.delete(facts.lifeOf(device))) continue;
       if ([...holders.values()].some(isThere) || this.#mayHaveGone(message)) continue;
       // Another device may have got it since the last look, and be looked at later.
       if ([...running().values()].some((it) => find(it, label)?.hasContent)) continue;
