@@ -50,7 +50,7 @@ export function checkSame(facts: Facts, screens: Screens, how?: 'apart'): void {
       if (needsKey && mayLackMailboxKey(facts, message, personOf(device))) return false;
       return mustAgree(facts, message, device, screen);
     });
-    compare(label, among, (screen) => marksOf(find(screen, label)));
+    compare(label, among, (screen) => marksOf(withSureEdits(facts, find(screen, label))));
     // A whispered file comes only from the devices of its author.
     const hasSource = among.some(([device, screen]) => {
       const mayServe = message.readers === undefined || personOf(device) === message.author;
@@ -63,6 +63,15 @@ export function checkSame(facts: Facts, screens: Screens, how?: 'apart'): void {
       compare(`whether ${label} is unread`, own, (screen) => find(screen, label)?.isUnread);
     }
   }
+}
+
+/** Only the newest edit makes a message unconfirmed. An earlier one that the remover lacked waits for its ruling unmarked. */
+function withSureEdits(facts: Facts, shown: Shown | undefined): Shown | undefined {
+  const isSure = (edit: string) => {
+    const act = facts.texts.get(edit)?.act;
+    return edit === shown?.edits.at(-1) || act === undefined || !isContested(facts, act);
+  };
+  return shown && { ...shown, edits: shown.edits.filter(isSure) };
 }
 
 function mustAgree(facts: Facts, message: Message, device: string, screen: Screen): boolean {
