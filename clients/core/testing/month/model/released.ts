@@ -122,6 +122,8 @@ export class ReleasedFaults {
       const message = facts.message(label);
       // 0.2.0 neither reads nor writes grants.
       if (isOldest && message.readers !== undefined && !message.isNote) return false;
+      // 0.2.0 does not fetch again what it has deleted before it heard of a longer limit.
+      if (isOldest && isOlderThanAny(facts, message, facts.limits)) return false;
       // A release may have deleted it by a removed device's limit, which no longer counts for the others.
       if (isOlderThanAny(facts, message, facts.limits.filter(isTouched))) return false;
       return !message.acts.some(isTouched) && !mayHaveReturnedLimit(facts, message);
