@@ -89,6 +89,21 @@ t.test('[CLI-20] it needs a right and a signature', async (t) => {
   t.same(suspensions.all(), []);
 });
 
+t.test(
+  '[CLI-20] a removal ends when its signer is shut out, and not when that signs out',
+  async (t) => {
+    const isOutAfter = async (isSignOut: boolean) => {
+      const { ben, cem, pool, suspensions, isOut } = offlineDevice();
+      await suspensions.add(end(pool, ben, cem));
+      const ending = { devices: [ben.device.id] };
+      t.equal(await suspensions.add(ben.change(ending, isSignOut ? ben.device : undefined)), true);
+      suspensions.onChainChanged();
+      return isOut(cem);
+    };
+    t.same([await isOutAfter(true), await isOutAfter(false)], [true, false]);
+  },
+);
+
 t.test('[CLI-20] whoever is suspended removes nobody, but may leave', async (t) => {
   const { ada, ben, cem, pool, suspensions, isOut } = offlineDevice();
   await suspensions.add(end(pool, ben, cem));

@@ -126,17 +126,23 @@ t.test('a whisper gets a grant if its writer knew only expired keys of a device'
   t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
 });
 
-t.test('a clock that is behind counts no expired keys beside the new sign-in of their device', async (t) => {
-  const plan = `a1 invite i0 1; b1 join i0; a1 send m1; meet; a1 go; b1 go; hours 1500; a1 come
+t.test(
+  'a clock that is behind counts no expired keys beside the new sign-in of their device',
+  async (t) => {
+    const plan = `a1 invite i0 1; b1 join i0; a1 send m1; meet; a1 go; b1 go; hours 1500; a1 come
     seconds 10; a1 go; hours 700; b1 come; a1 come; meet; b1 go; a1 go; a1 wrong-clock -7`;
-  t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
-});
+    t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
+  },
+);
 
-t.test('a removal that only neighbours have shown outlasts a restart after its signer has left', async (t) => {
-  const plan = `a1 invite i0 2; b1 join i0; c1 join i0; a2 sign-in desktop; meet; b1 lose-server
+t.test(
+  'a removal that only neighbours have shown outlasts a restart after its signer has left',
+  async (t) => {
+    const plan = `a1 invite i0 2; b1 join i0; c1 join i0; a2 sign-in desktop; meet; b1 lose-server
     a1 remove c; meet; a1 sign-out; meet; b1 restart`;
-  t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
-});
+    t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
+  },
+);
 
 t.test('the history of files keeps no name of a moved file that was deleted', async (t) => {
   const plan = `a1 invite i0 1; b1 join i0; meet; a1 copy; a1 send m1; meet; b1 go; a1 restore
@@ -165,19 +171,25 @@ t.test('a record that a restored device has moved a second time is there once', 
   t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
 });
 
-t.test('what was read of a restored device marks no lost message as read on another device', async (t) => {
-  const plan = `a1 invite i0 2; b1 join i0; c1 join i0; b2 sign-in desktop; meet; b1 go; b2 go
+t.test(
+  'what was read of a restored device marks no lost message as read on another device',
+  async (t) => {
+    const plan = `a1 invite i0 2; b1 join i0; c1 join i0; b2 sign-in desktop; meet; b1 go; b2 go
     a1 copy; a1 send m1; meet; c1 go; a1 restore; a1 send m2; b1 come; meet; b1 read all
     seconds 5; gather`;
-  t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
-});
+    t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
+  },
+);
 
-t.test('a lost message that was read stays read where the one in its place was read too', async (t) => {
-  const plan = `a1 invite i0 1; b1 join i0; b2 sign-in desktop; meet; b2 go; a1 copy; a1 send m1; meet
+t.test(
+  'a lost message that was read stays read where the one in its place was read too',
+  async (t) => {
+    const plan = `a1 invite i0 1; b1 join i0; b2 sign-in desktop; meet; b2 go; a1 copy; a1 send m1; meet
     b1 read all; seconds 5; b1 go; a1 restore; a1 send m2; b2 come; meet; b2 read all
     seconds 5; gather`;
-  t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
-});
+    t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
+  },
+);
 
 t.test('a seed decides the whole run, and its steps repeat it', async (t) => {
   const options = { seed: 5, people: 3, days: 7 };

@@ -28,6 +28,8 @@ export interface SignedRemoval {
   readonly user: Ref;
   /** The ended devices (hex). Undefined if the membership ends. */
   readonly devices: readonly string[] | undefined;
+  /** A device has ended itself. */
+  readonly isSignOut?: boolean;
   /** The member and device (hex) that signed a pool's link. */
   readonly author?: { readonly user: Ref; readonly device: string };
 }
@@ -50,7 +52,8 @@ export function readRemoval(chains: StoredChains, envelope: Bytes): SignedRemova
   const chain = chains.user(user);
   const named = (statement.devices ?? []).map(toHex);
   const devices = chain ? named.flatMap((id) => withFormerIds(deviceEndings(chain), id)) : named;
-  return { envelope, id: toHex(hash), seq, pool: undefined, user, devices };
+  const isSignOut = ofUser.value.envelope.sigs[0]?.by === 'device';
+  return { envelope, id: toHex(hash), seq, pool: undefined, user, devices, isSignOut };
 }
 
 /** Whether a node has sent the link at the removal's seq. That link then counts instead of the removal, whatever it says. */

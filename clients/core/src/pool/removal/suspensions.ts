@@ -62,12 +62,7 @@ export class Suspensions {
 
   /** Whether a device (hex) of this user is suspended. Without a pool, only the removals of devices count. */
   has(pool: Ref | undefined, user: Ref, device: string): boolean {
-    for (const removal of this.#held.values()) {
-      if (!equalRefs(removal.user, user)) continue;
-      const endsMembership = pool && removal.pool && equalRefs(removal.pool, pool);
-      if (endsMembership || removal.devices?.includes(device)) return true;
-    }
-    return false;
+    return isSuspended(this.#held.values(), pool, user, device);
   }
 
   /**
@@ -105,14 +100,13 @@ export class Suspensions {
   }
 
   /**
-   * Drops the removals whose seq the stored chain has reached, and those whose signers have lost their right to sign there. A
-   * signer who was only suspended afterwards may well have removed somebody before.
+   * Drops the removals whose seq the stored chain has reached, and those whose signers have lost their right to sign. A device
+   * that signs itself out takes nothing back.
    */
   onChainChanged(): void {
-    const { chains, session } = this.#host;
-    const over = this.all().filter(
-      (it) => isSettled(chains, it) || !checksOf(chains, it, session.nowMs()),
-    );
+    const { chains } = this.#host;
+    const forced = this.all().filter(({ isSignOut }) => !isSignOut);
+    const over = this.all().filter((it) => isSettled(chains, it) || !this.#checksOf(it, forced));
     for (const { id } of over) {
       this.#held.delete(id);
       this.#save(id, undefined);
@@ -120,12 +114,13 @@ export class Suspensions {
     if (over.length > 0) this.#onChanged();
   }
 
-  #checksOf(removal: SignedRemoval) {
+  #checksOf(removal: SignedRemoval, others = this.all()) {
     const { chains, session } = this.#host;
     const { pool, author, user } = removal;
     // A member who leaves is suspended by this very link, so that suspension must not make the link invalid.
     const isOwn = author !== undefined && equalRefs(author.user, user);
-    if (author && this.has(isOwn ? undefined : pool, author.user, author.device)) return undefined;
+    if (author && isSuspended(others, isOwn ? undefined : pool, author.user, author.device))
+      return undefined;
     return checksOf(chains, removal, session.nowMs());
   }
 
@@ -133,4 +128,18 @@ export class Suspensions {
   #save(id: string, row: Bytes | undefined): void {
     this.#host.writer.putUnawaited(rowKeys.suspensions + id, row);
   }
+}
+
+function isSuspended(
+  removals: Iterable<SignedRemoval>,
+  pool: Ref | undefined,
+  user: Ref,
+  device: string,
+): boolean {
+  for (const removal of removals) {
+    if (!equalRefs(removal.user, user)) continue;
+    const endsMembership = pool && removal.pool && equalRefs(removal.pool, pool);
+    if (endsMembership || removal.devices?.includes(device)) return true;
+  }
+  return false;
 }

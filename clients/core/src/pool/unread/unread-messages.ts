@@ -71,7 +71,8 @@ export class UnreadMessages {
     const { platform, pool } = this.#host;
     const { logs, readHere, reused, absent, former } = await loadUnread(platform.store, pool[1]);
     for (const [logKey, runs] of readHere) this.#marks.readHere.set(logKey, runs);
-    for (const [logKey, runs] of reused) for (const run of runs) this.#marks.addVacated(logKey, run);
+    for (const [logKey, runs] of reused)
+      for (const run of runs) this.#marks.addVacated(logKey, run);
     for (const [logKey, runs] of logs) this.#byLog.set(logKey, runs);
     for (const [logKey, runs] of absent) this.#absent.byLog.set(logKey, runs);
     this.#former = former;
@@ -155,7 +156,8 @@ export class UnreadMessages {
     for (const logKey of this.#marks.logsWithVacated) {
       const { newest, length = 0 } = logs.log(logKey) ?? {};
       // Until then, this device may have the moved records there.
-      if (newest === undefined || !logs.hasMoved(logKey) || logs.isMoved(logKey, newest.id)) continue;
+      if (newest === undefined || !logs.hasMoved(logKey) || logs.isMoved(logKey, newest.id))
+        continue;
       const vacated = within(this.#marks.vacated(logKey), [[0, length]]);
       const doubted = within(vacated, this.#readElsewhere.get(logKey) ?? []);
       const unread = doubted.reduce(withRun, this.#byLog.get(logKey) ?? []);
