@@ -250,8 +250,8 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [
       [
         'features/whispers/whispers.ts',
-        'if (chain === undefined) return Number(',
-        'return Number(',
+        'if (chain === undefined) return 0;',
+        'return holding.length;',
       ],
       NO_GRANTS,
     ],
