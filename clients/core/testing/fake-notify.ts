@@ -26,7 +26,8 @@ export class FakeNotify {
   holds = true;
   /** Name of the key in use. */
   keyName = 'first';
-  readonly #keys = createDeviceKeys(webcrypto.subtle as unknown as Subtle, new MemoryKeys());
+  /** A test with cheap cryptography sets its own. */
+  keys = createDeviceKeys(webcrypto.subtle as unknown as Subtle, new MemoryKeys());
   /** Cancels each held push. */
   readonly #held = new Map<string, () => void>();
   /** By pool and device. */
@@ -47,7 +48,7 @@ export class FakeNotify {
     if (this.state === 'failing') return undefined;
     if (body !== undefined) return encodeCbor({ v: 1, gone: await this.#forward(body) });
     if (this.state === 'off') return encodeCbor({ v: 1 });
-    const keys = (await this.#keys.load(this.keyName)) ?? (await this.#keys.create(this.keyName));
+    const keys = (await this.keys.load(this.keyName)) ?? (await this.keys.create(this.keyName));
     return encodeCbor({
       v: 1,
       vapid: keys.sign,
@@ -67,7 +68,7 @@ export class FakeNotify {
     const gone: number[] = [];
     for (const [place, push] of pushes.entries()) {
       const open = async (part: 'address' | 'rules', owner: Bytes) =>
-        (await this.#keys.open(this.keyName, push[part], pushSealInfo(part, pool[1], owner))) ??
+        (await this.keys.open(this.keyName, push[part], pushSealInfo(part, pool[1], owner))) ??
         new Uint8Array(0);
       const address = decodePushPart(await open('address', push.device), pushAddressShape);
       const rules = decodePushPart(await open('rules', push.user[1]), pushRulesShape);

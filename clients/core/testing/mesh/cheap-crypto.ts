@@ -44,10 +44,10 @@ interface Key {
 
 interface Gcm {
   readonly iv: Bytes;
-  readonly additionalData: Bytes;
+  readonly additionalData?: Bytes;
 }
 
-/** What circuits use of SubtleCrypto. Both halves of a key pair are its point. */
+/** What circuits and pushes use of SubtleCrypto. Both halves of a key pair are its point. */
 function cheapSubtle(dice: Dice) {
   return {
     generateKey: async () => {
@@ -56,11 +56,17 @@ function cheapSubtle(dice: Dice) {
     },
     exportKey: async (_: string, { raw }: Key) => raw.slice().buffer,
     importKey: async (_: string, raw: Bytes) => ({ raw: raw.slice() }),
-    deriveBits: async (other: { public: Key }, { raw }: Key) =>
-      raw.slice(1, 33).map((byte, at) => byte ^ (other.public.raw[at + 1] ?? 0)).buffer,
-    encrypt: async ({ iv, additionalData }: Gcm, { raw }: Key, plain: Bytes) =>
+    deriveBits: async (how: { public: Key } | { info: Bytes }, { raw }: Key, bits: number) =>
+      'info' in how
+        ? checksum(bits / 8, raw, how.info).buffer
+        : raw.slice(1, 33).map((byte, at) => byte ^ (how.public.raw[at + 1] ?? 0)).buffer,
+    encrypt: async ({ iv, additionalData = new Uint8Array(0) }: Gcm, { raw }: Key, plain: Bytes) =>
       seal(raw, plain, concatBytes(iv, additionalData)).buffer,
-    decrypt: async ({ iv, additionalData }: Gcm, { raw }: Key, sealed: Bytes) => {
+    decrypt: async (
+      { iv, additionalData = new Uint8Array(0) }: Gcm,
+      { raw }: Key,
+      sealed: Bytes,
+    ) => {
       const plain = open(raw, sealed, concatBytes(iv, additionalData));
       if (plain === undefined) throw new Error('the piece cannot be opened');
       return plain.buffer;
