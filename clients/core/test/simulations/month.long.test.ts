@@ -191,6 +191,13 @@ t.test(
   },
 );
 
+t.test('a place that 0.3.0 has stored as vacated stays unread after the update', async (t) => {
+  const plan = `install 0.3.0; a1 invite i0 2; b1 join i0; c1 join i0; meet; b1 go; a1 copy
+    a1 send m1; meet; c1 go; a1 restore; a1 send m2; b1 come; meet; b1 read all; seconds 5
+    c1 come; meet; meet; b1 update; meet; b1 restart; b1 read all; meet; b1 restart`;
+  t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
+});
+
 t.test('a seed decides the whole run, and its steps repeat it', async (t) => {
   const options = { seed: 5, people: 3, days: 7 };
   const first = await simulateMonth(options);
