@@ -208,6 +208,13 @@ export interface NetworkPort {
   measure(stunUrls: readonly string[]): Promise<NetworkMeasurement>;
 }
 
+/** Whether the page is on the screen. */
+interface VisibilityPort {
+  isHidden(): boolean;
+  /** The returned function unsubscribes. */
+  watch(changed: () => void): () => void;
+}
+
 /** How fast and when the content of files may move. */
 export interface TransferLimitPort {
   readonly isPaused: boolean;
@@ -341,6 +348,8 @@ export interface Platform {
   /** Browsers have none. */
   readonly direct?: TlsPort;
   readonly network: NetworkPort;
+  /** Only where the system stops a hidden page without notice, as phones and tablets do. */
+  readonly visibility?: VisibilityPort;
   /** Browsers have none. */
   readonly transferLimits?: TransferLimitPort;
   readonly store: StorePort;
@@ -353,6 +362,11 @@ export interface Platform {
   readonly deviceKind: 'browser' | 'desktop' | 'phone' | 'anchor';
   /** No file is downloaded without a request, because something else decides which ones fit. */
   readonly fetchesOnRequest?: true;
+  /**
+   * The engine runs only to hand over to the servers what is unsent. Nobody would be told of what it receives, so it is online in no
+   * pool, confirms nothing, downloads no file, and renews no keys.
+   */
+  readonly onlySends?: true;
   /** What the device is called until a person names it, such as `Firefox on Windows`. */
   readonly deviceName?: string;
   /** The URL fragment with which the page was opened, without `#`; empty if there was none. */

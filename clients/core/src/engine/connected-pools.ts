@@ -26,6 +26,7 @@ export class ConnectedPools {
   }
 
   has(room: PoolRoom): boolean {
+    if (this.#host.platform.onlySends) return false;
     if (room.isOwn) return this.#host.session.view().level !== 1;
     return room.isMember && !this.#resting.has(room.id);
   }

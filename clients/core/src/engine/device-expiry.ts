@@ -80,7 +80,7 @@ export class DeviceExpiry {
     if (account === undefined || leftMs > DEVICE_RENEWAL_MS) return;
     // This device's own clock may be wrong, so only the servers' time ends a sign-in.
     if (leftMs <= 0 && session.hello !== undefined) return this.#host.endSignIn(account);
-    if (isTemporary) return;
+    if (isTemporary || platform.onlySends) return;
     const renewed = session.online ? await renewDevice(this.#host, account) : 'offline';
     if (renewed !== 'offline' && renewed.ok) {
       this.#refusal = undefined;

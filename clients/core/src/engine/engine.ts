@@ -271,8 +271,15 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
       const ready = this.session.networkChanged().then(() => this.#watching);
       void ready.then(() => this.mesh.networkChanged());
     });
+    const unwatchVisibility = this.platform.visibility?.watch(() => {
+      if (!this.platform.visibility?.isHidden()) this.session.resume();
+      for (const room of this.rooms.values()) room.onVisibilityChanged();
+      // A message that has just been confirmed gets no push, so the client must hear of it while the page still runs.
+      this.#publisher.publishNow();
+    });
     this.#cancels.push(
       unwatch,
+      () => unwatchVisibility?.(),
       loadAfter(ACCOUNT_CODE_DELAY_MS, () => this.prepareSignIn()),
       loadAfter(OTHER_CODE_DELAY_MS, () => this.features.loadCode('onUse')),
     );

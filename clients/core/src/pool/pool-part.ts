@@ -26,6 +26,16 @@ export interface PoolPart {
   onPeer?(peer: Peer): PartHandlers | undefined;
   /** Fetches the records that wait for this device elsewhere than on connected devices. */
   catchUp?(): Promise<unknown>;
+  /** Whether this part expects such records, and has not fetched them yet. */
+  isBehind?(): boolean;
+  /** Some part has fetched them. */
+  onCaughtUp?(): void;
+  /** Whether a server has yet to take something that the person has sent here. Undefined if this part cannot tell yet. */
+  hasUnsent?(): boolean | undefined;
+  /** The page is hidden, and may be stopped within a second. Work that waits for a timer must begin now. */
+  onHidden?(): void;
+  /** Another device has said that it is away, or is back. */
+  onAwayChanged?(): void;
   /** Whether records of a device (hex) that are not here may still wait there. Undefined if this part cannot tell. */
   hasMoreOf?(device: string): boolean | undefined;
   /** This device is about to remove another member (hex). */

@@ -25,6 +25,7 @@ import type { PrivateMessages } from './entries/pool-entries.ts';
 import { PoolEntries } from './entries/pool-entries.ts';
 import type { PoolFiles } from './entries/pool-files.ts';
 import { StoredHistory } from './entries/stored-history.ts';
+import { AwayDevices } from './live/away.ts';
 import { createTopics } from './live/room-topics.ts';
 import type { Topics } from './live/topics.ts';
 import { IgnoredPeople } from './members/ignored-people.ts';
@@ -83,6 +84,7 @@ export class PoolRoom {
   readonly history: StoredHistory;
   readonly review: Review;
   readonly topics: Topics;
+  readonly away: AwayDevices;
   readonly peers: RoomPeers;
   /** By the name of their feature. */
   readonly parts = new Map<string, PoolPart>();
@@ -173,6 +175,7 @@ export class PoolRoom {
     this.history = this.#createHistory();
     this.review = createReview(this, (body) => this.writeSecond('ruling', body));
     this.topics = createTopics(this);
+    this.away = this.topics.add('away', (topic) => new AwayDevices(topic, this));
     this.peers = new RoomPeers(this);
     this.#view = new RoomView(this);
   }
@@ -267,11 +270,27 @@ export class PoolRoom {
     await Promise.all([stopped, this.#readingState]);
     await this.logs.settled();
     await this.privateMessages?.opened;
-    this.entries.holders.save();
     this.peers.deliveries.save();
+    this.#save();
+    this.#view.stop();
+  }
+
+  #save(): void {
+    this.entries.holders.save();
     this.known.save();
     this.unread.save();
-    this.#view.stop();
+  }
+
+  /** Whether this device may be stopped at any moment, so that no work should wait. */
+  get isHidden(): boolean {
+    return this.host.platform.visibility?.isHidden() === true;
+  }
+
+  onVisibilityChanged(): void {
+    this.away.announce();
+    if (!this.isHidden) return;
+    this.#save();
+    for (const part of this.parts.values()) part.onHidden?.();
   }
 
   /**

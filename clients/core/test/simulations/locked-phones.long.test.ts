@@ -14,6 +14,15 @@ t.test(
       await t.resolves(season.play(ROUNDS), `seed ${seed}`);
       for (const [what, count] of Object.entries(season.counts)) if (count > 0) counts.add(what);
     }
-    t.same([...counts].sort(), ['deleted', 'marked', 'resumed', 'signed in again']);
+    t.same([...counts].sort(), [
+      'deleted',
+      'marked',
+      'read a file',
+      'read a text',
+      'resumed',
+      'sent in the background',
+      'signed in again',
+      'subscribed anew',
+    ]);
   },
 );

@@ -11,6 +11,14 @@ const SEEMS_ONLINE_MS = 19_000;
 /** A frozen page goes on when its person comes back. A killed one starts anew. */
 export type Stop = 'frozen' | 'killed';
 
+interface PageOptions {
+  readonly fragment?: string;
+  /** How long the next request for pushes takes in each direction. */
+  readonly oneWayMs?: () => number;
+  /** It is the engine that Background Sync starts. */
+  readonly onlySends?: true;
+}
+
 export class Page {
   readonly rockpool: Rockpool;
   state: 'running' | Stop = 'running';
@@ -19,10 +27,17 @@ export class Page {
   readonly #held: (() => void)[] = [];
   #due: { steps: number; readonly how: Stop } | undefined;
   #cancelTimeout: (() => void) | undefined;
+  #isHidden = false;
+  #onVisibility = () => {};
 
-  constructor(device: TestDevice, fragment = '') {
+  constructor(device: TestDevice, options: PageOptions = {}) {
     this.#device = device;
-    this.rockpool = rockpoolOf(new Engine(this.#platform(device.platform(fragment, this))));
+    this.rockpool = rockpoolOf(new Engine(this.#platform(options)));
+  }
+
+  setHidden(isHidden: boolean): void {
+    this.#isHidden = isHidden;
+    this.#whenRunning(() => this.#onVisibility());
   }
 
   /** Lets it make only so many further steps. */
@@ -44,6 +59,7 @@ export class Page {
     this.state = 'running';
     this.#cancelTimeout?.();
     for (const run of this.#held.splice(0)) this.#whenRunning(run);
+    this.setHidden(false);
   }
 
   #whenRunning(run: () => void): void {
@@ -75,11 +91,21 @@ export class Page {
     });
   }
 
-  #platform(platform: Platform): Platform {
+  #platform({ fragment, oneWayMs = () => 0, onlySends }: PageOptions): Platform {
+    const platform = this.#device.platform(fragment, this);
     const { clock, sockets, store, blobs, keys, crypto } = platform;
-    const { cluster } = this.#device.world;
+    const { cluster, time } = this.#device.world;
+    const travel = () => new Promise<void>((arrive) => time.after(oneWayMs(), arrive));
     return {
       ...platform,
+      ...(onlySends && { onlySends }),
+      visibility: {
+        isHidden: () => this.#isHidden,
+        watch: (changed) => {
+          this.#onVisibility = changed;
+          return () => {};
+        },
+      },
       store: this.#inSteps(store),
       blobs: this.#inSteps(blobs),
       keys: this.#inSteps(keys),
@@ -103,8 +129,13 @@ export class Page {
       },
       sockets: {
         origin: sockets.origin,
-        request: (path, body) =>
-          this.#step(() => (cluster.isKeptOut(this) ? undefined : sockets.request?.(path, body))),
+        request: async (path, body) => {
+          // A page that stops takes a request along that has not arrived yet.
+          await travel();
+          return this.#step(() =>
+            cluster.isKeptOut(this) ? undefined : sockets.request?.(path, body).finally(travel),
+          );
+        },
         open: (path, events) =>
           sockets.open(path, {
             onOpen: () => this.#whenRunning(() => events.onOpen()),

@@ -1,32 +1,39 @@
 // People who lock their phones right after sending. docs/internals/testing.md says what must hold.
 
-import type { Bytes } from '@rockpool/protocol';
+import { BLOCK_BYTES, type Bytes, toHex } from '@rockpool/protocol';
 import { decodePush } from '@rockpool/protocol/push';
-import { type ActionResult, deliveryMark, type PoolView } from '../../src/index.ts';
+import { type ActionResult, deliveryMark, type Entry, type PoolView } from '../../src/index.ts';
+import { isTextOrFile } from '../../src/pool/notes/marked-entry.ts';
 import { createPoint } from '../mesh/cheap-crypto.ts';
 import type { Dice } from '../mesh/dice.ts';
 import { seededKeyPort } from '../seeded-crypto.ts';
-import { type TestDevice, TestWorld } from '../test-client.ts';
+import { fileOf, type TestDevice, TestWorld } from '../test-client.ts';
 import { Page, type Stop } from './page.ts';
 
 const DAY_MS = 24 * 3_600_000;
 /** Salt, sizes and the sender's key come before the plain text of a push, which cheap cryptography leaves readable. */
 const PUSH_HEADER_BYTES = 86;
 const TAG_BYTES = 16;
+/** A message is a text, or a file whose name ends with this. */
+const FILE = '.bin';
 /** A node holds a push for ten seconds, and the next one for ten more. */
 const PUSHED_MS = 21_000;
 /** Long enough to notice a dead connection, make a new one and hand everything over. */
 const VISIT_MS = 30_000;
 /** More than a message takes. */
 const STEPS_MAX = 120;
+/** People lock their phones this long after sending, at the latest. A hidden page then runs for half of that. */
+const LOCKED_MS = 2_000;
 
 interface Person {
   readonly name: string;
   readonly device: TestDevice;
-  readonly key: Bytes;
-  /** The texts that their running page has listed. */
+  /** The key of their subscription. */
+  key: Bytes;
+  /** The messages that their running page has listed. */
   readonly shown: Set<string>;
   page: Page;
+  onlineMs?: number;
 }
 
 export class Season {
@@ -35,6 +42,8 @@ export class Season {
   readonly #world = new TestWorld();
   readonly #dice: Dice;
   readonly #people: Person[] = [];
+  /** Pushes are sometimes slower than the mailbox, and sometimes faster. */
+  readonly #oneWayMs = () => this.#dice.pick([0, 20, 150]);
   #messages = 0;
 
   constructor(dice: Dice) {
@@ -56,7 +65,7 @@ export class Season {
     let fragment = this.#world.adminFragment;
     for (const name of ['a', 'b', 'c', 'd']) {
       const device = Object.assign(this.#world.device(), { kind: 'phone' as const });
-      const [key, page] = [createPoint(this.#dice), new Page(device, fragment)];
+      const [key, page] = [createPoint(this.#dice), new Page(device, { fragment })];
       const person = { name, device, key, page, shown: new Set<string>() };
       this.#people.push(person);
       this.#watch(person);
@@ -79,26 +88,30 @@ export class Season {
     page.rockpool.subscribe(() => {
       if (page.state !== 'running') return;
       const { pools } = page.rockpool.view();
-      for (const entry of pools[0]?.entries ?? []) if (entry.kind === 'text') shown.add(entry.text);
+      for (const entry of pools[0]?.entries ?? []) shown.add(nameOf(entry));
     });
   }
 
   /** Does what the web client does at a start. */
-  async #open(person: Person): Promise<void> {
-    const { time } = this.#world;
+  async #open(person: Person, isOffline = false): Promise<void> {
+    const { time, cluster } = this.#world;
     if (person.page.state === 'frozen') person.page.thaw();
     if (person.page.state === 'killed') {
-      person.page = new Page(person.device);
+      person.page = new Page(person.device, { oneWayMs: this.#oneWayMs });
       this.#watch(person);
     }
     const { rockpool } = person.page;
+    // Expired keys need a server, and so do those that a frozen page has not seen expire.
+    const isRecent = time.nowMs() - (person.onlineMs ?? 0) < 20 * DAY_MS;
+    if (isOffline && isRecent) cluster.keepOut(person.page);
+    else person.onlineMs = time.nowMs();
     await time.pass(1_000);
     if (rockpool.view().stage === 'signedOut') {
       this.#count('signed in again');
       await this.#succeed(rockpool.signIn());
     }
     await time.until(`${person.name} has the pool`, () => rockpool.view().pools.length > 0);
-    const address = { endpoint: `https://push.example/${person.name}`, zone: 'UTC' };
+    const address = { endpoint: endpointOf(person), zone: 'UTC' };
     const keys = { key: person.key, auth: new Uint8Array(16), keepsRecords: true as const };
     await this.#succeed(rockpool.setPushSubscription({ ...address, ...keys }));
   }
@@ -107,15 +120,21 @@ export class Season {
     const [dice, { time, cluster }] = [this.#dice, this.#world];
     const others = this.#people.filter((it) => it !== sender);
     const how = () => dice.pick(['frozen', 'killed'] as const);
+    if (dice.chance(0.12)) await this.#subscribeAnew(dice.pick(others), sender);
     const present = others.filter(() => dice.chance(0.3));
-    for (const person of [...present, sender]) await this.#open(person);
+    for (const person of present) await this.#open(person);
+    await this.#open(sender, dice.chance(0.15));
     await time.pass(dice.pick([0, 2_000]));
+    for (const { page } of present) if (dice.chance(0.5)) page.setHidden(true);
+    await time.pass(100);
     for (const { page } of present) if (dice.chance(0.6)) page.stop(how());
     const { page } = sender;
-    const isOffline = dice.chance(0.15);
-    if (isOffline) cluster.keepOut(page);
+    if (dice.chance(0.15)) cluster.keepOut(page);
     const firstPush = cluster.notify.pushes.length;
-    const texts = Array.from({ length: dice.between(1, 2) }, () => `m${++this.#messages}`);
+    const texts = Array.from(
+      { length: dice.between(1, 2) },
+      () => `m${++this.#messages}${dice.chance(0.3) ? FILE : ''}`,
+    );
     const sent = await this.#send(sender, texts, how());
     cluster.letThrough(page);
     await time.pass(PUSHED_MS);
@@ -128,17 +147,62 @@ export class Season {
       }
     };
     check(sent.marked, 'although its sender saw the mark');
-    await this.#open(sender);
-    await time.pass(VISIT_MS);
+    await this.#resume(sender);
     const stored = texts.filter((text) => entryOf(poolOf(sender), text));
     const lost = sent.shown.find((text) => !stored.includes(text));
     if (lost) throw new Error(`${sender.name} has shown ${lost} as sent, and lost it`);
     for (const { page } of this.#people) page.stop(how());
     await time.pass(PUSHED_MS);
     check(stored, 'although its sender has come back');
+    if (dice.chance(0.5)) await this.#readAlone(dice.pick(others), stored);
     this.#count('marked', sent.marked.length);
     this.#count('resumed', stored.length - sent.marked.length);
     if (stored[0] !== undefined && dice.chance(0.3)) await this.#delete(sender, stored[0], how());
+  }
+
+  /** The browser has replaced its subscription, and the next sender can learn of that only from the mailbox. */
+  async #subscribeAnew(person: Person, sender: Person): Promise<void> {
+    const { time } = this.#world;
+    for (const each of this.#people) await this.#open(each);
+    await time.pass(5_000);
+    sender.page.stop(this.#dice.pick(['frozen', 'killed']));
+    person.key = createPoint(this.#dice);
+    await this.#open(person);
+    await time.pass(VISIT_MS);
+    for (const { page } of this.#people) page.stop('killed');
+    this.#count('subscribed anew');
+  }
+
+  /** The person comes back, or Background Sync runs an engine until that says that nothing is unsent. */
+  async #resume(sender: Person): Promise<void> {
+    const { time } = this.#world;
+    if (sender.page.state === 'frozen' || this.#dice.chance(0.5)) {
+      await this.#open(sender);
+      return time.pass(VISIT_MS);
+    }
+    const page = new Page(sender.device, { oneWayMs: this.#oneWayMs, onlySends: true });
+    sender.page = page;
+    await time.until(`${sender.name} has sent all`, () => page.rockpool.hasUnsent() === false);
+    // The view follows a moment later.
+    await time.until(`${sender.name} has the pool`, () => page.rockpool.view().pools.length > 0);
+    page.stop('killed');
+    this.#count('sent in the background');
+  }
+
+  /** A person follows their notification while all others are away. Mail does not wait for keys that have expired. */
+  async #readAlone(reader: Person, names: readonly string[]): Promise<void> {
+    const { time } = this.#world;
+    const { devices = [] } = reader.page.rockpool.view().me ?? {};
+    if (!devices.some(({ isThis, expiryMs }) => isThis && expiryMs > time.nowMs())) return;
+    await this.#open(reader);
+    await time.pass(VISIT_MS);
+    for (const name of names) {
+      const entry = entryOf(poolOf(reader), name);
+      if (entry === undefined || (entry.kind === 'file' && entry.transfer.state !== 'complete'))
+        throw new Error(`${reader.name} was told of ${name}, and does not get it`);
+      this.#count(`read a ${entry.kind}`);
+    }
+    reader.page.stop('killed');
   }
 
   async #delete(sender: Person, text: string, how: Stop): Promise<void> {
@@ -172,29 +236,34 @@ export class Season {
       sent.shown = texts.filter((text) => entryOf(pool, text));
       sent.marked = texts.filter((text) => {
         const entry = entryOf(pool, text);
-        return entry && (deliveryMark(entry, pool)?.state ?? 'here') !== 'here';
+        const mark = entry && deliveryMark(entry, pool);
+        // Clients show the clock for both.
+        return mark && mark.state !== 'here' && !mark.isUnpushed;
       });
       if (stopsAtMark && sent.marked.length === texts.length) page.stop(how);
     });
     const poolId = page.rockpool.view().pools[0]?.id ?? '';
     for (const text of texts) {
       if (text === texts.at(-1) && !stopsAtMark) page.stopAfter(dice.between(0, STEPS_MAX), how);
-      void page.rockpool.sendText(poolId, text);
-      await time.pass(2_000);
+      if (text.endsWith(FILE)) void page.rockpool.offerFile(poolId, fileNamed(text));
+      else void page.rockpool.sendText(poolId, text);
+      await time.pass(text === texts.at(-1) ? dice.pick([0, LOCKED_MS]) : LOCKED_MS);
     }
+    page.setHidden(true);
+    await time.pass(LOCKED_MS / 2);
     page.stop(how);
     unsubscribe();
     return sent;
   }
 
   /** A push tells of its text and the earlier ones. One to an expired device has no content. */
-  #isPushed({ name }: Person, texts: readonly string[], firstPush: number): boolean {
+  #isPushed(person: Person, texts: readonly string[], firstPush: number): boolean {
     return this.#world.cluster.notify.pushes.slice(firstPush).some(({ endpoint, body }) => {
       const padded = body.subarray(PUSH_HEADER_BYTES, -TAG_BYTES);
       const plain = padded.subarray(0, padded.lastIndexOf(2));
       const isEmpty = Buffer.from(plain).toString() === '{}';
       const isAbout = isEmpty || texts.includes(decodePush(plain)?.message.text ?? '');
-      return endpoint.endsWith(`/${name}`) && isAbout;
+      return endpoint === endpointOf(person) && isAbout;
     });
   }
 
@@ -215,6 +284,18 @@ function poolOf({ name, page }: Person): PoolView {
   return pool;
 }
 
-function entryOf({ entries }: PoolView, text: string) {
-  return entries.filter((it) => it.kind === 'text').find((it) => it.text === text);
+function endpointOf({ name, key }: Person): string {
+  return `https://push.example/${name}/${toHex(key)}`;
+}
+
+function fileNamed(name: string) {
+  return fileOf(name, new Uint8Array(Buffer.alloc(BLOCK_BYTES + 1, name)));
+}
+
+function nameOf(entry: Entry): string {
+  return entry.kind === 'text' ? entry.text : entry.kind === 'file' ? entry.name : '';
+}
+
+function entryOf({ entries }: PoolView, name: string) {
+  return entries.filter(isTextOrFile).find((it) => nameOf(it) === name);
 }

@@ -25,7 +25,7 @@ export interface Facts {
   wasWhisper(poolId: Id, entryId: Id): boolean;
 }
 
-type Source = Pick<PoolView, 'unreadRuns' | 'mailbox'>;
+type Source = Pick<PoolView, 'unreadRuns' | 'mailbox' | 'unpushed'>;
 /** Messages that a chat shows, with the pool that stores them. */
 type Guests = readonly (readonly [source: Source, entries: readonly Entry[]])[];
 
@@ -172,6 +172,7 @@ function withGuests(pool: PoolView, guests: Guests): PoolView {
   const views = [pool, ...guests.map(([source]) => source)];
   const unread = guests.reduce((sum, [it, entries]) => sum + countUnread(it, entries), pool.unread);
   const mailboxes = views.flatMap(({ mailbox }) => mailbox ?? []);
+  const unpushed = views.flatMap((it) => it.unpushed ?? []);
   return {
     ...pool,
     entries: byTime(
@@ -184,6 +185,7 @@ function withGuests(pool: PoolView, guests: Guests): PoolView {
     ),
     unread,
     ...(unread > 0 && { unreadRuns: Object.assign({}, ...views.map((it) => it.unreadRuns)) }),
+    ...(unpushed.length > 0 && { unpushed }),
     ...(mailboxes.length > 0 && {
       mailbox: {
         isOn: false,
@@ -206,7 +208,7 @@ function countUnread(pool: Source, entries: readonly Entry[]): number {
 /** Returns `next` with those parts of `before` that have not changed, or `before` itself if nothing has. */
 function reuseParts(before: PoolView | undefined, next: PoolView): PoolView {
   if (before === undefined) return next;
-  const { earlier, mailbox, unreadRuns, chatRequests } = next;
+  const { earlier, mailbox, unreadRuns, chatRequests, unpushed } = next;
   const earlierEntries = reuseItems(before.earlier?.entries, earlier?.entries ?? []);
   return reuseIfSameFields(before, {
     ...next,
@@ -216,6 +218,7 @@ function reuseParts(before: PoolView | undefined, next: PoolView): PoolView {
       earlier: reuseIfSameFields(before.earlier, { ...earlier, entries: earlierEntries }),
     }),
     ...(chatRequests && { chatRequests: reuseIfEqual(before.chatRequests, chatRequests) }),
+    ...(unpushed && { unpushed: reuseIfEqual(before.unpushed, unpushed) }),
     ...(next.chat && mailbox && { mailbox: reuseIfEqual(before.mailbox, mailbox) }),
     ...(next.chat && unreadRuns && { unreadRuns: reuseIfEqual(before.unreadRuns, unreadRuns) }),
   });

@@ -18,6 +18,9 @@ import { Reader } from './reader.ts';
 import type { MailboxService, Watched } from './service.ts';
 import { Writer } from './writer.ts';
 
+/** Beside messages, people wait for these records to arrive. */
+const SENT_KINDS = ['retract', 'edit', 'reaction', 'vote', 'ring'];
+
 export class MailboxInPool implements PoolPartOf<typeof mailbox>, Watched {
   readonly actions = { setMailbox: (isOn: boolean) => this.#set(isOn) };
   readonly readers = [
@@ -52,6 +55,7 @@ export class MailboxInPool implements PoolPartOf<typeof mailbox>, Watched {
         this.#writer.tasks.upkeep.runAfter(hasNews ? 0 : CONFIRMATION_WAIT_MS);
         this.#writer.tasks.files.runAfter(0);
         if (hasNews && !this.#isCatchingUp) room.host.followUpRemovalsSoon();
+        for (const part of room.parts.values()) part.onCaughtUp?.();
       },
     });
     this.#writer = new Writer(this.#parts, this.#reader);
@@ -101,6 +105,20 @@ export class MailboxInPool implements PoolPartOf<typeof mailbox>, Watched {
     } finally {
       this.#isCatchingUp = false;
     }
+  }
+
+  isBehind(): boolean {
+    const { room, service } = this.#parts;
+    const isRead = this.#reader.stage === 'fetched' || service.isDown;
+    return this.#isInUse && !(room.host.session.online && isRead);
+  }
+
+  hasUnsent(): boolean | undefined {
+    return this.#isInUse && this.#writer.hasUnsent;
+  }
+
+  get #isInUse(): boolean {
+    return this.#parts.switch.isOn && this.#parts.service.mayExist;
   }
 
   hasMoreOf(device: string): boolean | undefined {
@@ -165,7 +183,18 @@ export class MailboxInPool implements PoolPartOf<typeof mailbox>, Watched {
   onSent(): void {
     if (!this.#parts.switch.isOn) return;
     this.#writer.tasks.own.runAfter(this.#parts.needs.isAnybodyAway ? 0 : CONFIRMATION_WAIT_MS);
-    this.#writer.tasks.files.runAfter(0);
+    this.#writer.onSent();
+    // Browsers delay the timers of a hidden page by a second or more.
+    if (this.#parts.room.isHidden) this.onHidden();
+  }
+
+  onHidden(): void {
+    const { own, files, upkeep } = this.#writer.tasks;
+    for (const task of [own, files, upkeep]) task.hurry();
+  }
+
+  onAwayChanged(): void {
+    this.#writer.tasks.files.hurry();
   }
 
   #onRecord(record: HeldRecord, isNew: boolean): void {
@@ -177,8 +206,10 @@ export class MailboxInPool implements PoolPartOf<typeof mailbox>, Watched {
       this.#reader.tasks.records.runAfter(GATHER_MS);
     if (!isNew || !this.#parts.switch.isOn) return;
     if (drops.onRecord(record)) upkeep.runAfter(GATHER_MS);
-    if (deviceOf(record.logKey) !== room.deviceId) upkeep.runAfter(STATUS_DELAY_MS);
-    else own.runAfter(needs.isAnybodyAway ? GATHER_MS : CONFIRMATION_WAIT_MS);
+    const isOwn = deviceOf(record.logKey) === room.deviceId;
+    if (isOwn) own.runAfter(needs.isAnybodyAway ? GATHER_MS : CONFIRMATION_WAIT_MS);
+    else upkeep.runAfter(STATUS_DELAY_MS);
+    if (isOwn && SENT_KINDS.includes(record.header.kind)) this.#writer.onSent();
   }
 
   async #set(isOn: boolean): Acted {

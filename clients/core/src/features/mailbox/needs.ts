@@ -55,10 +55,12 @@ export class Needs {
 
   isAway(device: string): boolean {
     const { path } = this.#room.host.mesh.path(this.#room.id, device);
-    return path === 'offline' || path === 'unreachable';
+    return path === 'offline' || path === 'unreachable' || this.#room.away.has(device);
   }
 
+  /** This device counts too. */
   get isAnybodyAway(): boolean {
+    if (this.#room.isHidden) return true;
     for (const [device] of this.devices()) if (this.isAway(device)) return true;
     return false;
   }

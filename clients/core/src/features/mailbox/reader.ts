@@ -102,6 +102,7 @@ export class Reader {
 
   async #download(): Promise<void> {
     const { room, fileFetcher } = this.#parts;
+    if (room.host.platform.onlySends) return;
     await room.allEntries();
     if (!this.isUsable || !(await fileFetcher.fetch())) return;
     this.#checkForFaults();

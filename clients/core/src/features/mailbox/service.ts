@@ -91,6 +91,12 @@ export class MailboxService {
     return typeof this.offer === 'object' && this.#hasReadPools && this.#engine.session.online;
   }
 
+  /** False if this device will never use one. */
+  get mayExist(): boolean {
+    const engine = this.#engine;
+    return this.offer !== 'none' && !!engine.platform.http && !isTemporaryDevice(engine);
+  }
+
   get isDown(): boolean {
     return this.offer === 'none' || this.offer?.isDown === true;
   }

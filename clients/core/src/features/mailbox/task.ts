@@ -41,6 +41,14 @@ export class Task {
     return this.#timer !== undefined;
   }
 
+  /** Runs the work now, if it waits for its time. */
+  hurry(): void {
+    if (this.#timer === undefined) return;
+    this.#timer.cancel();
+    this.#timer = undefined;
+    void this.run();
+  }
+
   /** Runs the work after this time, and not for an earlier `runAfter`. */
   postpone(delayMs: number): void {
     this.#timer?.cancel();

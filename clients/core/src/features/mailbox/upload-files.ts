@@ -119,6 +119,7 @@ export class FileUploader {
     ];
     // [FILE-5] The offer of a known root must not fetch a file out of another pool.
     if (lacking.length === 0 || !room.files.hasCome(entry.id)) return 'none';
+    if (isOffered && room.isHidden) return 'away';
     return lacking.some((devices) => devices.every((it) => needs.isAway(it))) ? 'away' : 'online';
   }
 

@@ -25,6 +25,10 @@ export class Writer {
   /** Records had to be uploaded again. Only what waits in the box can tell whether somebody has deleted them on purpose. */
   #mayHaveLost = false;
   #deletionMs = -Infinity;
+  /** How often the person has sent something in this run, and up to which of these times each task has found nothing left. */
+  readonly #counts = { sent: 0, own: -1, files: -1 };
+  /** The drops and grants that an earlier run has left are done. */
+  #hasKeptUp = false;
 
   constructor(parts: Parts, reader: Reader) {
     const { platform } = parts.room.host;
@@ -41,6 +45,19 @@ export class Writer {
   get isReady(): boolean {
     const reader = this.#reader;
     return reader.isUsable && reader.stage !== 'unread' && this.#parts.service.hasReadChains;
+  }
+
+  onSent(): void {
+    this.#counts.sent += 1;
+    this.tasks.files.runAfter(0);
+  }
+
+  /** Undefined while only an earlier run may have left something. */
+  get hasUnsent(): boolean | undefined {
+    const { sent, own, files } = this.#counts;
+    if (Object.values(this.#parts.left.files).some((it) => it.state === 'uploading')) return true;
+    if (Math.min(own, files) < sent) return sent > 0 || undefined;
+    return this.#hasKeptUp ? false : undefined;
   }
 
   runAllAfter(delayMs: number): void {
@@ -80,8 +97,11 @@ export class Writer {
   }
 
   async #writeOwn(): Promise<boolean> {
+    const { sent } = this.#counts;
     await this.#parts.switch.write();
-    return this.#uploadRecords((logKey) => this.#parts.needs.isOwn(logKey));
+    const hasUploaded = await this.#uploadRecords((logKey) => this.#parts.needs.isOwn(logKey));
+    if (!hasUploaded) this.#counts.own = sent;
+    return hasUploaded;
   }
 
   async #keepUp(): Promise<boolean> {
@@ -96,6 +116,8 @@ export class Writer {
     }
     if (box.switch?.on === 0) return false;
     await keys.grantAll();
+    this.#hasKeptUp = true;
+    if (this.#parts.room.host.platform.onlySends) return false;
     await this.#writeStatus();
     const hasUploaded = await this.#uploadRecords((logKey) => !needs.isOwn(logKey));
     if (!hasUploaded) needs.onRefilled();
@@ -138,9 +160,12 @@ export class Writer {
     const { room, left, fileUploader } = this.#parts;
     await room.allEntries();
     while (this.isReady && this.#parts.switch.isOn) {
+      const { sent } = this.#counts;
       const result = await fileUploader.uploadSome();
+      if (result === 'uploaded') continue;
       if (result === 'waiting') this.tasks.files.runAfter(RECIPIENTS_CHECK_MS);
-      if (result !== 'uploaded') return;
+      this.#counts.files = sent;
+      return;
     }
     if (!this.#parts.switch.isOn) left.updateFiles({});
   }

@@ -58,6 +58,11 @@ export const messages = {
     editText: inPool<(poolId: Id, entryId: Id, text: string) => Acted>(),
     /** Deletes a text or file on every device that is reached. For its author, and for owners unless it is a whisper. */
     retract: inPool<(poolId: Id, entryId: Id) => Acted>(),
+    /**
+     * Whether the mailbox or a node has yet to take something that the person has sent on this device. Undefined until that is
+     * known, and in a tab that does not run the engine.
+     */
+    hasUnsent: atOnce<() => boolean | undefined>(),
     /** Adds older entries to the view of a pool, if it has some. */
     showOlder: atOnce<(poolId: Id) => void>(),
     /** The person has these entries on the screen, or wants all to count as read. */

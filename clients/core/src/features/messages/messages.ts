@@ -15,9 +15,17 @@ import type { messages } from './api.ts';
 import { failed } from './api.ts';
 import { UnsentDeletions } from './unsent-deletions.ts';
 
-export function start({ rooms }: EngineContext): PartOf<typeof messages> {
+export function start(engine: EngineContext): PartOf<typeof messages> {
+  const { rooms } = engine;
   return {
     actions: {
+      hasUnsent: () => {
+        const answers = [...rooms.values()]
+          .flatMap((room) => (room.isMember ? [...room.parts.values()] : []))
+          .map((part) => (part.hasUnsent ? part.hasUnsent() : false));
+        if (answers.includes(true)) return true;
+        return engine.isStarting || answers.includes(undefined) ? undefined : false;
+      },
       showOlder: (poolId) => rooms.get(poolId)?.entries.window.showOlder(),
       markShown: (poolId, entryIds) => {
         const room = rooms.get(poolId);

@@ -29,6 +29,8 @@ declare module '../../view/pool.ts' {
   interface PoolView {
     /** Omitted unless the person has chosen one: then `defaultNotifyLevel` counts. */
     readonly notifyLevel?: NotifyLevel;
+    /** The messages of this device for which a node may lack a push. Omitted if there are none. */
+    readonly unpushed?: readonly Id[];
   }
 }
 

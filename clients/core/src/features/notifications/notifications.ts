@@ -1,14 +1,14 @@
 import { notifyLevelShape, pushAddressShape, quietHoursShape } from '@rockpool/protocol/push';
 import { failed, succeeded } from '../../base/result.ts';
 import type { EngineContext, SignIn } from '../../engine/context.ts';
-import type { PartOf } from '../../engine/feature.ts';
+import type { PartOf, PoolPartOf } from '../../engine/feature.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
 import type { BrowserSubscription, notifications } from './api.ts';
 import { JoinPush } from './join-push.ts';
 import { NotifyClient } from './notify-client.ts';
 import { OwnPush } from './own-push.ts';
 import { pushToSelf } from './push-bodies.ts';
-import { notifyLevelOf, PushRecords, quietHoursOf } from './push-records.ts';
+import { notifyLevelOf, type OpenPool, PushRecords, quietHoursOf } from './push-records.ts';
 import { PushSender } from './push-sender.ts';
 
 /** The sections of the shared values that a `push` record repeats. */
@@ -58,37 +58,9 @@ export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof 
     pool: (room) => {
       const pool = { room, records: new PushRecords(room) };
       records.set(room, pool.records);
-      const joinPush = new JoinPush(client, pool);
       const sender = senders.get(room.id) ?? new PushSender(engine, client, pool);
       senders.set(room.id, sender);
-      return {
-        actions: {
-          setNotifyLevel: async (level) => {
-            if (level !== undefined && notifyLevelShape(level)) return failed('PROTOCOL_MALFORMED');
-            await values.set('notify', room.id, level);
-            return succeeded();
-          },
-          receivePushed: async (wires) => {
-            const wasOnline = engine.session.online;
-            const { needsChains } = await room.peers.sync.receive(wires);
-            return needsChains && !wasOnline ? failed('OFFLINE') : succeeded();
-          },
-        },
-        view: () => {
-          const notifyLevel = notifyLevelOf(room);
-          return notifyLevel ? { notifyLevel } : {};
-        },
-        onOpened: () => {
-          own.updateSoon();
-          sender.onOpened(pool);
-        },
-        onPublished: () => {
-          sender.onPublished();
-          joinPush.update();
-        },
-        onSending: (written) => sender.onSending(written),
-        onSent: (entryId) => sender.onSent(entryId),
-      };
+      return poolPart(pool, { values, own, sender, joinPush: new JoinPush(client, pool) });
     },
     onOnline: () => {
       own.updateSoon();
@@ -99,6 +71,55 @@ export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof 
     },
     // A command may end right after its message, so the engine waits for the last push.
     stop: () => Promise.all([own, ...senders.values()].map((part) => part.stop())),
+  };
+}
+
+interface Pushing extends Pick<SignIn, 'values'> {
+  readonly own: OwnPush;
+  readonly sender: PushSender;
+  readonly joinPush: JoinPush;
+}
+
+function poolPart(
+  pool: OpenPool,
+  { values, own, sender, joinPush }: Pushing,
+): PoolPartOf<typeof notifications> {
+  const { room } = pool;
+  return {
+    actions: {
+      setNotifyLevel: async (level) => {
+        if (level !== undefined && notifyLevelShape(level)) return failed('PROTOCOL_MALFORMED');
+        await values.set('notify', room.id, level);
+        return succeeded();
+      },
+      receivePushed: async (wires) => {
+        const wasOnline = room.host.session.online;
+        const { needsChains } = await room.peers.sync.receive(wires);
+        return needsChains && !wasOnline ? failed('OFFLINE') : succeeded();
+      },
+    },
+    view: () => {
+      const notifyLevel = notifyLevelOf(room);
+      const { unpushed } = sender;
+      return { ...(notifyLevel && { notifyLevel }), ...(unpushed.length > 0 && { unpushed }) };
+    },
+    hasUnsent: () => sender.hasUnsent,
+    onCaughtUp: () => sender.tryNow(),
+    onAwayChanged: () => sender.onPublished(),
+    onHidden: () => {
+      own.hurry();
+      sender.tryNow();
+    },
+    onOpened: () => {
+      own.updateSoon();
+      sender.onOpened(pool);
+    },
+    onPublished: () => {
+      sender.onPublished();
+      joinPush.update();
+    },
+    onSending: (written) => sender.onSending(written),
+    onSent: (entryId) => sender.onSent(entryId),
   };
 }
 

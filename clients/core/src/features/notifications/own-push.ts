@@ -57,7 +57,15 @@ export class OwnPush {
   updateSoon(delayMs = PUSH_UPDATE_DELAY_MS): void {
     if (this.#isStopped) return;
     this.#cancelUpdate?.();
-    this.#cancelUpdate = this.#engine.platform.clock.after(delayMs, () => void this.#update());
+    this.#cancelUpdate = this.#engine.platform.clock.after(delayMs, () => this.hurry());
+  }
+
+  /** Writes now what waits for its time. */
+  hurry(): void {
+    if (this.#cancelUpdate === undefined) return;
+    this.#cancelUpdate();
+    this.#cancelUpdate = undefined;
+    void this.#update();
   }
 
   /** Resolves once nothing more is written. */

@@ -11,6 +11,7 @@ import {
 } from '@rockpool/protocol/push';
 import type { Log } from '../../base/log.ts';
 import { logOf } from '../../base/log.ts';
+import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import type { EngineContext } from '../../engine/context.ts';
 import { isTextOrFile, type Message } from '../../pool/notes/marked-entry.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
@@ -64,12 +65,16 @@ interface Step {
 
 /** Sends the pushes of one pool. It outlasts the room, which new keys replace. */
 export class PushSender {
+  /** The messages for which a node may lack a push. */
+  unpushed: readonly Id[] = [];
   readonly #engine: EngineContext;
   readonly #client: NotifyClient;
   readonly #row: DueRow;
   readonly #log: Log;
   /** By the key of the target. */
   readonly #due = new Map<string, Due>();
+  /** The messages that were written while the mailbox may have had newer subscriptions and levels, with the keys of their targets. */
+  readonly #early = new Map<Id, Set<string>>();
   readonly #gone = new WeakSet<PushRecord>();
   #pool: OpenPool;
   /** Messages that are being written, and the reading of the row. */
@@ -108,11 +113,22 @@ export class PushSender {
       }
     }
     this.#unfinished -= 1;
+    this.#listUnpushed();
     this.tryNow();
   }
 
+  get hasUnsent(): boolean | undefined {
+    return this.unpushed.length > 0 || (this.#unfinished > 0 ? undefined : false);
+  }
+
+  get #isBehind(): boolean {
+    const { room } = this.#pool;
+    const hasOthers = room.isMember && room.members.all().size > 1;
+    return hasOthers && [...room.parts.values()].some((part) => part.isBehind?.());
+  }
+
   onSending(written: Promise<unknown>): void {
-    if (this.#pool.records.size === 0) return;
+    if (this.#pool.records.size === 0 && !this.#isBehind) return;
     this.#unfinished += 1;
     this.#row.store();
     const done = () => {
@@ -125,6 +141,7 @@ export class PushSender {
   onSent(entryId: Id): void {
     const entry = this.#pool.room.entry(entryId);
     if (isTextOrFile(entry)) this.#add(entry);
+    this.#listUnpushed();
     this.tryNow();
   }
 
@@ -134,7 +151,7 @@ export class PushSender {
   }
 
   tryNow(): void {
-    if (this.#isStopped || (this.#due.size === 0 && !this.#row.isStored)) return;
+    if (this.#isStopped || (this.#due.size + this.#early.size === 0 && !this.#row.isStored)) return;
     // Asked now, because an engine that is stopped right after a message has no connection any more.
     const keys = this.#engine.session.online ? this.#client.serverKeys() : undefined;
     if (this.#queued === undefined) this.#inTurn(() => this.#round());
@@ -155,16 +172,24 @@ export class PushSender {
     });
   }
 
-  #add(entry: Message): void {
+  /** `known` has the keys of the targets for which the message was added before. */
+  #add(entry: Message, known = new Set<string>()): void {
     const { room, records } = this.#pool;
     const entries = room.entries.newest();
-    if (records.size === 0 || !isToldApart(entry, entries)) return;
+    const isEarly = this.#isBehind;
+    if ((records.size === 0 && !isEarly) || !isToldApart(entry, entries)) return;
+    if (isEarly) this.#early.set(entry.id, known);
+    if (this.#early.size > PUSH_COUNTED_MESSAGES_MAX)
+      this.#early.delete(this.#early.keys().next().value ?? '');
     const count = summaryOf(entry, entries).entryId === entry.id ? 1 : 0;
     const untold = { entryId: entry.id, sinceMs: this.#nowMs(), count } as const;
     for (const [key, { wishes, member }] of targetsIn(room, records)) {
-      const mayRead = member.userId === (entry.whisperTo ?? member).userId;
+      const mayRead = entry.whisperTo
+        ? member.userId === entry.whisperTo.userId
+        : entry.timeMs >= (room.keeping.hiddenBeforeMs(member.userId) ?? 0);
       const level = wishes.level ?? defaultNotifyLevel();
-      if (!mayRead || !isWanted(level, isMeantFor(entry, member))) continue;
+      if (!mayRead || !isWanted(level, isMeantFor(entry, member)) || known.has(key)) continue;
+      known.add(key);
       const due = this.#due.get(key) ?? { messages: [], pushedMs: 0 };
       if (due.messages.some(({ entryId }) => entryId === entry.id)) continue;
       due.messages = [...due.messages, untold].slice(-PUSH_COUNTED_MESSAGES_MAX);
@@ -172,20 +197,38 @@ export class PushSender {
     }
   }
 
+  #addEarlyAgain(): void {
+    if (this.#early.size === 0 || this.#isBehind) return;
+    for (const [entryId, known] of this.#early) {
+      const entry = this.#pool.room.entry(entryId);
+      if (isTextOrFile(entry)) this.#add(entry, known);
+    }
+    this.#early.clear();
+  }
+
+  #listUnpushed(): void {
+    const ids = new Set(this.#early.keys());
+    for (const { messages, held } of this.#due.values())
+      for (const it of messages) if (!held?.messages.includes(it)) ids.add(it.entryId);
+    const before = this.unpushed;
+    this.unpushed = reuseIfEqual(before, [...ids]);
+    if (this.unpushed !== before) this.#pool.room.changed();
+  }
+
   async #round(): Promise<void> {
     const asked = this.#queued?.keys;
     this.#queued = undefined;
     const keys = await asked;
     await this.#pool.room.privateMessages?.opened;
+    this.#addEarlyAgain();
     const steps = this.#steps();
     const nowMs = this.#nowMs();
     // For nodes that hold nothing, this device waits itself.
     const isReady = ({ plan }: Step) => keys?.holder !== undefined || (plan && plan.atMs <= nowMs);
     const ready = steps.filter(isReady);
     const hasFailed = steps.length > 0 && !(keys && (await this.#handOver(ready, keys)));
-    const isHanded = ({ messages, held }: Due) =>
-      messages.every((it) => held?.messages.includes(it));
-    if (this.#unfinished === 0 && [...this.#due.values()].every(isHanded)) this.#row.remove();
+    this.#listUnpushed();
+    if (this.#unfinished === 0 && this.unpushed.length === 0) this.#row.remove();
     if (hasFailed) return this.#retryLater();
     this.#retryMs = 0;
     const timesMs = steps.flatMap((step) => (isReady(step) ? [] : (step.plan?.atMs ?? [])));
@@ -232,10 +275,11 @@ export class PushSender {
         due.messages = [{ entryId: due.ringing, sinceMs: nowMs, count: 0 }];
       due.ringing = undefined;
     }
+    // A page that is away may be stopped between confirming a message and showing it.
+    const isShown = (entryId: Id) =>
+      !room.away.has(deviceId) && room.entries.holders.has(deviceId, ...recordPlace(entryId));
     due.messages = due.messages.filter(
-      ({ entryId }) =>
-        isTextOrFile(room.entry(entryId)) &&
-        !room.entries.holders.has(deviceId, ...recordPlace(entryId)),
+      ({ entryId }) => isTextOrFile(room.entry(entryId)) && !isShown(entryId),
     );
     const { messages } = due;
     const [first, entry] = [messages[0], room.entry(messages.at(-1)?.entryId ?? '')];

@@ -29,7 +29,8 @@ export function targetsIn(room: PoolRoom, records: PushRecords): ReadonlyMap<str
     for (const { deviceId, writer, record } of browsers) {
       if (record.target === undefined) continue;
       const { path = 'offline' } = member.devices.find((it) => it.deviceId === deviceId) ?? {};
-      const state = { isExpired: !room.device(deviceId), seemsOnline: path !== 'offline' };
+      const seemsOnline = path !== 'offline' && !room.away.has(deviceId);
+      const state = { isExpired: !room.device(deviceId), seemsOnline };
       const target = { deviceId, writer, record, member, wishes: newestWishes(record, all) };
       targets.set(`${member.userId}/${toHex(record.target.key)}`, { ...target, ...state });
     }

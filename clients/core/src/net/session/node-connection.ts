@@ -50,6 +50,7 @@ export class NodeConnection {
   #isCheckingSilence = false;
   #next = 1;
   #framesReceived = 0;
+  #heardMs = Number.POSITIVE_INFINITY;
   #ended = false;
   readonly #endListeners = new Set<() => void>();
   #cancelHeartbeat: () => void;
@@ -67,6 +68,12 @@ export class NodeConnection {
 
   get ended(): boolean {
     return this.#ended;
+  }
+
+  /** A device that had been running would have closed the socket by now. One that something depends on is only probed. */
+  get hasSlept(): boolean {
+    if (this.#endListeners.size > 0) return false;
+    return this.#clock.nowMs() - this.#heardMs > HEARTBEAT_MS + HEARTBEAT_SILENCE_MS;
   }
 
   /** Calls `run` when the socket ends, or at once if it has ended. The returned function unsubscribes. */
@@ -165,6 +172,7 @@ export class NodeConnection {
 
   /** Sends a ping after HEARTBEAT_MS of silence, and closes the socket if no reply arrives. */
   #heartbeat(): void {
+    this.#heardMs = this.#clock.nowMs();
     this.#cancelHeartbeat();
     this.#cancelHeartbeat = this.#clock.after(HEARTBEAT_MS, () => {
       void this.request({ type: 'ping' }, HEARTBEAT_SILENCE_MS + 1000);

@@ -226,6 +226,12 @@ export class Session {
     await this.connection('auth');
   }
 
+  /** A page is on the screen again. If it was frozen, it must not take what it knew for current, or wait on a dead socket. */
+  resume(): void {
+    if (this.#connection?.hasSlept) this.#connection.close();
+    void this.networkChanged();
+  }
+
   backOff(tries: number): Promise<void> {
     const range = { firstMs: 200, maxMs: 2_000 };
     return new Promise((resolve) => {

@@ -23,12 +23,14 @@ export interface DeliveryMark {
   readonly isLeft: boolean;
   /** Those in `awaited` whose devices all need an update to fetch from the pool's mailbox. Omitted if there are none. */
   readonly outdated?: readonly Id[];
+  /** Somebody would not be notified of it if this device stopped now, so the person must not take it for sent. */
+  readonly isUnpushed?: true;
   /** The number of other devices that are known to have all of it, including the person's own. */
   readonly copies: number;
 }
 
 type Message = TextEntry | FileEntry;
-type Pool = Pick<PoolView, 'id' | 'members' | 'delivery' | 'mailbox'>;
+type Pool = Pick<PoolView, 'id' | 'members' | 'delivery' | 'mailbox' | 'unpushed'>;
 type Reach = Pick<DeliveryMark, 'reached' | 'awaited' | 'copies'> & {
   readonly isDelivered: boolean;
   /** The number of recipients. */
@@ -50,7 +52,12 @@ export function deliveryMark(entry: Message, pool: Pool): DeliveryMark | undefin
   const isSeen = isDelivered && (entry.seenBy?.length ?? 0) > 0;
   const state = isSeen ? 'seen' : isDelivered ? 'delivered' : isLeft ? 'left' : 'here';
   const isWithAll = all > 0 && reach.reached.length === all;
-  return { state, ...reach, isWithAll, isLeft, ...(outdated.length > 0 && { outdated }) };
+  const isUnpushed = !isWithAll && pool.unpushed?.includes(entry.id);
+  return {
+    ...{ state, ...reach, isWithAll, isLeft },
+    ...(outdated.length > 0 && { outdated }),
+    ...(isUnpushed && { isUnpushed }),
+  };
 }
 
 /** The recipients, members or devices, to whom the mailbox brings nothing. */

@@ -1,0 +1,51 @@
+// [LIVE-4] A phone stops a hidden page within seconds, but its connections seem open for much longer. So the page says so first.
+
+import { encodeCbor } from '@rockpool/protocol';
+import type { PoolPart } from '../pool-part.ts';
+import type { Topic, TopicHost } from './topic.ts';
+
+interface AwayRoom {
+  readonly isHidden: boolean;
+  readonly parts: { values(): Iterable<PoolPart> };
+}
+
+export class AwayDevices implements Topic {
+  readonly #host: TopicHost;
+  readonly #room: AwayRoom;
+  #devices: ReadonlyMap<string, unknown> = new Map();
+
+  constructor(host: TopicHost, room: AwayRoom) {
+    this.#host = host;
+    this.#room = room;
+  }
+
+  /** Whether another device (hex) has said that it may stop at any moment. */
+  has(device: string): boolean {
+    return this.#devices.has(device);
+  }
+
+  /** Most of a phone's pools have no connection, and nothing is signed for those. */
+  announce(): void {
+    const host = this.#host;
+    if (!this.#room.isHidden) host.announce();
+    else if (host.peers.size > 0) host.announce(encodeCbor({ v: 1 }), { isLasting: true });
+  }
+
+  onPeer(): void {
+    this.announce();
+  }
+
+  onAnnounced(): void {
+    this.#devices = this.#host.announced();
+    for (const part of this.#room.parts.values()) part.onAwayChanged?.();
+  }
+
+  /** The topic has announcements only. */
+  onFrame(): void {}
+
+  wanted(): readonly string[] {
+    return [];
+  }
+
+  stop(): void {}
+}
