@@ -195,6 +195,12 @@ t.test(
   },
 );
 
+t.test('an idle connection stays open, so that the next message needs no handshake', async (t) => {
+  const { door } = await scene(t);
+  const { headers } = await fetch(`http://127.0.0.1:${door.port}/`, { redirect: 'manual' });
+  t.equal(headers.get('keep-alive'), 'timeout=120');
+});
+
 t.test('a taken port is an error that names it', async (t) => {
   const { door } = await scene(t);
   await t.rejects(openFrontDoor({ port: door.port, upstreams: [] }), { code: 'EADDRINUSE' });

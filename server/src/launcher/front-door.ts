@@ -32,6 +32,8 @@ const HTTPS_PORT = 443;
 const PROBE_EVERY_MS = 500;
 const PROBE_TIMEOUT_MS = 1000;
 const UPGRADE_TIMEOUT_MS = 5000;
+/** After Node's own 5 seconds, almost every message would wait two round trips for a new connection. */
+const IDLE_CONNECTION_MS = 120_000;
 
 /** The mailbox's name for `ready`. No node can have it. */
 export const MAILBOX_UPSTREAM = '/mailbox';
@@ -153,6 +155,7 @@ class NodeProxy implements FrontDoor {
 
   /** Resolves to the port. */
   async #listen(server: Server, port: number, host: string): Promise<number> {
+    server.keepAliveTimeout = IDLE_CONNECTION_MS;
     server.on('connection', (socket) => {
       this.#sockets.add(socket);
       socket.once('close', () => this.#sockets.delete(socket));
