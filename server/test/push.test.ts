@@ -7,7 +7,7 @@ import type { PushKeyRow } from '../src/directory/push-key-row.ts';
 import { RATE_LIMITS, RateLimits } from '../src/limits/rate-limits.ts';
 import { Forwarder } from '../src/push/forwarder.ts';
 import { nextStep } from '../src/push/push-secret.ts';
-import { deriveKeyPair } from '../src/push/seals.ts';
+import { deriveKeyPair, open, seal } from '../src/push/seals.ts';
 import { ownSigner } from '../src/push/signers.ts';
 import {
   defaultContact,
@@ -197,3 +197,25 @@ t.test('[PUSH-8] the secret outlasts new nodes and new keys, but not a restore',
   t.equal(restored.length, 1);
   t.notSame(restored, first);
 });
+
+t.test(
+  '[PUSH-2] what the HPKE library seals opens, but not changed, cut or elsewhere',
+  async (t) => {
+    const [pair, other] = [
+      deriveKeyPair(randomBytes(32), 'seal'),
+      deriveKeyPair(randomBytes(32), 'seal'),
+    ];
+    for (const length of [0, 1, 640]) {
+      const [plain, info] = [new Uint8Array(randomBytes(length)), randomBytes(90)];
+      const sealed = await seal(pair.point, plain, info);
+      const wrong = [open(other, sealed, info), open(pair, sealed, info.subarray(1))];
+      for (const [at, byte] of sealed.entries())
+        wrong.push(
+          open(pair, sealed.with(at, byte ^ 2), info),
+          open(pair, sealed.slice(0, at), info),
+        );
+      t.same((await Promise.all(wrong)).filter(Boolean), []);
+      t.strictSame(await open(pair, sealed, info), plain);
+    }
+  },
+);

@@ -1,6 +1,6 @@
 // HPKE (RFC 9180) with the suite that devices use. A sealed message is the encapsulated key followed by the ciphertext.
 
-import { createECDH, hkdfSync } from 'node:crypto';
+import { createDecipheriv, createECDH, createHmac, type ECDH, hkdfSync } from 'node:crypto';
 import { Aes256Gcm, CipherSuite, DhkemP256HkdfSha256, HkdfSha256 } from '@hpke/core';
 import { type Bytes, concatBytes, SEAL_KEY_BYTES, toBase64url } from '@rockpool/protocol';
 
@@ -14,6 +14,7 @@ const suite = new CipherSuite({
 
 export interface KeyPair {
   readonly point: Bytes;
+  readonly ecdh: ECDH;
   /** With the private part. */
   readonly jwk: Readonly<Record<'kty' | 'crv' | 'x' | 'y' | 'd', string>>;
 }
@@ -30,7 +31,7 @@ export function keyPairOf(scalar: Bytes): KeyPair {
   ecdh.setPrivateKey(scalar);
   const point = new Uint8Array(ecdh.getPublicKey());
   const [x, y] = [toBase64url(point.subarray(1, 33)), toBase64url(point.subarray(33))];
-  return { point, jwk: { kty: 'EC', crv: 'P-256', x, y, d: toBase64url(scalar) } };
+  return { point, ecdh, jwk: { kty: 'EC', crv: 'P-256', x, y, d: toBase64url(scalar) } };
 }
 
 /** The library expects whole buffers. */
@@ -45,14 +46,45 @@ export async function seal(point: Bytes, plain: Bytes, info: Bytes): Promise<Byt
   return concatBytes(new Uint8Array(enc), new Uint8Array(ct));
 }
 
-/** Undefined if the message was not sealed to this key with this info. */
+const NOTHING = new Uint8Array(0);
+const TAG_BYTES = 16;
+const KEM = labeledKdf('KEM\x00\x10');
+const SCHEDULE = labeledKdf('HPKE\x00\x10\x00\x01\x00\x02');
+/** The base mode, which has no pre-shared key. */
+const MODE = concatBytes(Uint8Array.of(0), SCHEDULE.extract(NOTHING, 'psk_id_hash', NOTHING));
+
+/**
+ * Undefined if the message was not sealed to this key with this info. Follows sections 4.1 and 5.1 without the library, whose
+ * calls of WebCrypto take six times as long: a sender waits while a node opens two seals for each member.
+ */
 export async function open(pair: KeyPair, sealed: Bytes, info: Bytes): Promise<Bytes | undefined> {
+  const [enc, body] = [sealed.subarray(0, SEAL_KEY_BYTES), sealed.subarray(SEAL_KEY_BYTES)];
   try {
-    const recipientKey = await suite.kem.importKey('jwk', pair.jwk, false);
-    const enc = bufferOf(sealed.subarray(0, SEAL_KEY_BYTES));
-    const body = bufferOf(sealed.subarray(SEAL_KEY_BYTES));
-    return new Uint8Array(await suite.open({ recipientKey, enc, info: bufferOf(info) }, body));
+    const exchanged = KEM.extract(NOTHING, 'eae_prk', pair.ecdh.computeSecret(enc));
+    const shared = KEM.expand(exchanged, 'shared_secret', concatBytes(enc, pair.point), 32);
+    const context = concatBytes(MODE, SCHEDULE.extract(NOTHING, 'info_hash', info));
+    const secret = SCHEDULE.extract(shared, 'secret', NOTHING);
+    const key = SCHEDULE.expand(secret, 'key', context, 32);
+    const nonce = SCHEDULE.expand(secret, 'base_nonce', context, 12);
+    const cipher = createDecipheriv('aes-256-gcm', key, nonce, { authTagLength: TAG_BYTES });
+    cipher.setAuthTag(body.subarray(-TAG_BYTES));
+    return concatBytes(cipher.update(body.subarray(0, -TAG_BYTES)), cipher.final());
   } catch {
     return undefined;
   }
+}
+
+/** LabeledExtract and LabeledExpand of section 4, for up to 32 bytes. */
+function labeledKdf(suiteId: string) {
+  const labeled = (label: string) => Buffer.from(`HPKE-v1${suiteId}${label}`);
+  const hmac = (key: Bytes, ...parts: Bytes[]) =>
+    createHmac('sha256', key).update(Buffer.concat(parts)).digest();
+  return {
+    extract: (salt: Bytes, label: string, input: Bytes) => hmac(salt, labeled(label), input),
+    expand: (key: Bytes, label: string, info: Bytes, length: number) =>
+      hmac(key, Uint8Array.of(0, length), labeled(label), info, Uint8Array.of(1)).subarray(
+        0,
+        length,
+      ),
+  };
 }
