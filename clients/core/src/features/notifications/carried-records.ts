@@ -20,11 +20,21 @@ import {
 type PushWithRecords = Parameters<typeof encodePushWithRecords>[0];
 type Message = TextEntry | FileEntry;
 
-/** Reads each record once for all pushes of one request. */
+type Group = readonly HeldRecord[];
+type About = {
+  message: PushPayload;
+  call: PushedCall | undefined;
+  subject: PushSubject | undefined;
+};
+
+/** Reads each record, and encodes each payload, once for all pushes of one round. */
 export class CarriedRecords {
   readonly #room: PoolRoom;
-  /** By entry id. */
+  /** Both are by entry id. */
   readonly #read = new Map<string, Promise<readonly HeldRecord[]>>();
+  readonly #groups = new Map<string, Promise<readonly Group[]>>();
+  /** By all that they are made of. */
+  readonly #payloads = new Map<string, Bytes | undefined>();
   #retractions: Promise<readonly HeldRecord[]> | undefined;
 
   constructor(room: PoolRoom) {
@@ -35,41 +45,32 @@ export class CarriedRecords {
    * The push for a device (hex): the message, then the retractions and the earlier messages that the device has not confirmed,
    * as far as they fit. A push service keeps only the newest push of a pool, so earlier pushes may never arrive.
    */
-  async payloadFor(
-    device: string,
-    entry: Message,
-    about: { message: PushPayload; call: PushedCall | undefined; subject: PushSubject | undefined },
-  ): Promise<Bytes | undefined> {
+  async payloadFor(device: string, entry: Message, about: About): Promise<Bytes | undefined> {
     const { entries, keeping } = this.#room;
     const isLacking = (it: HeldRecord) => !entries.holders.has(device, ...positionOf(it));
+    const groups: Group[] = [];
+    for (const all of await kept(this.#groups, entry.id, () => this.#groupsOf(entry))) {
+      const sent = await keeping.sentTo(device, groups.length === 0 ? all : all.filter(isLacking));
+      // A message without its notes would mislead, so each group goes whole or not at all.
+      groups.push(sent.some(({ wire }) => wire.body === undefined) ? [] : sent);
+    }
+    const content = JSON.stringify([entry.id, about, groups.map((it) => it.map(positionOf))]);
+    return kept(this.#payloads, content, () => filled(entry, about, groups));
+  }
+
+  /** The first is that of the message itself. */
+  async #groupsOf(entry: Message): Promise<readonly Group[]> {
     const earlier = this.#ownMessages()
       .filter((it) => it.id !== entry.id && it.whisperTo === undefined)
       .slice(-PUSH_EARLIER_MESSAGES_MAX)
       .reverse();
     // A whisper is padded to more than a push holds.
     const own = entry.whisperTo === undefined ? await this.#withNotes(entry) : [];
-    const groups = [
+    return [
       own,
       ...(await this.#recentRetractions()).map((record) => [record]),
       ...(await Promise.all(earlier.map((it) => this.#withNotes(it)))),
     ];
-    const { text, ...withoutText } = about.message;
-    // The record of a folder has the name of its archive, and that of a photo no caption.
-    const hasText = entry.kind === 'text' || (entry.name === text && withoutText.kind === 'file');
-    let push: PushWithRecords = { ...about, records: [] };
-    for (const group of groups) {
-      const sent = await keeping.sentTo(device, group === own ? own : group.filter(isLacking));
-      // A message without its notes would mislead, so each group goes whole or not at all.
-      if (sent.length === 0 || sent.some(({ wire }) => wire.body === undefined)) continue;
-      const message = group === own && hasText ? withoutText : push.message;
-      const more = {
-        ...about,
-        message,
-        records: [...push.records, ...sent.map(({ wire }) => wire)],
-      };
-      if (encodePushWithRecords(more) !== undefined) push = more;
-    }
-    return encodePushWithRecords(push);
   }
 
   #ownMessages(): readonly Message[] {
@@ -92,9 +93,7 @@ export class CarriedRecords {
       const edit = edits.sort((a, b) => a.header.seq - b.header.seq).slice(-1);
       return [...edit, record, ...notes.filter((note) => !edits.includes(note))];
     };
-    const records = this.#read.get(id) ?? read();
-    this.#read.set(id, records);
-    return records;
+    return kept(this.#read, id, read);
   }
 
   /** An earlier push may have carried a message that is retracted by now. */
@@ -109,4 +108,28 @@ export class CarriedRecords {
       );
     return this.#retractions;
   }
+}
+
+function filled(entry: Message, about: About, groups: readonly Group[]): Bytes | undefined {
+  const { text, ...withoutText } = about.message;
+  // The record of a folder has the name of its archive, and that of a photo no caption.
+  const hasText = entry.kind === 'text' || (entry.name === text && withoutText.kind === 'file');
+  let push: PushWithRecords = { ...about, records: [] };
+  for (const [at, group] of groups.entries()) {
+    if (group.length === 0) continue;
+    const message = at === 0 && hasText ? withoutText : push.message;
+    const more = {
+      ...about,
+      message,
+      records: [...push.records, ...group.map(({ wire }) => wire)],
+    };
+    if (encodePushWithRecords(more) !== undefined) push = more;
+  }
+  return encodePushWithRecords(push);
+}
+
+function kept<T>(values: Map<string, T>, key: string, make: () => T): T {
+  const value = values.get(key) ?? make();
+  values.set(key, value);
+  return value;
 }

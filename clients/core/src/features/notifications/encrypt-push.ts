@@ -56,7 +56,8 @@ export async function encryptPush(
   const contentKey = await hkdf(salt, secret, utf8('Content-Encoding: aes128gcm\0'), 16);
   const iv = await hkdf(salt, secret, utf8('Content-Encoding: nonce\0'), 12);
   const padded = new Uint8Array(paddedBytes);
-  padded.set([...plain, LAST_RECORD]);
+  padded.set(plain);
+  padded.set([LAST_RECORD], plain.length);
   const aes = await subtle.importKey('raw', contentKey, 'AES-GCM', false, ['encrypt']);
   const encrypted = await subtle.encrypt({ name: 'AES-GCM', iv }, aes, padded);
   return concatBytes(salt, HEADER, point, new Uint8Array(encrypted));
