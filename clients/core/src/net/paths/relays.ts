@@ -24,6 +24,7 @@ export class Relays {
   #answer: { readonly turn: TurnServer | undefined; readonly renewAtMs: number } | undefined;
   #asking: Promise<void> | undefined;
   #cancelTimer: () => void = () => {};
+  #isStopped = false;
 
   constructor(host: RelaysHost) {
     this.#host = host;
@@ -49,11 +50,13 @@ export class Relays {
   }
 
   stop(): void {
+    this.#isStopped = true;
     this.#cancelTimer();
   }
 
   async #ask(): Promise<void> {
     const answer = await this.#host.ask({ type: 'relays' });
+    if (this.#isStopped) return;
     if (answer === 'offline' || !answer.ok || answer.value.type !== 'relays') {
       this.#refreshAfter(RETRY_MS);
       return;

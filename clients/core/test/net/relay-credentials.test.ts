@@ -1,0 +1,22 @@
+import t from 'tap';
+import { Relays } from '../../src/net/paths/relays.ts';
+import { VirtualTime } from '../../testing/virtual-time.ts';
+
+t.test('an engine that stops while it asks for relays does not ask again', async (t) => {
+  const clock = new VirtualTime();
+  let requests = 0;
+  const relays = new Relays({
+    clock,
+    nowMs: () => clock.nowMs(),
+    ask: async () => {
+      requests += 1;
+      return 'offline';
+    },
+    isUsable: () => true,
+    onRelays: () => {},
+  });
+  void relays.refresh();
+  relays.stop();
+  await clock.pass(600_000);
+  t.equal(requests, 1);
+});
