@@ -104,7 +104,8 @@ export class LargePool {
   async leave() {
     const { realm } = await this.#owner.socket.hello;
     for (const { socket } of [this.#owner, this.#inviter, ...this.#members]) socket.terminate();
-    return { owner: this.#owner.person, realm };
+    const others = this.#members.map(({ person }) => person);
+    return { owner: this.#owner.person, realm, others, state: this.#chain.state };
   }
 
   /** Opens a socket for every member that watches the pool. */

@@ -2,6 +2,7 @@
 import type { Bench } from '../harness/bench.ts';
 import { missingBrowser } from '../transfer/measured-browser.ts';
 import { mailboxDownloads, plainDownloads } from './downloads.ts';
+import { handOverTimes } from './hand-over.ts';
 import { pageTimes } from './page-times.ts';
 import { senderCost } from './sender-cost.ts';
 
@@ -16,6 +17,7 @@ export const mailboxBench: Bench = {
         description: 'a node and its mailbox, with Chromium for texts and the engine for files',
         measure: async (seconds) => ({
           ...(await pageTimes()),
+          ...(await handOverTimes()),
           ...(await mailboxDownloads(seconds)),
           ...(await senderCost(5)),
           ...(await senderCost(500)),

@@ -1,7 +1,6 @@
 // How soon a page behind the slow link shows what has waited, and how soon its own text is safe.
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { openProfile, Person } from '@rockpool/e2e';
+import { Person } from '@rockpool/e2e';
 import type { Sample } from '../harness/bench.ts';
 import { spreadOf } from '../harness/spread.ts';
 import { ownerWithMailbox, startSetting } from './setting.ts';
@@ -15,9 +14,7 @@ export async function pageTimes(): Promise<Sample> {
   await using running = new AsyncDisposableStack();
   const setting = await startSetting(running);
   const { owner, invite } = await ownerWithMailbox(setting);
-  const proxy = `socks5://127.0.0.1:${setting.link.socksPort}`;
-  const context = await openProfile(join(setting.directory, 'profile'), { proxy });
-  running.defer(() => context.close());
+  const context = await setting.browser();
   const joining = await Person.in(context, 'reader');
   await joining.joinAsNewcomer(invite);
   await owner.say('welcome');
@@ -57,8 +54,8 @@ function watchForAll(count: number): void {
 }
 
 /** Runs in the page. Resolves to the time until the text is marked as left. */
-function pressAndWait(button: HTMLElement | SVGElement, text: string): Promise<number> {
-  const startMs = performance.now();
+export function pressAndWait(button: HTMLElement | SVGElement, text: string): Promise<number> {
+  const startMs = performance.mark('send').startTime;
   (button as HTMLElement).click();
   return new Promise((resolve, reject) => {
     setTimeout(() => reject(new Error(`${text} is not left`)), 60_000);
