@@ -1,6 +1,6 @@
 // [PUSH-11] Keeps pushes in memory until their time has come, so that their senders may stop at once.
 
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 
 /** About 40 MB. Further pushes are sent at once. */
 const HELD_MAX = 16_384;
@@ -22,6 +22,7 @@ export class HeldPushes {
   /** By pool, and then by device. */
   readonly #awaitingJoin = new Map<string, Map<string, Held>>();
   readonly #underWay = new Set<Promise<void>>();
+  #lastStart = Promise.resolve();
   #awaitingCount = 0;
   #isDraining = false;
 
@@ -74,8 +75,10 @@ export class HeldPushes {
     if (ofPool?.size === 0) this.#awaitingJoin.delete(pool);
   }
 
+  /** One in each turn of the event loop, so that answers and further requests do not wait behind hundreds of pushes. */
   #start(send: Send): void {
-    const sent = send().finally(() => this.#underWay.delete(sent));
+    this.#lastStart = this.#lastStart.then(() => nextTurn());
+    const sent = this.#lastStart.then(send).finally(() => this.#underWay.delete(sent));
     this.#underWay.add(sent);
   }
 }
