@@ -1,6 +1,6 @@
 import type { Id, PoolView } from '@rockpool/client-core';
 import { X } from 'lucide-react';
-import { useState } from 'react';
+import { useMemo, useState } from 'react';
 import { useView } from '../../platform/services.ts';
 import { IconButton } from '../../ui/button.tsx';
 import { DEVICE_KINDS } from '../../ui/device-words.ts';
@@ -21,30 +21,21 @@ const closedIn = new Set<Id>();
 export function useUnheardNote(pool: PoolView): PoolNote | undefined {
   const { server } = useView();
   const [isClosed, setClosed] = useState(closedIn.has(pool.id));
-  const unheard = new Set(pool.unheard);
-  const names = pool.members.flatMap((member) =>
-    member.devices
-      .filter(({ deviceId }) => unheard.has(deviceId))
-      .map((it) => it.name ?? DEVICE_KINDS[it.kind].name)
-      .map((device) =>
-        member.isMe
-          ? t('unheard.mine', { device })
-          : t('unheard.of', { name: shownName(member), device }),
-      ),
-  );
+  const { members, unheard } = pool;
+  // A large pool has hundreds of them, and is drawn several times for each message.
+  const values = useMemo(() => devicesInWords(members, new Set(unheard)), [members, unheard]);
   const isConnecting =
     server.status === 'connecting' ||
     pool.members.some(({ devices }) => devices.some(({ path }) => path === 'connecting'));
-  const isSettled = useSettled(names.length > 0 && !isConnecting, false);
+  const isSettled = useSettled(values.count > 0 && !isConnecting, false);
   // Later connections must not make the note come and go.
   const [wasSettled, setWasSettled] = useState(false);
   if (isSettled && !wasSettled) setWasSettled(true);
-  if (names.length === 0 && wasSettled && !isSettled) setWasSettled(false);
-  if (isClosed || !wasSettled || names.length === 0) return undefined;
-  const values = { count: names.length, names: listInWords(names) };
+  if (values.count === 0 && wasSettled && !isSettled) setWasSettled(false);
+  if (isClosed || !wasSettled || values.count === 0) return undefined;
   const content = (
     <div className="unheard soft small">
-      {names.length <= NAMED_MAX ? (
+      {values.count <= NAMED_MAX ? (
         <p>{t('unheard.named', values)}</p>
       ) : (
         <details>
@@ -63,4 +54,18 @@ export function useUnheardNote(pool: PoolView): PoolNote | undefined {
     </div>
   );
   return { topic: 'unheard', content };
+}
+
+function devicesInWords(members: PoolView['members'], unheard: ReadonlySet<Id>) {
+  const names = members.flatMap((member) =>
+    member.devices
+      .filter(({ deviceId }) => unheard.has(deviceId))
+      .map((it) => it.name ?? DEVICE_KINDS[it.kind].name)
+      .map((device) =>
+        member.isMe
+          ? t('unheard.mine', { device })
+          : t('unheard.of', { name: shownName(member), device }),
+      ),
+  );
+  return { count: names.length, names: listInWords(names) };
 }
