@@ -7,7 +7,7 @@ import { newestState } from '../identity/chains/held-chain.ts';
 import type { Me, OwnDeviceView, PasskeyView } from '../view/account.ts';
 import type { EngineContext } from './context.ts';
 
-/** This device first, then the newest. Without devices that have expired or have new keys. */
+/** This device first, then the newest. Without ids that have ended, or that new keys have replaced. */
 export function accountDevices(engine: EngineContext): readonly OwnDeviceView[] {
   const account = engine.account();
   const chain = account && engine.chains.user(account.user);
@@ -20,7 +20,10 @@ export function accountDevices(engine: EngineContext): readonly OwnDeviceView[] 
   for (const entry of newestState(chain).devices) {
     const deviceId = toHex(entry.id);
     const isThis = deviceId === self;
-    if (!isThis && (renewed.has(deviceId) || !isDeviceActive(entry, nowMs))) continue;
+    const isExpired = !isThis && !isDeviceActive(entry, nowMs);
+    if (!isThis && renewed.has(deviceId)) continue;
+    // [PUSH-13] An expired device is woken until it is removed. A borrowed one never is.
+    if (isExpired && (endings.ended.has(deviceId) || entry.capability !== 'full')) continue;
     const passkeyId = passkeyOfDevice.get(deviceId);
     const name = isThis ? engine.names.device : nameInAnyPool(engine, deviceId);
     const online = isThis || isOnlineAnywhere(engine, deviceId);
@@ -38,6 +41,7 @@ export function accountDevices(engine: EngineContext): readonly OwnDeviceView[] 
       addedMs: chain.links[arrivedSeq.get(deviceId) ?? entry.addedSeq]?.time ?? 0,
       expiryMs: entry.expiry,
       online,
+      ...(isExpired ? { isExpired } : {}),
       ...(passkeyId === undefined ? {} : { passkeyId }),
       ...(entry.capability === 'temporary' ? { isTemporary: true } : {}),
       ...(byPaperKey.has(deviceId) ? { isByPaperKey: true } : {}),

@@ -71,7 +71,9 @@ function meView({ engine, parts, signInWarning }: ViewInput): Me | undefined {
   const userId = toHex(account.user[1]);
   const { name, hue } = engine.names.chosen ?? friendlyName(account.user[1]);
   const { hidesAddress, cannotConnect } = engine.paths;
-  const devices = accountDevices(engine);
+  const listed = accountDevices(engine);
+  const devices = listed.filter(({ isExpired }) => !isExpired);
+  const expiredDevices = listed.filter(({ isExpired }) => isExpired);
   const me: Me = {
     userId,
     accountId: accountId(account.user),
@@ -82,6 +84,7 @@ function meView({ engine, parts, signInWarning }: ViewInput): Me | undefined {
     hidesAddress,
     ...worded({ cannotConnect, signInWarning }),
     devices,
+    ...(expiredDevices.length > 0 ? { expiredDevices } : {}),
     ...leftOpenView(idsLeftOpen(engine), devices),
     passkeys: accountPasskeys(engine),
     ...accountPaperKey(engine),

@@ -24,6 +24,8 @@ export interface Me extends PersonView, Worded<string> {
   readonly isRemoved?: true;
   /** Devices of this account: this one first, then the newest. */
   readonly devices: readonly OwnDeviceView[];
+  /** Those whose sign-in has expired, the newest first. Pushes wake them until they are removed. */
+  readonly expiredDevices?: readonly OwnDeviceView[];
   readonly passkeys: readonly PasskeyView[];
   /** When the paper key was made, if the account has one. */
   readonly paperKeyMs?: number;
@@ -54,6 +56,8 @@ export interface OwnDeviceView {
   readonly addedMs: number;
   readonly expiryMs: number;
   readonly online: boolean;
+  /** It is one of `expiredDevices`. */
+  readonly isExpired?: true;
   /** Its ids before it got new keys, by which older entries name it. */
   readonly formerIds?: readonly Id[];
   /** The id that the device had which added this one without a passkey. */

@@ -69,14 +69,15 @@ function list({ terminal }: CommandContext, { json }: AgentOptions, account: Acc
     for (const device of devices) terminal.out(jsonLine({ event: 'device', ...device }));
     return;
   }
-  const rows = devices.map(({ id, name, kind, isThis, online, addedMs, lastSeenMs }) => {
+  const rows = devices.map(({ id, name, kind, isThis, online, addedMs, lastSeenMs, expiredMs }) => {
     const seen = lastSeenMs === undefined ? '' : dayAndTime.format(lastSeenMs);
+    const away = expiredMs === undefined ? seen : `expired ${day.format(expiredMs)}`;
     return [
       name,
       shortId(id),
       KIND_WORDS[kind],
       day.format(addedMs),
-      isThis ? 'this device' : online ? 'online' : seen,
+      isThis ? 'this device' : online ? 'online' : away,
     ];
   });
   terminal.out(textTable(['device', 'id', 'kind', 'added', 'last seen'], rows));

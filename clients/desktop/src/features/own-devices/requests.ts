@@ -15,6 +15,8 @@ export interface AccountSummary {
     readonly online: boolean;
     readonly addedMs: number;
     readonly lastSeenMs?: number;
+    /** When its sign-in expired, if it has. */
+    readonly expiredMs?: number;
   }[];
   /** The ids of the passkeys. */
   readonly passkeys: readonly string[];
@@ -47,8 +49,8 @@ export const DEVICES = requestTable({
 
 function accountSummary({ me }: ClientView): AccountSummary {
   if (me === undefined) throw new AgentError('AGENT_NOT_LINKED');
-  const devices = me.devices.map(
-    ({ deviceId: id, name, kind, isThis, online, addedMs, lastSeenMs }) => {
+  const devices = [...me.devices, ...(me.expiredDevices ?? [])].map(
+    ({ deviceId: id, name, kind, isThis, online, addedMs, lastSeenMs, isExpired, expiryMs }) => {
       return {
         id,
         name: name ?? kind,
@@ -57,6 +59,7 @@ function accountSummary({ me }: ClientView): AccountSummary {
         online,
         addedMs,
         ...(lastSeenMs === undefined ? {} : { lastSeenMs }),
+        ...(isExpired ? { expiredMs: expiryMs } : {}),
       };
     },
   );

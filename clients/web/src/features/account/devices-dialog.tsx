@@ -23,6 +23,7 @@ import { InWebClient } from '../window/window-notes.tsx';
 import { AddDevice } from './add-device.tsx';
 import { CloseAccount } from './close-account.tsx';
 import { CreatePaperKey } from './create-paper-key.tsx';
+import { listedDevices } from './listed-devices.ts';
 import { ChangeLock, LockSection } from './lock/change-lock.tsx';
 import { WaysBack } from './passkeys.tsx';
 import { RemoveDevice } from './remove-device.tsx';
@@ -65,14 +66,14 @@ export function DevicesDialog(props: {
   useEffect(() => () => onRemoved(), []);
   if (isAgentWindow && !STEPS_IN_WINDOW.includes(step)) {
     return (
-      <Dialog title={titleOf(step, me?.devices ?? [])} onClose={props.onClose}>
+      <Dialog title={titleOf(step, listedDevices(me))} onClose={props.onClose}>
         <InWebClient what={step === 'adding' ? step : 'passkeys'} />
       </Dialog>
     );
   }
   return (
     <Dialog
-      title={step === 'lock' && lock ? t('title.unlock') : titleOf(step, me?.devices ?? [])}
+      title={step === 'lock' && lock ? t('title.unlock') : titleOf(step, listedDevices(me))}
       onClose={props.onClose}
     >
       {step === 'adding' && (
@@ -119,11 +120,11 @@ function DeviceList({ onStep }: { readonly onStep: (step: DevicesStep) => void }
         )}
       </div>
       <ul className="own-devices" aria-label={t('list.label')}>
-        {me?.devices.map((device) => (
+        {listedDevices(me).map((device, _, devices) => (
           <OwnDevice
             key={device.deviceId}
             device={device}
-            devices={me.devices}
+            devices={devices}
             canRemove={hasPasskeys || device.isThis}
             onRename={() => onStep('naming')}
             onRemove={() => onStep(device.isThis ? 'signingOut' : { removing: device })}
@@ -228,6 +229,7 @@ export function OwnDevice(props: {
 }
 
 function arrivalInWords(device: OwnDeviceView, withTime: boolean): string {
+  if (device.isExpired) return t('expired', { date: dateInWords(device.expiryMs, 'day') });
   if (device.isTemporary) return t('borrowedUntil', { time: timeInWords(device.expiryMs) });
   const day = dateInWords(device.addedMs, 'day');
   const date = withTime ? t('dayAndTime', { day, time: timeInWords(device.addedMs) }) : day;

@@ -25,6 +25,7 @@ import {
 } from './bar-dialogs.tsx';
 import type { DevicesStep } from './devices-dialog.tsx';
 import { HideAddress } from './hide-address.tsx';
+import { listedDevices } from './listed-devices.ts';
 
 const t = texts('account-bars', english);
 
@@ -50,7 +51,7 @@ export const account: Feature = {
 
 /** Begins with the removal of the device that the address names, or else with the list. */
 function DevicesAtAddress({ id, onClose }: DialogProps) {
-  const device = useView().me?.devices.find(({ deviceId }) => deviceId === id);
+  const device = listedDevices(useView().me).find(({ deviceId }) => deviceId === id);
   const ofOther: DevicesStep =
     device === undefined || isAtPhoneAddress() ? 'list' : { removing: device };
   return (
@@ -69,7 +70,7 @@ function DevicesFromLink() {
 function firstStep({ arrival, me }: ClientView): DevicesStep | undefined {
   if (arrival.kind === 'newDevice') return 'adding';
   if (arrival.kind !== 'account') return undefined;
-  const removing = me?.devices.find(({ deviceId }) => deviceId === arrival.deviceId);
+  const removing = listedDevices(me).find(({ deviceId }) => deviceId === arrival.deviceId);
   return removing === undefined || removing.isThis ? 'list' : { removing };
 }
 

@@ -10,6 +10,7 @@ import { Step } from '../../ui/step.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { withCommas } from '../../ui/words.ts';
 import { forgetPasskeys, mayLockOtherBrowser } from './forget-passkeys.ts';
+import { listedDevices } from './listed-devices.ts';
 import { mayErase } from './may-erase.ts';
 import { t } from './texts.ts';
 
@@ -26,7 +27,10 @@ export function RemoveDevice(props: {
   const passkey = me?.passkeys.find(({ passkeyId }) => passkeyId === device.passkeyId);
   const isOnlyPasskey = me?.passkeys.length === 1;
   // If this device signed in with the same passkey, that passkey exists outside the lost device too.
-  const isShared = me?.devices.some((it) => it.isThis && it.passkeyId === device.passkeyId);
+  // An expired device may also have signed in again, and be any of the others.
+  const isShared = me?.devices.some(
+    (it) => (it.isThis || device.isExpired) && it.passkeyId === device.passkeyId,
+  );
   const isPaperKeyKnown = device.isByPaperKey && (me?.paperKeyMs ?? Infinity) < device.addedMs;
   const isLocking = lock !== undefined && toHex(lock.record.credential) === passkey?.passkeyId;
   const [isChosen, setIsChosen] = useState(isShared !== true);
@@ -93,7 +97,7 @@ function AddedDevices(props: {
   readonly onChange: (ids: readonly Id[]) => void;
 }) {
   const { device, chosenIds, onChange } = props;
-  const devices = useView().me?.devices ?? [];
+  const devices = listedDevices(useView().me);
   const found = new Set([device]);
   for (const { deviceId, formerIds = [] } of found) {
     const isAdded = ({ addedById = '', isThis }: OwnDeviceView) =>
