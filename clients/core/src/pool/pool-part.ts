@@ -52,6 +52,8 @@ export interface PoolPart {
   onMembersChanged?(): void;
   /** Values that the person's devices share about this pool have changed. */
   onValuesChanged?(): void;
+  /** The person has changed a text that they have not sent yet. */
+  onTyping?(): void;
   /** The person is writing a message on this device. A row that is put now is stored no later than its record. */
   onSending?(written: Promise<unknown>): void;
   /** The person has written this message on this device. */

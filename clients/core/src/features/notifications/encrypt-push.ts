@@ -40,6 +40,17 @@ export async function encryptPush(
   plain: Bytes,
   options: PushEncryption,
 ): Promise<Bytes> {
+  return (await preparePush(webCrypto, options))(plain);
+}
+
+/** Has one key and one nonce, so it rejects a second message. */
+export type EncryptOnce = (plain: Bytes) => Promise<Bytes>;
+
+/** Derives the key, which is most of the work and needs no message. */
+export async function preparePush(
+  webCrypto: object,
+  options: PushEncryption,
+): Promise<EncryptOnce> {
   const { key, auth, salt, paddedBytes } = options;
   const subtle = webCrypto as Subtle;
   const hkdf = async (salt: Bytes, secret: Bytes, info: Bytes, length: number) => {
@@ -55,10 +66,14 @@ export async function encryptPush(
   const secret = await hkdf(auth, new Uint8Array(shared), info, 32);
   const contentKey = await hkdf(salt, secret, utf8('Content-Encoding: aes128gcm\0'), 16);
   const iv = await hkdf(salt, secret, utf8('Content-Encoding: nonce\0'), 12);
-  const padded = new Uint8Array(paddedBytes);
-  padded.set(plain);
-  padded.set([LAST_RECORD], plain.length);
-  const aes = await subtle.importKey('raw', contentKey, 'AES-GCM', false, ['encrypt']);
-  const encrypted = await subtle.encrypt({ name: 'AES-GCM', iv }, aes, padded);
-  return concatBytes(salt, HEADER, point, new Uint8Array(encrypted));
+  const unused = [await subtle.importKey('raw', contentKey, 'AES-GCM', false, ['encrypt'])];
+  return async (plain) => {
+    const aes = unused.pop();
+    if (aes === undefined) throw new Error('the key of a push was used before');
+    const padded = new Uint8Array(paddedBytes);
+    padded.set(plain);
+    padded.set([LAST_RECORD], plain.length);
+    const encrypted = await subtle.encrypt({ name: 'AES-GCM', iv }, aes, padded);
+    return concatBytes(salt, HEADER, point, new Uint8Array(encrypted));
+  };
 }

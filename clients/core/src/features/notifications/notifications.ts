@@ -8,6 +8,7 @@ import { JoinPush } from './join-push.ts';
 import { NotifyClient } from './notify-client.ts';
 import { OwnPush } from './own-push.ts';
 import { pushToSelf } from './push-bodies.ts';
+import { prepareKeys } from './push-keys.ts';
 import { notifyLevelOf, type OpenPool, PushRecords, quietHoursOf } from './push-records.ts';
 import { PushSender } from './push-sender.ts';
 
@@ -60,7 +61,7 @@ export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof 
       records.set(room, pool.records);
       const sender = senders.get(room.id) ?? new PushSender(engine, client, pool);
       senders.set(room.id, sender);
-      return poolPart(pool, { values, own, sender, joinPush: new JoinPush(client, pool) });
+      return poolPart(pool, { values, own, sender, client });
     },
     onOnline: () => {
       own.updateSoon();
@@ -77,14 +78,15 @@ export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof 
 interface Pushing extends Pick<SignIn, 'values'> {
   readonly own: OwnPush;
   readonly sender: PushSender;
-  readonly joinPush: JoinPush;
+  readonly client: NotifyClient;
 }
 
 function poolPart(
   pool: OpenPool,
-  { values, own, sender, joinPush }: Pushing,
+  { values, own, sender, client }: Pushing,
 ): PoolPartOf<typeof notifications> {
   const { room } = pool;
+  const joinPush = new JoinPush(client, pool);
   return {
     actions: {
       setNotifyLevel: async (level) => {
@@ -118,6 +120,7 @@ function poolPart(
       sender.onPublished();
       joinPush.update();
     },
+    onTyping: () => void prepareKeys(pool, client),
     onSending: (written) => sender.onSending(written),
     onSent: (entryId) => sender.onSent(entryId),
   };

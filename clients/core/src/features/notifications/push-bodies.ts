@@ -4,7 +4,6 @@ import { type Bytes, DISPLAY_NAME_BYTES_MAX, POOL_NAME_BYTES_MAX, utf8 } from '@
 import {
   encodePushPayload,
   encodePushWithRecords,
-  PUSH_PAYLOAD_BYTES,
   PUSH_TEXT_BYTES_MAX,
   type Push,
   type PushedCall,
@@ -16,8 +15,8 @@ import { chatIn } from '../../pool/members/chat-chain.ts';
 import type { Message } from '../../pool/notes/marked-entry.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
 import type { CarriedRecords } from './carried-records.ts';
-import { encryptPush } from './encrypt-push.ts';
 import { summaryOf } from './news.ts';
+import { encryptFor } from './push-keys.ts';
 import type { OpenPool } from './push-records.ts';
 import type { Target } from './push-targets.ts';
 
@@ -94,14 +93,13 @@ export function isChat({ host, ref }: PoolRoom): boolean {
 
 /** Undefined if the platform cannot encrypt it. Rejects if the member has published an invalid key. */
 export async function sealedPush(
-  { host: { platform } }: PoolRoom,
+  room: PoolRoom,
   { writer, record, wishes }: Pick<Target, 'writer' | 'record' | 'wishes'>,
   payload: Bytes,
 ): Promise<Push | undefined> {
   const { target: browser } = record;
   if (browser === undefined) return undefined;
-  const options = { ...browser, salt: platform.random.bytes(16), paddedBytes: PUSH_PAYLOAD_BYTES };
-  const body = await platform.crypto.withSubtle?.((it) => encryptPush(it, payload, options));
+  const body = await encryptFor(room, browser, payload);
   const { user, device } = writer;
   return body && { user, device, address: browser.address, rules: wishes.rules, body };
 }

@@ -20,6 +20,7 @@ export function start({ rooms }: EngineContext, { values }: SignIn): PartOf<type
       setTyping: (poolId, isTyping) => {
         const room = rooms.get(poolId);
         if (room !== undefined) topics.get(room)?.set(isTyping);
+        if (isTyping) for (const part of room?.parts.values() ?? []) part.onTyping?.();
       },
       shareTyping: (isOn) => values.set('privacy', 'typing', isOn ? 1 : 0).then(() => succeeded()),
     },

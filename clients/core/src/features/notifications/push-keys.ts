@@ -1,0 +1,53 @@
+// [PUSH-5] Each push has a key of its own. Those for the next message are derived while the person writes it, because a page
+// may stop soon after Send.
+
+import type { Bytes } from '@rockpool/protocol';
+import { PUSH_PAYLOAD_BYTES } from '@rockpool/protocol/push';
+import type { PoolRoom } from '../../pool/pool-room.ts';
+import { type EncryptOnce, encryptPush, preparePush } from './encrypt-push.ts';
+import type { NotifyClient } from './notify-client.ts';
+import type { OpenPool, PushRecord } from './push-records.ts';
+import { targetsIn } from './push-targets.ts';
+
+type Browser = NonNullable<PushRecord['target']>;
+
+const unusedKeys = new WeakMap<Browser, EncryptOnce>();
+/** The rooms that have their keys or are deriving them. The next push ends that. */
+const prepared = new WeakSet<PoolRoom>();
+
+/** Derives one key at a time, so that typing stays smooth. */
+export async function prepareKeys(
+  { room, records }: OpenPool,
+  client: NotifyClient,
+): Promise<void> {
+  if (records.size === 0 || prepared.has(room)) return;
+  prepared.add(room);
+  void client.serverKeys();
+  for (const { record, wishes } of targetsIn(room, records).values()) {
+    const { target: browser } = record;
+    if (!prepared.has(room)) return;
+    if (browser === undefined || wishes.level === 'none' || unusedKeys.has(browser)) continue;
+    const encrypt = await room.host.platform.crypto
+      .withSubtle?.((it) => preparePush(it, optionsFor(room, browser)))
+      // An invalid key fails again when its push is made, and is logged then.
+      .catch(() => undefined);
+    if (encrypt) unusedKeys.set(browser, encrypt);
+  }
+}
+
+export function encryptFor(
+  room: PoolRoom,
+  browser: Browser,
+  payload: Bytes,
+): Promise<Bytes> | undefined {
+  const encrypt = unusedKeys.get(browser);
+  unusedKeys.delete(browser);
+  prepared.delete(room);
+  return room.host.platform.crypto.withSubtle?.(
+    (it) => encrypt?.(payload) ?? encryptPush(it, payload, optionsFor(room, browser)),
+  );
+}
+
+function optionsFor({ host }: PoolRoom, browser: Browser) {
+  return { ...browser, salt: host.platform.random.bytes(16), paddedBytes: PUSH_PAYLOAD_BYTES };
+}
