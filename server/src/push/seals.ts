@@ -1,6 +1,13 @@
 // HPKE (RFC 9180) with the suite that devices use. A sealed message is the encapsulated key followed by the ciphertext.
 
-import { createDecipheriv, createECDH, createHmac, type ECDH, hkdfSync } from 'node:crypto';
+import {
+  createDecipheriv,
+  createECDH,
+  createHmac,
+  createSecretKey,
+  type ECDH,
+  hkdfSync,
+} from 'node:crypto';
 import { Aes256Gcm, CipherSuite, DhkemP256HkdfSha256, HkdfSha256 } from '@hpke/core';
 import { type Bytes, concatBytes, SEAL_KEY_BYTES, toBase64url } from '@rockpool/protocol';
 
@@ -55,7 +62,7 @@ const MODE = concatBytes(Uint8Array.of(0), SCHEDULE.extract(NOTHING, 'psk_id_has
 
 /**
  * Undefined if the message was not sealed to this key with this info. Follows sections 4.1 and 5.1 without the library, whose
- * calls of WebCrypto take six times as long: a sender waits while a node opens two seals for each member.
+ * calls of WebCrypto take nine times as long: a sender waits while a node opens two seals for each member.
  */
 export async function open(pair: KeyPair, sealed: Bytes, info: Bytes): Promise<Bytes | undefined> {
   const [enc, body] = [sealed.subarray(0, SEAL_KEY_BYTES), sealed.subarray(SEAL_KEY_BYTES)];
@@ -66,7 +73,9 @@ export async function open(pair: KeyPair, sealed: Bytes, info: Bytes): Promise<B
     const secret = SCHEDULE.extract(shared, 'secret', NOTHING);
     const key = SCHEDULE.expand(secret, 'key', context, 32);
     const nonce = SCHEDULE.expand(secret, 'base_nonce', context, 12);
-    const cipher = createDecipheriv('aes-256-gcm', key, nonce, { authTagLength: TAG_BYTES });
+    const cipher = createDecipheriv('aes-256-gcm', createSecretKey(key), nonce, {
+      authTagLength: TAG_BYTES,
+    });
     cipher.setAuthTag(body.subarray(-TAG_BYTES));
     return concatBytes(cipher.update(body.subarray(0, -TAG_BYTES)), cipher.final());
   } catch {
@@ -77,8 +86,9 @@ export async function open(pair: KeyPair, sealed: Bytes, info: Bytes): Promise<B
 /** LabeledExtract and LabeledExpand of section 4, for up to 32 bytes. */
 function labeledKdf(suiteId: string) {
   const labeled = (label: string) => Buffer.from(`HPKE-v1${suiteId}${label}`);
+  // Node 24 takes several times as long with a key that is plain bytes.
   const hmac = (key: Bytes, ...parts: Bytes[]) =>
-    createHmac('sha256', key).update(Buffer.concat(parts)).digest();
+    createHmac('sha256', createSecretKey(key)).update(Buffer.concat(parts)).digest();
   return {
     extract: (salt: Bytes, label: string, input: Bytes) => hmac(salt, labeled(label), input),
     expand: (key: Bytes, label: string, info: Bytes, length: number) =>
