@@ -3,15 +3,21 @@ import { join } from 'node:path';
 import { openProfile } from '../kit/browser/browser.ts';
 import { PHONE } from '../kit/browser/touch-checks.ts';
 import { attachPhotos } from '../kit/files/photos.ts';
-import { journey, tags } from '../kit/journey.ts';
+import { makeVideo, videoFacts } from '../kit/files/videos.ts';
+import { isOnPath } from '../kit/is-on-path.ts';
+import { journey, requires, tags } from '../kit/journey.ts';
 import { keepShot } from '../kit/options.ts';
 import { Person } from '../kit/person.ts';
 import { becomes, expect } from '../kit/waiting.ts';
 
 const NINE = Array.from({ length: 9 }, (_, at) => `IMG_${at + 1}.jpg`);
 
+requires(async () =>
+  (await isOnPath('ffmpeg')) ? undefined : 'ffmpeg is missing; install the package ffmpeg',
+);
+
 journey(
-  'nine photos are sent once and in order, although the browser is killed after Send',
+  'photos and videos are sent once and in order, although the browser is killed after Send',
   tags({ tier: 'ci', features: ['files'] }),
   async ({ onCluster: test, directory, running }) => {
     const start = async () => {
@@ -52,6 +58,59 @@ journey(
       await ada.page.setViewportSize(PHONE.viewport);
       await keepShot(ada, 'sending-narrow');
       assert.deepEqual(ada.complaints, []);
+    });
+    const video = await makeVideo(join(directory, 'ridge.mov'), 'aac');
+    const sendSmaller = async (path: string) => {
+      await ada.page.locator('.composer-row input[type=file]').first().setInputFiles(path);
+      await ada.page.getByRole('radio', { name: 'Smaller' }).check();
+      await ada.press('Send');
+    };
+    const shrinks = () => ada.page.getByText('Making the video smaller').waitFor();
+    await test.step('a video that shrinks slowly holds up no text, and can be cancelled', async () => {
+      await ada.list('Being sent').getByRole('button', { name: 'Remove' }).click();
+      await ada.page.evaluate(() => {
+        VideoEncoder.prototype.flush = () => new Promise(() => {});
+      });
+      await sendSmaller(video);
+      await shrinks();
+      await ada.say('A video follows');
+      await ada.reads('A video follows');
+      await keepShot(ada, 'sending-video');
+      await ada.page.getByRole('button', { name: /^Cancel.*ridge/ }).click();
+      await sendSmaller(video);
+      await shrinks();
+    });
+    await test.step('the next page shrinks it: upright, with its sound, and without its location', async () => {
+      await ada.reload();
+      await ada.press('Play ridge.mp4');
+      const player = ada.page.locator('video');
+      await expect(player).toHaveJSProperty('videoHeight', 1280);
+      await keepShot(ada, 'sending-video-played');
+      const download = ada.page.waitForEvent('download');
+      await ada.press('Save ridge.mp4');
+      assert.deepEqual(await videoFacts(await (await download).path()), [
+        'h264,720,1280,yuvj420p',
+        'aac',
+      ]);
+      assert.match((await videoFacts(video)).join(), /1920,1080.*90.*\+54\.45/);
+      await ada.press('Close');
+    });
+    await test.step('a video whose sound would be lost is sent as it is', async () => {
+      await sendSmaller(await makeVideo(join(directory, 'choir.mov'), 'alac'));
+      await ada.button('Play choir.mov').waitFor();
+      await expect(ada.page.getByRole('button', { name: /^Play ridge/ })).toHaveCount(1);
+    });
+    await test.step('shrinking begins again if a hidden page has lost its encoder', async () => {
+      await ada.page.evaluate(() => {
+        const { flush } = VideoEncoder.prototype;
+        VideoEncoder.prototype.flush = () => {
+          VideoEncoder.prototype.flush = flush;
+          document.dispatchEvent(new Event('visibilitychange'));
+          return Promise.reject(new DOMException('reclaimed', 'QuotaExceededError'));
+        };
+      });
+      await sendSmaller(video);
+      await expect(ada.button('Play ridge.mp4')).toHaveCount(2);
     });
   },
 );

@@ -68,6 +68,19 @@ t.test('files without a copy are named, once their page has ended', async (t) =>
   await stopAll(a, b);
 });
 
+t.test('the next page gets a video as it was offered, and does not shrink it again', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  const first = new KeptFiles(a.rockpool, 'first');
+  const file = new File(['original'], 'ridge.mov');
+  const video = { poolId: a.pool.id, key: first.newKey(1), sentMs: 1, file, isSmaller: true };
+  await world.time.settled(first.keep([video]));
+  await world.time.settled(first.settle(video, new File(['small'], 'ridge.mp4')));
+  t.match(await world.time.settled(new KeptFiles(a.rockpool, 'next').leftBy('first')), [
+    { file: { name: 'ridge.mp4', size: 5 }, isSmaller: false },
+  ]);
+  await stopAll(a, b);
+});
+
 t.test('leaving a pool erases the files that were not sent', async (t) => {
   const { world, a, b, placeB: device } = await twoInAPool();
   await b.succeeds(b.rockpool.keepOutgoing(b.pool.id, 'key', Uint8Array.of(1)));

@@ -10,6 +10,7 @@ import { described, previewKind } from '../pictures/preview-kind.ts';
 import type { ChosenFolder } from './chosen-folder.ts';
 import type { Draft } from './draft.ts';
 import { useFolderWords } from './folder-button.tsx';
+import { isShrinkableVideo } from './offer-attachment.ts';
 import { choosePhotoSize, photoSize } from './photo-size.ts';
 import { t } from './texts.ts';
 import './attachments.css';
@@ -49,7 +50,9 @@ export function Attachments({
         ))}
       </ul>
       <div className="attachments-choices">
-        {files.some((file) => previewKind(described(file)) === 'image') && <PhotoSize />}
+        {files.some(
+          (file) => previewKind(described(file)) === 'image' || isShrinkableVideo(file),
+        ) && <PhotoSize />}
         {(loose || files.length >= GROUPED_FILES_MIN) && (
           <Button look="quiet" onClick={() => (loose ? draft.ungroup(loose) : draft.group())}>
             {t(loose ? 'oneByOne' : 'asFolder')}

@@ -69,16 +69,36 @@ export class KeptFiles {
       album && captionId && this.#note({ ...file, album: { ...album, captionId } });
     await Promise.all(files.map(inAlbum));
     let bytesLeft = KEPT_MESSAGE_BYTES_MAX;
-    for (const { poolId, key, file } of files) {
+    for (const kept of files) {
+      const { file } = kept;
       if (!(file instanceof File) || file.size > Math.min(KEPT_FILE_BYTES_MAX, bytesLeft)) continue;
       bytesLeft -= file.size;
-      // A file that cannot be read fails again when it is sent, and the person is told so.
-      const content = await file.arrayBuffer().catch(() => undefined);
-      if (content === undefined || !this.#open.has(key)) continue;
-      const kept = await this.#engine.keepOutgoingContent(poolId, key, new Uint8Array(content));
-      if (!this.#open.has(key)) this.forget({ poolId, key });
-      if (!kept.ok) return this.#giveRoom(files);
+      if (!(await this.#copy(kept, file))) return this.#giveRoom(files);
     }
+  }
+
+  /**
+   * Keeps a video as it will be offered. An encoder may give other bytes each time, so a page that shrank it again would not
+   * recognise its offer, and would send it twice.
+   */
+  async settle(
+    video: KeptFile & { readonly file: File },
+    smaller: File | undefined,
+  ): Promise<void> {
+    const file = smaller ?? video.file;
+    if (file.size > KEPT_FILE_BYTES_MAX) return;
+    if (smaller && !(await this.#copy(video, smaller))) await this.#giveRoom([video]);
+    await this.#note({ ...video, file, isSmaller: false });
+  }
+
+  /** False if the store has refused the copy. */
+  async #copy({ poolId, key }: KeptFile, file: File): Promise<boolean> {
+    // A file that cannot be read fails again when it is sent, and the person is told so.
+    const content = await file.arrayBuffer().catch(() => undefined);
+    if (content === undefined || !this.#open.has(key)) return true;
+    const kept = await this.#engine.keepOutgoingContent(poolId, key, new Uint8Array(content));
+    if (!this.#open.has(key)) this.forget({ poolId, key });
+    return kept.ok;
   }
 
   forget({ poolId, key }: Pick<KeptFile, 'poolId' | 'key'>): void {

@@ -2,13 +2,13 @@
 
 import type { ActionResult, FileOffer, FilePreview, FileSource } from '@rockpool/client-core';
 import { handleOf } from '../../platform/adapters/file-handles.ts';
-import { fileSource } from '../../platform/adapters/file-source.ts';
+import { chosenOf, fileSource } from '../../platform/adapters/file-source.ts';
 import { LINKED_BYTES_MIN, type Original } from '../../platform/adapters/linked-blobs.ts';
 import { logged } from '../../platform/log.ts';
 import { askAboutLocation } from '../location/open-questions.ts';
 import { fileToSend, keepsLocation, unsureAmong } from '../location/photo-location.ts';
 import { previewOf, smallerPhoto } from '../pictures/prepare.ts';
-import { described, isPicture, recordedVoices } from '../pictures/preview-kind.ts';
+import { described, isPicture, previewKind, recordedVoices } from '../pictures/preview-kind.ts';
 import { ChosenFolder } from './chosen-folder.ts';
 
 export type Attachment = File | ChosenFolder;
@@ -28,6 +28,12 @@ export async function prepared(
     return { file, preview: await previewOf(file) };
   };
   return (await prepare().catch(logged('A file has got no preview.'))) ?? { file: chosen };
+}
+
+/** The page does not have the content of a file that an agent reads in place. */
+export function isShrinkableVideo(file: Attachment): file is File {
+  const isVideo = file instanceof File && previewKind(described(file)) === 'video';
+  return isVideo && 'VideoEncoder' in globalThis && !chosenOf(file);
 }
 
 export interface Offering {

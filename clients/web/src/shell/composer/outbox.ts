@@ -16,7 +16,12 @@ import { ChosenFolder } from './chosen-folder.ts';
 import type { Draft } from './draft.ts';
 import { PAGE_ID, takePlaceOf } from './ended-pages.ts';
 import { KeptFiles, type LeftFile } from './kept-files.ts';
-import { type Attachment, offerAttachment, prepared } from './offer-attachment.ts';
+import {
+  type Attachment,
+  isShrinkableVideo,
+  offerAttachment,
+  prepared,
+} from './offer-attachment.ts';
 import { t } from './texts.ts';
 
 /** With `FILE_CHANGED`, the list offers to choose the file again. */
@@ -44,11 +49,16 @@ export interface OutgoingFile extends OutgoingItem {
   readonly file: Attachment;
   /** From 0 to 1. */
   readonly shareRead: number;
+  /** From 0 to 1, while a video is made smaller. */
+  readonly shareShrunk?: number | undefined;
   readonly batch: Batch;
   /** It names the caption once that is stored. */
   readonly album?: AlbumPlace | undefined;
   /** Its key among the kept files. */
   readonly key?: string;
+  readonly sentMs?: number;
+  /** It has yet to be made smaller. */
+  readonly isSmaller?: boolean | undefined;
   /** When it was sent in an earlier page, which may have ended just after its offer. */
   readonly onceSinceMs?: number;
 }
@@ -56,7 +66,7 @@ export interface OutgoingFile extends OutgoingItem {
 interface BatchOptions {
   /** What `sendText` has returned for the text that goes with the files. */
   readonly caption?: Promise<Id | undefined> | undefined;
-  /** Photos are sent smaller. */
+  /** Photos and videos are sent smaller. */
   readonly isSmaller?: boolean | undefined;
 }
 
@@ -162,7 +172,7 @@ export class SendQueue {
 
   #sendLeft(left: readonly LeftFile[]): void {
     for (const [onceSinceMs, files] of Map.groupBy(left, ({ sentMs }) => sentMs)) {
-      const batch = { count: files.length, isSmaller: files[0]?.isSmaller };
+      const batch = { count: files.length, isSmaller: files.some((it) => it.isSmaller) };
       for (const { lost, ...file } of files) {
         const item = {
           ...file,
@@ -214,15 +224,30 @@ export class SendQueue {
     return sent.ok ? sent.value.entryId : undefined;
   }
 
-  async #sendFile(
-    { id, poolId, options, batch, onceSinceMs, ...item }: OutgoingFile,
-    ready: Prepared,
-  ): Promise<void> {
+  /** Resolves with the same video if it cannot be made smaller. */
+  async #shrink({ id, key = '', sentMs = 0, ...item }: OutgoingFile, video: File): Promise<File> {
+    const shrink = async () =>
+      (await import('./smaller-video.ts')).smallerVideo(video, {
+        isCancelled: () => this.#dropped.has(id),
+        onProgress: (shareShrunk) => this.#update(id, { shareShrunk }),
+      });
+    const smaller = await shrink().catch(logged('A video was not made smaller.'));
+    await this.#kept?.settle({ ...item, key, sentMs, file: video }, smaller);
+    const file = smaller ?? video;
+    this.#update(id, { file, isSmaller: false, shareShrunk: undefined });
+    return file;
+  }
+
+  async #sendFile(item: OutgoingFile, ready: Prepared): Promise<void> {
+    const { id, poolId, options, batch, onceSinceMs } = item;
     const isCancelled = () => this.#dropped.has(id);
-    const { file, preview } = await ready;
+    const { file: drawn, preview } = await ready;
     if (isCancelled()) return;
     const captionId = await batch.caption;
     const album = item.album && { ...item.album, ...(captionId && { captionId }) };
+    const shrinks = item.isSmaller && isShrinkableVideo(drawn);
+    const file = shrinks ? await this.#shrink({ ...item, album }, drawn) : drawn;
+    if (isCancelled()) return;
     const shown = { ...(preview && { preview }), ...(album && { album }) };
     const offered = await offerAttachment(file, {
       offer: (source) =>

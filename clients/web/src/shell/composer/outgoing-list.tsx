@@ -51,15 +51,19 @@ function OutgoingBatch(props: {
 }) {
   const { items, outbox } = props;
   const count = items[0]?.batch.count ?? 0;
+  const { shareShrunk, shareRead = 0 } = items[0] ?? {};
   const done = count - items.length;
   const name = t('several', { count });
   return (
     <li className="outgoing-item small">
       <div className="outgoing-words">
-        <p className="soft">{t('preparingSeveral', { place: done + 1, count })}</p>
+        <p className="soft">
+          {t('preparingSeveral', { place: done + 1, count })}
+          {shareShrunk !== undefined && ` · ${t('shrinking')}`}
+        </p>
         <ProgressBar
           label={t('preparingNamed', { name })}
-          value={done + (items[0]?.shareRead ?? 0)}
+          value={done + (shareShrunk ?? shareRead)}
           max={count}
         />
       </div>
@@ -93,12 +97,18 @@ function OutgoingItem({ item, outbox }: { readonly item: Outgoing; readonly outb
         ) : (
           <>
             <p className="soft">
-              {t('preparing', {
-                part: bytesInWords(item.shareRead * item.file.size),
-                size: bytesInWords(item.file.size),
-              })}
+              {item.shareShrunk !== undefined
+                ? t('shrinking')
+                : t('preparing', {
+                    part: bytesInWords(item.shareRead * item.file.size),
+                    size: bytesInWords(item.file.size),
+                  })}
             </p>
-            <ProgressBar label={t('preparingNamed', { name })} value={item.shareRead} max={1} />
+            <ProgressBar
+              label={t('preparingNamed', { name })}
+              value={item.shareShrunk ?? item.shareRead}
+              max={1}
+            />
           </>
         )}
         {item.error !== undefined && isUnexplained(item.error) && <CopyReport />}

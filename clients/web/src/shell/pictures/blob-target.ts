@@ -1,0 +1,12 @@
+import { StreamTarget, type StreamTargetChunk } from 'mediabunny';
+
+/** A long video would not fit into one buffer, but a browser can keep the parts of a blob on its disk. */
+export function blobTarget() {
+  let file = new Blob();
+  const write = ({ position, data }: StreamTargetChunk) => {
+    const gap = new Uint8Array(Math.max(0, position - file.size));
+    file = new Blob([file.slice(0, position), gap, data, file.slice(position + data.length)]);
+  };
+  const target = new StreamTarget(new WritableStream({ write }), { chunked: true });
+  return { target, written: () => file };
+}
