@@ -29,6 +29,7 @@ journey(
     await ada.createAccount(await test.cluster.firstAdminLink(), 'Ada');
     await ada.createPool('Hill walkers');
     const pool = ada.page.url();
+    let stale: Record<string, string> = {};
     await test.step('the browser is killed when the first photo is shown', async () => {
       await attachPhotos(ada, { first: 1, count: 9, sidePixels: 1600 });
       await ada.page.evaluate(() => {
@@ -41,19 +42,27 @@ journey(
       await ada.messageField.fill('From the ridge');
       const kill = await killer(ada);
       await ada.page.evaluate(holdLaterPhotos);
+      const written = await ada.page.evaluateHandle(watchStorage);
       await ada.press('Send');
       await ada.tile('IMG_1.jpg').waitFor();
       assert.ok((await shownPhotos(ada)).length < 9);
+      stale = await written.jsonValue();
       await kill();
     });
     await test.step('the next start sends the rest, and names the file that was too large to copy', async () => {
       ada = await start();
+      // Browsers write localStorage seconds late. This is the worst that a kill can leave of it.
+      await ada.page.addInitScript((values) => {
+        if (window.name === '') Object.assign(localStorage, values);
+        window.name = 'started';
+      }, stale);
       await ada.open(pool);
       const unsent = ada.list('Being sent').getByRole('listitem');
       await ada.tile('IMG_9.jpg').waitFor();
       await expect(unsent).toHaveText([/^maps\.bin.*Not sent\. Rockpool was closed/]);
       assert.deepEqual(await shownPhotos(ada), NINE);
       await becomes(() => ada.list('Messages').locator('.entry').count(), 1);
+      await expect(ada.messageField, 'the caption is no draft again').toHaveValue('');
       await keepShot(ada, 'sending-wide');
       await ada.page.setViewportSize(PHONE.viewport);
       await keepShot(ada, 'sending-narrow');
@@ -114,6 +123,17 @@ journey(
     });
   },
 );
+
+/** Runs in the page. Collects all that localStorage has or gets, as if nothing were removed. */
+function watchStorage(): Record<string, string> {
+  const values: Record<string, string> = { ...localStorage };
+  const { setItem } = Storage.prototype;
+  Storage.prototype.setItem = function (key, value) {
+    values[key] = value;
+    setItem.call(this, key, value);
+  };
+  return values;
+}
 
 /** Runs in the page. Only the first photos get their previews, however fast the machine is. */
 function holdLaterPhotos(): void {

@@ -146,3 +146,11 @@ t.test('after a reload, a draft that was sent here or elsewhere is gone', async 
   await here.time.pass(0);
   t.same([here.text, here.shared], ['', '']);
 });
+
+t.test('a text that is dropped as sent gives way to a newer draft', async (t) => {
+  const page = await pageWith('sent');
+  page.text = '';
+  page.sharing.onDropped(POOL);
+  page.reload('newer');
+  t.equal(page.text, 'newer');
+});

@@ -1,3 +1,4 @@
+import type { Entry } from '@rockpool/client-core';
 import t from 'tap';
 import { Drafts } from '../src/shell/composer/draft.ts';
 import { keepUnsent } from '../src/shell/composer/outbox.ts';
@@ -108,6 +109,45 @@ t.test('a whisper that was not stored yet does not join the draft for everybody'
   t.match(draftOf('zoo').to('ben'), { text: 'secret', replyTo: 'first' });
 });
 
+const message = (timeMs: number, text: string, userId?: string) =>
+  ({ kind: 'text', mine: true, timeMs, text, ...(userId && { whisperTo: { userId } }) }) as Entry;
+
+t.test('a draft that a killed browser has kept goes if it was sent, and only then', async (t) => {
+  const afterKill = (typed: string, to: string | undefined, ...later: Entry[]) => {
+    const [storage, entries] = [storageOf(), [message(1, 'at six')]];
+    new Drafts(storage, () => entries).of('ada', 'zoo', ignore).to(to).write(typed);
+    const next = new Drafts(storage, () => [...entries, ...later]);
+    next.dropSent('ada', ignore);
+    return next.of('ada', 'zoo', ignore).to(to).text;
+  };
+  t.equal(afterKill('sorry, at fi', undefined, message(2, 'sorry, at five')), '');
+  t.equal(afterKill('secret', 'ben', message(2, 'secret', 'ben')), '');
+  t.equal(afterKill('secret', 'ben', message(2, 'secret', 'cam')), 'secret');
+  t.equal(afterKill('at six', undefined), 'at six', 'it repeats an earlier message');
+  t.equal(afterKill('at five', undefined, message(2, 'a forwarded text')), 'at five');
+});
+
+t.test('a text that was stored just before its page ended is no draft again', async (t) => {
+  const entries = [message(1, 'two'), message(2, 'one')];
+  const drafts = new Drafts(storageOf(), () => entries);
+  const draftOf = () => drafts.of('ada', 'zoo', ignore);
+  const item = { id: 1, kind: 'text', poolId: 'zoo', afterMs: 1 } as const;
+  const whisper = { ...item, text: 'secret', options: { whisperTo: 'ben' } };
+  keepUnsent([{ ...item, text: 'one' }, { ...item, text: 'two' }, whisper], draftOf);
+  entries.push(message(3, 'secret', 'ben'));
+  drafts.dropSent('ada', ignore);
+  t.same([draftOf().text, draftOf().to('ben').text], ['two', '']);
+});
+
+t.test('a text is in the storage at every moment while it changes', async (t) => {
+  const storage = storageOf();
+  const draft = () => new Drafts(storage).of('ada', 'zoo', ignore);
+  draft().write('half');
+  const removals = t.capture(storage, 'removeItem');
+  draft().write('half a thought');
+  t.same(removals.args(), []);
+});
+
 t.test('an edit covers the draft, and needs the page', async (t) => {
   const drafts = new Drafts(storageOf());
   const draft = () => drafts.of('ada', 'zoo', ignore);
@@ -157,5 +197,8 @@ t.test('the drafts of a pool that was left are erased, and no others', async (t)
   drafts.of('ada', 'club', ignore).write('stays');
   drafts.of('ben', 'zoo', ignore).write('stays too');
   drafts.erase('ada', ['zoo']);
-  t.same([[...storage.rows.values()], drafts.hasUnsavedContent], [['stays', 'stays too'], false]);
+  t.same(
+    [[...storage.rows.values()], drafts.hasUnsavedContent],
+    [['stays', '0', 'stays too', '0'], false],
+  );
 });

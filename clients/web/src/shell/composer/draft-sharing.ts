@@ -46,6 +46,12 @@ export class DraftSharing {
     else this.#wait(poolId, SHARE_DELAY_MS, true);
   }
 
+  /** The text was out of date and has been emptied. That is no edit, so the engine's draft takes its place. */
+  onDropped(poolId: Id): void {
+    this.#agree(poolId, '');
+    this.#stateOf(poolId).isCompared = false;
+  }
+
   /** To be called with the engine's draft at the start, and whenever it may have changed. */
   onShared(poolId: Id, shared: string): void {
     const state = this.#stateOf(poolId);

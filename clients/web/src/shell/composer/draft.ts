@@ -2,11 +2,12 @@
 // A pool has one draft for everybody, and one for each member to whom the person whispers. Nothing moves out of a
 // whisper's draft, so it cannot become a message to everybody.
 
-import type { Id } from '@rockpool/client-core';
+import { cleanLines, type Entry, type Id, isDraftOf } from '@rockpool/client-core';
 import { keysIn, type PageStorage } from '../../platform/adapters/borrowed-computer.ts';
 import { grouped, ungrouped, withAdded, without } from './attached.ts';
 import type { ChosenFolder } from './chosen-folder.ts';
 import type { Attachment } from './offer-attachment.ts';
+import { lastSentMs, sentSince } from './sent-since.ts';
 import type { Transferred } from './transferred-files.ts';
 
 /** A new text for a message. It covers the draft in the field. */
@@ -24,7 +25,11 @@ export interface Draft extends Transferred {
   /** The members who were chosen for a tag, because several may have the same name. */
   readonly tagged: readonly Id[];
   readonly edit: Edit | undefined;
+  /** The time of the person's last message before the text was written. Released versions have stored none. */
+  readonly afterMs: number | undefined;
   write(text: string): void;
+  /** Puts a text back that an ended page was sending, unless it has been sent. */
+  restore(text: string, afterMs: number | undefined, replyTo: Id | undefined): void;
   attach(transferred: Transferred): void;
   /** Turns the text into an attached file. */
   attachText(): void;
@@ -58,9 +63,36 @@ export class Drafts {
   readonly #edits = new Map<string, Edit>();
   /** To whom this tab whispers, by pool. It is kept in memory, so that another tab cannot change it while the person types. */
   readonly #partners = new Map<string, Id>();
+  /** The texts that earlier pages have left, by key. */
+  readonly #left = new Map<string, string>();
+  readonly #entriesOf: (poolId: Id) => readonly Entry[];
 
-  constructor(storage: PageStorage) {
+  constructor(storage: PageStorage, entriesOf: (poolId: Id) => readonly Entry[] = () => []) {
     this.#storage = storage;
+    this.#entriesOf = entriesOf;
+    for (const stored of keysIn(storage)) {
+      const key = /^(rockpool-draft\/.*)\/after$/.exec(stored)?.[1];
+      if (key !== undefined) this.#left.set(key, this.#read(key));
+    }
+  }
+
+  /** Empties the drafts that earlier pages have sent. Call it when entries have changed, because whispers are read late. */
+  dropSent(userId: Id, onDropped: (poolId: Id, whisperTo: Id | undefined) => void): void {
+    for (const [key, left] of this.#left) {
+      const [, user, poolId = '', , whisperTo] = key.split('/');
+      if (user !== userId) continue;
+      const draft = this.of(userId, poolId, () => {}).to(whisperTo);
+      if (draft.text !== left || draft.afterMs === undefined) this.#left.delete(key);
+      else if (
+        sentSince(this.#entriesOf(poolId), draft.afterMs, whisperTo).some((it) =>
+          isDraftOf(left, it),
+        )
+      ) {
+        draft.write('');
+        draft.reply(undefined);
+        onDropped(poolId, whisperTo);
+      }
+    }
   }
 
   /** Whether closing the page would lose texts or files. */
@@ -86,7 +118,7 @@ export class Drafts {
       return name.endsWith('-draft') && user === userId && poolIds.includes(pool);
     };
     for (const key of keysIn(this.#storage).filter(isLeft)) this.#storage.removeItem(key);
-    for (const held of [this.#unstored, this.#attached, this.#edits, this.#partners])
+    for (const held of [this.#unstored, this.#attached, this.#edits, this.#partners, this.#left])
       for (const key of [...held.keys()].filter(isLeft)) held.delete(key);
   }
 
@@ -95,8 +127,14 @@ export class Drafts {
     const text = this.#read(key);
     const tagged = this.#read(`${key}/tagged`).split(' ').filter(Boolean);
     const attached = this.#attached.get(key) ?? NOTHING;
+    const after = this.#read(`${key}/after`);
+    const entries = () => this.#entriesOf(poolKey.split('/')[2] ?? '');
     const change = (newText: string, newAttached: Transferred) => {
-      if (newText !== text) this.#store(key, newText);
+      if (newText !== text) {
+        this.#store(key, newText);
+        const isStored = newText !== '' && !this.#unstored.has(key);
+        this.#store(`${key}/after`, isStored ? `${lastSentMs(entries())}` : '');
+      }
       if (newText === '') this.#store(`${key}/tagged`, '');
       this.#attached.set(key, newAttached);
       // Store the partner again for a reload, because another tab may have stopped whispering and cleared it.
@@ -116,6 +154,17 @@ export class Drafts {
       tagged,
       edit: this.#edits.get(poolKey),
       write: (newText) => change(newText, attached),
+      afterMs: after === '' ? undefined : Number(after),
+      restore: (unsent, afterMs = lastSentMs(entries()), replyTo) => {
+        if (sentSince(entries(), afterMs, whisperTo).includes(cleanLines(unsent))) return;
+        if (replyTo !== undefined) draft.reply(replyTo);
+        if (text !== '' && text !== unsent) return draft.write(`${unsent}\n${text}`);
+        draft.write(unsent);
+        if (whisperTo === undefined) return;
+        // Its message may not be decrypted yet.
+        this.#store(`${key}/after`, `${afterMs}`);
+        this.#left.set(key, unsent);
+      },
       attach: (added) => change(text, withAdded(attached, added)),
       attachText: () => {
         const file = new File([text], 'message.txt', { type: 'text/plain' });
@@ -160,11 +209,12 @@ export class Drafts {
 
   #store(key: string, value: string): void {
     this.#unstored.delete(key);
-    this.#storage.removeItem(key);
-    if (value === '') return;
     try {
-      this.#storage.setItem(key, value);
+      // One write, because a locked browser stores each by itself, and the page may end between two.
+      if (value === '') this.#storage.removeItem(key);
+      else if (value !== this.#storage.getItem(key)) this.#storage.setItem(key, value);
     } catch {
+      this.#storage.removeItem(key);
       this.#unstored.set(key, value);
     }
   }

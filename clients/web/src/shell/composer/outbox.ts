@@ -41,6 +41,8 @@ interface OutgoingItem {
 export interface OutgoingText extends OutgoingItem {
   readonly kind: 'text';
   readonly text: string;
+  /** That of its draft. */
+  readonly afterMs?: number | undefined;
 }
 
 /** A file or folder that is being read, hashed and copied, so that others can download it. */
@@ -82,7 +84,12 @@ export type Outgoing = OutgoingText | OutgoingFile;
 export interface Outbox {
   readonly items: readonly Outgoing[];
   /** Resolves with the id of the new entry, or undefined if that failed. */
-  sendText(poolId: Id, text: string, options?: SendOptions): Promise<Id | undefined>;
+  sendText(
+    poolId: Id,
+    text: string,
+    options?: SendOptions,
+    afterMs?: number,
+  ): Promise<Id | undefined>;
   sendFiles(
     poolId: Id,
     files: readonly Attachment[],
@@ -135,8 +142,8 @@ export class SendQueue {
   outbox(): Outbox {
     return {
       items: this.items.get(),
-      sendText: (poolId, text, options) =>
-        this.#send({ id: ++lastId, kind: 'text', poolId, text, options }),
+      sendText: (poolId, text, options, afterMs) =>
+        this.#send({ id: ++lastId, kind: 'text', poolId, text, options, afterMs }),
       sendFiles: (poolId, files, options, batchOptions) => {
         const sentMs = Date.now();
         const placed = albumPlaces(files).map((place) => ({
@@ -299,8 +306,8 @@ export function useOutbox(): Outbox {
 }
 
 /**
- * Texts that are not stored when a page ends become drafts again. A text may then be both a message and a draft, but none is
- * lost. They are noted all the time, because phones end a page without an event.
+ * Texts that are not stored when a page ends become drafts again. They are noted all the time, because phones end
+ * a page without an event.
  */
 export function useKeepUnsent(items: readonly Outgoing[], draftOf: (poolId: Id) => Draft): void {
   const prefix = `rockpool-unsent/${useView().me?.userId}/`;
@@ -328,7 +335,6 @@ export function keepUnsent(items: readonly Outgoing[], draftOf: (poolId: Id) => 
   for (const item of items.toReversed()) {
     if (item.kind !== 'text') continue;
     const draft = draftOf(item.poolId).to(item.options?.whisperTo);
-    if (item.options?.replyTo !== undefined) draft.reply(item.options.replyTo);
-    draft.write(draft.text === '' ? item.text : `${item.text}\n${draft.text}`);
+    draft.restore(item.text, item.afterMs, item.options?.replyTo);
   }
 }

@@ -1,4 +1,4 @@
-import type { Id, PoolView } from '@rockpool/client-core';
+import type { Id, PoolView, Rockpool } from '@rockpool/client-core';
 import { useEffect, useMemo, useReducer, useState } from 'react';
 import { pageStorage } from '../../platform/adapters/borrowed-computer.ts';
 import { browserClock } from '../../platform/adapters/clock.ts';
@@ -11,6 +11,11 @@ import { DraftSharing } from './draft-sharing.ts';
 /** Kept outside React, so that attached files survive while another tab has exclusive use of the app. */
 let draftsOfTab: Drafts | undefined;
 
+function poolOf(rockpool: Rockpool, poolId: Id): PoolView | undefined {
+  const { pools, ownPool } = rockpool.view();
+  return [ownPool, ...pools].find((pool) => pool?.id === poolId);
+}
+
 /** The drafts of all pools, in step with the person's other devices. `seenId`: the pool that the person sees. */
 export function useDrafts(
   pools: readonly PoolView[],
@@ -20,7 +25,7 @@ export function useDrafts(
   const { userId = '', leftPoolIds } = useView().me ?? {};
   const [, redraw] = useReducer((changes: number) => changes + 1, 0);
   const [drafts] = useState(() => {
-    draftsOfTab ??= new Drafts(pageStorage());
+    draftsOfTab ??= new Drafts(pageStorage(), (poolId) => poolOf(rockpool, poolId)?.entries ?? []);
     return draftsOfTab;
   });
   useLeaveGuard(drafts.hasUnsavedContent);
@@ -33,10 +38,9 @@ export function useDrafts(
         clock: browserClock,
         textOf: (poolId) => drafts.of(userId, poolId, redraw).to(undefined).text,
         replaceText: (poolId, text) => {
-          const { pools, ownPool } = rockpool.view();
           const draft = drafts.of(userId, poolId, redraw).to(undefined);
           draft.write(text);
-          draft.reply([ownPool, ...pools].find((pool) => pool?.id === poolId)?.draftReplyTo);
+          draft.reply(poolOf(rockpool, poolId)?.draftReplyTo);
         },
         share: (poolId, text) =>
           rockpool
@@ -51,8 +55,12 @@ export function useDrafts(
   // Tabs have the same stored drafts. A hidden one may see the engine late, and must not put an older text back.
   const isVisible = usePageVisible();
   useEffect(() => {
+    drafts.dropSent(userId, (poolId, whisperTo) => {
+      if (whisperTo === undefined) sharing.onDropped(poolId);
+      redraw();
+    });
     if (isVisible) for (const { id, draft = '' } of pools) sharing.onShared(id, draft);
-  }, [sharing, pools, isVisible]);
+  }, [drafts, userId, sharing, pools, isVisible]);
   // If both people have started a private chat, one's pool is replaced, perhaps while they write in it.
   useEffect(() => {
     for (const { id, chat } of pools) {

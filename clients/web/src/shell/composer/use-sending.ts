@@ -49,7 +49,9 @@ export function sendDraft(
   const { replyTo: _replyTo, ...audience } = address;
   const hasText = VISIBLE.test(text);
   const tags = draft.whisperTo ? {} : { mentions: taggedIn(text, pool.members, draft.tagged) };
-  const caption = hasText ? outbox.sendText(pool.id, text, { ...address, ...tags }) : undefined;
+  const caption = hasText
+    ? outbox.sendText(pool.id, text, { ...address, ...tags }, draft.afterMs)
+    : undefined;
   outbox.sendFiles(pool.id, [...draft.files, ...draft.folders], hasText ? audience : address, {
     caption,
     isSmaller,
