@@ -5,6 +5,9 @@ import { journey, tags } from '../kit/journey.ts';
 import { keepShot } from '../kit/options.ts';
 import { becomes, expect } from '../kit/waiting.ts';
 
+// The headless shell has no microphone.
+journey.use({ usesHeadlessShell: false });
+
 journey(
   'a phone sends smaller photos, and passes photos and invites to the share sheet',
   tags({ tier: 'ci', features: ['files'] }),
@@ -54,6 +57,18 @@ journey(
       await expect(size('Original')).toBeChecked();
       await ada.press('Remove IMG_3.jpg');
     });
+    await test.step('a recording ends when the phone is locked, and the next page offers it', async () => {
+      await page.context().grantPermissions(['microphone']);
+      await ada.press('Record a voice message');
+      await expect(page.getByRole('timer')).not.toHaveText('0:00');
+      await page.evaluate(hideUntilCopied);
+      await page.getByText('The recording has ended').waitFor();
+      await ada.reload();
+      await page.getByText('closed before you sent this recording').waitFor();
+      await keepShot(ada, 'share-recording');
+      await ada.press('Send now');
+      await page.getByRole('article', { name: 'Voice message' }).getByRole('slider').waitFor();
+    });
     await test.step('a video of which only the sound plays says so', async () => {
       await ada.drop('clip.mp4', 'video/mp4', silence());
       await ada.press('Play clip.mp4');
@@ -72,6 +87,21 @@ function addShareSheet(): void {
     );
     document.body.setAttribute('data-shared', url ?? (await Promise.all(seen)).join());
   };
+}
+
+/** Runs in the page. Hides it, and resolves once the content of an unsent file is stored. */
+function hideUntilCopied(): Promise<void> {
+  return new Promise((resolve, reject) => {
+    setTimeout(() => reject(new Error('no copy was stored')), 60_000);
+    const { put } = IDBObjectStore.prototype;
+    IDBObjectStore.prototype.put = function (value, key) {
+      if (`${key}`.startsWith('outgoingContent/'))
+        this.transaction.addEventListener('complete', () => resolve());
+      return put.call(this, value, key);
+    };
+    Object.defineProperty(document, 'visibilityState', { value: 'hidden' });
+    document.dispatchEvent(new Event('visibilitychange'));
+  });
 }
 
 /** A second of WAV. Browsers treat a video whose picture they cannot decode in the same way. */

@@ -81,6 +81,35 @@ t.test('the next page gets a video as it was offered, and does not shrink it aga
   await stopAll(a, b);
 });
 
+t.test('a recording that was not sent waits for the person, unless it was discarded', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  const first = new KeptFiles(a.rockpool, 'first');
+  const options = { whisperTo: b.view.me?.userId ?? '' };
+  const [, discard] = files('kept', 'discarded').map((it) =>
+    first.keepDraft(a.pool.id, it, options),
+  );
+  await world.time.pass(1_000);
+  discard?.();
+  await world.time.pass(1_000);
+  const next = new SendQueue(a.rockpool, new KeptFiles(a.rockpool, 'next'));
+  await world.time.settled(next.resume(async () => {}));
+  t.match(next.items.get(), {
+    length: 1,
+    0: { file: { name: 'kept' }, options, error: { message: /recording/ } },
+  });
+  await stopAll(a, b);
+});
+
+t.test('files are sent although the disk has no room for their copies', async (t) => {
+  const error = { code: 'STORE_FULL', message: '', remedy: '' } as const;
+  const { a, b, names } = await interrupted(() => ({
+    keepOutgoingContent: async () => ({ ok: false, error }),
+  }));
+  await a.until('all are sent', () => names().length === 4);
+  t.same(names(), ['b', 'a', 'b', 'c']);
+  await stopAll(a, b);
+});
+
 t.test('leaving a pool erases the files that were not sent', async (t) => {
   const { world, a, b, placeB: device } = await twoInAPool();
   await b.succeeds(b.rockpool.keepOutgoing(b.pool.id, 'key', Uint8Array.of(1)));

@@ -24,6 +24,8 @@ export interface KeptFile {
   readonly options?: SendOptions | undefined;
   readonly album?: AlbumPlace | undefined;
   readonly isSmaller?: boolean | undefined;
+  /** A recording for which the person has not pressed Send. */
+  readonly isDraft?: boolean | undefined;
 }
 
 /** The stored form, as JSON. */
@@ -43,13 +45,14 @@ export interface LeftFile extends KeptFile {
   readonly lost?: 'file' | 'folder';
 }
 
+let keyCount = 0;
+
 /** The engine logs its failures. A file that is not kept is still sent, as long as the page runs. */
 export class KeptFiles {
   readonly #engine: FileKeeper;
   readonly #pageId: string;
   /** The keys of the files that this page is sending. */
   readonly #open = new Set<string>();
-  #count = 0;
 
   constructor(engine: FileKeeper, pageId: string) {
     this.#engine = engine;
@@ -57,9 +60,17 @@ export class KeptFiles {
   }
 
   newKey(sentMs: number): string {
-    const key = `${sentMs}-${`${this.#count++}`.padStart(6, '0')}-${this.#pageId}`;
+    const key = `${sentMs}-${`${keyCount++}`.padStart(6, '0')}-${this.#pageId}`;
     this.#open.add(key);
     return key;
+  }
+
+  /** Keeps a recording that is not sent yet. Returns a function that erases it. */
+  keepDraft(poolId: Id, file: File, options: SendOptions): () => void {
+    const sentMs = Date.now();
+    const draft = { poolId, key: this.newKey(sentMs), sentMs, file, options, isDraft: true };
+    void this.keep([draft]);
+    return () => this.forget(draft);
   }
 
   /** Stores all names first, which is quick, and then the contents. */
@@ -118,7 +129,7 @@ export class KeptFiles {
     for (const { poolId, key, note } of await this.#list()) {
       if (note.pageId !== pageId || this.#open.has(key)) continue;
       this.#open.add(key);
-      const { name, type, sentMs, options, album, isSmaller } = note;
+      const { name, type, sentMs, options, album, isSmaller, isDraft } = note;
       const read = await this.#engine.readOutgoingContent(poolId, key);
       const content = read.ok ? (read.value.content as Uint8Array<ArrayBuffer>) : undefined;
       const file = new File(content ? [content] : [], name, { type: type ?? '' });
@@ -133,6 +144,7 @@ export class KeptFiles {
         options,
         album,
         isSmaller,
+        isDraft,
         ...(!content && { lost }),
       });
     }
@@ -145,10 +157,12 @@ export class KeptFiles {
     await Promise.all(files.map(drop));
   }
 
-  async #note({ poolId, key, file, sentMs, options, album, isSmaller }: KeptFile): Promise<void> {
+  async #note(kept: KeptFile): Promise<void> {
+    const { poolId, key, file, sentMs, options, album, isSmaller, isDraft } = kept;
     if (!this.#open.has(key)) return;
     const note: Note = {
       ...{ v: 1, pageId: this.#pageId, name: file.name, sentMs, options, album, isSmaller },
+      isDraft,
       ...(file instanceof File && {
         type: file.type,
         isVoice: recordedVoices.has(file),

@@ -30,6 +30,10 @@ const LOST = {
   folder: Object.assign(ownError(t, 'interrupted'), { isFinal: true } as const),
 };
 
+export const LEFT_RECORDING = ownError(t, 'leftRecording');
+/** Items with these errors are listed again by the next page. */
+const LASTING: readonly unknown[] = [LOST.file, LOST.folder, LEFT_RECORDING];
+
 interface OutgoingItem {
   readonly id: number;
   readonly poolId: Id;
@@ -180,7 +184,7 @@ export class SendQueue {
   #sendLeft(left: readonly LeftFile[]): void {
     for (const [onceSinceMs, files] of Map.groupBy(left, ({ sentMs }) => sentMs)) {
       const batch = { count: files.length, isSmaller: files.some((it) => it.isSmaller) };
-      for (const { lost, ...file } of files) {
+      for (const { lost, isDraft, ...file } of files) {
         const item = {
           ...file,
           id: ++lastId,
@@ -189,7 +193,8 @@ export class SendQueue {
           batch,
           onceSinceMs,
         } as const;
-        if (lost) this.items.set([...this.items.get(), { ...item, error: LOST[lost] }]);
+        const error = lost ? LOST[lost] : isDraft && LEFT_RECORDING;
+        if (error) this.items.set([...this.items.get(), { ...item, error }]);
         else void this.#send(item);
       }
     }
@@ -285,22 +290,22 @@ export class SendQueue {
   }
 }
 
-export function useOutbox(): Outbox {
+/** A borrowed computer stores nothing, and in a window only the agent has the contents. */
+export function useKeptFiles(): KeptFiles | undefined {
   const { rockpool, isBorrowed, askAgent } = useServices();
-  // A borrowed computer stores nothing, and in a window only the agent has the contents.
-  const [queue] = useState(
-    () =>
-      new SendQueue(
-        rockpool,
-        isBorrowed || askAgent ? undefined : new KeptFiles(rockpool, PAGE_ID),
-      ),
-  );
+  return useState(() => (isBorrowed || askAgent ? undefined : new KeptFiles(rockpool, PAGE_ID)))[0];
+}
+
+export function useOutbox(): Outbox {
+  const { rockpool } = useServices();
+  const kept = useKeptFiles();
+  const [queue] = useState(() => new SendQueue(rockpool, kept));
   useEffect(() => {
     void takePlaceOf(PAGE_ID);
     void queue.resume(takePlaceOf);
   }, [queue]);
   const items = useHeld(queue.items);
-  useLeaveGuard(items.some(({ error }) => error !== LOST.file && error !== LOST.folder));
+  useLeaveGuard(items.some(({ error }) => !LASTING.includes(error)));
   useWakeLock(items.some(isBeingPrepared));
   return queue.outbox();
 }

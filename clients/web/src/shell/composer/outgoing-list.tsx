@@ -12,7 +12,13 @@ import { leavingButton } from '../focus.ts';
 import { t as ofMessages } from '../message/texts.ts';
 import { ChosenFolder } from './chosen-folder.ts';
 import { useFolderWords } from './folder-button.tsx';
-import { isRecorded, type Outbox, type Outgoing, type OutgoingFile } from './outbox.ts';
+import {
+  isRecorded,
+  LEFT_RECORDING,
+  type Outbox,
+  type Outgoing,
+  type OutgoingFile,
+} from './outbox.ts';
 import { t } from './texts.ts';
 import './outgoing-list.css';
 
@@ -125,7 +131,9 @@ function OutgoingItem({ item, outbox }: { readonly item: Outgoing; readonly outb
           )
         : item.error !== undefined &&
           mayWorkLater(item.error) && (
-            <Button onClick={leavingButton(() => outbox.retry(item))}>{t('tryAgain')}</Button>
+            <Button onClick={leavingButton(() => outbox.retry(item))}>
+              {t(item.error === LEFT_RECORDING ? 'sendNow' : 'tryAgain')}
+            </Button>
           )}
       {(item.error !== undefined || item.kind === 'file') && (
         <IconButton

@@ -6,11 +6,13 @@ import english from '../../../../messages/en/voice.json' with { type: 'json' };
 import { texts } from '../../../platform/language/texts.ts';
 import { usePlace } from '../../../platform/place/use-place.ts';
 import { useView } from '../../../platform/services.ts';
+import { useKeptFiles } from '../../../shell/composer/outbox.ts';
 import type { ComposerProps } from '../../../shell/feature.ts';
 import { IconButton } from '../../../ui/button.tsx';
 import { Failure } from '../../../ui/failure.tsx';
+import { isTouchScreen } from '../../../ui/touch.ts';
 import { useLeaveGuard } from '../../../ui/use-leave-guard.ts';
-import { ONE_PANE, useMediaQuery } from '../../../ui/use-screen.ts';
+import { ONE_PANE, useMediaQuery, usePageVisible } from '../../../ui/use-screen.ts';
 import { useWakeLock } from '../../../ui/use-wake-lock.ts';
 import { countdownInWords } from '../../../ui/words.ts';
 import { NOTHING_RECORDED, RECORDING_MS_MAX, type Recording, startRecording } from './recording.ts';
@@ -26,6 +28,8 @@ const LIMIT_NOTICE_MS = 60_000;
  * The unsent recordings by audience. A recording stops when the person goes elsewhere, and is kept until it is sent or discarded.
  */
 const unsent = new Map<string, Recording>();
+/** What erases the stored copy of such a recording. */
+const erasers = new WeakMap<Recording, (() => void) | undefined>();
 
 /**
  * Records a voice message. Meanwhile its controls cover the element that contains this one. `onRecorded` is called when
@@ -35,6 +39,8 @@ export function VoiceButton(props: {
   /** Stands for those who would get a recording: a pool, or one of its members. */
   readonly audience: string;
   readonly onRecorded: (file: File) => void;
+  /** Stores a recording that has ended unsent. Returns a function that erases it. */
+  readonly keep?: (file: File) => (() => void) | undefined;
   readonly disabled?: boolean;
 }) {
   const frame = useRef<HTMLDivElement>(null);
@@ -56,10 +62,14 @@ export function VoiceButton(props: {
     else {
       unsent.set(audience, started);
       setRecording(started);
+      const file = await started.file;
+      if (unsent.get(audience) === started && file.size > 0)
+        erasers.set(started, props.keep?.(file));
     }
   };
   const close = () => {
     unsent.delete(audience);
+    if (recording) erasers.get(recording)?.();
     flushSync(() => {
       setRecording(undefined);
       setError(undefined);
@@ -99,9 +109,11 @@ function Controls(props: {
   useLeaveGuard(true);
   // A narrow window keeps the conversation behind other panes. The microphone must not be on unseen.
   const isCovered = useMediaQuery(ONE_PANE) && pane !== undefined;
+  // A phone may end a hidden page at any moment, and only an ended recording is stored.
+  const isAway = !usePageVisible() && isTouchScreen();
   useEffect(() => {
-    if (isCovered) props.recording.stop();
-  }, [isCovered, props.recording]);
+    if (isCovered || isAway) props.recording.stop();
+  }, [isCovered, isAway, props.recording]);
   useWakeLock(!hasEnded);
   const isNearLimit = elapsedMs > RECORDING_MS_MAX - LIMIT_NOTICE_MS;
   const running = isNearLimit
@@ -145,7 +157,14 @@ function useElapsed(recording: Recording) {
 /** A recording ends when its audience changes, so that it cannot reach the wrong people. */
 export function VoiceInComposer({ pool, whisperTo, disabled, sendFile }: ComposerProps) {
   const audience = `${useView().me?.deviceId}/${pool.id}/${whisperTo}`;
+  const kept = useKeptFiles();
   return (
-    <VoiceButton key={whisperTo} audience={audience} disabled={disabled} onRecorded={sendFile} />
+    <VoiceButton
+      key={whisperTo}
+      audience={audience}
+      disabled={disabled}
+      onRecorded={sendFile}
+      keep={(file) => kept?.keepDraft(pool.id, file, whisperTo ? { whisperTo } : {})}
+    />
   );
 }
