@@ -31,6 +31,8 @@ journey(
       await attachPhotos(ada, { first: 1, count: 2, sidePixels: 2400 });
       await expect(size('Smaller')).toBeChecked();
       await ada.press('Send');
+      // The album moves when this list goes, which may be in the middle of a click.
+      await ada.list('Being sent').waitFor({ state: 'detached' });
       await ada.press('View IMG_2.jpg');
       await ada.press('Share IMG_2.jpg');
       await becomes(shared, 'IMG_2.jpg image/jpeg 2048');
