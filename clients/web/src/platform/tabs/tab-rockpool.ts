@@ -66,14 +66,15 @@ export class TabRockpool<Used extends Backend> {
     }
   }
 
-  /** Reading a file takes long, so it begins again if the engine moves meanwhile. `once` prevents a second offer. */
+  /** Reading a file takes long, so it begins again if the engine moves meanwhile. `onceSinceMs` prevents a second offer. */
   async #offerFile([poolId, file, options]: readonly unknown[]): Promise<unknown> {
+    const onceSinceMs = Date.now();
     const backend = await this.ready();
     const offered = (await this.#call('offerFile', [poolId, file, options]).catch(
       this.#options.failure,
     )) as ActionResult<unknown>;
     if (offered.ok || backend === this.#backend) return offered;
-    return this.#offerFile([poolId, file, { ...(options as object), once: true }]);
+    return this.#offerFile([poolId, file, { onceSinceMs, ...(options as object) }]);
   }
 
   /** Waits while the engine moves. */
