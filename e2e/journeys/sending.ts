@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { openProfile } from '../kit/browser/browser.ts';
 import { PHONE } from '../kit/browser/touch-checks.ts';
+import { anotherTab } from '../kit/browser/web-app.ts';
 import { attachPhotos } from '../kit/files/photos.ts';
 import { makeVideo, videoFacts } from '../kit/files/videos.ts';
 import { isOnPath } from '../kit/is-on-path.ts';
@@ -121,6 +122,36 @@ journey(
       await sendSmaller(video);
       await expect(ada.button('Play ridge.mp4')).toHaveCount(2);
     });
+  },
+);
+
+journey(
+  'a locked browser goes on sending after a visit to another tab, and after a reload',
+  tags({ tier: 'nightly', features: ['files'] }),
+  async ({ onCluster: test }) => {
+    const ada = await test.person('ada');
+    await ada.createAccount(await test.cluster.firstAdminLink(), 'Ada');
+    await ada.createPool('Hill walkers');
+    await ada.openSetting('Account');
+    await ada.press('Lock this browser');
+    await ada.press('Lock with your passkey');
+    await ada.press('Unlock with your passkey');
+    await attachPhotos(ada, { first: 1, count: 9, sidePixels: 400 });
+    await ada.page.evaluate(holdLaterPhotos);
+    await ada.say('From the ridge');
+    await ada.tile('IMG_1.jpg').waitFor();
+    for (const tab of [await anotherTab(ada, ada.page.url()), ada]) {
+      await tab.page.bringToFront();
+      await tab.press('Use it here');
+      await tab.button('Unlock with your passkey').waitFor();
+    }
+    await ada.press('Unlock with your passkey');
+    await ada.tile('IMG_1.jpg').waitFor();
+    assert.ok(await ada.list('Being sent').isVisible(), 'the rest is still listed');
+    await ada.reload();
+    await ada.press('Unlock with your passkey');
+    await becomes(() => shownPhotos(ada), NINE);
+    await expect(ada.messageField).toHaveValue('');
   },
 );
 

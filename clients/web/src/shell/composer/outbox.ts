@@ -296,10 +296,18 @@ export function useKeptFiles(): KeptFiles | undefined {
   return useState(() => (isBorrowed || askAgent ? undefined : new KeptFiles(rockpool, PAGE_ID)))[0];
 }
 
+/** By user. Kept outside React, because a queue goes on after another tab has had exclusive use of the app. */
+const queuesOfTab = new Map<Id | undefined, SendQueue>();
+
 export function useOutbox(): Outbox {
   const { rockpool } = useServices();
   const kept = useKeptFiles();
-  const [queue] = useState(() => new SendQueue(rockpool, kept));
+  const [queue] = useState(() => {
+    const userId = rockpool.view().me?.userId;
+    const held = queuesOfTab.get(userId) ?? new SendQueue(rockpool, kept);
+    queuesOfTab.set(userId, held);
+    return held;
+  });
   useEffect(() => {
     void takePlaceOf(PAGE_ID);
     void queue.resume(takePlaceOf);
