@@ -4,6 +4,7 @@ import { MESSAGE_TEXT_BYTES_MAX } from '@rockpool/protocol';
 import t from 'tap';
 import { Drafts } from '../src/shell/composer/draft.ts';
 import { SendQueue, unfinishedAlbums } from '../src/shell/composer/outbox.ts';
+import { isValidAvcRecord } from '../src/shell/composer/smaller-video.ts';
 import { fieldState, sendDraft } from '../src/shell/composer/use-sending.ts';
 import { rowFacts } from '../src/shell/conversation/row-facts.ts';
 import { recordedVoices } from '../src/shell/pictures/preview-kind.ts';
@@ -161,6 +162,14 @@ t.test('files go one after another, and a cancelled one is skipped or taken back
   first.resolve(OFFERED);
   t.match(await nextCall(), { name: 'retract', args: ['pool', 'entry'] });
   t.match(await nextCall(), { name: 'offerFile', args: ['pool', { name: 'c' }] });
+});
+
+t.test('the H.264 of Chromium is used, and the damaged one of Firefox is not', async (t) => {
+  const records = ['01640c1fffe1001367640c1fac', '0164001f03010019676764001fac', ''];
+  t.same(
+    records.map((hex) => isValidAvcRecord(Buffer.from(hex, 'hex'))),
+    [true, false, false],
+  );
 });
 
 t.test('a voice message does not wait for earlier files', async (t) => {

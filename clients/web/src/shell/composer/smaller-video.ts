@@ -125,5 +125,31 @@ async function plan(
   const isWhole = conversion.discardedTracks.every(
     (it) => hasSound && it.track.isAudioTrack() && it.reason === 'unknown_source_codec',
   );
-  return isWhole ? conversion : undefined;
+  return isWhole && isValidAvcRecord(await sampleAvcRecord()) ? conversion : undefined;
+}
+
+/**
+ * The record names the profile twice: in its head, and in its first parameter set (ISO/IEC 14496-15). Firefox doubles the
+ * first byte of that set, so a player that relies on the record cannot decode the video.
+ */
+export function isValidAvcRecord(record: Uint8Array): boolean {
+  return record.length > 9 && record[1] === record[9];
+}
+
+/** Encodes one frame, and resolves with the configuration record that this browser writes. */
+async function sampleAvcRecord(): Promise<Uint8Array> {
+  const { promise, resolve, reject } = Promise.withResolvers<Uint8Array>();
+  const encoder = new VideoEncoder({
+    output: (_, meta) => resolve(new Uint8Array(meta?.decoderConfig?.description as ArrayBuffer)),
+    error: reject,
+  });
+  const size = { width: 640, height: 480 };
+  const canvas = new OffscreenCanvas(size.width, size.height);
+  canvas.getContext('2d')?.fillRect(0, 0, 1, 1);
+  const frame = new VideoFrame(canvas, { timestamp: 0 });
+  encoder.configure({ codec: 'avc1.64001f', ...size });
+  encoder.encode(frame);
+  frame.close();
+  encoder.flush().catch(reject);
+  return promise.finally(() => encoder.state === 'closed' || encoder.close());
 }
