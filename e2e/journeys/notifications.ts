@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { decodePush } from '@rockpool/protocol/push';
 import { PushServiceStub } from '@rockpool/protocol/testing';
 import { openProfile } from '../kit/browser/browser.ts';
+import { setVisibility } from '../kit/browser/processes.ts';
 import { anotherTab, choosePool, showsPool } from '../kit/browser/web-app.ts';
 import { AgentDevice } from '../kit/desktop/agent-device.ts';
 import { NotifiedBrowser } from '../kit/devices/notified-browser.ts';
@@ -93,14 +94,6 @@ async function run(test: ClusterTest, stub: PushServiceStub, directory: string):
 
 function hasTitle({ page }: Person, title: string): Promise<unknown> {
   return page.waitForFunction((it) => document.title === it, title);
-}
-
-/** The pages of a headless browser are always visible. */
-function setVisibility({ page }: Person, state: DocumentVisibilityState): Promise<void> {
-  return page.evaluate((value) => {
-    Object.defineProperty(document, 'visibilityState', { value, configurable: true });
-    document.dispatchEvent(new Event('visibilitychange'));
-  }, state);
 }
 
 async function inDialog(person: Person, change: () => Promise<unknown>): Promise<void> {

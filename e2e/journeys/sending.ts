@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { openProfile } from '../kit/browser/browser.ts';
+import { processesOf } from '../kit/browser/processes.ts';
 import { PHONE } from '../kit/browser/touch-checks.ts';
 import { anotherTab } from '../kit/browser/web-app.ts';
 import { attachPhotos } from '../kit/files/photos.ts';
@@ -41,7 +42,7 @@ journey(
       });
       await ada.button('Remove maps.bin').waitFor();
       await ada.messageField.fill('From the ridge');
-      const kill = await killer(ada);
+      const { kill } = await processesOf(ada);
       await ada.page.evaluate(holdLaterPhotos);
       const written = await ada.page.evaluateHandle(watchStorage);
       await ada.press('Send');
@@ -172,26 +173,6 @@ function holdLaterPhotos(): void {
   let left = 4;
   OffscreenCanvas.prototype.convertToBlob = function (options) {
     return left-- > 0 ? convertToBlob.call(this, options) : new Promise(() => {});
-  };
-}
-
-/** Returns a function that ends all processes of this person's browser without notice, as a phone does. */
-async function killer({ page }: Person): Promise<() => Promise<void>> {
-  const browser = page.context().browser();
-  assert.ok(browser);
-  const session = await browser.newBrowserCDPSession();
-  const { processInfo } = await session.send('SystemInfo.getProcessInfo');
-  return async () => {
-    const ended = new Promise((resolve) => browser.once('disconnected', resolve));
-    for (const { id } of processInfo) {
-      try {
-        process.kill(id, 'SIGKILL');
-      } catch (cause) {
-        // Helpers of the browser end by themselves.
-        if ((cause as NodeJS.ErrnoException).code !== 'ESRCH') throw cause;
-      }
-    }
-    await ended;
   };
 }
 

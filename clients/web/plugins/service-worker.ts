@@ -23,13 +23,20 @@ export function serviceWorker(plugins: readonly Plugin[] = []): Plugin {
       // Test pages have no service worker.
       if (page?.type !== 'asset') return;
       const described = describeBuild(Object.values(bundle), String(page.source));
-      const source = await bundleWorker(described, plugins);
+      const engine = await bundleScript('start/start-sender.ts', plugins);
+      const emitted = this.emitFile({ type: 'asset', name: 'sender.js', source: engine });
+      const whole: Build = { ...described, sender: `/${this.getFileName(emitted)}` };
+      const define = { BUILD: JSON.stringify(whole) };
+      const source = await bundleScript('platform/service-worker/main.ts', plugins, define);
       this.emitFile({ type: 'asset', fileName: 'sw.js', source });
     },
   };
 }
 
-function describeBuild(outputs: readonly Rolldown.OutputBundle[string][], page: string): Build {
+function describeBuild(
+  outputs: readonly Rolldown.OutputBundle[string][],
+  page: string,
+): Omit<Build, 'sender'> {
   const isCached = (name: string) => name !== PAGE && !NOT_CACHED.test(name);
   const publicNames = readdirSync(join(ROOT, 'public')).filter(isCached).sort();
   const names = outputs.map(({ fileName }) => fileName).filter(isCached);
@@ -52,19 +59,26 @@ function describeBuild(outputs: readonly Rolldown.OutputBundle[string][], page: 
 }
 
 /** One classic script, because older versions of Firefox run no module as a service worker. */
-async function bundleWorker(described: Build, plugins: readonly Plugin[]): Promise<string> {
+async function bundleScript(
+  path: string,
+  plugins: readonly Plugin[],
+  define = {},
+): Promise<string> {
   const built = (await build({
     root: ROOT,
     configFile: false,
     publicDir: false,
     logLevel: 'warn',
     plugins: [messages(), ...plugins],
-    define: { BUILD: JSON.stringify(described) },
+    // Only Vite's helper for preloading uses `import.meta`, and one script has nothing to preload.
+    define: { ...define, 'import.meta': '{}' },
     build: {
       write: false,
+      modulePreload: false,
+      chunkSizeWarningLimit: 1_000,
       target: BUILD_TARGET,
       rolldownOptions: {
-        input: join(ROOT, 'src', 'platform', 'service-worker', 'main.ts'),
+        input: join(ROOT, 'src', path),
         output: { format: 'iife' },
       },
     },

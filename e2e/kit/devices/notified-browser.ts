@@ -20,7 +20,8 @@ interface Bindings {
 
 /** The part of a service worker's scope that is used here. */
 interface Scope extends EventTarget {
-  readonly registration: ServiceWorkerRegistration;
+  readonly registration: ServiceWorkerRegistration & { sync: { getTags(): Promise<string[]> } };
+  readonly clients: { matchAll(): Promise<unknown[]> };
   readonly NotificationEvent: new (type: string, init: object) => Event;
   readonly PushEvent: new (type: string, init: object) => Event;
 }
@@ -154,6 +155,20 @@ export class NotifiedBrowser {
         new scope.NotificationEvent('notificationclick', { notification, action }),
       );
     }, button);
+  }
+
+  /** The worker finds no page from now on, as when a phone has frozen it. */
+  hidePages(): Promise<void> {
+    return this.#worker.evaluate(() => {
+      (globalThis as unknown as Scope).clients.matchAll = async () => [];
+    });
+  }
+
+  /** What waits for Background Sync. */
+  syncTags(): Promise<string[]> {
+    return this.#worker.evaluate(() =>
+      (globalThis as unknown as Scope).registration.sync.getTags(),
+    );
   }
 
   /** Ends the subscription as a browser does by itself. */

@@ -32,8 +32,10 @@ import { browserSockets } from '../platform/adapters/sockets.ts';
 import type { StorageWarnings } from '../platform/adapters/storage-warnings.ts';
 import { openStoreAsOwner } from '../platform/adapters/store.ts';
 import { forgetOriginals, storedOriginals } from '../platform/adapters/stored-originals.ts';
+import { answerWorker, pageVisibility, watchUnsent } from '../platform/adapters/unsent.ts';
 import { consoleLog, logged } from '../platform/log.ts';
 import { isSecretLink } from '../platform/place/place.ts';
+import { isTouchScreen } from '../ui/touch.ts';
 
 /** An engine that keeps its data in this browser. */
 export interface StoredEngine {
@@ -84,8 +86,13 @@ export async function startStored(
     if (!kept && deletesUnvisitedSites()) storageWarnings.show('forgetful');
     if (!(await fillReserve(blobs))) storageWarnings.show('full');
   });
-  // Other tabs cannot open the worker's files until it ends.
-  const stop = () => rockpool.stop().finally(() => blobs.close());
+  const ends = [answerWorker(rockpool)];
+  if (isTouchScreen()) ends.push(watchUnsent(rockpool, unlocked !== undefined));
+  const stop = () => {
+    for (const end of ends) end();
+    // Other tabs cannot open the worker's files until it ends.
+    return rockpool.stop().finally(() => blobs.close());
+  };
   return { rockpool, blobs: files, storage, lock: unlocked?.lock, stop, deleteAll };
 }
 
@@ -98,6 +105,7 @@ export function pagePlatform(): Omit<Platform, 'store' | 'blobs' | 'keys'> {
     http: browserHttp,
     peers: browserPeers,
     network: { ...browserNetwork, isBatteryLow: watchBattery(navigator) },
+    ...(isTouchScreen() && { visibility: pageVisibility }),
     crypto: createWebCrypto(crypto.subtle),
     passkeys: browserPasskeys,
     deviceKind: isPhone() ? 'phone' : 'browser',

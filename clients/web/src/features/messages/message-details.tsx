@@ -98,7 +98,11 @@ function DeliveryFacts({ entry }: { readonly entry: Message }) {
   const awaited = mark?.awaited.filter((id) => !outdated.includes(id)) ?? [];
   return (
     <>
-      {mark && <Fact name={t('details.state')}>{t(`details.state.${mark.state}`)}</Fact>}
+      {mark && (
+        <Fact name={t('details.state')}>
+          {t(`details.state.${mark.isUnpushed && mark.state !== 'here' ? 'unpushed' : mark.state}`)}
+        </Fact>
+      )}
       {reached.length > 0 && (
         <Fact name={t('details.reached')}>{namesOf(reached, reached.length)}</Fact>
       )}

@@ -114,7 +114,15 @@ function preferences(showsText: boolean): Preferences {
   const answers = !isAgentWindow && {
     answers: { accept: ofRinging('accept'), decline: ofRinging('decline') },
   };
-  return { showsText, words, calls, subjects, ...answers, paused: t('pushPaused') };
+  return {
+    showsText,
+    words,
+    calls,
+    subjects,
+    ...answers,
+    paused: t('pushPaused'),
+    unsent: t('unsent'),
+  };
 }
 
 function useTitle(count: number, pool: string | undefined): void {
@@ -131,7 +139,8 @@ function useTitle(count: number, pool: string | undefined): void {
 /** Closes the notifications of the pool on this screen, and of messages that were read anywhere, withdrawn or have expired. */
 function useClosing(isOn: boolean, { pools, ownPool }: ClientView, seenId: Id | undefined): void {
   const close = useEffectEvent(() =>
-    closeNotifications(({ poolId, entryId, timeMs, isDownload }) => {
+    closeNotifications(({ poolId, entryId, timeMs, isDownload, isUnsent }) => {
+      if (isUnsent) return document.visibilityState === 'visible';
       const pool = [ownPool, ...pools].find((each) => each !== undefined && each.id === poolId);
       if (!isOn || pool === undefined || pool.id === seenId) return true;
       if (entryId !== undefined && withdrawnIds(pool).includes(entryId)) return true;

@@ -1,7 +1,8 @@
 // Random-access files in the origin private file system (OPFS). Synchronous access handles exist only in
 // workers. They write in place, while a stream on the main thread would copy the whole file on each close.
 
-import { BLOB_FOLDER, type BlobAnswer, type BlobRequest } from './blob-messages.ts';
+import { folder, ignoreMissing } from './blob-folder.ts';
+import type { BlobAnswer, BlobRequest } from './blob-messages.ts';
 
 /** Maximum number of open files; the least recently used one is closed first. */
 const HANDLES_MAX = 16;
@@ -160,12 +161,6 @@ async function openWithRetries(
   }
 }
 
-/** Requested each time, because the handle expires with the browser's connection to the files. */
-async function folder(): Promise<FileSystemDirectoryHandle> {
-  const root = await navigator.storage.getDirectory();
-  return root.getDirectoryHandle(BLOB_FOLDER, { create: true });
-}
-
 function release(name: string): void {
   const handle = handles.get(name);
   if (handle === undefined) return;
@@ -181,9 +176,4 @@ function release(name: string): void {
 
 function isRetryable(cause: unknown): boolean {
   return cause instanceof DOMException && RETRYABLE_ERRORS.includes(cause.name);
-}
-
-function ignoreMissing(cause: unknown): undefined {
-  if (cause instanceof DOMException && cause.name === 'NotFoundError') return undefined;
-  throw cause;
 }

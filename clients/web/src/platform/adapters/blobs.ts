@@ -1,7 +1,7 @@
 import type { BlobPort } from '@rockpool/client-core';
+import { blobNames } from './blob-folder.ts';
 import { BLOB_FOLDER, type BlobAnswer, type BlobRequest } from './blob-messages.ts';
 import workerUrl from './blob-worker.ts?worker&url';
-import { RESERVE_NAME } from './reserve.ts';
 import { trustedWorkerUrl } from './trusted-types.ts';
 
 export interface BrowserBlobs extends BlobPort {
@@ -79,13 +79,7 @@ export function browserBlobs(): BrowserBlobs {
     async remove(name) {
       await ask({ op: 'remove', name });
     },
-    async names() {
-      const root = await navigator.storage.getDirectory();
-      const folder = await root.getDirectoryHandle(BLOB_FOLDER, { create: true });
-      const names: string[] = [];
-      for await (const name of folder.keys()) if (name !== RESERVE_NAME) names.push(name);
-      return names;
-    },
+    names: blobNames,
     close() {
       closed = true;
       end(CLOSED);

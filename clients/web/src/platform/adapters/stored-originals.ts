@@ -28,7 +28,8 @@ export const storedOriginals: StoredOriginals = {
       return new Map<string, StoredOriginal>(names.map((name, at) => [String(name), values[at]]));
     };
     // Other browsers give no handles. The page starts even if they cannot be read.
-    return 'showOpenFilePicker' in window ? withDatabase(read).catch(() => new Map()) : new Map();
+    const mayHaveSome = 'showOpenFilePicker' in self || 'ServiceWorkerGlobalScope' in self;
+    return mayHaveSome ? withDatabase(read).catch(() => new Map()) : new Map();
   },
   async put(name, original) {
     await withDatabase((database) => database.put(HANDLES, original, name));

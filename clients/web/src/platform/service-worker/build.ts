@@ -7,6 +7,8 @@ export interface Build {
   readonly entry: string;
   /** Paths of everything but the page itself and the translations. */
   readonly files: readonly string[];
+  /** The path of the script that makes a worker a `SenderScope`. */
+  readonly sender: string;
   /** The path of each translation by its language. */
   readonly translations: Readonly<Record<string, string>>;
 }
@@ -45,6 +47,19 @@ export const CALL_ANSWERED = 'callAnswered';
 
 /** The type of a message to the page: the worker has shown a push, and kept its records. */
 export const RECORDS_PUSHED = 'recordsPushed';
+
+/** The tag for Background Sync. It also names the channel on which the worker asks the page that runs the engine, and that question. */
+export const UNSENT = 'rockpool-unsent';
+
+export type UnsentAnswer = 'sent' | 'sending';
+
+/** `impossible`: this browser is locked or signed out, or its storage fails. */
+export type SenderResult = 'sent' | 'interrupted' | 'impossible';
+
+export interface SenderScope {
+  /** Takes the engine over, and runs it until nothing is unsent. */
+  sendUnsent?(interrupt: AbortSignal): Promise<SenderResult>;
+}
 
 /** The address of a file that a page plays is this prefix and a random name. */
 export const MEDIA_PATH = '/media/';

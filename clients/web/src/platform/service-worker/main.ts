@@ -1,6 +1,7 @@
-// The service worker: opens the page without a network, receives what other apps share, shows pushed messages, and
-// passes files to players.
+// The service worker: opens the page without a network, receives what other apps share, shows pushed messages, sends
+// what a stopped page has left, and passes files to players.
 
+import { loadSender, onSync, sendUnsent } from './background-sync.ts';
 import { type Build, type LanguageInUse, MEDIA_PATH, type WorkerQuestion } from './build.ts';
 import { cacheBuild, cachedAnswer, deleteUnusedBuilds, keepTranslation } from './cached-build.ts';
 import { mediaAnswer } from './media-stream.ts';
@@ -13,7 +14,8 @@ declare const BUILD: Build;
 
 // Open pages are not reloaded, and keep the files of their own build. So the new one need not wait for them.
 self.addEventListener('install', (event) => {
-  event.waitUntil(cacheBuild(BUILD).then(() => self.skipWaiting()));
+  const loaded = cacheBuild(BUILD).then(() => loadSender(BUILD));
+  event.waitUntil(loaded.then(() => self.skipWaiting()));
 });
 
 self.addEventListener('activate', (event) => {
@@ -38,4 +40,6 @@ self.addEventListener('message', (event) => {
   if (question.type === 'shared') port?.postMessage(takeShared());
 });
 
-handlePush(self);
+self.addEventListener('sync', (event) => (event as ExtendableEvent).waitUntil(onSync(BUILD)));
+
+handlePush(self, () => sendUnsent(BUILD));

@@ -31,6 +31,7 @@ export interface About {
   /** The time of the entry. A push does not tell it, and gets the time at which it came. */
   readonly timeMs?: number;
   readonly isDownload?: true;
+  readonly isUnsent?: true;
 }
 
 export type NotifiedMessage = Pick<PushPayload, 'kind' | 'poolName' | 'author' | 'text'> & {
@@ -54,6 +55,8 @@ export interface Preferences {
   readonly subjects?: Readonly<Record<PushSubject['is'], readonly string[]>>;
   /** Says that pushes have ended. Pages of b3f8dd52 have saved none. */
   readonly paused?: string;
+  /** Says that something may not have been sent. Released pages have saved none. */
+  readonly unsent?: string;
 }
 
 export interface State extends Preferences {
@@ -134,6 +137,11 @@ function bodyOf(
   );
 }
 
+export async function showUnsent(worker: Notifying): Promise<void> {
+  const body = (await changeState((state) => state))?.unsent;
+  if (body !== undefined) await showNews(worker, { isUnsent: true }, { body });
+}
+
 interface Shown {
   readonly title?: string;
   readonly body: string;
@@ -150,7 +158,7 @@ export async function showNews(
   { title, body, isRinging = false, isSilent, answers }: Shown,
 ): Promise<void> {
   const groupOf = (about?: About) =>
-    about?.isDownload ? 'download' : (about?.poolId ?? 'unknown');
+    about?.isDownload ? 'download' : about?.isUnsent ? 'unsent' : (about?.poolId ?? 'unknown');
   // Without `renotify`, Firefox replaces silently, and Safari not at all (mdn/browser-compat-data#24537). There each message
   // gets a tag of its own, and the older ones are closed.
   const replaces = 'renotify' in Notification.prototype;

@@ -15,7 +15,10 @@ import {
 import { callNow, withPushedRing } from './pushed-call.ts';
 import { openPlace } from './windows.ts';
 
-export function handlePush(worker: ServiceWorkerGlobalScope): void {
+export function handlePush(
+  worker: ServiceWorkerGlobalScope,
+  sendUnsent: () => Promise<unknown>,
+): void {
   worker.addEventListener('push', (event) => {
     event.waitUntil(show(worker, new Uint8Array(event.data?.arrayBuffer() ?? [])));
   });
@@ -24,11 +27,12 @@ export function handlePush(worker: ServiceWorkerGlobalScope): void {
   });
   worker.addEventListener('notificationclick', (event) => {
     event.notification.close();
-    event.waitUntil(onChosen(worker, event.notification.data ?? {}, event.action));
+    const chosen = onChosen(worker, event.notification.data ?? {}, event.action);
+    event.waitUntil(event.action === 'decline' ? chosen.then(sendUnsent) : chosen);
   });
 }
 
-/** Only a page can answer a call, so the answer is kept for it. Declining opens none. */
+/** The answer to a call is kept for whoever runs the engine. Declining opens no page. */
 async function onChosen(
   worker: ServiceWorkerGlobalScope,
   { poolId, entryId }: About,

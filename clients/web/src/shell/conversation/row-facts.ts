@@ -48,7 +48,7 @@ export function rowFacts(
     if (entry === undefined || mark === undefined) return {};
     const file = pool.mailbox?.files[entry.id];
     return {
-      mark: mark.state === 'delivered' && mark.isWithAll ? 'withAll' : mark.state,
+      mark: mark.state === 'delivered' && mark.isWithAll ? 'withAll' : shownState(mark),
       markWords: markInWords(entry, mark, file, namesOf),
       // A file can stay behind while later texts arrive.
       isMarkSpelled:
@@ -76,6 +76,11 @@ export function rowFacts(
 
 const STATES: readonly DeliveryMark['state'][] = ['here', 'left', 'delivered', 'seen'];
 
+/** People lock their phones as soon as the clock has gone. */
+function shownState({ state, isUnpushed }: DeliveryMark): DeliveryMark['state'] {
+  return isUnpushed ? 'here' : state;
+}
+
 const NOT_SENT: DeliveryMark = {
   state: 'here',
   reached: [],
@@ -91,7 +96,7 @@ export function slowestPart(row: Message, pool: PoolView, unfinished: readonly I
     return { entry: row, mark: NOT_SENT };
   const marked = partsOf(row).flatMap((entry) => {
     const mark = deliveryMark(entry, pool);
-    return mark === undefined ? [] : [{ entry, mark, rank: STATES.indexOf(mark.state) }];
+    return mark === undefined ? [] : [{ entry, mark, rank: STATES.indexOf(shownState(mark)) }];
   });
   return marked.sort((a, b) => a.rank - b.rank || a.mark.reached.length - b.mark.reached.length)[0];
 }

@@ -13,6 +13,7 @@ export function markInWords(
   namesOf: (ids: readonly Id[]) => string,
 ): string {
   const { state, reached, awaited, outdated = [], isLeft } = mark;
+  if (mark.isUnpushed && state === 'left') return t('mark.notifying');
   const others = awaited.filter((id) => !outdated.includes(id));
   const names = namesOf(others);
   const update = outdated.length > 0 && t('mark.restOutdated', { names: namesOf(outdated) });
@@ -30,7 +31,10 @@ export function markInWords(
           ? t('mark.deliveredTo', { names: namesOf(reached) })
           : t('mark.delivered');
   const hasAll = state !== 'here' && awaited.length === 0;
-  return [first, rest, update, !hasAll && fileInWords(entry, file)].filter(Boolean).join(' · ');
+  const unpushed = state !== 'here' && mark.isUnpushed && t('mark.restUnpushed');
+  return [first, rest, update, unpushed, !hasAll && fileInWords(entry, file)]
+    .filter(Boolean)
+    .join(' · ');
 }
 
 function hereInWords({ whisperTo }: Message, { copies, awaited }: DeliveryMark): string {

@@ -1,0 +1,19 @@
+import { BLOB_FOLDER } from './blob-messages.ts';
+import { RESERVE_NAME } from './reserve.ts';
+
+/** Requested each time, because the handle expires with the browser's connection to the files. */
+export async function folder(): Promise<FileSystemDirectoryHandle> {
+  const root = await navigator.storage.getDirectory();
+  return root.getDirectoryHandle(BLOB_FOLDER, { create: true });
+}
+
+export async function blobNames(): Promise<readonly string[]> {
+  const names: string[] = [];
+  for await (const name of (await folder()).keys()) if (name !== RESERVE_NAME) names.push(name);
+  return names;
+}
+
+export function ignoreMissing(cause: unknown): undefined {
+  if (cause instanceof DOMException && cause.name === 'NotFoundError') return undefined;
+  throw cause;
+}

@@ -1,0 +1,68 @@
+// The page's side of Background Sync, which is in src/platform/service-worker/background-sync.ts.
+
+import type { Platform, Rockpool } from '@rockpool/client-core';
+import { logged } from '../log.ts';
+import { UNSENT, type UnsentAnswer } from '../service-worker/build.ts';
+import { showUnsent } from '../service-worker/notifications.ts';
+import { closeNotifications, notifyingWorker } from './notifications.ts';
+
+/** Long enough to hand a text over, and short enough that a hidden page still runs. */
+const REMINDER_DELAY_MS = 1_500;
+
+interface SyncingRegistration extends ServiceWorkerRegistration {
+  readonly sync?: { register(tag: string): Promise<void> };
+}
+
+export const pageVisibility: NonNullable<Platform['visibility']> = {
+  isHidden: () => document.visibilityState === 'hidden',
+  watch(changed) {
+    document.addEventListener('visibilitychange', changed);
+    return () => document.removeEventListener('visibilitychange', changed);
+  },
+};
+
+/** Tells the worker that this page runs the engine. Returns a function that ends this. */
+export function answerWorker(rockpool: Rockpool): () => void {
+  const channel = new BroadcastChannel(UNSENT);
+  channel.onmessage = ({ data }) => {
+    const answer: UnsentAnswer = rockpool.hasUnsent() === false ? 'sent' : 'sending';
+    if (data === UNSENT) channel.postMessage(answer);
+  };
+  return () => channel.close();
+}
+
+/**
+ * A page that is hidden with something unsent asks for Background Sync, or else reminds the person. The worker cannot open a locked
+ * browser's data. Returns a function that ends this.
+ */
+export function watchUnsent(rockpool: Rockpool, isLocked: boolean): () => void {
+  const isDue = () => pageVisibility.isHidden() && rockpool.hasUnsent() === true;
+  const pause = () => new Promise((resolve) => setTimeout(resolve, REMINDER_DELAY_MS));
+  let [isFollowing, hasEnded] = [false, false];
+  const follow = async () => {
+    const reminds = isLocked || !(await registerSync());
+    await pause();
+    const worker = reminds && isDue() ? await notifyingWorker() : undefined;
+    if (worker) await showUnsent(worker);
+    while (isDue() && !hasEnded) await pause();
+    if (worker) await closeNotifications(({ isUnsent }) => isUnsent === true);
+  };
+  const check = async () => {
+    if (isFollowing || !isDue()) return;
+    isFollowing = true;
+    await follow().catch(logged('The person was not reminded of unsent messages.'));
+    isFollowing = false;
+  };
+  const ends = [rockpool.subscribe(() => void check()), pageVisibility.watch(() => void check())];
+  return () => {
+    hasEnded = true;
+    for (const end of ends) end();
+  };
+}
+
+/** False if the browser has no Background Sync, or the person has turned it off. */
+async function registerSync(): Promise<boolean> {
+  const worker: SyncingRegistration | undefined = await navigator.serviceWorker?.getRegistration();
+  const registered = worker?.sync?.register(UNSENT).then(() => true);
+  return (await registered?.catch(logged('Background Sync was refused.'))) === true;
+}

@@ -1,0 +1,78 @@
+// Hands over what a stopped page has left unsent (ADR 0054). While a page runs the engine, the worker only waits for it.
+
+import { trustedWorkerUrl } from '../adapters/trusted-types.ts';
+import { ENGINE_LOCK, TAB_CHANNEL } from '../tabs/messages.ts';
+import { type Build, type SenderScope, UNSENT, type UnsentAnswer } from './build.ts';
+import { showUnsent, withNotifications } from './notifications.ts';
+
+declare const self: ServiceWorkerGlobalScope & SenderScope;
+
+/** Chromium ends a sync event after three minutes. */
+const SENDING_MAX_MS = 150_000;
+const ASK_MS = 1_000;
+/** A hidden page that has missed this many questions is frozen. */
+const UNANSWERED_MAX = 5;
+
+/** A worker can load only the scripts that it has loaded while it was installed. Other browsers are spared the download. */
+export function loadSender({ sender }: Build): void {
+  if ('sync' in self.registration && !self.sendUnsent) importScripts(trustedWorkerUrl(sender));
+}
+
+/** If this rejects, the browser tries again twice, some minutes later. */
+export async function onSync(build: Build): Promise<void> {
+  const isSent = await sendUnsent(build);
+  if (Notification.permission === 'granted')
+    await (isSent ? withNotifications(closeReminder) : showUnsent(self.registration));
+  if (!isSent) throw new Error('the servers have not taken all that is unsent');
+}
+
+async function closeReminder(): Promise<void> {
+  for (const shown of await self.registration.getNotifications())
+    if (shown.data?.isUnsent) shown.close();
+}
+
+/** Resolves with whether nothing is left. */
+export function sendUnsent(build: Build): Promise<boolean> {
+  const deadline = AbortSignal.timeout(SENDING_MAX_MS);
+  // Two events at once would take the engine from each other.
+  return navigator.locks.request(UNSENT, async () => {
+    for (let unanswered = 0; !deadline.aborted; ) {
+      const answer = await askPage();
+      if (answer === 'sent') return true;
+      unanswered = answer === undefined ? unanswered + 1 : 0;
+      if (!(await mayTakeEngine(unanswered))) continue;
+      const result = await runEngine(build, deadline);
+      if (result !== 'interrupted') return result === 'sent';
+      unanswered = 0;
+    }
+    return false;
+  });
+}
+
+async function askPage(): Promise<UnsentAnswer | undefined> {
+  const channel = new BroadcastChannel(UNSENT);
+  let answer: UnsentAnswer | undefined;
+  channel.onmessage = ({ data }) => {
+    answer = data;
+  };
+  channel.postMessage(UNSENT);
+  await new Promise((resolve) => setTimeout(resolve, ASK_MS));
+  channel.close();
+  return answer;
+}
+
+async function mayTakeEngine(unanswered: number): Promise<boolean> {
+  const pages = await self.clients.matchAll({ type: 'window', includeUncontrolled: true });
+  if (pages.some(({ visibilityState }) => visibilityState === 'visible')) return false;
+  const { held = [] } = await navigator.locks.query();
+  return unanswered >= (held.some(({ name }) => name === ENGINE_LOCK) ? UNANSWERED_MAX : 1);
+}
+
+/** A page that opens or wakes up asks for the engine, and gets it at once. */
+async function runEngine(build: Build, deadline: AbortSignal) {
+  loadSender(build);
+  const [tabs, wanted] = [new BroadcastChannel(TAB_CHANNEL), new AbortController()];
+  tabs.onmessage = () => wanted.abort();
+  const signal = AbortSignal.any([deadline, wanted.signal]);
+  return (await self.sendUnsent?.(signal).finally(() => tabs.close())) ?? 'impossible';
+}

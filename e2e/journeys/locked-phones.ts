@@ -1,0 +1,158 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { decodePush } from '@rockpool/protocol/push';
+import { PushServiceStub } from '@rockpool/protocol/testing';
+import { openProfile } from '../kit/browser/browser.ts';
+import { pageFreezer, processesOf, setVisibility } from '../kit/browser/processes.ts';
+import { NotifiedBrowser } from '../kit/devices/notified-browser.ts';
+import { attachPhotos } from '../kit/files/photos.ts';
+import { type ClusterTest, journey, runOnServers, tags } from '../kit/journey.ts';
+import { chooseLive } from '../kit/live/audience.ts';
+import { message } from '../kit/messages/message-actions.ts';
+import { keepShot } from '../kit/options.ts';
+import { Person } from '../kit/person.ts';
+import { RunningCluster } from '../kit/servers/cluster.ts';
+import { becomes } from '../kit/waiting.ts';
+
+type Phone = Awaited<ReturnType<typeof openPhone>>;
+
+journey(
+  'phones are locked right after sending, also without a network, and the other phone rings',
+  tags({ tier: 'ci', features: ['notifications'] }),
+  async ({ directory, running }) => {
+    const stub = running.adopt(await PushServiceStub.start(), (it) => it.close());
+    const env = { ROCKPOOL_PUSH_SERVICES: stub.origin };
+    const cluster = await RunningCluster.start({ nodes: 1, mailbox: true, env });
+    await runOnServers(cluster, async (test) => {
+      const open = (name: string) => openPhone(test, stub, directory, name);
+      const [ada, ben] = [await open('ada'), await open('ben')];
+      await test.step('two phones are in a pool with a mailbox', () => meet(test, ada, ben));
+      await whileStopped(test, ada, ben);
+      await inBackground(test, ada, ben);
+    });
+  },
+);
+
+async function openPhone(test: ClusterTest, stub: PushServiceStub, parent: string, name: string) {
+  const profile = await openProfile(join(parent, name));
+  const browser = await NotifiedBrowser.attach(profile, test.cluster.origin, stub);
+  const person = await Person.in(profile, name);
+  test.defer(() => profile.close());
+  const session = await profile.newCDPSession(person.page);
+  await session.send('Emulation.setTouchEmulationEnabled', { enabled: true });
+  /** Waits until the push service has a push for this phone with this text, or one that rings. */
+  const pushOf = async (text: string) => {
+    const find = () =>
+      stub.requests
+        .filter(({ endpoint }) => endpoint === browser.subscription?.endpoint)
+        .map(({ body }) => browser.subscription?.decrypt(body) ?? new Uint8Array())
+        .find((it) => (decodePush(it)?.call?.state ?? decodePush(it)?.message.text) === text);
+    await becomes(() => find() !== undefined, true);
+    return find() ?? new Uint8Array();
+  };
+  return Object.assign(person, { profile, browser, pushOf });
+}
+
+async function meet(test: ClusterTest, ada: Phone, ben: Phone): Promise<void> {
+  await ada.createAccount(await test.cluster.firstAdminLink(), 'Ada');
+  await ada.createPool('Club');
+  await ben.joinAsNewcomer(await ada.invite(), 'Ben');
+  const pool = ada.page.url();
+  await ben.open('about:blank');
+  await ada.say('Welcome');
+  await ada.press('Turn the mailbox on');
+  await ben.open(pool);
+  for (const phone of [ada, ben]) {
+    await phone.button('Turn on notifications').first().click();
+    await phone.page.waitForFunction(
+      () => localStorage.getItem('rockpool.notifications.push') === 'on',
+    );
+    // Playwright refuses every permission that it has not granted.
+    await phone.profile.grantPermissions(['background-sync', 'microphone'], {
+      origin: test.cluster.origin,
+    });
+  }
+  // Ada has the subscription once she has a message that was written after it.
+  await ben.say('When is training?');
+  await ada.reads('When is training?');
+}
+
+async function whileStopped(test: ClusterTest, ada: Phone, ben: Phone): Promise<void> {
+  await test.step('an answer and its correction reach a phone that still seems online', async () => {
+    const [hers, his] = [await processesOf(ada), await processesOf(ben)];
+    await setVisibility(ben, 'hidden');
+    const push = await his.whileStopped(async () => {
+      await ada.say('Training is at six');
+      await ada.say('Sorry, at five');
+      await message(ada, 'Sorry, at five').locator('[data-mark=left]').waitFor();
+      return hers.whileStopped(() => ben.pushOf('Sorry, at five'));
+    });
+    await hers.whileStopped(async () => {
+      await ben.browser.deliverBytes(push);
+      await ben.browser.shows('Club | Ada: Sorry, at five');
+      await setVisibility(ben, 'visible');
+      await ben.reads('Training is at six');
+      await ben.browser.shows();
+    });
+  });
+}
+
+async function inBackground(test: ClusterTest, ada: Phone, ben: Phone): Promise<void> {
+  const pool = ben.page.url();
+  const freeze = await pageFreezer(ada);
+  const thaw =
+    await test.step('the worker sends what a frozen page has written without a network', async () => {
+      await ben.open('about:blank');
+      await ada.profile.setOffline(true);
+      await attachPhotos(ada, { first: 1, count: 1, sidePixels: 1600 });
+      await ada.press('Send');
+      await ada.previews('IMG_1.jpg');
+      await ada.say('From the tunnel');
+      await ada.reads('From the tunnel');
+      await ada.browser.hidePages();
+      await setVisibility(ada, 'hidden');
+      await becomes(() => ada.browser.syncTags(), ['rockpool-unsent']);
+      const goOn = await freeze();
+      await ada.profile.setOffline(false);
+      await ben.pushOf('From the tunnel');
+      await becomes(() => ada.browser.syncTags(), []);
+      await ben.open(pool);
+      await ben.reads('From the tunnel');
+      assert.ok(await ben.save('IMG_1.jpg'));
+      return goOn;
+    });
+  await test.step('the page wakes up, and goes on', async () => {
+    await thaw();
+    await setVisibility(ada, 'visible');
+    await message(ada, 'From the tunnel').locator('[data-mark=withAll]').waitFor();
+    await ada.say('Out again');
+    await ben.reads('Out again');
+    await keepShot(ada, 'locked-phones-back');
+  });
+  await test.step('a call is declined while no page is open', async () => {
+    await ben.open('about:blank');
+    await chooseLive(ada, 'Start a call');
+    await ben.browser.deliverBytes(await ben.pushOf('ringing'));
+    await ben.browser.shows('Club | Ada: Incoming call');
+    await ben.browser.click('Decline');
+    await ada.page
+      .getByRole('status')
+      .getByText(/Ben.* has declined/)
+      .waitFor();
+    await ada.press('Hang up');
+  });
+  await test.step('without Background Sync, the sender is reminded', async () => {
+    await ada.page.evaluate(() =>
+      Reflect.deleteProperty(ServiceWorkerRegistration.prototype, 'sync'),
+    );
+    await ada.profile.setOffline(true);
+    await ada.say('Another tunnel');
+    await setVisibility(ada, 'hidden');
+    await ada.browser.shows(
+      'Rockpool | Your last message may not have been sent. Open Rockpool to send it.',
+    );
+    await ada.profile.setOffline(false);
+    await ben.pushOf('Another tunnel');
+    await ada.browser.shows();
+  });
+}
