@@ -29,6 +29,7 @@ journey(
       await test.step('two phones are in a pool with a mailbox', () => meet(test, ada, ben));
       await whileStopped(test, ada, ben);
       await inBackground(test, ada, ben);
+      await afterTap(test, ada, ben);
     });
   },
 );
@@ -64,9 +65,7 @@ async function meet(test: ClusterTest, ada: Phone, ben: Phone): Promise<void> {
   await ben.open(pool);
   for (const phone of [ada, ben]) {
     await phone.button('Turn on notifications').first().click();
-    await phone.page.waitForFunction(
-      () => localStorage.getItem('rockpool.notifications.push') === 'on',
-    );
+    await isPushedTo(phone);
     // Playwright refuses every permission that it has not granted.
     await phone.profile.grantPermissions(['background-sync', 'microphone'], {
       origin: test.cluster.origin,
@@ -155,4 +154,42 @@ async function inBackground(test: ClusterTest, ada: Phone, ben: Phone): Promise<
     await ben.pushOf('Another tunnel');
     await ada.browser.shows();
   });
+}
+
+async function afterTap(test: ClusterTest, ada: Phone, ben: Phone): Promise<void> {
+  const { origin } = test.cluster;
+  await test.step('notifications stay on although a killed browser has lost localStorage', async () => {
+    await setVisibility(ada, 'visible');
+    await ada.page.evaluate(() => localStorage.clear());
+    await ada.reload();
+    await isPushedTo(ada);
+  });
+  await test.step('the notification of a private answer opens the chat, and not the club', async () => {
+    await ada.press('Chat with Ben');
+    const isInChat = () => ada.page.getByRole('heading', { level: 1, name: 'Ben' }).waitFor();
+    await isInChat();
+    await ada.say('How are you?');
+    await message(ada, 'How are you?').locator('[data-mark=left]').waitFor();
+    const chat = ada.page.url();
+    await ada.open('about:blank');
+    await ben.open(origin);
+    await ben.page.getByRole('button', { name: /^Ada Would like to chat/ }).click();
+    await ben.page.getByRole('heading', { level: 1, name: 'Ada' }).waitFor();
+    await ben.say('Surgery on Monday');
+    const push = await ada.pushOf('Surgery on Monday');
+    await ada.browser.deliverBytes(push);
+    await ada.browser.shows('Ben | Surgery on Monday');
+    assert.equal(`${origin}/#/pools/${await ada.browser.shownPool()}`, chat);
+    // A locked browser's worker knows no chats, and opens the pool that the push names.
+    const { pool = '', entry } = decodePush(push)?.message ?? {};
+    assert.ok(!chat.endsWith(pool));
+    await ada.open(`${origin}/#/pools/${pool}/messages/${entry}`);
+    await isInChat();
+    await ada.reads('Surgery on Monday');
+    await keepShot(ada, 'locked-phones-chat');
+  });
+}
+
+function isPushedTo({ page }: Phone): Promise<unknown> {
+  return page.waitForFunction(() => localStorage.getItem('rockpool.notifications.push') === 'on');
 }

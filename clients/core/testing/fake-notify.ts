@@ -40,8 +40,7 @@ export class FakeNotify {
 
   /** Sends the pushes that wait for a join to this pool (hex). */
   onJoined(pool: string): void {
-    for (const [key, send] of this.#awaitingJoin)
-      if (key.startsWith(pool) && this.#awaitingJoin.delete(key)) send();
+    for (const [key, send] of this.#awaitingJoin) if (key.startsWith(pool)) send();
   }
 
   async answer(body: Bytes | undefined): Promise<Bytes | undefined> {
@@ -78,7 +77,8 @@ export class FakeNotify {
       };
       const key = keyOf(push.device);
       this.#held.get(key)?.();
-      if (push.until) this.#awaitingJoin.set(key, send);
+      if (push.until && !push.holdMs) this.#awaitingJoin.delete(key);
+      else if (push.until) this.#awaitingJoin.set(key, send);
       else if (push.holdMs) this.#held.set(key, this.#time.after(push.holdMs, send));
       else send();
       if (!address.ok || !rules.ok || this.gone.has(address.value.endpoint)) gone.push(place);

@@ -310,6 +310,7 @@ t.test('[PUSH-14] notifications name albums and recordings, and show no invite',
     videos: [],
     voice: ['Voice'],
     join: ['Hi'],
+    deleted: ['Deleted'],
     test: [],
   };
   const shown = async (changes: Partial<NotifiedMessage>, saved: object = { subjects }) => {

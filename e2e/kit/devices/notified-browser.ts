@@ -164,6 +164,14 @@ export class NotifiedBrowser {
     });
   }
 
+  /** The pool that a click on the notification opens. */
+  shownPool(): Promise<string> {
+    return this.#worker.evaluate(async () => {
+      const [shown] = await (globalThis as unknown as Scope).registration.getNotifications();
+      return shown?.data.poolId;
+    });
+  }
+
   /** What waits for Background Sync. */
   syncTags(): Promise<string[]> {
     return this.#worker.evaluate(() =>

@@ -41,7 +41,7 @@ export class HeldPushes {
     this.#held.delete(key);
   }
 
-  /** [PUSH-12] The push is sent if somebody joins the pool within `lifeMs`. */
+  /** [PUSH-12] The push is sent whenever somebody joins the pool within `lifeMs`. */
   holdUntilJoin(pool: string, device: string, lifeMs: number, send: Send): void {
     this.#endWait(pool, device);
     if (this.#awaitingCount >= AWAITING_JOIN_MAX) return;
@@ -52,10 +52,7 @@ export class HeldPushes {
   }
 
   onJoined(pool: string): void {
-    for (const [device, { send }] of this.#awaitingJoin.get(pool) ?? []) {
-      this.#endWait(pool, device);
-      this.#start(send);
-    }
+    for (const { send } of this.#awaitingJoin.get(pool)?.values() ?? []) this.#start(send);
   }
 
   /** Sends all that waits for its time. */

@@ -11,6 +11,7 @@ import { until } from '@rockpool/system/testing';
 import t, { type Test } from 'tap';
 import { DirectoryView } from '../../src/commands/directory-view.ts';
 import { choosePorts } from '../../src/launcher/local-ports.ts';
+import { HeldPushes } from '../../src/push/held-pushes.ts';
 import { createNotifyService } from '../../src/push/notify-service.ts';
 import { NotifyClient } from '../kit/notify-client.ts';
 import { run } from '../kit/run-command.ts';
@@ -143,6 +144,15 @@ t.test('[PUSH-12] a push waits for a join, if it is for its own sender', async (
   t.equal(stub.requests.length, before);
   await guest.statement('pool', pool.ref, pool.join(cleo, invite));
   t.same((await stub.next()).body, own.body);
+});
+
+t.test('[PUSH-12] each join sends it again', async (t) => {
+  const held = new HeldPushes();
+  let sent = 0;
+  held.holdUntilJoin('pool', 'device', 3_600_000, async () => void sent++);
+  for (const pool of ['pool', 'other', 'pool']) held.onJoined(pool);
+  await held.drain();
+  t.equal(sent, 2);
 });
 
 t.test('[PUSH-13] a node wakes a device that has expired, but none that has ended', async (t) => {

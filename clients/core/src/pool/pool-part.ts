@@ -7,7 +7,7 @@ import type { RecordReader } from '../records/readers.ts';
 import type { Id } from '../view/entries.ts';
 import type { MemberView, PoolView } from '../view/pool.ts';
 import type { PrivateMessages } from './entries/pool-entries.ts';
-import type { Marker } from './notes/marked-entry.ts';
+import type { Marker, Message } from './notes/marked-entry.ts';
 import type { Lengths } from './unread/read-marks.ts';
 
 export interface PoolPart {
@@ -58,6 +58,8 @@ export interface PoolPart {
   onSending?(written: Promise<unknown>): void;
   /** The person has written this message on this device. */
   onSent?(entryId: Id): void;
+  /** The person is editing or deleting this message on this device. */
+  onRevising?(entry: Message, written: Promise<unknown>): void;
   /** The person has these entries of the pool's view on the screen, or wants all to count as read. */
   onShown?(entryIds: readonly Id[] | 'all'): void;
   /** The person has read these logs up to these lengths on this device. */

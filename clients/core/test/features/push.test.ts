@@ -416,6 +416,18 @@ t.test('[PUSH-12] a join wakes the inviter, and no other member', async (t) => {
   });
 });
 
+t.test('[PUSH-12] muting the pool ends the push that waits for a join', async (t) => {
+  const { a, b, notify, subscription, settle } = await subscribed();
+  await a.succeeds(a.rockpool.setPushSubscription(subscription));
+  await a.inviteFragment();
+  await settle();
+  await act(a, (it, pool) => it.setNotifyLevel(pool, 'none'));
+  await settle();
+  notify.onJoined(a.pool.id);
+  t.same(notify.pushes, []);
+  await stopAll(a, b);
+});
+
 t.test('[PUSH-14] a private chat is pushed under its sender, without its invite', async (t) => {
   const { a, ben, payloads, benLeaves, settle } = await subscribed();
   await benLeaves();
@@ -469,6 +481,24 @@ async function keepingRecords() {
   };
   return { ...scene, plain, benOpens };
 }
+
+t.test('[PUSH-16] an edit or deletion of the newest text replaces its push', async (t) => {
+  const { a, notify, plain, benOpens, settle } = await keepingRecords();
+  const older = await say(a, 'Training');
+  const entry = await say(a, 'Bring 10 euros');
+  await settle(3 * PUSH_PAUSE_MS);
+  await act(a, (it, pool) => it.editText(pool, entry, 'Bring 20 euros'));
+  await act(a, (it, pool) => it.editText(pool, older, 'Match'));
+  await settle(3 * PUSH_PAUSE_MS);
+  t.match(decodePush(plain())?.message, { entry, count: 0, text: 'Bring 20 euros' });
+  await act(a, (it, pool) => it.retract(pool, entry));
+  await settle();
+  t.match(decodePush(plain()), { message: { entry, count: 0 }, subject: { is: 'deleted' } });
+  t.notOk(Buffer.from(plain()).includes('euros'));
+  const b = await benOpens(...notify.pushes.keys());
+  t.same(b.texts, ['Match']);
+  await b.stop();
+});
 
 t.test('[PUSH-10] a push carries its message, its notes and earlier ones', async (t) => {
   const { a, ben, notify, plain, benOpens, settle, says } = await keepingRecords();

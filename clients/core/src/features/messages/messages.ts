@@ -6,7 +6,7 @@ import { succeeded } from '../../base/result.ts';
 import { cleanLines, isBlank } from '../../base/text/clean-text.ts';
 import type { EngineContext } from '../../engine/context.ts';
 import type { Acted, PartOf } from '../../engine/feature.ts';
-import { isTextOrFile } from '../../pool/notes/marked-entry.ts';
+import { isTextOrFile, type Message } from '../../pool/notes/marked-entry.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
 import type { SendOptions } from '../../pool/write-message.ts';
 import { failedFinally, prepareMessage, withMessage } from '../../pool/write-message.ts';
@@ -68,7 +68,8 @@ function editText(room: PoolRoom, entryId: Id, typed: string): Acted {
     if (entry.isFixed) return failed('MESSAGE_FIXED');
     if (isBlank(text)) return failed('MESSAGE_EMPTY');
     if (utf8(text).length > MESSAGE_TEXT_BYTES_MAX) return failed('PROTOCOL_TOO_LARGE');
-    if (text !== entry.text) await room.writeSecond('edit', { v: 1, of, text });
+    if (text !== entry.text)
+      await revising(room, entry, room.writeSecond('edit', { v: 1, of, text }));
     return succeeded();
   });
 }
@@ -79,6 +80,11 @@ async function retract(room: PoolRoom, entryId: Id): Acted {
   if (!isTextOrFile(entry)) return failed('MESSAGE_UNKNOWN');
   if (!entry.mine && entry.whisperTo !== undefined) return failed('MESSAGE_IS_WHISPER');
   if (!entry.mine && !room.isOwner) return failed('MESSAGE_NOT_OWN');
-  await room.retract(entryId);
+  await revising(room, entry, room.retract(entryId));
   return succeeded();
+}
+
+function revising(room: PoolRoom, entry: Message, written: Promise<unknown>): Promise<unknown> {
+  for (const part of room.parts.values()) part.onRevising?.(entry, written);
+  return written;
 }

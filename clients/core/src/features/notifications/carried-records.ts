@@ -65,7 +65,8 @@ export class CarriedRecords {
       .slice(-PUSH_EARLIER_MESSAGES_MAX)
       .reverse();
     // A whisper is padded to more than a push holds.
-    const own = entry.whisperTo === undefined ? await this.#withNotes(entry) : [];
+    const isCarried = entry.whisperTo === undefined && isTextOrFile(this.#room.entry(entry.id));
+    const own = isCarried ? await this.#withNotes(entry) : [];
     return [
       own,
       ...(await this.#recentRetractions()).map((record) => [record]),

@@ -14,13 +14,14 @@ export class JoinPush {
   readonly #pool: OpenPool;
   /** All on which the last push depended. */
   #leftFor: readonly unknown[] = [];
+  #hasInvite = false;
 
   constructor(client: NotifyClient, pool: OpenPool) {
     this.#client = client;
     this.#pool = pool;
   }
 
-  /** A node forgets the push at a join and when it stops, so each change of the invites or the connection leaves it again. */
+  /** A node forgets the push when it stops, so each new connection leaves it again, like each change of the invites or the level. */
   update(): void {
     const { room, records } = this.#pool;
     const { session, platform } = room.host;
@@ -34,8 +35,12 @@ export class JoinPush {
 
   async #leave(): Promise<void> {
     const { room } = this.#pool;
-    const holdMs = Math.min(Math.floor(ownInvitesLastMs(room)), JOIN_HOLD_MAX_MS);
-    if (holdMs <= 0 || notifyLevelOf(room) === 'none' || isChat(room)) return;
+    const lastsMs = Math.min(Math.floor(ownInvitesLastMs(room)), JOIN_HOLD_MAX_MS);
+    const hadInvite = this.#hasInvite;
+    this.#hasInvite = lastsMs > 0;
+    if (!(this.#hasInvite || hadInvite) || isChat(room)) return;
+    // A push that is held for no time ends the one before.
+    const holdMs = notifyLevelOf(room) === 'none' ? 0 : lastsMs;
     const keys = await this.#client.serverKeys();
     if (keys !== undefined && keys.holder === undefined) return;
     const push = await pushToSelf(this.#pool, 'join');

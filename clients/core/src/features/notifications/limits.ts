@@ -7,6 +7,8 @@
 export const PUSH_PAUSE_MS = 10_000;
 /** The same for a call, which would be half over after PUSH_PAUSE_MS. */
 export const CALL_PUSH_PAUSE_MS = 2_000;
+/** The edit or deletion of an older message wakes nobody. */
+export const PUSH_REVISED_AGE_MAX_MS = 15 * 60_000;
 /** A push counts at most this many messages. */
 export const PUSH_COUNTED_MESSAGES_MAX = 99;
 /** Changes of a person's wishes within this time go into one `push` record. */

@@ -122,6 +122,7 @@ function poolPart(
     },
     onTyping: () => void prepareKeys(pool, client),
     onSending: (written) => sender.onSending(written),
+    onRevising: (entry, written) => sender.onRevising(entry, written),
     onSent: (entryId) => sender.onSent(entryId),
   };
 }

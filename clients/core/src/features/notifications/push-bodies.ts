@@ -22,11 +22,15 @@ import type { Target } from './push-targets.ts';
 
 /** Every service worker shows "New message" for a push that it cannot read. */
 const WITHOUT_CONTENT = utf8('{}');
+/** The text is for workers that read no subject. */
+const DELETED = { text: '…', subject: { is: 'deleted', count: 1 } } as const;
 const NO_ENTRY = `${'0'.repeat(64)}-${'0'.repeat(32)}-0`;
 
 /** The newest of `count` messages. */
 export interface Told {
   readonly entry: Message;
+  /** Nothing of its content may be told. */
+  readonly isDeleted: boolean;
   readonly count: number;
   readonly call: PushedCall | undefined;
 }
@@ -35,11 +39,13 @@ export interface Told {
 export async function payloadFor(
   room: PoolRoom,
   { deviceId, isExpired }: Target,
-  { entry, count, call }: Told,
+  { entry, isDeleted, count, call }: Told,
   carried: CarriedRecords | undefined,
 ): Promise<Bytes> {
   if (isExpired) return WITHOUT_CONTENT;
-  const { entryId, text, subject } = summaryOf(entry, room.entries.newest());
+  const { entryId, text, subject } = isDeleted
+    ? { entryId: entry.id, ...DELETED }
+    : summaryOf(entry, room.entries.newest());
   const author = truncate(entry.author.name, DISPLAY_NAME_BYTES_MAX);
   const isPrivate = entry.whisperTo !== undefined || isChat(room);
   const readsSubject = carried !== undefined && room.programs.has(deviceId, 'notifications');

@@ -24,6 +24,7 @@ import {
   PUSH_PAUSE_MS,
   PUSH_RETRY_FIRST_MS,
   PUSH_RETRY_MS,
+  PUSH_REVISED_AGE_MAX_MS,
 } from './limits.ts';
 import { isMeantFor, isToldApart, summaryOf } from './news.ts';
 import type { NotifyClient, ServerKeys } from './notify-client.ts';
@@ -36,6 +37,8 @@ interface Untold {
   readonly sinceMs: number;
   /** What it adds to the number of unread messages. */
   readonly count: 0 | 1;
+  /** The message as an earlier push has told of it, if it was edited or deleted since. */
+  readonly revises?: Message;
 }
 
 /** A push about these messages, which leaves the node at `atMs`. */
@@ -145,6 +148,27 @@ export class PushSender {
     this.tryNow();
   }
 
+  /** [PUSH-16] Only another push can change what a closed browser shows, which is the pool's newest message. */
+  onRevising(entry: Message, written: Promise<unknown>): void {
+    const { entries, host } = this.#pool.room;
+    const isNewest = entries.newest().findLast(isTextOrFile)?.id === entry.id;
+    const isRecent = host.session.nowMs() - entry.timeMs < PUSH_REVISED_AGE_MAX_MS;
+    if (!entry.mine || entry.kind !== 'text' || entry.ring || !isNewest || !isRecent) return;
+    // A push that has not left yet is replaced or cancelled anyway.
+    const unsent = new Set<string>();
+    for (const [key, due] of this.#due) {
+      if (due.held && due.held.atMs <= this.#nowMs()) onPushed(due, due.held);
+      if (due.messages.some(({ entryId }) => entryId === entry.id)) unsent.add(key);
+    }
+    const push = () => {
+      this.#makeDue(entry, unsent, { count: 0, revises: entry });
+      this.#listUnpushed();
+      this.tryNow();
+    };
+    // The person is told of a failure by their action.
+    written.then(push, () => {});
+  }
+
   /** A device may have confirmed a message or gone offline, and a message or call may have changed. */
   onPublished(): void {
     if (this.#retryMs === 0) this.tryNow();
@@ -182,7 +206,12 @@ export class PushSender {
     if (this.#early.size > PUSH_COUNTED_MESSAGES_MAX)
       this.#early.delete(this.#early.keys().next().value ?? '');
     const count = summaryOf(entry, entries).entryId === entry.id ? 1 : 0;
-    const untold = { entryId: entry.id, sinceMs: this.#nowMs(), count } as const;
+    this.#makeDue(entry, known, { count });
+  }
+
+  #makeDue(entry: Message, known: Set<string>, how: Pick<Untold, 'count' | 'revises'>): void {
+    const { room, records } = this.#pool;
+    const untold = { entryId: entry.id, sinceMs: this.#nowMs(), ...how };
     for (const [key, { wishes, member }] of targetsIn(room, records)) {
       const mayRead = entry.whisperTo
         ? member.userId === entry.whisperTo.userId
@@ -278,20 +307,24 @@ export class PushSender {
     // A page that is away may be stopped between confirming a message and showing it.
     const isShown = (entryId: Id) =>
       !room.away.has(deviceId) && room.entries.holders.has(deviceId, ...recordPlace(entryId));
-    due.messages = due.messages.filter(
-      ({ entryId }) => isTextOrFile(room.entry(entryId)) && !isShown(entryId),
-    );
+    const messageOf = ({ entryId, revises }: Untold) => {
+      const entry = room.entry(entryId);
+      return isTextOrFile(entry) ? entry : revises;
+    };
+    due.messages = due.messages.filter((it) => messageOf(it) && !isShown(it.entryId));
     const { messages } = due;
-    const [first, entry] = [messages[0], room.entry(messages.at(-1)?.entryId ?? '')];
-    if (first === undefined || !isTextOrFile(entry)) return undefined;
+    const [first, last] = [messages[0], messages.at(-1)];
+    const entry = last && messageOf(last);
+    if (first === undefined || entry === undefined) return undefined;
+    const isDeleted = !isTextOrFile(room.entry(entry.id));
     const call = callFor(entry, member.userId);
     const pauseMs = call ? CALL_PUSH_PAUSE_MS : PUSH_PAUSE_MS;
     // A page that a phone has put to sleep seems online for a while, but confirms no message.
     const atMs = Math.max(first.sinceMs + (seemsOnline ? pauseMs : 0), due.pushedMs + pauseMs);
     const count = messages.reduce((sum, it) => sum + it.count, 0);
     const edit = entry.kind === 'text' ? entry.editId : undefined;
-    const print = [entry.id, edit, messages.length, call?.state, atMs].join();
-    return { entry, count, call, messages, atMs, print };
+    const print = [entry.id, edit, isDeleted, messages.length, call?.state, atMs].join();
+    return { entry, isDeleted, count, call, messages, atMs, print };
   }
 
   /** Whether a node has taken all of it. */

@@ -2,6 +2,7 @@
 
 import {
   type ActionError,
+  type Entry,
   type Id,
   isUnread,
   type PersonView,
@@ -9,12 +10,12 @@ import {
   type Rockpool,
 } from '@rockpool/client-core';
 import { MessageCircle, TriangleAlert, X } from 'lucide-react';
-import { useState } from 'react';
+import { useEffect, useState } from 'react';
 import { flushSync } from 'react-dom';
 import english from '../../../messages/en/chats.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 import { pageFlag } from '../../platform/page-flag.ts';
-import { openPool } from '../../platform/place/use-place.ts';
+import { openPool, places, usePlace } from '../../platform/place/use-place.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import type {
   Feature,
@@ -44,7 +45,7 @@ type ChatRequest = NonNullable<PoolView['chatRequests']>[number];
 
 export const chats: Feature = {
   memberButtons: [ChatButton],
-  pageParts: [Opening],
+  pageParts: [Opening, FollowMessage],
   railRows: [Requests],
   poolBars: [
     ({ pool }) =>
@@ -90,6 +91,19 @@ function Opening() {
       </Dialog>
     )
   );
+}
+
+/** A notification may name another pool than the one that shows its whisper. */
+function FollowMessage() {
+  const { poolId, entryId } = usePlace();
+  const { pools } = useView();
+  const isNamed = (it: Entry) => it.id === entryId && 'whisperTo' in it;
+  const showing = entryId ? pools.filter((it) => it.entries.some(isNamed)) : [];
+  const otherId = showing.some(({ id }) => id === poolId) ? undefined : showing[0]?.id;
+  useEffect(() => {
+    if (otherId !== undefined) places.replace({ poolId: otherId, entryId });
+  }, [otherId, entryId]);
+  return null;
 }
 
 function ChatButton({ poolId, member }: MemberProps) {

@@ -47,7 +47,12 @@ import { useLasting } from '../../ui/use-lasting.ts';
 import { usePageInUse } from '../../ui/use-screen.ts';
 import { subscribe, unsubscribe } from './push-subscription.ts';
 import { takePushed } from './pushed-records.ts';
-import { type PushState, setSetting, useNotificationSettings } from './settings.ts';
+import {
+  type PushState,
+  setSetting,
+  useNotificationSettings,
+  useRestoredChoices,
+} from './settings.ts';
 
 const t = texts('notifications', english);
 const ofMessages = texts('message', messageEnglish);
@@ -57,7 +62,8 @@ const NOTICE_MS = 6_000;
 /** A borrowed computer shows nothing outside the page, because its system and its history would keep that. */
 export function Notifier() {
   const { me } = useView();
-  return me?.temporaryUntilMs === undefined && <OwnNotifier />;
+  const hasChoices = useRestoredChoices();
+  return me?.temporaryUntilMs === undefined && hasChoices && <OwnNotifier />;
 }
 
 function OwnNotifier() {
@@ -73,21 +79,32 @@ function OwnNotifier() {
   // The browser's history keeps titles, where no lock protects them.
   const name = lock === undefined ? shown && poolName(shown) : undefined;
   const expiryMs = view.me?.devices.find(({ isThis }) => isThis)?.expiryMs;
+  const chats = useMemo(() => chatsByDevice(hasNoLock ? view.pools : []), [hasNoLock, view.pools]);
   useTitle(unread, view.pools.some((pool) => pool.incomingCall) ? t('call.ringing') : name);
   usePush(isOn);
   usePushedRecords(view);
   useClosing(isOn, view, isInUse && pane === undefined ? shown?.id : undefined);
   useEffect(() => {
     if (runsEngine && isOn)
-      saveState({ ...preferences(showsText), unread, expiryMs }, hasNoLock).catch(
-        logged('The state for notifications was not stored.'),
-      );
+      saveState(
+        { ...preferences(showsText), unread, expiryMs, chats: JSON.parse(chats) },
+        hasNoLock,
+      ).catch(logged('The state for notifications was not stored.'));
     if (runsEngine) setBadge(unread);
-  }, [runsEngine, isOn, showsText, unread, hasNoLock, expiryMs]);
+  }, [runsEngine, isOn, showsText, unread, hasNoLock, expiryMs, chats]);
   const downloaded = useNews(isOn, showsText);
   const notices = document.querySelector('.notices');
   if (downloaded === undefined || notices === null) return null;
   return createPortal(<p className="notice">{t('downloaded', downloaded)}</p>, notices);
+}
+
+/** As JSON, so that a new view with the same chats saves nothing. */
+function chatsByDevice(pools: ClientView['pools']): string {
+  const pairs = pools.flatMap(({ id, chat, members }) => {
+    const partner = chat && members.find(({ userId }) => userId === chat.partner.userId);
+    return partner?.devices.map(({ deviceId }) => [deviceId, id]) ?? [];
+  });
+  return JSON.stringify(Object.fromEntries(pairs));
 }
 
 /** The service worker fills in these translated templates while no page is open, so it needs no catalogs. */
@@ -107,6 +124,7 @@ function preferences(showsText: boolean): Preferences {
     photos: counted('photos'),
     videos: counted('videos'),
     voice: [ofMessages('voiceMessage')],
+    deleted: [t('deleted')],
     join: [t('joined')],
     test: [t('test.body')],
   };

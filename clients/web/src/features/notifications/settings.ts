@@ -1,10 +1,16 @@
 // What the person has chosen for this browser, and what the browser allows. All tabs share it.
 
 import { NOTIFICATION_CHOICES } from '@rockpool/client-core/news';
-import { useSyncExternalStore } from 'react';
+import { useEffect, useState, useSyncExternalStore } from 'react';
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
-import { keepIfPossible, pageStorage } from '../../platform/adapters/borrowed-computer.ts';
+import {
+  isBorrowedComputer,
+  keepIfPossible,
+  pageStorage,
+} from '../../platform/adapters/borrowed-computer.ts';
 import { isAppleTab } from '../../platform/adapters/install-offer.ts';
+import { logged } from '../../platform/log.ts';
+import { changeRow } from '../../platform/service-worker/notifications.ts';
 
 const KEYS = {
   ...NOTIFICATION_CHOICES,
@@ -46,6 +52,35 @@ function subscribe(onChange: () => void): () => void {
 export function setSetting(name: keyof typeof KEYS, value: string): void {
   keepIfPossible(KEYS[name], value);
   for (const listener of listeners) listener();
+  if ((name === 'choice' || name === 'text') && keepsCopy())
+    changeRow<Choices>(CHOICES_ROW, (before) => ({ ...before, [KEYS[name]]: value })).catch(
+      logged('A choice for notifications was not stored.'),
+    );
+}
+
+// Browsers write localStorage seconds late, so a phone that ends the browser would turn notifications off again, or show their texts.
+// These two choices have a copy in IndexedDB.
+const CHOICES_ROW = 'choices';
+type Choices = Readonly<Record<string, string>>;
+
+function keepsCopy(): boolean {
+  return !isAgentWindow && !isBorrowedComputer && permissionHere() === 'granted';
+}
+
+/** False until the choices are those that the person has made last. */
+export function useRestoredChoices(): boolean {
+  const [isRestored, setRestored] = useState(() => !keepsCopy());
+  useEffect(() => {
+    if (isRestored) return;
+    void changeRow<Choices>(CHOICES_ROW, (stored) => stored)
+      .catch(logged('The choices for notifications were not read.'))
+      .then((choices = {}) => {
+        for (const [key, value] of Object.entries(choices)) keepIfPossible(key, value);
+        for (const listener of listeners) listener();
+        setRestored(true);
+      });
+  }, [isRestored]);
+  return isRestored;
 }
 
 export function useSetting(name: keyof typeof KEYS): string | null {

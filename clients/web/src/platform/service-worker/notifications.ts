@@ -52,7 +52,7 @@ export interface Preferences {
   /** The buttons of a call that rings. Released pages have saved none. */
   readonly answers?: Readonly<Record<CallAnswer, string>>;
   /** What a subject is called, by its count from 1. Released pages have saved none. */
-  readonly subjects?: Readonly<Record<PushSubject['is'], readonly string[]>>;
+  readonly subjects?: Readonly<Partial<Record<PushSubject['is'], readonly string[]>>>;
   /** Says that pushes have ended. Pages of b3f8dd52 have saved none. */
   readonly paused?: string;
   /** Says that something may not have been sent. Released pages have saved none. */
@@ -69,6 +69,8 @@ export interface State extends Preferences {
   readonly remindedMs?: number;
   /** The button that was pressed in a call's notification. An address must not carry it, because anybody can send a link. */
   readonly answered?: { readonly entryId: Id; readonly answer: CallAnswer } | undefined;
+  /** The private chats, by the devices of their partners. A locked browser saves none. */
+  readonly chats?: Readonly<Record<Id, Id>>;
   /** The calls that have rung since a page was last open. */
   readonly rings?: PushedRings;
   /** The pushes whose records no page has taken yet. Undefined if none may be kept, because this browser is locked. */
@@ -94,6 +96,12 @@ export function withPush(state: State, count: number, push: KeptPush): State {
   };
 }
 
+/** [PUSH-14] The first messages of a chat travel in a shared pool. A tap must not open that, where the answer would go to everybody. */
+export function poolShowing({ pool, entry, poolName, author }: PushPayload, state?: State): Id {
+  const [device = ''] = entry.split('-');
+  return (poolName === author && state?.chats?.[device]) || pool;
+}
+
 /** [PUSH-13] Once a day in the last days in which a visit renews the keys. */
 export function isReminderDue({ expiryMs = 0, remindedMs = 0 }: State, nowMs: number): boolean {
   const leftMs = expiryMs - nowMs;
@@ -110,7 +118,10 @@ export function showMessage(
   preferences: Preferences | undefined,
 ): Promise<void> {
   const call = message?.call && preferences?.calls?.[message.call];
-  const isSilent = message?.call === 'answered' || message?.isSilenced === true;
+  const isSilent =
+    message?.call === 'answered' ||
+    message?.subject?.is === 'deleted' ||
+    message?.isSilenced === true;
   const answers = message?.call === 'ringing' ? preferences?.answers : undefined;
   const look = { isRinging: message?.call === 'ringing' && !isSilent, isSilent, answers };
   if (message === undefined || !preferences?.showsText)
@@ -127,8 +138,9 @@ function bodyOf(
 ) {
   const { kind, poolName, author, subject } = message;
   const own = message.text.replace(LINK_SECRET, '').slice(0, TEXT_CHARACTERS_MAX).toWellFormed();
-  const named = subject && subjects?.[subject.is][subject.count - 1];
-  const text = call ?? (named && kind === 'text' && own ? `${named} · ${own}` : (named ?? own));
+  const named = subject && subjects?.[subject.is]?.[subject.count - 1];
+  const hasCaption = kind === 'text' && own !== '' && subject?.is !== 'deleted';
+  const text = call ?? (named && hasCaption ? `${named} · ${own}` : (named ?? own));
   const template = named ? 'text' : kind;
   // The title of a private message names its author already.
   if (template === 'text' && (poolName === author || subject?.is === 'join')) return text;
@@ -211,17 +223,25 @@ export async function saveState(state: State, keepsRecords: boolean): Promise<vo
 }
 
 /** Returns the new state. There is none until a page has turned notifications on. */
-export async function changeState(
+export function changeState(
   change: (before: State | undefined) => State | undefined,
 ): Promise<State | undefined> {
+  return changeRow(STORE, change);
+}
+
+/** Returns the new value. */
+export async function changeRow<Value>(
+  key: string,
+  change: (before: Value | undefined) => Value | undefined,
+): Promise<Value | undefined> {
   const database = await openDB(NOTIFICATIONS_DATABASE, 1, {
     upgrade: (created) => void created.createObjectStore(STORE),
   });
   try {
     const { store, done } = database.transaction(STORE, 'readwrite');
-    const state = change(await store.get(STORE));
-    await Promise.all([store.put(state, STORE), done]);
-    return state;
+    const value = change(await store.get(key));
+    await Promise.all([store.put(value, key), done]);
+    return value;
   } finally {
     database.close();
   }

@@ -7,6 +7,7 @@ import {
   type About,
   changeState,
   isReminderDue,
+  poolShowing,
   setBadge,
   showMessage,
   showNews,
@@ -50,14 +51,16 @@ async function onChosen(
 async function show(worker: ServiceWorkerGlobalScope, bytes: Uint8Array): Promise<void> {
   const { message, records = [], call, subject } = decodePush(bytes) ?? {};
   const entry = message && subject?.is !== 'join' && { entryId: message.entry };
-  const about = message ? { poolId: message.pool, ...entry, timeMs: Date.now() } : {};
   const push = { id: crypto.randomUUID(), pool: message?.pool ?? '', records };
   const counted = changeState((before) => before && withPush(before, message?.count ?? 0, push));
   // Without the stored state, the notification is still shown.
   const state = await counted.catch(() => undefined);
+  const about = message
+    ? { poolId: poolShowing(message, state), ...entry, timeMs: Date.now() }
+    : {};
   if (state !== undefined) setBadge(state.unread);
   if (subject?.is === 'test') {
-    await showNews(worker.registration, {}, { body: state?.subjects?.test[0] ?? '' });
+    await showNews(worker.registration, {}, { body: state?.subjects?.test?.[0] ?? '' });
     return void (await tellPages(worker, TEST_PUSHED));
   }
   const callState = call && callNow(call, Date.now(), state?.clockAheadMs);

@@ -54,6 +54,8 @@ export function EntryList(props: {
     () => entries.filter((it) => isShownMessage(it, hidden)),
     [entries, hidden],
   );
+  const isStillTrue = ({ text }: { readonly text: string }) =>
+    text !== t('notHere') || !entries.some((it) => hasPart(it, entryId));
   const newest = entries.at(-1);
   const open = useCallback((id: Id) => setOpened((before) => new Set(before).add(id)), []);
 
@@ -80,7 +82,7 @@ export function EntryList(props: {
           <MessagePopup pool={pool} popup={actions.popup} onClose={actions.close} />
         )}
         <LastEntryAnnouncement entry={newest && hidden.has(newest.id) ? undefined : newest} />
-        <Notices notices={actions.notices} />
+        <Notices notices={actions.notices.filter(isStillTrue)} />
         <UnreadButtons {...{ pool, scroll, reading }} />
       </div>
       {drawAll(listParts, { pool, messages, tell: actions.tell })}

@@ -12,7 +12,7 @@ import { takeFoundWords } from './found-words.ts';
 /** Browsers limit how often a page may change its history. */
 const REMEMBER_DELAY_MS = 300;
 /** A page that was opened by a notification gets its message a moment later, from the push or the mailbox. */
-const ARRIVAL_WAIT_MS = 2_000;
+const ARRIVAL_WAIT_MS = { push: 2_000, mailbox: 10_000 };
 /** Stored instead of an entry id when the reader is at the end, because the address may still name an earlier message. */
 export const THE_END = 'end';
 
@@ -40,6 +40,7 @@ export function useShowFrom(
       .catch(logged('The message in the address was not read.'));
     return shown?.ok === true && shown.value.entryId === entryId;
   });
+  const waitMs = useEffectEvent(() => ARRIVAL_WAIT_MS[pool.mailbox?.isOn ? 'mailbox' : 'push']);
   const giveUp = useEffectEvent(onMissing);
   useEffect(() => {
     if (target === undefined) return;
@@ -47,7 +48,7 @@ export function useShowFrom(
     const seek = async () => {
       if (await show(target)) return;
       if (target.align === 'center') {
-        await new Promise((resolve) => setTimeout(resolve, ARRIVAL_WAIT_MS));
+        await new Promise((resolve) => setTimeout(resolve, waitMs()));
         if (isWanted && (await show(target))) return;
       }
       if (isWanted) giveUp(target);
