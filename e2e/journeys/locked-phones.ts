@@ -180,6 +180,11 @@ async function afterTap(test: ClusterTest, ada: Phone, ben: Phone): Promise<void
     await ada.browser.deliverBytes(push);
     await ada.browser.shows('Ben | Surgery on Monday');
     assert.equal(`${origin}/#/pools/${await ada.browser.shownPool()}`, chat);
+    // Like iOS, this browser opens the app without the notification's address.
+    await ada.browser.click();
+    await ada.open(origin);
+    await ada.page.waitForURL(`${chat}/messages/*`);
+    await ada.open('about:blank');
     // A locked browser's worker knows no chats, and opens the pool that the push names.
     const { pool = '', entry } = decodePush(push)?.message ?? {};
     assert.ok(!chat.endsWith(pool));
@@ -187,6 +192,24 @@ async function afterTap(test: ClusterTest, ada: Phone, ben: Phone): Promise<void
     await isInChat();
     await ada.reads('Surgery on Monday');
     await keepShot(ada, 'locked-phones-chat');
+  });
+  await test.step('a push is shown although a page keeps the state of notifications locked', async () => {
+    await ada.open(`${origin}/manifest.webmanifest`);
+    await ada.page.evaluate(lockNotificationState);
+    await ada.browser.deliver('{}');
+    await ada.browser.shows('Rockpool | ');
+  });
+}
+
+/** Runs in the page. The transaction never ends. */
+function lockNotificationState(): Promise<void> {
+  return new Promise((resolve) => {
+    const opening = indexedDB.open('rockpool-notifications');
+    opening.onsuccess = () => {
+      const store = opening.result.transaction('state', 'readwrite').objectStore('state');
+      const read = () => store.count().addEventListener('success', () => resolve(void read()));
+      read();
+    };
   });
 }
 

@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { PHONE } from '../kit/browser/touch-checks.ts';
 import { attachPhotos } from '../kit/files/photos.ts';
 import { journey, tags } from '../kit/journey.ts';
+import { act } from '../kit/messages/message-actions.ts';
 import { keepShot } from '../kit/options.ts';
+import type { Person } from '../kit/person.ts';
 import { becomes, expect } from '../kit/waiting.ts';
 
 // The headless shell has no microphone.
@@ -77,8 +79,21 @@ journey(
       await page.getByRole('alert').getByText('shows no picture').waitFor();
       await keepShot(ada, 'share-no-picture');
     });
+    await test.step('Chromium shares a large album in tens', () => shareInTens(ada, shared));
   },
 );
+
+async function shareInTens(ada: Person, shared: () => Promise<string | null>): Promise<void> {
+  await ada.page.keyboard.press('Escape');
+  await attachPhotos(ada, { first: 11, count: 11, sidePixels: 100 });
+  await ada.say('From the ridge');
+  await ada.list('Being sent').waitFor({ state: 'detached' });
+  await act(ada, 'From the ridge', 'Share with another app');
+  await becomes(async () => (await shared())?.split(',').length, 10);
+  await keepShot(ada, 'share-in-tens');
+  await ada.press('Share the next ones');
+  await becomes(shared, 'IMG_21.jpg image/jpeg 100');
+}
 
 /** Runs in the page. Chromium has no share sheet on Linux. This one notes what it gets, and the width of each photo. */
 function addShareSheet(): void {

@@ -52,7 +52,6 @@ export type {
 export type { ActionError, ActionResult } from './base/result.ts';
 export { cleanLines } from './base/text/clean-text.ts';
 export { foldText } from './base/text/fold-text.ts';
-export { isDraftOf } from './base/text/is-draft-of.ts';
 export { numberedFileName, safeFileName } from './base/text/safe-file-name.ts';
 export {
   type Text,

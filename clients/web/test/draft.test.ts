@@ -125,6 +125,7 @@ t.test('a draft that a killed browser has kept goes if it was sent, and only the
   t.equal(afterKill('secret', 'ben', message(2, 'secret', 'cam')), 'secret');
   t.equal(afterKill('at six', undefined), 'at six', 'it repeats an earlier message');
   t.equal(afterKill('at five', undefined, message(2, 'a forwarded text')), 'at five');
+  t.equal(afterKill('I am in', undefined, message(2, 'Training is at the same place')), 'I am in');
 });
 
 t.test('a text that was stored just before its page ended is no draft again', async (t) => {

@@ -169,6 +169,8 @@ t.test('a notification has text only if that is wanted, and rings once', async (
   t.match(shown[0], { title: 'Rockpool', body: 'New message', renotify: true });
   await showMessage(worker, {}, message, undefined);
   t.notMatch(JSON.stringify(shown.slice(0, 2)), /Harbour|hi"/);
+  await showMessage(worker, {}, undefined, undefined);
+  t.match(shown[0], { renotify: true }, 'each push without a message is news');
 });
 
 t.test(
@@ -334,6 +336,8 @@ t.test('[PUSH-14] notifications name albums and recordings, and show no invite',
     await shown({ subject: { is: 'join', count: 1 }, kind: 'text', text: '' }),
     'Harbour | Hi',
   );
+  const deleted = { subject: { is: 'deleted', count: 1 }, kind: 'text', text: '…' } as const;
+  t.equal(await shown(deleted), 'Harbour | Ada: Deleted');
   const text = `Come: https://pool.example/#${'a'.repeat(250)} now`;
   t.equal(await shown({ kind: 'text', text }), 'Harbour | Ada: Come: https://pool.example/ now');
 });

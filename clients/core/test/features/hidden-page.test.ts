@@ -77,6 +77,26 @@ t.test('[BOX-12] [BOX-17] a hidden page does not wait for one that seems online'
   t.equal(files[0]?.transfer.state, 'complete');
 });
 
+t.test('a file that waits for a phone that seems online is unsent', async (t) => {
+  const { time, cluster, ada, ben } = await twoPhones();
+  ben.page.stop('frozen');
+  await ada.succeeds(ada.rockpool.offerFile(ada.pool.id, fileOf('map.txt', utf8('north'))));
+  await time.pass(3_000);
+  cluster.keepOut(ada.page);
+  await time.pass(SETTLED_MS);
+  t.equal(ada.rockpool.hasUnsent(), true);
+});
+
+t.test('what the mailbox has not taken is still unsent at the next start', async (t) => {
+  const { time, cluster, ada, ben, placeA, open } = await twoPhones();
+  await ben.stop();
+  cluster.mailbox.state = 'down';
+  await ada.sendText('At six');
+  await time.pass(SETTLED_MS);
+  ada.page.stop('killed');
+  t.equal((await open(placeA)).rockpool.hasUnsent(), true);
+});
+
 t.test('what was read just before a page is hidden stays read', async (t) => {
   const { time, ada, ben, placeB, open } = await twoPhones();
   await ada.sendText('At six');

@@ -25,6 +25,8 @@ export interface FileUploadHost extends UploadHost {
 type Demand = 'none' | 'online' | 'away';
 
 export class FileUploader {
+  /** One of this device's files is not in the box, and will have to go there unless its recipients fetch it directly. */
+  hasUndecided = false;
   readonly #host: FileUploadHost;
   readonly #counts: UploadCounts;
   readonly #pace: Pace;
@@ -52,6 +54,13 @@ export class FileUploader {
     const demands = new Map(offers.map((offer) => [offer, this.#demandFor(offer)]));
     this.#host.left.updateFiles(
       Object.fromEntries([...demands].flatMap(([offer, demand]) => this.#stateOf(offer, demand))),
+    );
+    this.hasUndecided = offers.some(
+      (it) =>
+        it.entry.deviceId === this.#host.room.deviceId &&
+        demands.get(it) === 'online' &&
+        this.#fits(it) &&
+        this.#missing(it).length > 0,
     );
     const due = offers.filter(
       (it) =>

@@ -55,7 +55,9 @@ export class Writer {
   /** Undefined while only an earlier run may have left something. */
   get hasUnsent(): boolean | undefined {
     const { sent, own, files } = this.#counts;
-    if (Object.values(this.#parts.left.files).some((it) => it.state === 'uploading')) return true;
+    const { left, fileUploader } = this.#parts;
+    const isUploading = Object.values(left.files).some(({ state }) => state === 'uploading');
+    if (isUploading || fileUploader.hasUndecided) return true;
     if (Math.min(own, files) < sent) return sent > 0 || undefined;
     return this.#hasKeptUp ? false : undefined;
   }

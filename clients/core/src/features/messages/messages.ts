@@ -13,6 +13,7 @@ import { failedFinally, prepareMessage, withMessage } from '../../pool/write-mes
 import type { Id } from '../../view/entries.ts';
 import type { messages } from './api.ts';
 import { failed } from './api.ts';
+import { unsentIn } from './unsent.ts';
 import { UnsentDeletions } from './unsent-deletions.ts';
 
 export function start(engine: EngineContext): PartOf<typeof messages> {
@@ -20,9 +21,7 @@ export function start(engine: EngineContext): PartOf<typeof messages> {
   return {
     actions: {
       hasUnsent: () => {
-        const answers = [...rooms.values()]
-          .flatMap((room) => (room.isMember ? [...room.parts.values()] : []))
-          .map((part) => (part.hasUnsent ? part.hasUnsent() : false));
+        const answers = [...rooms.values()].filter(({ isMember }) => isMember).map(hasUnsent);
         if (answers.includes(true)) return true;
         return engine.isStarting || answers.includes(undefined) ? undefined : false;
       },
@@ -47,6 +46,15 @@ export function start(engine: EngineContext): PartOf<typeof messages> {
       };
     },
   };
+}
+
+function hasUnsent(room: PoolRoom): boolean | undefined {
+  const answers = [...room.parts.values()].map((it) => (it.hasUnsent ? it.hasUnsent() : false));
+  if (answers.includes(true)) return true;
+  if (!answers.includes(undefined)) return false;
+  // Until a server answers, only the marks tell of what an earlier run has left.
+  const { texts, files, hasDeletions } = unsentIn([room.view()]);
+  return (room.members.all().size > 1 && (texts + files.length > 0 || hasDeletions)) || undefined;
 }
 
 async function sendText(

@@ -5,7 +5,6 @@ import type { ShapeType } from '@rockpool/protocol';
 import { lines, MESSAGE_TEXT_BYTES_MAX, map, text, uint, utf8 } from '@rockpool/protocol';
 import { failed, succeeded } from '../../base/result.ts';
 import { cleanLines } from '../../base/text/clean-text.ts';
-import { isDraftOf } from '../../base/text/is-draft-of.ts';
 import type { Acted } from '../../engine/feature.ts';
 import type { SharedValues } from '../../identity/values/shared-values.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
@@ -101,10 +100,19 @@ export class Drafts {
   }
 }
 
-/** Whether a later message of the person was made of the draft. `entries` are sorted, the newest last. */
+/** Enough to tell one text from another. */
+const COMPARED_WORDS_MAX = 50;
+
+/**
+ * Whether a later message of the person has over half of the draft's words. The text may have been edited before it was sent.
+ * `entries` are sorted, the newest last.
+ */
 function wasSent(draft: string, sharedMs: number, entries: readonly Entry[]): boolean {
+  const words = draft.toLowerCase().split(/\s+/, COMPARED_WORDS_MAX).filter(Boolean);
   const since = entries.slice(entries.findLastIndex(({ timeMs }) => timeMs < sharedMs) + 1);
-  return since.some(
-    (it) => it.mine && it.kind === 'text' && isDraftOf(draft, (it.versions?.[0] ?? it).text),
-  );
+  return since.some((entry) => {
+    if (!entry.mine || entry.kind !== 'text') return false;
+    const text = (entry.versions?.[0] ?? entry).text.toLowerCase();
+    return 2 * words.filter((word) => text.includes(word)).length > words.length;
+  });
 }

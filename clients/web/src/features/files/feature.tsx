@@ -25,7 +25,7 @@ import { FileFacts } from './file-facts.tsx';
 import { FolderDialog } from './folders/folder-dialog.tsx';
 import { fileMenu, nextStep } from './next-step.ts';
 import { ViewerDialog } from './preview/viewer-dialog.tsx';
-import { SaveFiles } from './save-files.tsx';
+import { SaveFiles, ShareFiles } from './save-files.tsx';
 import { canShareFiles } from './share-files.ts';
 import { SharedButton } from './shared/shared-button.tsx';
 import { t } from './texts.ts';
@@ -123,7 +123,7 @@ function Save({ entry, onClose }: PopupProps) {
 
 function Share({ entry, onClose }: PopupProps) {
   const { poolId } = useMessageContext();
-  return <SaveFiles isShared files={filesOf(entry)} poolId={poolId} onClose={onClose} />;
+  return <ShareFiles files={filesOf(entry)} poolId={poolId} onClose={onClose} />;
 }
 
 function DeleteLastCopy(props: PopupProps) {

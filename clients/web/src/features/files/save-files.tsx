@@ -3,6 +3,7 @@ import type { AskAgent } from '@rockpool/client-core/window';
 import { toCleanLine } from '@rockpool/protocol';
 import { useEffect, useEffectEvent, useRef, useState } from 'react';
 import { type AppServices, useServices } from '../../platform/services.ts';
+import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { timeInName } from '../../ui/file-name.ts';
@@ -12,7 +13,7 @@ import { saveByAgent } from '../window/agent-work.ts';
 import { namesInZip } from './names-in-zip.ts';
 import { saveToDisk, slicesOf } from './save-to-disk.ts';
 import { type SaveOptions, saveZip } from './save-zip.ts';
-import { savesBySheet, shareFiles } from './share-files.ts';
+import { firstForSheet, savesBySheet, shareFiles } from './share-files.ts';
 import { t } from './texts.ts';
 
 type PoolOf = (entryId: Id) => Id;
@@ -57,6 +58,30 @@ export function SaveFiles(props: {
       ) : (
         <ProgressBar label={title} value={bytes ?? 0} max={sizeOf(files)} />
       )}
+    </Dialog>
+  );
+}
+
+/** Opens as many sheets as the files need. Each needs a tap of its own. */
+export function ShareFiles(props: {
+  readonly files: readonly FileEntry[];
+  readonly poolId: Id;
+  readonly onClose: () => void;
+}) {
+  const { files, poolId, onClose } = props;
+  const [{ done, isAsking }, setStep] = useState({ done: 0, isAsking: false });
+  const next = firstForSheet(files.slice(done));
+  const end = done + next.length;
+  const goOn = () => (end < files.length ? setStep({ done: end, isAsking: true }) : onClose());
+  if (!isAsking) return <SaveFiles files={next} poolId={poolId} isShared onClose={goOn} />;
+  return (
+    <Dialog title={t('action.share')} onClose={onClose}>
+      <p>{t('share.inParts', { rest: files.length - done, all: files.length })}</p>
+      <div className="dialog-actions">
+        <Button look="primary" onClick={() => setStep({ done, isAsking: false })}>
+          {t('share.next')}
+        </Button>
+      </div>
     </Dialog>
   );
 }

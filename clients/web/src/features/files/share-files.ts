@@ -4,6 +4,20 @@ import type { AppServices } from '../../platform/services.ts';
 import { shownType } from '../../shell/pictures/preview-kind.ts';
 import { canShare, share } from '../../ui/share-sheet.ts';
 
+/** Chromium refuses more than this, although `canShare` has agreed. */
+const SHEET_FILES_MAX = 10;
+const SHEET_BYTES_MAX = 50 * 1024 * 1024;
+
+/** As many of the first files as one sheet takes, and at least one. */
+export function firstForSheet(entries: readonly FileEntry[]): readonly FileEntry[] {
+  if (!('userAgentData' in navigator)) return entries;
+  let bytes = 0;
+  return entries.slice(0, SHEET_FILES_MAX).filter(({ size }, at) => {
+    bytes += size;
+    return at === 0 || bytes <= SHEET_BYTES_MAX;
+  });
+}
+
 /** Whether the share sheet takes these files, as far as their names and types tell. */
 export function canShareFiles(entries: readonly FileEntry[]): boolean {
   const isWhole = ({ transfer, folder }: FileEntry) => transfer.state === 'complete' && !folder;

@@ -22,6 +22,7 @@ import {
   changeSubscription,
   closeNotifications,
   notifyingWorker,
+  takeOpenedPath,
 } from '../../platform/adapters/notifications.ts';
 import { keepsPushedRecords } from '../../platform/adapters/service-worker.ts';
 import { texts } from '../../platform/language/texts.ts';
@@ -82,6 +83,7 @@ function OwnNotifier() {
   const chats = useMemo(() => chatsByDevice(hasNoLock ? view.pools : []), [hasNoLock, view.pools]);
   useTitle(unread, view.pools.some((pool) => pool.incomingCall) ? t('call.ringing') : name);
   usePush(isOn);
+  useOpenedPlace(isOn && isInUse && !isAgentWindow);
   usePushedRecords(view);
   useClosing(isOn, view, isInUse && pane === undefined ? shown?.id : undefined);
   useEffect(() => {
@@ -141,6 +143,20 @@ function preferences(showsText: boolean): Preferences {
     paused: t('pushPaused'),
     unsent: t('unsent'),
   };
+}
+
+function useOpenedPlace(isLookedAt: boolean): void {
+  useEffect(() => {
+    if (!isLookedAt) return;
+    const take = () => takeOpenedPath().catch(logged('The chosen notification was not read.'));
+    void take().then((path) => {
+      if (path !== undefined) location.hash = new URL(path, location.href).hash;
+    });
+    // The page has followed this message itself, and must not go there again later.
+    const onMessage = ({ data }: MessageEvent) => data.type === 'open' && void take();
+    navigator.serviceWorker?.addEventListener('message', onMessage);
+    return () => navigator.serviceWorker?.removeEventListener('message', onMessage);
+  }, [isLookedAt]);
 }
 
 function useTitle(count: number, pool: string | undefined): void {

@@ -5,14 +5,19 @@ import { logged } from '../log.ts';
 import {
   type About,
   type CallAnswer,
+  changeRow,
   changeState,
   NOTIFICATIONS_DATABASE,
   type Notifying,
+  OPENED_ROW,
+  type OpenedPlace,
   withNotifications,
 } from '../service-worker/notifications.ts';
 
 /** A browser may wait for its push service. */
 const END_TIMEOUT_MS = 3_000;
+/** A page that appears later than this after the tap on a notification was opened for another reason. */
+const OPENING_MAX_MS = 20_000;
 
 /** Undefined without the permission to notify. Android shows notifications only through a service worker. */
 export async function notifyingWorker(): Promise<ServiceWorkerRegistration | undefined> {
@@ -42,6 +47,16 @@ export async function takeCallAnswer(entryId: string): Promise<CallAnswer | unde
     return { ...state, answered: undefined };
   });
   return answer;
+}
+
+/** The path of the notification that the person has just chosen, if any. It is returned once. */
+export async function takeOpenedPath(): Promise<string | undefined> {
+  let path: string | undefined;
+  await changeRow<OpenedPlace>(OPENED_ROW, (opened) => {
+    if (opened && Date.now() - opened.timeMs < OPENING_MAX_MS) path = opened.path;
+    return undefined;
+  });
+  return path;
 }
 
 let changing: Promise<unknown> = Promise.resolve();

@@ -21,11 +21,19 @@ export const pageVisibility: NonNullable<Platform['visibility']> = {
   },
 };
 
+let isPreparing = false;
+
+/** Whether the composer has files that the person has sent, and that the engine does not have yet. */
+export function notePreparing(hasFiles: boolean): void {
+  isPreparing = hasFiles;
+}
+
 /** Tells the worker that this page runs the engine. Returns a function that ends this. */
 export function answerWorker(rockpool: Rockpool): () => void {
   const channel = new BroadcastChannel(UNSENT);
   channel.onmessage = ({ data }) => {
-    const answer: UnsentAnswer = rockpool.hasUnsent() === false ? 'sent' : 'sending';
+    const ofEngine = rockpool.hasUnsent() === false ? 'sent' : 'sending';
+    const answer: UnsentAnswer = isPreparing ? 'preparing' : ofEngine;
     if (data === UNSENT) channel.postMessage(answer);
   };
   return () => channel.close();
@@ -36,7 +44,7 @@ export function answerWorker(rockpool: Rockpool): () => void {
  * browser's data. Returns a function that ends this.
  */
 export function watchUnsent(rockpool: Rockpool, isLocked: boolean): () => void {
-  const isDue = () => pageVisibility.isHidden() && rockpool.hasUnsent() === true;
+  const isDue = () => pageVisibility.isHidden() && (isPreparing || rockpool.hasUnsent() === true);
   const pause = () => new Promise((resolve) => setTimeout(resolve, REMINDER_DELAY_MS));
   let [isFollowing, hasEnded] = [false, false];
   const follow = async () => {

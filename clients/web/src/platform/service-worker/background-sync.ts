@@ -2,7 +2,13 @@
 
 import { trustedWorkerUrl } from '../adapters/trusted-types.ts';
 import { ENGINE_LOCK, TAB_CHANNEL } from '../tabs/messages.ts';
-import { type Build, type SenderScope, UNSENT, type UnsentAnswer } from './build.ts';
+import {
+  type Build,
+  type SenderResult,
+  type SenderScope,
+  UNSENT,
+  type UnsentAnswer,
+} from './build.ts';
 import { showUnsent, withNotifications } from './notifications.ts';
 
 declare const self: ServiceWorkerGlobalScope & SenderScope;
@@ -20,10 +26,11 @@ export function loadSender({ sender }: Build): void {
 
 /** If this rejects, the browser tries again twice, some minutes later. */
 export async function onSync(build: Build): Promise<void> {
-  const isSent = await sendUnsent(build);
-  if (Notification.permission === 'granted')
-    await (isSent ? withNotifications(closeReminder) : showUnsent(self.registration));
-  if (!isSent) throw new Error('the servers have not taken all that is unsent');
+  const result = await sendUnsent(build);
+  const mayNotify = Notification.permission === 'granted';
+  if (mayNotify && result === 'sent') await withNotifications(closeReminder);
+  else if (mayNotify) await showUnsent(self.registration);
+  if (result === 'interrupted') throw new Error('the servers have not taken all that is unsent');
 }
 
 async function closeReminder(): Promise<void> {
@@ -31,22 +38,28 @@ async function closeReminder(): Promise<void> {
     if (shown.data?.isUnsent) shown.close();
 }
 
-/** Resolves with whether nothing is left. */
-export function sendUnsent(build: Build): Promise<boolean> {
+export function sendUnsent(build: Build): Promise<SenderResult> {
   const deadline = AbortSignal.timeout(SENDING_MAX_MS);
   // Two events at once would take the engine from each other.
-  return navigator.locks.request(UNSENT, async () => {
+  const sent = navigator.locks.request(UNSENT, async (): Promise<SenderResult> => {
+    let lastAnswer: UnsentAnswer | undefined;
     for (let unanswered = 0; !deadline.aborted; ) {
       const answer = await askPage();
-      if (answer === 'sent') return true;
+      if (answer === 'sent') return 'sent';
+      lastAnswer = answer ?? lastAnswer;
       unanswered = answer === undefined ? unanswered + 1 : 0;
       if (!(await mayTakeEngine(unanswered))) continue;
       const result = await runEngine(build, deadline);
-      if (result !== 'interrupted') return result === 'sent';
+      if (result !== 'interrupted') return lastAnswer === 'preparing' ? 'impossible' : result;
       unanswered = 0;
     }
-    return false;
+    return 'interrupted';
   });
+  // A frozen page may keep the store locked.
+  const late = new Promise<SenderResult>((end) =>
+    deadline.addEventListener('abort', () => end('interrupted')),
+  );
+  return Promise.race([sent, late]);
 }
 
 async function askPage(): Promise<UnsentAnswer | undefined> {

@@ -51,9 +51,10 @@ export const RECORDS_PUSHED = 'recordsPushed';
 /** The tag for Background Sync. It also names the channel on which the worker asks the page that runs the engine, and that question. */
 export const UNSENT = 'rockpool-unsent';
 
-export type UnsentAnswer = 'sent' | 'sending';
+/** `preparing`: files wait in the composer, which only a page can send. */
+export type UnsentAnswer = 'sent' | 'sending' | 'preparing';
 
-/** `impossible`: this browser is locked or signed out, or its storage fails. */
+/** `impossible`: it needs a page, as when this browser is locked or signed out. */
 export type SenderResult = 'sent' | 'interrupted' | 'impossible';
 
 export interface SenderScope {

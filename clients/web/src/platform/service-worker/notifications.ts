@@ -179,9 +179,11 @@ export async function showNews(
     const shown = (await worker.getNotifications()).filter(
       (it) => groupOf(it.data) === groupOf(data),
     );
-    const older = shown.filter((it) => it.data?.entryId !== data.entryId);
-    if (!replaces) for (const notification of older) notification.close();
-    const renotify = older.length > 0;
+    const older = shown.filter((it) => !data.entryId || it.data?.entryId !== data.entryId);
+    // Safari would keep "Incoming call" beside "Missed call", and a text beside its deletion.
+    const changed = shown.filter((it) => older.includes(it) || it.body !== body);
+    if (!replaces) for (const notification of changed) notification.close();
+    const renotify = older.length > 0 && !data.isUnsent;
     const options = {
       body: body.replace(DIRECTION_CONTROLS, ''),
       tag,
@@ -227,6 +229,15 @@ export function changeState(
   change: (before: State | undefined) => State | undefined,
 ): Promise<State | undefined> {
   return changeRow(STORE, change);
+}
+
+/** The row with an `OpenedPlace`. */
+export const OPENED_ROW = 'opened';
+
+/** The notification that was chosen last, until a page shows its place. */
+export interface OpenedPlace {
+  readonly path: string;
+  readonly timeMs: number;
 }
 
 /** Returns the new value. */

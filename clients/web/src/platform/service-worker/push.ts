@@ -16,6 +16,9 @@ import {
 import { callNow, withPushedRing } from './pushed-call.ts';
 import { openPlace } from './windows.ts';
 
+/** A frozen page may keep the stored state locked for many minutes (WebKit bug 315804). */
+const STATE_WAIT_MS = 5_000;
+
 export function handlePush(
   worker: ServiceWorkerGlobalScope,
   sendUnsent: () => Promise<unknown>,
@@ -54,7 +57,7 @@ async function show(worker: ServiceWorkerGlobalScope, bytes: Uint8Array): Promis
   const push = { id: crypto.randomUUID(), pool: message?.pool ?? '', records };
   const counted = changeState((before) => before && withPush(before, message?.count ?? 0, push));
   // Without the stored state, the notification is still shown.
-  const state = await counted.catch(() => undefined);
+  const state = await inTime(counted);
   const about = message
     ? { poolId: poolShowing(message, state), ...entry, timeMs: Date.now() }
     : {};
@@ -76,6 +79,14 @@ async function show(worker: ServiceWorkerGlobalScope, bytes: Uint8Array): Promis
   await changeState((before) => before && { ...before, remindedMs: Date.now() });
 }
 
+/** Undefined if the database fails or takes long. */
+function inTime<T>(change: Promise<T>): Promise<T | undefined> {
+  return new Promise((resolve) => {
+    setTimeout(resolve, STATE_WAIT_MS, undefined);
+    change.then(resolve, () => resolve(undefined));
+  });
+}
+
 function pagesOf(worker: ServiceWorkerGlobalScope): Promise<readonly WindowClient[]> {
   return worker.clients.matchAll({ type: 'window', includeUncontrolled: true });
 }
@@ -89,7 +100,7 @@ async function countRing(caller: string): Promise<boolean> {
     return before && rings ? { ...before, rings } : before;
   });
   // Without the stored count, one ring too many is better than a missed call.
-  await counted.catch(() => undefined);
+  await inTime(counted);
   return mayRing;
 }
 

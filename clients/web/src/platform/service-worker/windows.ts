@@ -1,7 +1,14 @@
 import type { OpenPlace } from './build.ts';
+import { changeRow, OPENED_ROW, type OpenedPlace } from './notifications.ts';
 
 /** Shows a place (see `pathOf`) in the window that was used last, or in a new one. Call it for a click on a notification. */
 export async function openPlace(worker: ServiceWorkerGlobalScope, path: string): Promise<void> {
+  // iOS may lose the message to a page that it has ended, and ignore the path of a new window (WebKit bugs 268797 and 259212).
+  const kept = changeRow<OpenedPlace>(OPENED_ROW, () => ({ path, timeMs: Date.now() }));
+  await showWindow(worker, path).finally(() => kept);
+}
+
+async function showWindow(worker: ServiceWorkerGlobalScope, path: string): Promise<void> {
   const windows = await worker.clients.matchAll({ type: 'window', includeUncontrolled: true });
   // The page for borrowed computers belongs to somebody else.
   const window = windows.find(({ url }) => new URL(url).pathname === '/');

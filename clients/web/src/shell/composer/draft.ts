@@ -2,7 +2,7 @@
 // A pool has one draft for everybody, and one for each member to whom the person whispers. Nothing moves out of a
 // whisper's draft, so it cannot become a message to everybody.
 
-import { cleanLines, type Entry, type Id, isDraftOf } from '@rockpool/client-core';
+import { cleanLines, type Entry, type Id } from '@rockpool/client-core';
 import { keysIn, type PageStorage } from '../../platform/adapters/borrowed-computer.ts';
 import { grouped, ungrouped, withAdded, without } from './attached.ts';
 import type { ChosenFolder } from './chosen-folder.ts';
@@ -85,7 +85,7 @@ export class Drafts {
       if (draft.text !== left || draft.afterMs === undefined) this.#left.delete(key);
       else if (
         sentSince(this.#entriesOf(poolId), draft.afterMs, whisperTo).some((it) =>
-          isDraftOf(left, it),
+          it.startsWith(cleanLines(left).trimEnd()),
         )
       ) {
         draft.write('');
