@@ -167,6 +167,13 @@ async function deleteAlbum(test: ClusterTest, { ada, ben }: Scene): Promise<void
       .first()
       .waitFor({ state: 'detached' });
   });
+  await test.step('screen readers do not call an album a file', async () => {
+    await attachPhotos(ada, { first: 23, count: 2, sidePixels: 200 });
+    await ada.press('Send');
+    await expect(ben.page.locator('p[aria-live]', { hasText: '2 photos' })).toHaveText(
+      'Ada: 2 photos',
+    );
+  });
 }
 
 async function askBeforeAnyFile(phone: Person): Promise<void> {

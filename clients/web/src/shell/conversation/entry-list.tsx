@@ -13,10 +13,11 @@ import { sharesName } from '../../ui/distinct-name.ts';
 import { Notices } from '../../ui/notices.tsx';
 import type { Draft } from '../composer/draft.ts';
 import { MessagePopup, openMenu } from '../message/action-menu.tsx';
-import { hasPart, withAlbums } from '../message/albums.ts';
+import { hasPart, isAlbum, withAlbums } from '../message/albums.ts';
 import { MessageContext, useMessageContext } from '../message/message-context.ts';
 import { beginningOf } from '../message/quote.tsx';
 import { useMessageActions } from '../message/use-message-actions.ts';
+import { isVoice } from '../pictures/preview-kind.ts';
 import type { Message } from '../rights.ts';
 import { drawAll, useSlots } from '../slots.ts';
 import { useTouch } from '../use-touch.ts';
@@ -177,7 +178,7 @@ function announcementOf(entry: Entry): string {
   const { name } = entry.author;
   const text = entry.kind === 'text' && !entry.ring ? entry.text : beginningOf(entry);
   if (entry.whisperTo && !entry.isInChat) return t('announceWhisper', { name, text });
-  return entry.kind === 'text'
+  return entry.kind === 'text' || isAlbum(entry) || isVoice(entry)
     ? t('announceText', { name, text })
     : t('announceFile', { name, file: text });
 }
