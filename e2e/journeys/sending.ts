@@ -33,17 +33,27 @@ journey(
     const pool = ada.page.url();
     let stale: Record<string, string> = {};
     await test.step('the browser is killed when the first photo is shown', async () => {
+      await ada.page.evaluate(holdLaterPhotos);
       await attachPhotos(ada, { first: 1, count: 9, sidePixels: 1600 });
       await ada.page.evaluate(() => {
         const dataTransfer = new DataTransfer();
-        dataTransfer.items.add(new File([new Uint8Array(40_000_000)], 'maps.bin'));
+        for (const name of ['maps.bin', 'tracks.bin'])
+          dataTransfer.items.add(new File([new Uint8Array(40_000_000)], name));
         const drop = new DragEvent('drop', { bubbles: true, cancelable: true, dataTransfer });
         document.querySelector('textarea')?.dispatchEvent(drop);
       });
       await ada.button('Remove maps.bin').waitFor();
       await ada.messageField.fill('From the ridge');
       const { kill } = await processesOf(ada);
-      await ada.page.evaluate(holdLaterPhotos);
+      await ada.page.waitForFunction(() => 'isPhotoHeld' in window);
+      await expect(ada.page.getByRole('img', { name: 'IMG_1.jpg' })).toHaveJSProperty(
+        'naturalWidth',
+        320,
+      );
+      // Only the copies that were made before Send count.
+      await ada.page.evaluate(() => {
+        File.prototype.arrayBuffer = () => new Promise(() => {});
+      });
       const written = await ada.page.evaluateHandle(watchStorage);
       await ada.press('Send');
       await ada.tile('IMG_1.jpg').waitFor();
@@ -51,7 +61,7 @@ journey(
       stale = await written.jsonValue();
       await kill();
     });
-    await test.step('the next start sends the rest, and names the file that was too large to copy', async () => {
+    await test.step('the next start sends the rest, and names the files that were too large to copy', async () => {
       ada = await start();
       // Browsers write localStorage seconds late. This is the worst that a kill can leave of it.
       await ada.page.addInitScript((values) => {
@@ -61,13 +71,19 @@ journey(
       await ada.open(pool);
       const unsent = ada.list('Being sent').getByRole('listitem');
       await ada.tile('IMG_9.jpg').waitFor();
-      await expect(unsent).toHaveText([/^maps\.bin.*Not sent\. Rockpool was closed/]);
+      await expect(unsent).toHaveText([
+        /^2 filesmaps\.bin and tracks\.bin.*Not sent\. Rockpool was closed/,
+      ]);
       assert.deepEqual(await shownPhotos(ada), NINE);
       await becomes(() => ada.list('Messages').locator('.entry').count(), 1);
       await expect(ada.messageField, 'the caption is no draft again').toHaveValue('');
       await keepShot(ada, 'sending-wide');
       await ada.page.setViewportSize(PHONE.viewport);
       await keepShot(ada, 'sending-narrow');
+      const again = { name: 'tracks.bin', mimeType: '', buffer: Buffer.from('tracks') };
+      await unsent.locator('input').setInputFiles(again);
+      await ada.button('Save tracks.bin').waitFor();
+      await expect(unsent).toHaveText([/^maps\.bin.*Not sent\. Rockpool was closed/]);
       assert.deepEqual(ada.complaints, []);
     });
     const video = await makeVideo(join(directory, 'ridge.mov'), 'aac');
@@ -137,8 +153,8 @@ journey(
     await ada.press('Lock this browser');
     await ada.press('Lock with your passkey');
     await ada.press('Unlock with your passkey');
-    await attachPhotos(ada, { first: 1, count: 9, sidePixels: 400 });
     await ada.page.evaluate(holdLaterPhotos);
+    await attachPhotos(ada, { first: 1, count: 9, sidePixels: 400 });
     await ada.say('From the ridge');
     await ada.tile('IMG_1.jpg').waitFor();
     for (const tab of [await anotherTab(ada, ada.page.url()), ada]) {
@@ -172,7 +188,9 @@ function holdLaterPhotos(): void {
   const { convertToBlob } = OffscreenCanvas.prototype;
   let left = 4;
   OffscreenCanvas.prototype.convertToBlob = function (options) {
-    return left-- > 0 ? convertToBlob.call(this, options) : new Promise(() => {});
+    if (left-- > 0) return convertToBlob.call(this, options);
+    Object.assign(window, { isPhotoHeld: true });
+    return new Promise(() => {});
   };
 }
 

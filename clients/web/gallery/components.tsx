@@ -45,6 +45,7 @@ const OUTGOING: readonly Outgoing[] = [
 const OUTBOX: Outbox = {
   items: [],
   sendText: async () => undefined,
+  setAttached: nothing,
   sendFiles: nothing,
   retry: nothing,
   drop: nothing,

@@ -4,7 +4,7 @@ import type { Rockpool } from '@rockpool/client-core';
 import { stopAll, twoInAPool } from '@rockpool/client-core/testing';
 import t from 'tap';
 import { KeptFiles } from '../src/shell/composer/kept-files.ts';
-import { SendQueue } from '../src/shell/composer/outbox.ts';
+import { SendQueue, unfinishedAlbums } from '../src/shell/composer/outbox.ts';
 
 const never = () => new Promise<never>(() => {});
 const files = (...names: string[]) => names.map((name) => new File([name], name));
@@ -65,6 +65,51 @@ t.test('files without a copy are named, once their page has ended', async (t) =>
   for (const item of next.items.get()) next.outbox().drop(item);
   await world.time.pass(1_000);
   t.same(await kept(), []);
+  await stopAll(a, b);
+});
+
+t.test('the first file is offered while the others are still copied', async (t) => {
+  let copies = 0;
+  const { a, b, names } = await interrupted((engine) => ({
+    keepOutgoingContent: (...args) => (copies++ ? never() : engine.keepOutgoingContent(...args)),
+  }));
+  await a.until('the first is offered', () => names().length === 2);
+  t.same(names(), ['b', 'a']);
+  await stopAll(a, b);
+});
+
+t.test('attached files are copied before Send, and erased unless they are sent', async (t) => {
+  t.capture(console, 'warn');
+  const { world, a, b, placeB: device } = await twoInAPool();
+  const engine: Rockpool = { ...b.rockpool, offerFile: never };
+  const kept = new KeptFiles(engine, 'first');
+  const attach = (all: readonly File[]) => world.time.settled(kept.keepAttached(b.pool.id, all));
+  const rows = async () => {
+    await world.time.pass(1_000);
+    return (await device.store.list('outgoing')).length;
+  };
+  const changed = new File(['before'], 'changed.png', { type: 'image/png' });
+  const [sent, unsent] = [[...files('a', 'b'), changed], files('unsent')];
+  await attach([...sent, ...unsent, ...files('removed')]);
+  t.equal(await rows(), 10, 'a note and a copy of each');
+  await attach([...sent, ...unsent]);
+  t.equal(await rows(), 8);
+
+  for (const file of sent) file.arrayBuffer = never;
+  changed.slice = () =>
+    Object.assign(new Blob(), { arrayBuffer: () => Promise.reject(new Error()) });
+  new SendQueue(engine, kept).outbox().sendFiles(b.pool.id, sent.toReversed());
+  t.equal(await rows(), 7, 'the copy of a file that has changed is not sent');
+  const next = new SendQueue(b.rockpool, new KeptFiles(b.rockpool, 'next'));
+  await world.time.settled(next.resume(async () => {}));
+  await b.until('the others are sent', () => next.items.get().length === 1);
+  t.same(
+    b.files.map(({ name }) => name),
+    ['b', 'a'],
+  );
+  t.match(next.items.get(), [{ file: { name: 'changed.png' }, album: { count: 1 } }]);
+  t.same(unfinishedAlbums.get(), [], 'a lost photo does not hold back the mark of its album');
+  t.equal(await rows(), 1);
   await stopAll(a, b);
 });
 

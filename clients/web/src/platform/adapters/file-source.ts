@@ -36,3 +36,9 @@ export async function readWhole(
   const content = (await opened.value.read(0, size)) as Uint8Array<ArrayBuffer>;
   return new Blob([content], { type: mediaType });
 }
+
+/** Browsers refuse to read a file that has changed since it was chosen. What was made of it before must not be sent either. */
+export function isUnchanged(file: File): Promise<boolean> {
+  const reading = file.slice(0, 1).arrayBuffer();
+  return reading.then(Boolean, () => false);
+}

@@ -1,7 +1,7 @@
 import { File as FileIcon, Folder, X } from 'lucide-react';
-import { useState } from 'react';
 import { fileKey } from '../../platform/adapters/file-source.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
+import { useHeld } from '../../ui/held.ts';
 import { useShownImage } from '../../ui/shown-images.ts';
 import { bytesInWords } from '../../ui/words.ts';
 import { leavingButton } from '../focus.ts';
@@ -10,8 +10,8 @@ import { described, previewKind } from '../pictures/preview-kind.ts';
 import type { ChosenFolder } from './chosen-folder.ts';
 import type { Draft } from './draft.ts';
 import { useFolderWords } from './folder-button.tsx';
-import { isShrinkableVideo } from './offer-attachment.ts';
-import { choosePhotoSize, photoSize } from './photo-size.ts';
+import { isShrinkableVideo, thumbnailOf } from './offer-attachment.ts';
+import { choosePhotoSize, usePhotoSize } from './photo-size.ts';
 import { t } from './texts.ts';
 import './attachments.css';
 
@@ -32,7 +32,7 @@ export function Attachments({
           <AttachedFolder key={folder.key} folder={folder} onRemove={() => draft.detach(folder)} />
         ))}
         {files.map((file) => (
-          <li key={fileKey(file)} className="attachment">
+          <li key={fileKey(file)} className="attachment" data-kind={previewKind(described(file))}>
             <Preview file={file} />
             <div className="attachment-words">
               <p className="attachment-name" dir="auto">
@@ -64,7 +64,7 @@ export function Attachments({
 }
 
 function PhotoSize() {
-  const [chosen, setChosen] = useState(photoSize);
+  const chosen = usePhotoSize();
   return (
     <div role="radiogroup" className="photo-size" aria-label={t('size.label')}>
       {(['original', 'smaller'] as const).map((size) => (
@@ -73,10 +73,7 @@ function PhotoSize() {
             type="radio"
             name="photo-size"
             checked={chosen === size}
-            onChange={() => {
-              choosePhotoSize(size);
-              setChosen(size);
-            }}
+            onChange={() => choosePhotoSize(size)}
           />
           {t(`size.${size}`)}
         </label>
@@ -107,7 +104,7 @@ function AttachedFolder(props: { readonly folder: ChosenFolder; readonly onRemov
 }
 
 function Preview({ file }: { readonly file: File }) {
-  const { url } = useShownImage(file);
+  const { url } = useShownImage(useHeld(thumbnailOf(file)));
   if (url === undefined) return <FileIcon aria-hidden="true" className="attachment-icon" />;
   return (
     <img className="attachment-icon" src={url} alt={file.name} loading="lazy" decoding="async" />

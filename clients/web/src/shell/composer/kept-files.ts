@@ -1,6 +1,7 @@
-// Stores the files of a message before they are prepared, which takes long, so that the next page can send or name them.
+// Stores the files of a message from the moment they are attached, so that the next page can send or name them.
 
 import type { AlbumPlace, Id, Rockpool, SendOptions } from '@rockpool/client-core';
+import { isUnchanged } from '../../platform/adapters/file-source.ts';
 import { log } from '../../platform/log.ts';
 import { keepsLocation } from '../location/photo-location.ts';
 import { recordedVoices } from '../pictures/preview-kind.ts';
@@ -16,9 +17,10 @@ type FileKeeper = Pick<
 
 export interface KeptFile {
   readonly poolId: Id;
-  /** Keys sort in the order of sending. */
   readonly key: string;
   readonly sentMs: number;
+  /** Among the files that were sent together. */
+  readonly index?: number | undefined;
   /** Of a folder, only the name is kept. */
   readonly file: File | { readonly name: string };
   readonly options?: SendOptions | undefined;
@@ -26,6 +28,8 @@ export interface KeptFile {
   readonly isSmaller?: boolean | undefined;
   /** A recording for which the person has not pressed Send. */
   readonly isDraft?: boolean | undefined;
+  /** It is still in the composer, so the next page erases it. */
+  readonly isAttached?: boolean | undefined;
 }
 
 /** The stored form, as JSON. */
@@ -53,6 +57,9 @@ export class KeptFiles {
   readonly #pageId: string;
   /** The keys of the files that this page is sending. */
   readonly #open = new Set<string>();
+  /** The results of `#copy`, by key. */
+  readonly #copies = new Map<string, Promise<boolean>>();
+  #attached: readonly KeptFile[] = [];
 
   constructor(engine: FileKeeper, pageId: string) {
     this.#engine = engine;
@@ -73,18 +80,46 @@ export class KeptFiles {
     return () => this.forget(draft);
   }
 
-  /** Stores all names first, which is quick, and then the contents. */
-  async keep(files: readonly KeptFile[], caption?: Promise<Id | undefined>): Promise<void> {
+  /** Keeps the files that are in the composer now, and erases those that have left it without being sent. */
+  keepAttached(poolId: Id, files: readonly File[]): Promise<void> {
+    const sentMs = Date.now();
+    const attached = files.map((file) => {
+      return { poolId, key: this.takeKey(poolId, file, sentMs), sentMs, file, isAttached: true };
+    });
+    for (const removed of this.#attached) this.forget(removed);
+    this.#attached = attached;
+    return this.keep(attached);
+  }
+
+  /** Takes over the key of an attached file, and with it the copy. Any other file gets a new key. */
+  takeKey(poolId: Id, file: KeptFile['file'], sentMs: number): string {
+    const taken = this.#attached.find((it) => it.poolId === poolId && it.file === file);
+    this.#attached = this.#attached.filter((it) => it !== taken);
+    return taken?.key ?? this.newKey(sentMs);
+  }
+
+  /** Stores all names first, which is quick, and then the contents that have no copy yet. `onFile` follows each file. */
+  async keep(
+    files: readonly KeptFile[],
+    caption?: Promise<Id | undefined>,
+    onFile?: () => void,
+  ): Promise<void> {
     const [captionId] = await Promise.all([caption, ...files.map((it) => this.#note(it))]);
     const inAlbum = ({ album, ...file }: KeptFile) =>
       album && captionId && this.#note({ ...file, album: { ...album, captionId } });
     await Promise.all(files.map(inAlbum));
     let bytesLeft = KEPT_MESSAGE_BYTES_MAX;
     for (const kept of files) {
-      const { file } = kept;
-      if (!(file instanceof File) || file.size > Math.min(KEPT_FILE_BYTES_MAX, bytesLeft)) continue;
-      bytesLeft -= file.size;
-      if (!(await this.#copy(kept, file))) return this.#giveRoom(files);
+      const { key, file } = kept;
+      const fits = file instanceof File && file.size <= Math.min(KEPT_FILE_BYTES_MAX, bytesLeft);
+      if (fits && this.#open.has(key)) {
+        bytesLeft -= file.size;
+        const copy = this.#copies.get(key) ?? this.#copy(kept, file);
+        this.#copies.set(key, copy);
+        if (!(await copy)) return this.#dropCopies([...files, ...this.#attached]);
+        if (!kept.isAttached && !(await isUnchanged(file))) await this.#dropCopies([kept]);
+      }
+      onFile?.();
     }
   }
 
@@ -98,11 +133,11 @@ export class KeptFiles {
   ): Promise<void> {
     const file = smaller ?? video.file;
     if (file.size > KEPT_FILE_BYTES_MAX) return;
-    if (smaller && !(await this.#copy(video, smaller))) await this.#giveRoom([video]);
+    if (smaller && !(await this.#copy(video, smaller))) await this.#dropCopies([video]);
     await this.#note({ ...video, file, isSmaller: false });
   }
 
-  /** False if the store has refused the copy. */
+  /** False if the store has refused the copy. The other copies must then not take the room that sending needs. */
   async #copy({ poolId, key }: KeptFile, file: File): Promise<boolean> {
     // A file that cannot be read fails again when it is sent, and the person is told so.
     const content = await file.arrayBuffer().catch(() => undefined);
@@ -114,6 +149,7 @@ export class KeptFiles {
 
   forget({ poolId, key }: Pick<KeptFile, 'poolId' | 'key'>): void {
     this.#open.delete(key);
+    this.#copies.delete(key);
     void this.#engine.forgetOutgoing(poolId, key);
   }
 
@@ -128,8 +164,12 @@ export class KeptFiles {
     const left: LeftFile[] = [];
     for (const { poolId, key, note } of await this.#list()) {
       if (note.pageId !== pageId || this.#open.has(key)) continue;
+      if (note.isAttached) {
+        this.forget({ poolId, key });
+        continue;
+      }
       this.#open.add(key);
-      const { name, type, sentMs, options, album, isSmaller, isDraft } = note;
+      const { name, type, sentMs, index, options, album, isSmaller, isDraft } = note;
       const read = await this.#engine.readOutgoingContent(poolId, key);
       const content = read.ok ? (read.value.content as Uint8Array<ArrayBuffer>) : undefined;
       const file = new File(content ? [content] : [], name, { type: type ?? '' });
@@ -140,6 +180,7 @@ export class KeptFiles {
         poolId,
         key,
         sentMs,
+        index,
         file,
         options,
         album,
@@ -148,21 +189,22 @@ export class KeptFiles {
         ...(!content && { lost }),
       });
     }
-    return left;
+    return left.sort((a, b) => a.sentMs - b.sentMs || (a.index ?? 0) - (b.index ?? 0));
   }
 
-  /** On a full disk, the copies must not take the room that sending needs. */
-  async #giveRoom(files: readonly KeptFile[]): Promise<void> {
+  async #dropCopies(files: readonly KeptFile[]): Promise<void> {
+    for (const { key } of files) this.#copies.delete(key);
     const drop = ({ poolId, key }: KeptFile) => this.#engine.keepOutgoingContent(poolId, key);
     await Promise.all(files.map(drop));
   }
 
   async #note(kept: KeptFile): Promise<void> {
-    const { poolId, key, file, sentMs, options, album, isSmaller, isDraft } = kept;
+    const { poolId, key, file, sentMs, index, options, album, isSmaller, isDraft, isAttached } =
+      kept;
     if (!this.#open.has(key)) return;
     const note: Note = {
       ...{ v: 1, pageId: this.#pageId, name: file.name, sentMs, options, album, isSmaller },
-      isDraft,
+      ...{ index, isDraft, isAttached },
       ...(file instanceof File && {
         type: file.type,
         isVoice: recordedVoices.has(file),

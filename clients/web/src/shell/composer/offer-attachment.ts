@@ -2,9 +2,10 @@
 
 import type { ActionResult, FileOffer, FilePreview, FileSource } from '@rockpool/client-core';
 import { handleOf } from '../../platform/adapters/file-handles.ts';
-import { chosenOf, fileSource } from '../../platform/adapters/file-source.ts';
+import { chosenOf, fileSource, isUnchanged } from '../../platform/adapters/file-source.ts';
 import { LINKED_BYTES_MIN, type Original } from '../../platform/adapters/linked-blobs.ts';
 import { logged } from '../../platform/log.ts';
+import { Held } from '../../ui/held.ts';
 import { askAboutLocation } from '../location/open-questions.ts';
 import { fileToSend, keepsLocation, unsureAmong } from '../location/photo-location.ts';
 import { previewOf, smallerPhoto } from '../pictures/prepare.ts';
@@ -15,19 +16,44 @@ export type Attachment = File | ChosenFolder;
 
 const PROGRESS_MS = 250;
 
-/** Never rejects: a file that cannot be drawn is sent as it is, without a preview. */
-export async function prepared(
-  chosen: Attachment,
-  isSmaller = false,
-): Promise<{ readonly file: Attachment; readonly preview?: FilePreview | undefined }> {
+export type Prepared = Promise<{
+  readonly file: Attachment;
+  readonly preview?: FilePreview | undefined;
+}>;
+
+const preparations = new WeakMap<File, { readonly shrinks: boolean; readonly ready: Prepared }>();
+
+const thumbnails = new WeakMap<File, Held<Blob | undefined>>();
+
+/** The preview, once the file is prepared. Showing twenty originals would stall the page, and their copying, for seconds. */
+export function thumbnailOf(file: File): Held<Blob | undefined> {
+  const held = thumbnails.get(file) ?? new Held<Blob | undefined>(undefined);
+  thumbnails.set(file, held);
+  return held;
+}
+
+/** Uses an earlier result if it can. Never rejects: a file that cannot be drawn is sent as it is, without a preview. */
+export async function prepared(chosen: Attachment, isSmaller = false): Prepared {
   if (!(chosen instanceof File) || !(isPicture(described(chosen)) || recordedVoices.has(chosen)))
     return { file: chosen };
+  // A smaller photo has no location.
+  const shrinks = isSmaller && !keepsLocation.has(chosen);
+  const earlier = preparations.get(chosen);
+  if (earlier?.shrinks === shrinks && (await earlier.ready).preview && (await isUnchanged(chosen)))
+    return earlier.ready;
   const prepare = async () => {
-    // A smaller photo has no location.
-    const file = isSmaller && !keepsLocation.has(chosen) ? await smallerPhoto(chosen) : chosen;
-    return { file, preview: await previewOf(file) };
+    const file = shrinks ? await smallerPhoto(chosen) : chosen;
+    const preview = await previewOf(file);
+    // Browsers tell WebP from JPEG by the content.
+    if (preview?.image)
+      thumbnailOf(chosen).set(new Blob([preview.image.slice()], { type: 'image/webp' }));
+    return { file, preview };
   };
-  return (await prepare().catch(logged('A file has got no preview.'))) ?? { file: chosen };
+  const ready = prepare()
+    .catch(logged('A file has got no preview.'))
+    .then((it) => it ?? { file: chosen });
+  preparations.set(chosen, { shrinks, ready });
+  return ready;
 }
 
 /** The page does not have the content of a file that an agent reads in place. */

@@ -4,6 +4,7 @@
 import type { ActionError, AlbumPlace, Id, Rockpool, SendOptions } from '@rockpool/client-core';
 import { useEffect, useEffectEvent, useState } from 'react';
 import { keepIfPossible, keysIn, pageStorage } from '../../platform/adapters/borrowed-computer.ts';
+import { notePreparing } from '../../platform/adapters/unsent.ts';
 import { logged } from '../../platform/log.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { Held, useHeld } from '../../ui/held.ts';
@@ -20,6 +21,7 @@ import {
   type Attachment,
   isShrinkableVideo,
   offerAttachment,
+  type Prepared,
   prepared,
 } from './offer-attachment.ts';
 import { t } from './texts.ts';
@@ -63,6 +65,8 @@ export interface OutgoingFile extends OutgoingItem {
   /** Its key among the kept files. */
   readonly key?: string;
   readonly sentMs?: number;
+  /** It is prepared only after this, because copying is more urgent. */
+  readonly kept?: Promise<void> | undefined;
   /** It has yet to be made smaller. */
   readonly isSmaller?: boolean | undefined;
   /** When it was sent in an earlier page, which may have ended just after its offer. */
@@ -79,8 +83,6 @@ interface BatchOptions {
 /** What the files that were sent together share. */
 export interface Batch extends BatchOptions {
   readonly count: number;
-  /** Resolves once a later page could send them. */
-  readonly kept?: Promise<void> | undefined;
 }
 
 export type Outgoing = OutgoingText | OutgoingFile;
@@ -94,6 +96,8 @@ export interface Outbox {
     options?: SendOptions,
     afterMs?: number,
   ): Promise<Id | undefined>;
+  /** Copies and prepares the files that are in the composer now, in place of those of the last call. Sends nothing. */
+  setAttached(poolId: Id, files: readonly File[], isSmaller?: boolean): void;
   sendFiles(
     poolId: Id,
     files: readonly Attachment[],
@@ -114,11 +118,13 @@ export function isRecorded(item: Outgoing): boolean {
   return item.kind === 'file' && item.file instanceof File && recordedVoices.has(item.file);
 }
 
-type Prepared = ReturnType<typeof prepared>;
+export function isLost(item: Outgoing): boolean {
+  return item.error === LOST.file;
+}
 
 let lastId = 0;
 
-/** The ids of the albums, and of their captions, of which a file has not been sent yet. */
+/** The ids of the albums, and of their captions, of which a file has not been sent yet. Lost files will never join them. */
 export const unfinishedAlbums = new Held<readonly Id[]>([]);
 
 export class SendQueue {
@@ -129,14 +135,17 @@ export class SendQueue {
   /** Files are read one after another, so that the first ones are available early. They also wait for earlier texts. */
   #lastFile: Promise<unknown> = Promise.resolve();
   #lastText: Promise<unknown> | undefined;
-  /** Photos are drawn while earlier ones are stored. Only two at a time, because each needs much memory for a moment. */
-  readonly #drawing: (Prepared | undefined)[] = [undefined, undefined];
+  /** A photo is drawn while the one before it is offered. Drawing further ahead would delay those that are ready. */
+  readonly #lastTwoFiles: (Promise<unknown> | undefined)[] = [undefined, undefined];
+  #attachedChanges = 0;
 
   constructor(rockpool: Pick<Rockpool, 'sendText' | 'offerFile' | 'retract'>, kept?: KeptFiles) {
     this.#rockpool = rockpool;
     this.#kept = kept;
     this.items.subscribe(() => {
-      const albums = this.items.get().flatMap((it) => (it.kind === 'file' && it.album) || []);
+      notePreparing(this.items.get().some(isBeingPrepared));
+      const coming = this.items.get().filter((it) => !isLost(it));
+      const albums = coming.flatMap((it) => (it.kind === 'file' && it.album) || []);
       const ids = [...new Set(albums.flatMap(({ id, captionId = id }) => [id, captionId]))];
       if (ids.join() !== unfinishedAlbums.get().join()) unfinishedAlbums.set(ids);
     });
@@ -148,16 +157,21 @@ export class SendQueue {
       items: this.items.get(),
       sendText: (poolId, text, options, afterMs) =>
         this.#send({ id: ++lastId, kind: 'text', poolId, text, options, afterMs }),
+      setAttached: this.#setAttached,
       sendFiles: (poolId, files, options, batchOptions) => {
         const sentMs = Date.now();
-        const placed = albumPlaces(files).map((place) => ({
-          ...{ ...place, poolId, options, sentMs, isSmaller: batchOptions?.isSmaller },
-          key: this.#kept?.newKey(sentMs) ?? '',
+        const placed = albumPlaces(files).map((place, index) => ({
+          ...{ ...place, poolId, options, sentMs, index, isSmaller: batchOptions?.isSmaller },
+          key: this.#kept?.takeKey(poolId, place.file, sentMs) ?? '',
         }));
-        const kept = this.#kept?.keep(placed, batchOptions?.caption);
-        const batch = { ...batchOptions, count: files.length, kept };
-        for (const file of placed)
-          void this.#send({ ...file, id: ++lastId, kind: 'file', shareRead: 0, batch });
+        const first = Promise.withResolvers<void>();
+        const all = this.#kept?.keep(placed, batchOptions?.caption, first.resolve);
+        const batch = { ...batchOptions, count: files.length };
+        for (const file of placed) {
+          // The first offer tells the recipients of the whole album, so it waits only for its own copy.
+          const kept = file.index === 0 ? Promise.race([first.promise, all]) : all;
+          void this.#send({ ...file, id: ++lastId, kind: 'file', shareRead: 0, batch, kept });
+        }
       },
       retry: ({ error: _error, ...item }) => void this.#send(item as Outgoing),
       drop: (item) => {
@@ -167,6 +181,16 @@ export class SendQueue {
       },
     };
   }
+
+  readonly #setAttached: Outbox['setAttached'] = async (poolId, files, isSmaller) => {
+    const change = ++this.#attachedChanges;
+    const kept = this.#kept?.keepAttached(poolId, files);
+    for (const { file } of albumPlaces(files)) {
+      if (change !== this.#attachedChanges) return;
+      // Only the first is drawn while the copies are made.
+      await Promise.all([prepared(file, isSmaller), kept]);
+    }
+  };
 
   /** Sends the files that other pages have left, or names them. `ended` resolves once such a page has ended. */
   async resume(ended: (pageId: string) => Promise<void>): Promise<void> {
@@ -214,18 +238,18 @@ export class SendQueue {
     );
     if (isRecorded(item)) {
       // A voice message is part of the talk, so it does not wait for other files.
-      await Promise.all([this.#lastText, batch.kept]);
+      await Promise.all([this.#lastText, item.kept]);
       await this.#sendFile(item, prepared(item.file));
     } else {
-      const ready = this.#prepare(item, this.#drawing.shift());
-      this.#drawing.push(ready);
+      const ready = this.#prepare(item, this.#lastTwoFiles.shift());
       this.#lastFile = this.#lastFile.then(() => this.#sendFile(item, ready));
+      this.#lastTwoFiles.push(this.#lastFile);
     }
     return undefined;
   }
 
-  async #prepare({ id, file, batch }: OutgoingFile, turn: Prepared | undefined): Prepared {
-    await Promise.all([turn, batch.kept]);
+  async #prepare({ id, file, batch, kept }: OutgoingFile, turn?: Promise<unknown>): Prepared {
+    await Promise.all([turn, kept]);
     return this.#dropped.has(id) ? { file } : prepared(file, batch.isSmaller);
   }
 

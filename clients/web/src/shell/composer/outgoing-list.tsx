@@ -7,12 +7,13 @@ import { Button, IconButton } from '../../ui/button.tsx';
 import { CopyReport } from '../../ui/failure.tsx';
 import { isUnexplained } from '../../ui/own-error.ts';
 import { ProgressBar } from '../../ui/progress-bar.tsx';
-import { bytesInWords } from '../../ui/words.ts';
+import { bytesInWords, listInWords } from '../../ui/words.ts';
 import { leavingButton } from '../focus.ts';
 import { t as ofMessages } from '../message/texts.ts';
 import { ChosenFolder } from './chosen-folder.ts';
 import { useFolderWords } from './folder-button.tsx';
 import {
+  isLost,
   isRecorded,
   LEFT_RECORDING,
   type Outbox,
@@ -31,22 +32,22 @@ export function OutgoingList(props: {
     <ul className="outgoing" aria-label={t('outgoing')}>
       {props.items.map((item) => {
         const together = props.items.filter((other) => isSentWith(item, other));
-        if (together.length === 0)
+        if (together.length <= (isLost(item) ? 1 : 0))
           return <OutgoingItem key={item.id} item={item} outbox={props.outbox} />;
+        const Row = isLost(item) ? LostFiles : OutgoingBatch;
         // The last file stays longest, so the row and its focused button stay too.
         return (
-          item === together.at(-1) && (
-            <OutgoingBatch key={item.id} items={together} outbox={props.outbox} />
-          )
+          item === together.at(-1) && <Row key={item.id} items={together} outbox={props.outbox} />
         );
       })}
     </ul>
   );
 }
 
-/** A file that has failed gets a row of its own. */
+/** A file that has failed gets a row of its own, but the lost files of one sending share one. */
 function isSentWith(item: Outgoing, other: Outgoing): other is OutgoingFile {
-  if (item.kind !== 'file' || other.kind !== 'file' || item.error || other.error) return false;
+  if (item.kind !== 'file' || other.kind !== 'file') return false;
+  if ((item.error || other.error) && !(isLost(item) && isLost(other))) return false;
   return item.batch === other.batch && item.batch.count > 1;
 }
 
@@ -75,6 +76,29 @@ function OutgoingBatch(props: {
       </div>
       <IconButton
         label={t('cancelNamed', { name })}
+        icon={<X />}
+        onClick={leavingButton(() => items.forEach(outbox.drop))}
+      />
+    </li>
+  );
+}
+
+function LostFiles(props: { readonly items: readonly OutgoingFile[]; readonly outbox: Outbox }) {
+  const { items, outbox } = props;
+  return (
+    <li className="outgoing-item small" data-failed>
+      <div className="outgoing-words">
+        <details>
+          <summary className="outgoing-name">{t('several', { count: items.length })}</summary>
+          <p dir="auto">{listInWords(items.map(({ file }) => file.name))}</p>
+        </details>
+        <p role="alert">
+          {t('notSent')} {t('interrupted.message')}
+        </p>
+      </div>
+      <ChooseAgain {...props} />
+      <IconButton
+        label={t('remove')}
         icon={<X />}
         onClick={leavingButton(() => items.forEach(outbox.drop))}
       />
@@ -121,14 +145,7 @@ function OutgoingItem({ item, outbox }: { readonly item: Outgoing; readonly outb
       </div>
       {item.error?.code === 'FILE_CHANGED'
         ? item.kind === 'file' &&
-          item.file instanceof File && (
-            <ChooseAgain
-              onChoose={(file) => {
-                outbox.drop(item);
-                outbox.sendFiles(item.poolId, [file], item.options, item.batch);
-              }}
-            />
-          )
+          item.file instanceof File && <ChooseAgain items={[item]} outbox={outbox} />
         : item.error !== undefined &&
           mayWorkLater(item.error) && (
             <Button onClick={leavingButton(() => outbox.retry(item))}>
@@ -151,20 +168,29 @@ function Listing({ folder }: { readonly folder: ChosenFolder }) {
 }
 
 /** Browsers refuse to read a file that changed after it was chosen, until it is chosen again. */
-function ChooseAgain({ onChoose }: { readonly onChoose: (file: File) => void }) {
+function ChooseAgain(props: { readonly items: readonly OutgoingFile[]; readonly outbox: Outbox }) {
+  const { items, outbox } = props;
   const picker = useRef<HTMLInputElement>(null);
+  const send = (files: readonly File[]) => {
+    const [first] = items;
+    if (first === undefined || files.length === 0) return;
+    // If only some are chosen, the others stay listed.
+    const isChosen = ({ file }: OutgoingFile) => files.some(({ name }) => name === file.name);
+    (files.length < items.length ? items.filter(isChosen) : items).forEach(outbox.drop);
+    outbox.sendFiles(first.poolId, files, first.options, first.batch);
+  };
   return (
     <>
       <input
         ref={picker}
         type="file"
         hidden
-        onChange={(event) => {
-          const file = event.target.files?.[0];
-          if (file !== undefined) onChoose(file);
-        }}
+        multiple={items.length > 1}
+        onChange={(event) => send([...(event.target.files ?? [])])}
       />
-      <Button onClick={() => picker.current?.click()}>{t('chooseAgain')}</Button>
+      <Button onClick={() => picker.current?.click()}>
+        {t(items.length > 1 ? 'chooseSeveralAgain' : 'chooseAgain')}
+      </Button>
     </>
   );
 }

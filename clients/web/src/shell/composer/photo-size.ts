@@ -1,21 +1,22 @@
 import { keepIfPossible, pageStorage } from '../../platform/adapters/borrowed-computer.ts';
 import { isPhone } from '../../platform/adapters/is-phone.ts';
+import { Held, useHeld } from '../../ui/held.ts';
 
 const KEY = 'rockpool-photo-size';
 
 type PhotoSize = 'original' | 'smaller';
 
 /** It counts even if it could not be stored. */
-let chosenHere: PhotoSize | undefined;
+const chosenHere = new Held<PhotoSize | undefined>(undefined);
 
 /** The person's last choice. Before that, phones send smaller photos, because they have little space and data. */
-export function photoSize(): PhotoSize {
-  const chosen = chosenHere ?? pageStorage().getItem(KEY);
+export function usePhotoSize(): PhotoSize {
+  const chosen = useHeld(chosenHere) ?? pageStorage().getItem(KEY);
   if (chosen === 'original' || chosen === 'smaller') return chosen;
   return isPhone() ? 'smaller' : 'original';
 }
 
 export function choosePhotoSize(size: PhotoSize): void {
-  chosenHere = size;
+  chosenHere.set(size);
   keepIfPossible(KEY, size);
 }

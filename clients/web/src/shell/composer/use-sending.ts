@@ -9,7 +9,7 @@ import { taggedIn } from '../message/tags.ts';
 import { mayEdit, maySend, mayWrite, type PoolRights, whisperPartners } from '../rights.ts';
 import type { Draft } from './draft.ts';
 import type { Outbox } from './outbox.ts';
-import { photoSize } from './photo-size.ts';
+import { usePhotoSize } from './photo-size.ts';
 
 const VISIBLE = /[^\s\p{Cc}\p{Default_Ignorable_Code_Point}]/u;
 
@@ -69,6 +69,12 @@ export function useSending(pool: PoolView, draft: Draft, outbox: Outbox) {
     if (edited?.kind === 'retracted' || (edit && !mayWrite(pool))) draft.setEdit(undefined);
     if (original?.kind === 'retracted') draft.reply(undefined);
   });
+  const { setAttached } = outbox;
+  const isSmaller = usePhotoSize() === 'smaller';
+  useEffect(() => {
+    setAttached(pool.id, draft.files, isSmaller);
+  }, [setAttached, pool.id, draft.files, isSmaller]);
+  useEffect(() => () => void setAttached(pool.id, []), [setAttached, pool.id]);
 
   const { text, partner, isTooLong, isEmptyEdit, isPaused, canAttach, address, ...field } =
     fieldState(pool, draft);
@@ -97,7 +103,7 @@ export function useSending(pool: PoolView, draft: Draft, outbox: Outbox) {
     send(): void {
       if (!canSend) return;
       if (edit) return void saveEdit(edit.entryId);
-      sendDraft(pool, draft, outbox, photoSize() === 'smaller');
+      sendDraft(pool, draft, outbox, isSmaller);
     },
     sendFile(file: File) {
       outbox.sendFiles(pool.id, [file], address);

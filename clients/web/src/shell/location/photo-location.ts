@@ -2,7 +2,7 @@
 // the person is asked first.
 
 import { Turns } from '@rockpool/client-core/turns';
-import { chosenOf } from '../../platform/adapters/file-source.ts';
+import { chosenOf, isUnchanged } from '../../platform/adapters/file-source.ts';
 import { log } from '../../platform/log.ts';
 import { eraseLocation } from './erase-location.ts';
 
@@ -63,10 +63,6 @@ async function examine(file: File): Promise<LocationFinding> {
     // The disk may answer again, and the file must then be checked anew.
     findings.delete(file);
     // A file that was changed or deleted fails again when it is sent, and the person is told so.
-    const isReadable = await file
-      .slice(0, 1)
-      .arrayBuffer()
-      .then(Boolean, () => false);
-    return { withoutLocation: file, rest: isReadable ? 'unsure' : 'nothing' };
+    return { withoutLocation: file, rest: (await isUnchanged(file)) ? 'unsure' : 'nothing' };
   }
 }
