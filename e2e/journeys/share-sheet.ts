@@ -92,7 +92,7 @@ async function shareInTens(ada: Person, shared: () => Promise<string | null>): P
   await becomes(async () => (await shared())?.split(',').length, 10);
   await keepShot(ada, 'share-in-tens');
   await ada.press('Share the next ones');
-  await becomes(shared, 'IMG_21.jpg image/jpeg 100');
+  await becomes(shared, 'IMG_21.jpg image/jpeg 75');
 }
 
 /** Runs in the page. Chromium has no share sheet on Linux. This one notes what it gets, and the width of each photo. */
