@@ -132,7 +132,10 @@ t.test('[CLI-16] with many authors, the first pages have the newest messages', a
 t.test('[CLI-16] a restart in the middle loses nothing and counts nothing twice', async (t) => {
   const { world, a, placeB } = await afterLongAbsence();
   let frames = 0;
-  changeFrames(world, (frame) => (frame.type === 'records' && ++frames > 2 ? undefined : frame));
+  // The few records of the second logs come in frames of their own.
+  changeFrames(world, (frame) =>
+    frame.type === 'records' && frame.records.length > 10 && ++frames > 2 ? undefined : frame,
+  );
   const b = placeB.open();
   await world.time.until('shown', () => b.texts.includes(texts.at(-1) ?? ''));
   await world.time.pass(2_000);
