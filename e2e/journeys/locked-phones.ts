@@ -14,6 +14,8 @@ import { Person } from '../kit/person.ts';
 import { RunningCluster } from '../kit/servers/cluster.ts';
 import { becomes } from '../kit/waiting.ts';
 
+const REMINDER = 'Rockpool | Your last message may not have been sent. Open Rockpool to send it.';
+
 type Phone = Awaited<ReturnType<typeof openPhone>>;
 
 journey(
@@ -29,6 +31,7 @@ journey(
       await test.step('two phones are in a pool with a mailbox', () => meet(test, ada, ben));
       await whileStopped(test, ada, ben);
       await inBackground(test, ada, ben);
+      await withReminders(test, ada, ben);
       await afterTap(test, ada, ben);
     });
   },
@@ -140,6 +143,9 @@ async function inBackground(test: ClusterTest, ada: Phone, ben: Phone): Promise<
       .waitFor();
     await ada.press('Hang up');
   });
+}
+
+async function withReminders(test: ClusterTest, ada: Phone, ben: Phone): Promise<void> {
   await test.step('without Background Sync, the sender is reminded', async () => {
     await ada.page.evaluate(() =>
       Reflect.deleteProperty(ServiceWorkerRegistration.prototype, 'sync'),
@@ -147,13 +153,32 @@ async function inBackground(test: ClusterTest, ada: Phone, ben: Phone): Promise<
     await ada.profile.setOffline(true);
     await ada.say('Another tunnel');
     await setVisibility(ada, 'hidden');
-    await ada.browser.shows(
-      'Rockpool | Your last message may not have been sent. Open Rockpool to send it.',
-    );
+    await ada.browser.shows(REMINDER);
     await ada.profile.setOffline(false);
     await ben.pushOf('Another tunnel');
     await ada.browser.shows();
   });
+  await test.step('so is one whose photo is still being prepared', async () => {
+    await setVisibility(ada, 'visible');
+    const held = await ada.page.evaluateHandle(holdPhotos);
+    await attachPhotos(ada, { first: 2, count: 1, sidePixels: 1600 });
+    await ada.press('Send');
+    await ada.list('Being sent').waitFor();
+    await setVisibility(ada, 'hidden');
+    await ada.browser.shows(REMINDER);
+    await held.evaluate((goOn) => goOn());
+    await ada.browser.shows();
+  });
+}
+
+/** Runs in the page. No photo is decoded until the returned function is called. */
+function holdPhotos(): () => void {
+  const { promise, resolve } = Promise.withResolvers<void>();
+  const decode = createImageBitmap;
+  Object.assign(window, {
+    createImageBitmap: (...args: Parameters<typeof decode>) => promise.then(() => decode(...args)),
+  });
+  return resolve;
 }
 
 async function afterTap(test: ClusterTest, ada: Phone, ben: Phone): Promise<void> {
@@ -194,7 +219,7 @@ async function afterTap(test: ClusterTest, ada: Phone, ben: Phone): Promise<void
     await keepShot(ada, 'locked-phones-chat');
   });
   await test.step('a push is shown although a page keeps the state of notifications locked', async () => {
-    await ada.open(`${origin}/manifest.webmanifest`);
+    await ada.open(`${origin}/icon-192.png`);
     await ada.page.evaluate(lockNotificationState);
     await ada.browser.deliver('{}');
     await ada.browser.shows('Rockpool | ');

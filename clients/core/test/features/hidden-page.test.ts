@@ -126,23 +126,26 @@ t.test('[PUSH-15] a delivered message is not done until a node has its pushes', 
 });
 
 t.test('[PUSH-15] a late push goes to nobody from whom its message is hidden', async (t) => {
-  const { world, time, cluster, pushes, ada, ben, placeA, open, subscribe } = await twoPhones();
+  const { world, time, cluster, pushes, ada, ben, placeA, placeB, open, subscribe } =
+    await twoPhones();
   await ada.succeeds(ada.rockpool.setRules(ada.pool.id, { history: 'sinceJoining' }));
   const invite = await ada.inviteFragment();
   await time.pass(SETTLED_MS);
+  await ben.stop();
   cluster.keepOut(ada.page);
   await time.pass(SETTLED_MS);
   await ada.sendText('Before Cy has come');
   await time.pass(SETTLED_MS);
   ada.page.stop('killed');
+  const benAgain = await open(placeB);
   const cy = world.device().open(invite);
   await cy.succeeds(cy.rockpool.createAccount());
   await subscribe(cy);
   await time.pass(SETTLED_MS);
-  for (const client of [cy, ben]) await client.stop();
+  for (const client of [cy, benAgain]) await client.stop();
   await open(placeA);
   await time.pass(SETTLED_MS);
-  t.same(pushes, []);
+  t.equal(pushes.length, 1, 'only to Ben');
 });
 
 t.test('an engine that only sends is not online, and keeps no push from coming', async (t) => {
