@@ -4,7 +4,7 @@
 import type { ActionError, AlbumPlace, Id, Rockpool, SendOptions } from '@rockpool/client-core';
 import { useEffect, useEffectEvent, useState } from 'react';
 import { keepIfPossible, keysIn, pageStorage } from '../../platform/adapters/borrowed-computer.ts';
-import { notePreparing, notePreparing } from '../../platform/adapters/unsent.ts';
+import { notePreparing } from '../../platform/adapters/unsent.ts';
 import { logged } from '../../platform/log.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { Held, useHeld } from '../../ui/held.ts';
@@ -338,9 +338,7 @@ export function useOutbox(): Outbox {
   }, [queue]);
   const items = useHeld(queue.items);
   useLeaveGuard(items.some(({ error }) => !LASTING.includes(error)));
-  const isPreparing = items.some(isBeingPrepared);
-  useWakeLock(isPreparing);
-  useEffect(() => notePreparing(isPreparing), [isPreparing]);
+  useWakeLock(items.some(isBeingPrepared));
   return queue.outbox();
 }
 
