@@ -58,6 +58,20 @@ t.test('the mark of a message names who has it, and for whom it waits where', as
   t.equal(markWords([1, 1], { versions: [] }), 'Only on this device', 'nobody has the edit');
 });
 
+t.test('[PUSH-15] a message keeps the clock while somebody is not notified', async (t) => {
+  const entry = message(me, { id: 'd-i-0', timeMs: 1, heldByOthers: 0 });
+  const factsOf = (...lengths: number[]) => {
+    const delivery = ['ann2', 'lee'].map((id, at) => ({ id, lengths: { 'd/i': lengths[at] } }));
+    const people = members.map((it) => ({ ...it, devices: [{}] }));
+    const mailbox = { left: { 'd/i': [[0, 1]] }, files: {} };
+    const pool = { members: people, entries: [entry], delivery, mailbox, unpushed: [entry.id] };
+    return rowFacts(pool as unknown as PoolView).of(entry);
+  };
+  t.match(factsOf(0, 0), { mark: 'here', markWords: 'Notifying the others' });
+  t.match(factsOf(0, 1), { mark: 'here', markWords: /^Delivered to Ann Lee.* is notified yet$/ });
+  t.match(factsOf(1, 1), { mark: 'withAll' });
+});
+
 t.test(
   'an @ offers the other members by any word of their names, and everybody last',
   async (t) => {

@@ -219,8 +219,10 @@ t.test('without renotify, a message has its own tag and closes the older ones', 
   Object.assign(globalThis, { Notification: { prototype: {} } });
   const shown = new Map<string, object>();
   const worker = {
-    showNotification: async (_title: string, { tag = '', data }: NotificationOptions = {}) =>
-      void shown.set(tag, { data, close: () => shown.delete(tag) }),
+    showNotification: async (
+      _title: string,
+      { tag = '', data, silent }: NotificationOptions = {},
+    ) => void shown.set(tag, { data, silent, close: () => shown.delete(tag) }),
     getNotifications: async () => [...shown.values()] as Notification[],
   };
   for (const [poolId, entryId] of [
@@ -232,6 +234,7 @@ t.test('without renotify, a message has its own tag and closes the older ones', 
     await showNews(worker, { poolId, entryId }, { body: '' });
   }
   t.same([...shown.keys()], ['q/2', 'p/3']);
+  t.has([...shown.values()], [{ silent: undefined }, { silent: true }], 'each sounds once');
 });
 
 t.test('the browser subscribes anew when the servers have another key', async (t) => {

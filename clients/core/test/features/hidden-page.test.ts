@@ -148,6 +148,21 @@ t.test('[PUSH-15] a late push goes to nobody from whom its message is hidden', a
   t.equal(pushes.length, 1, 'only to Ben');
 });
 
+t.test('[RING-4] the only phone of a person who declines gets no further push', async (t) => {
+  const { time, pushes, ada, ben, placeB, open } = await twoPhones();
+  await ben.stop();
+  const worker = await open(placeB, { onlySends: true });
+  const voice = { hasMicrophone: true, hasCamera: false, hasScreen: false };
+  await ada.succeeds(ada.rockpool.joinCall(ada.pool.id, voice, { onState() {}, onSignal() {} }));
+  await ada.succeeds(ada.rockpool.ring(ada.pool.id));
+  await time.pass(3_000);
+  const { id, entries } = worker.pool;
+  await worker.succeeds(worker.rockpool.declineCall(id, entries.at(-1)?.id ?? ''));
+  await time.pass(SETTLED_MS);
+  t.match(ada.pool.entries.at(-1), { ring: { declinedBy: { length: 1 } } });
+  t.equal(pushes.length, 1);
+});
+
 t.test('an engine that only sends is not online, and keeps no push from coming', async (t) => {
   const { time, pushes, ada, ben, placeB, open } = await twoPhones();
   await ben.stop();

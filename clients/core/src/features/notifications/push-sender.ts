@@ -299,8 +299,10 @@ export class PushSender {
   #plan({ deviceId, member, seemsOnline }: Target, due: Due, nowMs: number): Plan | undefined {
     const { room } = this.#pool;
     // [RING-4] Only another push can change what a closed browser shows.
-    if (due.ringing && callFor(room.entry(due.ringing), member.userId)?.state !== 'ringing') {
-      if (due.messages.length === 0)
+    const state = due.ringing && callFor(room.entry(due.ringing), member.userId)?.state;
+    if (due.ringing && state !== 'ringing') {
+      const hasAnsweredThere = state === 'answered' && member.devices.length === 1;
+      if (due.messages.length === 0 && !hasAnsweredThere)
         due.messages = [{ entryId: due.ringing, sinceMs: nowMs, count: 0 }];
       due.ringing = undefined;
     }

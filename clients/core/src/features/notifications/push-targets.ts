@@ -3,7 +3,7 @@
 import { toHex } from '@rockpool/protocol';
 import type { PoolDevice } from '../../pool/members/members.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
-import type { PersonView } from '../../view/entries.ts';
+import type { MemberView } from '../../view/pool.ts';
 import type { PushRecord, PushRecords } from './push-records.ts';
 import { newestWishes } from './push-records.ts';
 
@@ -12,7 +12,7 @@ export interface Target {
   readonly writer: PoolDevice;
   readonly record: PushRecord;
   readonly wishes: PushRecord;
-  readonly member: PersonView;
+  readonly member: MemberView;
   /** Its id (hex) after all renewals. */
   readonly deviceId: string;
   readonly isExpired: boolean;

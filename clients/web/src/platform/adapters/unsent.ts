@@ -49,7 +49,7 @@ export function watchUnsent(rockpool: Rockpool, isLocked: boolean): () => void {
   let [isFollowing, hasEnded] = [false, false];
   const follow = async () => {
     const reminds = isLocked || !(await registerSync());
-    await pause();
+    if (navigator.onLine && rockpool.view().server.status !== 'offline') await pause();
     const worker = reminds && isDue() ? await notifyingWorker() : undefined;
     if (worker) await showUnsent(worker);
     while (isDue() && !hasEnded) await pause();

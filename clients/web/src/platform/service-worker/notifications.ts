@@ -184,13 +184,14 @@ export async function showNews(
     const changed = shown.filter((it) => older.includes(it) || it.body !== body);
     if (!replaces) for (const notification of changed) notification.close();
     const renotify = older.length > 0 && !data.isUnsent;
+    const hasSounded = !replaces && shown.length > older.length;
     const options = {
       body: body.replace(DIRECTION_CONTROLS, ''),
       tag,
       data,
       renotify,
       requireInteraction: isRinging,
-      ...(isSilent && { silent: true }),
+      ...((isSilent || hasSounded) && { silent: true }),
       ...(answers && {
         actions: Object.entries(answers).map(([action, title]) => ({ action, title })),
       }),
