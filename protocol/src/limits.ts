@@ -93,6 +93,11 @@ export const VISIT_BODY_BYTES_MAX = 8 * 1024;
 export const VISIT_READ_BYTES_MAX = 1024 * 1024;
 export const CHAIN_PAGE_LINKS_MAX = 256;
 export const CHAIN_PAGE_BYTES_MAX = 96 * 1024;
+/**
+ * Chains that one `chains` request asks about. They always fit into FRAME_BYTES_MAX.
+ * @internal
+ */
+export const CHAINS_PER_REQUEST_MAX = 1500;
 /** All pools of a user, and the user's own pool. */
 export const WATCHED_POOLS_MAX = USER_POOLS_MAX + 1;
 /** Online devices in one `presence` frame, which nodes send to sockets of level 1. */

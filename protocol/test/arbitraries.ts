@@ -148,6 +148,10 @@ export const clientFrame = fc.oneof(
     { parent: id, pool: ref },
   ),
   frame('fetch', { re, chain, ref, from: uints, fresh: flag }),
+  frame('chains', {
+    re,
+    chains: fc.array(fc.tuple(chain, ref, fc.array(head, { maxLength: 1 })), { minLength: 1 }),
+  }),
   frame('pools', { re }),
   frame('relays', { re }),
   frame('tickets', { re, pools: fc.array(ref, { minLength: 1, maxLength: 65 }) }),
@@ -207,6 +211,11 @@ export const serverFrame = fc.oneof(
     },
     { head },
   ),
+  frame('chains', {
+    re,
+    count: fc.nat(1500),
+    differing: fc.array(fc.tuple(uints, fc.array(storedLink, { maxLength: 2 }), flag)),
+  }),
   frame('pools', { re, pools: fc.array(ref, { maxLength: 64 }) }),
   frame(
     'relays',

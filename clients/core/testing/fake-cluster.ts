@@ -88,6 +88,10 @@ export class FakeCluster {
   readonly pools = new Map<string, StoredChain<PoolState>>();
   /** The operator's limit of pools for each account. */
   poolsMax = USER_POOLS_MAX;
+  /** Pages of chains are small, so that paging is always tested. */
+  pageLinks = 2;
+  /** Frames take this long to reach a node, and no time to come back. */
+  roundTripMs = 0;
   readonly #keptOut = new Set<object>();
   readonly sockets = new Set<ClusterSocket>();
   readonly pairing = new FakePairing();

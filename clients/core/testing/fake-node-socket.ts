@@ -6,6 +6,7 @@ import {
   enrolmentChallenge,
   equalBytes,
   equalRefs,
+  FRAME_BYTES_MAX,
   findDevice,
   inviteProofBytes,
   isDeviceActive,
@@ -13,9 +14,11 @@ import {
   PAIRING_LIFE_MS,
   paperKeyHash,
   paperProofBytes,
+  peekPoolStatement,
   peekUserStatement,
   type Ref,
   type ServerFrame,
+  type StoredLink,
   socketProofBytes,
   toHex,
   validateAssertion,
@@ -113,7 +116,8 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
 
   send(frame: Bytes): void {
     this.#cluster.record(frame);
-    this.#cluster.time.defer(() => {
+    const { time, roundTripMs } = this.#cluster;
+    const arrive = () => {
       if (!this.#open) return;
       const decoded = decodeClientFrame(frame);
       if (!decoded.ok) {
@@ -123,7 +127,9 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
       const answer = this.#handle(decoded.value);
       if (this.level >= 2 && decoded.value.type === 'signal' && answer.type === 'ok') return;
       this.push({ ...answer, re: decoded.value.re } as ServerFrame);
-    });
+    };
+    if (roundTripMs > 0) time.after(roundTripMs, arrive);
+    else time.defer(arrive);
   }
 
   push(frame: ServerFrame): void {
@@ -209,6 +215,8 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
         return this.#mayRead(frame.chain, frame.ref)
           ? this.#page(frame.chain, frame.ref, frame.from)
           : refusal('CHAIN_UNKNOWN');
+      case 'chains':
+        return this.user === undefined ? refusal('AUTH_REQUIRED') : this.#compare(frame);
       case 'pools':
         return this.user === undefined
           ? refusal('AUTH_REQUIRED')
@@ -263,6 +271,33 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
       case 'ping':
         return { type: 'pong' };
     }
+  }
+
+  /** [CMD-10] Each page is made like the answer to a `fetch`, so that a test's refusals and lies apply to both requests. */
+  #compare({ chains, re }: Extract<ClientFrame, { type: 'chains' }>): Answer {
+    const differing: [number, readonly StoredLink[], 0 | 1][] = [];
+    let [count, bytes] = [0, 0];
+    for (const [chain, ref, [head]] of chains) {
+      const answer = this.#handle({
+        type: 'fetch',
+        re,
+        chain,
+        ref,
+        from: head?.[0] ?? 0,
+        fresh: 0,
+      });
+      const page = this.#cluster.tamper({ ...answer, re } as ServerFrame, this);
+      const { links, more } = page?.type === 'chain' ? page : { links: [], more: 0 as const };
+      const peek = chain === 'user' ? peekUserStatement : peekPoolStatement;
+      const only = links[0] && links.length + more === 1 ? peek(links[0].envelope) : undefined;
+      if (!(head && only?.ok && equalBytes(only.value.hash, head[1]))) {
+        for (const { envelope } of links) bytes += envelope.length;
+        if (bytes > 1.5 * FRAME_BYTES_MAX) break;
+        differing.push([count, links, more]);
+      }
+      count += 1;
+    }
+    return { type: 'chains', count, differing };
   }
 
   #rendezvous(characters: number): Answer {
@@ -412,8 +447,9 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
     const chains = chain === 'user' ? this.#cluster.users : this.#cluster.pools;
     const stored = chains.get(toHex(ref[1]));
     if (stored === undefined) return refusal('CHAIN_UNKNOWN');
-    // Use small pages, so that paging is always tested, but no more pages than one fetch of a client reads.
-    const links = stored.links.slice(from, from + Math.max(2, stored.links.length >> 5));
+    // A client reads only so many pages of one chain.
+    const length = Math.max(this.#cluster.pageLinks, stored.links.length >> 5);
+    const links = stored.links.slice(from, from + length);
     const more = from + links.length < stored.links.length ? 1 : 0;
     const state = stored.states.at(-1);
     const isBehind = from >= stored.links.length && state !== undefined;

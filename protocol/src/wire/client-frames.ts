@@ -9,16 +9,19 @@ import {
   array,
   bytes,
   bytesUpTo,
+  headShape,
   map,
   oneOf,
   type Ref,
   refShape,
   type ShapeType,
   text,
+  tuple,
   uint,
   union,
 } from '../encoding/shape.ts';
 import {
+  CHAINS_PER_REQUEST_MAX,
   CREDENTIAL_ID_BYTES_MAX,
   ENVELOPE_BYTES_MAX,
   FRAME_BYTES_MAX,
@@ -133,6 +136,12 @@ export const clientFrameShape = union('type', {
     ref: refShape,
     from: uint(),
     fresh: oneOf(0, 1),
+  }),
+  /** Asks which of these chains differ. Each has the client's head, or none if the client lacks the chain. */
+  chains: map({
+    type: oneOf('chains'),
+    re,
+    chains: array(tuple(chainName, refShape, array(headShape, 1)), CHAINS_PER_REQUEST_MAX, 1),
   }),
   /** Asks for the pools that the socket's user is in. */
   pools: map({ type: oneOf('pools'), re }),

@@ -22,6 +22,7 @@ import {
 } from '../encoding/shape.ts';
 import {
   CHAIN_PAGE_LINKS_MAX,
+  CHAINS_PER_REQUEST_MAX,
   ENVELOPE_BYTES_MAX,
   FRAME_BYTES_MAX,
   MAILBOX_TICKET_BYTES_MAX,
@@ -116,6 +117,19 @@ export const serverFrameShape = union('type', {
     /** This node's head of the chain. Sent only if `from` is beyond it. */
     { head: headShape },
   ),
+  /**
+   * Answers for the first `count` chains of the request. Each that differs has its place, and the `links` and `more` of a page
+   * from the client's head on. Without links, only `fetch` tells more.
+   */
+  chains: map({
+    type: oneOf('chains'),
+    re,
+    count: uint(CHAINS_PER_REQUEST_MAX),
+    differing: array(
+      tuple(uint(), array(storedLinkShape, CHAIN_PAGE_LINKS_MAX), oneOf(0, 1)),
+      CHAINS_PER_REQUEST_MAX,
+    ),
+  }),
   pools: map({
     type: oneOf('pools'),
     re,

@@ -32,7 +32,7 @@ export interface ReadRights {
 export function readChain(
   context: CommandContext,
   reader: ReadRights,
-  { chain, ref, from, fresh }: FetchFrame,
+  { chain, ref, from, fresh }: Omit<FetchFrame, 'type' | 're'>,
 ): Promise<Result<ChainPage>> {
   return withCluster(async () => {
     if (fresh === 1) await context.cluster.barrier(ref[0]);

@@ -29,6 +29,7 @@ const LEVEL_2_FRAMES: ReadonlySet<string> = new Set<ClientFrame['type']>([
   'handOver',
   'takeOver',
   'tickets',
+  'chains',
 ]);
 
 /** Fields that this node does not know are ignored on sockets of level 2 and higher. Never throws. */

@@ -14,7 +14,13 @@ import {
   handleRecover,
   handleRegister,
 } from './handlers/ceremonies.ts';
-import { handleFetch, handleOffer, handlePools, handleStatement } from './handlers/chains.ts';
+import {
+  handleChains,
+  handleFetch,
+  handleOffer,
+  handlePools,
+  handleStatement,
+} from './handlers/chains.ts';
 import type { GatewayContext } from './handlers/gateway-context.ts';
 import {
   handleMeet,
@@ -26,20 +32,22 @@ import {
 import type { Outcome, Route, Session } from './session.ts';
 
 type Request = Exclude<ClientFrame, { type: 'signal' | 'ping' }>;
-type Cost = readonly [limit: RateLimitName, key: string];
+type Cost = readonly [limit: RateLimitName, key: string, points?: number];
 
 /** The signatures of these are verified in one piece, while other clients wait. */
 export const AUTHS_AT_ONCE_MAX = 8;
 /** Counting each signal would take a tenth of its time. */
 const SIGNALS_COUNTED_AT_ONCE = 10;
+/** In the rate limits, this many chains of one request count as one read. */
+const CHAINS_PER_READ = 25;
 
 export function createRoute(context: GatewayContext, limits: RateLimits): Route {
   // After a failure thousands of clients return at once.
   const auths = new ConcurrencyLimit(AUTHS_AT_ONCE_MAX);
   const watches = new PacedQueue();
   const request = async (session: Session, frame: Request): Promise<Outcome> => {
-    for (const [limit, key] of costsOf(session, frame)) {
-      const retryAfterMs = await limits.take(limit, key);
+    for (const [limit, key, points] of costsOf(session, frame)) {
+      const retryAfterMs = await limits.take(limit, key, points);
       if (retryAfterMs !== undefined) return tooMany(limit, retryAfterMs);
     }
     if (frame.type === 'auth') return handleAuth(context, session, frame, auths);
@@ -92,6 +100,8 @@ function costsOf(session: Session, frame: Request): readonly Cost[] {
     case 'fetch':
       // A linearizable read needs a majority of the nodes, like a statement.
       return [[frame.fresh === 1 ? 'statements' : 'reads', device]];
+    case 'chains':
+      return [['reads', device, Math.ceil(frame.chains.length / CHAINS_PER_READ)]];
     case 'admin':
       return [[isChange(frame.request) ? 'statements' : 'reads', device]];
     case 'anchorInvite':
@@ -142,6 +152,8 @@ function handle(
       return handleOffer(context, frame);
     case 'fetch':
       return handleFetch(context, session, frame);
+    case 'chains':
+      return handleChains(context, session, frame);
     case 'pools':
       return handlePools(context, session);
     case 'admin':

@@ -48,6 +48,7 @@ export function refusalFor(state: SessionState, frame: ClientFrame): ErrorCode |
     case 'statement':
     case 'fetch':
       return state.device !== undefined || mayAccess(state, frame) ? undefined : 'AUTH_REQUIRED';
+    case 'chains':
     case 'pools':
     case 'relays':
     case 'tickets':

@@ -2,14 +2,15 @@
 // one when a node reports that it grew. A read that is refused for a passing reason is made again later.
 
 import {
-  equalBytes,
   equalRefs,
+  findMember,
   type Ref,
   type Refusal,
   type ServerFrame,
   toHex,
 } from '@rockpool/protocol';
 import { logOf } from '../base/log.ts';
+import { type FirstPages, readEach } from '../identity/chains/fetch-links.ts';
 import { newestState } from '../identity/chains/held-chain.ts';
 import { restoreChains } from '../identity/chains/restore-chains.ts';
 import { isPassing } from '../net/session/next-try.ts';
@@ -25,8 +26,8 @@ type Changed = Extract<ServerFrame, { type: 'changed' }>;
 
 const REFRESH_PAUSE_MS = 2_000;
 const MEMBERS_PAUSE_MS = 60_000;
-/** Nothing goes to a mailbox before the members' chains are read, so they are not read one by one. */
-const CHAINS_AT_ONCE = 8;
+/** Stored chains are decoded at their first use. The page may draw after each group of this many pools. */
+const POOLS_PER_TURN = 20;
 /** Maximum number of chains whose last refresh is remembered. */
 const REFRESHES_REMEMBERED_MAX = 1_000;
 
@@ -36,6 +37,8 @@ export class ChainFollower {
   readonly #retries: Retries;
   /** Number of links in the account's chain that need no notice any more: announced, or older than this run. */
   #linksAnnounced: number | undefined;
+  /** What the last `readAll` has learned about the chains of members. */
+  #memberPages: FirstPages = new Map();
   readonly #reading = new Set<Promise<void>>();
   /** Last refresh by pool or user id (hex). */
   readonly #refreshes = new Map<
@@ -49,22 +52,36 @@ export class ChainFollower {
     this.lost = new LostLinks(engine, retries);
   }
 
-  /** Reads all chains after a socket was authenticated, because pushes may have been missed. */
-  async readAll(): Promise<Tried> {
-    const { session, rooms, chains, platform } = this.#engine;
-    const answer = await session.request({ type: 'pools' });
+  /**
+   * Reads all chains after a socket was authenticated, because pushes may have been missed. Nodes report only the links that
+   * come after `watching`, so the chains are compared after it.
+   */
+  async readAll(watching?: Promise<void>): Promise<Tried> {
+    const { session, chains, platform } = this.#engine;
+    this.#memberPages = new Map();
+    const [answer, members] = await Promise.all([
+      session.request({ type: 'pools' }),
+      this.#membersOfSmallPools(),
+      watching,
+    ]);
     if (answer === 'offline' || !answer.ok) return answer;
-    if (answer.value.type !== 'pools') return undefined;
-    await this.#readOwnChain();
-    const refs = answer.value.pools;
-    const others = [...rooms.values()]
-      .filter((room) => !room.isOwn)
-      .map((room) => room.ref)
-      .filter((ref) => !refs.some((listed) => equalBytes(listed[1], ref[1])));
-    await Promise.all([...refs, ...others].map((ref) => this.#readPool(ref)));
+    const me = this.#engine.account()?.user;
+    if (answer.value.type !== 'pools' || me === undefined) return undefined;
+    const listed = new Set(answer.value.pools.map(([, id]) => toHex(id)));
+    const others = chains.poolRefs().filter(([, id]) => !listed.has(toHex(id)));
+    const pages = await chains.firstPages([me, ...members], [...answer.value.pools, ...others]);
+    if (!(pages instanceof Map)) return pages;
+    this.#memberPages = pages;
+    await this.#readOwnChain(pages);
+    await chains.readAuthors(
+      [...pages.values()].flatMap((it) => (it.chain === 'pool' ? it.links : [])),
+    );
+    const read = (ref: Ref) => session.online && this.#readPool(ref, pages);
+    await readEach([...answer.value.pools, ...others.filter((ref) => this.#isKnown(ref))], read);
+    if (!session.online) return 'offline';
     // [CLI-32] After a new sign-in, the pools that the person has left are stored, but neither listed nor open.
-    for (const ref of chains.poolRefs().filter(([, id]) => !rooms.has(toHex(id))))
-      logOf(platform, 'engine').spawn(this.#readPool(ref), 'A pool that was left is erased later.');
+    const left = others.filter((ref) => !this.#isKnown(ref));
+    logOf(platform, 'engine').spawn(readEach(left, read), 'A pool that was left is erased later.');
     if (session.hello?.grace !== undefined)
       await this.#retries.run('restore', () => this.#restoreAll());
     await this.lost.check();
@@ -103,8 +120,18 @@ export class ChainFollower {
     return this.#retries.run(`pool/${toHex(ref[1])}`, () => this.#engine.chains.refreshPool(ref));
   }
 
-  #refreshUser(ref: Ref): Promise<void> {
-    return this.#retries.run(`user/${toHex(ref[1])}`, () => this.#engine.chains.refreshUser(ref));
+  #refreshUser(ref: Ref, pages?: FirstPages): Promise<void> {
+    return this.#retries.run(`user/${toHex(ref[1])}`, () =>
+      this.#engine.chains.refreshUser(ref, undefined, take(pages, ref)),
+    );
+  }
+
+  async #refreshUsers(users: readonly Ref[], known: FirstPages = new Map()): Promise<void> {
+    const { chains, session } = this.#engine;
+    const asked = await chains.firstPages(users.filter(([, id]) => !known.has(toHex(id))));
+    // After a refusal each chain is fetched by itself, with retries.
+    const pages = new Map([...known, ...(asked instanceof Map ? asked : [])]);
+    await readEach(users, (user) => session.online && this.#refreshUser(user, pages));
   }
 
   /** Refreshes a pool's chain and that of the user whose device is unknown, or of all members. */
@@ -116,23 +143,32 @@ export class ChainFollower {
   }
 
   /**
-   * Members may have added or removed devices while this one was away. In a large pool that would be hundreds of requests, so
+   * Members may have added or removed devices while this one was away. In a large pool that would be hundreds of chains, so
    * there it learns of them from its neighbours, and when it needs a member's devices.
    */
   async readMembersOfSmallPools(): Promise<void> {
-    const { rooms, session } = this.#engine;
-    const small = [...rooms.values()].filter(
-      ({ isMember, members }) => isMember && members.all().size <= MEMBERS_READ_MAX,
-    );
-    const members = new Map(small.flatMap((room) => [...room.members.all()]));
-    members.delete(toHex(this.#engine.account()?.user[1] ?? new Uint8Array()));
-    const users = [...members.values()].map(({ entry }) => entry.user);
-    for (let at = 0; at < users.length && session.online; at += CHAINS_AT_ONCE) {
-      await Promise.all(
-        users.slice(at, at + CHAINS_AT_ONCE).map((user) => this.#refreshUser(user)),
-      );
-    }
+    const known = this.#memberPages;
+    this.#memberPages = new Map();
+    if (this.#engine.session.online)
+      await this.#refreshUsers(await this.#membersOfSmallPools(), known);
     await this.lost.check();
+  }
+
+  async #membersOfSmallPools(): Promise<readonly Ref[]> {
+    const { chains, platform } = this.#engine;
+    const me = this.#engine.account()?.user;
+    if (me === undefined) return [];
+    const users = new Map<string, Ref>();
+    for (const [at, ref] of chains.poolRefs().entries()) {
+      // The timers of a hidden page are slowed down, and it draws nothing.
+      if ((at + 1) % POOLS_PER_TURN === 0 && platform.visibility?.isHidden() === false)
+        await new Promise<void>((resolve) => platform.clock.after(0, resolve));
+      const state = chains.pool(ref)?.states.at(-1);
+      if (!state || state.members.length > MEMBERS_READ_MAX || !findMember(state, me)) continue;
+      for (const { user } of state.members) users.set(toHex(user[1]), user);
+    }
+    users.delete(toHex(me[1]));
+    return [...users.values()];
   }
 
   /** Nodes report only what happens while this device is online. Former members may have added devices before they left. */
@@ -142,7 +178,7 @@ export class ChainFollower {
     if (chain === undefined) return;
     const { members, former = [] } = newestState(chain);
     // Those who have left last are the likeliest to have records that are still on their way.
-    for (const { user } of [...members, ...former.toReversed()]) await this.#refreshUser(user);
+    await this.#refreshUsers([...members, ...former.toReversed()].map(({ user }) => user));
   }
 
   #throttled(
@@ -174,8 +210,8 @@ export class ChainFollower {
   async #readChanged({ chain, ref, link, evidence }: Changed): Promise<void> {
     const me = this.#engine.account()?.user;
     const isMine = me !== undefined && equalRefs(ref, me);
-    const { chains, rooms } = this.#engine;
-    const isFollowed = chain === 'pool' ? rooms.has(toHex(ref[1])) : !isMine;
+    const { chains } = this.#engine;
+    const isFollowed = chain === 'pool' ? this.#isKnown(ref) : !isMine;
     if (link !== undefined && isFollowed) {
       if (await chains.addPushedLink(chain, ref, link, evidence)) return;
     }
@@ -184,17 +220,17 @@ export class ChainFollower {
     else await this.#refreshUser(ref);
   }
 
-  #readOwnChain(): Promise<void> {
-    return this.#retries.run('account', () => this.#tryOwnChain());
+  #readOwnChain(pages?: FirstPages): Promise<void> {
+    return this.#retries.run('account', () => this.#tryOwnChain(pages));
   }
 
   /** Reads the account's chain, and announces devices that the person's other devices have added. */
-  async #tryOwnChain(): Promise<Tried> {
+  async #tryOwnChain(pages?: FirstPages): Promise<Tried> {
     const { chains } = this.#engine;
     const account = this.#engine.account();
     if (account === undefined) return undefined;
     this.#linksAnnounced ??= chains.user(account.user)?.links.length;
-    const refreshed = await chains.refreshUser(account.user);
+    const refreshed = await chains.refreshUser(account.user, undefined, take(pages, account.user));
     const chain = chains.user(account.user);
     if (chain === undefined) return refreshed;
     // Other code extends this chain too, so compare with what was announced, not with the length before this
@@ -206,15 +242,18 @@ export class ChainFollower {
     return refreshed;
   }
 
-  #readPool(ref: Ref): Promise<void> {
-    return this.#retries.run(`open/${toHex(ref[1])}`, () => this.#tryPool(ref));
+  #readPool(ref: Ref, pages?: FirstPages): Promise<void> {
+    return this.#retries.run(`open/${toHex(ref[1])}`, () => this.#tryPool(ref, pages));
   }
 
-  async #tryPool(ref: Ref): Promise<Tried> {
-    const { chains, rooms } = this.#engine;
-    const refreshed = await chains.refreshPool(ref);
-    if (chains.pool(ref) !== undefined && !rooms.has(toHex(ref[1])))
-      await this.#engine.openPool(ref);
+  #isKnown(pool: Ref): boolean {
+    return this.#engine.rooms.has(toHex(pool[1]));
+  }
+
+  async #tryPool(ref: Ref, pages?: FirstPages): Promise<Tried> {
+    const { chains } = this.#engine;
+    const refreshed = await chains.refreshPool(ref, undefined, take(pages, ref));
+    if (chains.pool(ref) !== undefined && !this.#isKnown(ref)) await this.#engine.openPool(ref);
     if (typeof refreshed !== 'string') this.#notifyRefusal(refreshed);
     return refreshed;
   }
@@ -224,4 +263,11 @@ export class ChainFollower {
       this.#engine.notify('bad', say('invalidHistory'));
     }
   }
+}
+
+/** A page serves one try. The next one asks the node. */
+function take(pages: FirstPages | undefined, [, id]: Ref): ServerFrame | undefined {
+  const page = pages?.get(toHex(id));
+  pages?.delete(toHex(id));
+  return page;
 }

@@ -139,6 +139,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
       store: platform.store,
       writer: this.writer,
       ask: (request) => this.session.request(request),
+      level: () => this.session.hello?.level,
       self: () => this.#account?.user,
       onChanged: (name, ref) => this.#onChainChanged(name, ref),
     });
@@ -457,7 +458,8 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
 
   /** After each authentication: reads what this device has missed, and does what became due meanwhile. */
   async #catchUp(): Promise<Tried> {
-    const refused = await this.#follower.readAll();
+    const refused = await this.#follower.readAll(this.#watching);
+    if (this.#stopped) return undefined;
     if (refused === undefined) for (const part of this.features.parts()) part.onPoolsRead?.();
     await this.#expiry.check();
     await this.signedIn?.followUp.run();

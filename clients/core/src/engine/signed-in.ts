@@ -98,7 +98,8 @@ export class SignedIn implements SignIn {
 
   /** Like `open`, but does not wait for a pool whose erasing an earlier run has begun, which may take minutes. */
   async openStored(ref: Ref): Promise<void> {
-    const { platform } = this.#engine;
+    const { platform, chains } = this.#engine;
+    if (chains.pool(ref) === undefined) return;
     if ((await platform.store.get(rowKeys.erasing(ref[1]))) === undefined) await this.open(ref);
     else logOf(platform, 'engine').spawn(this.open(ref), 'A pool that was left is erased later.');
   }

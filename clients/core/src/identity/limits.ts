@@ -10,3 +10,4 @@ export const PAIRING_BODIES_MAX = 16;
 
 /** Pages that one fetch of a chain reads at most. A longer chain is refused. */
 export const CHAIN_PAGES_MAX = 128;
+export const CHAINS_AT_ONCE = 16;

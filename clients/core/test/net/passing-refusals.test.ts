@@ -29,6 +29,11 @@ function refuseRequests(
   return refusals;
 }
 
+/** A new device watches only its own pool until it has read the others. */
+function isWatch(frame: Parameters<FakeCluster['refuses']>[0]): boolean {
+  return frame.type === 'watch' && frame.pools.length > 1;
+}
+
 async function signInAgain({ world, placeA }: Awaited<ReturnType<typeof twoInAPool>>) {
   const device = world.device(placeA.authenticator).open();
   await device.succeeds(device.rockpool.signIn());
@@ -90,7 +95,7 @@ t.test('a device that was away learns of a new one although its reads were refus
 
 t.test('the pauses between the tries grow', async (t) => {
   const pool = await twoInAPool();
-  const refusals = refuseRequests(pool.world, 'LIMIT_RATE', ({ type }) => type === 'watch');
+  const refusals = refuseRequests(pool.world, 'LIMIT_RATE', isWatch);
   await signInAgain(pool);
   await pool.world.time.pass(REFUSED_MS);
   t.ok(refusals.count >= 8 && refusals.count <= 12, `${refusals.count} tries`);
@@ -98,7 +103,6 @@ t.test('the pauses between the tries grow', async (t) => {
 
 t.test('a request is not made again before the time that the node asks for', async (t) => {
   const pool = await twoInAPool();
-  const isWatch = ({ type }: { type: string }) => type === 'watch';
   const refusals = refuseRequests(pool.world, 'LIMIT_RATE', isWatch, { retryAfterMs: 20_000 });
   await signInAgain(pool);
   await pool.world.time.pass(19_000);
@@ -114,7 +118,7 @@ for (const [code, tries] of [
 ] as const) {
   t.test(`a device gives up a request after ${tries} times ${code}`, async (t) => {
     const pool = await twoInAPool();
-    const refusals = refuseRequests(pool.world, code, ({ type }) => type === 'watch');
+    const refusals = refuseRequests(pool.world, code, isWatch);
     await signInAgain(pool);
     await pool.world.time.pass(2 * LAGGING_NODE_TRIES_MAX * RETRY_MAX_MS);
     t.equal(refusals.count, tries);

@@ -2,6 +2,7 @@
 
 import { type ClientFrame, type Ref, type Refusal, refuse } from '@rockpool/protocol';
 import { appendLink } from '../../commands/append-link.ts';
+import { compareChains } from '../../commands/compare-chains.ts';
 import { explainConflict } from '../../commands/explain-conflict.ts';
 import { lateOffer } from '../../commands/late-offer.ts';
 import { offerLinks } from '../../commands/offer-links.ts';
@@ -67,6 +68,16 @@ export async function handleFetch(
   const reader = { user: userOf(state), proved: state.proved, pools };
   const page = await readChain(commands, reader, frame);
   return page.ok ? chainAnswer(frame.chain, frame.ref, frame.from, page.value) : page;
+}
+
+export async function handleChains(
+  { commands }: GatewayContext,
+  { user, state }: Session,
+  { chains }: Frame<'chains'>,
+): Handled {
+  const reader = { user, proved: state.proved, pools: state.joined };
+  const compared = await compareChains(commands, reader, chains);
+  return compared.ok ? compared.value : compared;
 }
 
 export async function handlePools({ commands }: GatewayContext, session: Session): Handled {

@@ -3,48 +3,55 @@
 
 import {
   type Bytes,
-  bytesUpTo,
-  decodeCbor,
-  ENVELOPE_BYTES_MAX,
   encodeCbor,
   equalBytes,
   equalRefs,
   type Head,
-  map,
+  type PoolState,
   peekPoolStatement,
   type Ref,
   type Refusal,
   type Result,
-  refShape,
   refuse,
   type ServerFrame,
   type SignatureCheck,
   type StoredLink,
   toHex,
   type UserState,
-  uint,
+  validatePoolLink,
+  validateUserLink,
 } from '@rockpool/protocol';
 import type { CryptoPort, StorePort } from '../../base/ports.ts';
 import { type ChainName, rowKeys } from '../../base/store/row-keys.ts';
 import type { RowWriter } from '../../base/store/row-writer.ts';
 import type { Ask } from '../../net/session/node-request.ts';
-import { type Fetched, fetchLinks } from './fetch-links.ts';
+import {
+  type Fetched,
+  type FirstPages,
+  fetchFirstPages,
+  fetchLinks,
+  readEach,
+} from './fetch-links.ts';
 import {
   type AuthorAt,
   type Extension,
   extendPool,
   extendUser,
+  headOf,
   newestState,
   type PoolChain,
   type UserChain,
 } from './held-chain.ts';
 import { ownPoolChain } from './own-pool-chain.ts';
+import { StoredChains } from './stored-chains.ts';
 
 export interface ChainsHost {
   readonly crypto: CryptoPort;
   readonly store: StorePort;
   readonly writer: RowWriter;
   readonly ask: Ask;
+  /** The cluster's level. */
+  level?(): number | undefined;
   /** The user whose device this is. */
   self(): Ref | undefined;
   /** A chain grew or forked. */
@@ -53,12 +60,23 @@ export interface ChainsHost {
 
 export type Refreshed = 'ok' | 'behind' | 'offline' | Refusal;
 
-const ROW_BYTES_MAX = 16 * 1024;
-
 export class Chains {
   readonly #host: ChainsHost;
-  readonly #users = new Map<string, UserChain>();
-  readonly #pools = new Map<string, PoolChain>();
+  readonly #users = new StoredChains<UserState>(
+    (state, { envelope, time }) => validateUserLink(state, envelope, time),
+    (id) => this.#newer.add(`user/${id}`),
+  );
+  readonly #pools = new StoredChains<PoolState>(
+    (state, { envelope, time }) => {
+      const peeked = peekPoolStatement(envelope);
+      if (!peeked.ok) return peeked;
+      const author = this.#stateAt(peeked.value.author.user, peeked.value.author.head);
+      if (author === undefined)
+        return refuse('CHAIN_STALE', "the author's chain is not stored here");
+      return validatePoolLink(state, envelope, time, author);
+    },
+    (id) => this.#newer.add(`pool/${id}`),
+  );
   readonly #forked = new Set<string>();
   /**
    * The servers' head of chains for which they have fewer links than this device; 'unknown' if they do not
@@ -74,12 +92,12 @@ export class Chains {
   }
 
   user(ref: Ref): UserChain | undefined {
-    return this.#users.get(toHex(ref[1]));
+    return this.#users.get(ref);
   }
 
   pool(ref: Ref): PoolChain | undefined {
     const own = this.#isOwn(ref) ? this.user(ref) : undefined;
-    return own === undefined ? this.#pools.get(toHex(ref[1])) : ownPoolChain(own);
+    return own === undefined ? this.#pools.get(ref) : ownPoolChain(own);
   }
 
   #isOwn(ref: Ref): boolean {
@@ -87,9 +105,9 @@ export class Chains {
     return self !== undefined && equalRefs(self, ref);
   }
 
-  /** The pools whose chains are held here, without the person's own. */
+  /** The pools whose chains are held here, without the person's own. `pool` may yet find that one is damaged. */
   poolRefs(): readonly Ref[] {
-    return [...this.#pools.values()].map((chain) => chain.ref);
+    return this.#pools.refs();
   }
 
   /** The head of the servers' chain, if they lack links that are stored here. */
@@ -99,15 +117,17 @@ export class Chains {
 
   /** The chains of which the servers have shown fewer links than are stored here, or other ones. */
   differingChains(): readonly { readonly name: ChainName; readonly ref: Ref }[] {
-    const of = (name: ChainName, chains: Iterable<{ readonly ref: Ref }>) =>
-      [...chains]
-        .filter(({ ref }) => this.serverHead(name, ref) !== undefined || this.isForked(name, ref))
-        .map(({ ref }) => ({ name, ref }));
-    return [...of('pool', this.#pools.values()), ...of('user', this.#users.values())];
+    const of = (name: ChainName, refs: readonly Ref[]) =>
+      refs
+        .filter((ref) => this.serverHead(name, ref) !== undefined || this.isForked(name, ref))
+        .map((ref) => ({ name, ref }));
+    return [...of('pool', this.#pools.refs()), ...of('user', this.#users.refs())];
   }
 
   /** Whether the chain goes on with a link that this version does not know. */
   isNewer(name: ChainName, ref: Ref): boolean {
+    // Only decoding a stored chain shows this.
+    this[name](ref);
     return this.#newer.has(`${name}/${toHex(ref[1])}`);
   }
 
@@ -115,47 +135,46 @@ export class Chains {
     return this.#forked.has(`${name}/${toHex(ref[1])}`);
   }
 
-  /**
-   * Loads the stored chains. Links are validated again, but not their signatures, which were verified before
-   * storing.
-   */
   async load(): Promise<void> {
-    const skipVerification = async () => true;
-    // After a rollback, the store itself may have links of a newer version.
-    const noteNewer = (name: ChainName, { ref }: { ref: Ref }, extension: Result<Extension>) => {
-      if (isOfNewerVersion(extension)) this.#newer.add(`${name}/${toHex(ref[1])}`);
-    };
-    for (const [key, row] of await this.#host.store.list(rowKeys.chains('user'))) {
-      const held = this.#chainOfRow(this.#users, key, row);
-      if (held)
-        noteNewer('user', held.chain, await extendUser(held.chain, [held.link], skipVerification));
-    }
-    for (const [key, row] of await this.#host.store.list(rowKeys.chains('pool'))) {
-      const held = this.#chainOfRow(this.#pools, key, row);
-      const authorAt: AuthorAt = async (user, head) => this.#stateAt(user, head);
-      if (held === undefined) continue;
-      const extension = await extendPool(held.chain, [held.link], skipVerification, authorAt);
-      noteNewer('pool', held.chain, extension);
-    }
-    for (const chains of [this.#users, this.#pools]) {
-      for (const [id, chain] of chains) if (chain.states.length === 0) chains.delete(id);
-    }
-    for (const [key] of await this.#host.store.list(rowKeys.forks)) {
-      this.#forked.add(key.slice(rowKeys.forks.length));
-    }
+    const { store } = this.#host;
+    const [users, pools, forks] = await Promise.all([
+      store.list(rowKeys.chains('user')),
+      store.list(rowKeys.chains('pool')),
+      store.list(rowKeys.forks),
+    ]);
+    this.#users.load(users);
+    this.#pools.load(pools);
+    for (const [key] of forks) this.#forked.add(key.slice(rowKeys.forks.length));
   }
 
-  #chainOfRow<C extends UserChain | PoolChain>(chains: Map<string, C>, key: string, row: Bytes) {
-    const [, , id = ''] = key.split('/');
-    const decoded = decodeCbor(row, chainRowShape, ROW_BYTES_MAX);
-    if (!decoded.ok) return undefined;
-    const { ref, ...link } = decoded.value;
-    let chain = chains.get(id);
-    if (chain === undefined) {
-      chain = { ref, links: [], states: [] } as unknown as C;
-      chains.set(id, chain);
+  /** Asks about many chains at once, if the nodes can answer that. The pages are for `refreshUser` and `refreshPool`. */
+  async firstPages(
+    users: readonly Ref[],
+    pools: readonly Ref[] = [],
+  ): Promise<FirstPages | Refusal | 'offline'> {
+    if ((this.#host.level?.() ?? 1) < 2) return new Map();
+    const of = (name: ChainName, refs: readonly Ref[]) =>
+      refs.map((ref) => [name, ref, this[name](ref)?.states.slice(-1).map(headOf) ?? []] as const);
+    return fetchFirstPages(this.#host.ask, [...of('pool', pools), ...of('user', users)]);
+  }
+
+  /** Fetches together the chains that these links of pools cite. What fails here is asked for again by the link that needs it. */
+  async readAuthors(links: readonly StoredLink[]): Promise<void> {
+    const lacking = new Map<string, Ref>();
+    for (const { envelope } of links) {
+      const peeked = peekPoolStatement(envelope);
+      if (!peeked.ok) continue;
+      const { user, head } = peeked.value.author;
+      if (this.#stateAt(user, head) === undefined) lacking.set(toHex(user[1]), user);
     }
-    return { chain, link };
+    const pages = lacking.size > 1 && (await this.firstPages([...lacking.values()]));
+    if (!(pages instanceof Map) || pages.size === 0) return;
+    let hasFailed = false;
+    await readEach(lacking.values(), async (user) => {
+      if (hasFailed) return;
+      const refreshed = await this.refreshUser(user, undefined, pages.get(toHex(user[1])));
+      hasFailed ||= refreshed !== 'ok';
+    });
   }
 
   /** Fetches the new links of a user's chain. `first` is a page that was received already. */
@@ -168,7 +187,7 @@ export class Chains {
       if (fetched === 'offline' || !fetched.ok) return fetched;
       const before = chain.links.length;
       const extension = await extendUser(chain, fetched.value, this.verify);
-      if (chain.states.length > 0) this.#users.set(toHex(ref[1]), chain);
+      this.#users.keep(chain);
       return this.#persist('user', chain, before, extension);
     });
   }
@@ -179,16 +198,18 @@ export class Chains {
     return this.#runInOrder(`pool/${toHex(ref[1])}`, async () => {
       const held = this.pool(ref);
       const chain: PoolChain = held ?? { ref, links: [], states: [] };
-      const fetched = await fetchLinks(ask, 'pool', ref, first ? 0 : refetchSeq(held), first);
+      const fetched = await fetchLinks(ask, 'pool', ref, refetchSeq(held), first);
       this.#updateServerHead('pool', ref, held, fetched);
       if (fetched === 'offline' || !fetched.ok) return fetched;
+      // Another source, such as an archive, answers only `fetch`.
+      if (ask === this.#host.ask) await this.readAuthors(fetched.value);
       const authorAt: AuthorAt = async (user, head) => {
         if (this.#stateAt(user, head) === undefined) await this.refreshUser(user, ask);
         return this.#stateAt(user, head);
       };
       const before = chain.links.length;
       const extension = await extendPool(chain, fetched.value, this.verify, authorAt);
-      if (chain.states.length > 0) this.#pools.set(toHex(ref[1]), chain);
+      this.#pools.keep(chain);
       return this.#persist('pool', chain, before, extension);
     });
   }
@@ -229,14 +250,14 @@ export class Chains {
         const chain: UserChain = this.user(ref) ?? own;
         const before = chain.links.length;
         const extension = await extendUser(chain, [link], skipVerification);
-        if (chain.states.length > 0) this.#users.set(toHex(ref[1]), chain);
+        this.#users.keep(chain);
         await this.#persist(name, chain, before, extension);
       } else {
         const chain: PoolChain = this.pool(ref) ?? own;
         const authorAt: AuthorAt = async (user, head) => this.#stateAt(user, head);
         const before = chain.links.length;
         const extension = await extendPool(chain, [link], skipVerification, authorAt);
-        if (chain.states.length > 0) this.#pools.set(toHex(ref[1]), chain);
+        this.#pools.keep(chain);
         await this.#persist(name, chain, before, extension);
       }
     });
@@ -328,8 +349,6 @@ export class Chains {
     return mine;
   }
 }
-
-const chainRowShape = map({ ref: refShape, envelope: bytesUpTo(ENVELOPE_BYTES_MAX), time: uint() });
 
 function isOfNewerVersion(extension: Result<Extension>): boolean {
   return !extension.ok && extension.code === 'CHAIN_UNKNOWN_KIND';

@@ -1,8 +1,9 @@
 import type { Head, Ref, Refusal, ServerFrame, StoredLink } from '@rockpool/protocol';
-import { equalRefs, refuse } from '@rockpool/protocol';
+import { equalRefs, refuse, toHex } from '@rockpool/protocol';
+import { CHAINS_PER_REQUEST_MAX } from '@rockpool/protocol/limits';
 import type { ChainName } from '../../base/store/row-keys.ts';
 import type { Ask } from '../../net/session/node-request.ts';
-import { CHAIN_PAGES_MAX } from '../limits.ts';
+import { CHAIN_PAGES_MAX, CHAINS_AT_ONCE } from '../limits.ts';
 
 export type Fetched =
   /** `head`: the head of the servers' chain, if it is before `from`. */
@@ -19,10 +20,11 @@ export async function fetchLinks(
   firstPage?: ServerFrame,
 ): Promise<Fetched> {
   const links: StoredLink[] = [];
+  const start = firstPage?.type === 'chain' ? firstPage.from : from;
   let page = firstPage;
   for (let pages = 0; pages < CHAIN_PAGES_MAX; pages++) {
     if (page === undefined) {
-      const answer = await ask({ type: 'fetch', chain, ref, from: from + links.length, fresh: 0 });
+      const answer = await ask({ type: 'fetch', chain, ref, from: start + links.length, fresh: 0 });
       if (answer === 'offline' || !answer.ok) return answer;
       page = answer.value;
     }
@@ -37,4 +39,40 @@ export async function fetchLinks(
     page = undefined;
   }
   return refuse('CHAIN_QUOTA', 'the chain has too many pages');
+}
+
+/** By the id (hex) of the chain. The page of a chain without news has no links. A chain without a page must be fetched. */
+export type FirstPages = Map<string, Extract<ServerFrame, { type: 'chain' }>>;
+
+/** [CMD-10] Asks for what follows the heads of many chains. */
+export async function fetchFirstPages(
+  ask: Ask,
+  wanted: readonly (readonly [ChainName, Ref, readonly Head[]])[],
+): Promise<FirstPages | Refusal | 'offline'> {
+  const pages: FirstPages = new Map();
+  for (let done = 0; done < wanted.length; ) {
+    const chains = wanted.slice(done, done + CHAINS_PER_REQUEST_MAX);
+    const answer = await ask({ type: 'chains', chains });
+    if (answer === 'offline') return answer;
+    if (!answer.ok) return answer.code === 'PROTOCOL_UNKNOWN_FRAME' ? pages : answer;
+    if (answer.value.type !== 'chains' || answer.value.count === 0)
+      return refuse('PROTOCOL_MALFORMED', 'the response does not contain the requested chains');
+    const differing = new Map(answer.value.differing.map(([at, ...page]) => [at, page]));
+    for (const [at, [chain, ref, [head]]] of chains.slice(0, answer.value.count).entries()) {
+      const [links, more] = differing.get(at) ?? [[], 0];
+      const page = { type: 'chain', re: 0, chain, ref, from: head?.[0] ?? 0, links, more } as const;
+      if (links.length > 0 || !differing.has(at)) pages.set(toHex(ref[1]), page);
+      done += 1;
+    }
+  }
+  return pages;
+}
+
+/** Reads several chains at once, but fewer than a node lets wait for answers (GW-4). */
+export async function readEach(refs: Iterable<Ref>, read: (ref: Ref) => unknown): Promise<void> {
+  const left = [...refs].values();
+  const work = async () => {
+    for (const ref of left) await read(ref);
+  };
+  await Promise.all(Array.from({ length: CHAINS_AT_ONCE }, work));
 }

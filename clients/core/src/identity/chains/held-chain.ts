@@ -19,7 +19,7 @@ import {
   validateUserLink,
 } from '@rockpool/protocol';
 
-interface ChainPosition {
+export interface ChainPosition {
   readonly ref: Ref;
   readonly seq: number;
   readonly head: Uint8Array;

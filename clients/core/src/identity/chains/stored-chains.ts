@@ -1,0 +1,84 @@
+// The chains of one kind on this device. A stored chain is decoded when it is first used, because the first screen needs few.
+
+import {
+  type Bytes,
+  bytesUpTo,
+  decodeCbor,
+  ENVELOPE_BYTES_MAX,
+  equalRefs,
+  map,
+  type Ref,
+  type Result,
+  refShape,
+  type StoredLink,
+  toHex,
+  uint,
+} from '@rockpool/protocol';
+import type { ChainPosition, HeldChain } from './held-chain.ts';
+
+const ROW_BYTES_MAX = 16 * 1024;
+const rowShape = map({ ref: refShape, envelope: bytesUpTo(ENVELOPE_BYTES_MAX), time: uint() });
+
+type Validate<State> = (state: State | undefined, link: StoredLink) => Result<{ state: State }>;
+
+export class StoredChains<State extends ChainPosition> {
+  /** By id (hex): the chain, or its rows until it is used. */
+  readonly #chains = new Map<string, HeldChain<State> | [Bytes, ...Bytes[]]>();
+  readonly #validate: Validate<State>;
+  readonly #onNewer: (id: string) => void;
+
+  /** `onNewer`: after a rollback, the store itself may have links of a newer version. */
+  constructor(validate: Validate<State>, onNewer: (id: string) => void) {
+    this.#validate = validate;
+    this.#onNewer = onNewer;
+  }
+
+  load(rows: Iterable<readonly [string, Bytes]>): void {
+    for (const [key, row] of rows) {
+      const [, , id = ''] = key.split('/');
+      const held = this.#chains.get(id);
+      if (held === undefined) this.#chains.set(id, [row]);
+      else if (Array.isArray(held)) held.push(row);
+    }
+  }
+
+  get(ref: Ref): HeldChain<State> | undefined {
+    const id = toHex(ref[1]);
+    const held = this.#chains.get(id);
+    if (!Array.isArray(held)) return held;
+    const chain = this.#replay(id, held);
+    if (chain === undefined) this.#chains.delete(id);
+    else this.#chains.set(id, chain);
+    return chain;
+  }
+
+  /** A chain without links is not kept. */
+  keep(chain: HeldChain<State>): void {
+    if (chain.states.length > 0) this.#chains.set(toHex(chain.ref[1]), chain);
+  }
+
+  refs(): readonly Ref[] {
+    return [...this.#chains.values()].flatMap((held) => {
+      if (!Array.isArray(held)) return [held.ref];
+      const first = decodeCbor(held[0], rowShape, ROW_BYTES_MAX);
+      return first.ok ? [first.value.ref] : [];
+    });
+  }
+
+  /** Links are validated again, but not their signatures, which were verified before storing. What is damaged is fetched again. */
+  #replay(id: string, rows: readonly Bytes[]): HeldChain<State> | undefined {
+    let chain: HeldChain<State> | undefined;
+    for (const row of rows) {
+      const decoded = decodeCbor(row, rowShape, ROW_BYTES_MAX);
+      if (!decoded.ok) break;
+      const { ref, ...link } = decoded.value;
+      const validated = this.#validate(chain?.states.at(-1), link);
+      if (!validated.ok && validated.code === 'CHAIN_UNKNOWN_KIND') this.#onNewer(id);
+      if (!validated.ok || !equalRefs(validated.value.state.ref, ref)) break;
+      chain ??= { ref, links: [], states: [] };
+      chain.links.push(link);
+      chain.states.push(validated.value.state);
+    }
+    return chain;
+  }
+}

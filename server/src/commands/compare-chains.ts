@@ -1,0 +1,79 @@
+// [CMD-10] Tells a client which of many chains differ from its own copies, and sends their first pages.
+
+import {
+  accept,
+  type ClientFrame,
+  equalBytes,
+  FRAME_BYTES_MAX,
+  peekPoolStatement,
+  peekUserStatement,
+  type Ref,
+  type Result,
+  type ServerFrame,
+  toHex,
+} from '@rockpool/protocol';
+import type { ChainPage } from '../directory/queries.ts';
+import { withCluster } from './cluster-refusal.ts';
+import type { CommandContext } from './command-context.ts';
+import { type ReadRights, readChain } from './read-chain.ts';
+
+type Asked = Extract<ClientFrame, { type: 'chains' }>['chains'][number];
+type Compared = Omit<Extract<ServerFrame, { type: 'chains' }>, 're'>;
+
+/** Other clients' requests get their turn between two such groups of reads. */
+const READS_AT_ONCE = 16;
+/** The rest of a node's frame is for the places of the chains. */
+const LINKS_BYTES_MAX = 1.75 * FRAME_BYTES_MAX;
+const BYTES_AROUND_ENVELOPE = 32;
+const NO_PAGE: ChainPage = { links: [], more: false };
+
+export function compareChains(
+  context: CommandContext,
+  reader: ReadRights & { readonly user: Ref },
+  chains: readonly Asked[],
+): Promise<Result<Compared>> {
+  return withCluster<Compared>(async () => {
+    const sharesPool = await sharingWith(context, reader.user, reader.pools);
+    const read = async ([chain, ref, [head]]: Asked): Promise<ChainPage | undefined> => {
+      const from = head?.[0] ?? 0;
+      // What is visible of anybody else takes a read of all the reader's pools, so that costs a request each.
+      if (chain === 'user')
+        return sharesPool(ref) ? context.view.page(chain, ref, from) : undefined;
+      const page = await readChain(context, reader, { chain, ref, from, fresh: 0 });
+      return page.ok ? page.value : undefined;
+    };
+    const differing: Compared['differing'][number][] = [];
+    let [count, bytes] = [0, 0];
+    while (count < chains.length) {
+      const group = chains.slice(count, count + READS_AT_ONCE);
+      const pages = await Promise.all(group.map(read));
+      for (const [at, asked] of group.entries()) {
+        const page = pages[at] ?? NO_PAGE;
+        if (!endsAtHead(page, asked)) {
+          for (const { envelope } of page.links) bytes += envelope.length + BYTES_AROUND_ENVELOPE;
+          if (bytes > LINKS_BYTES_MAX) return accept({ type: 'chains', count, differing });
+          differing.push([count, page.links, page.more ? 1 : 0]);
+        }
+        count += 1;
+      }
+    }
+    return accept({ type: 'chains', count, differing });
+  });
+}
+
+async function sharingWith({ view }: CommandContext, user: Ref, known: readonly Ref[]) {
+  const own = toHex(user[1]);
+  const pools = [...known, ...(await view.poolsOf(user))];
+  const all = new Set(await Promise.all(pools.map((pool) => view.poolMembers(pool))));
+  const joined = [...all].filter((members) => members?.has(own));
+  return (other: Ref) => {
+    const id = toHex(other[1]);
+    return id === own || joined.some((members) => members?.has(id));
+  };
+}
+
+function endsAtHead({ links: [link, next], more }: ChainPage, [chain, , [head]]: Asked): boolean {
+  if (head === undefined || link === undefined || next !== undefined || more) return false;
+  const peeked = (chain === 'user' ? peekUserStatement : peekPoolStatement)(link.envelope);
+  return peeked.ok && equalBytes(peeked.value.hash, head[1]);
+}
