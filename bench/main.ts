@@ -11,11 +11,19 @@ import { failoverBench } from './src/failover/failover-bench.ts';
 import { folderBench } from './src/folder/folder-bench.ts';
 import { groupsBench } from './src/groups/groups-bench.ts';
 import { growthBench } from './src/growth/growth-bench.ts';
-import { type Bench, FAILOVER_DEFAULTS, type FailoverOptions } from './src/harness/bench.ts';
+import {
+  type Bench,
+  FAILOVER_DEFAULTS,
+  type FailoverOptions,
+  HEAVY_DEFAULTS,
+  type HeavyOptions,
+} from './src/harness/bench.ts';
 import { interleavedRounds, type Rounds } from './src/harness/interleaved-rounds.ts';
+import { failIfLeftOpen } from './src/harness/left-open.ts';
 import { describeCommit, describeMachine } from './src/harness/machine.ts';
 import { type BenchResult, resultOf } from './src/harness/result.ts';
 import { tableOf } from './src/harness/table.ts';
+import { heavyBench } from './src/heavy/heavy-bench.ts';
 import { historyBench } from './src/history/history-bench.ts';
 import { identityBench } from './src/identity/identity-bench.ts';
 import { liveBench } from './src/live/live-bench.ts';
@@ -43,6 +51,7 @@ const BENCHES: readonly Bench[] = [
   folderBench,
   groupsBench,
   growthBench,
+  heavyBench,
   historyBench,
   identityBench,
   joinBench,
@@ -66,6 +75,15 @@ const RESULTS = join(import.meta.dirname, 'results');
 const ROUNDS_MAX = 100;
 const SECONDS_MAX = 600;
 const DEFAULT_ROUNDS = 5;
+const DEFAULT_SECONDS = 4;
+const SIZE_RANGES = {
+  pools: [1, 50],
+  chats: [0, 1_000],
+  messages: [0, 1_000_000],
+  renewals: [1, 30],
+} as const;
+/** Sockets and child processes have closed by then. */
+const EXIT_GRACE_MS = 10_000;
 const KILLS_MAX = 1_000;
 const MINUTES_MAX = 600;
 const USAGE = `usage: npm run bench -- NAME … [--json] [--rounds 5] [--seconds 4] | --list
@@ -75,15 +93,20 @@ const USAGE = `usage: npm run bench -- NAME … [--json] [--rounds 5] [--seconds
   --rounds N   the number of measurements of each contestant
   --seconds N  the duration of one measurement; share: N times 256 MiB and 500 files;
                folder: N times 256 MiB in 2,500 files, and 25,000 watched files; photos: N times 500 photos;
-               scale: N times 5 seconds
+               scale: N times 5 seconds; heavy: the time at rest
   --kills N    failover: how often a leader is killed (${FAILOVER_DEFAULTS.kills})
-  --minutes N  failover: the time under full load in which elections are counted (${FAILOVER_DEFAULTS.minutes})`;
+  --minutes N  failover: the time under full load in which elections are counted (${FAILOVER_DEFAULTS.minutes})
+  --pools N, --chats N, --messages N, --renewals N
+               heavy: the size of the person (${Object.values(HEAVY_DEFAULTS).join(', ')})
+  --profiles DIRECTORY
+               heavy: write a CPU profile of one more opening of each person there`;
 
 // Child processes are killed at the "exit" event, which does not occur if a signal ends the process.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
   process.once(signal, () => process.exit(128 + constants.signals[signal]));
 }
 process.exitCode = await main();
+failIfLeftOpen(EXIT_GRACE_MS);
 
 async function main(): Promise<number> {
   const options = readArguments();
@@ -132,7 +155,8 @@ interface Arguments {
   readonly help: boolean;
   /** Undefined: the default of the bench. */
   readonly rounds: number | undefined;
-  readonly seconds: number;
+  readonly seconds: number | undefined;
+  readonly heavy: HeavyOptions;
   readonly failover: FailoverOptions;
 }
 
@@ -145,23 +169,29 @@ function readArguments(): Arguments | undefined {
         list: { type: 'boolean', default: false },
         help: { type: 'boolean', short: 'h', default: false },
         rounds: { type: 'string' },
-        seconds: { type: 'string', default: '4' },
+        seconds: { type: 'string' },
+        pools: { type: 'string' },
+        chats: { type: 'string' },
+        messages: { type: 'string' },
+        renewals: { type: 'string' },
+        profiles: { type: 'string' },
         kills: { type: 'string', default: `${FAILOVER_DEFAULTS.kills}` },
         minutes: { type: 'string', default: `${FAILOVER_DEFAULTS.minutes}` },
       },
     });
     const rounds = values.rounds === undefined ? undefined : Number(values.rounds);
-    const seconds = Number(values.seconds);
+    const seconds = values.seconds === undefined ? undefined : Number(values.seconds);
     const kills = Number(values.kills);
     const minutes = Number(values.minutes);
     const { json, list, help } = values;
     const isWithin =
       (rounds === undefined || isCount(rounds, ROUNDS_MAX)) &&
-      isCount(seconds, SECONDS_MAX) &&
+      (seconds === undefined || isCount(seconds, SECONDS_MAX)) &&
       isCount(kills, KILLS_MAX) &&
       isCount(minutes, MINUTES_MAX);
     const failover = { kills, minutes };
-    if (isWithin) return { names: positionals, json, list, help, rounds, seconds, failover };
+    const heavy = { size: readSize(values), profiles: values.profiles };
+    if (isWithin) return { names: positionals, json, list, help, rounds, seconds, failover, heavy };
     printError(
       `the limits are: rounds 1 to ${ROUNDS_MAX}, seconds 1 to ${SECONDS_MAX}, kills 1 to ${KILLS_MAX}, minutes 1 to ${MINUTES_MAX}`,
     );
@@ -175,16 +205,32 @@ function readArguments(): Arguments | undefined {
   return undefined;
 }
 
+function readSize(values: Partial<Record<keyof typeof SIZE_RANGES, string>>) {
+  const size = { ...HEAVY_DEFAULTS };
+  for (const name of Object.keys(size) as (keyof typeof size)[]) {
+    const [[min, max], value] = [SIZE_RANGES[name], Number(values[name] ?? size[name])];
+    if (!Number.isInteger(value) || value < min || value > max)
+      throw new Error(`the limits are: ${name} ${min} to ${max}`);
+    size[name] = value;
+  }
+  return size;
+}
+
 function isCount(value: number, max: number): boolean {
   return Number.isInteger(value) && value >= 1 && value <= max;
 }
 
 async function run(bench: Bench, options: Arguments): Promise<BenchResult> {
-  const { seconds, failover } = options;
+  const { failover, heavy } = options;
+  const seconds = options.seconds ?? bench.defaultSeconds ?? DEFAULT_SECONDS;
   const rounds = options.rounds ?? bench.defaultRounds ?? DEFAULT_ROUNDS;
   const machine = describeMachine();
   const commit = await describeCommit();
-  const { contestants, samples } = await measureContestants(bench, { rounds, seconds, failover });
+  const { contestants, samples } = await measureContestants(
+    bench,
+    { rounds, seconds, failover },
+    heavy,
+  );
   const result = resultOf({
     name: bench.name,
     contestants,
@@ -201,9 +247,9 @@ async function run(bench: Bench, options: Arguments): Promise<BenchResult> {
   return result;
 }
 
-async function measureContestants(bench: Bench, rounds: Rounds) {
+async function measureContestants(bench: Bench, rounds: Rounds, heavy: HeavyOptions) {
   try {
-    const contestants = await bench.contestants();
+    const contestants = await bench.contestants(heavy);
     return { contestants, samples: await interleavedRounds(contestants, rounds, printError) };
   } finally {
     await bench.cleanUp?.();

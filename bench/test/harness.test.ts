@@ -98,6 +98,51 @@ t.test('a ratio is the median of the ratios in each round', async (t) => {
   t.match(tableOf(result), /commit abc with changes/);
 });
 
+t.test(
+  'every figure that a peer shares is paired by round, also without a named ratio',
+  async (t) => {
+    const rounds = (...rates: number[]) => rates.map((rate, lost) => ({ rate, lost }));
+    const result = resultOf({
+      name: 'test',
+      contestants: ['ours', 'peer'].map((key) => ({
+        key,
+        description: key,
+        measure: async () => ({}),
+      })),
+      ratios: [],
+      // The medians are equal.
+      samples: new Map([
+        ['ours', rounds(2, 4, 1).map((it) => ({ ...it, own: 1 }))],
+        ['peer', rounds(1, 2, 4)],
+      ]),
+      rounds: 3,
+      seconds: 1,
+      machine: MACHINE,
+      commit: undefined,
+      date: '2026-01-01T00:00:00.000Z',
+    });
+    t.same(result.paired, { peer: { rate: { median: 2, min: 0.25, max: 2 } } });
+    t.match(tableOf(result), /ours\/peer\nrate +2 \(0\.25 to 2\)\n/);
+  },
+);
+
+t.test('a bench that leaves something open names it and fails', async (t) => {
+  const module = new URL('../src/harness/left-open.ts', import.meta.url);
+  const run = (graceMs: number, code: string) => {
+    const program = `import { failIfLeftOpen } from '${module}'; ${code}; failIfLeftOpen(${graceMs});`;
+    return spawnSync(process.execPath, ['--input-type=module', '-e', program], {
+      encoding: 'utf8',
+      timeout: 60_000,
+    });
+  };
+  t.match(run(1, 'setInterval(() => {}, 1000)'), { status: 1, stderr: /still open: .*Timeout/ });
+  t.match(run(1, "(await import('node:net')).createServer().listen(0, '127.0.0.1')"), {
+    status: 1,
+    stderr: /TCPServerWrap.*"port":\d+/s,
+  });
+  t.equal(run(600_000, '').status, 0);
+});
+
 t.test('a dot in the name of a figure or ratio separates levels in the JSON', async (t) => {
   const measure = async () => ({});
   const result = resultOf({
@@ -198,6 +243,7 @@ t.test('the command lists the benches and refuses invalid arguments', async (t) 
   t.match(listed.stdout, /^raft +replicated writes/);
   t.match(run('nothing'), { status: 2, stderr: /no bench is called nothing/ });
   t.match(run('stun', '--rounds', '0'), { status: 2, stderr: /rounds 1 to/ });
+  t.match(run('heavy', '--pools', '0'), { status: 2, stderr: /pools 1 to/ });
   t.match(run('stun', '--what'), { status: 2, stderr: /usage/ });
   t.match(run('stun'), { status: 2, stdout: '', stderr: /Debian package coturn/ });
   t.match(run('raft'), { status: 2, stdout: '', stderr: /Debian package etcd-server/ });

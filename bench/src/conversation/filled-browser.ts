@@ -32,14 +32,22 @@ export async function fillBrowser(
   // A document of the same origin in which no engine runs.
   await page.goto(`${cluster.origin}/icon.svg`);
   const models = (await page.evaluate(firstRecords, poolId)).map((row) => Uint8Array.from(row));
-  const rows = Iterator.from(writtenConversation(models, messages)).map(([key, value = []]) => {
+  await writeRows(page, writtenConversation(models, messages));
+  await page.close();
+}
+
+/** Writes into the store of the page's origin. */
+export async function writeRows(
+  page: Person['page'],
+  written: Iterable<readonly [string, Uint8Array | undefined]>,
+): Promise<void> {
+  const rows = Iterator.from(written).map(([key, value = []]) => {
     return [key, Buffer.from(value).toString('base64')];
   });
   const batch: string[][] = [];
   const write = () => page.evaluate(putRows, JSON.stringify(batch.splice(0)));
   for (const row of rows) if (batch.push(row) === ROWS_PER_BATCH) await write();
   await write();
-  await page.close();
 }
 
 /** Runs in the page. Resolves to the first row of each log. */

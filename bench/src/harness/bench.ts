@@ -13,6 +13,17 @@ export interface FailoverOptions {
 
 export const FAILOVER_DEFAULTS: FailoverOptions = { kills: 50, minutes: 10 };
 
+export const HEAVY_DEFAULTS = { pools: 10, chats: 40, messages: 50_000, renewals: 6 };
+
+export type PersonSize = Readonly<typeof HEAVY_DEFAULTS>;
+
+/** The options of the heavy bench. */
+export interface HeavyOptions {
+  readonly size: PersonSize;
+  /** The directory for CPU profiles. */
+  readonly profiles?: string | undefined;
+}
+
 export interface Contestant {
   /** The key in the JSON: `ours` for the first contestant, the program's name for the others. */
   readonly key: string;
@@ -36,11 +47,12 @@ export interface Bench {
   readonly summary: string;
   /** Resolves to undefined if this machine can run the bench, and otherwise to what is missing and how to get it. */
   missingRequirement(): Promise<string | undefined>;
-  contestants(): Promise<readonly Contestant[]>;
+  contestants(heavy?: HeavyOptions): Promise<readonly Contestant[]>;
   /** Removes the files of contestants(). Also called after a failure. */
   cleanUp?(): Promise<void>;
   /** The default number of rounds, if it differs from that of other benches. */
   readonly defaultRounds?: number;
+  readonly defaultSeconds?: number;
   /** Returns an error if our figures are too bad. They are still printed, but the command fails. */
   failure?(ours: Readonly<Record<string, Spread>>): string | undefined;
   readonly ratios: readonly RatioSpec[];

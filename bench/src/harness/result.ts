@@ -16,6 +16,8 @@ export interface BenchResult {
   readonly ratio: Figures;
   /** By contestant and flat name of the figure. */
   readonly spread: Readonly<Record<string, Readonly<Record<string, Spread>>>>;
+  /** By peer and flat name: the ratio of every figure that both have, unless the peer's was 0 in a round. */
+  readonly paired: Readonly<Record<string, Readonly<Record<string, Spread>>>>;
   readonly contestants: Readonly<Record<string, string>>;
   readonly rounds: number;
   readonly seconds: number;
@@ -57,6 +59,9 @@ export function resultOf({
     peers: Object.fromEntries(peers.map(({ key }) => [key, medians(spread[key])])),
     ratio: medians(ratioSpread),
     spread: { ...spread, ratio: ratioSpread },
+    paired: Object.fromEntries(
+      peers.map(({ key }) => [key, pairedOf(samples.get('ours') ?? [], samples.get(key) ?? [])]),
+    ),
     contestants: Object.fromEntries(contestants.map(({ key, description }) => [key, description])),
     ...context,
   };
@@ -70,6 +75,11 @@ function spreadsOf(rounds: readonly Sample[]): Record<string, Spread> {
       rounded(spreadOf(rounds.map((sample) => figureOf(sample, figure)))),
     ]),
   );
+}
+
+function pairedOf(ours: readonly Sample[], peer: readonly Sample[]): Record<string, Spread> {
+  const figures = Object.keys(ours[0] ?? {}).filter((it) => peer.every((sample) => sample[it]));
+  return Object.fromEntries(figures.map((it) => [it, rounded(spreadOf(ratiosOf(it, ours, peer)))]));
 }
 
 function ratiosOf(figure: string, ours: readonly Sample[], peer: readonly Sample[]): number[] {

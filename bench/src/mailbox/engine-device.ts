@@ -18,7 +18,7 @@ export class EngineDevice {
   readonly #close: () => Promise<void>;
   #rockpool: Rockpool | undefined;
 
-  private constructor(platform: Platform, close: () => Promise<void>) {
+  constructor(platform: Platform, close = async () => {}) {
     this.platform = platform;
     this.#close = close;
   }

@@ -39,6 +39,8 @@ export const raftBench: Bench = {
       contestant('etcd', etcd, (directory) => EtcdCluster.create(directory)),
     ];
   },
+  // In a few seconds, one compaction or snapshot decides the result.
+  defaultSeconds: 15,
   ratios: [
     ...CLIENTS.map((clients) => ratio(`writesPerSecond.${clients}`)),
     ...CLIENTS.filter((clients) => clients > 1).map((clients) => ratio(`cpuPerWrite.${clients}`)),

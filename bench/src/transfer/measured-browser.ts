@@ -20,11 +20,15 @@ export function missingBrowser(): Promise<string | undefined> {
   );
 }
 
-/** `enter`: arguments before a command that run it in a network namespace. */
-export async function openMeasuredBrowser(enter: readonly string[] = []): Promise<MeasuredBrowser> {
+/** `enter`: arguments before a command that run it in a network namespace. `kept`: a profile that outlasts the browser. */
+export async function openMeasuredBrowser(
+  enter: readonly string[] = [],
+  kept?: string,
+): Promise<MeasuredBrowser> {
   await using opening = new AsyncDisposableStack();
-  const profile = await mkdtemp(join(tmpdir(), 'rockpool-bench-browser-'));
-  opening.defer(() => rm(profile, { recursive: true, force: true, maxRetries: 5 }));
+  const profile = kept ?? (await mkdtemp(join(tmpdir(), 'rockpool-bench-browser-')));
+  if (kept === undefined)
+    opening.defer(() => rm(profile, { recursive: true, force: true, maxRetries: 5 }));
   const context = await openProfile(profile, { browser: await installedIn(enter, profile) });
   opening.defer(() => context.close());
   const devTools = await context.browser()?.newBrowserCDPSession();

@@ -27,7 +27,7 @@ export {
 export { useRealCryptography } from './test-seed.ts';
 export { addDeviceTo } from './two-devices.ts';
 export { VirtualTime } from './virtual-time.ts';
-export { writtenConversation } from './written-conversation.ts';
-export { writtenHistory } from './written-history.ts';
+export { writtenConversation, writtenPeriod } from './written-conversation.ts';
+export { recordIn, writtenHistory } from './written-history.ts';
 export { signInAs, writtenMembers } from './written-members.ts';
 export { writtenPool } from './written-pool.ts';

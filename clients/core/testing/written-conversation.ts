@@ -40,9 +40,24 @@ type Row = readonly [string, Bytes | undefined];
  * number, as in `#17.`
  */
 export function* writtenConversation(models: readonly Bytes[], messages: number): Iterable<Row> {
+  yield* writtenPeriod(
+    models.map((row) => recordIn(row).header),
+    messages,
+    YEAR_MS,
+  );
+}
+
+/**
+ * The same for the time of `spanMs` before these headers.
+ * @internal
+ */
+export function* writtenPeriod(
+  headers: readonly RecordHeader[],
+  messages: number,
+  spanMs: number,
+): Iterable<Row> {
   const random = seeded(1);
   const oneOf = <T>(items: readonly T[]) => items[Math.floor(random() * items.length)] as T;
-  const headers = models.map((row) => recordIn(row).header);
   const authors = headers.map((model) => ({
     first: new WrittenLog(model, 'first'),
     second: new WrittenLog(model, 'second'),
@@ -51,7 +66,7 @@ export function* writtenConversation(models: readonly Bytes[], messages: number)
   let previous: Bytes | undefined;
   for (let at = 0; at < messages; at++) {
     const { first, second } = oneOf(authors);
-    const ms = Math.floor(endMs - YEAR_MS * (1 - at / messages));
+    const ms = Math.floor(endMs - spanMs * (1 - at / messages));
     // Most are short, and a few have several lines.
     const words = Array.from({ length: 2 + 60 * random() ** 4 }, () => oneOf(WORDS));
     const text = `${words.join(' ')} #${at}.`;
@@ -62,7 +77,7 @@ export function* writtenConversation(models: readonly Bytes[], messages: number)
       yield* oneOf(authors).second.add('reaction', ms + 2, { of, emoji: oneOf(EMOJIS), on: 1 });
     previous = of;
   }
-  for (const { first, second } of authors) yield* [first.lengthRow(), second.lengthRow()];
+  for (const { first, second } of authors) yield* [...first.lengthRows(), ...second.lengthRows()];
 }
 
 class WrittenLog {
@@ -99,7 +114,7 @@ class WrittenLog {
     return id;
   }
 
-  lengthRow(): Row {
-    return this.#index.lengthRow(this.#logKey, this.#next.seq);
+  lengthRows(): Row[] {
+    return this.#next.seq === 0 ? [] : [this.#index.lengthRow(this.#logKey, this.#next.seq)];
   }
 }

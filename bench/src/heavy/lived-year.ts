@@ -1,0 +1,291 @@
+// Makes a person who has used Rockpool for a year. Real engines act against a real cluster, whose clock begins in the past.
+// Only the bulk of the messages is written directly into the stores.
+import { copyFile, rename, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { pathToFileURL } from 'node:url';
+import { createDeviceKeys, type Platform, type PoolView } from '@rockpool/client-core';
+import {
+  FakeAuthenticator,
+  recordIn,
+  TestWorld,
+  writtenPeriod,
+} from '@rockpool/client-core/testing';
+import { nodeHttp, nodeSockets, systemClock } from '@rockpool/desktop/testing';
+import { RunningCluster } from '@rockpool/e2e';
+import { NEWEST_TEXT } from '../conversation/filled-browser.ts';
+import type { PersonSize } from '../harness/bench.ts';
+import { EngineDevice, succeed } from '../mailbox/engine-device.ts';
+import { Traffic, untilQuiet } from './quiet.ts';
+
+const DAY_MS = 86_400_000;
+/** Keys last 90 days, and are renewed in their last 30. */
+const KEYS_USED_MS = 61 * DAY_MS;
+/** The written messages have no signatures, so they end before the 30 days that a device uploads. */
+const LAST_RENEWAL_AGO_MS = 31 * DAY_MS;
+/** Friends who write in every pool. */
+const REGULARS = 3;
+const SHARE_IN_CHATS = 0.2;
+/** Below the node's limits for one device and for one invite (GW-10). */
+const CHATS_PER_MINUTE = { all: 50, ofPool: 25 };
+const CHATS_AT_ONCE = 5;
+const QUIET_MS = 2_000;
+/** A node has read its new time by then. */
+const CLOCK_READ_MS = 1_500;
+const CLOCK = new URL('../../../e2e/kit/machines/machine-clock-main.ts', import.meta.url);
+
+type Device = ReturnType<Year['device']>;
+
+/** The cluster, and devices in memory that share its clock and reach each other over fake connections. */
+class Year {
+  readonly #world = new TestWorld();
+  readonly #running: AsyncDisposableStack;
+  readonly #directory: string;
+  #cluster: RunningCluster | undefined;
+  #agoMs = 0;
+
+  constructor(running: AsyncDisposableStack, directory: string) {
+    this.#running = running;
+    this.#directory = directory;
+    const nowMs = () => Date.now() - this.#agoMs;
+    Object.assign(this.#world.time, { ...systemClock, nowMs });
+  }
+
+  async begin(agoMs: number): Promise<RunningCluster> {
+    const clock = join(this.#directory, 'clock.mts');
+    await copyFile(CLOCK, clock);
+    await this.goTo(agoMs);
+    const env = { NODE_OPTIONS: `--import=${pathToFileURL(clock)}` };
+    this.#cluster = await RunningCluster.start({ nodes: 1, mailbox: true, env });
+    return this.#running.adopt(this.#cluster, (it) => it.discard());
+  }
+
+  async goTo(agoMs: number): Promise<void> {
+    const path = join(this.#directory, 'shift');
+    await writeFile(`${path}.new`, `0 0 ${-agoMs}`);
+    await rename(`${path}.new`, path);
+    this.#agoMs = agoMs;
+    if (this.#cluster !== undefined) await sleep(CLOCK_READ_MS);
+  }
+
+  device(authenticator = new FakeAuthenticator()) {
+    const origin = this.#cluster?.origin ?? '';
+    const [place, traffic] = [this.#world.device(), new Traffic()];
+    const pairs = new Map<string, CryptoKeyPair>();
+    const keys = {
+      get: async (name: string) => pairs.get(name),
+      put: async (name: string, pair: CryptoKeyPair) => void pairs.set(name, pair),
+      delete: async (name: string) => void pairs.delete(name),
+    };
+    const engine = new EngineDevice({
+      ...place.platform(),
+      ...countedPorts(origin, traffic),
+      keys: createDeviceKeys(crypto.subtle, keys, { exportable: true }),
+      passkeys: authenticator.port(origin),
+    });
+    /** The id of the device in each period between two renewals. */
+    const ids: string[] = [];
+    return Object.assign(this.#running.use(engine), { store: place.store, pairs, traffic, ids });
+  }
+}
+
+/** Both devices are stopped afterwards. `running` ends the cluster. */
+export async function liveYear(
+  running: AsyncDisposableStack,
+  directory: string,
+  size: PersonSize,
+  tell: (step: string) => void,
+) {
+  const year = new Year(running, directory);
+  const agoMs = (period: number) => LAST_RENEWAL_AGO_MS + (size.renewals - period) * KEYS_USED_MS;
+  const cluster = await year.begin(agoMs(0));
+  tell('making pools');
+  const passkey = new FakeAuthenticator();
+  const [first, second] = [year.device(passkey), year.device(passkey)];
+  const regulars = Array.from({ length: REGULARS }, () => year.device());
+  const own = [first, second];
+  await first.createAccount(await cluster.firstAdminLink());
+  const pools = await createPools(first, regulars, size.pools);
+  await start(second);
+  succeed(await second.rockpool.signIn());
+  await leave(second);
+  for (let period = 1; period <= size.renewals; period++) {
+    tell(`renewal ${period}`);
+    await year.goTo(agoMs(period));
+    // Devices that were online together would connect in every pool, which takes longer.
+    for (const device of [...regulars, ...own]) await renew(device);
+  }
+
+  await year.goTo(0);
+  await Promise.all(own.map(start));
+  for (const poolId of pools) await untilIn(first, poolId, 'the pool is listed', () => true);
+  tell('making chats');
+  const chats = await createChats(year, first, pools, size.chats);
+  await settle(own);
+  for (const poolId of pools) succeed(await first.rockpool.sendText(poolId, 'Welcome.'));
+  await stop(own);
+  tell('writing messages');
+  const endsMs = first.ids.slice(1).map((_, period) => Date.now() - agoMs(period + 1));
+  const inChats = size.chats === 0 ? 0 : Math.round(size.messages * SHARE_IN_CHATS);
+  const groups = pools.map((poolId) => ({ poolId, others: regulars.map(({ ids }) => ids) }));
+  await writeHistory(own, groups, endsMs, size.messages - inChats);
+  await writeHistory(own, chats, endsMs, inChats);
+
+  tell('turning the mailbox on');
+  // Each pool gets news, so that both engines take in the written rows.
+  await Promise.all(own.map(start));
+  await first.until('the mailbox is known', ({ me }) => me?.mailbox !== undefined);
+  const lastPool = pools.at(-1) ?? '';
+  for (const { poolId } of [...chats, ...groups]) {
+    succeed(await first.rockpool.setMailbox(poolId, true));
+    succeed(await first.rockpool.sendText(poolId, poolId === lastPool ? NEWEST_TEXT : 'See you.'));
+  }
+  await settle(own);
+  await stop(own);
+  return { origin: cluster.origin, first, second, lastPool };
+}
+
+async function createPools(owner: Device, regulars: readonly Device[], count: number) {
+  const pools: string[] = [];
+  const links: string[] = [];
+  while (pools.length < count) {
+    const { poolId } = succeed(await owner.rockpool.createPool(`Pool ${pools.length + 1}`));
+    const { link } = succeed(await owner.rockpool.invite(poolId, regulars.length));
+    pools.push(poolId);
+    links.push(link);
+  }
+  await leave(owner);
+  for (const friend of regulars) {
+    await friend.createAccount(links[0] ?? '');
+    for (const link of links.slice(1))
+      succeed(await friend.rockpool.acceptInvite(new URL(link).hash.slice(1)));
+    await leave(friend);
+  }
+  return pools;
+}
+
+interface Conversation {
+  readonly poolId: string;
+  /** The `ids` of the other authors. */
+  readonly others: readonly (readonly string[])[];
+}
+
+/** Each partner joins one of the pools, asks for a chat there, and goes away once it is open. */
+async function createChats(year: Year, me: Device, pools: readonly string[], count: number) {
+  const links: string[] = [];
+  for (const poolId of pools.slice(0, count))
+    links.push(succeed(await me.rockpool.invite(poolId, Math.ceil(count / pools.length))).link);
+  const createChat = async (at: number): Promise<Conversation> => {
+    const [partner, shared = ''] = [year.device(), pools[at % pools.length]];
+    await partner.createAccount(links[at % pools.length] ?? '');
+    await untilIn(partner, shared, 'the partner has joined', () => true);
+    const { poolId } = succeed(await partner.rockpool.startChat(shared, userOf(me)));
+    succeed(await partner.rockpool.sendText(poolId, 'A word?'));
+    await untilIn(me, shared, 'a request comes', (it) => (it.chatRequests?.length ?? 0) > 0);
+    succeed(await me.rockpool.startChat(shared, userOf(partner)));
+    await untilIn(me, poolId, 'the chat opens', ({ chat }) => chat?.state === 'open');
+    succeed(await me.rockpool.sendText(poolId, 'Yes.'));
+    const others = [me.ids.map(() => idOf(partner))];
+    await partner.stop();
+    return { poolId, others };
+  };
+  const perMinute = Math.min(CHATS_PER_MINUTE.all, CHATS_PER_MINUTE.ofPool * pools.length);
+  const [chats, startsMs]: [Conversation[], number[]] = [[], []];
+  while (chats.length < count) {
+    const length = Math.min(CHATS_AT_ONCE, pools.length, count - chats.length);
+    await sleep(Math.max(0, (startsMs.at(-perMinute) ?? 0) + 60_000 - Date.now()));
+    const batch = Array.from({ length }, () => createChat(startsMs.push(Date.now()) - 1));
+    chats.push(...(await Promise.all(batch)));
+  }
+  return chats;
+}
+
+/** Spreads the messages evenly. In each period, each author has new logs. */
+async function writeHistory(
+  own: readonly Device[],
+  conversations: readonly Conversation[],
+  endsMs: readonly number[],
+  messages: number,
+): Promise<void> {
+  let [left, parts] = [messages, conversations.length * endsMs.length];
+  for (const { poolId, others } of conversations) {
+    const stored = (await own[0]?.store.list(`record/${poolId}/`)) ?? [];
+    // The newest link that a record cites has all authors as members.
+    const model = stored
+      .map(([, row]) => recordIn(row).header)
+      .reduce((a, b) => (b.poolSeq > a.poolSeq ? b : a));
+    for (const [period, ms] of endsMs.entries()) {
+      const authors = [...own.map(({ ids }) => ids), ...others];
+      const headers = authors.map((ids) => ({
+        ...model,
+        ms,
+        device: new Uint8Array(Buffer.from(ids[period] ?? '', 'hex')),
+      }));
+      const count = Math.round(left / parts--);
+      left -= count;
+      const rows = [...writtenPeriod(headers, count, KEYS_USED_MS)];
+      for (const { store } of own) await store.write(rows);
+    }
+  }
+}
+
+const idOf = ({ rockpool }: Device) => rockpool.view().me?.deviceId ?? '';
+const userOf = ({ rockpool }: Device) => rockpool.view().me?.userId ?? '';
+const stop = (devices: readonly Device[]) => Promise.all(devices.map((it) => it.stop()));
+
+function start(device: Device): Promise<void> {
+  device.start();
+  return device.until('a server answers', ({ server }) => server.status === 'online');
+}
+
+async function renew(device: Device): Promise<void> {
+  await start(device);
+  await device.until(
+    'the keys are renewed',
+    ({ me, server }) =>
+      me !== undefined && !device.ids.includes(me.deviceId) && server.status === 'online',
+  );
+  await leave(device);
+}
+
+/** Ends the visit of this period. */
+async function leave(device: Device): Promise<void> {
+  await device.until('the device is signed in', ({ me }) => me !== undefined);
+  device.ids.push(idOf(device));
+  await device.stop();
+}
+
+function settle(devices: readonly Device[]) {
+  return Promise.all(
+    devices.map(({ traffic, store }) =>
+      untilQuiet(async () => ({ ...traffic.activity, rows: store.rows.size }), QUIET_MS),
+    ),
+  );
+}
+
+function untilIn(device: Device, poolId: string, what: string, holds: (pool: PoolView) => boolean) {
+  return device.until(what, ({ pools }) => pools.some((it) => it.id === poolId && holds(it)));
+}
+
+function countedPorts(origin: string, traffic: Traffic): Pick<Platform, 'sockets' | 'http'> {
+  const [sockets, http] = [nodeSockets(origin), nodeHttp(origin)];
+  return {
+    http: {
+      send(request) {
+        traffic.onHttp(request.path);
+        return http.send(request);
+      },
+    },
+    sockets: {
+      ...sockets,
+      open: (path, events) =>
+        sockets.open(path, {
+          ...events,
+          onFrame(frame) {
+            traffic.onReceived(frame);
+            events.onFrame(frame);
+          },
+        }),
+    },
+  };
+}
