@@ -32,6 +32,8 @@ export const EARLY_BYTES_MAX = 8 * 1024 * 1024;
 export const LOOSE_BYTES_MAX = 8 * 1024 * 1024;
 /** One person's share of that, which is enough for some thousand messages. */
 export const LOOSE_BYTES_PER_AUTHOR_MAX = 2 * 1024 * 1024;
+/** Fewer records are verified one by one, which costs less than the row that notes them as unverified. */
+export const RUN_RECORDS_MIN = 8;
 /** Logs per pool. Each device of each member has one, and logs of expired devices stay. */
 export const RECORD_LOGS_MAX = 16_384;
 /** A device starts another log only after its store was rolled back or its clock was far ahead. */

@@ -25,6 +25,8 @@ export interface LogKeys {
   arrival(logKey: string, seq: number): string;
   /** Key of the row with the time at which this device hid the records after the end of this log. */
   hidden(logKey: string): string;
+  /** Followed by a log's key, this names the row that says which of its signatures are unverified. */
+  readonly vouched: string;
   /** Followed by a log's key, this names the row that says how much of that log is in the index. */
   readonly indexed: string;
   /** Key of the row that has the position of a record, or of one `edit` of it. Listing the key without `edit` finds all. */
@@ -51,6 +53,7 @@ export function logKeys(pool: Bytes, log: 'first' | 'second'): LogKeys {
     ownLog: named('log'),
     names: named('names'),
     hidden: (logKey) => `hidden/${toHex(pool)}/${logKey}`,
+    vouched: `vouched/${toHex(pool)}/`,
     arrivals,
     arrival: (logKey, seq) => `${arrivals}${logKey}/${digits(seq)}`,
     indexed: `${named('indexed')}/`,
@@ -73,7 +76,7 @@ export function positionIn(key: string): readonly [logKey: string, seq: number] 
 const INDEX_ROWS = ['indexed', 'summary', 'id', 'note', 'mark'];
 const LOG_ROWS = ['record', 'loose', 'arrival', 'names', 'log'];
 const OTHER_ROWS = [
-  ...['pool', 'unread', 'unreadRuns', 'known', 'awaited', 'delivered', 'vector', 'push'],
+  ...['pool', 'unread', 'unreadRuns', 'known', 'awaited', 'delivered', 'vector', 'push', 'vouched'],
   ...['absentRuns', 'logEndWait', 'mailboxLeft', 'mailboxListed', 'mailboxDrops'],
   ...['outgoing', 'outgoingContent'],
 ];

@@ -251,15 +251,19 @@ export class RecordFetcher {
 
   async #receive({ stream, logKey, layer }: LogPart, all: readonly WireRecord[]): Promise<void> {
     const { peers, logs, authors } = this.#room;
+    const isFromAuthor = (key: string) => authors.userOf(deviceOf(key)) === toHex(stream.account);
     for (let at = 0; at < all.length; at += RECORDS_STORED_AT_ONCE) {
-      const result = await peers.sync.receive(all.slice(at, at + RECORDS_STORED_AT_ONCE));
+      const result = await peers.sync.receive(
+        all.slice(at, at + RECORDS_STORED_AT_ONCE),
+        isFromAuthor,
+      );
       if (result.needsChains) this.#unverified.add(stream.id);
       const [held] = result.contradicting;
       if (held && this.contradicting.size < STATUS_FAULTS_MAX)
         this.contradicting.set(held.logKey, held);
     }
     // [CLI-21] A body that its author has left out will not come, and must not hold up the receipts for later messages.
-    if (layer !== 'whole' || authors.userOf(deviceOf(logKey)) !== toHex(stream.account)) return;
+    if (layer !== 'whole' || !isFromAuthor(logKey)) return;
     const bare = all
       .filter(({ body }) => body === undefined)
       .map(({ record }) => decodeAnyRecord(record));

@@ -11,8 +11,8 @@ import {
 } from '@rockpool/protocol';
 import type { Platform } from '../../base/ports.ts';
 import { type HeldRecord, logKeyOf } from '../../records/logs/device-log.ts';
+import { isSigned } from '../../records/logs/is-signed.ts';
 import type { End } from '../../records/logs/log-ends.ts';
-import { isSigned } from '../../records/logs/received-records.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { BOOKKEEPING } from '../../records/logs/unconfirmed-records.ts';
 import { validateBody } from '../../records/logs/validate-record.ts';

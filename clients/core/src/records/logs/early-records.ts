@@ -15,8 +15,9 @@ import {
 } from '@rockpool/protocol';
 import { EARLY_BYTES_MAX, EARLY_RECORDS_PER_LOG_MAX } from '../limits.ts';
 import { type DeviceLog, type HeldRecord, logKeyOf, sizeOf } from './device-log.ts';
+import { isSigned } from './is-signed.ts';
 import type { PoolLogHost } from './pool-log-host.ts';
-import { arrivalOf, isSigned } from './received-records.ts';
+import { arrivalOf } from './received-records.ts';
 import { validateInPool } from './validate-record.ts';
 
 export interface EarlyRecordsHost

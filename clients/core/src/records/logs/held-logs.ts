@@ -214,11 +214,15 @@ export class HeldLogs {
     const sinceMs = await this.rows.readHiddenSince(key);
     if (sinceMs === undefined) return this.write([this.rows.hiddenSinceRow(key, nowMs)]);
     if (nowMs - sinceMs < HIDDEN_RECORDS_KEPT_MS) return;
-    // The newest records go first, so that an interruption leaves no gap.
-    for (let to = length; to > end.count; to -= RECORDS_PER_READ) {
-      await this.erase(await this.removalOf(key, Math.max(end.count, to - RECORDS_PER_READ), to));
-    }
+    await this.eraseBetween(key, end.count, length);
     await this.write([this.rows.hiddenSinceRow(key, undefined)]);
+  }
+
+  /** The newest records go first, so that an interruption leaves no gap. */
+  async eraseBetween(logKey: string, from: number, end: number): Promise<void> {
+    for (let to = end; to > from; to -= RECORDS_PER_READ) {
+      await this.erase(await this.removalOf(logKey, Math.max(from, to - RECORDS_PER_READ), to));
+    }
   }
 
   /** The rows that remove a part of a log. */

@@ -27,9 +27,12 @@ export class LogReader {
     this.#host = host;
   }
 
-  /** The records of a log from seq `from` up to, but without, seq `to`; fewer if it is shorter. */
+  /**
+   * The records of a log from seq `from` up to, but without, seq `to`; fewer if it is shorter. [CLI-40] Only this read verifies
+   * the signatures that are unverified, so other authors' records must leave the device through it.
+   */
   async read(logKey: string, from: number, to: number): Promise<readonly HeldRecord[]> {
-    const records = (await this.#logOf(logKey)?.read(logKey, from, to)) ?? [];
+    const records = (await this.#logOf(logKey)?.readVerified(logKey, from, to)) ?? [];
     return records.map((record) => this.#withoutDeletedBody(record));
   }
 

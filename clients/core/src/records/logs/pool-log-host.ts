@@ -22,6 +22,9 @@ import type { RecordContext } from './validate-record.ts';
  */
 export type RecordSource = 'peer' | 'export' | 'unconnected' | 'witness';
 
+/** Whether whoever has handed over the records speaks for the author of this log. */
+export type IsFromAuthor = (logKey: string) => boolean;
+
 export interface PoolLogHost {
   readonly platform: Platform;
   readonly writer: RowWriter;

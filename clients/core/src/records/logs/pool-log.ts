@@ -15,9 +15,10 @@ import type { End } from './log-ends.ts';
 import type { Summaries } from './log-summaries.ts';
 import { LooseRecords } from './loose-records.ts';
 import { OwnLog } from './own-log.ts';
-import type { PoolLogHost, RecordSource, RecordsResult } from './pool-log-host.ts';
+import type { IsFromAuthor, PoolLogHost, RecordSource, RecordsResult } from './pool-log-host.ts';
 import { ReceivedRecords } from './received-records.ts';
 import { type Mark, markOf } from './record-index.ts';
+import { VouchedRecords } from './vouched-records.ts';
 
 const APPENDS_PER_TURN = 16;
 
@@ -29,6 +30,7 @@ export class PoolLog {
   readonly #held: HeldLogs;
   readonly #own: OwnLog;
   readonly #received: ReceivedRecords;
+  readonly #vouched: VouchedRecords;
   #queue: Promise<unknown> = Promise.resolve();
   /** Further appends join the queue once this resolves. */
   #turn: Promise<unknown> = Promise.resolve();
@@ -39,7 +41,8 @@ export class PoolLog {
     this.#held = new HeldLogs(host);
     this.#own = new OwnLog(host, this.#held);
     this.loose = new LooseRecords(host, (key) => this.log(key)?.length ?? 0);
-    this.#received = new ReceivedRecords(host, this.#held, this.#own, this.loose);
+    this.#vouched = new VouchedRecords(host, this.#held);
+    this.#received = new ReceivedRecords(host, this.#held, this.#own, this.loose, this.#vouched);
   }
 
   /** Reads the newest record of each log. */
@@ -68,6 +71,17 @@ export class PoolLog {
       const log = this.log(logKey);
       return log === undefined ? [] : this.#held.read(log, from, to);
     }, use);
+  }
+
+  /** [CLI-40] Like `read`, and the signature of each record is verified. */
+  readVerified(logKey: string, from: number, to: number): Promise<readonly HeldRecord[]> {
+    return this.#reading(async () => {
+      const log = this.log(logKey);
+      if (log === undefined) return [];
+      const records = await this.#held.read(log, from, to);
+      await this.#vouched.verify(records);
+      return records.filter(({ header }) => header.seq < log.length);
+    });
   }
 
   /**
@@ -171,8 +185,12 @@ export class PoolLog {
   );
 
   /** Validates and stores a peer's records. */
-  addFromPeer(wires: readonly WireRecord[], from?: RecordSource): Promise<RecordsResult> {
-    return this.#enqueue(() => this.#received.add(wires, from));
+  addFromPeer(
+    wires: readonly WireRecord[],
+    from?: RecordSource,
+    isFromAuthor?: IsFromAuthor,
+  ): Promise<RecordsResult> {
+    return this.#enqueue(() => this.#received.add(wires, from, isFromAuthor));
   }
 
   /** Takes back a `closed` of this device's former keys, unless it is moved already. Returns its log. */

@@ -40,7 +40,7 @@ import { LogReader } from './log-reader.ts';
 import type { MissingBodies } from './missing-bodies.ts';
 import { MovedRecords, NO_LOG } from './moved-records.ts';
 import { PoolLog } from './pool-log.ts';
-import type { PoolLogHost, RecordSource, RecordsResult } from './pool-log-host.ts';
+import type { IsFromAuthor, PoolLogHost, RecordSource, RecordsResult } from './pool-log-host.ts';
 import { UnconfirmedRecords } from './unconfirmed-records.ts';
 import type { RecordContext } from './validate-record.ts';
 
@@ -546,10 +546,14 @@ export class PoolLogs {
   }
 
   /** Validates and stores a peer's records. Known records are skipped; signatures are verified in parallel. */
-  async addFromPeer(wires: readonly WireRecord[], from?: RecordSource): Promise<RecordsResult> {
+  async addFromPeer(
+    wires: readonly WireRecord[],
+    from?: RecordSource,
+    isFromAuthor?: IsFromAuthor,
+  ): Promise<RecordsResult> {
     const ofSecond = wires.filter(({ record }) => isOfSecondLog(record));
     const ofFirst = wires.filter((wire) => !ofSecond.includes(wire));
-    const first = await this.#first.addFromPeer(ofFirst, from);
+    const first = await this.#first.addFromPeer(ofFirst, from, isFromAuthor);
     const second = await this.#second.addFromPeer(
       await this.expired.withoutOrphans(ofSecond),
       from,

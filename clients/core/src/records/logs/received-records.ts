@@ -2,15 +2,15 @@
 
 import {
   type AnyHeader,
+  type Bytes,
   decodeAnyRecord,
   type ErrorCode,
   equalBytes,
   recordLink,
-  recordSignInput,
   type SignedRecord,
   type WireRecord,
 } from '@rockpool/protocol';
-import { RECORD_LOGS_MAX, RECORD_LOGS_PER_DEVICE_MAX } from '../limits.ts';
+import { RECORD_LOGS_MAX, RECORD_LOGS_PER_DEVICE_MAX, RUN_RECORDS_MIN } from '../limits.ts';
 import {
   type DeviceLog,
   deviceOf,
@@ -21,28 +21,50 @@ import {
 } from './device-log.ts';
 import type { HeldLogs } from './held-logs.ts';
 import { isFarAhead } from './hybrid-clock.ts';
+import { isSigned } from './is-signed.ts';
 import type { BeyondGap, LooseRecords } from './loose-records.ts';
 import { isHeld } from './own-conflict.ts';
 import type { OwnLog } from './own-log.ts';
-import type { PoolLogHost, ReceivedRecord, RecordSource, RecordsResult } from './pool-log-host.ts';
+import type {
+  IsFromAuthor,
+  PoolLogHost,
+  ReceivedRecord,
+  RecordSource,
+  RecordsResult,
+} from './pool-log-host.ts';
 import { validateBody, validateRecord } from './validate-record.ts';
+import type { VouchedRecords } from './vouched-records.ts';
+
+type Unknown = Omit<ReceivedRecord, 'isSignatureValid'>;
 
 export class ReceivedRecords {
   readonly #host: PoolLogHost;
   readonly #held: HeldLogs;
   readonly #own: OwnLog;
   readonly #loose: LooseRecords;
+  readonly #vouched: VouchedRecords;
 
-  constructor(host: PoolLogHost, held: HeldLogs, own: OwnLog, loose: LooseRecords) {
+  constructor(
+    host: PoolLogHost,
+    held: HeldLogs,
+    own: OwnLog,
+    loose: LooseRecords,
+    vouched: VouchedRecords,
+  ) {
     this.#host = host;
     this.#held = held;
     this.#own = own;
     this.#loose = loose;
+    this.#vouched = vouched;
   }
 
   /** Known records are skipped; signatures are verified in parallel. If the store fails, none counts as stored. */
-  async add(wires: readonly WireRecord[], from?: RecordSource): Promise<RecordsResult> {
-    const result = await this.#add(wires, from);
+  async add(
+    wires: readonly WireRecord[],
+    from?: RecordSource,
+    isFromAuthor?: IsFromAuthor,
+  ): Promise<RecordsResult> {
+    const result = await this.#add(wires, from, isFromAuthor);
     const due = new Set(this.#loose.due());
     if (due.size === 0) return result;
     const joined = await this.#add([...due].map(({ wire }) => wire));
@@ -51,10 +73,22 @@ export class ReceivedRecords {
     return { ...result, stored: [...result.stored, ...joined.stored] };
   }
 
-  async #add(wires: readonly WireRecord[], from?: RecordSource): Promise<RecordsResult> {
+  async #add(
+    wires: readonly WireRecord[],
+    from?: RecordSource,
+    isFromAuthor?: IsFromAuthor,
+  ): Promise<RecordsResult> {
     const refused: ErrorCode[] = [];
-    const received = await this.#unknownAmong(wires, refused);
-    if (from === 'unconnected') received.sort((a, b) => a.signed.header.seq - b.signed.header.seq);
+    const unknown = await this.#unknownAmong(wires, refused);
+    if (from === 'unconnected') unknown.sort((a, b) => a.signed.header.seq - b.signed.header.seq);
+    // A contradicted record becomes a proof.
+    for (const { held } of unknown)
+      if (held && !(await this.#vouched.verify([held]))) return this.#add(wires, from);
+    const run = isFromAuthor && (await this.#appendRun(unknown, isFromAuthor));
+    if (run) await this.#onAppended(run, from);
+    const received = run
+      ? []
+      : unknown.map((it) => ({ ...it, isSignatureValid: this.#isSigned(it) }));
     const pairs = received.flatMap(({ held, wire }) => (held ? [[held, wire] as const] : []));
     const rolledBack = await this.#own.recoverFromRollback(received);
     const signatures = await Promise.all(received.map(({ isSignatureValid }) => isSignatureValid));
@@ -81,22 +115,17 @@ export class ReceivedRecords {
       } else if (!signatures[at]) {
         refused.push('RECORD_SIGNATURE');
       } else {
-        const whole = this.#recordOf(signed, wire, logKey);
-        const isKept = whole.wire.body === undefined || this.#host.keepsBody(whole);
-        const record = isKept ? whole : { ...whole, wire: { record: wire.record } };
+        const record = this.#asKept(this.#recordOf(signed, wire, logKey));
         setNewest(log, record);
         grown.set(logKey, log);
         stored.push(record);
       }
     }
     await this.#held.append(stored);
-    for (const record of stored) {
-      this.#host.onStored(record, this.#loose.onStored(record) ? 'joined' : from);
-    }
-    await this.#loose.release(stored);
+    await this.#onAppended(stored, from);
     const loose = await this.#loose.add(beyond, from === 'witness');
     return {
-      stored,
+      stored: run ?? stored,
       loose: loose.added,
       needsChains: loose.needsChains || refused.includes('RECORD_CHAIN'),
       refused: [...refused, ...loose.refused],
@@ -114,6 +143,56 @@ export class ReceivedRecords {
     };
   }
 
+  /** [CLI-40] Stores all of these records by the signature of the last, or none. */
+  async #appendRun(
+    run: readonly Unknown[],
+    isFromAuthor: IsFromAuthor,
+  ): Promise<readonly HeldRecord[] | undefined> {
+    const last = run.at(-1);
+    if (last === undefined || run.length < RUN_RECORDS_MIN) return undefined;
+    const { logKey } = last;
+    const { header } = last.signed;
+    if (this.#isOwn(header.device) || !isFromAuthor(logKey)) return undefined;
+    const log = this.#copyOfLog(logKey, header, new Map());
+    const from = header.seq + 1 - run.length;
+    if (log?.length !== from || run.some((it) => it.logKey !== logKey)) return undefined;
+    if (!(await this.#vouched.mayAdd(logKey)) || !(await this.#isSigned(last))) return undefined;
+    const row = await this.#vouched.add(logKey, from, header.seq);
+    const context = this.#host.recordContext();
+    const records: HeldRecord[] = [];
+    for (const { signed, wire } of run) {
+      if (!validateRecord(signed, wire, log, context).ok) return undefined;
+      const record = this.#recordOf(signed, wire, logKey);
+      setNewest(log, record);
+      records.push(record);
+    }
+    const kept = records.map((record) => this.#asKept(record));
+    await this.#held.append(kept, [row]);
+    return kept;
+  }
+
+  async #onAppended(records: readonly HeldRecord[], from?: RecordSource): Promise<void> {
+    for (const record of records) {
+      this.#host.onStored(record, this.#loose.onStored(record) ? 'joined' : from);
+    }
+    await this.#loose.release(records);
+  }
+
+  #asKept(record: HeldRecord): HeldRecord {
+    const isKept = record.wire.body === undefined || this.#host.keepsBody(record);
+    return isKept ? record : { ...record, wire: { record: record.wire.record } };
+  }
+
+  async #isSigned({ signed, wire, logKey }: Unknown): Promise<boolean> {
+    const loose = this.#loose.at([logKey, signed.header.seq]);
+    const isVerified = loose !== undefined && equalBytes(loose.wire.record, wire.record);
+    return isVerified || isSigned(this.#host, signed);
+  }
+
+  #isOwn(device: Bytes): boolean {
+    return equalBytes(device, this.#host.self) || this.#host.isFormerSelf(device);
+  }
+
   /** [CLI-22] What this device lacks of its own logs is recovered by CLI-3. */
   #mayBeLoose(
     { device, seq, poolSeq, pool }: AnyHeader,
@@ -122,7 +201,7 @@ export class ReceivedRecords {
   ): boolean {
     const isApart =
       from === 'witness' ? seq >= log.length : from === 'unconnected' && seq > log.length;
-    const isOwn = equalBytes(device, this.#host.self) || this.#host.isFormerSelf(device);
+    const isOwn = this.#isOwn(device);
     return !isOwn && isApart && poolSeq >= log.poolSeq && equalBytes(pool, this.#host.pool);
   }
 
@@ -136,10 +215,7 @@ export class ReceivedRecords {
   }
 
   /** Takes missing bodies from the records that are held already, and returns the others unless they were moved. */
-  async #unknownAmong(
-    wires: readonly WireRecord[],
-    refused: ErrorCode[],
-  ): Promise<ReceivedRecord[]> {
+  async #unknownAmong(wires: readonly WireRecord[], refused: ErrorCode[]): Promise<Unknown[]> {
     const decoded = wires.flatMap((wire) => {
       const signed = decodeAnyRecord(wire.record);
       if (!signed.ok) refused.push(signed.code);
@@ -148,17 +224,14 @@ export class ReceivedRecords {
       return [{ signed: signed.value, wire, logKey: logKeyOf(device, incarnation) }];
     });
     const found = await this.#held.at(decoded.map((it) => [it.logKey, it.signed.header.seq]));
-    const unknown: ReceivedRecord[] = [];
+    const unknown: Unknown[] = [];
     /** A frame may have the same record twice. */
     const withoutBody = new Map<string, [HeldRecord, SignedRecord<AnyHeader>, WireRecord]>();
     for (const [at, { signed, wire, logKey }] of decoded.entries()) {
       const held = found[at];
       if (this.#isMoved(logKey, signed)) continue;
       if (held === undefined || !isHeld(held, signed.headerBytes)) {
-        const loose = this.#loose.at([logKey, signed.header.seq]);
-        const isVerified = loose !== undefined && equalBytes(loose.wire.record, wire.record);
-        const isSignatureValid = isVerified ? Promise.resolve(true) : isSigned(this.#host, signed);
-        unknown.push({ signed, wire, logKey, held, isSignatureValid });
+        unknown.push({ signed, wire, logKey, held });
       } else if (held.wire.body === undefined) {
         withoutBody.set(`${logKey}/${held.header.seq}`, [held, signed, wire]);
       }
@@ -193,15 +266,6 @@ export class ReceivedRecords {
       ? emptyLog(header.device, header.incarnation)
       : undefined;
   }
-}
-
-export async function isSigned(
-  { platform, signingPoint }: Pick<PoolLogHost, 'platform' | 'signingPoint'>,
-  { header, headerBytes, signature }: SignedRecord<AnyHeader>,
-): Promise<boolean> {
-  const point = signingPoint(header.device);
-  if (point === undefined) return false;
-  return platform.crypto.verifyP256(point, recordSignInput(headerBytes), signature);
 }
 
 /** The time to show instead of a record's time that is far ahead. Undefined for other records, or unless this clock is right. */

@@ -28,9 +28,10 @@ import {
   logIdOf,
   logKeyOf,
   type Position,
+  positionOf,
   shownTime,
 } from '../logs/device-log.ts';
-import type { RecordSource, RecordsResult } from '../logs/pool-log-host.ts';
+import type { IsFromAuthor, RecordSource, RecordsResult } from '../logs/pool-log-host.ts';
 import type { PoolLogs } from '../logs/pool-logs.ts';
 import { EarlyPages } from './early-pages.ts';
 import { idsOf, PeerSync } from './peer-sync.ts';
@@ -112,8 +113,13 @@ export class PoolSync {
         return sentTo(peer.device, records);
       },
       find: async (id) => {
-        const record = await logs.reader.find(id);
-        return record && (await sentTo(peer.device, [record]))[0];
+        const found = await logs.reader.find(id);
+        if (found === undefined) return undefined;
+        const [key, seq] = positionOf(found);
+        const verified = logs.looseAt([key, seq])
+          ? [found]
+          : await logs.reader.read(key, seq, seq + 1);
+        return (await sentTo(peer.device, verified))[0];
       },
     });
     this.#peers.set(peer, sync);
@@ -373,14 +379,18 @@ export class PoolSync {
    * Adds records that came by no connection: from the mailbox, or in a push. They are verified like those of a device, count as
    * unread, and are passed on. Those beyond a gap become loose (CLI-22). Resolves once they are durable.
    */
-  receive(wires: readonly WireRecord[]): Promise<RecordsResult> {
-    return this.#receive(wires);
+  receive(wires: readonly WireRecord[], isFromAuthor?: IsFromAuthor): Promise<RecordsResult> {
+    return this.#receive(wires, undefined, isFromAuthor);
   }
 
   /** The loose records of a device are taken in the same way, because they say nothing about the length of its logs. */
-  async #receive(wires: readonly WireRecord[], from?: PeerSync): Promise<RecordsResult> {
+  async #receive(
+    wires: readonly WireRecord[],
+    from?: PeerSync,
+    isFromAuthor?: IsFromAuthor,
+  ): Promise<RecordsResult> {
     // After a renewal, another room has opened the same rows.
-    const result = await this.#add(this.#stopped ? [] : wires, 'unconnected');
+    const result = await this.#add(this.#stopped ? [] : wires, 'unconnected', isFromAuthor);
     this.#announceStored(result.stored);
     if (result.missigned.length > 0) from?.peer.score?.strike('neighbour');
     const keys = result.loose.map(({ logKey }) => logKey);
@@ -389,14 +399,18 @@ export class PoolSync {
     return result;
   }
 
-  async #add(records: readonly WireRecord[], from: RecordSource): Promise<RecordsResult> {
+  async #add(
+    records: readonly WireRecord[],
+    from: RecordSource,
+    isFromAuthor?: IsFromAuthor,
+  ): Promise<RecordsResult> {
     const { log } = this.#host;
     const { filledBodies } = log;
-    let result = await log.addFromPeer(records, from);
+    let result = await log.addFromPeer(records, from, isFromAuthor);
     if (result.needsChains) {
       await this.#host.refreshChains();
       if (this.#stopped) return result;
-      const again = await log.addFromPeer(records, from);
+      const again = await log.addFromPeer(records, from, isFromAuthor);
       const rolledBack = [...result.rolledBack, ...again.rolledBack];
       const loose = [...result.loose, ...again.loose];
       result = { ...again, rolledBack, loose, stored: [...result.stored, ...again.stored] };
@@ -411,7 +425,9 @@ export class PoolSync {
   }
 
   async #storeRecords(sync: PeerSync, records: readonly WireRecord[]): Promise<void> {
-    const result = await this.#add(records, 'peer');
+    const result = await this.#add(records, 'peer', (key) =>
+      this.#host.isAuthor(sync.peer.device, key),
+    );
     if (this.#stopped) return;
     if (!result.refused.includes('RECORD_SIGNATURE')) this.#silences.get(sync.peer)?.onRecords();
     if (result.needsChains) this.#requestLater(sync, records);

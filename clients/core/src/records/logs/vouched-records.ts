@@ -1,0 +1,125 @@
+// [CLI-40] Remembers which stored records count only by the signature of a later one. An id does not cover the signature, so theirs
+// may be invalid, and another device would hold that against this one. Calls must not overlap.
+
+import {
+  decodeAnyRecord,
+  decodeCbor,
+  encodeCbor,
+  map,
+  oneOf,
+  type ShapeType,
+  uint,
+} from '@rockpool/protocol';
+import { logOf } from '../../base/log.ts';
+import { logKeys } from '../../base/store/row-keys.ts';
+import type { Row } from '../../base/store/row-writer.ts';
+import { RECORDS_PER_READ } from '../limits.ts';
+import type { DeviceLog, HeldRecord } from './device-log.ts';
+import type { HeldLogs } from './held-logs.ts';
+import { isSigned } from './is-signed.ts';
+import type { PoolLogHost } from './pool-log-host.ts';
+
+const ROW_BYTES_MAX = 256;
+/** All such records of a log are from seq `from` up to, but without, seq `to`. `spoiled`: one had an invalid signature. */
+const spanShape = map({ v: oneOf(1), from: uint(), to: uint() }, { spoiled: oneOf(1) });
+type Span = ShapeType<typeof spanShape>;
+const NONE: Span = { v: 1, from: 0, to: 0 };
+const ALL: Span = { v: 1, from: 0, to: Number.MAX_SAFE_INTEGER };
+
+export class VouchedRecords {
+  readonly #host: PoolLogHost;
+  readonly #held: HeldLogs;
+  readonly #prefix: string;
+  /** By the key of their row. They are read when first needed, so that opening a pool costs nothing. */
+  #spans: Map<string, Span> | undefined;
+
+  constructor(host: PoolLogHost, held: HeldLogs) {
+    this.#host = host;
+    this.#held = held;
+    this.#prefix = logKeys(host.pool, host.which).vouched;
+  }
+
+  async mayAdd(logKey: string): Promise<boolean> {
+    return this.#mayHave(logKey) && (await this.#spanOf(logKey)).spoiled === undefined;
+  }
+
+  /** Returns the row that must be written in one batch with these records. */
+  async add(logKey: string, from: number, to: number): Promise<Row> {
+    const span = await this.#spanOf(logKey);
+    const before = span.from < span.to ? span : { from, to };
+    return this.#set(logKey, {
+      v: 1,
+      from: Math.min(from, before.from),
+      to: Math.max(to, before.to),
+    });
+  }
+
+  /** Verifies what is unverified among these consecutive records. If that fails, their log is cut before its first invalid one. */
+  async verify(records: readonly HeldRecord[]): Promise<boolean> {
+    const log = this.#held.byKey.get(records[0]?.logKey ?? '');
+    if (log === undefined || !this.#mayHave(log.key)) return true;
+    const span = await this.#spanOf(log.key);
+    const due = records.filter(({ header }) => span.from <= header.seq && header.seq < span.to);
+    if (due[0] === undefined) return true;
+    if ((await this.#firstSpoiled(due)) !== undefined) {
+      await this.#cut(log, span);
+      return false;
+    }
+    const [from, to] = [due[0].header.seq, due[0].header.seq + due.length];
+    if (from > span.from && to < span.to) return true;
+    const rest = from === span.from ? { ...span, from: to } : { ...span, to: from };
+    // Without this row the records are only verified again, so nobody waits for the disk.
+    this.#held
+      .write([this.#set(log.key, rest)])
+      .catch(logOf(this.#host.platform, 'records').warning('Verified records were not noted.'));
+    return true;
+  }
+
+  /** Second logs have retractions and rules, whose effects no cut could take back. */
+  #mayHave(logKey: string): boolean {
+    return this.#host.which === 'first' && logKey !== this.#held.ownKey;
+  }
+
+  async #firstSpoiled(records: readonly HeldRecord[]): Promise<HeldRecord | undefined> {
+    const valid = await Promise.all(
+      records.map(({ header, wire }) => {
+        // A key that is not known here any more must not cost a log its records.
+        if (this.#host.signingPoint(header.device) === undefined) return true;
+        const signed = decodeAnyRecord(wire.record);
+        return signed.ok && isSigned(this.#host, signed.value);
+      }),
+    );
+    return records[valid.indexOf(false)];
+  }
+
+  /** Leaves the log as if each signature had been verified on arrival, and asks other devices for the rest. */
+  async #cut(log: DeviceLog, span: Span): Promise<void> {
+    logOf(this.#host.platform, 'records').warn('A stored record has an invalid signature.');
+    await this.#held.write([this.#set(log.key, { ...span, spoiled: 1 })]);
+    for (let from = span.from; from < log.length; from += RECORDS_PER_READ) {
+      const spoiled = await this.#firstSpoiled(
+        await this.#held.read(log, from, from + RECORDS_PER_READ),
+      );
+      if (spoiled === undefined) continue;
+      await this.#held.eraseBetween(log.key, spoiled.header.seq, log.length);
+      await this.#held.cut(log, spoiled.header.seq);
+      this.#host.onShortened(log);
+    }
+  }
+
+  async #spanOf(logKey: string): Promise<Span> {
+    this.#spans ??= new Map(
+      (await this.#host.platform.store.list(this.#prefix)).map(([key, row]) => {
+        const span = decodeCbor(row, spanShape, ROW_BYTES_MAX);
+        return [key, span.ok ? span.value : ALL];
+      }),
+    );
+    return this.#spans.get(this.#prefix + logKey) ?? NONE;
+  }
+
+  #set(logKey: string, span: Span): Row {
+    const key = this.#prefix + logKey;
+    this.#spans?.set(key, span);
+    return [key, span.from < span.to || span.spoiled ? encodeCbor(span) : undefined];
+  }
+}
