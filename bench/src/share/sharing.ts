@@ -76,7 +76,7 @@ export async function measureSharing(
   }
 }
 
-async function timed(sharing: Sharing, path: string) {
+export async function timed(sharing: Sharing, path: string) {
   await sharing.prepare?.(path);
   // So that nobody pays for the writes of the one before.
   await execute('sync', ['-f', path]);

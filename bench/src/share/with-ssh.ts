@@ -1,4 +1,4 @@
-// scp and rsync, with an sshd on loopback that accepts only a key made for this run.
+// scp and rsync, with an sshd that accepts only a key made for this run.
 
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -7,16 +7,27 @@ import { execute, type OpenSharing, runTogether, untilPrinted } from './sharing.
 
 export const SSHD = '/usr/sbin/sshd';
 
-export function withSsh(program: 'scp' | 'rsync'): OpenSharing {
+/** The address of sshd, and the arguments before a command that run it on each side. */
+interface Ends {
+  readonly address: string;
+  readonly sender: readonly string[];
+  readonly receiver: readonly string[];
+}
+const LOOPBACK: Ends = { address: '127.0.0.1', sender: [], receiver: [] };
+
+export function withSsh(
+  program: 'scp' | 'rsync',
+  { address, sender, receiver } = LOOPBACK,
+): OpenSharing {
   return async (directory, start) => {
     const at = (name: string) => join(directory, name);
     const port = await freeTcpPort();
     for (const key of ['host', 'user']) {
       await execute('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', at(key)]);
     }
-    await writeFile(at('known'), `[127.0.0.1]:${port} ${await readFile(at('host.pub'))}`);
+    await writeFile(at('known'), `[${address}]:${port} ${await readFile(at('host.pub'))}`);
     const server = [
-      `ListenAddress 127.0.0.1:${port}`,
+      `ListenAddress ${address}:${port}`,
       `HostKey ${at('host')}`,
       `AuthorizedKeysFile ${at('user.pub')}`,
       'AuthenticationMethods publickey',
@@ -37,14 +48,22 @@ export function withSsh(program: 'scp' | 'rsync'): OpenSharing {
     await writeFile(at('client'), client.join('\n'));
     // As root, sshd needs this directory, which otherwise its service makes.
     if (process.getuid?.() === 0) await mkdir('/run/sshd', { recursive: true, mode: 0o755 });
-    const sshd = await start({ command: SSHD, args: ['-D', '-e', '-f', at('server')] });
+    const sshd = await start({
+      command: SSHD,
+      enter: receiver,
+      args: ['-D', '-e', '-f', at('server')],
+    });
     await untilPrinted(sshd, 'Server listening');
     const into = at('into');
     await mkdir(into);
     const options =
       program === 'scp' ? ['-r', '-F', at('client')] : ['-a', '-e', `ssh -F ${at('client')}`];
     const share = (path: string) =>
-      runTogether({ command: program, args: [...options, path, `127.0.0.1:${into}/`] });
+      runTogether({
+        command: program,
+        enter: sender,
+        args: [...options, path, `${address}:${into}/`],
+      });
     return { into, servers: [sshd], share };
   };
 }

@@ -6,7 +6,7 @@ export const SENDER_END = ['sender', 'link0'] as const;
 export const RECEIVER_END = ['receiver', 'link1'] as const;
 /** Arguments of `tc qdisc add`. */
 export const UPLOAD_20_MBIT = ['tbf', 'rate', '20mbit', 'burst', '32kb', 'latency', '50ms'];
-const ADDRESSES = { sender: '10.77.0.1', receiver: '10.77.0.2' } as const;
+export const ADDRESSES = { sender: '10.77.0.1', receiver: '10.77.0.2' } as const;
 
 export interface TwoNetworks extends AsyncDisposable {
   /** Arguments before a command that run it on that side. */
@@ -25,6 +25,7 @@ let openedCount = 0;
 /** `link` creates the interfaces SENDER_END and RECEIVER_END. */
 export async function twoNetworks(
   link: (spaces: NetworkNamespaces) => Promise<void>,
+  congestionControl?: 'cubic' | 'bbr',
 ): Promise<TwoNetworks> {
   await using opening = new AsyncDisposableStack();
   const spaces = await NetworkNamespaces.open(`bench${++openedCount}`);
@@ -37,6 +38,10 @@ export async function twoNetworks(
     await spaces.ip(side, 'link', 'set', name, 'up');
     // Chromium uses only the interface of the default route.
     await spaces.ip(side, 'route', 'add', 'default', 'dev', name);
+    if (congestionControl === undefined) continue;
+    // As a property of the route, it holds for this link alone.
+    const other = ADDRESSES[side === 'sender' ? 'receiver' : 'sender'];
+    await spaces.ip(side, 'route', 'add', other, 'dev', name, 'congctl', congestionControl);
   }
   const opened = opening.move();
   const [sender, receiver] = [spaces.enter('sender'), spaces.enter('receiver')];

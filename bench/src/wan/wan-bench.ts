@@ -1,14 +1,22 @@
-// Measures a transfer over a link with a long round trip and loss, and compares it to one plain data channel on such a link.
+// Measures a transfer over a link with a long round trip and loss, and compares it to one plain data channel and to scp.
+// TCP uses CUBIC, as on most systems, whatever the default of this machine is.
 
+import { existsSync } from 'node:fs';
 import { joinBySlowLink } from '@rockpool/e2e';
-import type { Bench, Contestant } from '../harness/bench.ts';
+import type { Bench, Contestant, Sample } from '../harness/bench.ts';
+import { Child } from '../harness/child.ts';
+import { withDirectory } from '../harness/with-directory.ts';
+import { timed } from '../share/sharing.ts';
+import { SSHD, withSsh } from '../share/with-ssh.ts';
 import { startAgent } from '../transfer/agent-member.ts';
 import { startBrowser } from '../transfer/browser-member.ts';
 import { engineTransfer } from '../transfer/engine-transfer.ts';
 import { missingBrowser } from '../transfer/measured-browser.ts';
 import { plainAgent, plainBrowser, plainTransfer } from '../transfer/plain-transfer.ts';
+import { writeRandomFile } from '../transfer/random-file.ts';
 import { measureTransfer, type Transfer } from '../transfer/transfer.ts';
 import {
+  ADDRESSES,
   missingForNetworks,
   RECEIVER_END,
   SENDER_END,
@@ -38,23 +46,52 @@ const PLAIN: Readonly<Record<string, Open>> = {
 
 export const wanBench: Bench = {
   name: 'wan',
-  summary: 'a file over 100 ms of round trip and 1 % of loss, compared to one plain data channel',
+  summary:
+    'a file over 100 ms of round trip and 1 % of loss with CUBIC, beside a data channel and scp',
   defaultRounds: 1,
-  missingRequirement: async () => (await missingForNetworks()) ?? missingBrowser(),
+  missingRequirement: async () =>
+    (await missingForNetworks()) ??
+    (existsSync(SSHD) ? missingBrowser() : 'It needs: apt-get install openssh-server'),
   contestants: async () => [
     contestant(
       'ours',
-      'the engine; agents without their direct connection, except in agentsDirect',
+      'the engine; agents without their direct connection, except in agentsDirect (TCP with CUBIC)',
       ENGINE,
       ENGINE_MIB_PER_SECOND,
     ),
     contestant('bare', 'one data channel', PLAIN, PLAIN_MIB_PER_SECOND),
+    {
+      key: 'scp',
+      description: 'scp of a file of the same size (TCP with CUBIC)',
+      measure: measureScp,
+    },
   ],
   ratios: [
     { key: 'oneChannel', figure: 'mibPerSecond.agents', peer: 'bare' },
     { key: 'oneChannelBrowsers', figure: 'mibPerSecond.browsers', peer: 'bare' },
+    { key: 'scp', figure: 'mibPerSecond.agentsDirect', peer: 'scp' },
   ],
 };
+
+function openLink(): Promise<TwoNetworks> {
+  return twoNetworks(
+    (spaces) => joinBySlowLink(spaces, SENDER_END, RECEIVER_END, WAN_LINK),
+    'cubic',
+  );
+}
+
+function measureScp(seconds: number): Promise<Sample> {
+  return withDirectory(async (directory) => {
+    await using running = new AsyncDisposableStack();
+    const open = withSsh('scp', { ...running.use(await openLink()), address: ADDRESSES.receiver });
+    const sharing = await open(directory, async (options) =>
+      running.adopt(await Child.start(options), (child) => child.stop()),
+    );
+    const mib = seconds * ENGINE_MIB_PER_SECOND;
+    const took = await timed(sharing, await writeRandomFile(directory, mib * MIB));
+    return { 'mibPerSecond.agentsDirect': mib / took.seconds };
+  });
+}
 
 function engine(start: typeof startBrowser): Open {
   return ({ sender, receiver, forward }, bytes) =>
@@ -84,9 +121,7 @@ function contestant(
       await using running = new AsyncDisposableStack();
       const transfers = new Map<string, Transfer>();
       for (const [name, open] of Object.entries(pairs)) {
-        const link = await twoNetworks((spaces) =>
-          joinBySlowLink(spaces, SENDER_END, RECEIVER_END, WAN_LINK),
-        );
+        const link = await openLink();
         const transfer = await open(running.use(link), bytes);
         running.defer(() => transfer.stop());
         transfers.set(name, { ...transfer, stop: async () => {} });

@@ -23,6 +23,8 @@ const number = uint(2 ** 32 - 1);
 const extraSignalShape = union('type', {
   /** This side wants a direct connection. With `port` and `key`, it listens there for TLS with this pre-shared key. */
   direct: map({ type: oneOf('direct') }, { port: uint(65_535), key: bytes(DIRECT_KEY_BYTES) }),
+  /** The same for further sockets, once the connection has moved. */
+  sockets: map({ type: oneOf('sockets') }, { port: uint(65_535), key: bytes(DIRECT_KEY_BYTES) }),
   /** Asks the device that began the first connection to offer further ones. */
   more: map({ type: oneOf('more') }),
   description: map(

@@ -13,7 +13,7 @@ const TLS = {
   minVersion: 'TLSv1.3',
   ciphers: 'TLS_AES_128_GCM_SHA256:TLS_CHACHA20_POLY1305_SHA256',
 } as const;
-/** The most unfinished handshakes on one port, in total and per address. Another agent opens two sockets for each pool. */
+/** The most unfinished handshakes on one port, in total and per address. An agent opens up to seven at once for a pool. */
 const HANDSHAKES_MAX = 128;
 export const HANDSHAKES_PER_ADDRESS_MAX = 32;
 const HANDSHAKE_TIMEOUT_MS = 5_000;

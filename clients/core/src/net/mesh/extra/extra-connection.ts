@@ -2,14 +2,15 @@
 // itself when it is silent or idle.
 
 import { type Bytes, type ChannelFrame, encodeCbor, readChannelFrame } from '@rockpool/protocol';
-import type { Channel, Clock } from '../../../base/ports.ts';
+import type { Clock } from '../../../base/ports.ts';
 import { CONTROL_BUFFER_MAX_BYTES } from '../../limits.ts';
+import type { ChannelWriter } from '../movable-channel.ts';
 import type { FileConnection, PeerHandlers } from '../peer.ts';
 import { EXTRA_IDLE_MS, EXTRA_PING_MS, EXTRA_SILENCE_MS } from './limits.ts';
 
 export interface Transport {
-  readonly control: Channel;
-  readonly bulk: Channel;
+  readonly control: ChannelWriter;
+  readonly bulk: ChannelWriter;
   close(): void;
 }
 
@@ -23,6 +24,8 @@ export class ExtraConnection implements FileConnection {
   /** Both count timer periods, not the clock, so that a process that was suspended closes nothing. */
   #silentMs = 0;
   #idleMs = 0;
+  /** A part of a block has come since the last ping. Its sender cannot see that the kernel is still sending it. */
+  #isReceiving = false;
   #cancelPing = () => {};
 
   constructor(clock: Clock, transport: Transport, handlers: PeerHandlers) {
@@ -56,7 +59,7 @@ export class ExtraConnection implements FileConnection {
     } else if (FILE_FRAMES.has(frame.value.type)) {
       this.#idleMs = 0;
       this.#handlers.onFrame(frame.value, this);
-    }
+    } else if (frame.value.type === 'ping' && frame.value.time === 1) this.#idleMs = 0;
   }
 
   onBulk(frame: Bytes): void {
@@ -64,6 +67,13 @@ export class ExtraConnection implements FileConnection {
     this.#silentMs = 0;
     this.#idleMs = 0;
     this.#handlers.onBulk(frame);
+  }
+
+  /** On a slow path one frame takes longer than a connection may be silent, and on a socket the pings wait behind it. */
+  onBulkPart(): void {
+    this.#silentMs = 0;
+    this.#idleMs = 0;
+    this.#isReceiving = true;
   }
 
   onDrained(): void {
@@ -86,6 +96,7 @@ export class ExtraConnection implements FileConnection {
       if (this.#silentMs >= EXTRA_SILENCE_MS || this.#idleMs >= EXTRA_IDLE_MS) this.close();
       else this.#ping();
     });
-    this.send({ type: 'ping', time: 0 });
+    this.send({ type: 'ping', time: Number(this.#isReceiving) });
+    this.#isReceiving = false;
   }
 }

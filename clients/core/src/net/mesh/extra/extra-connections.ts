@@ -19,7 +19,14 @@ export async function loadExtraConnections(
   peer: Peer,
   parts: ExtraParts,
 ): Promise<ExtraConnections> {
-  const host: ExtraHost = { ...parts, sendSignal: signalSender(parts.platform.clock, peer) };
+  const { clock } = parts.platform;
+  const host: ExtraHost = {
+    ...parts,
+    sendSignal: signalSender(clock, peer),
+    onBulkMoved() {
+      peer.bulkMovedMs = clock.nowMs();
+    },
+  };
   const port = parts.isBetweenPrograms ? parts.platform.direct : undefined;
   const tls = port && new (await import('./tls-sockets.ts')).TlsSockets(host, port);
   return new ExtraConnections(peer, host, tls);
@@ -47,7 +54,7 @@ export class ExtraConnections {
 
   /** The connections on which blocks should be requested now. */
   get preferred(): readonly FileConnection[] {
-    return this.#tls?.hasMoved ? [this.#peer] : [this.#peer, ...this.#parallel.connections];
+    return [this.#peer, ...(this.#tls?.parallel?.usable ?? this.#parallel.connections)];
   }
 
   /** Tries to move the first connection to TLS, and again after growing pauses. */
@@ -60,14 +67,15 @@ export class ExtraConnections {
 
   /** Many blocks are to be fetched. May be called for each of them. */
   open(): void {
+    this.#noteRoundTrip(this.#peer.roundTripMs);
+    if (this.#isLong && !this.#isClosed) this.#tls?.parallel?.open();
     const nowMs = this.#host.platform.clock.nowMs();
     const isRecent = Math.abs(nowMs - this.#attemptMs) < EXTRA_RETRY_MS;
     if (isRecent || this.#tls?.hasMoved) return;
     this.#attemptMs = nowMs;
     this.#ifAllowed((path) => {
       this.#tls?.open(path);
-      const isLong = this.#roundTripMs >= LONG_ROUND_TRIP_MS;
-      if (isLong && Number.isFinite(this.#roundTripMs)) this.#parallel.open();
+      if (this.#isLong) this.#parallel.open();
     });
   }
 
@@ -75,6 +83,10 @@ export class ExtraConnections {
     const signal = readExtraSignal(body);
     if (!signal.ok) return;
     const { value } = signal;
+    if (value.type === 'sockets') {
+      if (!this.#isClosed) this.#tls?.parallel?.onSignal(value);
+      return;
+    }
     this.#ifAllowed((path) => {
       if (value.type === 'direct') this.#tls?.onSignal(value, path);
       else this.#parallel.onSignal(value);
@@ -88,6 +100,15 @@ export class ExtraConnections {
     this.#parallel.close();
   }
 
+  get #isLong(): boolean {
+    return this.#roundTripMs >= LONG_ROUND_TRIP_MS && Number.isFinite(this.#roundTripMs);
+  }
+
+  #noteRoundTrip(ms: number | undefined): void {
+    // A platform reports 0 before it has measured.
+    if (ms) this.#roundTripMs = Math.min(this.#roundTripMs, ms);
+  }
+
   /** [EXT-2] Runs the steps in order, unless this device hides its address, or the first connection is relayed or has moved. */
   #ifAllowed(step: (path: PathMeasurement) => void): void {
     if (this.#stepsWaiting >= EXTRA_SIGNALS_MAX) return;
@@ -95,10 +116,7 @@ export class ExtraConnections {
     const run = async () => {
       this.#stepsWaiting--;
       const path = await this.#host.first.stats();
-      for (const ms of [path.roundTripMs, this.#peer.roundTripMs]) {
-        // A platform reports 0 before it has measured.
-        if (ms) this.#roundTripMs = Math.min(this.#roundTripMs, ms);
-      }
+      for (const ms of [path.roundTripMs, this.#peer.roundTripMs]) this.#noteRoundTrip(ms);
       const isAllowed = path.relayed === false && this.#host.paths()?.relayOnly === false;
       const isOpen = !this.#isClosed && this.#peer.bulkOpen;
       if (isAllowed && isOpen && !this.#tls?.hasMoved) step(path);

@@ -29,5 +29,7 @@ export interface ExtraParts {
 }
 
 export interface ExtraHost extends ExtraParts {
+  /** A part of a block has come, so the other device is not silent. */
+  onBulkMoved(): void;
   sendSignal(signal: ExtraSignal): void;
 }

@@ -23,8 +23,10 @@ export const EXTRA_SIGNALS_MAX = 128;
 export const SIGNAL_BATCH_MS = 20;
 export const SIGNAL_BATCH_MAX = 32;
 export const SIGNAL_BATCH_BYTES = 32 * 1024;
-/** Sockets of one attempt whose other end has the key. Each side dials two. */
-export const TLS_SOCKETS_MAX = 6;
+/** Sockets of one attempt whose other end has the key, for each one that is wanted. Both sides dial. */
+export const TLS_SOCKETS_PER_WANTED_MAX = 3;
+/** TLS sockets for files beside the two of a connection that has moved. */
+export const PARALLEL_SOCKETS_MAX = 7;
 /** A device starts at most this many moves to TLS per period and network, because the path may keep cutting the sockets. */
 export const MOVES_MAX = 3;
 export const MOVES_PERIOD_MS = 10 * 60_000;

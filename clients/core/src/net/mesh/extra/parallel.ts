@@ -37,7 +37,7 @@ export class Parallel {
     else for (let i = 0; i < PARALLEL_CONNECTIONS_MAX; i++) this.#create(this.#nextNumber);
   }
 
-  onSignal(signal: Exclude<ExtraSignal, { type: 'direct' }>): void {
+  onSignal(signal: Exclude<ExtraSignal, { type: 'direct' | 'sockets' }>): void {
     const { initiator } = this.#host.parties;
     if (signal.type === 'more') {
       if (initiator) this.open();

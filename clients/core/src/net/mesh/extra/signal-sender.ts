@@ -17,7 +17,7 @@ export function signalSender(clock: Clock, peer: Peer): (signal: ExtraSignal) =>
     const bytes = waiting.reduce((sum, { length }) => sum + length, 0);
     const isFull = waiting.length >= SIGNAL_BATCH_MAX || bytes >= SIGNAL_BATCH_BYTES;
     // A TLS connection needs only one signal from each side.
-    if (isFull || signal.type === 'direct') flush();
+    if (isFull || signal.type === 'direct' || signal.type === 'sockets') flush();
     else if (waiting.length === 1) clock.after(SIGNAL_BATCH_MS, flush);
   };
 }

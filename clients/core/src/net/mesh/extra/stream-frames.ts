@@ -2,7 +2,14 @@
 
 import { type Bytes, CHANNEL_FRAME_BYTES_MAX } from '@rockpool/protocol';
 
-export const STREAM_KIND = { signature: 0, choice: 1, ready: 2, frame: 3, count: 4 } as const;
+export const STREAM_KIND = {
+  signature: 0,
+  choice: 1,
+  ready: 2,
+  frame: 3,
+  count: 4,
+  control: 5,
+} as const;
 const HEADER_BYTES = 4;
 
 export function streamHeader(kind: number, length: number): Bytes {
@@ -21,8 +28,9 @@ export class StreamReader {
     this.#onFrame = onFrame;
   }
 
-  get isWithinFrame(): boolean {
-    return this.#filled > 0;
+  /** The kind of the frame of which only a part has come. */
+  get partialKind(): number | undefined {
+    return this.#filled > 0 ? this.#buffer[0] : undefined;
   }
 
   /** False if a frame is empty or too long. The stream cannot be read further then. */

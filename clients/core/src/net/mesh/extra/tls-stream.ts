@@ -15,7 +15,7 @@ export interface StreamEvents {
   /** `content` is valid only during the call. */
   onFrame(kind: number, content: Bytes): void;
   /** A part of a frame has come. */
-  onPart?(): void;
+  onPart?(kind: number): void;
   onDrained?(): void;
   onClosed?(): void;
 }
@@ -45,7 +45,7 @@ export class TlsStream {
         this.bytesReceived += chunk.length;
         if (this.#state === 'closed') return;
         if (!reader.add(chunk)) this.close();
-        else if (reader.isWithinFrame) this.events.onPart?.();
+        else if (reader.partialKind !== undefined) this.events.onPart?.(reader.partialKind);
       },
       onDrained: () => this.events.onDrained?.(),
       onClose: () => this.close(),

@@ -1,0 +1,100 @@
+// [EXT-11] Further TLS sockets for files, beside those of a connection that has moved. Under CUBIC, which most systems use, each
+// lost packet shrinks a socket's window. So on a long path with loss, each socket adds its own rate.
+
+import type { Bytes } from '@rockpool/protocol';
+import type { TlsPort, TlsSocket } from '../../../base/ports.ts';
+import { ExtraConnection } from './extra-connection.ts';
+import type { ExtraHost } from './extra-host.ts';
+import { EXTRA_RETRY_MS, PARALLEL_SOCKETS_MAX } from './limits.ts';
+import { type PortSignal, SocketOpener, type SocketUse } from './socket-opener.ts';
+import { STREAM_KIND } from './stream-frames.ts';
+import { type Role, TlsStream } from './tls-stream.ts';
+
+export class ParallelSockets {
+  /** Those on which the other device has sent a frame. */
+  readonly usable = new Set<ExtraConnection>();
+  readonly #chosen = new Set<ExtraConnection>();
+  readonly #host: ExtraHost;
+  readonly #opener: SocketOpener;
+  readonly #use: SocketUse;
+  #attemptMs = Number.NEGATIVE_INFINITY;
+
+  constructor(host: ExtraHost, port: TlsPort, address: string | undefined) {
+    this.#host = host;
+    this.#opener = new SocketOpener(host, port, 'sockets', PARALLEL_SOCKETS_MAX);
+    this.#use = { address, streamOf: (socket, role) => this.#streamOf(socket, role) };
+  }
+
+  open(): void {
+    const nowMs = this.#host.platform.clock.nowMs();
+    if (Math.abs(nowMs - this.#attemptMs) < EXTRA_RETRY_MS || !this.#mayGrow) return;
+    this.#attemptMs = nowMs;
+    this.#opener.start(this.#use);
+  }
+
+  onSignal(signal: PortSignal): void {
+    if (this.#mayGrow) this.#opener.onSignal(signal, this.#use);
+  }
+
+  close(): void {
+    this.#opener.end();
+    for (const connection of this.#chosen) connection.close();
+  }
+
+  get #mayGrow(): boolean {
+    return this.#chosen.size < PARALLEL_SOCKETS_MAX && this.#host.paths()?.relayOnly === false;
+  }
+
+  /** One device chooses, because each side may have reached the other. Its first ping tells the other one. */
+  #streamOf(socket: TlsSocket, role: Role): TlsStream {
+    const stream: TlsStream = new TlsStream(this.#host, socket, role, {
+      onVerified: () => {
+        if (this.#host.parties.initiator) this.#choose(stream);
+      },
+      onFrame: (kind, content) => {
+        this.#choose(stream);
+        stream.events.onFrame(kind, content);
+      },
+    });
+    return stream;
+  }
+
+  #choose(stream: TlsStream): void {
+    const { platform, handlers } = this.#host;
+    const writerOf = (kind: number) => ({
+      send: (frame: Bytes) => stream.write(kind, frame),
+      get bufferedBytes() {
+        return stream.bufferedBytes;
+      },
+    });
+    const [control, bulk] = [writerOf(STREAM_KIND.control), writerOf(STREAM_KIND.frame)];
+    const transport = { control, bulk, close: () => stream.close() };
+    const connection = new ExtraConnection(platform.clock, transport, handlers);
+    stream.events = {
+      onFrame: (kind, content) => this.#onFrame(connection, kind, content),
+      onPart: (kind) => {
+        if (kind !== STREAM_KIND.frame) return;
+        connection.onBulkPart();
+        this.#host.onBulkMoved();
+      },
+      onDrained: () => connection.onDrained(),
+      onClosed: () => {
+        this.#chosen.delete(connection);
+        this.usable.delete(connection);
+        connection.close();
+      },
+    };
+    this.#opener.kept.add(stream);
+    if (this.#chosen.add(connection).size >= PARALLEL_SOCKETS_MAX) this.#opener.end();
+  }
+
+  #onFrame(connection: ExtraConnection, kind: number, content: Bytes): void {
+    if (kind === STREAM_KIND.frame) connection.onBulk(content);
+    // Decoded control frames may keep parts of their bytes.
+    else if (kind === STREAM_KIND.control) connection.onControl(content.slice());
+    else connection.close();
+    if (!connection.bulkOpen || this.usable.has(connection)) return;
+    this.usable.add(connection);
+    this.#host.handlers.onBulkOpen();
+  }
+}
