@@ -89,6 +89,10 @@ export const HAVE_UPDATE_MS = 100;
 /** Bytes of a file's block list that are compared per HAVE_UPDATE_MS: enough for a file of 32 GiB. */
 export const HAVE_BYTES_PER_UPDATE = 16 * 1024;
 export const SPEED_SAMPLE_MS = 500;
+/** While connected devices together send at least this, no block is fetched from the mailbox beside them. */
+export const FAST_PEERS_BYTES_PER_SECOND = 2 * 1024 * 1024;
+/** They have this long to reach that rate, and are left alone with a file that they will finish within this time. */
+export const SLOW_PEERS_MS = 2_000;
 export const PICK_SCAN_BLOCKS_MAX = 4096;
 /** Blocks that are hashed at once while a file is imported. */
 export const HASH_PARALLEL_BLOCKS = 4;

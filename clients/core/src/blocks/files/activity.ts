@@ -1,7 +1,7 @@
 // Samples the speed of active transfers, gives up silent sources, and updates the view every SPEED_SAMPLE_MS.
 
 import type { Clock } from '../../base/ports.ts';
-import { SPEED_SAMPLE_MS } from '../limits.ts';
+import { FAST_PEERS_BYTES_PER_SECOND, SLOW_PEERS_MS, SPEED_SAMPLE_MS } from '../limits.ts';
 import type { FileState } from './file-state.ts';
 
 export class TransferActivity {
@@ -11,6 +11,9 @@ export class TransferActivity {
   readonly #active = new Set<FileState>();
   #cancel: (() => void) | undefined;
   #stopped = false;
+  #slowMs = 0;
+  /** Since the last sample. */
+  #bytesFromPeers = 0;
 
   constructor(clock: Clock, onChanged: (id: string) => void) {
     this.#clock = clock;
@@ -21,6 +24,15 @@ export class TransferActivity {
   markActive(fileState: FileState): void {
     this.#active.add(fileState);
     if (!this.#stopped) this.#cancel ??= this.#clock.after(SPEED_SAMPLE_MS, () => this.#sample());
+  }
+
+  onReceived(bytes: number): void {
+    this.#bytesFromPeers += bytes;
+  }
+
+  /** Whether downloads from connected devices are under way, and have been slow for a while. */
+  get arePeersSlow(): boolean {
+    return this.#slowMs >= SLOW_PEERS_MS;
   }
 
   stop(): void {
@@ -42,5 +54,10 @@ export class TransferActivity {
       else this.#active.delete(fileState);
       this.#onChanged(file.id);
     }
+    const rate = (this.#bytesFromPeers * 1000) / SPEED_SAMPLE_MS;
+    this.#bytesFromPeers = 0;
+    const isSlow =
+      rate < FAST_PEERS_BYTES_PER_SECOND && [...this.#active].some((it) => it.download?.receiving);
+    this.#slowMs = isSlow ? this.#slowMs + SPEED_SAMPLE_MS : 0;
   }
 }

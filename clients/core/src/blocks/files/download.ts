@@ -11,7 +11,7 @@ import {
 import type { Platform } from '../../base/ports.ts';
 import { failureOf, type StoreFailure } from '../../base/store/store-failure.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
-import { BLOCKS_PENDING_MAX } from '../limits.ts';
+import { BLOCKS_PENDING_MAX, SLOW_PEERS_MS } from '../limits.ts';
 import type { Bitfield } from './bitfield.ts';
 import type { DownloadTarget } from './download-target.ts';
 import { hasMissingBlock, type PickState, pickBlock, pickEndgame } from './pick-block.ts';
@@ -65,6 +65,8 @@ export class Download {
    * Set while blocks are copied from other files: the blocks that are held or may be copied. Only a waiting read requests them.
    */
   notToRequest: Bitfield | undefined;
+  /** The number of its newest request among those of all downloads. */
+  lastRequest = 0;
   readonly #host: DownloadHost;
   readonly #sources = new Map<Peer, BlockSource>();
   /** Number of open requests per block. */
@@ -124,6 +126,21 @@ export class Download {
 
   hasUsableSourceOn(peer: Peer): boolean {
     return this.#sources.get(peer)?.isUsable === true;
+  }
+
+  /**
+   * The blocks for another way to fetch, unless the sources will soon be done. It works towards them from the far end, so only the
+   * blocks where both meet come twice, and neither waits for the other.
+   */
+  *blocksToShare(): Iterable<number> {
+    const { blocks, held } = this.file;
+    const secondsLeft = this.speed.secondsLeft((blocks - held.count) * BLOCK_BYTES) ?? Infinity;
+    if (!this.wantsAll || this.notToRequest !== undefined || secondsLeft * 1000 <= SLOW_PEERS_MS)
+      return;
+    for (let step = blocks - 1; step >= 0; step--) {
+      const block = (this.#searchStart + step) % blocks;
+      if (!held.has(block) && !this.#pending.has(block)) yield block;
+    }
   }
 
   /** Records which blocks a peer has. */
@@ -344,7 +361,7 @@ export class Download {
     }
     if (!file.held.set(block)) return;
     this.notToRequest?.set(block);
-    this.#cancelDuplicates(block);
+    this.cancelDuplicates(block);
     this.#host.onBlock?.(source.peer, origin === 'source' ? length : 0);
     // This runs even if the download was stopped during the write. Otherwise the complete file would never be saved.
     if (file.held.full) {
@@ -353,7 +370,7 @@ export class Download {
     }
   }
 
-  #cancelDuplicates(block: number): void {
+  cancelDuplicates(block: number): void {
     for (const source of this.#sources.values()) {
       const transfer = source.outstanding.get(block);
       if (transfer === undefined) continue;

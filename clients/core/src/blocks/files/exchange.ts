@@ -74,6 +74,7 @@ export class BlockExchange {
   readonly #paused: PausedFiles;
   readonly #serving: ServingHost;
   readonly #requests: Pick<DownloadHost, 'platform' | 'request' | 'cancel'>;
+  #requestCount = 0;
   #isStopped = false;
 
   constructor(host: ExchangeHost) {
@@ -201,6 +202,7 @@ export class BlockExchange {
   }
 
   onBulk(peer: Peer, bytes: Bytes): void {
+    this.#activity.onReceived(bytes.length);
     this.#peers.get(peer)?.requests.onBulk(bytes);
   }
 
@@ -235,15 +237,25 @@ export class BlockExchange {
     return this.#host.copies.of(id, isConnected);
   }
 
-  /** The blocks that somebody waits for, the most urgent first. There are none while a connected device sends the file. */
+  /** Connected devices send files in about the order of this number. Undefined if none sends this one, now or after others. */
+  turnOf(id: string): number | undefined {
+    const download = this.#registry.get(id)?.download;
+    if (download?.receiving) return download.lastRequest;
+    return download?.isQueued ? this.#requestCount + download.file.size : undefined;
+  }
+
+  /** The blocks that somebody waits for, the most urgent first. There are none while connected devices send fast. */
   *unservedBlocks(id: string): Iterable<number> {
     const { file, download, otherWay, reads } = this.#registry.get(id) ?? {};
     if (file === undefined || reads === undefined || file.isLost || (!file.wanted && reads.isEmpty))
       return;
-    if (download?.receiving || download?.isQueued || download?.failure || otherWay?.failure) return;
+    if (download?.failure || otherWay?.failure) return;
+    const isServed = download?.receiving || download?.isQueued;
+    if (isServed && (!this.#activity.arePeersSlow || file.draft !== undefined)) return;
     // No other block is written before the blocks of a draft are proven.
     if (file.draft !== undefined) return yield file.draft.leaves.length;
     for (const block of reads.blocks()) if (!file.held.has(block)) yield block;
+    if (isServed) return yield* download.blocksToShare();
     for (let block = 0; file.wanted && block < file.blocks; block++)
       if (!file.held.has(block)) yield block;
   }
@@ -280,6 +292,7 @@ export class BlockExchange {
     }
     if (!isWanted()) return true;
     file.held.set(block);
+    fileState.download?.cancelDuplicates(block);
     serveIfOffered(fileState, audiences);
     otherWay.speed.add(data.length);
     this.#activity.markActive(fileState);
@@ -472,6 +485,7 @@ export class BlockExchange {
       request: (peer, block) => {
         this.#activity.markActive(fileState);
         this.#reuse.onRequest(fileState, block);
+        block.download.lastRequest = ++this.#requestCount;
         return this.#requests.request(peer, block);
       },
     });

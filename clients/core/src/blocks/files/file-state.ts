@@ -111,15 +111,16 @@ export interface TransferFacts {
 
 export function transferFacts(fileState: FileState): TransferFacts {
   const { file, download, otherWay, completeOn, partlyOn, bytesSent, sentSpeed } = fileState;
-  const speed = file.complete ? sentSpeed : (otherWay?.speed.active ? otherWay : download)?.speed;
+  const speeds = file.complete ? [sentSpeed] : [download?.speed, otherWay?.speed];
+  const rate = speeds.reduce((sum, speed) => sum + (speed?.bytesPerSecond ?? 0), 0);
   const missing = file.size - file.bytesHeld;
   return {
     state: stateOf(fileState),
     queued: !file.complete && download?.isQueued === true,
     onRequest: !file.complete && !file.wanted,
     bytesHeld: file.bytesHeld,
-    bytesPerSecond: Math.round(speed?.bytesPerSecond ?? 0),
-    secondsLeft: file.complete ? undefined : speed?.secondsLeft(missing),
+    bytesPerSecond: Math.round(rate),
+    secondsLeft: file.complete || rate === 0 ? undefined : Math.ceil(missing / rate),
     users: [...file.users],
     bytesThroughServer: file.bytesThroughServer,
     ...(file.use.isThroughMember && { isThroughMember: true }),

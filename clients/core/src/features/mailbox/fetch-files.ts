@@ -1,4 +1,4 @@
-// [BOX-17] Downloads from the box the blocks that somebody here waits for, and that no connected device sends.
+// [BOX-17] Downloads from the box the blocks that somebody here waits for, and that no connected device sends fast.
 // [BOX-19] If this device has the file from another pool, it downloads only a few blocks, which prove that the sender has it too.
 
 import { BLOCK_BYTES, type Bytes, leafInput } from '@rockpool/protocol';
@@ -103,9 +103,14 @@ export class FileFetcher {
         ({ entry }) =>
           this.#index.ofFile(entry.id).length > 0 && !this.#room.files.hasCome(entry.id),
       );
+    const { exchange } = this.#room.host.swarm;
+    // Of the files that devices send, the box begins with the one that they would send last.
+    const inOrder = offers
+      .map((offer) => ({ offer, turn: exchange.turnOf(offer.file.id) ?? Number.MAX_SAFE_INTEGER }))
+      .sort((a, b) => b.turn - a.turn || a.offer.file.size - b.offer.file.size);
     const parts: FilePart[] = [];
     let count = 0;
-    for (const offer of offers.sort((a, b) => a.file.size - b.file.size)) {
+    for (const { offer } of inOrder) {
       const sources = this.#index.ofFile(offer.entry.id);
       for (const block of this.#missingBlocks(offer)) {
         if (count >= this.#pace.blocks) return parts;

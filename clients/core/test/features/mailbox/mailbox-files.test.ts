@@ -3,6 +3,7 @@ import t from 'tap';
 import type { Id } from '../../../src/index.ts';
 import { DAY_MS, threeApart, visit } from '../../../testing/apart.ts';
 import { act } from '../../../testing/conversation.ts';
+import { FakeLinks } from '../../../testing/fake-links.ts';
 import type { FakeMailbox } from '../../../testing/fake-mailbox.ts';
 import { contentHash, hashOf, offer, transferOf, untilComplete } from '../../../testing/files.ts';
 import { furtherDevice } from '../../../testing/own-devices.ts';
@@ -191,3 +192,59 @@ t.test(
     });
   },
 );
+
+/** Files of 128 blocks in all are in the box, and are fetched while their author is online with this upload. */
+async function fetchedBeside(
+  blocksPerSecond: number,
+  state: FakeMailbox['state'] = 'up',
+  files = 1,
+) {
+  const { world, mailbox, a, b } = await threeApart();
+  await visit(b, (it) => it.succeeds(it.rockpool.setFileSettings({ askAboveBytes: 0 })));
+  const contents = Array.from({ length: files }, (_, at) => contentOf(128 / files).slice(at));
+  const ids = await visit(a, (client) =>
+    Array.fromAsync(contents, (content) => offer(client, fileOf('film.bin', content))),
+  );
+  const links = new FakeLinks();
+  world.peers.links = links;
+  const [author, reader] = [a.open(), b.open()];
+  links.uploadRates.set(author.tab, blocksPerSecond * BLOCK_BYTES);
+  await world.time.pass(5_000);
+  let fromBox = 0;
+  Object.assign(mailbox, { state, roundTripMs: 500 });
+  mailbox.lie = (item) => {
+    if (item.kind === 'file') fromBox++;
+    return [item];
+  };
+  const startMs = world.time.nowMs();
+  for (const id of ids.toReversed())
+    await reader.succeeds(reader.rockpool.fetchFile(reader.pool.id, id));
+  for (const id of ids) await untilComplete(reader, id);
+  const seconds = (world.time.nowMs() - startMs) / 1000;
+  const fromPeer = Math.floor((links.bytesSentBy.get(author.tab) ?? 0) / BLOCK_BYTES);
+  const hashes = await Array.fromAsync(ids, (id) => contentHash(reader, id));
+  const isIntact = hashes.join() === contents.map(hashOf).join();
+  await Promise.all([author.stop(), reader.stop()]);
+  return { seconds, fromBox, fromPeer, isIntact };
+}
+
+t.test('[BOX-17] the box and a slow device share a file, and few blocks come twice', async (t) => {
+  const { seconds, fromBox, fromPeer, isIntact } = await fetchedBeside(4);
+  t.ok(isIntact);
+  t.ok(seconds < 8, `${seconds} s of virtual time, where the device alone needs 32`);
+  t.ok(fromPeer >= 16 && fromBox + fromPeer <= 140, `${fromBox} and ${fromPeer} blocks`);
+});
+
+t.test('[BOX-17] the box and a slow device share many small files', async (t) => {
+  const { fromBox, fromPeer, isIntact } = await fetchedBeside(6, 'up', 64);
+  t.ok(isIntact && fromBox >= 64 && fromBox + fromPeer <= 140, `${fromBox} and ${fromPeer} blocks`);
+});
+
+t.test('[BOX-17] the box is left alone while a device sends fast', async (t) => {
+  t.has(await fetchedBeside(12), { fromBox: 0, fromPeer: 128, isIntact: true });
+});
+
+t.test('a box that does not answer does not hold up a slow device', async (t) => {
+  const { seconds, isIntact } = await fetchedBeside(4, 'silent');
+  t.ok(isIntact && seconds < 33, `${seconds} s of virtual time`);
+});
