@@ -258,6 +258,19 @@ for (const [commit, forms] of rare.rareSamples()) {
     });
   }
 
+  const talked = later?.talked;
+  if (talked && Object.keys(talked.rows).some((key) => key.startsWith('vouched/'))) {
+    t.test(`${commit}: a device knows which signatures it has not verified`, async (t) => {
+      const b = await openAlone(talked);
+      for (const { logs } of b.engine.rooms.values()) {
+        for (const { key } of logs.logs())
+          await b.world.time.settled(logs.reader.read(key, 0, Infinity));
+      }
+      await b.stop();
+      t.same(await b.device.store.list('vouched/'), []);
+    });
+  }
+
   const sending = later?.sending;
   if (sending !== undefined) {
     t.test(`${commit}: a file that a page has not offered is found`, async (t) => {
