@@ -38,6 +38,8 @@ type Device = ReturnType<Year['device']>;
 
 /** The cluster, and devices in memory that share its clock and reach each other over fake connections. */
 class Year {
+  /** Clusters start in turn, because the first one may build the web client. */
+  static #starting: Promise<RunningCluster> | undefined;
   readonly #world = new TestWorld();
   readonly #running: AsyncDisposableStack;
   readonly #directory: string;
@@ -56,7 +58,9 @@ class Year {
     await copyFile(CLOCK, clock);
     await this.goTo(agoMs);
     const env = { NODE_OPTIONS: `--import=${pathToFileURL(clock)}` };
-    this.#cluster = await RunningCluster.start({ nodes: 1, mailbox: true, env });
+    const launch = () => RunningCluster.start({ nodes: 1, mailbox: true, env });
+    Year.#starting = Year.#starting?.then(launch) ?? launch();
+    this.#cluster = await Year.#starting;
     return this.#running.adopt(this.#cluster, (it) => it.discard());
   }
 
@@ -117,10 +121,11 @@ export async function liveYear(
   }
 
   await year.goTo(0);
-  await Promise.all(own.map(start));
+  await start(first);
   for (const poolId of pools) await untilIn(first, poolId, 'the pool is listed', () => true);
-  tell('making chats');
-  const chats = await createChats(year, first, pools, size.chats);
+  const chats = await createChats(year, first, pools, size.chats, tell);
+  // Earlier, it would take connections that the partners need.
+  await start(second);
   await settle(own);
   for (const poolId of pools) succeed(await first.rockpool.sendText(poolId, 'Welcome.'));
   await stop(own);
@@ -171,7 +176,13 @@ interface Conversation {
 }
 
 /** Each partner joins one of the pools, asks for a chat there, and goes away once it is open. */
-async function createChats(year: Year, me: Device, pools: readonly string[], count: number) {
+async function createChats(
+  year: Year,
+  me: Device,
+  pools: readonly string[],
+  count: number,
+  tell: (step: string) => void,
+) {
   const links: string[] = [];
   for (const poolId of pools.slice(0, count))
     links.push(succeed(await me.rockpool.invite(poolId, Math.ceil(count / pools.length))).link);
@@ -192,6 +203,7 @@ async function createChats(year: Year, me: Device, pools: readonly string[], cou
   const perMinute = Math.min(CHATS_PER_MINUTE.all, CHATS_PER_MINUTE.ofPool * pools.length);
   const [chats, startsMs]: [Conversation[], number[]] = [[], []];
   while (chats.length < count) {
+    tell(`making chat ${chats.length + 1}`);
     const length = Math.min(CHATS_AT_ONCE, pools.length, count - chats.length);
     await sleep(Math.max(0, (startsMs.at(-perMinute) ?? 0) + 60_000 - Date.now()));
     const batch = Array.from({ length }, () => createChat(startsMs.push(Date.now()) - 1));
