@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { type ClusterTest, journey, report, requires, runOnServers, tags } from '../kit/journey.ts';
 import { linksInBackup } from '../kit/released/links-in-backup.ts';
 import { FIRST_RELEASE, ReleasedData } from '../kit/released/released-data.ts';
-import { Device } from '../kit/versions/device.ts';
+import { Device, unwrap } from '../kit/versions/device.ts';
 import { Household } from '../kit/versions/household.ts';
 import { Caller, type Load, Writer } from '../kit/versions/load.ts';
 import { MixedCluster, NODES, type NodeName } from '../kit/versions/mixed-cluster.ts';
@@ -63,6 +63,7 @@ async function runSteps(versions: VersionsTest): Promise<void> {
     });
     await upgradeUnderLoad(versions, devices);
     await exchange(versions, ada, devices);
+    await test.step('a released device keeps 64 of 70 pools', () => outgrow(versions, devices));
   } finally {
     await Promise.all(devices.map((device) => device.close()));
   }
@@ -165,6 +166,27 @@ async function exchange(
     await ada.person.page.getByText(POOL).first().click();
     await ada.person.reads("from ada's page, after the changes");
   });
+}
+
+async function outgrow({ current }: VersionsTest, devices: Device[]): Promise<void> {
+  const [ben, cam] = devices as [Device, Device];
+  const ids = () => ben.rockpool.view().pools.map(({ id }) => id);
+  const all = ids();
+  const second = await ben.signInWith(current);
+  devices.push(second);
+  while (all.length < 70)
+    all.push(unwrap(await second.rockpool.createPool(`Pool ${all.length}`)).poolId);
+  await second.until('70 pools', ({ pools }) => pools.length === 70);
+  await ben.until('64 pools', ({ pools }) => pools.length >= 64);
+  const shown = ids().sort();
+  await second.close();
+  await ben.close();
+  await ben.open();
+  await cam.say('still there?');
+  await ben.reads(['still there?']);
+  assert.equal(shown.length, 64);
+  assert.deepEqual(ids().sort(), shown);
+  await assert.rejects(ben.rockpool.createPool('One more').then(unwrap), /CHAIN_QUOTA/);
 }
 
 async function arrive({ test }: VersionsTest, name: string, program: Program): Promise<Household> {

@@ -25,7 +25,13 @@ export const EVIDENCE_BYTES_MAX = 64 * 1024;
 /** Devices of a user; those that have expired or were shut out do not count. */
 export const USER_DEVICES_MAX = 32;
 export const USER_PASSKEYS_MAX = 8;
-export const USER_POOLS_MAX = 64;
+/** Pools and private chats of a user. */
+export const USER_POOLS_MAX = 500;
+/**
+ * The same in a cluster below level 3. Clients below that level are shown this many.
+ * @internal
+ */
+export const LEVEL_2_POOLS_MAX = 64;
 export const POOL_MEMBERS_MAX = 500;
 export const POOL_INVITES_OPEN_MAX = 500;
 /** People whom one invite admits. */
@@ -202,7 +208,12 @@ export const DELIVERY_RECIPIENTS_MAX = 100;
 export const DELIVERY_LOGS_PER_FRAME_MAX = 32;
 
 /** A person's devices share values in named sections. The read marks of each pool, also of a former one, take one section. */
-export const SHARED_SECTIONS_MAX = 512;
+export const SHARED_SECTIONS_MAX = 1200;
+/**
+ * The same on devices up to version 0.3.0.
+ * @internal
+ */
+export const RELEASED_SECTIONS_MAX = 512;
 export const SHARED_SECTION_NAME_BYTES_MAX = 32;
 /** Values in one section. Above this, those with the lowest versions are dropped. */
 export const SHARED_SECTION_VALUES_MAX = 1000;
@@ -244,8 +255,8 @@ export const PUSH_IGNORED_MAX = 64;
 /** How long a ticket for the mailbox lasts. A removed device can reach its box until then, but opens nothing new. */
 export const MAILBOX_TICKET_LIFE_MS = 10 * 60 * 1000;
 export const MAILBOX_TICKET_BYTES_MAX = 320;
-/** Tickets in one frame, and boxes in one `wait`: a person's pools and their own. */
-export const MAILBOX_TICKETS_MAX = USER_POOLS_MAX + 1;
+/** Tickets in one frame, and boxes in one `wait`, unless one ticket stands for a list of boxes. */
+export const MAILBOX_TICKETS_MAX = LEVEL_2_POOLS_MAX + 1;
 /** How long the mailbox keeps an item. */
 export const MAILBOX_ITEM_LIFE_MAX_MS = 30 * 24 * 3600 * 1000;
 /** How long the mailbox keeps grants. A key seals for 30 days, so its grants outlive its last item. */

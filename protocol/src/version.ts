@@ -10,6 +10,11 @@ export const WIRE_VERSION = 1;
  * with it, so that older programs never receive them: two programs use the lower one of their levels, and a cluster
  * has a level that all its nodes know. 1 is the first release.
  */
-export const LEVEL = 2;
+export const LEVEL = 3;
+/**
+ * The level that devices name to each other. Level 3 has changed nothing between them.
+ * @internal
+ */
+export const PEER_LEVEL = 2;
 /** Version of the frames between peers, shown in the first control frame. */
 export const CHANNEL_VERSION = 1;

@@ -155,6 +155,7 @@ export const clientFrame = fc.oneof(
   frame('pools', { re }),
   frame('relays', { re }),
   frame('tickets', { re, pools: fc.array(ref, { minLength: 1, maxLength: 65 }) }),
+  frame('listTicket', { re, pools: fc.array(ref, { minLength: 1, maxLength: 501 }) }),
   frame('watch', { re, pools: fc.array(ref, { maxLength: 64 }) }),
   frame('signal', { re, pool: ref, to: id, body: upTo(2000, 1) }),
   frame('rendezvous', { re }),
@@ -228,6 +229,7 @@ export const serverFrame = fc.oneof(
     { expiry: uints },
   ),
   frame('tickets', { re, tickets: fc.array(upTo(320), { maxLength: 65 }) }),
+  frame('listTicket', { re, ticket: upTo(320), without: fc.array(uints) }),
   frame('presence', {
     pool: ref,
     devices: fc.array(fc.record({ user: ref, device: id, node: line(16) }), { maxLength: 8 }),

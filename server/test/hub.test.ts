@@ -280,7 +280,11 @@ t.test('[HUB-10] they also learn of a pool that their node does not have yet', a
   const hub = network.node('1');
   const phone = new FakeSocket(BELA, 23);
   hub.attach(phone);
-  const lagging = { catchUp: async () => {}, pool: async () => undefined };
+  const lagging = {
+    isBeyondLevel2: async () => false,
+    catchUp: async () => {},
+    pool: async () => undefined,
+  };
   const joined = { event: 'memberJoined', user: BELA, pool: POOL } as DirectoryEvent;
   await notifyHub(hub, lagging as unknown as DirectoryView, joined);
   t.match(phone.last('changed'), { chain: 'pool', ref: POOL });

@@ -4,7 +4,7 @@ import type { Rule } from './repository.ts';
 import { lineAt, viewsOf } from './source-text.ts';
 
 const CLIENT_SOURCE = /^clients\/\w+\/src\/.*\.tsx?$/;
-const WRONG = /\blevel [!=]== [2-9]|\blevel (?:[!=]==|[<>]=?) LEVEL\b/g;
+const WRONG = /\blevel [!=]== [2-9]|\blevel (?:[!=]==|[<>]=?) (?:PEER_)?LEVEL\b/g;
 
 export const levelComparisons: Rule = {
   name: 'clients compare levels by "at least"',

@@ -15,6 +15,7 @@ import {
   MAILBOX_TICKET_LIFE_MS,
 } from '@rockpool/protocol/limits';
 import {
+  BoxLists,
   decodeMailboxTicket,
   encodeMailboxTicket,
   MAILBOX_PATH,
@@ -52,6 +53,8 @@ export class FakeMailbox {
   state: 'none' | 'up' | 'down' | 'full' | 'silent' = 'none';
   fileBytesMax = 1e9;
   roundTripMs = 0;
+  /** A released mailbox has none. */
+  lists: BoxLists | undefined = new BoxLists();
   /** Changes or withholds an item that is read. */
   lie: (item: StoredItem) => readonly StoredItem[] = (item) => [item];
   /** Each request that has arrived, with its device (hex). */
@@ -242,18 +245,30 @@ export class FakeMailbox {
   };
 
   /** Returns a function that ends the waiting. */
-  #wait({ boxes, waitMs }: MailboxRequest<'wait'>, answer: (value: object) => void): () => void {
-    const hasChanged = ({ ticket: bytes, cursor }: (typeof boxes)[number]) => {
-      const ticket = this.#validTicket(bytes);
+  #wait(
+    { boxes, waitMs, list }: MailboxRequest<'wait'>,
+    answer: (value: object) => void,
+  ): () => void {
+    const named = boxes.map(({ ticket, cursor }, place) => ({
+      place,
+      cursor,
+      ticket: this.#validTicket(ticket),
+    }));
+    const waited = list && named[0]?.ticket ? this.lists?.resolve(named[0].ticket, list) : named;
+    if (waited === undefined) {
+      answer(this.lists ? { changed: [], listed: 0 } : { changed: [0] });
+      return () => {};
+    }
+    const hasChanged = ({ ticket, cursor }: (typeof named)[number]) => {
       if (ticket === undefined) return true;
       if (cursor !== undefined) return toHex(cursor) !== toHex(this.#cursorOf(ticket));
       return this.#visibleTo(ticket).length > 0 || this.#disk.switches.has(toHex(ticket.pool));
     };
     const check = (isOver = false) => {
-      const changed = boxes.flatMap((box, place) => (hasChanged(box) ? [place] : []));
+      const changed = waited.filter(hasChanged).map(({ place }) => place);
       if (changed.length === 0 && !isOver) return;
       end();
-      answer({ changed });
+      answer({ changed, ...(list && { listed: 1 }) });
     };
     const cancel = this.#time.after(waitMs, () => check(true));
     const end = () => {

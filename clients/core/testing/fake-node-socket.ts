@@ -24,6 +24,7 @@ import {
   validateAssertion,
   WIRE_VERSION,
 } from '@rockpool/protocol';
+import { hashOfPools } from '@rockpool/protocol/mailbox';
 import type { Socket, SocketEvents } from '../src/base/ports.ts';
 import {
   type ClusterSocket,
@@ -148,11 +149,23 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
   }
 
   sendPresence(): void {
+    const lonely: Ref[] = [];
     for (const pool of this.watched) {
       const devices = this.#cluster.watchersOf(pool);
-      if (this.level >= 2) this.#sendOnlineChanges(pool, devices);
+      if (
+        this.level >= 3 &&
+        devices.length === 1 &&
+        !this.#sent.has(toHex(pool[1])) &&
+        devices[0]?.device === this.device
+      ) {
+        this.#sent.set(toHex(pool[1]), devices);
+        lonely.push(pool);
+      } else if (this.level >= 2) this.#sendOnlineChanges(pool, devices);
       else this.push({ type: 'presence', pool, devices });
     }
+    const [pool, ...also] = lonely;
+    if (pool && this.user && this.device)
+      this.push({ type: 'online', pool, devices: [[this.user, this.device]], more: 0, also });
   }
 
   #sendOnlineChanges(pool: Ref, devices: readonly OnlineDevice[]): void {
@@ -241,6 +254,8 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
         const tickets = frame.pools.map((pool) => this.#cluster.ticketFor(pool, user, device));
         return { type: 'tickets', tickets };
       }
+      case 'listTicket':
+        return this.#listTicket(frame.pools);
       case 'watch': {
         const { user } = this;
         if (user === undefined) return refusal('AUTH_REQUIRED');
@@ -298,6 +313,15 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
       count += 1;
     }
     return { type: 'chains', count, differing };
+  }
+
+  #listTicket(pools: readonly Ref[]): Answer {
+    const { user, device } = this;
+    if (user === undefined || device === undefined) return refusal('AUTH_REQUIRED');
+    const without = pools.flatMap((pool, at) => (this.#cluster.isMember(pool, user) ? [] : [at]));
+    const pool = hashOfPools(pools.filter((_, at) => !without.includes(at)).map(([, id]) => id));
+    const ticket = this.#cluster.mailbox.ticket({ pool, user: user[1], device, owner: 0, list: 1 });
+    return { type: 'listTicket', ticket, without };
   }
 
   #rendezvous(characters: number): Answer {

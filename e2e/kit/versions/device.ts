@@ -55,6 +55,15 @@ export class Device {
     return device;
   }
 
+  /** Another device of this person, which signs in with the same passkey. */
+  async signInWith(program: Program): Promise<Device> {
+    const device = new Device(`${this.name}-second`, program, this.#cluster, this.#passkeys);
+    await device.open();
+    await device.until('a server answers', ({ server }) => server.status === 'online');
+    unwrap(await device.rockpool.signIn());
+    return device;
+  }
+
   /** Waits for the first pool, and writes in it from now on. */
   protected async entersPool(): Promise<void> {
     const { pools } = await this.until('the pool is there', (view) => view.pools.length > 0);

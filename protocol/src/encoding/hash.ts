@@ -43,6 +43,7 @@ export type HashTag =
   | 'meetcommit'
   | 'meetdigits'
   | 'mailboxkey'
+  | 'mailboxlist'
   | 'mailboxsecret';
 export type MacTag = 'meetmac' | 'mailbox';
 

@@ -1,6 +1,7 @@
 // What devices, nodes and mailboxes share. It is an entry of its own, so that a page loads it only with the feature.
 
 export { taggedMac } from '../encoding/hash.ts';
+export { BoxLists } from './box-lists.ts';
 export { mergeRanges, type Range, rangesWithout } from './ranges.ts';
 export {
   MAILBOX_PATH,
@@ -17,6 +18,7 @@ export {
 export {
   decodeMailboxTicket,
   encodeMailboxTicket,
+  hashOfPools,
   MAILBOX_KEY_PATH,
   type MailboxTicket,
   mailboxKeyShape,

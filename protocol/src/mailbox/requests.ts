@@ -20,6 +20,7 @@ import {
   MAILBOX_TICKET_BYTES_MAX,
   MAILBOX_TICKETS_MAX,
   MAILBOX_WAIT_MAX_MS,
+  WATCHED_POOLS_MAX,
 } from '../limits.ts';
 
 export const MAILBOX_PATH = '/mailbox';
@@ -58,6 +59,18 @@ const parts = array(partShape, MAILBOX_PARTS_MAX, 1);
 const itemShape = map({ ...named, ...range, lifeMs: uint(), data }, { reader: account });
 export type MailboxItem = ShapeType<typeof itemShape>;
 
+/** The boxes of a list ticket. A cursor without bytes is none. */
+const listShape = map(
+  {
+    /** [place, cursor] for each box whose cursor is no longer that in `boxes`. */
+    moved: array(tuple(uint(), bytesUpTo(32)), WATCHED_POOLS_MAX),
+    /** The places of boxes that do not matter this time. */
+    skipped: array(uint(), WATCHED_POOLS_MAX),
+  },
+  /** [pool, cursor]. The mailbox remembers them with the ticket. */
+  { boxes: array(tuple(bytes(32), bytesUpTo(32)), WATCHED_POOLS_MAX) },
+);
+
 /** By the last part of their path. */
 export const MAILBOX_REQUESTS = {
   look: {
@@ -84,20 +97,23 @@ export const MAILBOX_REQUESTS = {
   drop: { request: map({ v, parts }), answer: map({ v }) },
   switch: { request: map({ v, ...switched }), answer: map({ v }) },
   wait: {
-    request: map({
-      v,
-      boxes: array(
-        map({ ticket: bytesUpTo(MAILBOX_TICKET_BYTES_MAX) }, { cursor }),
-        MAILBOX_TICKETS_MAX,
-        1,
-      ),
-      waitMs: uint(MAILBOX_WAIT_MAX_MS),
-    }),
+    request: map(
+      {
+        v,
+        boxes: array(
+          map({ ticket: bytesUpTo(MAILBOX_TICKET_BYTES_MAX) }, { cursor }),
+          MAILBOX_TICKETS_MAX,
+          1,
+        ),
+        waitMs: uint(MAILBOX_WAIT_MAX_MS),
+      },
+      { list: listShape },
+    ),
     /**
      * The places of the boxes that have changed since their cursor, or whose ticket is not valid. A box without a cursor
-     * counts as changed if it has a stream or a switch.
+     * counts as changed if it has a stream or a switch. `listed` answers a `list`: 0 asks for its `boxes`.
      */
-    answer: map({ v, changed: array(uint(), MAILBOX_TICKETS_MAX) }),
+    answer: map({ v, changed: array(uint(), WATCHED_POOLS_MAX) }, { listed: flag }),
   },
 } as const;
 

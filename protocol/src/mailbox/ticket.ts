@@ -2,7 +2,7 @@
 
 import { type Bytes, concatBytes } from '../encoding/bytes.ts';
 import { decodeCbor, encodeCbor } from '../encoding/cbor.ts';
-import { signInput } from '../encoding/hash.ts';
+import { signInput, taggedHash } from '../encoding/hash.ts';
 import { bytes, map, oneOf, type ShapeType, uint } from '../encoding/shape.ts';
 import { MAILBOX_TICKET_BYTES_MAX } from '../limits.ts';
 
@@ -12,15 +12,24 @@ export const mailboxKeyShape = map({ v: oneOf(1), key: bytes(65) });
 
 const SIGNATURE_BYTES = 64;
 const id = bytes(32);
-const ticketShape = map({
-  v: oneOf(1),
-  pool: id,
-  user: id,
-  device: id,
-  owner: oneOf(0, 1),
-  expiry: uint(),
-});
+const ticketShape = map(
+  {
+    v: oneOf(1),
+    pool: id,
+    user: id,
+    device: id,
+    owner: oneOf(0, 1),
+    expiry: uint(),
+  },
+  /** The ticket is only for `wait`, and `pool` is the hash of a list of pools. */
+  { list: oneOf(1) },
+);
 export type MailboxTicket = ShapeType<typeof ticketShape>;
+
+/** @internal */
+export function hashOfPools(ids: readonly Bytes[]): Bytes {
+  return taggedHash('mailboxlist', ...ids);
+}
 
 /** `sign` makes an ES256 signature of 64 bytes. */
 export function encodeMailboxTicket(ticket: MailboxTicket, sign: (message: Bytes) => Bytes): Bytes {

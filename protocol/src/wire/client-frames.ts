@@ -137,7 +137,7 @@ export const clientFrameShape = union('type', {
     from: uint(),
     fresh: oneOf(0, 1),
   }),
-  /** Asks which of these chains differ. Each has the client's head, or none if the client lacks the chain. */
+  /** Level 3: asks which of these chains differ. Each has the client's head, or none if the client lacks the chain. */
   chains: map({
     type: oneOf('chains'),
     re,
@@ -149,6 +149,8 @@ export const clientFrameShape = union('type', {
   relays: map({ type: oneOf('relays'), re }),
   /** Level 2: asks for the mailbox's tickets for these pools. Only for full devices. */
   tickets: map({ type: oneOf('tickets'), re, pools: array(refShape, MAILBOX_TICKETS_MAX, 1) }),
+  /** Level 3: asks for one ticket with which the device waits for news in the boxes of all these pools. */
+  listTicket: map({ type: oneOf('listTicket'), re, pools: array(refShape, WATCHED_POOLS_MAX, 1) }),
   /** Subscribes to presence and chain changes of these pools. Replaces the previous list. */
   watch: map({
     type: oneOf('watch'),

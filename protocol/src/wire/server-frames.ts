@@ -1,5 +1,5 @@
 // Frames that a node sends to a client over its WebSocket. An answer has the `re` of its request; frames
-// without `re` are sent without a request. A socket has level 1, or level 2 if it was opened with `?level=2`;
+// without `re` are sent without a request. A socket has level 1, or the one that it was opened with, as in `?level=2`;
 // some frames and fields are sent only to sockets of one level.
 
 import type { Bytes } from '../encoding/bytes.ts';
@@ -33,6 +33,7 @@ import {
   PRESENCE_DEVICES_MAX,
   SIGNAL_BODY_BYTES_MAX,
   USER_POOLS_MAX,
+  WATCHED_POOLS_MAX,
 } from '../limits.ts';
 import { accountPageShape, overviewShape } from './admin-frames.ts';
 
@@ -152,6 +153,13 @@ export const serverFrameShape = union('type', {
     re,
     tickets: array(bytesUpTo(MAILBOX_TICKET_BYTES_MAX), MAILBOX_TICKETS_MAX),
   }),
+  /** The ticket leaves out the pools at the places `without`, of which the user is no member. */
+  listTicket: map({
+    type: oneOf('listTicket'),
+    re,
+    ticket: bytesUpTo(MAILBOX_TICKET_BYTES_MAX),
+    without: array(uint(), WATCHED_POOLS_MAX),
+  }),
   /** Level 1: all devices that are online in a pool. Sent after watch and after every change. */
   presence: map({
     type: oneOf('presence'),
@@ -159,12 +167,16 @@ export const serverFrameShape = union('type', {
     devices: array(onlineDeviceShape, PRESENCE_DEVICES_MAX),
   }),
   /** Level 2: a page of all devices that are online in a pool. Sent after watch. `more` = 1: another page follows. */
-  online: map({
-    type: oneOf('online'),
-    pool: refShape,
-    devices: array(onlineEntry, ONLINE_DEVICES_PER_FRAME_MAX),
-    more: oneOf(0, 1),
-  }),
+  online: map(
+    {
+      type: oneOf('online'),
+      pool: refShape,
+      devices: array(onlineEntry, ONLINE_DEVICES_PER_FRAME_MAX),
+      more: oneOf(0, 1),
+    },
+    /** Level 3: further pools in which exactly these devices are online. */
+    { also: array(refShape, WATCHED_POOLS_MAX) },
+  ),
   /** Level 2: devices that came online in a pool or went offline since the last frame. */
   onlineChanged: map({
     type: oneOf('onlineChanged'),

@@ -20,6 +20,7 @@ import type { CommandContext } from '../commands/command-context.ts';
 import { findAccount } from '../control/accounts-control.ts';
 import type { ControlRequest, NodeFacts, PeerFigures } from '../control/control-messages.ts';
 import type { Control } from '../control/start-control.ts';
+import { poolsMaxAt } from '../directory/account-rows.ts';
 import { accountSettings } from '../directory/queries.ts';
 import { accountPage } from './account-page.ts';
 import { canReport, NodeReports, type ReportLog } from './node-reports.ts';
@@ -72,13 +73,18 @@ export class Administration {
     return entry.capability === 'full' && (await this.#commands.view.isAdmin(user));
   }
 
-  async answer(device: Device | undefined, request: AdminRequest): Promise<Answer | Refusal> {
+  /** `level`: that of the client, which cannot read a higher limit of pools than its own. */
+  async answer(
+    device: Device | undefined,
+    request: AdminRequest,
+    level: number,
+  ): Promise<Answer | Refusal> {
     const answered = await withCluster<Answer>(async () => {
       if (device === undefined || !(await this.allows(device))) return NOT_ADMIN;
       if (isChange(request)) return this.#change(device, request);
       // Reads need no majority: the page is needed most when there is none.
       return request.op === 'overview'
-        ? accept({ type: 'overview', overview: await this.#overview() })
+        ? accept({ type: 'overview', overview: await this.#overview(level) })
         : accept({ type: 'accounts', page: await accountPage(this.#commands, request) });
     });
     return answered.ok ? answered.value : answered;
@@ -88,7 +94,7 @@ export class Administration {
     return (await this.#control.promise).facts();
   }
 
-  async #overview(): Promise<Overview> {
+  async #overview(level: number): Promise<Overview> {
     const { nowMs, cluster } = this.#commands;
     const facts = await this.#facts();
     const [others, { register, devices, pools }] = await Promise.all([
@@ -98,7 +104,7 @@ export class Administration {
     return {
       ...overviewOf(facts, others, nowMs()),
       level: cluster.level,
-      settings: { register, devices, pools },
+      settings: { register, devices, pools: Math.min(pools, poolsMaxAt(level)) },
     };
   }
 

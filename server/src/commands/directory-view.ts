@@ -15,6 +15,7 @@ import {
   toHex,
   type UserState,
 } from '@rockpool/protocol';
+import { LEVEL_2_POOLS_MAX } from '@rockpool/protocol/limits';
 import type { AccountRow, AccountSettings } from '../directory/account-rows.ts';
 import type { BranchesRow, PoolBranchState } from '../directory/branch-rows.ts';
 import type { GraceRow } from '../directory/grace.ts';
@@ -50,7 +51,7 @@ import { revokedByBranches, withoutRevoked } from '../directory/revoked-by-branc
 import type { FirstAdminRow, PairingTriesRow, PendingAccountRow } from '../directory/rows.ts';
 
 /** Pools whose members are kept in memory. */
-const MEMBERS_CACHED_MAX = 1024;
+const MEMBERS_CACHED_MAX = 4096;
 /** How long a read waits for commits of other nodes before it uses this node's state. */
 const CATCH_UP_TIMEOUT_MS = 1000;
 
@@ -66,6 +67,7 @@ export class DirectoryView {
   /** Cached, because each hello frame needs them. */
   #graces: ReturnType<typeof gracesOf> | undefined;
   #accountSettings: Promise<AccountSettings> | undefined;
+  #settingsLevel = 0;
 
   constructor(cluster: Cluster, nowMs: () => number) {
     this.#cluster = cluster;
@@ -110,6 +112,12 @@ export class DirectoryView {
 
   poolsOf(user: Ref): Promise<readonly Ref[]> {
     return poolsOf(this.#cluster, user);
+  }
+
+  /** [CMD-11] Whether the pool is, or would be listed, after the last one that clients below level 3 are shown. */
+  async isBeyondLevel2(user: Ref, pool: Ref): Promise<boolean> {
+    const shown = (await this.poolsOf(user)).slice(0, LEVEL_2_POOLS_MAX);
+    return shown.length === LEVEL_2_POOLS_MAX && !shown.some((ref) => equalRefs(ref, pool));
   }
 
   /** Pools that the user has left. */
@@ -169,6 +177,8 @@ export class DirectoryView {
   }
 
   accountSettings(): Promise<AccountSettings> {
+    if (this.#settingsLevel !== this.#cluster.level) this.accountSettingsChanged();
+    this.#settingsLevel = this.#cluster.level;
     this.#accountSettings ??= accountSettings(this.#cluster).catch((error: unknown) => {
       this.#accountSettings = undefined;
       throw error;

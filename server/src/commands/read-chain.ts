@@ -91,9 +91,9 @@ async function sightOfUser(context: CommandContext, reader: ReadRights, user: Re
   if (await areBothIn(reader.pools)) return whole;
   const listed = await context.view.poolsOf(reader.user);
   if (await areBothIn(listed)) return whole;
-  const pools = [...reader.pools, ...listed];
+  const pools = [...reader.pools, ...listed, ...(await context.view.formerPoolsOf(reader.user))];
   let { seq, timeMs } = NO_SIGHT;
-  for (const pool of [...pools, ...(await context.view.formerPoolsOf(reader.user))]) {
+  for (const pool of new Map(pools.map((ref) => [toHex(ref[1]), ref])).values()) {
     const past = await sightFromPast(context, pool, reader.user, user);
     [seq, timeMs] = [Math.max(seq, past.seq), Math.max(timeMs, past.timeMs)];
   }

@@ -10,7 +10,12 @@ import {
   type UserState,
 } from '@rockpool/protocol';
 import { type CommandContext, submitCommand } from '../commands/command-context.ts';
-import { type AccountSettings, DAY_MS, REGISTRATIONS } from '../directory/account-rows.ts';
+import {
+  type AccountSettings,
+  DAY_MS,
+  poolsMaxAt,
+  REGISTRATIONS,
+} from '../directory/account-rows.ts';
 import { ACCOUNTS_LEVEL } from '../directory/apply-account.ts';
 import { decodeCommand, encodeCommand } from '../directory/commands.ts';
 import { prefixOf, userStateKey } from '../directory/keys.ts';
@@ -57,7 +62,10 @@ export async function handleAccountsRequest(
 }
 
 function tooEarly({ cluster: { level } }: CommandContext): ControlAnswer | undefined {
-  if (level >= ACCOUNTS_LEVEL) return undefined;
+  return level >= ACCOUNTS_LEVEL ? undefined : levelTooLow(level);
+}
+
+function levelTooLow(level: number): ControlAnswer {
   const detail = `the cluster still has level ${level}, so older nodes could not follow; run rockpool upgrade finish first`;
   return { ok: false, code: 'CHAIN_LEVEL', detail };
 }
@@ -175,6 +183,9 @@ async function changeSettings(
     decodeCommand(encodeCommand(command)).ok;
   if (!isValid)
     return { ok: false, code: 'CHAIN_MALFORMED', detail: 'a setting has no such value' };
+  // Older nodes would give this command another reply, so it must not reach the log.
+  if ((changes.pools ?? 0) > poolsMaxAt(context.cluster.level))
+    return levelTooLow(context.cluster.level);
   const done = await submitCommand(context, META, command);
   return done.ok
     ? await settingsAnswer(context)

@@ -9,6 +9,7 @@ import {
   USER_POOLS_MAX,
   uint,
 } from '@rockpool/protocol';
+import { LEVEL_2_POOLS_MAX } from '@rockpool/protocol/limits';
 import { type Unversioned, versioned } from './rows.ts';
 
 const v = oneOf(1);
@@ -36,13 +37,22 @@ export const accountSettingsFields = {
   /** Pools that an account may be in. */
   pools: uint(USER_POOLS_MAX),
 };
-const accountSettingsShape = map({ v, ...accountSettingsFields });
-export type AccountSettings = Unversioned<ShapeType<typeof accountSettingsShape>>;
+/** `level`: that of the cluster when the row was written, from level 3 on. */
+const accountSettingsShape = map({ v, ...accountSettingsFields }, { level: uint() });
+export type AccountSettings = Omit<ShapeType<typeof accountSettingsShape>, 'v' | 'level'>;
 export const accountSettingsRow = versioned(accountSettingsShape);
 
-/** Those of released clusters, which have no row. */
-export const INITIAL_SETTINGS: AccountSettings = {
-  register: 'invited',
-  devices: USER_DEVICES_MAX,
-  pools: USER_POOLS_MAX,
-};
+export const MANY_POOLS_LEVEL = 3;
+
+/** For the level of a cluster or of a client. */
+export function poolsMaxAt(level: number): number {
+  return level < MANY_POOLS_LEVEL ? LEVEL_2_POOLS_MAX : USER_POOLS_MAX;
+}
+
+/** A row of level 2 has 64 pools also if the operator has changed only another setting, so that number rises with the level. */
+export function settingsIn(row: Uint8Array | undefined, level: number): AccountSettings {
+  const pools = poolsMaxAt(level);
+  if (row === undefined) return { register: 'invited', devices: USER_DEVICES_MAX, pools };
+  const { level: written, ...set } = accountSettingsRow.decode(row);
+  return written === undefined && set.pools === LEVEL_2_POOLS_MAX ? { ...set, pools } : set;
+}

@@ -6,7 +6,9 @@ import {
   accountRow,
   accountSettingsRow,
   DAY_MS,
-  INITIAL_SETTINGS,
+  MANY_POOLS_LEVEL,
+  poolsMaxAt,
+  settingsIn,
 } from './account-rows.ts';
 import type { CommandOf } from './commands.ts';
 import { encodeEvent } from './events.ts';
@@ -51,9 +53,10 @@ export const setAccountSettings: Handler<CommandOf<'setAccountSettings'>> = {
   reads: () => [ACCOUNT_SETTINGS_KEY],
   apply(rows, { v: _v, kind: _kind, ...changes }, { ruleVersion }) {
     if (ruleVersion < ACCOUNTS_LEVEL) return tooEarly(ruleVersion);
-    const row = rows(ACCOUNT_SETTINGS_KEY);
-    const before = row === undefined ? INITIAL_SETTINGS : accountSettingsRow.decode(row);
-    const value = accountSettingsRow.encode({ ...before, ...changes });
+    if ((changes.pools ?? 0) > poolsMaxAt(ruleVersion)) return tooEarly(ruleVersion);
+    const before = settingsIn(rows(ACCOUNT_SETTINGS_KEY), ruleVersion);
+    const written = ruleVersion < MANY_POOLS_LEVEL ? {} : { level: ruleVersion };
+    const value = accountSettingsRow.encode({ ...before, ...changes, ...written });
     return {
       reply: { ok: true },
       writes: [{ key: ACCOUNT_SETTINGS_KEY, value }],

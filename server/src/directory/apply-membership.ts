@@ -1,14 +1,8 @@
 // Commands on a user's shard that maintain the user's list of pools. They come from the pools' shards, at least once and in any order, so
 // the shard remembers the newest change of each pool that the user has left or joined again.
 
-import {
-  accept,
-  type Bytes,
-  equalRefs,
-  type Ref,
-  refuse,
-  USER_POOLS_MAX,
-} from '@rockpool/protocol';
+import { accept, type Bytes, equalRefs, type Ref, refuse } from '@rockpool/protocol';
+import { poolsMaxAt } from './account-rows.ts';
 import type { CommandOf } from './commands.ts';
 import { encodeEvent } from './events.ts';
 import { membershipChangesKey, pendingAccountKey, userPoolsKey, userStateKey } from './keys.ts';
@@ -25,7 +19,7 @@ import {
 export const memberJoined: Handler<CommandOf<'memberJoined'>> = {
   slotOf: ({ user }) => accept(user[0]),
   reads: ({ user: [, id] }) => readsOf(id),
-  apply(rows, { user, pool, seq = 0 }) {
+  apply(rows, { user, pool, seq = 0 }, { ruleVersion }) {
     const [, id] = user;
     if (rows(userStateKey(id)) === undefined) return refused(unknownUser());
     const { pools, changes, isOlder } = membershipIn(rows, id, pool, seq);
@@ -34,7 +28,7 @@ export const memberJoined: Handler<CommandOf<'memberJoined'>> = {
     if (isListed && seq === 0) return done();
     // Nodes refuse joins above the quota before they submit them, but two simultaneous joins may both get here. The user is then a member in
     // the pool's chain, but this list, which the quota protects, does not grow.
-    if (!isListed && pools.length >= USER_POOLS_MAX) {
+    if (!isListed && pools.length >= poolsMaxAt(ruleVersion)) {
       return refused(refuse('CHAIN_QUOTA', 'the user is in too many pools'));
     }
     const writes: Row[] = seq === 0 ? [] : [changesRowWith(id, changes, [pool, seq])];

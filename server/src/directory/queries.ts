@@ -13,13 +13,7 @@ import {
   slotOf,
   type UserState,
 } from '@rockpool/protocol';
-import {
-  type AccountRow,
-  type AccountSettings,
-  accountRow,
-  accountSettingsRow,
-  INITIAL_SETTINGS,
-} from './account-rows.ts';
+import { type AccountRow, type AccountSettings, accountRow, settingsIn } from './account-rows.ts';
 import {
   ACCOUNT_SETTINGS_KEY,
   ADMINS_KEY,
@@ -192,9 +186,11 @@ export async function account(reader: RowReader, user: Ref): Promise<AccountRow>
   return row === undefined ? {} : accountRow.decode(row);
 }
 
-export async function accountSettings(reader: RowReader): Promise<AccountSettings> {
+export async function accountSettings(
+  reader: RowReader & { readonly level: number },
+): Promise<AccountSettings> {
   const row = await reader.get(META_SLOT, ACCOUNT_SETTINGS_KEY);
-  return row === undefined ? INITIAL_SETTINGS : accountSettingsRow.decode(row);
+  return settingsIn(row, reader.level);
 }
 
 export async function firstAdmin(reader: RowReader): Promise<FirstAdminRow | undefined> {

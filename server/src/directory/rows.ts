@@ -53,7 +53,7 @@ const outboxShape = union('kind', {
 export type OutboxRow = Unversioned<ShapeType<typeof outboxShape>>;
 
 /** Changes of memberships that a user's shard remembers. */
-export const MEMBERSHIP_CHANGES_MAX = 2 * USER_POOLS_MAX;
+export const MEMBERSHIP_CHANGES_MAX = 128;
 /** [pool, seq of the newest link that ended or renewed the user's membership]. */
 const membershipChangeShape = tuple(refShape, uint());
 export type MembershipChange = ShapeType<typeof membershipChangeShape>;

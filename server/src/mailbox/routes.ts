@@ -6,10 +6,13 @@ import {
   BLOCK_BYTES,
   MAILBOX_ITEM_SPAN_MAX,
   MAILBOX_PUT_BYTES_MAX,
+  MAILBOX_TICKETS_MAX,
 } from '@rockpool/protocol/limits';
 import {
+  BoxLists,
   MAILBOX_PATH,
   MAILBOX_REQUESTS,
+  type MailboxAnswer,
   type MailboxItem,
   type MailboxRequest,
   type MailboxRequestName,
@@ -34,7 +37,7 @@ const BODY_BYTES_MAX = {
   put: MAILBOX_PUT_BYTES_MAX + 128 * 1024,
   drop: 128 * 1024,
   switch: 2048,
-  wait: 32 * 1024,
+  wait: 64 * 1024,
 } as const;
 /** In the rate limits, a ticket that does not fit and a hundred listed streams each count like this many requests. */
 const POINTS = { badTicket: 5, hundredStreams: 1 } as const;
@@ -60,6 +63,7 @@ interface Visit {
 export async function mailboxRoutes(app: FastifyInstance, parts: RouteParts): Promise<void> {
   const { keeper, tickets, limits, fileBytesMax, addressOf } = parts;
   const instance = randomUUID();
+  const lists = new BoxLists();
   const budget = new MemoryBudget();
   const visits = new WeakMap<FastifyRequest, Visit>();
 
@@ -68,7 +72,7 @@ export async function mailboxRoutes(app: FastifyInstance, parts: RouteParts): Pr
     const [, text] = /^Ticket ([\w-]{1,1024})$/.exec(request.headers.authorization ?? '') ?? [];
     const signed = text === undefined ? undefined : fromBase64url(text);
     const ticket = signed && (await tickets.check(signed));
-    if (ticket === undefined) {
+    if (ticket === undefined || ticket.list) {
       await limits.take('mailboxAddresses', addressOf(request), POINTS.badTicket);
       throw new Refusal('ticket');
     }
@@ -135,33 +139,44 @@ export async function mailboxRoutes(app: FastifyInstance, parts: RouteParts): Pr
   const onRequest = async (request: FastifyRequest) => void announcedBytes('wait', request);
   const options = { bodyLimit: BODY_BYTES_MAX.wait, onRequest };
   app.post(`${MAILBOX_PATH}/wait`, options, async (request, reply) =>
-    send(reply, { v: 1, changed: await wait(parts, request, reply) }),
+    send(reply, await wait(parts, lists, request, reply)),
   );
 }
 
 async function wait(
   { keeper, tickets, waits, limits, addressOf }: RouteParts,
+  lists: BoxLists,
   request: FastifyRequest,
   reply: FastifyReply,
-): Promise<readonly number[]> {
-  const { boxes, waitMs } = bodyOf('wait', request);
+): Promise<MailboxAnswer<'wait'>> {
+  const { boxes, waitMs, list } = bodyOf('wait', request);
   const address = addressOf(request);
   const checked = await Promise.all(boxes.map(({ ticket }) => tickets.check(ticket)));
   const valid = checked.filter((ticket) => ticket !== undefined);
   const points = POINTS.badTicket * (checked.length - valid.length);
   if (points > 0) await limits.take('mailboxAddresses', address, points);
+  const [first] = checked;
+  if (list && !first?.list) throw new Refusal('ticket');
+  const waited =
+    list && first
+      ? lists.resolve(first, list)
+      : checked.map((ticket, place) => ({ place, ticket, cursor: boxes[place]?.cursor }));
+  if (waited === undefined) return { v: 1, changed: [], listed: 0 };
+  // A short request that stands for a long list costs as much as the requests that it replaces.
+  if (list)
+    await limits.take('mailboxAddresses', address, Math.ceil(waited.length / MAILBOX_TICKETS_MAX));
   const changedIn = (store: Store) =>
-    checked.flatMap((ticket, place) =>
-      ticket === undefined || store.hasChanged(ticket, boxes[place]?.cursor) ? [place] : [],
+    waited.flatMap(({ place, ticket, cursor }) =>
+      ticket === undefined || store.hasChanged(ticket, cursor) ? [place] : [],
     );
   const gone = new AbortController();
   whenClosed(reply, () => gone.abort());
-  const pools = valid.map(({ pool }) => hex(pool));
+  const pools = waited.flatMap(({ ticket }) => (ticket ? [hex(ticket.pool)] : []));
   // The wait begins in the same turn as the check, so that no change falls between them.
   await keeper.use(false, (store) =>
     changedIn(store).length > 0 ? undefined : waits.until(pools, address, waitMs, gone.signal),
   );
-  return keeper.use(false, changedIn);
+  return { v: 1, changed: await keeper.use(false, changedIn), ...(list && { listed: 1 }) };
 }
 
 /** The most that the body can have. */

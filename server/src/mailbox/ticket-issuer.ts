@@ -12,7 +12,13 @@ import {
   toHex,
 } from '@rockpool/protocol';
 import { MAILBOX_TICKET_LIFE_MS } from '@rockpool/protocol/limits';
-import { encodeMailboxTicket, MAILBOX_KEY_PATH, MAILBOX_PATH } from '@rockpool/protocol/mailbox';
+import {
+  encodeMailboxTicket,
+  hashOfPools,
+  MAILBOX_KEY_PATH,
+  MAILBOX_PATH,
+  type MailboxTicket,
+} from '@rockpool/protocol/mailbox';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { CommandContext } from '../commands/command-context.ts';
 import { sendError } from '../http/error-answer.ts';
@@ -43,6 +49,27 @@ export class TicketIssuer {
 
   /** A ticket for each pool; an empty one where the user is no member. */
   async issue(asker: Asker | undefined, pools: readonly Ref[]): Promise<Result<readonly Bytes[]>> {
+    const checked = await this.#check(asker, pools);
+    if (!checked.ok) return checked;
+    const { roles, ticketFor } = checked.value;
+    const tickets = pools.map(([, pool], place) => {
+      if (roles[place] === undefined) return new Uint8Array();
+      return ticketFor({ pool, owner: roles[place] === 'owner' ? 1 : 0 });
+    });
+    return accept(tickets);
+  }
+
+  /** One ticket for all these pools, but for the places of those where the user is no member. */
+  async issueForList(asker: Asker | undefined, pools: readonly Ref[]) {
+    const checked = await this.#check(asker, pools);
+    if (!checked.ok) return checked;
+    const { roles, ticketFor } = checked.value;
+    const pool = hashOfPools(pools.filter((_, at) => roles[at]).map(([, id]) => id));
+    const without = [...pools.keys()].filter((at) => !roles[at]);
+    return accept({ ticket: ticketFor({ pool, owner: 0, list: 1 }), without });
+  }
+
+  async #check(asker: Asker | undefined, pools: readonly Ref[]) {
     if (asker?.entry.capability !== 'full')
       return refuse('CHAIN_AUTHORITY', 'a temporary device gets no tickets');
     const [user, device] = [asker.user, asker.entry.id];
@@ -51,12 +78,9 @@ export class TicketIssuer {
     const signed = (message: Bytes) => sign('sha256', message, { key, dsaEncoding: 'ieee-p1363' });
     const roles = await Promise.all(pools.map((pool) => this.#roleIn(pool, user)));
     const expiry = Math.floor(this.#commands.nowMs()) + MAILBOX_TICKET_LIFE_MS;
-    const tickets = pools.map(([, pool], place) => {
-      if (roles[place] === undefined) return new Uint8Array();
-      const owner = roles[place] === 'owner' ? 1 : 0;
-      return encodeMailboxTicket({ v: 1, pool, user: user[1], device, owner, expiry }, signed);
-    });
-    return accept(tickets);
+    const ticketFor = (rights: Pick<MailboxTicket, 'pool' | 'owner' | 'list'>) =>
+      encodeMailboxTicket({ v: 1, user: user[1], device, expiry, ...rights }, signed);
+    return accept({ roles, ticketFor });
   }
 
   addRoutes(app: FastifyInstance): void {

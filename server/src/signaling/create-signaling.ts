@@ -149,7 +149,8 @@ export async function notifyHub(
       const pool = await view.pool(event.pool);
       // If this node still lags behind, it knows no head. Clients ask for the chain until it has the pool.
       const head: Head = pool === undefined ? [0, event.pool[1]] : [pool.seq, pool.head];
-      hub.userJoinedPool(event.user, event.pool, head);
+      const isBeyondLevel2 = await view.isBeyondLevel2(event.user, event.pool);
+      hub.userJoinedPool(event.user, event.pool, head, isBeyondLevel2);
       return;
     }
     case 'graceChanged':

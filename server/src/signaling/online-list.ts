@@ -3,13 +3,18 @@
 
 import {
   type Bytes,
+  encodeCbor,
   ONLINE_DEVICES_PER_FRAME_MAX,
   type OnlineDevice,
   type Ref,
   type ServerFrame,
   toHex,
 } from '@rockpool/protocol';
+import type { HubSocket } from './hub-socket.ts';
 import { LeveledFrames } from './leveled-frames.ts';
+
+/** Longer lists are seldom equal, and are encoded once for all sockets. */
+const COMPARED_DEVICES_MAX = 8;
 
 export class OnlineList {
   readonly #pool: Ref;
@@ -19,6 +24,24 @@ export class OnlineList {
 
   constructor(pool: Ref) {
     this.#pool = pool;
+  }
+
+  /** [HUB-17] In most pools of a person, only their own devices are online. */
+  static pushAll(lists: readonly OnlineList[], socket: HubSocket): void {
+    const groups = Map.groupBy(lists, (list) =>
+      socket.level < 3 || list.size > COMPARED_DEVICES_MAX
+        ? list
+        : [...list.#devices]
+            .map(([id, { user }]) => id + toHex(user[1]))
+            .sort()
+            .join(),
+    );
+    for (const [first, ...others] of groups.values()) {
+      if (first === undefined) continue;
+      const also = others.map((list) => list.#pool);
+      if (also.length === 0) first.all().push(socket);
+      else socket.push(encodeCbor({ ...first.#pages()[0], also }));
+    }
   }
 
   get size(): number {

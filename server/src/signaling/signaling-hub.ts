@@ -23,6 +23,7 @@ import { type SignalFrame, writeSignal } from '../node-messages/signal-codec.ts'
 import { AnchorOffers } from './anchor-offers.ts';
 import type { HubSocket } from './hub-socket.ts';
 import { type ChainReader, linkNews } from './link-news.ts';
+import { OnlineList } from './online-list.ts';
 import type { PresenceExchange } from './presence-exchange.ts';
 import { Visits } from './visits.ts';
 import { type Members, WatchedPool } from './watched-pool.ts';
@@ -212,9 +213,10 @@ export class SignalingHub {
   }
 
   /** A user joined a pool: notifies the user's other devices, which do not know the pool yet. */
-  userJoinedPool(user: Ref, pool: Ref, head: Head): void {
+  userJoinedPool(user: Ref, pool: Ref, head: Head, isBeyondLevel2 = false): void {
     const frame = encodeFrame({ type: 'changed', chain: 'pool', ref: pool, head });
     for (const socket of this.#byUser.get(toHex(user[1])) ?? []) {
+      if (isBeyondLevel2 && socket.level < 3) continue;
       if (this.#watchedPool(socket, pool) === undefined) socket.push(frame);
     }
   }
@@ -293,8 +295,11 @@ export class SignalingHub {
     const nowMs = this.#ports.nowMs();
     for (const pool of wanted) {
       if (!watched.includes(pool)) this.#enter(socket, pool, nowMs);
-      pool.online.all().push(socket);
     }
+    OnlineList.pushAll(
+      wanted.map(({ online }) => online),
+      socket,
+    );
     this.#watching.set(socket, wanted);
   }
 

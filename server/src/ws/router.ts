@@ -40,6 +40,7 @@ export const AUTHS_AT_ONCE_MAX = 8;
 const SIGNALS_COUNTED_AT_ONCE = 10;
 /** In the rate limits, this many chains of one request count as one read. */
 const CHAINS_PER_READ = 25;
+const POOLS_PER_READ = 100;
 
 export function createRoute(context: GatewayContext, limits: RateLimits): Route {
   // After a failure thousands of clients return at once.
@@ -111,8 +112,10 @@ function costsOf(session: Session, frame: Request): readonly Cost[] {
     case 'pools':
     case 'relays':
     case 'tickets':
-    case 'watch':
       return [['reads', device]];
+    case 'listTicket':
+    case 'watch':
+      return [['reads', device, 1 + Math.floor(frame.pools.length / POOLS_PER_READ)]];
     case 'visit':
       return [['visits', address]];
     case 'takeOver':
@@ -157,7 +160,7 @@ function handle(
     case 'pools':
       return handlePools(context, session);
     case 'admin':
-      return context.administration.answer(session.state.device, frame.request);
+      return context.administration.answer(session.state.device, frame.request, session.level);
     case 'anchorOffer':
       return handleAnchorOffer(context, session);
     case 'anchor':
@@ -170,6 +173,10 @@ function handle(
       return context.tickets
         .issue(session.state.device, frame.pools)
         .then((issued) => (issued.ok ? { type: 'tickets', tickets: issued.value } : issued));
+    case 'listTicket':
+      return context.tickets
+        .issueForList(session.state.device, frame.pools)
+        .then((issued) => (issued.ok ? { type: 'listTicket', ...issued.value } : issued));
     case 'watch':
       return context.hub.watch(session, frame.pools).then(outcomeOf);
     case 'signal': {

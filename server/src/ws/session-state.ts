@@ -52,6 +52,7 @@ export function refusalFor(state: SessionState, frame: ClientFrame): ErrorCode |
     case 'pools':
     case 'relays':
     case 'tickets':
+    case 'listTicket':
     case 'watch':
     case 'signal':
     case 'meet':

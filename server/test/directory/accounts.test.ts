@@ -62,3 +62,28 @@ t.test('[DIR-30] below level 2 commands about accounts write nothing', async (t)
   t.match(cluster.apply(META_SLOT, { kind: 'setAccountSettings', pools: 3 }), { ok: true });
   t.match(await accountSettings(cluster), { register: 'admin', devices: 32, pools: 3 });
 });
+
+t.test(
+  '[DIR-30] level 3 raises the limit of pools, unless the operator has set a lower one',
+  async (t) => {
+    for (const [changes, after] of [
+      [{ register: 'admin' }, 500],
+      [{ pools: 63 }, 63],
+    ] as const) {
+      const cluster = new MemoryCluster(NOW);
+      const set = (fields: object) =>
+        cluster.apply(META_SLOT, { kind: 'setAccountSettings', ...fields });
+      const limit = async () => (await accountSettings(cluster)).pools;
+      cluster.level = 2;
+      t.match(set({ pools: 65 }), { code: 'CHAIN_LEVEL' });
+      set(changes);
+      t.equal(await limit(), Math.min(64, after));
+      cluster.level = 3;
+      t.equal(await limit(), after);
+      set({ devices: 5 });
+      t.equal(await limit(), after);
+      set({ pools: 64 });
+      t.equal(await limit(), 64);
+    }
+  },
+);

@@ -74,7 +74,7 @@ t.test('an operator decides who may create an account and how much each may have
     JSON.parse((await accounts('settings', '--json', ...args)).out);
   t.same(
     await settings(),
-    { register: 'invited', devices: 32, pools: 64 },
+    { register: 'invited', devices: 32, pools: 500 },
     'as released clusters do',
   );
   const newcomer = async (admits: 'nothing' | 'invite') => {
@@ -123,7 +123,7 @@ t.test('an operator decides who may create an account and how much each may have
   t.match(await client.statement('user', anna.ref, phone.envelope), { type: 'ok' }, 'repeated');
   const borrowed = { capability: 'temporary', expiry: Date.now() + HOUR_MS } as const;
   t.match(await addDevice(borrowed), { result: 'ok' }, 'to remove lost ones');
-  t.match(await accounts('settings', '--pools', '65'), { code: 2, errors: /from 1 to 64/ });
+  t.match(await accounts('settings', '--pools', '501'), { code: 2, errors: /from 1 to 500/ });
   t.match(await accounts('settings', '--register', 'all'), {
     code: 2,
     errors: /admin, invited, every/,

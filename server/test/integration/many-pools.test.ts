@@ -1,9 +1,11 @@
-import type { ClientFrame } from '@rockpool/protocol';
+import { type ClientFrame, equalRefs } from '@rockpool/protocol';
 import { createTestPerson, createTestPool } from '@rockpool/protocol/testing';
 import { until } from '@rockpool/system/testing';
 import t, { type Test } from 'tap';
+import { run } from '../kit/run-command.ts';
 import type { TestClient } from '../kit/test-client.ts';
 import { ORIGIN, TestCluster } from '../kit/test-cluster.ts';
+import { Caller, item, testMailbox } from '../mailbox/kit.ts';
 
 const HERE = { origin: ORIGIN, rpId: 'localhost' };
 
@@ -68,4 +70,88 @@ t.test('[CMD-10] a node says which chains differ, and shows no more than `fetch`
   t.ok(length > 50 && length < 1500, 'an answer ends where its frame is full');
   const answers = await Promise.all(Array.from({ length: 21 }, () => compare(owner, ...most)));
   t.ok(answers.includes('LIMIT_RATE'), '[GW-10]');
+});
+
+t.test('from level 3 on, a person has 500 pools', async (t) => {
+  const { cluster, connect, ada, owner } = await withAda(t, 2);
+  const operate = (...args: string[]) => run(...args, '--data', cluster.dataDir('1'));
+  const create = (client: TestClient, { ref, genesis } = createTestPool(ada)) =>
+    client.statement('pool', ref, genesis);
+  /** A device may send only 120 statements a minute. */
+  const growTo = async (count: number) => {
+    const [{ envelope, device }, client] = [ada.deviceAdd(), await connect()];
+    await owner.statement('user', ada.ref, envelope);
+    ada.append(envelope);
+    await client.auth(ada, device);
+    for (let has = (await poolsOf(client)).length; has < count; has++) await create(client);
+    await until('all are listed', async () => (await poolsOf(client)).length === count);
+    await client.close();
+  };
+  await growTo(64);
+  const first = await poolsOf(owner);
+  t.match(await create(owner), { code: 'CHAIN_QUOTA' });
+  t.match(await operate('accounts', 'settings', '--pools', '65'), {
+    code: 1,
+    errors: /upgrade finish/,
+  });
+  await operate('upgrade', 'finish');
+
+  await t.test('[CMD-11] a released client keeps the first 64', async (t) => {
+    const [released, next] = [await connect(2), createTestPool(ada)];
+    await released.auth(ada);
+    t.match(await create(released), { code: 'CHAIN_QUOTA' });
+    t.match(await create(owner, next), { type: 'ok' });
+    await owner.push('changed', ({ ref }) => equalRefs(ref, next.ref));
+    await growTo(70);
+    t.match(await released.push('changed'), { chain: 'user' }, 'it has not heard of the pool');
+    t.same(await poolsOf(released), first);
+    t.match(await released.fetch('pool', next.ref), { code: 'CHAIN_UNKNOWN' });
+    t.match(await released.fetch('pool', first[63]!), { type: 'chain' });
+    const later = { type: 'fetch', chain: 'pool', ref: next.ref, from: 1, fresh: 0 } as const;
+    t.match(await released.request(later), { type: 'chain' }, 'it follows a chain that it holds');
+    const overview = { type: 'admin', request: { op: 'overview' } } as const;
+    t.match(await released.request(overview), { overview: { settings: { pools: 64 } } });
+    t.match(await owner.request(overview), { overview: { settings: { pools: 500 } } });
+    await released.request({ type: 'watch', pools: first });
+    t.notOk('also' in (await released.push('online')));
+    await released.close();
+  });
+
+  for (const count of [180, 290, 400, 500]) await growTo(count);
+  t.match(await create(owner), { code: 'CHAIN_QUOTA' }, '[CMD-9]');
+  const pools = await poolsOf(owner);
+  const heads = pools.map((ref) => ['pool', ref, [[0, ref[1]]]] as const);
+  t.same(await compare(owner, ...heads), Array(500).fill('same'));
+  await owner.request({ type: 'watch', pools: [ada.ref, ...pools] });
+  t.same((await owner.push('online')).also, pools, '[HUB-17] one frame says who is online in all');
+
+  await t.test('[BOX-21] one ticket waits for all boxes, and allows nothing else', async (t) => {
+    const { origin } = await testMailbox(t, { nodes: [`http://127.0.0.1:${cluster.port('1')}`] });
+    const foreign = createTestPool(ada).ref;
+    const issued = await owner.request({ type: 'listTicket', pools: [foreign, ...pools] });
+    const single = await owner.request({ type: 'tickets', pools: pools.slice(499) });
+    if (issued.type !== 'listTicket' || single.type !== 'tickets') throw new Error('no tickets');
+    t.same(issued.without, [0]);
+    const [waiter, writer] = [
+      new Caller(origin, issued.ticket),
+      new Caller(origin, single.tickets[0]!),
+    ];
+    const wait = (list: object, waitMs = 0) =>
+      waiter.ask('wait', {
+        boxes: [{ ticket: issued.ticket }],
+        list: { moved: [], skipped: [], ...list },
+        waitMs,
+      });
+    const boxes = pools.map(([, id]) => [id, new Uint8Array()]);
+    t.match(await wait({}), { listed: 0 });
+    t.match(await wait({ boxes: [[foreign[1], new Uint8Array()], ...boxes] }), { listed: 0 });
+    t.same(await wait({ boxes }), { v: 1, changed: [], listed: 1 });
+    const woken = wait({}, 25_000);
+    await writer.ask('put', { items: [item(0, 1)] });
+    t.same((await woken).changed, [499]);
+    const { cursor } = await writer.ask('look', {});
+    t.same((await wait({ moved: [[499, cursor]] })).changed, []);
+    t.same((await wait({ skipped: [499] })).changed, []);
+    t.equal(await waiter.status('put', { items: [item(0, 1)] }), 401);
+  });
 });

@@ -7,6 +7,9 @@ import type { Session } from '../net/session/session.ts';
 import type { Retries, Tried } from './retries.ts';
 
 const DELAY_MS = 5;
+/** A new device opens hundreds of pools one after another. A list for each would exceed the node's rate limit. */
+const LONG_LIST_POOLS = 32;
+const LONG_LIST_PAUSE_MS = 1_000;
 
 export interface WatchListHost {
   readonly clock: Clock;
@@ -22,6 +25,7 @@ export class WatchList {
   readonly #host: WatchListHost;
   readonly #waiting: (() => void)[] = [];
   #cancel: () => void = () => {};
+  #longListSentMs = Number.NEGATIVE_INFINITY;
 
   constructor(host: WatchListHost) {
     this.#host = host;
@@ -31,7 +35,9 @@ export class WatchList {
   sendSoon(): void {
     const { clock, retries, background } = this.#host;
     this.#cancel();
-    this.#cancel = clock.after(DELAY_MS, () => {
+    const sinceMs = Math.abs(clock.nowMs() - this.#longListSentMs);
+    const pauseMs = this.#waiting.length > 0 ? 0 : LONG_LIST_PAUSE_MS - sinceMs;
+    this.#cancel = clock.after(Math.max(DELAY_MS, pauseMs), () => {
       const waiting = this.#waiting.splice(0);
       const tried = retries.run('watch', () => this.#send());
       background(tried.finally(() => waiting.map((resolve) => resolve())));
@@ -40,13 +46,15 @@ export class WatchList {
 
   /** Like `sendSoon`, but resolves after the first try. */
   sendAndWait(): Promise<void> {
+    const tried = new Promise<void>((resolve) => this.#waiting.push(resolve));
     this.sendSoon();
-    return new Promise((resolve) => this.#waiting.push(resolve));
+    return tried;
   }
 
   async #send(): Promise<Tried> {
     const pools = this.#host.pools();
     if (pools.length === 0) return undefined;
+    if (pools.length >= LONG_LIST_POOLS) this.#longListSentMs = this.#host.clock.nowMs();
     const refused = await this.#host.session.sendOnce({ type: 'watch', pools });
     // The next socket gets the list anyway.
     return refused === 'offline' ? undefined : refused;

@@ -55,8 +55,6 @@ t.test(
 t.test('with released nodes, each chain is fetched by itself', async (t) => {
   const { world, friends, visit } = await withFriends(20);
   world.cluster.level = 2;
-  world.cluster.refuses = ({ type }) =>
-    type === 'chains' ? { code: 'PROTOCOL_UNKNOWN_FRAME' } : undefined;
   await visit();
   const friend = friends[19]!;
   world.cluster.appendUser(friend.deviceAdd({ nowMs: world.time.nowMs() }).envelope);

@@ -5,6 +5,7 @@ import {
   type Bytes,
   decodeKnownFields,
   encodeCbor,
+  equalBytes,
   type Ref,
   type Shape,
   toBase64url,
@@ -14,6 +15,7 @@ import {
   MAILBOX_ANSWER_BYTES_MAX,
   MAILBOX_TICKETS_MAX,
   MAILBOX_WAIT_MAX_MS,
+  WATCHED_POOLS_MAX,
 } from '@rockpool/protocol/limits';
 import {
   MAILBOX_PATH,
@@ -28,6 +30,7 @@ import { reuseIfSameFields } from '../../base/reuse-if-equal.ts';
 import type { EngineContext } from '../../engine/context.ts';
 import { isTemporaryDevice } from '../../identity/temporary-device.ts';
 import type { MailboxOffer } from './api.ts';
+import { BoxList, NO_CURSOR } from './box-list.ts';
 import {
   ANSWER_CONTAINERS_MAX,
   INFO_RENEWAL_MS,
@@ -53,6 +56,19 @@ export interface Watched {
   onFileChanged(fileId: string): void;
 }
 
+interface Ticketed {
+  readonly pool: Watched;
+  readonly id: string;
+  readonly ticket: Bytes;
+}
+
+/** With up to this many pools, a ticket for each spares a round trip before a look. */
+const FEW_POOLS_MAX = 16;
+/** A new device gets its pools one after another, and must not ask for a list each time. */
+const LIST_PAUSE_MS = 2_000;
+/** A look may open its pool. */
+const LOOKS_AT_ONCE = 16;
+
 const TIMEOUTS_MS: Partial<Record<MailboxRequestName, number>> = {
   read: TRANSFER_TIMEOUT_MS,
   put: TRANSFER_TIMEOUT_MS,
@@ -77,6 +93,11 @@ export class MailboxService {
   #tickets = new Map<string, { readonly sinceMs: number; readonly bytes: Promise<Bytes> }>();
   #infoMs = Number.NEGATIVE_INFINITY;
   #waiting: HttpExchange | undefined;
+  /** By pool (hex), the cursors with which this round waits. Undefined if another round must begin. */
+  #waitedFor: Map<string, Bytes> | undefined;
+  #list: BoxList | undefined;
+  /** The mailbox is a released one. */
+  #lacksLists = false;
   #unanswered = 0;
   #hasReadPools = false;
   #isStopped = false;
@@ -103,7 +124,9 @@ export class MailboxService {
 
   add(pool: Watched): void {
     this.#pools.add(pool);
-    this.watchAgain();
+    const waited = this.#waitedFor?.get(toHex(pool.ref[1]));
+    const isCovered = waited && !pool.needsLook && equalBytes(waited, pool.cursor ?? NO_CURSOR);
+    if (!isCovered) this.watchAgain();
   }
 
   remove(pool: Watched): void {
@@ -115,7 +138,8 @@ export class MailboxService {
     this.hasReadChains = false;
     this.#hasReadPools = false;
     this.#infoMs = Number.NEGATIVE_INFINITY;
-    this.#tickets = new Map();
+    this.#dropTickets();
+    this.#lacksLists = false;
     this.#unanswered = 0;
     this.watchAgain();
   }
@@ -137,14 +161,17 @@ export class MailboxService {
 
   /** To be called when a pool needs a look. */
   watchAgain(): void {
+    this.#waitedFor = undefined;
     this.#cancel(this.#waiting);
     void this.#watching.run();
   }
 
   /** To be called when the person's role has changed, which the ticket names. */
   renewTicket(pool: Ref): void {
-    this.#tickets.delete(toHex(pool[1]));
-    this.watchAgain();
+    const id = toHex(pool[1]);
+    this.#tickets.delete(id);
+    if (!this.#list?.ids.includes(id)) this.#list?.asked.delete(id);
+    if (!this.#waitedFor?.has(id)) this.watchAgain();
   }
 
   stop(): void {
@@ -196,39 +223,120 @@ export class MailboxService {
     // Tickets and looks need not wait for the chains. Only taking in what is listed does.
     if (typeof this.offer !== 'object') return this.#watching.runAfter(INFO_RENEWAL_MS);
     const startMs = platform.clock.nowMs();
-    const all = [...this.#pools].filter(({ isMember }) => isMember).slice(0, MAILBOX_TICKETS_MAX);
-    const tickets = await this.#ticketsFor(all.map(({ ref }) => ref));
-    const boxes = all.flatMap((pool, at) =>
-      tickets[at]?.length ? [{ pool, ticket: tickets[at] }] : [],
+    this.#waitedFor = new Map();
+    const all = this.#members();
+    const hasList =
+      all.size > FEW_POOLS_MAX && !this.#lacksLists && (session.hello?.level ?? 1) >= 3;
+    const boxes = await this.#withTickets(
+      [...all.values()].filter((it) => !hasList || it.needsLook),
     );
-    const due = boxes.filter(({ pool }) => pool.needsLook);
-    const changed = due.length > 0 ? due : await this.#wait(boxes);
-    await Promise.all(changed.map(({ pool }) => pool.look()));
-    const pauseMs = boxes.length > 0 ? WAIT_PAUSE_MS : TICKET_RENEWAL_MS;
+    const due = boxes.filter(({ pool }) => pool.needsLook).map(({ id }) => id);
+    if (due.length > 0) await this.#lookAt(due);
+    else await this.#lookAt(await (hasList ? this.#waitForList(all) : this.#waitForEach(boxes)));
+    const pauseMs = hasList || boxes.length > 0 ? WAIT_PAUSE_MS : TICKET_RENEWAL_MS;
     this.#watching.runAfter(Math.max(0, startMs + pauseMs - platform.clock.nowMs()));
   }
 
-  async #wait<Box extends { pool: Watched; ticket: Bytes }>(all: readonly Box[]) {
-    const [first] = all;
-    if (first === undefined) return [];
-    const boxes = all.map(({ pool: { cursor }, ticket }) => ({
-      ticket,
-      ...(cursor && { cursor }),
-    }));
+  /** By pool (hex). Of two for the same pool, the one that was added last counts. */
+  #members(): Map<string, Watched> {
+    const members = [...this.#pools].filter(({ isMember }) => isMember);
+    const byId = new Map(members.map((pool) => [toHex(pool.ref[1]), pool]));
+    return new Map([...byId].slice(0, WATCHED_POOLS_MAX));
+  }
+
+  /** A pool whose look fails does not hold up the others. */
+  async #lookAt(ids: readonly string[]): Promise<void> {
+    const looks: Promise<void>[] = [];
+    for (const group of groupsOf(ids, LOOKS_AT_ONCE)) {
+      const poolsIn = (all: Map<string, Watched>) => group.flatMap((id) => all.get(id) ?? []);
+      // One request gets the tickets for all. A pool may be opened or closed meanwhile.
+      await this.#withTickets(poolsIn(this.#members()));
+      if (this.#isStopped) break;
+      looks.push(...poolsIn(this.#members()).map((pool) => pool.look()));
+      await Promise.allSettled(looks);
+    }
+    await Promise.all(looks);
+  }
+
+  /** Resolves to the pools (hex) with news. */
+  async #waitForList(all: Map<string, Watched>): Promise<readonly string[]> {
+    const { session, platform } = this.#engine;
+    const nowMs = platform.clock.nowMs();
+    const ageMs = Math.abs(nowMs - (this.#list?.sinceMs ?? -Infinity));
+    const isWhole = [...all.keys()].every((id) => this.#list?.asked.has(id));
+    if (this.#list === undefined || !isWhole || ageMs >= TICKET_RENEWAL_MS) {
+      if (ageMs < LIST_PAUSE_MS) return [];
+      const pools = [...all.values()].map(({ ref }) => ref);
+      const answer = await session.request({ type: 'listTicket', pools });
+      if (answer === 'offline' || !answer.ok || answer.value.type !== 'listTicket')
+        throw new NotNow('later');
+      this.#list = new BoxList(all, answer.value, nowMs);
+    }
+    const list = this.#list;
+    const answer = await this.#wait(
+      list.request(all),
+      list.ids.flatMap((id) => all.get(id) ?? []),
+    );
+    if (answer === undefined) return [];
+    this.#lacksLists = answer.listed === undefined;
+    list.isRemembered = answer.listed === 1;
+    return list.ids.filter((_, at) => list.isRemembered && answer.changed.includes(at));
+  }
+
+  /** Boxes that do not fit into the request that waits are checked before it, once in each round. */
+  async #waitForEach(all: readonly Ticketed[]): Promise<readonly string[]> {
+    const changed: string[] = [];
+    for (const group of groupsOf(all, MAILBOX_TICKETS_MAX).toReversed()) {
+      const boxes = group.map(({ pool: { cursor }, ticket }) => ({
+        ticket,
+        ...(cursor && { cursor }),
+      }));
+      const isBrief = group[0] !== all[0] || changed.length > 0;
+      const answer = await this.#wait(
+        { boxes },
+        group.map(({ pool }) => pool),
+        isBrief,
+      );
+      changed.push(...group.filter((_, at) => answer?.changed.includes(at)).map(({ id }) => id));
+    }
+    return changed;
+  }
+
+  async #wait(
+    request: Omit<MailboxRequest<'wait'>, 'v' | 'waitMs'>,
+    pools: readonly Watched[],
+    isBrief = false,
+  ) {
+    const [first] = request.boxes;
+    if (first === undefined || pools.length === 0 || this.#waitedFor === undefined)
+      return undefined;
+    for (const { ref, cursor = NO_CURSOR } of pools) this.#waitedFor.set(toHex(ref[1]), cursor);
     // After a failure the answer is wanted at once, because it tells that the mailbox is back.
-    const waitMs = this.isDown || this.#unanswered > 0 ? 0 : MAILBOX_WAIT_MAX_MS;
-    const answer = await this.#post('wait', { v: 1, boxes, waitMs }, first.ticket);
-    return all.filter((_, at) => answer?.changed.includes(at));
+    const waitMs = isBrief || this.isDown || this.#unanswered > 0 ? 0 : MAILBOX_WAIT_MAX_MS;
+    return this.#post('wait', { v: 1, ...request, waitMs }, first.ticket);
+  }
+
+  #dropTickets(): void {
+    this.#tickets = new Map();
+    this.#list = undefined;
+  }
+
+  /** Leaves out the pools in which the node sees no membership. */
+  async #withTickets(pools: readonly Watched[]): Promise<readonly Ticketed[]> {
+    const tickets = await this.#ticketsFor(pools.map(({ ref }) => ref));
+    return pools.flatMap((pool, at) =>
+      tickets[at]?.length ? [{ pool, id: toHex(pool.ref[1]), ticket: tickets[at] }] : [],
+    );
   }
 
   #ticketsFor(pools: readonly Ref[]): Promise<readonly (Bytes | undefined)[]> {
     const { platform, session } = this.#engine;
     const [tickets, nowMs] = [this.#tickets, platform.clock.nowMs()];
     const ticketOf = (pool: Ref) => tickets.get(toHex(pool[1]));
-    const due = pools.filter(
+    const lacking = pools.filter(
       (it) => nowMs >= (ticketOf(it)?.sinceMs ?? -Infinity) + TICKET_RENEWAL_MS,
     );
-    if (due.length > 0) {
+    for (const due of groupsOf(lacking, MAILBOX_TICKETS_MAX)) {
       const answered = session.request({ type: 'tickets', pools: due }).then((answer) => {
         if (answer !== 'offline' && answer.ok && answer.value.type === 'tickets')
           return answer.value.tickets;
@@ -282,7 +390,7 @@ export class MailboxService {
 
   #failed(status: number | undefined): NotNow {
     const reason = REFUSALS[status ?? 0] ?? 'down';
-    if (status === 401 || status === 403) this.#tickets = new Map();
+    if (status === 401 || status === 403) this.#dropTickets();
     // The mailbox may have been taken away, or come back with other limits.
     if (status === 404 || status === 413) this.#infoMs = Number.NEGATIVE_INFINITY;
     // A single request without an answer is usual on a phone. Without a node it is this device that is offline.
@@ -305,4 +413,9 @@ export class MailboxService {
     for (const pool of this.#pools) pool.onServiceChanged();
     this.#engine.changed();
   }
+}
+
+function groupsOf<T>(all: readonly T[], size: number): readonly (readonly T[])[] {
+  const length = Math.ceil(all.length / size);
+  return Array.from({ length }, (_, at) => all.slice(at * size, (at + 1) * size));
 }

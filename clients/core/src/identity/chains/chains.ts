@@ -152,7 +152,7 @@ export class Chains {
     users: readonly Ref[],
     pools: readonly Ref[] = [],
   ): Promise<FirstPages | Refusal | 'offline'> {
-    if ((this.#host.level?.() ?? 1) < 2) return new Map();
+    if ((this.#host.level?.() ?? 1) < 3) return new Map();
     const of = (name: ChainName, refs: readonly Ref[]) =>
       refs.map((ref) => [name, ref, this[name](ref)?.states.slice(-1).map(headOf) ?? []] as const);
     return fetchFirstPages(this.#host.ask, [...of('pool', pools), ...of('user', users)]);

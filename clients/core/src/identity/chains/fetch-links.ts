@@ -53,8 +53,7 @@ export async function fetchFirstPages(
   for (let done = 0; done < wanted.length; ) {
     const chains = wanted.slice(done, done + CHAINS_PER_REQUEST_MAX);
     const answer = await ask({ type: 'chains', chains });
-    if (answer === 'offline') return answer;
-    if (!answer.ok) return answer.code === 'PROTOCOL_UNKNOWN_FRAME' ? pages : answer;
+    if (answer === 'offline' || !answer.ok) return answer;
     if (answer.value.type !== 'chains' || answer.value.count === 0)
       return refuse('PROTOCOL_MALFORMED', 'the response does not contain the requested chains');
     const differing = new Map(answer.value.differing.map(([at, ...page]) => [at, page]));

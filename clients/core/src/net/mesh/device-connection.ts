@@ -7,7 +7,7 @@ import {
   CHANNEL_VERSION,
   type ChannelFrame,
   encodeCbor,
-  LEVEL,
+  PEER_LEVEL,
   readChannelFrame,
   toHex,
 } from '@rockpool/protocol';
@@ -110,7 +110,12 @@ export class DeviceConnection implements Peer {
     });
     if (parties.initiator) {
       const [connection, control, bulk] = [this.#connection, this.#control, this.#bulk];
-      control.outlet = connection.createChannel('control', control.events(), undefined, `${LEVEL}`);
+      control.outlet = connection.createChannel(
+        'control',
+        control.events(),
+        undefined,
+        `${PEER_LEVEL}`,
+      );
       bulk.outlet = connection.createChannel('bulk', bulk.events());
       this.#probe.attach(connection.createChannel(PROBE_LABEL, this.#probe.events(), 'once'));
     }

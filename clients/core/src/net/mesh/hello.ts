@@ -7,7 +7,7 @@ import {
   type ChannelFrame,
   equalBytes,
   type Head,
-  LEVEL,
+  PEER_LEVEL,
 } from '@rockpool/protocol';
 import type { CryptoPort, PeerConnection } from '../../base/ports.ts';
 import type { Negotiation } from './negotiation.ts';
@@ -45,7 +45,7 @@ export async function isHelloValid(
   crypto: CryptoPort,
 ): Promise<boolean> {
   const binding = bindingOf(parties, negotiation, 'remote', hello.poolHead);
-  const isKnownVersion = hello.version >= 1 && hello.version <= LEVEL;
+  const isKnownVersion = hello.version >= 1 && hello.version <= PEER_LEVEL;
   if (binding === undefined || !isKnownVersion) return false;
   if (!equalBytes(hello.device, parties.remote)) return false;
   const live = connection.remoteFingerprint();

@@ -1,7 +1,7 @@
-// What a connected device understands. Code asks for a feature and never compares levels itself, so that raising LEVEL
+// What a connected device understands. Code asks for a feature and never compares levels itself, so that raising PEER_LEVEL
 // changes nothing for devices of an earlier level.
 
-import { LEVEL } from '@rockpool/protocol';
+import { PEER_LEVEL } from '@rockpool/protocol';
 
 /** The level that brought each feature. Every later level has it too. */
 export const FEATURE_LEVELS = {
@@ -30,6 +30,6 @@ export function knows(
 }
 
 /** The newest level that both sides know. The first release names none. */
-export function commonLevel(named: number, own = LEVEL): number {
+export function commonLevel(named: number, own = PEER_LEVEL): number {
   return Number.isInteger(named) && named >= 1 ? Math.min(named, own) : 1;
 }

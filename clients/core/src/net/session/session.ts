@@ -328,6 +328,9 @@ export class Session {
       const to = frame.to[Math.floor(fraction(this.#platform.random) * frame.to.length)];
       this.#drop(connection);
       this.#open(to === undefined ? '/ws' : `/n/${to}/ws`);
+    } else if (frame.type === 'online') {
+      const { also = [], ...list } = frame;
+      for (const pool of [frame.pool, ...also]) this.#host.onPush({ ...list, pool });
     } else {
       this.#host.onPush(frame);
     }

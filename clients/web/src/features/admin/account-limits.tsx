@@ -1,4 +1,5 @@
 import { type Overview, USER_DEVICES_MAX, USER_POOLS_MAX } from '@rockpool/protocol';
+import { LEVEL_2_POOLS_MAX } from '@rockpool/protocol/limits';
 import { type FormEvent, useState } from 'react';
 import { useServices } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
@@ -7,8 +8,6 @@ import { TextField } from '../../ui/field.tsx';
 import { SelectField } from '../../ui/select-field.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { t } from './texts.ts';
-
-const MAX = { devices: USER_DEVICES_MAX, pools: USER_POOLS_MAX };
 
 type Settings = Overview['settings'];
 export type Counts = Omit<Settings, 'register'>;
@@ -20,15 +19,18 @@ const COUNTS = ['devices', 'pools'] as const;
 
 export function AccountLimits({
   settings,
+  level,
   onSaved,
 }: {
   readonly settings: Settings;
+  readonly level: number;
   readonly onSaved: () => Promise<void>;
 }) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
   const [edits, setEdits] = useState<Edits>();
   const [isSaved, setSaved] = useState(false);
+  const max = { devices: USER_DEVICES_MAX, pools: level < 3 ? LEVEL_2_POOLS_MAX : USER_POOLS_MAX };
   const save = async (event: FormEvent) => {
     event.preventDefault();
     if (busy || edits === undefined) return;
@@ -60,7 +62,7 @@ export function AccountLimits({
             type="number"
             required
             min={1}
-            max={MAX[name]}
+            max={max[name]}
             value={edits?.[name] ?? settings[name]}
             onChange={({ target }) => setEdits({ ...edits, [name]: target.value })}
           />

@@ -37,7 +37,7 @@ export function AdminPage() {
           <FurtherFindings overview={overview} />
           <Nodes overview={overview} />
           <MailboxState className="admin-finding" isForAdmin />
-          <AccountLimits settings={overview.settings} onSaved={refresh} />
+          <AccountLimits level={overview.level} settings={overview.settings} onSaved={refresh} />
           <AccountList />
         </>
       )}

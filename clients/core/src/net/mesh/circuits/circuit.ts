@@ -5,7 +5,7 @@ import {
   type ChannelFrame,
   encodeCbor,
   type Head,
-  LEVEL,
+  PEER_LEVEL,
   readChannelFrame,
   toHex,
 } from '@rockpool/protocol';
@@ -278,6 +278,6 @@ export class Circuit implements Peer {
     const { clock } = this.#host.platform;
     this.#cancelTimer = clock.after(CIRCUIT_PING_MS, () => this.#ping());
     const bulk = this.#senders?.bulk.frames ?? 0;
-    this.send({ type: 'ping', time: clock.nowMs(), bulk, level: LEVEL });
+    this.send({ type: 'ping', time: clock.nowMs(), bulk, level: PEER_LEVEL });
   }
 }

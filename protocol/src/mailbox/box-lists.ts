@@ -1,0 +1,49 @@
+// The lists of boxes that a mailbox remembers, so that a device with many pools need not send them with each `wait`.
+
+import { type Bytes, equalBytes, toHex } from '../encoding/bytes.ts';
+import type { MailboxRequest } from './requests.ts';
+import { hashOfPools, type MailboxTicket } from './ticket.ts';
+
+type List = NonNullable<MailboxRequest<'wait'>['list']>;
+
+/** Of all lists together. A device whose list was dropped sends it again. */
+const BOXES_MAX = 200_000;
+
+/** @internal */
+export class BoxLists {
+  /** By device (hex), the oldest first. */
+  readonly #lists = new Map<string, { ticket: MailboxTicket; boxes: NonNullable<List['boxes']> }>();
+  #boxes = 0;
+
+  /** The boxes to wait for, each as if it had a ticket of its own. Undefined if the list of this valid ticket is not known. */
+  resolve(ticket: MailboxTicket, { boxes, moved, skipped }: List) {
+    const device = toHex(ticket.device);
+    if (boxes?.length && equalBytes(hashOfPools(boxes.map(([pool]) => pool)), ticket.pool)) {
+      this.#drop(device);
+      this.#lists.set(device, { ticket, boxes });
+      this.#boxes += boxes.length;
+      for (const oldest of this.#lists.keys()) {
+        if (this.#boxes <= BOXES_MAX) break;
+        this.#drop(oldest);
+      }
+    }
+    const known = this.#lists.get(device);
+    if (known?.ticket.expiry !== ticket.expiry || !equalBytes(known.ticket.pool, ticket.pool))
+      return undefined;
+    const [cursors, left] = [new Map<number, Bytes>(moved), new Set(skipped)];
+    return known.boxes.flatMap(([pool, first], place) => {
+      const cursor = cursors.get(place) ?? first;
+      const box = {
+        place,
+        ticket: { ...ticket, pool },
+        cursor: cursor.length > 0 ? cursor : undefined,
+      };
+      return left.has(place) ? [] : [box];
+    });
+  }
+
+  #drop(device: string): void {
+    this.#boxes -= this.#lists.get(device)?.boxes.length ?? 0;
+    this.#lists.delete(device);
+  }
+}
