@@ -39,6 +39,8 @@ export class RecordFetcher {
   readonly #compared = new Set<string>();
   /** The streams whose records could not be verified, because a chain lacks links. */
   readonly #unverified = new Set<string>();
+  /** The first request of the next `fetch`. */
+  #ahead: Promise<readonly PartAnswer<LogPart>[]> | undefined;
 
   constructor(room: PoolRoom, box: Box, index: StreamIndex) {
     this.#room = room;
@@ -46,8 +48,14 @@ export class RecordFetcher {
     this.#index = index;
   }
 
-  /** [BOX-14] A restored backup may have written as many new records as it lost, so the lengths alone show nothing. */
+  /**
+   * [BOX-14] A restored backup may have written as many new records as it lost, so the lengths alone show nothing. The first
+   * request of `fetch` is sent meanwhile, which spares a round trip.
+   */
   async compareOwnLogs(): Promise<void> {
+    this.#ahead = this.#readNext();
+    // `fetch` gets the failure.
+    this.#ahead?.catch(() => {});
     const ownIds = this.#room.logs.idsOf(this.#room.deviceId);
     let parts = this.#index
       .logKeys()
@@ -89,9 +97,14 @@ export class RecordFetcher {
       if (this.#unverified.has(id) || !this.#box.streams.has(id)) this.#asked.delete(id);
     }
     this.#unverified.clear();
-    for (let parts = this.#nextParts(); parts.length > 0; parts = this.#nextParts()) {
-      await this.#readAuthors(parts);
-      const answers = await this.#box.read(parts);
+    const ahead = this.#ahead;
+    this.#ahead = undefined;
+    for (
+      let reading = ahead ?? this.#readNext();
+      reading !== undefined;
+      reading = this.#readNext()
+    ) {
+      const answers = await reading;
       const opened = await Promise.all(answers.map((answer) => this.#take(answer)));
       // Second logs come first, because they say how to read the others: rules, retractions and notes.
       const isSecond = ([, [first]]: (typeof opened)[number]) =>
@@ -101,6 +114,15 @@ export class RecordFetcher {
       }
     }
     return this.#unverified.size === 0;
+  }
+
+  /** Undefined if there is nothing to ask for. */
+  #readNext(): Promise<readonly PartAnswer<LogPart>[]> | undefined {
+    const parts = this.#nextParts();
+    if (parts.length === 0) return undefined;
+    return Promise.all([this.#box.read(parts), this.#readAuthors(parts)]).then(
+      ([answers]) => answers,
+    );
   }
 
   /** The logs of which this device lacks records that the box lists, and did not return or sealed wrongly. */

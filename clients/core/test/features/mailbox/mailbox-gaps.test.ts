@@ -45,3 +45,18 @@ t.test('[BOX-6] a key opens whose maker has come and gone meanwhile', async (t) 
   await rounds(2, b, a);
   t.same(await textsAt(b), ['under its key']);
 });
+
+t.test('waiting records are asked for together with the statuses', async (t) => {
+  const { world, mailbox, a, b } = await threeApart();
+  await visit(a, (client) => client.sendText('hello'));
+  mailbox.roundTripMs = 100;
+  const readMs = new Map<string, number>();
+  mailbox.lie = (item) => {
+    readMs.set(item.kind, world.time.nowMs());
+    return [item];
+  };
+  const reader = b.open();
+  await reader.until('it has come', () => reader.texts.includes('hello'));
+  t.equal(readMs.get('records'), readMs.get('status') ?? 'never');
+  await reader.stop();
+});
