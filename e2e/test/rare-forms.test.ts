@@ -50,7 +50,8 @@ function worldOf({ realm, id, nowMs, users, pools }: rare.KeptDevice['cluster'])
 }
 
 async function open(kept: rare.KeptDevice, world = worldOf(kept.cluster)) {
-  const device = Object.assign(world.device(), { kind: kept.kind });
+  const poolsSleep = Object.keys(kept.rows).some((key) => key.startsWith('asleep/'));
+  const device = Object.assign(world.device(), { kind: kept.kind, poolsSleep });
   await device.store.write(Object.entries(kept.rows).map(([key, row]) => [key, bytes(row)]));
   for (const [name, blob] of Object.entries(kept.blobs))
     await device.blobs.write(name, 0, bytes(blob));
@@ -278,6 +279,21 @@ for (const [commit, forms] of rare.rareSamples()) {
       const [left] = await a.world.time.settled(new KeptFiles(a.rockpool, 'next').leftBy('ended'));
       t.has(left, { poolId: a.pool.id, file: { name: 'unsent.txt', size: 4 } });
       await a.stop();
+    });
+  }
+
+  const sleeping = later?.sleeping;
+  if (sleeping !== undefined && sending !== undefined) {
+    t.test(`${commit}: sleeping pools are listed, and open whole`, async (t) => {
+      const [a, awake] = [await openAlone(sleeping), await openAlone(sending)];
+      const pools = awake.view.pools;
+      t.same(a.view.pools.map(({ name }) => name).sort(), pools.map(({ name }) => name).sort());
+      for (const pool of pools) {
+        a.rockpool.setActivePool(pool.id);
+        await a.world.time.pass(1_000);
+        t.same(textsOf(a.view.pools.find(({ id }) => id === pool.id)), textsOf(pool));
+      }
+      await stopAll(a, awake);
     });
   }
 

@@ -50,6 +50,7 @@ export type {
   TurnServer,
 } from './base/ports.ts';
 export type { ActionError, ActionResult } from './base/result.ts';
+export { SUMMARY_ROWS } from './base/store/row-keys.ts';
 export { cleanLines } from './base/text/clean-text.ts';
 export { foldText } from './base/text/fold-text.ts';
 export { numberedFileName, safeFileName } from './base/text/safe-file-name.ts';
@@ -153,6 +154,7 @@ export type {
 } from './features/files/api.ts';
 export type { Handed, HandOver, HandOverEvents } from './features/hand-over/api.ts';
 export { takeOver } from './features/hand-over/hand-over.ts';
+export { KEPT_AWAKE_MS } from './features/messages/api.ts';
 export { mayLackOwnMessages, unsentDeletionsIn, unsentIn } from './features/messages/unsent.ts';
 export type { Report } from './features/moderation/api.ts';
 export type { BrowserSubscription } from './features/notifications/api.ts';

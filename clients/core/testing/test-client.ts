@@ -83,6 +83,8 @@ export class TestDevice {
   clockAheadMs = 0;
   /** Lets a short history be longer than the view. */
   entriesShown: number | undefined;
+  /** As in a browser. */
+  poolsSleep = false;
   keys = new MemoryKeys();
 
   constructor(world: TestWorld, authenticator: FakeAuthenticator) {
@@ -124,6 +126,7 @@ export class TestDevice {
       crypto: tracked(time, dice ? seededCryptoPort(dice) : createWebCrypto(subtle)),
       passkeys: this.authenticator.port(FAKE_ORIGIN),
       deviceKind: this.kind,
+      ...(this.poolsSleep && { poolsSleep: true }),
       ...(this.deviceName === undefined ? {} : { deviceName: this.deviceName }),
       arrivalFragment: fragment,
       clearArrival: () => {},

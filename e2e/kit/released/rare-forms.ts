@@ -41,6 +41,8 @@ export interface RareForms {
     erasing?: KeptDevice;
     /** Not in 08f46f77. Its page has ended before it offered a file. */
     sending?: KeptDevice;
+    /** Not in 08f46f77. The same device with summaries of its pools. */
+    sleeping?: KeptDevice;
   };
   /** The rows of a directory after a grace period, as `MemoryCluster` dumps them. Since 08f46f77. */
   readonly directory?: { readonly timeMs: number; readonly rows: readonly string[] };

@@ -302,6 +302,10 @@ await session([ann], async (a) => {
 });
 later.sending = await ann.keep();
 
+await session([Object.assign(ann, { poolsSleep: true })]);
+later.sleeping = await ann.keep();
+ann.poolsSleep = false;
+
 // Bob's device is set back, and moves what it has written since to a new log.
 const backup = bob.store.copy();
 await session([bob, ann], (b) => say(b, 'forgotten'));

@@ -367,6 +367,11 @@ export interface Platform {
    * pool, confirms nothing, downloads no file, and renews no keys.
    */
   readonly onlySends?: true;
+  /**
+   * Pools that are not in use are closed, and their views have `isAsleep`. If a released version has used the store since this one,
+   * the platform must first remove the rows that begin with `SUMMARY_ROWS`.
+   */
+  readonly poolsSleep?: true;
   /** What the device is called until a person names it, such as `Firefox on Windows`. */
   readonly deviceName?: string;
   /** The URL fragment with which the page was opened, without `#`; empty if there was none. */

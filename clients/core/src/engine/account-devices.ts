@@ -86,6 +86,11 @@ function nameInAnyPool(engine: EngineContext, deviceId: string): string | undefi
     const name = room.deviceNames.of(deviceId);
     if (name !== undefined) return name;
   }
+  for (const { summary } of engine.pools.values()) {
+    const own = summary?.view.members.find(({ isMe }) => isMe)?.devices;
+    const name = own?.find((it) => it.deviceId === deviceId)?.name;
+    if (name !== undefined) return name;
+  }
   return undefined;
 }
 
@@ -107,7 +112,7 @@ export function accountPaperKey(
 
 /** Borrowed computers and devices of level 1 are not in the person's own pool. */
 function isOnlineAnywhere(engine: EngineContext, deviceId: string): boolean {
-  for (const pool of engine.rooms.keys()) {
+  for (const pool of engine.pools.keys()) {
     if (engine.mesh.path(pool, deviceId).path !== 'offline') return true;
   }
   return false;

@@ -17,7 +17,7 @@ export interface EngineBasics {
   view(): ClientView;
   subscribe(listener: () => void): () => void;
   /**
-   * Sets the pool on screen. Its entries count as read, and a phone stays connected in it. Those of `alsoShown`, the pools in
+   * Sets the pool on screen. Its entries count as read, and it stays open and connected. Those of `alsoShown`, the pools in
    * other windows, count as read too. In the pools of `scrolled`, only what `markShown` names is read.
    */
   setActivePool(poolId: Id | undefined, alsoShown?: readonly Id[], scrolled?: readonly Id[]): void;
@@ -76,9 +76,11 @@ class ActionRunner {
       return Promise.resolve(failed('ACTION_INPUT'));
     if (action.on === 'pool') return this.#inPool(declared, args);
     return this.#inOrder(declared, async () => {
-      const { features } = this.#engine;
+      const { features, sleep, pools } = this.#engine;
       const part = features.running(feature) ?? (await features.use(feature));
-      return part === undefined ? failed('AUTH_REQUIRED') : handlerOf(part, name)(...args);
+      if (part === undefined) return failed('AUTH_REQUIRED');
+      const handle = () => handlerOf(part, name)(...args);
+      return action.opensAllPools ? sleep.whileOpen(pools.keys(), handle) : handle();
     });
   }
 
@@ -92,9 +94,12 @@ class ActionRunner {
     if (!instead.ok) return this.#finish(instead);
     // A pool may show entries of another one that the person has left, and their files must still open.
     const mayHaveLeft = declared.action.isLocal && instead.value.poolId !== poolId;
-    const room = engine.rooms.get(instead.value.poolId);
-    if (room === undefined || !(room.isMember || mayHaveLeft)) return failed('CHAIN_UNKNOWN');
-    return this.#inRoom(declared, room, instead.value.args);
+    const run = async () => {
+      const room = await engine.sleep.use(instead.value.poolId);
+      if (room === undefined || !(room.isMember || mayHaveLeft)) return failed('CHAIN_UNKNOWN');
+      return this.#inRoom(declared, room, instead.value.args);
+    };
+    return engine.sleep.whileOpen([instead.value.poolId], run).catch(this.#failure(declared));
   }
 
   async #inRoom(declared: Declared, room: PoolRoom, args: readonly unknown[]): Promise<Result> {

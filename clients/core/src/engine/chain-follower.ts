@@ -247,7 +247,7 @@ export class ChainFollower {
   }
 
   #isKnown(pool: Ref): boolean {
-    return this.#engine.rooms.has(toHex(pool[1]));
+    return this.#engine.pools.has(toHex(pool[1]));
   }
 
   async #tryPool(ref: Ref, pages?: FirstPages): Promise<Tried> {

@@ -42,7 +42,7 @@ export const INITIAL_VIEW: ClientView = {
 export function clientView(before: ClientView, input: ViewInput): ClientView {
   const { engine, stage, notices, signInEndedMs } = input;
   const me = reuseIfEqual(before.me, stage === 'signedIn' ? meView(input) : undefined);
-  const rooms = stage === 'signedIn' ? [...engine.rooms.values()] : [];
+  const rooms = stage === 'signedIn' ? [...engine.pools.values()] : [];
   let pools: ClientView['pools'] = rooms
     .filter((room) => room.isMember && !room.isOwn)
     .map((room) => room.publishView());

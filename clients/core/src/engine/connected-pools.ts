@@ -1,77 +1,142 @@
-// Chooses the pools in which this device is online: all of them on a computer, the kept ones on an always-on device, and
-// few at a time on a phone. The person's own pool is always among them.
+// [MESH-10] Says in which pools this device is online, and how much it needs each connection there.
 
-import type { Ref } from '@rockpool/protocol';
+import { Soon } from '../base/soon.ts';
+import type { Need } from '../net/mesh/mesh-host.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
-import type { PoolRoomHost } from '../pool/pool-room-host.ts';
-import { poolsInTurn, untilNextTurnMs } from './pool-turns.ts';
+import { hasAllRecords, isDownloading, isLacking } from '../pool/sleep/exchange-needs.ts';
+import type { KnownPool } from '../pool/sleep/sleeping-pool.ts';
+import type { Id } from '../view/entries.ts';
+import type { EngineContext } from './context.ts';
+import { isFollowUpDue } from './follow-up.ts';
+import { IN_USE_MS, NEEDS_DELAY_MS } from './limits.ts';
 
-export interface ConnectedPoolsHost extends Pick<PoolRoomHost, 'platform' | 'session' | 'mesh'> {
-  readonly rooms: ReadonlyMap<string, PoolRoom>;
-  /** Reads the new links of a pool's chain. */
-  refreshPool(ref: Ref): void;
-  /** The node needs the new list. */
-  onChanged(): void;
-}
+const AGENT_KINDS: readonly unknown[] = ['desktop', 'anchor'];
 
 export class ConnectedPools {
-  readonly #host: ConnectedPoolsHost;
-  /** Pools (hex) in which this device is not online. */
-  #resting: ReadonlySet<string> = new Set();
-  #active: string | undefined;
-  #cancelTurn: (() => void) | undefined;
+  readonly #engine: EngineContext;
+  #shown: readonly Id[] = [];
+  /** The pools in which the person has just acted, each with the function that cancels its timer. */
+  readonly #used = new Map<Id, () => void>();
+  /** By pool in which something is lacking: the devices that were connected since they came online. */
+  readonly #asked = new Map<Id, Set<Id>>();
+  /** They take a pass over all files, so they are kept until the room changes. */
+  readonly #facts = new WeakMap<PoolRoom, { isLacking: boolean; isDownloading: boolean }>();
+  readonly #changed = new Set<Id>();
+  readonly #check: Soon;
 
-  constructor(host: ConnectedPoolsHost) {
-    this.#host = host;
-  }
-
-  has(room: PoolRoom): boolean {
-    if (this.#host.platform.onlySends) return false;
-    if (room.isOwn) return this.#host.session.view().level !== 1;
-    return room.isMember && !this.#resting.has(room.id);
-  }
-
-  /** A pool stays the active one while the page is hidden or shows the list of pools. */
-  setActive(pool: string | undefined): void {
-    this.#active = pool ?? this.#active;
-    this.update();
-  }
-
-  /** To be called when the pools or their settings have changed, and when a node is reached. */
-  update(): void {
-    const { platform, session, rooms, mesh } = this.#host;
-    const before = this.#resting;
-    const pools = [...rooms.values()].filter((room) => room.isMember && !room.isOwn);
-    if (platform.deviceKind === 'phone') {
-      this.#cancelTurn?.();
-      this.#cancelTurn = platform.clock.after(untilNextTurnMs(session.nowMs()), () =>
-        this.update(),
-      );
-      // While no node is reachable, keep all connections: opening one again would need a node.
-      if (!session.online) return;
-    }
-    const isWanted = this.#choose(pools);
-    this.#resting = new Set(pools.filter((room) => !isWanted(room)).map(({ id }) => id));
-    const changed = pools.filter(({ id }) => before.has(id) !== this.#resting.has(id));
-    for (const { id, ref } of changed) {
-      if (this.#resting.has(id)) mesh.leave(ref);
-      // Nodes report new links only to devices that are online in the pool.
-      else this.#host.refreshPool(ref);
-    }
-    if (changed.length > 0) this.#host.onChanged();
-  }
-
-  #choose(pools: readonly PoolRoom[]): (room: PoolRoom) => boolean {
-    const { platform, session } = this.#host;
-    if (platform.deviceKind === 'anchor') return ({ values }) => values.isKept;
-    if (platform.deviceKind !== 'phone') return () => true;
-    const nowMs = platform.clock.nowMs();
-    const facts = pools.map(({ id, peers }) => ({ id, quietMs: nowMs - peers.trafficMs }));
-    const inTurn = poolsInTurn(facts, this.#active, session.nowMs());
-    return (room) => inTurn.has(room.id) || room.isBusy;
+  constructor(engine: EngineContext) {
+    this.#engine = engine;
+    this.#check = new Soon(engine.platform.clock, NEEDS_DELAY_MS, () => {
+      const changed = [...this.#changed];
+      this.#changed.clear();
+      for (const id of changed) this.#reconsider(id);
+    });
   }
 
   stop(): void {
-    this.#cancelTurn?.();
+    this.#check.stop();
+    for (const cancel of this.#used.values()) cancel();
+  }
+
+  /** Whether this device is online in the pool. It is so in sleeping pools too. */
+  has({ isOwn, isMember, values }: KnownPool): boolean {
+    const { platform, session } = this.#engine;
+    if (platform.onlySends) return false;
+    if (isOwn) return session.view().level !== 1;
+    return isMember && (platform.deviceKind !== 'anchor' || values.isKept);
+  }
+
+  /** The last pools stay the shown ones while the page is hidden or shows the list of pools. */
+  setShown(ids: readonly Id[]): void {
+    if (ids.length === 0) return;
+    const before = this.#shown;
+    this.#shown = ids;
+    for (const id of before.filter((it) => !ids.includes(it))) this.markUsed(id);
+    for (const id of ids) this.#reconsider(id);
+  }
+
+  isShown(id: Id): boolean {
+    return this.#shown.includes(id);
+  }
+
+  markUsed(id: Id): void {
+    const cancel = this.#used.get(id);
+    cancel?.();
+    const end = () => {
+      this.#used.delete(id);
+      this.#reconsider(id);
+    };
+    this.#used.set(id, this.#engine.platform.clock.after(IN_USE_MS, end));
+    if (cancel === undefined) this.#reconsider(id);
+  }
+
+  onRoomChanged(id: Id): void {
+    this.#changed.add(id);
+    this.#check.request();
+  }
+
+  /** A device that comes back may have got what is lacking here. */
+  onPathsChanged(id: Id): void {
+    const asked = this.#asked.get(id);
+    for (const device of asked ?? [])
+      if (!this.#engine.mesh.isReachable(id, device)) asked?.delete(device);
+  }
+
+  /** Any device may have come and gone while this one had no node. */
+  onOnline(): void {
+    this.#asked.clear();
+  }
+
+  /** Whether the person is using the pool, or something runs in it. */
+  isInUse(room: PoolRoom): boolean {
+    if (room.isOwn || this.isShown(room.id) || this.#used.has(room.id)) return true;
+    return room.isBusy || this.#factsOf(room).isDownloading;
+  }
+
+  isLacking(room: PoolRoom): boolean {
+    return isLacking(room) || isFollowUpDue(this.#engine, room);
+  }
+
+  need(id: Id, device: Id): Need | undefined {
+    const summary = this.#engine.pools.get(id)?.summary;
+    const room = this.#engine.rooms.get(id);
+    if (room !== undefined && this.isInUse(room)) return 'inUse';
+    const lacks = room ? this.#factsOf(room).isLacking : summary?.isLacking;
+    if (lacks && !this.#asked.get(id)?.has(device)) return 'due';
+    const isInStep = room ? hasAllRecords(room, device) : summary?.inStep.includes(device);
+    return isInStep ? undefined : 'due';
+  }
+
+  /** Whether a connection is wanted although nothing needs it. */
+  keepsIdle(id: Id, device: Id): boolean {
+    const { platform, session, rooms, mesh } = this.#engine;
+    const room = rooms.get(id);
+    // Opening it again would need a node.
+    if (!session.online && mesh.connectedDevices(id).includes(device)) return true;
+    if (room === undefined || platform.poolsSleep) return false;
+    if (!AGENT_KINDS.includes(platform.deviceKind)) return platform.deviceKind === 'browser';
+    // An agent would keep the pool from sleeping in a browser.
+    return AGENT_KINDS.includes(room.device(device)?.kind) && !room.authors.chatPeople;
+  }
+
+  #factsOf(room: PoolRoom) {
+    const facts = this.#facts.get(room) ?? {
+      isLacking: this.isLacking(room),
+      isDownloading: isDownloading(room),
+    };
+    this.#facts.set(room, facts);
+    return facts;
+  }
+
+  #reconsider(id: Id): void {
+    const { rooms, mesh } = this.#engine;
+    const room = rooms.get(id);
+    if (room === undefined) return;
+    const wasLacking = this.#facts.get(room)?.isLacking;
+    this.#facts.delete(room);
+    const asked = [...(this.#asked.get(id) ?? []), ...mesh.connectedDevices(id)];
+    if (wasLacking) this.#asked.set(id, new Set(asked));
+    else if (wasLacking === false && !room.history.isReading) this.#asked.delete(id);
+    mesh.reconsider(id);
   }
 }

@@ -10,6 +10,7 @@ import type { Pairing } from '../identity/pairing/pairing.ts';
 import type { SharedValues } from '../identity/values/shared-values.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
 import type { PoolRoomHost } from '../pool/pool-room-host.ts';
+import type { KnownPool } from '../pool/sleep/sleeping-pool.ts';
 import type { ClientView } from '../view/client.ts';
 import type { Id } from '../view/entries.ts';
 import type { OwnNames } from './own-names.ts';
@@ -21,10 +22,29 @@ export interface ActionCall {
   readonly args: readonly unknown[];
 }
 
+/** How features get at pools that may be asleep. Where pools do not sleep, all rooms are open anyway. */
+export interface PoolSleep {
+  /** Resolves with the pool's room, which stays open for a few seconds. */
+  wake(id: Id): Promise<PoolRoom | undefined>;
+  /** The same for something that the person does. The pool also connects to its devices. */
+  use(id: Id): Promise<PoolRoom | undefined>;
+  /** Runs the work while these pools are in `rooms`. Those that open for it are passive. */
+  whileOpen<T>(ids: Iterable<Id>, work: () => T | Promise<T>): Promise<T>;
+  /** Opens the pool as a passive room unless it is open, and keeps it so for this long. */
+  keepOpen(id: Id, forMs: number): void;
+  /** The pool has work due, and opens in its turn, at the latest after the next start. */
+  outdate(id: Id): void;
+}
+
 export interface EngineContext extends PoolRoomHost, AccountContext {
-  /** The open pools by id (hex), also the person's own. */
+  /** All pools by id (hex), also the person's own and those that they have left. */
+  readonly pools: ReadonlyMap<string, KnownPool>;
+  readonly sleep: PoolSleep;
+  /** This device has read its chains since it last connected to a node. */
+  readonly hasCaughtUp: boolean;
+  /** Those of the pools that are open. */
   readonly rooms: ReadonlyMap<string, PoolRoom>;
-  /** The stored pools are not all open yet. */
+  /** The stored pools are not all listed yet. */
   readonly isStarting: boolean;
   readonly names: OwnNames;
   readonly pairing: Pairing;
@@ -40,10 +60,10 @@ export interface EngineContext extends PoolRoomHost, AccountContext {
   whileSigningIn<T>(run: () => Promise<T>): Promise<T>;
   /** Whether the cluster knows this device. If so, the current socket is authenticated as this device. */
   isKnownDevice(account: Account): Promise<boolean>;
-  /** Whether the pool is open and the person is a member. */
+  /** Whether the pool is listed and the person is a member. */
   isMemberOf(pool: Ref): boolean;
   /** Undefined unless the person is a member, and this device is online in the pool. */
-  connectedRoom(pool: Ref): PoolRoom | undefined;
+  connectedPool(pool: Ref): KnownPool | undefined;
   /** Opens a pool whose chain is stored here, and subscribes to its events. */
   openPool(ref: Ref): Promise<PoolRoom>;
   /** Resolves once the pools' chains say what follows from removals, as far as that is possible now. */

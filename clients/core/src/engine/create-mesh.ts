@@ -2,14 +2,15 @@
 
 import { type Head, type Ref, toHex } from '@rockpool/protocol';
 import { Mesh } from '../net/mesh/mesh.ts';
+import type { MeshHost } from '../net/mesh/mesh-host.ts';
 import type { Peer, PeerHandlers } from '../net/mesh/peer.ts';
 import { sendSignal } from '../net/session/send-signal.ts';
-import type { PoolRoom } from '../pool/pool-room.ts';
 import type { ChainFollower } from './chain-follower.ts';
+import type { ConnectedPools } from './connected-pools.ts';
 import type { EngineContext } from './context.ts';
 
 interface MeshEngine extends EngineContext {
-  connectedRoom(pool: Ref): PoolRoom | undefined;
+  readonly signedIn: { readonly connected: ConnectedPools } | undefined;
 }
 
 /** `background` runs work that nobody awaits. */
@@ -45,7 +46,8 @@ export function createMesh(
       };
     },
     // A server may send any pool's chain, so connect only in pools of which this person is a member.
-    device: (pool, device) => engine.connectedRoom(pool)?.device(device),
+    device: (pool, device) => engine.connectedPool(pool)?.device(device),
+    ...needsOf(engine),
     awaitedDevices: (pool) => {
       const room = roomOf(pool);
       const authors = [...(room?.files.awaitedAuthors() ?? [])];
@@ -75,6 +77,20 @@ export function createMesh(
     isServerOnline: () => engine.session.online,
     sendSignal: (pool, to, body) => sendSignal(engine.session, pool, to, body),
     onPeer,
-    onChanged: (pool, devices) => roomOf(pool)?.pathsChanged(devices),
   });
+}
+
+function needsOf(engine: MeshEngine) {
+  const idOf = ([, id]: Ref) => toHex(id);
+  return {
+    need: (pool, device) => engine.signedIn?.connected.need(idOf(pool), device),
+    keepsIdle: (pool, device) => engine.signedIn?.connected.keepsIdle(idOf(pool), device) === true,
+    isAsleep: (pool) => engine.pools.get(idOf(pool))?.summary !== undefined,
+    wakeSoon: (pool) => engine.sleep.outdate(idOf(pool)),
+    whileOpen: (pool, work) => engine.sleep.whileOpen([idOf(pool)], work),
+    onChanged: (pool, devices) => {
+      engine.signedIn?.connected.onPathsChanged(idOf(pool));
+      engine.pools.get(idOf(pool))?.pathsChanged(devices);
+    },
+  } satisfies Partial<MeshHost>;
 }

@@ -26,16 +26,17 @@ import { PathChoice } from '../net/paths/path-choice.ts';
 import { RelayQuota } from '../net/paths/relay-quota.ts';
 import { Session } from '../net/session/session.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
+import type { KnownPool } from '../pool/sleep/sleeping-pool.ts';
 import type { ClientView, Notice, Stage } from '../view/client.ts';
 import type { Id } from '../view/entries.ts';
 import { ChainFollower } from './chain-follower.ts';
 import { clientView, INITIAL_VIEW } from './client-view.ts';
-import type { ActionCall } from './context.ts';
+import type { ActionCall, PoolSleep } from './context.ts';
 import { createMesh } from './create-mesh.ts';
 import { DeviceExpiry, type DeviceExpiryHost } from './device-expiry.ts';
 import type { Acted, Feature } from './feature.ts';
 import { FeatureHost } from './feature-host.ts';
-import { ENTRIES_SHOWN } from './limits.ts';
+import { ENTRIES_SHOWN, ENTRIES_UNSHOWN } from './limits.ts';
 import { NoticeList } from './notice-list.ts';
 import { OwnNames } from './own-names.ts';
 import { Publisher } from './publisher.ts';
@@ -61,9 +62,18 @@ const OTHER_CODE_DELAY_MS = 10_000;
 
 const loadSignedIn = loadOnce(() => import('./signed-in.ts'));
 
+const WITHOUT_POOLS: PoolSleep = {
+  wake: async () => undefined,
+  use: async () => undefined,
+  whileOpen: async (_, work) => work(),
+  keepOpen() {},
+  outdate() {},
+};
+
 export class Engine implements DeviceExpiryHost, SignedInHost {
   readonly platform: Platform;
   readonly entriesShown: number;
+  readonly entriesUnshown: number;
   readonly writer: RowWriter;
   readonly session: Session;
   readonly chains: Chains;
@@ -71,6 +81,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
   readonly paths: PathChoice;
   readonly relayQuota: RelayQuota;
   readonly rooms = new Map<string, PoolRoom>();
+  readonly pools = new Map<string, KnownPool>();
   readonly failures: RecentFailures;
   readonly pairing: Pairing;
   readonly arrival: CurrentArrival;
@@ -91,6 +102,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
   #stage: Stage = 'starting';
   #capabilities: Capabilities = INITIAL_VIEW.capabilities;
   #isSigningIn = false;
+  #hasCaughtUp = false;
   #lastTurn: Promise<unknown> = Promise.resolve();
   #stopped = false;
   /** Resolves when the newest socket has sent its watch list. */
@@ -98,7 +110,8 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
   /** The functions that end the timers and subscriptions of `start`. */
   readonly #cancels: (() => void)[] = [];
 
-  constructor(given: Platform, entriesShown = ENTRIES_SHOWN) {
+  constructor(given: Platform, entriesShown = ENTRIES_SHOWN, entriesUnshown = ENTRIES_UNSHOWN) {
+    this.entriesUnshown = given.poolsSleep ? Math.min(entriesShown, entriesUnshown) : entriesShown;
     this.entriesShown = entriesShown;
     this.failures = new RecentFailures(() => given.clock.nowMs(), given.log);
     // Work that was under way fails when the engine stops.
@@ -154,7 +167,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
       session: this.session,
       retries: this.#retries,
       pools: () =>
-        [...this.rooms.values()].map(({ ref }) => ref).filter((ref) => this.connectedRoom(ref)),
+        [...this.pools.values()].map(({ ref }) => ref).filter((ref) => this.connectedPool(ref)),
       background: (work) => this.#background(work),
     });
     this.paths = new PathChoice({
@@ -174,6 +187,18 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     return this.#stage === 'starting' || this.#stage === 'blocked';
   }
 
+  get hasCaughtUp(): boolean {
+    return this.#hasCaughtUp && this.session.online;
+  }
+
+  get sleep(): PoolSleep {
+    return this.signedIn?.sleep ?? WITHOUT_POOLS;
+  }
+
+  wake(pool: Id): Promise<unknown> {
+    return this.sleep.wake(pool);
+  }
+
   get swarm(): Swarm {
     if (this.#swarm === undefined) throw new Error('a device without an account has no files');
     return this.#swarm;
@@ -182,7 +207,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
   async followUpRemovals(): Promise<void> {
     // Nodes report new invites only in the pools in which this device is online.
     await this.#follower.readAll();
-    await this.signedIn?.followUp.run();
+    await this.sleep.whileOpen(this.pools.keys(), () => this.signedIn?.followUp.run());
   }
 
   followUpRemovalsSoon(): void {
@@ -218,17 +243,12 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
   }
 
   setActivePool(poolId?: Id, alsoShown: readonly Id[] = [], scrolled: readonly Id[] = []): void {
-    for (const room of this.rooms.values()) {
-      const isShown = room.id === poolId || alsoShown.includes(room.id);
-      room.unread.setOnScreen(isShown && !scrolled.includes(room.id));
-      if (isShown && room.isOwn) room.unread.markLogs(room.logs.ownKeys);
-    }
-    this.signedIn?.pools.setActive(poolId);
+    this.signedIn?.setScreen(poolId === undefined ? alsoShown : [poolId, ...alsoShown], scrolled);
   }
 
-  connectedRoom(pool: Ref): PoolRoom | undefined {
-    const room = this.rooms.get(toHex(pool[1]));
-    return room && this.signedIn?.pools.has(room) ? room : undefined;
+  connectedPool(ref: Ref): KnownPool | undefined {
+    const pool = this.pools.get(toHex(ref[1]));
+    return pool && this.signedIn?.connected.has(pool) ? pool : undefined;
   }
 
   /** Never rejects. The view says if the engine cannot run. */
@@ -264,6 +284,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     if (this.#stopped) return;
     this.#setStage(this.#account === undefined ? 'signedOut' : 'signedIn');
     this.session.start();
+    this.signedIn?.sleep.checkDue();
     const loadAfter = (delayMs: number, load: () => Promise<unknown>) =>
       this.platform.clock.after(delayMs, () => this.#log.spawn(load(), 'Code was not preloaded.'));
     const unwatch = this.platform.network.watch(() => {
@@ -275,6 +296,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     const unwatchVisibility = this.platform.visibility?.watch(() => {
       if (!this.platform.visibility?.isHidden()) this.session.resume();
       for (const room of this.rooms.values()) room.onVisibilityChanged();
+      this.signedIn?.sleep.saveSummaries();
       // A message that has just been confirmed gets no push, so the client must hear of it while the page still runs.
       this.#publisher.publishNow();
     });
@@ -316,7 +338,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
   }
 
   isMemberOf(pool: Ref): boolean {
-    return this.rooms.get(toHex(pool[1]))?.isMember === true;
+    return this.pools.get(toHex(pool[1]))?.isMember === true;
   }
 
   async stop(): Promise<void> {
@@ -368,7 +390,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
   }
 
   replaceDevice(account: Account): Promise<void> {
-    const replaced = this.#reopenAs(account);
+    const replaced = this.sleep.whileOpen(this.pools.keys(), () => this.#reopenAs(account));
     // The caller gets the failure.
     this.replacing = replaced.catch(() => {});
     return replaced;
@@ -403,6 +425,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     this.#background(this.#inTurn(() => closed));
     this.signedIn = undefined;
     this.rooms.clear();
+    this.pools.clear();
     this.#setStage('signedOut');
   }
 
@@ -413,6 +436,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
   async openPool(ref: Ref): Promise<PoolRoom> {
     if (this.signedIn === undefined) throw new Error('cannot open a pool without an account');
     const room = await this.signedIn.open(ref);
+    room.activate();
     this.#watchList.sendSoon();
     await this.names.share(room);
     return room;
@@ -422,7 +446,8 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     return this.#follower.refreshThrottled(pool, user);
   }
 
-  changed(): void {
+  changed(room?: Id): void {
+    if (room !== undefined) this.signedIn?.connected.onRoomChanged(room);
     this.#publisher.publishSoon();
   }
 
@@ -450,7 +475,9 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
   #onOnline(): void {
     this.mesh.dropUnfinishedLists();
     for (const part of this.features.parts()) part.onOnline?.();
-    this.signedIn?.pools.update();
+    this.#hasCaughtUp = false;
+    this.signedIn?.connected.onOnline();
+    this.signedIn?.sleep.checkDue();
     // Some peers are reachable only through a relay, so ask for relays before looking for peers.
     this.#watching = this.paths.refresh().then(() => this.#watchList.sendAndWait());
     this.#background(this.#retries.run('all', () => this.#catchUp()));
@@ -466,6 +493,8 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     await this.names.shareDevice();
     await this.#follower.readMembersOfSmallPools();
     if (refused === undefined) for (const part of this.features.parts()) part.onMembersRead?.();
+    this.#hasCaughtUp = refused === undefined;
+    this.signedIn?.sleep.onChainsRead();
     // Without a connection no retry is needed: the next authentication runs all this again.
     return refused === 'offline' ? undefined : refused;
   }
@@ -474,7 +503,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
   #onServerFrame(frame: ServerFrame): void {
     for (const part of this.features.parts()) part.onServerFrame?.(frame);
     const { mesh } = this;
-    const isOpen = 'pool' in frame && this.connectedRoom(frame.pool) !== undefined;
+    const isOpen = 'pool' in frame && this.connectedPool(frame.pool) !== undefined;
     const isSelf = (device: Bytes) => this.#account && equalBytes(device, this.#account.device);
     const online = ([user, device]: readonly [Ref, Bytes]) => ({ user, device });
     if (frame.type === 'presence' && isOpen) mesh.onOnlineList(frame.pool, frame.devices);
@@ -497,7 +526,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
       this.rooms.get(toHex(ref[1]))?.chainChanged();
       if (!wasMember && this.isMemberOf(ref)) this.#watchList.sendSoon();
     }
-    this.signedIn?.onChainChanged();
+    this.signedIn?.onChainChanged(name, ref);
     this.changed();
   }
 

@@ -59,7 +59,9 @@ export class FeatureHost {
   }
 
   addPartsTo(room: PoolRoom): void {
-    for (const [name, part] of this.#running) if (part.pool) room.addPart(name, part.pool(room));
+    const summary = this.#engine.pools.get(room.id)?.summary;
+    for (const [name, part] of this.#running)
+      if (part.pool) room.addPart(name, part.pool(room, summary));
   }
 
   /** Stops the parts that have started with the account. */

@@ -8,6 +8,8 @@ import { loadOnce } from '../base/load-once.ts';
 import type { ActionResult } from '../base/result.ts';
 import type { PoolPart } from '../pool/pool-part.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
+import type { KnownPool } from '../pool/sleep/sleeping-pool.ts';
+import type { Summary } from '../pool/sleep/summary.ts';
 import type { Me } from '../view/account.ts';
 import type { Id } from '../view/entries.ts';
 import type { PoolView } from '../view/pool.ts';
@@ -30,6 +32,8 @@ export interface ActionRules {
   readonly order?: 'inTurn' | 'afterOthers';
   /** It writes no record, so it also runs while a forked chain stops the pool. */
   readonly isLocal?: true;
+  /** All pools are open while it runs. That takes a moment where they sleep, so it is for rare actions. */
+  readonly opensAllPools?: true;
   /** "My devices" refuses it. */
   readonly isNotForOwnPool?: true;
   /** The arguments after the pool's id. The engine checks them, and an agent offers the action to programs. */
@@ -108,14 +112,16 @@ export type PartOf<Api extends FeatureApi> = DevicePart &
   WithActions<Handlers<Api['actions'], 'device' | 'atOnce'>> &
   (keyof Handlers<Api['actions'], 'pool'> extends never
     ? unknown
-    : { pool(room: PoolRoom): PoolPartOf<Api> });
+    : { pool(room: PoolRoom, summary?: Summary): PoolPartOf<Api> });
 
 /** The engine tells its parts of events at once, in the order of the list of features. A part that starts on use gets none. */
 export interface DevicePart {
   /** Reads the store. No pool opens, and no event comes, before this resolves. */
   load?(): Promise<unknown>;
-  /** Called for each pool that opens, and again after this device has got new keys. */
-  pool?(room: PoolRoom): PoolPart;
+  /** Called each time that a pool opens. `summary` is the one with which it has slept. */
+  pool?(room: PoolRoom, summary?: Summary): PoolPart;
+  /** A pool is listed with its summary: at the start, or because its room closes. */
+  onAsleep?(pool: KnownPool): void;
   /** Returns fields that are added to `ClientView.me`, or that replace some of it. */
   me?(me: Me): Partial<Me>;
   /** Returns what replaces `ClientView.pools`, for a feature that shows entries in another pool than the one that stores them. */
@@ -132,7 +138,7 @@ export interface DevicePart {
   onNewDevice?(): void;
   /** A node has accepted this device. */
   onOnline?(): void;
-  /** That node has named the person's pools, and they are open. */
+  /** That node has named the person's pools, and they are listed. */
   onPoolsRead?(): void;
   /** After that, the members' chains of small pools are read too, so this device knows who has lost a device. */
   onMembersRead?(): void;

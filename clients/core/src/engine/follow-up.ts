@@ -52,9 +52,8 @@ export class RemovalFollowUp {
   }
 
   async #followUpAll(): Promise<void> {
-    const { session, rooms, platform } = this.#engine;
-    const mayChange = session.online && (session.hello?.level ?? 1) >= 2;
-    if (!mayChange || this.#isStopped || isTemporaryDevice(this.#engine)) return;
+    const { rooms, platform } = this.#engine;
+    if (!mayFollowUp(this.#engine) || this.#isStopped) return;
     const refusals: Refusal[] = [];
     for (const room of [...rooms.values()]) {
       if (room.isMember && !room.isOwn) refusals.push(...(await this.#followUp(room)));
@@ -112,6 +111,22 @@ export class RemovalFollowUp {
     );
     return true;
   }
+}
+
+function mayFollowUp(engine: EngineContext): boolean {
+  const { online, hello } = engine.session;
+  return online && (hello?.level ?? 1) >= 2 && !isTemporaryDevice(engine);
+}
+
+/** Whether this device has something to write into the pool's chain, now or after a wait. */
+export function isFollowUpDue(engine: EngineContext, room: PoolRoom): boolean {
+  if (!room.isMember || room.isOwn || !mayFollowUp(engine)) return false;
+  const { members, userId, review } = room;
+  return (
+    [...(members.all().get(userId)?.devices.values() ?? [])].some((it) => endOfLogs(room, it)) ||
+    members.openInvites(engine.session.nowMs()).some(({ id }) => withdrawal(engine, room, id)) ||
+    [...review.keptEnds().keys()].some((subject) => correction(room, subject))
+  );
 }
 
 /**

@@ -22,6 +22,10 @@ export function leftAtMs({ host, ref, self, userId, members, isMember }: PoolRoo
   return end && toHex(end.author) === userId ? chain.links[end.seq]?.time : undefined;
 }
 
+export function isErasingDue(room: PoolRoom): boolean {
+  return leftAtMs(room) !== undefined && logKeysOf(room).length > 0;
+}
+
 /** Closes the room at once, runs `whileClosed`, and opens the pool again. */
 type Reopen = (ref: Ref, whileClosed: () => Promise<void>) => Promise<unknown>;
 
@@ -56,7 +60,7 @@ export class LeftPools {
     const engine = this.#engine;
     if (engine.isStarting) return this.check.request();
     for (const room of [...engine.rooms.values()]) {
-      if (leftAtMs(room) === undefined || logKeysOf(room).length === 0) continue;
+      if (!isErasingDue(room)) continue;
       this.#recheck.request();
       // Any other pool may offer one of its files, or show some of its whispers.
       await Promise.all([...engine.rooms.values()].map((it) => it.allEntries()));
@@ -73,8 +77,10 @@ export class LeftPools {
   async #erase(room: PoolRoom): Promise<void> {
     const kept = new Set([...room.parts.values()].flatMap((it) => it.whispersInUse?.() ?? []));
     if (kept.size > 0 && logKeysOf(room).every((key) => room.logs.isSecond(key))) return;
+    const { sleep, pools } = this.#engine;
+    const others = [...room.files.all()].length > 0 ? [...pools.keys()] : [];
     await this.#reopen(room.ref, async () => {
-      await this.#withdrawFiles(room, kept);
+      await sleep.whileOpen(others, () => this.#withdrawFiles(room, kept));
       await beginErasing(this.#engine, room.ref, kept);
     });
   }

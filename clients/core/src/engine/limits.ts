@@ -28,13 +28,21 @@ export const MEMBERS_READ_MAX = 50;
 /** Entries in a pool's view, and how many older ones `showOlder` adds. Older messages are only in the store. */
 export const ENTRIES_SHOWN = 10_000;
 
-/** How long a phone is connected in a pool that is not the active one. */
-export const TURN_MS = 8_000;
-/** Each pool has one turn in a round. All phones must use the same two numbers, or they do not meet. */
-export const TURNS_PER_ROUND = 6;
-/** Pools that stay connected after their turn, because records or files have moved within TRAFFIC_PAUSE_MS. */
-export const BUSY_POOLS_MAX = 2;
-export const TRAFFIC_PAUSE_MS = 3_000;
+/** The same where pools sleep, for a pool that has not been on the screen since it opened. */
+export const ENTRIES_UNSHOWN = 100;
+
+/** A pool counts as in use for this long after an action in it, and after it has left the screen. */
+export const IN_USE_MS = 20_000;
+/** Changes of a room are collected for this long before it looks which connections it needs. */
+export const NEEDS_DELAY_MS = 50;
+/** A room stays open for this long after each event, so that the work which its parts put off for a moment gets done. */
+export const QUIET_MS = 3_000;
+export const SLEEP_CHECK_MS = 1_000;
+export const DUE_CHECK_MAX_MS = 60_000;
+export const ROOMS_OPENING_MAX = 4;
+/** No further pool opens for due work while this many rooms have opened within WOKEN_LATELY_MS. */
+export const WOKEN_LATELY_MAX = 32;
+export const WOKEN_LATELY_MS = 10_000;
 
 export const VIEW_INTERVAL_MS = 16;
 /** A pool that was left is erased after this time, in which a device that starts may learn that the person has joined again. */

@@ -87,6 +87,11 @@ export class OwnNames {
     }
   }
 
+  /** The same for a pool that wakes. */
+  async shareDeviceIn(room: PoolRoom): Promise<void> {
+    if (room.isMember && !room.isSendingPaused) await this.#shareDevice(room);
+  }
+
   /** [REC-17] It comes before the names, so that a name without it shows a released program. */
   async #shareProgram(room: PoolRoom): Promise<void> {
     if (room.programs.isNamedAsOwn(room.deviceId)) return;

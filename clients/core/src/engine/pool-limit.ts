@@ -4,8 +4,8 @@ import { type Failure, reworded } from '../base/result.ts';
 import type { EngineContext } from './context.ts';
 import { say } from './texts.ts';
 
-export function withLimitExplained({ rooms }: EngineContext, failure: Failure): Failure {
-  const count = [...rooms.values()].filter((room) => room.isMember && !room.isOwn).length;
+export function withLimitExplained({ pools }: EngineContext, failure: Failure): Failure {
+  const count = [...pools.values()].filter((pool) => pool.isMember && !pool.isOwn).length;
   if (failure.error.code !== 'CHAIN_QUOTA' || count === 0) return failure;
   return reworded(failure, {
     message: say('poolLimit', { count }),

@@ -1,23 +1,29 @@
-// What a device has while it is signed in: the values that the person's devices share, and the open pools.
+// What a device has while it is signed in: the values that the person's devices share, and the pools.
 
 import type { Ref } from '@rockpool/protocol';
-import { toHex } from '@rockpool/protocol';
+import { findFormerMember, findMember, toHex } from '@rockpool/protocol';
 import { logOf } from '../base/log.ts';
-import { rowKeys } from '../base/store/row-keys.ts';
+import { type ChainName, rowKeys } from '../base/store/row-keys.ts';
 import { Swarm } from '../blocks/files/swarm.ts';
 import type { Account } from '../identity/account.ts';
+import { newestState } from '../identity/chains/held-chain.ts';
 import { SharedValues } from '../identity/values/shared-values.ts';
 import { PoolRoom } from '../pool/pool-room.ts';
 import { Suspensions } from '../pool/removal/suspensions.ts';
+import { type KnownPool, SleepingPool } from '../pool/sleep/sleeping-pool.ts';
+import type { Summary } from '../pool/sleep/summary.ts';
+import type { Id } from '../view/entries.ts';
 import { ConnectedPools } from './connected-pools.ts';
 import type { EngineContext, SignIn } from './context.ts';
 import { finishErasing } from './erase-rows.ts';
 import type { FeatureHost } from './feature-host.ts';
 import { RemovalFollowUp } from './follow-up.ts';
 import { LeftPools } from './left-pools.ts';
+import { Sleep } from './sleep.ts';
 
 export interface SignedInHost extends EngineContext {
   readonly rooms: Map<string, PoolRoom>;
+  readonly pools: Map<string, KnownPool>;
   readonly features: FeatureHost;
   /** Reads the new links of a pool's chain. */
   refreshPool(ref: Ref): void;
@@ -52,16 +58,19 @@ export function createSwarm(engine: SignedInHost): Swarm {
 export class SignedIn implements SignIn {
   readonly account: Account;
   readonly values: SharedValues;
-  readonly pools: ConnectedPools;
+  readonly connected: ConnectedPools;
+  readonly sleep: Sleep;
   readonly followUp: RemovalFollowUp;
   readonly #engine: SignedInHost;
   readonly #suspensions: Suspensions;
   readonly #left: LeftPools;
   readonly #opening = new Map<string, Promise<PoolRoom>>();
+  readonly #closing = new Map<string, Promise<unknown>>();
+  #screen = { shown: [] as readonly Id[], scrolled: [] as readonly Id[] };
   #isClosed = false;
 
   constructor(engine: SignedInHost, account: Account) {
-    const { platform, writer, session, rooms, mesh } = engine;
+    const { platform, writer, session, rooms } = engine;
     this.#engine = engine;
     this.account = account;
     this.values = new SharedValues({
@@ -75,17 +84,53 @@ export class SignedIn implements SignIn {
     this.#left = new LeftPools(engine, (ref, whileClosed) => this.#reopen(ref, whileClosed));
     this.#suspensions = new Suspensions(engine, () => {
       for (const room of rooms.values()) room.readMembers();
+      for (const { user } of this.#suspensions.all()) this.#outdatePoolsOf(user);
     });
-    this.pools = new ConnectedPools({
-      ...{ platform, session, rooms, mesh },
-      refreshPool: (ref) => engine.refreshPool(ref),
-      onChanged: () => engine.onPoolsChanged(),
+    this.connected = new ConnectedPools(engine);
+    this.sleep = new Sleep({
+      ...{ engine, connected: this.connected },
+      open: (ref) => this.open(ref),
+      putToSleep: (ref, summary) => this.#putToSleep(ref, summary),
     });
   }
 
   async load(): Promise<void> {
     await Promise.all([this.values.load(), this.#suspensions.load(), this.#engine.swarm.load()]);
     await this.#engine.features.signIn(this);
+    await this.sleep.load();
+  }
+
+  setScreen(shown: readonly Id[], scrolled: readonly Id[]): void {
+    this.#screen = { shown, scrolled };
+    for (const room of this.#engine.rooms.values()) this.#showOnScreen(room);
+    this.connected.setShown(shown);
+    for (const id of shown) this.sleep.onShown(id);
+  }
+
+  #showOnScreen(room: PoolRoom): void {
+    const isShown = this.#screen.shown.includes(room.id);
+    room.unread.setOnScreen(isShown && !this.#screen.scrolled.includes(room.id));
+    if (isShown) room.entries.window.onShown();
+    if (isShown && room.isOwn) room.unread.markLogs(room.logs.ownKeys);
+  }
+
+  async #putToSleep(ref: Ref, summary: Summary): Promise<void> {
+    const engine = this.#engine;
+    const { chains, mesh, session, rooms } = engine;
+    const host = {
+      ...{ chains, mesh, session, shared: this.values, suspensions: this.#suspensions },
+      self: engine.account() ?? this.account,
+      changed: () => engine.changed(),
+    };
+    const pool = new SleepingPool(host, ref, summary);
+    const closed = rooms.get(pool.id)?.close();
+    rooms.delete(pool.id);
+    engine.pools.set(pool.id, pool);
+    for (const part of engine.features.parts()) part.onAsleep?.(pool);
+    engine.changed();
+    if (closed === undefined) return;
+    this.#closing.set(pool.id, closed);
+    await closed.finally(() => this.#closing.delete(pool.id));
   }
 
   /** Opens a pool whose chain is stored here, unless it is open. */
@@ -93,13 +138,14 @@ export class SignedIn implements SignIn {
     const id = toHex(ref[1]);
     const held = this.#engine.rooms.get(id);
     if (held !== undefined) return Promise.resolve(held);
-    return this.#opening.get(id) ?? this.#openAfter(ref, finishErasing(this.#engine, ref));
+    const prepare = () => this.#closing.get(id) ?? finishErasing(this.#engine, ref);
+    return this.#opening.get(id) ?? this.#openAfter(ref, prepare());
   }
 
-  /** Like `open`, but does not wait for a pool whose erasing an earlier run has begun, which may take minutes. */
+  /** Opens a pool unless it sleeps. Does not wait for one whose erasing an earlier run has begun, which may take minutes. */
   async openStored(ref: Ref): Promise<void> {
-    const { platform, chains } = this.#engine;
-    if (chains.pool(ref) === undefined) return;
+    const { platform, pools, chains } = this.#engine;
+    if (pools.has(toHex(ref[1])) || chains.pool(ref) === undefined) return;
     if ((await platform.store.get(rowKeys.erasing(ref[1]))) === undefined) await this.open(ref);
     else logOf(platform, 'engine').spawn(this.open(ref), 'A pool that was left is erased later.');
   }
@@ -116,6 +162,7 @@ export class SignedIn implements SignIn {
     const id = toHex(ref[1]);
     const closed = Promise.resolve(engine.rooms.get(id)?.close());
     engine.rooms.delete(id);
+    engine.pools.delete(id);
     const erased = closed.then(whileClosed).then(() => finishErasing(engine, ref));
     // The person may have joined again meanwhile.
     if ((await this.#openAfter(ref, erased)).isMember) engine.onPoolsChanged();
@@ -136,6 +183,7 @@ export class SignedIn implements SignIn {
     const room = new PoolRoom(engine, ref, account, this.values, this.#suspensions);
     engine.features.addPartsTo(room);
     await room.load();
+    if (engine.pools.get(room.id)?.summary) await room.entries.window.filled;
     if (this.#isClosed) {
       await room.close();
       throw new Error('this device was signed out while the pool opened');
@@ -143,16 +191,42 @@ export class SignedIn implements SignIn {
     // The device may have stopped before its features followed a deletion.
     void room.allEntries().then(() => engine.onDeleted());
     this.followUp.runSoon();
+    const slept = engine.pools.get(room.id)?.summary;
     engine.rooms.set(room.id, room);
+    engine.pools.set(room.id, room);
     if (!room.isMember) this.#left.check.request();
-    this.pools.update();
+    this.sleep.onOpened(room);
+    if (slept === undefined || slept.dueMs <= engine.session.nowMs()) room.activate();
     room.valuesChanged();
     room.readMembers();
+    if (slept !== undefined) this.#onWoken(room, slept);
     return room;
   }
 
+  #onWoken(room: PoolRoom, slept: Summary): void {
+    const engine = this.#engine;
+    this.#showOnScreen(room);
+    if (room.isMember !== slept.isMember) engine.onPoolsChanged();
+    if (room.isPassive || !engine.session.online) return;
+    // These are done at each connection, for the rooms that are open then.
+    const work = room.onServerTime().then(() => engine.names.shareDeviceIn(room));
+    logOf(engine.platform, 'engine').spawn(work, 'A pool that woke was not brought up to date.');
+  }
+
+  #outdatePoolsOf(user: Ref): void {
+    const { pools, chains, platform } = this.#engine;
+    for (const { id, ref } of platform.poolsSleep ? pools.values() : []) {
+      const chain = chains.pool(ref);
+      const state = chain && newestState(chain);
+      if (state && (findMember(state, user) ?? findFormerMember(state, user)))
+        this.sleep.outdate(id);
+    }
+  }
+
   /** The chain of a pool or user has grown. */
-  onChainChanged(): void {
+  onChainChanged(name: ChainName, ref: Ref): void {
+    if (name === 'user') this.#outdatePoolsOf(ref);
+    else this.sleep.outdate(toHex(ref[1]));
     this.#suspensions.onChainChanged();
     this.#left.check.request();
     this.followUp.runSoon();
@@ -161,10 +235,21 @@ export class SignedIn implements SignIn {
   #onValuesChanged(section: string, keys: readonly string[], from: string | undefined): void {
     const engine = this.#engine;
     for (const part of engine.features.parts()) part.onValuesChanged?.(section, keys, from);
-    for (const room of engine.rooms.values())
-      if (room.values.isAmong(section, keys)) room.valuesChanged();
-    if (section === 'keep') this.pools.update();
+    for (const pool of engine.pools.values()) {
+      if (!pool.values.isAmong(section, keys)) continue;
+      // The listed name only stands in for one that has not arrived.
+      if (section !== 'pool' || pool.name === undefined) this.sleep.outdate(pool.id);
+      engine.rooms.get(pool.id)?.valuesChanged();
+      if (section === 'keep' && engine.platform.deviceKind === 'anchor') this.#onKeptChanged(pool);
+    }
     engine.changed();
+  }
+
+  #onKeptChanged(pool: KnownPool): void {
+    // Nodes report new links only to devices that are online in the pool.
+    if (this.connected.has(pool)) this.#engine.refreshPool(pool.ref);
+    else this.#engine.mesh.leave(pool.ref);
+    this.#engine.onPoolsChanged();
   }
 
   /** Resolves once no pool uses the store any more. */
@@ -172,9 +257,13 @@ export class SignedIn implements SignIn {
     this.#isClosed = true;
     this.followUp.stop();
     this.#left.stop();
-    this.pools.stop();
+    this.connected.stop();
+    this.sleep.stop();
     const closing = [...this.#engine.rooms.values()].map((room) => room.close());
     // Those who have asked for these pools get their failures.
-    return Promise.all([...closing, Promise.allSettled(this.#opening.values())]);
+    return Promise.all([
+      ...closing,
+      Promise.allSettled([...this.#opening.values(), ...this.#closing.values()]),
+    ]);
   }
 }

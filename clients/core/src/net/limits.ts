@@ -66,6 +66,8 @@ export const DIRECT_NEIGHBOURS_MIN = 3;
 export const SPARES_TRIED_QUICKLY = 48;
 /** A connection that neither side wants is closed once it has carried no file and no circuit for this long. */
 export const UNWANTED_CONNECTION_MS = 60_000;
+/** A connection that has carried no records, files or circuits for this long gives way at the limit, and lets its pool sleep. */
+export const IDLE_CONNECTION_MS = 10_000;
 /** A device tells its neighbours of changed connections after this delay, multiplied by its number of connections in the pool. */
 export const NEIGHBOURS_DELAY_MS = 20;
 /** Signals and offers of circuits that this device passes on for one neighbour per minute. */

@@ -31,3 +31,6 @@ export const EXPIRY_PAUSES_MAX = 150;
 export const DELIVERY_DELAY_MS = 500;
 /** Newest entries of a pool among which the person's waiting messages are counted. */
 export const DELIVERY_ENTRIES_MAX = 200;
+
+/** A pool opens at least this often, so that its status in a mailbox is renewed and expired devices leave its view. */
+export const SLEEP_MAX_MS = 14 * 24 * 3600 * 1000;

@@ -8,6 +8,7 @@ import type { Id } from '../view/entries.ts';
 import type { MemberView, PoolView } from '../view/pool.ts';
 import type { PrivateMessages } from './entries/pool-entries.ts';
 import type { Marker, Message } from './notes/marked-entry.ts';
+import type { PartSummary } from './sleep/summary.ts';
 import type { Lengths } from './unread/read-marks.ts';
 
 export interface PoolPart {
@@ -20,8 +21,14 @@ export interface PoolPart {
   view?(pool: PoolView): Partial<PoolView>;
   /** Further fields of a member's (hex) view. It is asked for again after `PoolRoom.memberChanged`. */
   memberView?(user: string): Partial<MemberView>;
-  /** Whether a phone must stay connected in the pool. */
+  /** Whether the room must stay open and connected. */
   isBusy?(): boolean;
+  /** Whether the room must stay open. Work that is done within a second or two of an event need not be named. */
+  hasWork?(): boolean;
+  /** Whether this part waits for something that any other device may have, so that each should be met once. */
+  isLacking?(): boolean;
+  /** What the feature needs while the pool sleeps. */
+  summary?(pool: PoolView): PartSummary;
   /** A device has connected. The handlers get its events before the pool does. */
   onPeer?(peer: Peer): PartHandlers | undefined;
   /** Fetches the records that wait for this device elsewhere than on connected devices. */
@@ -48,6 +55,8 @@ export interface PoolPart {
   whispersInUse?(): readonly Id[];
   /** The newest entries are loaded. */
   onOpened?(): void;
+  /** Follows `onOpened`, but only once the room is not passive. Requests to servers should wait for it. */
+  onActive?(): void;
   /** The chain of the pool or of a member has grown. */
   onMembersChanged?(): void;
   /** Values that the person's devices share about this pool have changed. */

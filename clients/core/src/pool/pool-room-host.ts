@@ -23,6 +23,8 @@ export interface PoolRoomHost {
   readonly relayQuota: RelayQuota;
   /** Entries in a pool's view, and how many `showOlder` adds. */
   readonly entriesShown: number;
+  /** The entries that a room reads before it is on the screen. */
+  readonly entriesUnshown: number;
   /** Settled unless this device is changing its keys. */
   readonly replacing: Promise<unknown>;
   /** Signs as this device. */
@@ -35,6 +37,9 @@ export interface PoolRoomHost {
   onDeleted(): void;
   /** Logs a failure of background work, and tells the person. `failure` is the text for the log. */
   fail(failure: string, cause: unknown): void;
-  changed(): void;
+  /** Resolves with the room of a pool (hex), which is opened if it sleeps. */
+  wake(pool: string): Promise<unknown>;
+  /** The view has changed, maybe because of a room (hex). */
+  changed(room?: string): void;
   notify(tone: Notice['tone'], text: Text): void;
 }

@@ -89,12 +89,15 @@ export class PoolRoom {
   /** By the name of their feature. */
   readonly parts = new Map<string, PoolPart>();
   privateMessages: PrivateMessages | undefined;
+  /** The room has opened only to be read, as for a search, and nothing has happened in the pool since it fell asleep. */
+  isPassive = true;
   readonly #readers: RecordReader[] = [];
   readonly #view: RoomView;
   readonly #log: Log;
   #state: 'loading' | 'open' | 'closed' = 'loading';
   #readingState: Promise<unknown> = Promise.resolve();
   #isStateDue = false;
+  #hasAllEntries = false;
 
   constructor(
     host: Host,
@@ -103,7 +106,7 @@ export class PoolRoom {
     shared: SharedValues,
     suspensions: Suspensions,
   ) {
-    const { platform, writer, chains, session } = host;
+    const { platform, writer, chains, session, swarm, entriesShown } = host;
     const chain = chains.pool(pool);
     if (chain === undefined) throw new Error('the chain of this pool is not stored here');
     const { changed } = this;
@@ -161,7 +164,7 @@ export class PoolRoom {
     this.#readers.push(this.programs);
     this.entries = new PoolEntries({
       ...{ platform, writer, pool, self, members, authors, logs, nowMs, changed },
-      ...{ swarm: host.swarm, entriesShown: host.entriesShown },
+      ...{ swarm, entriesShown, entriesUnshown: () => this.#entriesUnshown },
       ...{ ignored: this.ignored, rules: this.rules, keeping: this.keeping },
       privateMessages: () => this.privateMessages,
       memberChanged: (user) => this.memberChanged(user),
@@ -178,6 +181,12 @@ export class PoolRoom {
     this.away = this.topics.add('away', (topic) => new AwayDevices(topic, this));
     this.peers = new RoomPeers(this);
     this.#view = new RoomView(this);
+  }
+
+  /** A conversation opens at its first unread message. */
+  get #entriesUnshown(): number {
+    const { entriesUnshown, entriesShown } = this.host;
+    return entriesUnshown + (entriesUnshown < entriesShown ? this.unread.view().unread : 0);
   }
 
   /** Must be called before `load`. */
@@ -254,10 +263,29 @@ export class PoolRoom {
     if (chain !== undefined) this.entries.addChainLinks(chain, true);
     await this.history.load();
     this.keeping.start(this.allEntries());
+    void this.allEntries().then(() => {
+      this.#hasAllEntries = true;
+      this.changed();
+    });
     this.#state = 'open';
     this.changed();
     if (this.unread.needsMigration) migrateUnread(this).catch(this.onReadFailed);
     for (const part of this.parts.values()) part.onOpened?.();
+  }
+
+  activate(): void {
+    if (!this.isPassive || this.#state !== 'open') return;
+    this.isPassive = false;
+    for (const part of this.parts.values()) part.onActive?.();
+  }
+
+  /** Whether all is read that the view shows. */
+  get isRead(): boolean {
+    return this.#hasAllEntries && !this.history.isReading;
+  }
+
+  get hasWork(): boolean {
+    return this.keeping.hasWork || [...this.parts.values()].some((part) => part.hasWork?.());
   }
 
   /** Stops reading and receiving, and saves all pending changes. Resolves once nothing uses the store any more. */
@@ -324,8 +352,9 @@ export class PoolRoom {
     return this.members.isOwn;
   }
 
-  /** Whether a phone must stay connected in this pool. */
+  /** Whether the room must stay open and connected. Announcements travel only between connected devices. */
   get isBusy(): boolean {
+    if (this.topics.announced().some((topic) => topic !== 'away')) return true;
     return [...this.parts.values()].some((part) => part.isBusy?.());
   }
 
@@ -406,7 +435,6 @@ export class PoolRoom {
     // The record is stored, so the person must not be asked to send it again.
     await writeNotes?.(record).catch(this.#log.warning('A note could not be written.'));
     room.peers.sync.onWritten([logKey]);
-    room.peers.markTraffic();
     return entryId(logKey, header.seq);
   }
 
@@ -422,9 +450,10 @@ export class PoolRoom {
     return entryId(logKey, header.seq);
   }
 
-  /** The pool's current room. New keys replace all rooms, and what an old room writes after closing its logs would not count. */
+  /** The pool's current room. This one may have been closed, by sleep or for new keys, and must then write nothing. */
   async current(): Promise<PoolRoom> {
     await this.host.replacing;
+    if (this.host.platform.poolsSleep) await this.host.wake(this.id);
     return this.host.rooms.get(this.id) ?? this;
   }
 
@@ -519,6 +548,6 @@ export class PoolRoom {
   /** The view must be built again. */
   readonly changed = (): void => {
     this.#view.invalidate();
-    if (this.#state !== 'loading') this.host.changed();
+    if (this.#state !== 'loading') this.host.changed(this.id);
   };
 }

@@ -48,12 +48,7 @@ export interface PeersRoom {
   changed(): void;
 }
 
-/** Frames that show that records or files are moving, in either direction. */
-const TRAFFIC = new Set(['vector', 'records', 'early', 'loose', 'request', 'proof']);
-
 export class RoomPeers {
-  /** When records or files last moved. */
-  trafficMs = Number.NEGATIVE_INFINITY;
   readonly sync: PoolSync;
   readonly deliveries: Deliveries;
   readonly #room: PeersRoom;
@@ -167,10 +162,6 @@ export class RoomPeers {
     return this.#met;
   }
 
-  markTraffic(): void {
-    this.trafficMs = this.#room.host.platform.clock.nowMs();
-  }
-
   /** [CHAT-7] A released device may have told a third person of the chat's files. */
   #isPrivateFrom({ user }: Peer, fileId: string): boolean {
     const { keeping, entries, history } = this.#room;
@@ -196,7 +187,6 @@ export class RoomPeers {
       onFrame: (frame, via) => {
         for (const part of ofParts) part.onFrame?.(frame, via);
         if (topics.onFrame(peer, frame) || review.onFrame(peer, frame)) return;
-        if (TRAFFIC.has(frame.type)) this.markTraffic();
         if (frame.type === 'vector' && !this.#missing.has(peer)) {
           this.#missing.set(peer, frame.entries);
           this.#met = new Set(this.#met).add(peer.device);

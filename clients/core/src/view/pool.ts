@@ -188,6 +188,8 @@ export interface PoolView extends Worded<'name'> {
   /** What this person may do from this device. */
   readonly role: 'owner' | 'member';
   readonly members: readonly MemberView[];
+  /** Only with `Platform.poolsSleep`: `entries` and `files` have just what a list of pools needs. Showing the pool wakes it. */
+  readonly isAsleep?: true;
   /** The newest entries, oldest first. */
   readonly entries: readonly Entry[];
   /** Entries that have arrived since the view before, but are too old to be among `entries`. */

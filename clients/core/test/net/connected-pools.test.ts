@@ -2,8 +2,6 @@
 
 import { toHex } from '@rockpool/protocol';
 import t from 'tap';
-import { BUSY_POOLS_MAX, TURN_MS, TURNS_PER_ROUND } from '../../src/engine/limits.ts';
-import { poolsInTurn } from '../../src/engine/pool-turns.ts';
 import { ALWAYS_ON_CONNECTIONS_MAX, CONNECTIONS_MAX } from '../../src/net/limits.ts';
 import { Mesh } from '../../src/net/mesh/mesh.ts';
 import type { MeshHost } from '../../src/net/mesh/mesh-host.ts';
@@ -18,7 +16,8 @@ import {
 } from '../../testing/index.ts';
 import { randomBytes } from '../../testing/test-seed.ts';
 
-const ROUND_MS = TURN_MS * TURNS_PER_ROUND;
+/** By then, connections that nobody needs are closed. */
+const SETTLED_MS = 120_000;
 
 const poolOf = ({ view }: TestClient, id: string) => view.pools.find((pool) => pool.id === id);
 const connectedPools = ({ engine, ownPool }: TestClient) =>
@@ -26,7 +25,11 @@ const connectedPools = ({ engine, ownPool }: TestClient) =>
 
 /** Two people who share this many pools. */
 async function inPools(count: number) {
-  const both = await twoInAPool();
+  const first = await twoInAPool();
+  await first.a.stop();
+  // Otherwise this side would hold all connections, whatever the other one needs.
+  first.placeA.kind = 'phone';
+  const both = { ...first, a: await reopen(first.placeA) };
   const { a, b } = both;
   for (let at = 1; at < count; at++) {
     const { poolId } = await a.succeeds(a.rockpool.createPool(`Pool ${at}`));
@@ -36,21 +39,6 @@ async function inPools(count: number) {
   return { ...both, ids: a.view.pools.map(({ id }) => id) };
 }
 
-t.test(
-  '[OWN-6] each pool has one turn in a round; the active and few busy ones stay',
-  async (t) => {
-    const ids = Array.from({ length: 12 }, (_, slot) => slot.toString(16).padStart(4, '0'));
-    const quiet = ids.map((id) => ({ id, quietMs: ROUND_MS }));
-    const turns = Array.from({ length: TURNS_PER_ROUND }, (_, turn) => {
-      return [...poolsInTurn(quiet, undefined, turn * TURN_MS)];
-    });
-    t.same(turns.flat().sort(), ids);
-    t.same([...poolsInTurn(quiet, '0003', 0)], ['0000', '0003', '0006']);
-    const busy = ids.map((id, quietMs) => ({ id, quietMs }));
-    t.equal(poolsInTurn(busy, undefined, 0).size, 2 + BUSY_POOLS_MAX);
-  },
-);
-
 t.test('[OWN-6] two phones exchange messages in pools that neither shows', async (t) => {
   const { world, a, b, placeA, placeB, ids } = await inPools(8);
   await stopAll(a, b);
@@ -58,14 +46,10 @@ t.test('[OWN-6] two phones exchange messages in pools that neither shows', async
   placeB.kind = 'phone';
   const [ada, ben] = [await reopen(placeA), await reopen(placeB)];
   for (const id of ids) await ada.succeeds(ada.rockpool.sendText(id, `in ${id}`));
-  await world.time.pass(ROUND_MS + TURN_MS);
+  await world.time.pass(1_000);
   for (const id of ids) t.same(textsOf(poolOf(ben, id)), [`in ${id}`]);
-  let connected = 0;
-  for (let turn = 0; turn < TURNS_PER_ROUND; turn++) {
-    await world.time.pass(TURN_MS);
-    connected += connectedPools(ben).size;
-  }
-  t.equal(connected, ids.length, 'each pool is connected in one turn of six');
+  await world.time.pass(SETTLED_MS);
+  t.equal(connectedPools(ben).size, 0, 'afterwards they are connected in none');
   await stopAll(ada, ben);
 });
 
@@ -74,16 +58,16 @@ t.test('[OWN-6] a phone connects at once in the pool that it shows, and stays', 
   await b.stop();
   placeB.kind = 'phone';
   const phone = await reopen(placeB);
-  await world.time.pass(ROUND_MS);
+  await world.time.pass(SETTLED_MS);
   for (const id of ids) {
     phone.rockpool.setActivePool(id);
     await phone.until('connected', () => connectedPools(phone).has(id), 1_000);
   }
   const last = ids.at(-1) ?? '';
   phone.rockpool.setActivePool(undefined);
-  await world.time.pass(ROUND_MS);
+  await world.time.pass(SETTLED_MS);
   world.cluster.stopAll();
-  await world.time.pass(ROUND_MS);
+  await world.time.pass(SETTLED_MS);
   await a.succeeds(a.rockpool.sendText(last, 'without servers'));
   await world.time.pass(100);
   t.same(textsOf(poolOf(phone, last)), ['without servers']);
@@ -100,29 +84,27 @@ t.test('[OWN-6] a phone stays in the pool of its call while it shows another', a
   const media = { hasMicrophone: true, hasCamera: false, hasScreen: false };
   await phone.succeeds(phone.rockpool.joinCall(called, media, { onState() {}, onSignal() {} }));
   phone.rockpool.setActivePool(shown);
-  await world.time.pass(ROUND_MS);
-  for (let turn = 0; turn < TURNS_PER_ROUND; turn++) {
-    await world.time.pass(TURN_MS);
-    t.ok(connectedPools(phone).has(called));
-  }
+  await world.time.pass(SETTLED_MS);
+  t.ok(connectedPools(phone).has(called));
   await stopAll(a, phone);
 });
 
-t.test('[OWN-6] without servers, a phone stays connected after the turn of a pool', async (t) => {
+t.test('[OWN-6] without servers, a phone keeps the connections that it has', async (t) => {
   const { world, a, b, placeB } = await inPools(1);
   await b.stop();
   placeB.kind = 'phone';
   const phone = await reopen(placeB);
-  await phone.until('the pool has its turn', () => connectedPools(phone).size === 1);
+  await a.sendText('with servers');
+  await phone.until('connected', () => connectedPools(phone).size === 1);
   world.cluster.stopAll();
-  await world.time.pass(2 * ROUND_MS);
+  await world.time.pass(2 * SETTLED_MS);
   await a.sendText('without servers');
   await world.time.pass(100);
-  t.same(phone.texts, ['without servers']);
+  t.same(phone.texts, ['with servers', 'without servers']);
   await stopAll(a, phone);
 });
 
-t.test('[OWN-6] a new phone is complete within seconds, whatever the turn', async (t) => {
+t.test('[OWN-6] a new phone is complete within seconds', async (t) => {
   const { a, b, placeA, ids } = await inPools(8);
   for (const id of ids) await b.succeeds(b.rockpool.sendText(id, 'hello'));
   await a.until('all came', () => a.view.pools.every((pool) => pool.unread === 1));
@@ -136,19 +118,20 @@ t.test('[OWN-6] a new phone is complete within seconds, whatever the turn', asyn
   await stopAll(a, phone);
 });
 
-t.test('[OWN-6] a phone learns in its turn that its person was removed', async (t) => {
-  const { world, a, b, placeB } = await inPools(1);
-  await b.stop();
-  placeB.kind = 'phone';
-  const phone = await reopen(placeB);
-  await world.time.pass(ROUND_MS);
-  await phone.until('its turn is over', () => connectedPools(phone).size === 0);
-  world.cluster.tamper = (frame) => (frame.type === 'changed' ? undefined : frame);
-  await a.succeeds(a.rockpool.endMembership(a.pool.id, phone.view.me?.userId ?? ''));
-  await world.time.pass(ROUND_MS);
-  t.same(phone.view.pools, []);
-  await stopAll(a, phone);
-});
+t.test(
+  '[OWN-6] a phone learns in a pool that it does not show that its person was removed',
+  async (t) => {
+    const { world, a, b, placeB } = await inPools(1);
+    await b.stop();
+    placeB.kind = 'phone';
+    const phone = await reopen(placeB);
+    await world.time.pass(SETTLED_MS);
+    await a.succeeds(a.rockpool.endMembership(a.pool.id, phone.view.me?.userId ?? ''));
+    await world.time.pass(SETTLED_MS);
+    t.same(phone.view.pools, []);
+    await stopAll(a, phone);
+  },
+);
 
 t.test('an always-on device takes part in the pools that its person has chosen', async (t) => {
   const { world, a, b, placeA, ids } = await inPools(2);
@@ -172,6 +155,9 @@ t.test('an always-on device has room for more connections than others', async (t
     const mesh = new Mesh({
       platform: { deviceKind, clock: { nowMs: () => 0, after: () => () => {} } },
       awaitedDevices: () => [],
+      keepsIdle: () => true,
+      need: () => undefined,
+      isAsleep: () => false,
       self: () => ({ device: self }),
       device: () => ({ user, device }),
       paths: () => undefined,

@@ -23,6 +23,7 @@ function twoDevices() {
       log: new Log(undefined, 'live'),
       device: () => ({ sign: new Uint8Array(65) }),
       isReachable: (id: string) => !offline.has(id),
+      changed: () => {},
     } as unknown as LiveHost;
     const peers = new Map<string, LivePeer>();
     const changes: boolean[] = [];

@@ -19,6 +19,15 @@ import type { Client } from './servers.ts';
 const PATHS = { stun: [], turn: undefined, relayOnly: false };
 const nothing = () => {};
 
+/** The simulated pool is on every screen. */
+const IN_USE = {
+  need: () => 'inUse' as const,
+  keepsIdle: () => false,
+  isAsleep: () => false,
+  wakeSoon() {},
+  whileOpen: (_: unknown, work: () => Promise<void>) => work(),
+};
+
 export class Program implements Client {
   readonly owner: Device;
   readonly user: Ref;
@@ -187,6 +196,7 @@ export class Program implements Client {
       self: () => (this.#isRunning ? self : undefined),
       device: (_, id) => devices.get(id),
       awaitedDevices: () => [],
+      ...IN_USE,
       stalledFiles: () => this.swarm.stalledRoots(this.#pool),
       servesFile: (_, root) => this.swarm.servesRoot(this.#pool, root),
       pendingChainReads: async () => {},

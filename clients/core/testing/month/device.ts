@@ -1,6 +1,7 @@
 // One device: its disk, and the engine while it runs. Only the engine's public actions and its view are used.
 
 import type { Platform, Rockpool } from '../../src/index.ts';
+import { SUMMARY_ROWS } from '../../src/index.ts';
 import { FAKE_ORIGIN } from '../fake-cluster.ts';
 import { FakeNetwork } from '../fake-network.ts';
 import { fakeSockets } from '../fake-sockets.ts';
@@ -64,12 +65,28 @@ export class Device {
     await this.#world.beforeStart();
     this.#tab = {};
     if (this.isCutOff) this.#world.cluster.keepOut(this.#tab);
+    // A browser's store does this at the next start of today's version.
+    if (this.version !== 'today') {
+      const { store } = this.disk;
+      await store.write((await store.list(SUMMARY_ROWS)).map(([key]) => [key, undefined]));
+    }
     const rockpool = engineOf(this.version)(this.#platform(fragment));
     this.#rockpool = rockpool;
     await this.#world.time.until(`${this.name} has read its store`, () => {
       const { stage, pools, ownPool } = rockpool.view();
       return stage !== 'starting' && [...pools, ownPool].every((it) => it?.isReading !== true);
     });
+    await this.#world.time.settled(this.publish());
+  }
+
+  /**
+   * Publishes the whole view. Sleeping pools open as passive rooms for that, which ask no server and no device. So what they show
+   * has come while nobody looked at them.
+   */
+  async publish(): Promise<void> {
+    const { rockpool } = this;
+    await rockpool.fileLinks();
+    if (rockpool.view().pools.some((it) => it.isAsleep)) await rockpool.storage();
   }
 
   async stop(how: 'orderly' | 'powerFailure' = 'orderly'): Promise<void> {
@@ -115,6 +132,7 @@ export class Device {
       crypto: seededCryptoPort(dice),
       passkeys: this.#world.authenticatorOf(personOf(this.name)).port(FAKE_ORIGIN),
       deviceKind: this.kind,
+      ...(['browser', 'phone'].includes(this.kind) && { poolsSleep: true }),
       arrivalFragment,
       clearArrival: () => {},
     };

@@ -1,7 +1,10 @@
 // Today's engine, and those of the last two releases, which are unpacked from the git history.
 
 import { glob } from 'node:fs/promises';
-import { createRockpool } from '../../src/index.ts';
+import { Engine as Today } from '../../src/engine/engine.ts';
+import { ENTRIES_SHOWN } from '../../src/engine/limits.ts';
+import type { createRockpool } from '../../src/index.ts';
+import { rockpoolOf } from '../../src/rockpool.ts';
 import type { Release, Version } from './steps.ts';
 
 /** Of what today's engine offers, the steps use only what the release has too. */
@@ -10,7 +13,11 @@ type Engine = typeof createRockpool;
 const COMMITS: Record<Release, string> = { '0.2.0': 'b3f8dd52', '0.3.0': '08f46f77' };
 const SOURCES = 'clients/core/src';
 
-const engines = new Map<Version, Engine>([['today', createRockpool]]);
+/** The model judges whole histories, also of pools that were never on the screen. */
+const createToday: Engine = (platform) =>
+  rockpoolOf(new Today(platform, ENTRIES_SHOWN, ENTRIES_SHOWN));
+
+const engines = new Map<Version, Engine>([['today', createToday]]);
 
 /** Loads all its modules, because virtual time does not wait for an import. */
 export async function loadRelease(release: Release): Promise<void> {

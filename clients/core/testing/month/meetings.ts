@@ -17,7 +17,7 @@ import { FOUNDER, MAILBOX_MODES, personOf } from './steps.ts';
 
 type Meeting = ReadonlyMap<Pool, Screens>;
 
-/** A phone looks into a pool every 48 seconds, and may have just missed its turn. */
+/** A released phone looks into a pool every 48 seconds, and may have just missed its turn. */
 const IN_STEP_MS = 60_000;
 /** In the end, a larger pool meets in groups of so many people, each with the first person. */
 const PEOPLE_PER_GROUP = 6;

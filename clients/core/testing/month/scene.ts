@@ -117,7 +117,7 @@ export class Scene {
 
   /** Any action publishes the view, which may lack what has come in the last milliseconds. */
   #publish(devices: readonly Device[]): Promise<unknown> {
-    return this.world.time.settled(Promise.all(devices.map((it) => it.rockpool.fileLinks())));
+    return this.world.time.settled(Promise.all(devices.map((it) => it.publish())));
   }
 
   async stop(device: Device, how?: 'powerFailure'): Promise<void> {

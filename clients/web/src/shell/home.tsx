@@ -10,6 +10,7 @@ import { texts } from '../platform/language/texts.ts';
 import { loadInBackground } from '../platform/loaded-on-use.ts';
 import { goTo, openDialog, openPool, places, usePlace } from '../platform/place/use-place.ts';
 import { useServices, useView } from '../platform/services.ts';
+import { useAwake } from '../platform/use-awake.ts';
 import { Button, IconButton } from '../ui/button.tsx';
 import { useHeld } from '../ui/held.ts';
 import { poolName } from '../ui/pool-name.ts';
@@ -84,6 +85,7 @@ function Panes() {
   const seenId = isRead ? active?.id : undefined;
   const draftOf = useDrafts(listed, seenId);
   const outbox = useOutbox();
+  useAwake(isConversationShown || shown === 'details' ? active?.id : undefined);
   useKeepUnsent(outbox.items, draftOf);
   useKeyboard({ pools: listed, active, shown, toggleDetails: details.toggle });
 

@@ -98,6 +98,7 @@ export async function startStored(
 
 export function pagePlatform(): Omit<Platform, 'store' | 'blobs' | 'keys'> {
   return {
+    poolsSleep: true,
     log: consoleLog,
     clock: browserClock,
     random: browserRandom,

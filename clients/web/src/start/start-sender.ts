@@ -49,6 +49,9 @@ async function untilSent(rockpool: Rockpool, signal: AbortSignal): Promise<Sende
   while (!signal.aborted) {
     const { stage } = rockpool.view();
     if (stage === 'signedOut' || stage === 'blocked') return 'impossible';
+    // The call may be in the mailbox, which only an open pool reads.
+    const calledIn = (await changeState((state) => state))?.answered?.poolId;
+    if (calledIn !== undefined) rockpool.keepAwake(calledIn);
     const isSent = stage === 'signedIn' && rockpool.hasUnsent() === false;
     await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
     if (isSent && !(await decline(rockpool))) return 'sent';
@@ -72,6 +75,7 @@ async function senderPlatform(database: Database): Promise<Platform> {
   const capabilities = { usable: true, thisDevice: false, phone: false, securityKey: false };
   return {
     onlySends: true,
+    poolsSleep: true,
     log: consoleLog,
     clock: browserClock,
     random: browserRandom,

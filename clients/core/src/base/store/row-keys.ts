@@ -92,7 +92,14 @@ export function poolPrefixes(pool: Bytes, keepsWhispers: boolean): readonly stri
   return names.map((name) => `${name}/${toHex(pool)}`);
 }
 
+/**
+ * The prefix of the summaries of sleeping pools, which is followed by a pool's id.
+ * @internal
+ */
+export const SUMMARY_ROWS = 'asleep/';
+
 export const rowKeys = {
+  summaries: SUMMARY_ROWS,
   storeVersion: 'storeVersion',
   account: 'account',
   /** The name of new keys, from their creation until this device uses them. */

@@ -8,6 +8,8 @@ import type { StorePort } from '../ports.ts';
 export type Row = readonly [key: string, value: Bytes | undefined];
 
 export class RowWriter {
+  /** Gets the key of each row, and its batch. The rows that it puts are in the same batch. */
+  onPut: ((key: string, written: Promise<void>) => void) | undefined;
   readonly #store: StorePort;
   #pending = new Map<string, Bytes | undefined>();
   #erased = new Set<string>();
@@ -24,6 +26,7 @@ export class RowWriter {
     if (this.#closed) return Promise.reject(new Error('the engine was stopped'));
     this.#pending.set(key, value);
     this.#next ??= this.#writeNext();
+    this.onPut?.(key, this.#next);
     return this.#next;
   }
 

@@ -48,6 +48,6 @@ export const account = {
     addPasskey: onDevice<(passkey: NewPasskey) => Acted>({ guest: 'here', order: 'inTurn' }),
     removePasskey: onDevice<(passkeyId: Id) => Acted>({ guest: 'here', order: 'inTurn' }),
     /** Leaves all pools and ends the account for good. What this person wrote stays with the others. Asks for a passkey. */
-    closeAccount: onDevice<() => Acted>({ guest: 'here', order: 'inTurn' }),
+    closeAccount: onDevice<() => Acted>({ guest: 'here', order: 'inTurn', opensAllPools: true }),
   },
 } as const;

@@ -17,6 +17,8 @@ const PIECE_BYTES = 1024 * 1024;
 const PIECE_CHARACTERS = 64 * 1024;
 /** A message is in three files: signed, for people, and for programs. */
 const COPIES = 3;
+/** The caller reads the files after the action has ended. A room that has closed by then is still read, as it was. */
+const KEPT_OPEN_MS = 60_000;
 
 export async function exportPools(engine: EngineContext): Promise<Export> {
   const files: ExportedFile[] = [];
@@ -24,6 +26,7 @@ export async function exportPools(engine: EngineContext): Promise<Export> {
   const freeFolder = uniqueNames();
   for (const room of engine.rooms.values()) {
     if (!room.isMember || (room.isOwn && room.view().entries.length === 0)) continue;
+    engine.sleep.keepOpen(room.id, KEPT_OPEN_MS);
     const exported = await exportPool(engine, room, freeFolder(room.view().name));
     files.push(...exported.files);
     bytes += exported.bytes;

@@ -1,67 +1,84 @@
-// The private chats of this device, put together from its open pools.
+// The private chats of this device, put together from its pools.
 
+import type { EngineContext } from '../../engine/context.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { KnownPool } from '../../pool/sleep/sleeping-pool.ts';
 import type { Id } from '../../view/entries.ts';
 import type { ChatView } from './api.ts';
+import { type ChatMemo, type ChatPool, sleepingChatPool } from './chat-pool.ts';
 import { ChatRoom } from './chat-room.ts';
-import type { Thread } from './threads.ts';
+import { type Thread, threadsIn } from './threads.ts';
 
-export interface Chat {
+export interface Chat<Pool = ChatPool> {
   readonly partner: Id;
   readonly state: ChatView['state'];
   /** The pool that is listed, and to which messages are written. */
-  readonly main: ChatRoom;
+  readonly main: Pool;
   /** Further pools of the same two people, including those that this person has left. */
-  readonly others: readonly ChatRoom[];
+  readonly others: readonly Pool[];
   readonly threads: readonly Thread[];
   /** The shared pool in which whispers reach the partner. */
-  readonly through: ChatRoom | undefined;
+  readonly through: Pool | undefined;
 }
 
+/** A chat whose pools are all open. */
+export type OpenChat = Chat<ChatRoom>;
+
 export class ChatList {
-  readonly #rooms: ReadonlyMap<string, PoolRoom>;
-  readonly #parts = new WeakMap<PoolRoom, ChatRoom>();
+  readonly #engine: Pick<EngineContext, 'pools' | 'sleep'>;
+  readonly #parts = new WeakMap<KnownPool, ChatPool | undefined>();
   /** By partner: the pool in which the person has last chosen them. */
   readonly chosenIn = new Map<Id, Id>();
 
-  constructor(rooms: ReadonlyMap<string, PoolRoom>) {
-    this.#rooms = rooms;
+  constructor(engine: Pick<EngineContext, 'pools' | 'sleep'>) {
+    this.#engine = engine;
   }
 
-  add(room: PoolRoom): ChatRoom {
-    const part = new ChatRoom(room);
+  add(room: PoolRoom, memo: ChatMemo | undefined): ChatRoom {
+    const part = new ChatRoom(room, memo);
     this.#parts.set(room, part);
     return part;
   }
 
-  #all(): readonly ChatRoom[] {
-    return [...this.#rooms.values()].flatMap((room) => this.#parts.get(room) ?? []);
+  onAsleep(pool: KnownPool): void {
+    this.#parts.set(pool, sleepingChatPool(pool));
   }
 
-  reaches(shared: PoolRoom, userId: Id): boolean {
-    return this.#parts.get(shared)?.reaches(userId) === true;
+  pool(id: Id): ChatPool | undefined {
+    const pool = this.#engine.pools.get(id);
+    return pool && this.#parts.get(pool);
   }
 
-  /** The threads of all pools, also those for which there is no chat yet. */
+  #all(): readonly ChatPool[] {
+    return [...this.#engine.pools.values()].flatMap((pool) => this.#parts.get(pool) ?? []);
+  }
+
+  /** The threads of all pools: also of those that the person has left, and those for which there is no chat yet. */
   threads(): readonly Thread[] {
     const all = this.#all();
     const partners = new Set(all.flatMap((it) => (it.room.isMember && it.partner) || []));
-    return all.flatMap((it) => it.threads(partners));
+    return all.flatMap(({ room, whispers }) =>
+      whispers.length > 0 ? threadsIn(room.id, whispers, partners) : [],
+    );
   }
 
+  /** A block holds in all pools. */
   isBlocked(userId: Id): boolean {
-    return this.#all().some(({ room }) => room.ignored.isBlocked(userId));
+    const [any] = this.#engine.pools.values();
+    return any?.values.ignored().get(userId) === 'blocked';
   }
 
   chats(threads = this.threads()): readonly Chat[] {
-    const all = this.#all();
-    return [...Map.groupBy(all, (it) => it.partner)].flatMap(([partner, pools]) => {
-      const [main, ...others] = pools.toSorted(byRank);
+    const poolsWith = Map.groupBy(this.#all(), (it) => it.partner);
+    const threadsWith = Map.groupBy(threads, (it) => it.partner);
+    return [...poolsWith].flatMap(([partner, pools]) => {
+      const [main, ...others] = partner === undefined ? [] : pools.toSorted(byRank);
       if (partner === undefined || !main?.room.isMember) return [];
-      const own = threads.filter((it) => it.partner === partner);
-      const usedId = own[0]?.poolId ?? this.chosenIn.get(partner);
-      const shared = all.filter((it) => it.reaches(partner));
-      const through = shared.find(({ room }) => room.id === usedId) ?? shared[0];
+      const own = threadsWith.get(partner) ?? [];
+      const used = this.pool(own[0]?.poolId ?? this.chosenIn.get(partner) ?? '');
+      const through = used?.reaches(partner)
+        ? used
+        : poolsWith.get(undefined)?.find((it) => it.reaches(partner));
       const isOpen = through === undefined ? main.hasPartner : main.isOpen;
       const state = isOpen ? 'open' : through === undefined ? 'ended' : 'starting';
       return { partner, state, main, others, threads: own, through } satisfies Chat;
@@ -74,14 +91,32 @@ export class ChatList {
 
   /** The chat to which this pool belongs. It is quick for other pools. */
   of(poolId: Id): Chat | undefined {
-    const room = this.#rooms.get(poolId);
-    const partner = room && this.#parts.get(room)?.partner;
+    const partner = this.pool(poolId)?.partner;
     return partner === undefined ? undefined : this.with(partner);
+  }
+
+  /** Runs the work while all pools of a chat are open. Resolves to undefined if the chat is gone by then. */
+  async whileOpen<T>(partner: Id, work: (chat: OpenChat) => Promise<T>): Promise<T | undefined> {
+    const chat = this.with(partner);
+    if (chat === undefined) return undefined;
+    const ids = poolsOf(chat).map(({ room }) => room.id);
+    // The chat may have got another pool while these were opening.
+    return this.#engine.sleep.whileOpen(ids, () =>
+      isOpen(chat) ? work(chat) : this.whileOpen(partner, work),
+    );
   }
 }
 
+function poolsOf({ main, others, through }: Chat): readonly ChatPool[] {
+  return [main, ...others, ...(through ? [through] : [])];
+}
+
+function isOpen(chat: Chat): chat is OpenChat {
+  return poolsOf(chat).every((it) => it instanceof ChatRoom);
+}
+
 /** [CHAT-4] Sorts pools that both people are in first, and then by id, so that their devices choose the same one. */
-function byRank(a: ChatRoom, b: ChatRoom): number {
-  const rank = (it: ChatRoom) => (!it.room.isMember ? 2 : it.hasPartner ? 0 : 1);
+function byRank(a: ChatPool, b: ChatPool): number {
+  const rank = (it: ChatPool) => (!it.room.isMember ? 2 : it.hasPartner ? 0 : 1);
   return rank(a) - rank(b) || (a.room.id < b.room.id ? -1 : 1);
 }

@@ -2,26 +2,21 @@
 
 import type { Marker, Message } from '../../pool/notes/marked-entry.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { PartSummary } from '../../pool/sleep/summary.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
+import { recordPlace } from '../../records/logs/entry-id.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import type { NewestRecords } from '../../records/readers.ts';
-import type { Id } from '../../view/entries.ts';
-import { inviteIn, type Thread, threadsIn } from './threads.ts';
+import type { Id, PersonView } from '../../view/entries.ts';
+import type { PoolView } from '../../view/pool.ts';
+import type { ChatMemo, ChatPool, Copy } from './chat-pool.ts';
+import { inviteIn, threadsIn } from './threads.ts';
 
 /** The key of the setting by which the founder names the partner, who is not in the chain until they join. */
 export const PARTNER_KEY = 'chatWith';
 const COPY_KEY = 'chatCopy';
 
-/** [CHAT-6] A whisper that its author has written again in the chat's own pool. */
-export interface Copy {
-  readonly author: Id;
-  readonly whisperId: Id;
-  readonly copyId: Id;
-  /** The time of the whisper. */
-  readonly timeMs: number;
-}
-
-export class ChatRoom {
+export class ChatRoom implements ChatPool {
   readonly room: PoolRoom;
   readonly marker: Marker = {
     notes: [],
@@ -36,8 +31,11 @@ export class ChatRoom {
   readonly #copies: NewestRecords<Copy>;
   /** Only pools with an invite or with a whispered answer are searched for threads. */
   #mayHaveThreads = false;
+  /** Chats show these until the room has read its whispers again. */
+  #remembered: readonly Message[] | undefined;
 
-  constructor(room: PoolRoom) {
+  constructor(room: PoolRoom, memo: ChatMemo | undefined) {
+    this.#remembered = memo?.whispers;
     this.room = room;
     this.#named = room.newestRecords({
       read: (record) => settingIn(room, record, PARTNER_KEY),
@@ -65,16 +63,23 @@ export class ChatRoom {
     return joined === undefined || joined === named ? named : undefined;
   }
 
-  /** Whether the partner has ever joined, even if they have left since. */
+  get person(): PersonView | undefined {
+    const { partner } = this;
+    return partner === undefined ? undefined : this.room.people.person(partner);
+  }
+
   get wasJoined(): boolean {
     return this.partner !== undefined && this.room.authors.chatPeople?.length === 2;
   }
 
   get hasPartner(): boolean {
-    return this.room.members.all().has(this.partner ?? '');
+    return this.has(this.partner ?? '');
   }
 
-  /** [CHAT-3] A record of the partner has come through this pool, so messages can take the same way. */
+  has(userId: Id): boolean {
+    return this.room.members.all().has(userId);
+  }
+
   get isOpen(): boolean {
     const { logs, authors } = this.room;
     const { partner } = this;
@@ -88,7 +93,6 @@ export class ChatRoom {
     return this.room.members.openInvites(this.room.host.session.nowMs()).length > 0;
   }
 
-  /** Whether this person may whisper to that one here. */
   reaches(userId: Id): boolean {
     const { room } = this;
     const role = room.members.all().get(userId)?.entry.role;
@@ -106,12 +110,27 @@ export class ChatRoom {
     await this.room.writeSecond('setting', { v: 1, key: COPY_KEY, value });
   }
 
-  /** Also those of a pool that the person has left, because their chats go on. */
-  threads(partners: ReadonlySet<Id>): readonly Thread[] {
-    const { id, entries } = this.room;
+  get whispers(): readonly Message[] {
+    const { entries, isRead } = this.room;
+    if (isRead) this.#remembered = undefined;
+    if (this.#remembered !== undefined) return this.#remembered;
     if (!this.#mayHaveThreads) return [];
-    const files = entries.fileEntries().filter((it) => it.whisperTo);
-    return threadsIn(id, [...entries.privateTexts(), ...files], partners);
+    return [...entries.privateTexts(), ...entries.fileEntries().filter((it) => it.whisperTo)];
+  }
+
+  wasWhisper(entryId: Id): boolean {
+    return this.room.logs.isSecond(recordPlace(entryId)[0]);
+  }
+
+  summary({ entries }: PoolView): PartSummary {
+    const { room, partner, person, wasJoined, isOpen, hasOpenInvite, copies } = this;
+    const threads = threadsIn(room.id, this.whispers, { has: () => true });
+    const whispers = threads.flatMap(({ invites, messages }) => [...invites, ...messages]);
+    const deletedWhispers = entries.flatMap(({ id, kind }) =>
+      kind === 'retracted' && this.wasWhisper(id) ? id : [],
+    );
+    const facts = { partner, person, wasJoined, isOpen, hasOpenInvite, copies };
+    return { memos: { chats: { ...facts, whispers, deletedWhispers } }, hidden: whispers };
   }
 }
 

@@ -2,16 +2,18 @@ import { succeeded } from '../../base/result.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import { Turns } from '../../base/turns.ts';
 import type { ActionCall, EngineContext } from '../../engine/context.ts';
-import type { Acted, PartOf } from '../../engine/feature.ts';
+import type { Acted, PartOf, PoolPartOf } from '../../engine/feature.ts';
 import type { Message } from '../../pool/notes/marked-entry.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
 import { failedFinally, type SendOptions } from '../../pool/write-message.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { Id, PersonView } from '../../view/entries.ts';
 import { type chats, failed } from './api.ts';
+import type { OpenChat } from './chat-list.ts';
 import { type Chat, ChatList } from './chat-list.ts';
+import type { ChatRoom } from './chat-room.ts';
 import { copyOf } from './chat-room.ts';
-import { FollowUp } from './follow-up.ts';
+import { FollowUp, markRead } from './follow-up.ts';
 import { acceptChat, createChat, invitePartner } from './membership.ts';
 import { Resender } from './resender.ts';
 import { ShownChats } from './shown-chats.ts';
@@ -21,36 +23,16 @@ import { newestInvite } from './threads.ts';
 const SENDING = new Set(['sendText', 'offerFile']);
 
 export function start(engine: EngineContext): PartOf<typeof chats> {
-  const list = new ChatList(engine.rooms);
+  const list = new ChatList(engine);
   const shown = new ShownChats();
   // Inviting and joining run one after another, so that neither is done twice for one chat.
   const turns = new Turns();
   const followUp = new FollowUp(engine, list, turns);
-  const resender = new Resender(engine);
+  const resender = new Resender(engine, list);
   return {
     stop: () => followUp.stop(),
-    pool: (room) => {
-      let wasChatUntil: PersonView | undefined;
-      return {
-        marker: list.add(room).marker,
-        view: () => {
-          const { third } = room.authors.openedChat ?? {};
-          const isTold = third !== undefined && room.keeping.chatClosedTo(third) !== undefined;
-          wasChatUntil = reuseIfEqual(wasChatUntil, isTold ? room.people.person(third) : undefined);
-          return wasChatUntil ? { wasChatUntil } : {};
-        },
-        actions: { startChat: (userId) => turns.run(() => startChat(engine, list, room, userId)) },
-        // A pool that has given way has no messages, and its id must go on leading to the chat.
-        outlastsLeaving: () =>
-          list.of(room.id)?.others.some((it) => it.room === room && !it.wasJoined) === true,
-        whispersInUse: () => list.chats().flatMap((chat) => uncopiedIn(chat, room.id)),
-        onShown: (entryIds) => {
-          const chat = list.of(room.id);
-          for (const [source, ids] of chat ? guestsOf(engine, chat) : [])
-            source.unread.markShown(entryIds === 'all' ? ids : entryIds);
-        },
-      };
-    },
+    pool: (room, summary) => poolPart(engine, list, turns, list.add(room, summary?.memos.chats)),
+    onAsleep: (pool) => list.onAsleep(pool),
     pools: (pools) => {
       const threads = list.threads();
       const all = list.chats(threads);
@@ -59,27 +41,57 @@ export function start(engine: EngineContext): PartOf<typeof chats> {
       return shown.show(pools, {
         threads,
         isBlocked: (userId) => list.isBlocked(userId),
-        wasWhisper: (poolId, entryId) =>
-          engine.rooms.get(poolId)?.logs.isSecond(recordPlace(entryId)[0]) === true,
-        chats: all.map(({ main, partner, state, others }) => ({
-          poolId: main.room.id,
-          partner: main.room.people.person(partner),
-          copies: main.copies,
-          state,
-          replaces: others.map((it) => it.room.id),
-        })),
+        wasWhisper: (poolId, entryId) => list.pool(poolId)?.wasWhisper(entryId) === true,
+        chats: all.flatMap(({ main: { room, person, copies }, state, others, threads }) => {
+          const replaces = others.map((it) => it.room.id);
+          return person
+            ? { poolId: room.id, partner: person, copies, state, replaces, threads }
+            : [];
+        }),
       });
     },
     redirect: (call) => {
       const chat = list.of(call.poolId);
       if (chat === undefined) return undefined;
       if (!SENDING.has(call.action)) {
-        const source = sourceOf(engine, chat, call.args[0]);
-        return source && Promise.resolve(succeeded({ ...call, poolId: source.id }));
+        const poolId = sourceOf(chat, call.args[0]);
+        return poolId ? Promise.resolve(succeeded({ ...call, poolId })) : undefined;
       }
-      const isSimple = chat.state === 'open' && !sourceOf(engine, chat, optionsOf(call).replyTo);
+      const isSimple = chat.state === 'open' && !sourceOf(chat, optionsOf(call).replyTo);
       if (isSimple) return Promise.resolve(succeeded({ ...call, poolId: chat.main.room.id }));
-      return turns.run(() => send(engine, list.of(call.poolId) ?? chat, call));
+      const sent = turns.run(() => list.whileOpen(chat.partner, (it) => send(engine, it, call)));
+      return sent.then((result) => result ?? failed('CHAIN_UNKNOWN'));
+    },
+  };
+}
+
+function poolPart(
+  engine: EngineContext,
+  list: ChatList,
+  turns: Turns,
+  part: ChatRoom,
+): PoolPartOf<typeof chats> {
+  const { room } = part;
+  let wasChatUntil: PersonView | undefined;
+  return {
+    marker: part.marker,
+    summary: (view) => part.summary(view),
+    // The chat shows all entries of a pool that it has replaced.
+    hasWork: () => room.isMember && !!list.of(room.id)?.others.includes(part),
+    view: () => {
+      const { third } = room.authors.openedChat ?? {};
+      const isTold = third !== undefined && room.keeping.chatClosedTo(third) !== undefined;
+      wasChatUntil = reuseIfEqual(wasChatUntil, isTold ? room.people.person(third) : undefined);
+      return wasChatUntil ? { wasChatUntil } : {};
+    },
+    actions: { startChat: (userId) => turns.run(() => startChat(engine, list, room, userId)) },
+    // A pool that has given way has no messages, and its id must go on leading to the chat.
+    outlastsLeaving: () => !part.wasJoined && !!list.of(room.id)?.others.includes(part),
+    whispersInUse: () => list.chats().flatMap((chat) => uncopiedIn(engine, chat, room.id)),
+    onShown: (entryIds) => {
+      const chat = list.of(room.id);
+      for (const [poolId, ids] of chat ? guestsOf(chat) : [])
+        markRead(engine, poolId, entryIds === 'all' ? ids : entryIds);
     },
   };
 }
@@ -100,16 +112,16 @@ async function startChat(
   const invite = newestInvite(threads, false);
   const accepted = invite && (await acceptChat(engine, shared, invite));
   if (accepted !== undefined) return accepted;
-  return list.reaches(shared, userId)
+  return list.pool(shared.id)?.reaches(userId)
     ? createChat(engine, shared, userId)
     : failed('POOL_OWNERS_WRITE');
 }
 
 /** [CHAT-6] The chat's whispers in a pool, until this device has a copy of each. Only the whole thread says what belongs to it. */
-function uncopiedIn({ main, threads }: Chat, poolId: Id): readonly Id[] {
+function uncopiedIn({ rooms }: EngineContext, { main, threads }: Chat, poolId: Id): readonly Id[] {
   const isCopied = (whisper: Message) => {
     const [logKey, seq] = recordPlace(copyOf(main.copies, whisper)?.copyId ?? '');
-    return seq < (main.room.logs.log(logKey)?.length ?? 0);
+    return seq < (rooms.get(main.room.id)?.logs.log(logKey)?.length ?? 0);
   };
   return threads
     .filter((it) => it.poolId === poolId && !it.messages.every(isCopied))
@@ -117,17 +129,17 @@ function uncopiedIn({ main, threads }: Chat, poolId: Id): readonly Id[] {
 }
 
 /** The other pools that store messages of the chat, each with the ids of those messages. */
-function guestsOf({ rooms }: EngineContext, { threads, others }: Chat) {
-  const whispered = threads.map((it) => [rooms.get(it.poolId), it.messages] as const);
-  const replaced = others.map(({ room }) => [room, room.entries.newest()] as const);
-  return [...whispered, ...replaced].flatMap(([room, entries]) =>
-    room ? [[room, entries.map(({ id }) => id)] as const] : [],
+function guestsOf({ threads, others }: Chat) {
+  const whispered = threads.map((it) => [it.poolId, it.messages] as const);
+  const replaced = others.map(({ room }) => [room.id, room.view().entries] as const);
+  return [...whispered, ...replaced].map(
+    ([poolId, entries]) => [poolId, entries.map(({ id }) => id)] as const,
   );
 }
 
 /** The pool that stores this entry of the chat, unless that is the chat's own. */
-function sourceOf(engine: EngineContext, chat: Chat, entryId: unknown): PoolRoom | undefined {
-  return guestsOf(engine, chat).find(([, ids]) => ids.includes(entryId as Id))?.[0];
+function sourceOf(chat: Chat, entryId: unknown): Id | undefined {
+  return guestsOf(chat).find(([, ids]) => ids.includes(entryId as Id))?.[0];
 }
 
 function optionsOf({ args }: ActionCall): SendOptions {
@@ -135,7 +147,7 @@ function optionsOf({ args }: ActionCall): SendOptions {
 }
 
 /** [CHAT-3] Decides where a message goes while the chat is not open, or if it answers a message in another pool. */
-async function send(engine: EngineContext, chat: Chat, call: ActionCall): Acted<ActionCall> {
+async function send(engine: EngineContext, chat: OpenChat, call: ActionCall): Acted<ActionCall> {
   const { main, through, partner, threads } = chat;
   const { replyTo, ...options } = optionsOf(call);
   const to = (room: PoolRoom, more: SendOptions) =>

@@ -15,7 +15,7 @@ import { createPool, signInvite } from '../pools/create.ts';
 import { endMembership } from '../pools/take-back.ts';
 import { joinPool, proveInvite } from '../sign-in/join-pool.ts';
 import { failed } from './api.ts';
-import type { Chat } from './chat-list.ts';
+import type { OpenChat } from './chat-list.ts';
 import { PARTNER_KEY } from './chat-room.ts';
 import { inviteIn, inviteText } from './threads.ts';
 
@@ -45,7 +45,7 @@ async function takeOverAlias(from: PoolRoom, chat: PoolRoom): Promise<void> {
 /** Whispers a new invite to the partner, and resolves with the id of that whisper. */
 export async function invitePartner(
   engine: EngineContext,
-  { main, through, partner }: Chat,
+  { main, through, partner }: OpenChat,
 ): Acted<{ readonly entryId: Id }> {
   if (through === undefined) return failed('CHAT_ENDED');
   const write = await prepareMessage(through.room, { whisperTo: partner });
@@ -84,7 +84,7 @@ export async function acceptChat(
 /** Leaves the pools that a chat has replaced and that hold nothing, because each counts towards the person's limit. */
 export async function leaveUnused(
   engine: EngineContext,
-  { main, others }: Chat,
+  { main, others }: OpenChat,
 ): Promise<ActionResult> {
   for (const { room, wasJoined } of others) {
     if (!room.isMember || wasJoined) continue;

@@ -7,16 +7,18 @@ import type { EngineContext } from '../../engine/context.ts';
 import type { Message } from '../../pool/notes/marked-entry.ts';
 import type { Id } from '../../view/entries.ts';
 import { forward } from '../forwarding/forward.ts';
-import type { Chat } from './chat-list.ts';
+import type { Chat, ChatList, OpenChat } from './chat-list.ts';
 import { copyOf } from './chat-room.ts';
 
 export class Resender {
   readonly #engine: EngineContext;
+  readonly #list: ChatList;
   /** A whisper is tried once at each start. */
   readonly #tried = new Set<Id>();
   readonly #turns = new Turns();
 
-  constructor(engine: EngineContext) {
+  constructor(engine: EngineContext, list: ChatList) {
+    this.#list = list;
     this.#engine = engine;
   }
 
@@ -29,25 +31,29 @@ export class Resender {
       const wholes = Map.groupBy(due, ({ id, album }) => album?.captionId ?? album?.id ?? id);
       for (const whispers of wholes.values())
         this.#turns
-          .run(() => this.#resend(chat, whispers))
+          .run(() => this.#list.whileOpen(chat.partner, (it) => this.#resend(it, whispers)))
           .catch(logOf(this.#engine.platform, 'chats').warning('A message was not sent again.'));
     }
   }
 
   #stranded({ main, partner, threads }: Chat): readonly Message[] {
-    const { members, deviceId, host } = main.room;
+    const { rooms, session } = this.#engine;
+    // Any open pool of the person knows their devices.
     const isOfThisDevice = (it: Message) =>
-      it.mine && members.deviceInUse(it.deviceId, host.session.nowMs()) === deviceId;
+      it.mine &&
+      [...rooms.values()].some(
+        ({ members, deviceId }) => members.deviceInUse(it.deviceId, session.nowMs()) === deviceId,
+      );
     return threads.flatMap(({ poolId, messages }) => {
-      const shared = this.#engine.rooms.get(poolId);
-      if (shared?.isMember && shared.members.all().has(partner)) return [];
+      const shared = this.#list.pool(poolId);
+      if (shared?.room.isMember && shared.has(partner)) return [];
       const { copies } = main;
       return messages.filter((it) => isOfThisDevice(it) && !copyOf(copies, it));
     });
   }
 
   /** The copies come first, because a message that is shown twice is better than one that is hidden. */
-  async #resend({ main }: Chat, whispers: readonly Message[]): Promise<void> {
+  async #resend({ main }: OpenChat, whispers: readonly Message[]): Promise<void> {
     const { id } = main.room;
     const ids = whispers.map((it) => it.id);
     const copied = await forward(this.#engine, id, ids, id, { isQuiet: true });

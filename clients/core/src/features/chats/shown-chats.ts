@@ -7,7 +7,8 @@ import { isUnread } from '../../pool/unread/is-unread.ts';
 import type { Entry, Id } from '../../view/entries.ts';
 import type { MemberView, PoolView } from '../../view/pool.ts';
 import type { ChatRequest, ChatView } from './api.ts';
-import { type Copy, copyOf } from './chat-room.ts';
+import type { Copy } from './chat-pool.ts';
+import { copyOf } from './chat-room.ts';
 import type { Thread } from './threads.ts';
 
 export interface ChatFacts extends Pick<ChatView, 'state' | 'replaces'> {
@@ -15,6 +16,7 @@ export interface ChatFacts extends Pick<ChatView, 'state' | 'replaces'> {
   /** The partner, as the chat's own pool knows them. */
   readonly partner: ChatView['partner'];
   readonly copies: readonly Copy[];
+  readonly threads: readonly Thread[];
 }
 
 export interface Facts {
@@ -32,17 +34,22 @@ type Guests = readonly (readonly [source: Source, entries: readonly Entry[]])[];
 export class ShownChats {
   /** The last views by pool id, so that unchanged parts keep their identity. */
   #last = new Map<Id, PoolView>();
+  /** By the view of a chat's pool: all else from which the chat was built. A person may have hundreds, and few change. */
+  readonly #built = new WeakMap<PoolView, { from: readonly unknown[]; view: PoolView }>();
   readonly #changed = { chat: new WeakMap<Entry, Entry>(), pool: new WeakMap<Entry, Entry>() };
 
   show(pools: readonly PoolView[], facts: Facts): readonly PoolView[] {
     const { chats, threads } = facts;
     if (chats.length + threads.length === 0) return pools;
     const replaced = new Set(chats.flatMap((it) => it.replaces));
+    const byId = new Map(pools.map((pool) => [pool.id, pool]));
+    const chatIn = new Map(chats.map((chat) => [chat.poolId, chat]));
     const shown = pools
       .filter(({ id }) => !replaced.has(id))
       .map((pool) => {
-        const chat = chats.find(({ poolId }) => poolId === pool.id);
-        const next = chat ? this.#chat(pool, chat, pools, threads) : this.#sharedPool(pool, facts);
+        const chat = chatIn.get(pool.id);
+        if (chat !== undefined) return this.#builtChat(pool, chat, byId);
+        const next = this.#sharedPool(pool, facts);
         return next === pool ? pool : reuseParts(this.#last.get(pool.id), next);
       });
     this.#last = new Map(shown.map((pool) => [pool.id, pool]));
@@ -54,8 +61,9 @@ export class ShownChats {
     const own = threads.filter(({ poolId }) => poolId === pool.id);
     if (own.length === 0) return pool;
     const requests: ChatRequest[] = [];
+    const partners = new Set(chats.map((it) => it.partner.userId));
     const hidden = own.flatMap(({ partner, invites, messages }): readonly Entry[] => {
-      if (chats.some((it) => it.partner.userId === partner)) return [...invites, ...messages];
+      if (partners.has(partner)) return [...invites, ...messages];
       const offered = isBlocked(partner) ? undefined : invites.findLast(({ mine }) => !mine);
       if (offered && memberIn([pool], partner)) requests.push({ invite: offered, messages });
       return invites.filter((it) => it !== offered);
@@ -78,24 +86,47 @@ export class ShownChats {
     };
   }
 
-  #chat(pool: PoolView, facts: ChatFacts, pools: readonly PoolView[], all: readonly Thread[]) {
-    const { state, replaces, copies } = facts;
+  #builtChat(pool: PoolView, facts: ChatFacts, pools: ReadonlyMap<Id, PoolView>): PoolView {
+    const { partner, state, threads, replaces } = facts;
+    const used = threads.flatMap(({ poolId }) => pools.get(poolId) ?? []);
+    const near = memberIn([pool, ...used], partner.userId);
+    const known =
+      near && !near.isNameUnknown
+        ? near
+        : memberIn([pool, ...used, ...pools.values()], partner.userId);
+    const from = [
+      ...[state, known, ...replaces.map((id) => pools.get(id) ?? id)],
+      ...threads.flatMap(({ invites, messages }) => [...invites, ...messages]),
+      // A chat whose whispers are all read needs nothing of their pool for its line in the list.
+      ...used.filter(
+        (it) =>
+          !pool.isAsleep ||
+          state !== 'open' ||
+          threads.some(({ messages }) => countUnread(it, messages) > 0),
+      ),
+    ];
+    const built = this.#built.get(pool);
+    if (built !== undefined && reuseItems(built.from, from) === built.from) return built.view;
+    const view = reuseParts(this.#last.get(pool.id), this.#chat(pool, facts, pools, known));
+    this.#built.set(pool, { from, view });
+    return view;
+  }
+
+  #chat(pool: PoolView, facts: ChatFacts, pools: ReadonlyMap<Id, PoolView>, known?: MemberView) {
+    const { state, replaces, copies, threads } = facts;
     const { userId } = facts.partner;
-    const threads = all.filter(({ partner }) => partner === userId);
     const whispered = threads.map(({ poolId, messages }): Guests[number] => {
-      const source = pools.find(({ id }) => id === poolId);
+      const source = pools.get(poolId);
       // In an open chat the partner is a member, so its own `ignored` hides them.
       const isBlocked = state !== 'open' && source?.ignored[userId]?.how === 'blocked';
       const wanted = messages.filter((it) => (it.mine || !isBlocked) && !copyOf(copies, it));
       return [source ?? {}, wanted.map((it) => this.#shown(it, threads, 'chat'))];
     });
-    const replaced = pools.filter(({ id }) => replaces.includes(id));
+    const replaced = replaces.flatMap((id) => pools.get(id) ?? []);
     const guests: Guests = [
       ...whispered,
       ...replaced.map((it) => [it, it.entries.filter(isTextOrFile)] as const),
     ];
-    const used = pools.filter(({ id }) => threads.some(({ poolId }) => poolId === id));
-    const known = memberIn([pool, ...used, ...pools], userId);
     const { name, hue, hasInventedName, isNameUnknown } = known ?? facts.partner;
     const unsure = {
       ...(hasInventedName && { hasInventedName }),
@@ -152,8 +183,13 @@ export class ShownChats {
 
 /** The partner's name and picture come through the chat's pool only after both have used it. Until then, other pools have them. */
 function memberIn(pools: readonly PoolView[], userId: Id): MemberView | undefined {
-  const found = pools.flatMap(({ members }) => members.find((it) => it.userId === userId) ?? []);
-  return found.find((it) => !it.isNameUnknown) ?? found[0];
+  let first: MemberView | undefined;
+  for (const { members } of pools) {
+    const found = members.find((it) => it.userId === userId);
+    if (found !== undefined && !found.isNameUnknown) return found;
+    first ??= found;
+  }
+  return first;
 }
 
 function withPartner(members: readonly MemberView[], partner: MemberView): readonly MemberView[] {

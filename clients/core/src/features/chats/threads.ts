@@ -30,7 +30,7 @@ export interface Thread {
 export function threadsIn(
   poolId: Id,
   whispers: readonly Message[],
-  partners: ReadonlySet<Id>,
+  partners: Pick<ReadonlySet<Id>, 'has'>,
 ): readonly Thread[] {
   const threads = new Map<Id, Thread & { invites: TextEntry[]; messages: Message[] }>();
   const included = new Set<Id | undefined>();

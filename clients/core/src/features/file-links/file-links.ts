@@ -42,7 +42,10 @@ export function start(
       revokeFileLink: async (id) =>
         (await links.revoke(id)) ? succeeded() : failed('FILE_LINK_UNKNOWN'),
     },
-    pool: (room) => (room.isOwn ? { onPeer: () => void compare() } : {}),
+    pool: (room) => ({
+      ...(room.isOwn && { onPeer: () => void compare() }),
+      hasWork: () => here.isVisitedIn(room.id),
+    }),
     filesInUse: () => here.list().map(({ entryId }) => entryId),
     onServerFrame: (frame) => {
       if (frame.type === 'signal' && equalRefs(frame.pool, VISIT_POOL))

@@ -198,6 +198,10 @@ export class ServedLinks {
     else if (link !== undefined) await this.#save({ ...link, downloads: link.downloads + 1 });
   }
 
+  isVisitedIn(poolId: Id): boolean {
+    return [...this.#visits.values()].some(({ link }) => this.#links.get(link)?.poolId === poolId);
+  }
+
   #inUse(): readonly FileLinkValue[] {
     const visited = [...this.#visits.values()].flatMap(({ link }) => this.#links.get(link) ?? []);
     return [...new Set([...this.#valid(), ...visited])];
@@ -210,7 +214,7 @@ export class ServedLinks {
   }
 
   async #open(place: Pick<FileLinkValue, 'poolId' | 'entryId'>): Promise<ActionResult<FileSource>> {
-    const room = this.#engine.rooms.get(place.poolId);
+    const room = await this.#engine.sleep.wake(place.poolId);
     if (!room?.isMember) return failed('CHAIN_UNKNOWN');
     await room.allEntries();
     return openFile(this.#engine, room, place.entryId);

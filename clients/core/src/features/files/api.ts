@@ -191,13 +191,15 @@ export const files = {
     keepFile: inPool<(poolId: Id, entryId: Id, isKept: boolean) => Acted>({ isLocal: true }),
     /** Adds to the history of transfers where the file was saved: a path, or the name that a browser gave it. */
     noteSaved: inPool<(poolId: Id, entryId: Id, savedAs: string) => Acted>({ isLocal: true }),
-    storage: onDevice<() => Acted<StorageView>>(),
+    storage: onDevice<() => Acted<StorageView>>({ opensAllPools: true }),
     /** The oldest last copies that take space here, of one pool or of all. `deleteFileHere` deletes one. */
-    lastCopies: onDevice<(poolId?: Id) => Acted<readonly LastCopy[]>>(),
+    lastCopies: onDevice<(poolId?: Id) => Acted<readonly LastCopy[]>>({ opensAllPools: true }),
     /** Changes the given settings. `askAboveBytesByPool` is replaced as a whole. */
     setFileSettings: onDevice<(settings: Partial<FileSettings>) => Acted>(),
     /** Deletes the oldest freeable files, of one pool or of all, until this much is freed or none is left. */
-    freeUp: onDevice<(bytes: number, poolId?: Id) => Acted<{ readonly freedBytes: number }>>(),
+    freeUp: onDevice<(bytes: number, poolId?: Id) => Acted<{ readonly freedBytes: number }>>({
+      opensAllPools: true,
+    }),
     /** The newest files that the person's devices have sent and received, the newest first. */
     transfers: atOnce<() => readonly Transfer[]>({ guest: 'own', otherwise: () => [] }),
   },

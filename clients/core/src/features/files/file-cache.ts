@@ -13,6 +13,8 @@ import {
   CACHE_CHECK_MS,
   CACHE_FULL_TIMES,
   CACHE_GRACE_MS,
+  CACHE_WAKES_AFTER_MS,
+  CACHE_WAKES_AT_SHARE,
   LAST_COPIES_LISTED_MAX,
 } from './limits.ts';
 
@@ -29,15 +31,23 @@ interface StoredFile {
   offer?: Pick<LastCopy, 'poolId' | 'entryId'>;
 }
 
+declare module '../../pool/sleep/summary.ts' {
+  interface Memos {
+    readonly files: { readonly hasOffers: boolean };
+  }
+}
+
 export class FileCache {
   excess: Pick<Me, 'storageExcessBytes' | 'isStorageFull'> = {};
   readonly #engine: EngineContext;
   #cancelCheck: (() => void) | undefined;
   #isStopped = false;
   #haveDevicesChanged = true;
+  #lastTrim: { readonly ms: number; readonly overBytes: number };
 
   constructor(engine: EngineContext) {
     this.#engine = engine;
+    this.#lastTrim = { ms: engine.platform.clock.nowMs(), overBytes: 0 };
   }
 
   stop(): void {
@@ -89,8 +99,20 @@ export class FileCache {
   }
 
   async isLastCopy({ id }: SharedFile): Promise<boolean> {
-    await this.#allRead();
-    return isLastCopy(new FileKeepers(this.#engine.rooms).standing(id));
+    return this.#withAllOffers(async () => {
+      await this.#allRead();
+      return isLastCopy(new FileKeepers(this.#engine.rooms).standing(id));
+    });
+  }
+
+  /** A file without an offer in any open room would count as spare. */
+  #withAllOffers<T>(work: () => Promise<T>): Promise<T> {
+    const { pools, sleep } = this.#engine;
+    const offering = [...pools.values()].filter((it) => it.summary?.memos.files?.hasOffers ?? true);
+    return sleep.whileOpen(
+      offering.map(({ id }) => id),
+      work,
+    );
   }
 
   /** Spare copies go before those of a keeper. Returns the bytes that were freed. */
@@ -102,9 +124,25 @@ export class FileCache {
   }
 
   async #check(): Promise<void> {
+    const { swarm, platform, pools } = this.#engine;
+    if (this.#engine.isStarting) return this.checkSoon();
+    const { cacheBytes } = swarm.settings.current;
+    const over = () => Math.max(0, bytesOf(swarm.files()) - cacheBytes);
+    const [ms, overBytes] = [platform.clock.nowMs(), over()];
+    const mayFetch = this.#haveDevicesChanged && swarm.files().some(({ use }) => use.wasSpare);
+    if (overBytes === 0) await this.#setExcess(0);
+    if (overBytes === 0 && !mayFetch) return;
+    const last = this.#lastTrim;
+    const isSame = Math.abs(overBytes - last.overBytes) < cacheBytes * CACHE_WAKES_AT_SHARE;
+    const wakes = [...pools.values()].some((it) => it.summary?.memos.files?.hasOffers);
+    if (wakes && isSame && ms < last.ms + CACHE_WAKES_AFTER_MS) return;
+    await this.#withAllOffers(() => this.#trim());
+    this.#lastTrim = { ms, overBytes: over() };
+  }
+
+  async #trim(): Promise<void> {
     const { swarm, platform } = this.#engine;
     const { cacheBytes } = swarm.settings.current;
-    if (this.#engine.isStarting) return this.checkSoon();
     if (this.#haveDevicesChanged) await this.#fetchAsKeeper();
     if (bytesOf(swarm.files()) <= cacheBytes) return this.#setExcess(0);
     const cached = (await this.#stored()).filter(countsForCache);
@@ -184,10 +222,10 @@ export class FileCache {
 
   /** Whether this device has offered the file in a pool of the person, and no recipient has had it yet. */
   isUnsent({ id, use, wanted }: SharedFile): boolean {
-    const { rooms, swarm } = this.#engine;
+    const { pools, swarm } = this.#engine;
     // An earlier version did not store who has a file.
     if (use.isOlderThanCache && !wanted) return swarm.transferFacts(id)?.completeDevices.size === 0;
-    const isOpen = (offer: string) => rooms.get(poolOfOffer(offer))?.isMember;
+    const isOpen = (offer: string) => pools.get(poolOfOffer(offer))?.isMember;
     return [...use.offers].some(([offer, state]) => state === 'unsent' && isOpen(offer));
   }
 

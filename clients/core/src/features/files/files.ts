@@ -41,8 +41,8 @@ export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof 
       cache.checkSoon();
       history.forgetting.request();
     },
-    onValuesChanged: (section, _, from) => {
-      if (section === 'transfer' && from !== undefined) history.forgetting.request();
+    onValuesChanged: (section, keys, from) => {
+      if (section === 'transfer' && from !== undefined) history.onReceived(keys);
     },
     stop: () => {
       history.stop();
@@ -66,6 +66,7 @@ function poolPart(
   }
   return {
     marker: previewMarker,
+    summary: () => ({ memos: { files: { hasOffers: [...room.files.all()].length > 0 } } }),
     readers: [{ add: ({ header }) => header.kind === 'program' && cache.onDevicesChanged() }],
     onMembersChanged: () => cache.onDevicesChanged(),
     onSent: (entryId) => void history.note(room, entryId, { direction: 'sent' }),

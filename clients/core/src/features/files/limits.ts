@@ -10,3 +10,6 @@ export const CACHE_FULL_TIMES = 2;
 export const LAST_COPIES_LISTED_MAX = 1000;
 /** A person's further files in a pool within 24 hours travel without the image of their preview. */
 export const PREVIEW_IMAGES_PER_DAY_MAX = 500;
+/** Trimming opens all sleeping pools that have files. So it waits until the cache has changed by this share, or for this time. */
+export const CACHE_WAKES_AT_SHARE = 0.05;
+export const CACHE_WAKES_AFTER_MS = 3_600_000;

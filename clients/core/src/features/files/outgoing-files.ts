@@ -2,17 +2,23 @@
 // they are locked and erased with it.
 
 import type { Bytes } from '@rockpool/protocol';
+import { toHex } from '@rockpool/protocol';
 import { succeeded } from '../../base/result.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { EngineContext } from '../../engine/context.ts';
 import type { Id } from '../../view/entries.ts';
 import { failed } from './api.ts';
 
-export function outgoingFiles({ platform: { store }, writer, rooms }: EngineContext) {
+export function outgoingFiles(engine: EngineContext) {
+  const {
+    platform: { store },
+    writer,
+    pools,
+  } = engine;
   /** By user, because another person may sign in after a sign-in has expired. */
   const rowOf = (prefix: string, poolId: Id, key: string) => {
-    const room = rooms.get(poolId);
-    return room && `${prefix}${room.id}/${room.userId}/${key}`;
+    const user = pools.has(poolId) ? engine.account()?.user : undefined;
+    return user && `${prefix}${poolId}/${toHex(user[1])}/${key}`;
   };
   return {
     async keepOutgoing(poolId: Id, key: string, note: Bytes) {

@@ -80,6 +80,13 @@ export class OwnTransfers {
     return transfersOf(this.#values);
   }
 
+  /** Another device has added transfers, whose files may be deleted already. Only their rooms can tell. */
+  onReceived(keys: readonly string[]): void {
+    for (const key of keys)
+      this.#engine.sleep.outdate(this.#values.get('transfer', key, transferShape)?.poolId ?? '');
+    this.forgetting.request();
+  }
+
   async #isDeleted(transfer: Transfer, offeredMs: number): Promise<boolean> {
     const { poolId, entryId, deviceId, size } = transfer;
     const room = this.#engine.rooms.get(poolId);

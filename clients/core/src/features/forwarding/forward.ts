@@ -84,7 +84,7 @@ async function findOriginal(
 ): Acted<Original> {
   const call = await engine.redirect({ action: 'saveEntry', poolId, args: [entryId] });
   if (!call.ok) return call;
-  const room = engine.rooms.get(call.value.poolId);
+  const room = await engine.sleep.use(call.value.poolId);
   const entry = (await room?.message(entryId))?.entry;
   if (room === undefined || !isTextOrFile(entry)) return failed('MESSAGE_UNKNOWN');
   // The whispers with which a private chat begins are its ordinary messages.
@@ -111,7 +111,7 @@ async function findTarget(
   // Names in the text were meant for another pool, so it tags nobody.
   const call = await engine.redirect({ action: 'sendText', poolId, args: ['', { mentions: [] }] });
   if (!call.ok) return call;
-  const room = engine.rooms.get(call.value.poolId);
+  const room = await engine.sleep.use(call.value.poolId);
   if (!room?.isMember) return failed('CHAIN_UNKNOWN');
   if (room.isSendingPaused) return failed('CHAIN_FORK');
   const options: SendOptions = call.value.args[1] ?? {};

@@ -1,6 +1,6 @@
 // [BOX-2] One pool's box: what the mailbox has listed, and the requests that read and change it. Nothing here is trusted.
 
-import { type Bytes, type Ref, toHex } from '@rockpool/protocol';
+import { type Bytes, equalBytes, type Ref, toHex } from '@rockpool/protocol';
 import { MAILBOX_PARTS_MAX, MAILBOX_STREAMS_MAX } from '@rockpool/protocol/limits';
 import {
   type MailboxAnswer,
@@ -58,6 +58,9 @@ export class Box {
   /** What was put while a look was under way, whose answer may not list it. */
   #putMeanwhile: MailboxItem[] | undefined;
 
+  /** The whole answers that `readAhead` has got. A stream is replaced when it changes, which ends its answer. */
+  #ahead: WeakMap<Stream, PartAnswer<Part>> | undefined;
+
   constructor(service: MailboxService, room: PoolRoom, onLooked: () => void) {
     this.#service = service;
     this.#pool = room.ref;
@@ -112,8 +115,34 @@ export class Box {
     this.#onLooked();
   }
 
-  /** One request. It answers at least the first part, or some of it. */
+  /** Asks in one request for what a room reads first: grants, statuses, and the ends of this account's logs. */
+  async readAhead(): Promise<void> {
+    if (this.#ahead !== undefined) return;
+    this.#ahead = new WeakMap();
+    const ends = this.ofKind('records')
+      .filter((stream) => equalBytes(stream.account, this.#account) && endOf(stream) > 0)
+      .map((stream): Part => ({ stream, range: [endOf(stream) - 1, endOf(stream)] }));
+    const parts = [...[...this.ofKind('key'), ...this.ofKind('status')].map(allItemsOf), ...ends];
+    for (const answer of parts.length > 0 ? await this.read(parts) : [])
+      if (answer.isComplete) this.#ahead.set(answer.part.stream, answer);
+  }
+
+  /** The answers that were read ahead for the first of these parts. Each is given once. */
+  #takeAhead<P extends Part>(parts: readonly P[]): readonly PartAnswer<P>[] {
+    const taken: PartAnswer<P>[] = [];
+    for (const part of parts) {
+      const answer = this.#ahead?.get(part.stream);
+      if (answer === undefined || `${answer.part.range}` !== `${part.range}`) break;
+      this.#ahead?.delete(part.stream);
+      taken.push({ ...answer, part });
+    }
+    return taken;
+  }
+
+  /** At most one request. It answers at least the first part, or some of it. */
   async read<P extends Part>(all: readonly P[]): Promise<readonly PartAnswer<P>[]> {
+    const ahead = this.#isStopped ? [] : this.#takeAhead(all);
+    if (ahead.length > 0) return ahead;
     const parts = all.slice(0, MAILBOX_PARTS_MAX);
     const { items, more } = await this.#ask('read', {
       v: 1,

@@ -9,6 +9,7 @@ import type { Acted, PoolPartOf } from '../../engine/feature.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 import type { PartHandlers } from '../../pool/pool-part.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { PartSummary } from '../../pool/sleep/summary.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
 import type { PoolView } from '../../view/pool.ts';
 import type { mailbox, PoolMailbox } from './api.ts';
@@ -16,6 +17,7 @@ import { CONFIRMATION_WAIT_MS, FILES_DELAY_MS, GATHER_MS, STATUS_DELAY_MS } from
 import { createParts, type Parts } from './parts.ts';
 import { Reader } from './reader.ts';
 import type { MailboxService, Watched } from './service.ts';
+import type { MailboxMemo, SleepingBoxes } from './sleeping-boxes.ts';
 import { Writer } from './writer.ts';
 
 /** Beside messages, people wait for these records to arrive. */
@@ -30,12 +32,22 @@ export class MailboxInPool implements PoolPartOf<typeof mailbox>, Watched {
   readonly #parts: Parts;
   readonly #reader: Reader;
   readonly #writer: Writer;
-  #role: 'none' | 'member' | 'owner' = 'none';
+  readonly #sleeping: SleepingBoxes;
+  readonly #memo: MailboxMemo | undefined;
+  #role: MailboxMemo['role'];
   #view: PoolMailbox | undefined;
   /** The follow-up of a removal may be reading the box, and must not start itself again by that. */
   #isCatchingUp = false;
 
-  constructor(engine: EngineContext, service: MailboxService, room: PoolRoom) {
+  constructor(
+    engine: EngineContext,
+    { service, sleeping }: { service: MailboxService; sleeping: SleepingBoxes },
+    room: PoolRoom,
+    memo: MailboxMemo | undefined,
+  ) {
+    this.#sleeping = sleeping;
+    this.#memo = memo;
+    this.#role = memo?.role ?? 'none';
     this.ref = room.ref;
     this.#parts = createParts(engine, service, room, {
       maySeal: () => this.#writer.isReady,
@@ -74,20 +86,39 @@ export class MailboxInPool implements PoolPartOf<typeof mailbox>, Watched {
   }
 
   onOpened(): void {
-    const { room, service, left, drops, removals } = this.#parts;
+    const { room, left, drops, removals } = this.#parts;
     const loaded = Promise.all([left.load(), drops.load(), removals.forgetOldListings()]);
     logOf(room.host.platform, 'mailbox').spawn(
       loaded,
       'What was left in the mailbox was not read.',
     );
-    service.add(this);
+  }
+
+  onActive(): void {
+    this.#sleeping.remove(this.#parts.room.id);
+    this.#parts.service.add(this);
+  }
+
+  hasWork(): boolean {
+    const { room, service } = this.#parts;
+    if (room.isPassive || !room.isMember || !service.mayExist) return false;
+    const isUnread = this.cursor !== undefined && this.#reader.stage !== 'fetched';
+    return this.needsLook || isUnread || this.#tasks.some((task) => task.isPending);
+  }
+
+  summary(): PartSummary {
+    const cursor = this.#parts.room.isPassive ? this.#memo?.cursor : this.cursor;
+    return { memos: { mailbox: { cursor, role: this.#role } } };
+  }
+
+  get #tasks() {
+    return [this.#reader, this.#writer].flatMap(({ tasks }) => Object.values(tasks));
   }
 
   stop(): void {
     this.#parts.service.remove(this);
     this.#parts.box.stop();
-    for (const task of [this.#reader, this.#writer].flatMap(({ tasks }) => Object.values(tasks)))
-      task.stop();
+    for (const task of this.#tasks) task.stop();
   }
 
   look(): Promise<void> {
@@ -96,6 +127,7 @@ export class MailboxInPool implements PoolPartOf<typeof mailbox>, Watched {
 
   /** [BOX-18] */
   async catchUp(): Promise<void> {
+    this.#parts.room.activate();
     await this.#parts.service.readInfo();
     if (!this.#reader.isUsable) return;
     this.#isCatchingUp = true;
@@ -225,7 +257,7 @@ export class MailboxInPool implements PoolPartOf<typeof mailbox>, Watched {
       recordUploader.forgetUploads();
     }
     room.changed();
-    if (this.needsLook) service.watchAgain();
+    if (this.needsLook && !room.isPassive) service.watchAgain();
     this.#writer.runAllAfter(0);
   }
 

@@ -3,12 +3,16 @@ import type { PartOf } from '../../engine/feature.ts';
 import type { mailbox } from './api.ts';
 import { MailboxInPool } from './in-pool.ts';
 import { MailboxService } from './service.ts';
+import { SleepingBoxes } from './sleeping-boxes.ts';
 
 export function start(engine: EngineContext): PartOf<typeof mailbox> {
   const service = new MailboxService(engine);
+  const sleeping = new SleepingBoxes(engine, service);
   return {
     me: () => (typeof service.offer === 'object' ? { mailbox: service.offer } : {}),
-    pool: (room) => new MailboxInPool(engine, service, room),
+    pool: (room, summary) =>
+      new MailboxInPool(engine, { service, sleeping }, room, summary?.memos.mailbox),
+    onAsleep: (pool) => sleeping.add(pool),
     onOnline: () => service.onOnline(),
     onPoolsRead: () => service.onPoolsRead(),
     onMembersRead: () => service.onMembersRead(),

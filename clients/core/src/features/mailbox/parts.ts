@@ -33,7 +33,7 @@ export function createParts(
   events: PartEvents,
 ) {
   const box = new Box(service, room, events.onLooked);
-  const isFollowed = () => engine.connectedRoom(room.ref) !== undefined;
+  const isFollowed = () => engine.connectedPool(room.ref) !== undefined;
   const keys = new Keys({ room, box, isFollowed, maySeal: events.maySeal });
   const index = new StreamIndex(box, keys);
   const statuses = new Statuses(room, box, keys);

@@ -41,6 +41,10 @@ export class Task {
     return this.#timer !== undefined;
   }
 
+  get isPending(): boolean {
+    return this.isWaiting || this.#running !== undefined;
+  }
+
   /** Runs the work now, if it waits for its time. */
   hurry(): void {
     if (this.#timer === undefined) return;

@@ -45,6 +45,12 @@ declare module '../../view/pool.ts' {
 
 export const failed = failuresOf(ERRORS);
 
+/**
+ * How long `keepAwake` lasts. Browsers may run the timers of a hidden page only once a minute.
+ * @internal
+ */
+export const KEPT_AWAKE_MS = 90_000;
+
 export const messages = {
   name: 'messages',
   errors: ERRORS,
@@ -63,6 +69,8 @@ export const messages = {
      * known, and in a tab that does not run the engine.
      */
     hasUnsent: atOnce<() => boolean | undefined>(),
+    /** Has the whole view of a pool for KEPT_AWAKE_MS, for a screen that needs its entries while another pool is the active one. */
+    keepAwake: atOnce<(poolId: Id) => void>(),
     /** Adds older entries to the view of a pool, if it has some. */
     showOlder: atOnce<(poolId: Id) => void>(),
     /** The person has these entries on the screen, or wants all to count as read. */

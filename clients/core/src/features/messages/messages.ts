@@ -1,6 +1,7 @@
 // Each action refuses what the other devices would ignore.
 
 import { MESSAGE_TEXT_BYTES_MAX, utf8 } from '@rockpool/protocol';
+import { logOf } from '../../base/log.ts';
 import type { ActionResult } from '../../base/result.ts';
 import { succeeded } from '../../base/result.ts';
 import { cleanLines, isBlank } from '../../base/text/clean-text.ts';
@@ -12,25 +13,31 @@ import type { SendOptions } from '../../pool/write-message.ts';
 import { failedFinally, prepareMessage, withMessage } from '../../pool/write-message.ts';
 import type { Id } from '../../view/entries.ts';
 import type { messages } from './api.ts';
-import { failed } from './api.ts';
-import { unsentIn } from './unsent.ts';
+import { failed, KEPT_AWAKE_MS } from './api.ts';
+import { unsentIn, unsentMessages } from './unsent.ts';
 import { UnsentDeletions } from './unsent-deletions.ts';
 
 export function start(engine: EngineContext): PartOf<typeof messages> {
-  const { rooms } = engine;
+  const { rooms, pools } = engine;
+  const log = logOf(engine.platform, 'messages');
   return {
     actions: {
       hasUnsent: () => {
-        const answers = [...rooms.values()].filter(({ isMember }) => isMember).map(hasUnsent);
+        const answers = [...rooms.values()]
+          .filter((it) => it.isMember && !it.isPassive)
+          .map(hasUnsent);
+        if ([...pools.values()].some((it) => it.summary?.dueMs === 0)) answers.push(undefined);
         if (answers.includes(true)) return true;
         return engine.isStarting || answers.includes(undefined) ? undefined : false;
       },
       showOlder: (poolId) => rooms.get(poolId)?.entries.window.showOlder(),
       markShown: (poolId, entryIds) => {
-        const room = rooms.get(poolId);
-        if (entryIds === 'all') room?.unread.markAll();
-        else room?.unread.markShown(entryIds);
-        for (const part of room?.parts.values() ?? []) part.onShown?.(entryIds);
+        const mark = () => markShown(rooms.get(poolId), entryIds);
+        log.spawn(engine.sleep.whileOpen([poolId], mark), 'Messages were not marked as read.');
+      },
+      keepAwake: (poolId) => {
+        if (pools.get(poolId)?.summary) engine.sleep.outdate(poolId);
+        engine.sleep.keepOpen(poolId, KEPT_AWAKE_MS);
       },
     },
     pool: (room) => {
@@ -38,6 +45,13 @@ export function start(engine: EngineContext): PartOf<typeof messages> {
       return {
         readers: [deletions],
         view: () => deletions.view(),
+        // A client tells by the person's last text whether a draft was sent.
+        summary: (view) => ({
+          entries: [
+            ...unsentMessages(view, 'person'),
+            ...view.entries.filter((it) => it.mine && it.kind === 'text').slice(-1),
+          ],
+        }),
         actions: {
           sendText: (text, options) => sendText(room, text, options),
           editText: (entryId, text) => editText(room, entryId, text),
@@ -46,6 +60,12 @@ export function start(engine: EngineContext): PartOf<typeof messages> {
       };
     },
   };
+}
+
+function markShown(room: PoolRoom | undefined, entryIds: readonly Id[] | 'all'): void {
+  if (entryIds === 'all') room?.unread.markAll();
+  else room?.unread.markShown(entryIds);
+  for (const part of room?.parts.values() ?? []) part.onShown?.(entryIds);
 }
 
 function hasUnsent(room: PoolRoom): boolean | undefined {

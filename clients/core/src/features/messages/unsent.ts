@@ -41,23 +41,21 @@ export function unsentIn(
   pools: readonly PoolView[],
   without: 'device' | 'person' = 'device',
 ): Unsent {
-  const unsent = pools.map((pool) => {
-    const isUnsent = (entry: Message) => {
-      const mark = deliveryMark(entry, pool);
-      if (mark?.state !== 'here') return false;
-      if (entry.kind === 'file' && entry.transfer.isUnsent) return true;
-      return entry.heldByOthers === 0 || (without === 'person' && mark.awaited.length > 0);
-    };
-    return {
-      texts: pool.entries.filter((entry) => entry.kind === 'text' && isUnsent(entry)),
-      files: pool.files.filter(isUnsent),
-    };
-  });
+  const unsent = pools.flatMap((pool) => unsentMessages(pool, without));
   return {
-    texts: unsent.flatMap((it) => it.texts).length,
-    files: unsent.flatMap((it) => it.files),
+    texts: unsent.filter((it) => it.kind === 'text').length,
+    files: unsent.filter((it) => it.kind === 'file'),
     hasDeletions: pools.some((pool) => unsentDeletionsIn(pool, without).length > 0),
   };
+}
+
+export function unsentMessages(pool: PoolView, without: 'device' | 'person'): readonly Message[] {
+  return [...pool.entries.filter((it) => it.kind === 'text'), ...pool.files].filter((entry) => {
+    const mark = deliveryMark(entry, pool);
+    if (mark?.state !== 'here') return false;
+    if (entry.kind === 'file' && entry.transfer.isUnsent) return true;
+    return entry.heldByOthers === 0 || (without === 'person' && mark.awaited.length > 0);
+  });
 }
 
 /**

@@ -19,6 +19,7 @@ function poolPart(room: PoolRoom): PoolPartOf<typeof moderation> {
     readers: [reports],
     onRefused: (device, result) => reports.onRefused(device, result),
     onMembersChanged: () => reports.onMembersChanged(),
+    hasWork: () => reports.isPending,
     stop: () => reports.stop(),
     view: ({ role }) => {
       const open = (role === 'owner' ? reports.current() : [])

@@ -27,6 +27,10 @@ export class Reports {
     this.#log = logOf(room.host.platform, 'moderation');
   }
 
+  get isPending(): boolean {
+    return this.#found.size > 0;
+  }
+
   stop(): void {
     this.#isStopped = true;
     for (const { cancel } of this.#found.values()) cancel();

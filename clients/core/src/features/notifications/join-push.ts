@@ -21,6 +21,10 @@ export class JoinPush {
     this.#pool = pool;
   }
 
+  get isLeft(): boolean {
+    return this.#hasInvite && !isChat(this.#pool.room);
+  }
+
   /** A node forgets the push when it stops, so each new connection leaves it again, like each change of the invites or the level. */
   update(): void {
     const { room, records } = this.#pool;

@@ -1,7 +1,7 @@
 import { notifyLevelShape, pushAddressShape, quietHoursShape } from '@rockpool/protocol/push';
 import { failed, succeeded } from '../../base/result.ts';
 import type { EngineContext, SignIn } from '../../engine/context.ts';
-import type { PartOf, PoolPartOf } from '../../engine/feature.ts';
+import type { Acted, PartOf, PoolPartOf } from '../../engine/feature.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
 import type { BrowserSubscription, notifications } from './api.ts';
 import { JoinPush } from './join-push.ts';
@@ -14,6 +14,12 @@ import { PushSender } from './push-sender.ts';
 
 /** The sections of the shared values that a `push` record repeats. */
 const WISHES = ['notify', 'quiet', 'ignored'];
+
+declare module '../../pool/sleep/summary.ts' {
+  interface Memos {
+    readonly notifications: { readonly basis: string | undefined; readonly hasJoinPush: boolean };
+  }
+}
 
 export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof notifications> {
   const records = new WeakMap<PoolRoom, PushRecords>();
@@ -34,18 +40,7 @@ export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof 
         const keys = await client.serverKeys();
         return keys === undefined ? failed('OFFLINE') : succeeded(keys.vapid);
       },
-      sendTestPush: async () => {
-        const keys = await client.serverKeys();
-        if (keys === undefined) return failed('OFFLINE');
-        for (const room of engine.rooms.values()) {
-          const known = room.isMember && recordsOf(room);
-          const push = known && (await pushToSelf({ room, records: known }, 'test'));
-          if (!push) continue;
-          const gone = await client.post(room.ref, { pushes: [push] }, keys);
-          return gone ? succeeded(gone.length > 0 ? 'gone' : 'taken') : failed('OFFLINE');
-        }
-        return succeeded('noPool');
-      },
+      sendTestPush: () => sendTestPush(engine, client, records),
       setPushSubscription: async (subscription) => {
         if (subscription && !isValid(subscription)) return failed('PROTOCOL_MALFORMED');
         await own.subscribe(subscription);
@@ -56,23 +51,50 @@ export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof 
       const quietHours = quietHoursOf(values);
       return quietHours ? { quietHours } : {};
     },
-    pool: (room) => {
+    pool: (room, summary) => {
+      own.onOpening(room, summary?.memos.notifications?.basis);
       const pool = { room, records: new PushRecords(room) };
       records.set(room, pool.records);
       const sender = senders.get(room.id) ?? new PushSender(engine, client, pool);
       senders.set(room.id, sender);
       return poolPart(pool, { values, own, sender, client });
     },
+    onAsleep: ({ id }) => {
+      void senders.get(id)?.stop();
+      senders.delete(id);
+    },
     onOnline: () => {
+      for (const { id, summary } of engine.pools.values())
+        if (summary?.memos.notifications?.hasJoinPush) engine.sleep.outdate(id);
       own.updateSoon();
       for (const sender of senders.values()) sender.tryNow();
     },
     onValuesChanged: (section) => {
       if (WISHES.includes(section)) own.updateSoon();
+      if (section === 'quiet') for (const id of engine.pools.keys()) engine.sleep.outdate(id);
     },
     // A command may end right after its message, so the engine waits for the last push.
     stop: () => Promise.all([own, ...senders.values()].map((part) => part.stop())),
   };
+}
+
+async function sendTestPush(
+  engine: EngineContext,
+  client: NotifyClient,
+  records: WeakMap<PoolRoom, PushRecords>,
+): Acted<'gone' | 'taken' | 'noPool'> {
+  const keys = await client.serverKeys();
+  if (keys === undefined) return failed('OFFLINE');
+  const shared = [...engine.pools.values()].find((it) => it.isMember && !it.isOwn);
+  await engine.sleep.wake(shared?.id ?? '');
+  for (const room of engine.rooms.values()) {
+    const known = room.isMember && records.get(room);
+    const push = known && (await pushToSelf({ room, records: known }, 'test'));
+    if (!push) continue;
+    const gone = await client.post(room.ref, { pushes: [push] }, keys);
+    return gone ? succeeded(gone.length > 0 ? 'gone' : 'taken') : failed('OFFLINE');
+  }
+  return succeeded('noPool');
 }
 
 interface Pushing extends Pick<SignIn, 'values'> {
@@ -112,10 +134,12 @@ function poolPart(
       own.hurry();
       sender.tryNow();
     },
-    onOpened: () => {
-      own.updateSoon();
-      sender.onOpened(pool);
-    },
+    onOpened: () => sender.onOpened(pool),
+    onActive: () => own.updateSoon(),
+    hasWork: () => sender.hasWork || own.isPending,
+    summary: () => ({
+      memos: { notifications: { basis: own.basisIn(room), hasJoinPush: joinPush.isLeft } },
+    }),
     onPublished: () => {
       sender.onPublished();
       joinPush.update();

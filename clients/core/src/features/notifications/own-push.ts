@@ -36,6 +36,9 @@ export class OwnPush {
   #subscription: BrowserSubscription | undefined | 'unknown' = 'unknown';
   #updating: Promise<void> = Promise.resolve();
   #cancelUpdate: (() => void) | undefined;
+  /** By room: the subscription and the servers' key for which its record was last checked. */
+  readonly #bases = new WeakMap<PoolRoom, string | undefined>();
+  #updates = 0;
   #isStopped = false;
 
   constructor(
@@ -51,6 +54,18 @@ export class OwnPush {
   subscribe(subscription: BrowserSubscription | undefined): Promise<void> {
     this.#subscription = subscription;
     return this.#update();
+  }
+
+  onOpening(room: PoolRoom, basis: string | undefined): void {
+    this.#bases.set(room, basis);
+  }
+
+  basisIn(room: PoolRoom): string | undefined {
+    return this.#bases.get(room);
+  }
+
+  get isPending(): boolean {
+    return this.#updates > 0 || this.#cancelUpdate !== undefined;
   }
 
   /** To be called when the pools or the person's wishes have changed, and when a node is reached. */
@@ -76,12 +91,14 @@ export class OwnPush {
   }
 
   #update(): Promise<void> {
+    this.#updates += 1;
     this.#updating = this.#updating
       .then(() => this.#writeAll())
       .catch((cause: unknown) => {
         logOf(this.#engine.platform, 'notifications').warn('A push record was not written.', cause);
         this.updateSoon(PUSH_RETRY_MS);
-      });
+      })
+      .finally(() => this.#updates--);
     return this.#updating;
   }
 
@@ -89,14 +106,21 @@ export class OwnPush {
     await this.#engine.replacing;
     const account = this.#engine.account();
     if (account === undefined || isTemporaryDevice(this.#engine)) return;
-    const rooms = [...this.#engine.rooms.values()].filter((room) => this.#hasToTell(room, account));
-    if (rooms.length === 0 || !this.#engine.session.online) return;
-    const keys = await this.#client.serverKeys();
+    const [open, own] = [[...this.#engine.rooms.values()], this.#subscription];
+    const rooms = open.filter((room) => this.#hasToTell(room, account));
+    if (!this.#engine.session.online) return;
+    const needsKeys = rooms.length > 0 || typeof own === 'object';
+    const keys = needsKeys ? await this.#client.serverKeys() : { seal: undefined };
     if (keys === undefined) return this.updateSoon(PUSH_RETRY_MS);
     for (const room of rooms) {
       const isCurrent = !this.#isStopped && account === this.#engine.account();
       if (keys.seal !== undefined && isCurrent) await this.#write(room, account, keys.seal);
     }
+    if (own === 'unknown') return;
+    const basis = own && toHex(sha256Bytes(encodeCbor({ own, point: keys.seal })));
+    for (const room of open) this.#bases.set(room, basis);
+    for (const { id, summary } of this.#engine.pools.values())
+      if (summary && summary.memos.notifications?.basis !== basis) this.#engine.sleep.outdate(id);
   }
 
   /** Whether to write a `push` record. A device without a subscription writes one if another device of its person has one. */

@@ -124,6 +124,10 @@ export class PushSender {
     return this.unpushed.length > 0 || (this.#unfinished > 0 ? undefined : false);
   }
 
+  get hasWork(): boolean {
+    return this.hasUnsent !== false;
+  }
+
   get #isBehind(): boolean {
     const { room } = this.#pool;
     const hasOthers = room.isMember && room.members.all().size > 1;

@@ -4,15 +4,15 @@ import { array, decodeCbor, encodeCbor, map, oneOf, text, toHex } from '@rockpoo
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { EngineContext } from '../../engine/context.ts';
 import type { Account } from '../../identity/account.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { KnownPool } from '../../pool/sleep/sleeping-pool.ts';
 import type { FirstSync } from './api.ts';
 
-const POOLS_DONE_MAX = 256;
-const ROW_BYTES_MAX = 32 * 1024;
+const POOLS_DONE_MAX = 1024;
+const ROW_BYTES_MAX = 128 * 1024;
 /** The row exists while the first sync runs. `done`: the pools (hex) that have caught up, also the person's own. */
 const rowShape = map({ v: oneOf(1), done: array(text(64), POOLS_DONE_MAX) });
 
-type Host = Pick<EngineContext, 'platform' | 'writer' | 'rooms' | 'session' | 'changed'>;
+type Host = Pick<EngineContext, 'platform' | 'writer' | 'rooms' | 'pools' | 'session' | 'changed'>;
 
 export class FirstSyncState {
   readonly #host: Host;
@@ -71,18 +71,18 @@ export class FirstSyncState {
 
   /** Ends the first sync once nothing is missing. */
   check(): FirstSync | undefined {
-    const { rooms, platform } = this.#host;
+    const { rooms, pools, platform } = this.#host;
     const own = rooms.get(toHex(this.#account.user[1]));
     if (!this.#isRunning || own === undefined) return undefined;
     const others = own.view().members.flatMap(({ devices }) => devices.filter((it) => !it.isThis));
     this.#noteCaughtUp();
     const waitsForDevice = !this.#done.has(own.id);
-    const isLacking = ({ id, isOwn, isMember, values }: PoolRoom) =>
+    const isLacking = ({ id, isOwn, isMember, values }: KnownPool) =>
       isMember &&
       !isOwn &&
       !this.#done.has(id) &&
       (platform.deviceKind !== 'anchor' || values.isKept);
-    const poolIds = [...rooms.values()].filter(isLacking).map(({ id }) => id);
+    const poolIds = [...pools.values()].filter(isLacking).map(({ id }) => id);
     const deviceIds = waitsForDevice ? others.map(({ deviceId }) => deviceId) : [];
     const canMeet = others.length > 0 && this.#host.session.view().level !== 1;
     if (canMeet && (deviceIds.length + poolIds.length > 0 || !this.#knowsPools)) {

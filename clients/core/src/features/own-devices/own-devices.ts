@@ -88,7 +88,7 @@ class OwnDevices implements PartOf<typeof ownDevices> {
         shareDraft: (text, replyTo) => drafts.share(room.view(), text, replyTo),
       },
       view: ({ entries }) => drafts.view(entries),
-      isBusy: () => this.#firstSync.awaits(room.id),
+      isLacking: () => this.#firstSync.awaits(room.id),
       onPeer: (peer) => (room.isOwn ? this.#addPeer(peer) : undefined),
       onLeft: () => Promise.all([drafts.erase(), room.values.list(false)]),
       onValuesChanged: () => {
@@ -108,7 +108,7 @@ class OwnDevices implements PartOf<typeof ownDevices> {
 
   /** Adds the exchange of values to a connection in the person's own pool. */
   #addPeer(peer: Peer): PartHandlers {
-    for (const { isOwn, isMember, name, values } of this.#engine.rooms.values()) {
+    for (const { isOwn, isMember, name, values } of this.#engine.pools.values()) {
       if (!isOwn) this.#log.spawn(values.list(isMember, name), 'A pool was not listed.');
     }
     this.#markSeen(peer.device);
@@ -166,7 +166,7 @@ class OwnDevices implements PartOf<typeof ownDevices> {
     for (const ref of listedPools(this.#values)) {
       const id = toHex(ref[1]);
       if (this.#asked.size >= USER_POOLS_MAX) return;
-      if (engine.rooms.has(id) || this.#asked.has(id)) continue;
+      if (engine.pools.has(id) || this.#asked.has(id)) continue;
       this.#asked.add(id);
       if ((await engine.chains.refreshPool(ref)) === 'ok') await engine.openPool(ref);
     }

@@ -16,6 +16,12 @@ import { RemovalNotes } from './removal-notes.ts';
 import { endMembership, setRole, withdrawInvite } from './take-back.ts';
 import { say } from './texts.ts';
 
+declare module '../../pool/sleep/summary.ts' {
+  interface Memos {
+    readonly pools: { readonly hasLeft: boolean };
+  }
+}
+
 export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof pools> {
   const notes = new RemovalNotes(values, (cause) => engine.fail('A removal was not noted.', cause));
   const naming = new Map<string, string>();
@@ -35,15 +41,19 @@ export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof 
       dismissRemoval: (poolId) => notes.dismiss(poolId),
     },
     me: () => {
-      const removedFrom = notes.all().filter(({ poolId }) => !engine.rooms.get(poolId)?.isMember);
+      const removedFrom = notes.all().filter(({ poolId }) => !engine.pools.get(poolId)?.isMember);
       return {
         ...(removedFrom.length > 0 && { removedFrom }),
         ...(left.size > 0 && { leftPoolIds: [...left] }),
       };
     },
-    pool: (room) => {
-      let wasMember = room.isMember;
+    onAsleep: ({ id, summary }) => {
+      if (summary?.memos.pools?.hasLeft) left.add(id);
+    },
+    pool: (room, summary) => {
+      let wasMember = summary?.isMember ?? room.isMember;
       return {
+        summary: () => ({ memos: { pools: { hasLeft: left.has(room.id) } } }),
         actions: {
           renamePool: (name) => renamePool(room, name),
           invite: (uses) => createInvite(engine, room, uses),

@@ -70,6 +70,15 @@ function poolPart(room: PoolRoom, pictures: Pictures): PoolPartOf<typeof profile
         room.isOwner ? setPicture([room], image, 'pool') : failed('POOL_OWNERS_ONLY'),
     },
     view: () => (pictures.poolUrl === undefined ? {} : { picture: pictures.poolUrl }),
+    // Only a chat shows a member's picture in the list of pools.
+    summary: () => ({
+      shorten: (view) => ({
+        ...view,
+        members: view.members.map(({ picture, ...member }) =>
+          picture && !member.isMe && view.members.length === 2 ? { ...member, picture } : member,
+        ),
+      }),
+    }),
     memberView: (user) => {
       const [alias, usual] = [pictures.aliasUrl(user), pictures.url(user)];
       if (alias !== undefined) return { picture: alias, hasAliasPicture: true };

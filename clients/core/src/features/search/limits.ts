@@ -12,3 +12,6 @@ export const RECORDS_PER_SEARCH = 5_000;
 export const ENTRIES_PER_JUMP = 100;
 /** The texts leave the memory when nobody has searched for this time. */
 export const SEARCH_INDEX_KEPT_MS = 15 * 60_000;
+/** Each call opens at most this many sleeping pools, so that the first hits come soon. They stay open for the next query. */
+export const SEARCH_WAKES_MAX = 16;
+export const SEARCH_KEEPS_OPEN_MS = 2 * 60_000;

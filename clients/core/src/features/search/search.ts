@@ -13,7 +13,13 @@ import type { Summary } from '../../records/logs/log-summaries.ts';
 import type { Id } from '../../view/entries.ts';
 import type { JumpTarget, SearchHit, SearchQuery, SearchResult, search } from './api.ts';
 import { jump } from './jump.ts';
-import { SEARCH_HITS, SEARCH_INDEX_KEPT_MS, SEARCH_WORDS_MAX } from './limits.ts';
+import {
+  SEARCH_HITS,
+  SEARCH_INDEX_KEPT_MS,
+  SEARCH_KEEPS_OPEN_MS,
+  SEARCH_WAKES_MAX,
+  SEARCH_WORDS_MAX,
+} from './limits.ts';
 import { SearchIndex } from './search-index.ts';
 
 interface Filter extends Pick<SearchQuery, 'userId' | 'kind'> {
@@ -33,12 +39,12 @@ export function start(engine: EngineContext): PartOf<typeof search> {
 }
 
 class Search {
-  readonly #engine: Pick<EngineContext, 'rooms' | 'platform'>;
+  readonly #engine: Pick<EngineContext, 'rooms' | 'pools' | 'sleep' | 'platform'>;
   #indexes = new WeakMap<PoolRoom, SearchIndex>();
   readonly #newestJump = new WeakMap<PoolRoom, JumpTarget>();
   #cancelDrop: (() => void) | undefined;
 
-  constructor(engine: Pick<EngineContext, 'rooms' | 'platform'>) {
+  constructor(engine: Pick<EngineContext, 'rooms' | 'pools' | 'sleep' | 'platform'>) {
     this.#engine = engine;
   }
 
@@ -68,9 +74,16 @@ class Search {
 
   async run(query: SearchQuery): Promise<SearchResult> {
     const filter = filterOf(query);
-    const rooms = [...this.#engine.rooms.values()].filter(
+    const { pools, sleep } = this.#engine;
+    const searched = [...pools.values()].filter(
       ({ id, isMember }) => isMember && id === (query.poolId ?? id),
     );
+    const next = searched.filter((it) => it.summary).slice(0, SEARCH_WAKES_MAX);
+    const rooms = await sleep.whileOpen(
+      next.map(({ id }) => id),
+      () => searched.flatMap(({ id }) => this.#engine.rooms.get(id) ?? []),
+    );
+    for (const { id } of rooms) sleep.keepOpen(id, SEARCH_KEEPS_OPEN_MS);
     const hits: SearchHit[] = [];
     let [read, stored, left] = [0, 0, 1];
     for (const room of rooms) {
@@ -89,7 +102,8 @@ class Search {
     const seqOf = ({ entry }: SearchHit) => recordPlace(entry.id)[1];
     hits.sort((a, b) => b.entry.timeMs - a.entry.timeMs || seqOf(b) - seqOf(a));
     const { limit } = filter;
-    const progress = stored === 0 ? 1 : read / stored;
+    const progress =
+      (stored === 0 ? 1 : read / stored) * ((rooms.length + 1) / (searched.length + 1));
     return { hits: hits.slice(0, limit), hasMore: hits.length > limit, progress };
   }
 }

@@ -32,6 +32,10 @@ export class GrantWriter {
     });
   }
 
+  get isPending(): boolean {
+    return this.#cancelTimer !== undefined;
+  }
+
   stop(): void {
     this.#isStopped = true;
     this.#cancelTimer?.();

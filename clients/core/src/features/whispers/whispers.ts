@@ -43,6 +43,10 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
     this.#log = logOf(room.host.platform, 'whispers');
   }
 
+  hasWork(): boolean {
+    return this.#grants.isPending;
+  }
+
   stop(): void {
     this.#grants.stop();
   }

@@ -19,6 +19,9 @@ export interface MeshSelf {
   open(sealed: Bytes, info: Bytes): Promise<Bytes | undefined>;
 }
 
+/** Why a connection is needed. `inUse`: the pool is in use. `due`: one of the two devices may have something for the other. */
+export type Need = 'inUse' | 'due';
+
 export interface MeshHost {
   readonly platform: Platform;
   self(): MeshSelf | undefined;
@@ -28,6 +31,16 @@ export interface MeshHost {
    * Devices (hex) to connect to although they are not neighbours: only they have a whispered file, or a live feature needs them.
    */
   awaitedDevices(pool: Ref): readonly string[];
+  /** [MESH-10] Why this device needs a connection with a neighbour (hex), if it does. */
+  need(pool: Ref, device: string): Need | undefined;
+  /** Whether it wants one without a need, as far as there is room. */
+  keepsIdle(pool: Ref, device: string): boolean;
+  /** A sleeping pool has no connections. */
+  isAsleep(pool: Ref): boolean;
+  /** Has a sleeping pool opened soon. Its connections are then updated. */
+  wakeSoon(pool: Ref): void;
+  /** Runs the work while the pool is open. */
+  whileOpen(pool: Ref, work: () => Promise<void>): Promise<void>;
   /** The roots of files that the person has asked for in a pool, and that no connected device sends. */
   stalledFiles(pool: Ref): readonly Bytes[];
   /** Whether this device has the whole file and serves it to all devices of the pool. */

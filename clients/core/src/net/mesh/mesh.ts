@@ -46,6 +46,7 @@ export class Mesh {
       passedLimit: new MinuteLimit(clock, PASSED_PER_MINUTE_MAX),
       broughtLimit: new MinuteLimit(clock, BROUGHT_PER_MINUTE_MAX),
       hasRoom: () => this.#targets().length < max,
+      makeRoom: () => this.#makeRoom(),
     };
   }
 
@@ -89,6 +90,35 @@ export class Mesh {
   /** Opens and closes connections of a pool to match the verified devices. `devices` are in a chain that has grown. */
   updateConnections(pool: Ref, devices: Iterable<string> = []): void {
     this.#meshOf(pool)?.update(devices);
+  }
+
+  /** To be called when the needs of a pool (hex) may have changed. It costs little if they have not. */
+  reconsider(pool: string): void {
+    this.#pools.get(pool)?.reconsider();
+  }
+
+  connectedDevices(pool: string): readonly string[] {
+    const targets = [...(this.#pools.get(pool)?.targets.values() ?? [])];
+    return targets.flatMap(({ id, peer }) => (peer ? id : []));
+  }
+
+  /** Whether either side wants or uses a connection in the pool (hex). */
+  isInUse(pool: string): boolean {
+    return this.#pools.get(pool)?.isInUse ?? false;
+  }
+
+  /** Closes the connections of a pool (hex) that falls asleep. This device stays online in it. */
+  disconnect(pool: string): void {
+    this.#pools.get(pool)?.closeAll();
+  }
+
+  /** [MESH-11] Closes the connection that has been idle for longest, outside the pools in use. False if there is none. */
+  #makeRoom(): boolean {
+    const [oldest] = [...this.#pools.values()]
+      .flatMap((pool) => pool.idleTargets().map((target) => ({ pool, target })))
+      .sort((a, b) => a.target.busyMs - b.target.busyMs);
+    oldest?.pool.giveWay(oldest.target);
+    return oldest !== undefined;
   }
 
   networkChanged(): void {

@@ -14,6 +14,7 @@ import {
 import {
   CIRCUIT_AFTER_LARGE_MS,
   CIRCUIT_AFTER_MS,
+  IDLE_CONNECTION_MS,
   NEIGHBOURS_DELAY_MS,
   STRIKES_MAX,
   UNWANTED_CONNECTION_MS,
@@ -46,7 +47,12 @@ export interface MeshParts {
   readonly broughtLimit: MinuteLimit;
   /** Whether there may be one more connection. */
   hasRoom(): boolean;
+  /** Closes an idle connection, if there is one. */
+  makeRoom(): boolean;
 }
+
+/** Frames that show that records or files are moving, in either direction. */
+const TRAFFIC = new Set(['vector', 'records', 'early', 'loose']);
 
 export class PoolMesh {
   readonly online: OnlineDevices;
@@ -63,6 +69,8 @@ export class PoolMesh {
   /** The last `links` frame that each connection got, as a text. */
   readonly #told = new WeakMap<Peer, string>();
   #wanted: ReadonlySet<string> = new Set();
+  /** The neighbours and spares among the wanted devices. */
+  #chosen: ReadonlySet<string> = new Set();
   #cancelTelling: (() => void) | undefined;
   #cancelUpdate: (() => void) | undefined;
   #isStopped = false;
@@ -152,12 +160,16 @@ export class PoolMesh {
     // A removed device may still be listed as online, and have a file that this one waits for.
     const awaited = mesh.awaitedDevices(pool).filter((id) => this.online.has(id) && isKnown(id));
     this.#sources.setAsking(choice.isLarge);
-    const needed = new Set([
-      ...choice.neighbours,
-      ...awaited,
-      ...this.#sources.wanted().filter(isKnown),
-    ]);
-    const wanted = new Set([...needed, ...choice.spares]);
+    const chosen = this.#choose();
+    this.#chosen = new Set(chosen);
+    if (mesh.isAsleep(pool)) {
+      if (chosen.length > 0) mesh.wakeSoon(pool);
+      mesh.onChanged(pool, changed);
+      return;
+    }
+    const sources = [...awaited, ...this.#sources.wanted().filter(isKnown)];
+    const needed = new Set([...chosen.filter((id) => choice.neighbours.has(id)), ...sources]);
+    const wanted = new Set([...needed, ...chosen]);
     this.#wanted = wanted;
     for (const target of [...this.targets.values()]) {
       const { id } = target;
@@ -171,7 +183,7 @@ export class PoolMesh {
     }
     const delayMs = choice.isLarge ? CIRCUIT_AFTER_LARGE_MS : CIRCUIT_AFTER_MS;
     for (const id of wanted) {
-      const target = this.#target(id);
+      const target = this.#target(id, () => sources.includes(id) || !!mesh.need(pool, id));
       if (target?.direct.connectIfIdle()) changed.add(id);
       target?.wantCircuit(needed.has(id) ? delayMs : undefined);
     }
@@ -182,6 +194,42 @@ export class PoolMesh {
     if (!isSettled || choice.spares.size > 0) this.#updateLater();
     this.tellNeighboursSoon();
     mesh.onChanged(pool, changed);
+  }
+
+  #choose(): readonly string[] {
+    const [{ mesh }, { neighbours, spares }] = [this.#parts, this.#choice];
+    const all = [...new Set([...neighbours, ...spares])];
+    return all.filter((id) => mesh.keepsIdle(this.#pool, id) || mesh.need(this.#pool, id));
+  }
+
+  reconsider(): void {
+    const chosen = this.#choose();
+    const isSame =
+      chosen.length === this.#chosen.size && chosen.every((id) => this.#chosen.has(id));
+    const hasGotRoom = (id: string) =>
+      !this.targets.has(id) && this.#target(id, () => !!this.#parts.mesh.need(this.#pool, id));
+    if (!isSame || chosen.some(hasGotRoom)) this.update();
+  }
+
+  get isInUse(): boolean {
+    const isUsed = ({ peer, isIdle }: Target) => !isIdle || (peer && this.#isWantedBy(peer));
+    return this.#wanted.size > 0 || [...this.targets.values()].some(isUsed);
+  }
+
+  idleTargets(): readonly Target[] {
+    return [...this.targets.values()].filter(
+      ({ id, isIdle }) => isIdle && this.#parts.mesh.need(this.#pool, id) !== 'inUse',
+    );
+  }
+
+  giveWay(target: Target): void {
+    this.#remove(target);
+    this.#updateLater();
+  }
+
+  /** Older versions choose neighbours differently, and do not say which. */
+  #isWantedBy(peer: Peer): boolean {
+    return !knows(peer, 'routing') || this.#neighbourMap.isWantedBy(peer);
   }
 
   /** After a network change, open connections look for new paths, and failed ones are retried at once. */
@@ -203,9 +251,14 @@ export class PoolMesh {
   onSignal(from: string, body: Bytes, back: Route, before?: () => Promise<void>): void {
     this.#parts.signals.add(`${toHex(this.#pool[1])}/${from}`, async () => {
       await before?.();
-      const target = this.#target(from);
-      await target?.direct.onSignal(body, back);
-      if (target !== undefined) this.#removeIfIdle(target);
+      const { mesh } = this.#parts;
+      const handle = async () => {
+        const target = this.#target(from);
+        await target?.direct.onSignal(body, back);
+        if (target !== undefined) this.#removeIfIdle(target);
+      };
+      const wakes = mesh.isAsleep(this.#pool) && mesh.device(this.#pool, from) !== undefined;
+      await (wakes ? mesh.whileOpen(this.#pool, handle) : handle());
     });
   }
 
@@ -238,7 +291,7 @@ export class PoolMesh {
     const relays = this.#parts.mesh.relayQuota.mayRelay ? 1 : 0;
     const list = ids.join();
     for (const peer of peers) {
-      const wants = this.#choice.has(peer.device) ? 1 : 0;
+      const wants = this.#chosen.has(peer.device) ? 1 : 0;
       const told = `${relays}${wants}${list}`;
       if (this.#told.get(peer) !== told) peer.send({ type: 'links', devices, relays, wants });
       this.#told.set(peer, told);
@@ -260,14 +313,15 @@ export class PoolMesh {
       const isThere = this.online.has(id) || direct.isIntroducedByPeer;
       return circuit.isOpening || (direct.pending !== undefined && isThere);
     }
-    // Older versions choose neighbours differently, and do not say which.
-    if (!knows(peer, 'routing') || this.#neighbourMap.isWantedBy(peer)) target.neededMs = nowMs;
+    if (this.#isWantedBy(peer) || (this.#choice.has(id) && !target.isIdle)) target.neededMs = nowMs;
     return nowMs - target.neededMs < UNWANTED_CONNECTION_MS;
   }
 
   #updateLater(): void {
     if (this.#isStopped) return;
-    this.#cancelUpdate ??= this.#parts.mesh.platform.clock.after(UNWANTED_CONNECTION_MS / 2, () => {
+    const lacksRoom = [...this.#wanted].some((id) => !this.targets.has(id));
+    const delayMs = lacksRoom ? IDLE_CONNECTION_MS : UNWANTED_CONNECTION_MS / 2;
+    this.#cancelUpdate ??= this.#parts.mesh.platform.clock.after(delayMs, () => {
       this.#cancelUpdate = undefined;
       this.update();
     });
@@ -278,12 +332,14 @@ export class PoolMesh {
     return this.#neighbourMap.carriersTo(device, kindOf);
   }
 
-  #target(id: string): Target | undefined {
+  /** A device that asks for a connection does not say why, so that one counts as needed. */
+  #target(id: string, isNeeded = () => true): Target | undefined {
     const held = this.targets.get(id);
     if (held !== undefined || this.#isStopped) return held;
-    const { mesh, scores, hasRoom } = this.#parts;
+    const { mesh, scores, hasRoom, makeRoom } = this.#parts;
     const remote = id === toHex(this.#self.device) ? undefined : mesh.device(this.#pool, id);
-    if (remote === undefined || !hasRoom() || this.#choice.isAvoided(id)) return undefined;
+    if (!remote || mesh.isAsleep(this.#pool) || this.#choice.isAvoided(id)) return undefined;
+    if (!hasRoom() && !(isNeeded() && makeRoom())) return undefined;
     const target: Target = new Target({
       ...{ ...this.#parts, pool: this.#pool, self: this.#self, remote, score: scores.of(id) },
       ...{ routes: this.#routes, circuits: this.#circuits },
@@ -325,16 +381,18 @@ export class PoolMesh {
   #onPeer(target: Target, peer: Peer, head: Head): PeerHandlers {
     const { mesh, relay } = this.#parts;
     const handlers = mesh.onPeer(peer, head);
-    if (!knows(peer, 'routing')) return handlers;
     const markNeeded = () => {
       target.neededMs = mesh.platform.clock.nowMs();
+      target.busyMs = target.neededMs;
     };
     markNeeded();
+    if (!knows(peer, 'routing')) return handlers;
     this.tellNeighboursSoon();
     return {
       ...handlers,
       onFrame: (frame, via) => {
         if (frame.type === 'request' || frame.type === 'proof' || 'circuit' in frame) markNeeded();
+        else if (TRAFFIC.has(frame.type)) target.busyMs = mesh.platform.clock.nowMs();
         if (!this.#onFrame(peer, frame)) handlers.onFrame(frame, via);
       },
       onBulk: (frame) => {

@@ -2,6 +2,7 @@
 
 import { type Head, toHex } from '@rockpool/protocol';
 import type { DeviceView } from '../../view/pool.ts';
+import { CONNECT_TIMEOUT_MS, IDLE_CONNECTION_MS } from '../limits.ts';
 import { CircuitAttempts, type CircuitAttemptsHost } from './circuits/circuit-attempts.ts';
 import { DirectAttempts, type DirectAttemptsHost } from './direct-attempts.ts';
 import { knows } from './levels.ts';
@@ -25,6 +26,8 @@ export class Target {
   readonly circuit: CircuitAttempts;
   /** When either side last wanted the connection, or it carried a file or a circuit. */
   neededMs: number;
+  /** When it began, or last carried records, a file or a circuit. */
+  busyMs: number;
   readonly #host: TargetHost;
   readonly #handlers = new WeakMap<Peer, PeerHandlers>();
   #circuitDelayMs: number | undefined;
@@ -33,6 +36,7 @@ export class Target {
     this.#host = host;
     this.id = toHex(host.remote.device);
     this.neededMs = host.mesh.platform.clock.nowMs();
+    this.busyMs = this.neededMs;
     const onChanged = () => this.#onChanged();
     this.direct = new DirectAttempts({
       ...host,
@@ -54,6 +58,14 @@ export class Target {
 
   get peer(): Peer | undefined {
     return this.direct.active ?? this.circuit.active;
+  }
+
+  /** An attempt gets the time that it may need. */
+  get isIdle(): boolean {
+    const { peer } = this;
+    const sinceMs = Math.max(this.busyMs, peer?.bulkMovedMs ?? 0);
+    const limitMs = peer === undefined ? CONNECT_TIMEOUT_MS : IDLE_CONNECTION_MS;
+    return this.#host.mesh.platform.clock.nowMs() - sinceMs >= limitMs;
   }
 
   /** `isOnline`: the servers report the device. */

@@ -22,6 +22,8 @@ const AFTER_ALL: TimelineKey = { ms: Number.POSITIVE_INFINITY, counter: 0, devic
 export interface EntryWindowHost {
   /** Entries in the view at first, and how many `showOlder` adds. */
   readonly size: number;
+  /** A smaller size, which counts until `onShown`. */
+  unshownSize(): number;
   lengthOf(logKey: string): number;
   /** Reads records, and inserts their entries before it resolves. */
   read(logKey: string, from: number, to: number): Promise<readonly HeldRecord[]>;
@@ -54,14 +56,17 @@ export class EntryWindow {
   #next: OlderPart | undefined;
   /** New since the last view. */
   #arrived: TimelineItem[] = [];
-  #size: number;
+  #shownSize: number | undefined;
   #lengthAfterDrop = 0;
   #filled: Promise<void> = Promise.resolve();
   #state: 'opening' | 'open' | 'closed' = 'opening';
 
   constructor(host: EntryWindowHost) {
     this.#host = host;
-    this.#size = host.size;
+  }
+
+  get #size(): number {
+    return this.#shownSize ?? Math.min(this.#host.size, this.#host.unshownSize());
   }
 
   /** Reads enough entries to show the pool, and the rest afterwards. The newest record of each log must already be inserted. */
@@ -136,9 +141,16 @@ export class EntryWindow {
     return this.#next !== undefined || this.timeline.length > this.#size;
   }
 
+  onShown(): void {
+    if (this.#shownSize !== undefined) return;
+    this.#shownSize = this.#host.size;
+    this.fill();
+    this.#host.changed();
+  }
+
   showOlder(): void {
     if (!this.hasOlder || this.#lacks(this.#size)) return;
-    this.#size += this.#host.size;
+    this.#shownSize = this.#size + this.#host.size;
     this.fill();
     this.#host.changed();
   }

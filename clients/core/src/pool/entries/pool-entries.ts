@@ -63,6 +63,7 @@ export interface PoolEntriesHost {
   readonly self: Account;
   /** Entries in the view, and how many `showOlder` adds. */
   readonly entriesShown: number;
+  entriesUnshown(): number;
   readonly members: Members;
   readonly authors: RecordAuthors;
   readonly ignored: IgnoredPeople;
@@ -108,6 +109,7 @@ export class PoolEntries {
     this.#selfUser = toHex(self.user[1]);
     this.window = new EntryWindow({
       size: host.entriesShown,
+      unshownSize: host.entriesUnshown,
       lengthOf: (logKey) => this.#lengthOf(logKey),
       read: (logKey, from, to) => logs().reader.showOlder(logKey, from, to),
       startMs: () => host.keeping.startMs,

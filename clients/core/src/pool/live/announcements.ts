@@ -65,6 +65,10 @@ export class Announcements {
     for (const { cancelEnd } of this.#all()) cancelEnd?.();
   }
 
+  topics(): readonly string[] {
+    return this.#all().flatMap(({ frame, cancelEnd }) => (cancelEnd ? frame.topic : []));
+  }
+
   /** The bodies of the other devices. */
   of(topic: string): ReadonlyMap<string, Bytes> {
     const bodies = new Map<string, Bytes>();
@@ -180,7 +184,10 @@ export class Announcements {
     const topics = this.#held.get(device) ?? new Map<string, Held>();
     const before = topics.get(topic);
     const held: Held = { frame, heardMs: clock.nowMs() };
-    const changed = () => device !== self && this.#onChanged(topic, device);
+    const changed = () => {
+      if (device !== self) this.#onChanged(topic, device);
+      this.#host.changed();
+    };
     this.#held.set(device, topics.set(topic, held));
     before?.cancelEnd?.();
     if (body.length > 0) {

@@ -34,6 +34,11 @@ export class Topics {
     this.#announcements.stop();
   }
 
+  /** The topics in which any device announces something now. */
+  announced(): readonly string[] {
+    return this.#announcements.topics();
+  }
+
   wanted(): readonly string[] {
     return [...this.#topics.values()].flatMap((topic) => topic.wanted());
   }

@@ -76,6 +76,7 @@ export class Keeping {
   #done = new Map<string, number>();
   #running: Promise<unknown> | undefined;
   #cancelCheck: (() => void) | undefined;
+  #deletions = 0;
   #isStopped = false;
 
   constructor(host: KeepingHost) {
@@ -103,6 +104,10 @@ export class Keeping {
     this.#isStopped = true;
     this.#cancelCheck?.();
     await this.#running;
+  }
+
+  get hasWork(): boolean {
+    return this.#deletions + this.#pauses > 0;
   }
 
   async setDaysHere(days: number): Promise<void> {
@@ -248,10 +253,12 @@ export class Keeping {
   }
 
   #run(deletion: () => Promise<void>): void {
+    this.#deletions += 1;
     // If the store fails, the next check goes on at the same place.
     this.#running = this.#running
       ?.then(deletion)
-      .catch(logOf(this.#host.platform, 'pool').warning('Expired messages were not deleted.'));
+      .catch(logOf(this.#host.platform, 'pool').warning('Expired messages were not deleted.'))
+      .finally(() => this.#deletions--);
   }
 
   /** Whether some messages are hidden from this device. */

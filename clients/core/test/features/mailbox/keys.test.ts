@@ -214,7 +214,7 @@ t.test('[BOX-7] a device that is not online in the pool reads its chain each tim
   const key = await parts.done(parts.keys.forSealing(FOR_ALL));
   await act(a, (it, pool) => it.endMembership(pool, userC));
   await world.time.pass(11_000);
-  pretend(b.engine, 'connectedRoom', () => undefined);
+  pretend(b.engine, 'connectedPool', () => undefined);
   t.not(await parts.done(parts.keys.forSealing(FOR_ALL)), key);
   await stopAll(a, b);
 });

@@ -46,7 +46,7 @@ t.test('[BOX-6] a key opens whose maker has come and gone meanwhile', async (t) 
   t.same(await textsAt(b), ['under its key']);
 });
 
-t.test('waiting records are asked for together with the statuses', async (t) => {
+t.test('keys and statuses come in one round trip, and waiting records in the next', async (t) => {
   const { world, mailbox, a, b } = await threeApart();
   await visit(a, (client) => client.sendText('hello'));
   mailbox.roundTripMs = 100;
@@ -57,6 +57,7 @@ t.test('waiting records are asked for together with the statuses', async (t) => 
   };
   const reader = b.open();
   await reader.until('it has come', () => reader.texts.includes('hello'));
-  t.equal(readMs.get('records'), readMs.get('status') ?? 'never');
+  const firstMs = readMs.get('key') ?? 0;
+  t.same([readMs.get('status'), readMs.get('records')], [firstMs, firstMs + 100]);
   await reader.stop();
 });

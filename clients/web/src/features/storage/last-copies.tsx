@@ -6,6 +6,7 @@ import english from '../../../messages/en/storage.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useServices, useView } from '../../platform/services.ts';
+import { useAwake } from '../../platform/use-awake.ts';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
 import { Failure } from '../../ui/failure.tsx';
@@ -71,6 +72,7 @@ function ReadCopies(props: Props) {
   const { rockpool } = useServices();
   const [read, setRead] = useState<Awaited<ReturnType<typeof rockpool.lastCopies>>>();
   useEffect(() => void rockpool.lastCopies().then(setRead), [rockpool]);
+  useAwake(...(read?.ok ? read.value.map(({ poolId }) => poolId) : []));
   if (read === undefined) return null;
   if (!read.ok) return <Failure error={read.error} />;
   return <Choice {...props} copies={inPools(read.value, props.pools)} />;

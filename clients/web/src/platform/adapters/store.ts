@@ -1,4 +1,4 @@
-import type { StorePort } from '@rockpool/client-core';
+import { type StorePort, SUMMARY_ROWS } from '@rockpool/client-core';
 import type { Database, DatabaseConnection } from './database.ts';
 
 /** Sorts after every key with the same prefix, because keys are ASCII. */
@@ -6,14 +6,23 @@ const KEY_RANGE_END = '\uffff';
 /** Key of the row that names the tab that may write. The engine's keys start with a lower-case letter. */
 const OWNER = 'OWNER';
 
+/** Releases up to 0.3.0 name an owner with this many bytes. They change pools without changing their summaries. */
+const EARLIER_OWNER_BYTES = 16;
+
 type Rows = Parameters<StorePort['write']>[0];
 
 /**
  * Opens the store and makes this tab its owner. Each batch checks the owner in its own transaction, so a
  * previous tab that has not noticed the change cannot write any more.
  */
-export async function openStoreAsOwner(database: Database, owner: Uint8Array): Promise<StorePort> {
-  await database.run((open) => open.put('rows', owner, OWNER));
+export async function openStoreAsOwner(database: Database, id: Uint8Array): Promise<StorePort> {
+  const owner = Uint8Array.of(...id, 1);
+  await database.run(async (open) => {
+    const { store, done } = beginTransaction(open, 'readwrite');
+    const isEarlier = (await store.get(OWNER))?.length === EARLIER_OWNER_BYTES;
+    const summaries = IDBKeyRange.bound(SUMMARY_ROWS, SUMMARY_ROWS + KEY_RANGE_END);
+    await Promise.all([isEarlier && store.delete(summaries), store.put(owner, OWNER), done]);
+  });
   return {
     get: (key) => database.run((open) => open.get('rows', key)),
     async write(rows) {

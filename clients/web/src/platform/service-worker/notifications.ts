@@ -68,7 +68,9 @@ export interface State extends Preferences {
   /** When the person was last reminded of that. */
   readonly remindedMs?: number;
   /** The button that was pressed in a call's notification. An address must not carry it, because anybody can send a link. */
-  readonly answered?: { readonly entryId: Id; readonly answer: CallAnswer } | undefined;
+  readonly answered?:
+    | { readonly poolId?: Id | undefined; readonly entryId: Id; readonly answer: CallAnswer }
+    | undefined;
   /** The private chats, by the devices of their partners. A locked browser saves none. */
   readonly chats?: Readonly<Record<Id, Id>>;
   /** The calls that have rung since a page was last open. */

@@ -44,7 +44,7 @@ async function onChosen(
 ) {
   const opened = answer !== 'decline' && openPlace(worker, pathOf({ poolId, entryId }));
   if (entryId !== undefined && (answer === 'accept' || answer === 'decline')) {
-    await changeState((before) => before && { ...before, answered: { entryId, answer } });
+    await changeState((before) => before && { ...before, answered: { poolId, entryId, answer } });
     await tellPages(worker, CALL_ANSWERED);
   }
   await opened;

@@ -120,7 +120,9 @@ export function Conversation(props: {
       {pool.alarm !== undefined && <AlarmBanner alarm={pool.alarm} />}
       {drawAll(poolBars, { pool })}
       {props.bars}
-      {isOwn && !isWritten && !pool.hasOlder ? (
+      {pool.isAsleep ? (
+        <div className="entry-list-frame" aria-busy="true" />
+      ) : isOwn && !isWritten && !pool.hasOlder ? (
         <EmptyOwnPool pool={pool} />
       ) : isEmpty || (awaitsHistory && !isWritten) ? (
         <EmptyConversation pool={pool} awaitsHistory={awaitsHistory} onInvite={invite} />

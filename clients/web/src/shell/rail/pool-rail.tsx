@@ -51,7 +51,12 @@ export function PoolRail(props: {
   const archived = props.pools.filter(({ listPlace }) => listPlace === 'archived');
   const menuHandlers = useMenuHandlers();
   const itemOf = (pool: PoolView) => (
-    <li key={pool.id} data-pool={pool.id} {...(pool !== view.ownPool && menuHandlers(pool.id))}>
+    <li
+      key={pool.id}
+      data-pool={pool.id}
+      data-asleep={pool.isAsleep}
+      {...(pool !== view.ownPool && menuHandlers(pool.id))}
+    >
       <PoolItem
         pool={pool}
         isOwn={pool.id === view.ownPool?.id}

@@ -3,6 +3,7 @@ import { Pause, Play, X } from 'lucide-react';
 import { useEffect, useSyncExternalStore } from 'react';
 import english from '../../../../messages/en/voice.json' with { type: 'json' };
 import { texts } from '../../../platform/language/texts.ts';
+import { useAwake } from '../../../platform/use-awake.ts';
 import { LivePanel } from '../../../shell/live/live-frames.tsx';
 import { IconButton } from '../../../ui/button.tsx';
 import { useHeld } from '../../../ui/held.ts';
@@ -18,6 +19,7 @@ export function PlayingPanel(props: {
   readonly shownId: Id | undefined;
 }) {
   const track = useHeld(lastPlayed);
+  useAwake(track?.poolId);
   const pool = props.pools.find(({ id }) => id === track?.poolId);
   const isGone = track !== undefined && !pool?.files.some(({ id }) => id === track.entry.id);
   useEffect(() => {

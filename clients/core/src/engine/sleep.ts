@@ -1,0 +1,251 @@
+// Closes the rooms that have nothing to do, and opens them again when they are shown, have news or have work due
+// (docs/internals/sleeping-pools.md).
+
+import { type Ref, toHex } from '@rockpool/protocol';
+import { Soon } from '../base/soon.ts';
+import type { PoolRoom } from '../pool/pool-room.ts';
+import { SleepingPool } from '../pool/sleep/sleeping-pool.ts';
+import { summarize } from '../pool/sleep/summarize.ts';
+import { basisOf, type Summary } from '../pool/sleep/summary.ts';
+import type { Id } from '../view/entries.ts';
+import type { ConnectedPools } from './connected-pools.ts';
+import type { EngineContext, PoolSleep } from './context.ts';
+import { isFollowUpDue } from './follow-up.ts';
+import { isErasingDue } from './left-pools.ts';
+import {
+  DUE_CHECK_MAX_MS,
+  QUIET_MS,
+  ROOMS_OPENING_MAX,
+  SLEEP_CHECK_MS,
+  WOKEN_LATELY_MAX,
+  WOKEN_LATELY_MS,
+} from './limits.ts';
+import { SummaryRows } from './summary-rows.ts';
+
+export interface SleepHost {
+  readonly engine: EngineContext;
+  readonly connected: ConnectedPools;
+  open(ref: Ref): Promise<PoolRoom>;
+  /** Lists the pool with this summary, and closes its room if it has one. */
+  putToSleep(ref: Ref, summary: Summary): Promise<unknown>;
+}
+
+export class Sleep implements PoolSleep {
+  readonly #host: SleepHost;
+  readonly #engine: EngineContext;
+  readonly #rows: SummaryRows;
+  readonly #check: Soon;
+  readonly #waking: Soon;
+  readonly #holds = new Set<ReadonlySet<Id>>();
+  /** By pool: the time before which its room stays open. */
+  readonly #untilMs = new Map<Id, number>();
+  readonly #openedMs = new WeakMap<PoolRoom, number>();
+  /** The due pools that are opening. One that has failed stays here, and is tried again when the person needs it. */
+  readonly #tried = new WeakSet<SleepingPool>();
+  #opening = 0;
+  #cancelDue: (() => void) | undefined;
+
+  constructor(host: SleepHost) {
+    const { engine } = host;
+    const { clock } = engine.platform;
+    this.#host = host;
+    this.#engine = engine;
+    this.#rows = new SummaryRows(engine, (id, isRecord) => this.#onWritten(id, isRecord));
+    this.#check = new Soon(clock, SLEEP_CHECK_MS, () => this.#checkRooms());
+    this.#waking = new Soon(clock, 0, () => this.#wakeDue());
+  }
+
+  stop(): void {
+    this.#check.stop();
+    this.#waking.stop();
+    this.#cancelDue?.();
+  }
+
+  /** Lists the stored pools that have a summary. */
+  async load(): Promise<void> {
+    const stored = await this.#rows.load();
+    const [{ chains }, account] = [this.#engine, this.#engine.account()];
+    for (const ref of chains.poolRefs()) {
+      const summary = stored.get(toHex(ref[1]));
+      // Another device id may be that of another person, who has signed in after a sign-in has expired.
+      if (account && summary?.basis.startsWith(toHex(account.device)))
+        void this.#host.putToSleep(ref, summary);
+    }
+  }
+
+  /** An earlier run may have stopped between storing a link and marking its pools. This decodes all chains, so it waits till now. */
+  onChainsRead(): void {
+    const [{ chains }, account] = [this.#engine, this.#engine.account()];
+    for (const { id, ref, summary } of this.#sleeping)
+      if (account && summary.basis !== basisOf(chains, ref, account.device)) this.outdate(id);
+  }
+
+  get #sleeping(): readonly SleepingPool[] {
+    return [...this.#engine.pools.values()].filter((it) => it instanceof SleepingPool);
+  }
+
+  async wake(id: Id): Promise<PoolRoom | undefined> {
+    const { rooms, pools } = this.#engine;
+    if (pools.get(id)?.summary) await this.whileOpen([id], () => undefined);
+    this.#keep(id, QUIET_MS);
+    rooms.get(id)?.activate();
+    return rooms.get(id);
+  }
+
+  use(id: Id): Promise<PoolRoom | undefined> {
+    if (this.#engine.pools.has(id)) this.#host.connected.markUsed(id);
+    return this.wake(id);
+  }
+
+  async whileOpen<T>(ids: Iterable<Id>, work: () => T | Promise<T>): Promise<T> {
+    const held = new Set(ids);
+    this.#holds.add(held);
+    try {
+      const pools = [...held].flatMap((id) => this.#engine.pools.get(id) ?? []);
+      for (const closed = pools.filter((it) => it.summary); closed.length > 0; ) {
+        const some = closed.splice(0, ROOMS_OPENING_MAX);
+        await Promise.all(some.map(async ({ ref }) => (await this.#host.open(ref)).allEntries()));
+      }
+      return await work();
+    } finally {
+      this.#holds.delete(held);
+      for (const id of held) this.#keep(id, QUIET_MS);
+    }
+  }
+
+  keepOpen(id: Id, forMs: number): void {
+    this.#keep(id, forMs);
+    const pool = this.#engine.pools.get(id);
+    if (pool?.summary) void this.#open(pool.ref);
+  }
+
+  outdate(id: Id): void {
+    const pool = this.#engine.pools.get(id);
+    if (pool instanceof SleepingPool) {
+      pool.outdate();
+      this.#waking.request();
+    } else this.#engine.rooms.get(id)?.activate();
+    this.#rows.markDue(id);
+    this.#keep(id, QUIET_MS);
+  }
+
+  /** The shown pools have no summary, so that the next start opens them before its first screen. */
+  onShown(id: Id): void {
+    this.#rows.remove(id);
+    this.outdate(id);
+    this.keepOpen(id, QUIET_MS);
+  }
+
+  onOpened(room: PoolRoom): void {
+    this.#openedMs.set(room, this.#nowMs());
+    this.#keep(room.id, QUIET_MS);
+  }
+
+  /** To be called when the engine has started, and when it has learned the servers' time. */
+  checkDue(): void {
+    if (this.#engine.platform.poolsSleep) this.#waking.request();
+  }
+
+  /** The page may be stopped now, and the next start should not have to open these rooms first. */
+  saveSummaries(): void {
+    for (const room of this.#mayClose()) if (this.#isRead(room)) this.#saveWhileOpen(room);
+  }
+
+  #onWritten(id: Id, isRecord: boolean): void {
+    if (isRecord) this.outdate(id);
+    else this.#keep(id, 0);
+  }
+
+  #keep(id: Id, forMs: number): void {
+    if (!this.#engine.platform.poolsSleep) return;
+    this.#untilMs.set(id, Math.max(this.#untilMs.get(id) ?? 0, this.#nowMs() + forMs));
+    this.#check.request();
+  }
+
+  #mayClose(): readonly PoolRoom[] {
+    const { rooms, platform } = this.#engine;
+    const all = platform.poolsSleep ? [...rooms.values()] : [];
+    return all.filter(({ id, isOwn }) => !isOwn && !this.#host.connected.isShown(id));
+  }
+
+  /** Whether the room shows all that its rows say. */
+  #isRead(room: PoolRoom): boolean {
+    return room.isRead && !this.#rows.isWriting(room.id);
+  }
+
+  #checkRooms(): void {
+    const { mesh } = this.#engine;
+    const rooms = this.#mayClose();
+    for (const room of rooms.filter((it) => this.#isRead(it))) {
+      const { id } = room;
+      const isKept =
+        this.#nowMs() < (this.#untilMs.get(id) ?? 0) || [...this.#holds].some((it) => it.has(id));
+      const isInUse = isKept || this.#host.connected.isInUse(room) || mesh.isInUse(id);
+      if (isInUse || this.#hasWork(room)) this.#saveWhileOpen(room);
+      else this.#close(room).catch((cause) => this.#engine.fail('A pool was not closed.', cause));
+    }
+    if (rooms.length === 0) return;
+    this.#check.request();
+    this.#waking.request();
+  }
+
+  #hasWork(room: PoolRoom): boolean {
+    const engine = this.#engine;
+    if (!room.isPassive && (!engine.hasCaughtUp || engine.platform.onlySends)) return true;
+    return room.hasWork || isErasingDue(room) || isFollowUpDue(engine, room);
+  }
+
+  /** The room may begin work without writing a row, so this summary is due. */
+  #saveWhileOpen(room: PoolRoom): void {
+    if (!this.#rows.has(room.id)) this.#rows.save(room.id, { ...summarize(room, false), dueMs: 0 });
+  }
+
+  async #close(room: PoolRoom): Promise<void> {
+    const { id, ref } = room;
+    this.#engine.mesh.disconnect(id);
+    const closed = this.#host.putToSleep(
+      ref,
+      summarize(room, this.#host.connected.isLacking(room)),
+    );
+    const { pools } = this.#engine;
+    const summary = pools.get(id)?.summary;
+    // Closing writes rows of the pool, which would remove its summary.
+    await closed;
+    if (summary && pools.get(id)?.summary === summary) this.#rows.save(id, summary);
+  }
+
+  /** After a long absence all pools may be due, so they open a few at a time, the most recently active first. */
+  #wakeDue(): void {
+    const { platform, session, rooms, isStarting } = this.#engine;
+    if (isStarting) return;
+    const nowMs = session.nowMs();
+    const waiting = this.#sleeping.filter((it) => !this.#tried.has(it));
+    const newestMs = ({ summary }: SleepingPool) => summary.view.entries.at(-1)?.timeMs ?? 0;
+    const due = waiting.filter((it) => it.summary.dueMs <= nowMs);
+    const lately = [...rooms.values()].filter(
+      (it) => this.#nowMs() - (this.#openedMs.get(it) ?? 0) < WOKEN_LATELY_MS,
+    );
+    const count = Math.min(ROOMS_OPENING_MAX, WOKEN_LATELY_MAX - lately.length) - this.#opening;
+    for (const pool of due.sort((a, b) => newestMs(b) - newestMs(a)).slice(0, Math.max(0, count))) {
+      this.#tried.add(pool);
+      this.#opening += 1;
+      void this.#open(pool.ref).then(() => {
+        this.#opening -= 1;
+        this.#waking.request();
+      });
+    }
+    const delays = waiting.map((it) => it.summary.dueMs - nowMs).filter((ms) => ms > 0);
+    this.#cancelDue?.();
+    // Timers stand still while a computer is suspended.
+    const delayMs = Math.ceil(Math.min(DUE_CHECK_MAX_MS, ...delays));
+    if (waiting.length > 0) this.#cancelDue = platform.clock.after(delayMs, this.#waking.request);
+  }
+
+  #open(ref: Ref): Promise<unknown> {
+    return this.#host.open(ref).catch((cause) => this.#engine.fail('A pool did not open.', cause));
+  }
+
+  #nowMs(): number {
+    return this.#engine.platform.clock.nowMs();
+  }
+}

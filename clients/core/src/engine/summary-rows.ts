@@ -1,0 +1,77 @@
+// Stores the summaries of pools. Each batch that changes another row of a pool also removes its summary. So after any crash, a stored
+// summary hides no record, and shows nothing that was deleted.
+
+import { rowKeys } from '../base/store/row-keys.ts';
+import { decodeSummary, encodeSummary, type Summary } from '../pool/sleep/summary.ts';
+import type { Id } from '../view/entries.ts';
+import type { EngineContext } from './context.ts';
+
+const POOL_ROW = /^(\w+)\/([0-9a-f]{64})/;
+const RECORD_ROW = /^(record|loose|erasing)/;
+
+export class SummaryRows {
+  readonly #engine: EngineContext;
+  readonly #stored = new Map<Id, Summary>();
+  /** By pool: its newest batch with records, until that is written. */
+  readonly #writing = new Map<Id, Promise<void>>();
+
+  constructor(engine: EngineContext, onWritten: (pool: Id, isRecord: boolean) => void) {
+    this.#engine = engine;
+    if (!engine.platform.poolsSleep) return;
+    engine.writer.onPut = (key, written) => {
+      const [, name = '', id = ''] = POOL_ROW.exec(key) ?? [];
+      const isOfPool = this.#stored.has(id) || engine.pools.get(id)?.isOwn === false;
+      if (!isOfPool || key.startsWith(rowKeys.summaries)) return;
+      // Also if it was removed before, because that batch may have failed.
+      this.#erase(id);
+      const isRecord = RECORD_ROW.test(name);
+      if (isRecord && this.#writing.get(id) !== written) {
+        const end = () => this.#writing.get(id) === written && this.#writing.delete(id);
+        this.#writing.set(id, written);
+        written.then(end, end);
+      }
+      onWritten(id, isRecord);
+    };
+  }
+
+  /** An engine whose pools do not sleep would not keep the summaries true, so it removes them. */
+  async load(): Promise<ReadonlyMap<Id, Summary>> {
+    const { platform, session } = this.#engine;
+    for (const [key, row] of await platform.store.list(rowKeys.summaries)) {
+      const id = key.slice(rowKeys.summaries.length);
+      const summary = platform.poolsSleep && decodeSummary(row);
+      if (summary && session.nowMs() < (summary.expiryMs ?? Infinity))
+        this.#stored.set(id, summary);
+      else this.#erase(id);
+    }
+    return this.#stored;
+  }
+
+  has(id: Id): boolean {
+    return this.#stored.has(id);
+  }
+
+  isWriting(id: Id): boolean {
+    return this.#writing.has(id);
+  }
+
+  save(id: Id, summary: Summary): void {
+    this.#stored.set(id, summary);
+    this.#engine.writer.putUnawaited(rowKeys.summaries + id, encodeSummary(summary));
+  }
+
+  markDue(id: Id): void {
+    const summary = this.#stored.get(id);
+    if (summary !== undefined && summary.dueMs > 0) this.save(id, { ...summary, dueMs: 0 });
+  }
+
+  remove(id: Id): void {
+    if (this.#stored.has(id)) this.#erase(id);
+  }
+
+  #erase(id: Id): void {
+    this.#stored.delete(id);
+    // The engine logs each failure of its store.
+    this.#engine.writer.erase(rowKeys.summaries + id).catch(() => {});
+  }
+}

@@ -1,0 +1,62 @@
+// What the list of chats needs to know of a pool, whether it is open or asleep.
+
+import type { Message } from '../../pool/notes/marked-entry.ts';
+import type { KnownPool } from '../../pool/sleep/sleeping-pool.ts';
+import type { Id, PersonView } from '../../view/entries.ts';
+
+/** [CHAT-6] A whisper that its author has written again in the chat's own pool. */
+export interface Copy {
+  readonly author: Id;
+  readonly whisperId: Id;
+  readonly copyId: Id;
+  /** The time of the whisper. */
+  readonly timeMs: number;
+}
+
+export interface ChatMemo {
+  /** Undefined unless the pool is a private chat. */
+  readonly partner: Id | undefined;
+  /** The partner, as this pool knows them. */
+  readonly person: PersonView | undefined;
+  /** Whether the partner has ever joined, even if they have left since. */
+  readonly wasJoined: boolean;
+  /** [CHAT-3] A record of the partner has come through this pool, so messages can take the same way. */
+  readonly isOpen: boolean;
+  readonly hasOpenInvite: boolean;
+  readonly copies: readonly Copy[];
+  /** Those that may belong to a chat. */
+  readonly whispers: readonly Message[];
+}
+
+declare module '../../pool/sleep/summary.ts' {
+  interface Memos {
+    readonly chats: ChatMemo & { readonly deletedWhispers: readonly Id[] };
+  }
+}
+
+export interface ChatPool extends ChatMemo {
+  readonly room: KnownPool;
+  readonly hasPartner: boolean;
+  has(userId: Id): boolean;
+  /** Whether this person may whisper to that one here. */
+  reaches(userId: Id): boolean;
+  /** A deleted entry does not say so itself. */
+  wasWhisper(entryId: Id): boolean;
+}
+
+export function sleepingChatPool(pool: KnownPool): ChatPool | undefined {
+  const memo = pool.summary?.memos.chats;
+  if (memo === undefined) return undefined;
+  const { members, rules, role, alarm } = pool.view();
+  const roles = new Map(members.map((it) => [it.userId, it.role]));
+  const isUsable = pool.isMember && alarm?.level !== 'stop' && memo.partner === undefined;
+  const mayWrite = rules?.writers !== 'owners' || role === 'owner';
+  return {
+    ...memo,
+    room: pool,
+    hasPartner: roles.has(memo.partner ?? ''),
+    has: (userId) => roles.has(userId),
+    reaches: (userId) => isUsable && (mayWrite ? roles.has(userId) : roles.get(userId) === 'owner'),
+    wasWhisper: (entryId) => memo.deletedWhispers.includes(entryId),
+  };
+}

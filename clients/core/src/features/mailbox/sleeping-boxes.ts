@@ -1,0 +1,53 @@
+// Keeps the boxes of sleeping pools in the one request that waits for news, and wakes a pool whose box has changed.
+
+import type { Bytes } from '@rockpool/protocol';
+import type { EngineContext } from '../../engine/context.ts';
+import type { KnownPool } from '../../pool/sleep/sleeping-pool.ts';
+import type { Id } from '../../view/entries.ts';
+import type { MailboxService, Watched } from './service.ts';
+
+export interface MailboxMemo {
+  /** Nothing was left to do for the box as it was listed then. */
+  readonly cursor: Bytes | undefined;
+  /** The ticket names it. */
+  readonly role: 'none' | 'member' | 'owner';
+}
+
+declare module '../../pool/sleep/summary.ts' {
+  interface Memos {
+    readonly mailbox: MailboxMemo;
+  }
+}
+
+export class SleepingBoxes {
+  readonly #engine: EngineContext;
+  readonly #service: MailboxService;
+  readonly #watched = new Map<Id, Watched>();
+
+  constructor(engine: EngineContext, service: MailboxService) {
+    this.#engine = engine;
+    this.#service = service;
+  }
+
+  add({ id, ref, isMember, summary }: KnownPool): void {
+    if (this.#watched.has(id) || this.#engine.platform.onlySends) return;
+    const watched: Watched = {
+      ...{ ref, isMember, needsLook: false, cursor: summary?.memos.mailbox?.cursor },
+      look: async () => {
+        this.remove(id);
+        this.#engine.sleep.outdate(id);
+      },
+      onOnline() {},
+      onServiceChanged() {},
+      onFileChanged() {},
+    };
+    this.#watched.set(id, watched);
+    this.#service.add(watched);
+  }
+
+  remove(id: Id): void {
+    const watched = this.#watched.get(id);
+    this.#watched.delete(id);
+    if (watched !== undefined) this.#service.remove(watched);
+  }
+}

@@ -1,0 +1,34 @@
+// [MESH-10] Whether this device has something for another one in a pool, or may get something from it.
+
+import { deviceOf } from '../../records/logs/device-log.ts';
+import type { PoolRoom } from '../pool-room.ts';
+
+/** Only the device's (hex) own word counts, because a connection seems open long after a phone has stopped the page. */
+export function hasAllRecords({ logs, entries }: PoolRoom, device: string): boolean {
+  for (const { key } of logs.logs()) {
+    if (deviceOf(key) === device) continue;
+    if (entries.holders.lengthOn(device, key) < logs.confirmedLength(key)) return false;
+  }
+  return true;
+}
+
+/** Whether something is open that no lengths of logs show: a gap, a missing body, a ruling or a file. */
+export function isLacking({ logs, files, parts, host }: PoolRoom): boolean {
+  const isWanted = ({ id }: { readonly id: string }) => {
+    const file = host.swarm.file(id);
+    return file?.wanted === true && !file.complete;
+  };
+  return (
+    logs.logsWithLoose().length + logs.missingBodies.firstAwaited().size > 0 ||
+    [...logs.logs()].some(({ key, length }) => logs.confirmedLength(key) < length) ||
+    [...files.all()].some(isWanted) ||
+    [...parts.values()].some((part) => part.isLacking?.())
+  );
+}
+
+export function isDownloading({ files, host: { swarm } }: PoolRoom): boolean {
+  return [...files.all()].some(({ id }) => {
+    const facts = swarm.file(id)?.complete === false ? swarm.transferFacts(id) : undefined;
+    return facts?.state === 'receiving' || facts?.queued === true;
+  });
+}

@@ -1,0 +1,78 @@
+// Makes the summary of an open pool.
+
+import type { Entry } from '../../view/entries.ts';
+import type { PoolView } from '../../view/pool.ts';
+import { EXPIRY_CHECK_MS, SLEEP_MAX_MS } from '../limits.ts';
+import { isTextOrFile } from '../notes/marked-entry.ts';
+import type { PoolRoom } from '../pool-room.ts';
+import { DAY_MS } from '../rules/rules.ts';
+import { isUnread } from '../unread/is-unread.ts';
+import { hasAllRecords } from './exchange-needs.ts';
+import { basisOf, type Summary } from './summary.ts';
+
+export function summarize(room: PoolRoom, isLacking: boolean): Summary {
+  const view = room.view();
+  const parts = [...room.parts.values()].flatMap((part) => part.summary?.(view) ?? []);
+  const kept = [...listedEntries(view), ...parts.flatMap(({ entries = [] }) => entries)];
+  const devices = view.members.flatMap((it) => it.devices.map(({ deviceId }) => deviceId));
+  const messages = [...kept, ...parts.flatMap(({ hidden = [] }) => hidden)].filter(isTextOrFile);
+  const expiryMs = messages.reduce((ms, it) => Math.min(ms, it.timeMs), Infinity) + keptMsOf(view);
+  return {
+    ...(expiryMs < Infinity && { expiryMs }),
+    basis: basisOf(room.host.chains, room.ref, room.self.device),
+    dueMs: dueMsOf(view, room.host.session.nowMs()),
+    isMember: room.isMember,
+    inStep: devices.filter((device) => hasAllRecords(room, device)),
+    isLacking,
+    view: parts.reduce(
+      (short, { shorten }) => shorten?.(short) ?? short,
+      shortView(view, new Set(kept.map(({ id }) => id))),
+    ),
+    memos: Object.assign({}, ...parts.map(({ memos }) => memos)),
+  };
+}
+
+/** The shorter of the pool's time limit and this device's. Infinite without any. */
+function keptMsOf({ rules, keptDaysHere }: PoolView): number {
+  return Math.min(rules?.keptDays || Infinity, keptDaysHere || Infinity) * DAY_MS;
+}
+
+/** The next time at which an invite ends or a message expires. */
+function dueMsOf(view: PoolView, nowMs: number): number {
+  const keptMs = keptMsOf(view);
+  const oldestMs = view.hasOlder ? 0 : (view.entries.find(isTextOrFile)?.timeMs ?? nowMs);
+  // Drawings and other people's whispers expire too, and have no entries.
+  const expiryMs = keptMs === Infinity ? keptMs : Math.min(oldestMs + keptMs, nowMs + DAY_MS / 4);
+  return Math.min(
+    nowMs + SLEEP_MAX_MS,
+    Math.max(expiryMs, nowMs + EXPIRY_CHECK_MS),
+    ...view.invites.map((it) => it.expiryMs),
+  );
+}
+
+/** What a list of pools needs: the newest entry, the newest unread one, and whole albums, because each counts as one message. */
+function listedEntries(view: PoolView): readonly Entry[] {
+  const told = view.entries.filter(({ kind }) => kind !== 'renamed');
+  const shown = told.filter(({ author }) => view.ignored[author.userId]?.how !== 'blocked');
+  // Another pool may show a whisper, and its deletion.
+  const ofPool = shown.filter((it) => !('whisperTo' in it) && it.kind !== 'retracted');
+  const newest = [told, shown, ofPool].flatMap((entries) => [
+    ...entries.slice(-1),
+    ...entries.filter(({ id }) => isUnread(view, id)).slice(-1),
+  ]);
+  const albums = new Set(newest.filter(isTextOrFile).flatMap(({ album }) => album?.id ?? []));
+  const inAlbums = [...view.entries.filter(isTextOrFile), ...view.files].filter(
+    ({ id, album }) => album && (albums.has(album.id) || isUnread(view, id)),
+  );
+  return [...newest, ...inAlbums];
+}
+
+function shortView(view: PoolView, kept: ReadonlySet<string>): PoolView {
+  const { earlier: _earlier, late: _late, hasOlder: _hasOlder, ...rest } = view;
+  return {
+    ...rest,
+    isAsleep: true,
+    entries: view.entries.filter(({ id }) => kept.has(id)),
+    files: view.files.filter(({ id }) => kept.has(id)),
+  };
+}

@@ -1,0 +1,59 @@
+import { journey, tags } from '../kit/journey.ts';
+import { keepShot } from '../kit/options.ts';
+import type { Person } from '../kit/person.ts';
+import { inviteGroup } from '../kit/pools/membership.ts';
+import { expect } from '../kit/waiting.ts';
+
+const row = ({ page }: Person, name: string) =>
+  page.locator('.pool-rail-list li', { hasText: name });
+
+/** Reloading ends what keeps a pool in use after it has left the screen. */
+async function untilAsleep(person: Person, name: string): Promise<void> {
+  await person.page.reload();
+  await expect(row(person, name)).toHaveAttribute('data-asleep', 'true', { timeout: 60_000 });
+}
+
+journey(
+  'a sleeping pool is listed, gets its messages, is searched, and opens whole',
+  tags({ tier: 'ci', features: ['pool-list'] }),
+  async ({ onCluster: test }) => {
+    const [ada, ben] = [await test.person('ada'), await test.person('ben')];
+    let address = '';
+
+    await test.step('Ada leaves a pool alone, and it falls asleep', async () => {
+      await ada.createAccount(await test.cluster.firstAdminLink(), 'Ada');
+      await ada.createPool('Harbour');
+      await ben.joinAsNewcomer(await inviteGroup(ada, 5), 'Ben');
+      for (const text of ['The key is under the mat', 'See you']) await ben.say(text);
+      await ada.reads('See you');
+      address = ben.page.url();
+      await ben.page.goto('about:blank');
+      await ada.createPool('Garden');
+      await untilAsleep(ada, 'Harbour');
+      await expect(row(ada, 'Harbour')).toContainText('Ben: See you');
+    });
+    await test.step('a message arrives there, and is counted', async () => {
+      await ben.page.goto(address);
+      await ben.say('High tide at six');
+      await expect(row(ada, 'Harbour')).toContainText(/High tide at six.*1/);
+      await ben.page.goto('about:blank');
+      await untilAsleep(ada, 'Harbour');
+      await expect(row(ada, 'Harbour')).toContainText(/High tide at six.*1/);
+      await keepShot(ada, 'sleeping-pools-list');
+    });
+    await test.step('the search finds a message that the list does not show', async () => {
+      await ada.page.locator('.pool-rail-head button').click();
+      await ada.page.getByRole('searchbox').fill('under the mat');
+      await expect(ada.page.getByRole('dialog')).toContainText('The key is under the mat');
+      await ada.page.keyboard.press('Escape');
+      await expect(ada.page.getByRole('dialog')).toHaveCount(0);
+      await untilAsleep(ada, 'Harbour');
+    });
+    await test.step('a click shows all of it, and reads it', async () => {
+      await row(ada, 'Harbour').click();
+      await ada.reads('The key is under the mat');
+      await expect(row(ada, 'Harbour').locator('.pool-rail-unread')).toHaveCount(0);
+      await keepShot(ada, 'sleeping-pools-opened');
+    });
+  },
+);
