@@ -188,7 +188,7 @@ t.test('[EXT-10] a frame that arrives slowly is no stall', async (t) => {
   const { a, b } = moved();
   a.send(1);
   for (let second = 0; second < 40; second++) {
-    b.streams[1]?.events.onPart?.();
+    b.streams[1]?.events.onPart?.(STREAM_KIND.frame);
     for (const { time } of [a, b]) await time.pass(1_000);
     b.streamQueues[1]?.shift()?.();
   }
