@@ -37,7 +37,8 @@ journey(
       await ben.say('High tide at six');
       await expect(row(ada, 'Harbour')).toContainText(/High tide at six.*1/);
       await ben.page.goto('about:blank');
-      await untilAsleep(ada, 'Harbour');
+      await expect(row(ada, 'Harbour')).toHaveAttribute('data-asleep', 'true', { timeout: 60_000 });
+      await ada.page.reload();
       await expect(row(ada, 'Harbour')).toContainText(/High tide at six.*1/);
       await keepShot(ada, 'sleeping-pools-list');
     });

@@ -83,6 +83,7 @@ class Year {
     };
     const engine = new EngineDevice({
       ...place.platform(),
+      poolsSleep: true,
       ...countedPorts(origin, traffic),
       keys: createDeviceKeys(crypto.subtle, keys, { exportable: true }),
       passkeys: authenticator.port(origin),
