@@ -26,6 +26,7 @@ import { drawAll, useSlots } from '../slots.ts';
 import { useTouch } from '../use-touch.ts';
 import { withoutRequests } from './list-order.ts';
 import { ServerStatus } from './server-status.tsx';
+import { useFirstRows } from './use-first-rows.ts';
 import './pool-rail.css';
 
 const t = texts('rail', english);
@@ -50,9 +51,12 @@ export function PoolRail(props: {
   const [showsArchived, setShowsArchived] = useState(false);
   const archived = props.pools.filter(({ listPlace }) => listPlace === 'archived');
   const menuHandlers = useMenuHandlers();
+  const usual = props.pools.filter((pool) => !archived.includes(pool));
+  const { count, lastRef } = useFirstRows(usual.findIndex(({ id }) => id === props.activeId) + 1);
   const itemOf = (pool: PoolView) => (
     <li
       key={pool.id}
+      ref={pool === usual[count - 1] ? lastRef : undefined}
       data-pool={pool.id}
       data-asleep={pool.isAsleep}
       {...(pool !== view.ownPool && menuHandlers(pool.id))}
@@ -79,7 +83,7 @@ export function PoolRail(props: {
       </header>
       <ul className="pool-rail-list">
         {drawAll(railRows, { pools: props.pools })}
-        {props.pools.filter((pool) => !archived.includes(pool)).map(itemOf)}
+        {usual.slice(0, count).map(itemOf)}
         {archived.length > 0 && (
           <li>
             <button
