@@ -3,6 +3,7 @@
 import type { Ref } from '@rockpool/protocol';
 import type { RecentFailures } from '../base/log.ts';
 import type { ActionResult } from '../base/result.ts';
+import type { Scope } from '../base/scope.ts';
 import type { Account } from '../identity/account.ts';
 import type { AccountContext } from '../identity/context.ts';
 import type { CurrentArrival } from '../identity/current-arrival.ts';
@@ -79,4 +80,6 @@ export interface SignIn {
   /** As it was at the start. `EngineContext.account` has the present keys. */
   readonly account: Account;
   readonly values: SharedValues;
+  /** It closes when the device signs out or stops. */
+  readonly scope: Scope;
 }

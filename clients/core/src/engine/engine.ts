@@ -322,7 +322,10 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
       if (this.signedIn !== undefined) return;
       this.#swarm ??= createSwarm(this);
       const signedIn = new SignedIn(this, account);
-      await signedIn.load();
+      await signedIn.load().catch(async (cause) => {
+        await signedIn.scope.close();
+        throw cause;
+      });
       this.signedIn = signedIn;
     });
     const isListed = this.chains.user(account.user) !== undefined;

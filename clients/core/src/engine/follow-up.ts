@@ -3,6 +3,8 @@
 
 import { LOG_ENDS_MAX, peekPoolStatement, type Refusal, toHex } from '@rockpool/protocol';
 import { backoffMs } from '../base/backoff.ts';
+import type { Scope } from '../base/scope.ts';
+import { Turns } from '../base/turns.ts';
 import { changePool, type PoolChange } from '../identity/submit-link.ts';
 import { isTemporaryDevice } from '../identity/temporary-device.ts';
 import { isPassing } from '../net/session/next-try.ts';
@@ -16,22 +18,22 @@ import { LogEndWaits } from './log-end-waits.ts';
 
 export class RemovalFollowUp {
   readonly #engine: EngineContext;
+  readonly #scope: Scope;
   readonly #waits = new LogEndWaits();
   /** By pool and device (hex): cancels the timer for the end of its wait. */
   readonly #cancelWaits = new Map<string, () => void>();
-  #running: Promise<unknown> = Promise.resolve();
+  readonly #turns = new Turns();
   #cancelTimer: (() => void) | undefined;
   #refusals = 0;
-  #isStopped = false;
 
-  constructor(engine: EngineContext) {
+  constructor(engine: EngineContext, scope: Scope) {
     this.#engine = engine;
+    this.#scope = scope;
   }
 
   /** To be called when a chain has grown, when records of an ended device have come, and when another device was heard. */
   runSoon(delayMs = FOLLOW_UP_DELAY_MS): void {
-    if (this.#isStopped) return;
-    this.#cancelTimer ??= this.#engine.platform.clock.after(delayMs, () => {
+    this.#cancelTimer ??= this.#scope.after(delayMs, () => {
       this.#cancelTimer = undefined;
       void this.run();
     });
@@ -39,21 +41,14 @@ export class RemovalFollowUp {
 
   /** Resolves once everything that is possible now is done. If no node is reached, the next authentication runs it again. */
   run(): Promise<unknown> {
-    this.#running = this.#running
-      .then(() => this.#followUpAll())
+    return this.#turns
+      .run(() => this.#followUpAll())
       .catch((cause) => this.#engine.fail('A removal could not be followed up.', cause));
-    return this.#running;
-  }
-
-  stop(): void {
-    this.#isStopped = true;
-    this.#cancelTimer?.();
-    for (const cancel of this.#cancelWaits.values()) cancel();
   }
 
   async #followUpAll(): Promise<void> {
     const { rooms, platform } = this.#engine;
-    if (!mayFollowUp(this.#engine) || this.#isStopped) return;
+    if (!mayFollowUp(this.#engine) || this.#scope.isClosed) return;
     const refusals: Refusal[] = [];
     for (const room of [...rooms.values()]) {
       if (room.isMember && !room.isOwn) refusals.push(...(await this.#followUp(room)));
@@ -93,7 +88,7 @@ export class RemovalFollowUp {
     ];
     const refusals: Refusal[] = [];
     for (const change of changes) {
-      if (this.#isStopped || change() === undefined) continue;
+      if (this.#scope.isClosed || change() === undefined) continue;
       const done = await changePool(engine, room.ref, change);
       if (done === 'offline') break;
       if (!done.ok) refusals.push(done);
@@ -104,10 +99,10 @@ export class RemovalFollowUp {
   async #mayWait(room: PoolRoom, device: string): Promise<boolean> {
     const [name, leftMs] = [`${room.id}/${device}`, await this.#waits.leftMs(room, device)];
     this.#cancelWaits.get(name)?.();
-    if (leftMs <= 0 || this.#isStopped) return leftMs > 0;
+    if (leftMs <= 0) return false;
     this.#cancelWaits.set(
       name,
-      this.#engine.platform.clock.after(leftMs, () => this.runSoon()),
+      this.#scope.after(leftMs, () => this.runSoon()),
     );
     return true;
   }

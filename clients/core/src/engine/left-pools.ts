@@ -3,6 +3,7 @@
 
 import { findFormerMember, type Ref, toHex } from '@rockpool/protocol';
 import { logOf } from '../base/log.ts';
+import type { Scope } from '../base/scope.ts';
 import { Soon } from '../base/soon.ts';
 import { Turns } from '../base/turns.ts';
 import { memberAudience } from '../blocks/files/audience.ts';
@@ -33,27 +34,22 @@ export class LeftPools {
   readonly check: Soon;
   readonly #recheck: Soon;
   readonly #engine: EngineContext;
+  readonly #scope: Scope;
   readonly #reopen: Reopen;
-  #isStopped = false;
 
-  constructor(engine: EngineContext, reopen: Reopen) {
+  constructor(engine: EngineContext, scope: Scope, reopen: Reopen) {
     const { platform } = engine;
     const turns = new Turns();
     this.#engine = engine;
+    this.#scope = scope;
     this.#reopen = reopen;
-    this.check = new Soon(platform.clock, LEFT_POOL_DELAY_MS, () =>
+    this.check = new Soon(scope, LEFT_POOL_DELAY_MS, () =>
       logOf(platform, 'engine').spawn(
         turns.run(() => this.#eraseAll()),
         'A pool that was left is erased later.',
       ),
     );
-    this.#recheck = new Soon(platform.clock, LEFT_POOL_RECHECK_MS, this.check.request);
-  }
-
-  stop(): void {
-    this.#isStopped = true;
-    this.check.stop();
-    this.#recheck.stop();
+    this.#recheck = new Soon(scope, LEFT_POOL_RECHECK_MS, this.check.request);
   }
 
   async #eraseAll(): Promise<void> {
@@ -64,13 +60,13 @@ export class LeftPools {
       this.#recheck.request();
       // Any other pool may offer one of its files, or show some of its whispers.
       await Promise.all([...engine.rooms.values()].map((it) => it.allEntries()));
-      if (this.#isStopped) return;
+      if (this.#scope.isClosed) return;
       const parts = [...room.parts.values()];
       if (parts.some((part) => part.outlastsLeaving?.())) continue;
       await Promise.all(parts.map((part) => part.onLeft?.()));
       await engine.replacing;
       const isStillLeft = engine.rooms.get(room.id) === room && leftAtMs(room) !== undefined;
-      if (isStillLeft && !this.#isStopped) await this.#erase(room);
+      if (isStillLeft && !this.#scope.isClosed) await this.#erase(room);
     }
   }
 

@@ -3,6 +3,7 @@
 import type { Ref } from '@rockpool/protocol';
 import { findFormerMember, findMember, toHex } from '@rockpool/protocol';
 import { logOf } from '../base/log.ts';
+import { Scope } from '../base/scope.ts';
 import { type ChainName, rowKeys } from '../base/store/row-keys.ts';
 import { Swarm } from '../blocks/files/swarm.ts';
 import type { Account } from '../identity/account.ts';
@@ -58,6 +59,7 @@ export function createSwarm(engine: SignedInHost): Swarm {
 export class SignedIn implements SignIn {
   readonly account: Account;
   readonly values: SharedValues;
+  readonly scope: Scope;
   readonly connected: ConnectedPools;
   readonly sleep: Sleep;
   readonly followUp: RemovalFollowUp;
@@ -67,12 +69,12 @@ export class SignedIn implements SignIn {
   readonly #opening = new Map<string, Promise<PoolRoom>>();
   readonly #closing = new Map<string, Promise<unknown>>();
   #screen = { shown: [] as readonly Id[], scrolled: [] as readonly Id[] };
-  #isClosed = false;
 
   constructor(engine: SignedInHost, account: Account) {
     const { platform, writer, session, rooms } = engine;
     this.#engine = engine;
     this.account = account;
+    this.scope = new Scope(platform);
     this.values = new SharedValues({
       store: platform.store,
       writer,
@@ -80,8 +82,10 @@ export class SignedIn implements SignIn {
       nowMs: () => session.nowMs(),
       onChanged: (section, keys, from) => this.#onValuesChanged(section, keys, from),
     });
-    this.followUp = new RemovalFollowUp(engine);
-    this.#left = new LeftPools(engine, (ref, whileClosed) => this.#reopen(ref, whileClosed));
+    this.followUp = new RemovalFollowUp(engine, this.scope);
+    this.#left = new LeftPools(engine, this.scope, (ref, whileClosed) =>
+      this.#reopen(ref, whileClosed),
+    );
     this.#suspensions = new Suspensions(engine, () => {
       for (const room of rooms.values()) room.readMembers();
       for (const { user } of this.#suspensions.all()) this.#outdatePoolsOf(user);
@@ -179,12 +183,12 @@ export class SignedIn implements SignIn {
   async #loadRoom(ref: Ref): Promise<PoolRoom> {
     const engine = this.#engine;
     const account = engine.account();
-    if (account === undefined || this.#isClosed) throw new Error('this device is signed out');
+    if (account === undefined || this.scope.isClosed) throw new Error('this device is signed out');
     const room = new PoolRoom(engine, ref, account, this.values, this.#suspensions);
     engine.features.addPartsTo(room);
     await room.load();
     if (engine.pools.get(room.id)?.summary) await room.entries.window.filled;
-    if (this.#isClosed) {
+    if (this.scope.isClosed) {
       await room.close();
       throw new Error('this device was signed out while the pool opened');
     }
@@ -254,14 +258,13 @@ export class SignedIn implements SignIn {
 
   /** Resolves once no pool uses the store any more. */
   close(): Promise<unknown> {
-    this.#isClosed = true;
-    this.followUp.stop();
-    this.#left.stop();
+    const stopped = this.scope.close();
     this.connected.stop();
     this.sleep.stop();
     const closing = [...this.#engine.rooms.values()].map((room) => room.close());
     // Those who have asked for these pools get their failures.
     return Promise.all([
+      stopped,
       ...closing,
       Promise.allSettled([...this.#opening.values(), ...this.#closing.values()]),
     ]);

@@ -77,6 +77,7 @@ export interface PoolPart {
   onRefused?(device: string, result: RecordsResult): void;
   /** Listeners get this view. */
   onPublished?(view: PoolView): void;
+  /** The room closes. The timers and queues of `room.scope` end by themselves. */
   stop?(): void;
 }
 

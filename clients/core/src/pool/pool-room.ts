@@ -5,7 +5,8 @@ import type { Head, RecordBodies, Ref, SecondBodies, SecondKind } from '@rockpoo
 import { equalRefs, toHex } from '@rockpool/protocol';
 import type { Log } from '../base/log.ts';
 import { logOf } from '../base/log.ts';
-import { stopEach } from '../base/stop-each.ts';
+import { Scope } from '../base/scope.ts';
+import type { Turns } from '../base/turns.ts';
 import type { Account } from '../identity/account.ts';
 import { headOf, newestState } from '../identity/chains/held-chain.ts';
 import type { SharedValues } from '../identity/values/shared-values.ts';
@@ -57,6 +58,7 @@ type Host = PoolRoomHost & { readonly rooms: ReadonlyMap<string, PoolRoom> };
 
 export class PoolRoom {
   readonly host: Host;
+  readonly scope: Scope;
   readonly ref: Ref;
   /** This and the next two are hex. */
   readonly id: string;
@@ -94,8 +96,8 @@ export class PoolRoom {
   readonly #readers: RecordReader[] = [];
   readonly #view: RoomView;
   readonly #log: Log;
+  readonly #stateReads: Turns;
   #state: 'loading' | 'open' | 'closed' = 'loading';
-  #readingState: Promise<unknown> = Promise.resolve();
   #isStateDue = false;
   #hasAllEntries = false;
 
@@ -106,13 +108,17 @@ export class PoolRoom {
     shared: SharedValues,
     suspensions: Suspensions,
   ) {
-    const { platform, writer, chains, session, swarm, entriesShown } = host;
+    const scope = new Scope(host.platform);
+    const { platform } = scope;
+    const { writer, chains, session, swarm, entriesShown } = host;
     const chain = chains.pool(pool);
     if (chain === undefined) throw new Error('the chain of this pool is not stored here');
     const { changed } = this;
     const nowMs = () => session.nowMs();
     const logs = () => this.logs;
     this.host = host;
+    this.scope = scope;
+    this.#stateReads = scope.turns();
     this.ref = pool;
     this.self = self;
     this.id = toHex(pool[1]);
@@ -140,7 +146,7 @@ export class PoolRoom {
     // The rules read each record first, because the other readers depend on them.
     this.#readers.push(this.rules);
     this.keeping = new Keeping({
-      ...{ platform, writer, session, pool, authors, logs },
+      ...{ scope, writer, session, pool, authors, logs },
       device: this.deviceId,
       rules: this.rules,
       firstLogsCite: () => this.levelOne.head()[0],
@@ -153,14 +159,7 @@ export class PoolRoom {
       read: deviceNameIn,
       changed: (_, device) => deviceChanged(device),
     });
-    this.programs = new Programs({
-      newestRecords: (rule) => this.newestRecords(rule),
-      idsOf: (device) => this.logs.idsOf(device),
-      changed: (device) => {
-        deviceChanged(device);
-        changed();
-      },
-    });
+    this.programs = this.#createPrograms(deviceChanged);
     this.#readers.push(this.programs);
     this.entries = new PoolEntries({
       ...{ platform, writer, pool, self, members, authors, logs, nowMs, changed },
@@ -181,6 +180,7 @@ export class PoolRoom {
     this.away = this.topics.add('away', (topic) => new AwayDevices(topic, this));
     this.peers = new RoomPeers(this);
     this.#view = new RoomView(this);
+    scope.own(this.peers.sync, this.topics, this.history, this.review);
   }
 
   /** A conversation opens at its first unread message. */
@@ -192,6 +192,7 @@ export class PoolRoom {
   /** Must be called before `load`. */
   addPart(feature: string, part: PoolPart): void {
     this.parts.set(feature, part);
+    this.scope.own(part);
     this.#readers.push(...(part.readers ?? []));
     if (part.marker !== undefined) this.entries.marks.addMarker(part.marker);
     if (part.privateMessages === undefined) return;
@@ -214,7 +215,18 @@ export class PoolRoom {
       await this.logs.settled();
       if (this.#state !== 'closed') this.logs.reader.show(await this.logs.reader.readState());
     };
-    this.#readingState = this.#readingState.then(read).catch(this.onReadFailed);
+    this.#stateReads.run(read).catch(this.onReadFailed);
+  }
+
+  #createPrograms(deviceChanged: (device: string) => void): Programs {
+    return new Programs({
+      newestRecords: (rule) => this.newestRecords(rule),
+      idsOf: (device) => this.logs.idsOf(device),
+      changed: (device) => {
+        deviceChanged(device);
+        this.changed();
+      },
+    });
   }
 
   #createHistory(): StoredHistory {
@@ -291,16 +303,11 @@ export class PoolRoom {
   /** Stops reading and receiving, and saves all pending changes. Resolves once nothing uses the store any more. */
   async close(): Promise<void> {
     this.#state = 'closed';
-    this.peers.sync.stop();
-    this.topics.stop();
-    const stopped = stopEach(this.parts.values(), this.#log);
-    await Promise.all([this.history.stop(), this.keeping.stop(), this.review.stop()]);
-    await Promise.all([stopped, this.#readingState]);
+    await this.scope.close();
     await this.logs.settled();
     await this.privateMessages?.opened;
     this.peers.deliveries.save();
     this.#save();
-    this.#view.stop();
   }
 
   #save(): void {

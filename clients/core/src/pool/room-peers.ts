@@ -3,6 +3,7 @@
 import type { Ref } from '@rockpool/protocol';
 import { toHex, type VectorEntry } from '@rockpool/protocol';
 import { logOf } from '../base/log.ts';
+import type { Scope } from '../base/scope.ts';
 import { joined } from '../base/text/wording.ts';
 import { FREE_SPACE } from '../base/texts.ts';
 import { withholdFrom } from '../blocks/files/audience.ts';
@@ -28,6 +29,7 @@ import { say } from './texts.ts';
 
 export interface PeersRoom {
   readonly host: PoolRoomHost;
+  readonly scope: Scope;
   readonly ref: Ref;
   readonly userId: string;
   readonly deviceId: string;
@@ -63,12 +65,12 @@ export class RoomPeers {
 
   constructor(room: PeersRoom) {
     const { host, ref: pool, logs: log, members, levelOne, entries, recipients, changed } = room;
-    const { platform, writer } = host;
+    const { platform } = room.scope;
     const isOwn = (logKey: string) => room.authors.userOf(deviceOf(logKey)) === room.userId;
     this.#room = room;
     this.deliveries = new Deliveries({
       platform,
-      writer,
+      writer: host.writer,
       pool,
       device: room.deviceId,
       recipients,

@@ -1,6 +1,7 @@
 // Connects the unread messages of a pool to its room.
 
 import type { Ref } from '@rockpool/protocol';
+import type { Scope } from '../base/scope.ts';
 import type { PoolLogs } from '../records/logs/pool-logs.ts';
 import type { Entry } from '../view/entries.ts';
 import type { PoolEntries } from './entries/pool-entries.ts';
@@ -12,7 +13,8 @@ import type { PoolValues } from './pool-values.ts';
 import { UnreadMessages } from './unread/unread-messages.ts';
 
 interface Room {
-  readonly host: Pick<PoolRoomHost, 'platform' | 'writer'>;
+  readonly host: Pick<PoolRoomHost, 'writer'>;
+  readonly scope: Scope;
   readonly ref: Ref;
   readonly deviceId: string;
   readonly values: PoolValues;
@@ -26,9 +28,9 @@ interface Room {
 }
 
 export function createUnread(room: Room): UnreadMessages {
-  const { host, values, members, ignored } = room;
+  const { host, scope, values, members, ignored } = room;
   return new UnreadMessages({
-    ...{ platform: host.platform, writer: host.writer, pool: room.ref, changed: room.changed },
+    ...{ platform: scope.platform, writer: host.writer, pool: room.ref, changed: room.changed },
     values,
     // In "My devices", a message from one of the person's devices is unread on the others.
     isNews: (entry): entry is Entry =>

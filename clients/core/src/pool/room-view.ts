@@ -39,7 +39,6 @@ export class RoomView {
   readonly #room: ViewedRoom;
   #last: PoolView | undefined;
   #isCurrent = false;
-  #isStopped = false;
   #cancelExpiry: (() => void) | undefined;
   #own: { readonly all: readonly Entry[]; readonly shown: readonly Entry[] } | undefined;
   #unheard: { readonly from: readonly unknown[]; readonly ids: readonly Id[] } | undefined;
@@ -70,11 +69,6 @@ export class RoomView {
 
   invalidate(): void {
     this.#isCurrent = false;
-  }
-
-  stop(): void {
-    this.#isStopped = true;
-    this.#cancelExpiry?.();
   }
 
   current(): PoolView {
@@ -128,9 +122,9 @@ export class RoomView {
     const nowMs = host.session.nowMs();
     const invites = members.openInvites(nowMs);
     this.#cancelExpiry?.();
-    if (invites.length > 0 && !this.#isStopped) {
+    if (invites.length > 0) {
       const firstMs = Math.min(...invites.map(({ expiryMs }) => expiryMs));
-      this.#cancelExpiry = host.platform.clock.after(Math.ceil(firstMs - nowMs), changed);
+      this.#cancelExpiry = this.#room.scope.after(Math.ceil(firstMs - nowMs), changed);
     }
     return invites;
   }

@@ -1,7 +1,7 @@
 import { succeeded } from '../../base/result.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import { Turns } from '../../base/turns.ts';
-import type { ActionCall, EngineContext } from '../../engine/context.ts';
+import type { ActionCall, EngineContext, SignIn } from '../../engine/context.ts';
 import type { Acted, PartOf, PoolPartOf } from '../../engine/feature.ts';
 import type { Message } from '../../pool/notes/marked-entry.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
@@ -22,15 +22,14 @@ import { newestInvite } from './threads.ts';
 /** The actions that send a message. Their second argument is a `SendOptions`. */
 const SENDING = new Set(['sendText', 'offerFile']);
 
-export function start(engine: EngineContext): PartOf<typeof chats> {
+export function start(engine: EngineContext, { scope }: SignIn): PartOf<typeof chats> {
   const list = new ChatList(engine);
   const shown = new ShownChats();
   // Inviting and joining run one after another, so that neither is done twice for one chat.
   const turns = new Turns();
-  const followUp = new FollowUp(engine, list, turns);
+  const followUp = new FollowUp(engine, scope, list, turns);
   const resender = new Resender(engine, list);
   return {
-    stop: () => followUp.stop(),
     pool: (room, summary) => poolPart(engine, list, turns, list.add(room, summary?.memos.chats)),
     onAsleep: (pool) => list.onAsleep(pool),
     pools: (pools) => {

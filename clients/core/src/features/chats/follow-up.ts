@@ -2,6 +2,7 @@
 
 import { logOf } from '../../base/log.ts';
 import { type ActionResult, succeeded } from '../../base/result.ts';
+import type { Scope } from '../../base/scope.ts';
 import { Soon } from '../../base/soon.ts';
 import type { Turns } from '../../base/turns.ts';
 import type { EngineContext } from '../../engine/context.ts';
@@ -36,20 +37,16 @@ export class FollowUp {
   readonly #takenOverBy = new Map<Id, Id>();
   #notBeforeMs = 0;
 
-  constructor(engine: EngineContext, list: ChatList, turns: Turns) {
+  constructor(engine: EngineContext, scope: Scope, list: ChatList, turns: Turns) {
     this.#engine = engine;
     this.#list = list;
     const log = logOf(engine.platform, 'chats');
-    this.#check = new Soon(engine.platform.clock, CHAT_CHECK_DELAY_MS, () =>
+    this.#check = new Soon(scope, CHAT_CHECK_DELAY_MS, () =>
       log.spawn(
         turns.run(() => this.#run()),
         'A private chat could not be completed.',
       ),
     );
-  }
-
-  stop(): void {
-    this.#check.stop();
   }
 
   /** To be called with the chats and all threads whenever they may have changed. */

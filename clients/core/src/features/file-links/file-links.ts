@@ -21,12 +21,12 @@ const END_DELAY_MS = 500;
 
 export function start(
   engine: EngineContext,
-  { account, values }: SignIn,
+  { account, values, scope }: SignIn,
 ): PartOf<typeof fileLinks> {
   const links = new OwnLinks(engine, values, account.user);
   const { here } = links;
   const log = logOf(engine.platform, 'file-links');
-  const ending = new Soon(engine.platform.clock, END_DELAY_MS, () =>
+  const ending = new Soon(scope, END_DELAY_MS, () =>
     log.spawn(links.endDead(), 'Links to deleted files stay until the next start.'),
   );
   /** Checks the links again, because another device of the person may have revoked some. */
@@ -55,10 +55,7 @@ export function start(
       if (section === LINKS_SECTION && from !== undefined) compare();
     },
     onDeleted: ending.request,
-    stop: () => {
-      ending.stop();
-      here.stop();
-    },
+    stop: () => here.stop(),
   };
 }
 

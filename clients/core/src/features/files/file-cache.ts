@@ -1,6 +1,8 @@
 // Keeps files within the size that the person set, as far as other devices keep them, and reports what takes up the space.
 
 import { logOf } from '../../base/log.ts';
+import type { Scope } from '../../base/scope.ts';
+import { Soon } from '../../base/soon.ts';
 import { poolOfOffer } from '../../blocks/files/file-use.ts';
 import { isLastCopy, type Standing } from '../../blocks/files/keepers.ts';
 import type { SharedFile } from '../../blocks/files/shared-file.ts';
@@ -40,30 +42,24 @@ declare module '../../pool/sleep/summary.ts' {
 export class FileCache {
   excess: Pick<Me, 'storageExcessBytes' | 'isStorageFull'> = {};
   readonly #engine: EngineContext;
-  #cancelCheck: (() => void) | undefined;
-  #isStopped = false;
+  readonly #scope: Scope;
+  readonly #checking: Soon;
   #haveDevicesChanged = true;
   #lastTrim: { readonly ms: number; readonly overBytes: number };
 
-  constructor(engine: EngineContext) {
+  constructor(engine: EngineContext, scope: Scope) {
     this.#engine = engine;
+    this.#scope = scope;
+    // What fails is tried again after the next download.
+    this.#checking = new Soon(scope, CACHE_CHECK_MS, () =>
+      logOf(engine.platform, 'files').spawn(this.#check(), 'The cache was not checked.'),
+    );
     this.#lastTrim = { ms: engine.platform.clock.nowMs(), overBytes: 0 };
-  }
-
-  stop(): void {
-    this.#isStopped = true;
-    this.#cancelCheck?.();
   }
 
   /** To be called when the cache may have grown. A device with a disk limit uses features/always-on/disk-limit.ts instead. */
   checkSoon(): void {
-    const { platform } = this.#engine;
-    if (this.#isStopped || platform.fetchesOnRequest) return;
-    this.#cancelCheck ??= platform.clock.after(CACHE_CHECK_MS, () => {
-      this.#cancelCheck = undefined;
-      // What fails is tried again after the next download.
-      logOf(platform, 'files').spawn(this.#check(), 'The cache was not checked.');
-    });
+    if (!this.#engine.platform.fetchesOnRequest) this.#checking.request();
   }
 
   onDevicesChanged(): void {
@@ -163,7 +159,7 @@ export class FileCache {
     const { settings } = swarm;
     const isFull = bytes > (CACHE_FULL_TIMES - 1) * settings.current.cacheBytes;
     const wasFull = settings.isFull;
-    if (this.#isStopped) return;
+    if (this.#scope.isClosed) return;
     if (bytes !== (this.excess.storageExcessBytes ?? 0) || isFull !== wasFull) {
       this.excess = {
         ...(bytes > 0 && { storageExcessBytes: bytes }),
@@ -194,7 +190,8 @@ export class FileCache {
     );
     const keepers = new FileKeepers(rooms);
     for (const { id, size } of dropped) {
-      const offer = size <= leftBytes && !this.#isStopped ? keepers.offerToKeep(id) : undefined;
+      const offer =
+        size <= leftBytes && !this.#scope.isClosed ? keepers.offerToKeep(id) : undefined;
       if (!offer?.room.files.wouldFetch(offer.entryId)) continue;
       leftBytes -= size;
       await offer.room.files.fetch(offer.entryId);
@@ -210,7 +207,7 @@ export class FileCache {
     const keepers = new FileKeepers(rooms);
     let freed = 0;
     for (const { file, isNeeded, standing } of oldestFirst(stored)) {
-      if (freed >= bytes || this.#isStopped) break;
+      if (freed >= bytes || this.#scope.isClosed) break;
       if (isNeeded || swarm.file(file.id) !== file || this.#isNeeded(file)) continue;
       // Another device may have deleted its copy while earlier files were deleted here.
       if (file.complete && ![standing, 'spare'].includes(keepers.standing(file.id))) continue;

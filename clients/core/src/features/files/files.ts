@@ -11,10 +11,10 @@ import { outgoingFiles } from './outgoing-files.ts';
 import { previewMarker, readPreview } from './previews.ts';
 import { OwnTransfers } from './transfer-history.ts';
 
-export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof files> {
+export function start(engine: EngineContext, { values, scope }: SignIn): PartOf<typeof files> {
   const { swarm } = engine;
-  const cache = new FileCache(engine);
-  const history = new OwnTransfers(engine, values);
+  const cache = new FileCache(engine, scope);
+  const history = new OwnTransfers(engine, scope, values);
   return {
     load: async () => cache.checkSoon(),
     actions: {
@@ -43,10 +43,6 @@ export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof 
     },
     onValuesChanged: (section, keys, from) => {
       if (section === 'transfer' && from !== undefined) history.onReceived(keys);
-    },
-    stop: () => {
-      history.stop();
-      cache.stop();
     },
   };
 }

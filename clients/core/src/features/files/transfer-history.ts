@@ -15,6 +15,7 @@ import {
 } from '@rockpool/protocol';
 import type { Log } from '../../base/log.ts';
 import { logOf } from '../../base/log.ts';
+import type { Scope } from '../../base/scope.ts';
 import { Soon } from '../../base/soon.ts';
 import { truncate } from '../../base/text/clean-text.ts';
 import type { EngineContext } from '../../engine/context.ts';
@@ -52,24 +53,20 @@ export class OwnTransfers {
   /** The history has its own copy of each name, which must not outlast a file that was deleted for everybody or has expired. */
   readonly forgetting: Soon;
   readonly #engine: EngineContext;
+  readonly #scope: Scope;
   readonly #values: SharedValues;
   readonly #log: Log;
   #wasRead = false;
-  #isStopped = false;
 
-  constructor(engine: EngineContext, values: SharedValues) {
+  constructor(engine: EngineContext, scope: Scope, values: SharedValues) {
     this.#engine = engine;
+    this.#scope = scope;
     this.#values = values;
     this.#log = logOf(engine.platform, 'files');
-    this.forgetting = new Soon(engine.platform.clock, FORGET_DELAY_MS, () => {
+    this.forgetting = new Soon(scope, FORGET_DELAY_MS, () => {
       const done = forgetTransfers(values, (...transfer) => this.#isDeleted(...transfer));
       this.#log.spawn(done, 'Deleted files stay in the history until the next start.');
     });
-  }
-
-  stop(): void {
-    this.#isStopped = true;
-    this.forgetting.stop();
   }
 
   /** The newest first. */
@@ -90,12 +87,12 @@ export class OwnTransfers {
   async #isDeleted(transfer: Transfer, offeredMs: number): Promise<boolean> {
     const { poolId, entryId, deviceId, size } = transfer;
     const room = this.#engine.rooms.get(poolId);
-    if (this.#isStopped || room === undefined || entryId === undefined) return false;
+    if (this.#scope.isClosed || room === undefined || entryId === undefined) return false;
     const entry = room.entry(entryId);
     if (entry?.kind === 'file' && entry.size === size) return false;
     if (offeredMs <= (leftAtMs(room) ?? -1)) return true;
     const record = await room.record(entryId);
-    if (this.#isStopped) return false;
+    if (this.#scope.isClosed) return false;
     // [REC-11] This device had the offer in that place, so it was moved. A deletion of its copy would not be noticed.
     const isOffer = entry === undefined && ['file', 'whisper'].includes(record?.header.kind ?? '');
     if (!isOffer && room.members.newestId(deviceId) === room.deviceId) return true;

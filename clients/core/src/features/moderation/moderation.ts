@@ -20,7 +20,6 @@ function poolPart(room: PoolRoom): PoolPartOf<typeof moderation> {
     onRefused: (device, result) => reports.onRefused(device, result),
     onMembersChanged: () => reports.onMembersChanged(),
     hasWork: () => reports.isPending,
-    stop: () => reports.stop(),
     view: ({ role }) => {
       const open = (role === 'owner' ? reports.current() : [])
         .filter(({ id }) => values.shared.get('report', dismissalOf(id), oneOf(0, 1)) !== 1)

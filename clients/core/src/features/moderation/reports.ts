@@ -19,8 +19,7 @@ export class Reports {
   /** The places of the reports that were read, by reporter and signer. */
   readonly #read = new Map<string, Set<string>>();
   /** What this device has found and not yet reported, by the claim's id. */
-  readonly #found = new Map<string, { readonly signer: string; cancel(): void }>();
-  #isStopped = false;
+  readonly #found = new Map<string, Claim>();
 
   constructor(room: PoolRoom) {
     this.#room = room;
@@ -29,11 +28,6 @@ export class Reports {
 
   get isPending(): boolean {
     return this.#found.size > 0;
-  }
-
-  stop(): void {
-    this.#isStopped = true;
-    for (const { cancel } of this.#found.values()) cancel();
   }
 
   /** One proven claim for each fault of a device that may still write. */
@@ -78,18 +72,18 @@ export class Reports {
     const [{ platform }, device] = [room.host, room.deviceId];
     const claim = claimOf(room.ref[1], proof);
     if (claim === undefined || claim.signer === device || this.#found.has(claim.id)) return;
-    if (!(await this.#isSigned(claim)) || this.#isStopped || this.#found.has(claim.id)) return;
+    if (!(await this.#isSigned(claim)) || this.#found.has(claim.id)) return;
     if (this.#isReported(claim) || this.#written(claim.signer) >= REPORTS_PER_DEVICE_MAX) return;
     // The delay gives a device that was restored from a backup time to repair its log. Its random part lets one of the devices
     // that found the fault report first.
     const [spread = 0] = platform.random.bytes(1);
     const delayMs = Math.round(REPORT_DELAY_MS * (1 + spread / 256));
-    const cancel = platform.clock.after(delayMs, () => {
+    room.scope.after(delayMs, () => {
       this.#found.delete(claim.id);
       if (this.#isReported(claim) || !this.#counts(claim)) return;
       this.#log.spawn(room.writeSecond('report', { v: 1, ...proof }), 'A report was not written.');
     });
-    this.#found.set(claim.id, { signer: claim.signer, cancel });
+    this.#found.set(claim.id, claim);
   }
 
   /** The reports about a device (hex) that this one has written or is about to write. */

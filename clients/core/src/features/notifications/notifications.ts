@@ -21,11 +21,14 @@ declare module '../../pool/sleep/summary.ts' {
   }
 }
 
-export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof notifications> {
+export function start(
+  engine: EngineContext,
+  { values, scope }: SignIn,
+): PartOf<typeof notifications> {
   const records = new WeakMap<PoolRoom, PushRecords>();
   const recordsOf = (room: PoolRoom) => records.get(room);
   const client = new NotifyClient(engine);
-  const own = new OwnPush(engine, client, recordsOf);
+  const own = new OwnPush(engine, scope, client, recordsOf);
   /** By pool (hex), because pending pushes must survive when new keys replace the room. */
   const senders = new Map<string, PushSender>();
   return {
@@ -60,7 +63,7 @@ export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof 
       return poolPart(pool, { values, own, sender, client });
     },
     onAsleep: ({ id }) => {
-      void senders.get(id)?.stop();
+      void senders.get(id)?.scope.close();
       senders.delete(id);
     },
     onOnline: () => {
@@ -74,7 +77,7 @@ export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof 
       if (section === 'quiet') for (const id of engine.pools.keys()) engine.sleep.outdate(id);
     },
     // A command may end right after its message, so the engine waits for the last push.
-    stop: () => Promise.all([own, ...senders.values()].map((part) => part.stop())),
+    stop: () => Promise.all([...senders.values()].map((sender) => sender.scope.close())),
   };
 }
 

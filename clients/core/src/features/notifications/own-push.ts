@@ -17,7 +17,9 @@ import {
   pushSealInfo,
 } from '@rockpool/protocol/push';
 import { logOf } from '../../base/log.ts';
+import type { Scope } from '../../base/scope.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
+import type { Turns } from '../../base/turns.ts';
 import type { EngineContext } from '../../engine/context.ts';
 import type { Account } from '../../identity/account.ts';
 import { isTemporaryDevice } from '../../identity/temporary-device.ts';
@@ -30,25 +32,28 @@ import { notifyLevelOf, quietHoursOf, wishesVersionOf } from './push-records.ts'
 
 export class OwnPush {
   readonly #engine: EngineContext;
+  readonly #scope: Scope;
   readonly #client: NotifyClient;
   readonly #recordsOf: (room: PoolRoom) => PushRecords | undefined;
   /** `unknown` until the platform has said whether it has a subscription. */
   #subscription: BrowserSubscription | undefined | 'unknown' = 'unknown';
-  #updating: Promise<void> = Promise.resolve();
+  readonly #turns: Turns;
   #cancelUpdate: (() => void) | undefined;
   /** By room: the subscription and the servers' key for which its record was last checked. */
   readonly #bases = new WeakMap<PoolRoom, string | undefined>();
   #updates = 0;
-  #isStopped = false;
 
   constructor(
     engine: EngineContext,
+    scope: Scope,
     client: NotifyClient,
     recordsOf: (room: PoolRoom) => PushRecords | undefined,
   ) {
     this.#recordsOf = recordsOf;
     this.#client = client;
     this.#engine = engine;
+    this.#scope = scope;
+    this.#turns = scope.turns();
   }
 
   subscribe(subscription: BrowserSubscription | undefined): Promise<void> {
@@ -70,9 +75,8 @@ export class OwnPush {
 
   /** To be called when the pools or the person's wishes have changed, and when a node is reached. */
   updateSoon(delayMs = PUSH_UPDATE_DELAY_MS): void {
-    if (this.#isStopped) return;
     this.#cancelUpdate?.();
-    this.#cancelUpdate = this.#engine.platform.clock.after(delayMs, () => this.hurry());
+    this.#cancelUpdate = this.#scope.after(delayMs, () => this.hurry());
   }
 
   /** Writes now what waits for its time. */
@@ -83,23 +87,15 @@ export class OwnPush {
     void this.#update();
   }
 
-  /** Resolves once nothing more is written. */
-  stop(): Promise<void> {
-    this.#isStopped = true;
-    this.#cancelUpdate?.();
-    return this.#updating;
-  }
-
   #update(): Promise<void> {
     this.#updates += 1;
-    this.#updating = this.#updating
-      .then(() => this.#writeAll())
+    return this.#turns
+      .run(() => this.#writeAll())
       .catch((cause: unknown) => {
         logOf(this.#engine.platform, 'notifications').warn('A push record was not written.', cause);
         this.updateSoon(PUSH_RETRY_MS);
       })
       .finally(() => this.#updates--);
-    return this.#updating;
   }
 
   async #writeAll(): Promise<void> {
@@ -113,7 +109,7 @@ export class OwnPush {
     const keys = needsKeys ? await this.#client.serverKeys() : { seal: undefined };
     if (keys === undefined) return this.updateSoon(PUSH_RETRY_MS);
     for (const room of rooms) {
-      const isCurrent = !this.#isStopped && account === this.#engine.account();
+      const isCurrent = !this.#scope.isClosed && account === this.#engine.account();
       if (keys.seal !== undefined && isCurrent) await this.#write(room, account, keys.seal);
     }
     if (own === 'unknown') return;

@@ -12,6 +12,8 @@ import {
 import type { Log } from '../../base/log.ts';
 import { logOf } from '../../base/log.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
+import { Scope } from '../../base/scope.ts';
+import type { Turns } from '../../base/turns.ts';
 import type { EngineContext } from '../../engine/context.ts';
 import { isTextOrFile, type Message } from '../../pool/notes/marked-entry.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
@@ -68,6 +70,8 @@ interface Step {
 
 /** Sends the pushes of one pool. It outlasts the room, which new keys replace. */
 export class PushSender {
+  /** It has its own, because it outlasts a room that new keys replace. */
+  readonly scope: Scope;
   /** The messages for which a node may lack a push. */
   unpushed: readonly Id[] = [];
   readonly #engine: EngineContext;
@@ -83,15 +87,16 @@ export class PushSender {
   /** Messages that are being written, and the reading of the row. */
   #unfinished = 1;
   #hasOpened = false;
-  #rounds: Promise<void> = Promise.resolve();
+  readonly #rounds: Turns;
   /** Set while a round waits for its turn: the servers' keys, or undefined while this device is offline. */
   #queued: { keys: Promise<ServerKeys | undefined> | undefined } | undefined;
   /** Above 0 after a failure. */
   #retryMs = 0;
   #cancelRound: (() => void) | undefined;
-  #isStopped = false;
 
   constructor(engine: EngineContext, client: NotifyClient, pool: OpenPool) {
+    this.scope = new Scope(engine.platform);
+    this.#rounds = this.scope.turns();
     this.#engine = engine;
     this.#client = client;
     this.#pool = pool;
@@ -179,22 +184,16 @@ export class PushSender {
   }
 
   tryNow(): void {
-    if (this.#isStopped || (this.#due.size + this.#early.size === 0 && !this.#row.isStored)) return;
+    if (this.scope.isClosed || (this.#due.size + this.#early.size === 0 && !this.#row.isStored))
+      return;
     // Asked now, because an engine that is stopped right after a message has no connection any more.
     const keys = this.#engine.session.online ? this.#client.serverKeys() : undefined;
     if (this.#queued === undefined) this.#inTurn(() => this.#round());
     this.#queued = { keys };
   }
 
-  /** Resolves once the last request is answered: a command may end right after its message. */
-  stop(): Promise<void> {
-    this.#isStopped = true;
-    this.#cancelRound?.();
-    return this.#rounds;
-  }
-
   #inTurn(run: () => Promise<void>): void {
-    this.#rounds = this.#rounds.then(run).catch((cause: unknown) => {
+    this.#rounds.run(run).catch((cause: unknown) => {
       this.#log.warn('Pushes were not sent.', cause);
       this.#retryLater();
     });
@@ -275,8 +274,7 @@ export class PushSender {
 
   #roundIn(delayMs: number): void {
     this.#cancelRound?.();
-    if (this.#isStopped) return;
-    this.#cancelRound = this.#engine.platform.clock.after(delayMs, () => this.tryNow());
+    this.#cancelRound = this.scope.after(delayMs, () => this.tryNow());
   }
 
   /** Forgets what needs no push any more, and returns what a node must be told. */

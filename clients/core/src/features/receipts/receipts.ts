@@ -51,13 +51,9 @@ class Receipts implements PoolPartOf<typeof receipts> {
     this.#room = room;
     this.#sharesSeen = sharesSeen;
     // If this fails or is stopped, the next message that the person sees makes up for it.
-    this.#telling = new Soon(platform.clock, SEEN_DELAY_MS, () =>
+    this.#telling = new Soon(room.scope, SEEN_DELAY_MS, () =>
       logOf(platform, 'receipts').spawn(this.#tell(), 'A read receipt was not written.'),
     );
-  }
-
-  stop(): void {
-    this.#telling.stop();
   }
 
   #add(record: HeldRecord): void {

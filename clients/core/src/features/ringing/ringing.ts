@@ -57,7 +57,6 @@ export function start(engine: EngineContext): PartOf<typeof ringing> {
         view: () => calls.shown,
         isBusy: () => calls.shown.incomingCall !== undefined,
         onPublished: () => calls.updateSoon(),
-        stop: () => calls.stop(),
         actions: {
           ring: () => calls.ring(),
           declineCall: (entryId) => write(room, entryId, 'declined'),
@@ -87,12 +86,7 @@ class PoolRinging {
     this.#engine = engine;
     this.#room = room;
     this.#rung = rung;
-    this.#soon = new Soon(engine.platform.clock, 0, () => this.#update());
-  }
-
-  stop(): void {
-    this.#soon.stop();
-    this.#cancelEnd?.();
+    this.#soon = new Soon(room.scope, 0, () => this.#update());
   }
 
   updateSoon(): void {
@@ -182,7 +176,7 @@ class PoolRinging {
     const endsMs = calls.flatMap(({ ring }) => ring.untilMs ?? []);
     if (endsMs.length === 0) return;
     const waitMs = Math.min(...endsMs) - this.#engine.session.nowMs();
-    this.#cancelEnd = this.#engine.platform.clock.after(Math.ceil(waitMs), this.#soon.request);
+    this.#cancelEnd = room.scope.after(Math.ceil(waitMs), this.#soon.request);
   }
 
   #asCaller(heard: Heard, entry: Message, ring: Ring): Shown {

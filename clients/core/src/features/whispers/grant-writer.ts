@@ -3,6 +3,7 @@
 
 import type { SecondBodies } from '@rockpool/protocol';
 import { GRANT_KEYS_MAX } from '@rockpool/protocol/conversation';
+import { Turns } from '../../base/turns.ts';
 import type { PoolRoom } from '../../pool/pool-room.ts';
 import type { Id } from '../../view/entries.ts';
 import { GRANT_DELAY_MAX_MS, GRANT_DELAY_MS } from './limits.ts';
@@ -15,8 +16,7 @@ export class GrantWriter {
   /** Doubles with each grant, so that a member who adds device after device cannot make this one write without end. */
   #delayMs = GRANT_DELAY_MS;
   #cancelTimer: (() => void) | undefined;
-  #writing: Promise<unknown> = Promise.resolve();
-  #isStopped = false;
+  readonly #writes = new Turns();
 
   constructor(room: PoolRoom, keys: WhisperKeys) {
     this.#keys = keys;
@@ -25,10 +25,9 @@ export class GrantWriter {
 
   /** To be called when members' devices have changed, and when a whisper was opened. */
   checkSoon(): void {
-    if (this.#isStopped) return;
-    this.#cancelTimer ??= this.#room.host.platform.clock.after(this.#delayMs, () => {
+    this.#cancelTimer ??= this.#room.scope.after(this.#delayMs, () => {
       this.#cancelTimer = undefined;
-      this.#writing = this.#writing.then(() => this.#writeDue()).catch(this.#room.onReadFailed);
+      this.#writes.run(() => this.#writeDue()).catch(this.#room.onReadFailed);
     });
   }
 
@@ -36,16 +35,11 @@ export class GrantWriter {
     return this.#cancelTimer !== undefined;
   }
 
-  stop(): void {
-    this.#isStopped = true;
-    this.#cancelTimer?.();
-  }
-
   async #writeDue(): Promise<void> {
     const room = this.#room;
     const { members } = room;
     await room.allEntries();
-    if (this.#isStopped || !room.isMember || room.isSendingPaused) return;
+    if (room.scope.isClosed || !room.isMember || room.isSendingPaused) return;
     // Somebody who has left grants nothing to this person's new devices, so this device does that in their place.
     const readerOf = ({ other }: OpenedWhisper) => (members.all().has(other) ? other : room.userId);
     for (const [user, all] of Map.groupBy(this.#keys.readers.all(), readerOf)) {
@@ -54,7 +48,7 @@ export class GrantWriter {
       for (let at = 0; member !== undefined && at < due.length; at += GRANT_KEYS_MAX) {
         const keys = due.slice(at, at + GRANT_KEYS_MAX);
         const sealed = await this.#keys.sealGrant(member.entry.user, keys);
-        if (sealed === undefined || this.#isStopped) break;
+        if (sealed === undefined || room.scope.isClosed) break;
         await writeSealed(room, 'grant', sealed);
         this.#delayMs = Math.min(2 * this.#delayMs, GRANT_DELAY_MAX_MS);
       }

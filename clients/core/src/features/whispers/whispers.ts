@@ -47,10 +47,6 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
     return this.#grants.isPending;
   }
 
-  stop(): void {
-    this.#grants.stop();
-  }
-
   onMembersChanged(): void {
     this.#grants.checkSoon();
   }

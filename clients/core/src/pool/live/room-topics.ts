@@ -3,6 +3,7 @@
 import type { Ref } from '@rockpool/protocol';
 import { toHex } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
+import type { Scope } from '../../base/scope.ts';
 import { Soon } from '../../base/soon.ts';
 import type { IgnoredPeople } from '../members/ignored-people.ts';
 import type { Members } from '../members/members.ts';
@@ -13,6 +14,7 @@ import { Topics } from './topics.ts';
 
 interface LiveRoom {
   readonly host: PoolRoomHost;
+  readonly scope: Scope;
   readonly ref: Ref;
   readonly deviceId: string;
   readonly members: Members;
@@ -24,7 +26,7 @@ interface LiveRoom {
 
 export function createTopics(room: LiveRoom): Topics {
   const { host, ref, members, authors, rules, ignored, changed } = room;
-  const { clock, random, crypto } = host.platform;
+  const { clock, random, crypto } = room.scope.platform;
   const userOf = (device: string) => authors.userOf(device) ?? '';
   const isOwner = (device: string) =>
     members.isOwn || members.all().get(userOf(device))?.entry.role === 'owner';

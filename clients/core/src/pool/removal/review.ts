@@ -11,6 +11,8 @@ import {
   type WireRecord,
 } from '@rockpool/protocol';
 import { RULING_LOGS_MAX } from '@rockpool/protocol/conversation';
+import type { Scope } from '../../base/scope.ts';
+import type { Turns } from '../../base/turns.ts';
 import { knows } from '../../net/mesh/levels.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 import {
@@ -33,6 +35,7 @@ import { readTail, type Tail, type TailHost, type Witness } from './read-tail.ts
 import { takeWitnessedRules } from './witnessed-rules.ts';
 
 export interface ReviewHost extends TailHost {
+  readonly scope: Scope;
   readonly logs: PoolLogs;
   readonly chainEnds: ChainEnds;
   /** This device and its person (hex). */
@@ -79,12 +82,12 @@ export class Review {
   readonly #neighbours = new Map<Peer, Neighbour>();
   /** By log. They stay when their witness leaves, so that the person can answer later. */
   readonly #tails = new Map<string, Tail>();
-  #reading: Promise<unknown> = Promise.resolve();
+  readonly #reads: Turns;
   #isReadingDue = false;
-  #isStopped = false;
 
   constructor(host: ReviewHost) {
     this.#host = host;
+    this.#reads = host.scope.turns();
   }
 
   addPeer(peer: Peer): void {
@@ -109,11 +112,8 @@ export class Review {
     neighbour?.onPage?.([]);
   }
 
-  /** Resolves once the store is not used any more. */
-  stop(): Promise<unknown> {
-    this.#isStopped = true;
+  stop(): void {
     for (const peer of [...this.#neighbours.keys()]) this.removePeer(peer);
-    return this.#reading;
   }
 
   /** To be called once the pool is loaded, and when ends or roles have changed. */
@@ -171,7 +171,7 @@ export class Review {
 
   async #answer(peer: Peer, logKey: string, from: number): Promise<void> {
     const { logs, hasSay, sentTo } = this.#host;
-    const mayRead = hasSay(peer.device, logKey) && !this.#isStopped;
+    const mayRead = hasSay(peer.device, logKey) && !this.#host.scope.isClosed;
     const held = mayRead ? await logs.reader.read(logKey, from, from + RECORDS_PER_FRAME_MAX) : [];
     peer.send({ type: 'unconfirmedRecords', records: firstPage(await sentTo(peer.device, held)) });
   }
@@ -180,7 +180,7 @@ export class Review {
     const neighbour = this.#neighbours.get(peer);
     if (neighbour === undefined) return Promise.resolve([]);
     return new Promise((resolve) => {
-      const cancelTimeout = this.#host.platform.clock.after(WITNESS_TIMEOUT_MS, () => peer.close());
+      const cancelTimeout = this.#host.scope.after(WITNESS_TIMEOUT_MS, () => peer.close());
       neighbour.onPage = (records) => {
         cancelTimeout();
         neighbour.onPage = undefined;
@@ -200,13 +200,13 @@ export class Review {
   #readSoon(): void {
     if (this.#isReadingDue) return;
     this.#isReadingDue = true;
-    this.#reading = this.#reading.then(() => this.#readAll()).catch(this.#host.failed);
+    this.#reads.run(() => this.#readAll()).catch(this.#host.failed);
   }
 
   async #readAll(): Promise<void> {
     const { logs, user } = this.#host;
     this.#isReadingDue = false;
-    if (this.#isStopped) return;
+    if (this.#host.scope.isClosed) return;
     for (const { rules } of [...this.#neighbours.values()]) await takeWitnessedRules(logs, rules);
     await this.#keepUnnamed();
     const read = async (logKey: string, from: number) => {
@@ -223,7 +223,7 @@ export class Review {
   async readFrom(witness: Witness, claims: readonly LogLength[]): Promise<void> {
     const found = new Map<string, Tail>();
     for (const [logKey, length] of claims) {
-      const end = this.#isStopped ? undefined : this.openEndOf(logKey);
+      const end = this.#host.scope.isClosed ? undefined : this.openEndOf(logKey);
       if (end === undefined) continue;
       if (length <= end.count || !this.#isBetter(witness, logKey, length)) continue;
       const tail = await readTail(this.#host, witness, { logKey, end, length });
@@ -270,7 +270,7 @@ export class Review {
       if (proven.hasContent) kept.push([logKey, proven]);
     }
     const isOpen = ([logKey, { from }]: [string, Kept]) => this.openEndOf(logKey)?.count === from;
-    if (!this.#isStopped) await this.#rule(kept.filter(isOpen), true);
+    if (!this.#host.scope.isClosed) await this.#rule(kept.filter(isOpen), true);
   }
 
   /** A statement can end at most 64 logs. If this device holds further logs itself, it rules to keep them without asking. */

@@ -1,7 +1,7 @@
 // Who has the say on the unconfirmed records of a pool, and the review in which they are asked.
 
 import { toHex } from '@rockpool/protocol';
-import type { Platform } from '../../base/ports.ts';
+import type { Scope } from '../../base/scope.ts';
 import type { HeldRecord } from '../../records/logs/device-log.ts';
 import { deviceOf, shownTime } from '../../records/logs/device-log.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
@@ -52,7 +52,7 @@ function hasSay({ chainEnds, members }: Room, device: string, logKey: string): b
 }
 
 interface ReviewedRoom extends Room {
-  readonly host: { readonly platform: Platform };
+  readonly scope: Scope;
   readonly userId: string;
   readonly deviceId: string;
   readonly logs: PoolLogs;
@@ -64,15 +64,15 @@ interface ReviewedRoom extends Room {
 }
 
 export function createReview(room: ReviewedRoom, writeRuling: ReviewHost['writeRuling']): Review {
-  const { host, logs, chainEnds, keeping, changed } = room;
+  const { scope, logs, chainEnds, keeping, changed } = room;
   return new Review({
-    ...{ platform: host.platform, logs, chainEnds, changed },
+    ...{ scope, platform: scope.platform, logs, chainEnds, changed },
     device: room.deviceId,
     user: room.userId,
     signingPoint: (device) => room.members.device(toHex(device))?.sign,
     citesOwnership: (record) => room.authors.citesOwnership(record),
     isGone: (record) =>
-      shownTime(record).ms < room.rules.expiredBeforeMs(host.platform.clock.nowMs()) ||
+      shownTime(record).ms < room.rules.expiredBeforeMs(scope.nowMs()) ||
       logs.showsRetraction(record),
     messageWithId: async (id) => {
       const record = await logs.reader.find(id);

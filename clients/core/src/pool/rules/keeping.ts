@@ -14,7 +14,7 @@ import {
 } from '@rockpool/protocol';
 import { SECOND_KINDS } from '@rockpool/protocol/conversation';
 import { logOf } from '../../base/log.ts';
-import type { Platform } from '../../base/ports.ts';
+import type { Scope } from '../../base/scope.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { RowWriter } from '../../base/store/row-writer.ts';
 import type { Session } from '../../net/session/session.ts';
@@ -45,7 +45,7 @@ const DONE_WITHHELD = `${DONE_VERSION}withheld`;
 const ROW_BYTES_MAX = 4 * 1024 * 1024;
 
 export interface KeepingHost {
-  readonly platform: Platform;
+  readonly scope: Scope;
   readonly writer: RowWriter;
   readonly session: Pick<Session, 'nowMs' | 'isClockRight'>;
   readonly pool: Ref;
@@ -77,14 +77,14 @@ export class Keeping {
   #running: Promise<unknown> | undefined;
   #cancelCheck: (() => void) | undefined;
   #deletions = 0;
-  #isStopped = false;
 
   constructor(host: KeepingHost) {
     this.#host = host;
+    host.scope.own({ stop: () => this.#running });
   }
 
   async load(): Promise<void> {
-    const row = await this.#host.platform.store.get(rowKeys.keeping(this.#host.pool[1]));
+    const row = await this.#host.scope.platform.store.get(rowKeys.keeping(this.#host.pool[1]));
     const decoded = row && decodeCbor(row, rowShape, ROW_BYTES_MAX);
     if (!decoded?.ok) return;
     this.daysHere = decoded.value.days;
@@ -97,13 +97,6 @@ export class Keeping {
   start(ready: Promise<unknown>): void {
     this.#running = ready;
     this.check();
-  }
-
-  /** Resolves once the store is not used any more. */
-  async stop(): Promise<void> {
-    this.#isStopped = true;
-    this.#cancelCheck?.();
-    await this.#running;
   }
 
   get hasWork(): boolean {
@@ -218,9 +211,9 @@ export class Keeping {
 
   /** Deletes what has become too old. To be called when the rules change, and when the servers' time is known. */
   check(): void {
-    if (this.#running === undefined || this.#isStopped) return;
+    if (this.#running === undefined || this.#host.scope.isClosed) return;
     this.#cancelCheck?.();
-    const { rules, platform, isBehind } = this.#host;
+    const { rules, scope, isBehind } = this.#host;
     // The record that lifts a limit may be among those that are on their way.
     const isWithholdingDue = this.isWithholding !== this.#done.has(DONE_WITHHELD);
     const isDue = rules.current.keptDays > 0 || isWithholdingDue;
@@ -231,14 +224,14 @@ export class Keeping {
     if (!isPaused && isWithholdingDue) this.#run(() => this.#deleteWithheld());
     if (this.daysHere === 0 && !isDue) return;
     const delayMs = isPaused ? EXPIRY_PAUSE_MS : EXPIRY_CHECK_MS;
-    this.#cancelCheck = platform.clock.after(delayMs, () => this.check());
+    this.#cancelCheck = scope.after(delayMs, () => this.check());
   }
 
   /** Hides expired messages at once, without waiting for the store or for a deletion that is running. */
   #expire(): void {
     const { session, rules, onExpired } = this.#host;
     // A clock that is a month ahead must not delete a month of messages.
-    if (!session.isClockRight || this.#isStopped) return;
+    if (!session.isClockRight || this.#host.scope.isClosed) return;
     const nowMs = Math.floor(session.nowMs());
     if (this.daysHere > 0) {
       this.#hereBeforeMs = Math.max(this.#hereBeforeMs, nowMs - this.daysHere * DAY_MS);
@@ -257,7 +250,7 @@ export class Keeping {
     // If the store fails, the next check goes on at the same place.
     this.#running = this.#running
       ?.then(deletion)
-      .catch(logOf(this.#host.platform, 'pool').warning('Expired messages were not deleted.'))
+      .catch(logOf(this.#host.scope.platform, 'pool').warning('Expired messages were not deleted.'))
       .finally(() => this.#deletions--);
   }
 
@@ -275,7 +268,7 @@ export class Keeping {
     await logs().expired.deleteLoose();
     for (const { key } of [...logs().logs()]) {
       for (let [from, to] = [-1, 0]; join !== undefined && from < to; ) {
-        if (this.#isStopped) return;
+        if (this.#host.scope.isClosed) return;
         [from, to] = [to, await logs().expired.deleteBefore(key, to, join.timeMs)];
       }
     }
@@ -291,7 +284,7 @@ export class Keeping {
     await logs().expired.deleteLoose();
     for (const { key } of [...logs().logs()]) {
       const name = DONE_VERSION + key;
-      for (let from = -1; !this.#isStopped && from < (done.get(name) ?? 0); ) {
+      for (let from = -1; !this.#host.scope.isClosed && from < (done.get(name) ?? 0); ) {
         from = done.get(name) ?? 0;
         done.set(name, await logs().expired.deleteBefore(key, from, this.#deletedBeforeMs));
       }
