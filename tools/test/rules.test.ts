@@ -8,6 +8,7 @@ import { documentNames } from '../rules/document-names.ts';
 import { durableWrites } from '../rules/durable-writes.ts';
 import { emptyCatches } from '../rules/empty-catches.ts';
 import { errorUse, renderErrorPage } from '../rules/error-table.ts';
+import { shellFields } from '../rules/feature-borders.ts';
 import { featureJourneys } from '../rules/feature-journeys.ts';
 import { fileName } from '../rules/file-name.ts';
 import { hasSelectors } from '../rules/has-selectors.ts';
@@ -469,4 +470,16 @@ t.test('a selector may not match most of the page after :has()', (t) => {
   ];
   t.same(findingsIn(hasSelectors, { [path]: lines.join('\n') }), [`${path}:1`, `${path}:2`]);
   t.end();
+});
+
+t.test('a field of a feature is found in the shell', async (t) => {
+  const path = 'clients/web/src/shell/a.ts';
+  const lines = ['pool?.quiz', 'const { id, quiz = [] } = pool', "t('a.quiz')", 'pool.quizzes'];
+  const files = {
+    'clients/core/src/features/quiz/api.ts':
+      "declare module '../../view/pool.ts' {\n  interface PoolView {\n    readonly quiz?: Quiz;\n  }\n}",
+    'clients/web/src/features/quiz/a.ts': 'pool.quiz',
+    [path]: lines.join(';\n'),
+  };
+  t.same(findingsIn(shellFields, files), [`${path}:1`, `${path}:2`]);
 });

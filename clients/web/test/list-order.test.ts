@@ -1,6 +1,8 @@
 import type { PoolView } from '@rockpool/client-core';
 import t from 'tap';
+import { chatTraits } from '../src/features/chats/traits.ts';
 import { inListOrder, withoutRequests } from '../src/shell/rail/list-order.ts';
+import { setTraitSources } from '../src/shell/traits.ts';
 
 t.test('the pool with the newest entry comes first', async (t) => {
   const quiet = { entries: [{ kind: 'text', timeMs: 1 }] } as const;
@@ -31,6 +33,7 @@ t.test(
 );
 
 t.test('a request for a private chat is no news of the pool through which it came', async (t) => {
+  setTraitSources({ poolTraits: [chatTraits], messageTraits: [] });
   const [forAll, invite, hello] = [0, 1, 2].map((seq) => ({ id: `d-i-${seq}`, timeMs: seq }));
   const group = {
     entries: [forAll, invite, hello],

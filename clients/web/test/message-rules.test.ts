@@ -1,10 +1,12 @@
 import type { MemberView, PoolView } from '@rockpool/client-core';
 import t from 'tap';
+import { mailboxTraits } from '../src/features/mailbox/traits.ts';
 import { tagOffers } from '../src/shell/composer/tag-offers.ts';
 import { rowFacts } from '../src/shell/conversation/row-facts.ts';
 import { namesInWords } from '../src/shell/message/people-in-words.ts';
 import { taggedIn } from '../src/shell/message/tags.ts';
 import type { Message } from '../src/shell/rights.ts';
+import { setTraitSources } from '../src/shell/traits.ts';
 
 function member(userId: string, name: string, more: Partial<MemberView> = {}): MemberView {
   return { userId, name, role: 'member', isMe: false, ...more } as MemberView;
@@ -56,6 +58,13 @@ t.test('the mark of a message names who has it, and for whom it waits where', as
   t.equal(markWords([1, 1], { seenBy: ['lee'] }), 'Seen by Ann Lee');
   t.equal(markWords([1, 1], { whisperTo: ann }), 'Not delivered yet · waits for Ann ANN');
   t.equal(markWords([1, 1], { versions: [] }), 'Only on this device', 'nobody has the edit');
+});
+
+t.test('the mark of a file says how much of it the mailbox has', async (t) => {
+  setTraitSources({ poolTraits: [mailboxTraits], messageTraits: [] });
+  const mailbox = { left: {}, files: { 'd-i-0': { state: 'uploading', bytes: 300 } } };
+  const file = { kind: 'file', size: 900, transfer: { state: 'complete' }, holders: [] };
+  t.match(markWords([0, 0], file, mailbox), /300.*900/);
 });
 
 t.test('[PUSH-15] a message keeps the clock while somebody is not notified', async (t) => {

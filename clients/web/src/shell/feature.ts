@@ -16,10 +16,15 @@ import type { Draft } from './composer/draft.ts';
 import type { Outbox } from './composer/outbox.ts';
 import type { PoolNote } from './conversation/ranked-notes.ts';
 import type { Message, PoolRights } from './rights.ts';
+import type { MessageTraitsOf, PoolTraitsOf } from './traits.ts';
 
 export interface Feature {
   /** By the name in `?dialog=NAME` or `?dialog=NAME/ID`. Anybody can type an address, so each checks its conditions. */
   readonly dialogs?: Readonly<Record<string, FunctionComponent<DialogProps>>>;
+
+  /** How the shell must treat a pool or a message. If two features name the same trait, the later one counts. */
+  readonly poolTraits?: readonly PoolTraitsOf[];
+  readonly messageTraits?: readonly MessageTraitsOf[];
 
   /** Lines about the device or the account, in whichever pane is shown. */
   readonly pageBars?: readonly FunctionComponent[];
@@ -64,6 +69,8 @@ export interface Feature {
 
   /** The first of these that accepts a message draws it in place of its text. */
   readonly messageBodies?: readonly MessageBody[];
+  /** In the line above the body of a message. */
+  readonly messageLabels?: readonly MessageLabel[];
   /** Below the body of each message. */
   readonly messageParts?: readonly FunctionComponent<MessageProps>[];
   /** Before the words of the message that a reply answers. */
@@ -148,6 +155,13 @@ export interface MessageProps {
   readonly entry: Message;
   /** The `tabIndex` for each control. Only one message has tab stops; otherwise Tab would lead through the whole history. */
   readonly tabIndex: number;
+}
+
+export interface MessageLabel {
+  readonly name: string;
+  readonly Icon: LucideIcon;
+  /** Undefined if the message does not have this label. */
+  text(entry: Message): string | undefined;
 }
 
 export interface MessageBody {
@@ -239,6 +253,8 @@ export function collectSlots(features: readonly Feature[]): Slots {
   );
   return {
     dialogs: Object.fromEntries(dialogs),
+    poolTraits: all('poolTraits'),
+    messageTraits: all('messageTraits'),
     pageBars: all('pageBars'),
     pageParts: all('pageParts'),
     panels: all('panels'),
@@ -257,6 +273,7 @@ export function collectSlots(features: readonly Feature[]): Slots {
     poolNotes: all('poolNotes'),
     composerButtons: all('composerButtons'),
     messageBodies: all('messageBodies'),
+    messageLabels: all('messageLabels'),
     messageParts: all('messageParts'),
     quoteParts: all('quoteParts'),
     messageDetails: all('messageDetails'),

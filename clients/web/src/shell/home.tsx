@@ -27,6 +27,7 @@ import { PageBars, PlaceOfBars } from './page-bars.tsx';
 import { inListOrder } from './rail/list-order.ts';
 import { PoolRail } from './rail/pool-rail.tsx';
 import { drawAll, useSlots } from './slots.ts';
+import { poolTraits } from './traits.ts';
 import { useKeyboard } from './use-keyboard.ts';
 import './home.css';
 import './no-pools.css';
@@ -214,7 +215,7 @@ function Details(props: {
           {drawAll(detailControls, { pool })}
           <div className="details-actions">
             <Button look="quiet" onClick={() => openDialog('settings')}>
-              {t(pool.chat ? 'settings.chat' : 'settings')}
+              {t(poolTraits(pool).pair ? 'settings.chat' : 'settings')}
             </Button>
             {drawAll(detailButtons, { pool })}
           </div>

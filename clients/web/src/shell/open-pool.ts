@@ -7,6 +7,7 @@ import { isSecretLink, OWN_POOL } from '../platform/place/place.ts';
 import { places, usePlace } from '../platform/place/use-place.ts';
 import { useView } from '../platform/services.ts';
 import { ONE_PANE } from '../ui/use-screen.ts';
+import { poolTraits } from './traits.ts';
 
 export const OPEN_POOL = 'rockpool-open-pool';
 
@@ -23,7 +24,7 @@ export function useOpenPool(pools: readonly PoolView[]): PoolView | 'missing' | 
     id === OWN_POOL
       ? ownPool
       : [ownPool, ...pools].find(
-          (pool) => pool?.id === id || pool?.chat?.replaces.includes(id ?? ''),
+          (pool) => pool?.id === id || (pool && poolTraits(pool).replaces?.includes(id ?? '')),
         );
   const named = poolId === undefined ? undefined : find(poolId);
   const isMissing = poolId !== undefined && named === undefined && !known.has(poolId);

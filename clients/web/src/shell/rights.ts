@@ -8,13 +8,13 @@ import type {
   PoolView,
   TextEntry,
 } from '@rockpool/client-core';
+import { messageTraits, poolTraits } from './traits.ts';
 
 export type Message = TextEntry | FileEntry;
 
 export type PoolRights = Pick<PoolView, 'role' | 'members'> & {
   readonly rules?: PoolView['rules'] | undefined;
   readonly alarm?: PoolView['alarm'] | undefined;
-  readonly chat?: PoolView['chat'] | undefined;
 };
 
 /** Who may write may also start a call, broadcast and draw. */
@@ -23,19 +23,19 @@ export function mayWrite({ role, rules }: PoolRights): boolean {
 }
 
 /** A private chat carries only texts and files until both people have used its own pool. */
-export function hasAllFeatures({ chat }: PoolRights): boolean {
-  return chat === undefined || chat.state === 'open';
+export function hasAllFeatures(pool: PoolRights): boolean {
+  return !poolTraits(pool).isLimited;
 }
 
 /** The members to whom this person may whisper. A private chat has nobody to hide a message from. */
 export function whisperPartners(pool: PoolRights): readonly MemberView[] {
-  if (pool.chat !== undefined) return [];
+  if (poolTraits(pool).pair) return [];
   return pool.members.filter(({ isMe, role }) => !isMe && (mayWrite(pool) || role === 'owner'));
 }
 
 /** The recipient of a message that is shown as a whisper. Those with which a private chat begins look like its other messages. */
-export function whisperedTo({ whisperTo, isInChat }: Message): Message['whisperTo'] {
-  return isInChat ? undefined : whisperTo;
+export function whisperedTo(entry: Message): Message['whisperTo'] {
+  return messageTraits(entry).hidesWhisper ? undefined : entry.whisperTo;
 }
 
 /** The other person of a whisper. */

@@ -2,8 +2,10 @@ import { FEATURES } from '../features.ts';
 import { collectSlots } from '../shell/feature.ts';
 import { Home } from '../shell/home.tsx';
 import { SlotsContext } from '../shell/slots.ts';
+import { setTraitSources } from '../shell/traits.ts';
 
 export const slots = collectSlots(FEATURES);
+setTraitSources(slots);
 
 /** The shell with all features in it. */
 export function SignedIn() {

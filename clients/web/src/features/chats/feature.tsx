@@ -13,6 +13,7 @@ import { MessageCircle, TriangleAlert, X } from 'lucide-react';
 import { useEffect, useState } from 'react';
 import { flushSync } from 'react-dom';
 import english from '../../../messages/en/chats.json' with { type: 'json' };
+import railEnglish from '../../../messages/en/rail.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 import { pageFlag } from '../../platform/page-flag.ts';
 import { openPool, places, usePlace } from '../../platform/place/use-place.ts';
@@ -37,13 +38,21 @@ import { shownName } from '../../ui/distinct-name.ts';
 import { Failure } from '../../ui/failure.tsx';
 import { Held, useHeld } from '../../ui/held.ts';
 import { failedUnexpectedly } from '../../ui/own-error.ts';
+import { chatTraits } from './traits.ts';
 import './chats.css';
 
 const t = texts('chats', english);
+const ofRail = texts('rail', railEnglish);
 
 type ChatRequest = NonNullable<PoolView['chatRequests']>[number];
 
 export const chats: Feature = {
+  poolTraits: [chatTraits],
+  messageTraits: [
+    ({ isInChat }) => isInChat && { hidesWhisper: true },
+    ({ isChatInvite, author }) =>
+      isChatInvite && { railLine: ofRail('chatInvite', { name: author.name }) },
+  ],
   memberButtons: [ChatButton],
   pageParts: [Opening, FollowMessage],
   railRows: [Requests],

@@ -5,8 +5,10 @@ import type { Feature, PoolProps } from '../../shell/feature.ts';
 import { LeaveWarning } from './leave-warning.tsx';
 import { useMailboxNote } from './mailbox-bar.tsx';
 import { MailboxSection } from './mailbox-switch.tsx';
+import { mailboxTraits } from './traits.ts';
 
 export const mailbox: Feature = {
+  poolTraits: [mailboxTraits],
   poolNotes: [useMailboxNote],
   railNotes: [LeaveWarning],
   detailControls: [MailboxDetails],

@@ -16,9 +16,11 @@ import { texts } from '../../platform/language/texts.ts';
 import { openDialog, openEntry } from '../../platform/place/use-place.ts';
 import { inPool } from '../../shell/dialogs.tsx';
 import type { Feature, MessageAction, MessageProps, PoolProps } from '../../shell/feature.ts';
+import { atEnd } from '../../shell/feature.ts';
 import { withoutMarks } from '../../shell/message/markdown.ts';
 import { useMessageContext } from '../../shell/message/message-context.ts';
 import { namesInWords, notSeenBy } from '../../shell/message/people-in-words.ts';
+import { t as ofMessages } from '../../shell/message/texts.ts';
 import { mayModerate } from '../../shell/rights.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { fileName } from '../../ui/file-name.ts';
@@ -29,6 +31,15 @@ import './marked.css';
 const t = texts('pins', english);
 
 export const pins: Feature = {
+  messageTraits: [(entry) => (isImportant(entry) ? { isImportant: true } : undefined)],
+  messageLabels: [
+    {
+      name: 'important',
+      Icon: Megaphone,
+      text: (it) => (isImportant(it) ? ofMessages('important') : undefined),
+    },
+    atEnd({ name: 'pinned', Icon: Pin, text: (it) => it.isPinned && ofMessages('pinned') }),
+  ],
   dialogs: { marked: inPool(MarkedDialog) },
   poolBars: [MarkedBar],
   messageParts: [ImportanceNote],

@@ -2,11 +2,13 @@
 
 import { useView } from '../../platform/services.ts';
 import type { Feature } from '../../shell/feature.ts';
+import { t } from '../../shell/message/texts.ts';
 import { CallLine } from './call-line.tsx';
 import { IncomingCall } from './incoming-call.tsx';
 import { OwnCall } from './own-call.tsx';
 
 export const ringing: Feature = {
+  messageTraits: [({ ring }) => ring && { words: t(`call.${ring.state}`) }],
   pageParts: [Ringer],
   callLines: [({ pool }) => pool.ownCall && <OwnCall pool={pool} />],
   messageBodies: [{ takes: (entry) => entry.ring !== undefined, Body: CallLine }],

@@ -5,6 +5,7 @@ import { browserClock } from '../../platform/adapters/clock.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { usePageVisible } from '../../ui/use-screen.ts';
+import { poolTraits } from '../traits.ts';
 import { type Draft, Drafts, moveDraft } from './draft.ts';
 import { DraftSharing } from './draft-sharing.ts';
 
@@ -63,10 +64,10 @@ export function useDrafts(
   }, [drafts, userId, sharing, pools, isVisible]);
   // If both people have started a private chat, one's pool is replaced, perhaps while they write in it.
   useEffect(() => {
-    for (const { id, chat } of pools) {
-      const replaced = chat?.replaces.map((it) => drafts.of(userId, it, redraw)) ?? [];
+    for (const pool of pools) {
+      const replaced = poolTraits(pool).replaces?.map((it) => drafts.of(userId, it, redraw)) ?? [];
       for (const from of replaced.filter((it) => it.text || it.files.length + it.folders.length))
-        moveDraft(from, () => drafts.of(userId, id, redraw));
+        moveDraft(from, () => drafts.of(userId, pool.id, redraw));
     }
   }, [drafts, userId, pools]);
   // After the effect above, because the pool that a chat replaces is left.

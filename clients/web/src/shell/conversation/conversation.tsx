@@ -29,6 +29,7 @@ import { type Outbox, unfinishedAlbums } from '../composer/outbox.ts';
 import { LiveMenu } from '../live/live-frames.tsx';
 import { hasAllFeatures } from '../rights.ts';
 import { drawAll, useSlots } from '../slots.ts';
+import { poolTraits } from '../traits.ts';
 import { EmptyConversation, EmptyOwnPool } from './empty-conversation.tsx';
 import { EntryList } from './entry-list.tsx';
 import { usesMailbox } from './only-here.ts';
@@ -68,11 +69,12 @@ export function Conversation(props: {
   const isShort = useMediaQuery(NARROW);
   const placeholder =
     isNarrow || pool.hasInventedName ? t('message') : t('messagePlaceholder', { pool: pool.name });
-  const mayInvite = pool.role === 'owner' && !isOwn && pool.chat === undefined;
+  const { pair } = poolTraits(pool);
+  const mayInvite = pool.role === 'owner' && !isOwn && pair === undefined;
   const { poolButtons, poolBars } = useSlots();
   const hasMailbox = usesMailbox(pool);
   const invite = () => openDialog('invite');
-  const isEmpty = (pool.chat || pool.members.length === 1) && pool.entries.length === 0;
+  const isEmpty = (pair || pool.members.length === 1) && pool.entries.length === 0;
   const isWritten = pool.entries.some(({ kind }) => kind === 'text' || kind === 'file');
   const awaitsHistory = lacksHistory(pool) || me?.firstSync?.poolIds.includes(pool.id) === true;
   return (
@@ -94,8 +96,8 @@ export function Conversation(props: {
             )}
             {ownDevices
               ? devicesSummary(ownDevices, knowsPresence)
-              : pool.chat
-                ? chatSummary(pool)
+              : pair
+                ? pair.summary(pool)
                 : onlineSummary(pool.members, { isShort, knowsPresence, hasMailbox })}
           </p>
         </div>
@@ -168,11 +170,6 @@ function onlineSummary(
   if (others.length > NAMED_MAX) names.push(t('morePeople', { count: others.length - NAMED_MAX }));
   if (isShort) return t('short.peopleOnline', { names: listInWords(names) });
   return t('peopleOnline', { names: listInWords(names), count });
-}
-
-function chatSummary({ chat, members }: PoolView): string {
-  if (chat?.state === 'ended') return t('chat.ended');
-  return members.some((it) => !it.isMe && isPresent(it)) ? t('chat.online') : t('chat');
 }
 
 /** "2 of 3 devices online" */

@@ -5,9 +5,9 @@ import { openDialog } from '../../platform/place/use-place.ts';
 import { useView } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { PoolAvatar } from '../../ui/pool-avatar.tsx';
-import { poolName } from '../../ui/pool-name.ts';
 import { awaitsOwnDevice } from '../../ui/presence.ts';
 import { useSettled } from '../../ui/use-settled.ts';
+import { poolTraits } from '../traits.ts';
 import { usesMailbox } from './only-here.ts';
 import { t } from './texts.ts';
 
@@ -22,6 +22,7 @@ export function EmptyConversation(props: {
   readonly awaitsHistory: boolean;
   readonly onInvite: () => void;
 }) {
+  const { pair, awaits } = poolTraits(props.pool);
   const takesLong = useSettled(props.awaitsHistory, false);
   if (props.awaitsHistory) {
     // Whether the pool has a mailbox may not be known yet, so this does not say where messages are kept.
@@ -31,18 +32,18 @@ export function EmptyConversation(props: {
           <>
             <h2>{t('nothingYet')}</h2>
             <p className="soft">
-              {props.pool.mailbox?.isFetching ? t('fetching') : historyInWords(props.pool)}
+              {awaits === 'fetching' ? t('fetching') : historyInWords(props.pool)}
             </p>
           </>
         )}
       </section>
     );
   }
-  if (props.pool.chat !== undefined) {
+  if (pair !== undefined) {
     return (
       <section className="nobody-yet">
         <PoolAvatar pool={props.pool} isOwn={false} />
-        <p className="soft">{t('chat.empty', { name: poolName(props.pool) })}</p>
+        <p className="soft">{pair.empty(props.pool)}</p>
       </section>
     );
   }

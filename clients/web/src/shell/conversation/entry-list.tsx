@@ -19,7 +19,9 @@ import { beginningOf } from '../message/quote.tsx';
 import { useMessageActions } from '../message/use-message-actions.ts';
 import { isVoice } from '../pictures/preview-kind.ts';
 import type { Message } from '../rights.ts';
+import { whisperedTo } from '../rights.ts';
 import { drawAll, useSlots } from '../slots.ts';
+import { messageTraits } from '../traits.ts';
 import { useTouch } from '../use-touch.ts';
 import { changeInWords } from './change-in-words.ts';
 import { EntryRow } from './entry-row.tsx';
@@ -176,8 +178,9 @@ function LastEntryAnnouncement({ entry }: { readonly entry: Entry | undefined })
 function announcementOf(entry: Entry): string {
   if (entry.kind !== 'text' && entry.kind !== 'file') return changeInWords(entry);
   const { name } = entry.author;
-  const text = entry.kind === 'text' && !entry.ring ? entry.text : beginningOf(entry);
-  if (entry.whisperTo && !entry.isInChat) return t('announceWhisper', { name, text });
+  const text =
+    entry.kind === 'text' && !messageTraits(entry).words ? entry.text : beginningOf(entry);
+  if (whisperedTo(entry)) return t('announceWhisper', { name, text });
   return entry.kind === 'text' || isAlbum(entry) || isVoice(entry)
     ? t('announceText', { name, text })
     : t('announceFile', { name, file: text });

@@ -6,6 +6,7 @@ import { useMessageContext } from '../message/message-context.ts';
 import { MessageRow, type RowState } from '../message/message-row.tsx';
 import type { Message } from '../rights.ts';
 import { whisperedTo } from '../rights.ts';
+import { messageTraits } from '../traits.ts';
 import { changeInWords } from './change-in-words.ts';
 import { t } from './texts.ts';
 import './entry-row.css';
@@ -63,7 +64,7 @@ function continues(entry: Message, before: Entry): boolean {
     before.author.userId === entry.author.userId &&
     before.deviceId === entry.deviceId &&
     whisperedTo(before)?.userId === whisperedTo(entry)?.userId &&
-    entry.importance?.missing !== 0 &&
+    !messageTraits(entry).isImportant &&
     entry.timeMs - before.timeMs <= GROUP_MS
   );
 }

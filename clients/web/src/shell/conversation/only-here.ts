@@ -2,13 +2,14 @@
 
 import { deliveryMark, type PoolView, unsentDeletionsIn } from '@rockpool/client-core';
 import type { Message } from '../rights.ts';
+import { poolTraits } from '../traits.ts';
 
 /** By then the person knows that the message waits, and a warning would only be in the way. */
 const WARNED_MS = 10 * 60_000;
 
 /** Whether the mailbox is on and works, so that people need not be online together. */
-export function usesMailbox({ mailbox }: Pick<PoolView, 'mailbox'>): boolean {
-  return mailbox?.isOn === true && mailbox.trouble === undefined;
+export function usesMailbox(pool: PoolView): boolean {
+  return poolTraits(pool).laterDelivery === 'works';
 }
 
 /** Whether somebody waits for a recent message or deletion that neither another device nor the mailbox has. */
@@ -19,11 +20,11 @@ export function hasOnlyHere(pool: PoolView, nowMs: number): boolean {
   if (unsentDeletionsIn(pool).some(({ timeMs }) => nowMs - timeMs <= WARNED_MS)) return true;
   // Every connected device carries a whispered text on, although it is not counted as a copy.
   const isConnected = others.some(({ path }) => path === 'direct' || path === 'relayed');
+  const { isUploading } = poolTraits(pool);
   const isOnlyHere = (entry: Message) => {
     if (!entry.mine || (entry.kind === 'text' && entry.whisperTo && isConnected)) return false;
     const { timeMs } = (entry.kind === 'text' && entry.versions?.at(-1)) || entry;
-    const isUploading = pool.mailbox?.files[entry.id]?.state === 'uploading';
-    if (nowMs - timeMs > WARNED_MS && !isUploading) return false;
+    if (nowMs - timeMs > WARNED_MS && !isUploading?.(entry.id)) return false;
     const mark = deliveryMark(entry, pool);
     return mark?.state === 'here' && mark.copies === 0;
   };

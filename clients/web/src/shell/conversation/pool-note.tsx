@@ -8,6 +8,7 @@ import { isMoving, KeepOpenNote } from '../composer/keep-open-note.tsx';
 import { isBeingPrepared, type Outbox } from '../composer/outbox.ts';
 import type { Slots } from '../feature.ts';
 import { useSlots } from '../slots.ts';
+import { poolTraits } from '../traits.ts';
 import { historyInWords } from './empty-conversation.tsx';
 import { usesMailbox } from './only-here.ts';
 import { firstNote, type PoolNote } from './ranked-notes.ts';
@@ -64,11 +65,11 @@ function useKeepOpenNote(pool: PoolView, outbox: Outbox): PoolNote | undefined {
 }
 
 function useHistoryNote(pool: PoolView, lacksAll: boolean): PoolNote | undefined {
-  const { mailbox, missing } = pool;
+  const { missing } = pool;
   // On a new device, a bar above all panes says what it waits for.
   const isNewDevice = useView().me?.firstSync !== undefined;
   const takesLong = useSettled(missing !== undefined, false);
-  if (lacksAll && !isNewDevice && !mailbox?.isFetching && !mailbox?.waitsForKey) {
+  if (lacksAll && !isNewDevice && !poolTraits(pool).awaits) {
     return {
       topic: 'historyMissing',
       content: <p className="history-missing soft small">{historyInWords(pool)}</p>,

@@ -12,6 +12,7 @@ import { hasPart, partsOf } from '../message/albums.ts';
 import { markInWords } from '../message/mark-in-words.ts';
 import { namesInWords } from '../message/people-in-words.ts';
 import type { Message } from '../rights.ts';
+import { poolTraits } from '../traits.ts';
 import { t } from './texts.ts';
 
 /** What a row shows beyond its entry. Plain values, so that an unchanged row is not rendered again. */
@@ -46,10 +47,10 @@ export function rowFacts(
     if (row === undefined || !isMessage(row)) return {};
     const { entry, mark } = slowestPart(row, pool, unfinished) ?? {};
     if (entry === undefined || mark === undefined) return {};
-    const file = pool.mailbox?.files[entry.id];
+    const upload = entry.kind === 'file' ? poolTraits(pool).uploadInWords?.(entry) : undefined;
     return {
       mark: mark.state === 'delivered' && mark.isWithAll ? 'withAll' : shownState(mark),
-      markWords: markInWords(entry, mark, file, namesOf),
+      markWords: markInWords(entry, mark, upload, namesOf),
       // A file can stay behind while later texts arrive.
       isMarkSpelled:
         hasPart(row, newestOwn?.id) || (entry.kind === 'file' && mark.state === 'here'),

@@ -7,12 +7,13 @@ import { type Place, placeOf } from '../../platform/place/place.ts';
 import { places, usePlace } from '../../platform/place/use-place.ts';
 import { useServices } from '../../platform/services.ts';
 import { hasPart } from '../message/albums.ts';
+import { poolTraits } from '../traits.ts';
 import { takeFoundWords } from './found-words.ts';
 
 /** Browsers limit how often a page may change its history. */
 const REMEMBER_DELAY_MS = 300;
 /** A page that was opened by a notification gets its message a moment later, from the push or the mailbox. */
-const ARRIVAL_WAIT_MS = { push: 2_000, mailbox: 10_000 };
+const ARRIVAL_WAIT_MS = { push: 2_000, fetch: 10_000 };
 /** Stored instead of an entry id when the reader is at the end, because the address may still name an earlier message. */
 export const THE_END = 'end';
 
@@ -40,7 +41,9 @@ export function useShowFrom(
       .catch(logged('The message in the address was not read.'));
     return shown?.ok === true && shown.value.entryId === entryId;
   });
-  const waitMs = useEffectEvent(() => ARRIVAL_WAIT_MS[pool.mailbox?.isOn ? 'mailbox' : 'push']);
+  const waitMs = useEffectEvent(
+    () => ARRIVAL_WAIT_MS[poolTraits(pool).laterDelivery ? 'fetch' : 'push'],
+  );
   const giveUp = useEffectEvent(onMissing);
   useEffect(() => {
     if (target === undefined) return;

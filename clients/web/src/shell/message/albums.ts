@@ -69,7 +69,7 @@ export function withAlbums(entries: readonly Entry[]): readonly Entry[] {
     const isCaption =
       text?.kind === 'text' &&
       text.whisperTo?.userId === first.whisperTo?.userId &&
-      text.poll === undefined &&
+      !text.isFixed &&
       !replaced.has(text.id);
     if (!isCaption && files.length === 1) continue;
     for (const { id } of files) replaced.set(id, undefined);

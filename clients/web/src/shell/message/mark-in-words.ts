@@ -1,15 +1,12 @@
-import type { DeliveryMark, Id, PoolView } from '@rockpool/client-core';
-import { bytesInWords } from '../../ui/words.ts';
+import type { DeliveryMark, Id } from '@rockpool/client-core';
 import type { Message } from '../rights.ts';
 import { t } from './texts.ts';
 
-type MailboxFile = NonNullable<PoolView['mailbox']>['files'][Id];
-
-/** For example "Delivered to Ada · left in the mailbox for Ben". `file` says what the mailbox has of a file. */
+/** For example "Delivered to Ada · left in the mailbox for Ben". `upload` says what the mailbox has of a file. */
 export function markInWords(
   entry: Message,
   mark: DeliveryMark,
-  file: MailboxFile | undefined,
+  upload: string | undefined,
   namesOf: (ids: readonly Id[]) => string,
 ): string {
   const { state, reached, awaited, outdated = [], isLeft } = mark;
@@ -31,10 +28,8 @@ export function markInWords(
           ? t('mark.deliveredTo', { names: namesOf(reached) })
           : t('mark.delivered');
   const hasAll = state !== 'here' && awaited.length === 0;
-  const unpushed = state !== 'here' && mark.isUnpushed && t('mark.restUnpushed');
-  return [first, rest, update, unpushed, !hasAll && fileInWords(entry, file)]
-    .filter(Boolean)
-    .join(' · ');
+  const notifying = state !== 'here' && mark.isUnpushed && t('mark.restUnpushed');
+  return [first, rest, update, notifying, !hasAll && upload].filter(Boolean).join(' · ');
 }
 
 function hereInWords({ whisperTo }: Message, { copies, awaited }: DeliveryMark): string {
@@ -42,10 +37,4 @@ function hereInWords({ whisperTo }: Message, { copies, awaited }: DeliveryMark):
   if (whisperTo !== undefined) return t('mark.notDelivered');
   if (copies === 0) return t('mark.here');
   return awaited.length > 0 ? t('mark.ownDevices') : t('onOtherDevices', { count: copies });
-}
-
-function fileInWords(entry: Message, file: MailboxFile | undefined): string | undefined {
-  if (entry.kind !== 'file' || file === undefined || file.state === 'left') return undefined;
-  if (file.state !== 'uploading') return t(`mark.${file.state}`);
-  return t('mark.uploading', { part: bytesInWords(file.bytes), size: bytesInWords(entry.size) });
 }

@@ -1,17 +1,7 @@
 // A message in the conversation: its author, its body, and the marks around it.
 
 import { type Id, isMentioned, type PersonView, type TextEntry } from '@rockpool/client-core';
-import {
-  Check,
-  CheckCheck,
-  Clock3,
-  Ear,
-  Eye,
-  Forward,
-  Mailbox,
-  Megaphone,
-  Pin,
-} from 'lucide-react';
+import { Check, CheckCheck, Clock3, Ear, Eye, Mailbox } from 'lucide-react';
 import { type ComponentProps, type ReactNode, useState } from 'react';
 import { rich } from '../../platform/language/rich.ts';
 import { hashOf } from '../../platform/place/place.ts';
@@ -25,6 +15,7 @@ import { timeInWords } from '../../ui/words.ts';
 import type { RowFacts } from '../conversation/row-facts.ts';
 import { type Message, whisperedTo } from '../rights.ts';
 import { drawAll, useSlots } from '../slots.ts';
+import { messageTraits } from '../traits.ts';
 import { ActionBar } from './action-menu.tsx';
 import { foldedText } from './folded-text.ts';
 import { useMessageContext } from './message-context.ts';
@@ -52,10 +43,11 @@ export function MessageRow(props: MessageRowProps) {
   const { entry, startsGroup, isTabStop, isPointed } = props;
   const { poolId, me } = useMessageContext();
   const { messageParts } = useSlots();
-  const { author, importance } = entry;
+  const { author } = entry;
+  const { isImportant } = messageTraits(entry);
   const tabIndex = isTabStop ? 0 : -1;
   const tagsMe = !entry.whisperTo && isMentioned(entry, me);
-  const look = whisperedTo(entry) ? 'whisper' : importance?.missing === 0 ? 'important' : undefined;
+  const look = whisperedTo(entry) ? 'whisper' : isImportant ? 'important' : undefined;
   return (
     <article
       className="entry"
@@ -170,10 +162,10 @@ function Text(props: {
 
 function Labels({ entry }: { readonly entry: Message }) {
   const whisperTo = whisperedTo(entry);
-  const { isPinned, importance, mine, isForwarded } = entry;
-  const isImportant = importance?.missing === 0;
+  const { mine } = entry;
+  const labels = useSlots().messageLabels.filter(({ text }) => text(entry));
   const isFolded = mine && entry.isUnpermitted;
-  if (!whisperTo && !isPinned && !isImportant && !isFolded && !isForwarded) return null;
+  if (!whisperTo && !isFolded && labels.length === 0) return null;
   return (
     <p className="entry-labels small">
       {whisperTo && (
@@ -182,25 +174,13 @@ function Labels({ entry }: { readonly entry: Message }) {
           {mine ? <WhisperTo person={whisperTo} /> : t('whisperToMe')}
         </span>
       )}
-      {isImportant && (
-        <span data-label="important">
-          <Megaphone aria-hidden="true" />
-          {t('important')}
+      {labels.map(({ name, Icon, text }) => (
+        <span key={name} data-label={name}>
+          <Icon aria-hidden="true" />
+          {text(entry)}
         </span>
-      )}
-      {isForwarded && (
-        <span>
-          <Forward aria-hidden="true" />
-          {t('forwarded')}
-        </span>
-      )}
+      ))}
       {isFolded && <span>{t('foldedForOthers')}</span>}
-      {isPinned && (
-        <span>
-          <Pin aria-hidden="true" />
-          {t('pinned')}
-        </span>
-      )}
     </p>
   );
 }

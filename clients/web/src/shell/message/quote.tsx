@@ -7,6 +7,7 @@ import { fileName } from '../../ui/file-name.ts';
 import { isVoice, previewKind } from '../pictures/preview-kind.ts';
 import type { Message } from '../rights.ts';
 import { drawAll, useSlots } from '../slots.ts';
+import { messageTraits } from '../traits.ts';
 import { isAlbum } from './albums.ts';
 import { withoutMarks } from './markdown.ts';
 import { useMessageContext } from './message-context.ts';
@@ -16,7 +17,8 @@ import { t } from './texts.ts';
 const BEGINNING_CHARACTERS = 200;
 
 export function beginningOf(entry: Message): string {
-  if (entry.ring) return t(`call.${entry.ring.state}`);
+  const { words } = messageTraits(entry);
+  if (words !== undefined) return words;
   if (entry.kind === 'text') return withoutMarks(entry.text).slice(0, BEGINNING_CHARACTERS);
   if (isVoice(entry)) return t('voiceMessage');
   return isAlbum(entry) ? picturesInWords(entry.files) : fileName(entry);

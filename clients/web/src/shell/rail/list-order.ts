@@ -1,6 +1,7 @@
 import { type Entry, isUnread, type PoolView } from '@rockpool/client-core';
+import { poolTraits } from '../traits.ts';
 
-interface Dated extends Pick<PoolView, 'listPlace' | 'chatRequests'> {
+interface Dated extends Pick<PoolView, 'listPlace'> {
   readonly createdMs?: number;
   readonly entries: readonly (Pick<Entry, 'kind' | 'timeMs'> & { readonly id?: string })[];
 }
@@ -20,20 +21,16 @@ export function inListOrder<Pool extends Dated>(pools: readonly Pool[]): readonl
 
 /** Name changes appear in every pool, so they do not count. */
 function newestMs(pool: Dated): number {
-  const requested = requestedIds(pool);
+  const requested = poolTraits(pool).listedApart ?? [];
   const newest = pool.entries.findLast(
     ({ id = '', kind }) => kind !== 'renamed' && !requested.includes(id),
   );
   return newest?.timeMs ?? pool.createdMs ?? 0;
 }
 
-function requestedIds({ chatRequests = [] }: Dated): readonly string[] {
-  return chatRequests.flatMap(({ invite, messages }) => [invite, ...messages]).map(({ id }) => id);
-}
-
 /** A pool as its row in the list shows it. The requests for private chats that have come through it have rows of their own. */
 export function withoutRequests(pool: PoolView): PoolView {
-  const ids = requestedIds(pool);
+  const ids = poolTraits(pool).listedApart ?? [];
   if (ids.length === 0) return pool;
   const isOfPool = ({ id }: Entry) => !ids.includes(id);
   return {

@@ -23,6 +23,7 @@ import { hasPart, isAlbum, unreadRows, withAlbums } from '../message/albums.ts';
 import { beginningOf } from '../message/quote.tsx';
 import { isFullDevice } from '../rights.ts';
 import { drawAll, useSlots } from '../slots.ts';
+import { messageTraits, poolTraits } from '../traits.ts';
 import { useTouch } from '../use-touch.ts';
 import { withoutRequests } from './list-order.ts';
 import { ServerStatus } from './server-status.tsx';
@@ -255,8 +256,10 @@ function entryInWords(entry: Entry | undefined, pool: PoolView, isOwn: boolean):
   if (entry.kind !== 'text' && entry.kind !== 'file') return changeInWords(entry);
   const album = entry.album && withAlbums(pool.entries).findLast((row) => hasPart(row, entry.id));
   const content = beginningOf(isAlbum(album) ? album : entry);
-  if (entry.isChatInvite) return t('chatInvite', { name: entry.author.name });
-  if (pool.chat) return entry.mine ? t('newestOwn', { name: entry.author.name, content }) : content;
+  const { railLine } = messageTraits(entry);
+  if (railLine !== undefined) return railLine;
+  if (poolTraits(pool).pair)
+    return entry.mine ? t('newestOwn', { name: entry.author.name, content }) : content;
   if (entry.whisperTo) {
     const name = distinctName(entry.mine ? entry.whisperTo : entry.author, pool.members);
     return t(entry.mine ? 'newestOwnWhisper' : 'newestWhisper', { name, content });

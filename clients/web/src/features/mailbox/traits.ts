@@ -1,0 +1,17 @@
+import { t } from '../../shell/message/texts.ts';
+import type { PoolTraitsOf } from '../../shell/traits.ts';
+import { bytesInWords } from '../../ui/words.ts';
+
+export const mailboxTraits: PoolTraitsOf = ({ mailbox }) =>
+  mailbox && {
+    ...(mailbox.isOn && { laterDelivery: mailbox.trouble ? 'disturbed' : 'works' }),
+    ...(mailbox.waitsForKey && { awaits: 'key' }),
+    ...(mailbox.isFetching && { awaits: 'fetching' }),
+    isUploading: (entryId) => mailbox.files[entryId]?.state === 'uploading',
+    uploadInWords: ({ id, size }) => {
+      const file = mailbox.files[id];
+      if (file === undefined || file.state === 'left') return undefined;
+      if (file.state !== 'uploading') return t(`mark.${file.state}`);
+      return t('mark.uploading', { part: bytesInWords(file.bytes), size: bytesInWords(size) });
+    },
+  };

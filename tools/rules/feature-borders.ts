@@ -1,0 +1,45 @@
+// Features add fields to the view by module augmentation, so the rules about imports do not see who reads them.
+import type { RepositoryFile, Rule } from './repository.ts';
+import { lineAt, viewsOf } from './source-text.ts';
+
+const CORE_FEATURE = /^clients\/core\/src\/features\/([^/]+)\//;
+const SHELL = /^clients\/web\/src\/shell\/.*\.tsx?$/;
+const AUGMENTATION = /^declare module '[./]+\/view\/.*?^\}/gms;
+const FIELD = /^ {4}(?:readonly )?(\w+)\??:/gm;
+/** A name after a dot, or in a pattern that takes an object apart. */
+const READ = /(?<!\.)\.(\w+)|[{,]\s*(\w+)(?=\s*[,:=}])/g;
+
+/** The shell itself draws what these are about: albums, avatars, drafts, read marks, and the list of pools. */
+const PART_OF_THE_SHELL = ['files', 'profiles', 'own-devices', 'receipts', 'pools', 'pool-list'];
+
+export const shellFields: Rule = {
+  name: 'the shell of the page reads no field of a feature',
+  check: (files) => {
+    const features = new Map(files.flatMap(addedFields));
+    return files
+      .filter(({ path }) => SHELL.test(path))
+      .flatMap(({ path, text }) => {
+        const { code } = viewsOf(text);
+        return [...code.matchAll(READ)].flatMap((match) => {
+          const field = match[1] ?? match[2] ?? '';
+          if (!features.has(field)) return [];
+          return {
+            path,
+            line: lineAt(code, match.index + match[0].length),
+            what: `${field} is a field of the feature ${features.get(field)}`,
+            remedy: 'use a slot of shell/feature.ts, or a trait of shell/traits.ts',
+          };
+        });
+      });
+  },
+};
+
+function addedFields({
+  path,
+  text,
+}: RepositoryFile): (readonly [field: string, feature: string])[] {
+  const feature = CORE_FEATURE.exec(path)?.[1];
+  if (feature === undefined || PART_OF_THE_SHELL.includes(feature)) return [];
+  const declared = text.match(AUGMENTATION)?.join('\n') ?? '';
+  return [...declared.matchAll(FIELD)].map(([, field = '']) => [field, feature]);
+}
