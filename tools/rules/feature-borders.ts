@@ -1,4 +1,4 @@
-// Features add fields to the view by module augmentation, so the rules about imports do not see who reads them.
+// What features may know of the engine, and what the shell of the page may know of features.
 import type { RepositoryFile, Rule } from './repository.ts';
 import { lineAt, viewsOf } from './source-text.ts';
 
@@ -12,6 +12,7 @@ const READ = /(?<!\.)\.(\w+)|[{,]\s*(\w+)(?=\s*[,:=}])/g;
 /** The shell itself draws what these are about: albums, avatars, drafts, read marks, and the list of pools. */
 const PART_OF_THE_SHELL = ['files', 'profiles', 'own-devices', 'receipts', 'pools', 'pool-list'];
 
+/** Features add fields to the view by module augmentation, so the rules about imports do not see who reads them. */
 export const shellFields: Rule = {
   name: 'the shell of the page reads no field of a feature',
   check: (files) => {
@@ -43,3 +44,20 @@ function addedFields({
   const declared = text.match(AUGMENTATION)?.join('\n') ?? '';
   return [...declared.matchAll(FIELD)].map(([, field = '']) => [field, feature]);
 }
+
+const WHOLE_ROOM = /\/pool-room\.ts'|\bEngineContext\b/g;
+
+export const narrowRooms: Rule = {
+  name: 'features see no whole room',
+  check: (files) =>
+    files
+      .filter(({ path }) => CORE_FEATURE.test(path))
+      .flatMap(({ path, text }) =>
+        [...text.matchAll(WHOLE_ROOM)].map((match) => ({
+          path,
+          line: lineAt(text, match.index),
+          what: 'a feature can reach the lifecycle of a room',
+          remedy: 'use Room of pool/room.ts, and FeatureContext of engine/context.ts',
+        })),
+      ),
+};

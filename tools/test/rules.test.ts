@@ -8,7 +8,7 @@ import { documentNames } from '../rules/document-names.ts';
 import { durableWrites } from '../rules/durable-writes.ts';
 import { emptyCatches } from '../rules/empty-catches.ts';
 import { errorUse, renderErrorPage } from '../rules/error-table.ts';
-import { shellFields } from '../rules/feature-borders.ts';
+import { narrowRooms, shellFields } from '../rules/feature-borders.ts';
 import { featureJourneys } from '../rules/feature-journeys.ts';
 import { fileName } from '../rules/file-name.ts';
 import { hasSelectors } from '../rules/has-selectors.ts';
@@ -482,4 +482,11 @@ t.test('a field of a feature is found in the shell', async (t) => {
     [path]: lines.join(';\n'),
   };
   t.same(findingsIn(shellFields, files), [`${path}:1`, `${path}:2`]);
+});
+
+t.test('a feature that takes the whole room is found', async (t) => {
+  const path = 'clients/core/src/features/quiz/quiz.ts';
+  const text = "'../../pool/room.ts';\n'../../pool/pool-room.ts';\nlet engine: EngineContext;";
+  const files = { [path]: text, 'clients/core/src/engine/a.ts': text };
+  t.same(findingsIn(narrowRooms, files), [`${path}:2`, `${path}:3`]);
 });

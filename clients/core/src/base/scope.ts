@@ -3,8 +3,11 @@ import type { Clock, Platform } from './ports.ts';
 import { stopEach } from './stop-each.ts';
 import { Turns } from './turns.ts';
 
+/** A scope for those who only use it. */
+export type Scope = Omit<OwnScope, 'close'>;
+
 /** Owns the timers, queues and subscriptions of a room or a sign-in. Once it is closed, none of its timers runs. */
-export class Scope implements Clock {
+export class OwnScope implements Clock {
   /** Its clock is this scope. */
   readonly platform: Platform;
   readonly #clock: Clock;

@@ -5,7 +5,7 @@ import { accountHistory } from '../identity/chains/account-history.ts';
 import { deviceEndings, withFormerIds } from '../identity/chains/ended-devices.ts';
 import { newestState } from '../identity/chains/held-chain.ts';
 import type { Me, OwnDeviceView, PasskeyView } from '../view/account.ts';
-import type { EngineContext } from './context.ts';
+import type { EngineContext, FeatureContext } from './context.ts';
 
 /** This device first, then the newest. Without ids that have ended, or that new keys have replaced. */
 export function accountDevices(engine: EngineContext): readonly OwnDeviceView[] {
@@ -51,7 +51,7 @@ export function accountDevices(engine: EngineContext): readonly OwnDeviceView[] 
 }
 
 /** [USR-23] The ids that have ended although nodes still accept them. */
-export function idsLeftOpen(engine: EngineContext): readonly string[] {
+export function idsLeftOpen(engine: FeatureContext): readonly string[] {
   const account = engine.account();
   const chain = account && engine.chains.user(account.user);
   if (chain === undefined) return [];

@@ -11,6 +11,7 @@ import type { Pairing } from '../identity/pairing/pairing.ts';
 import type { SharedValues } from '../identity/values/shared-values.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
 import type { PoolRoomHost } from '../pool/pool-room-host.ts';
+import type { ListedPool, Room } from '../pool/room.ts';
 import type { KnownPool } from '../pool/sleep/sleeping-pool.ts';
 import type { ClientView } from '../view/client.ts';
 import type { Id } from '../view/entries.ts';
@@ -24,11 +25,11 @@ export interface ActionCall {
 }
 
 /** How features get at pools that may be asleep. Where pools do not sleep, all rooms are open anyway. */
-export interface PoolSleep {
+export interface PoolSleep<R = PoolRoom> {
   /** Resolves with the pool's room, which stays open for a few seconds. */
-  wake(id: Id): Promise<PoolRoom | undefined>;
+  wake(id: Id): Promise<R | undefined>;
   /** The same for something that the person does. The pool also connects to its devices. */
-  use(id: Id): Promise<PoolRoom | undefined>;
+  use(id: Id): Promise<R | undefined>;
   /** Runs the work while these pools are in `rooms`. Those that open for it are passive. */
   whileOpen<T>(ids: Iterable<Id>, work: () => T | Promise<T>): Promise<T>;
   /** Opens the pool as a passive room unless it is open, and keeps it so for this long. */
@@ -37,17 +38,25 @@ export interface PoolSleep {
   outdate(id: Id): void;
 }
 
-export interface EngineContext extends PoolRoomHost, AccountContext {
+export interface EngineContext extends Context<PoolRoom, KnownPool> {
+  readonly names: OwnNames;
+}
+
+export type FeatureContext = Context<Room, ListedPool>;
+
+interface Context<R, Pool> extends PoolRoomHost, AccountContext {
   /** All pools by id (hex), also the person's own and those that they have left. */
-  readonly pools: ReadonlyMap<string, KnownPool>;
-  readonly sleep: PoolSleep;
+  readonly pools: ReadonlyMap<string, Pool>;
+  readonly sleep: PoolSleep<R>;
   /** This device has read its chains since it last connected to a node. */
   readonly hasCaughtUp: boolean;
   /** Those of the pools that are open. */
-  readonly rooms: ReadonlyMap<string, PoolRoom>;
+  readonly rooms: ReadonlyMap<string, R>;
   /** The stored pools are not all listed yet. */
   readonly isStarting: boolean;
-  readonly names: OwnNames;
+  readonly names: Pick<OwnNames, 'chosen' | 'renameDevice' | 'renamePerson'> & {
+    writtenRooms(): readonly R[];
+  };
   readonly pairing: Pairing;
   readonly arrival: CurrentArrival;
   readonly failures: RecentFailures;
@@ -64,9 +73,9 @@ export interface EngineContext extends PoolRoomHost, AccountContext {
   /** Whether the pool is listed and the person is a member. */
   isMemberOf(pool: Ref): boolean;
   /** Undefined unless the person is a member, and this device is online in the pool. */
-  connectedPool(pool: Ref): KnownPool | undefined;
+  connectedPool(pool: Ref): Pool | undefined;
   /** Opens a pool whose chain is stored here, and subscribes to its events. */
-  openPool(ref: Ref): Promise<PoolRoom>;
+  openPool(ref: Ref): Promise<R>;
   /** Resolves once the pools' chains say what follows from removals, as far as that is possible now. */
   followUpRemovals(): Promise<void>;
   /** The call that runs for this one. It is the same, unless a feature redirects it. */
@@ -77,7 +86,7 @@ export interface EngineContext extends PoolRoomHost, AccountContext {
 
 /** What a feature that starts with the account gets beside the engine. */
 export interface SignIn {
-  /** As it was at the start. `EngineContext.account` has the present keys. */
+  /** As it was at the start. `FeatureContext.account` has the present keys. */
   readonly account: Account;
   readonly values: SharedValues;
   /** It closes when the device signs out or stops. */

@@ -7,13 +7,12 @@ import type { ErrorTable } from '../base/errors.ts';
 import { loadOnce } from '../base/load-once.ts';
 import type { ActionResult } from '../base/result.ts';
 import type { PoolPart } from '../pool/pool-part.ts';
-import type { PoolRoom } from '../pool/pool-room.ts';
-import type { KnownPool } from '../pool/sleep/sleeping-pool.ts';
+import type { ListedPool, Room } from '../pool/room.ts';
 import type { Summary } from '../pool/sleep/summary.ts';
 import type { Me } from '../view/account.ts';
 import type { Id } from '../view/entries.ts';
 import type { PoolView } from '../view/pool.ts';
-import type { ActionCall, EngineContext, SignIn } from './context.ts';
+import type { ActionCall, FeatureContext, SignIn } from './context.ts';
 
 export type Acted<Value = undefined> = Promise<ActionResult<Value>>;
 
@@ -112,16 +111,16 @@ export type PartOf<Api extends FeatureApi> = DevicePart &
   WithActions<Handlers<Api['actions'], 'device' | 'atOnce'>> &
   (keyof Handlers<Api['actions'], 'pool'> extends never
     ? unknown
-    : { pool(room: PoolRoom, summary?: Summary): PoolPartOf<Api> });
+    : { pool(room: Room, summary?: Summary): PoolPartOf<Api> });
 
 /** The engine tells its parts of events at once, in the order of the list of features. A part that starts on use gets none. */
 export interface DevicePart {
   /** Reads the store. No pool opens, and no event comes, before this resolves. */
   load?(): Promise<unknown>;
   /** Called each time that a pool opens. `summary` is the one with which it has slept. */
-  pool?(room: PoolRoom, summary?: Summary): PoolPart;
+  pool?(room: Room, summary?: Summary): PoolPart;
   /** A pool is listed with its summary: at the start, or because its room closes. */
-  onAsleep?(pool: KnownPool): void;
+  onAsleep?(pool: ListedPool): void;
   /** Returns fields that are added to `ClientView.me`, or that replace some of it. */
   me?(me: Me): Partial<Me>;
   /** Returns what replaces `ClientView.pools`, for a feature that shows entries in another pool than the one that stores them. */
@@ -129,7 +128,7 @@ export interface DevicePart {
   /** For the same kind of feature: the call that runs instead of this one. Undefined if the call is not its concern. */
   redirect?(call: ActionCall): Acted<ActionCall> | undefined;
   /** Writes into a pool what its members should know of the person, unless that is written already. */
-  introduce?(room: PoolRoom): Promise<unknown>;
+  introduce?(room: Room): Promise<unknown>;
   /** The entries whose files must stay on this device. */
   filesInUse?(): readonly Id[];
   /** The engine has started. A part that starts later, with a new account, is not told. */
@@ -156,8 +155,8 @@ export interface DevicePart {
   stop?(): unknown;
 }
 
-export type Start<Part = DevicePart> = (engine: EngineContext) => Part;
-export type StartWithAccount<Part = DevicePart> = (engine: EngineContext, signIn: SignIn) => Part;
+export type Start<Part = DevicePart> = (engine: FeatureContext) => Part;
+export type StartWithAccount<Part = DevicePart> = (engine: FeatureContext, signIn: SignIn) => Part;
 
 export type Feature<Api extends FeatureApi = FeatureApi> = { readonly api: Api } & (
   | { readonly starts: 'first'; readonly start: Start }

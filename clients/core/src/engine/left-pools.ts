@@ -9,13 +9,14 @@ import { Turns } from '../base/turns.ts';
 import { memberAudience } from '../blocks/files/audience.ts';
 import { membershipChange } from '../pool/members/membership-change.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
+import type { Room } from '../pool/room.ts';
 import type { Id } from '../view/entries.ts';
 import type { EngineContext } from './context.ts';
 import { beginErasing } from './erase-rows.ts';
 import { LEFT_POOL_DELAY_MS, LEFT_POOL_RECHECK_MS } from './limits.ts';
 
 /** When the person left the pool by their own signature. Undefined for a member, after a removal, and if the chain has forked. */
-export function leftAtMs({ host, ref, self, userId, members, isMember }: PoolRoom) {
+export function leftAtMs({ host, ref, self, userId, members, isMember }: Room) {
   const chain = host.chains.pool(ref);
   if (isMember || chain === undefined || host.chains.isForked('pool', ref)) return undefined;
   const seq = findFormerMember(members.state, self.user)?.endedSeq;

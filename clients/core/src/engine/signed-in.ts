@@ -3,7 +3,7 @@
 import type { Ref } from '@rockpool/protocol';
 import { findFormerMember, findMember, toHex } from '@rockpool/protocol';
 import { logOf } from '../base/log.ts';
-import { Scope } from '../base/scope.ts';
+import { OwnScope } from '../base/scope.ts';
 import { type ChainName, rowKeys } from '../base/store/row-keys.ts';
 import { Swarm } from '../blocks/files/swarm.ts';
 import type { Account } from '../identity/account.ts';
@@ -59,7 +59,7 @@ export function createSwarm(engine: SignedInHost): Swarm {
 export class SignedIn implements SignIn {
   readonly account: Account;
   readonly values: SharedValues;
-  readonly scope: Scope;
+  readonly scope: OwnScope;
   readonly connected: ConnectedPools;
   readonly sleep: Sleep;
   readonly followUp: RemovalFollowUp;
@@ -74,7 +74,7 @@ export class SignedIn implements SignIn {
     const { platform, writer, session, rooms } = engine;
     this.#engine = engine;
     this.account = account;
-    this.scope = new Scope(platform);
+    this.scope = new OwnScope(platform);
     this.values = new SharedValues({
       store: platform.store,
       writer,

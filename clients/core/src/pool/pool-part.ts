@@ -19,7 +19,7 @@ export interface PoolPart {
   readonly privateMessages?: PrivateMessages;
   /** Further fields of the pool's view. Each must keep its identity while it does not change. */
   view?(pool: PoolView): Partial<PoolView>;
-  /** Further fields of a member's (hex) view. It is asked for again after `PoolRoom.memberChanged`. */
+  /** Further fields of a member's (hex) view. It is asked for again after `Room.memberChanged`. */
   memberView?(user: string): Partial<MemberView>;
   /** Whether the room must stay open and connected. */
   isBusy?(): boolean;
@@ -53,6 +53,8 @@ export interface PoolPart {
   outlastsLeaving?(): boolean;
   /** The whispers that must outlast leaving for now, because another pool shows them. */
   whispersInUse?(): readonly Id[];
+  /** This device has just made the pool for some people of another one, whose settings it may take over. */
+  onMadeFrom?(other: PoolView): Promise<unknown>;
   /** The newest entries are loaded. */
   onOpened?(): void;
   /** Follows `onOpened`, but only once the room is not passive. Requests to servers should wait for it. */

@@ -5,7 +5,7 @@ import type { Head, RecordBodies, Ref, SecondBodies, SecondKind } from '@rockpoo
 import { equalRefs, toHex } from '@rockpool/protocol';
 import type { Log } from '../base/log.ts';
 import { logOf } from '../base/log.ts';
-import { Scope } from '../base/scope.ts';
+import { OwnScope } from '../base/scope.ts';
 import type { Turns } from '../base/turns.ts';
 import type { Account } from '../identity/account.ts';
 import { headOf, newestState } from '../identity/chains/held-chain.ts';
@@ -58,7 +58,7 @@ type Host = PoolRoomHost & { readonly rooms: ReadonlyMap<string, PoolRoom> };
 
 export class PoolRoom {
   readonly host: Host;
-  readonly scope: Scope;
+  readonly scope: OwnScope;
   readonly ref: Ref;
   /** This and the next two are hex. */
   readonly id: string;
@@ -108,7 +108,7 @@ export class PoolRoom {
     shared: SharedValues,
     suspensions: Suspensions,
   ) {
-    const scope = new Scope(host.platform);
+    const scope = new OwnScope(host.platform);
     const { platform } = scope;
     const { writer, chains, session, swarm, entriesShown } = host;
     const chain = chains.pool(pool);

@@ -12,7 +12,13 @@ import type { Id } from '../view/entries.ts';
 import { mentionedIn } from '../view/mentions.ts';
 import type { Message } from './notes/marked-entry.ts';
 import { isTextOrFile } from './notes/marked-entry.ts';
-import type { PoolRoom } from './pool-room.ts';
+import type { Room } from './room.ts';
+
+type Writing = 'write' | 'writeSecond' | 'privateMessages' | 'parts';
+export type SendingRoom = Pick<
+  Room,
+  Writing | 'members' | 'userId' | 'isOwner' | 'rules' | 'message' | 'view'
+>;
 
 export interface SendOptions {
   /** The entry that this one answers. The answer to a whisper must be a whisper to the same person. */
@@ -36,7 +42,7 @@ export type WriteMessage = (
  * sent for it.
  */
 export async function prepareMessage(
-  room: PoolRoom,
+  room: SendingRoom,
   { replyTo, mentions, whisperTo }: SendOptions,
   { isQuiet = false } = {},
 ): Promise<ActionResult<WriteMessage>> {
@@ -91,7 +97,7 @@ export function failedFinally(code: EngineErrorCode): Failure {
 }
 
 async function findAnswered(
-  room: PoolRoom,
+  room: SendingRoom,
   entryId: Id,
   whisperTo: Id | undefined,
 ): Promise<ActionResult<HeldRecord>> {
@@ -103,7 +109,7 @@ async function findAnswered(
 }
 
 /** Undefined if neither the author nor the text tags anybody. */
-function taggedUsers(room: PoolRoom, text: string, chosen: readonly Id[] | undefined) {
+function taggedUsers(room: SendingRoom, text: string, chosen: readonly Id[] | undefined) {
   const named = text.includes('@') ? mentionedIn(text, room.view().members) : [];
   if (named.length === 0 && !chosen?.length) return undefined;
   const isOther = (id: Id) => id !== room.userId && room.members.all().has(id);
@@ -113,7 +119,7 @@ function taggedUsers(room: PoolRoom, text: string, chosen: readonly Id[] | undef
 
 /** Runs an action that writes a note about a text or file. `of` is the id of its record. Whispers take no notes. */
 export async function withMessage(
-  room: PoolRoom,
+  room: Pick<Room, 'message'>,
   entryId: Id,
   run: (entry: Message, of: Bytes) => Promise<ActionResult>,
 ): Promise<ActionResult> {

@@ -142,7 +142,7 @@ t.test('another owner ends the invites that an earlier removal has left open', a
   const lostId = idOf(a);
   await stopAll(a, b);
   const { client: fresh } = await furtherDevice(placeA);
-  fresh.engine.signedIn?.followUp.stop();
+  t.capture(fresh.engine.signedIn!.followUp, 'run', async () => {});
   await shutOutNewestId(fresh, lostId);
   await world.time.pass(10_000);
   t.equal(fresh.pool.invites.length, 1);

@@ -16,7 +16,7 @@ import {
 import type { PasskeyFailure } from '../../base/ports.ts';
 import type { ActionResult } from '../../base/result.ts';
 import { failedBy, succeeded } from '../../base/result.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import { newestState } from '../../identity/chains/held-chain.ts';
 import { PASSKEY_FAILURES } from '../../identity/passkey-failures.ts';
 import { submitUserLink } from '../../identity/submit-link.ts';
@@ -35,7 +35,7 @@ export interface AccountChange {
 const CHALLENGE_BYTES = 32;
 
 /** The new passkey does not belong to the account before `addPasskey`. */
-export async function createPasskey(engine: EngineContext): Promise<ActionResult<NewPasskey>> {
+export async function createPasskey(engine: FeatureContext): Promise<ActionResult<NewPasskey>> {
   const state = ownState(engine);
   const rpId = engine.session.hello?.rpId;
   if (state === undefined || rpId === undefined) return failed('OFFLINE');
@@ -44,7 +44,7 @@ export async function createPasskey(engine: EngineContext): Promise<ActionResult
 
 /** Makes a passkey with the handle of this account, in a place that has none of it. */
 export async function registerPasskey(
-  { names, platform }: EngineContext,
+  { names, platform }: FeatureContext,
   rpId: string,
   { handle, credentials }: UserState,
 ): Promise<ActionResult<NewPasskey>> {
@@ -61,12 +61,12 @@ export async function registerPasskey(
 }
 
 /** A passkey that the account has signs that the new one belongs to it. */
-export function addPasskey(engine: EngineContext, add: NewPasskey): Promise<ActionResult> {
+export function addPasskey(engine: FeatureContext, add: NewPasskey): Promise<ActionResult> {
   return changeAccount(engine, (state) => ({ change: { add }, signers: remaining(state) }));
 }
 
 /** Does not delete the passkey from its authenticator, because it may still unlock a browser. */
-export async function removePasskey(engine: EngineContext, passkey: Id): Promise<ActionResult> {
+export async function removePasskey(engine: FeatureContext, passkey: Id): Promise<ActionResult> {
   const id = fromHex(passkey);
   if (id === undefined) return failed('CHAIN_UNKNOWN');
   return changeAccount(engine, (state) => {
@@ -79,7 +79,7 @@ export async function removePasskey(engine: EngineContext, passkey: Id): Promise
  * person is asked for the passkey again.
  */
 export async function changeAccount(
-  engine: EngineContext,
+  engine: FeatureContext,
   changeOf: (state: UserState) => AccountChange,
 ): Promise<ActionResult> {
   const refusal = refuseOldCluster(engine);
@@ -118,7 +118,7 @@ export function remaining({ credentials }: UserState, removed?: Bytes): readonly
   return removed === undefined ? ids : ids.filter((id) => !equalBytes(id, removed));
 }
 
-export function ownState(engine: EngineContext): UserState | undefined {
+export function ownState(engine: FeatureContext): UserState | undefined {
   const account = engine.account();
   const chain = account && engine.chains.user(account.user);
   return chain && newestState(chain);
@@ -127,7 +127,7 @@ export function ownState(engine: EngineContext): UserState | undefined {
 /** Checks first, so that the person is not asked for a passkey in vain. */
 export function refuseOldCluster({
   session,
-}: EngineContext): ReturnType<typeof failed> | undefined {
+}: FeatureContext): ReturnType<typeof failed> | undefined {
   if (session.hello === undefined) return failed('OFFLINE');
   return (session.hello.level ?? 1) < 2 ? failed('CHAIN_LEVEL') : undefined;
 }

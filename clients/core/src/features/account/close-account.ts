@@ -3,13 +3,13 @@
 import { isDeviceActive, NO_PAPER_KEY, toHex } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
 import { failed } from '../../base/result.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import { orDisconnected } from '../../identity/sign-out.ts';
 import { endMembership } from '../pools/take-back.ts';
 import { changeAccount } from './change-account.ts';
 
 /** Stops at a pool that this person may not leave, because others would have no owner. */
-export async function closeAccount(engine: EngineContext): Promise<ActionResult> {
+export async function closeAccount(engine: FeatureContext): Promise<ActionResult> {
   const account = engine.account();
   if (account === undefined) return failed('AUTH_REQUIRED');
   const userId = toHex(account.user[1]);

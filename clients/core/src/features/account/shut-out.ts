@@ -12,14 +12,14 @@ import {
 import type { ActionResult } from '../../base/result.ts';
 import { failed, succeeded } from '../../base/result.ts';
 import { idsLeftOpen } from '../../engine/account-devices.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import { deviceEndings, withFormerIds } from '../../identity/chains/ended-devices.ts';
 import type { Id } from '../../view/entries.ts';
 import { changeAccount, remaining } from './change-account.ts';
 
 /** With `passkey`, the passkey that may be on the lost device is removed by the same signature. */
 export async function shutOutDevices(
-  engine: EngineContext,
+  engine: FeatureContext,
   devices: readonly Id[],
   passkey: Id | undefined,
 ): Promise<ActionResult> {
@@ -37,7 +37,7 @@ export async function shutOutDevices(
 }
 
 /** Shuts out the keys that an earlier removal has left valid, and the devices that they have added since. */
-export function completeRemovals(engine: EngineContext): Promise<ActionResult> {
+export function completeRemovals(engine: FeatureContext): Promise<ActionResult> {
   const open = idsLeftOpen(engine);
   return open.length === 0 ? Promise.resolve(succeeded()) : shutOutDevices(engine, open, undefined);
 }
@@ -47,7 +47,7 @@ export function completeRemovals(engine: EngineContext): Promise<ActionResult> {
  * Leaves out what was shut out before. If one link cannot name all, it names those that can still sign.
  */
 function allIdsOf(
-  engine: EngineContext,
+  engine: FeatureContext,
   state: UserState,
   devices: readonly Id[],
 ): readonly Bytes[] {

@@ -3,12 +3,12 @@
 import type { AdminRequest } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
 import { failed, failedBy, succeeded } from '../../base/result.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
 import type { Session } from '../../net/session/session.ts';
 import type { AdminAnswer, admin } from './api.ts';
 
-export function start({ session }: EngineContext): PartOf<typeof admin> {
+export function start({ session }: FeatureContext): PartOf<typeof admin> {
   return { actions: { administer: (request) => administer(session, request) } };
 }
 

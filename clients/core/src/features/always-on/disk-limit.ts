@@ -5,7 +5,7 @@ import type { BlobPort } from '../../base/ports.ts';
 import { Turns } from '../../base/turns.ts';
 import { isLastCopy } from '../../blocks/files/keepers.ts';
 import type { SharedFile } from '../../blocks/files/shared-file.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import { FileKeepers } from '../../pool/entries/file-keepers.ts';
 import type { FileEntry } from '../../view/entries.ts';
 import type { AlwaysOnNews } from './always-on-news.ts';
@@ -17,7 +17,7 @@ export interface DiskLimitHost {
   readonly limitBytes: number;
   /** Whether the files of pinned messages are deleted last. */
   readonly countsPins: boolean;
-  engine(): EngineContext;
+  engine(): FeatureContext;
   /** What the store with the messages takes on the disk. */
   storeBytes(): Promise<number>;
   report(news: AlwaysOnNews): void;

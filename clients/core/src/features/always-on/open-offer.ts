@@ -4,7 +4,7 @@
 import { ANCHOR_POOL, type Bytes, equalRefs, type ServerFrame } from '@rockpool/protocol';
 import { failedBy } from '../../base/result.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import type { SignatureOf } from '../../engine/feature.ts';
 import { hasOtherKind } from '../../identity/renew-device.ts';
 import type { pools } from '../pools/api.ts';
@@ -19,14 +19,14 @@ interface Actions {
 }
 
 export class OpenOffer {
-  readonly #engine: EngineContext;
+  readonly #engine: FeatureContext;
   readonly #actions: Actions;
   readonly #report: (news: AlwaysOnNews) => void;
   #pendingInvites = 0;
   /** The servers' last answer to the offer. */
   #answer: string | undefined;
 
-  constructor(engine: EngineContext, actions: Actions, report: (news: AlwaysOnNews) => void) {
+  constructor(engine: FeatureContext, actions: Actions, report: (news: AlwaysOnNews) => void) {
     this.#engine = engine;
     this.#actions = actions;
     this.#report = report;

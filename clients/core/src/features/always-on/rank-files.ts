@@ -1,7 +1,7 @@
 // Puts the files that a device stores, or could fetch, in the order in which they deserve its disk.
 
 import type { Bytes } from '@rockpool/protocol';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import type { FileEntry } from '../../view/entries.ts';
 
 export interface RankedFile {
@@ -31,7 +31,7 @@ function byRank(a: RankedFile, b: RankedFile): number {
 
 /** Files of kept pools first, then those of pinned messages, then the newest. `requestedMs`: when the person asked for a file. */
 export function rankFiles(
-  { rooms, swarm, platform }: Pick<EngineContext, 'rooms' | 'swarm' | 'platform'>,
+  { rooms, swarm, platform }: Pick<FeatureContext, 'rooms' | 'swarm' | 'platform'>,
   requestedMs: ReadonlyMap<string, number>,
   { countsPins }: { readonly countsPins: boolean },
 ): readonly RankedFile[] {

@@ -3,8 +3,8 @@
 import { type Bytes, concatBytes, equalRefs, toHex, utf8 } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
 import { failedBy, failureText, succeeded } from '../../base/result.ts';
-import type { EngineContext } from '../../engine/context.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { FeatureContext } from '../../engine/context.ts';
+import type { Room } from '../../pool/room.ts';
 import { createInvite } from '../pools/create.ts';
 import { withdrawInvite } from '../pools/take-back.ts';
 import { failed } from './api.ts';
@@ -15,7 +15,7 @@ export function anchorInviteInfo(to: Bytes): Bytes {
   return concatBytes(utf8('rockpool/anchor-invite/v1'), new Uint8Array(1), to);
 }
 
-export async function findServerAnchor(engine: EngineContext) {
+export async function findServerAnchor(engine: FeatureContext) {
   const connection = await engine.session.connection('auth');
   // A node of level 1 would close the socket, and a cluster of level 1 cannot withdraw an invite.
   if (connection === undefined || (connection.hello?.level ?? 1) < 2) return undefined;
@@ -26,17 +26,14 @@ export async function findServerAnchor(engine: EngineContext) {
   return offer && user && !equalRefs(offer.user, user) ? offer : undefined;
 }
 
-export async function addServerAnchor(
-  engine: EngineContext,
-  room: PoolRoom,
-): Promise<ActionResult> {
+export async function addServerAnchor(engine: FeatureContext, room: Room): Promise<ActionResult> {
   const result = await invite(engine, room);
   if (!result.ok && result.error.code !== 'POOL_IS_CHAT')
     engine.notify('bad', failureText(failed('ANCHOR_ABSENT')));
   return result;
 }
 
-async function invite(engine: EngineContext, room: PoolRoom): Promise<ActionResult> {
+async function invite(engine: FeatureContext, room: Room): Promise<ActionResult> {
   const offer = await findServerAnchor(engine);
   if (offer === undefined) return failed(engine.session.online ? 'ANCHOR_ABSENT' : 'OFFLINE');
   const hasJoined = () =>
@@ -59,7 +56,7 @@ async function invite(engine: EngineContext, room: PoolRoom): Promise<ActionResu
 }
 
 /** Waits for at most ANCHOR_JOIN_MS. */
-function waitUntil(engine: EngineContext, isDone: () => boolean): Promise<void> {
+function waitUntil(engine: FeatureContext, isDone: () => boolean): Promise<void> {
   return new Promise((resolve) => {
     const end = () => {
       unsubscribe();

@@ -3,8 +3,8 @@
 
 import { type Bytes, utf8, type WireRecord } from '@rockpool/protocol';
 import { numberedFileName, safeFileName } from '../../base/text/safe-file-name.ts';
-import type { EngineContext } from '../../engine/context.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { FeatureContext } from '../../engine/context.ts';
+import type { Room } from '../../pool/room.ts';
 import type { FileEntry } from '../../view/entries.ts';
 import { nameWithId, sharesNameWith } from '../../view/shared-names.ts';
 import type { Export, ExportedFile } from './api.ts';
@@ -20,7 +20,7 @@ const COPIES = 3;
 /** The caller reads the files after the action has ended. A room that has closed by then is still read, as it was. */
 const KEPT_OPEN_MS = 60_000;
 
-export async function exportPools(engine: EngineContext): Promise<Export> {
+export async function exportPools(engine: FeatureContext): Promise<Export> {
   const files: ExportedFile[] = [];
   let bytes = 0;
   const freeFolder = uniqueNames();
@@ -34,7 +34,7 @@ export async function exportPools(engine: EngineContext): Promise<Export> {
   return { bytes, files };
 }
 
-async function exportPool(engine: EngineContext, room: PoolRoom, folder: string): Promise<Export> {
+async function exportPool(engine: FeatureContext, room: Room, folder: string): Promise<Export> {
   const entries = await room.allEntries();
   const history = new WholeHistory(room.logs, entries);
   const { files, pathOf, bytes: fileBytes } = exportedFiles(engine, room, entries.fileEntries());
@@ -59,7 +59,7 @@ async function exportPool(engine: EngineContext, room: PoolRoom, folder: string)
 }
 
 /** Files of the same content are exported once. */
-function exportedFiles(engine: EngineContext, room: PoolRoom, entries: readonly FileEntry[]) {
+function exportedFiles(engine: FeatureContext, room: Room, entries: readonly FileEntry[]) {
   const files: ExportedFile[] = [];
   const paths = new Map<string, string>();
   const freeName = uniqueNames();
@@ -78,7 +78,7 @@ function exportedFiles(engine: EngineContext, room: PoolRoom, entries: readonly 
 }
 
 async function* contentOf(
-  { platform }: EngineContext,
+  { platform }: FeatureContext,
   { blob, size }: { readonly blob: string; readonly size: number },
 ): AsyncIterable<Bytes> {
   for (let offset = 0; offset < size; offset += PIECE_BYTES) {
@@ -98,8 +98,8 @@ async function* textOf(pieces: AsyncIterable<string>): AsyncIterable<Bytes> {
 }
 
 async function* historyOf(
-  { chains }: EngineContext,
-  { ref: pool, logs }: PoolRoom,
+  { chains }: FeatureContext,
+  { ref: pool, logs }: Room,
   history: WholeHistory,
 ): AsyncIterable<Bytes> {
   yield encodePart({ kind: 'pool', v: 1, pool });

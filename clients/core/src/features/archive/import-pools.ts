@@ -9,9 +9,9 @@ import {
   type WireRecord,
 } from '@rockpool/protocol';
 import type { FileSource } from '../../blocks/files/file-source.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import type { Ask } from '../../net/session/node-request.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import { logKeyOf } from '../../records/logs/device-log.ts';
 import type { ArchivedFile, ArchiveReader, ImportReport } from './api.ts';
 import { readPart } from './history-file.ts';
@@ -23,7 +23,7 @@ type Counts = { -readonly [K in keyof ImportReport]: number };
 
 /** Resolves to undefined if there is no export. `onProgress` gets the number of bytes that have been read or skipped. */
 export async function importPools(
-  engine: EngineContext,
+  engine: FeatureContext,
   files: readonly ArchivedFile[],
   onProgress: (bytes: number) => void = () => {},
 ): Promise<ImportReport | undefined> {
@@ -65,10 +65,10 @@ async function readKnownPart(file: ArchiveReader, counts: Counts) {
 
 /** Resolves to the pool; undefined if it is none of this person's. */
 async function importHistory(
-  engine: EngineContext,
+  engine: FeatureContext,
   history: ArchivedFile,
   counts: Counts,
-): Promise<PoolRoom | undefined> {
+): Promise<Room | undefined> {
   const file = await history.open();
   try {
     const first = await readKnownPart(file, counts);
@@ -90,8 +90,8 @@ async function importHistory(
 
 /** False if the file is damaged. */
 async function importParts(
-  engine: EngineContext,
-  room: PoolRoom,
+  engine: FeatureContext,
+  room: Room,
   file: ArchiveReader,
   counts: Counts,
 ): Promise<boolean> {
@@ -120,7 +120,7 @@ function isText({ record, body }: WireRecord): boolean {
   return signed.ok && signed.value.header.kind === 'text' && body !== undefined;
 }
 
-function isHeld({ logs }: PoolRoom, { record }: WireRecord): boolean {
+function isHeld({ logs }: Room, { record }: WireRecord): boolean {
   const signed = decodeAnyRecord(record);
   if (!signed.ok) return false;
   const { device, incarnation, seq } = signed.value.header;
@@ -153,7 +153,11 @@ class ArchivedLinks {
 }
 
 /** Reads the chains from the archive, because a server may have lost links, and sends new devices no chains of former members. */
-async function readChains(engine: EngineContext, pool: Ref, { ask }: ArchivedLinks): Promise<void> {
+async function readChains(
+  engine: FeatureContext,
+  pool: Ref,
+  { ask }: ArchivedLinks,
+): Promise<void> {
   await engine.chains.refreshPool(pool, ask);
   const chain = engine.chains.pool(pool);
   for (const user of chain === undefined ? [] : usersOf(chain)) {
@@ -162,8 +166,8 @@ async function readChains(engine: EngineContext, pool: Ref, { ask }: ArchivedLin
 }
 
 async function importContent(
-  engine: EngineContext,
-  room: PoolRoom,
+  engine: FeatureContext,
+  room: Room,
   archived: ArchivedFile,
   counts: Counts,
 ): Promise<void> {

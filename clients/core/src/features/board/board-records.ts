@@ -1,7 +1,7 @@
 // Finds the records of a pool's whiteboard, and decides which of them count. Does nothing while no board is open.
 
 import { toHex } from '@rockpool/protocol';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import type { Rules } from '../../pool/rules/rules.ts';
 import { RECORDS_PER_READ } from '../../records/limits.ts';
 import { type HeldRecord, shownTime } from '../../records/logs/device-log.ts';
@@ -10,18 +10,20 @@ import { keyOf } from '../../records/timeline.ts';
 import type { BoardUpdate } from './api.ts';
 import type { BoardSource, BoardWatcher } from './board-feed.ts';
 
+type BoardRoom = Pick<Room, 'logs' | 'rules' | 'ignored' | 'authors'>;
+
 /** The latest time that `order` can hold as a safe integer, which is in the year 2109. */
 const ORDER_MS_MAX = 2 ** 42 - 2 ** 20;
 
 export class BoardRecords implements BoardSource {
-  readonly #room: PoolRoom;
+  readonly #room: BoardRoom;
   readonly #watchers = new Set<BoardWatcher>();
   /** What the open boards were told depends on these: the rules, each author's standing, and the length of each log. */
   #rules: Rules['current'] | undefined;
   readonly #standings = new Map<string, string>();
   readonly #lengths = new Map<string, number>();
 
-  constructor(room: PoolRoom) {
+  constructor(room: BoardRoom) {
     this.#room = room;
   }
 

@@ -10,7 +10,7 @@ import {
 } from '@rockpool/protocol/live';
 import type { IcePaths } from '../../base/ports.ts';
 import { type ActionResult, succeeded } from '../../base/result.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
 import { MinuteLimit } from '../../net/mesh/minute-limit.ts';
 import { relayCandidateOnly, withoutOwnAddresses } from '../../net/paths/hidden-address.ts';
@@ -47,7 +47,7 @@ interface Own {
   hasMet?: boolean;
 }
 
-export function start({ paths }: EngineContext): PartOf<typeof calls> {
+export function start({ paths }: FeatureContext): PartOf<typeof calls> {
   const addresses = { paths: () => paths.current(), hidesAddress: () => paths.hidesAddress };
   return {
     pool: (room) => {

@@ -1,8 +1,7 @@
 // The private chats of this device, put together from its pools.
 
-import type { EngineContext } from '../../engine/context.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
-import type { KnownPool } from '../../pool/sleep/sleeping-pool.ts';
+import type { FeatureContext } from '../../engine/context.ts';
+import type { ListedPool, Room } from '../../pool/room.ts';
 import type { Id } from '../../view/entries.ts';
 import type { ChatView } from './api.ts';
 import { type ChatMemo, type ChatPool, sleepingChatPool } from './chat-pool.ts';
@@ -25,22 +24,22 @@ export interface Chat<Pool = ChatPool> {
 export type OpenChat = Chat<ChatRoom>;
 
 export class ChatList {
-  readonly #engine: Pick<EngineContext, 'pools' | 'sleep'>;
-  readonly #parts = new WeakMap<KnownPool, ChatPool | undefined>();
+  readonly #engine: Pick<FeatureContext, 'pools' | 'sleep'>;
+  readonly #parts = new WeakMap<ListedPool, ChatPool | undefined>();
   /** By partner: the pool in which the person has last chosen them. */
   readonly chosenIn = new Map<Id, Id>();
 
-  constructor(engine: Pick<EngineContext, 'pools' | 'sleep'>) {
+  constructor(engine: Pick<FeatureContext, 'pools' | 'sleep'>) {
     this.#engine = engine;
   }
 
-  add(room: PoolRoom, memo: ChatMemo | undefined): ChatRoom {
+  add(room: Room, memo: ChatMemo | undefined): ChatRoom {
     const part = new ChatRoom(room, memo);
     this.#parts.set(room, part);
     return part;
   }
 
-  onAsleep(pool: KnownPool): void {
+  onAsleep(pool: ListedPool): void {
     this.#parts.set(pool, sleepingChatPool(pool));
   }
 

@@ -1,7 +1,7 @@
 // What the list of chats needs to know of a pool, whether it is open or asleep.
 
 import type { Message } from '../../pool/notes/marked-entry.ts';
-import type { KnownPool } from '../../pool/sleep/sleeping-pool.ts';
+import type { ListedPool } from '../../pool/room.ts';
 import type { Id, PersonView } from '../../view/entries.ts';
 
 /** [CHAT-6] A whisper that its author has written again in the chat's own pool. */
@@ -35,7 +35,7 @@ declare module '../../pool/sleep/summary.ts' {
 }
 
 export interface ChatPool extends ChatMemo {
-  readonly room: KnownPool;
+  readonly room: ListedPool;
   readonly hasPartner: boolean;
   has(userId: Id): boolean;
   /** Whether this person may whisper to that one here. */
@@ -44,7 +44,7 @@ export interface ChatPool extends ChatMemo {
   wasWhisper(entryId: Id): boolean;
 }
 
-export function sleepingChatPool(pool: KnownPool): ChatPool | undefined {
+export function sleepingChatPool(pool: ListedPool): ChatPool | undefined {
   const memo = pool.summary?.memos.chats;
   if (memo === undefined) return undefined;
   const { members, rules, role, alarm } = pool.view();

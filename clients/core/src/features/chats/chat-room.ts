@@ -1,7 +1,7 @@
 // What one open pool knows of private chats: whether it is one, and the whispers in it that belong to one.
 
 import type { Marker, Message } from '../../pool/notes/marked-entry.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import type { PartSummary } from '../../pool/sleep/summary.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
@@ -17,7 +17,7 @@ export const PARTNER_KEY = 'chatWith';
 const COPY_KEY = 'chatCopy';
 
 export class ChatRoom implements ChatPool {
-  readonly room: PoolRoom;
+  readonly room: Room;
   readonly marker: Marker = {
     notes: [],
     fields: ['isChatInvite'],
@@ -34,7 +34,7 @@ export class ChatRoom implements ChatPool {
   /** Chats show these until the room has read its whispers again. */
   #remembered: readonly Message[] | undefined;
 
-  constructor(room: PoolRoom, memo: ChatMemo | undefined) {
+  constructor(room: Room, memo: ChatMemo | undefined) {
     this.#remembered = memo?.whispers;
     this.room = room;
     this.#named = room.newestRecords({
@@ -139,7 +139,7 @@ export function copyOf(copies: readonly Copy[], { id, author }: Message): Copy |
 }
 
 /** The author and the value of a record, if it is a setting with this key. */
-function settingIn({ authors }: PoolRoom, record: HeldRecord, key: string) {
+function settingIn({ authors }: Room, record: HeldRecord, key: string) {
   const body = record.header.kind === 'setting' ? secondBodyOf(record) : undefined;
   if (body?.kind !== 'setting' || body.key !== key) return undefined;
   const author = authors.authorOf(record);

@@ -1,10 +1,10 @@
 import { succeeded } from '../../base/result.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import { Turns } from '../../base/turns.ts';
-import type { ActionCall, EngineContext, SignIn } from '../../engine/context.ts';
+import type { ActionCall, FeatureContext, SignIn } from '../../engine/context.ts';
 import type { Acted, PartOf, PoolPartOf } from '../../engine/feature.ts';
 import type { Message } from '../../pool/notes/marked-entry.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import { failedFinally, type SendOptions } from '../../pool/write-message.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { Id, PersonView } from '../../view/entries.ts';
@@ -22,7 +22,7 @@ import { newestInvite } from './threads.ts';
 /** The actions that send a message. Their second argument is a `SendOptions`. */
 const SENDING = new Set(['sendText', 'offerFile']);
 
-export function start(engine: EngineContext, { scope }: SignIn): PartOf<typeof chats> {
+export function start(engine: FeatureContext, { scope }: SignIn): PartOf<typeof chats> {
   const list = new ChatList(engine);
   const shown = new ShownChats();
   // Inviting and joining run one after another, so that neither is done twice for one chat.
@@ -65,7 +65,7 @@ export function start(engine: EngineContext, { scope }: SignIn): PartOf<typeof c
 }
 
 function poolPart(
-  engine: EngineContext,
+  engine: FeatureContext,
   list: ChatList,
   turns: Turns,
   part: ChatRoom,
@@ -96,9 +96,9 @@ function poolPart(
 }
 
 async function startChat(
-  engine: EngineContext,
+  engine: FeatureContext,
   list: ChatList,
-  shared: PoolRoom,
+  shared: Room,
   userId: Id,
 ): Acted<{ readonly poolId: Id }> {
   await shared.allEntries();
@@ -117,7 +117,7 @@ async function startChat(
 }
 
 /** [CHAT-6] The chat's whispers in a pool, until this device has a copy of each. Only the whole thread says what belongs to it. */
-function uncopiedIn({ rooms }: EngineContext, { main, threads }: Chat, poolId: Id): readonly Id[] {
+function uncopiedIn({ rooms }: FeatureContext, { main, threads }: Chat, poolId: Id): readonly Id[] {
   const isCopied = (whisper: Message) => {
     const [logKey, seq] = recordPlace(copyOf(main.copies, whisper)?.copyId ?? '');
     return seq < (rooms.get(main.room.id)?.logs.log(logKey)?.length ?? 0);
@@ -146,10 +146,10 @@ function optionsOf({ args }: ActionCall): SendOptions {
 }
 
 /** [CHAT-3] Decides where a message goes while the chat is not open, or if it answers a message in another pool. */
-async function send(engine: EngineContext, chat: OpenChat, call: ActionCall): Acted<ActionCall> {
+async function send(engine: FeatureContext, chat: OpenChat, call: ActionCall): Acted<ActionCall> {
   const { main, through, partner, threads } = chat;
   const { replyTo, ...options } = optionsOf(call);
-  const to = (room: PoolRoom, more: SendOptions) =>
+  const to = (room: Room, more: SendOptions) =>
     succeeded({ ...call, poolId: room.id, args: [call.args[0], { ...options, ...more }] });
   const thread = threads.find(({ poolId }) => poolId === through?.room.id);
   const answered = thread?.messages.find(({ id }) => id === replyTo)?.id;

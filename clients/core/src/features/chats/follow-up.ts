@@ -5,7 +5,7 @@ import { type ActionResult, succeeded } from '../../base/result.ts';
 import type { Scope } from '../../base/scope.ts';
 import { Soon } from '../../base/soon.ts';
 import type { Turns } from '../../base/turns.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import { isTemporaryDevice } from '../../identity/temporary-device.ts';
 import { isTextOrFile } from '../../pool/notes/marked-entry.ts';
 import { isUnread } from '../../pool/unread/is-unread.ts';
@@ -19,7 +19,7 @@ import { takeOverSettings } from './own-settings.ts';
 import { newestInvite, type Thread } from './threads.ts';
 
 /** Wakes the pool only if one of the entries is unread there. */
-export function markRead(engine: EngineContext, poolId: Id, entryIds: readonly Id[]): void {
+export function markRead(engine: FeatureContext, poolId: Id, entryIds: readonly Id[]): void {
   const { rooms, pools, sleep, platform } = engine;
   rooms.get(poolId)?.unread.markShown(entryIds);
   if (!entryIds.some((id) => isUnread(pools.get(poolId)?.summary?.view ?? {}, id))) return;
@@ -28,7 +28,7 @@ export function markRead(engine: EngineContext, poolId: Id, entryIds: readonly I
 }
 
 export class FollowUp {
-  readonly #engine: EngineContext;
+  readonly #engine: FeatureContext;
   readonly #list: ChatList;
   readonly #check: Soon;
   /** The ids of the whispers whose invites this device has already used or found invalid. They are not tried again. */
@@ -37,7 +37,7 @@ export class FollowUp {
   readonly #takenOverBy = new Map<Id, Id>();
   #notBeforeMs = 0;
 
-  constructor(engine: EngineContext, scope: Scope, list: ChatList, turns: Turns) {
+  constructor(engine: FeatureContext, scope: Scope, list: ChatList, turns: Turns) {
     this.#engine = engine;
     this.#list = list;
     const log = logOf(engine.platform, 'chats');

@@ -3,14 +3,13 @@
 import { POOL_NAME_BYTES_MAX, toHex } from '@rockpool/protocol';
 import { type ActionResult, failedBy, succeeded } from '../../base/result.ts';
 import { nameFailure } from '../../base/text/name-failure.ts';
-import type { EngineContext } from '../../engine/context.ts';
-import type { Acted, PoolPartOf } from '../../engine/feature.ts';
+import type { FeatureContext } from '../../engine/context.ts';
+import type { Acted } from '../../engine/feature.ts';
 import { chatIn, chatSalt, SALT_RANDOM_BYTES } from '../../pool/members/chat-chain.ts';
 import { isTextOrFile } from '../../pool/notes/marked-entry.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import { prepareMessage } from '../../pool/write-message.ts';
 import type { Id, TextEntry } from '../../view/entries.ts';
-import type { mailbox } from '../mailbox/api.ts';
 import { createPool, signInvite } from '../pools/create.ts';
 import { endMembership } from '../pools/take-back.ts';
 import { joinPool, proveInvite } from '../sign-in/join-pool.ts';
@@ -22,7 +21,7 @@ import { inviteIn, inviteText } from './threads.ts';
 type Started = Acted<{ readonly poolId: Id }>;
 
 /** Makes a chat with a member of `shared`, whose mailbox switch it takes over. */
-export async function createChat(engine: EngineContext, shared: PoolRoom, partner: Id): Started {
+export async function createChat(engine: FeatureContext, shared: Room, partner: Id): Started {
   // Released clients show this name, and so do all once one of them has let a third person in.
   const name = [shared.userId, partner].map((id) => shared.people.person(id).name).join(' & ');
   const salt = chatSalt(engine.platform.random.bytes(SALT_RANDOM_BYTES));
@@ -31,20 +30,19 @@ export async function createChat(engine: EngineContext, shared: PoolRoom, partne
   if (room === undefined) return made;
   await room.writeSecond('setting', { v: 1, key: PARTNER_KEY, value: partner });
   await takeOverAlias(shared, room);
-  const switchOf = room.parts.get('mailbox') as PoolPartOf<typeof mailbox> | undefined;
-  if (shared.view().mailbox?.isOn) await switchOf?.actions.setMailbox(true);
+  for (const part of room.parts.values()) await part.onMadeFrom?.(shared.view());
   return made;
 }
 
 /** The person keeps the name that they have in the shared pool, or have chosen in a pool that gives way. */
-async function takeOverAlias(from: PoolRoom, chat: PoolRoom): Promise<void> {
+async function takeOverAlias(from: Room, chat: Room): Promise<void> {
   const name = from.people.aliases.of(from.userId);
   if (name !== undefined) await chat.writeSecond('alias', { v: 1, name });
 }
 
 /** Whispers a new invite to the partner, and resolves with the id of that whisper. */
 export async function invitePartner(
-  engine: EngineContext,
+  engine: FeatureContext,
   { main, through, partner }: OpenChat,
 ): Acted<{ readonly entryId: Id }> {
   if (through === undefined) return failed('CHAT_ENDED');
@@ -61,8 +59,8 @@ export function invitedPoolId({ text }: TextEntry): Id | undefined {
 
 /** [CHAT-4] Joins the chat to which a whisper in `shared` invites. Resolves to undefined if that invite cannot be used. */
 export async function acceptChat(
-  engine: EngineContext,
-  shared: PoolRoom,
+  engine: FeatureContext,
+  shared: Room,
   whisper: TextEntry,
 ): Promise<Awaited<Started> | undefined> {
   const invite = inviteIn(whisper.text);
@@ -83,7 +81,7 @@ export async function acceptChat(
 
 /** Leaves the pools that a chat has replaced and that hold nothing, because each counts towards the person's limit. */
 export async function leaveUnused(
-  engine: EngineContext,
+  engine: FeatureContext,
   { main, others }: OpenChat,
 ): Promise<ActionResult> {
   for (const { room, wasJoined } of others) {

@@ -1,13 +1,13 @@
 // [CHAT-4] What a person has chosen for a pool that gives way also holds for the chat that replaces it.
 
-import type { EngineContext } from '../../engine/context.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { FeatureContext } from '../../engine/context.ts';
+import type { Room } from '../../pool/room.ts';
 
 /** The sections of shared values that are settings, and whose keys begin with a pool's id. */
 const SECTIONS = ['list', 'notify', 'keep', 'ignored'];
 
 /** A second call changes nothing, so it does not undo what the person has chosen since. */
-export async function takeOverSettings({ swarm }: EngineContext, from: PoolRoom, to: PoolRoom) {
+export async function takeOverSettings({ swarm }: FeatureContext, from: Room, to: Room) {
   const { shared } = from.values;
   for (const section of SECTIONS) {
     for (const key of shared.keys(section).filter((it) => it.startsWith(from.id)))

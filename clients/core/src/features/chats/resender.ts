@@ -3,7 +3,7 @@
 
 import { logOf } from '../../base/log.ts';
 import { Turns } from '../../base/turns.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import type { Message } from '../../pool/notes/marked-entry.ts';
 import type { Id } from '../../view/entries.ts';
 import { forward } from '../forwarding/forward.ts';
@@ -11,13 +11,13 @@ import type { Chat, ChatList, OpenChat } from './chat-list.ts';
 import { copyOf } from './chat-room.ts';
 
 export class Resender {
-  readonly #engine: EngineContext;
+  readonly #engine: FeatureContext;
   readonly #list: ChatList;
   /** A whisper is tried once at each start. */
   readonly #tried = new Set<Id>();
   readonly #turns = new Turns();
 
-  constructor(engine: EngineContext, list: ChatList) {
+  constructor(engine: FeatureContext, list: ChatList) {
     this.#list = list;
     this.#engine = engine;
   }

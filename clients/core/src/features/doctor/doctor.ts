@@ -3,7 +3,7 @@
 // would count as traffic.
 
 import { succeeded } from '../../base/result.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
 import { measureLosses, measurePaths } from '../../net/mesh/measure-connections.ts';
 import { findMemberDevice } from '../../view/device-in-words.ts';
@@ -13,7 +13,7 @@ import { type ConnectionReport, connectionReport } from './connection-report.ts'
 import type { MeasuredPeer } from './peer-findings.ts';
 import type { RelayFacts } from './relay-finding.ts';
 
-export function start(engine: EngineContext): PartOf<typeof doctor> {
+export function start(engine: FeatureContext): PartOf<typeof doctor> {
   return {
     actions: {
       checkConnection: async () => succeeded(await checkConnection(engine)),
@@ -22,7 +22,7 @@ export function start(engine: EngineContext): PartOf<typeof doctor> {
   };
 }
 
-async function checkConnection(engine: EngineContext): Promise<ConnectionReport> {
+async function checkConnection(engine: FeatureContext): Promise<ConnectionReport> {
   const { clock, network } = engine.platform;
   const losses = await measureLosses(engine.mesh.connections());
   const startedMs = clock.nowMs();
@@ -55,7 +55,7 @@ async function checkConnection(engine: EngineContext): Promise<ConnectionReport>
   });
 }
 
-async function tryRelay({ paths, platform }: EngineContext): Promise<RelayFacts | undefined> {
+async function tryRelay({ paths, platform }: FeatureContext): Promise<RelayFacts | undefined> {
   if (platform.peers.tryRelay === undefined) return undefined;
   await paths.refresh();
   const turn = paths.current()?.turn;
@@ -78,7 +78,7 @@ const PATH_RANKS: Readonly<Record<OnlinePeer['path'], number>> = {
 };
 
 /** Online devices, each once, even if it shares several pools with this one. */
-function onlinePeers(engine: EngineContext): readonly OnlinePeer[] {
+function onlinePeers(engine: FeatureContext): readonly OnlinePeer[] {
   const peers = new Map<Id, OnlinePeer>();
   for (const room of engine.rooms.values()) {
     if (!room.isMember) continue;

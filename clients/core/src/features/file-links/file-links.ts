@@ -5,7 +5,7 @@ import { VISIT_POOL } from '@rockpool/protocol/file-link';
 import { logOf } from '../../base/log.ts';
 import { succeeded } from '../../base/result.ts';
 import { Soon } from '../../base/soon.ts';
-import type { EngineContext, SignIn } from '../../engine/context.ts';
+import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
 import type { SharedValues } from '../../identity/values/shared-values.ts';
 import { DAY_MS } from '../../pool/rules/rules.ts';
@@ -20,7 +20,7 @@ import { LINKS_SECTION, type SharedLink, SharedLinks } from './shared-links.ts';
 const END_DELAY_MS = 500;
 
 export function start(
-  engine: EngineContext,
+  engine: FeatureContext,
   { account, values, scope }: SignIn,
 ): PartOf<typeof fileLinks> {
   const links = new OwnLinks(engine, values, account.user);
@@ -62,11 +62,11 @@ export function start(
 class OwnLinks {
   /** The links that this device serves. */
   readonly here: ServedLinks;
-  readonly #engine: EngineContext;
+  readonly #engine: FeatureContext;
   readonly #user: Id;
   readonly #shared: SharedLinks;
 
-  constructor(engine: EngineContext, values: SharedValues, user: Ref) {
+  constructor(engine: FeatureContext, values: SharedValues, user: Ref) {
     this.#engine = engine;
     this.#user = toHex(user[1]);
     this.#shared = new SharedLinks(values);

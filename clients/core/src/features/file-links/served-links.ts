@@ -16,7 +16,7 @@ import { succeeded } from '../../base/result.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { FileSource } from '../../blocks/files/file-source.ts';
 import { offeredFolder } from '../../blocks/folders/folder-type.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import type { Id } from '../../view/entries.ts';
 import { openFile } from '../files/offer-file.ts';
 import type { FileLinkOptions, FileLinkView } from './api.ts';
@@ -38,7 +38,7 @@ interface Visit {
 }
 
 export class ServedLinks {
-  readonly #engine: EngineContext;
+  readonly #engine: FeatureContext;
   readonly #shared: SharedLinks;
   readonly #user: Ref;
   readonly #log: Log;
@@ -49,7 +49,7 @@ export class ServedLinks {
   #lastSignal: Promise<unknown> = Promise.resolve();
   #waitingSignals = 0;
 
-  constructor(engine: EngineContext, shared: SharedLinks, user: Ref) {
+  constructor(engine: FeatureContext, shared: SharedLinks, user: Ref) {
     this.#engine = engine;
     this.#shared = shared;
     this.#user = user;

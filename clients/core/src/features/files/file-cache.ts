@@ -7,7 +7,7 @@ import { poolOfOffer } from '../../blocks/files/file-use.ts';
 import { isLastCopy, type Standing } from '../../blocks/files/keepers.ts';
 import type { SharedFile } from '../../blocks/files/shared-file.ts';
 import { FREE_BYTES_RESERVED } from '../../blocks/limits.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import { FileKeepers } from '../../pool/entries/file-keepers.ts';
 import type { Me } from '../../view/account.ts';
 import type { LastCopy, StorageUse, StorageView } from './api.ts';
@@ -41,13 +41,13 @@ declare module '../../pool/sleep/summary.ts' {
 
 export class FileCache {
   excess: Pick<Me, 'storageExcessBytes' | 'isStorageFull'> = {};
-  readonly #engine: EngineContext;
+  readonly #engine: FeatureContext;
   readonly #scope: Scope;
   readonly #checking: Soon;
   #haveDevicesChanged = true;
   #lastTrim: { readonly ms: number; readonly overBytes: number };
 
-  constructor(engine: EngineContext, scope: Scope) {
+  constructor(engine: FeatureContext, scope: Scope) {
     this.#engine = engine;
     this.#scope = scope;
     // What fails is tried again after the next download.

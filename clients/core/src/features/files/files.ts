@@ -1,7 +1,7 @@
 import { succeeded } from '../../base/result.ts';
-import type { EngineContext, SignIn } from '../../engine/context.ts';
+import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { Acted, PartOf, PoolPartOf } from '../../engine/feature.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import type { Id } from '../../view/entries.ts';
 import type { files } from './api.ts';
 import { failed } from './api.ts';
@@ -11,7 +11,7 @@ import { outgoingFiles } from './outgoing-files.ts';
 import { previewMarker, readPreview } from './previews.ts';
 import { OwnTransfers } from './transfer-history.ts';
 
-export function start(engine: EngineContext, { values, scope }: SignIn): PartOf<typeof files> {
+export function start(engine: FeatureContext, { values, scope }: SignIn): PartOf<typeof files> {
   const { swarm } = engine;
   const cache = new FileCache(engine, scope);
   const history = new OwnTransfers(engine, scope, values);
@@ -48,8 +48,8 @@ export function start(engine: EngineContext, { values, scope }: SignIn): PartOf<
 }
 
 function poolPart(
-  engine: EngineContext,
-  room: PoolRoom,
+  engine: FeatureContext,
+  room: Room,
   cache: FileCache,
   history: OwnTransfers,
 ): PoolPartOf<typeof files> {

@@ -15,8 +15,8 @@ import { cleanFileName } from '../../base/text/clean-text.ts';
 import type { FileSource, StreamSource } from '../../blocks/files/file-source.ts';
 import { offerKey } from '../../blocks/files/file-use.ts';
 import type { SharedFile } from '../../blocks/files/shared-file.ts';
-import type { EngineContext } from '../../engine/context.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { FeatureContext } from '../../engine/context.ts';
+import type { Room } from '../../pool/room.ts';
 import type { SendOptions, WriteMessage } from '../../pool/write-message.ts';
 import { prepareMessage } from '../../pool/write-message.ts';
 import type { Id } from '../../view/entries.ts';
@@ -40,8 +40,8 @@ class SourceChanged extends Error {}
 class SourceTooLarge extends Error {}
 
 export async function offerFile(
-  engine: Pick<EngineContext, 'swarm' | 'platform'>,
-  room: PoolRoom,
+  engine: Pick<FeatureContext, 'swarm' | 'platform'>,
+  room: Room,
   { source, once = false, onceSinceMs, ...options }: Offer,
 ): Promise<ActionResult<FileOffer>> {
   const { swarm } = engine;
@@ -86,8 +86,8 @@ interface ReadyOffer {
 
 /** Serves a file that is complete here, and writes its entry. */
 export function writeOffer(
-  { swarm, platform }: Pick<EngineContext, 'swarm' | 'platform'>,
-  room: PoolRoom,
+  { swarm, platform }: Pick<FeatureContext, 'swarm' | 'platform'>,
+  room: Room,
   { id, root, size }: SharedFile,
   { name, type, to, preview, once, onceSinceMs, share, write }: ReadyOffer,
 ): Promise<ActionResult<FileOffer>> {
@@ -120,7 +120,7 @@ export function writeOffer(
 
 /** The entry with which this device already offers the file under this name, to everybody or to that member. */
 async function ownOffer(
-  room: PoolRoom,
+  room: Room,
   fileId: string,
   { name, to, sinceMs }: Pick<ReadyOffer, 'name' | 'to'> & { readonly sinceMs: number },
 ): Promise<Id | undefined> {
@@ -168,8 +168,8 @@ function readStream(source: StreamSource): StreamSource['read'] {
 }
 
 export async function openFile(
-  { swarm }: Pick<EngineContext, 'swarm'>,
-  room: PoolRoom,
+  { swarm }: Pick<FeatureContext, 'swarm'>,
+  room: Room,
   entryId: Id,
   { isEarly = false }: { readonly isEarly?: boolean } = {},
 ): Promise<ActionResult<FileSource>> {

@@ -5,11 +5,11 @@ import type { Bytes } from '@rockpool/protocol';
 import { toHex } from '@rockpool/protocol';
 import { succeeded } from '../../base/result.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import type { Id } from '../../view/entries.ts';
 import { failed } from './api.ts';
 
-export function outgoingFiles(engine: EngineContext) {
+export function outgoingFiles(engine: FeatureContext) {
   const {
     platform: { store },
     writer,

@@ -5,7 +5,7 @@ import { fromHex, toHex } from '@rockpool/protocol';
 import type { Preview } from '@rockpool/protocol/conversation';
 import type { Marker, NotedMessage } from '../../pool/notes/marked-entry.ts';
 import { noteKind } from '../../pool/notes/notes.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { compareKeys, keyOf } from '../../records/timeline.ts';
@@ -54,7 +54,7 @@ function previewIn({ entry, origin, notes }: NotedMessage): PlainPreview | undef
 
 /** Undefined if there is nothing to say. The caller checks the result against the protocol's shape. */
 export function previewToSend(
-  room: PoolRoom,
+  room: Room,
   preview: FilePreview | undefined,
   album: AlbumPlace | undefined,
 ): Preview | undefined {
@@ -74,21 +74,21 @@ export function previewToSend(
 }
 
 /** [REC-9] Images must leave room for the person's texts in what other devices take from one author in a day. */
-function mayAddImage({ entries, host }: PoolRoom): boolean {
+function mayAddImage({ entries, host }: Room): boolean {
   const sinceMs = host.session.nowMs() - DAY_MS;
   const recent = entries.fileEntries().filter(({ mine, timeMs }) => mine && timeMs > sinceMs);
   return recent.length < PREVIEW_IMAGES_PER_DAY_MAX;
 }
 
 /** Undefined if the entry is no file, or has no preview. */
-export async function readPreview(room: PoolRoom, id: Id): Promise<FilePreview | undefined> {
+export async function readPreview(room: Room, id: Id): Promise<FilePreview | undefined> {
   const preview = await storedPreview(room, id);
   return (
     preview && { ...plain(preview).facts, ...(preview.image && { image: preview.image.slice() }) }
   );
 }
 
-async function storedPreview(room: PoolRoom, id: Id): Promise<Preview | undefined> {
+async function storedPreview(room: Room, id: Id): Promise<Preview | undefined> {
   const entry = room.entry(id);
   const record = entry?.kind === 'file' ? await room.record(id) : undefined;
   if (entry?.kind !== 'file' || record === undefined) return undefined;

@@ -18,10 +18,10 @@ import { logOf } from '../../base/log.ts';
 import type { Scope } from '../../base/scope.ts';
 import { Soon } from '../../base/soon.ts';
 import { truncate } from '../../base/text/clean-text.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import { leftAtMs } from '../../engine/left-pools.ts';
 import type { SharedValues } from '../../identity/values/shared-values.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import type { FileEntry, Id } from '../../view/entries.ts';
 import type { Transfer } from './api.ts';
 
@@ -52,13 +52,13 @@ const transferShape = map(
 export class OwnTransfers {
   /** The history has its own copy of each name, which must not outlast a file that was deleted for everybody or has expired. */
   readonly forgetting: Soon;
-  readonly #engine: EngineContext;
+  readonly #engine: FeatureContext;
   readonly #scope: Scope;
   readonly #values: SharedValues;
   readonly #log: Log;
   #wasRead = false;
 
-  constructor(engine: EngineContext, scope: Scope, values: SharedValues) {
+  constructor(engine: FeatureContext, scope: Scope, values: SharedValues) {
     this.#engine = engine;
     this.#scope = scope;
     this.#values = values;
@@ -117,7 +117,7 @@ export class OwnTransfers {
     if (room !== undefined && entryId !== undefined) this.#noteEnd(room, entryId, fileId, 'sent');
   }
 
-  #noteEnd(room: PoolRoom, entryId: Id, fileId: string, direction: Transfer['direction']): void {
+  #noteEnd(room: Room, entryId: Id, fileId: string, direction: Transfer['direction']): void {
     const entry = room.entry(entryId);
     const people = entry?.kind === 'file' ? entry.transfer.sources : [];
     const bytesPerSecond = this.#engine.swarm.averageSpeed(fileId);
@@ -125,7 +125,7 @@ export class OwnTransfers {
   }
 
   /** If the store is full, only this note is lost. */
-  async note(room: PoolRoom, entryId: Id, facts: Partial<Transfer>): Promise<void> {
+  async note(room: Room, entryId: Id, facts: Partial<Transfer>): Promise<void> {
     const account = this.#engine.account();
     const entry = room.entry(entryId);
     if (account === undefined || entry?.kind !== 'file') return;

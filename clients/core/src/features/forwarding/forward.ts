@@ -3,11 +3,11 @@
 
 import { toHex } from '@rockpool/protocol';
 import { succeeded } from '../../base/result.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import type { Acted } from '../../engine/feature.ts';
 import type { Message } from '../../pool/notes/marked-entry.ts';
 import { isTextOrFile } from '../../pool/notes/marked-entry.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import type { SendOptions, WriteMessage } from '../../pool/write-message.ts';
 import { prepareMessage, withSource } from '../../pool/write-message.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
@@ -22,18 +22,18 @@ const ALBUM_ID_BYTES = 8;
 interface Original<Kind extends Message = Message> {
   readonly entry: Kind;
   /** The pool that stores it. For a private chat, that may be another one than the one that shows it. */
-  readonly room: PoolRoom;
+  readonly room: Room;
 }
 
 /** Where and how one copy is written. */
 interface Target {
-  readonly room: PoolRoom;
+  readonly room: Room;
   readonly whisperTo: Id | undefined;
   readonly write: WriteMessage;
 }
 
 export async function forward(
-  engine: EngineContext,
+  engine: FeatureContext,
   poolId: Id,
   entryIds: readonly Id[],
   toPoolId: Id,
@@ -65,7 +65,7 @@ export async function forward(
 }
 
 export async function saveEntry(
-  engine: EngineContext,
+  engine: FeatureContext,
   poolId: Id,
   entryId: Id,
 ): Acted<{ readonly entryId: Id }> {
@@ -77,7 +77,7 @@ export async function saveEntry(
 
 /** Fails unless the entry may be forwarded. Anything may go to the person's own pool. */
 async function findOriginal(
-  engine: EngineContext,
+  engine: FeatureContext,
   poolId: Id,
   entryId: Id,
   isToOwn: boolean,
@@ -103,7 +103,7 @@ async function findOriginal(
 
 /** A copy takes the way of a text that the person sends now. */
 async function findTarget(
-  engine: EngineContext,
+  engine: FeatureContext,
   poolId: Id,
   original: Message,
   isQuiet: boolean,
@@ -123,13 +123,13 @@ async function findTarget(
   return succeeded({ room, whisperTo: options.whisperTo, write });
 }
 
-function sourceOf(engine: EngineContext, poolId: Id, { author }: Message): string {
+function sourceOf(engine: FeatureContext, poolId: Id, { author }: Message): string {
   const pool = engine.view().pools.find(({ id }) => id === poolId);
   return pool === undefined || pool.chat ? author.name : `${author.name} in ${pool.name}`;
 }
 
 /** The places of the copies in new albums, by the ids of their originals. A single file of an album gets none. */
-function newAlbums({ platform }: EngineContext, originals: readonly Original[]) {
+function newAlbums({ platform }: FeatureContext, originals: readonly Original[]) {
   const places = new Map<Id, AlbumPlace>();
   const files = originals.flatMap(({ entry }) => (entry.album ? [entry] : []));
   for (const album of Map.groupBy(files, (it) => `${it.deviceId}/${it.album?.id}`).values()) {
@@ -143,7 +143,7 @@ function newAlbums({ platform }: EngineContext, originals: readonly Original[]) 
 }
 
 async function offerAgain(
-  engine: EngineContext,
+  engine: FeatureContext,
   { entry, room: from }: Original<FileEntry>,
   { room, whisperTo: to, write }: Target,
   place: AlbumPlace | undefined,

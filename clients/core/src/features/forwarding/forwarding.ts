@@ -1,4 +1,4 @@
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
 import { noteKind } from '../../pool/notes/notes.ts';
 import type { forwarding } from './api.ts';
@@ -6,7 +6,7 @@ import { forward, saveEntry } from './forward.ts';
 
 const FORWARDED = noteKind('forwarded', { read: () => true, countsUnconfirmed: true });
 
-export function start(engine: EngineContext): PartOf<typeof forwarding> {
+export function start(engine: FeatureContext): PartOf<typeof forwarding> {
   return {
     pool: (room) => ({
       marker: {

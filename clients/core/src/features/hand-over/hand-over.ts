@@ -11,7 +11,7 @@ import {
 } from '@rockpool/protocol/live';
 import type { Platform } from '../../base/ports.ts';
 import { type ActionResult, succeeded } from '../../base/result.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
 import { NodeConnection } from '../../net/session/node-connection.ts';
 import type { Handed, HandOver, HandOverEvents, handOver } from './api.ts';
@@ -21,12 +21,12 @@ import { Meeting, MeetingEnded } from './meeting.ts';
 const KEYS = 'nearby';
 const INFO = utf8('rockpool/handover/v1');
 
-export function start(engine: EngineContext): PartOf<typeof handOver> {
+export function start(engine: FeatureContext): PartOf<typeof handOver> {
   return { actions: { handOver: (handed, events) => give(engine, handed, events) } };
 }
 
 async function give(
-  { platform, session, pairing }: EngineContext,
+  { platform, session, pairing }: FeatureContext,
   { kind, value }: Handed,
   events: HandOverEvents,
 ): Promise<ActionResult<HandOver>> {

@@ -2,17 +2,19 @@
 
 import { toHex } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
 import { LATE_ENTRIES_MAX } from '../../pool/limits.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import type { HeldRecord } from '../../records/logs/device-log.ts';
 import { shownTime } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { asEmoji } from '../reactions/emoji.ts';
 import type { LateChange, lateChanges } from './api.ts';
 
-export function start({ platform, session }: EngineContext): PartOf<typeof lateChanges> {
+type ChangesRoom = Pick<Room, 'changed' | 'entries' | 'authors'>;
+
+export function start({ platform, session }: FeatureContext): PartOf<typeof lateChanges> {
   return {
     pool: (room) => {
       // Earlier notes are skipped. Otherwise a device that fetches a long history would look up the message of each one.
@@ -40,7 +42,7 @@ export function start({ platform, session }: EngineContext): PartOf<typeof lateC
 }
 
 async function changeIn(
-  { entries, authors }: PoolRoom,
+  { entries, authors }: ChangesRoom,
   record: HeldRecord,
 ): Promise<LateChange | undefined> {
   const body = secondBodyOf(record);

@@ -12,8 +12,9 @@ import {
   mergeRanges,
   type Range,
 } from '@rockpool/protocol/mailbox';
+import type { Scope } from '../../base/scope.ts';
 import { Turns } from '../../base/turns.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import type { Place } from './cipher.ts';
 import { READ_PAGES_MAX } from './limits.ts';
 import type { MailboxService } from './service.ts';
@@ -53,7 +54,8 @@ export class Box {
   readonly #pool: Ref;
   readonly #account: Bytes;
   readonly #onLooked: () => void;
-  #isStopped = false;
+  /** Once it is closed, all work fails at its next request or answer. */
+  readonly #scope: Scope;
   readonly #looks = new Turns();
   /** What was put while a look was under way, whose answer may not list it. */
   #putMeanwhile: MailboxItem[] | undefined;
@@ -61,24 +63,22 @@ export class Box {
   /** The whole answers that `readAhead` has got. A stream is replaced when it changes, which ends its answer. */
   #ahead: WeakMap<Stream, PartAnswer<Part>> | undefined;
 
-  constructor(service: MailboxService, room: PoolRoom, onLooked: () => void) {
+  constructor(service: MailboxService, room: Room, onLooked: () => void) {
     this.#service = service;
     this.#pool = room.ref;
+    this.#scope = room.scope;
     this.#account = room.self.user[1];
     this.#onLooked = onLooked;
-  }
-
-  /** Makes all work fail at its next request or answer, because the pool is closed. */
-  stop(): void {
-    this.#isStopped = true;
   }
 
   async #ask<Name extends Exclude<MailboxRequestName, 'wait'>>(
     name: Name,
     request: MailboxRequest<Name>,
   ) {
-    const answer = this.#isStopped ? undefined : await this.#service.ask(this.#pool, name, request);
-    if (answer === undefined || this.#isStopped) throw new NotNow('later');
+    const answer = this.#scope.isClosed
+      ? undefined
+      : await this.#service.ask(this.#pool, name, request);
+    if (answer === undefined || this.#scope.isClosed) throw new NotNow('later');
     return answer;
   }
 
@@ -141,7 +141,7 @@ export class Box {
 
   /** At most one request. It answers at least the first part, or some of it. */
   async read<P extends Part>(all: readonly P[]): Promise<readonly PartAnswer<P>[]> {
-    const ahead = this.#isStopped ? [] : this.#takeAhead(all);
+    const ahead = this.#scope.isClosed ? [] : this.#takeAhead(all);
     if (ahead.length > 0) return ahead;
     const parts = all.slice(0, MAILBOX_PARTS_MAX);
     const { items, more } = await this.#ask('read', {

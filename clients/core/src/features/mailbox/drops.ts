@@ -11,7 +11,7 @@ import {
   type ShapeType,
   toHex,
 } from '@rockpool/protocol';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
 import { entryId } from '../../records/logs/entry-id.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
@@ -30,7 +30,7 @@ type Due = ShapeType<typeof dueShape>;
 
 export class Drops {
   readonly #host: UploadHost;
-  readonly #room: PoolRoom;
+  readonly #room: Room;
   readonly #rowKey: string;
   #due: readonly Due[] = [];
 

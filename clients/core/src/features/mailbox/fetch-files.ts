@@ -5,7 +5,7 @@ import { BLOCK_BYTES, type Bytes, leafInput } from '@rockpool/protocol';
 import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import { mergeRanges, type Range } from '@rockpool/protocol/mailbox';
 import { sampleBlocks } from '../../blocks/files/sample-blocks.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import type { Box, Part, PartAnswer } from './box.ts';
 import { READ_BLOCKS_MAX } from './limits.ts';
 import { cipherFor, type OfferedFile, type Offers, openBlock, Pace } from './offers.ts';
@@ -18,7 +18,7 @@ type OpenedBlock = NonNullable<Awaited<ReturnType<typeof openBlock>>>;
 const REQUESTS_AT_ONCE = 2;
 
 export class FileFetcher {
-  readonly #room: PoolRoom;
+  readonly #room: Room;
   readonly #box: Box;
   readonly #index: StreamIndex;
   readonly #offers: Offers;
@@ -33,7 +33,7 @@ export class FileFetcher {
   /** By entry: the valid blocks of a sample that is not whole yet. */
   readonly #sampled = new Map<string, Set<number>>();
 
-  constructor(room: PoolRoom, box: Box, index: StreamIndex, offers: Offers) {
+  constructor(room: Room, box: Box, index: StreamIndex, offers: Offers) {
     this.#room = room;
     this.#box = box;
     this.#index = index;

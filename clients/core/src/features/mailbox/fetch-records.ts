@@ -9,7 +9,7 @@ import {
   type WireRecord,
 } from '@rockpool/protocol';
 import { mergeRanges, type Range, rangesWithout } from '@rockpool/protocol/mailbox';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import { deviceOf, type HeldRecord, logKeyOf } from '../../records/logs/device-log.ts';
 import { type Box, endOf, type Part, type PartAnswer } from './box.ts';
 import { decoded, recordsShape } from './forms.ts';
@@ -30,7 +30,7 @@ interface Asked {
 export class RecordFetcher {
   /** The held records that contradict what the box had, by log. Their authors must see them. */
   readonly contradicting = new Map<string, HeldRecord>();
-  readonly #room: PoolRoom;
+  readonly #room: Room;
   readonly #box: Box;
   readonly #index: StreamIndex;
   /** By stream. */
@@ -42,7 +42,7 @@ export class RecordFetcher {
   /** The first request of the next `fetch`. */
   #ahead: Promise<readonly PartAnswer<LogPart>[]> | undefined;
 
-  constructor(room: PoolRoom, box: Box, index: StreamIndex) {
+  constructor(room: Room, box: Box, index: StreamIndex) {
     this.#room = room;
     this.#box = box;
     this.#index = index;

@@ -4,11 +4,11 @@ import type { Bytes, Ref } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
 import { failed, succeeded } from '../../base/result.ts';
 import { reuseIfEqual, reuseIfSameFields } from '../../base/reuse-if-equal.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import type { Acted, PoolPartOf } from '../../engine/feature.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 import type { PartHandlers } from '../../pool/pool-part.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import type { PartSummary } from '../../pool/sleep/summary.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
 import type { PoolView } from '../../view/pool.ts';
@@ -40,9 +40,9 @@ export class MailboxInPool implements PoolPartOf<typeof mailbox>, Watched {
   #isCatchingUp = false;
 
   constructor(
-    engine: EngineContext,
+    engine: FeatureContext,
     { service, sleeping }: { service: MailboxService; sleeping: SleepingBoxes },
-    room: PoolRoom,
+    room: Room,
     memo: MailboxMemo | undefined,
   ) {
     this.#sleeping = sleeping;
@@ -85,6 +85,10 @@ export class MailboxInPool implements PoolPartOf<typeof mailbox>, Watched {
     return this.#reader.isStale || (this.#parts.switch.wasChosen && this.cursor === undefined);
   }
 
+  async onMadeFrom(other: PoolView): Promise<void> {
+    if (other.mailbox?.isOn) await this.#set(true);
+  }
+
   onOpened(): void {
     const { room, left, drops, removals } = this.#parts;
     const loaded = Promise.all([left.load(), drops.load(), removals.forgetOldListings()]);
@@ -117,8 +121,6 @@ export class MailboxInPool implements PoolPartOf<typeof mailbox>, Watched {
 
   stop(): void {
     this.#parts.service.remove(this);
-    this.#parts.box.stop();
-    for (const task of this.#tasks) task.stop();
   }
 
   look(): Promise<void> {

@@ -3,7 +3,7 @@
 
 import { type Bytes, encodeCbor, equalBytes, toHex } from '@rockpool/protocol';
 import type { Member, PoolDevice } from '../../pool/members/members.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import type { Written } from '../../pool/rules/rules.ts';
 import { type KeyStatement, SHORT_ID_BYTES } from './forms.ts';
 
@@ -14,13 +14,13 @@ export class KeyRules {
   readonly endings: KeyStatement['endings'];
   /** A removal may have happened that the chains here do not show, so no key can cover it. */
   readonly mayMissRemoval: boolean;
-  readonly #room: PoolRoom;
+  readonly #room: Room;
   readonly #encodedEndings: Bytes;
   /** The late members (hex), with the seq and time of their last join. */
   readonly #late = new Map<string, { readonly seq: number; readonly ms: number }>();
   readonly #excluding = new WeakMap<KeyStatement, boolean>();
 
-  constructor(room: PoolRoom) {
+  constructor(room: Room) {
     const { members, rules, authors, host } = room;
     const all = [...members.all()];
     this.#room = room;

@@ -19,7 +19,7 @@ import { Turns } from '../../base/turns.ts';
 import { loadRetiredKeys } from '../../identity/retired-keys.ts';
 import { isPassing } from '../../net/session/next-try.ts';
 import type { PoolDevice } from '../../pool/members/members.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import { type Box, endOf, type Stream } from './box.ts';
 import { Cipher } from './cipher.ts';
 import {
@@ -64,7 +64,7 @@ interface Holder {
 }
 
 export interface KeysHost {
-  readonly room: PoolRoom;
+  readonly room: Room;
   readonly box: Box;
   /** Whether this device is online, and has read the box and the chains since it connected. */
   maySeal(): boolean;

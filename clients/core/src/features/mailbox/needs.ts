@@ -1,7 +1,7 @@
 // [BOX-12] Which records the other devices lack, as far as this one knows.
 
 import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
 import type { Statuses } from './statuses.ts';
 
@@ -12,7 +12,7 @@ export interface Need {
 }
 
 export class Needs {
-  readonly #room: PoolRoom;
+  readonly #room: Room;
   readonly #statuses: Statuses;
   /** By device (hex): when it was last connected to this one. It is infinite during a connection. */
   readonly #metMs = new Map<string, number>();
@@ -21,7 +21,7 @@ export class Needs {
   /** By log: the seq from which this device is to upload it again, having dropped its items. */
   readonly #refills = new Map<string, number>();
 
-  constructor(room: PoolRoom, statuses: Statuses) {
+  constructor(room: Room, statuses: Statuses) {
     this.#room = room;
     this.#statuses = statuses;
   }

@@ -3,7 +3,7 @@
 import { BLOCK_BYTES, type Bytes, toHex } from '@rockpool/protocol';
 import type { Clock } from '../../base/ports.ts';
 import type { SharedFile } from '../../blocks/files/shared-file.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { FileEntry } from '../../view/entries.ts';
 import type { Cipher, Place } from './cipher.ts';
@@ -23,11 +23,11 @@ export interface OfferedFile {
 const HASH_BYTES = 32;
 
 export class Offers {
-  readonly #room: PoolRoom;
+  readonly #room: Room;
   /** By entry. */
   readonly #tags = new Map<string, Pick<OfferedFile, 'tag' | 'tagHex'>>();
 
-  constructor(room: PoolRoom) {
+  constructor(room: Room) {
     this.#room = room;
   }
 

@@ -4,7 +4,7 @@ import { array, encodeCbor, map, oneOf, text, toHex, tuple, uint } from '@rockpo
 import { MAILBOX_ITEM_LIFE_MAX_MS, MAILBOX_RANGES_MAX } from '@rockpool/protocol/limits';
 import { mergeRanges } from '@rockpool/protocol/mailbox';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
 import type { PoolMailbox } from './api.ts';
 import { decoded } from './forms.ts';
@@ -27,13 +27,13 @@ export class OwnItems {
   files: PoolMailbox['files'] = {};
   /** The entries whose files were left, and had to make room for others. */
   readonly evicted = new Set<string>();
-  readonly #room: PoolRoom;
+  readonly #room: Room;
   readonly #rowKey: string;
   /** What was left before the box last changed. */
   #before: PoolMailbox['left'] = {};
   #isCurrent = false;
 
-  constructor(room: PoolRoom) {
+  constructor(room: Room) {
     this.#room = room;
     this.#rowKey = `mailboxLeft/${room.id}`;
   }

@@ -1,7 +1,7 @@
 // Makes the parts that work with the box of one pool.
 
-import type { EngineContext } from '../../engine/context.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { FeatureContext } from '../../engine/context.ts';
+import type { Room } from '../../pool/room.ts';
 import { Box } from './box.ts';
 import { Drops } from './drops.ts';
 import { FileFetcher } from './fetch-files.ts';
@@ -27,9 +27,9 @@ interface PartEvents {
 }
 
 export function createParts(
-  engine: EngineContext,
+  engine: FeatureContext,
   service: MailboxService,
-  room: PoolRoom,
+  room: Room,
   events: PartEvents,
 ) {
   const box = new Box(service, room, events.onLooked);

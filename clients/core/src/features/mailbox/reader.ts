@@ -30,13 +30,13 @@ export class Reader {
   #hadFaults = false;
 
   constructor(parts: Parts, events: ReaderEvents) {
-    const { platform } = parts.room.host;
+    const { scope } = parts.room;
     this.#parts = parts;
     this.#events = events;
     this.tasks = {
-      records: new Task(platform, () => this.#read()),
-      files: new Task(platform, () => this.#download()),
-      look: new Task(platform, () => parts.box.look()),
+      records: new Task(scope, () => this.#read()),
+      files: new Task(scope, () => this.#download()),
+      look: new Task(scope, () => parts.box.look()),
     };
   }
 

@@ -11,9 +11,9 @@ import {
   type WireRecord,
 } from '@rockpool/protocol';
 import { MAILBOX_ITEM_LIFE_MAX_MS, MAILBOX_STREAMS_MAX } from '@rockpool/protocol/limits';
-import type { PoolRoom } from '../../pool/pool-room.ts';
 import { UNCONFIRMED_RECORDS_MAX } from '../../pool/removal/limits.ts';
 import { takeWitnessedRules } from '../../pool/removal/witnessed-rules.ts';
+import type { Room } from '../../pool/room.ts';
 import { deviceOf, type LogLength } from '../../records/logs/device-log.ts';
 import { type Box, endOf, type Stream } from './box.ts';
 import type { RecordFetcher } from './fetch-records.ts';
@@ -24,7 +24,7 @@ import type { Source, StreamIndex } from './stream-index.ts';
 const rowShape = map({ v: oneOf(1), streams: array(bytes(TAG_BYTES), MAILBOX_STREAMS_MAX) });
 
 export class Removals {
-  readonly #room: PoolRoom;
+  readonly #room: Room;
   readonly #box: Box;
   readonly #index: StreamIndex;
   readonly #fetcher: RecordFetcher;
@@ -33,7 +33,7 @@ export class Removals {
   /** By log: up to where it was searched for rules. */
   readonly #searched = new Map<string, number>();
 
-  constructor(room: PoolRoom, box: Box, index: StreamIndex, fetcher: RecordFetcher) {
+  constructor(room: Room, box: Box, index: StreamIndex, fetcher: RecordFetcher) {
     this.#room = room;
     this.#box = box;
     this.#index = index;

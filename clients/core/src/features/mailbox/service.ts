@@ -27,7 +27,8 @@ import {
 } from '@rockpool/protocol/mailbox';
 import type { HttpExchange, HttpRequest } from '../../base/ports.ts';
 import { reuseIfSameFields } from '../../base/reuse-if-equal.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { Scope } from '../../base/scope.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import { isTemporaryDevice } from '../../identity/temporary-device.ts';
 import type { MailboxOffer } from './api.ts';
 import { BoxList, NO_CURSOR } from './box-list.ts';
@@ -85,7 +86,8 @@ export class MailboxService {
   offer: MailboxOffer | 'none' | undefined;
   /** [BOX-7] The chains have been read since this device last connected to a node. */
   hasReadChains = false;
-  readonly #engine: EngineContext;
+  readonly #engine: FeatureContext;
+  readonly #scope: Scope;
   readonly #pools = new Set<Watched>();
   readonly #watching: Task;
   readonly #exchanges = new Set<HttpExchange>();
@@ -100,11 +102,11 @@ export class MailboxService {
   #lacksLists = false;
   #unanswered = 0;
   #hasReadPools = false;
-  #isStopped = false;
 
-  constructor(engine: EngineContext) {
+  constructor(engine: FeatureContext, scope: Scope) {
     this.#engine = engine;
-    this.#watching = new Task(engine.platform, () => this.#watch());
+    this.#scope = scope;
+    this.#watching = new Task(scope, () => this.#watch());
   }
 
   /** Whether records and files may be fetched. The requests may still fail. */
@@ -175,8 +177,6 @@ export class MailboxService {
   }
 
   stop(): void {
-    this.#isStopped = true;
-    this.#watching.stop();
     for (const exchange of this.#exchanges) this.#cancel(exchange);
   }
 
@@ -251,7 +251,7 @@ export class MailboxService {
       const poolsIn = (all: Map<string, Watched>) => group.flatMap((id) => all.get(id) ?? []);
       // One request gets the tickets for all. A pool may be opened or closed meanwhile.
       await this.#withTickets(poolsIn(this.#members()));
-      if (this.#isStopped) break;
+      if (this.#scope.isClosed) break;
       looks.push(...poolsIn(this.#members()).map((pool) => pool.look()));
       await Promise.allSettled(looks);
     }
@@ -380,7 +380,7 @@ export class MailboxService {
 
   #send(request: Omit<HttpRequest, 'answerBytesMax'>): HttpExchange {
     const { http } = this.#engine.platform;
-    if (http === undefined || this.#isStopped) throw new NotNow('later');
+    if (http === undefined || this.#scope.isClosed) throw new NotNow('later');
     return http.send({ ...request, answerBytesMax: MAILBOX_ANSWER_BYTES_MAX });
   }
 

@@ -1,8 +1,8 @@
 // Keeps the boxes of sleeping pools in the one request that waits for news, and wakes a pool whose box has changed.
 
 import type { Bytes } from '@rockpool/protocol';
-import type { EngineContext } from '../../engine/context.ts';
-import type { KnownPool } from '../../pool/sleep/sleeping-pool.ts';
+import type { FeatureContext } from '../../engine/context.ts';
+import type { ListedPool } from '../../pool/room.ts';
 import type { Id } from '../../view/entries.ts';
 import type { MailboxService, Watched } from './service.ts';
 
@@ -20,16 +20,16 @@ declare module '../../pool/sleep/summary.ts' {
 }
 
 export class SleepingBoxes {
-  readonly #engine: EngineContext;
+  readonly #engine: FeatureContext;
   readonly #service: MailboxService;
   readonly #watched = new Map<Id, Watched>();
 
-  constructor(engine: EngineContext, service: MailboxService) {
+  constructor(engine: FeatureContext, service: MailboxService) {
     this.#engine = engine;
     this.#service = service;
   }
 
-  add({ id, ref, isMember, summary }: KnownPool): void {
+  add({ id, ref, isMember, summary }: ListedPool): void {
     if (this.#watched.has(id) || this.#engine.platform.onlySends) return;
     const watched: Watched = {
       ...{ ref, isMember, needsLook: false, cursor: summary?.memos.mailbox?.cursor },

@@ -3,7 +3,7 @@
 import { type Bytes, encodeCbor, equalBytes, signInput, toHex, utf8 } from '@rockpool/protocol';
 import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import { taggedMac } from '@rockpool/protocol/mailbox';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import { deviceOf, type HeldRecord, type LogLength } from '../../records/logs/device-log.ts';
 import { allItemsOf, type Box, type Item, type Stream } from './box.ts';
 import {
@@ -62,7 +62,7 @@ export class Statuses {
   readonly all = new Map<string, DeviceStatus>();
   /** The held records that contradict their author's status, by log. */
   readonly #contradicting = new Map<string, HeldRecord>();
-  readonly #room: PoolRoom;
+  readonly #room: Room;
   readonly #box: Box;
   readonly #keys: Keys;
   /** By stream: the version that was read, and the key that it waits for, if any. */
@@ -74,7 +74,7 @@ export class Statuses {
   /** This device's status in the box, without its time. */
   #own: { readonly content: Bytes; readonly ms: number } | undefined;
 
-  constructor(room: PoolRoom, box: Box, keys: Keys) {
+  constructor(room: Room, box: Box, keys: Keys) {
     this.#room = room;
     this.#box = box;
     this.#keys = keys;

@@ -2,7 +2,7 @@
 
 import { type Bytes, encodeCbor, equalBytes, toHex, wireRecordShape } from '@rockpool/protocol';
 import { membershipChange } from '../../pool/members/membership-change.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import { MAILBOX_SETTING } from '../../pool/rules/rules.ts';
 import { deviceOf, type Position, positionOf } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
@@ -21,14 +21,14 @@ interface Setting {
 }
 
 export class Switch {
-  readonly #room: PoolRoom;
+  readonly #room: Room;
   readonly #box: Box;
   readonly #settings: NewestRecords<Setting>;
   /** The box's setting that the pool has been given. */
   #received: Bytes | undefined;
   #sent: { readonly setting: Setting; readonly ms: number } | undefined;
 
-  constructor(room: PoolRoom, box: Box, changed: () => void) {
+  constructor(room: Room, box: Box, changed: () => void) {
     this.#room = room;
     this.#box = box;
     this.#settings = room.newestRecords<Setting>({

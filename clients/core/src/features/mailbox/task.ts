@@ -2,7 +2,7 @@
 
 import { backoffMs } from '../../base/backoff.ts';
 import { logOf } from '../../base/log.ts';
-import type { Platform } from '../../base/ports.ts';
+import type { Scope } from '../../base/scope.ts';
 import { RETRY_PAUSES } from './limits.ts';
 
 /** An expected reason why the work cannot go on now. Whoever throws it has put it into the view, if people should know. */
@@ -17,16 +17,15 @@ export class NotNow extends Error {
 }
 
 export class Task {
-  readonly #platform: Platform;
+  readonly #scope: Scope;
   readonly #work: () => Promise<void>;
   #running: Promise<void> | undefined;
   #timer: { readonly dueMs: number; cancel(): void } | undefined;
   #isDue = false;
   #failures = 0;
-  #isStopped = false;
 
-  constructor(platform: Platform, work: () => Promise<void>) {
-    this.#platform = platform;
+  constructor(scope: Scope, work: () => Promise<void>) {
+    this.#scope = scope;
     this.#work = work;
   }
 
@@ -62,33 +61,27 @@ export class Task {
 
   /** Runs the work within this time. */
   runAfter(delayMs: number): void {
-    const { clock } = this.#platform;
-    const dueMs = clock.nowMs() + delayMs;
-    if (this.#isStopped || (this.#timer !== undefined && this.#timer.dueMs <= dueMs)) return;
+    const dueMs = this.#scope.nowMs() + delayMs;
+    if (this.#timer !== undefined && this.#timer.dueMs <= dueMs) return;
     this.#timer?.cancel();
-    const cancel = clock.after(delayMs, () => {
+    const cancel = this.#scope.after(delayMs, () => {
       this.#timer = undefined;
       void this.run();
     });
     this.#timer = { dueMs, cancel };
   }
 
-  stop(): void {
-    this.#isStopped = true;
-    this.#timer?.cancel();
-  }
-
   async #runWhileDue(): Promise<void> {
     try {
-      while (this.#isDue && !this.#isStopped) {
+      while (this.#isDue && !this.#scope.isClosed) {
         this.#isDue = false;
         await this.#work();
         this.#failures = 0;
       }
     } catch (cause) {
-      if (!(cause instanceof NotNow || this.#isStopped))
-        logOf(this.#platform, 'mailbox').warn('Work with the mailbox has failed.', cause);
-      this.runAfter(backoffMs(RETRY_PAUSES, this.#failures++, this.#platform.random));
+      if (!(cause instanceof NotNow || this.#scope.isClosed))
+        logOf(this.#scope.platform, 'mailbox').warn('Work with the mailbox has failed.', cause);
+      this.runAfter(backoffMs(RETRY_PAUSES, this.#failures++, this.#scope.platform.random));
     }
     this.#running = undefined;
   }

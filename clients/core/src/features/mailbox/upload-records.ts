@@ -12,7 +12,7 @@ import {
   type Range,
   rangesWithout,
 } from '@rockpool/protocol/mailbox';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import { hasContent } from '../../pool/rules/keeping.ts';
 import { DAY_MS } from '../../pool/rules/rules.ts';
 import { type HeldRecord, logIdOf, positionsIn } from '../../records/logs/device-log.ts';
@@ -27,7 +27,7 @@ import type { Source, StreamIndex } from './stream-index.ts';
 import { UploadCounts } from './upload-counts.ts';
 
 export interface UploadHost {
-  readonly room: PoolRoom;
+  readonly room: Room;
   readonly box: Box;
   readonly keys: Keys;
   readonly index: StreamIndex;
@@ -46,7 +46,7 @@ interface Run {
 const RECORD_OVERHEAD_BYTES = 400;
 
 /** How long the box may keep what was written at this time: 30 days, or until the pool's time limit. */
-export function lifeOf({ rules, host }: PoolRoom, writtenMs: number): number {
+export function lifeOf({ rules, host }: Room, writtenMs: number): number {
   const { keptDays } = rules.current;
   const leftMs = keptDays === 0 ? Infinity : writtenMs + keptDays * DAY_MS - host.session.nowMs();
   return Math.floor(Math.min(MAILBOX_ITEM_LIFE_MAX_MS, leftMs));

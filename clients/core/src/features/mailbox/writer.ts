@@ -31,14 +31,14 @@ export class Writer {
   #hasKeptUp = false;
 
   constructor(parts: Parts, reader: Reader) {
-    const { platform } = parts.room.host;
+    const { scope } = parts.room;
     this.#parts = parts;
     this.#reader = reader;
     this.tasks = {
-      own: new Task(platform, () => this.#repeat(() => this.#writeOwn())),
-      upkeep: new Task(platform, () => this.#repeat(() => this.#keepUp())),
-      files: new Task(platform, () => this.#uploadFiles()),
-      endTrouble: new Task(platform, async () => this.#show(undefined)),
+      own: new Task(scope, () => this.#repeat(() => this.#writeOwn())),
+      upkeep: new Task(scope, () => this.#repeat(() => this.#keepUp())),
+      files: new Task(scope, () => this.#uploadFiles()),
+      endTrouble: new Task(scope, async () => this.#show(undefined)),
     };
   }
 

@@ -5,10 +5,10 @@ import { logOf } from '../../base/log.ts';
 import type { ActionResult } from '../../base/result.ts';
 import { succeeded } from '../../base/result.ts';
 import { cleanLines, isBlank } from '../../base/text/clean-text.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import type { Acted, PartOf } from '../../engine/feature.ts';
 import { isTextOrFile, type Message } from '../../pool/notes/marked-entry.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import type { SendOptions } from '../../pool/write-message.ts';
 import { failedFinally, prepareMessage, withMessage } from '../../pool/write-message.ts';
 import type { Id } from '../../view/entries.ts';
@@ -17,7 +17,7 @@ import { failed, KEPT_AWAKE_MS } from './api.ts';
 import { unsentIn, unsentMessages } from './unsent.ts';
 import { UnsentDeletions } from './unsent-deletions.ts';
 
-export function start(engine: EngineContext): PartOf<typeof messages> {
+export function start(engine: FeatureContext): PartOf<typeof messages> {
   const { rooms, pools } = engine;
   const log = logOf(engine.platform, 'messages');
   return {
@@ -62,13 +62,13 @@ export function start(engine: EngineContext): PartOf<typeof messages> {
   };
 }
 
-function markShown(room: PoolRoom | undefined, entryIds: readonly Id[] | 'all'): void {
+function markShown(room: Room | undefined, entryIds: readonly Id[] | 'all'): void {
   if (entryIds === 'all') room?.unread.markAll();
   else room?.unread.markShown(entryIds);
   for (const part of room?.parts.values() ?? []) part.onShown?.(entryIds);
 }
 
-function hasUnsent(room: PoolRoom): boolean | undefined {
+function hasUnsent(room: Room): boolean | undefined {
   const answers = [...room.parts.values()].map((it) => (it.hasUnsent ? it.hasUnsent() : false));
   if (answers.includes(true)) return true;
   if (!answers.includes(undefined)) return false;
@@ -78,7 +78,7 @@ function hasUnsent(room: PoolRoom): boolean | undefined {
 }
 
 async function sendText(
-  room: PoolRoom,
+  room: Room,
   typed: string,
   options: SendOptions = {},
 ): Promise<ActionResult<{ readonly entryId?: Id }>> {
@@ -89,7 +89,7 @@ async function sendText(
   return write.ok ? write.value({ text }) : write;
 }
 
-function editText(room: PoolRoom, entryId: Id, typed: string): Acted {
+function editText(room: Room, entryId: Id, typed: string): Acted {
   return withMessage(room, entryId, async (entry, of) => {
     const text = cleanLines(typed);
     if (entry.kind !== 'text' || !entry.mine) return failed('MESSAGE_NOT_OWN');
@@ -102,7 +102,7 @@ function editText(room: PoolRoom, entryId: Id, typed: string): Acted {
   });
 }
 
-async function retract(room: PoolRoom, entryId: Id): Acted {
+async function retract(room: Room, entryId: Id): Acted {
   const { entry } = await room.message(entryId);
   if (entry?.kind === 'retracted') return succeeded();
   if (!isTextOrFile(entry)) return failed('MESSAGE_UNKNOWN');
@@ -112,7 +112,7 @@ async function retract(room: PoolRoom, entryId: Id): Acted {
   return succeeded();
 }
 
-function revising(room: PoolRoom, entry: Message, written: Promise<unknown>): Promise<unknown> {
+function revising(room: Room, entry: Message, written: Promise<unknown>): Promise<unknown> {
   for (const part of room.parts.values()) part.onRevising?.(entry, written);
   return written;
 }

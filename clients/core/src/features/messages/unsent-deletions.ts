@@ -1,7 +1,7 @@
 // The deletions that were made on this device, and that nobody else is known to have.
 
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import type { RecordReader } from '../../records/readers.ts';
@@ -10,12 +10,12 @@ import type { PoolView } from '../../view/pool.ts';
 import type { UnsentDeletion } from './api.ts';
 
 export class UnsentDeletions implements RecordReader {
-  readonly #room: PoolRoom;
+  readonly #room: Room;
   /** By log, the newest deletion. Whoever has it has the earlier ones too. */
   readonly #newest = new Map<string, { readonly id: Id; readonly timeMs: number }>();
   #last: readonly UnsentDeletion[] | undefined;
 
-  constructor(room: PoolRoom) {
+  constructor(room: Room) {
     this.#room = room;
   }
 

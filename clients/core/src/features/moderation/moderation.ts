@@ -2,7 +2,7 @@ import { oneOf } from '@rockpool/protocol';
 import { failed, succeeded } from '../../base/result.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import type { PartOf, PoolPartOf } from '../../engine/feature.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import type { moderation, Report } from './api.ts';
 import { Reports } from './reports.ts';
 
@@ -10,7 +10,7 @@ export function start(): PartOf<typeof moderation> {
   return { pool: poolPart };
 }
 
-function poolPart(room: PoolRoom): PoolPartOf<typeof moderation> {
+function poolPart(room: Room): PoolPartOf<typeof moderation> {
   const { values, review, authors } = room;
   const reports = new Reports(room);
   const dismissalOf = (id: string) => `${room.id}.${id}`;

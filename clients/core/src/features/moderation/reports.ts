@@ -3,15 +3,20 @@
 import { fromHex, toHex } from '@rockpool/protocol';
 import type { Log } from '../../base/log.ts';
 import { logOf } from '../../base/log.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
 import type { RecordsResult } from '../../records/logs/pool-log-host.ts';
 import { type Claim, claimOf, type Proof } from '../../records/logs/proofs.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { REPORT_DELAY_MS, REPORTS_PER_DEVICE_MAX } from './limits.ts';
 
+type ReportsRoom = Pick<
+  Room,
+  'changed' | 'deviceId' | 'members' | 'ref' | 'scope' | 'writeSecond' | 'logs'
+>;
+
 export class Reports {
-  readonly #room: PoolRoom;
+  readonly #room: ReportsRoom;
   readonly #log: Log;
   readonly #proven: Claim[] = [];
   /** Claims about devices whose chains are not read yet. */
@@ -21,9 +26,9 @@ export class Reports {
   /** What this device has found and not yet reported, by the claim's id. */
   readonly #found = new Map<string, Claim>();
 
-  constructor(room: PoolRoom) {
+  constructor(room: ReportsRoom) {
     this.#room = room;
-    this.#log = logOf(room.host.platform, 'moderation');
+    this.#log = logOf(room.scope.platform, 'moderation');
   }
 
   get isPending(): boolean {
@@ -69,7 +74,7 @@ export class Reports {
 
   async #reportIfProven(proof: Proof): Promise<void> {
     const room = this.#room;
-    const [{ platform }, device] = [room.host, room.deviceId];
+    const [{ platform }, device] = [room.scope, room.deviceId];
     const claim = claimOf(room.ref[1], proof);
     if (claim === undefined || claim.signer === device || this.#found.has(claim.id)) return;
     if (!(await this.#isSigned(claim)) || this.#found.has(claim.id)) return;
@@ -111,7 +116,7 @@ export class Reports {
 
   async #isSigned(claim: Claim): Promise<boolean> {
     const point = this.#room.members.device(claim.signer)?.sign;
-    return point !== undefined && claim.isSignedBy(this.#room.host.platform.crypto, point);
+    return point !== undefined && claim.isSignedBy(this.#room.scope.platform.crypto, point);
   }
 
   /** Two records for one place do no harm once their device has moved one of them (REC-11). */

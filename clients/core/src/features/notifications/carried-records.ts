@@ -8,7 +8,7 @@ import {
   type PushSubject,
 } from '@rockpool/protocol/push';
 import { isTextOrFile } from '../../pool/notes/marked-entry.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import { deviceOf, type HeldRecord, positionOf } from '../../records/logs/device-log.ts';
 import type { FileEntry, TextEntry } from '../../view/entries.ts';
 import {
@@ -29,7 +29,7 @@ type About = {
 
 /** Reads each record, and encodes each payload, once for all pushes of one round. */
 export class CarriedRecords {
-  readonly #room: PoolRoom;
+  readonly #room: Room;
   /** Both are by entry id. */
   readonly #read = new Map<string, Promise<readonly HeldRecord[]>>();
   readonly #groups = new Map<string, Promise<readonly Group[]>>();
@@ -37,7 +37,7 @@ export class CarriedRecords {
   readonly #payloads = new Map<string, Bytes | undefined>();
   #retractions: Promise<readonly HeldRecord[]> | undefined;
 
-  constructor(room: PoolRoom) {
+  constructor(room: Room) {
     this.#room = room;
   }
 

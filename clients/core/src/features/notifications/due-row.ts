@@ -2,17 +2,17 @@
 
 import { decodeCbor, encodeCbor, map, oneOf, uint } from '@rockpool/protocol';
 import { rowKeys } from '../../base/store/row-keys.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 
 const shape = map({ v: oneOf(1), sinceMs: uint() });
 const ROW_BYTES_MAX = 64;
 
 export class DueRow {
-  readonly #engine: EngineContext;
+  readonly #engine: FeatureContext;
   readonly #key: string;
   #isStored = false;
 
-  constructor(engine: EngineContext, pool: Uint8Array) {
+  constructor(engine: FeatureContext, pool: Uint8Array) {
     this.#engine = engine;
     this.#key = rowKeys.duePushes(pool);
   }

@@ -4,7 +4,7 @@
 import { peekPoolStatement, toHex } from '@rockpool/protocol';
 import { JOIN_HOLD_MAX_MS } from '@rockpool/protocol/push';
 import { logOf } from '../../base/log.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import type { NotifyClient } from './notify-client.ts';
 import { isChat, pushToSelf } from './push-bodies.ts';
 import { notifyLevelOf, type OpenPool } from './push-records.ts';
@@ -56,7 +56,7 @@ export class JoinPush {
 }
 
 /** How long the open invites of this person last. */
-function ownInvitesLastMs({ host, ref, members, userId }: PoolRoom): number {
+function ownInvitesLastMs({ host, ref, members, userId }: Room): number {
   const nowMs = host.session.nowMs();
   const open = new Map(members.openInvites(nowMs).map(({ id, expiryMs }) => [id, expiryMs]));
   let lastMs = 0;

@@ -1,8 +1,8 @@
 import { notifyLevelShape, pushAddressShape, quietHoursShape } from '@rockpool/protocol/push';
 import { failed, succeeded } from '../../base/result.ts';
-import type { EngineContext, SignIn } from '../../engine/context.ts';
+import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { Acted, PartOf, PoolPartOf } from '../../engine/feature.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import type { BrowserSubscription, notifications } from './api.ts';
 import { JoinPush } from './join-push.ts';
 import { NotifyClient } from './notify-client.ts';
@@ -22,11 +22,11 @@ declare module '../../pool/sleep/summary.ts' {
 }
 
 export function start(
-  engine: EngineContext,
+  engine: FeatureContext,
   { values, scope }: SignIn,
 ): PartOf<typeof notifications> {
-  const records = new WeakMap<PoolRoom, PushRecords>();
-  const recordsOf = (room: PoolRoom) => records.get(room);
+  const records = new WeakMap<Room, PushRecords>();
+  const recordsOf = (room: Room) => records.get(room);
   const client = new NotifyClient(engine);
   const own = new OwnPush(engine, scope, client, recordsOf);
   /** By pool (hex), because pending pushes must survive when new keys replace the room. */
@@ -82,9 +82,9 @@ export function start(
 }
 
 async function sendTestPush(
-  engine: EngineContext,
+  engine: FeatureContext,
   client: NotifyClient,
-  records: WeakMap<PoolRoom, PushRecords>,
+  records: WeakMap<Room, PushRecords>,
 ): Acted<'gone' | 'taken' | 'noPool'> {
   const keys = await client.serverKeys();
   if (keys === undefined) return failed('OFFLINE');

@@ -8,7 +8,7 @@ import {
   notifyKeysShape,
   notifySignInput,
 } from '@rockpool/protocol/push';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import { NOTIFY_ANSWER_BYTES_MAX } from './limits.ts';
 
 export interface ServerKeys {
@@ -19,11 +19,11 @@ export interface ServerKeys {
 }
 
 export class NotifyClient {
-  readonly #engine: EngineContext;
+  readonly #engine: FeatureContext;
   /** They are requested again on each new connection, and after a failure. */
   #keys: { readonly hello: unknown; readonly keys: Promise<ServerKeys | undefined> } | undefined;
 
-  constructor(engine: EngineContext) {
+  constructor(engine: FeatureContext) {
     this.#engine = engine;
   }
 

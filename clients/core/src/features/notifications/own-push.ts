@@ -20,10 +20,10 @@ import { logOf } from '../../base/log.ts';
 import type { Scope } from '../../base/scope.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { Turns } from '../../base/turns.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import type { Account } from '../../identity/account.ts';
 import { isTemporaryDevice } from '../../identity/temporary-device.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import type { BrowserSubscription } from './api.ts';
 import { PUSH_RETRY_MS, PUSH_UPDATE_DELAY_MS } from './limits.ts';
 import type { NotifyClient } from './notify-client.ts';
@@ -31,23 +31,23 @@ import type { PushRecords } from './push-records.ts';
 import { notifyLevelOf, quietHoursOf, wishesVersionOf } from './push-records.ts';
 
 export class OwnPush {
-  readonly #engine: EngineContext;
+  readonly #engine: FeatureContext;
   readonly #scope: Scope;
   readonly #client: NotifyClient;
-  readonly #recordsOf: (room: PoolRoom) => PushRecords | undefined;
+  readonly #recordsOf: (room: Room) => PushRecords | undefined;
   /** `unknown` until the platform has said whether it has a subscription. */
   #subscription: BrowserSubscription | undefined | 'unknown' = 'unknown';
   readonly #turns: Turns;
   #cancelUpdate: (() => void) | undefined;
   /** By room: the subscription and the servers' key for which its record was last checked. */
-  readonly #bases = new WeakMap<PoolRoom, string | undefined>();
+  readonly #bases = new WeakMap<Room, string | undefined>();
   #updates = 0;
 
   constructor(
-    engine: EngineContext,
+    engine: FeatureContext,
     scope: Scope,
     client: NotifyClient,
-    recordsOf: (room: PoolRoom) => PushRecords | undefined,
+    recordsOf: (room: Room) => PushRecords | undefined,
   ) {
     this.#recordsOf = recordsOf;
     this.#client = client;
@@ -61,11 +61,11 @@ export class OwnPush {
     return this.#update();
   }
 
-  onOpening(room: PoolRoom, basis: string | undefined): void {
+  onOpening(room: Room, basis: string | undefined): void {
     this.#bases.set(room, basis);
   }
 
-  basisIn(room: PoolRoom): string | undefined {
+  basisIn(room: Room): string | undefined {
     return this.#bases.get(room);
   }
 
@@ -120,7 +120,7 @@ export class OwnPush {
   }
 
   /** Whether to write a `push` record. A device without a subscription writes one if another device of its person has one. */
-  #hasToTell(room: PoolRoom, { user, device }: Account): boolean {
+  #hasToTell(room: Room, { user, device }: Account): boolean {
     if (room.isOwn || !room.isMember || room.isSendingPaused) return false;
     const hasTarget = (id: string) => this.#recordsOf(room)?.of(id)?.target !== undefined;
     if (typeof this.#subscription === 'object') return true;
@@ -132,7 +132,7 @@ export class OwnPush {
     return devices.some((id) => hasTarget(id) && room.device(id) !== undefined);
   }
 
-  async #write(room: PoolRoom, { user, device }: Account, point: Bytes): Promise<void> {
+  async #write(room: Room, { user, device }: Account, point: Bytes): Promise<void> {
     const { platform, writer } = this.#engine;
     const pool = room.ref[1];
     // Released senders take a missing level for `mentions` in large pools.

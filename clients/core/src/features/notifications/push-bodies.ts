@@ -13,7 +13,7 @@ import { logOf } from '../../base/log.ts';
 import { truncate } from '../../base/text/clean-text.ts';
 import { chatIn } from '../../pool/members/chat-chain.ts';
 import type { Message } from '../../pool/notes/marked-entry.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import type { CarriedRecords } from './carried-records.ts';
 import { summaryOf } from './news.ts';
 import { encryptFor } from './push-keys.ts';
@@ -37,7 +37,7 @@ export interface Told {
 
 /** `carried` is undefined for a browser that reads only the first form. */
 export async function payloadFor(
-  room: PoolRoom,
+  room: Room,
   { deviceId, isExpired }: Target,
   { entry, isDeleted, count, call }: Told,
   carried: CarriedRecords | undefined,
@@ -92,14 +92,14 @@ export async function pushToSelf(
   );
 }
 
-export function isChat({ host, ref }: PoolRoom): boolean {
+export function isChat({ host, ref }: Room): boolean {
   const chat = chatIn(host.chains.pool(ref)?.links ?? []);
   return chat !== undefined && !chat.opened;
 }
 
 /** Undefined if the platform cannot encrypt it. Rejects if the member has published an invalid key. */
 export async function sealedPush(
-  room: PoolRoom,
+  room: Room,
   { writer, record, wishes }: Pick<Target, 'writer' | 'record' | 'wishes'>,
   payload: Bytes,
 ): Promise<Push | undefined> {

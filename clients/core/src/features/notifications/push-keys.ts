@@ -3,7 +3,7 @@
 
 import type { Bytes } from '@rockpool/protocol';
 import { PUSH_PAYLOAD_BYTES } from '@rockpool/protocol/push';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import { type EncryptOnce, encryptPush, preparePush } from './encrypt-push.ts';
 import type { NotifyClient } from './notify-client.ts';
 import type { OpenPool, PushRecord } from './push-records.ts';
@@ -13,7 +13,7 @@ type Browser = NonNullable<PushRecord['target']>;
 
 const unusedKeys = new WeakMap<Browser, EncryptOnce>();
 /** The rooms that have their keys or are deriving them. The next push ends that. */
-const prepared = new WeakSet<PoolRoom>();
+const prepared = new WeakSet<Room>();
 
 /** Derives one key at a time, so that typing stays smooth. */
 export async function prepareKeys(
@@ -36,7 +36,7 @@ export async function prepareKeys(
 }
 
 export function encryptFor(
-  room: PoolRoom,
+  room: Room,
   browser: Browser,
   payload: Bytes,
 ): Promise<Bytes> | undefined {
@@ -48,6 +48,6 @@ export function encryptFor(
   );
 }
 
-function optionsFor({ host }: PoolRoom, browser: Browser) {
+function optionsFor({ host }: Room, browser: Browser) {
   return { ...browser, salt: host.platform.random.bytes(16), paddedBytes: PUSH_PAYLOAD_BYTES };
 }

@@ -10,7 +10,7 @@ import {
   quietHoursShape,
 } from '@rockpool/protocol/push';
 import type { SharedValues } from '../../identity/values/shared-values.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import type { HeldRecord } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import type { NewestRecords } from '../../records/readers.ts';
@@ -20,7 +20,7 @@ import { compareKeys, keyOf } from '../../records/timeline.ts';
 export type PushRecord = SecondBodies['push'] & { readonly key: TimelineKey; readonly id: Bytes };
 
 export interface OpenPool {
-  readonly room: PoolRoom;
+  readonly room: Room;
   readonly records: PushRecords;
 }
 
@@ -29,7 +29,7 @@ export class PushRecords {
   readonly #targets: NewestRecords<PushRecord>;
   readonly #keeping: NewestRecords<Bytes>;
 
-  constructor(room: PoolRoom) {
+  constructor(room: Room) {
     this.#targets = room.newestRecords({ read: pushRecordIn });
     this.#keeping = room.newestRecords({ read: keepingIn });
   }
@@ -72,12 +72,12 @@ export function quietHoursOf(values: SharedValues): QuietHours | undefined {
 }
 
 /** Undefined unless the person has chosen one. */
-export function notifyLevelOf({ values, id }: PoolRoom): NotifyLevel | undefined {
+export function notifyLevelOf({ values, id }: Room): NotifyLevel | undefined {
   return values.shared.get('notify', id, notifyLevelShape);
 }
 
 /** The newest version among the level, the quiet hours and the ignored people, whom any pool may have blocked. */
-export function wishesVersionOf({ values: { shared }, id }: PoolRoom): number {
+export function wishesVersionOf({ values: { shared }, id }: Room): number {
   return Math.max(
     shared.version('notify', id),
     shared.version('quiet', 'hours'),

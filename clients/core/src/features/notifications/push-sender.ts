@@ -12,9 +12,9 @@ import {
 import type { Log } from '../../base/log.ts';
 import { logOf } from '../../base/log.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
-import { Scope } from '../../base/scope.ts';
+import { OwnScope } from '../../base/scope.ts';
 import type { Turns } from '../../base/turns.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import { isTextOrFile, type Message } from '../../pool/notes/marked-entry.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { Entry, Id } from '../../view/entries.ts';
@@ -71,10 +71,10 @@ interface Step {
 /** Sends the pushes of one pool. It outlasts the room, which new keys replace. */
 export class PushSender {
   /** It has its own, because it outlasts a room that new keys replace. */
-  readonly scope: Scope;
+  readonly scope: OwnScope;
   /** The messages for which a node may lack a push. */
   unpushed: readonly Id[] = [];
-  readonly #engine: EngineContext;
+  readonly #engine: FeatureContext;
   readonly #client: NotifyClient;
   readonly #row: DueRow;
   readonly #log: Log;
@@ -94,8 +94,8 @@ export class PushSender {
   #retryMs = 0;
   #cancelRound: (() => void) | undefined;
 
-  constructor(engine: EngineContext, client: NotifyClient, pool: OpenPool) {
-    this.scope = new Scope(engine.platform);
+  constructor(engine: FeatureContext, client: NotifyClient, pool: OpenPool) {
+    this.scope = new OwnScope(engine.platform);
     this.#rounds = this.scope.turns();
     this.#engine = engine;
     this.#client = client;

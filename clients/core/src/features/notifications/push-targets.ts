@@ -2,7 +2,7 @@
 
 import { toHex } from '@rockpool/protocol';
 import type { PoolDevice } from '../../pool/members/members.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import type { MemberView } from '../../view/pool.ts';
 import type { PushRecord, PushRecords } from './push-records.ts';
 import { newestWishes } from './push-records.ts';
@@ -20,7 +20,7 @@ export interface Target {
 }
 
 /** By member and subscription, which stay the same when a browser gets new keys or signs in again. */
-export function targetsIn(room: PoolRoom, records: PushRecords): ReadonlyMap<string, Target> {
+export function targetsIn(room: Room, records: PushRecords): ReadonlyMap<string, Target> {
   const targets = new Map<string, Target>();
   for (const member of records.size > 0 ? room.view().members : []) {
     if (member.isMe) continue;
@@ -39,7 +39,7 @@ export function targetsIn(room: PoolRoom, records: PushRecords): ReadonlyMap<str
 }
 
 /** The newest record of each device that has not ended, in the order of the person's chain. */
-function browsersOf({ members }: PoolRoom, records: PushRecords, user: string) {
+function browsersOf({ members }: Room, records: PushRecords, user: string) {
   const newest = new Map<string, { deviceId: string; writer: PoolDevice; record: PushRecord }>();
   for (const [id, writer] of members.all().get(user)?.devices ?? []) {
     const record = records.of(id);

@@ -3,8 +3,9 @@
 // Nothing depends on the path, the machine or the address, so a device that has only moved notices nothing.
 
 import { type Bytes, equalBytes } from '@rockpool/protocol';
+import type { Scope } from '../../base/scope.ts';
 import type { Text } from '../../base/text/wording.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import type { Account } from '../../identity/account.ts';
 import { say } from './texts.ts';
 
@@ -19,18 +20,19 @@ const QUIET_ROUNDS = 3;
 const MARK_BYTES = 16;
 
 export class CopyWatch {
-  readonly #engine: EngineContext;
+  readonly #engine: FeatureContext;
+  readonly #scope: Scope;
   readonly #account: Account;
   /** The mark is not stored, so that each copy has its own. */
   readonly #mark: Bytes;
   #hasReturned = false;
   #misses = 0;
   #warnedRounds = 0;
-  #isStopped = false;
   #cancel: (() => void) | undefined;
 
-  constructor(engine: EngineContext, account: Account) {
+  constructor(engine: FeatureContext, scope: Scope, account: Account) {
     this.#engine = engine;
+    this.#scope = scope;
     this.#account = account;
     this.#mark = engine.platform.random.bytes(MARK_BYTES);
   }
@@ -46,11 +48,6 @@ export class CopyWatch {
     if (isAgent && this.#cancel === undefined) this.#roundAfter(FIRST_ROUND_MS);
   }
 
-  stop(): void {
-    this.#isStopped = true;
-    this.#cancel?.();
-  }
-
   /** Called for a signal whose sender has the id of this device. */
   onSignal(body: Bytes): void {
     if (equalBytes(body, this.#mark)) this.#hasReturned = true;
@@ -58,8 +55,7 @@ export class CopyWatch {
   }
 
   #roundAfter(delayMs: number): void {
-    if (this.#isStopped) return;
-    this.#cancel = this.#engine.platform.clock.after(delayMs, async () => {
+    this.#cancel = this.#scope.after(delayMs, async () => {
       this.#misses = (await this.#goesElsewhere()) ? this.#misses + 1 : 0;
       this.#setWarnedRounds(this.#misses >= MISSES_MIN ? QUIET_ROUNDS : this.#warnedRounds - 1);
       if (this.#engine.session.online || this.#warnedRounds > 0) this.#roundAfter(ROUND_MS);

@@ -2,9 +2,9 @@
 
 import { array, decodeCbor, encodeCbor, map, oneOf, text, toHex } from '@rockpool/protocol';
 import { rowKeys } from '../../base/store/row-keys.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import type { Account } from '../../identity/account.ts';
-import type { KnownPool } from '../../pool/sleep/sleeping-pool.ts';
+import type { ListedPool } from '../../pool/room.ts';
 import type { FirstSync } from './api.ts';
 
 const POOLS_DONE_MAX = 1024;
@@ -12,7 +12,7 @@ const ROW_BYTES_MAX = 128 * 1024;
 /** The row exists while the first sync runs. `done`: the pools (hex) that have caught up, also the person's own. */
 const rowShape = map({ v: oneOf(1), done: array(text(64), POOLS_DONE_MAX) });
 
-type Host = Pick<EngineContext, 'platform' | 'writer' | 'rooms' | 'pools' | 'session' | 'changed'>;
+type Host = Pick<FeatureContext, 'platform' | 'writer' | 'rooms' | 'pools' | 'session' | 'changed'>;
 
 export class FirstSyncState {
   readonly #host: Host;
@@ -77,7 +77,7 @@ export class FirstSyncState {
     const others = own.view().members.flatMap(({ devices }) => devices.filter((it) => !it.isThis));
     this.#noteCaughtUp();
     const waitsForDevice = !this.#done.has(own.id);
-    const isLacking = ({ id, isOwn, isMember, values }: KnownPool) =>
+    const isLacking = ({ id, isOwn, isMember, values }: ListedPool) =>
       isMember &&
       !isOwn &&
       !this.#done.has(id) &&

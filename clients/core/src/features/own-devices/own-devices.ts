@@ -3,15 +3,16 @@ import { equalBytes, toHex, USER_POOLS_MAX, uint } from '@rockpool/protocol';
 import type { Log } from '../../base/log.ts';
 import { logOf } from '../../base/log.ts';
 import { failed } from '../../base/result.ts';
+import type { Scope } from '../../base/scope.ts';
 import { joined, textIn } from '../../base/text/wording.ts';
 import { FREE_SPACE } from '../../base/texts.ts';
-import type { EngineContext, SignIn } from '../../engine/context.ts';
+import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { PartOf, PoolPartOf } from '../../engine/feature.ts';
 import type { SharedValues } from '../../identity/values/shared-values.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 import type { PartHandlers } from '../../pool/pool-part.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
 import { listedPools } from '../../pool/pool-values.ts';
+import type { Room } from '../../pool/room.ts';
 import type { Me } from '../../view/account.ts';
 import type { ownDevices } from './api.ts';
 import { CopyWatch } from './copy-watch.ts';
@@ -23,13 +24,14 @@ import { ValueSync } from './value-sync.ts';
 
 const timeShape = uint();
 
-export function start(engine: EngineContext, signIn: SignIn): PartOf<typeof ownDevices> {
+export function start(engine: FeatureContext, signIn: SignIn): PartOf<typeof ownDevices> {
   return new OwnDevices(engine, signIn);
 }
 
 class OwnDevices implements PartOf<typeof ownDevices> {
   readonly actions = { stopWaiting: () => this.#firstSync.end() };
-  readonly #engine: EngineContext;
+  readonly #engine: FeatureContext;
+  readonly #scope: Scope;
   readonly #values: SharedValues;
   readonly #log: Log;
   readonly #firstSync: FirstSyncState;
@@ -39,11 +41,12 @@ class OwnDevices implements PartOf<typeof ownDevices> {
   readonly #asked = new Set<string>();
   #cancelSeen: (() => void) | undefined;
 
-  constructor(engine: EngineContext, { account, values }: SignIn) {
+  constructor(engine: FeatureContext, { account, values, scope }: SignIn) {
     this.#engine = engine;
+    this.#scope = scope;
     this.#values = values;
     this.#log = logOf(engine.platform, 'own-devices');
-    this.#copies = new CopyWatch(engine, account);
+    this.#copies = new CopyWatch(engine, scope, account);
     this.#firstSync = new FirstSyncState(engine, account);
     this.#sync = new ValueSync({
       values,
@@ -58,11 +61,6 @@ class OwnDevices implements PartOf<typeof ownDevices> {
 
   load(): Promise<void> {
     return this.#firstSync.load();
-  }
-
-  stop(): void {
-    this.#cancelSeen?.();
-    this.#copies.stop();
   }
 
   me({ devices, wording }: Me): Partial<Me> {
@@ -81,7 +79,7 @@ class OwnDevices implements PartOf<typeof ownDevices> {
     };
   }
 
-  pool(room: PoolRoom): PoolPartOf<typeof ownDevices> {
+  pool(room: Room): PoolPartOf<typeof ownDevices> {
     const drafts = new Drafts(room);
     return {
       actions: {
@@ -133,12 +131,12 @@ class OwnDevices implements PartOf<typeof ownDevices> {
 
   /** From now on this device notes from time to time that it is online. */
   onOnline(): void {
-    const { platform, session } = this.#engine;
+    const { session } = this.#engine;
     const account = this.#engine.account();
     this.#cancelSeen?.();
     if (account === undefined || !session.online) return;
     this.#markSeen(toHex(account.device));
-    this.#cancelSeen = platform.clock.after(LAST_SEEN_INTERVAL_MS, () => this.onOnline());
+    this.#cancelSeen = this.#scope.after(LAST_SEEN_INTERVAL_MS, () => this.onOnline());
     this.#copies.start();
   }
 

@@ -3,11 +3,13 @@ import type { PartOf } from '../../engine/feature.ts';
 import type { NotedMessage } from '../../pool/notes/marked-entry.ts';
 import type { Note } from '../../pool/notes/notes.ts';
 import { noteKind } from '../../pool/notes/notes.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import { withMessage } from '../../pool/write-message.ts';
 import { compareKeys } from '../../records/timeline.ts';
 import type { MessageMarks } from '../../view/entries.ts';
 import type { Importance, pins } from './api.ts';
+
+type PinsRoom = Pick<Room, 'entries' | 'isOwner' | 'message' | 'writeSecond' | 'rules' | 'authors'>;
 
 /** A message that an owner has marked is shown, however old it is. */
 const fetchesMessage = ({ isByOwner, value }: Note<boolean>) => isByOwner && value;
@@ -41,7 +43,7 @@ export function start(): PartOf<typeof pins> {
   };
 }
 
-function mark(room: PoolRoom, message: NotedMessage): MessageMarks {
+function mark(room: PinsRoom, message: NotedMessage): MessageMarks {
   const byOwners = message.notes.filter(({ isByOwner }) => isByOwner);
   if (byOwners.length === 0) return {};
   const importance = importanceOf(room, byOwners, message);
@@ -53,7 +55,7 @@ function mark(room: PoolRoom, message: NotedMessage): MessageMarks {
 
 /** [CON-2] */
 function importanceOf(
-  { rules, authors }: PoolRoom,
+  { rules, authors }: PinsRoom,
   byOwners: readonly Note[],
   { entry, lastEdit }: NotedMessage,
 ): Importance | undefined {

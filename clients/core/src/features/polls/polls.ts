@@ -3,13 +3,16 @@ import type { Acted, PartOf } from '../../engine/feature.ts';
 import type { NotedMessage } from '../../pool/notes/marked-entry.ts';
 import type { Note } from '../../pool/notes/notes.ts';
 import { noteKind } from '../../pool/notes/notes.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
+import type { SendingRoom } from '../../pool/write-message.ts';
 import { prepareMessage, withMessage } from '../../pool/write-message.ts';
 import type { Id, MessageMarks } from '../../view/entries.ts';
 import type { NewPoll, polls } from './api.ts';
 import { failed } from './api.ts';
 import { VOTES_KEPT } from './limits.ts';
 import { pollInText, textOfPoll } from './poll-text.ts';
+
+type PollsRoom = SendingRoom & Pick<Room, 'people'>;
 
 const POLL = noteKind('poll', { read: ({ multiple }) => multiple === 1, countsUnconfirmed: true });
 const VOTE = noteKind('vote', { read: ({ choices }) => [...new Set(choices)], kept: VOTES_KEPT });
@@ -34,7 +37,7 @@ export function start(): PartOf<typeof polls> {
 }
 
 /** [CON-9] The options come from the text as it was first written, so that no edit can change what somebody has voted for. */
-function mark(room: PoolRoom, { entry, origin, notes, lastEdit }: NotedMessage): MessageMarks {
+function mark(room: PollsRoom, { entry, origin, notes, lastEdit }: NotedMessage): MessageMarks {
   const isByAuthor = ({ user }: Note) => user === entry.author.userId;
   const isMultiple = notes.filter(POLL.has).find(isByAuthor)?.value;
   const asked = isMultiple === undefined ? undefined : pollInText(origin.text ?? '');
@@ -67,7 +70,7 @@ function isAllowed(choices: readonly number[], options: number, isMultiple: bool
   return (isMultiple || choices.length <= 1) && choices.every((place) => place < options);
 }
 
-async function createPoll(room: PoolRoom, poll: NewPoll): Acted<{ readonly entryId: Id }> {
+async function createPoll(room: PollsRoom, poll: NewPoll): Acted<{ readonly entryId: Id }> {
   const text = textOfPoll(poll);
   if (text === undefined) return failed('POLL_INVALID');
   const write = await prepareMessage(room, {});
@@ -76,7 +79,7 @@ async function createPoll(room: PoolRoom, poll: NewPoll): Acted<{ readonly entry
   return write.value({ text }, (of) => room.writeSecond('poll', { v: 1, of, multiple }));
 }
 
-function vote(room: PoolRoom, entryId: Id, given: readonly number[]): Acted {
+function vote(room: PollsRoom, entryId: Id, given: readonly number[]): Acted {
   return withMessage(room, entryId, async ({ poll }, of) => {
     if (poll === undefined) return failed('POLL_UNKNOWN');
     if (poll.isClosed) return failed('POLL_CLOSED');
@@ -87,7 +90,7 @@ function vote(room: PoolRoom, entryId: Id, given: readonly number[]): Acted {
   });
 }
 
-function closePoll(room: PoolRoom, entryId: Id): Acted {
+function closePoll(room: PollsRoom, entryId: Id): Acted {
   return withMessage(room, entryId, async ({ poll }, of) => {
     if (poll === undefined) return failed('POLL_UNKNOWN');
     if (poll.isClosed) return succeeded();

@@ -1,13 +1,13 @@
 import { map, oneOf } from '@rockpool/protocol';
 import { succeeded } from '../../base/result.ts';
-import type { EngineContext, SignIn } from '../../engine/context.ts';
+import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
 import type { poolList } from './api.ts';
 
 const valueShape = map({ v: oneOf(1), place: oneOf('pinned', 'archived') });
 
 /** [OWN-12] */
-export function start(_: EngineContext, { values }: SignIn): PartOf<typeof poolList> {
+export function start(_: FeatureContext, { values }: SignIn): PartOf<typeof poolList> {
   return {
     pool: ({ id }) => ({
       actions: {

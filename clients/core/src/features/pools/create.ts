@@ -12,11 +12,11 @@ import {
 } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
 import { failedBy, succeeded } from '../../base/result.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import { withLimitExplained } from '../../engine/pool-limit.ts';
 import { newestState } from '../../identity/chains/held-chain.ts';
 import { ownAuthor, signStatement, submitPoolLink } from '../../identity/submit-link.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import { INVITE_LIFE_MS } from '../../pool/rules/hiding-invite.ts';
 import { failed, type InviteView } from './api.ts';
 
@@ -24,7 +24,7 @@ const TRIES_MAX = 3;
 
 /** `naming` has the name, by the pool's id, while the pool is open but its name is not written yet. */
 export async function createPool(
-  engine: EngineContext,
+  engine: FeatureContext,
   name: string,
   salt = engine.platform.random.bytes(16),
   naming = new Map<string, string>(),
@@ -58,8 +58,8 @@ export async function createPool(
 
 /** [CHAT-7] */
 export async function createInvite(
-  engine: EngineContext,
-  room: PoolRoom,
+  engine: FeatureContext,
+  room: Room,
   uses = 1,
 ): Promise<ActionResult<InviteView>> {
   if (room.authors.chatPeople !== undefined) return failed('POOL_IS_CHAT');
@@ -68,8 +68,8 @@ export async function createInvite(
 
 /** Unlike `createInvite`, it also invites into a private chat, so there only the partner may get the link. */
 export async function signInvite(
-  engine: EngineContext,
-  room: PoolRoom,
+  engine: FeatureContext,
+  room: Room,
   uses: number,
   role: 'member' | 'owner',
 ): Promise<ActionResult<InviteView>> {
@@ -114,7 +114,7 @@ export async function signInvite(
 }
 
 /** A name for this pool alone may be too long for a link. The usual name must not stand in, because it may be a secret. */
-function namesIn(room: PoolRoom): Pick<InviteLink, 'name' | 'by'> {
+function namesIn(room: Room): Pick<InviteLink, 'name' | 'by'> {
   const [pool, me] = [room.view(), room.people.person(room.userId)];
   const fits = utf8(me.name).length <= DISPLAY_NAME_BYTES_MAX;
   return {

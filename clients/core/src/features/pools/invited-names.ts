@@ -12,7 +12,7 @@ import {
   toHex,
 } from '@rockpool/protocol';
 import { rowKeys } from '../../base/store/row-keys.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import { namesOfInvite } from '../../identity/arrival.ts';
 import type { InviteNames } from '../../view/client.ts';
 
@@ -22,20 +22,20 @@ const rowShape = map(
   { pool: text(POOL_NAME_BYTES_MAX), by: text(DISPLAY_NAME_BYTES_MAX) },
 );
 
-const kept = new WeakMap<EngineContext, InvitedNames>();
+const kept = new WeakMap<FeatureContext, InvitedNames>();
 
 /** Joining keeps the names, and the open pool shows them. */
-export function invitedNamesOf(engine: EngineContext): InvitedNames {
+export function invitedNamesOf(engine: FeatureContext): InvitedNames {
   const names = kept.get(engine) ?? new InvitedNames(engine);
   kept.set(engine, names);
   return names;
 }
 
 class InvitedNames {
-  readonly #engine: EngineContext;
+  readonly #engine: FeatureContext;
   readonly #byPool = new Map<string, InviteNames>();
 
-  constructor(engine: EngineContext) {
+  constructor(engine: FeatureContext) {
     this.#engine = engine;
   }
 

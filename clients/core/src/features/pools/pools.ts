@@ -1,11 +1,11 @@
 import { equalBytes, POOL_NAME_BYTES_MAX, toCleanLine, toHex } from '@rockpool/protocol';
 import { succeeded } from '../../base/result.ts';
 import { nameFailure } from '../../base/text/name-failure.ts';
-import type { EngineContext, SignIn } from '../../engine/context.ts';
+import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { Acted, PartOf } from '../../engine/feature.ts';
 import { leftAtMs } from '../../engine/left-pools.ts';
 import { membershipChange } from '../../pool/members/membership-change.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import { parseRule } from '../../pool/rules/rules.ts';
 import type { PoolRules } from '../../view/pool.ts';
 import type { pools } from './api.ts';
@@ -22,7 +22,7 @@ declare module '../../pool/sleep/summary.ts' {
   }
 }
 
-export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof pools> {
+export function start(engine: FeatureContext, { values }: SignIn): PartOf<typeof pools> {
   const notes = new RemovalNotes(values, (cause) => engine.fail('A removal was not noted.', cause));
   const naming = new Map<string, string>();
   const left = new Set<string>();
@@ -87,7 +87,7 @@ export function start(engine: EngineContext, { values }: SignIn): PartOf<typeof 
   };
 }
 
-async function renamePool(room: PoolRoom, typed: string): Acted {
+async function renamePool(room: Room, typed: string): Acted {
   const name = toCleanLine(typed);
   const failure = nameFailure(name, POOL_NAME_BYTES_MAX);
   if (failure !== undefined) return failure;
@@ -95,7 +95,7 @@ async function renamePool(room: PoolRoom, typed: string): Acted {
   return succeeded();
 }
 
-async function setRules(room: PoolRoom, rules: Partial<PoolRules>): Acted {
+async function setRules(room: Room, rules: Partial<PoolRules>): Acted {
   if (!room.isOwner) return failed('POOL_OWNERS_ONLY');
   const current = new Map(Object.entries(room.rules.current));
   const changes = Object.entries(rules).filter(([key, value]) => value !== current.get(key));
@@ -106,14 +106,14 @@ async function setRules(room: PoolRoom, rules: Partial<PoolRules>): Acted {
   return succeeded();
 }
 
-async function setKeptDaysHere(room: PoolRoom, days: number): Acted {
+async function setKeptDaysHere(room: Room, days: number): Acted {
   if (parseRule('keptDays', `${days}`) === undefined) return failed('RULE_REFUSED');
   await room.keeping.setDaysHere(days);
   return succeeded();
 }
 
 /** Tells the person if somebody else has removed them, because the pool disappears. */
-function tellOfRemoval(engine: EngineContext, room: PoolRoom, notes: RemovalNotes): void {
+function tellOfRemoval(engine: FeatureContext, room: Room, notes: RemovalNotes): void {
   const [, user] = room.self.user;
   const chain = engine.chains.pool(room.ref);
   const end = chain?.links

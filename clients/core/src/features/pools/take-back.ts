@@ -3,18 +3,18 @@
 import { fromHex, LOG_ENDS_MAX, toHex } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
 import { succeeded } from '../../base/result.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import { changePool, resultOf, type Submitted } from '../../identity/submit-link.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
 import { catchUp } from '../../pool/removal/catch-up.ts';
 import { entriesFor } from '../../pool/removal/end-names.ts';
+import type { Room } from '../../pool/room.ts';
 import type { Id } from '../../view/entries.ts';
 import { failed } from './api.ts';
 
 /** The member's logs end at the lengths that are stored here. Devices that hold more records report them afterwards. */
 export async function endMembership(
-  engine: EngineContext,
-  room: PoolRoom,
+  engine: FeatureContext,
+  room: Room,
   userId: Id,
 ): Promise<ActionResult> {
   if (!room.members.all().has(userId)) return failed('CHAIN_UNKNOWN');
@@ -38,8 +38,8 @@ export async function endMembership(
 }
 
 export async function setRole(
-  engine: EngineContext,
-  room: PoolRoom,
+  engine: FeatureContext,
+  room: Room,
   userId: Id,
   role: 'owner' | 'member',
 ): Promise<ActionResult> {
@@ -56,8 +56,8 @@ export async function setRole(
 }
 
 export async function withdrawInvite(
-  engine: EngineContext,
-  room: PoolRoom,
+  engine: FeatureContext,
+  room: Room,
   id: Id,
 ): Promise<ActionResult> {
   const invite = fromHex(id);
@@ -69,8 +69,8 @@ export async function withdrawInvite(
 
 /** Another owner may have made the same change at the same moment. */
 async function unlessDone(
-  engine: EngineContext,
-  room: PoolRoom,
+  engine: FeatureContext,
+  room: Room,
   submitted: Submitted,
   isDone: () => boolean,
 ): Promise<ActionResult> {
@@ -80,7 +80,7 @@ async function unlessDone(
 }
 
 /** This person is the only owner, and there are other members. */
-function isOnlyOwner(engine: EngineContext, room: PoolRoom, userId: Id): boolean {
+function isOnlyOwner(engine: FeatureContext, room: Room, userId: Id): boolean {
   const members = [...room.members.all().values()];
   const owners = members.filter(({ entry }) => entry.role === 'owner');
   const isSelf = userId === toHex(engine.account()?.user[1] ?? new Uint8Array(0));

@@ -2,9 +2,11 @@
 
 import type { Bytes } from '@rockpool/protocol';
 import { toBase64url } from '@rockpool/protocol';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import type { NewestRecords } from '../../records/readers.ts';
+
+type PicturesRoom = Pick<Room, 'authors' | 'memberChanged' | 'newestRecords'>;
 
 interface Picture {
   /** Who has set it (hex). */
@@ -20,7 +22,7 @@ export class Pictures {
   /** By user (hex), `aliasName` or POOL. */
   readonly #pictures: NewestRecords<Picture>;
 
-  constructor(room: PoolRoom) {
+  constructor(room: PicturesRoom) {
     this.#pictures = room.newestRecords<Picture>({
       read: (record) => {
         const body = record.header.kind === 'picture' ? secondBodyOf(record) : undefined;

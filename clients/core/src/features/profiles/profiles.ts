@@ -7,9 +7,9 @@ import {
 } from '@rockpool/protocol';
 import { succeeded } from '../../base/result.ts';
 import { nameFailure } from '../../base/text/name-failure.ts';
-import type { EngineContext, SignIn } from '../../engine/context.ts';
+import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { Acted, PartOf, PoolPartOf } from '../../engine/feature.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import type { profiles } from './api.ts';
 import { failed } from './api.ts';
 import { Pictures } from './pictures.ts';
@@ -17,9 +17,9 @@ import { Pictures } from './pictures.ts';
 const HUE_DEGREES = 360;
 const JPEG_START = [0xff, 0xd8, 0xff];
 
-export function start({ names }: EngineContext, { account }: SignIn): PartOf<typeof profiles> {
+export function start({ names }: FeatureContext, { account }: SignIn): PartOf<typeof profiles> {
   const userId = toHex(account.user[1]);
-  const picturesIn = new WeakMap<PoolRoom, Pictures>();
+  const picturesIn = new WeakMap<Room, Pictures>();
   /** The pictures of the first pool that has the person's usual picture, or a record that removes it. */
   const newest = () =>
     names
@@ -61,7 +61,7 @@ export function start({ names }: EngineContext, { account }: SignIn): PartOf<typ
   };
 }
 
-function poolPart(room: PoolRoom, pictures: Pictures): PoolPartOf<typeof profiles> {
+function poolPart(room: Room, pictures: Pictures): PoolPartOf<typeof profiles> {
   return {
     actions: {
       setAlias: (name) => setAlias(room, name),
@@ -87,7 +87,7 @@ function poolPart(room: PoolRoom, pictures: Pictures): PoolPartOf<typeof profile
   };
 }
 
-async function setAlias(room: PoolRoom, typed: string | undefined): Acted {
+async function setAlias(room: Room, typed: string | undefined): Acted {
   const name = toCleanLine(typed ?? '');
   const failure = typed === undefined ? undefined : nameFailure(name, FULL_NAME_BYTES_MAX);
   if (failure !== undefined) return failure;
@@ -98,7 +98,7 @@ async function setAlias(room: PoolRoom, typed: string | undefined): Acted {
 
 /** Without an image, the picture is removed. */
 async function setPicture(
-  rooms: readonly PoolRoom[],
+  rooms: readonly Room[],
   image: Uint8Array | undefined,
   of?: 'alias' | 'pool',
 ): Acted {

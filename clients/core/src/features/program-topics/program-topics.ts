@@ -1,11 +1,11 @@
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 import type { TopicHost } from '../../pool/live/topic.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import type { PlatformWithTopics, ProgramTopicHost, programTopics } from './api.ts';
 
-export function start({ platform }: EngineContext): PartOf<typeof programTopics> {
+export function start({ platform }: FeatureContext): PartOf<typeof programTopics> {
   const { topics = {} }: PlatformWithTopics = platform;
   return {
     pool: (room) => {
@@ -29,7 +29,7 @@ export function start({ platform }: EngineContext): PartOf<typeof programTopics>
   };
 }
 
-function hostOf(room: PoolRoom, host: TopicHost): ProgramTopicHost {
+function hostOf(room: Room, host: TopicHost): ProgramTopicHost {
   const { members, authors, deviceNames } = room;
   const { mesh, session } = room.host;
   return {

@@ -2,13 +2,15 @@ import { succeeded } from '../../base/result.ts';
 import type { Acted, PartOf } from '../../engine/feature.ts';
 import type { Marker, NotedMessage } from '../../pool/notes/marked-entry.ts';
 import { noteKind } from '../../pool/notes/notes.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import { withMessage } from '../../pool/write-message.ts';
 import type { Id, MessageMarks } from '../../view/entries.ts';
 import type { Reaction, reactions } from './api.ts';
 import { failed } from './api.ts';
 import { asEmoji } from './emoji.ts';
 import { REACTIONS_PER_PERSON_MAX, REACTIONS_SHOWN_MAX } from './limits.ts';
+
+type ReactionsRoom = Pick<Room, 'userId' | 'message' | 'writeSecond'>;
 
 const REACTION = noteKind('reaction', {
   read: (body) => {
@@ -31,7 +33,7 @@ export function start(): PartOf<typeof reactions> {
   };
 }
 
-function react(room: PoolRoom, entryId: Id, typed: string, isOn: boolean): Acted {
+function react(room: ReactionsRoom, entryId: Id, typed: string, isOn: boolean): Acted {
   return withMessage(room, entryId, async ({ reactions = [] }, of) => {
     const emoji = asEmoji(typed);
     if (emoji === undefined) return failed('REACTION_NO_EMOJI');

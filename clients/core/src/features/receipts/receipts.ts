@@ -2,11 +2,11 @@ import { oneOf } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
 import { succeeded } from '../../base/result.ts';
 import { Soon } from '../../base/soon.ts';
-import type { EngineContext, SignIn } from '../../engine/context.ts';
+import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { Acted, PartOf, PoolPartOf } from '../../engine/feature.ts';
 import type { Marker, NotedMessage } from '../../pool/notes/marked-entry.ts';
 import { noteKind } from '../../pool/notes/notes.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import type { Lengths } from '../../pool/unread/read-marks.ts';
 import { withMessage } from '../../pool/write-message.ts';
 import type { HeldRecord } from '../../records/logs/device-log.ts';
@@ -19,7 +19,7 @@ import { SeenLengths, seenBodies } from './seen.ts';
 
 const ACKNOWLEDGE = noteKind('acknowledge', { read: () => true });
 
-export function start(_: EngineContext, { values }: SignIn): PartOf<typeof receipts> {
+export function start(_: FeatureContext, { values }: SignIn): PartOf<typeof receipts> {
   const sharesSeen = () => values.get('privacy', 'seen', oneOf(0, 1)) === 1;
   return {
     actions: {
@@ -39,14 +39,14 @@ class Receipts implements PoolPartOf<typeof receipts> {
     mark: (message) => this.#mark(message),
   };
   readonly actions = { markSeen: (entryId: Id) => this.#acknowledge(entryId) };
-  readonly #room: PoolRoom;
+  readonly #room: Room;
   readonly #sharesSeen: () => boolean;
   readonly #seen = new SeenLengths();
   /** For each log, how far the person has read, until that is announced to the pool. */
   readonly #due = new Map<string, number>();
   readonly #telling: Soon;
 
-  constructor(room: PoolRoom, sharesSeen: () => boolean) {
+  constructor(room: Room, sharesSeen: () => boolean) {
     const { platform } = room.host;
     this.#room = room;
     this.#sharesSeen = sharesSeen;

@@ -16,7 +16,7 @@ import {
 import type { CryptoPort } from '../../base/ports.ts';
 import type { ActionResult } from '../../base/result.ts';
 import { failedBy, succeeded } from '../../base/result.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import { newestState } from '../../identity/chains/held-chain.ts';
 import { changeAccount, refuseOldCluster } from '../account/change-account.ts';
 
@@ -37,13 +37,13 @@ export async function signByPaperKey({ point, sign }: PaperKey, link: Bytes): Pr
 }
 
 /** Returns the text for a new paper, which is stored nowhere. It opens nothing before `addPaperKey`. */
-export function createPaperKey(engine: EngineContext): ActionResult<string> {
+export function createPaperKey(engine: FeatureContext): ActionResult<string> {
   const text = paperText(engine.platform.random.bytes(PAPER_SECRET_BYTES));
   return refuseOldCluster(engine) ?? succeeded(text);
 }
 
 /** The account takes this paper key. The former one is void from then on. */
-export async function addPaperKey(engine: EngineContext, text: string): Promise<ActionResult> {
+export async function addPaperKey(engine: FeatureContext, text: string): Promise<ActionResult> {
   const secret = readPaperText(text);
   if (!secret.ok) return failedBy(secret);
   const paper = paperKeyOf(engine.platform.crypto, secret.value);
@@ -57,13 +57,13 @@ export async function addPaperKey(engine: EngineContext, text: string): Promise<
   return done.ok || (await hasPaperKey(engine, recovery)) ? succeeded() : done;
 }
 
-export function removePaperKey(engine: EngineContext): Promise<ActionResult> {
+export function removePaperKey(engine: FeatureContext): Promise<ActionResult> {
   return changeAccount(engine, ({ credentials }) => {
     return { change: { recovery: NO_PAPER_KEY }, signers: credentials.map(({ id }) => id) };
   });
 }
 
-async function hasPaperKey(engine: EngineContext, hash: Bytes): Promise<boolean> {
+async function hasPaperKey(engine: FeatureContext, hash: Bytes): Promise<boolean> {
   const user = engine.account()?.user;
   if (user === undefined || (await engine.session.connection('auth')) === undefined) return false;
   await engine.chains.refreshUser(user);

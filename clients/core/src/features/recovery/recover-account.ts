@@ -22,7 +22,7 @@ import {
 } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
 import { failedBy, reworded, succeeded } from '../../base/result.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import { encodeDeviceAdd } from '../../identity/pairing/device-add-statement.ts';
 import type { NodeConnection } from '../../net/session/node-connection.ts';
 import type { Ask } from '../../net/session/node-request.ts';
@@ -38,7 +38,7 @@ const TRIES_MAX = 3;
 
 /** `makesPasskey`: the account gets a new passkey in a place that the person chooses. */
 export async function recoverAccount(
-  engine: EngineContext,
+  engine: FeatureContext,
   typed: string,
   makesPasskey: boolean,
 ): Promise<ActionResult> {
@@ -69,7 +69,7 @@ function mistyped({ detail }: Refusal): ActionResult {
 }
 
 async function passkeyLink(
-  { session }: EngineContext,
+  { session }: FeatureContext,
   paper: PaperKey,
   { ref: user, seq, head: prev }: UserState,
   add: NewPasskey,
@@ -80,7 +80,7 @@ async function passkeyLink(
 }
 
 async function addThisDevice(
-  engine: EngineContext,
+  engine: FeatureContext,
   paper: PaperKey,
   realm: Bytes,
 ): Promise<ActionResult> {
@@ -106,7 +106,7 @@ async function addThisDevice(
 
 /** Adds the next link to the account's chain. If another link came first, it is built again. */
 async function submit(
-  engine: EngineContext,
+  engine: FeatureContext,
   paper: PaperKey,
   build: (state: UserState) => Promise<Bytes>,
 ): Promise<Result<UserState> | 'offline'> {
@@ -128,7 +128,7 @@ async function submit(
 
 /** Opens a new socket for each step, because nodes close idle ones, and a passkey prompt may take minutes. */
 async function withAccount(
-  engine: EngineContext,
+  engine: FeatureContext,
   paper: PaperKey,
   run: (ask: Ask, state: UserState) => Promise<Result<UserState> | 'offline'>,
 ): Promise<Result<UserState> | 'offline'> {
@@ -151,7 +151,7 @@ async function withAccount(
  * names any key.
  */
 async function findAccount(
-  engine: EngineContext,
+  engine: FeatureContext,
   { hello }: NodeConnection,
   ask: Ask,
   { point, sign }: PaperKey,

@@ -1,4 +1,4 @@
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
 import { signInBy } from '../sign-in/sign-in.ts';
 import type { recovery } from './api.ts';
@@ -6,7 +6,7 @@ import { addPaperKey, createPaperKey, removePaperKey } from './paper-key.ts';
 import { recoverAccount } from './recover-account.ts';
 import { findPaperKeyUse, undoPaperKeyUse } from './undo-paper-key-use.ts';
 
-export function start(engine: EngineContext): PartOf<typeof recovery> {
+export function start(engine: FeatureContext): PartOf<typeof recovery> {
   return {
     actions: {
       createPaperKey: () => createPaperKey(engine),

@@ -3,13 +3,16 @@
 import { type Bytes, NO_PAPER_KEY, toHex, type UserState } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
 import { failed, succeeded } from '../../base/result.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import { accountHistory } from '../../identity/chains/account-history.ts';
 import { PAPER_KEY, readPaperKeyUses } from '../../identity/chains/paper-key-uses.ts';
 import { changeAccount, ownState } from '../account/change-account.ts';
 import type { PaperKeyUse } from './api.ts';
 
-export function findPaperKeyUse(engine: EngineContext, afterMs: number): ActionResult<PaperKeyUse> {
+export function findPaperKeyUse(
+  engine: FeatureContext,
+  afterMs: number,
+): ActionResult<PaperKeyUse> {
   const state = ownState(engine);
   if (state === undefined) return failed('AUTH_REQUIRED');
   const { devices, passkeys, isKeyKnown } = usedAfter(engine, state, afterMs);
@@ -18,7 +21,7 @@ export function findPaperKeyUse(engine: EngineContext, afterMs: number): ActionR
 }
 
 export async function undoPaperKeyUse(
-  engine: EngineContext,
+  engine: FeatureContext,
   afterMs: number,
 ): Promise<ActionResult> {
   const done = await changeAccount(engine, (state) => {
@@ -36,7 +39,7 @@ export async function undoPaperKeyUse(
 }
 
 /** What was added with the paper key after `afterMs`. This device and all that was added before it are never included. */
-function usedAfter(engine: EngineContext, state: UserState, afterMs: number) {
+function usedAfter(engine: FeatureContext, state: UserState, afterMs: number) {
   const account = engine.account();
   const chain = account && engine.chains.user(account.user);
   if (account === undefined || chain === undefined)

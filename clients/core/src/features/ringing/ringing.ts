@@ -5,11 +5,11 @@ import { logOf } from '../../base/log.ts';
 import { succeeded } from '../../base/result.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import { Soon } from '../../base/soon.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import type { Acted, PartOf } from '../../engine/feature.ts';
 import { isTextOrFile, type Message, type NotedMessage } from '../../pool/notes/marked-entry.ts';
 import { noteKind } from '../../pool/notes/notes.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import { prepareMessage, withMessage } from '../../pool/write-message.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { Id, MessageMarks } from '../../view/entries.ts';
@@ -47,7 +47,7 @@ type Shown = Pick<PoolView, 'incomingCall' | 'ownCall'>;
 /** By caller, for all pools: when their calls have rung here. */
 type Rung = Map<Id, readonly number[]>;
 
-export function start(engine: EngineContext): PartOf<typeof ringing> {
+export function start(engine: FeatureContext): PartOf<typeof ringing> {
   const rung: Rung = new Map();
   return {
     pool: (room) => {
@@ -74,15 +74,15 @@ export function start(engine: EngineContext): PartOf<typeof ringing> {
 
 class PoolRinging {
   shown: Shown = {};
-  readonly #engine: EngineContext;
-  readonly #room: PoolRoom;
+  readonly #engine: FeatureContext;
+  readonly #room: Room;
   readonly #rung: Rung;
   /** By caller. */
   readonly #heard = new Map<Id, Heard>();
   readonly #soon: Soon;
   #cancelEnd: (() => void) | undefined;
 
-  constructor(engine: EngineContext, room: PoolRoom, rung: Rung) {
+  constructor(engine: FeatureContext, room: Room, rung: Rung) {
     this.#engine = engine;
     this.#room = room;
     this.#rung = rung;
@@ -231,7 +231,7 @@ class PoolRinging {
   }
 }
 
-function write(room: PoolRoom, entryId: Id, step: Step): Acted {
+function write(room: Room, entryId: Id, step: Step): Acted {
   return withMessage(room, entryId, async (_entry, of) => {
     await room.writeSecond('ring', { v: 1, of, step });
     return succeeded();
@@ -239,7 +239,7 @@ function write(room: PoolRoom, entryId: Id, step: Step): Acted {
 }
 
 /** The mark of a call depends on the time and on who is in the call, and no note says that those have changed. */
-function markAgain(room: PoolRoom, entryId: Id): void {
+function markAgain(room: Room, entryId: Id): void {
   const [logKey, seq] = recordPlace(entryId);
   room.entries.marks.outdateRange(logKey, [seq, seq + 1], 'all');
   room.changed();

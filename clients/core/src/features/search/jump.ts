@@ -2,13 +2,18 @@
 
 import { countBefore } from '../../base/sorted-index.ts';
 import type { TimeSpan } from '../../pool/entries/earlier-entries.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import { entryId } from '../../records/logs/entry-id.ts';
 import type { Summary } from '../../records/logs/log-summaries.ts';
 import type { Entry, Id } from '../../view/entries.ts';
 import type { JumpTarget } from './api.ts';
 import { ENTRIES_PER_JUMP } from './limits.ts';
 import type { SearchIndex } from './search-index.ts';
+
+type JumpRoom = Pick<
+  Room,
+  'entries' | 'entry' | 'logs' | 'message' | 'unread' | 'view' | 'keeping'
+>;
 
 export interface JumpHost {
   /** Whether the index of the pool is in memory. */
@@ -20,7 +25,7 @@ export interface JumpHost {
 
 /** Resolves with the entry, or the first one from that time on. */
 export async function jump(
-  room: PoolRoom,
+  room: JumpRoom,
   to: JumpTarget,
   host: JumpHost,
 ): Promise<Id | undefined> {
@@ -38,13 +43,13 @@ export async function jump(
   return ((isInView() ? undefined : earlier?.entries.find(isWanted)) ?? entries.find(isWanted))?.id;
 }
 
-async function entryOf(room: PoolRoom, to: JumpTarget): Promise<Entry | undefined> {
+async function entryOf(room: JumpRoom, to: JumpTarget): Promise<Entry | undefined> {
   const entryAt = async (id: Id) => room.entry(id) ?? (await room.message(id)).entry;
   if ('firstUnread' in to) return room.unread.first(entryAt);
   return 'entryId' in to ? entryAt(to.entryId) : undefined;
 }
 
-async function showAround(room: PoolRoom, index: SearchIndex, timeMs: number): Promise<void> {
+async function showAround(room: JumpRoom, index: SearchIndex, timeMs: number): Promise<void> {
   const { entries, keeping } = room;
   const { window, marks } = entries;
   do await index.read(1, keeping.deletedBeforeMs);

@@ -3,10 +3,10 @@
 
 import { type ActionResult, succeeded } from '../../base/result.ts';
 import { foldText } from '../../base/text/fold-text.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
 import { isTextOrFile, type Message } from '../../pool/notes/marked-entry.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import type { Summary } from '../../records/logs/log-summaries.ts';
@@ -29,7 +29,7 @@ interface Filter extends Pick<SearchQuery, 'userId' | 'kind'> {
   readonly limit: number;
 }
 
-export function start(engine: EngineContext): PartOf<typeof search> {
+export function start(engine: FeatureContext): PartOf<typeof search> {
   const finder = new Search(engine);
   return {
     actions: { search: async (query) => succeeded(await finder.run(query)) },
@@ -39,12 +39,12 @@ export function start(engine: EngineContext): PartOf<typeof search> {
 }
 
 class Search {
-  readonly #engine: Pick<EngineContext, 'rooms' | 'pools' | 'sleep' | 'platform'>;
-  #indexes = new WeakMap<PoolRoom, SearchIndex>();
-  readonly #newestJump = new WeakMap<PoolRoom, JumpTarget>();
+  readonly #engine: Pick<FeatureContext, 'rooms' | 'pools' | 'sleep' | 'platform'>;
+  #indexes = new WeakMap<Room, SearchIndex>();
+  readonly #newestJump = new WeakMap<Room, JumpTarget>();
   #cancelDrop: (() => void) | undefined;
 
-  constructor(engine: Pick<EngineContext, 'rooms' | 'pools' | 'sleep' | 'platform'>) {
+  constructor(engine: Pick<FeatureContext, 'rooms' | 'pools' | 'sleep' | 'platform'>) {
     this.#engine = engine;
   }
 
@@ -54,7 +54,7 @@ class Search {
     this.#indexes = new WeakMap();
   }
 
-  #indexOf(room: PoolRoom): SearchIndex {
+  #indexOf(room: Room): SearchIndex {
     this.#cancelDrop?.();
     this.#cancelDrop = this.#engine.platform.clock.after(SEARCH_INDEX_KEPT_MS, () => this.stop());
     const index = this.#indexes.get(room) ?? new SearchIndex(room.logs);
@@ -62,7 +62,7 @@ class Search {
     return index;
   }
 
-  async showFrom(room: PoolRoom, to: JumpTarget): Promise<ActionResult<{ readonly entryId?: Id }>> {
+  async showFrom(room: Room, to: JumpTarget): Promise<ActionResult<{ readonly entryId?: Id }>> {
     this.#newestJump.set(room, to);
     const entryId = await jump(room, to, {
       hasIndex: () => this.#indexes.has(room),
@@ -117,11 +117,7 @@ function filterOf(query: SearchQuery): Filter {
 }
 
 /** Returns more hits than the limit if there are more, so that the caller can tell. */
-async function findIn(
-  room: PoolRoom,
-  index: SearchIndex,
-  filter: Filter,
-): Promise<readonly Message[]> {
+async function findIn(room: Room, index: SearchIndex, filter: Filter): Promise<readonly Message[]> {
   const entries = await room.allEntries();
   const { ignored } = room.view();
   const isHit = (entry: Message) =>
@@ -153,7 +149,7 @@ async function findIn(
 /** The records that may match, in pages of one more than the limit. Most searches need the first page only. */
 function* pagesOf(
   candidates: readonly Summary[],
-  { authors }: PoolRoom,
+  { authors }: Room,
   filter: Filter,
 ): Iterable<readonly Summary[]> {
   const page: Summary[] = [];

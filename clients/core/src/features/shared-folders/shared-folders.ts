@@ -1,11 +1,11 @@
 import { readKnownFolders } from '@rockpool/protocol/live';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
 import type { PlatformWithTopics } from '../program-topics/api.ts';
 import type { sharedFolders } from './api.ts';
 
-export function start({ platform }: EngineContext): PartOf<typeof sharedFolders> {
+export function start({ platform }: FeatureContext): PartOf<typeof sharedFolders> {
   // A topic has one listener, and in an agent that is the code that keeps the folders.
   const { topics }: PlatformWithTopics = platform;
   if (topics?.['folders']) return {};

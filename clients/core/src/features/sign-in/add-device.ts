@@ -18,7 +18,7 @@ import {
   signInput,
   type UserState,
 } from '@rockpool/protocol';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import { headOf, newestState } from '../../identity/chains/held-chain.ts';
 import { encodeDeviceAdd } from '../../identity/pairing/device-add-statement.ts';
 import {
@@ -32,7 +32,7 @@ import { PAIRING_REPLY_MS, PAIRING_STATEMENT_TRIES_MAX } from './limits.ts';
 
 /** `scanned`: the content of the new device's QR code, if it was scanned. */
 export async function addDevice(
-  engine: EngineContext,
+  engine: FeatureContext,
   attempt: PairingAttempt,
   typed: string,
   scanned?: PairingLink,
@@ -69,7 +69,7 @@ export async function addDevice(
 }
 
 async function pairWithNewDevice(
-  engine: EngineContext,
+  engine: FeatureContext,
   attempt: PairingAttempt,
   realm: Bytes,
   state: UserState,
@@ -100,7 +100,7 @@ async function pairWithNewDevice(
   return same.ok ? signAndSubmit(engine, attempt, announcement, endMs) : same;
 }
 
-function createIntroduction(engine: EngineContext, state: UserState, nonce: Bytes): Introduction {
+function createIntroduction(engine: FeatureContext, state: UserState, nonce: Bytes): Introduction {
   const account = engine.account();
   if (account === undefined)
     throw new Error('cannot add a device, because this device has no account');
@@ -109,7 +109,7 @@ function createIntroduction(engine: EngineContext, state: UserState, nonce: Byte
 
 /** Both devices sign the next link of the chain. They repeat that if another link came first. */
 async function signAndSubmit(
-  engine: EngineContext,
+  engine: FeatureContext,
   attempt: PairingAttempt,
   { device }: Announcement,
   endMs: number,
@@ -151,7 +151,7 @@ async function signAndSubmit(
 }
 
 /** The current state of the account's chain. */
-async function ownState(engine: EngineContext): Promise<Outcome<UserState>> {
+async function ownState(engine: FeatureContext): Promise<Outcome<UserState>> {
   const account = engine.account();
   if (account === undefined) return failure('OFFLINE');
   const refreshed = await engine.chains.refreshUser(account.user);

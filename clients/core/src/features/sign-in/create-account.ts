@@ -23,7 +23,7 @@ import {
 import type { ActionResult } from '../../base/result.ts';
 import { failed, failedBy, reworded, succeeded } from '../../base/result.ts';
 import { joined, textIn } from '../../base/text/wording.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import { saveProfile } from '../../identity/account.ts';
 import { PASSKEY_FAILURES } from '../../identity/passkey-failures.ts';
 import type { NodeConnection } from '../../net/session/node-connection.ts';
@@ -51,9 +51,9 @@ interface AccountDraft {
  * Drafts of attempts that made a passkey but no account. The next attempt reuses the draft, so that its
  * passkey replaces the unused one.
  */
-const unusedDrafts = new WeakMap<EngineContext, AccountDraft>();
+const unusedDrafts = new WeakMap<FeatureContext, AccountDraft>();
 
-async function createDraft({ platform }: EngineContext): Promise<AccountDraft> {
+async function createDraft({ platform }: FeatureContext): Promise<AccountDraft> {
   const keys = `device-${toHex(platform.random.bytes(8))}`;
   const points = await platform.keys.create(keys);
   return { keys, points, salt: platform.random.bytes(16) };
@@ -61,7 +61,7 @@ async function createDraft({ platform }: EngineContext): Promise<AccountDraft> {
 
 /** The passkey signs the nonce of this socket, so the connection must stay open during the prompt. */
 export async function createAccount(
-  engine: EngineContext,
+  engine: FeatureContext,
   connection: NodeConnection,
   admission: Admission,
   name = '',
@@ -132,7 +132,7 @@ export async function createAccount(
 
 /** Keeps the draft, and tells the person what to do with the unused passkey. */
 function keepDraft(
-  engine: EngineContext,
+  engine: FeatureContext,
   draft: AccountDraft,
   name: string,
   failure: ReturnType<typeof failed>,
@@ -143,7 +143,7 @@ function keepDraft(
 }
 
 async function admissionFields(
-  engine: EngineContext,
+  engine: FeatureContext,
   admission: Admission,
   realm: Bytes,
   handle: Bytes,
@@ -158,7 +158,7 @@ async function admissionFields(
 
 /** The nonce is valid on this socket only, so retries use the same connection. */
 async function registerWithRetries(
-  engine: EngineContext,
+  engine: FeatureContext,
   connection: NodeConnection,
   request: Parameters<NodeConnection['request']>[0],
 ): Promise<Result<ServerFrame> | 'closed'> {

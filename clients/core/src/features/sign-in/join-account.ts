@@ -23,7 +23,7 @@ import {
   signInput,
   toHex,
 } from '@rockpool/protocol';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import type { Account } from '../../identity/account.ts';
 import { newestState } from '../../identity/chains/held-chain.ts';
 import { decodeDeviceAdd } from '../../identity/pairing/device-add-statement.ts';
@@ -37,7 +37,7 @@ import type { NodeConnection } from '../../net/session/node-connection.ts';
 import { PAIRING_CONFIRM_TRIES_MAX, PAIRING_REPLY_MS } from './limits.ts';
 
 export async function joinAccount(
-  engine: EngineContext,
+  engine: FeatureContext,
   attempt: PairingAttempt,
 ): Promise<Outcome<undefined>> {
   attempt.show({ step: 'opening' });
@@ -71,7 +71,7 @@ interface AgreedAccount {
   readonly introduction: Introduction;
 }
 
-async function createNewDevice({ platform }: EngineContext, realm: Bytes): Promise<NewDevice> {
+async function createNewDevice({ platform }: FeatureContext, realm: Bytes): Promise<NewDevice> {
   const keys = `device-${toHex(platform.random.bytes(8))}`;
   const points = await platform.keys.create(keys);
   const device = { ...points, kind: platform.deviceKind };
@@ -80,7 +80,7 @@ async function createNewDevice({ platform }: EngineContext, realm: Bytes): Promi
 }
 
 async function pairWithAccount(
-  engine: EngineContext,
+  engine: FeatureContext,
   attempt: PairingAttempt,
   connection: NodeConnection,
   newDevice: NewDevice,
@@ -127,7 +127,7 @@ async function pairWithAccount(
 
 /** Signs the link that adds this device to the agreed account; again each time the chain has grown meanwhile. */
 async function signStatements(
-  engine: EngineContext,
+  engine: FeatureContext,
   attempt: PairingAttempt,
   { keys, announcement, realm }: NewDevice,
   introduction: Introduction,
@@ -163,7 +163,7 @@ async function signStatements(
  * [MEET-5] The link must add exactly the announced keys to the introduced account, after the introduced head.
  */
 function addsThisDevice(
-  engine: EngineContext,
+  engine: FeatureContext,
   statement: DeviceAdd,
   { device }: Announcement,
   { user, head }: Introduction,
@@ -186,7 +186,7 @@ function addsThisDevice(
  * sockets break and the other device may still be submitting the link.
  */
 async function confirmAccount(
-  engine: EngineContext,
+  engine: FeatureContext,
   attempt: PairingAttempt,
   agreedAccount: AgreedAccount,
 ): Promise<Outcome<undefined>> {
@@ -206,7 +206,7 @@ async function confirmAccount(
 }
 
 async function adoptIfListed(
-  engine: EngineContext,
+  engine: FeatureContext,
   attempt: PairingAttempt,
   { account, introduction }: AgreedAccount,
 ): Promise<Outcome<undefined>> {

@@ -19,7 +19,7 @@ import {
 import type { ActionResult } from '../../base/result.ts';
 import { failedBy, reworded, succeeded } from '../../base/result.ts';
 import { textIn } from '../../base/text/wording.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import { withLimitExplained } from '../../engine/pool-limit.ts';
 import { fetchLinks } from '../../identity/chains/fetch-links.ts';
 import { ownAuthor } from '../../identity/submit-link.ts';
@@ -32,7 +32,7 @@ const TRIES_MAX = 4;
 
 /** Proves possession of the invite's key to the node, and reads the pool's chain. */
 export async function proveInvite(
-  engine: EngineContext,
+  engine: FeatureContext,
   connection: NodeConnection,
   invite: InviteLink,
 ): Promise<Result<InvitePreview & { readonly links: readonly StoredLink[] }> | 'offline'> {
@@ -63,7 +63,7 @@ export async function proveInvite(
 }
 
 export async function joinPool(
-  engine: EngineContext,
+  engine: FeatureContext,
   invite: InviteLink,
 ): Promise<ActionResult<{ readonly poolId: string }>> {
   let last: Refusal | 'offline' = 'offline';
@@ -121,7 +121,7 @@ const RETRYABLE: ReadonlySet<string> = new Set([
 ]);
 
 async function joinEnvelope(
-  engine: EngineContext,
+  engine: FeatureContext,
   invite: InviteLink,
   { head, invite: hash }: InvitePreview,
 ) {
@@ -152,11 +152,11 @@ async function joinEnvelope(
 
 /** After the join was accepted: reads and verifies the whole chain and its authors' chains, and opens the pool. */
 async function openJoinedPool(
-  engine: EngineContext,
+  engine: FeatureContext,
   { pool }: InviteLink,
   triesMax = TRIES_MAX,
 ): Promise<ActionResult<{ readonly poolId: string }>> {
-  let last: Awaited<ReturnType<EngineContext['chains']['refreshPool']>> = 'offline';
+  let last: Awaited<ReturnType<FeatureContext['chains']['refreshPool']>> = 'offline';
   for (let tries = 0; tries < triesMax; tries++) {
     last = await engine.chains.refreshPool(pool);
     if (last === 'ok') {

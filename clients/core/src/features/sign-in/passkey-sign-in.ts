@@ -27,7 +27,7 @@ import {
 import type { PasskeyAssertion } from '../../base/ports.ts';
 import type { ActionResult } from '../../base/result.ts';
 import { failed, failedBy, succeeded } from '../../base/result.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import { fetchLinks } from '../../identity/chains/fetch-links.ts';
 import { PASSKEY_FAILURES } from '../../identity/passkey-failures.ts';
 import type { NodeConnection } from '../../net/session/node-connection.ts';
@@ -50,7 +50,7 @@ interface NewDevice {
 
 /** With `lifeMs`, this device is temporary: it can add no other device and no pool, and ends by itself. */
 export async function signInWithPasskey(
-  engine: EngineContext,
+  engine: FeatureContext,
   lifeMs?: number,
 ): Promise<ActionResult> {
   const { platform, session } = engine;
@@ -104,7 +104,7 @@ export async function signInWithPasskey(
 }
 
 async function enrol(
-  engine: EngineContext,
+  engine: FeatureContext,
   connection: NodeConnection,
   added: NewDevice,
   assertion: PasskeyAssertion,
@@ -147,7 +147,7 @@ async function enrol(
  * chain that a server made and that merely lists the person's credential is refused.
  */
 export function readOwnChain(
-  engine: Pick<EngineContext, 'platform'>,
+  engine: Pick<FeatureContext, 'platform'>,
   ask: Ask,
   shown: ServerFrame,
   { credential, userHandle }: Pick<PasskeyAssertion, 'userHandle' | 'credential'>,
@@ -164,7 +164,7 @@ export function readOwnChain(
 
 /** Verifies the user's chain that a node shows to a device without an account. `foreign` says why it is not this person's. */
 export async function readShownChain(
-  engine: Pick<EngineContext, 'platform'>,
+  engine: Pick<FeatureContext, 'platform'>,
   ask: Ask,
   shown: ServerFrame,
   foreign: (state: UserState) => string | undefined,
@@ -195,7 +195,7 @@ export async function readShownChain(
 }
 
 async function deviceAdd(
-  engine: EngineContext,
+  engine: FeatureContext,
   state: UserState,
   { keys, certificate, capability, device }: NewDevice,
   assertion: PasskeyAssertion,

@@ -13,7 +13,7 @@ import { logOf } from '../../base/log.ts';
 import type { ActionResult } from '../../base/result.ts';
 import { failureText, reworded, succeeded } from '../../base/result.ts';
 import { nameFailure } from '../../base/text/name-failure.ts';
-import type { EngineContext } from '../../engine/context.ts';
+import type { FeatureContext } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
 import { type ArrivalSecret, readArrival } from '../../identity/arrival.ts';
 import {
@@ -35,7 +35,7 @@ import { inviteRefused, joinPool, proveInvite } from './join-pool.ts';
 import { signInWithPasskey } from './passkey-sign-in.ts';
 import { say } from './texts.ts';
 
-export function start(engine: EngineContext): PartOf<typeof signIn> {
+export function start(engine: FeatureContext): PartOf<typeof signIn> {
   const { pairing, arrival } = engine;
   return {
     onStarted: () =>
@@ -60,7 +60,7 @@ export function start(engine: EngineContext): PartOf<typeof signIn> {
 }
 
 /** Says that an invite is no longer valid before a person makes a passkey for it. */
-async function checkInvite(engine: EngineContext): Promise<void> {
+async function checkInvite(engine: FeatureContext): Promise<void> {
   const arrival = engine.arrival.secret;
   if (arrival.kind !== 'invite') return;
   const { pool } = arrival.invite;
@@ -82,7 +82,7 @@ async function checkInvite(engine: EngineContext): Promise<void> {
 
 /** Nodes do not tell a stranger whether the pool exists. */
 function inviteFailed(
-  engine: EngineContext,
+  engine: FeatureContext,
   invite: InviteLink,
   refusal: Refusal | 'offline',
 ): ReturnType<typeof failed> {
@@ -91,11 +91,11 @@ function inviteFailed(
   return isEnded ? failed('INVITE_ENDED') : inviteRefused(refusal);
 }
 
-function isOfOtherCluster({ session }: EngineContext, { realm }: InviteLink): boolean {
+function isOfOtherCluster({ session }: FeatureContext, { realm }: InviteLink): boolean {
   return session.hello !== undefined && !equalBytes(session.hello.realm, realm);
 }
 
-async function registerAccount(engine: EngineContext, name: string): Promise<ActionResult> {
+async function registerAccount(engine: FeatureContext, name: string): Promise<ActionResult> {
   const badName = name !== '' && nameFailure(name, DISPLAY_NAME_BYTES_MAX);
   if (badName) return badName;
   const arrival = engine.arrival.secret;
@@ -119,7 +119,7 @@ const FIRST_ADMIN_REFUSED = reworded(failed('AUTH_ADMISSION'), {
 });
 
 async function registerWithConnection(
-  engine: EngineContext,
+  engine: FeatureContext,
   connection: NodeConnection,
   arrival: ArrivalSecret,
   name: string,
@@ -148,21 +148,21 @@ async function registerWithConnection(
 }
 
 /** Cancels pairing, because a device has one account. True if the pairing succeeded before it was cancelled. */
-async function pairedMeanwhile(engine: EngineContext): Promise<boolean> {
+async function pairedMeanwhile(engine: FeatureContext): Promise<boolean> {
   const before = engine.account();
   await engine.pairing.cancel();
   return engine.account() !== before;
 }
 
 export function signInBy(
-  engine: EngineContext,
+  engine: FeatureContext,
   run: () => Promise<ActionResult>,
 ): Promise<ActionResult> {
   return engine.whileSigningIn(() => signInHere(engine, run));
 }
 
 async function signInHere(
-  engine: EngineContext,
+  engine: FeatureContext,
   run: () => Promise<ActionResult>,
 ): Promise<ActionResult> {
   if (await pairedMeanwhile(engine)) return succeeded();
@@ -173,7 +173,7 @@ async function signInHere(
 }
 
 async function addNewDevice(
-  engine: EngineContext,
+  engine: FeatureContext,
   attempt: PairingAttempt,
   typed: string | undefined,
 ): Promise<Outcome<unknown>> {
@@ -192,7 +192,7 @@ function withoutValue(result: ActionResult<unknown>): ActionResult {
 
 /** If no link is given, this uses the one with which the page was opened. */
 async function acceptInvite(
-  engine: EngineContext,
+  engine: FeatureContext,
   fragment?: string,
 ): Promise<ActionResult<{ readonly poolId: Id }>> {
   const arrival = fragment === undefined ? engine.arrival.secret : readArrival(fragment);

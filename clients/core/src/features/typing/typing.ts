@@ -1,20 +1,22 @@
 import { decodeCbor, encodeCbor, map, oneOf } from '@rockpool/protocol';
 import { succeeded } from '../../base/result.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
-import type { EngineContext, SignIn } from '../../engine/context.ts';
+import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
 import type { Topic, TopicHost } from '../../pool/live/topic.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import type { Id } from '../../view/entries.ts';
 import type { typing } from './api.ts';
 import { TYPING_IDLE_MS, TYPING_MEMBERS_MAX } from './limits.ts';
 
+type TypingRoom = Pick<Room, 'changed' | 'isOwn' | 'members' | 'authors' | 'userId'>;
+
 const BODY_BYTES_MAX = 16;
 const bodyShape = map({ v: oneOf(1) });
 
-export function start({ rooms }: EngineContext, { values }: SignIn): PartOf<typeof typing> {
+export function start({ rooms }: FeatureContext, { values }: SignIn): PartOf<typeof typing> {
   const isShared = () => values.get('privacy', 'typing', oneOf(0, 1)) !== 0;
-  const topics = new WeakMap<PoolRoom, Typing>();
+  const topics = new WeakMap<TypingRoom, Typing>();
   return {
     actions: {
       setTyping: (poolId, isTyping) => {
@@ -40,13 +42,13 @@ export function start({ rooms }: EngineContext, { values }: SignIn): PartOf<type
 /** [LIVE-3] */
 class Typing implements Topic {
   readonly #host: TopicHost;
-  readonly #room: PoolRoom;
+  readonly #room: TypingRoom;
   readonly #isOn: () => boolean;
   #users: readonly Id[] = [];
   /** Set while this device announces that its person is typing. */
   #cancelEnd: (() => void) | undefined;
 
-  constructor(host: TopicHost, room: PoolRoom, isOn: () => boolean) {
+  constructor(host: TopicHost, room: TypingRoom, isOn: () => boolean) {
     this.#host = host;
     this.#room = room;
     this.#isOn = isOn;

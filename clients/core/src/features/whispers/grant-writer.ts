@@ -4,21 +4,21 @@
 import type { SecondBodies } from '@rockpool/protocol';
 import { GRANT_KEYS_MAX } from '@rockpool/protocol/conversation';
 import { Turns } from '../../base/turns.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import type { Id } from '../../view/entries.ts';
 import { GRANT_DELAY_MAX_MS, GRANT_DELAY_MS } from './limits.ts';
 import type { WhisperKeys } from './whisper-keys.ts';
 import { type OpenedWhisper, opens, wasThere } from './whisper-readers.ts';
 
 export class GrantWriter {
-  readonly #room: PoolRoom;
+  readonly #room: Room;
   readonly #keys: WhisperKeys;
   /** Doubles with each grant, so that a member who adds device after device cannot make this one write without end. */
   #delayMs = GRANT_DELAY_MS;
   #cancelTimer: (() => void) | undefined;
   readonly #writes = new Turns();
 
-  constructor(room: PoolRoom, keys: WhisperKeys) {
+  constructor(room: Room, keys: WhisperKeys) {
     this.#keys = keys;
     this.#room = room;
   }
@@ -88,7 +88,7 @@ export class GrantWriter {
 
 /** Resolves with the id of the record's entry, once this device has opened it like those of others. */
 export async function writeSealed(
-  room: PoolRoom,
+  room: Room,
   kind: 'whisper' | 'grant',
   sealed: SecondBodies['whisper'],
 ): Promise<Id> {

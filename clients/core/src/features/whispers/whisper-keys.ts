@@ -28,8 +28,8 @@ import type { Platform } from '../../base/ports.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import { newestState } from '../../identity/chains/held-chain.ts';
 import { loadRetiredKeys } from '../../identity/retired-keys.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
 import { SHORT_ID_DIGITS } from '../../pool/pool-values.ts';
+import type { Room } from '../../pool/room.ts';
 import { type HeldRecord, type Position, positionOf } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { UNHEARD_DEVICE_MS } from './limits.ts';
@@ -44,7 +44,7 @@ const ROW_BYTES_MAX = 64;
 
 export class WhisperKeys {
   readonly readers = new WhisperReaders();
-  readonly #room: PoolRoom;
+  readonly #room: Room;
   readonly #platform: Platform;
   /** Whispers without a key, by record id (hex). Another device of either person may still send one. */
   readonly #unopened = new Map<string, { readonly position: Position; readonly tag: string }>();
@@ -55,7 +55,7 @@ export class WhisperKeys {
   /** By log key. */
   readonly #ends = new Map<string, number>();
 
-  constructor(room: PoolRoom) {
+  constructor(room: Room) {
     this.#room = room;
     this.#platform = room.host.platform;
   }

@@ -10,7 +10,7 @@ import type { PartOf } from '../../engine/feature.ts';
 import { newestState } from '../../identity/chains/held-chain.ts';
 import type { PrivateMessages } from '../../pool/entries/pool-entries.ts';
 import type { PoolPart } from '../../pool/pool-part.ts';
-import type { PoolRoom } from '../../pool/pool-room.ts';
+import type { Room } from '../../pool/room.ts';
 import type { HeldRecord, Position } from '../../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
 import type { RecordReader } from '../../records/readers.ts';
@@ -28,7 +28,7 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
   readonly readers = [this];
   readonly privateMessages = this;
   opened: Promise<void> = Promise.resolve();
-  readonly #room: PoolRoom;
+  readonly #room: Room;
   readonly #keys: WhisperKeys;
   readonly #grants: GrantWriter;
   readonly #log: Log;
@@ -36,7 +36,7 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
   readonly #opening = new Map<string, HeldRecord>();
   readonly #writes = new Turns();
 
-  constructor(room: PoolRoom) {
+  constructor(room: Room) {
     this.#room = room;
     this.#keys = new WhisperKeys(room);
     this.#grants = new GrantWriter(room, this.#keys);

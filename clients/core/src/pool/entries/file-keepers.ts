@@ -4,13 +4,13 @@ import type { KeptOffer, Standing } from '../../blocks/files/keepers.ts';
 import { isKeeper, mostNeeded, standingOf } from '../../blocks/files/keepers.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
-import type { PoolRoom } from '../pool-room.ts';
+import type { Room } from '../room.ts';
 
 export class FileKeepers {
-  readonly #rooms: readonly PoolRoom[];
-  readonly #candidates = new Map<PoolRoom, ReadonlySet<string>>();
+  readonly #rooms: readonly Room[];
+  readonly #candidates = new Map<Room, ReadonlySet<string>>();
 
-  constructor(rooms: ReadonlyMap<string, PoolRoom>) {
+  constructor(rooms: ReadonlyMap<string, Room>) {
     this.#rooms = [...rooms.values()].filter(({ isMember }) => isMember);
   }
 
@@ -31,7 +31,7 @@ export class FileKeepers {
   }
 
   /** An offer for which this device should have the file. */
-  offerToKeep(fileId: string): { room: PoolRoom; entryId: string } | undefined {
+  offerToKeep(fileId: string): { room: Room; entryId: string } | undefined {
     return this.#offersOf(fileId).find(({ room, entryId }) =>
       isKeeper(this.#kept(room, entryId, fileId), (device) => mayHave(room, entryId, device)),
     );
@@ -43,7 +43,7 @@ export class FileKeepers {
     );
   }
 
-  #kept(room: PoolRoom, entryId: string, fileId: string): KeptOffer {
+  #kept(room: Room, entryId: string, fileId: string): KeptOffer {
     const candidates = this.#candidates.get(room) ?? candidatesIn(room);
     this.#candidates.set(room, candidates);
     const author = firstId(room, deviceOf(recordPlace(entryId)[0]));
@@ -52,7 +52,7 @@ export class FileKeepers {
 }
 
 /** The other devices in use that have confirmed a copy. If keys were renewed twice, a restore may have taken that copy. */
-function holdersOf(room: PoolRoom, entryId: string, fileId: string): readonly string[] {
+function holdersOf(room: Room, entryId: string, fileId: string): readonly string[] {
   const { members, authors, host, deviceId } = room;
   return host.swarm.exchange
     .copiesOf(fileId)
@@ -62,7 +62,7 @@ function holdersOf(room: PoolRoom, entryId: string, fileId: string): readonly st
 }
 
 /** The full devices in use that keep files by these rules. */
-function candidatesIn(room: PoolRoom): ReadonlySet<string> {
+function candidatesIn(room: Room): ReadonlySet<string> {
   const { members, programs, host, self, deviceId } = room;
   const nowMs = host.session.nowMs();
   const devices = [...members.all().values()].flatMap(({ devices }) => [...devices.keys()]);
@@ -74,14 +74,14 @@ function candidatesIn(room: PoolRoom): ReadonlySet<string> {
   return new Set(devices.filter(isCandidate).map((device) => firstId(room, device)));
 }
 
-function mayHave({ files, authors, keeping }: PoolRoom, entryId: string, device: string): boolean {
+function mayHave({ files, authors, keeping }: Room, entryId: string, device: string): boolean {
   const { whispered, written } = files.offerOf(entryId);
   if (whispered === undefined) return !(written && keeping.isHiddenFrom(device, written));
   const user = authors.userOf(device);
   return user === whispered.from || user === whispered.to;
 }
 
-function firstId(room: PoolRoom, device: string): string {
+function firstId(room: Room, device: string): string {
   const former = room.members.formerOf(device);
   return former === undefined ? device : firstId(room, former);
 }

@@ -3,14 +3,16 @@
 import { logOf } from '../../base/log.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
 import type { PoolRoom } from '../pool-room.ts';
+import type { Room } from '../room.ts';
 import { CATCH_UP_MS } from './limits.ts';
 
 /** A removal protects people, so this never takes long, and never fails. */
-export function catchUp({ parts, host: { platform } }: PoolRoom): Promise<unknown> {
+export function catchUp({ parts, host: { platform } }: Room): Promise<unknown> {
   const fetched = Promise.all([...parts.values()].map((part) => part.catchUp?.())).catch(
     logOf(platform, 'pool').warning('Waiting records were not fetched before a removal.'),
   );
   return new Promise((resolve) => {
+    // The scope's timer would never end the wait if the room closed.
     const cancel = platform.clock.after(CATCH_UP_MS, () => resolve(undefined));
     void fetched.finally(cancel).then(resolve);
   });

@@ -2,6 +2,7 @@
 
 import { encodeCbor, signInput, toHex } from '@rockpool/protocol';
 import t from 'tap';
+import { OwnScope } from '../../../src/base/scope.ts';
 import type { Status } from '../../../src/features/mailbox/forms.ts';
 import { FOR_ALL } from '../../../src/features/mailbox/key-rules.ts';
 import type { Reader } from '../../../src/features/mailbox/reader.ts';
@@ -153,9 +154,12 @@ t.test('[BOX-5] [BOX-7] a device uploads only with the switch and the chains', a
     const parts = box.partsOf(a);
     pretend(parts.switch, 'isOn', isOn);
     parts.service.hasReadChains = hasReadChains;
+    const scope = new OwnScope(a.engine.platform);
+    const { restore } = t.intercept(a.room, 'scope', { value: scope });
     const writer = new Writer(parts, { isUsable: true, stage: 'fetched' } as Reader);
+    restore();
     for (const task of Object.values(writer.tasks)) await parts.done(task.run());
-    for (const task of Object.values(writer.tasks)) task.stop();
+    await scope.close();
     return [...new Set(box.items.map(({ kind }) => kind))].sort();
   };
   t.same(await kindsUploaded(true, true), ['file', 'key', 'records', 'status']);

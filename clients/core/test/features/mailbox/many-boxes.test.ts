@@ -1,6 +1,7 @@
 import { type Bytes, decodeClientFrame, type Ref } from '@rockpool/protocol';
 import { BoxLists } from '@rockpool/protocol/mailbox';
 import t, { type Test } from 'tap';
+import { OwnScope } from '../../../src/base/scope.ts';
 import { MailboxService } from '../../../src/features/mailbox/service.ts';
 import { twoInAPool } from '../../../testing/index.ts';
 
@@ -17,8 +18,10 @@ async function withBoxes(t: Test, isReleased = false) {
   if (isReleased) mailbox.lists = undefined;
   cluster.isMember = () => true;
   cluster.seen.length = 0;
-  const service = new MailboxService(a.engine);
-  t.teardown(() => service.stop());
+  const scope = new OwnScope(a.engine.platform);
+  const service = new MailboxService(a.engine, scope);
+  scope.own(service);
+  t.teardown(() => scope.close());
   const looked: number[] = [];
   const pools = Array.from({ length: 500 }, (_, at) => ({
     ref: [at, cluster.crypto.bytes(32)] as Ref,

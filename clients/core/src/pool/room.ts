@@ -1,0 +1,39 @@
+// A room as features see it. They cannot open, wire or close it, nor get at each other's parts.
+
+import type { Scope } from '../base/scope.ts';
+import type { PoolPart } from './pool-part.ts';
+import type { PoolRoom } from './pool-room.ts';
+import type { KnownPool } from './sleep/sleeping-pool.ts';
+
+type Identity = 'ref' | 'head' | 'id' | 'name' | 'self' | 'userId' | 'deviceId';
+type State = 'isMember' | 'isOwner' | 'isOwn' | 'isSendingPaused' | 'isPassive' | 'isHidden';
+type People = 'members' | 'people' | 'authors' | 'ignored' | 'recipients';
+type Devices = 'device' | 'deviceNames' | 'programs' | 'away';
+type Settings = 'rules' | 'keeping' | 'values';
+type Records = 'logs' | 'record' | 'newestRecords' | 'chainEnds' | 'onReadFailed';
+type Entries = 'entries' | 'allEntries' | 'entry' | 'message' | 'files' | 'unread';
+type Writing = 'write' | 'writeSecond' | 'retract' | 'privateMessages';
+type View = 'view' | 'isRead' | 'changed' | 'memberChanged';
+type Offered = Identity | State | People | Devices | Settings | Records | Entries | Writing | View;
+
+/** What one feature may tell or ask all others. */
+type Told = 'onTyping' | 'onSending' | 'onSent' | 'onRevising' | 'onShown' | 'onRemoving';
+type Delivery = 'catchUp' | 'onCaughtUp' | 'isBehind' | 'hasUnsent' | 'onMadeFrom';
+type Services = 'platform' | 'writer' | 'session' | 'chains' | 'mesh' | 'swarm';
+
+export interface Room extends Readonly<Pick<PoolRoom, Offered | 'activate'>> {
+  readonly scope: Scope;
+  readonly host: Pick<
+    PoolRoom['host'],
+    Services | 'sign' | 'refreshChains' | 'followUpRemovalsSoon'
+  >;
+  readonly topics: Pick<PoolRoom['topics'], 'add'>;
+  readonly history: Pick<PoolRoom['history'], 'read'>;
+  readonly review: Pick<PoolRoom['review'], 'decide' | 'keepProven' | 'openEndOf' | 'readFrom'>;
+  readonly peers: Pick<PoolRoom['peers'], 'sync' | 'deliveries' | 'hasCaughtUp' | 'isDelivered'>;
+  readonly parts: { values(): Iterable<Pick<PoolPart, Told | Delivery>> };
+  current(): Promise<Room>;
+}
+
+/** A pool that may be asleep, as features see it. */
+export type ListedPool = Omit<KnownPool, 'publishView' | 'pathsChanged'>;
