@@ -64,7 +64,10 @@ export class Season {
   async #found(): Promise<void> {
     let fragment = this.#world.adminFragment;
     for (const name of ['a', 'b', 'c', 'd']) {
-      const device = Object.assign(this.#world.device(), { kind: 'phone' as const });
+      const device = Object.assign(this.#world.device(), {
+        kind: 'phone' as const,
+        poolsSleep: true,
+      });
       const [key, page] = [createPoint(this.#dice), new Page(device, { fragment })];
       const person = { name, device, key, page, shown: new Set<string>() };
       this.#people.push(person);
@@ -114,6 +117,11 @@ export class Season {
     const address = { endpoint: endpointOf(person), zone: 'UTC' };
     const keys = { key: person.key, auth: new Uint8Array(16), keepsRecords: true as const };
     await this.#succeed(rockpool.setPushSubscription({ ...address, ...keys }));
+  }
+
+  /** Opens a sleeping pool as a passive room, so that its view has all that has come while nobody looked. */
+  async #readPool({ page }: Person): Promise<void> {
+    await this.#succeed(page.rockpool.storage());
   }
 
   async #round(sender: Person): Promise<void> {
@@ -178,13 +186,13 @@ export class Season {
     const { time } = this.#world;
     if (sender.page.state === 'frozen' || this.#dice.chance(0.5)) {
       await this.#open(sender);
-      return time.pass(VISIT_MS);
+      await time.pass(VISIT_MS);
+      return this.#readPool(sender);
     }
     const page = new Page(sender.device, { oneWayMs: this.#oneWayMs, onlySends: true });
     sender.page = page;
     await time.until(`${sender.name} has sent all`, () => page.rockpool.hasUnsent() === false);
-    // The view follows a moment later.
-    await time.until(`${sender.name} has the pool`, () => page.rockpool.view().pools.length > 0);
+    await this.#readPool(sender);
     page.stop('killed');
     this.#count('sent in the background');
   }
@@ -196,6 +204,7 @@ export class Season {
     if (!devices.some(({ isThis, expiryMs }) => isThis && expiryMs > time.nowMs())) return;
     await this.#open(reader);
     await time.pass(VISIT_MS);
+    await this.#readPool(reader);
     for (const name of names) {
       const entry = entryOf(poolOf(reader), name);
       if (entry === undefined || (entry.kind === 'file' && entry.transfer.state !== 'complete'))
@@ -208,6 +217,7 @@ export class Season {
   async #delete(sender: Person, text: string, how: Stop): Promise<void> {
     const { time } = this.#world;
     await this.#open(sender);
+    await this.#readPool(sender);
     const [{ page }, pool] = [sender, poolOf(sender)];
     let wasShownAsDeleted = false;
     const unsubscribe = page.rockpool.subscribe(() => {
@@ -219,6 +229,7 @@ export class Season {
     page.stop(how);
     unsubscribe();
     await this.#open(sender);
+    await this.#readPool(sender);
     if (wasShownAsDeleted && entryOf(poolOf(sender), text))
       throw new Error(`${sender.name} has shown ${text} as deleted, and shows it again`);
     sender.page.stop(how);
