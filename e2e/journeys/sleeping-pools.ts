@@ -13,6 +13,20 @@ async function untilAsleep(person: Person, name: string): Promise<void> {
   await expect(row(person, name)).toHaveAttribute('data-asleep', 'true', { timeout: 60_000 });
 }
 
+/** Runs in the page. Leaves the store as 0.3.0 may: with its kind of owner, and with summaries that are true no more. */
+async function imitateEarlierRelease(): Promise<void> {
+  const done = <T>(request: IDBRequest<T>) =>
+    new Promise<T>((resolve) => request.addEventListener('success', () => resolve(request.result)));
+  const transaction = (await done(indexedDB.open('rockpool'))).transaction('rows', 'readwrite');
+  const rows = transaction.objectStore('rows');
+  const [key = ''] = await done(rows.getAllKeys(IDBKeyRange.bound('asleep/', 'asleep0')));
+  const text = new TextDecoder().decode(await done(rows.get(key)));
+  if (!text.includes('High tide')) throw new Error('the pool has no summary');
+  rows.put(new TextEncoder().encode(text.replaceAll('High tide', 'Low tide')), key);
+  rows.put(new Uint8Array(16), 'OWNER');
+  await new Promise((resolve) => transaction.addEventListener('complete', resolve));
+}
+
 journey(
   'a sleeping pool is listed, gets its messages, is searched, and opens whole',
   tags({ tier: 'ci', features: ['pool-list'] }),
@@ -41,6 +55,14 @@ journey(
       await ada.page.reload();
       await expect(row(ada, 'Harbour')).toContainText(/High tide at six.*1/);
       await keepShot(ada, 'sleeping-pools-list');
+    });
+    await test.step('the list is made anew after an earlier release has run', async () => {
+      const url = ada.page.url();
+      await ada.page.goto(new URL('/icon.svg', url).href);
+      await ada.page.evaluate(imitateEarlierRelease);
+      await ada.page.goto(url);
+      await expect(row(ada, 'Harbour')).toContainText('High tide at six');
+      await untilAsleep(ada, 'Harbour');
     });
     await test.step('the search finds a message that the list does not show', async () => {
       await ada.page.locator('.pool-rail-head button').click();

@@ -1,6 +1,8 @@
 // What must work in pools that sleep.
 
+import { createTestSubscription } from '@rockpool/protocol/testing';
 import t from 'tap';
+import { UPLOADS_MAX } from '../../src/features/mailbox/limits.ts';
 import { NewsWatcher } from '../../src/features/notifications/news.ts';
 import { type Id, SUMMARY_ROWS, unsentIn } from '../../src/index.ts';
 import { ASLEEP_MS, awakeIds, busyPerson, openCounted, poolOf } from '../../testing/busy-person.ts';
@@ -12,6 +14,7 @@ import {
   type TestDevice,
   textsOf,
 } from '../../testing/index.ts';
+import { useRealCryptography } from '../../testing/test-seed.ts';
 
 const DAY_MS = 24 * 3_600_000;
 
@@ -299,4 +302,49 @@ t.test('forwarding, a link to a file and an export reach sleeping pools', async 
   const content = files.find(({ path }) => path === 'Group 0/messages.json')?.content() ?? [];
   t.match(`${Buffer.concat(await world.time.settled(Array.fromAsync(content)))}`, 'welcome');
   await stopAll(me, friend);
+});
+
+t.test('a new subscription reaches sleeping pools, and a known one wakes none', async (t) => {
+  useRealCryptography(t);
+  const { world, place, me, friend, chat, settle } = await asleep();
+  const { endpoint, key, auth } = createTestSubscription('https://push.example/me');
+  const subscription = { endpoint, key, auth, zone: 'UTC' };
+  await me.succeeds(me.rockpool.setPushSubscription(subscription));
+  await settle(me, friend);
+  await me.stop();
+  const again = await reopen(place);
+  await again.succeeds(again.rockpool.setPushSubscription(subscription));
+  await world.time.pass(2_000);
+  t.same(awakeIds(again), []);
+  await again.stop();
+  await send(friend, chat, 'wake up');
+  await settle(friend);
+  t.match(world.cluster.notify.pushes, [{ endpoint }]);
+  await friend.stop();
+});
+
+t.test('a message stays unread although the page ends right after it has come', async (t) => {
+  const { place, me, friend, group } = await asleep();
+  await send(friend, group, 'quick');
+  await me.until('it is counted', () => poolOf(me, group).unread === 1);
+  const ended = place.copy();
+  await stopAll(me, friend);
+  const again = await reopen(ended);
+  t.equal(poolOf(again, group).unread, 1);
+  await again.stop();
+});
+
+t.test('sleep does not renew the uploads that a forgetful mailbox may get', async (t) => {
+  const { world, me, friend, group } = await asleep(true);
+  const { mailbox } = world.cluster;
+  await friend.stop();
+  await me.succeeds(me.rockpool.offerFile(group, fileOf('a.txt', new Uint8Array(999))));
+  let uploads = 0;
+  for (let round = 0; round < 2 * UPLOADS_MAX; round++) {
+    await world.time.pass(3 * ASLEEP_MS);
+    uploads += mailbox.disk.items.filter(({ kind }) => kind === 'file').length;
+    mailbox.restore();
+  }
+  t.equal(uploads, UPLOADS_MAX);
+  await me.stop();
 });

@@ -96,7 +96,8 @@ t.test(
 t.test('a device waits for records that are being verified before it is stopped', async (t) => {
   const { world, a, b, placeB } = await twoInAPool();
   await b.stop();
-  await sendAll(a);
+  // One signature would vouch for a run of messages, but each record of a second log is verified.
+  await world.time.settled(Promise.all(texts.map((it) => a.rockpool.setAlias(a.pool.id, it))));
   const platform = placeB.platform();
   let [begun, pending] = [0, 0];
   let pendingAfter: number | undefined;

@@ -49,7 +49,7 @@ export class MailboxInPool implements PoolPartOf<typeof mailbox>, Watched {
     this.#memo = memo;
     this.#role = memo?.role ?? 'none';
     this.ref = room.ref;
-    this.#parts = createParts(engine, service, room, {
+    this.#parts = createParts(engine, service, room, sleeping.countsOf(room.id), {
       maySeal: () => this.#writer.isReady,
       onLooked: () => {
         this.#reader.isStale = false;

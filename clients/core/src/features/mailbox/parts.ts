@@ -15,6 +15,7 @@ import type { MailboxService } from './service.ts';
 import { Statuses } from './statuses.ts';
 import { StreamIndex } from './stream-index.ts';
 import { Switch } from './switch.ts';
+import type { PoolCounts } from './upload-counts.ts';
 import { FileUploader } from './upload-files.ts';
 import { RecordUploader } from './upload-records.ts';
 
@@ -30,6 +31,7 @@ export function createParts(
   engine: FeatureContext,
   service: MailboxService,
   room: Room,
+  counts: PoolCounts,
   events: PartEvents,
 ) {
   const box = new Box(service, room, events.onLooked);
@@ -38,7 +40,7 @@ export function createParts(
   const index = new StreamIndex(box, keys);
   const statuses = new Statuses(room, box, keys);
   const [needs, offers, left] = [new Needs(room, statuses), new Offers(room), new OwnItems(room)];
-  const common = { room, service, box, keys, index, statuses, needs, offers, left };
+  const common = { room, service, box, keys, index, statuses, needs, offers, left, counts };
   const fileBytesMax = () => (typeof service.offer === 'object' ? service.offer.fileBytesMax : 0);
   const recordFetcher = new RecordFetcher(room, box, index);
   return {

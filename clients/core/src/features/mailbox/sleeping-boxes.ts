@@ -5,6 +5,7 @@ import type { FeatureContext } from '../../engine/context.ts';
 import type { ListedPool } from '../../pool/room.ts';
 import type { Id } from '../../view/entries.ts';
 import type { MailboxService, Watched } from './service.ts';
+import { type PoolCounts, UploadCounts } from './upload-counts.ts';
 
 export interface MailboxMemo {
   /** Nothing was left to do for the box as it was listed then. */
@@ -23,6 +24,7 @@ export class SleepingBoxes {
   readonly #engine: FeatureContext;
   readonly #service: MailboxService;
   readonly #watched = new Map<Id, Watched>();
+  readonly #counts = new Map<Id, PoolCounts>();
 
   constructor(engine: FeatureContext, service: MailboxService) {
     this.#engine = engine;
@@ -43,6 +45,14 @@ export class SleepingBoxes {
     };
     this.#watched.set(id, watched);
     this.#service.add(watched);
+  }
+
+  /** They outlast the room, because each lost item wakes the pool. */
+  countsOf(id: Id): PoolCounts {
+    const create = () => new UploadCounts(this.#engine.platform.clock);
+    const counts = this.#counts.get(id) ?? { records: create(), files: create() };
+    this.#counts.set(id, counts);
+    return counts;
   }
 
   remove(id: Id): void {

@@ -4,6 +4,8 @@ import { mergeRanges, type Range, rangesWithout } from '@rockpool/protocol/mailb
 import type { Clock } from '../../base/ports.ts';
 import { UPLOADS_COUNTED_MS, UPLOADS_MAX } from './limits.ts';
 
+export type PoolCounts = Readonly<Record<'records' | 'files', UploadCounts>>;
+
 export class UploadCounts {
   readonly #clock: Clock;
   /** By name: the ranges that were uploaded at least once, at least twice, and so on. */

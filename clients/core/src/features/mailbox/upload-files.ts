@@ -11,7 +11,7 @@ import { cipherFor, type OfferedFile, type Offers, Pace, sealBlock } from './off
 import type { OwnItems } from './own-items.ts';
 import type { DeviceStatus, Statuses } from './statuses.ts';
 import { NotNow } from './task.ts';
-import { UploadCounts } from './upload-counts.ts';
+import type { UploadCounts } from './upload-counts.ts';
 import { lifeOf, type UploadHost } from './upload-records.ts';
 
 export interface FileUploadHost extends UploadHost {
@@ -36,7 +36,7 @@ export class FileUploader {
   constructor(host: FileUploadHost) {
     const { clock } = host.room.host.platform;
     this.#host = host;
-    this.#counts = new UploadCounts(clock);
+    this.#counts = host.counts.files;
     this.#pace = new Pace(clock, PUT_BLOCKS_MAX);
   }
 

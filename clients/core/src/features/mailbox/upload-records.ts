@@ -24,7 +24,7 @@ import type { Keys, OpenKey } from './keys.ts';
 import { ITEM_LIFE_SHARE_MIN, RECORD_ITEM_BYTES, RECORD_PUT_BYTES } from './limits.ts';
 import type { Need, Needs } from './needs.ts';
 import type { Source, StreamIndex } from './stream-index.ts';
-import { UploadCounts } from './upload-counts.ts';
+import type { PoolCounts, UploadCounts } from './upload-counts.ts';
 
 export interface UploadHost {
   readonly room: Room;
@@ -32,6 +32,7 @@ export interface UploadHost {
   readonly keys: Keys;
   readonly index: StreamIndex;
   readonly needs: Needs;
+  readonly counts: PoolCounts;
 }
 
 /** Consecutive records that become one item. */
@@ -60,7 +61,7 @@ export class RecordUploader {
 
   constructor(host: UploadHost) {
     this.#host = host;
-    this.#counts = new UploadCounts(host.room.host.platform.clock);
+    this.#counts = host.counts.records;
   }
 
   /** To be called when a status or the members have changed, so that other records may be needed. */

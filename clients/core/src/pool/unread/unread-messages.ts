@@ -3,6 +3,7 @@
 
 import type { Ref } from '@rockpool/protocol';
 import type { Platform } from '../../base/ports.ts';
+import { Soon } from '../../base/soon.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { RowWriter } from '../../base/store/row-writer.ts';
 import type { Position } from '../../records/logs/device-log.ts';
@@ -45,6 +46,8 @@ export class UnreadMessages {
   /** By log key: the messages that have come to count as read since the start, by the marks of other devices. */
   readonly #readElsewhere = new Map<string, Runs>();
   readonly #absent = new AbsentMessages();
+  /** A stored message counts as read unless the row names it, so new ones do not wait for the usual delay. */
+  readonly #saveNews: Soon;
   #isAbsentSaved = true;
   /** The counts of an earlier version, until `migrate` has found their messages. */
   #former: FormerCounts | undefined;
@@ -55,6 +58,7 @@ export class UnreadMessages {
 
   constructor(host: UnreadMessagesHost) {
     this.#host = host;
+    this.#saveNews = new Soon(host.platform.clock, 0, () => this.save());
     this.#marks = new ReadMarks(host.values);
   }
 
@@ -99,7 +103,9 @@ export class UnreadMessages {
     if (entry === undefined || entry.kind === 'retracted') return;
     const [logKey, seq] = recordPlace(entry.id);
     if (this.#absent.remove(logKey, [seq, seq + 1])) this.#onAbsentChanged();
-    if (this.#host.isNews(entry)) this.#add(entry.id);
+    if (!this.#host.isNews(entry)) return;
+    this.#add(entry.id);
+    if (!this.#onScreen) this.#saveNews.request();
   }
 
   /** A record of somebody else has arrived that is a message, but cannot be shown, or not yet. */

@@ -6,6 +6,7 @@ import { decoded, grantsShape, type KeyStatement } from '../../../src/features/m
 import { KeyRules } from '../../../src/features/mailbox/key-rules.ts';
 import { createParts } from '../../../src/features/mailbox/parts.ts';
 import type { MailboxService } from '../../../src/features/mailbox/service.ts';
+import { UploadCounts } from '../../../src/features/mailbox/upload-counts.ts';
 import type { PoolRoom } from '../../../src/pool/pool-room.ts';
 import type { TestClient } from '../../../testing/test-client.ts';
 
@@ -28,7 +29,9 @@ export class LocalBox {
     const service = { ask, offer: { fileBytesMax: 1e9 }, isUsable: true, hasReadChains: true };
     const state = { maySeal: true };
     const events = { maySeal: () => state.maySeal, onLooked() {}, onSwitched() {} };
-    const parts = createParts(engine, service as unknown as MailboxService, room, events);
+    const { clock } = engine.platform;
+    const counts = { records: new UploadCounts(clock), files: new UploadCounts(clock) };
+    const parts = createParts(engine, service as unknown as MailboxService, room, counts, events);
     room.parts.set(`beside ${room.parts.size}`, { onMembersChanged: () => parts.keys.outdate() });
     const done = <T>(work: Promise<T>) => world.time.settled(work);
     const read = async () => {
