@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { journey, tags } from '../kit/journey.ts';
 import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
@@ -54,6 +55,9 @@ journey(
       await expect(row(ada, 'Harbour')).toHaveAttribute('data-asleep', 'true', { timeout: 60_000 });
       await ada.page.reload();
       await expect(row(ada, 'Harbour')).toContainText(/High tide at six.*1/);
+      // The details are the last part of the page to ask the engine for something.
+      await ada.page.locator('.storage-pool-limit').waitFor();
+      assert.equal(await row(ada, 'Harbour').getAttribute('data-asleep'), 'true');
       await keepShot(ada, 'sleeping-pools-list');
     });
     await test.step('the list is made anew after an earlier release has run', async () => {

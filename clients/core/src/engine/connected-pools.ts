@@ -21,6 +21,8 @@ export class ConnectedPools {
   readonly #asked = new Map<Id, Set<Id>>();
   /** They take a pass over all files, so they are kept until the room changes. */
   readonly #facts = new WeakMap<PoolRoom, { isLacking: boolean; isDownloading: boolean }>();
+  /** By sleeping pool: the devices that its room had met. */
+  readonly #met = new Map<Id, ReadonlySet<Id>>();
   readonly #changed = new Set<Id>();
   readonly #check: Soon;
 
@@ -85,6 +87,15 @@ export class ConnectedPools {
   /** Any device may have come and gone while this one had no node. */
   onOnline(): void {
     this.#asked.clear();
+    this.#met.clear();
+  }
+
+  onAsleep({ id, peers }: PoolRoom): void {
+    this.#met.set(id, peers.met);
+  }
+
+  onOpened({ id, peers }: PoolRoom): void {
+    peers.met = this.#met.get(id) ?? peers.met;
   }
 
   /** Whether the person is using the pool, or something runs in it. */
@@ -101,6 +112,8 @@ export class ConnectedPools {
     const summary = this.#engine.pools.get(id)?.summary;
     const room = this.#engine.rooms.get(id);
     if (room !== undefined && this.isInUse(room)) return 'inUse';
+    // Members count on it, and cannot know that it was set back to a backup.
+    if (this.#engine.platform.deviceKind === 'anchor' && !room?.peers.met.has(device)) return 'due';
     const lacks = room ? this.#factsOf(room).isLacking : summary?.isLacking;
     if (lacks && !this.#asked.get(id)?.has(device)) return 'due';
     const isInStep = room ? hasAllRecords(room, device) : summary?.inStep.includes(device);
@@ -132,7 +145,9 @@ export class ConnectedPools {
     const { rooms, mesh } = this.#engine;
     const room = rooms.get(id);
     if (room === undefined) return;
-    const wasLacking = this.#facts.get(room)?.isLacking;
+    const before = this.#facts.get(room);
+    // A source whose connection breaks during a download must be asked again.
+    const wasLacking = before?.isLacking && !before.isDownloading;
     this.#facts.delete(room);
     const asked = [...(this.#asked.get(id) ?? []), ...mesh.connectedDevices(id)];
     if (wasLacking) this.#asked.set(id, new Set(asked));

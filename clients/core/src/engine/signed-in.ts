@@ -127,7 +127,9 @@ export class SignedIn implements SignIn {
       changed: () => engine.changed(),
     };
     const pool = new SleepingPool(host, ref, summary);
-    const closed = rooms.get(pool.id)?.close();
+    const room = rooms.get(pool.id);
+    if (room !== undefined) this.connected.onAsleep(room);
+    const closed = room?.close();
     rooms.delete(pool.id);
     engine.pools.set(pool.id, pool);
     for (const part of engine.features.parts()) part.onAsleep?.(pool);
@@ -186,7 +188,11 @@ export class SignedIn implements SignIn {
     if (account === undefined || this.scope.isClosed) throw new Error('this device is signed out');
     const room = new PoolRoom(engine, ref, account, this.values, this.#suspensions);
     engine.features.addPartsTo(room);
-    await room.load();
+    await room.load().catch(async (cause: unknown) => {
+      // Closing the room itself would save what it has not read.
+      await room.scope.close();
+      throw cause;
+    });
     if (engine.pools.get(room.id)?.summary) await room.entries.window.filled;
     if (this.scope.isClosed) {
       await room.close();
@@ -199,7 +205,8 @@ export class SignedIn implements SignIn {
     engine.rooms.set(room.id, room);
     engine.pools.set(room.id, room);
     if (!room.isMember) this.#left.check.request();
-    this.sleep.onOpened(room);
+    this.sleep.onOpened(room, slept);
+    this.connected.onOpened(room);
     if (slept === undefined || slept.dueMs <= engine.session.nowMs()) room.activate();
     room.valuesChanged();
     room.readMembers();

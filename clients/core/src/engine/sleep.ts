@@ -39,9 +39,10 @@ export class Sleep implements PoolSleep {
   readonly #holds = new Set<ReadonlySet<Id>>();
   /** By pool: the time before which its room stays open. */
   readonly #untilMs = new Map<Id, number>();
-  readonly #openedMs = new WeakMap<PoolRoom, number>();
-  /** The due pools that are opening. One that has failed stays here, and is tried again when the person needs it. */
-  readonly #tried = new WeakSet<SleepingPool>();
+  /** When each room opened, and the summary with which it had slept. */
+  readonly #opened = new WeakMap<PoolRoom, { ms: number; slept: Summary | undefined }>();
+  /** When a due pool began to open. If that fails, it is tried again after a pause. */
+  readonly #triedMs = new WeakMap<SleepingPool, number>();
   #opening = 0;
   #cancelDue: (() => void) | undefined;
 
@@ -136,8 +137,8 @@ export class Sleep implements PoolSleep {
     this.keepOpen(id, QUIET_MS);
   }
 
-  onOpened(room: PoolRoom): void {
-    this.#openedMs.set(room, this.#nowMs());
+  onOpened(room: PoolRoom, slept: Summary | undefined): void {
+    this.#opened.set(room, { ms: this.#nowMs(), slept });
     this.#keep(room.id, QUIET_MS);
   }
 
@@ -203,10 +204,10 @@ export class Sleep implements PoolSleep {
   async #close(room: PoolRoom): Promise<void> {
     const { id, ref } = room;
     this.#engine.mesh.disconnect(id);
-    const closed = this.#host.putToSleep(
-      ref,
-      summarize(room, this.#host.connected.isLacking(room)),
-    );
+    const made = summarize(room, this.#host.connected.isLacking(room));
+    // A passive room has not done what was due then.
+    const beforeMs = (room.isPassive && this.#opened.get(room)?.slept?.dueMs) || Infinity;
+    const closed = this.#host.putToSleep(ref, { ...made, dueMs: Math.min(made.dueMs, beforeMs) });
     const { pools } = this.#engine;
     const summary = pools.get(id)?.summary;
     // Closing writes rows of the pool, which would remove its summary.
@@ -219,15 +220,17 @@ export class Sleep implements PoolSleep {
     const { platform, session, rooms, isStarting } = this.#engine;
     if (isStarting) return;
     const nowMs = session.nowMs();
-    const waiting = this.#sleeping.filter((it) => !this.#tried.has(it));
+    const waiting = this.#sleeping;
     const newestMs = ({ summary }: SleepingPool) => summary.view.entries.at(-1)?.timeMs ?? 0;
-    const due = waiting.filter((it) => it.summary.dueMs <= nowMs);
+    const due = waiting.filter(
+      (it) => it.summary.dueMs <= nowMs && nowMs >= (this.#triedMs.get(it) ?? 0) + DUE_CHECK_MAX_MS,
+    );
     const lately = [...rooms.values()].filter(
-      (it) => this.#nowMs() - (this.#openedMs.get(it) ?? 0) < WOKEN_LATELY_MS,
+      (it) => this.#nowMs() - (this.#opened.get(it)?.ms ?? 0) < WOKEN_LATELY_MS,
     );
     const count = Math.min(ROOMS_OPENING_MAX, WOKEN_LATELY_MAX - lately.length) - this.#opening;
     for (const pool of due.sort((a, b) => newestMs(b) - newestMs(a)).slice(0, Math.max(0, count))) {
-      this.#tried.add(pool);
+      this.#triedMs.set(pool, nowMs);
       this.#opening += 1;
       void this.#open(pool.ref).then(() => {
         this.#opening -= 1;

@@ -34,3 +34,5 @@ export const DELIVERY_ENTRIES_MAX = 200;
 
 /** A pool opens at least this often, so that its status in a mailbox is renewed and expired devices leave its view. */
 export const SLEEP_MAX_MS = 14 * 24 * 3600 * 1000;
+/** How often a sleeping pool with a time limit opens to delete what is older than its newest entries. */
+export const EXPIRY_ASLEEP_MS = 3_600_000;

@@ -51,6 +51,8 @@ export interface PeersRoom {
 }
 
 export class RoomPeers {
+  /** The devices (hex) that have told this one what they have, since it came online. Replaced when it changes. */
+  met: ReadonlySet<string> = new Set();
   readonly sync: PoolSync;
   readonly deliveries: Deliveries;
   readonly #room: PeersRoom;
@@ -61,7 +63,6 @@ export class RoomPeers {
   /** The logs of which another device has another branch. They may never grow here, so nothing waits for them. */
   readonly #forked = new Set<string>();
   #hasCaughtUp = false;
-  #met: ReadonlySet<string> = new Set();
 
   constructor(room: PeersRoom) {
     const { host, ref: pool, logs: log, members, levelOne, entries, recipients, changed } = room;
@@ -159,11 +160,6 @@ export class RoomPeers {
     return this.#hasCaughtUp;
   }
 
-  /** The devices (hex) that have told this one what they have, since it came online. Replaced when it changes. */
-  get met(): ReadonlySet<string> {
-    return this.#met;
-  }
-
   /** [CHAT-7] A released device may have told a third person of the chat's files. */
   #isPrivateFrom({ user }: Peer, fileId: string): boolean {
     const { keeping, entries, history } = this.#room;
@@ -191,7 +187,7 @@ export class RoomPeers {
         if (topics.onFrame(peer, frame) || review.onFrame(peer, frame)) return;
         if (frame.type === 'vector' && !this.#missing.has(peer)) {
           this.#missing.set(peer, frame.entries);
-          this.#met = new Set(this.#met).add(peer.device);
+          this.met = new Set(this.met).add(peer.device);
           this.#room.host.followUpRemovalsSoon();
           this.#room.changed();
         }
@@ -222,7 +218,7 @@ export class RoomPeers {
         for (const part of ofParts) part.onClosed?.();
         this.#hasCaughtUp = this.hasCaughtUp;
         this.#missing.delete(peer);
-        if (!this.#room.host.session.online) this.#met = new Set();
+        if (!this.#room.host.session.online) this.met = new Set();
         deliveries.removePeer(peer);
         sync.removePeer(peer);
         review.removePeer(peer);

@@ -348,3 +348,44 @@ t.test('sleep does not renew the uploads that a forgetful mailbox may get', asyn
   t.equal(uploads, UPLOADS_MAX);
   await me.stop();
 });
+
+t.test('a pool that has failed to open for its mail is tried again', async (t) => {
+  const { world, place, me, friend, chat, settle } = await asleep(true);
+  await me.stop();
+  await send(friend, chat, 'by mail');
+  await settle(friend);
+  await friend.stop();
+  const list = place.store.list.bind(place.store);
+  place.store.list = (prefix) =>
+    prefix.includes(chat) ? Promise.reject(new Error()) : list(prefix);
+  const again = await reopen(place);
+  await world.time.pass(5_000);
+  t.equal(poolOf(again, chat).unread, 0);
+  place.store.list = list;
+  await world.time.pass(2 * ASLEEP_MS);
+  t.equal(poolOf(again, chat).unread, 1);
+  await again.stop();
+});
+
+t.test('neither a distant time limit nor a search moves the next waking', async (t) => {
+  const { world, me, friend, group, settle } = await asleep();
+  await me.succeeds(me.rockpool.setRules(group, { keptDays: 365 }));
+  for (let at = 0; at < 150; at++) await send(me, group, `${at}`);
+  await settle(me, friend);
+  const dueMs = () => me.engine.pools.get(group)?.summary?.dueMs ?? 0;
+  const beforeMs = dueMs();
+  t.ok(beforeMs > world.time.nowMs() + 13 * DAY_MS);
+  await me.succeeds(me.rockpool.search({}));
+  await world.time.pass(3 * ASLEEP_MS);
+  t.equal(dueMs(), beforeMs);
+  await stopAll(me, friend);
+});
+
+t.test('a device that was met before the sleep does not count as unheard', async (t) => {
+  const { me, friend, group, settle } = await asleep();
+  await send(friend, group, 'bye');
+  await settle(me, friend);
+  await friend.stop();
+  t.equal((await shown(me, group)).unheard, undefined);
+  await me.stop();
+});

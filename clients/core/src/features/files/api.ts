@@ -194,6 +194,8 @@ export const files = {
     storage: onDevice<() => Acted<StorageView>>({ opensAllPools: true }),
     /** The oldest last copies that take space here, of one pool or of all. `deleteFileHere` deletes one. */
     lastCopies: onDevice<(poolId?: Id) => Acted<readonly LastCopy[]>>({ opensAllPools: true }),
+    /** The `settings` of `storage`, without the work of counting. */
+    fileSettings: onDevice<() => Acted<StorageView['settings']>>(),
     /** Changes the given settings. `askAboveBytesByPool` is replaced as a whole. */
     setFileSettings: onDevice<(settings: Partial<FileSettings>) => Acted>(),
     /** Deletes the oldest freeable files, of one pool or of all, until this much is freed or none is left. */

@@ -67,6 +67,11 @@ export class FileCache {
     this.checkSoon();
   }
 
+  /** A keeper may be gone. That must not wait, because a phone's page seldom runs for long. */
+  onChainsChanged(): void {
+    this.#lastTrim = { ...this.#lastTrim, ms: 0 };
+  }
+
   async view(): Promise<StorageView> {
     const { swarm, platform, rooms } = this.#engine;
     const [stored, freeBytes] = await Promise.all([this.#stored(), platform.blobs.room()]);
@@ -131,7 +136,7 @@ export class FileCache {
     const last = this.#lastTrim;
     const isSame = Math.abs(overBytes - last.overBytes) < cacheBytes * CACHE_WAKES_AT_SHARE;
     const wakes = [...pools.values()].some((it) => it.summary?.memos.files?.hasOffers);
-    if (wakes && isSame && ms < last.ms + CACHE_WAKES_AFTER_MS) return;
+    if (wakes && isSame && ms < last.ms + CACHE_WAKES_AFTER_MS) return this.checkSoon();
     await this.#withAllOffers(() => this.#trim());
     this.#lastTrim = { ms, overBytes: over() };
   }
@@ -168,7 +173,10 @@ export class FileCache {
       this.#engine.changed();
     }
     await settings.setFull(isFull);
-    if (wasFull && !isFull) for (const room of rooms.values()) room.files.retryWithoutRoom();
+    if (!wasFull || isFull) return;
+    await this.#withAllOffers(async () => {
+      for (const room of rooms.values()) room.files.retryWithoutRoom();
+    });
   }
 
   /** [FILE-22] Takes the place of a keeper that is gone, as far as that fits. */

@@ -2,6 +2,7 @@ import { succeeded } from '../../base/result.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { Acted, PartOf, PoolPartOf } from '../../engine/feature.ts';
 import type { Room } from '../../pool/room.ts';
+import { basisOf } from '../../pool/sleep/summary.ts';
 import type { Id } from '../../view/entries.ts';
 import type { files } from './api.ts';
 import { failed } from './api.ts';
@@ -22,6 +23,7 @@ export function start(engine: FeatureContext, { values, scope }: SignIn): PartOf
       storage: async () => succeeded(await cache.view()),
       lastCopies: async (poolId) => succeeded(await cache.lastCopies(poolId)),
       freeUp: async (bytes, poolId) => succeeded({ freedBytes: await cache.freeUp(bytes, poolId) }),
+      fileSettings: () => succeeded(swarm.settings.current),
       setFileSettings: async (changes) => {
         if (!(await swarm.settings.change(changes))) return failed('SIZE_INVALID');
         cache.checkSoon();
@@ -30,7 +32,14 @@ export function start(engine: FeatureContext, { values, scope }: SignIn): PartOf
       transfers: () => history.list(),
     },
     me: () => cache.excess,
-    pool: (room) => poolPart(engine, room, cache, history),
+    pool: (room, summary) => {
+      if (
+        summary?.memos.files?.hasOffers &&
+        summary.basis !== basisOf(engine.chains, room.ref, room.self.device)
+      )
+        cache.onChainsChanged();
+      return poolPart(engine, room, cache, history);
+    },
     onFileChanged: () => cache.checkSoon(),
     onDownloaded: (fileId) => history.onDownloaded(fileId),
     onUploaded: (fileId, pool) => {

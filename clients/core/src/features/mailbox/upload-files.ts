@@ -55,13 +55,10 @@ export class FileUploader {
     this.#host.left.updateFiles(
       Object.fromEntries([...demands].flatMap(([offer, demand]) => this.#stateOf(offer, demand))),
     );
-    this.hasUndecided = offers.some(
-      (it) =>
-        it.entry.deviceId === this.#host.room.deviceId &&
-        demands.get(it) === 'online' &&
-        this.#fits(it) &&
-        this.#missing(it).length > 0,
+    const undecided = offers.filter(
+      (it) => demands.get(it) === 'online' && this.#fits(it) && this.#missing(it).length > 0,
     );
+    this.hasUndecided = undecided.some((it) => it.entry.deviceId === this.#host.room.deviceId);
     const due = offers.filter(
       (it) =>
         demands.get(it) === 'away' &&
@@ -73,8 +70,7 @@ export class FileUploader {
     const [next] = due
       .filter((it) => !this.#wasRefused(it))
       .sort((a, b) => a.file.size - b.file.size);
-    if (next === undefined)
-      return due.length > 0 || [...demands.values()].includes('online') ? 'waiting' : 'done';
+    if (next === undefined) return due.length + undecided.length > 0 ? 'waiting' : 'done';
     await this.#upload(next).catch((cause: unknown) => {
       if (!(cause instanceof NotNow && cause.reason === 'full')) throw cause;
       this.#refusedMs.set(next.entry.id, this.#host.room.host.platform.clock.nowMs());

@@ -31,6 +31,7 @@ export function start(): PartOf<typeof pins> {
         const marked = room.entries.marks.kept();
         return marked.length > 0 ? { marked } : {};
       },
+      summary: () => ({ shorten: ({ marked: _, ...view }) => view }),
       actions: {
         markEntry: (entryId, kind, isOn) =>
           withMessage(room, entryId, async (_, of) => {

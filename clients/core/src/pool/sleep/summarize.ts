@@ -2,7 +2,7 @@
 
 import type { Entry } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
-import { EXPIRY_CHECK_MS, SLEEP_MAX_MS } from '../limits.ts';
+import { EXPIRY_ASLEEP_MS, EXPIRY_CHECK_MS, SLEEP_MAX_MS } from '../limits.ts';
 import { isTextOrFile } from '../notes/marked-entry.ts';
 import type { PoolRoom } from '../pool-room.ts';
 import { DAY_MS } from '../rules/rules.ts';
@@ -20,7 +20,7 @@ export function summarize(room: PoolRoom, isLacking: boolean): Summary {
   return {
     ...(expiryMs < Infinity && { expiryMs }),
     basis: basisOf(room.host.chains, room.ref, room.self.device),
-    dueMs: dueMsOf(view, room.host.session.nowMs()),
+    dueMs: dueMsOf(view, room.host.session.nowMs(), expiryMs),
     isMember: room.isMember,
     inStep: devices.filter((device) => hasAllRecords(room, device)),
     isLacking,
@@ -37,20 +37,20 @@ function keptMsOf({ rules, keptDaysHere }: PoolView): number {
   return Math.min(rules?.keptDays || Infinity, keptDaysHere || Infinity) * DAY_MS;
 }
 
-/** The next time at which an invite ends or a message expires. */
-function dueMsOf(view: PoolView, nowMs: number): number {
+/** The next time at which an invite ends or a message expires. `listedMs`: when one in the summary does. */
+function dueMsOf(view: PoolView, nowMs: number, listedMs: number): number {
   const keptMs = keptMsOf(view);
-  const oldestMs = view.hasOlder ? 0 : (view.entries.find(isTextOrFile)?.timeMs ?? nowMs);
-  // Drawings and other people's whispers expire too, and have no entries.
-  const expiryMs = keptMs === Infinity ? keptMs : Math.min(oldestMs + keptMs, nowMs + DAY_MS / 4);
+  const readMs = (view.entries.find(isTextOrFile)?.timeMs ?? Infinity) + keptMs;
+  // Older messages are not read, and drawings and other people's whispers have no entries.
+  const otherMs = Math.max((view.createdMs ?? 0) + keptMs, nowMs + EXPIRY_ASLEEP_MS);
   return Math.min(
     nowMs + SLEEP_MAX_MS,
-    Math.max(expiryMs, nowMs + EXPIRY_CHECK_MS),
+    Math.max(Math.min(listedMs, readMs, otherMs), nowMs + EXPIRY_CHECK_MS),
     ...view.invites.map((it) => it.expiryMs),
   );
 }
 
-/** What a list of pools needs: the newest entry, the newest unread one, and whole albums, because each counts as one message. */
+/** What a list of pools needs: the newest entry, message and unread one, and whole albums, because each counts as one message. */
 function listedEntries(view: PoolView): readonly Entry[] {
   const told = view.entries.filter(({ kind }) => kind !== 'renamed');
   const shown = told.filter(({ author }) => view.ignored[author.userId]?.how !== 'blocked');
@@ -64,7 +64,7 @@ function listedEntries(view: PoolView): readonly Entry[] {
   const inAlbums = [...view.entries.filter(isTextOrFile), ...view.files].filter(
     ({ id, album }) => album && (albums.has(album.id) || isUnread(view, id)),
   );
-  return [...newest, ...inAlbums];
+  return [...newest, ...inAlbums, ...shown.filter(isTextOrFile).slice(-1)];
 }
 
 function shortView(view: PoolView, kept: ReadonlySet<string>): PoolView {

@@ -1,4 +1,5 @@
 import { unsentIn } from '@rockpool/client-core';
+import { useState } from 'react';
 import { logged } from '../../platform/log.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { isOnlyOwner } from '../../shell/rights.ts';
@@ -17,6 +18,7 @@ export function CloseAccount({ onCancel }: { readonly onCancel: () => void }) {
   const { rockpool, startAnew } = useServices();
   const { me, pools } = useView();
   const { busy, error, run } = useAction();
+  const [isCounted, setCounted] = useState(false);
   const orphaned = pools.filter(isOnlyOwner).map(({ name }) => name);
   const close = async () => {
     const closed = await run(() => rockpool.closeAccount());
@@ -32,12 +34,21 @@ export function CloseAccount({ onCancel }: { readonly onCancel: () => void }) {
         {t('close.effect')}
       </p>
       <UnsentCaution pools={pools} without="person" />
-      <OnlyHereCaution without="person" named={unsentIn(pools).files.length} />
+      <OnlyHereCaution
+        onCounted={setCounted}
+        without="person"
+        named={unsentIn(pools).files.length}
+      />
       {orphaned.length > 0 && <p>{t('close.onlyOwner', { pools: withCommas(orphaned) })}</p>}
       {error !== undefined && <Failure error={error} />}
       <div className="dialog-actions">
         <Button onClick={onCancel}>{t('cancel')}</Button>
-        <Button look="danger" busy={busy} disabled={orphaned.length > 0} onClick={close}>
+        <Button
+          look="danger"
+          busy={busy || !isCounted}
+          disabled={orphaned.length > 0}
+          onClick={close}
+        >
           {t('close.action')}
         </Button>
       </div>

@@ -22,6 +22,7 @@ export function SignOut({ onCancel }: { readonly onCancel: () => void }) {
   const { pools: shared, ownPool, server } = useView();
   const pools = ownPool === undefined ? shared : [...shared, ownPool];
   const [state, setState] = useState<'asking' | 'deleting' | 'failed' | 'offline'>('asking');
+  const [isCounted, setCounted] = useState(false);
   const abandoned = pools.filter(isOnlyHere).map(poolName);
   const signOut = async () => {
     setState('deleting');
@@ -37,7 +38,7 @@ export function SignOut({ onCancel }: { readonly onCancel: () => void }) {
         {t('leave.effect')} {server.isSuspended ? t('leave.suspended') : t('leave.canReturn')}
       </p>
       <UnsentCaution pools={pools} without="device" />
-      <OnlyHereCaution named={unsentIn(pools).files.length} />
+      <OnlyHereCaution onCounted={setCounted} named={unsentIn(pools).files.length} />
       {isLeaveGuarded() && <Caution>{t('leave.sending')}</Caution>}
       {abandoned.length > 0 && (
         <Caution>{t('leave.onlyHere', { pools: withCommas(abandoned) })}</Caution>
@@ -48,7 +49,7 @@ export function SignOut({ onCancel }: { readonly onCancel: () => void }) {
       {state === 'failed' && <Failure error={DEVICE_FAILURE} />}
       <div className="dialog-actions">
         <Button onClick={onCancel}>{t('cancel')}</Button>
-        <Button look="danger" busy={state === 'deleting'} onClick={signOut}>
+        <Button look="danger" busy={!isCounted || state === 'deleting'} onClick={signOut}>
           {t('leave.action')}
         </Button>
       </div>

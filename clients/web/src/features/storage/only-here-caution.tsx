@@ -1,9 +1,11 @@
 import type { Id } from '@rockpool/client-core';
+import { useEffect } from 'react';
 import english from '../../../messages/en/storage.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
+import { Failure } from '../../ui/failure.tsx';
 import { bytesInWords } from '../../ui/words.ts';
 import { useStorage } from './pool-limit.tsx';
 
@@ -14,12 +16,18 @@ const t = texts('storage', english);
  * many have a warning already.
  */
 export function OnlyHereCaution(props: {
+  /** The step should wait for this, because counting takes a moment with many pools. */
+  readonly onCounted: (isCounted: true) => void;
   readonly poolId?: Id;
   readonly named?: number;
   readonly without?: 'device' | 'person';
 }) {
-  const { storage } = useStorage();
-  const { poolId, named = 0 } = props;
+  const { storage, error } = useStorage();
+  const { poolId, named = 0, onCounted } = props;
+  useEffect(() => {
+    if (storage || error) onCounted(true);
+  }, [storage, error, onCounted]);
+  if (error !== undefined) return <Failure error={error} />;
   const use = poolId === undefined ? storage : storage?.pools.find((it) => it.poolId === poolId);
   const only = props.without === 'person' ? 'onlyMine' : 'onlyHere';
   const [count = 0, bytes = 0] = [use?.[`${only}Files`], use?.[`${only}Bytes`]];

@@ -1,4 +1,4 @@
-import type { ActionResult, Id, StorageView } from '@rockpool/client-core';
+import type { ActionResult, Id, Rockpool } from '@rockpool/client-core';
 import { useCallback, useEffect, useState } from 'react';
 import english from '../../../messages/en/storage.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
@@ -16,14 +16,14 @@ const AS_OTHERS = -1;
 /** Sets the size up to which the files of one pool are downloaded to this device automatically. */
 export function PoolLimit({ poolId }: { readonly poolId: Id }) {
   const { rockpool, isBorrowed } = useServices();
-  const { storage, error, change } = useStorage();
-  if (storage === undefined || isBorrowed) return null;
-  const limit = storage.settings.askAboveBytesByPool[poolId];
+  const { value: settings, error, change } = useRead(readSettings);
+  if (settings === undefined || isBorrowed) return null;
+  const limit = settings.askAboveBytesByPool[poolId];
   const set = async (bytes: number) => {
     // Another tab may have changed the limit of another pool.
-    const now = await rockpool.storage();
+    const now = await rockpool.fileSettings();
     if (!now.ok) return now;
-    const { [poolId]: _, ...others } = now.value.settings.askAboveBytesByPool;
+    const { [poolId]: _, ...others } = now.value.askAboveBytesByPool;
     const askAboveBytesByPool = bytes === AS_OTHERS ? others : { ...others, [poolId]: bytes };
     return rockpool.setFileSettings({ askAboveBytesByPool });
   };
@@ -68,12 +68,24 @@ function including(sizes: readonly number[], current: number): readonly number[]
   return [...new Set([...sizes, current])].sort((a, b) => a - b);
 }
 
-/** Storage use and settings are not part of the view. They are read again after each `change`, and every `refreshMs`. */
+const readSettings = (rockpool: Rockpool) => rockpool.fileSettings();
+const readStorage = (rockpool: Rockpool) => rockpool.storage();
+
+/** It opens all sleeping pools. */
 export function useStorage(refreshMs?: number) {
+  const { value, ...rest } = useRead(readStorage, refreshMs);
+  return { storage: value, ...rest };
+}
+
+/** Storage use and settings are not part of the view. They are read again after each `change`, and every `refreshMs`. */
+function useRead<Value>(
+  ask: (rockpool: Rockpool) => Promise<ActionResult<Value>>,
+  refreshMs?: number,
+) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
-  const [read, setRead] = useState<ActionResult<StorageView>>();
-  const refresh = useCallback(() => rockpool.storage().then(setRead), [rockpool]);
+  const [read, setRead] = useState<ActionResult<Value>>();
+  const refresh = useCallback(() => ask(rockpool).then(setRead), [ask, rockpool]);
   useEffect(() => {
     void refresh();
     if (refreshMs === undefined) return;
@@ -81,7 +93,7 @@ export function useStorage(refreshMs?: number) {
     return () => clearInterval(timer);
   }, [refresh, refreshMs]);
   return {
-    storage: read?.ok ? read.value : undefined,
+    value: read?.ok ? read.value : undefined,
     busy,
     error: error ?? (read?.ok === false ? read.error : undefined),
     change: <T,>(action: () => Promise<ActionResult<T>>) => run(() => action().finally(refresh)),

@@ -22,6 +22,8 @@ export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: 
   const others = pool.members.filter(({ isMe }) => !isMe);
   const needsOwner = isOnlyOwner(pool);
   const [heir, setHeir] = useState(others[0]?.userId ?? '');
+  const mayLoseFiles = others.length > 0 && (pool.files.length > 0 || pool.isReading === true);
+  const [isCounted, setCounted] = useState(false);
   const me = pool.members.find(({ isMe }) => isMe);
   const erasing = mayEraseAtOnce(pool, me?.userId ?? '');
   const leave = async () => {
@@ -42,8 +44,13 @@ export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: 
             : t('leaving.effect')}
       </p>
       {others.length > 0 && <UnsentCaution pools={[pool]} without="person" />}
-      {others.length > 0 && (
-        <OnlyHereCaution without="person" poolId={pool.id} named={unsentIn([pool]).files.length} />
+      {mayLoseFiles && (
+        <OnlyHereCaution
+          onCounted={setCounted}
+          without="person"
+          poolId={pool.id}
+          named={unsentIn([pool]).files.length}
+        />
       )}
       {mayLackOwnMessages(pool) && <Caution>{t('leaving.behind')}</Caution>}
       {erasing !== undefined && <Caution>{erasing}</Caution>}
@@ -60,7 +67,7 @@ export function LeaveDialog(props: { readonly pool: PoolView; readonly onClose: 
         <Button data-first onClick={onClose}>
           {t('cancel')}
         </Button>
-        <Button look="danger" busy={busy} onClick={leave}>
+        <Button look="danger" busy={busy || (mayLoseFiles && !isCounted)} onClick={leave}>
           {t(pool.chat ? 'chat.leave' : 'leave')}
         </Button>
       </div>
