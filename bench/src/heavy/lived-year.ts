@@ -24,7 +24,7 @@ const KEYS_USED_MS = 61 * DAY_MS;
 /** The written messages have no signatures, so they end before the 30 days that a device uploads. */
 const LAST_RENEWAL_AGO_MS = 31 * DAY_MS;
 /** Friends who write in every pool. */
-const REGULARS = 3;
+const REGULARS = 5;
 const SHARE_IN_CHATS = 0.2;
 /** Below the node's limits for one device and for one invite (GW-10). */
 const CHATS_PER_MINUTE = { all: 50, ofPool: 25 };
@@ -228,8 +228,8 @@ async function writeHistory(
       .map(([, row]) => recordIn(row).header)
       .reduce((a, b) => (b.poolSeq > a.poolSeq ? b : a));
     for (const [period, ms] of endsMs.entries()) {
-      const authors = [...own.map(({ ids }) => ids), ...others];
-      const headers = authors.map((ids) => ({
+      // The person's former keys have closed their logs, so further ones would count as unconfirmed.
+      const headers = others.map((ids) => ({
         ...model,
         ms,
         device: new Uint8Array(Buffer.from(ids[period] ?? '', 'hex')),

@@ -268,9 +268,10 @@ export class PoolRoom {
 
   /** Resolves once the newest entries are loaded. Older ones are read afterwards. */
   async load(): Promise<void> {
-    await Promise.all([this.peers.deliveries.load(), this.known.load(), this.keeping.load()]);
-    await this.entries.holders.load();
-    await this.unread.load();
+    const { peers, known, keeping, entries, unread } = this;
+    await Promise.all(
+      [peers.deliveries, known, keeping, entries.holders, unread].map((it) => it.load()),
+    );
     const chain = this.host.chains.pool(this.ref);
     if (chain !== undefined) this.entries.addChainLinks(chain, true);
     await this.history.load();

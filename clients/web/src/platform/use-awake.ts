@@ -1,12 +1,17 @@
 import { type Id, KEPT_AWAKE_MS } from '@rockpool/client-core';
 import { useEffect } from 'react';
-import { useServices } from './services.ts';
+import { useServices, useView } from './services.ts';
 
 /** Keeps these pools from sleeping while a component needs their entries. */
 export function useAwake(...poolIds: readonly (Id | undefined)[]): void {
-  const { rockpool, runsEngine } = useServices();
+  const { rockpool } = useServices();
   const ids = [...new Set(poolIds)].filter(Boolean).join();
-  // biome-ignore lint/correctness/useExhaustiveDependencies: an engine that this tab takes over must be told again.
+  // An engine that has moved to another tab must be told again.
+  const asleep = useView().pools.filter((it) => it.isAsleep && poolIds.includes(it.id));
+  const asleepIds = asleep.map(({ id }) => id).join();
+  useEffect(() => {
+    for (const id of asleepIds.split(',').filter(Boolean)) rockpool.keepAwake(id);
+  }, [rockpool, asleepIds]);
   useEffect(() => {
     if (ids === '') return;
     const keep = () => {
@@ -15,5 +20,5 @@ export function useAwake(...poolIds: readonly (Id | undefined)[]): void {
     keep();
     const timer = setInterval(keep, KEPT_AWAKE_MS / 6);
     return () => clearInterval(timer);
-  }, [rockpool, runsEngine, ids]);
+  }, [rockpool, ids]);
 }

@@ -1,6 +1,6 @@
 // The mailbox in one open pool: turns the pool's events into reading and writing, and makes the view.
 
-import type { Bytes, Ref } from '@rockpool/protocol';
+import { type Bytes, type Ref, toHex } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
 import { failed, succeeded } from '../../base/result.ts';
 import { reuseIfEqual, reuseIfSameFields } from '../../base/reuse-if-equal.ts';
@@ -111,7 +111,9 @@ export class MailboxInPool implements PoolPartOf<typeof mailbox>, Watched {
   }
 
   summary(): PartSummary {
-    const cursor = this.#parts.room.isPassive ? this.#memo?.cursor : this.cursor;
+    const cursor = this.#parts.room.isPassive
+      ? this.#memo?.cursor
+      : this.cursor && toHex(this.cursor);
     return { memos: { mailbox: { cursor, role: this.#role } } };
   }
 

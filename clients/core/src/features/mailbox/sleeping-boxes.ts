@@ -1,6 +1,6 @@
 // Keeps the boxes of sleeping pools in the one request that waits for news, and wakes a pool whose box has changed.
 
-import type { Bytes } from '@rockpool/protocol';
+import { fromHex } from '@rockpool/protocol';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { ListedPool } from '../../pool/room.ts';
 import type { Id } from '../../view/entries.ts';
@@ -8,8 +8,8 @@ import type { MailboxService, Watched } from './service.ts';
 import { type PoolCounts, UploadCounts } from './upload-counts.ts';
 
 export interface MailboxMemo {
-  /** Nothing was left to do for the box as it was listed then. */
-  readonly cursor: Bytes | undefined;
+  /** Nothing was left to do for the box as it was listed then. In hex, because a summary with bytes is slow to read. */
+  readonly cursor: string | undefined;
   /** The ticket names it. */
   readonly role: 'none' | 'member' | 'owner';
 }
@@ -33,8 +33,9 @@ export class SleepingBoxes {
 
   add({ id, ref, isMember, summary }: ListedPool): void {
     if (this.#watched.has(id) || this.#engine.platform.onlySends) return;
+    const hex = summary?.memos.mailbox?.cursor;
     const watched: Watched = {
-      ...{ ref, isMember, needsLook: false, cursor: summary?.memos.mailbox?.cursor },
+      ...{ ref, isMember, needsLook: false, cursor: hex ? fromHex(hex) : undefined },
       look: async () => {
         this.remove(id);
         this.#engine.sleep.outdate(id);

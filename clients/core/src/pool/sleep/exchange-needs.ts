@@ -20,7 +20,7 @@ export function isLacking({ logs, files, parts, host }: PoolRoom): boolean {
   };
   return (
     logs.logsWithLoose().length + logs.missingBodies.firstAwaited().size > 0 ||
-    [...logs.logs()].some(({ key, length }) => logs.confirmedLength(key) < length) ||
+    logs.unconfirmed.awaitingRuling().some(([key]) => logs.ends.removalEndOf(key)) ||
     [...files.all()].some(isWanted) ||
     [...parts.values()].some((part) => part.isLacking?.())
   );

@@ -8,8 +8,9 @@ import type { Entry, Id } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
 
 /** What features remember of a sleeping pool. Each adds a field with its name, whose value must survive JSON. */
-// biome-ignore lint/suspicious/noEmptyInterface: the features add the fields.
-export interface Memos {}
+export interface Memos {
+  readonly [feature: string]: object;
+}
 
 /** What one feature adds to a summary. */
 export interface PartSummary {

@@ -43,17 +43,20 @@ export async function loadUnread(store: StorePort, pool: Bytes) {
     const decoded = row && decodeCbor(row, shape, ROW_BYTES_MAX);
     return decoded?.ok ? decoded.value : undefined;
   };
-  const row = await read(rowKeys.unreadRuns(pool), rowShape);
-  const total = (await read(rowKeys.pool(pool), totalShape))?.unread;
-  const byLog = (await read(rowKeys.unread(pool), countsShape)) ?? [];
-  const former: FormerCounts | undefined = total === undefined ? undefined : { total, byLog };
+  const [row, absent, counted, byLog = []] = await Promise.all([
+    read(rowKeys.unreadRuns(pool), rowShape),
+    read(rowKeys.absentRuns(pool), absentShape),
+    read(rowKeys.pool(pool), totalShape),
+    read(rowKeys.unread(pool), countsShape),
+  ]);
+  const former: FormerCounts | undefined = counted && { total: counted.unread, byLog };
   const sorted = (logs: RunsByLog = []): RunsByLog =>
     logs.map(([key, runs]) => [key, runs.reduce(withRun, [])]);
   return {
     logs: sorted(row?.logs),
     readHere: sorted(row?.readHere),
     reused: sorted(row?.reused),
-    absent: sorted((await read(rowKeys.absentRuns(pool), absentShape))?.logs),
+    absent: sorted(absent?.logs),
     former,
   };
 }

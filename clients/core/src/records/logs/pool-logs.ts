@@ -254,8 +254,7 @@ export class PoolLogs {
   /** Shows the names and the newest record of each log. Everything else is left to `reader`. */
   async load(): Promise<void> {
     await this.#bodies.load(this.#host.platform.store);
-    await this.#first.load();
-    await this.#second.load();
+    await Promise.all([this.#first.load(), this.#second.load()]);
     this.#host.readChainEnds();
     const state = await this.reader.readState();
     for (const record of [...state, ...this.reader.newest()]) this.ends.add(record);
