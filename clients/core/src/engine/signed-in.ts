@@ -268,11 +268,11 @@ export class SignedIn implements SignIn {
     const stopped = this.scope.close();
     this.connected.stop();
     this.sleep.stop();
-    const closing = [...this.#engine.rooms.values()].map((room) => room.close());
+    const closing = this.sleep.closeAll();
     // Those who have asked for these pools get their failures.
     return Promise.all([
       stopped,
-      ...closing,
+      closing,
       Promise.allSettled([...this.#opening.values(), ...this.#closing.values()]),
     ]);
   }

@@ -43,6 +43,8 @@ export class Sleep implements PoolSleep {
   readonly #opened = new WeakMap<PoolRoom, { ms: number; slept: Summary | undefined }>();
   /** When a due pool began to open. If that fails, it is tried again after a pause. */
   readonly #triedMs = new WeakMap<SleepingPool, number>();
+  /** The summaries of the rooms that close because the engine stops. */
+  readonly #last = new Map<Id, Summary>();
   #opening = 0;
   #cancelDue: (() => void) | undefined;
 
@@ -152,9 +154,19 @@ export class Sleep implements PoolSleep {
     for (const room of this.#mayClose()) if (this.#isRead(room)) this.#saveWhileOpen(room);
   }
 
+  /** Closes all rooms. That writes rows, so their summaries are saved afterwards. */
+  async closeAll(): Promise<void> {
+    for (const room of this.#mayClose().filter((it) => this.#isRead(it)))
+      this.#last.set(room.id, { ...summarize(room, false), dueMs: 0 });
+    await Promise.all([...this.#engine.rooms.values()].map((room) => room.close()));
+    for (const [id, summary] of this.#last) this.#rows.save(id, summary);
+  }
+
   #onWritten(id: Id, isRecord: boolean): void {
-    if (isRecord) this.outdate(id);
-    else this.#keep(id, 0);
+    this.#keep(id, 0);
+    if (!isRecord) return;
+    this.#last.delete(id);
+    this.outdate(id);
   }
 
   #keep(id: Id, forMs: number): void {
