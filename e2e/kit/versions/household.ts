@@ -75,8 +75,11 @@ export class Household {
 
   /** Whether the page has the files of this version. */
   async pageIsOf({ webDirectory }: Program): Promise<boolean> {
-    const script = await this.person.page.locator('script[src]').first().getAttribute('src');
-    return script !== null && existsSync(join(webDirectory, script));
+    // A small script may have the same name in two versions.
+    const scripts = await this.person.page
+      .locator('script[src]')
+      .evaluateAll((all) => all.map((it) => it.getAttribute('src') ?? ''));
+    return scripts.length > 0 && scripts.every((it) => existsSync(join(webDirectory, it)));
   }
 
   /** A page with a service worker fetches a new version in the background, and has it after a later reload. */

@@ -68,6 +68,8 @@ export const SPARES_TRIED_QUICKLY = 48;
 export const UNWANTED_CONNECTION_MS = 60_000;
 /** A connection that has carried no records, files or circuits for this long gives way at the limit, and lets its pool sleep. */
 export const IDLE_CONNECTION_MS = 10_000;
+/** A device that has given way against its will replaces no other connection for this long. */
+export const GIVEN_WAY_MS = 120_000;
 /** A device tells its neighbours of changed connections after this delay, multiplied by its number of connections in the pool. */
 export const NEIGHBOURS_DELAY_MS = 20;
 /** Signals and offers of circuits that this device passes on for one neighbour per minute. */

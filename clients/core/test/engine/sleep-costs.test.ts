@@ -58,3 +58,17 @@ for (const poolsSleep of [true, false]) {
     await stopAll(me, second, ...online);
   });
 }
+
+t.test(
+  '[MESH-11] devices that want every connection do not keep replacing each other',
+  async (t) => {
+    const { world, place } = await busyPerson({ groups: 36, chats: 0, poolsSleep: false });
+    const { client, counts } = await openCounted(place);
+    const others = [await secondDevice(place), await secondDevice(place)];
+    await world.time.pass(ASLEEP_MS);
+    counts.connections = 0;
+    await world.time.pass(4 * ASLEEP_MS);
+    t.ok(counts.connections < 4 * 20, `${counts.connections} in four minutes`);
+    await stopAll(client, ...others);
+  },
+);

@@ -14,6 +14,7 @@ import {
 import {
   CIRCUIT_AFTER_LARGE_MS,
   CIRCUIT_AFTER_MS,
+  GIVEN_WAY_MS,
   IDLE_CONNECTION_MS,
   NEIGHBOURS_DELAY_MS,
   STRIKES_MAX,
@@ -68,6 +69,8 @@ export class PoolMesh {
   readonly #sources: DistantSources;
   /** The last `links` frame that each connection got, as a text. */
   readonly #told = new WeakMap<Peer, string>();
+  /** By device: when a connection that it wanted had to give way. */
+  readonly #gaveWayMs = new Map<string, number>();
   #wanted: ReadonlySet<string> = new Set();
   /** The neighbours and spares among the wanted devices. */
   #chosen: ReadonlySet<string> = new Set();
@@ -223,6 +226,9 @@ export class PoolMesh {
   }
 
   giveWay(target: Target): void {
+    const { id, peer } = target;
+    if (!peer || this.#isWantedBy(peer))
+      this.#gaveWayMs.set(id, this.#parts.mesh.platform.clock.nowMs());
     this.#remove(target);
     this.#updateLater();
   }
@@ -332,8 +338,13 @@ export class PoolMesh {
     return this.#neighbourMap.carriersTo(device, kindOf);
   }
 
-  /** A device that asks for a connection does not say why, so that one counts as needed. */
-  #target(id: string, isNeeded = () => true): Target | undefined {
+  /** A device that asks for a connection does not say why. Released ones always ask, and would replace each other without end. */
+  #mayNeed(id: string): boolean {
+    const nowMs = this.#parts.mesh.platform.clock.nowMs();
+    return nowMs >= (this.#gaveWayMs.get(id) ?? -Infinity) + GIVEN_WAY_MS;
+  }
+
+  #target(id: string, isNeeded = () => this.#mayNeed(id)): Target | undefined {
     const held = this.targets.get(id);
     if (held !== undefined || this.#isStopped) return held;
     const { mesh, scores, hasRoom, makeRoom } = this.#parts;
