@@ -124,9 +124,11 @@ export class OwnNames {
    * learns nothing in pools that it does not keep.
    */
   writtenRooms(): readonly PoolRoom[] {
-    const rank = ({ isOwn, values }: PoolRoom) => (isOwn ? 1 : values.isKept ? 0 : 2);
-    return [...this.#host.rooms.values()]
-      .filter((room) => room.isMember && !room.isSendingPaused)
-      .sort((a, b) => rank(a) - rank(b));
+    const rank = ({ isOwn, values }: PoolRoom): number => (isOwn ? 1 : values.isKept ? 0 : 2);
+    const written = [...this.#host.rooms.values()].filter(
+      (it) => it.isMember && !it.isSendingPaused,
+    );
+    const byRank = Map.groupBy(written, rank);
+    return [0, 1, 2].flatMap((it) => byRank.get(it) ?? []);
   }
 }

@@ -113,8 +113,8 @@ export class SignedIn implements SignIn {
 
   #showOnScreen(room: PoolRoom): void {
     const isShown = this.#screen.shown.includes(room.id);
-    room.unread.setOnScreen(isShown && !this.#screen.scrolled.includes(room.id));
     if (isShown) room.entries.window.onShown();
+    room.unread.setOnScreen(isShown && !this.#screen.scrolled.includes(room.id));
     if (isShown && room.isOwn) room.unread.markLogs(room.logs.ownKeys);
   }
 
@@ -210,13 +210,13 @@ export class SignedIn implements SignIn {
     if (slept === undefined || slept.dueMs <= engine.session.nowMs()) room.activate();
     room.valuesChanged();
     room.readMembers();
+    this.#showOnScreen(room);
     if (slept !== undefined) this.#onWoken(room, slept);
     return room;
   }
 
   #onWoken(room: PoolRoom, slept: Summary): void {
     const engine = this.#engine;
-    this.#showOnScreen(room);
     if (room.isMember !== slept.isMember) engine.onPoolsChanged();
     if (room.isPassive || !engine.session.online) return;
     // These are done at each connection, for the rooms that are open then.

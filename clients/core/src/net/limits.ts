@@ -57,7 +57,7 @@ export const SIGNALS_QUEUED_MAX = 128;
 /** Devices that may have queued signals. A server could invent any number. */
 export const SIGNAL_SENDERS_MAX = 256;
 export const CONNECTIONS_REMEMBERED_MAX = 256;
-/** Connections that one peer may open per minute. */
+/** Connections that one peer may open per minute in one pool. A person's own devices may share hundreds of pools. */
 export const OFFERS_PER_MINUTE_MAX = 30;
 export const PEER_PING_MS = 10_000;
 /** In a larger mesh, a device with fewer direct connections looks for spare neighbours. */

@@ -2,6 +2,8 @@
 
 /** Newest entries of a pool that are read before the pool is shown. The others in its view are read afterwards. */
 export const INITIAL_RECORDS = 100;
+/** Where pools sleep, one that comes onto the screen has at least this many entries in its view. */
+export const ENTRIES_ON_SCREEN_MIN = 500;
 /** The most reads for INITIAL_RECORDS. Each finds at least the next older entry, even if every entry has another author. */
 export const INITIAL_READS_MAX = 64;
 /** The most entries that one view reports as late: newly arrived, but older than all that it shows. */

@@ -72,3 +72,12 @@ t.test(
     await stopAll(client, ...others);
   },
 );
+
+t.test('a new device gets 50 pools without waiting for the limit of offers', async (t) => {
+  const { world, place } = await busyPerson({ groups: 50, chats: 0 });
+  const me = await reopen(place);
+  const startMs = world.time.nowMs();
+  const second = await secondDevice(place);
+  t.ok(world.time.nowMs() - startMs < 30_000, `${world.time.nowMs() - startMs} ms of virtual time`);
+  await stopAll(me, second);
+});

@@ -260,13 +260,19 @@ t.test('reading on another device clears the count', async (t) => {
 });
 
 t.test('a pool opens with its first unread message, however many follow', async (t) => {
-  const { me, friend, group, settle } = await asleep();
-  for (let at = 0; at < 300; at++) await send(friend, group, `${at}`);
+  const { place, me, friend, group, settle } = await asleep();
+  for (let at = 0; at < 700; at++) await send(friend, group, `${at}`);
   await settle(me, friend);
   me.rockpool.keepAwake(group);
   await me.until('it wakes', () => !poolOf(me, group).isAsleep);
   t.ok(textsOf(poolOf(me, group)).includes('0'));
-  await stopAll(me, friend);
+  t.ok(textsOf(await shown(me, group)).includes('0'), 'it stays once it is read');
+  await me.stop();
+  const again = await reopen(place);
+  t.equal((await shown(again, group)).entries.length, 500);
+  again.rockpool.showOlder(group);
+  t.ok(textsOf(await shown(again, group)).includes('0'));
+  await stopAll(again, friend);
 });
 
 t.test('a full cache keeps the last copy of a file in a sleeping pool', async (t) => {

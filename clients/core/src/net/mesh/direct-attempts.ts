@@ -312,7 +312,8 @@ export class DirectAttempts {
   }
 
   #isOfferAllowed(): boolean {
-    return this.#host.offerLimit.allows(toHex(this.#host.remote.device));
+    const { offerLimit, pool, remote } = this.#host;
+    return offerLimit.allows(`${toHex(pool[1])}/${toHex(remote.device)}`);
   }
 
   #nowMs(): number {

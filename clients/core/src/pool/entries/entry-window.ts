@@ -12,7 +12,12 @@ import {
   type TimelineKey,
 } from '../../records/timeline.ts';
 import type { Entry } from '../../view/entries.ts';
-import { INITIAL_READS_MAX, INITIAL_RECORDS, LATE_ENTRIES_MAX } from '../limits.ts';
+import {
+  ENTRIES_ON_SCREEN_MIN,
+  INITIAL_READS_MAX,
+  INITIAL_RECORDS,
+  LATE_ENTRIES_MAX,
+} from '../limits.ts';
 import { EarlierEntries } from './earlier-entries.ts';
 
 /** Messages are dropped once the window has grown by this part of its size, so that the total work is linear. */
@@ -20,9 +25,9 @@ const SLACK = 1 / 20;
 const AFTER_ALL: TimelineKey = { ms: Number.POSITIVE_INFINITY, counter: 0, device: '', seq: 0 };
 
 export interface EntryWindowHost {
-  /** Entries in the view at first, and how many `showOlder` adds. */
+  /** The most entries in the view at first, and how many `showOlder` adds. */
   readonly size: number;
-  /** A smaller size, which counts until `onShown`. */
+  /** What is needed of `size` before the person asks for older entries. */
   unshownSize(): number;
   lengthOf(logKey: string): number;
   /** Reads records, and inserts their entries before it resolves. */
@@ -66,7 +71,11 @@ export class EntryWindow {
   }
 
   get #size(): number {
-    return this.#shownSize ?? Math.min(this.#host.size, this.#host.unshownSize());
+    const size = Math.min(this.#host.size, this.#host.unshownSize());
+    if (this.#shownSize === undefined) return size;
+    // Entries must not vanish from the screen because they have been read.
+    this.#shownSize = Math.max(this.#shownSize, size);
+    return this.#shownSize;
   }
 
   /** Reads enough entries to show the pool, and the rest afterwards. The newest record of each log must already be inserted. */
@@ -143,7 +152,7 @@ export class EntryWindow {
 
   onShown(): void {
     if (this.#shownSize !== undefined) return;
-    this.#shownSize = this.#host.size;
+    this.#shownSize = Math.min(this.#host.size, Math.max(this.#size, ENTRIES_ON_SCREEN_MIN));
     this.fill();
     this.#host.changed();
   }
