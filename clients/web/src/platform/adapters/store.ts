@@ -20,8 +20,8 @@ export async function openStoreAsOwner(database: Database, id: Uint8Array): Prom
   await database.run(async (open) => {
     const { store, done } = beginTransaction(open, 'readwrite');
     const isEarlier = (await store.get(OWNER))?.length === EARLIER_OWNER_BYTES;
-    const summaries = IDBKeyRange.bound(SUMMARY_ROWS, SUMMARY_ROWS + KEY_RANGE_END);
-    await Promise.all([isEarlier && store.delete(summaries), store.put(owner, OWNER), done]);
+    const summaries = isEarlier && IDBKeyRange.bound(SUMMARY_ROWS, SUMMARY_ROWS + KEY_RANGE_END);
+    await Promise.all([summaries && store.delete(summaries), store.put(owner, OWNER), done]);
   });
   return {
     get: (key) => database.run((open) => open.get('rows', key)),
