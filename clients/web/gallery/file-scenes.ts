@@ -103,6 +103,7 @@ export function fileAnswers(refuse: Rockpool['openFile']) {
     openFile: async (poolId, entryId) =>
       entryId === FOLDER_ID ? exampleFolder() : refuse(poolId, entryId),
     storage: async () => ({ ok: true, value: { ...use, settings, pools } }),
+    fileSettings: async () => ({ ok: true, value: settings }),
     async createFileLink(poolId, entryId, { isOnce }) {
       const link = `http://localhost:8080/#${'pGF2AWRwb29sghk0'.repeat(6)}`;
       const file = { poolId, entryId, name: 'packing-list.pdf', size: 182_400 };

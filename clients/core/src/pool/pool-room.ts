@@ -244,7 +244,7 @@ export class PoolRoom {
   }
 
   #onExpired(beforeMs: number): void {
-    this.entries.removeBefore(beforeMs);
+    for (const id of this.entries.removeBefore(beforeMs)) this.unread.onRemoved(recordPlace(id));
     // Bodies that were refused as too old may be wanted now.
     this.peers.sync.onRulesChanged();
     this.history.onStartChanged();
@@ -309,6 +309,8 @@ export class PoolRoom {
     await this.privateMessages?.opened;
     this.peers.deliveries.save();
     this.#save();
+    // The pool's next room reads these rows first.
+    await this.host.writer.settled();
   }
 
   #save(): void {

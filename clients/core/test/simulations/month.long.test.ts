@@ -226,3 +226,8 @@ t.test('a step that is unknown, or lacks an argument, is refused', async (t) => 
   t.throws(() => parsePlan('a1 dance'), /unknown step: a1 dance/);
   t.throws(() => parsePlan('a1 edit m1'), /must have the form: edit MESSAGE EDIT/);
 });
+
+t.test('a message that expires in a sleeping pool stops counting as it is hidden', async (t) => {
+  const plan = 'a1 invite i0 3; b1 join i0; a1 kept-days 30; b1 send m2; hours 466; hours 523';
+  t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
+});

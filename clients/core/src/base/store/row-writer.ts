@@ -51,6 +51,11 @@ export class RowWriter {
     await (this.#next ?? this.#running);
   }
 
+  /** Resolves once a read finds all rows so far. Those who have put them get any failure. */
+  async settled(): Promise<void> {
+    await Promise.allSettled([this.#next ?? this.#running]);
+  }
+
   async #writeNext(): Promise<void> {
     // Callers of a failed batch get its error. The next batch is independent.
     await this.#running?.catch(() => {});

@@ -370,14 +370,16 @@ export class PoolEntries {
   }
 
   /** Removes expired messages at once, because deleting a long history takes minutes. */
-  removeBefore(timeMs: number): void {
+  removeBefore(timeMs: number): readonly string[] {
     const newer = this.#timeline.countSince(timeMs);
     const old = this.#timeline.items(0, this.#timeline.length - newer).map(({ entry }) => entry);
     const expired = old.filter((entry) => isTextOrFile(entry) || entry.kind === 'retracted');
-    if (expired.length === 0) return;
+    if (expired.length === 0) return [];
     // A new rule outdates all marks, and an entry that leaves with outdated marks is read again.
     this.marks.refresh();
-    this.#remove(expired.map(({ id }) => id));
+    const ids = expired.map(({ id }) => id);
+    this.#remove(ids);
+    return ids;
   }
 
   /** [CON-4] Removes the lines for deleted messages that are hidden here. They have no body with which they would go. */
