@@ -58,6 +58,11 @@ export async function newerDataSteps(
 
 function withNewerStatement(bytes: string | Buffer): string | Buffer {
   const read = typeof bytes === 'string' ? undefined : decodeServerFrame(new Uint8Array(bytes));
+  if (read?.ok && read.value.type === 'chains') {
+    // A device fetches each chain that differs and comes without links.
+    const differing = Array.from({ length: read.value.count }, (_, at) => [at, [], 0]);
+    return Buffer.from(encodeCbor({ ...read.value, differing }));
+  }
   if (!read?.ok || read.value.type !== 'chain' || read.value.chain !== 'pool') return bytes;
   const links = [...read.value.links, { envelope: NEWER, time: Date.now() }];
   return Buffer.from(encodeCbor({ ...read.value, links }));
