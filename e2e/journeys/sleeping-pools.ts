@@ -3,7 +3,7 @@ import { journey, tags } from '../kit/journey.ts';
 import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
 import { inviteGroup } from '../kit/pools/membership.ts';
-import { expect } from '../kit/waiting.ts';
+import { becomes, expect } from '../kit/waiting.ts';
 
 const row = ({ page }: Person, name: string) =>
   page.locator('.pool-rail-list li', { hasText: name });
@@ -12,6 +12,17 @@ const row = ({ page }: Person, name: string) =>
 async function untilAsleep(person: Person, name: string): Promise<void> {
   await person.page.reload();
   await expect(row(person, name)).toHaveAttribute('data-asleep', 'true', { timeout: 60_000 });
+}
+
+/** Runs in the page. A summary that is not due is stored a moment after its pool has fallen asleep. */
+async function hasSummaryAtRest(): Promise<boolean> {
+  const done = <T>(request: IDBRequest<T>) =>
+    new Promise<T>((resolve) => request.addEventListener('success', () => resolve(request.result)));
+  const database = await done(indexedDB.open('rockpool'));
+  const rows = database.transaction('rows').objectStore('rows');
+  const all = await done(rows.getAll(IDBKeyRange.bound('asleep/', 'asleep0')));
+  database.close();
+  return all.some((row) => /"dueMs":[1-9]/.test(new TextDecoder().decode(row)));
 }
 
 /** Runs in the page. Leaves the store as 0.3.0 may: with its kind of owner, and with summaries that are true no more. */
@@ -53,6 +64,7 @@ journey(
       await expect(row(ada, 'Harbour')).toContainText(/High tide at six.*1/);
       await ben.page.goto('about:blank');
       await expect(row(ada, 'Harbour')).toHaveAttribute('data-asleep', 'true', { timeout: 60_000 });
+      await becomes(() => ada.page.evaluate(hasSummaryAtRest), true);
       await ada.page.reload();
       await expect(row(ada, 'Harbour')).toContainText(/High tide at six.*1/);
       // The details are the last part of the page to ask the engine for something.
@@ -72,7 +84,7 @@ journey(
       await ada.page.locator('.pool-rail-head button').click();
       await ada.page.getByRole('searchbox').fill('under the mat');
       await expect(ada.page.getByRole('dialog')).toContainText('The key is under the mat');
-      await ada.page.keyboard.press('Escape');
+      await ada.page.getByRole('dialog').getByRole('button', { name: 'Close' }).click();
       await expect(ada.page.getByRole('dialog')).toHaveCount(0);
       await untilAsleep(ada, 'Harbour');
     });
