@@ -113,5 +113,5 @@ export function fileAnswers(refuse: Rockpool['openFile']) {
       return { ok: true, value };
     },
     fileLinks: async () => ({ ok: true, value: [...links] }),
-  } satisfies Partial<FileActions & Pick<Rockpool, 'openFile'>>;
+  } satisfies Partial<FileActions & Pick<Rockpool, 'openFile' | 'fileSettings'>>;
 }
