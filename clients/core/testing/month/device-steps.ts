@@ -150,6 +150,7 @@ async function restart(scene: Scene, device: Device): Promise<boolean> {
   const { world } = scene;
   if (!device.isOn || !scene.isInUse(device.name) || device.clockAheadMs !== 0) return false;
   await world.time.pass(QUIET_MS);
+  await world.time.settled(device.publish());
   const shown = scene.madePools.flatMap((pool) => {
     const before = scene.screensIn(pool).get(device.name);
     return before ? [{ pool, before }] : [];
