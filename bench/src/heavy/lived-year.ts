@@ -26,8 +26,8 @@ const LAST_RENEWAL_AGO_MS = 31 * DAY_MS;
 /** Friends who write in every pool. */
 const REGULARS = 5;
 const SHARE_IN_CHATS = 0.2;
-/** Below the node's limits for one device and for one invite (GW-10). */
-const CHATS_PER_MINUTE = { all: 50, ofPool: 25 };
+/** Below the node's limits for one address and for one invite (GW-10). They are spread evenly, since renewals count too. */
+const CHATS_PER_MINUTE = { all: 30, ofPool: 25 };
 const CHATS_AT_ONCE = 5;
 const QUIET_MS = 2_000;
 /** A node has read its new time by then. */
@@ -206,7 +206,7 @@ async function createChats(
   while (chats.length < count) {
     tell(`making chat ${chats.length + 1}`);
     const length = Math.min(CHATS_AT_ONCE, pools.length, count - chats.length);
-    await sleep(Math.max(0, (startsMs.at(-perMinute) ?? 0) + 60_000 - Date.now()));
+    await sleep(Math.max(0, (startsMs.at(-1) ?? 0) + (length * 60_000) / perMinute - Date.now()));
     const batch = Array.from({ length }, () => createChat(startsMs.push(Date.now()) - 1));
     chats.push(...(await Promise.all(batch)));
   }
