@@ -282,6 +282,26 @@ export const MAILBOX_RANGES_MAX = 256;
 export const MAILBOX_PARTS_MAX = 256;
 /** How long the mailbox holds a `wait`. Proxies end idle requests after 30 seconds or more. */
 export const MAILBOX_WAIT_MAX_MS = 25_000;
+/**
+ * How long a deletion in a backup can be undone.
+ * @internal
+ */
+export const BACKUP_UNDO_MS = 7 * 24 * 3600 * 1000;
+/**
+ * Users in one request `people`.
+ * @internal
+ */
+export const BACKUP_PEOPLE_MAX = 500;
+/**
+ * The newest `person` streams of a user from which `people` answers.
+ * @internal
+ */
+export const BACKUP_PERSON_STREAMS_MAX = 4;
+/**
+ * An item that `people` gives out.
+ * @internal
+ */
+export const BACKUP_PERSON_BYTES_MAX = 1024;
 
 /** Files are hashed and transferred in blocks of this size. The last block may be shorter. */
 export const BLOCK_BYTES = 256 * 1024;

@@ -105,7 +105,7 @@ export const MAILBOX_MUTANTS = [
       '',
     ],
     ['a key from the future counts', 'ms < nowMs + CLOCK_SKEW_MAX_MS && ', ''],
-    ['a key counts for ever', ' && nowMs < ms + MAILBOX_KEY_LIFE_MAX_MS', ''],
+    ['a key counts for ever', 'nowMs < ms + MAILBOX_KEY_LIFE_MAX_MS', 'true'],
     ['an account has any number of keys', 'it.slice(0, KEYS_PER_ACCOUNT_MAX)', 'it'],
     ['a grant is not bound to its device', ', keyId, device);', ', keyId);'],
     [
@@ -125,7 +125,7 @@ export const MAILBOX_MUTANTS = [
     ],
     ['the last check ignores a pause', 'void {\n    this.#checkAllowed();', 'void {'],
     ['the last check ignores a new ending', '!this.rules.excludesAllEnded(statement))', 'false)'],
-    ['an old key seals', 'nowMs < statement.ms + KEY_SEALS_MS &&', ''],
+    ['an old key seals', 'nowMs < statement.ms + KEY_SEALS_MS', 'true'],
     ['a key that an ended device has is chosen', 'this.rules.excludesAllEnded(statement) &&', ''],
     ['a key for other members is chosen', 'this.rules.hasSameAudience(statement, before)', 'true'],
     [

@@ -6,6 +6,7 @@ import { account } from './features/account/api.ts';
 import { admin } from './features/admin/api.ts';
 import { alwaysOn } from './features/always-on/api.ts';
 import { archive } from './features/archive/api.ts';
+import { backup } from './features/backup/api.ts';
 import { board } from './features/board/api.ts';
 import { broadcasts } from './features/broadcasts/api.ts';
 import { calls } from './features/calls/api.ts';
@@ -59,6 +60,7 @@ export const FEATURES = [
   withAccount(ownDevices, () => import('./features/own-devices/own-devices.ts')),
   withAccount(notifications, () => import('./features/notifications/notifications.ts')),
   withAccount(mailbox, () => import('./features/mailbox/mailbox.ts')),
+  withAccount(backup, () => import('./features/backup/backup.ts')),
   withAccount(chats, () => import('./features/chats/chats.ts')),
   withAccount(alwaysOn, () => import('./features/always-on/always-on.ts')),
   withAccount(board, () => import('./features/board/board.ts')),

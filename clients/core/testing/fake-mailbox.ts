@@ -1,4 +1,5 @@
 // The mailbox of the fake cluster (BOX-1 to BOX-4), with the faults of a real or a hostile one. Its tickets have no signature.
+// A second instance inside it keeps the backups (BAK-1 to BAK-6).
 
 import {
   type Bytes,
@@ -9,19 +10,23 @@ import {
   toHex,
 } from '@rockpool/protocol';
 import {
+  BACKUP_PERSON_BYTES_MAX,
+  BACKUP_PERSON_STREAMS_MAX,
+  BACKUP_UNDO_MS,
   MAILBOX_ITEM_SPAN_MAX,
   MAILBOX_PUT_BYTES_MAX,
   MAILBOX_READ_BYTES_MAX,
   MAILBOX_TICKET_LIFE_MS,
 } from '@rockpool/protocol/limits';
 import {
+  BACKUP_PATH,
+  BACKUP_REQUESTS,
+  type BackupRequest,
   BoxLists,
   decodeMailboxTicket,
   encodeMailboxTicket,
-  MAILBOX_PATH,
   MAILBOX_REQUESTS,
   type MailboxAnswer,
-  type MailboxItem,
   type MailboxPart,
   type MailboxRequest,
   type MailboxRequestName,
@@ -29,9 +34,12 @@ import {
   mergeRanges,
 } from '@rockpool/protocol/mailbox';
 import type { HttpExchange, HttpPort, HttpRequest } from '../src/base/ports.ts';
+import type { NewItem } from '../src/features/mailbox/box.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
-export interface StoredItem extends MailboxItem {
+export interface StoredItem extends NewItem {
+  /** In a backup: it was dropped or replaced, and is kept until `endMs` for an `undo`. */
+  readonly isDeleted?: boolean;
   /** Hex. */
   readonly pool: string;
   readonly account: Bytes;
@@ -68,8 +76,17 @@ export class FakeMailbox {
   /** Each answers a `wait` if one of its boxes has changed. */
   readonly #waiting = new Set<() => void>();
 
-  constructor(time: VirtualTime) {
+  /** It has its own state, disk and requests. With the state `none`, the mailbox is a released one. */
+  readonly backup: FakeMailbox;
+  readonly #isBackup: boolean;
+  /** By pool (hex). */
+  readonly #limits = new Map<string, Omit<BackupRequest<'limit'>, 'v'>>();
+
+  constructor(time: VirtualTime, isBackup = false) {
     this.#time = time;
+    this.#isBackup = isBackup;
+    this.backup = isBackup ? this : new FakeMailbox(time, true);
+    if (isBackup) this.state = 'up';
   }
 
   /** It never changes afterwards, so it is also a backup. */
@@ -119,7 +136,7 @@ export class FakeMailbox {
           ? { status: value, body: new Uint8Array(0) }
           : { status: 200, body: encodeCbor({ v: 1, ...value }) },
       );
-    const result = this.state === 'silent' ? undefined : this.#answerTo(request);
+    const result = this.#answerTo(request);
     if (typeof result === 'object' && 'waitMs' in result)
       return this.#wait(result as MailboxRequest<'wait'>, answer);
     if (result !== undefined) answer(result);
@@ -127,22 +144,45 @@ export class FakeMailbox {
   }
 
   /** A status, an answer, or for `wait` the request itself. */
-  #answerTo({ path, body, authorization }: HttpRequest): number | object {
+  #answerTo(request: HttpRequest): number | object | undefined {
+    const { path, body, authorization } = request;
+    if (this.state === 'silent') return undefined;
     if (this.state === 'down') return 502;
     if (this.state === 'none') return body === undefined ? 204 : 404;
-    if (body === undefined)
-      return { fileBytesMax: this.fileBytesMax, usedPercent: this.state === 'full' ? 100 : 0 };
+    if (body === undefined) return this.#info();
+    if (!this.#isBackup && path.startsWith(BACKUP_PATH)) return this.backup.#answerTo(request);
     const ticket = this.#validTicket(fromBase64url(authorization?.split(' ')[1] ?? ''));
     if (ticket === undefined) return 401;
-    const name = path.slice(MAILBOX_PATH.length + 1) as MailboxRequestName;
+    const name = path.split('/').at(-1) as MailboxRequestName;
+    const requests = { ...MAILBOX_REQUESTS, ...(this.#isBackup && BACKUP_REQUESTS) };
     const read = decodeCbor(
       body,
-      MAILBOX_REQUESTS[name].request as Shape<never>,
+      requests[name].request as Shape<never>,
       2 * MAILBOX_PUT_BYTES_MAX,
     );
     if (!read.ok) throw new Error(`a malformed ${name}: ${read.detail}`);
     this.requests.push({ name, device: toHex(ticket.device), body });
     return name === 'wait' ? read.value : this.#answers[name](read.value, ticket);
+  }
+
+  #info(): object {
+    const used = ({ state }: FakeMailbox) => ({ usedPercent: state === 'full' ? 100 : 0 });
+    const { backup, fileBytesMax } = this;
+    const up = Number(backup.state !== 'down');
+    return {
+      fileBytesMax,
+      ...used(this),
+      ...(backup.state !== 'none' && { backup: { ...used(backup), up } }),
+    };
+  }
+
+  /** The items on the disk once these are deleted. */
+  #without(isGone: (item: StoredItem) => boolean): readonly StoredItem[] {
+    return this.disk.items.flatMap((item) => {
+      if (item.isDeleted || !isGone(item)) return [item];
+      const endMs = this.#time.nowMs() + BACKUP_UNDO_MS;
+      return this.#isBackup && item.kind !== 'values' ? [{ ...item, isDeleted: true, endMs }] : [];
+    });
   }
 
   #validTicket(bytes: Bytes | undefined): MailboxTicket | undefined {
@@ -151,21 +191,23 @@ export class FakeMailbox {
   }
 
   readonly #answers = {
-    look: ({ cursor }: MailboxRequest<'look'>, ticket: MailboxTicket) => {
-      const streams = [...Map.groupBy(this.#visibleTo(ticket), streamOf).values()].flatMap(
-        (items) => {
-          const ranges = mergeRanges(items.map(({ from, to }) => [from, to]));
-          const version = items.reduce((sum, item) => sum + item.version, 0);
-          return items
-            .slice(0, 1)
-            .map(({ account, kind, name }) => ({ account, kind, name, ranges, version }));
-        },
+    look: ({ cursor, kinds }: Partial<BackupRequest<'look'>>, ticket: MailboxTicket) => {
+      const listed = this.#visibleTo(ticket).filter(
+        (it) => kinds?.some((kind) => kind === it.kind) ?? true,
       );
+      const streams = [...Map.groupBy(listed, streamOf).values()].flatMap((items) => {
+        const ranges = mergeRanges(items.map(({ from, to }) => [from, to]));
+        const version = items.reduce((sum, item) => sum + item.version, 0);
+        const writtenMs = Math.max(...items.map((it) => it.writtenMs ?? 0)) || undefined;
+        return items
+          .slice(0, 1)
+          .map(({ account, kind, name }) => ({ account, kind, name, ranges, version, writtenMs }));
+      });
       const now = {
         cursor: toHex(this.#cursorOf(ticket)),
         versions: new Map(streams.map((it) => [streamOf(it), it.version])),
       };
-      const lookKey = toHex(ticket.pool) + toHex(ticket.device);
+      const lookKey = toHex(ticket.pool) + toHex(ticket.device) + kinds;
       const before = this.#looks.get(lookKey);
       this.#looks.set(lookKey, now);
       const isPartial =
@@ -179,6 +221,7 @@ export class FakeMailbox {
           (it) => !isPartial || before.versions.get(streamOf(it)) !== it.version,
         ),
         switch: this.#disk.switches.get(toHex(ticket.pool)),
+        limit: this.#limits.get(toHex(ticket.pool)),
       };
     },
     read: ({ parts }: MailboxRequest<'read'>, ticket: MailboxTicket) => {
@@ -197,18 +240,20 @@ export class FakeMailbox {
       });
       return { items, more: Number(items.length < all.length) };
     },
-    put: ({ items }: MailboxRequest<'put'>, { pool, user: account }: MailboxTicket) => {
+    put: ({ items }: { items: readonly NewItem[] }, { pool, user: account }: MailboxTicket) => {
       if (items.reduce((sum, { data }) => sum + data.length, 0) > MAILBOX_PUT_BYTES_MAX)
         throw new Error('a put is too large');
       if (items.some(({ from, to }) => to <= from || to - from > MAILBOX_ITEM_SPAN_MAX))
         throw new Error('an item has a wrong range');
       if (this.#disk.switches.get(toHex(pool))?.on === 0) return 409;
-      if (this.state === 'full') return 507;
+      const personal = items.filter(({ kind }) => kind === 'person' || kind === 'values');
+      if (personal.length > 0 && toHex(pool) !== toHex(account)) return 403;
+      if (this.state === 'full' && personal.length < items.length) return 507;
       const added = items.map((item) => ({
         ...item,
         pool: toHex(pool),
         account,
-        endMs: this.#time.nowMs() + item.lifeMs,
+        endMs: this.#time.nowMs() + (item.lifeMs ?? Infinity),
         version: ++this.#version,
       }));
       const replaces = (item: StoredItem, old: StoredItem) =>
@@ -217,10 +262,7 @@ export class FakeMailbox {
         item.pool === old.pool &&
         streamOf(item) === streamOf(old);
       this.#change({
-        items: [
-          ...this.disk.items.filter((old) => !added.some((it) => replaces(it, old))),
-          ...added,
-        ],
+        items: [...this.#without((old) => added.some((it) => replaces(it, old))), ...added],
       });
       return {};
     },
@@ -230,18 +272,44 @@ export class FakeMailbox {
       const dropped = this.#visibleTo(ticket).filter((item) =>
         parts.some((it) => streamOf(it) === streamOf(item) && overlaps(item, it)),
       );
-      this.#change({ items: this.disk.items.filter((item) => !dropped.includes(item)) });
+      this.#change({ items: this.#without((item) => dropped.includes(item)) });
       return {};
     },
     switch: ({ on, setting }: MailboxRequest<'switch'>, { pool, owner }: MailboxTicket) => {
       if (owner === 0) return 403;
-      const items = this.disk.items.filter((item) => on === 1 || item.pool !== toHex(pool));
+      const endMs = on === 1 ? Infinity : this.#time.nowMs() + BACKUP_UNDO_MS;
+      const items = this.disk.items.flatMap((item) => {
+        if (item.pool !== toHex(pool) || item.isDeleted) return [item];
+        return this.#isBackup ? [{ ...item, endMs }] : on === 1 ? [item] : [];
+      });
       this.#change({
         items,
         switches: new Map(this.#disk.switches).set(toHex(pool), { on, setting }),
       });
       return {};
     },
+    limit: ({ keptMs, beforeMs }: BackupRequest<'limit'>, { pool, owner }: MailboxTicket) => {
+      if (owner === 0) return 403;
+      this.#limits.set(toHex(pool), { keptMs, beforeMs });
+      return {};
+    },
+    undo: (_: object, { pool, owner }: MailboxTicket) => {
+      if (owner === 0) return 403;
+      const undone = (it: StoredItem) =>
+        it.isDeleted && it.pool === toHex(pool) ? { ...it, isDeleted: false, endMs: Infinity } : it;
+      this.#change({ items: this.disk.items.map(undone) });
+      return {};
+    },
+    people: ({ users }: BackupRequest<'people'>) => ({
+      people: users.flatMap((user) =>
+        this.#visibleTo({ pool: user, user })
+          .filter((it) => it.kind === 'person' && it.to === 1)
+          .slice(-BACKUP_PERSON_STREAMS_MAX)
+          .filter(({ data }) => data.length <= BACKUP_PERSON_BYTES_MAX)
+          .map(({ data }) => [user, data])
+          .reverse(),
+      ),
+    }),
   };
 
   /** Returns a function that ends the waiting. */
@@ -280,11 +348,16 @@ export class FakeMailbox {
     return end;
   }
 
-  #visibleTo({ pool, user }: MailboxTicket): readonly StoredItem[] {
+  #visibleTo({ pool, user }: Pick<MailboxTicket, 'pool' | 'user'>): readonly StoredItem[] {
     const id = toHex(pool);
+    if (this.#isBackup && this.#disk.switches.get(id)?.on === 0) return [];
+    const { keptMs = 0, beforeMs = 0 } = this.#limits.get(id) ?? {};
+    const sinceMs = Math.max(beforeMs, keptMs && this.#time.nowMs() - keptMs);
+    const isListed = ({ isDeleted, writtenMs = Infinity }: StoredItem) =>
+      !isDeleted && writtenMs >= sinceMs;
     const mayRead = ({ reader, account }: StoredItem) =>
       reader === undefined || [reader, account].map(toHex).includes(toHex(user));
-    return this.disk.items.filter((item) => item.pool === id && mayRead(item));
+    return this.disk.items.filter((item) => item.pool === id && isListed(item) && mayRead(item));
   }
 
   #cursorOf(ticket: MailboxTicket): Bytes {
@@ -303,10 +376,10 @@ export class FakeMailbox {
   }
 }
 
-function streamOf({ account, kind, name }: Pick<MailboxPart, 'account' | 'kind' | 'name'>): string {
+function streamOf({ account, kind, name }: Pick<StoredItem, 'account' | 'kind' | 'name'>): string {
   return `${toHex(account)}/${kind}/${toHex(name)}`;
 }
 
-function overlaps(item: MailboxItem, { from, to }: MailboxPart): boolean {
+function overlaps(item: StoredItem, { from, to }: MailboxPart): boolean {
   return item.from < to && from < item.to;
 }

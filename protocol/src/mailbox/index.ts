@@ -4,6 +4,12 @@ export { taggedMac } from '../encoding/hash.ts';
 export { BoxLists } from './box-lists.ts';
 export { mergeRanges, type Range, rangesWithout } from './ranges.ts';
 export {
+  BACKUP_PATH,
+  BACKUP_REQUESTS,
+  type BackupAnswer,
+  type BackupItem,
+  type BackupRequest,
+  type BackupRequestName,
   MAILBOX_PATH,
   MAILBOX_REQUESTS,
   type MailboxAnswer,

@@ -11,6 +11,9 @@ import {
   uint,
 } from '../encoding/shape.ts';
 import {
+  BACKUP_PEOPLE_MAX,
+  BACKUP_PERSON_BYTES_MAX,
+  BACKUP_PERSON_STREAMS_MAX,
   MAILBOX_ITEM_BYTES_MAX,
   MAILBOX_ITEMS_PER_PUT_MAX,
   MAILBOX_NAME_BYTES_MAX,
@@ -39,17 +42,20 @@ const range = { from: uint(), to: uint() };
 /** [BOX-5] `setting` is the CBOR of a signed record, which the mailbox does not read. */
 const switched = { on: flag, setting: bytesUpTo(1024, 1) };
 
-export const mailboxInfoShape = map({ v, fileBytesMax: uint(), usedPercent: uint(100) });
+export const mailboxInfoShape = map(
+  { v, fileBytesMax: uint(), usedPercent: uint(100) },
+  /** Only from a mailbox that keeps backups. */
+  { backup: map({ usedPercent: uint(100), up: flag }) },
+);
 export type MailboxInfo = ShapeType<typeof mailboxInfoShape>;
 
-const streamShape = map({
-  account,
-  ...named,
+const listed = {
   /** Ascending, and neither touching nor overlapping. */
   ranges: array(tuple(uint(), uint()), MAILBOX_RANGES_MAX, 1),
   /** Differs after each change of the stream. */
   version: uint(),
-});
+};
+const streamShape = map({ account, ...named, ...listed });
 export type MailboxStream = ShapeType<typeof streamShape>;
 
 const partShape = map({ account, ...named, ...range });
@@ -121,3 +127,69 @@ type Requests = typeof MAILBOX_REQUESTS;
 export type MailboxRequestName = keyof Requests;
 export type MailboxRequest<Name extends MailboxRequestName> = ShapeType<Requests[Name]['request']>;
 export type MailboxAnswer<Name extends MailboxRequestName> = ShapeType<Requests[Name]['answer']>;
+
+/** @internal */
+export const BACKUP_PATH = `${MAILBOX_PATH}/backup`;
+
+/** [BAK-6] `person` and `values` exist only in the backup of a user's own pool. */
+const backupKind = oneOf('key', 'records', 'file', 'person', 'values');
+const backupNamed = { ...named, kind: backupKind };
+const backupParts = array(map({ account, ...backupNamed, ...range }), MAILBOX_PARTS_MAX, 1);
+/** [BAK-4] Of an item: when its oldest message was written. Of a stream: the latest such time. */
+const written = { writtenMs: uint() };
+const timeLimit = { keptMs: uint(), beforeMs: uint() };
+const done = map({ v });
+
+/**
+ * The requests of docs/internals/protocol/backup.md, by the last part of their path.
+ * @internal
+ */
+export const BACKUP_REQUESTS = {
+  look: {
+    request: map({ v, kinds: array(backupKind, 5, 1) }, { cursor }),
+    answer: map(
+      {
+        ...{ v, cursor, whole: flag },
+        streams: array(map({ account, ...backupNamed, ...listed }, written), MAILBOX_STREAMS_MAX),
+      },
+      { switch: map(switched), limit: map(timeLimit) },
+    ),
+  },
+  read: { request: map({ v, parts: backupParts }), answer: MAILBOX_REQUESTS.read.answer },
+  put: {
+    request: map({
+      v,
+      items: array(
+        map({ ...backupNamed, ...range, data }, { reader: account, ...written }),
+        MAILBOX_ITEMS_PER_PUT_MAX,
+        1,
+      ),
+    }),
+    answer: done,
+  },
+  drop: { request: map({ v, parts: backupParts }), answer: done },
+  switch: MAILBOX_REQUESTS.switch,
+  limit: { request: map({ v, ...timeLimit }), answer: done },
+  undo: { request: map({ v }), answer: done },
+  people: {
+    request: map({ v, users: array(account, BACKUP_PEOPLE_MAX, 1) }),
+    /** Each is [user, data]. Of one user, the newest comes first. */
+    answer: map({
+      v,
+      people: array(
+        tuple(account, bytesUpTo(BACKUP_PERSON_BYTES_MAX, 1)),
+        BACKUP_PEOPLE_MAX * BACKUP_PERSON_STREAMS_MAX,
+      ),
+    }),
+  },
+} as const;
+
+type Backup = typeof BACKUP_REQUESTS;
+/** @internal */
+export type BackupRequestName = keyof Backup;
+/** @internal */
+export type BackupRequest<Name extends BackupRequestName> = ShapeType<Backup[Name]['request']>;
+/** @internal */
+export type BackupAnswer<Name extends BackupRequestName> = ShapeType<Backup[Name]['answer']>;
+/** @internal */
+export type BackupItem = BackupRequest<'put'>['items'][number];

@@ -18,6 +18,8 @@ export interface MailboxOffer {
   /** Larger files stay direct. */
   readonly fileBytesMax: number;
   readonly usedPercent: number;
+  /** It also keeps backups of pools. */
+  readonly hasBackup?: true;
   /** It did not answer the last request. */
   readonly isDown?: true;
 }

@@ -1,11 +1,13 @@
-// [BOX-2] One pool's box: what the mailbox has listed, and the requests that read and change it. Nothing here is trusted.
+// [BOX-2] One pool's box, or its backup: what the mailbox has listed, and the requests that read and change it. Nothing here is trusted.
 
 import { type Bytes, equalBytes, type Ref, toHex } from '@rockpool/protocol';
 import { MAILBOX_PARTS_MAX, MAILBOX_STREAMS_MAX } from '@rockpool/protocol/limits';
 import {
+  type BackupAnswer,
+  type BackupItem,
+  type BackupRequest,
   type MailboxAnswer,
   type MailboxItem,
-  type MailboxPart,
   type MailboxRequest,
   type MailboxRequestName,
   type MailboxStream,
@@ -20,7 +22,10 @@ import { READ_PAGES_MAX } from './limits.ts';
 import type { MailboxService } from './service.ts';
 import { NotNow } from './task.ts';
 
-export interface Stream extends MailboxStream {
+export interface Stream extends Omit<MailboxStream, 'kind'> {
+  readonly kind: Place['kind'];
+  /** Only a backup lists it. */
+  readonly writtenMs?: number;
   /** Unique in the box. */
   readonly id: string;
 }
@@ -42,15 +47,20 @@ export interface PartAnswer<P> {
   readonly isComplete: boolean;
 }
 
+/** A backup takes no `lifeMs`, and a mailbox no `writtenMs`. */
+export type NewItem = Item & Partial<Pick<MailboxItem, 'lifeMs'>> & Omit<BackupItem, 'kind'>;
+
 /** The version of a stream that this device has changed and not seen listed since. */
 const UNLISTED = -1;
 
 export class Box {
   streams = new Map<string, Stream>();
   switch: MailboxAnswer<'look'>['switch'];
+  limit: BackupAnswer<'look'>['limit'];
   /** Undefined until the first look. */
   cursor: Bytes | undefined;
   readonly #service: MailboxService;
+  readonly #kinds: BackupRequest<'look'>['kinds'] | undefined;
   readonly #pool: Ref;
   readonly #account: Bytes;
   readonly #onLooked: () => void;
@@ -58,12 +68,19 @@ export class Box {
   readonly #scope: Scope;
   readonly #looks = new Turns();
   /** What was put while a look was under way, whose answer may not list it. */
-  #putMeanwhile: MailboxItem[] | undefined;
+  #putMeanwhile: NewItem[] | undefined;
 
   /** The whole answers that `readAhead` has got. A stream is replaced when it changes, which ends its answer. */
   #ahead: WeakMap<Stream, PartAnswer<Part>> | undefined;
 
-  constructor(service: MailboxService, room: Room, onLooked: () => void) {
+  /** With `backupKinds` it is the pool's backup, of which it lists the streams of these kinds. */
+  constructor(
+    service: MailboxService,
+    room: Pick<Room, 'ref' | 'scope' | 'self'>,
+    onLooked: () => void,
+    backupKinds?: BackupRequest<'look'>['kinds'],
+  ) {
+    this.#kinds = backupKinds;
     this.#service = service;
     this.#pool = room.ref;
     this.#scope = room.scope;
@@ -71,14 +88,19 @@ export class Box {
     this.#onLooked = onLooked;
   }
 
+  get isBackup(): boolean {
+    return this.#kinds !== undefined;
+  }
+
   async #ask<Name extends Exclude<MailboxRequestName, 'wait'>>(
     name: Name,
-    request: MailboxRequest<Name>,
-  ) {
-    const answer = this.#scope.isClosed
-      ? undefined
-      : await this.#service.ask(this.#pool, name, request);
-    if (answer === undefined || this.#scope.isClosed) throw new NotNow('later');
+    request: object,
+  ): Promise<MailboxAnswer<Name> | BackupAnswer<Name>> {
+    if (this.#scope.isClosed) throw new NotNow('later');
+    const answer = this.isBackup
+      ? await this.#service.askBackup(this.#pool, name, request as BackupRequest<Name>)
+      : await this.#service.ask(this.#pool, name, request as MailboxRequest<Name>);
+    if (this.#scope.isClosed) throw new NotNow('later');
     return answer;
   }
 
@@ -97,9 +119,10 @@ export class Box {
 
   async #look(): Promise<void> {
     const { cursor } = this;
-    const meanwhile: MailboxItem[] = [];
+    const meanwhile: NewItem[] = [];
     this.#putMeanwhile = meanwhile;
-    const answer = await this.#ask('look', { v: 1, ...(cursor && { cursor }) }).finally(() => {
+    const request = { v: 1, ...(cursor && { cursor }), ...(this.#kinds && { kinds: this.#kinds }) };
+    const answer = await this.#ask('look', request).finally(() => {
       this.#putMeanwhile = undefined;
     });
     // No honest mailbox lists more streams than that.
@@ -110,6 +133,7 @@ export class Box {
     }
     this.#list(meanwhile);
     this.switch = answer.switch;
+    this.limit = 'limit' in answer ? answer.limit : undefined;
     // With the earlier cursor, the next look says what has really become of the items that were put meanwhile.
     if (meanwhile.length === 0) this.cursor = answer.cursor;
     this.#onLooked();
@@ -176,8 +200,11 @@ export class Box {
     }
   }
 
-  async put(items: readonly MailboxItem[]): Promise<void> {
-    await this.#ask('put', { v: 1, items });
+  async put(items: readonly NewItem[]): Promise<void> {
+    const sent = items.map(({ lifeMs, writtenMs, ...item }) =>
+      this.isBackup ? { ...item, ...(writtenMs && { writtenMs }) } : { ...item, lifeMs },
+    );
+    await this.#ask('put', { v: 1, items: sent });
     this.#putMeanwhile?.push(...items);
     this.#list(items);
   }
@@ -197,7 +224,7 @@ export class Box {
   }
 
   /** Lists what this device has put, so that the view can say so without another request. */
-  #list(items: readonly MailboxItem[]): void {
+  #list(items: readonly NewItem[]): void {
     for (const { kind, name, from, to } of items) {
       const stream = { account: this.#account, kind, name };
       const id = idOf(stream);
@@ -220,6 +247,6 @@ function idOf({ account, kind, name }: Pick<Stream, 'account' | 'kind' | 'name'>
   return `${toHex(account)}/${kind}/${toHex(name)}`;
 }
 
-function partOf({ stream: { account, kind, name }, range: [from, to] }: Part): MailboxPart {
+function partOf({ stream: { account, kind, name }, range: [from, to] }: Part) {
   return { account, kind, name, from, to };
 }

@@ -1,7 +1,7 @@
 // [BOX-10] Seals and opens items and labels with one mailbox key.
 
 import { type Bytes, concatBytes, encodeCbor, utf8 } from '@rockpool/protocol';
-import { type MailboxItem, taggedMac } from '@rockpool/protocol/mailbox';
+import { type BackupItem, type MailboxItem, taggedMac } from '@rockpool/protocol/mailbox';
 import type { Platform } from '../../base/ports.ts';
 import { decoded, type Label, labelShape, SHORT_ID_BYTES } from './forms.ts';
 
@@ -19,7 +19,7 @@ interface Subtle {
 }
 
 /** Where an item is. It opens only there, so the mailbox cannot move it. */
-export type Place = Pick<MailboxItem, 'kind' | 'name' | 'from' | 'to'>;
+export type Place = Pick<MailboxItem | BackupItem, 'kind' | 'name' | 'from' | 'to'>;
 
 const NONCE_BYTES = 12;
 const LENGTH_BYTES = 4;

@@ -31,6 +31,7 @@ import {
 } from './forms.ts';
 import { KeyRules } from './key-rules.ts';
 import {
+  BACKUP_KEYS_PER_ACCOUNT_MAX,
   CHAIN_FRESH_MS,
   CHAINS_AT_ONCE_MAX,
   GRANTS_PER_ITEM_MAX,
@@ -215,13 +216,16 @@ export class Keys {
   /** The signed keys whose items may still exist, the newest first. */
   #valid(): readonly Key[] {
     const nowMs = this.#host.room.host.session.nowMs();
+    const { isBackup } = this.#host.box;
     const isAlive = ({ ms }: KeyStatement) =>
-      ms < nowMs + CLOCK_SKEW_MAX_MS && nowMs < ms + MAILBOX_KEY_LIFE_MAX_MS;
+      ms < nowMs + CLOCK_SKEW_MAX_MS && (isBackup || nowMs < ms + MAILBOX_KEY_LIFE_MAX_MS);
     const keys = [...this.#keys.values()].filter((it) => it.sig && isAlive(it.statement));
     keys.sort((a, b) => b.statement.ms - a.statement.ms);
     const byAccount = Map.groupBy(keys, ({ statement }) => toHex(statement.user[1]));
     const counted = new Set(
-      [...byAccount.values()].flatMap((it) => it.slice(0, KEYS_PER_ACCOUNT_MAX)),
+      [...byAccount.values()].flatMap((it) =>
+        isBackup ? it.slice(0, BACKUP_KEYS_PER_ACCOUNT_MAX) : it.slice(0, KEYS_PER_ACCOUNT_MAX),
+      ),
     );
     return keys.filter((key) => counted.has(key));
   }
@@ -229,6 +233,8 @@ export class Keys {
   /** The keys with which records or files in the box are sealed. */
   #inUse(): readonly Key[] {
     const { box } = this.#host;
+    // The files of a backup are listed apart, and only when they are needed.
+    if (box.isBackup) return this.#valid();
     const sealed = [...box.ofKind('records'), ...box.ofKind('file')];
     const used = new Set(sealed.map(({ name }) => shortHex(name)));
     return this.#valid().filter(({ id }) => used.has(toHex(id)));
@@ -272,7 +278,7 @@ export class Keys {
   #find(before: number): OpenKey | undefined {
     const nowMs = this.#host.room.host.session.nowMs();
     const fits = ({ statement }: Key) =>
-      nowMs < statement.ms + KEY_SEALS_MS &&
+      (this.#host.box.isBackup || nowMs < statement.ms + KEY_SEALS_MS) &&
       this.rules.excludesAllEnded(statement) &&
       this.rules.hasSameAudience(statement, before);
     // The oldest, so that all devices come to use the same one.

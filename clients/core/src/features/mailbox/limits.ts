@@ -6,6 +6,8 @@ const DAY_MS = 24 * 3600 * 1000;
 export const KEY_SEALS_MS = 30 * DAY_MS;
 /** Keys of one account that are opened and granted. One is needed after each removal, and after each join of a late member. */
 export const KEYS_PER_ACCOUNT_MAX = 32;
+/** The same in a backup, whose keys never end. */
+export const BACKUP_KEYS_PER_ACCOUNT_MAX = 2_048;
 export const GRANTS_PER_ITEM_MAX = 1024;
 /** The newest grants for this device that are tried in each stream. Each costs a key exchange, and may be junk. */
 export const GRANTS_TRIED_MAX = 4;

@@ -2,11 +2,11 @@ import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
 import type { mailbox } from './api.ts';
 import { MailboxInPool } from './in-pool.ts';
-import { MailboxService } from './service.ts';
+import { mailboxServiceOf } from './service.ts';
 import { SleepingBoxes } from './sleeping-boxes.ts';
 
 export function start(engine: FeatureContext, { scope }: SignIn): PartOf<typeof mailbox> {
-  const service = new MailboxService(engine, scope);
+  const service = mailboxServiceOf(engine, scope);
   const sleeping = new SleepingBoxes(engine, service);
   return {
     me: () => (typeof service.offer === 'object' ? { mailbox: service.offer } : {}),

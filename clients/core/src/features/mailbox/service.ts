@@ -18,6 +18,11 @@ import {
   WATCHED_POOLS_MAX,
 } from '@rockpool/protocol/limits';
 import {
+  BACKUP_PATH,
+  BACKUP_REQUESTS,
+  type BackupAnswer,
+  type BackupRequest,
+  type BackupRequestName,
   MAILBOX_PATH,
   MAILBOX_REQUESTS,
   type MailboxAnswer,
@@ -70,7 +75,7 @@ const LIST_PAUSE_MS = 2_000;
 /** A look may open its pool. */
 const LOOKS_AT_ONCE = 16;
 
-const TIMEOUTS_MS: Partial<Record<MailboxRequestName, number>> = {
+const TIMEOUTS_MS: Partial<Record<MailboxRequestName | BackupRequestName, number>> = {
   read: TRANSFER_TIMEOUT_MS,
   put: TRANSFER_TIMEOUT_MS,
   wait: MAILBOX_WAIT_MAX_MS + REQUEST_TIMEOUT_MS,
@@ -81,6 +86,15 @@ const REFUSALS: Readonly<Record<number, NotNow['reason']>> = {
   507: 'full',
 };
 
+const services = new WeakMap<Scope, MailboxService>();
+
+/** The device's one service. `scope` is that of the `SignIn` with which a feature starts. */
+export function mailboxServiceOf(engine: FeatureContext, scope: Scope): MailboxService {
+  const service = services.get(scope) ?? new MailboxService(engine, scope);
+  services.set(scope, service);
+  return service;
+}
+
 export class MailboxService {
   /** `none`: these servers have no mailbox. Undefined until they have said. */
   offer: MailboxOffer | 'none' | undefined;
@@ -89,6 +103,7 @@ export class MailboxService {
   readonly #engine: FeatureContext;
   readonly #scope: Scope;
   readonly #pools = new Set<Watched>();
+  readonly #listeners = new Set<() => void>();
   readonly #watching: Task;
   readonly #exchanges = new Set<HttpExchange>();
   /** By pool (hex). A pool in which the node sees no membership has a ticket without bytes. */
@@ -124,6 +139,16 @@ export class MailboxService {
     return this.offer === 'none' || this.offer?.isDown === true;
   }
 
+  get hasBackup(): boolean {
+    return typeof this.offer === 'object' && this.offer.hasBackup === true;
+  }
+
+  /** Calls back when `offer`, `isUsable` or `hasReadChains` may allow more. Returns a function that ends that. */
+  listen(onChanged: () => void): () => void {
+    this.#listeners.add(onChanged);
+    return () => void this.#listeners.delete(onChanged);
+  }
+
   add(pool: Watched): void {
     this.#pools.add(pool);
     const waited = this.#waitedFor?.get(toHex(pool.ref[1]));
@@ -149,12 +174,17 @@ export class MailboxService {
   /** Only now does this device know who was removed while it was away. */
   onPoolsRead(): void {
     this.#hasReadPools = true;
-    for (const pool of this.#pools) pool.onServiceChanged();
+    this.#tellChange();
   }
 
   onMembersRead(): void {
     this.hasReadChains = true;
+    this.#tellChange();
+  }
+
+  #tellChange(): void {
     for (const pool of this.#pools) pool.onServiceChanged();
+    for (const listener of this.#listeners) listener();
   }
 
   onFileChanged(fileId: string): void {
@@ -193,6 +223,22 @@ export class MailboxService {
     return answer;
   }
 
+  /** Like `ask`, for the pool's backup. That may fail alone, so a failure says nothing about the mailbox. */
+  async askBackup<Name extends BackupRequestName>(
+    pool: Ref,
+    name: Name,
+    request: BackupRequest<Name>,
+  ): Promise<BackupAnswer<Name>> {
+    const [ticket] = await this.#ticketsFor([pool]);
+    if (!ticket?.length) throw new NotNow('later');
+    const shape = BACKUP_REQUESTS[name].answer as Shape<BackupAnswer<Name>>;
+    const answer = await this.#exchange([BACKUP_PATH, name], request as object, ticket, shape);
+    if (answer?.value !== undefined) return answer.value;
+    if (answer?.status === 401 || answer?.status === 403) this.#dropTickets();
+    if (answer?.status === 404) this.#infoMs = Number.NEGATIVE_INFINITY;
+    throw new NotNow(answer ? (REFUSALS[answer.status ?? 0] ?? 'down') : 'later');
+  }
+
   /** Resolves once it is known whether these servers have a mailbox. */
   async readInfo(): Promise<void> {
     const { platform } = this.#engine;
@@ -212,6 +258,7 @@ export class MailboxService {
       this.#setOffer({
         fileBytesMax: info.value.fileBytesMax,
         usedPercent: info.value.usedPercent,
+        ...(info.value.backup && { hasBackup: true }),
       });
   }
 
@@ -357,9 +404,24 @@ export class MailboxService {
     request: MailboxRequest<Name>,
     ticket: Bytes,
   ): Promise<MailboxAnswer<Name> | undefined> {
+    const shape = MAILBOX_REQUESTS[name].answer as Shape<MailboxAnswer<Name>>;
+    const answer = await this.#exchange([MAILBOX_PATH, name], request as object, ticket, shape);
+    if (answer === undefined) return undefined;
+    if (answer.value === undefined) throw this.#failed(answer.status);
+    this.#unanswered = 0;
+    this.#setDown(false);
+    return answer.value;
+  }
+
+  async #exchange<Answer>(
+    [path, name]: readonly [string, MailboxRequestName | BackupRequestName],
+    request: object,
+    ticket: Bytes,
+    shape: Shape<Answer>,
+  ) {
     const exchange = this.#send({
-      path: `${MAILBOX_PATH}/${name}`,
-      body: encodeCbor(request as object),
+      path: `${path}/${name}`,
+      body: encodeCbor(request),
       authorization: `Ticket ${toBase64url(ticket)}`,
       timeoutMs: TIMEOUTS_MS[name] ?? REQUEST_TIMEOUT_MS,
     });
@@ -367,15 +429,11 @@ export class MailboxService {
     this.#exchanges.add(exchange);
     const answer = await exchange.answer;
     if (!this.#exchanges.delete(exchange)) return undefined;
-    const shape = MAILBOX_REQUESTS[name].answer as Shape<MailboxAnswer<Name>>;
     const read =
       answer?.status === 200
         ? decodeKnownFields(answer.body, shape, MAILBOX_ANSWER_BYTES_MAX, ANSWER_CONTAINERS_MAX)
         : undefined;
-    if (!read?.ok) throw this.#failed(answer?.status);
-    this.#unanswered = 0;
-    this.#setDown(false);
-    return read.value;
+    return { status: answer?.status, value: read?.ok ? read.value : undefined };
   }
 
   #send(request: Omit<HttpRequest, 'answerBytesMax'>): HttpExchange {
@@ -403,8 +461,8 @@ export class MailboxService {
 
   #setDown(isDown: boolean): void {
     if (typeof this.offer !== 'object' || isDown === this.isDown) return;
-    const { fileBytesMax, usedPercent } = this.offer;
-    this.#setOffer({ fileBytesMax, usedPercent, ...(isDown && { isDown }) });
+    const { isDown: _, ...offer } = this.offer;
+    this.#setOffer({ ...offer, ...(isDown && { isDown }) });
   }
 
   #setOffer(offer: MailboxOffer | 'none'): void {
@@ -412,7 +470,7 @@ export class MailboxService {
     const areObjects = typeof offer === 'object' && typeof before === 'object';
     this.offer = areObjects ? reuseIfSameFields(before, offer) : offer;
     if (this.offer === before) return;
-    for (const pool of this.#pools) pool.onServiceChanged();
+    this.#tellChange();
     this.#engine.changed();
   }
 }

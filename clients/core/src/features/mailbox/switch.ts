@@ -1,17 +1,15 @@
-// [BOX-5] Whether an owner has turned the mailbox on. Only a signed setting counts; the box merely carries the newest one.
+// [BOX-5] Whether an owner has turned the mailbox, or the backup, on. Only a signed setting counts; the box merely carries the newest one.
 
 import { type Bytes, encodeCbor, equalBytes, toHex, wireRecordShape } from '@rockpool/protocol';
 import { membershipChange } from '../../pool/members/membership-change.ts';
 import type { Room } from '../../pool/room.ts';
-import { MAILBOX_SETTING } from '../../pool/rules/rules.ts';
+import { BACKUP_SETTING, MAILBOX_SETTING } from '../../pool/rules/rules.ts';
 import { deviceOf, type Position, positionOf } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import type { NewestRecords } from '../../records/readers.ts';
 import type { Box } from './box.ts';
 import { decoded } from './forms.ts';
 import { SWITCH_PAUSE_MS } from './limits.ts';
-
-const KEY = MAILBOX_SETTING;
 
 interface Setting {
   readonly on: 0 | 1;
@@ -23,6 +21,7 @@ interface Setting {
 export class Switch {
   readonly #room: Room;
   readonly #box: Box;
+  readonly #key: string;
   readonly #settings: NewestRecords<Setting>;
   /** The box's setting that the pool has been given. */
   #received: Bytes | undefined;
@@ -31,15 +30,20 @@ export class Switch {
   constructor(room: Room, box: Box, changed: () => void) {
     this.#room = room;
     this.#box = box;
+    this.#key = box.isBackup ? BACKUP_SETTING : MAILBOX_SETTING;
     this.#settings = room.newestRecords<Setting>({
       ordersByLink: true,
       changed,
       read: (record) => {
         const body = record.header.kind === 'setting' ? secondBodyOf(record) : undefined;
-        if (body?.kind !== 'setting' || body.key !== KEY || !room.authors.citesOwnership(record))
+        if (
+          body?.kind !== 'setting' ||
+          body.key !== this.#key ||
+          !room.authors.citesOwnership(record)
+        )
           return undefined;
         const on = body.value === 'on' ? 1 : 0;
-        return [KEY, { on, setting: encodeCbor(record.wire), position: positionOf(record) }];
+        return [this.#key, { on, setting: encodeCbor(record.wire), position: positionOf(record) }];
       },
     });
   }
@@ -50,7 +54,7 @@ export class Switch {
 
   /** [REC-15] An unconfirmed setting neither switches the box nor empties it. */
   get #confirmed(): Setting | undefined {
-    const newest = this.#settings.of(KEY);
+    const newest = this.#settings.of(this.#key);
     return newest && this.#room.authors.isUnconfirmed(newest.position) ? undefined : newest;
   }
 
@@ -60,7 +64,7 @@ export class Switch {
    */
   get #ofLeaver(): Setting | undefined {
     const { chainEnds, members, host, ref } = this.#room;
-    const [newest, chain] = [this.#settings.of(KEY), host.chains.pool(ref)];
+    const [newest, chain] = [this.#settings.of(this.#key), host.chains.pool(ref)];
     const subject = newest && chainEnds.subjectOf(newest.position[0]);
     if (!newest || !subject || !chain) return undefined;
     const device = members.newestId(deviceOf(newest.position[0]));
@@ -76,7 +80,7 @@ export class Switch {
    * newest `on` was removed, and that counts only once the records before it have come.
    */
   get lacksProof(): boolean {
-    const newest = this.#settings.of(KEY);
+    const newest = this.#settings.of(this.#key);
     if (newest === undefined) return this.#box.streams.size > 0;
     return newest.on === 1 && !this.isOn && this.#room.logs.looseAt(newest.position) !== undefined;
   }
@@ -87,8 +91,8 @@ export class Switch {
   }
 
   async set(isOn: boolean): Promise<void> {
-    if (isOn !== this.isOn || this.#confirmed !== this.#settings.of(KEY))
-      await this.#room.writeSecond('setting', { v: 1, key: KEY, value: isOn ? 'on' : 'off' });
+    if (isOn !== this.isOn || this.#confirmed !== this.#settings.of(this.#key))
+      await this.#room.writeSecond('setting', { v: 1, key: this.#key, value: isOn ? 'on' : 'off' });
   }
 
   /** Hands the box's setting to the pool. Resolves with false if it must be tried again once the chains have grown. */
