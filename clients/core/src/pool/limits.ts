@@ -38,3 +38,5 @@ export const DELIVERY_ENTRIES_MAX = 200;
 export const SLEEP_MAX_MS = 14 * 24 * 3600 * 1000;
 /** How often a sleeping pool with a time limit opens to delete what is older than its newest entries. */
 export const EXPIRY_ASLEEP_MS = 3_600_000;
+/** Headers that go along with a choice of records, to link them to the ends of their logs. Each has about 270 bytes. */
+export const LINKING_HEADERS_MAX = 1_024;

@@ -1,0 +1,130 @@
+// [WEL-2] The records with which a device that has none of a pool's logs shows it rightly, and notifies its members.
+
+import { toHex, type WireRecord } from '@rockpool/protocol';
+import {
+  deviceOf,
+  type HeldRecord,
+  type Position,
+  positionOf,
+} from '../records/logs/device-log.ts';
+import { secondBodyOf } from '../records/logs/second-body.ts';
+import { compareKeys, keyOf } from '../records/timeline.ts';
+import { LINKING_HEADERS_MAX } from './limits.ts';
+import type { Room } from './room.ts';
+
+/** The most important first. */
+const KINDS = [
+  ...['setting', 'pool', 'alias', 'profile', 'name'],
+  ...['program', 'push', 'pushRecords', 'device', 'picture'],
+];
+
+export function isStanding({ header }: HeldRecord): boolean {
+  return KINDS.includes(header.kind);
+}
+
+/** The most important come first. Any beginning of the list takes effect when it is handed to `PoolSync.receive`. */
+export async function standingRecords(room: Room): Promise<readonly WireRecord[]> {
+  return (await heldStandingRecords(room)).map(({ wire }) => wire);
+}
+
+export async function heldStandingRecords(room: Room): Promise<readonly HeldRecord[]> {
+  const { logs, authors } = room;
+  const loose = logs.logsWithLoose().flatMap((logKey) => logs.looseOf(logKey));
+  const all = [...(await logs.reader.readState()), ...loose]
+    .filter((it) => isStanding(it) && it.wire.body && !logs.isUnconfirmed(positionOf(it)))
+    .sort((a, b) => citedBySetting(b) - citedBySetting(a) || compareKeys(keyOf(b), keyOf(a)));
+  const newest = [...Map.groupBy(all, (it) => subjectOf(room, it))].flatMap(([subject, records]) =>
+    subject === undefined ? [] : records.slice(0, 1),
+  );
+  const rankOf = (record: HeldRecord) => {
+    const { kind } = record.header;
+    const isCurrent =
+      kind === 'setting' || kind === 'pool' || authors.isMember(authors.authorOf(record) ?? '');
+    return KINDS.indexOf(kind) + (isCurrent ? 0 : KINDS.length);
+  };
+  newest.sort((a, b) => rankOf(a) - rankOf(b));
+  const chosen = await Promise.all(newest.map((it) => recordToPassOn(room, positionOf(it))));
+  const linked = await withLinkingHeaders(
+    room,
+    chosen.filter((it) => it !== undefined),
+  );
+  return withoutOverruled(linked, newest);
+}
+
+/** Settings are ordered by the link that they cite before their time. */
+function citedBySetting({ header }: HeldRecord): number {
+  return header.kind === 'setting' ? header.poolSeq : -1;
+}
+
+/** Of the records with the same subject, only the newest counts. Undefined for one that has no effect. */
+function subjectOf({ authors, members }: Room, record: HeldRecord): string | undefined {
+  const { kind } = record.header;
+  const [body, user] = [secondBodyOf(record), authors.authorOf(record)];
+  // Earlier settings say what has expired, and from whom the history is hidden.
+  if (kind === 'setting') return authors.isByOwner(record) ? toHex(record.id) : undefined;
+  if (kind === 'pool') return kind;
+  if (kind === 'profile' || kind === 'alias') return `${kind} ${user}`;
+  if (body?.kind === 'name') return `${kind} ${user} ${toHex(body.of)}`;
+  if (body?.kind === 'picture' && body.of !== 'pool') return `${kind} ${user} ${body.of}`;
+  if (kind === 'picture') return authors.isByOwner(record) ? kind : undefined;
+  const device = members.newestId(deviceOf(record.logKey));
+  const hasEnded = !members.mayWrite(device) || members.device(device)?.ending !== undefined;
+  return hasEnded ? undefined : `${kind} ${device}`;
+}
+
+/** A setting must not count again because the one that replaces it is left out. `all` has the newest first. */
+function withoutOverruled(kept: readonly HeldRecord[], all: readonly HeldRecord[]) {
+  const ids = new Set(kept.map(({ id }) => toHex(id)));
+  const [brokenKeys, overruled] = [new Set<string>(), new Set<string>()];
+  for (const record of all) {
+    const body = secondBodyOf(record);
+    if (body?.kind !== 'setting') continue;
+    if (!ids.has(toHex(record.id))) brokenKeys.add(body.key);
+    if (brokenKeys.has(body.key)) overruled.add(toHex(record.id));
+  }
+  return kept.map((it) => (overruled.has(toHex(it.id)) ? withoutBody(it) : it));
+}
+
+/** [CLI-40] The record at this position with a verified signature, unless it is unconfirmed. */
+export async function recordToPassOn(
+  { logs }: Room,
+  [logKey, seq]: Position,
+): Promise<HeldRecord | undefined> {
+  if (logs.isUnconfirmed([logKey, seq])) return undefined;
+  return logs.looseAt([logKey, seq]) ?? (await logs.reader.read(logKey, seq, seq + 1))[0];
+}
+
+/**
+ * [CLI-22] In a log that a removal has ended, a loose record counts only if it chains back from the end. So each such record
+ * comes after the headers that follow it in its log, or is left out if those are too many or not here.
+ */
+export async function withLinkingHeaders(
+  room: Room,
+  records: readonly HeldRecord[],
+): Promise<readonly HeldRecord[]> {
+  const byId = new Map(records.map((it) => [toHex(it.id), it]));
+  const linked: HeldRecord[] = [];
+  /** By log: the seq from which it is in the result. */
+  const starts = new Map<string, number>();
+  let left = LINKING_HEADERS_MAX;
+  for (const record of records) {
+    const [logKey, seq] = positionOf(record);
+    const start = starts.get(logKey) ?? room.chainEnds.endOf(logKey)?.count;
+    if (start === undefined) linked.push(record);
+    if (start === undefined || seq >= start || start - seq - 1 > left) continue;
+    const loose = room.logs.confirmedLooseOf(logKey);
+    const between = [
+      ...(await room.logs.reader.read(logKey, seq, start)),
+      ...loose.filter(({ header }) => seq <= header.seq && header.seq < start),
+    ];
+    if (between.length !== start - seq) continue;
+    linked.push(...between.reverse().map((it) => byId.get(toHex(it.id)) ?? withoutBody(it)));
+    left -= between.length - 1;
+    starts.set(logKey, seq);
+  }
+  return linked;
+}
+
+function withoutBody(record: HeldRecord): HeldRecord {
+  return { ...record, wire: { record: record.wire.record } };
+}
