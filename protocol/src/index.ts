@@ -64,6 +64,7 @@ export {
   enrolmentChallenge,
   registrationChallenge,
   validateAssertion,
+  validateChainAssertion,
 } from './chain/passkey-assertion.ts';
 export {
   findUsableInvite,

@@ -1,6 +1,6 @@
 // An authenticator that a person uses on several devices.
 
-import { equalBytes } from '@rockpool/protocol';
+import { concatBytes, sha256Bytes, equalBytes } from '@rockpool/protocol';
 import type { TestPasskey } from '@rockpool/protocol/testing';
 import type { PasskeyFailure, PasskeyPort } from '../src/base/ports.ts';
 import { type FakeCrypto, fakeCrypto } from './fake-crypto.ts';
@@ -10,6 +10,10 @@ export class FakeAuthenticator {
   /** Every challenge that was signed on any device. */
   readonly challenges: Uint8Array[] = [];
   prompts = 0;
+  /** Some authenticators have no PRF, and some give no result while they make a passkey. */
+  givesSecrets: 'always' | 'whenSigning' | 'never' = 'always';
+  /** Every result of the PRF. */
+  readonly secrets: Uint8Array[] = [];
   failure: PasskeyFailure | undefined;
   /** The person makes new passkeys in another place, for example on a security key. */
   choosesAnotherPlace = false;
@@ -29,7 +33,7 @@ export class FakeAuthenticator {
         phone: true,
         securityKey: true,
       }),
-      register: async ({ rpId, challenge, userHandle, exclude = [] }) => {
+      register: async ({ rpId, challenge, userHandle, exclude = [], prf }) => {
         this.prompts++;
         await this.confirm();
         if (this.failure !== undefined) return this.failure;
@@ -46,9 +50,10 @@ export class FakeAuthenticator {
           coseKey: key,
           attestation: attestationObject,
           clientData: clientDataJSON,
+          ...(this.givesSecrets === 'always' && this.#secretOf(id, prf)),
         };
       },
-      authenticate: async ({ challenge, allow }) => {
+      authenticate: async ({ challenge, allow, prf }) => {
         this.prompts++;
         await this.confirm();
         this.challenges.push(challenge);
@@ -57,9 +62,17 @@ export class FakeAuthenticator {
           : this.passkeys[this.passkeys.length - 1];
         if (this.failure !== undefined || held === undefined) return this.failure ?? 'unavailable';
         const credential = held.passkey.credential.id;
-        return { credential, ...held.passkey.assert(challenge), userHandle: held.handle };
+        const secret = this.givesSecrets !== 'never' && this.#secretOf(credential, prf);
+        return { credential, ...held.passkey.assert(challenge), userHandle: held.handle, ...secret };
       },
     };
+  }
+
+  #secretOf(credential: Uint8Array, input: Uint8Array | undefined) {
+    if (input === undefined) return {};
+    const secret = sha256Bytes(concatBytes(credential, input));
+    this.secrets.push(secret);
+    return { secret };
   }
 
   #find(id: Uint8Array) {

@@ -58,6 +58,7 @@ export function seededCryptoPort(dice: Dice): CryptoPort {
     ...cheapCrypto(dice),
     verifyCose: async (key, message, signature) => verify(key, message, signature),
     seal: async (point, plain, info) => concatBytes(createPoint(dice), seal(point, plain, info)),
+    open: async ({ pub }, sealed, info) => open(pub, sealed.subarray(SEAL_KEY_BYTES), info),
     createInviteKey: async () => ({ priv: dice.bytes(32), pub: createKey(dice) }),
     signWithInviteKey: async (_, pub, message) => sign(pub, message),
   };

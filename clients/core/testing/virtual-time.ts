@@ -12,6 +12,11 @@ interface Timer {
 const IDLE_TURNS = 3;
 const START_MS = 1_790_000_000_000;
 
+/** The agent reads real files without a port, and so does `import()`. Nobody tracks that work. */
+function isUsingFiles(): boolean {
+  return process.getActiveResourcesInfo().some((name) => /^FSReq|CloseReq$/.test(name));
+}
+
 export class VirtualTime implements Clock {
   #nowMs = START_MS;
   #order = 0;
@@ -91,6 +96,7 @@ export class VirtualTime implements Clock {
   async #settle(): Promise<void> {
     for (let idle = 0; idle < IDLE_TURNS; idle++) {
       await new Promise((resolve) => setImmediate(resolve));
+      if (this.#busy === 0 && idle === IDLE_TURNS - 1 && isUsingFiles()) idle = -1;
       if (this.#busy === 0) continue;
       await this.#idle.promise;
       idle = -1;

@@ -23,6 +23,8 @@ export type SignTag =
   | 'folder'
   | 'admit'
   | 'nearby'
+  | 'personkey'
+  | 'personvalues'
   | 'notify'
   | 'mailboxticket'
   | 'mailboxkey'
@@ -33,6 +35,8 @@ export type HashTag =
   | 'device'
   | 'handle'
   | 'recovery'
+  | 'person'
+  | 'opener'
   | 'state'
   | 'recordlink'
   | 'body'
@@ -45,7 +49,7 @@ export type HashTag =
   | 'mailboxkey'
   | 'mailboxlist'
   | 'mailboxsecret';
-export type MacTag = 'meetmac' | 'mailbox';
+export type MacTag = 'person' | 'meetmac' | 'mailbox';
 
 /**
  * The bytes that a signature covers. With the tag enrol, their hash is the WebAuthn challenge that a passkey

@@ -284,6 +284,12 @@ export interface DeviceKeyPort {
   open(name: string, sealed: Bytes, info: Bytes): Promise<Bytes | undefined>;
 }
 
+/** A P-256 private key of 32 bytes, and its point. */
+export interface KeyPair {
+  readonly priv: Bytes;
+  readonly pub: Bytes;
+}
+
 /** Stateless cryptography of the platform (WebCrypto). */
 export interface CryptoPort {
   sha256(data: Bytes): Promise<Bytes>;
@@ -293,7 +299,9 @@ export interface CryptoPort {
   /** `key` is a COSE_Key with an allowed algorithm, `signature` as WebAuthn returns it. */
   verifyCose(key: Bytes, message: Bytes, signature: Bytes): Promise<boolean>;
   seal(ecdhPoint: Bytes, plain: Bytes, info: Bytes): Promise<Bytes>;
-  /** A fresh signing key pair for an invite link. */
+  /** Undefined unless it was sealed to this pair with this info. A platform without it restores nothing. */
+  open?(pair: KeyPair, sealed: Bytes, info: Bytes): Promise<Bytes | undefined>;
+  /** A fresh pair whose private key can be read, as for an invite link. */
   createInviteKey(): Promise<{ readonly priv: Bytes; readonly pub: Bytes }>;
   signWithInviteKey(priv: Bytes, pub: Bytes, message: Bytes): Promise<Bytes>;
   /** Lends SubtleCrypto to an algorithm that is loaded later. A platform without it sends no pushes. */
@@ -305,6 +313,8 @@ export interface PasskeyRegistration {
   readonly coseKey: Bytes;
   readonly attestation: Bytes;
   readonly clientData: Bytes;
+  /** The result for `prf`, if the passkey gives one while it is made. */
+  readonly secret?: Bytes;
 }
 
 export interface PasskeyAssertion {
@@ -314,6 +324,8 @@ export interface PasskeyAssertion {
   readonly sig: Bytes;
   /** Comes from the authenticator, never from a server. May be empty if `allow` has named the passkey. */
   readonly userHandle: Bytes;
+  /** The result for `prf`, if the passkey gives one. It must never leave this device. */
+  readonly secret?: Bytes;
 }
 
 /** `exists`: the authenticator has one of the passkeys to exclude. `otherHost`: this page may not use those of the relying party. */
@@ -329,12 +341,15 @@ export interface PasskeyPort {
     readonly userName: string;
     /** Passkeys that the account has already. An authenticator that holds one of them makes no other. */
     readonly exclude?: readonly Bytes[];
+    /** The input of WebAuthn's extension of this name. */
+    readonly prf?: Bytes;
   }): Promise<PasskeyRegistration | PasskeyFailure>;
   authenticate(options: {
     readonly rpId: string;
     readonly challenge: Bytes;
     /** The passkeys that may sign. Without it, the person chooses among all of this site. */
     readonly allow?: readonly Bytes[];
+    readonly prf?: Bytes;
   }): Promise<PasskeyAssertion | PasskeyFailure>;
 }
 

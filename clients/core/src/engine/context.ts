@@ -1,5 +1,7 @@
 // The engine as its own parts and the features see it.
 
+import type { SignInSecrets } from '../identity/person/opener.ts';
+import type { PersonKeys } from '../identity/person/person-keys.ts';
 import type { Ref } from '@rockpool/protocol';
 import type { RecentFailures } from '../base/log.ts';
 import type { ActionResult } from '../base/result.ts';
@@ -63,7 +65,7 @@ interface Context<R, Pool> extends PoolRoomHost, AccountContext {
   view(): ClientView;
   subscribe(listener: () => void): () => void;
   /** Signs this device in to the account: stores it and authenticates the socket. */
-  adoptAccount(account: Account): Promise<void>;
+  adoptAccount(account: Account, secrets?: SignInSecrets): Promise<void>;
   /** Loads the code that an account needs. Do that before making one, so that a failure leaves nothing half done. */
   prepareSignIn(): Promise<unknown>;
   /** Loads that code, and hides the account until `run` is done, so that the view shows a new account and its first pool together. */
@@ -89,6 +91,7 @@ export interface SignIn {
   /** As it was at the start. `FeatureContext.account` has the present keys. */
   readonly account: Account;
   readonly values: SharedValues;
+  readonly personKeys: PersonKeys;
   /** It closes when the device signs out or stops. */
   readonly scope: Scope;
 }

@@ -1,6 +1,8 @@
 // Creates the parts of the engine, and passes events between them and to the features: frames of nodes to chains and mesh,
 // and every change to the view.
 
+import type { SignInSecrets } from '../identity/person/opener.ts';
+import { retireExpiredKeys } from '../identity/retired-keys.ts';
 import type { Bytes } from '@rockpool/protocol';
 import { equalBytes, type Ref, type ServerFrame, toHex } from '@rockpool/protocol';
 import { CodeNotLoaded, loadOnce } from '../base/load-once.ts';
@@ -379,13 +381,14 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     return this.platform.keys.sign(this.#account.keys, message);
   }
 
-  async adoptAccount(account: Account): Promise<void> {
+  async adoptAccount(account: Account, secrets: SignInSecrets = {}): Promise<void> {
+    await retireExpiredKeys(this, account);
     await saveAccount(this.writer, account);
     this.#account = account;
     await this.names.load();
     const room = await this.#signIn(account);
     if (room !== undefined) {
-      for (const part of this.features.parts()) part.onNewDevice?.();
+      for (const part of this.features.parts()) part.onNewDevice?.(secrets);
       await this.names.share(room);
     }
     await this.session.authenticate();

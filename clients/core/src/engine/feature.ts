@@ -2,6 +2,7 @@
 // Its texts.ts, if it has one, declares its other texts for people.
 // Its code makes the part that runs on this device, and that makes a part for each open pool.
 
+import type { SignInSecrets } from '../identity/person/opener.ts';
 import type { ServerFrame, Shape } from '@rockpool/protocol';
 import type { ErrorTable } from '../base/errors.ts';
 import { loadOnce } from '../base/load-once.ts';
@@ -134,7 +135,7 @@ export interface DevicePart {
   /** The engine has started. A part that starts later, with a new account, is not told. */
   onStarted?(): void;
   /** This device has just come into the account, and "My devices" is open. */
-  onNewDevice?(): void;
+  onNewDevice?(secrets: SignInSecrets): void;
   /** A node has accepted this device. */
   onOnline?(): void;
   /** That node has named the person's pools, and they are listed. */

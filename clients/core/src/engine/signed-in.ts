@@ -1,5 +1,6 @@
 // What a device has while it is signed in: the values that the person's devices share, and the pools.
 
+import { PersonKeys } from '../identity/person/person-keys.ts';
 import type { Ref } from '@rockpool/protocol';
 import { findFormerMember, findMember, toHex } from '@rockpool/protocol';
 import { logOf } from '../base/log.ts';
@@ -59,6 +60,10 @@ export function createSwarm(engine: SignedInHost): Swarm {
 export class SignedIn implements SignIn {
   readonly account: Account;
   readonly values: SharedValues;
+  readonly personKeys = new PersonKeys(() => {
+    for (const room of this.#engine.rooms.values()) room.readMembers();
+    this.#outdatePoolsOf(this.account.user);
+  });
   readonly scope: OwnScope;
   readonly connected: ConnectedPools;
   readonly sleep: Sleep;
@@ -186,7 +191,7 @@ export class SignedIn implements SignIn {
     const engine = this.#engine;
     const account = engine.account();
     if (account === undefined || this.scope.isClosed) throw new Error('this device is signed out');
-    const room = new PoolRoom(engine, ref, account, this.values, this.#suspensions);
+    const room = new PoolRoom(engine, ref, account, this, this.#suspensions);
     engine.features.addPartsTo(room);
     await room.load().catch(async (cause: unknown) => {
       // Closing the room itself would save what it has not read.

@@ -1,11 +1,11 @@
 // The keys that this device had before it last renewed them. They stay until the next renewal, because whispers that were
 // sealed to them may still be on their way.
 
-import { bytes, decodeCbor, encodeCbor, map, oneOf, text } from '@rockpool/protocol';
+import { bytes, decodeCbor, encodeCbor, equalRefs, map, oneOf, text } from '@rockpool/protocol';
 import type { Platform, StorePort } from '../base/ports.ts';
 import { rowKeys } from '../base/store/row-keys.ts';
 import type { RowWriter } from '../base/store/row-writer.ts';
-import type { Account } from './account.ts';
+import { type Account, loadAccount } from './account.ts';
 
 type Keys = Pick<Account, 'keys' | 'device'>;
 
@@ -28,4 +28,14 @@ export async function retireKeys(
   if (before !== undefined && before.keys !== retired.keys) await platform.keys.remove(before.keys);
   const row = encodeCbor({ v: 1, keys: retired.keys, device: retired.device });
   await writer.put(rowKeys.retiredKeys, row);
+}
+
+/** [PER-11] To be called before a new sign-in is stored. Mail may wait for the keys of the one before. */
+export async function retireExpiredKeys(
+  host: { readonly platform: Platform; readonly writer: RowWriter },
+  account: Account,
+): Promise<void> {
+  const before = await loadAccount(host.platform.store);
+  if (before === undefined || before.keys === account.keys || !equalRefs(before.user, account.user)) return;
+  if (await host.platform.keys.load(before.keys)) await retireKeys(host, before);
 }

@@ -1,6 +1,7 @@
 // A room is a pool that is open on this device: its members and rules, its logs, its entries and its connections. It knows no
 // feature. Those add their parts to it before it loads.
 
+import type { PersonKeys } from '../identity/person/person-keys.ts';
 import type { Head, RecordBodies, Ref, SecondBodies, SecondKind } from '@rockpool/protocol';
 import { equalRefs, toHex } from '@rockpool/protocol';
 import type { Log } from '../base/log.ts';
@@ -65,6 +66,7 @@ export class PoolRoom {
   readonly userId: string;
   readonly deviceId: string;
   readonly self: Account;
+  readonly personKeys: PersonKeys;
   readonly values: PoolValues;
   readonly members: Members;
   readonly authors: RecordAuthors;
@@ -105,7 +107,7 @@ export class PoolRoom {
     host: Host,
     pool: Ref,
     self: Account,
-    shared: SharedValues,
+    { values: shared, personKeys }: { values: SharedValues; personKeys: PersonKeys },
     suspensions: Suspensions,
   ) {
     const scope = new OwnScope(host.platform);
@@ -121,6 +123,7 @@ export class PoolRoom {
     this.#stateReads = scope.turns();
     this.ref = pool;
     this.self = self;
+    this.personKeys = personKeys;
     this.id = toHex(pool[1]);
     this.userId = toHex(self.user[1]);
     this.deviceId = toHex(self.device);

@@ -5,7 +5,7 @@ import type { PoolPart } from './pool-part.ts';
 import type { PoolRoom } from './pool-room.ts';
 import type { KnownPool } from './sleep/sleeping-pool.ts';
 
-type Identity = 'ref' | 'head' | 'id' | 'name' | 'self' | 'userId' | 'deviceId';
+type Identity = 'ref' | 'head' | 'id' | 'name' | 'self' | 'userId' | 'deviceId' | 'personKeys';
 type State = 'isMember' | 'isOwner' | 'isOwn' | 'isSendingPaused' | 'isPassive' | 'isHidden';
 type People = 'members' | 'people' | 'authors' | 'ignored' | 'recipients';
 type Devices = 'device' | 'deviceNames' | 'programs' | 'away';

@@ -16,4 +16,6 @@ export const WHISPERS_KINDS = {
   whisper: { body: forOneMember, isContent: true },
   /** The keys of earlier whispers, for devices that one member has added since. */
   grant: { body: forOneMember, isContent: true },
+  /** The key of one whisper, for the person's key of its recipient. */
+  personGrant: { body: map({ v, tag: bytes(16), slot: bytes(WHISPER_SLOT_BYTES) }), isContent: true },
 } as const;

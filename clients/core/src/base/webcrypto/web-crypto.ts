@@ -1,11 +1,12 @@
 // Implements CryptoPort with WebCrypto. An invalid key makes a verification fail instead of throwing.
 
 import { type Bytes, fromBase64url, parseCoseKey, toBase64url } from '@rockpool/protocol';
-import type { CryptoPort } from '../ports.ts';
+import type { CryptoPort, KeyPair } from '../ports.ts';
 import { loadHpke } from './load-hpke.ts';
 import type { Subtle, SubtleKey } from './subtle.ts';
 
 const ECDSA = { name: 'ECDSA', namedCurve: 'P-256' };
+const ECDH = { name: 'ECDH', namedCurve: 'P-256' };
 const ES256 = { name: 'ECDSA', hash: 'SHA-256' };
 const RS256 = { name: 'RSASSA-PKCS1-v1_5', hash: 'SHA-256' };
 /** Imported device keys that are cached, because all records of a device are verified with the same key. */
@@ -45,6 +46,8 @@ export function createWebCrypto(subtle: Subtle): CryptoPort {
   return {
     verifyP256,
     seal: async (point, plain, info) => (await loadHpke()).seal(point, plain, info),
+    open: async (pair, sealed, info) =>
+      (await loadHpke()).openSealed(await importPair(subtle, pair), sealed, info),
     withSubtle: (run) => run(subtle),
     async sha256(data) {
       return new Uint8Array(await subtle.digest('SHA-256', asArrayBuffer(data)));
@@ -83,15 +86,20 @@ export function createWebCrypto(subtle: Subtle): CryptoPort {
       return { priv, pub };
     },
     async signWithInviteKey(priv, pub, message) {
-      const jwk = {
-        kty: 'EC',
-        crv: 'P-256',
-        d: toBase64url(priv),
-        x: toBase64url(pub.subarray(1, 33)),
-        y: toBase64url(pub.subarray(33)),
-      };
-      const key = await subtle.importKey('jwk', jwk, ECDSA, false, ['sign']);
+      const key = await subtle.importKey('jwk', jwkOf({ priv, pub }), ECDSA, false, ['sign']);
       return new Uint8Array(await subtle.sign(ES256, key, asArrayBuffer(message)));
     },
+  };
+}
+
+function jwkOf({ priv, pub }: KeyPair) {
+  const [d, x, y] = [toBase64url(priv), toBase64url(pub.subarray(1, 33)), toBase64url(pub.subarray(33))];
+  return { kty: 'EC', crv: 'P-256', d, x, y };
+}
+
+async function importPair(subtle: Subtle, pair: KeyPair): Promise<CryptoKeyPair> {
+  return {
+    privateKey: await subtle.importKey('jwk', jwkOf(pair), ECDH, false, ['deriveBits']),
+    publicKey: await subtle.importKey('raw', asArrayBuffer(pair.pub), ECDH, true, []),
   };
 }

@@ -1,7 +1,8 @@
 // [BOX-6] to [BOX-9] What the chains and rules say about a key: whether it may seal, and who may get it. An instance is a snapshot,
 // which is replaced when a chain or a rule changes.
 
-import { type Bytes, encodeCbor, equalBytes, toHex } from '@rockpool/protocol';
+import { deviceEndings } from '../../identity/chains/ended-devices.ts';
+import { type Bytes, encodeCbor, equalBytes, POOL_MEMBERS_MAX, toHex } from '@rockpool/protocol';
 import type { Member, PoolDevice } from '../../pool/members/members.ts';
 import type { Room } from '../../pool/room.ts';
 import type { Written } from '../../pool/rules/rules.ts';
@@ -9,6 +10,14 @@ import { type KeyStatement, SHORT_ID_BYTES } from './forms.ts';
 
 /** The `before` of a key that all present members may get. */
 export const FOR_ALL = Number.POSITIVE_INFINITY;
+
+/** [PER-8] No member has this id, so released devices never find the endings equal to their own. */
+const FOR_PEOPLE = [new Uint8Array(32), 0, new Uint8Array(SHORT_ID_BYTES)] as const;
+
+/** [PER-8] Whether the key may be granted to a person's key. */
+export function isForPeople({ endings: [first] }: KeyStatement): boolean {
+  return first !== undefined && equalBytes(first[0], FOR_PEOPLE[0]);
+}
 
 export class KeyRules {
   readonly endings: KeyStatement['endings'];
@@ -24,7 +33,7 @@ export class KeyRules {
     const { members, rules, authors, host } = room;
     const all = [...members.all()];
     this.#room = room;
-    this.endings = all.flatMap(([, member]) => this.#endingOf(member));
+    this.endings = [FOR_PEOPLE, ...all.flatMap(([, member]) => this.#endingOf(member))].slice(-POOL_MEMBERS_MAX);
     this.#encodedEndings = encodeCbor(this.endings);
     const isSuspended = ([id, { ending }]: [string, PoolDevice]) =>
       !ending && members.isRemoved(id);
@@ -48,10 +57,10 @@ export class KeyRules {
     return this.#room.host.chains.pool(this.#room.ref)?.states ?? [];
   }
 
-  #endingOf({ entry: { user }, devices }: Member): KeyStatement['endings'] {
-    const full = [...devices.values()].filter(({ entry }) => entry.capability === 'full');
-    const seq = Math.max(...full.map(({ ending }) => ending?.seq ?? -1));
-    const hash = this.#room.host.chains.user(user)?.states[seq]?.head;
+  #endingOf({ entry: { user } }: Member): KeyStatement['endings'] {
+    const chain = this.#room.host.chains.user(user);
+    const seq = chain === undefined ? -1 : deviceEndings(chain).newestSeq;
+    const hash = chain?.states[seq]?.head;
     return hash === undefined ? [] : [[user[1], seq, hash.slice(0, SHORT_ID_BYTES)]];
   }
 
@@ -117,14 +126,23 @@ export class KeyRules {
     });
   }
 
-  /** [BOX-8] The devices that may get the key. A device that is behind must not give it to one that its maker has left out. */
-  recipientsOf(key: KeyStatement): readonly PoolDevice[] {
+  /** [BOX-8] The people who may get the key. A device that is behind must not give it to one that its maker has left out. */
+  peopleOf(key: KeyStatement): readonly Member[] {
     if (!this.hasHead(key)) return [];
     const unknown = new Set(this.unknownEndings(key));
     return [...this.#room.members.all()]
       .filter(([user, member]) => !unknown.has(member) && this.admits(user, key.before))
-      .flatMap(([, { devices }]) => [...devices])
-      .filter(([id, { entry }]) => entry.capability === 'full' && this.#room.device(id))
-      .map(([, device]) => device);
+      .map(([, member]) => member);
+  }
+
+  /** The devices of those people that may get it. */
+  recipientsOf(key: KeyStatement): readonly PoolDevice[] {
+    const { members, host } = this.#room;
+    return this.peopleOf(key).flatMap((member) => {
+      const awaited = members.awaitedDevices(member, host.session.nowMs());
+      return [...member.devices]
+        .filter(([id, { entry }]) => entry.capability === 'full' && (this.#room.device(id) || awaited.includes(id)))
+        .map(([, device]) => device);
+    });
   }
 }

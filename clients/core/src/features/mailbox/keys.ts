@@ -350,7 +350,8 @@ export class Keys {
       }),
     );
     this.#checkAllowed();
-    if (!devices.every(({ device }) => room.device(toHex(device)))) throw new NotNow('later');
+    const allowed = new Set(this.rules.recipientsOf(key.statement).map(({ device }) => toHex(device)));
+    if (!devices.every(({ device }) => allowed.has(toHex(device)))) throw new NotNow('later');
     const name = concatBytes(key.id, room.self.device);
     const from = endOf(box.own('key', name));
     const ageMs = Math.max(0, Math.floor(session.nowMs()) - key.statement.ms);

@@ -42,7 +42,7 @@ export class Needs {
     this.#refills.clear();
   }
 
-  /** The other devices in use, each as [device, member] in hex. */
+  /** The other devices in use or awaited, each as [device, member] in hex. */
   *devices(): Iterable<readonly [device: string, user: string]> {
     const { members, host, deviceId } = this.#room;
     const nowMs = host.session.nowMs();
@@ -50,6 +50,7 @@ export class Needs {
       for (const id of devices.keys()) {
         if (id !== deviceId && members.deviceInUse(id, nowMs) === id) yield [id, user];
       }
+      for (const id of members.awaitedDevices({ devices }, nowMs)) if (id !== deviceId) yield [id, user];
     }
   }
 
@@ -93,7 +94,7 @@ export class Needs {
     if (!this.#statuses.isSmallPool)
       return [...needs, { user: userId, from: await this.#recent(logKey) }];
     for (const [device, user] of this.devices()) {
-      if (this.#statuses.all.has(device)) continue;
+      if (this.#statuses.all.has(device) && this.#room.device(device)) continue;
       const ids = this.#room.logs.idsOf(device);
       const held = Math.max(...ids.map((id) => entries.holders.lengthOn(id, logKey)));
       needs.push({ user, from: Math.max(held, await this.#recent(logKey)) });

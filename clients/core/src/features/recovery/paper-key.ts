@@ -22,6 +22,7 @@ import { changeAccount, refuseOldCluster } from '../account/change-account.ts';
 
 export interface PaperKey {
   readonly point: Bytes;
+  readonly priv: Bytes;
   sign(message: Bytes): Promise<Bytes>;
 }
 
@@ -29,7 +30,7 @@ export interface PaperKey {
 export function paperKeyOf(crypto: CryptoPort, secret: Bytes): PaperKey {
   const priv = paperPrivateKey(secret);
   const point = p256.getPublicKey(priv, false);
-  return { point, sign: (message) => crypto.signWithInviteKey(priv, point, message) };
+  return { point, priv, sign: (message) => crypto.signWithInviteKey(priv, point, message) };
 }
 
 export async function signByPaperKey({ point, sign }: PaperKey, link: Bytes): Promise<Signature> {

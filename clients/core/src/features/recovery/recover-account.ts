@@ -100,7 +100,8 @@ async function addThisDevice(
   }
   const expiry = nowMs + DEVICE_LIFE_MAX_MS - EXPIRY_MARGIN_MS;
   const id = deviceId(points.sign);
-  await engine.adoptAccount({ realm, user: added.value.ref, device: id, keys, expiry });
+  const account = { realm, user: added.value.ref, device: id, keys, expiry };
+  await engine.adoptAccount(account, { paperKey: { priv: paper.priv, pub: paper.point } });
   return succeeded();
 }
 

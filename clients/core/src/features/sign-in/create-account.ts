@@ -1,6 +1,8 @@
 // Creates an account. This device creates the keys, the handle, the challenge and the genesis; the node only
 // provides a nonce. A first-admin token or the key of an invite admits the account.
 
+import { openerSalt, PRF_INPUT, wrapOpener } from '../../identity/person/opener.ts';
+import type { KeyPair, PasskeyRegistration } from '../../base/ports.ts';
 import {
   admitInput,
   type Bytes,
@@ -35,6 +37,12 @@ export type Admission =
   /** Servers that let everybody create an account. */
   | { readonly by: 'nobody' };
 
+export interface AccountChoices {
+  /** Empty for a generated one. */
+  readonly name: string;
+  readonly isRestorable: boolean;
+}
+
 const REGISTER_TRIES_MAX = 3;
 
 /**
@@ -45,6 +53,8 @@ interface AccountDraft {
   readonly keys: string;
   readonly points: { readonly sign: Bytes; readonly ecdh: Bytes };
   readonly salt: Bytes;
+  /** [PER-6] The salt vouches for it. */
+  readonly opener?: KeyPair;
 }
 
 /**
@@ -53,10 +63,12 @@ interface AccountDraft {
  */
 const unusedDrafts = new WeakMap<FeatureContext, AccountDraft>();
 
-async function createDraft({ platform }: FeatureContext): Promise<AccountDraft> {
+async function createDraft({ platform }: FeatureContext, isRestorable: boolean): Promise<AccountDraft> {
   const keys = `device-${toHex(platform.random.bytes(8))}`;
   const points = await platform.keys.create(keys);
-  return { keys, points, salt: platform.random.bytes(16) };
+  if (!isRestorable) return { keys, points, salt: platform.random.bytes(16) };
+  const opener = await platform.crypto.createInviteKey();
+  return { keys, points, salt: openerSalt(opener.pub), opener };
 }
 
 /** The passkey signs the nonce of this socket, so the connection must stay open during the prompt. */
@@ -64,12 +76,12 @@ export async function createAccount(
   engine: FeatureContext,
   connection: NodeConnection,
   admission: Admission,
-  name = '',
+  { name, isRestorable }: AccountChoices,
 ): Promise<ActionResult> {
   const { platform, session } = engine;
   const { hello } = connection;
   if (hello === undefined) return failed('OFFLINE');
-  const draft = unusedDrafts.get(engine) ?? (await createDraft(engine));
+  const draft = unusedDrafts.get(engine) ?? (await createDraft(engine, isRestorable));
   const { keys, points, salt } = draft;
   const handle = userHandle(points.sign, salt);
   const me = { ...friendlyName(handle), ...(name !== '' && { name }) };
@@ -78,6 +90,7 @@ export async function createAccount(
     challenge: registrationChallenge(hello.nonce, handle),
     userHandle: handle,
     userName: me.name,
+    ...(isRestorable && { prf: PRF_INPUT }),
   });
   if (typeof registration === 'string') {
     if (!unusedDrafts.has(engine)) await platform.keys.remove(keys);
@@ -126,8 +139,12 @@ export async function createAccount(
   await engine.chains.addAcceptedLink('user', user, { envelope: genesis, time: logTime });
   // The authenticator lists the account under this name, so the account starts with it.
   await saveProfile(engine.writer, me);
-  await engine.adoptAccount(account);
+  await engine.adoptAccount(account, isRestorable ? secretsOf(draft, registration) : {});
   return succeeded();
+}
+
+function secretsOf({ opener }: AccountDraft, { credential, secret }: PasskeyRegistration) {
+  return { firstOpeners: opener && secret ? [wrapOpener(opener, { credential, secret })] : [] };
 }
 
 /** Keeps the draft, and tells the person what to do with the unused passkey. */

@@ -2,6 +2,7 @@
 // created, and the same assertion adds the device to the account's chain. Nothing from a server is ever
 // signed, and the chain that a server sends must match the authenticator's handle.
 
+import { PRF_INPUT } from '../../identity/person/opener.ts';
 import {
   type Bytes,
   DEVICE_LIFE_MAX_MS,
@@ -70,6 +71,7 @@ export async function signInWithPasskey(
   const assertion = await platform.passkeys.authenticate({
     rpId: hello.rpId,
     challenge: enrolmentChallenge(certificate),
+    ...(capability === 'full' && { prf: PRF_INPUT }),
   });
   if (typeof assertion === 'string') {
     await platform.keys.remove(keys);
@@ -93,13 +95,9 @@ export async function signInWithPasskey(
     return failedBy(done);
   }
   const { user, expiry } = done.value;
-  await engine.adoptAccount({
-    realm: hello.realm,
-    user,
-    device: deviceId(points.sign),
-    keys,
-    expiry,
-  });
+  const { credential, secret } = assertion;
+  const account = { realm: hello.realm, user, device: deviceId(points.sign), keys, expiry };
+  await engine.adoptAccount(account, secret && { passkey: { credential, secret } });
   return succeeded();
 }
 

@@ -29,7 +29,7 @@ import { invitedNamesOf } from '../pools/invited-names.ts';
 import { addDevice } from './add-device.ts';
 import type { signIn } from './api.ts';
 import { failed } from './api.ts';
-import { createAccount } from './create-account.ts';
+import { type AccountChoices, createAccount } from './create-account.ts';
 import { joinAccount } from './join-account.ts';
 import { inviteRefused, joinPool, proveInvite } from './join-pool.ts';
 import { signInWithPasskey } from './passkey-sign-in.ts';
@@ -41,8 +41,8 @@ export function start(engine: FeatureContext): PartOf<typeof signIn> {
     onStarted: () =>
       logOf(engine.platform, 'sign-in').spawn(checkInvite(engine), 'An invite was not checked.'),
     actions: {
-      createAccount: (name = '') =>
-        engine.whileSigningIn(() => registerAccount(engine, toCleanLine(name))),
+      createAccount: (name = '', isRestorable = false) =>
+        engine.whileSigningIn(() => registerAccount(engine, { name: toCleanLine(name), isRestorable })),
       signIn: (lifeMs) => signInBy(engine, () => signInWithPasskey(engine, lifeMs)),
       acceptInvite: (fragment) => acceptInvite(engine, fragment),
       dismissArrival: () => arrival.forget(),
@@ -95,7 +95,8 @@ function isOfOtherCluster({ session }: FeatureContext, { realm }: InviteLink): b
   return session.hello !== undefined && !equalBytes(session.hello.realm, realm);
 }
 
-async function registerAccount(engine: FeatureContext, name: string): Promise<ActionResult> {
+async function registerAccount(engine: FeatureContext, choices: AccountChoices): Promise<ActionResult> {
+  const { name } = choices;
   const badName = name !== '' && nameFailure(name, DISPLAY_NAME_BYTES_MAX);
   if (badName) return badName;
   const arrival = engine.arrival.secret;
@@ -107,7 +108,7 @@ async function registerAccount(engine: FeatureContext, name: string): Promise<Ac
   const connection = await openNodeConnection(engine.platform);
   if (connection === undefined) return failed('OFFLINE');
   try {
-    return await registerWithConnection(engine, connection, arrival, name);
+    return await registerWithConnection(engine, connection, arrival, choices);
   } finally {
     connection.close();
   }
@@ -122,19 +123,19 @@ async function registerWithConnection(
   engine: FeatureContext,
   connection: NodeConnection,
   arrival: ArrivalSecret,
-  name: string,
+  choices: AccountChoices,
 ): Promise<ActionResult> {
   if (arrival.kind === 'firstAdmin') {
     const created = await createAccount(
       engine,
       connection,
       { by: 'token', token: arrival.token },
-      name,
+      choices,
     );
     if (created.ok) engine.arrival.forget();
     return !created.ok && created.error.code === 'AUTH_ADMISSION' ? FIRST_ADMIN_REFUSED : created;
   }
-  if (arrival.kind !== 'invite') return createAccount(engine, connection, { by: 'nobody' }, name);
+  if (arrival.kind !== 'invite') return createAccount(engine, connection, { by: 'nobody' }, choices);
   // Check the invite before asking for a passkey.
   const preview = await proveInvite(engine, connection, arrival.invite);
   if (preview === 'offline' || !preview.ok) return inviteFailed(engine, arrival.invite, preview);
@@ -142,7 +143,7 @@ async function registerWithConnection(
     engine,
     connection,
     { by: 'invite', invite: arrival.invite },
-    name,
+    choices,
   );
   return created.ok ? withoutValue(await acceptInvite(engine)) : created;
 }

@@ -20,6 +20,8 @@ export interface DeviceEndings {
   readonly addedBy: ReadonlyMap<Id, Id>;
   /** For each id that came by a renewal: the id before it. */
   readonly formerOf: ReadonlyMap<Id, Id>;
+  /** [PER-1] Seq of the newest link that ends a full device, a passkey or the paper key; -1 without one. */
+  readonly newestSeq: number;
 }
 
 const read = new WeakMap<UserChain, DeviceEndings & { readonly length: number }>();
@@ -45,12 +47,14 @@ function readEndings(chain: UserChain): DeviceEndings {
   const ended = new Map<Id, Ending>();
   const addedBy = new Map<Id, Id>();
   const formerOf = new Map<Id, Id>();
+  let newestSeq = -1;
   for (const [seq, link] of chain.links.entries()) {
     const peeked = peekUserStatement(link.envelope);
     if (!peeked.ok) continue;
     const { statement, envelope } = peeked.value;
     const [signature] = envelope.sigs;
     if (statement.kind === 'user.change') {
+      if (statement.passkeys || (statement.recovery && chain.states[seq - 1]?.recovery)) newestSeq = seq;
       const isShutOut = signature?.by !== 'device';
       const ids = (statement.devices ?? []).flatMap((id) => withFormerIds({ formerOf }, toHex(id)));
       for (const id of ids) {
@@ -66,5 +70,7 @@ function readEndings(chain: UserChain): DeviceEndings {
       if (ending !== undefined) ended.set(id, ending);
     }
   }
-  return { ended, addedBy, formerOf };
+  for (const { id, capability } of chain.states.at(-1)?.devices ?? [])
+    if (capability === 'full') newestSeq = Math.max(newestSeq, ended.get(toHex(id))?.seq ?? -1);
+  return { ended, addedBy, formerOf, newestSeq };
 }

@@ -167,6 +167,13 @@ export class Members {
     return this.activeDevice(id, Math.max(nowMs, linkMs)) === undefined ? undefined : id;
   }
 
+  /** [PER-11] If no device of this member is in use, the expired ones (hex) that were in use last. Mail waits for these. */
+  awaitedDevices({ devices }: Pick<Member, 'devices'>, nowMs: number): readonly string[] {
+    const ids = [...devices.keys()];
+    const isInUseAt = (ms: number) => (id: string) => this.deviceInUse(id, ms) === id;
+    return ids.findLast(isInUseAt(nowMs)) === undefined ? ids.filter(isInUseAt(0)) : [];
+  }
+
   /** The number of devices for which `deviceInUse` returns their own id. */
   devicesInUse(nowMs: number): number {
     return [...this.#devices.keys()].filter((id) => this.deviceInUse(id, nowMs) === id).length;

@@ -3,7 +3,7 @@
 
 import type { Capabilities, PasskeyFailure, PasskeyPort } from '@rockpool/client-core';
 import { findMissingFeature } from './browser-support.ts';
-import { readAssertion, readRegistration } from './passkey-answers.ts';
+import { readAssertion, readRegistration, readSecret } from './passkey-answers.ts';
 
 const CEREMONY_TIMEOUT_MS = 120_000;
 /** No person closes a prompt so soon. */
@@ -14,7 +14,7 @@ const ALGORITHMS = [-7, -8, -257] as const;
 export const browserPasskeys: PasskeyPort = {
   capabilities,
 
-  async register({ rpId, challenge, userHandle, userName, exclude = [] }) {
+  async register({ rpId, challenge, userHandle, userName, exclude = [], prf }) {
     return ceremony(rpId, readRegistration, () =>
       navigator.credentials.create({
         publicKey: {
@@ -27,13 +27,13 @@ export const browserPasskeys: PasskeyPort = {
           attestation: 'none',
           timeout: CEREMONY_TIMEOUT_MS,
           // Some passkeys can lock a browser only if that was asked for when they were made.
-          extensions: { prf: {} },
+          extensions: { prf: prf ? prfOf(prf) : {} },
         },
       }),
     );
   },
 
-  async authenticate({ rpId, challenge, allow = [] }) {
+  async authenticate({ rpId, challenge, allow = [], prf }) {
     const read = (answer: unknown) => readAssertion(answer, allow.length > 0);
     return ceremony(rpId, read, () =>
       navigator.credentials.get({
@@ -43,11 +43,16 @@ export const browserPasskeys: PasskeyPort = {
           allowCredentials: allow.map(descriptor),
           userVerification: 'required',
           timeout: CEREMONY_TIMEOUT_MS,
+          ...(prf && { extensions: { prf: prfOf(prf) } }),
         },
       }),
     );
   },
 };
+
+function prfOf(input: Uint8Array) {
+  return { eval: { first: withArrayBuffer(input) } };
+}
 
 function descriptor(id: Uint8Array): PublicKeyCredentialDescriptor {
   return { type: 'public-key', id: withArrayBuffer(id) };
@@ -60,7 +65,11 @@ async function ceremony<T>(
 ): Promise<T | PasskeyFailure> {
   const startMs = performance.now();
   try {
-    return read(await start()) ?? 'unavailable';
+    const answer = (await start()) as PublicKeyCredential | null;
+    const fields = read(answer);
+    const results = await optionalResult(async () => answer?.getClientExtensionResults());
+    const secret = readSecret(results?.prf?.results?.first);
+    return fields === undefined ? 'unavailable' : { ...fields, ...(secret && { secret }) };
   } catch (cause) {
     // Browsers report NotAllowedError for both a cancelled and a timed-out prompt.
     const name = cause instanceof Error ? cause.name : '';
