@@ -315,6 +315,7 @@ export {
   deliveredLogShape,
   readChannelFrame,
   type SharedValue,
+  sharedValueShape,
   type VectorEntry,
   vectorEntryShape,
   type WireRecord,

@@ -32,6 +32,7 @@ import { reactions } from './features/reactions/api.ts';
 import { receipts } from './features/receipts/api.ts';
 import { recovery } from './features/recovery/api.ts';
 import { relaying } from './features/relaying/api.ts';
+import { restore } from './features/restore/api.ts';
 import { ringing } from './features/ringing/api.ts';
 import { search } from './features/search/api.ts';
 import { sharedFolders } from './features/shared-folders/api.ts';
@@ -57,6 +58,7 @@ export const FEATURES = [
   withAccount(forwarding, () => import('./features/forwarding/forwarding.ts')),
   withAccount(typing, () => import('./features/typing/typing.ts')),
   withAccount(poolList, () => import('./features/pool-list/pool-list.ts')),
+  withAccount(restore, () => import('./features/restore/restore.ts')),
   withAccount(ownDevices, () => import('./features/own-devices/own-devices.ts')),
   withAccount(notifications, () => import('./features/notifications/notifications.ts')),
   withAccount(mailbox, () => import('./features/mailbox/mailbox.ts')),

@@ -25,6 +25,7 @@ import { poolList } from './features/pool-list/feature.tsx';
 import { pools } from './features/pools/feature.tsx';
 import { profiles } from './features/profiles/feature.tsx';
 import { reactions } from './features/reactions/feature.tsx';
+import { restore } from './features/restore/feature.tsx';
 import { ringing } from './features/ringing/feature.tsx';
 import { search } from './features/search/feature.tsx';
 import { selecting } from './features/selecting/feature.tsx';
@@ -44,6 +45,7 @@ export const FEATURES: readonly Feature[] = [
   pools,
   chats,
   account,
+  restore,
   fileLinks,
   ownDevices,
   search,

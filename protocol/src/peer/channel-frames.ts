@@ -79,7 +79,8 @@ export type DeliveredLog = ShapeType<typeof deliveredLogShape>;
 
 const section = text(SHARED_SECTION_NAME_BYTES_MAX);
 /** [key, version, value] */
-const sharedValueShape = tuple(
+/** @internal */
+export const sharedValueShape = tuple(
   text(SHARED_KEY_BYTES_MAX),
   uint(),
   bytesUpTo(SHARED_VALUE_BYTES_MAX),

@@ -120,7 +120,7 @@ export interface SettingsRow {
   readonly Icon: LucideIcon;
   label(): string;
   /** Says in a few words what is found there. */
-  hint(): string;
+  hint(view: ClientView): string;
   /** Default: always. */
   isOffered?(view: ClientView): boolean;
 }

@@ -128,6 +128,7 @@ export const rowKeys = {
   deliveries: (pool: Bytes) => `delivered/${toHex(pool)}/`,
   /** By user, because another person may sign in after a sign-in has expired. */
   shared: (user: Bytes) => `shared/${toHex(user)}/`,
+  personKeys: (user: Bytes) => `personKeys/${toHex(user)}`,
   firstSync: (user: Bytes) => `firstSync/${toHex(user)}`,
   /** Prefix that is followed by the id of a pool that this device joined because it offers itself to everybody. */
   keptForOthers: 'keptForOthers/',

@@ -1,6 +1,8 @@
 // [BOX-6] to [BOX-8] The mailbox keys of one pool: opens those granted to this device, makes new ones, and grants them. None is
 // stored, because the box has the grants.
 
+import type { KeyPair } from '../../base/ports.ts';
+import { type PersonKey, type PersonKeys, pointId, stillCounts } from '../../identity/person/person-keys.ts';
 import {
   type Bytes,
   CLOCK_SKEW_MAX_MS,
@@ -29,7 +31,7 @@ import {
   SHORT_ID_BYTES,
   statementShape,
 } from './forms.ts';
-import { KeyRules } from './key-rules.ts';
+import { isForPeople, KeyRules } from './key-rules.ts';
 import {
   BACKUP_KEYS_PER_ACCOUNT_MAX,
   CHAIN_FRESH_MS,
@@ -58,11 +60,12 @@ interface Key {
 
 export type OpenKey = Key & { readonly secret: Bytes; readonly cipher: Cipher };
 
-/** This device with its present or its former keys. */
+/** This device with its present or its former keys, or one of the person's keys, whose id stands for `device`. */
 interface Holder {
   readonly device: Bytes;
-  readonly keys: string;
+  readonly keys: string | KeyPair;
 }
+type Recipient = Pick<PoolDevice, 'device' | 'ecdh'> & { readonly person?: PersonKey };
 
 export interface KeysHost {
   readonly room: Room;
@@ -85,6 +88,10 @@ export class Keys {
   readonly #askedFor = new Map<string, Set<string>>();
   /** The keys of which all recipients have a grant. It spares each message a pass over all devices. */
   #granted = new WeakSet<Key>();
+  /** The keys whose people could not be looked up. */
+  readonly #lackingPeople = new Set<Key>();
+  /** The person's keys for which the grants have been read. */
+  #pairs: PersonKeys['pairs'] | undefined;
   #rules: KeyRules | undefined;
   #hasReadEndings = false;
   /** By user or pool (hex). */
@@ -133,18 +140,25 @@ export class Keys {
   /** Reads the grants that are new in the box. */
   async read(): Promise<void> {
     const { box, room } = this.#host;
+    await room.personKeys.fetched;
+    const { pairs } = room.personKeys;
+    const isTriedAgain = ({ name }: Stream) => pairs !== this.#pairs && this.of(name) === undefined;
     const changed = box
       .ofKind('key')
-      .filter((it) => this.#grants.get(it.id)?.version !== it.version);
+      .filter((it) => this.#grants.get(it.id)?.version !== it.version || isTriedAgain(it));
     const gone = [...this.#grants.keys()].filter((id) => !box.streams.has(id));
     for (const id of gone) this.#grants.delete(id);
     const retired = changed.length > 0 && (await loadRetiredKeys(room.host.platform.store));
-    const holders = retired ? [room.self, retired] : [room.self];
+    const ofPerson = [...pairs.values()].map((keys) => ({ device: pointId(keys.pub), keys }));
+    const holders = new Map<string, Holder>(
+      [room.self, ...(retired ? [retired] : []), ...ofPerson].map((it) => [shortHex(it.device), it]),
+    );
     const found = new Map<Stream, Set<string>>();
     for await (const [stream, items] of box.readAll(changed)) {
       const devices = items.flatMap(({ data }) => this.#addGrants(stream, data, holders));
       found.set(stream, new Set([...(found.get(stream) ?? []), ...devices]));
     }
+    this.#pairs = pairs;
     for (const [{ id, version, name }, devices] of found) {
       this.#grants.set(id, { version, key: shortHex(name), devices });
     }
@@ -157,7 +171,7 @@ export class Keys {
   }
 
   /** Returns the devices (hex, short) for which the item has a grant. */
-  #addGrants(stream: Stream, data: Bytes, holders: readonly Holder[]): readonly string[] {
+  #addGrants(stream: Stream, data: Bytes, holders: ReadonlyMap<string, Holder>): readonly string[] {
     const item = decoded(data, grantsShape);
     const statement = decoded(item?.statement, statementShape);
     if (item === undefined || statement === undefined) return [];
@@ -169,11 +183,10 @@ export class Keys {
       encoded: item.statement,
       untried: new Map(),
     };
-    const own = item.grants.flatMap(([device, sealed]) =>
-      holders
-        .filter((it) => shortHex(it.device) === toHex(device))
-        .map((it) => [it, sealed] as const),
-    );
+    const own = item.grants.flatMap(([device, sealed]) => {
+      const holder = holders.get(toHex(device));
+      return holder ? [[holder, sealed] as const] : [];
+    });
     const grants = [...(key.untried.get(stream.id)?.grants ?? []), ...own].slice(-GRANTS_TRIED_MAX);
     if (!isOpen(key)) key.untried.set(stream.id, { sig: item.sig, grants });
     this.#keys.set(toHex(id), key);
@@ -206,7 +219,8 @@ export class Keys {
     key.untried.clear();
     for (const [{ keys, device }, sealed] of grants) {
       if (isOpen(key)) return;
-      const secret = await platform.keys.open(keys, sealed, grantInfo(key.id, device));
+      const info = grantInfo(key.id, device);
+      const secret = await (typeof keys === 'string' ? platform.keys.open(keys, sealed, info) : platform.crypto.open?.(keys, sealed, info));
       // Anybody can seal to this device. Only the key that the signed statement names counts.
       if (secret === undefined || !equalBytes(hashOf(secret), key.statement.secret)) continue;
       Object.assign(key, { secret, cipher: new Cipher(platform, key.id, secret) });
@@ -242,6 +256,7 @@ export class Keys {
 
   /** Grants the keys that are in use to the devices that lack them. */
   async grantAll(): Promise<void> {
+    for (const key of this.#lackingPeople) this.#granted.delete(key);
     for (const key of this.#inUse().filter(isOpen)) await this.#turns.run(() => this.#grant(key));
   }
 
@@ -322,7 +337,8 @@ export class Keys {
     const isBehind = !this.rules.hasHead(key.statement);
     await this.#readChains([...(isBehind ? [room.ref] : []), ...this.#unknownChains(key)]);
     await this.#readChains(this.#withoutGrant(key).map(({ user }) => user));
-    const [granted, devices] = [this.#granted, this.#withoutGrant(key)];
+    const granted = this.#granted;
+    const devices = [...(await this.#peopleWithoutGrant(key)), ...this.#withoutGrant(key)];
     for (let at = 0; at < devices.length; at += GRANTS_PER_ITEM_MAX) {
       await this.#putGrants(key, devices.slice(at, at + GRANTS_PER_ITEM_MAX));
     }
@@ -330,15 +346,41 @@ export class Keys {
     granted.add(key);
   }
 
-  #withoutGrant({ id, statement }: Key): readonly PoolDevice[] {
-    const grants = [...this.#grants.values()].filter(({ key }) => key === toHex(id));
-    const asking = this.#askedFor.get(toHex(id));
-    const lacks = (device: string) =>
-      asking?.has(device) || !grants.some((it) => it.devices.has(device));
-    return this.rules.recipientsOf(statement).filter(({ device }) => lacks(shortHex(device)));
+  #withoutGrant(key: Key): readonly PoolDevice[] {
+    return this.rules.recipientsOf(key.statement).filter(this.#lacks(key));
   }
 
-  async #putGrants(key: OpenKey, devices: readonly PoolDevice[]): Promise<void> {
+  #lacks({ id }: Key): (recipient: Recipient) => boolean {
+    const grants = [...this.#grants.values()].filter(({ key }) => key === toHex(id));
+    const asking = this.#askedFor.get(toHex(id));
+    return ({ device }) =>
+      asking?.has(shortHex(device)) || !grants.some((it) => it.devices.has(shortHex(device)));
+  }
+
+  /** [PER-7] */
+  async #peopleWithoutGrant(key: Key): Promise<readonly Recipient[]> {
+    if (!isForPeople(key.statement)) return [];
+    const { personKeys, userId } = this.#host.room;
+    const devices = this.#lackingPeople.has(key) ? this.rules.recipientsOf(key.statement) : this.#withoutGrant(key);
+    const users = new Map(devices.map(({ user }) => [toHex(user[1]), user]));
+    users.delete(userId);
+    await this.#readChains([...users.values()]);
+    const found = await personKeys.lookUp([...users.values()]);
+    if (found === undefined) this.#lackingPeople.add(key);
+    else this.#lackingPeople.delete(key);
+    return [...(found ?? []), ...(personKeys.own ? [personKeys.own] : [])]
+      .filter(this.#mayGet(key))
+      .map((person) => ({ device: pointId(person.point), ecdh: person.point, person }))
+      .filter(this.#lacks(key));
+  }
+
+  #mayGet({ statement }: Key): (person: PersonKey) => boolean {
+    const { chains } = this.#host.room.host;
+    const users = new Set(this.rules.recipientsOf(statement).map(({ user }) => toHex(user[1])));
+    return (person) => users.has(toHex(person.user[1])) && stillCounts(person, chains.user(person.user));
+  }
+
+  async #putGrants(key: OpenKey, devices: readonly Recipient[]): Promise<void> {
     const { box, room } = this.#host;
     const { platform, session } = room.host;
     const grants = await Promise.all(
@@ -351,7 +393,8 @@ export class Keys {
     );
     this.#checkAllowed();
     const allowed = new Set(this.rules.recipientsOf(key.statement).map(({ device }) => toHex(device)));
-    if (!devices.every(({ device }) => allowed.has(toHex(device)))) throw new NotNow('later');
+    const mayGet = this.#mayGet(key);
+    if (!devices.every(({ device, person }) => (person ? mayGet(person) : allowed.has(toHex(device))))) throw new NotNow('later');
     const name = concatBytes(key.id, room.self.device);
     const from = endOf(box.own('key', name));
     const ageMs = Math.max(0, Math.floor(session.nowMs()) - key.statement.ms);

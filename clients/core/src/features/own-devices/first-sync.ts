@@ -70,12 +70,12 @@ export class FirstSyncState {
   }
 
   /** Ends the first sync once nothing is missing. */
-  check(): FirstSync | undefined {
+  check(isRestored: boolean): FirstSync | undefined {
     const { rooms, pools, platform } = this.#host;
     const own = rooms.get(toHex(this.#account.user[1]));
     if (!this.#isRunning || own === undefined) return undefined;
     const others = own.view().members.flatMap(({ devices }) => devices.filter((it) => !it.isThis));
-    this.#noteCaughtUp();
+    this.#noteCaughtUp(isRestored);
     const waitsForDevice = !this.#done.has(own.id);
     const isLacking = ({ id, isOwn, isMember, values }: ListedPool) =>
       isMember &&
@@ -92,10 +92,14 @@ export class FirstSyncState {
     return undefined;
   }
 
-  #noteCaughtUp(): void {
+  #noteCaughtUp(isRestored: boolean): void {
     const before = this.#done.size;
     for (const { id, isOwn, peers } of this.#host.rooms.values()) {
       if (peers.hasCaughtUp && (!isOwn || this.#hasValues)) this.#done.add(id);
+    }
+    for (const pool of isRestored ? this.#host.pools.values() : []) {
+      // What its mailbox lacks comes there with the next member, and the conversation says so.
+      if (pool.isOwn || pool.view().mailbox?.isOn) this.#done.add(pool.id);
     }
     if (this.#done.size > before) this.#setRunning(true);
   }

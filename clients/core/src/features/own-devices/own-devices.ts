@@ -63,8 +63,8 @@ class OwnDevices implements PartOf<typeof ownDevices> {
     return this.#firstSync.load();
   }
 
-  me({ devices, wording }: Me): Partial<Me> {
-    const [firstSync, copyWarning] = [this.#firstSync.check(), this.#copies.warning];
+  me({ devices, wording, restore }: Me): Partial<Me> {
+    const [firstSync, copyWarning] = [this.#firstSync.check(restore?.isRestored === true), this.#copies.warning];
     return {
       ...(firstSync && { firstSync }),
       ...(this.#firstSync.isReadingPools && { isReadingPools: true }),

@@ -107,8 +107,11 @@ export class WhisperKeys {
 
   /** If two devices share a slot, the later one in this list gets it: a full device wins over a borrowed one, else the newer. */
   #slotsOf(user: Ref, side: 'author' | 'recipient'): readonly (readonly [number, Bytes])[] {
+    const { members, host } = this.#room;
+    const member = members.all().get(toHex(user[1]));
+    const awaited = member ? members.awaitedDevices(member, host.session.nowMs()) : [];
     return [...this.#devicesOf(user).entries()]
-      .filter(([, { id }]) => this.#room.device(toHex(id)) !== undefined)
+      .filter(([, { id }]) => this.#room.device(toHex(id)) !== undefined || awaited.includes(toHex(id)))
       .sort(([, a], [, b]) => Number(a.capability === 'full') - Number(b.capability === 'full'))
       .map(([place, { keys }]) => [whisperSlot(side, place), keys.ecdh]);
   }
@@ -166,11 +169,16 @@ export class WhisperKeys {
     const tags = grant.keys.map(([tag]) => tag);
     if (isOwn && toHex(grant.to) === author) this.readers.addOwnGrant(tags, grant.seq);
     else if (isOwn) this.readers.addGrant(tags, { position: positionOf(record), seq: grant.seq });
-    for (const [tag, granted] of grant.keys) {
+    return this.addGranted(author, grant.keys);
+  }
+
+  /** Takes the [tag, key] of whispers from a member (hex). Returns the whispers that they may open. */
+  addGranted(author: string, keys: GrantContent['keys']): readonly Position[] {
+    for (const [tag, granted] of keys) {
       const byAuthor = this.#granted.get(toHex(tag)) ?? new Map<string, Bytes>();
       this.#granted.set(toHex(tag), byAuthor.set(author, granted));
     }
-    const named = new Set(tags.map(toHex));
+    const named = new Set(keys.map(([tag]) => toHex(tag)));
     return this.#takeUnopened((_, tag) => named.has(tag));
   }
 

@@ -1,8 +1,9 @@
 // Turns the whispers that this person can read into entries, and says where their own have arrived.
 
+import { openPersonGrant, writePersonGrant } from './person-grants.ts';
 import type { Bytes, Ref } from '@rockpool/protocol';
 import { toHex } from '@rockpool/protocol';
-import type { WhisperContent } from '@rockpool/protocol/conversation';
+import { type WhisperContent, whisperTag } from '@rockpool/protocol/conversation';
 import type { Log } from '../../base/log.ts';
 import { logOf } from '../../base/log.ts';
 import { Turns } from '../../base/turns.ts';
@@ -34,10 +35,14 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
   readonly #log: Log;
   /** The whispers and grants that are being opened, by entry id. */
   readonly #opening = new Map<string, HeldRecord>();
+  /** The records `personGrant` that `#pairs` have not opened, by id (hex). */
+  readonly #unopenedGrants = new Map<string, HeldRecord>();
+  #pairs: object;
   readonly #writes = new Turns();
 
   constructor(room: Room) {
     this.#room = room;
+    this.#pairs = room.personKeys.pairs;
     this.#keys = new WhisperKeys(room);
     this.#grants = new GrantWriter(room, this.#keys);
     this.#log = logOf(room.host.platform, 'whispers');
@@ -49,6 +54,9 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
 
   onMembersChanged(): void {
     this.#grants.checkSoon();
+    if (this.#pairs === this.#room.personKeys.pairs) return;
+    this.#pairs = this.#room.personKeys.pairs;
+    for (const grant of this.#unopenedGrants.values()) this.add(grant, false);
   }
 
   /** Another device of the person may have shared keys. */
@@ -68,18 +76,25 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
     // Nodes report a member's new and removed devices only to devices that are online at that moment.
     if (session.online) await chains.refreshUser(to);
     const sealed = await this.#keys.seal(to, content);
-    return sealed && writeSealed(this.#room, 'whisper', sealed);
+    if (sealed === undefined) return undefined;
+    const id = await writeSealed(this.#room, 'whisper', sealed);
+    const key = this.keyOf(recordPlace(id));
+    if (key !== undefined && session.online && this.#room.view().mailbox?.isOn) {
+      const writing = writePersonGrant(this.#room, to, whisperTag(sealed.slots), key);
+      this.#log.spawn(writing, "A whisper was not sealed to its recipient's key.");
+    }
+    return id;
   }
 
   add(record: HeldRecord, isNew: boolean): void {
     const { kind, seq } = record.header;
-    if (kind !== 'whisper' && kind !== 'grant') return;
+    if (kind !== 'whisper' && kind !== 'grant' && kind !== 'personGrant') return;
     const id = entryId(record.logKey, seq);
     if (this.#opening.has(id) || (!isNew && this.#room.entries.isShown(record))) return;
-    this.#keys.add(record);
+    if (kind !== 'personGrant') this.#keys.add(record);
     this.#opening.set(id, record);
     this.opened = this.opened.then(() =>
-      kind === 'grant' ? this.#useGrant(id, record, isNew) : this.#show(id, record, isNew),
+      kind === 'whisper' ? this.#show(id, record, isNew) : this.#useGrant(id, record, isNew),
     );
   }
 
@@ -111,10 +126,16 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
     return (await this.#keys.wasOpened(record)) ? 'deleted' : undefined;
   }
 
+  async #openGrant(grant: HeldRecord): Promise<readonly Position[]> {
+    if (grant.header.kind === 'grant') return this.#keys.openGrant(grant);
+    const unlocked = await openPersonGrant(this.#room, this.#keys, grant);
+    if (unlocked === undefined) this.#unopenedGrants.set(toHex(grant.id), grant);
+    return unlocked ?? [];
+  }
+
   async #useGrant(id: string, grant: HeldRecord, isNew: boolean): Promise<void> {
     const room = this.#room;
-    const unlocked = await this.#keys
-      .openGrant(grant)
+    const unlocked = await this.#openGrant(grant)
       .then((positions) => (positions.length > 0 ? room.logs.reader.readAt(positions) : []))
       .catch(this.#log.warning('A grant was not read. That is tried again at the next start.'));
     this.#opening.delete(id);

@@ -1,6 +1,7 @@
 // [PER-5] An opener is a pair whose private half only a passkey's PRF unwraps.
 
-import { type Bytes, equalBytes, taggedHash, taggedMac, utf8 } from '@rockpool/protocol';
+import { type Bytes, equalBytes, taggedHash, utf8 } from '@rockpool/protocol';
+import { taggedMac } from '@rockpool/protocol/mailbox';
 import type { KeyPair } from '../../base/ports.ts';
 
 export const PRF_INPUT = utf8('rockpool/person/v1');

@@ -40,6 +40,7 @@ const SECOND_MARKS = new Map<string, Mark>([
   ),
   ['whisper', 'file'],
   ['grant', 'file'],
+  ['personGrant', 'file'],
   ['retract', 'open'],
   ['board', 'board'],
 ]);

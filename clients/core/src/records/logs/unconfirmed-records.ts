@@ -26,6 +26,7 @@ export const BOOKKEEPING = [
   'device',
   'program',
   'grant',
+  'personGrant',
   'closed',
   'report',
 ];

@@ -37,6 +37,9 @@ export const account: Feature = {
     'add-device': notBorrowed(({ onClose }: DialogProps) => (
       <DevicesDialog first="adding" onClose={onClose} />
     )),
+    'paper-key': notBorrowed(({ onClose }: DialogProps) => (
+      <DevicesDialog first="paperKey" onClose={onClose} />
+    )),
     archive: notBorrowed(({ onClose }: DialogProps) => (
       <DevicesDialog first="archive" onClose={onClose} />
     )),

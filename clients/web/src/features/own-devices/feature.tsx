@@ -35,7 +35,10 @@ function FirstSyncNote() {
             <strong>{t('isNew')}</strong> {firstSyncInWords(me.firstSync, me.devices, pools)}
           </p>
           {isAgentWindow && me.firstSync.deviceIds.length > 0 && <InWebClient what="firstSync" />}
-          {me.temporaryUntilMs === undefined && (
+          {me.restore?.isLocked && (
+            <Button look="primary" onClick={() => openDialog('restore')}>{t('unlock')}</Button>
+          )}
+          {me.temporaryUntilMs === undefined && !me.restore?.isLocked && (
             <Button onClick={() => openDialog('archive')}>{t('importExport')}</Button>
           )}
           <Button title={t('stillArrives')} onClick={stopWaiting}>

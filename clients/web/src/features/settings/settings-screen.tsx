@@ -37,7 +37,7 @@ export function SettingsScreen({ onClose }: { readonly onClose: () => void }) {
               dialog={dialog}
               icon={<Icon aria-hidden="true" />}
               label={label()}
-              hint={hint()}
+              hint={hint(view)}
             />
           ))}
       </ul>

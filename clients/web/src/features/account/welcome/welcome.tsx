@@ -1,3 +1,4 @@
+import { useRestoreChoice } from './restore-choice.tsx';
 import { type Capabilities, clockText } from '@rockpool/client-core';
 import { KeyRound, MonitorSmartphone, Smartphone, Usb } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
@@ -32,6 +33,7 @@ export function Welcome(props: {
   const { arrival, server } = view;
   const mayCreate = canCreate(arrival, server);
   const waiting = server.status !== 'online';
+  const restore = useRestoreChoice(mayCreate && !waiting);
   const isInvited = arrival.kind === 'firstAdmin' || arrival.kind === 'invite';
   const hadAccount = view.signInEndedMs !== undefined || isPerhapsUsed(arrival, server);
   const signsIn = !mayCreate || !isInvited || hadAccount;
@@ -93,7 +95,7 @@ export function Welcome(props: {
             className="welcome-name"
             onSubmit={(event) => {
               event.preventDefault();
-              if (!busy && !waiting) void run(() => rockpool.createAccount(name));
+              if (!busy && !waiting) void run(() => rockpool.createAccount(name, restore.isOn));
             }}
           >
             <NameField name={name} onChange={setName} />
@@ -105,6 +107,7 @@ export function Welcome(props: {
             >
               {t(arrival.kind === 'invite' ? 'join' : 'createAccount')}
             </Button>
+            {restore.control}
           </form>
         )}
         {!server.unclaimed && (

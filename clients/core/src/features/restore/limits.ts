@@ -1,0 +1,16 @@
+// The limits of this feature. Each name ends with its unit.
+
+/** A person needs one more after each ending. */
+export const PAIRS_MAX = 1_024;
+export const OPENERS_MAX = 32;
+/** A changed value waits this long for others. People lock their phones after two seconds. */
+export const SAVE_DELAY_MS = 1_000;
+/** The same for what changes often and can wait, or what another device has sent and is saving itself. */
+export const SLOW_SAVE_DELAY_MS = 10_000;
+/** Mail waits this long for the keys of its recipients, and an empty device for its own before it reads a box. */
+export const LOOK_UP_WAIT_MS = 2_000;
+/** A device that cannot open a ring looks again after these pauses, since the device that has added it is sealing one. */
+export const LOCKED_PAUSES_MS = [1_000, 3_000, 10_000];
+/** Of a pool's standing records, this much is kept. With padding, it fits into an item. */
+export const STANDING_BYTES_MAX = 280 * 1024;
+export const STANDING_RECORDS_MAX = 4_096;

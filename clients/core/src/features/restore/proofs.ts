@@ -1,0 +1,79 @@
+// What a user's chain says about the keys that a server or a device has shown. Anybody can seal to a point, so only signatures count.
+
+import { type Bytes, equalBytes, findDevice, peekUserStatement, signInput, toHex, validateChainAssertion } from '@rockpool/protocol';
+import type { CryptoPort } from '../../base/ports.ts';
+import { deviceEndings } from '../../identity/chains/ended-devices.ts';
+import { newestState, type UserChain } from '../../identity/chains/held-chain.ts';
+import { type Opener, openerChallenge, openerSalt } from '../../identity/person/opener.ts';
+import { stillCounts } from '../../identity/person/person-keys.ts';
+import { decoded } from '../mailbox/forms.ts';
+import { type Saved, savedShape, signedShape, type Statement, statementShape } from './forms.ts';
+
+const SHAPES = { personkey: statementShape, personvalues: savedShape };
+type Signed = { personkey: Statement; personvalues: Saved };
+
+/** Undefined unless a full device of the chain has signed it, which may have ended since. */
+export async function verified<Tag extends keyof Signed>(
+  crypto: CryptoPort,
+  chain: UserChain,
+  tag: Tag,
+  data: Bytes | undefined,
+): Promise<Signed[Tag] | undefined> {
+  const [encoded, sig] = decoded(data, signedShape) ?? [];
+  const content = decoded<Statement | Saved>(encoded, SHAPES[tag]);
+  const signer = content && findDevice(newestState(chain), content.device);
+  if (!encoded || !sig || signer?.capability !== 'full') return undefined;
+  const isSigned = await crypto.verifyP256(signer.keys.sign, signInput(tag, encoded), sig);
+  return isSigned ? (content as Signed[Tag]) : undefined;
+}
+
+/** Whether the chain here has all links that the signer knew. */
+export function knowsHead({ user, head: [seq, hash] }: Statement, chain: UserChain): boolean {
+  const cited = chain.states[seq];
+  return equalBytes(user, chain.ref[1]) && cited !== undefined && equalBytes(cited.head, hash);
+}
+
+/** [PER-2] */
+export function counts(statement: Statement, chain: UserChain): boolean {
+  const hasEnded = deviceEndings(chain).ended.has(toHex(statement.device));
+  return knowsHead(statement, chain) && stillCounts({ seq: statement.head[0] }, chain) && !hasEnded;
+}
+
+/** Sorts the oldest key first, in the same way on all devices. */
+export function byAge(a: Pick<Statement, 'since' | 'point'>, b: typeof a): number {
+  return a.since - b.since || (toHex(a.point) < toHex(b.point) ? -1 : 1);
+}
+
+/** [PER-6] Undefined if that passkey may open nothing now. */
+export function passkeyOf({ credential }: Opener, chain: UserChain) {
+  const { policy, credentials } = newestState(chain);
+  return policy === 0 ? credentials.find(({ id }) => equalBytes(id, credential)) : undefined;
+}
+
+/** [PER-6] */
+export async function isVouchedFor(crypto: CryptoPort, opener: Opener, chain: UserChain): Promise<boolean> {
+  const passkey = passkeyOf(opener, chain);
+  if (passkey === undefined) return false;
+  if (opener.assertion === undefined) {
+    const genesis = linkAt(chain, 0)?.statement;
+    return (
+      genesis?.kind === 'user.genesis' &&
+      equalBytes(genesis.credential.id, passkey.id) &&
+      equalBytes(genesis.salt, openerSalt(opener.point))
+    );
+  }
+  const check = validateChainAssertion(passkey, openerChallenge(opener.point), opener.assertion);
+  return check.ok && crypto.verifyCose(passkey.key, check.value.message, check.value.signature);
+}
+
+/** [USR-22] The paper key has signed last in the link that names it. */
+export function paperPoint(chain: UserChain): Bytes | undefined {
+  const { recovery, recoverySeq = -1 } = newestState(chain);
+  const signature = recovery && linkAt(chain, recoverySeq)?.envelope.sigs.at(-1);
+  return signature?.by === 'recovery' ? signature.key : undefined;
+}
+
+function linkAt({ links }: UserChain, seq: number) {
+  const peeked = links[seq] && peekUserStatement(links[seq].envelope);
+  return peeked?.ok ? peeked.value : undefined;
+}

@@ -1,0 +1,86 @@
+import { equalRefs, toHex } from '@rockpool/protocol';
+import { logOf } from '../../base/log.ts';
+import type { FeatureContext, SignIn } from '../../engine/context.ts';
+import type { PartOf } from '../../engine/feature.ts';
+import { newestState, type UserChain } from '../../identity/chains/held-chain.ts';
+import type { PoolPart } from '../../pool/pool-part.ts';
+import type { Room } from '../../pool/room.ts';
+import { isStanding } from '../../pool/standing-records.ts';
+import { restoreWithPaperKey, setRestorable, switchOwnPool } from './actions.ts';
+import type { RestoreView, restore } from './api.ts';
+import { SAVE_DELAY_MS, SLOW_SAVE_DELAY_MS } from './limits.ts';
+import { lookUp } from './look-up.ts';
+import { UNSAVED_SECTION } from './saved-values.ts';
+import { Visits } from './visits.ts';
+
+export function start(engine: FeatureContext, signIn: SignIn): PartOf<typeof restore> {
+  const visits = new Visits(engine, signIn);
+  const { user } = signIn.account;
+  signIn.personKeys.lookUp = (users) => lookUp(engine, signIn, users);
+  return {
+    actions: {
+      setRestorable: (isOn) => setRestorable(engine, visits, isOn === true),
+      restoreWithPaperKey: (text) => restoreWithPaperKey(engine, visits, text),
+    },
+    load: () => visits.rings.load(),
+    pool: (room) => ({ ...inPool(visits, room), ...(room.isOwn && inOwnPool(visits)) }),
+    me: () => {
+      const chain = engine.chains.user(user);
+      return chain && (visits.isOn || visits.service.hasBackup) ? { restore: viewOf(visits, chain) } : {};
+    },
+    onNewDevice: (secrets) => {
+      const [room, chain] = [visits.ownRoom, engine.chains.user(user)];
+      if (room === undefined || chain === undefined) return;
+      if (chain.links.length > 1) return visits.onNewDevice(secrets);
+      if (secrets.firstOpeners === undefined) return;
+      const work = [visits.rings.add(chain, { openers: secrets.firstOpeners }), switchOwnPool(room, true)];
+      logOf(engine.platform, 'restore').spawn(Promise.all(work), 'Saving for a new device was not turned on.');
+    },
+    onOnline: () => visits.lookAgain(),
+    // A phone may be gone again before it has connected to this device.
+    onServerFrame: (frame) => {
+      if (frame.type === 'onlineChanged' && frame.down.length > 0 && equalRefs(frame.pool, user)) visits.lookAgain();
+    },
+    onValuesChanged: (section, _, from) => {
+      if (section === UNSAVED_SECTION || !visits.isWorking) return;
+      if (visits.ownRoom?.isHidden) return void visits.task.run();
+      visits.task.runAfter(from || section === 'transfer' ? SLOW_SAVE_DELAY_MS : SAVE_DELAY_MS);
+    },
+  };
+}
+
+function inPool(visits: Visits, room: Room): PoolPart {
+  const mark = (delayMs: number) => {
+    if (room.isPassive) return;
+    visits.due.add(room);
+    if (visits.isWorking) visits.task.runAfter(delayMs);
+  };
+  return {
+    readers: [{ add: (record, isNew) => void (isNew && isStanding(record) && mark(SAVE_DELAY_MS)) }],
+    onActive: () => mark(0),
+    onMembersChanged: () => mark(0),
+    hasWork: () => visits.due.has(room) && visits.isWorking && visits.state !== 'failed',
+    stop: () => void visits.due.delete(room),
+  };
+}
+
+function inOwnPool(visits: Visits): PoolPart {
+  return {
+    onHidden: () => visits.task.hurry(),
+    onAwayChanged: () => visits.lookAgain(),
+    onPublished: ({ backup }) => visits.onSwitch(backup?.isOn),
+  };
+}
+
+function viewOf({ rings, isOn, isRestored, state, service }: Visits, chain: UserChain): RestoreView {
+  const { credentials, recoverySeq, recovery } = newestState(chain);
+  return {
+    isOn,
+    state: service.offer === undefined || service.hasBackup ? state : 'failed',
+    openingPasskeys: new Set(rings.openers(chain).map(({ credential }) => toHex(credential))).size,
+    passkeys: credentials.length,
+    paperKeyOpens: recovery !== undefined && recoverySeq !== undefined,
+    ...(rings.isLocked && { isLocked: true }),
+    ...(isRestored && { isRestored }),
+  };
+}

@@ -1,0 +1,198 @@
+// [PER-3] [PER-4] Opens the rings in the backup, stores what they hold, and keeps one there that has it all.
+
+import { type Bytes, concatBytes, encodeCbor, equalBytes, signInput, taggedHash, toHex, utf8 } from '@rockpool/protocol';
+import type { KeyPair } from '../../base/ports.ts';
+import { rowKeys } from '../../base/store/row-keys.ts';
+import type { FeatureContext, SignIn } from '../../engine/context.ts';
+import { headOf, newestState, type UserChain } from '../../identity/chains/held-chain.ts';
+import { type Opener, type SignInSecrets, unwrapOpener } from '../../identity/person/opener.ts';
+import { pointId, stillCounts } from '../../identity/person/person-keys.ts';
+import { loadRetiredKeys } from '../../identity/retired-keys.ts';
+import type { Room } from '../../pool/room.ts';
+import type { Box, Item, Stream } from '../mailbox/box.ts';
+import { decoded } from '../mailbox/forms.ts';
+import { pairsShape, type Ring, type Row, ringShape, rowShape } from './forms.ts';
+import { OPENERS_MAX, PAIRS_MAX } from './limits.ts';
+import { byAge, counts, isVouchedFor, knowsHead, paperPoint, passkeyOf, verified } from './proofs.ts';
+
+/** One pass over the backup of the own pool. */
+export interface Visit {
+  readonly room: Room;
+  readonly box: Box;
+  readonly chain: UserChain;
+  /** What the person has just shown to open the rings. */
+  readonly secrets: SignInSecrets | undefined;
+  /** Throws if the chain has grown since the visit began, or may lack a removal. */
+  checkSealing(): void;
+}
+
+export class Rings {
+  /** A ring of this account is there that does not open. */
+  isLocked = false;
+  /** A ring of another device has opened in this run. */
+  hasOpened = false;
+  readonly #engine: FeatureContext;
+  readonly #signIn: SignIn;
+  readonly #info: Bytes;
+  #row: Row = { v: 1, pairs: [], openers: [] };
+  /** The names (hex) of the rings of which this device has everything. */
+  readonly #merged = new Set<string>();
+
+  constructor(engine: FeatureContext, signIn: SignIn) {
+    this.#engine = engine;
+    this.#signIn = signIn;
+    this.#info = concatBytes(utf8('rockpool/person-ring/v1\0'), signIn.account.user[1]);
+  }
+
+  get #rowKey(): string {
+    return rowKeys.personKeys(this.#signIn.account.user[1]);
+  }
+
+  async load(): Promise<void> {
+    this.#use(decoded(await this.#engine.platform.store.get(this.#rowKey), rowShape) ?? this.#row);
+  }
+
+  openers(chain: UserChain): readonly Opener[] {
+    return this.#row.openers.filter((it) => passkeyOf(it, chain));
+  }
+
+  /** The key in use, unless it has stopped counting. */
+  pair(chain: UserChain): KeyPair | undefined {
+    const { own } = this.#row;
+    return own && stillCounts(own, chain) ? this.#pairOf(own.point) : undefined;
+  }
+
+  /** What is held already comes first, so that a thief's ring displaces nothing. */
+  async add(chain: UserChain, { pairs = [], openers = [], own }: Partial<Row>): Promise<void> {
+    const { platform, writer } = this.#engine;
+    const isVouched = await Promise.all(openers.map((it) => isVouchedFor(platform.crypto, it, chain)));
+    const before = this.#row;
+    const [oldest] = [before.own, own].flatMap((it) => (it && stillCounts(it, chain) ? [it] : [])).sort(byAge);
+    const inUse = pairs.filter(({ pub }) => oldest && equalBytes(pub, oldest.point));
+    this.#use({
+      v: 1,
+      pairs: distinct([...inUse, ...before.pairs, ...pairs]).slice(0, PAIRS_MAX),
+      openers: distinct([...this.openers(chain), ...openers.filter((_, at) => isVouched[at])]).slice(0, OPENERS_MAX),
+      ...(oldest && { own: oldest }),
+    });
+    await writer.put(this.#rowKey, encodeCbor(this.#row));
+    if (this.#row.pairs.length > before.pairs.length) this.#signIn.personKeys.changed();
+  }
+
+  /** Nothing more is sealed to the key in use. It still opens what was. */
+  async retire(): Promise<void> {
+    const { own, ...row } = this.#row;
+    if (own === undefined) return;
+    this.#use(row);
+    await this.#engine.writer.put(this.#rowKey, encodeCbor(row));
+  }
+
+  #use(row: Row): void {
+    const { personKeys, account } = this.#signIn;
+    // Of two with the same point, the one that was held first counts.
+    if (row.pairs.length !== this.#row.pairs.length || row.pairs.length === PAIRS_MAX)
+      personKeys.pairs = new Map(row.pairs.toReversed().map((it) => [toHex(pointId(it.pub)), it]));
+    personKeys.own = row.own && { user: account.user, ...row.own };
+    this.#row = row;
+  }
+
+  #pairOf(point: Bytes): KeyPair | undefined {
+    return this.#signIn.personKeys.pairs.get(toHex(pointId(point)));
+  }
+
+  async read(visit: Visit): Promise<void> {
+    const { box } = visit;
+    this.#merged.add(toHex(this.#plan(visit).name));
+    const unread = box.ofKind('person').filter(({ name }) => !this.#merged.has(toHex(name)));
+    const items = new Map<Stream, readonly Item[]>();
+    for await (const [stream, more] of box.readAll(unread))
+      items.set(stream, [...(items.get(stream) ?? []), ...more]);
+    const locked: Bytes[] = [];
+    for (const [stream, all] of items) locked.push(...(await this.#merge(visit, stream, all)));
+    this.isLocked = locked.some((point) => this.#pairOf(point) === undefined);
+  }
+
+  /** Resolves with the ring's point if it does not open. */
+  async #merge(visit: Visit, stream: Stream, items: readonly Item[]): Promise<readonly Bytes[]> {
+    const [{ crypto }, { chain }] = [this.#engine.platform, visit];
+    const statement = await verified(crypto, chain, 'personkey', items[0]?.data);
+    const item = statement && items.find(({ data }) => equalBytes(taggedHash('person', data), statement.ring));
+    const ring = decoded(item?.data, ringShape);
+    // A device that has missed an ending would seal the new key to an old one.
+    if (statement === undefined || ring === undefined || !knowsHead(statement, chain)) return [];
+    const { point, since, head } = statement;
+    const priv = this.#pairOf(point)?.priv ?? (await this.#openSlot(visit, ring));
+    const pair = priv?.length === 32 ? { priv, pub: point } : undefined;
+    const older = decoded(pair && (await crypto.open?.(pair, ring.older, this.#info)), pairsShape);
+    if (pair === undefined || older === undefined) {
+      await this.add(chain, { openers: ring.openers });
+      return [point];
+    }
+    const own = counts(statement, chain) && { own: { point, since, seq: head[0] } };
+    await this.add(chain, { pairs: [pair, ...older], openers: ring.openers, ...own });
+    this.#merged.add(toHex(stream.name));
+    this.hasOpened ||= !equalBytes(statement.device, visit.room.self.device);
+    return [];
+  }
+
+  async #openSlot({ room, secrets = {} }: Visit, ring: Ring): Promise<Bytes | undefined> {
+    const { crypto, keys, store } = this.#engine.platform;
+    const slots = new Map(ring.slots.map(([id, sealed]) => [toHex(id), sealed]));
+    const slotOf = (point: Bytes | undefined) => point && slots.get(toHex(pointId(point)));
+    const { passkey, paperKey } = secrets;
+    const unwrapped = ring.openers.map((it) => passkey && unwrapOpener(it, passkey.secret));
+    for (const pair of [paperKey, ...unwrapped]) {
+      const slot = slotOf(pair?.pub);
+      const priv = pair && slot && (await crypto.open?.(pair, slot, this.#info));
+      if (priv !== undefined) return priv;
+    }
+    for (const holder of [room.self, await loadRetiredKeys(store)]) {
+      const slot = holder && slotOf((await keys.load(holder.keys))?.ecdh);
+      if (holder && slot) return keys.open(holder.keys, slot, this.#info);
+    }
+    return undefined;
+  }
+
+  /** The points to which this device would seal its ring, and that ring's name. */
+  #plan({ room, chain }: Visit) {
+    const openers = this.openers(chain);
+    const holders = [
+      ...newestState(chain).devices.map(({ id }) => room.device(toHex(id))?.ecdh),
+      ...openers.map(({ point }) => point),
+      paperPoint(chain),
+    ].filter((it) => it !== undefined);
+    const points = [...holders, ...this.#row.pairs.map(({ pub }) => pub)].map(toHex).sort();
+    const name = taggedHash('person', utf8(points.join()), this.pair(chain)?.pub ?? Uint8Array.of());
+    return { holders, openers, name };
+  }
+
+  /** Resolves with the streams that are not needed any more. */
+  async write(visit: Visit): Promise<readonly Stream[]> {
+    const [{ crypto }, { box, chain, room }] = [this.#engine.platform, visit];
+    const head = headOf(newestState(chain));
+    const pair = this.pair(chain) ?? (await crypto.createInviteKey());
+    if (this.pair(chain) === undefined)
+      await this.add(chain, { pairs: [pair], own: { point: pair.pub, since: head[0], seq: head[0] } });
+    const { holders, openers, name } = this.#plan(visit);
+    if (box.own('person', name) === undefined) {
+      const seal = async (point: Bytes) => [pointId(point), await crypto.seal(point, pair.priv, this.#info)];
+      const others = encodeCbor(this.#row.pairs.filter(({ pub }) => !equalBytes(pub, pair.pub)));
+      const older = await crypto.seal(pair.pub, others, this.#info);
+      const ring = encodeCbor({ v: 1, slots: await Promise.all(holders.map(seal)), older, openers });
+      const statement = encodeCbor({
+        ...{ v: 1, user: chain.ref[1], device: room.self.device, head, point: pair.pub },
+        since: this.#row.own?.since,
+        ring: taggedHash('person', ring),
+      });
+      const signed = encodeCbor([statement, await this.#engine.sign(signInput('personkey', statement))]);
+      visit.checkSealing();
+      await box.put([signed, ring].map((data, from) => ({ kind: 'person', name, from, to: from + 1, data })));
+      this.#merged.add(toHex(name));
+    }
+    return box.ofKind('person').filter((it) => this.#merged.has(toHex(it.name)) && !equalBytes(it.name, name));
+  }
+}
+
+function distinct<T extends object>(all: readonly T[]): readonly T[] {
+  return [...new Map(all.map((it) => [toHex(encodeCbor(it)), it])).values()];
+}

@@ -1,0 +1,165 @@
+// Decides when this device reads and writes the backup of its person's own pool.
+
+import { toHex } from '@rockpool/protocol';
+import type { FeatureContext, SignIn } from '../../engine/context.ts';
+import type { SignInSecrets } from '../../identity/person/opener.ts';
+import type { Room } from '../../pool/room.ts';
+import { allItemsOf, Box } from '../mailbox/box.ts';
+import { KeyRules } from '../mailbox/key-rules.ts';
+import { type MailboxService, mailboxServiceOf } from '../mailbox/service.ts';
+import { NotNow, Task } from '../mailbox/task.ts';
+import type { RestoreView } from './api.ts';
+import { LOCKED_PAUSES_MS, SLOW_SAVE_DELAY_MS } from './limits.ts';
+import { inTime } from './look-up.ts';
+import { Rings, type Visit } from './rings.ts';
+import { SavedValues } from './saved-values.ts';
+
+export class Visits {
+  readonly rings: Rings;
+  readonly service: MailboxService;
+  readonly task: Task;
+  /** The rooms whose standing records may differ from the saved ones. */
+  readonly due = new Set<Room>();
+  state: RestoreView['state'] = 'checking';
+  isRestored = false;
+  readonly #engine: FeatureContext;
+  readonly #signIn: SignIn;
+  readonly #box: Box;
+  readonly #values: SavedValues;
+  readonly #lockedPauses = [...LOCKED_PAUSES_MS];
+  /** Kept in memory until the rings and values have been read with it. */
+  #secrets: SignInSecrets | undefined;
+  #switch: boolean | undefined;
+  #isStale = true;
+  /** The chains of a new device are fresh, so it need not wait until all are read again. */
+  #isNew = false;
+  #onRingsRead = () => {};
+
+  constructor(engine: FeatureContext, signIn: SignIn) {
+    const { scope, account } = signIn;
+    this.#engine = engine;
+    this.#signIn = signIn;
+    this.service = mailboxServiceOf(engine, scope);
+    this.#box = new Box(this.service, { ref: account.user, scope, self: account }, () => {}, ['person', 'values']);
+    this.rings = new Rings(engine, signIn);
+    this.#values = new SavedValues(engine, signIn);
+    this.task = new Task(scope, () => this.#run());
+    this.service.listen(() => void this.task.run());
+  }
+
+  get ownRoom(): Room | undefined {
+    return this.#engine.rooms.get(toHex(this.#signIn.account.user[1]));
+  }
+
+  get isOn(): boolean {
+    return this.#switch === true;
+  }
+
+  /** To be called with each view of the own pool. Undefined until a setting is known. */
+  onSwitch(isOn: boolean | undefined): void {
+    if (isOn === this.#switch) return;
+    this.#switch = isOn;
+    this.#isStale ||= !this.#isNew;
+    this.state = 'checking';
+    this.#engine.changed();
+    void this.task.run();
+  }
+
+  /** Whether work that is due will be done soon. */
+  get isWorking(): boolean {
+    const { platform } = this.#engine;
+    const isWanted = this.isOn || this.#isNew || this.#secrets !== undefined;
+    return isWanted && this.service.hasBackup && !platform.onlySends && platform.crypto.open !== undefined;
+  }
+
+  /** Another device may have written. */
+  lookAgain(): void {
+    this.#isStale = true;
+    if (this.isWorking) this.task.runAfter(0);
+  }
+
+  onNewDevice(secrets: SignInSecrets): void {
+    const { personKeys, scope } = this.#signIn;
+    this.#isNew = true;
+    this.#secrets = secrets;
+    personKeys.fetched = inTime(scope, new Promise<void>((resolve) => {
+      this.#onRingsRead = resolve;
+    }));
+  }
+
+  /** Resolves with whether the backup could be read. */
+  async open(secrets: SignInSecrets): Promise<boolean> {
+    this.#secrets = secrets;
+    this.#isStale = true;
+    await this.task.run();
+    return this.#secrets === undefined;
+  }
+
+  async #run(): Promise<void> {
+    const [room, { service }] = [this.ownRoom, this];
+    const chain = this.#engine.chains.user(this.#signIn.account.user);
+    if (room === undefined || chain === undefined) return;
+    if (service.offer !== undefined && !service.hasBackup) this.#forgetSecrets();
+    if (this.#switch === false) await this.rings.retire();
+    if (!this.isWorking || !(service.isUsable || this.#isNew)) return;
+    const { length } = chain.links;
+    const checkSealing = () => {
+      const isSure = this.#mayWrite && !room.isSendingPaused && !new KeyRules(room).mayMissRemoval;
+      if (!isSure || chain.links.length !== length || room.scope.isClosed) throw new NotNow('later');
+    };
+    const rooms = [...this.due].filter(({ isMember }) => isMember);
+    this.due.clear();
+    let isSaved = false;
+    try {
+      isSaved = await this.#visit({ room, chain, box: this.#box, secrets: this.#secrets, checkSealing }, rooms);
+      if (isSaved) this.state = 'saved';
+    } catch (cause) {
+      this.#isStale = true;
+      const isPassing = cause instanceof NotNow && ['later', 'off'].includes(cause.reason);
+      if (!isPassing && this.#engine.session.online) this.state = 'failed';
+      throw cause;
+    } finally {
+      for (const it of isSaved ? [] : rooms) if (!it.scope.isClosed) this.due.add(it);
+      this.#onRingsRead();
+      this.#engine.changed();
+    }
+  }
+
+  get #mayWrite(): boolean {
+    return this.isOn && this.service.isUsable && this.service.hasReadChains;
+  }
+
+  #forgetSecrets(): void {
+    this.#secrets = undefined;
+    this.#onRingsRead();
+  }
+
+  /** Resolves with false if it could only read. */
+  async #visit(visit: Visit, rooms: readonly Room[]): Promise<boolean> {
+    const [{ box, chain }, { rings }] = [visit, this];
+    if (this.#isStale) {
+      this.#isStale = false;
+      await box.look();
+    }
+    await rings.read(visit);
+    this.#onRingsRead();
+    await this.#values.read(visit, rings.pair(chain), rooms);
+    if (visit.secrets === this.#secrets) this.#forgetSecrets();
+    this.isRestored = rings.hasOpened && !rings.isLocked;
+    this.#isNew &&= !this.service.isUsable;
+    const pauseMs = rings.isLocked ? this.#lockedPauses.shift() : undefined;
+    if (pauseMs !== undefined) this.#signIn.scope.after(pauseMs, () => this.lookAgain());
+    if (!this.#mayWrite) return false;
+    visit.checkSealing();
+    for (const it of rooms) if (!it.isOwn) await it.values.list(true, it.name);
+    const replaced = await rings.write(visit);
+    const pair = rings.pair(chain);
+    if (pair === undefined) throw new NotNow('later');
+    const unneeded = [...replaced, ...(await this.#values.write(visit, pair, rooms))];
+    if (unneeded.length === 0) return true;
+    await box.drop(unneeded.map(allItemsOf));
+    // Another device may have dropped this one's streams at the same time. A backup that drops nothing must not keep this going.
+    if (!unneeded.some(({ id }) => box.streams.has(id))) this.task.runAfter(SLOW_SAVE_DELAY_MS);
+    return true;
+  }
+}

@@ -1,0 +1,95 @@
+// Thieves and servers that try to have something sealed to a key of theirs.
+
+import { encodeCbor, toHex } from '@rockpool/protocol';
+import t from 'tap';
+import { decoded, grantsShape, statementShape } from '../../../src/features/mailbox/forms.ts';
+import { rowShape } from '../../../src/features/restore/forms.ts';
+import { wrapOpener } from '../../../src/identity/person/opener.ts';
+import { act, say, userOf } from '../../../testing/conversation.ts';
+import { Club, replacePasskey } from '../../../testing/losses/club.ts';
+import type { TestClient, TestDevice } from '../../../testing/test-client.ts';
+
+async function withTwoDevices() {
+  const club = new Club();
+  const [ada, ben] = [club.device(), club.device()];
+  await club.found({ Ada: ada, Ben: ben });
+  const stolen = club.device(ben.authenticator);
+  const [stolenId, benId] = await club.visit(stolen, (it) => [it.view.me?.deviceId ?? '', userOf(it)] as const);
+  await club.visit(ada, (client) => say(client, 'before-removal'));
+  const remove = () => club.visit(ben, (it) => it.succeeds(it.rockpool.shutOutDevice(stolenId)));
+  const writeLater = () =>
+    club.visit(ada, async (client) => {
+      await say(client, 'after-removal');
+      await say(client, 'after-removal, whispered', { whisperTo: benId });
+    });
+  return { club, ada, ben, benId, stolen, remove, writeLater };
+}
+const found = (opened: string) => ['before-removal', 'after-removal'].filter((it) => opened.includes(it));
+const draft = (text: string) => (client: TestClient) => act(client, (it, pool) => it.shareDraft(pool, text));
+
+t.test("[PER-2] a server that shows a person's former key gets nothing sealed to it", async (t) => {
+  const { club, ben, stolen, remove, writeLater } = await withTwoDevices();
+  const before = club.mailbox.backup.disk;
+  await remove();
+  club.mailbox.backup.restore(before);
+  await writeLater();
+  await club.visit(ben, draft('after-removal'));
+  t.same(found(club.sealed.openedWith(club.sealed.lootOf(stolen))), ['before-removal']);
+});
+
+t.test('[PER-1] a removed passkey opens nothing that is written afterwards', async (t) => {
+  const { club, ben, writeLater } = await withTwoDevices();
+  const passkeySecrets = await club.visit(ben, (it) => replacePasskey(it, ben.authenticator));
+  await writeLater();
+  await club.visit(ben, draft('after-removal'));
+  t.same(found(club.sealed.openedWith({ passkeySecrets })), ['before-removal']);
+  t.equal((await club.visit(club.device(ben.authenticator), ({ texts }) => texts)).length, 3);
+});
+
+/** Gives the device's ring two openers of the thief's: one without a proof, and one with that of another opener. */
+async function plantOpeners(place: TestDevice, userId: string) {
+  const key = `personKeys/${userId}`;
+  const row = decoded(place.store.rows.get(key), rowShape);
+  const { credential = new Uint8Array(), assertion } = row?.openers.findLast((it) => it.assertion) ?? {};
+  if (row === undefined || assertion === undefined) throw new Error('no opener has an assertion');
+  const pair = await place.platform().crypto.createInviteKey();
+  const opener = wrapOpener(pair, { credential, secret: pair.priv });
+  await place.store.write([[key, encodeCbor({ ...row, openers: [opener, { ...opener, assertion }] })]]);
+  return pair.pub;
+}
+
+t.test('[PER-6] an opener that a stolen device has planted does not outlast it', async (t) => {
+  const { club, ben, benId, stolen, remove, writeLater } = await withTwoDevices();
+  await stolen.store.write([[`personKeys/${benId}`, undefined]]);
+  club.mailbox.backup.state = 'down';
+  await club.visit(stolen, (it) => it.failureOf(it.rockpool.setRestorable(true)));
+  club.mailbox.backup.state = 'up';
+  const point = await plantOpeners(stolen, benId);
+  await club.visit(stolen);
+  await remove();
+  await writeLater();
+  await club.visit(ben, draft('after-removal'));
+  t.same(found(club.sealed.openedWith({ points: [point] })), ['before-removal']);
+});
+
+t.test('[PER-10] values of a removed device, and changed ones, do not count', async (t) => {
+  const { club, ben, stolen, remove } = await withTwoDevices();
+  const { backup } = club.mailbox;
+  const clean = backup.disk;
+  await club.visit(stolen, draft('planted'));
+  const planted = backup.disk;
+  backup.lie = (item) => [{ ...item, data: item.data.with(20, ~(item.data[20] ?? 0)) }];
+  t.equal(await club.visit(ben, ({ pool }) => pool.draft), undefined);
+  backup.lie = (item) => [item];
+  backup.restore(clean);
+  await remove();
+  backup.restore(planted);
+  t.equal(await club.visit(ben, ({ pool }) => pool.draft), undefined);
+});
+
+t.test('[PER-8] the endings of a key name an id that no member has', async (t) => {
+  const { club } = await withTwoDevices();
+  const items = club.mailbox.disk.items.filter(({ kind }) => kind === 'key');
+  const statements = items.flatMap(({ data }) => decoded(decoded(data, grantsShape)?.statement, statementShape) ?? []);
+  t.same(new Set(statements.map(({ endings }) => endings.map(([id]) => toHex(id)).join())), new Set(['00'.repeat(32)]));
+});

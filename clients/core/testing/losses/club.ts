@@ -1,0 +1,68 @@
+// People with restorable accounts and sleeping pools, who are never online together.
+
+import { visit } from '../apart.ts';
+import { FakeAuthenticator } from '../fake-passkeys.ts';
+import { type TestClient, type TestDevice, TestWorld } from '../test-client.ts';
+import { Sealed } from './sealed.ts';
+
+type Steps<T> = (client: TestClient) => T | Promise<T>;
+
+export class Club {
+  readonly world = new TestWorld();
+  readonly mailbox = this.world.cluster.mailbox;
+  readonly sealed = new Sealed(this.world);
+  poolId = '';
+
+  device(authenticator = new FakeAuthenticator()): TestDevice {
+    return Object.assign(this.sealed.watch(this.world.device(authenticator)), { poolsSleep: true });
+  }
+
+  /** The first of these people owns the pool. */
+  async found(people: Readonly<Record<string, TestDevice>>, { hasBackup = false, isRestorable = true } = {}): Promise<void> {
+    this.mailbox.state = 'up';
+    let fragment = this.world.adminFragment;
+    for (const [name, place] of Object.entries(people)) {
+      const arrive = async (client: TestClient) => {
+        const { rockpool } = client;
+        await client.succeeds(rockpool.createAccount(name, isRestorable));
+        if (this.poolId !== '') return;
+        this.poolId = (await client.succeeds(rockpool.createPool('Harbour'))).poolId;
+        await client.succeeds(rockpool[hasBackup ? 'setBackup' : 'setMailbox'](this.poolId, true));
+        const { link } = await client.succeeds(rockpool.invite(this.poolId, Object.keys(people).length - 1));
+        fragment = link.slice(link.indexOf('#') + 1);
+      };
+      await visit(place, arrive, fragment);
+    }
+    for (const place of [...Object.values(people), ...Object.values(people)]) await this.visit(place);
+  }
+
+  /** Signs in if the device asks for that, and opens the pool without reading it. */
+  visit<T = undefined>(place: TestDevice, steps?: Steps<T>, paperKey?: string): Promise<T> {
+    return visit(place, async (client) => {
+      const { rockpool, view } = client;
+      if (view.stage === 'signedOut') await client.succeeds(paperKey ? rockpool.recoverAccount(paperKey, false) : rockpool.signIn());
+      rockpool.setScreen([this.poolId], [this.poolId]);
+      await this.world.time.pass(3_000);
+      return (await steps?.(client)) as T;
+    });
+  }
+}
+
+export async function addPaperKey(client: TestClient): Promise<string> {
+  const text = await client.succeeds(client.rockpool.createPaperKey());
+  await client.succeeds(client.rockpool.addPaperKey(text));
+  return text;
+}
+
+/** Replaces the only passkey by one that opens the saved things too. Resolves with what the old one's PRF has given. */
+export async function replacePasskey(client: TestClient, authenticator: FakeAuthenticator) {
+  const { rockpool } = client;
+  const [old] = authenticator.passkeys;
+  authenticator.choosesAnotherPlace = true;
+  await client.succeeds(rockpool.addPasskey(await client.succeeds(rockpool.createPasskey())));
+  await client.succeeds(rockpool.removePasskey(Buffer.from(old?.passkey.credential.id ?? []).toString('hex')));
+  authenticator.passkeys.shift();
+  const secrets = authenticator.secrets.splice(0);
+  await client.succeeds(rockpool.setRestorable(true));
+  return secrets;
+}

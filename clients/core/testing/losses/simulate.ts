@@ -1,0 +1,150 @@
+// A seeded year in which people lose all their devices, passkeys and papers (docs/internals/testing.md#lost-devices).
+
+import assert from 'node:assert/strict';
+import { readPaperText } from '@rockpool/protocol';
+import { paperKeyOf } from '../../src/features/recovery/paper-key.ts';
+import { DAY_MS } from '../apart.ts';
+import { userOf } from '../conversation.ts';
+import { textsOf } from '../own-devices.ts';
+import { seeded } from '../seeded.ts';
+import { fileOf, type TestClient, type TestDevice } from '../test-client.ts';
+import { addPaperKey, Club, replacePasskey } from './club.ts';
+import type { Loot } from './sealed.ts';
+
+interface Person {
+  readonly name: string;
+  /** The one in use comes last. */
+  readonly devices: TestDevice[];
+  userId: string;
+  paperKey?: string;
+  draft?: string;
+  readonly texts: string[];
+  readonly notes: string[];
+}
+
+const inUse = ({ devices }: Person) => devices.at(-1) as TestDevice;
+
+export class Losses {
+  /** The steps so far, for the report of a failure. */
+  readonly story: string[] = [];
+  readonly #club = new Club();
+  readonly #random: () => number;
+  readonly #written: string[] = [];
+  readonly #files: string[] = [];
+  /** `from` is the number of texts that were written before the removal. */
+  readonly #thieves: { what: string; loot: Loot; from: number }[] = [];
+  #people: Person[] = ['Ada', 'Ben', 'Cam', 'Dan'].map((name) => ({ name, devices: [this.#club.device()], userId: '', texts: [], notes: [] }));
+
+  constructor(seed: number) {
+    this.#random = seeded(seed);
+  }
+
+  /** Throws at the first violation. Resolves with the number of thieves who open something from before their removal. */
+  async run(steps: number): Promise<number> {
+    await this.#club.found(Object.fromEntries(this.#people.map((it) => [it.name, inUse(it)])), { hasBackup: true });
+    for (const person of this.#people) person.userId = await this.#visit(person, userOf);
+    for (let step = 0; step < steps; step++) {
+      const person = this.#pick(this.#people);
+      const [name, act] = this.#pick(Object.entries(step % 2 === 0 ? this.#writing : this.#losing));
+      this.story.push(`${person.name} ${name}`);
+      await act(person);
+    }
+    this.story.push('all devices are lost');
+    for (const person of this.#people) await this.#writing.text(person);
+    this.#club.world.time.jump(120 * DAY_MS);
+    for (const person of this.#people) await this.#losing.devices(person);
+    return this.#thieves.filter(({ what, loot, from }) => {
+      const opened = this.#club.sealed.openedWith(loot);
+      assert.deepEqual(this.#written.slice(from).filter((it) => opened.includes(it)), [], `${what} opens later texts`);
+      return this.#written.some((it) => opened.includes(it));
+    }).length;
+  }
+
+  readonly #writing = {
+    text: (person: Person) =>
+      this.#visit(person, (client) => client.sendText(this.#next(...this.#people.map((it) => it.texts)))),
+    whisper: (person: Person) => {
+      const to = this.#pick(this.#people.filter((it) => it !== person));
+      const text = this.#next(person.texts, to.texts);
+      return this.#visit(person, (it) => it.succeeds(it.rockpool.sendText(it.pool.id, text, { whisperTo: to.userId })));
+    },
+    file: (person: Person) => {
+      const name = this.#next(this.#files);
+      return this.#visit(person, (it) => it.succeeds(it.rockpool.offerFile(it.pool.id, fileOf(name, Buffer.from(name)))));
+    },
+    note: (person: Person) =>
+      this.#visit(person, (it) => it.succeeds(it.rockpool.sendText(it.ownPool.id, this.#next(person.notes)))),
+    draft: (person: Person) => {
+      const draft = this.#next();
+      person.draft = draft;
+      return this.#visit(person, (it) => it.succeeds(it.rockpool.shareDraft(it.pool.id, draft)));
+    },
+  };
+
+  readonly #losing = {
+    days: async () => this.#club.world.time.jump(this.#pick([3, 40, 70, 120]) * DAY_MS),
+    devices: async (person: Person) => {
+      const lost = [...person.devices];
+      person.devices.push(this.#club.device(inUse(person).authenticator));
+      const restore = async (client: TestClient) => {
+        await this.#checkRestored(person, client);
+        const [first, ...others] = (client.view.me?.devices ?? []).concat(client.view.me?.expiredDevices ?? []).filter((it) => !it.isThis).map((it) => it.deviceId);
+        await client.succeeds(client.rockpool.shutOutDevice(first ?? '', undefined, others));
+      };
+      await this.#club.visit(inUse(person), restore, this.#pick([person.paperKey, undefined]));
+      this.#addThief(`a device of ${person.name}`, this.#club.sealed.lootOf(...lost));
+    },
+    passkey: async (person: Person) => {
+      const passkeySecrets = await this.#visit(person, (it) => replacePasskey(it, inUse(person).authenticator));
+      this.#addThief(`a passkey of ${person.name}`, { passkeySecrets });
+    },
+    paperKey: async (person: Person) => {
+      const old = readPaperText(person.paperKey ?? '');
+      person.paperKey = await this.#visit(person, addPaperKey);
+      if (!old.ok) return;
+      const { point } = paperKeyOf(inUse(person).platform().crypto, old.value);
+      this.#addThief(`a paper key of ${person.name}`, { points: [point] });
+    },
+    membership: async (person: Person) => {
+      const [owner] = this.#people;
+      if (owner === undefined || owner === person || this.#people.length < 4) return;
+      await this.#visit(owner, (it) => it.succeeds(it.rockpool.endMembership(it.pool.id, person.userId)));
+      this.#people = this.#people.filter((it) => it !== person);
+      const { secrets: passkeySecrets } = inUse(person).authenticator;
+      this.#addThief(person.name, { ...this.#club.sealed.lootOf(...person.devices), passkeySecrets });
+    },
+  };
+
+  async #checkRestored({ name, texts, notes, draft }: Person, client: TestClient): Promise<void> {
+    for (const { id } of client.files) await client.succeeds(client.rockpool.fetchFile(client.pool.id, id));
+    await client.world.time.pass(3_000);
+    const { pool, ownPool, view, files } = client;
+    assert.deepEqual(
+      {
+        ...{ name: view.me?.name, pool: pool.name, members: pool.members.map((it) => it.name).sort() },
+        ...{ texts: textsOf(pool), notes: textsOf(ownPool), draft: pool.draft },
+        files: files.filter(({ transfer }) => transfer.state === 'complete').map((it) => it.name).sort(),
+      },
+      { name, pool: 'Harbour', members: this.#people.map((it) => it.name), texts, notes, draft, files: this.#files.toSorted() },
+    );
+  }
+
+  #visit<T>(person: Person, steps: (client: TestClient) => T | Promise<T>): Promise<T> {
+    return this.#club.visit(inUse(person), steps);
+  }
+
+  #addThief(what: string, loot: Loot): void {
+    this.#thieves.push({ what, loot, from: this.#written.length });
+  }
+
+  /** A new text, which is also added to these lists. */
+  #next(...lists: string[][]): string {
+    const text = `secret-${this.#written.length}-end`;
+    for (const list of [this.#written, ...lists]) list.push(text);
+    return text;
+  }
+
+  #pick<T>(all: readonly T[]): T {
+    return all[Math.floor(this.#random() * all.length)] as T;
+  }
+}

@@ -1,0 +1,30 @@
+import { decodeKnownFields, map, uint } from '@rockpool/protocol';
+import { useEffect, useState } from 'react';
+import { Switch } from '../../../ui/switch.tsx';
+import { t } from './texts.ts';
+
+/** [BOX-2] Only servers that keep backups answer in this form. */
+const infoShape = map({ v: uint(), backup: map({ usedPercent: uint() }) });
+const INFO_BYTES_MAX = 1024;
+
+/** Whether a new account is to be restorable, and the switch for that. It is off where the switch is not shown. */
+export function useRestoreChoice(isNeeded: boolean) {
+  const [isOn, setOn] = useState<boolean>();
+  useEffect(() => {
+    if (!isNeeded) return;
+    const ask = async () => {
+      const body = new Uint8Array(await (await fetch('/mailbox')).arrayBuffer());
+      if (decodeKnownFields(body, infoShape, INFO_BYTES_MAX).ok) setOn((chosen) => chosen ?? true);
+    };
+    // Without an answer, the list of pools makes the offer later.
+    ask().catch(() => setOn(undefined));
+  }, [isNeeded]);
+  const control = isOn !== undefined && (
+    <div>
+      <Switch label={t('restore')} isOn={isOn} busy={false} onChange={setOn}>
+        {t('restoreHint')}
+      </Switch>
+    </div>
+  );
+  return { isOn: isOn === true, control };
+}

@@ -1,0 +1,96 @@
+import { useState } from 'react';
+import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
+import { openDialog } from '../../platform/place/use-place.ts';
+import { useServices, useView } from '../../platform/services.ts';
+import type { DialogProps } from '../../shell/feature.ts';
+import { Button } from '../../ui/button.tsx';
+import { Caution } from '../../ui/caution.tsx';
+import { Dialog } from '../../ui/dialog.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { TextField } from '../../ui/field.tsx';
+import { Switch } from '../../ui/switch.tsx';
+import { inLatin } from '../../ui/typed-code.ts';
+import { type ActionState, useAction } from '../../ui/use-action.ts';
+import { outlookInWords, t } from './texts.ts';
+
+export function RestoreDialog({ onClose }: DialogProps) {
+  const { rockpool } = useServices();
+  const view = useView();
+  const action = useAction();
+  const restore = view.me?.restore;
+  const lacksPasskey = restore && (restore.isLocked || restore.openingPasskeys < restore.passkeys);
+  return (
+    <Dialog title={t('title')} onClose={onClose}>
+      <div className="dialog-form">
+        <p role="status" data-first tabIndex={-1}>
+          {restore?.isLocked ? t('locked') : outlookInWords(view)}
+        </p>
+        {action.error !== undefined && <Failure error={action.error} />}
+        {restore?.isLocked && restore.paperKeyOpens && <PaperKeyForm action={action} />}
+        {restore !== undefined && (isAgentWindow ? <p className="soft small">{t('inBrowser')}</p> : <OnOrOff isOn={restore.isOn} action={action} />)}
+        {restore !== undefined && restore.openingPasskeys > 0 && restore.openingPasskeys < restore.passkeys && (
+          <p className="small">{t('somePasskeys')}</p>
+        )}
+        {restore?.isOn && !isAgentWindow && (
+          <div className="dialog-actions">
+            {!restore.paperKeyOpens && <Button onClick={() => openDialog('paper-key')}>{t('makePaperKey')}</Button>}
+            {lacksPasskey && (
+              <Button look="primary" busy={action.busy} onClick={() => action.run(() => rockpool.setRestorable(true))}>
+                {t('usePasskey')}
+              </Button>
+            )}
+          </div>
+        )}
+      </div>
+    </Dialog>
+  );
+}
+
+function OnOrOff({ isOn, action }: { readonly isOn: boolean; readonly action: ActionState }) {
+  const { rockpool } = useServices();
+  const [isAsking, setAsking] = useState(false);
+  const endQuestion = () => {
+    setAsking(false);
+    document.querySelector<HTMLElement>('dialog [role=switch]')?.focus();
+  };
+  const set = (turnsOn: boolean) => action.run(() => rockpool.setRestorable(turnsOn)).then(endQuestion);
+  return (
+    <>
+      <div>
+        <Switch label={t('switch')} isOn={isOn} busy={action.busy} onChange={(turnsOn) => (turnsOn ? set(true) : setAsking(true))}>
+          {t('meaning')}
+        </Switch>
+      </div>
+      {isAsking && (
+        <div role="alert" className="dialog-form">
+          <Caution>{t('deletes')}</Caution>
+          <div className="dialog-actions">
+            <Button onClick={endQuestion}>{t('cancel')}</Button>
+            <Button look="danger" busy={action.busy} onClick={() => set(false)}>
+              {t('turnOff')}
+            </Button>
+          </div>
+        </div>
+      )}
+    </>
+  );
+}
+
+function PaperKeyForm({ action }: { readonly action: ActionState }) {
+  const { rockpool } = useServices();
+  const [typed, setTyped] = useState('');
+  return (
+    <form
+      className="dialog-form"
+      onSubmit={(event) => {
+        event.preventDefault();
+        void action.run(() => rockpool.restoreWithPaperKey(inLatin(typed)));
+      }}
+    >
+      <TextField label={t('paperKey')} value={typed} spellCheck={false} onChange={({ target }) => setTyped(target.value)} />
+      <Button type="submit" busy={action.busy}>
+        {t('unlock')}
+      </Button>
+    </form>
+  );
+}
