@@ -31,6 +31,8 @@ export interface Contestant {
   readonly description: string;
   /** Starts the program, measures it once and stops it, also after an error. */
   measure(seconds: number, failover?: FailoverOptions): Promise<Sample>;
+  /** Further figures, whose measuring would spoil later rounds of `measure`. They get as many rounds after those. */
+  measureLast?(): Promise<Sample>;
 }
 
 /** A figure of our code divided by the same figure of another contestant. */

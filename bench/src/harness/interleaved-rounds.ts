@@ -15,12 +15,17 @@ export async function interleavedRounds(
   progress: (line: string) => void,
 ): Promise<ReadonlyMap<string, readonly Sample[]>> {
   const samples = new Map<string, Sample[]>(contestants.map(({ key }) => [key, []]));
-  for (let round = 0; round < rounds; round += 1) {
-    for (const { key, measure } of rotated(contestants, round)) {
-      const sample = await measure(seconds, failover);
-      samples.get(key)?.push(sample);
-      const figures = Object.entries(sample).map(([name, value]) => `${name} ${value.toFixed(1)}`);
-      progress(`round ${round + 1} of ${rounds}  ${key.padEnd(10)} ${figures.join('  ')}`);
+  for (const step of ['measure', 'measureLast'] as const) {
+    for (let round = 0; round < rounds; round += 1) {
+      for (const { key, [step]: measure } of rotated(contestants, round)) {
+        const [sample, all = []] = [await measure?.(seconds, failover), samples.get(key)];
+        if (sample === undefined) continue;
+        all[round] = { ...all[round], ...sample };
+        const figures = Object.entries(sample).map(
+          ([name, value]) => `${name} ${value.toFixed(1)}`,
+        );
+        progress(`round ${round + 1} of ${rounds}  ${key.padEnd(10)} ${figures.join('  ')}`);
+      }
     }
   }
   return samples;

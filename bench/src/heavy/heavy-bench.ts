@@ -1,13 +1,15 @@
 // Measures what many pools and a long history cost a page that shows only one pool, beside a person with five small pools.
+
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nativePeers } from '@rockpool/desktop/testing';
-import { writeRows } from '../conversation/filled-browser.ts';
+import { NEWEST_TEXT, writeRows } from '../conversation/filled-browser.ts';
 import { type Bench, type Contestant, HEAVY_DEFAULTS, type PersonSize } from '../harness/bench.ts';
 import { missingBrowser, openMeasuredBrowser } from '../transfer/measured-browser.ts';
-import { liveYear } from './lived-year.ts';
+import { backUpAll, LAST_TEXT, liveYear } from './lived-year.ts';
 import { measureOpening, openTab } from './opening.ts';
+import { measureRestoring } from './restoring.ts';
 
 const SMALL = { pools: 5, chats: 0, messages: 300 };
 
@@ -41,7 +43,12 @@ async function person(key: string, size: PersonSize, profiles?: string): Promise
   const directory = await mkdtemp(join(tmpdir(), 'rockpool-bench-'));
   running.defer(() => rm(directory, { recursive: true, force: true, maxRetries: 5 }));
   const peers = running.adopt(nativePeers(), (it) => it.close());
-  const { origin, first, second, lastPool } = await liveYear(running, directory, size, tell);
+  const { origin, first, second, lastPool, passkey } = await liveYear(
+    running,
+    directory,
+    size,
+    tell,
+  );
   tell(`the store has ${first.store.rows.size} rows`);
   second.start({ peers });
   const profile = join(directory, 'profile');
@@ -55,6 +62,7 @@ async function person(key: string, size: PersonSize, profiles?: string): Promise
   await page.close();
   if (profiles !== undefined)
     await (await openTab(browser, origin, join(profiles, `${key}.cpuprofile`))).page.close();
+  let backedUp: Promise<void> | undefined;
   return {
     key,
     description: `${size.pools} pools, ${size.chats} chats, ${size.messages} messages and ${size.renewals} renewals, in Chromium`,
@@ -66,6 +74,13 @@ async function person(key: string, size: PersonSize, profiles?: string): Promise
           .join(', ')}`,
       );
       return figures;
+    },
+    async measureLast() {
+      backedUp ??= backUpAll(second);
+      await backedUp;
+      const shown = { count: size.pools + size.chats, newest: [NEWEST_TEXT, LAST_TEXT] };
+      const path = profiles && join(profiles, `${key}-restore.cpuprofile`);
+      return measureRestoring({ origin, directory, passkey, ...shown }, path);
     },
   };
 }

@@ -1,5 +1,6 @@
 // Makes a person who has used Rockpool for a year. Real engines act against a real cluster, whose clock begins in the past.
 // Only the bulk of the messages is written directly into the stores.
+import { KeyObject, sign } from 'node:crypto';
 import { copyFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -13,6 +14,7 @@ import {
 } from '@rockpool/client-core/testing';
 import { nodeHttp, nodeSockets, systemClock } from '@rockpool/desktop/testing';
 import { RunningCluster } from '@rockpool/e2e';
+import { deviceId, toHex } from '@rockpool/protocol';
 import { NEWEST_TEXT } from '../conversation/filled-browser.ts';
 import type { PersonSize } from '../harness/bench.ts';
 import { EngineDevice, succeed } from '../mailbox/engine-device.ts';
@@ -21,7 +23,7 @@ import { Traffic, untilQuiet } from './quiet.ts';
 const DAY_MS = 86_400_000;
 /** Keys last 90 days, and are renewed in their last 30. */
 const KEYS_USED_MS = 61 * DAY_MS;
-/** The written messages have no signatures, so they end before the 30 days that a device uploads. */
+/** The written messages end before the 30 days that a device uploads. */
 const LAST_RENEWAL_AGO_MS = 31 * DAY_MS;
 /** Friends who write in every pool. */
 const REGULARS = 5;
@@ -30,9 +32,20 @@ const SHARE_IN_CHATS = 0.2;
 const CHATS_PER_MINUTE = { all: 30, ofPool: 25 };
 const CHATS_AT_ONCE = 5;
 const QUIET_MS = 2_000;
+const BACKUP_QUIET_MS = 12_000;
+export const LAST_TEXT = 'See you.';
 /** A node has read its new time by then. */
 const CLOCK_READ_MS = 1_500;
 const CLOCK = new URL('../../../e2e/kit/machines/machine-clock-main.ts', import.meta.url);
+
+/** By device (hex). They outlast renewals, to sign the written messages. */
+const signingKeys = new Map<string, KeyObject>();
+
+function signAs(device: Uint8Array, message: Uint8Array): Uint8Array {
+  const key = signingKeys.get(toHex(device));
+  if (key === undefined) throw new Error('the key of an author is missing');
+  return sign('sha256', message, { key, dsaEncoding: 'ieee-p1363' });
+}
 
 type Device = ReturnType<Year['device']>;
 
@@ -78,7 +91,11 @@ class Year {
     const pairs = new Map<string, CryptoKeyPair>();
     const keys = {
       get: async (name: string) => pairs.get(name),
-      put: async (name: string, pair: CryptoKeyPair) => void pairs.set(name, pair),
+      put: async (name: string, pair: CryptoKeyPair) => {
+        pairs.set(name, pair);
+        const point = new Uint8Array(await crypto.subtle.exportKey('raw', pair.publicKey));
+        signingKeys.set(toHex(deviceId(point)), KeyObject.from(pair.privateKey));
+      },
       delete: async (name: string) => void pairs.delete(name),
     };
     const engine = new EngineDevice({
@@ -141,14 +158,23 @@ export async function liveYear(
   // Each pool gets news, so that both engines take in the written rows.
   await Promise.all(own.map(start));
   await first.until('the mailbox is known', ({ me }) => me?.mailbox !== undefined);
+  succeed(await first.rockpool.setRestorable(true));
   const lastPool = pools.at(-1) ?? '';
   for (const { poolId } of [...chats, ...groups]) {
     succeed(await first.rockpool.setMailbox(poolId, true));
-    succeed(await first.rockpool.sendText(poolId, poolId === lastPool ? NEWEST_TEXT : 'See you.'));
+    succeed(await first.rockpool.sendText(poolId, poolId === lastPool ? NEWEST_TEXT : LAST_TEXT));
   }
   await settle(own);
   await stop(own);
-  return { origin: cluster.origin, first, second, lastPool };
+  return { origin: cluster.origin, first, second, lastPool, passkey };
+}
+
+/** Fills the backup of each pool from this running device, and stops it. */
+export async function backUpAll(device: Device): Promise<void> {
+  for (const { id } of device.rockpool.view().pools)
+    succeed(await device.rockpool.setBackup(id, true));
+  await settle([device], BACKUP_QUIET_MS);
+  await device.stop();
 }
 
 async function createPools(owner: Device, regulars: readonly Device[], count: number) {
@@ -191,6 +217,7 @@ async function createChats(
     const [partner, shared = ''] = [year.device(), pools[at % pools.length]];
     await partner.createAccount(links[at % pools.length] ?? '');
     await untilIn(partner, shared, 'the partner has joined', () => true);
+    succeed(await partner.rockpool.renameMe(`Friend ${at + 1}`, 0));
     const { poolId } = succeed(await partner.rockpool.startChat(shared, userOf(me)));
     succeed(await partner.rockpool.sendText(poolId, 'A word?'));
     await untilIn(me, shared, 'a request comes', (it) => (it.chatRequests?.length ?? 0) > 0);
@@ -236,7 +263,7 @@ async function writeHistory(
       }));
       const count = Math.round(left / parts--);
       left -= count;
-      const rows = [...writtenPeriod(headers, count, KEYS_USED_MS)];
+      const rows = [...writtenPeriod(headers, count, KEYS_USED_MS, signAs)];
       for (const { store } of own) await store.write(rows);
     }
   }
@@ -268,10 +295,10 @@ async function leave(device: Device): Promise<void> {
   await device.stop();
 }
 
-function settle(devices: readonly Device[]) {
+function settle(devices: readonly Device[], quietMs = QUIET_MS) {
   return Promise.all(
     devices.map(({ traffic, store }) =>
-      untilQuiet(async () => ({ ...traffic.activity, rows: store.rows.size }), QUIET_MS),
+      untilQuiet(async () => ({ ...traffic.activity, rows: store.rows.size }), quietMs),
     ),
   );
 }

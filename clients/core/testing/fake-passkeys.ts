@@ -1,6 +1,6 @@
 // An authenticator that a person uses on several devices.
 
-import { concatBytes, sha256Bytes, equalBytes } from '@rockpool/protocol';
+import { concatBytes, equalBytes, sha256Bytes } from '@rockpool/protocol';
 import type { TestPasskey } from '@rockpool/protocol/testing';
 import type { PasskeyFailure, PasskeyPort } from '../src/base/ports.ts';
 import { type FakeCrypto, fakeCrypto } from './fake-crypto.ts';
@@ -63,7 +63,12 @@ export class FakeAuthenticator {
         if (this.failure !== undefined || held === undefined) return this.failure ?? 'unavailable';
         const credential = held.passkey.credential.id;
         const secret = this.givesSecrets !== 'never' && this.#secretOf(credential, prf);
-        return { credential, ...held.passkey.assert(challenge), userHandle: held.handle, ...secret };
+        return {
+          credential,
+          ...held.passkey.assert(challenge),
+          userHandle: held.handle,
+          ...secret,
+        };
       },
     };
   }

@@ -12,6 +12,7 @@ import {
   recordContent,
   recordLink,
   SALT_BYTES,
+  signInput,
 } from '@rockpool/protocol';
 import { MemoryStore } from '../src/base/memory/memory-store.ts';
 import { logKeys } from '../src/base/store/row-keys.ts';
@@ -55,12 +56,13 @@ export function* writtenPeriod(
   headers: readonly RecordHeader[],
   messages: number,
   spanMs: number,
+  sign: Sign = () => EMPTY_SIGNATURE,
 ): Iterable<Row> {
   const random = seeded(1);
   const oneOf = <T>(items: readonly T[]) => items[Math.floor(random() * items.length)] as T;
   const authors = headers.map((model) => ({
-    first: new WrittenLog(model, 'first'),
-    second: new WrittenLog(model, 'second'),
+    first: new WrittenLog(model, 'first', sign),
+    second: new WrittenLog(model, 'second', sign),
   }));
   const endMs = Math.min(...headers.map(({ ms }) => ms));
   let previous: Bytes | undefined;
@@ -80,7 +82,10 @@ export function* writtenPeriod(
   for (const { first, second } of authors) yield* [...first.lengthRows(), ...second.lengthRows()];
 }
 
+type Sign = (device: Bytes, message: Bytes) => Bytes;
+
 class WrittenLog {
+  readonly #sign: Sign;
   readonly #keys;
   readonly #index: RecordIndex;
   readonly #summaries: LogSummaries;
@@ -88,7 +93,8 @@ class WrittenLog {
   readonly #logKey: string;
   #next: AnyHeader;
 
-  constructor(model: RecordHeader, log: 'first' | 'second') {
+  constructor(model: RecordHeader, log: 'first' | 'second', sign: Sign) {
+    this.#sign = sign;
     const incarnation = new Uint8Array(randomBytes(INCARNATION_BYTES));
     const start = { ...model, incarnation, seq: 0, previous: NO_RECORD };
     this.#next = log === 'first' ? start : { ...start, flags: 0 };
@@ -103,7 +109,11 @@ class WrittenLog {
     const [salt, body] = [new Uint8Array(SALT_BYTES), encodeCbor({ v: 1, ...fields })];
     const header = { ...this.#next, kind, ms, content: recordContent(salt, body) } as AnyHeader;
     const headerBytes = encodeRecordHeader(header);
-    const wire = { record: joinRecord(headerBytes, EMPTY_SIGNATURE), salt, body };
+    const wire = {
+      record: joinRecord(headerBytes, this.#sign(header.device, signInput('record', headerBytes))),
+      salt,
+      body,
+    };
     const [id, logKey] = [recordLink(headerBytes), this.#logKey];
     this.#next = { ...header, seq: header.seq + 1, previous: id };
     yield [this.#keys.record(logKey, header.seq), encodeCbor(wire)];

@@ -1,7 +1,5 @@
 // The engine as its own parts and the features see it.
 
-import type { SignInSecrets } from '../identity/person/opener.ts';
-import type { PersonKeys } from '../identity/person/person-keys.ts';
 import type { Ref } from '@rockpool/protocol';
 import type { RecentFailures } from '../base/log.ts';
 import type { ActionResult } from '../base/result.ts';
@@ -10,6 +8,8 @@ import type { Account } from '../identity/account.ts';
 import type { AccountContext } from '../identity/context.ts';
 import type { CurrentArrival } from '../identity/current-arrival.ts';
 import type { Pairing } from '../identity/pairing/pairing.ts';
+import type { SignInSecrets } from '../identity/person/opener.ts';
+import type { PersonKeys } from '../identity/person/person-keys.ts';
 import type { SharedValues } from '../identity/values/shared-values.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
 import type { PoolRoomHost } from '../pool/pool-room-host.ts';

@@ -1,8 +1,6 @@
 // Creates the parts of the engine, and passes events between them and to the features: frames of nodes to chains and mesh,
 // and every change to the view.
 
-import type { SignInSecrets } from '../identity/person/opener.ts';
-import { retireExpiredKeys } from '../identity/retired-keys.ts';
 import type { Bytes } from '@rockpool/protocol';
 import { equalBytes, type Ref, type ServerFrame, toHex } from '@rockpool/protocol';
 import { CodeNotLoaded, loadOnce } from '../base/load-once.ts';
@@ -20,6 +18,8 @@ import { type Account, saveAccount } from '../identity/account.ts';
 import { Chains } from '../identity/chains/chains.ts';
 import { CurrentArrival } from '../identity/current-arrival.ts';
 import { Pairing } from '../identity/pairing/pairing.ts';
+import type { SignInSecrets } from '../identity/person/opener.ts';
+import { retireExpiredKeys } from '../identity/retired-keys.ts';
 import { isNewerStore } from '../identity/store-version.ts';
 import { hasExpired, loadUsableAccount } from '../identity/stored-account.ts';
 import { isTemporaryDevice } from '../identity/temporary-device.ts';

@@ -2,11 +2,11 @@
 // Its texts.ts, if it has one, declares its other texts for people.
 // Its code makes the part that runs on this device, and that makes a part for each open pool.
 
-import type { SignInSecrets } from '../identity/person/opener.ts';
 import type { ServerFrame, Shape } from '@rockpool/protocol';
 import type { ErrorTable } from '../base/errors.ts';
 import { loadOnce } from '../base/load-once.ts';
 import type { ActionResult } from '../base/result.ts';
+import type { SignInSecrets } from '../identity/person/opener.ts';
 import type { PoolPart } from '../pool/pool-part.ts';
 import type { ListedPool, Room } from '../pool/room.ts';
 import type { Summary } from '../pool/sleep/summary.ts';

@@ -1,6 +1,5 @@
 // What a device has while it is signed in: the values that the person's devices share, and the pools.
 
-import { PersonKeys } from '../identity/person/person-keys.ts';
 import type { Ref } from '@rockpool/protocol';
 import { findFormerMember, findMember, toHex } from '@rockpool/protocol';
 import { logOf } from '../base/log.ts';
@@ -9,6 +8,7 @@ import { type ChainName, rowKeys } from '../base/store/row-keys.ts';
 import { Swarm } from '../blocks/files/swarm.ts';
 import type { Account } from '../identity/account.ts';
 import { newestState } from '../identity/chains/held-chain.ts';
+import { PersonKeys } from '../identity/person/person-keys.ts';
 import { SharedValues } from '../identity/values/shared-values.ts';
 import { PoolRoom } from '../pool/pool-room.ts';
 import { Suspensions } from '../pool/removal/suspensions.ts';

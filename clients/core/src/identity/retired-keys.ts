@@ -36,6 +36,7 @@ export async function retireExpiredKeys(
   account: Account,
 ): Promise<void> {
   const before = await loadAccount(host.platform.store);
-  if (before === undefined || before.keys === account.keys || !equalRefs(before.user, account.user)) return;
+  if (before === undefined || before.keys === account.keys || !equalRefs(before.user, account.user))
+    return;
   if (await host.platform.keys.load(before.keys)) await retireKeys(host, before);
 }

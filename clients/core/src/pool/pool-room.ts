@@ -1,7 +1,6 @@
 // A room is a pool that is open on this device: its members and rules, its logs, its entries and its connections. It knows no
 // feature. Those add their parts to it before it loads.
 
-import type { PersonKeys } from '../identity/person/person-keys.ts';
 import type { Head, RecordBodies, Ref, SecondBodies, SecondKind } from '@rockpool/protocol';
 import { equalRefs, toHex } from '@rockpool/protocol';
 import type { Log } from '../base/log.ts';
@@ -10,6 +9,7 @@ import { OwnScope } from '../base/scope.ts';
 import type { Turns } from '../base/turns.ts';
 import type { Account } from '../identity/account.ts';
 import { headOf, newestState } from '../identity/chains/held-chain.ts';
+import type { PersonKeys } from '../identity/person/person-keys.ts';
 import type { SharedValues } from '../identity/values/shared-values.ts';
 import { knows } from '../net/mesh/levels.ts';
 import type { MeshDevice } from '../net/mesh/mesh-host.ts';

@@ -18,7 +18,10 @@ export class Club {
   }
 
   /** The first of these people owns the pool. */
-  async found(people: Readonly<Record<string, TestDevice>>, { hasBackup = false, isRestorable = true } = {}): Promise<void> {
+  async found(
+    people: Readonly<Record<string, TestDevice>>,
+    { hasBackup = false, isRestorable = true } = {},
+  ): Promise<void> {
     this.mailbox.state = 'up';
     let fragment = this.world.adminFragment;
     for (const [name, place] of Object.entries(people)) {
@@ -28,20 +31,26 @@ export class Club {
         if (this.poolId !== '') return;
         this.poolId = (await client.succeeds(rockpool.createPool('Harbour'))).poolId;
         await client.succeeds(rockpool[hasBackup ? 'setBackup' : 'setMailbox'](this.poolId, true));
-        const { link } = await client.succeeds(rockpool.invite(this.poolId, Object.keys(people).length - 1));
+        const { link } = await client.succeeds(
+          rockpool.invite(this.poolId, Object.keys(people).length - 1),
+        );
         fragment = link.slice(link.indexOf('#') + 1);
       };
       await visit(place, arrive, fragment);
     }
-    for (const place of [...Object.values(people), ...Object.values(people)]) await this.visit(place);
+    for (const place of [...Object.values(people), ...Object.values(people)])
+      await this.visit(place);
   }
 
   /** Signs in if the device asks for that, and opens the pool without reading it. */
   visit<T = undefined>(place: TestDevice, steps?: Steps<T>, paperKey?: string): Promise<T> {
     return visit(place, async (client) => {
       const { rockpool, view } = client;
-      if (view.stage === 'signedOut') await client.succeeds(paperKey ? rockpool.recoverAccount(paperKey, false) : rockpool.signIn());
-      rockpool.setScreen([this.poolId], [this.poolId]);
+      if (view.stage === 'signedOut')
+        await client.succeeds(
+          paperKey ? rockpool.recoverAccount(paperKey, false) : rockpool.signIn(),
+        );
+      rockpool.setActivePool(this.poolId, [], [this.poolId]);
       await this.world.time.pass(3_000);
       return (await steps?.(client)) as T;
     });
@@ -60,7 +69,9 @@ export async function replacePasskey(client: TestClient, authenticator: FakeAuth
   const [old] = authenticator.passkeys;
   authenticator.choosesAnotherPlace = true;
   await client.succeeds(rockpool.addPasskey(await client.succeeds(rockpool.createPasskey())));
-  await client.succeeds(rockpool.removePasskey(Buffer.from(old?.passkey.credential.id ?? []).toString('hex')));
+  await client.succeeds(
+    rockpool.removePasskey(Buffer.from(old?.passkey.credential.id ?? []).toString('hex')),
+  );
   authenticator.passkeys.shift();
   const secrets = authenticator.secrets.splice(0);
   await client.succeeds(rockpool.setRestorable(true));

@@ -56,13 +56,18 @@ export class Sealed {
         this.#pairs.push(pair);
         return pair;
       },
-      withSubtle: (run) => crypto.withSubtle?.((subtle) => run(this.#watchedAes(subtle as Subtle))) ?? Promise.reject(new Error('no AES')),
+      withSubtle: (run) =>
+        crypto.withSubtle?.((subtle) => run(this.#watchedAes(subtle as Subtle))) ??
+        Promise.reject(new Error('no AES')),
     };
   }
 
   #watchedAes(subtle: Subtle): object {
     const watched: Subtle = {
-      importKey: async (format, raw, ...rest) => Object.assign(await subtle.importKey(format, raw, ...rest), { text: format === 'raw' ? latin(raw) : '' }),
+      importKey: async (format, raw, ...rest) =>
+        Object.assign(await subtle.importKey(format, raw, ...rest), {
+          text: format === 'raw' ? latin(raw) : '',
+        }),
       encrypt: (how, key, plain) => {
         const all = this.#byKey.get(key.text) ?? [];
         this.#byKey.set(key.text, all);
@@ -70,7 +75,9 @@ export class Sealed {
         return subtle.encrypt(how, key, plain);
       },
     };
-    return new Proxy(subtle, { get: (target, name: keyof Subtle) => watched[name] ?? target[name].bind(target) });
+    return new Proxy(subtle, {
+      get: (target, name: keyof Subtle) => watched[name] ?? target[name].bind(target),
+    });
   }
 
   lootOf(...places: readonly TestDevice[]): Loot {
@@ -83,23 +90,34 @@ export class Sealed {
   /** All that opens with the loot, or with what that opens, as one text. */
   openedWith({ bytes = [], points = [], passkeySecrets = [] }: Loot): string {
     const { mailbox } = this.#world.cluster;
-    const puts = [...mailbox.requests, ...mailbox.backup.requests].filter(({ name }) => name === 'put');
+    const puts = [...mailbox.requests, ...mailbox.backup.requests].filter(
+      ({ name }) => name === 'put',
+    );
     const disks = puts.map(({ body }) => latin(body)).join();
     // The name of a stream follows its CBOR key and length, and begins with the id of its key.
     const ids = new Set([...disks.matchAll(/dnameX.(.{16})/gs)].map(([, id = '']) => id));
     const isWrapped = (pair: KeyPair) =>
-      passkeySecrets.some((secret) => disks.includes(latin(wrapOpener(pair, { credential: secret, secret }).wrapped)));
-    const usable = new Set([...points, ...this.#pairs.filter(isWrapped).map(({ pub }) => pub)].map(toHex));
+      passkeySecrets.some((secret) =>
+        disks.includes(latin(wrapOpener(pair, { credential: secret, secret }).wrapped)),
+      );
+    const usable = new Set(
+      [...points, ...this.#pairs.filter(isWrapped).map(({ pub }) => pub)].map(toHex),
+    );
     const [taken, derived, tried] = [bytes.map(latin).join(), new Set<string>(), new Set<string>()];
     for (let opened = ''; ; ) {
       const known = taken + opened;
       const pairs = this.#pairs.filter(({ priv }) => known.includes(latin(priv)));
       for (const { pub } of pairs) usable.add(toHex(pub));
-      const plains = this.#byPoint.filter(({ point }) => usable.has(point)).map(({ plain }) => plain);
+      const plains = this.#byPoint
+        .filter(({ point }) => usable.has(point))
+        .map(({ plain }) => plain);
       for (const secret of [...plains, ...pairs.map(({ priv }) => priv)]) {
         if (secret.length !== 32 || tried.has(latin(secret))) continue;
         tried.add(latin(secret));
-        for (const id of ids) derived.add(latin(taggedMac('mailbox', secret, Buffer.from(id, 'latin1'), utf8('item\0'))));
+        for (const id of ids)
+          derived.add(
+            latin(taggedMac('mailbox', secret, Buffer.from(id, 'latin1'), utf8('item\0'))),
+          );
       }
       const items = [...this.#byKey].filter(([key]) => derived.has(key) || known.includes(key));
       const more = [...plains.map(latin), ...items.flatMap(([, all]) => all)].join();

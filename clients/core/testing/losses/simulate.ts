@@ -33,7 +33,13 @@ export class Losses {
   readonly #files: string[] = [];
   /** `from` is the number of texts that were written before the removal. */
   readonly #thieves: { what: string; loot: Loot; from: number }[] = [];
-  #people: Person[] = ['Ada', 'Ben', 'Cam', 'Dan'].map((name) => ({ name, devices: [this.#club.device()], userId: '', texts: [], notes: [] }));
+  #people: Person[] = ['Ada', 'Ben', 'Cam', 'Dan'].map((name) => ({
+    name,
+    devices: [this.#club.device()],
+    userId: '',
+    texts: [],
+    notes: [],
+  }));
 
   constructor(seed: number) {
     this.#random = seeded(seed);
@@ -41,7 +47,9 @@ export class Losses {
 
   /** Throws at the first violation. Resolves with the number of thieves who open something from before their removal. */
   async run(steps: number): Promise<number> {
-    await this.#club.found(Object.fromEntries(this.#people.map((it) => [it.name, inUse(it)])), { hasBackup: true });
+    await this.#club.found(Object.fromEntries(this.#people.map((it) => [it.name, inUse(it)])), {
+      hasBackup: true,
+    });
     for (const person of this.#people) person.userId = await this.#visit(person, userOf);
     for (let step = 0; step < steps; step++) {
       const person = this.#pick(this.#people);
@@ -55,25 +63,37 @@ export class Losses {
     for (const person of this.#people) await this.#losing.devices(person);
     return this.#thieves.filter(({ what, loot, from }) => {
       const opened = this.#club.sealed.openedWith(loot);
-      assert.deepEqual(this.#written.slice(from).filter((it) => opened.includes(it)), [], `${what} opens later texts`);
+      assert.deepEqual(
+        this.#written.slice(from).filter((it) => opened.includes(it)),
+        [],
+        `${what} opens later texts`,
+      );
       return this.#written.some((it) => opened.includes(it));
     }).length;
   }
 
   readonly #writing = {
     text: (person: Person) =>
-      this.#visit(person, (client) => client.sendText(this.#next(...this.#people.map((it) => it.texts)))),
+      this.#visit(person, (client) =>
+        client.sendText(this.#next(...this.#people.map((it) => it.texts))),
+      ),
     whisper: (person: Person) => {
       const to = this.#pick(this.#people.filter((it) => it !== person));
       const text = this.#next(person.texts, to.texts);
-      return this.#visit(person, (it) => it.succeeds(it.rockpool.sendText(it.pool.id, text, { whisperTo: to.userId })));
+      return this.#visit(person, (it) =>
+        it.succeeds(it.rockpool.sendText(it.pool.id, text, { whisperTo: to.userId })),
+      );
     },
     file: (person: Person) => {
       const name = this.#next(this.#files);
-      return this.#visit(person, (it) => it.succeeds(it.rockpool.offerFile(it.pool.id, fileOf(name, Buffer.from(name)))));
+      return this.#visit(person, (it) =>
+        it.succeeds(it.rockpool.offerFile(it.pool.id, fileOf(name, Buffer.from(name)))),
+      );
     },
     note: (person: Person) =>
-      this.#visit(person, (it) => it.succeeds(it.rockpool.sendText(it.ownPool.id, this.#next(person.notes)))),
+      this.#visit(person, (it) =>
+        it.succeeds(it.rockpool.sendText(it.ownPool.id, this.#next(person.notes))),
+      ),
     draft: (person: Person) => {
       const draft = this.#next();
       person.draft = draft;
@@ -88,14 +108,19 @@ export class Losses {
       person.devices.push(this.#club.device(inUse(person).authenticator));
       const restore = async (client: TestClient) => {
         await this.#checkRestored(person, client);
-        const [first, ...others] = (client.view.me?.devices ?? []).concat(client.view.me?.expiredDevices ?? []).filter((it) => !it.isThis).map((it) => it.deviceId);
+        const [first, ...others] = (client.view.me?.devices ?? [])
+          .concat(client.view.me?.expiredDevices ?? [])
+          .filter((it) => !it.isThis)
+          .map((it) => it.deviceId);
         await client.succeeds(client.rockpool.shutOutDevice(first ?? '', undefined, others));
       };
       await this.#club.visit(inUse(person), restore, this.#pick([person.paperKey, undefined]));
       this.#addThief(`a device of ${person.name}`, this.#club.sealed.lootOf(...lost));
     },
     passkey: async (person: Person) => {
-      const passkeySecrets = await this.#visit(person, (it) => replacePasskey(it, inUse(person).authenticator));
+      const passkeySecrets = await this.#visit(person, (it) =>
+        replacePasskey(it, inUse(person).authenticator),
+      );
       this.#addThief(`a passkey of ${person.name}`, { passkeySecrets });
     },
     paperKey: async (person: Person) => {
@@ -108,24 +133,45 @@ export class Losses {
     membership: async (person: Person) => {
       const [owner] = this.#people;
       if (owner === undefined || owner === person || this.#people.length < 4) return;
-      await this.#visit(owner, (it) => it.succeeds(it.rockpool.endMembership(it.pool.id, person.userId)));
+      await this.#visit(owner, (it) =>
+        it.succeeds(it.rockpool.endMembership(it.pool.id, person.userId)),
+      );
       this.#people = this.#people.filter((it) => it !== person);
       const { secrets: passkeySecrets } = inUse(person).authenticator;
-      this.#addThief(person.name, { ...this.#club.sealed.lootOf(...person.devices), passkeySecrets });
+      this.#addThief(person.name, {
+        ...this.#club.sealed.lootOf(...person.devices),
+        passkeySecrets,
+      });
     },
   };
 
   async #checkRestored({ name, texts, notes, draft }: Person, client: TestClient): Promise<void> {
-    for (const { id } of client.files) await client.succeeds(client.rockpool.fetchFile(client.pool.id, id));
+    for (const { id } of client.files)
+      await client.succeeds(client.rockpool.fetchFile(client.pool.id, id));
     await client.world.time.pass(3_000);
     const { pool, ownPool, view, files } = client;
     assert.deepEqual(
       {
-        ...{ name: view.me?.name, pool: pool.name, members: pool.members.map((it) => it.name).sort() },
+        ...{
+          name: view.me?.name,
+          pool: pool.name,
+          members: pool.members.map((it) => it.name).sort(),
+        },
         ...{ texts: textsOf(pool), notes: textsOf(ownPool), draft: pool.draft },
-        files: files.filter(({ transfer }) => transfer.state === 'complete').map((it) => it.name).sort(),
+        files: files
+          .filter(({ transfer }) => transfer.state === 'complete')
+          .map((it) => it.name)
+          .sort(),
       },
-      { name, pool: 'Harbour', members: this.#people.map((it) => it.name), texts, notes, draft, files: this.#files.toSorted() },
+      {
+        name,
+        pool: 'Harbour',
+        members: this.#people.map((it) => it.name),
+        texts,
+        notes,
+        draft,
+        files: this.#files.toSorted(),
+      },
     );
   }
 

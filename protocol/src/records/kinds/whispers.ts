@@ -17,5 +17,8 @@ export const WHISPERS_KINDS = {
   /** The keys of earlier whispers, for devices that one member has added since. */
   grant: { body: forOneMember, isContent: true },
   /** The key of one whisper, for the person's key of its recipient. */
-  personGrant: { body: map({ v, tag: bytes(16), slot: bytes(WHISPER_SLOT_BYTES) }), isContent: true },
+  personGrant: {
+    body: map({ v, tag: bytes(16), slot: bytes(WHISPER_SLOT_BYTES) }),
+    isContent: true,
+  },
 } as const;

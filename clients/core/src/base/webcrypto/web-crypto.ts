@@ -46,8 +46,11 @@ export function createWebCrypto(subtle: Subtle): CryptoPort {
   return {
     verifyP256,
     seal: async (point, plain, info) => (await loadHpke()).seal(point, plain, info),
-    open: async (pair, sealed, info) =>
-      (await loadHpke()).openSealed(await importPair(subtle, pair), sealed, info),
+    open: async (pair, sealed, info) => {
+      // Importing fails for halves that do not belong together.
+      const keys = await importPair(subtle, pair).catch(() => undefined);
+      return keys && (await loadHpke()).openSealed(keys, sealed, info);
+    },
     withSubtle: (run) => run(subtle),
     async sha256(data) {
       return new Uint8Array(await subtle.digest('SHA-256', asArrayBuffer(data)));
@@ -93,7 +96,11 @@ export function createWebCrypto(subtle: Subtle): CryptoPort {
 }
 
 function jwkOf({ priv, pub }: KeyPair) {
-  const [d, x, y] = [toBase64url(priv), toBase64url(pub.subarray(1, 33)), toBase64url(pub.subarray(33))];
+  const [d, x, y] = [
+    toBase64url(priv),
+    toBase64url(pub.subarray(1, 33)),
+    toBase64url(pub.subarray(33)),
+  ];
   return { kty: 'EC', crv: 'P-256', d, x, y };
 }
 

@@ -38,19 +38,22 @@ const content = bytesUpTo(MAILBOX_ITEM_BYTES_MAX, 1);
 const signature = bytes(64);
 
 /** [BOX-6] */
-export const statementShape = map({
-  v,
-  pool: id,
-  /** The hash of the key. */
-  secret: id,
-  user: refShape,
-  device: id,
-  ms: uint(),
-  head: headShape,
-  before: uint(),
-  /** Each is [member, seq, the beginning of that link's hash]. */
-  endings: array(tuple(id, uint(), shortId), POOL_MEMBERS_MAX),
-});
+export const statementShape = map(
+  {
+    v,
+    pool: id,
+    /** The hash of the key. */
+    secret: id,
+    user: refShape,
+    device: id,
+    ms: uint(),
+    head: headShape,
+    before: uint(),
+    /** Each is [member, seq, the beginning of that link's hash]. */
+    endings: array(tuple(id, uint(), shortId), POOL_MEMBERS_MAX),
+  },
+  { backup: oneOf(1) },
+);
 export type KeyStatement = ShapeType<typeof statementShape>;
 
 /** [BOX-8] Each grant is [the beginning of the device's id, the sealed key]. */

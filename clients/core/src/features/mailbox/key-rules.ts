@@ -1,8 +1,8 @@
 // [BOX-6] to [BOX-9] What the chains and rules say about a key: whether it may seal, and who may get it. An instance is a snapshot,
 // which is replaced when a chain or a rule changes.
 
-import { deviceEndings } from '../../identity/chains/ended-devices.ts';
 import { type Bytes, encodeCbor, equalBytes, POOL_MEMBERS_MAX, toHex } from '@rockpool/protocol';
+import { deviceEndings, outlastsEndings } from '../../identity/chains/ended-devices.ts';
 import type { Member, PoolDevice } from '../../pool/members/members.ts';
 import type { Room } from '../../pool/room.ts';
 import type { Written } from '../../pool/rules/rules.ts';
@@ -33,7 +33,9 @@ export class KeyRules {
     const { members, rules, authors, host } = room;
     const all = [...members.all()];
     this.#room = room;
-    this.endings = [FOR_PEOPLE, ...all.flatMap(([, member]) => this.#endingOf(member))].slice(-POOL_MEMBERS_MAX);
+    this.endings = [FOR_PEOPLE, ...all.flatMap(([, member]) => this.#endingOf(member))].slice(
+      -POOL_MEMBERS_MAX,
+    );
     this.#encodedEndings = encodeCbor(this.endings);
     const isSuspended = ([id, { ending }]: [string, PoolDevice]) =>
       !ending && members.isRemoved(id);
@@ -101,6 +103,7 @@ export class KeyRules {
     return (
       maker !== undefined &&
       maker.ending === undefined &&
+      outlastsEndings(this.#room.host.chains.user(maker.user), maker.entry.expiry) &&
       members.has(maker.user) &&
       // Its maker has the key, whatever `before` says.
       this.admits(toHex(maker.user[1]), key.before) &&
@@ -141,7 +144,10 @@ export class KeyRules {
     return this.peopleOf(key).flatMap((member) => {
       const awaited = members.awaitedDevices(member, host.session.nowMs());
       return [...member.devices]
-        .filter(([id, { entry }]) => entry.capability === 'full' && (this.#room.device(id) || awaited.includes(id)))
+        .filter(
+          ([id, { entry }]) =>
+            entry.capability === 'full' && (this.#room.device(id) || awaited.includes(id)),
+        )
         .map(([, device]) => device);
     });
   }

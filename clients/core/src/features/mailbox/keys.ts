@@ -1,8 +1,6 @@
 // [BOX-6] to [BOX-8] The mailbox keys of one pool: opens those granted to this device, makes new ones, and grants them. None is
 // stored, because the box has the grants.
 
-import type { KeyPair } from '../../base/ports.ts';
-import { type PersonKey, type PersonKeys, pointId, stillCounts } from '../../identity/person/person-keys.ts';
 import {
   type Bytes,
   CLOCK_SKEW_MAX_MS,
@@ -17,7 +15,14 @@ import {
   utf8,
 } from '@rockpool/protocol';
 import { MAILBOX_KEY_LIFE_MAX_MS } from '@rockpool/protocol/limits';
+import type { KeyPair } from '../../base/ports.ts';
 import { Turns } from '../../base/turns.ts';
+import {
+  type PersonKey,
+  type PersonKeys,
+  pointId,
+  stillCounts,
+} from '../../identity/person/person-keys.ts';
 import { loadRetiredKeys } from '../../identity/retired-keys.ts';
 import { isPassing } from '../../net/session/next-try.ts';
 import type { PoolDevice } from '../../pool/members/members.ts';
@@ -88,8 +93,8 @@ export class Keys {
   readonly #askedFor = new Map<string, Set<string>>();
   /** The keys of which all recipients have a grant. It spares each message a pass over all devices. */
   #granted = new WeakSet<Key>();
-  /** The keys whose people could not be looked up. */
-  readonly #lackingPeople = new Set<Key>();
+  /** For the keys that have sealed or been granted here: whether the next upkeep looks up all their people. */
+  readonly #isLookUpDue = new Map<Key, boolean>();
   /** The person's keys for which the grants have been read. */
   #pairs: PersonKeys['pairs'] | undefined;
   #rules: KeyRules | undefined;
@@ -151,7 +156,10 @@ export class Keys {
     const retired = changed.length > 0 && (await loadRetiredKeys(room.host.platform.store));
     const ofPerson = [...pairs.values()].map((keys) => ({ device: pointId(keys.pub), keys }));
     const holders = new Map<string, Holder>(
-      [room.self, ...(retired ? [retired] : []), ...ofPerson].map((it) => [shortHex(it.device), it]),
+      [room.self, ...(retired ? [retired] : []), ...ofPerson].map((it) => [
+        shortHex(it.device),
+        it,
+      ]),
     );
     const found = new Map<Stream, Set<string>>();
     for await (const [stream, items] of box.readAll(changed)) {
@@ -202,6 +210,8 @@ export class Keys {
     if (maker === undefined) return;
     const mayMake =
       equalBytes(pool, ref[1]) &&
+      // A key of the mailbox would last for ever in the backup, and open old mail for each newcomer.
+      (key.statement.backup === 1) === this.#host.box.isBackup &&
       equalBytes(maker.user[1], user[1]) &&
       maker.entry.capability === 'full';
     const message = signInput('mailboxkey', key.encoded);
@@ -220,7 +230,9 @@ export class Keys {
     for (const [{ keys, device }, sealed] of grants) {
       if (isOpen(key)) return;
       const info = grantInfo(key.id, device);
-      const secret = await (typeof keys === 'string' ? platform.keys.open(keys, sealed, info) : platform.crypto.open?.(keys, sealed, info));
+      const secret = await (typeof keys === 'string'
+        ? platform.keys.open(keys, sealed, info)
+        : platform.crypto.open?.(keys, sealed, info));
       // Anybody can seal to this device. Only the key that the signed statement names counts.
       if (secret === undefined || !equalBytes(hashOf(secret), key.statement.secret)) continue;
       Object.assign(key, { secret, cipher: new Cipher(platform, key.id, secret) });
@@ -256,8 +268,8 @@ export class Keys {
 
   /** Grants the keys that are in use to the devices that lack them. */
   async grantAll(): Promise<void> {
-    for (const key of this.#lackingPeople) this.#granted.delete(key);
-    for (const key of this.#inUse().filter(isOpen)) await this.#turns.run(() => this.#grant(key));
+    for (const key of this.#inUse().filter(isOpen))
+      await this.#turns.run(() => this.#grant(key, this.#isLookUpDue.get(key)));
   }
 
   /**
@@ -273,6 +285,9 @@ export class Keys {
         await this.#readChains(this.#valid().flatMap((it) => this.#unknownChains(it)));
       this.#hasReadEndings = true;
       const key = this.#find(before) ?? (await this.#findOrMake(before));
+      // Somebody may have got a new key of their own since the last grants.
+      if (!this.#isLookUpDue.has(key))
+        this.#isLookUpDue.set(key, this.#host.room.recipients.all().size > 0);
       await this.#grant(key);
       return key;
     });
@@ -321,6 +336,7 @@ export class Keys {
       ms: Math.floor(host.session.nowMs()),
       before: Math.min(before, head[0] + 1),
       endings: this.rules.endings,
+      ...(this.#host.box.isBackup && { backup: 1 }),
     };
     const encoded = encodeCbor(statement);
     const sig = await host.sign(signInput('mailboxkey', encoded));
@@ -331,14 +347,17 @@ export class Keys {
     return key;
   }
 
-  async #grant(key: OpenKey): Promise<void> {
-    if (this.#granted.has(key)) return;
+  async #grant(key: OpenKey, looksUpAll = false): Promise<void> {
+    if (this.#granted.has(key) && !looksUpAll) return;
     const { room } = this.#host;
     const isBehind = !this.rules.hasHead(key.statement);
     await this.#readChains([...(isBehind ? [room.ref] : []), ...this.#unknownChains(key)]);
     await this.#readChains(this.#withoutGrant(key).map(({ user }) => user));
     const granted = this.#granted;
-    const devices = [...(await this.#peopleWithoutGrant(key)), ...this.#withoutGrant(key)];
+    const devices = [
+      ...(await this.#peopleWithoutGrant(key, looksUpAll)),
+      ...this.#withoutGrant(key),
+    ];
     for (let at = 0; at < devices.length; at += GRANTS_PER_ITEM_MAX) {
       await this.#putGrants(key, devices.slice(at, at + GRANTS_PER_ITEM_MAX));
     }
@@ -358,26 +377,29 @@ export class Keys {
   }
 
   /** [PER-7] */
-  async #peopleWithoutGrant(key: Key): Promise<readonly Recipient[]> {
+  async #peopleWithoutGrant(key: Key, looksUpAll: boolean): Promise<readonly Recipient[]> {
     if (!isForPeople(key.statement)) return [];
     const { personKeys, userId } = this.#host.room;
-    const devices = this.#lackingPeople.has(key) ? this.rules.recipientsOf(key.statement) : this.#withoutGrant(key);
-    const users = new Map(devices.map(({ user }) => [toHex(user[1]), user]));
+    const asked = looksUpAll
+      ? this.rules.peopleOf(key.statement).map(({ entry }) => entry)
+      : this.#withoutGrant(key);
+    const users = new Map(asked.map(({ user }) => [toHex(user[1]), user]));
     users.delete(userId);
-    await this.#readChains([...users.values()]);
     const found = await personKeys.lookUp([...users.values()]);
-    if (found === undefined) this.#lackingPeople.add(key);
-    else this.#lackingPeople.delete(key);
-    return [...(found ?? []), ...(personKeys.own ? [personKeys.own] : [])]
-      .filter(this.#mayGet(key))
+    if (looksUpAll || found === undefined) this.#isLookUpDue.set(key, found === undefined);
+    const lacking = [...(found ?? []), ...(personKeys.own ? [personKeys.own] : [])]
       .map((person) => ({ device: pointId(person.point), ecdh: person.point, person }))
       .filter(this.#lacks(key));
+    await this.#readChains(lacking.map(({ person }) => person.user));
+    const mayGet = this.#mayGet(key);
+    return lacking.filter(({ person }) => mayGet(person));
   }
 
   #mayGet({ statement }: Key): (person: PersonKey) => boolean {
     const { chains } = this.#host.room.host;
-    const users = new Set(this.rules.recipientsOf(statement).map(({ user }) => toHex(user[1])));
-    return (person) => users.has(toHex(person.user[1])) && stillCounts(person, chains.user(person.user));
+    const users = new Set(this.rules.peopleOf(statement).map(({ entry }) => toHex(entry.user[1])));
+    return (person) =>
+      users.has(toHex(person.user[1])) && stillCounts(person, chains.user(person.user));
   }
 
   async #putGrants(key: OpenKey, devices: readonly Recipient[]): Promise<void> {
@@ -392,9 +414,14 @@ export class Keys {
       }),
     );
     this.#checkAllowed();
-    const allowed = new Set(this.rules.recipientsOf(key.statement).map(({ device }) => toHex(device)));
+    const allowed = new Set(
+      this.rules.recipientsOf(key.statement).map(({ device }) => toHex(device)),
+    );
     const mayGet = this.#mayGet(key);
-    if (!devices.every(({ device, person }) => (person ? mayGet(person) : allowed.has(toHex(device))))) throw new NotNow('later');
+    if (
+      !devices.every(({ device, person }) => (person ? mayGet(person) : allowed.has(toHex(device))))
+    )
+      throw new NotNow('later');
     const name = concatBytes(key.id, room.self.device);
     const from = endOf(box.own('key', name));
     const ageMs = Math.max(0, Math.floor(session.nowMs()) - key.statement.ms);

@@ -50,7 +50,8 @@ export class Needs {
       for (const id of devices.keys()) {
         if (id !== deviceId && members.deviceInUse(id, nowMs) === id) yield [id, user];
       }
-      for (const id of members.awaitedDevices({ devices }, nowMs)) if (id !== deviceId) yield [id, user];
+      for (const id of members.awaitedDevices({ devices }, nowMs))
+        if (id !== deviceId) yield [id, user];
     }
   }
 

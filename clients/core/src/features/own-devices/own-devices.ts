@@ -64,7 +64,10 @@ class OwnDevices implements PartOf<typeof ownDevices> {
   }
 
   me({ devices, wording, restore }: Me): Partial<Me> {
-    const [firstSync, copyWarning] = [this.#firstSync.check(restore?.isRestored === true), this.#copies.warning];
+    const [firstSync, copyWarning] = [
+      this.#firstSync.check(restore?.isRestored === true),
+      this.#copies.warning,
+    ];
     return {
       ...(firstSync && { firstSync }),
       ...(this.#firstSync.isReadingPools && { isReadingPools: true }),

@@ -6,7 +6,13 @@ import type { FeatureContext } from '../../engine/context.ts';
 import type { Acted } from '../../engine/feature.ts';
 import { newestState } from '../../identity/chains/held-chain.ts';
 import { PASSKEY_FAILURES } from '../../identity/passkey-failures.ts';
-import { openerChallenge, PRF_INPUT, type SignInSecrets, unwrapOpener, wrapOpener } from '../../identity/person/opener.ts';
+import {
+  openerChallenge,
+  PRF_INPUT,
+  type SignInSecrets,
+  unwrapOpener,
+  wrapOpener,
+} from '../../identity/person/opener.ts';
 import type { Room } from '../../pool/room.ts';
 import { BACKUP_SETTING, MAILBOX_SETTING } from '../../pool/rules/rules.ts';
 import { failed } from './api.ts';
@@ -15,7 +21,8 @@ import type { Visits } from './visits.ts';
 export async function switchOwnPool(room: Room, isOn: boolean): Promise<void> {
   const view = room.view();
   for (const key of [BACKUP_SETTING, MAILBOX_SETTING] as const) {
-    if (isOn !== (view[key]?.isOn === true)) await room.writeSecond('setting', { v: 1, key, value: isOn ? 'on' : 'off' });
+    if (isOn !== (view[key]?.isOn === true))
+      await room.writeSecond('setting', { v: 1, key, value: isOn ? 'on' : 'off' });
   }
 }
 
@@ -29,18 +36,33 @@ export async function setRestorable(engine: FeatureContext, visits: Visits, isOn
   if (!visits.service.hasBackup) return failed('RESTORE_UNAVAILABLE');
   const pair = await crypto.createInviteKey();
   const allow = newestState(chain).credentials.map(({ id }) => id);
-  const signed = await passkeys.authenticate({ rpId, challenge: openerChallenge(pair.pub), allow, prf: PRF_INPUT });
+  const signed = await passkeys.authenticate({
+    rpId,
+    challenge: openerChallenge(pair.pub),
+    allow,
+    prf: PRF_INPUT,
+  });
   if (typeof signed === 'string') return failed(PASSKEY_FAILURES[signed]);
   const { credential, secret, authData, clientData, sig } = signed;
   if (secret && !rings.openers(chain).some((it) => unwrapOpener(it, secret))) {
     const opener = wrapOpener(pair, { credential, secret });
-    await rings.add(chain, { openers: [{ ...opener, assertion: { authData, clientData, sig } }] });
+    await rings.add(
+      chain,
+      { openers: [{ ...opener, assertion: { authData, clientData, sig } }] },
+      true,
+    );
   }
   await switchOwnPool(await room.current(), true);
-  return secret ? openWith(visits, { passkey: { credential, secret } }) : failed('RESTORE_NO_SECRET');
+  return secret
+    ? openWith(visits, { passkey: { credential, secret } })
+    : failed('RESTORE_NO_SECRET');
 }
 
-export async function restoreWithPaperKey(engine: FeatureContext, visits: Visits, text: string): Acted {
+export async function restoreWithPaperKey(
+  engine: FeatureContext,
+  visits: Visits,
+  text: string,
+): Acted {
   const secret = readPaperText(text);
   if (!secret.ok) return failedBy(secret);
   const { paperKeyOf } = await import('../recovery/paper-key.ts');

@@ -1,6 +1,20 @@
 // [PER-2] [PER-3] [PER-10] What a device keeps in the backup of its person's own pool, and in its store.
 
-import { array, bytes, bytesUpTo, headShape, map, oneOf, type ShapeType, sharedValueShape, text, tuple, uint, USER_DEVICES_MAX, wireRecordShape } from '@rockpool/protocol';
+import {
+  array,
+  bytes,
+  bytesUpTo,
+  headShape,
+  map,
+  oneOf,
+  type ShapeType,
+  sharedValueShape,
+  text,
+  tuple,
+  USER_DEVICES_MAX,
+  uint,
+  wireRecordShape,
+} from '@rockpool/protocol';
 import { MAILBOX_ITEM_BYTES_MAX, SHARED_SECTION_VALUES_MAX } from '@rockpool/protocol/limits';
 import { OPENERS_MAX, PAIRS_MAX, STANDING_RECORDS_MAX } from './limits.ts';
 
@@ -9,10 +23,22 @@ const [id, point] = [bytes(32), bytes(65)];
 const content = bytesUpTo(MAILBOX_ITEM_BYTES_MAX);
 
 export const signedShape = tuple(content, bytes(64));
-export const statementShape = map({ v, user: id, device: id, head: headShape, point, since: uint(), ring: id });
+export const statementShape = map({
+  v,
+  user: id,
+  device: id,
+  head: headShape,
+  point,
+  since: uint(),
+  ring: id,
+});
 export type Statement = ShapeType<typeof statementShape>;
 
-const assertion = map({ authData: bytesUpTo(2048), clientData: bytesUpTo(4096), sig: bytesUpTo(1024) });
+const assertion = map({
+  authData: bytesUpTo(2048),
+  clientData: bytesUpTo(4096),
+  sig: bytesUpTo(1024),
+});
 const openers = array(
   map({ credential: bytesUpTo(1023), point, wrapped: id, check: id }, { assertion }),
   OPENERS_MAX,
@@ -29,7 +55,7 @@ export type Ring = ShapeType<typeof ringShape>;
 /** `own` is the key in use, with the seqs at which it was made and at which it last counted. */
 export const rowShape = map(
   { v, pairs: pairsShape, openers },
-  { own: map({ point, since: uint(), seq: uint() }) },
+  { own: map({ point, since: uint(), seq: uint() }), isRestoring: oneOf(1) },
 );
 export type Row = ShapeType<typeof rowShape>;
 

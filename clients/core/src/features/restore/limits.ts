@@ -2,6 +2,8 @@
 
 /** A person needs one more after each ending. */
 export const PAIRS_MAX = 1_024;
+/** A passkey may give another secret through a phone than on that phone. */
+export const OPENERS_PER_PASSKEY_MAX = 4;
 export const OPENERS_MAX = 32;
 /** A changed value waits this long for others. People lock their phones after two seconds. */
 export const SAVE_DELAY_MS = 1_000;

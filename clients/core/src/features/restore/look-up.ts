@@ -10,13 +10,13 @@ import { NotNow } from '../mailbox/task.ts';
 import { LOOK_UP_WAIT_MS } from './limits.ts';
 import { byAge, counts, verified } from './proofs.ts';
 
-/** Their chains must have been read a moment ago. */
 export async function lookUp(
   engine: FeatureContext,
   { scope, account }: SignIn,
   users: readonly Ref[],
 ): Promise<readonly PersonKey[] | undefined> {
   const service = mailboxServiceOf(engine, scope);
+  if (service.offer === undefined) return undefined;
   if (users.length === 0 || !service.hasBackup) return [];
   const ids = users.slice(0, BACKUP_PEOPLE_MAX).map(([, id]) => id);
   const asked = service.askBackup(account.user, 'people', { v: 1, users: ids }).catch((cause) => {

@@ -1,13 +1,21 @@
 // What a user's chain says about the keys that a server or a device has shown. Anybody can seal to a point, so only signatures count.
 
-import { type Bytes, equalBytes, findDevice, peekUserStatement, signInput, toHex, validateChainAssertion } from '@rockpool/protocol';
-import type { CryptoPort } from '../../base/ports.ts';
-import { deviceEndings } from '../../identity/chains/ended-devices.ts';
+import {
+  type Bytes,
+  equalBytes,
+  findDevice,
+  peekUserStatement,
+  signInput,
+  toHex,
+  validateChainAssertion,
+} from '@rockpool/protocol';
+import type { CryptoPort, KeyPair } from '../../base/ports.ts';
+import { deviceEndings, outlastsEndings } from '../../identity/chains/ended-devices.ts';
 import { newestState, type UserChain } from '../../identity/chains/held-chain.ts';
 import { type Opener, openerChallenge, openerSalt } from '../../identity/person/opener.ts';
 import { stillCounts } from '../../identity/person/person-keys.ts';
 import { decoded } from '../mailbox/forms.ts';
-import { type Saved, savedShape, signedShape, type Statement, statementShape } from './forms.ts';
+import { type Saved, type Statement, savedShape, signedShape, statementShape } from './forms.ts';
 
 const SHAPES = { personkey: statementShape, personvalues: savedShape };
 type Signed = { personkey: Statement; personvalues: Saved };
@@ -35,8 +43,17 @@ export function knowsHead({ user, head: [seq, hash] }: Statement, chain: UserCha
 
 /** [PER-2] */
 export function counts(statement: Statement, chain: UserChain): boolean {
-  const hasEnded = deviceEndings(chain).ended.has(toHex(statement.device));
+  const { expiry = 0 } = findDevice(newestState(chain), statement.device) ?? {};
+  const hasEnded =
+    deviceEndings(chain).ended.has(toHex(statement.device)) || !outlastsEndings(chain, expiry);
   return knowsHead(statement, chain) && stillCounts({ seq: statement.head[0] }, chain) && !hasEnded;
+}
+
+/** Whether the halves belong together. Otherwise a thief could give the newest point a private key that they know. */
+export async function isWhole(crypto: CryptoPort, pair: KeyPair): Promise<boolean> {
+  // Sealing fails for what is no point.
+  const sealed = await crypto.seal(pair.pub, pair.pub, pair.pub).catch(() => undefined);
+  return sealed !== undefined && (await crypto.open?.(pair, sealed, pair.pub)) !== undefined;
 }
 
 /** Sorts the oldest key first, in the same way on all devices. */
@@ -51,7 +68,11 @@ export function passkeyOf({ credential }: Opener, chain: UserChain) {
 }
 
 /** [PER-6] */
-export async function isVouchedFor(crypto: CryptoPort, opener: Opener, chain: UserChain): Promise<boolean> {
+export async function isVouchedFor(
+  crypto: CryptoPort,
+  opener: Opener,
+  chain: UserChain,
+): Promise<boolean> {
   const passkey = passkeyOf(opener, chain);
   if (passkey === undefined) return false;
   if (opener.assertion === undefined) {

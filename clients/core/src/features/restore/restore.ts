@@ -26,20 +26,29 @@ export function start(engine: FeatureContext, signIn: SignIn): PartOf<typeof res
     pool: (room) => ({ ...inPool(visits, room), ...(room.isOwn && inOwnPool(visits)) }),
     me: () => {
       const chain = engine.chains.user(user);
-      return chain && (visits.isOn || visits.service.hasBackup) ? { restore: viewOf(visits, chain) } : {};
+      return chain && (visits.isOn || visits.service.hasBackup)
+        ? { restore: viewOf(visits, chain) }
+        : {};
     },
     onNewDevice: (secrets) => {
       const [room, chain] = [visits.ownRoom, engine.chains.user(user)];
       if (room === undefined || chain === undefined) return;
       if (chain.links.length > 1) return visits.onNewDevice(secrets);
       if (secrets.firstOpeners === undefined) return;
-      const work = [visits.rings.add(chain, { openers: secrets.firstOpeners }), switchOwnPool(room, true)];
-      logOf(engine.platform, 'restore').spawn(Promise.all(work), 'Saving for a new device was not turned on.');
+      const work = [
+        visits.rings.add(chain, { openers: secrets.firstOpeners }),
+        switchOwnPool(room, true),
+      ];
+      logOf(engine.platform, 'restore').spawn(
+        Promise.all(work),
+        'Saving for a new device was not turned on.',
+      );
     },
     onOnline: () => visits.lookAgain(),
     // A phone may be gone again before it has connected to this device.
     onServerFrame: (frame) => {
-      if (frame.type === 'onlineChanged' && frame.down.length > 0 && equalRefs(frame.pool, user)) visits.lookAgain();
+      if (frame.type === 'onlineChanged' && frame.down.length > 0 && equalRefs(frame.pool, user))
+        visits.lookAgain();
     },
     onValuesChanged: (section, _, from) => {
       if (section === UNSAVED_SECTION || !visits.isWorking) return;
@@ -56,7 +65,9 @@ function inPool(visits: Visits, room: Room): PoolPart {
     if (visits.isWorking) visits.task.runAfter(delayMs);
   };
   return {
-    readers: [{ add: (record, isNew) => void (isNew && isStanding(record) && mark(SAVE_DELAY_MS)) }],
+    readers: [
+      { add: (record, isNew) => void (isNew && isStanding(record) && mark(SAVE_DELAY_MS)) },
+    ],
     onActive: () => mark(0),
     onMembersChanged: () => mark(0),
     hasWork: () => visits.due.has(room) && visits.isWorking && visits.state !== 'failed',
@@ -72,7 +83,10 @@ function inOwnPool(visits: Visits): PoolPart {
   };
 }
 
-function viewOf({ rings, isOn, isRestored, state, service }: Visits, chain: UserChain): RestoreView {
+function viewOf(
+  { rings, isOn, isRestored, state, service }: Visits,
+  chain: UserChain,
+): RestoreView {
   const { credentials, recoverySeq, recovery } = newestState(chain);
   return {
     isOn,

@@ -1,6 +1,15 @@
 // [PER-3] [PER-4] Opens the rings in the backup, stores what they hold, and keeps one there that has it all.
 
-import { type Bytes, concatBytes, encodeCbor, equalBytes, signInput, taggedHash, toHex, utf8 } from '@rockpool/protocol';
+import {
+  type Bytes,
+  concatBytes,
+  encodeCbor,
+  equalBytes,
+  signInput,
+  taggedHash,
+  toHex,
+  utf8,
+} from '@rockpool/protocol';
 import type { KeyPair } from '../../base/ports.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
@@ -12,8 +21,17 @@ import type { Room } from '../../pool/room.ts';
 import type { Box, Item, Stream } from '../mailbox/box.ts';
 import { decoded } from '../mailbox/forms.ts';
 import { pairsShape, type Ring, type Row, ringShape, rowShape } from './forms.ts';
-import { OPENERS_MAX, PAIRS_MAX } from './limits.ts';
-import { byAge, counts, isVouchedFor, knowsHead, paperPoint, passkeyOf, verified } from './proofs.ts';
+import { OPENERS_PER_PASSKEY_MAX, PAIRS_MAX } from './limits.ts';
+import {
+  byAge,
+  counts,
+  isVouchedFor,
+  isWhole,
+  knowsHead,
+  paperPoint,
+  passkeyOf,
+  verified,
+} from './proofs.ts';
 
 /** One pass over the backup of the own pool. */
 export interface Visit {
@@ -62,36 +80,54 @@ export class Rings {
     return own && stillCounts(own, chain) ? this.#pairOf(own.point) : undefined;
   }
 
-  /** What is held already comes first, so that a thief's ring displaces nothing. */
-  async add(chain: UserChain, { pairs = [], openers = [], own }: Partial<Row>): Promise<void> {
-    const { platform, writer } = this.#engine;
-    const isVouched = await Promise.all(openers.map((it) => isVouchedFor(platform.crypto, it, chain)));
-    const before = this.#row;
-    const [oldest] = [before.own, own].flatMap((it) => (it && stillCounts(it, chain) ? [it] : [])).sort(byAge);
-    const inUse = pairs.filter(({ pub }) => oldest && equalBytes(pub, oldest.point));
+  /** The person has opened a ring here, and the values have not been read since. */
+  get isRestoring(): boolean {
+    return this.#row.isRestoring === 1;
+  }
+
+  /** What is held already comes first, so that a thief's ring displaces nothing. `isFresh`: the passkey has just made the opener. */
+  async add(
+    chain: UserChain,
+    { pairs = [], openers = [], own, isRestoring }: Partial<Row>,
+    isFresh = false,
+  ): Promise<void> {
+    const {
+      platform: { crypto },
+      writer,
+    } = this.#engine;
+    const vouched = await those(openers, (it) => isVouchedFor(crypto, it, chain));
+    const added = await those(pairs, async (it) => !this.#pairOf(it.pub) && isWhole(crypto, it));
+    const { own: held, ...before } = this.#row;
+    const [oldest] = [held, own]
+      .flatMap((it) => (it && stillCounts(it, chain) ? [it] : []))
+      .sort(byAge);
+    const inUse = added.filter(({ pub }) => oldest && equalBytes(pub, oldest.point));
+    const all = distinct([...(isFresh ? vouched : []), ...this.openers(chain), ...vouched]);
+    const byPasskey = Map.groupBy(all, ({ credential }) => toHex(credential));
     this.#use({
-      v: 1,
-      pairs: distinct([...inUse, ...before.pairs, ...pairs]).slice(0, PAIRS_MAX),
-      openers: distinct([...this.openers(chain), ...openers.filter((_, at) => isVouched[at])]).slice(0, OPENERS_MAX),
+      ...before,
+      pairs: distinct([...inUse, ...before.pairs, ...added]).slice(0, PAIRS_MAX),
+      openers: [...byPasskey.values()].flatMap((it) => it.slice(0, OPENERS_PER_PASSKEY_MAX)),
       ...(oldest && { own: oldest }),
+      ...(isRestoring && { isRestoring }),
     });
     await writer.put(this.#rowKey, encodeCbor(this.#row));
     if (this.#row.pairs.length > before.pairs.length) this.#signIn.personKeys.changed();
   }
 
-  /** Nothing more is sealed to the key in use. It still opens what was. */
-  async retire(): Promise<void> {
-    const { own, ...row } = this.#row;
-    if (own === undefined) return;
+  /** Without `own`, nothing more is sealed to the key in use. It still opens what was. */
+  async forget(field: 'own' | 'isRestoring'): Promise<void> {
+    if (this.#row[field] === undefined) return;
+    const row = { ...this.#row };
+    Reflect.deleteProperty(row, field);
     this.#use(row);
     await this.#engine.writer.put(this.#rowKey, encodeCbor(row));
   }
 
   #use(row: Row): void {
     const { personKeys, account } = this.#signIn;
-    // Of two with the same point, the one that was held first counts.
     if (row.pairs.length !== this.#row.pairs.length || row.pairs.length === PAIRS_MAX)
-      personKeys.pairs = new Map(row.pairs.toReversed().map((it) => [toHex(pointId(it.pub)), it]));
+      personKeys.pairs = new Map(row.pairs.map((it) => [toHex(pointId(it.pub)), it]));
     personKeys.own = row.own && { user: account.user, ...row.own };
     this.#row = row;
   }
@@ -116,7 +152,8 @@ export class Rings {
   async #merge(visit: Visit, stream: Stream, items: readonly Item[]): Promise<readonly Bytes[]> {
     const [{ crypto }, { chain }] = [this.#engine.platform, visit];
     const statement = await verified(crypto, chain, 'personkey', items[0]?.data);
-    const item = statement && items.find(({ data }) => equalBytes(taggedHash('person', data), statement.ring));
+    const item =
+      statement && items.find(({ data }) => equalBytes(taggedHash('person', data), statement.ring));
     const ring = decoded(item?.data, ringShape);
     // A device that has missed an ending would seal the new key to an old one.
     if (statement === undefined || ring === undefined || !knowsHead(statement, chain)) return [];
@@ -129,8 +166,13 @@ export class Rings {
       return [point];
     }
     const own = counts(statement, chain) && { own: { point, since, seq: head[0] } };
-    await this.add(chain, { pairs: [pair, ...older], openers: ring.openers, ...own });
-    this.#merged.add(toHex(stream.name));
+    await this.add(chain, {
+      pairs: [pair, ...older],
+      openers: ring.openers,
+      ...own,
+      ...(visit.secrets && { isRestoring: 1 }),
+    });
+    if (this.#row.pairs.length < PAIRS_MAX) this.#merged.add(toHex(stream.name));
     this.hasOpened ||= !equalBytes(statement.device, visit.room.self.device);
     return [];
   }
@@ -162,7 +204,11 @@ export class Rings {
       paperPoint(chain),
     ].filter((it) => it !== undefined);
     const points = [...holders, ...this.#row.pairs.map(({ pub }) => pub)].map(toHex).sort();
-    const name = taggedHash('person', utf8(points.join()), this.pair(chain)?.pub ?? Uint8Array.of());
+    const name = taggedHash(
+      'person',
+      utf8(points.join()),
+      this.pair(chain)?.pub ?? Uint8Array.of(),
+    );
     return { holders, openers, name };
   }
 
@@ -172,25 +218,52 @@ export class Rings {
     const head = headOf(newestState(chain));
     const pair = this.pair(chain) ?? (await crypto.createInviteKey());
     if (this.pair(chain) === undefined)
-      await this.add(chain, { pairs: [pair], own: { point: pair.pub, since: head[0], seq: head[0] } });
+      await this.add(chain, {
+        pairs: [pair],
+        own: { point: pair.pub, since: head[0], seq: head[0] },
+      });
     const { holders, openers, name } = this.#plan(visit);
-    if (box.own('person', name) === undefined) {
-      const seal = async (point: Bytes) => [pointId(point), await crypto.seal(point, pair.priv, this.#info)];
+    // A `put` that has failed may have stored only one of the two items.
+    if (`${box.own('person', name)?.ranges}` !== '0,2') {
+      const seal = async (point: Bytes) => [
+        pointId(point),
+        await crypto.seal(point, pair.priv, this.#info),
+      ];
       const others = encodeCbor(this.#row.pairs.filter(({ pub }) => !equalBytes(pub, pair.pub)));
       const older = await crypto.seal(pair.pub, others, this.#info);
-      const ring = encodeCbor({ v: 1, slots: await Promise.all(holders.map(seal)), older, openers });
+      const ring = encodeCbor({
+        v: 1,
+        slots: await Promise.all(holders.map(seal)),
+        older,
+        openers,
+      });
       const statement = encodeCbor({
         ...{ v: 1, user: chain.ref[1], device: room.self.device, head, point: pair.pub },
         since: this.#row.own?.since,
         ring: taggedHash('person', ring),
       });
-      const signed = encodeCbor([statement, await this.#engine.sign(signInput('personkey', statement))]);
+      const signed = encodeCbor([
+        statement,
+        await this.#engine.sign(signInput('personkey', statement)),
+      ]);
       visit.checkSealing();
-      await box.put([signed, ring].map((data, from) => ({ kind: 'person', name, from, to: from + 1, data })));
+      await box.put(
+        [signed, ring].map((data, from) => ({ kind: 'person', name, from, to: from + 1, data })),
+      );
       this.#merged.add(toHex(name));
     }
-    return box.ofKind('person').filter((it) => this.#merged.has(toHex(it.name)) && !equalBytes(it.name, name));
+    return box
+      .ofKind('person')
+      .filter((it) => this.#merged.has(toHex(it.name)) && !equalBytes(it.name, name));
   }
+}
+
+async function those<T>(
+  all: readonly T[],
+  holds: (item: T) => Promise<boolean>,
+): Promise<readonly T[]> {
+  const verdicts = await Promise.all(all.map(holds));
+  return all.filter((_, at) => verdicts[at]);
 }
 
 function distinct<T extends object>(all: readonly T[]): readonly T[] {

@@ -1,12 +1,26 @@
 // [PER-10] Keeps the shared values, and the standing records of pools, in the backup. A stream is named by its content, so a
 // device needs no memory of what it has saved.
 
-import { type Bytes, concatBytes, encodeCbor, signInput, toHex, utf8, type WireRecord } from '@rockpool/protocol';
-import { MAILBOX_ITEM_BYTES_MAX, MAILBOX_ITEMS_PER_PUT_MAX, MAILBOX_PUT_BYTES_MAX } from '@rockpool/protocol/limits';
+import {
+  type Bytes,
+  concatBytes,
+  encodeCbor,
+  findDevice,
+  signInput,
+  toHex,
+  utf8,
+  type WireRecord,
+} from '@rockpool/protocol';
+import {
+  MAILBOX_ITEM_BYTES_MAX,
+  MAILBOX_ITEMS_PER_PUT_MAX,
+  MAILBOX_PUT_BYTES_MAX,
+} from '@rockpool/protocol/limits';
 import { taggedMac } from '@rockpool/protocol/mailbox';
 import type { KeyPair } from '../../base/ports.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
-import { deviceEndings } from '../../identity/chains/ended-devices.ts';
+import { deviceEndings, outlastsEndings } from '../../identity/chains/ended-devices.ts';
+import { newestState } from '../../identity/chains/held-chain.ts';
 import { pointId } from '../../identity/person/person-keys.ts';
 import type { Room } from '../../pool/room.ts';
 import { standingRecords } from '../../pool/standing-records.ts';
@@ -16,7 +30,7 @@ import { SHORT_ID_BYTES } from '../mailbox/forms.ts';
 import type { Saved } from './forms.ts';
 import { STANDING_BYTES_MAX, STANDING_RECORDS_MAX } from './limits.ts';
 import { verified } from './proofs.ts';
-import type { Visit } from './rings.ts';
+import type { Rings, Visit } from './rings.ts';
 
 /** It changes at every start, and an empty device can do without it. */
 export const UNSAVED_SECTION = 'seen';
@@ -39,33 +53,46 @@ export class SavedValues {
   }
 
   /** Merges the sections, and the records of these rooms. */
-  async read(visit: Visit, pair: KeyPair | undefined, rooms: readonly Room[]): Promise<void> {
-    const { box } = visit;
+  async read(visit: Visit, rings: Rings, rooms: readonly Room[]): Promise<void> {
+    const [{ box }, pair] = [visit, rings.pair(visit.chain)];
     const wanted = pair && (await this.#wanted(pair, rooms));
     const listed = box.ofKind('values').map(({ name }) => toHex(name));
     this.#merged = new Set(listed.filter((it) => this.#merged.has(it) || wanted?.has(it)));
-    const unread = streamsOf(visit, rooms).filter((it) => !this.#merged.has(toHex(it.name)) && this.#cipherOf(it.name));
+    const unread = streamsOf(visit, rooms).filter(
+      (it) => !this.#merged.has(toHex(it.name)) && this.#cipherOf(it.name),
+    );
     const read: (readonly [Stream, Item])[] = [];
     for await (const [stream, [item]] of box.readAll(unread)) if (item) read.push([stream, item]);
     await Promise.all(
       read.map(async ([stream, item]) => {
         const room = rooms.find(({ id }) => id === poolOf(stream));
-        if (await this.#merge(visit, item, room)) this.#merged.add(toHex(stream.name));
+        if (await this.#merge(visit, rings, item, room)) this.#merged.add(toHex(stream.name));
       }),
     );
   }
 
-  async #merge({ chain, secrets }: Visit, item: Item, room: Room | undefined): Promise<boolean> {
+  async #merge(
+    { chain }: Visit,
+    { isRestoring }: Rings,
+    item: Item,
+    room: Room | undefined,
+  ): Promise<boolean> {
     const opened = await this.#cipherOf(item.name)?.open(item, item.data);
     const saved = await verified(this.#engine.platform.crypto, chain, 'personvalues', opened);
     if (saved === undefined || room?.scope.isClosed) return false;
-    if (room !== undefined) return !(await room.peers.sync.receive(saved.records ?? [])).needsChains;
+    if (room !== undefined)
+      return !(await room.peers.sync.receive(saved.records ?? [])).needsChains;
     const [device, [section = '', values = []] = []] = [toHex(saved.device), saved.section];
     const ending = deviceEndings(chain).ended.get(device);
+    const { expiry = 0 } = findDevice(newestState(chain), saved.device) ?? {};
     // The person may have removed their only device before they could open what it had saved.
-    if (ending?.isShutOut && secrets === undefined) return true;
+    if ((ending?.isShutOut || !outlastsEndings(chain, expiry)) && !isRestoring) return true;
     const untilMs = ending ? (chain.links[ending.seq]?.time ?? 0) : Number.POSITIVE_INFINITY;
-    await this.#signIn.values.receive(section, values.filter(([, version]) => version <= untilMs), device);
+    await this.#signIn.values.receive(
+      section,
+      values.filter(([, version]) => version <= untilMs),
+      device,
+    );
     return true;
   }
 
@@ -75,22 +102,31 @@ export class SavedValues {
     const wanted = await this.#wanted(pair, rooms);
     const cipher = new Cipher(this.#engine.platform, pointId(pair.pub), pair.priv);
     const due = [...wanted.values()].filter(({ name }) => box.own('values', name) === undefined);
-    const contents = due.map(({ name, content }) => ({ name, saved: { v: 1, device: visit.room.self.device, ...content() } }));
+    const contents = due.map(({ name, content }) => ({
+      name,
+      saved: { v: 1, device: visit.room.self.device, ...content() },
+    }));
     let [items, bytes]: [Item[], number] = [[], 0];
     for (const [at, { name, saved }] of contents.entries()) {
-      const [place, encoded] = [{ kind: 'values', name, from: 0, to: 1 } as const, encodeCbor(saved)];
+      const [place, encoded] = [
+        { kind: 'values', name, from: 0, to: 1 } as const,
+        encodeCbor(saved),
+      ];
       const sig = await this.#engine.sign(signInput('personvalues', encoded));
       const data = await cipher.seal(place, [encodeCbor([encoded, sig])]);
       items.push({ ...place, data });
       bytes += data.length;
-      const hasRoom = bytes + MAILBOX_ITEM_BYTES_MAX <= MAILBOX_PUT_BYTES_MAX && items.length < MAILBOX_ITEMS_PER_PUT_MAX;
+      const hasRoom =
+        bytes + MAILBOX_ITEM_BYTES_MAX <= MAILBOX_PUT_BYTES_MAX &&
+        items.length < MAILBOX_ITEMS_PER_PUT_MAX;
       if (hasRoom && at + 1 < contents.length) continue;
       visit.checkSealing();
       await box.put(items);
       for (const item of items) this.#merged.add(toHex(item.name));
       [items, bytes] = [[], 0];
     }
-    const isReplaced = ({ name }: Stream) => this.#merged.has(toHex(name)) && !wanted.has(toHex(name));
+    const isReplaced = ({ name }: Stream) =>
+      this.#merged.has(toHex(name)) && !wanted.has(toHex(name));
     const isLeft = (it: Stream) => this.#engine.pools.get(poolOf(it))?.isMember === false;
     const open = rooms.filter(({ scope }) => !scope.isClosed);
     return [...streamsOf(visit, open).filter(isReplaced), ...box.ofKind('values').filter(isLeft)];
@@ -99,7 +135,11 @@ export class SavedValues {
   /** The sections come last, so that none changes between its name and its content. */
   async #wanted({ priv, pub }: KeyPair, rooms: readonly Room[]): Promise<Wanted> {
     const [wanted, id]: [Wanted, Bytes] = [new Map(), pointId(pub)];
-    const nameOf = (...content: Bytes[]) => concatBytes(id, taggedMac('person', priv, utf8('name'), ...content).subarray(0, SHORT_ID_BYTES));
+    const nameOf = (...content: Bytes[]) =>
+      concatBytes(
+        id,
+        taggedMac('person', priv, utf8('name'), ...content).subarray(0, SHORT_ID_BYTES),
+      );
     for (const room of rooms) {
       if (room.scope.isClosed || !(room.isOwn || room.view().mailbox?.isOn)) continue;
       const records = fitting(await standingRecords(room));
@@ -109,7 +149,10 @@ export class SavedValues {
     for (const [section, held] of this.#signIn.values.sections) {
       if (section === UNSAVED_SECTION || held.values.size === 0) continue;
       const name = nameOf(held.digest, utf8(section));
-      wanted.set(toHex(name), { name, content: () => ({ section: [section, [...held.values.values()]] }) });
+      wanted.set(toHex(name), {
+        name,
+        content: () => ({ section: [section, [...held.values.values()]] }),
+      });
     }
     return wanted;
   }

@@ -40,7 +40,10 @@ export class Visits {
     this.#engine = engine;
     this.#signIn = signIn;
     this.service = mailboxServiceOf(engine, scope);
-    this.#box = new Box(this.service, { ref: account.user, scope, self: account }, () => {}, ['person', 'values']);
+    this.#box = new Box(this.service, { ref: account.user, scope, self: account }, () => {}, [
+      'person',
+      'values',
+    ]);
     this.rings = new Rings(engine, signIn);
     this.#values = new SavedValues(engine, signIn);
     this.task = new Task(scope, () => this.#run());
@@ -69,7 +72,12 @@ export class Visits {
   get isWorking(): boolean {
     const { platform } = this.#engine;
     const isWanted = this.isOn || this.#isNew || this.#secrets !== undefined;
-    return isWanted && this.service.hasBackup && !platform.onlySends && platform.crypto.open !== undefined;
+    return (
+      isWanted &&
+      this.service.hasBackup &&
+      !platform.onlySends &&
+      platform.crypto.open !== undefined
+    );
   }
 
   /** Another device may have written. */
@@ -82,9 +90,12 @@ export class Visits {
     const { personKeys, scope } = this.#signIn;
     this.#isNew = true;
     this.#secrets = secrets;
-    personKeys.fetched = inTime(scope, new Promise<void>((resolve) => {
-      this.#onRingsRead = resolve;
-    }));
+    personKeys.fetched = inTime(
+      scope,
+      new Promise<void>((resolve) => {
+        this.#onRingsRead = resolve;
+      }),
+    );
   }
 
   /** Resolves with whether the backup could be read. */
@@ -100,18 +111,22 @@ export class Visits {
     const chain = this.#engine.chains.user(this.#signIn.account.user);
     if (room === undefined || chain === undefined) return;
     if (service.offer !== undefined && !service.hasBackup) this.#forgetSecrets();
-    if (this.#switch === false) await this.rings.retire();
+    if (this.#switch === false) await this.rings.forget('own');
     if (!this.isWorking || !(service.isUsable || this.#isNew)) return;
     const { length } = chain.links;
     const checkSealing = () => {
       const isSure = this.#mayWrite && !room.isSendingPaused && !new KeyRules(room).mayMissRemoval;
-      if (!isSure || chain.links.length !== length || room.scope.isClosed) throw new NotNow('later');
+      if (!isSure || chain.links.length !== length || room.scope.isClosed)
+        throw new NotNow('later');
     };
     const rooms = [...this.due].filter(({ isMember }) => isMember);
     this.due.clear();
     let isSaved = false;
     try {
-      isSaved = await this.#visit({ room, chain, box: this.#box, secrets: this.#secrets, checkSealing }, rooms);
+      isSaved = await this.#visit(
+        { room, chain, box: this.#box, secrets: this.#secrets, checkSealing },
+        rooms,
+      );
       if (isSaved) this.state = 'saved';
     } catch (cause) {
       this.#isStale = true;
@@ -143,7 +158,8 @@ export class Visits {
     }
     await rings.read(visit);
     this.#onRingsRead();
-    await this.#values.read(visit, rings.pair(chain), rooms);
+    await this.#values.read(visit, rings, rooms);
+    await rings.forget('isRestoring');
     if (visit.secrets === this.#secrets) this.#forgetSecrets();
     this.isRestored = rings.hasOpened && !rings.isLocked;
     this.#isNew &&= !this.service.isUsable;

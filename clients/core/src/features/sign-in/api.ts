@@ -32,7 +32,10 @@ export const signIn = {
      * Creates an account with the first-admin or invite link with which the page was opened. Without a name, the person gets a generated one.
      * `isRestorable` does what `setRestorable` does, in the same prompt.
      */
-    createAccount: onDevice<(name?: string, isRestorable?: boolean) => Acted>({ guest: 'here', order: 'inTurn' }),
+    createAccount: onDevice<(name?: string, isRestorable?: boolean) => Acted>({
+      guest: 'here',
+      order: 'inTurn',
+    }),
     /**
      * Signs in on this device with an existing passkey. Also joins the pool if the page was opened with an
      * invite link. With `lifeMs` (a day at most), this device cannot add others, and is signed out after that time.

@@ -1,8 +1,6 @@
 // Creates an account. This device creates the keys, the handle, the challenge and the genesis; the node only
 // provides a nonce. A first-admin token or the key of an invite admits the account.
 
-import { openerSalt, PRF_INPUT, wrapOpener } from '../../identity/person/opener.ts';
-import type { KeyPair, PasskeyRegistration } from '../../base/ports.ts';
 import {
   admitInput,
   type Bytes,
@@ -22,12 +20,14 @@ import {
   userHandle,
   userRef,
 } from '@rockpool/protocol';
+import type { KeyPair, PasskeyRegistration } from '../../base/ports.ts';
 import type { ActionResult } from '../../base/result.ts';
 import { failed, failedBy, reworded, succeeded } from '../../base/result.ts';
 import { joined, textIn } from '../../base/text/wording.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { saveProfile } from '../../identity/account.ts';
 import { PASSKEY_FAILURES } from '../../identity/passkey-failures.ts';
+import { openerSalt, PRF_INPUT, wrapOpener } from '../../identity/person/opener.ts';
 import type { NodeConnection } from '../../net/session/node-connection.ts';
 import { say } from './texts.ts';
 
@@ -63,7 +63,10 @@ interface AccountDraft {
  */
 const unusedDrafts = new WeakMap<FeatureContext, AccountDraft>();
 
-async function createDraft({ platform }: FeatureContext, isRestorable: boolean): Promise<AccountDraft> {
+async function createDraft(
+  { platform }: FeatureContext,
+  isRestorable: boolean,
+): Promise<AccountDraft> {
   const keys = `device-${toHex(platform.random.bytes(8))}`;
   const points = await platform.keys.create(keys);
   if (!isRestorable) return { keys, points, salt: platform.random.bytes(16) };

@@ -2,7 +2,6 @@
 // created, and the same assertion adds the device to the account's chain. Nothing from a server is ever
 // signed, and the chain that a server sends must match the authenticator's handle.
 
-import { PRF_INPUT } from '../../identity/person/opener.ts';
 import {
   type Bytes,
   DEVICE_LIFE_MAX_MS,
@@ -31,6 +30,7 @@ import { failed, failedBy, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { fetchLinks } from '../../identity/chains/fetch-links.ts';
 import { PASSKEY_FAILURES } from '../../identity/passkey-failures.ts';
+import { PRF_INPUT } from '../../identity/person/opener.ts';
 import type { NodeConnection } from '../../net/session/node-connection.ts';
 import type { Ask } from '../../net/session/node-request.ts';
 import { openNodeConnection } from '../../net/session/open-node-connection.ts';

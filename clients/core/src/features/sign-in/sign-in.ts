@@ -42,7 +42,9 @@ export function start(engine: FeatureContext): PartOf<typeof signIn> {
       logOf(engine.platform, 'sign-in').spawn(checkInvite(engine), 'An invite was not checked.'),
     actions: {
       createAccount: (name = '', isRestorable = false) =>
-        engine.whileSigningIn(() => registerAccount(engine, { name: toCleanLine(name), isRestorable })),
+        engine.whileSigningIn(() =>
+          registerAccount(engine, { name: toCleanLine(name), isRestorable }),
+        ),
       signIn: (lifeMs) => signInBy(engine, () => signInWithPasskey(engine, lifeMs)),
       acceptInvite: (fragment) => acceptInvite(engine, fragment),
       dismissArrival: () => arrival.forget(),
@@ -95,7 +97,10 @@ function isOfOtherCluster({ session }: FeatureContext, { realm }: InviteLink): b
   return session.hello !== undefined && !equalBytes(session.hello.realm, realm);
 }
 
-async function registerAccount(engine: FeatureContext, choices: AccountChoices): Promise<ActionResult> {
+async function registerAccount(
+  engine: FeatureContext,
+  choices: AccountChoices,
+): Promise<ActionResult> {
   const { name } = choices;
   const badName = name !== '' && nameFailure(name, DISPLAY_NAME_BYTES_MAX);
   if (badName) return badName;
@@ -135,7 +140,8 @@ async function registerWithConnection(
     if (created.ok) engine.arrival.forget();
     return !created.ok && created.error.code === 'AUTH_ADMISSION' ? FIRST_ADMIN_REFUSED : created;
   }
-  if (arrival.kind !== 'invite') return createAccount(engine, connection, { by: 'nobody' }, choices);
+  if (arrival.kind !== 'invite')
+    return createAccount(engine, connection, { by: 'nobody' }, choices);
   // Check the invite before asking for a passkey.
   const preview = await proveInvite(engine, connection, arrival.invite);
   if (preview === 'offline' || !preview.ok) return inviteFailed(engine, arrival.invite, preview);

@@ -1,41 +1,95 @@
-// [PER-9] Seals the key of a whisper to the person's key of its recipient, who may come back with another device.
+// [PER-9] Seals the keys of this device's whispers to the person's key of their recipients, who may come back with another device.
 
+import { type Bytes, concatBytes, toHex, utf8 } from '@rockpool/protocol';
+import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import { accountHistory } from '../../identity/chains/account-history.ts';
-import { UNHEARD_DEVICE_MS } from './limits.ts';
-import { type Bytes, concatBytes, type Ref, toHex, utf8 } from '@rockpool/protocol';
 import type { Room } from '../../pool/room.ts';
-import type { HeldRecord, Position } from '../../records/logs/device-log.ts';
+import { deviceOf, type HeldRecord, type Position } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
+import { UNHEARD_DEVICE_MS } from './limits.ts';
 import type { WhisperKeys } from './whisper-keys.ts';
+import type { OpenedWhisper } from './whisper-readers.ts';
 
-/** A grant for somebody without such a key looks the same, so that it does not give away the recipient. */
-export async function writePersonGrant(room: Room, to: Ref, tag: Bytes, key: Bytes): Promise<void> {
-  const { crypto, random } = room.host.platform;
-  const [person] = (await room.personKeys.lookUp([to])) ?? [];
-  const member = room.members.all().get(toHex(to[1]));
-  const isSuspended = [...(member?.devices ?? [])].some(([id, { ending }]) => !ending && room.members.isRemoved(id));
-  const slot =
-    person && member && !isSuspended
-      ? await crypto.seal(person.point, key, infoOf(room, tag))
-      : await crypto.seal((await crypto.createInviteKey()).pub, random.bytes(key.length), infoOf(room, tag));
-  await room.writeSecond('personGrant', { v: 1, tag, slot });
-}
+export class PersonGrants {
+  readonly #room: Room;
+  readonly #keys: WhisperKeys;
+  /** The tags (hex) of the whispers for which this person has written one. */
+  readonly #written = new Set<string>();
+  /** Those that `#pairs` have not opened. */
+  readonly #unopened: HeldRecord[] = [];
+  #pairs: object;
 
-/** Resolves with the whispers that it may open, or with undefined if none of the person's keys opens it. */
-export async function openPersonGrant(room: Room, keys: WhisperKeys, record: HeldRecord): Promise<readonly Position[] | undefined> {
-  const body = secondBodyOf(record);
-  if (body?.kind !== 'personGrant') return [];
-  // What was written well after this device came has a slot for it. Trying would cost a key exchange for each of the person's keys.
-  const chain = room.authors.chainOf(room.userId);
-  const cameMs = chain?.links[accountHistory(chain).arrivedSeq.get(room.deviceId) ?? 0]?.time ?? 0;
-  if (record.header.ms > cameMs + UNHEARD_DEVICE_MS) return [];
-  for (const pair of room.personKeys.pairs.values()) {
-    const key = await room.host.platform.crypto.open?.(pair, body.slot, infoOf(room, body.tag));
-    if (key !== undefined) return keys.addGranted(room.authors.userOf(toHex(record.header.device)) ?? '', [[body.tag, key]]);
+  constructor(room: Room, keys: WhisperKeys) {
+    this.#room = room;
+    this.#keys = keys;
+    this.#pairs = room.personKeys.pairs;
   }
-  return undefined;
-}
 
-function infoOf({ ref }: Room, tag: Bytes): Bytes {
-  return concatBytes(utf8('rockpool/person-grant/v1\0'), ref[1], tag);
+  /** All whispers and grants must have been read. What the servers do not allow now stays due. */
+  async writeDue(): Promise<void> {
+    const room = this.#room;
+    const { session } = room.host;
+    const isDue = ({ position, timeMs = 0, tag }: OpenedWhisper) =>
+      deviceOf(position[0]) === room.deviceId &&
+      session.nowMs() < timeMs + MAILBOX_ITEM_LIFE_MAX_MS &&
+      !this.#written.has(toHex(tag));
+    const due = [...this.#keys.readers.all()].filter(isDue);
+    if (due.length === 0 || !session.online || !room.view().mailbox?.isOn) return;
+    for (const [user, whispers] of Map.groupBy(due, ({ other }) => other))
+      await this.#write(user, whispers);
+  }
+
+  async #write(user: string, whispers: readonly OpenedWhisper[]): Promise<void> {
+    const room = this.#room;
+    const { members, host } = room;
+    const { crypto, random } = host.platform;
+    const to = members.all().get(user)?.entry.user;
+    if (to === undefined || (await host.chains.refreshUser(to)) !== 'ok') return;
+    const found = await room.personKeys.lookUp([to]);
+    const devices = [...(members.all().get(user)?.devices ?? [])];
+    const mayBeRemoved =
+      !members.has(to) || devices.some(([id, { ending }]) => !ending && members.isRemoved(id));
+    if (found === undefined || mayBeRemoved || !room.isMember || room.isSendingPaused) return;
+    // A grant for somebody without such a key looks the same, so that it does not give away the recipient.
+    const point = found[0]?.point ?? (await crypto.createInviteKey()).pub;
+    for (const { tag, key } of whispers) {
+      const slot = await crypto.seal(
+        point,
+        found[0] ? key : random.bytes(key.length),
+        this.#infoOf(tag),
+      );
+      if (room.scope.isClosed) return;
+      await room.writeSecond('personGrant', { v: 1, tag, slot });
+      this.#written.add(toHex(tag));
+    }
+  }
+
+  /** Resolves with the whispers that it may open. */
+  async open(record: HeldRecord): Promise<readonly Position[]> {
+    const { authors, userId, deviceId, personKeys, host } = this.#room;
+    const [body, author = ''] = [secondBodyOf(record), authors.authorOf(record)];
+    if (body?.kind !== 'personGrant') return [];
+    if (author === userId) this.#written.add(toHex(body.tag));
+    // What was written well after this device came has a slot for it. Trying would cost a key exchange for each of the person's keys.
+    const chain = authors.chainOf(userId);
+    const cameMs = chain?.links[accountHistory(chain).arrivedSeq.get(deviceId) ?? 0]?.time ?? 0;
+    if (author === userId || record.header.ms > cameMs + UNHEARD_DEVICE_MS) return [];
+    for (const pair of personKeys.pairs.values()) {
+      const key = await host.platform.crypto.open?.(pair, body.slot, this.#infoOf(body.tag));
+      if (key !== undefined) return this.#keys.addGranted(author, [[body.tag, key]]);
+    }
+    this.#unopened.push(record);
+    return [];
+  }
+
+  /** The grants to try again, because this device has got more of the person's keys. */
+  takeUnopened(): readonly HeldRecord[] {
+    if (this.#pairs === this.#room.personKeys.pairs) return [];
+    this.#pairs = this.#room.personKeys.pairs;
+    return this.#unopened.splice(0);
+  }
+
+  #infoOf(tag: Bytes): Bytes {
+    return concatBytes(utf8('rockpool/person-grant/v1\0'), this.#room.ref[1], tag);
+  }
 }

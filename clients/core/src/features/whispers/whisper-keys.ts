@@ -111,7 +111,9 @@ export class WhisperKeys {
     const member = members.all().get(toHex(user[1]));
     const awaited = member ? members.awaitedDevices(member, host.session.nowMs()) : [];
     return [...this.#devicesOf(user).entries()]
-      .filter(([, { id }]) => this.#room.device(toHex(id)) !== undefined || awaited.includes(toHex(id)))
+      .filter(
+        ([, { id }]) => this.#room.device(toHex(id)) !== undefined || awaited.includes(toHex(id)),
+      )
       .sort(([, a], [, b]) => Number(a.capability === 'full') - Number(b.capability === 'full'))
       .map(([place, { keys }]) => [whisperSlot(side, place), keys.ecdh]);
   }

@@ -1,9 +1,8 @@
 // Turns the whispers that this person can read into entries, and says where their own have arrived.
 
-import { openPersonGrant, writePersonGrant } from './person-grants.ts';
 import type { Bytes, Ref } from '@rockpool/protocol';
 import { toHex } from '@rockpool/protocol';
-import { type WhisperContent, whisperTag } from '@rockpool/protocol/conversation';
+import type { WhisperContent } from '@rockpool/protocol/conversation';
 import type { Log } from '../../base/log.ts';
 import { logOf } from '../../base/log.ts';
 import { Turns } from '../../base/turns.ts';
@@ -18,6 +17,7 @@ import type { RecordReader } from '../../records/readers.ts';
 import type { Id } from '../../view/entries.ts';
 import type { whispers } from './api.ts';
 import { GrantWriter, writeSealed } from './grant-writer.ts';
+import { PersonGrants } from './person-grants.ts';
 import { WhisperKeys } from './whisper-keys.ts';
 import { opens, type Seal, wasThere } from './whisper-readers.ts';
 
@@ -35,15 +35,14 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
   readonly #log: Log;
   /** The whispers and grants that are being opened, by entry id. */
   readonly #opening = new Map<string, HeldRecord>();
-  /** The records `personGrant` that `#pairs` have not opened, by id (hex). */
-  readonly #unopenedGrants = new Map<string, HeldRecord>();
-  #pairs: object;
+  readonly #personGrants: PersonGrants;
+  readonly #personWrites = new Turns();
   readonly #writes = new Turns();
 
   constructor(room: Room) {
     this.#room = room;
-    this.#pairs = room.personKeys.pairs;
     this.#keys = new WhisperKeys(room);
+    this.#personGrants = new PersonGrants(room, this.#keys);
     this.#grants = new GrantWriter(room, this.#keys);
     this.#log = logOf(room.host.platform, 'whispers');
   }
@@ -54,9 +53,19 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
 
   onMembersChanged(): void {
     this.#grants.checkSoon();
-    if (this.#pairs === this.#room.personKeys.pairs) return;
-    this.#pairs = this.#room.personKeys.pairs;
-    for (const grant of this.#unopenedGrants.values()) this.add(grant, false);
+    for (const grant of this.#personGrants.takeUnopened()) this.add(grant, false);
+  }
+
+  onCaughtUp(): void {
+    const write = async () => {
+      await this.#room.allEntries();
+      await this.opened;
+      await this.#personGrants.writeDue();
+    };
+    this.#log.spawn(
+      this.#personWrites.run(write),
+      "A whisper was not sealed to its recipient's key.",
+    );
   }
 
   /** Another device of the person may have shared keys. */
@@ -78,11 +87,7 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
     const sealed = await this.#keys.seal(to, content);
     if (sealed === undefined) return undefined;
     const id = await writeSealed(this.#room, 'whisper', sealed);
-    const key = this.keyOf(recordPlace(id));
-    if (key !== undefined && session.online && this.#room.view().mailbox?.isOn) {
-      const writing = writePersonGrant(this.#room, to, whisperTag(sealed.slots), key);
-      this.#log.spawn(writing, "A whisper was not sealed to its recipient's key.");
-    }
+    this.onCaughtUp();
     return id;
   }
 
@@ -126,16 +131,11 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
     return (await this.#keys.wasOpened(record)) ? 'deleted' : undefined;
   }
 
-  async #openGrant(grant: HeldRecord): Promise<readonly Position[]> {
-    if (grant.header.kind === 'grant') return this.#keys.openGrant(grant);
-    const unlocked = await openPersonGrant(this.#room, this.#keys, grant);
-    if (unlocked === undefined) this.#unopenedGrants.set(toHex(grant.id), grant);
-    return unlocked ?? [];
-  }
-
   async #useGrant(id: string, grant: HeldRecord, isNew: boolean): Promise<void> {
     const room = this.#room;
-    const unlocked = await this.#openGrant(grant)
+    const opening =
+      grant.header.kind === 'grant' ? this.#keys.openGrant(grant) : this.#personGrants.open(grant);
+    const unlocked = await opening
       .then((positions) => (positions.length > 0 ? room.logs.reader.readAt(positions) : []))
       .catch(this.#log.warning('A grant was not read. That is tried again at the next start.'));
     this.#opening.delete(id);

@@ -36,6 +36,14 @@ export function deviceEndings(chain: UserChain): DeviceEndings {
   return endings;
 }
 
+/**
+ * [PER-2] Whether keys with this expiry were still valid at the newest ending. Keys that had expired by then may lie on the removed
+ * device, from before it signed in again.
+ */
+export function outlastsEndings(chain: UserChain | undefined, expiry: number): boolean {
+  return chain !== undefined && expiry > (chain.links[deviceEndings(chain).newestSeq]?.time ?? 0);
+}
+
 /** The id and all former ids of its device, the newest first. */
 export function withFormerIds({ formerOf }: Pick<DeviceEndings, 'formerOf'>, id: Id): Id[] {
   const ids = [];
@@ -54,7 +62,8 @@ function readEndings(chain: UserChain): DeviceEndings {
     const { statement, envelope } = peeked.value;
     const [signature] = envelope.sigs;
     if (statement.kind === 'user.change') {
-      if (statement.passkeys || (statement.recovery && chain.states[seq - 1]?.recovery)) newestSeq = seq;
+      if (statement.passkeys || (statement.recovery && chain.states[seq - 1]?.recovery))
+        newestSeq = seq;
       const isShutOut = signature?.by !== 'device';
       const ids = (statement.devices ?? []).flatMap((id) => withFormerIds({ formerOf }, toHex(id)));
       for (const id of ids) {

@@ -18,7 +18,11 @@ export interface Opener {
   readonly point: Bytes;
   readonly wrapped: Bytes;
   readonly check: Bytes;
-  readonly assertion?: { readonly authData: Bytes; readonly clientData: Bytes; readonly sig: Bytes };
+  readonly assertion?: {
+    readonly authData: Bytes;
+    readonly clientData: Bytes;
+    readonly sig: Bytes;
+  };
 }
 
 /** What a device has in hand as it comes into an account. */
@@ -40,11 +44,19 @@ export function openerSalt(point: Bytes): Bytes {
 }
 
 export function wrapOpener({ priv, pub }: KeyPair, { credential, secret }: PasskeySecret): Opener {
-  return { credential, point: pub, wrapped: masked(priv, secret, pub), check: checkOf(secret, pub) };
+  return {
+    credential,
+    point: pub,
+    wrapped: masked(priv, secret, pub),
+    check: checkOf(secret, pub),
+  };
 }
 
 /** Undefined if another secret has wrapped it. */
-export function unwrapOpener({ point, wrapped, check }: Opener, secret: Bytes): KeyPair | undefined {
+export function unwrapOpener(
+  { point, wrapped, check }: Opener,
+  secret: Bytes,
+): KeyPair | undefined {
   const fits = equalBytes(check, checkOf(secret, point));
   return fits ? { pub: point, priv: masked(wrapped, secret, point) } : undefined;
 }

@@ -18,7 +18,10 @@ export function pointId(point: Bytes): Bytes {
   return taggedHash('person', point).slice(0, ID_BYTES);
 }
 
-export function stillCounts({ seq }: Pick<PersonKey, 'seq'>, chain: UserChain | undefined): boolean {
+export function stillCounts(
+  { seq }: Pick<PersonKey, 'seq'>,
+  chain: UserChain | undefined,
+): boolean {
   return chain !== undefined && deviceEndings(chain).newestSeq <= seq;
 }
 

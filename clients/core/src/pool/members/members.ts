@@ -170,8 +170,14 @@ export class Members {
   /** [PER-11] If no device of this member is in use, the expired ones (hex) that were in use last. Mail waits for these. */
   awaitedDevices({ devices }: Pick<Member, 'devices'>, nowMs: number): readonly string[] {
     const ids = [...devices.keys()];
-    const isInUseAt = (ms: number) => (id: string) => this.deviceInUse(id, ms) === id;
-    return ids.findLast(isInUseAt(nowMs)) === undefined ? ids.filter(isInUseAt(0)) : [];
+    if (ids.findLast((id) => this.deviceInUse(id, nowMs) === id)) return [];
+    const full = [...devices].filter(
+      ([id, { entry }]) => entry.capability === 'full' && !this.renewedAs(id),
+    );
+    const [, last] = full.at(-1) ?? [];
+    const lastMs =
+      (last && this.#chains.user(last.user)?.links[last.entry.addedSeq]?.time) ?? nowMs;
+    return full.map(([id]) => id).filter((id) => this.activeDevice(id, lastMs));
   }
 
   /** The number of devices for which `deviceInUse` returns their own id. */

@@ -1,20 +1,36 @@
 // Thieves and servers that try to have something sealed to a key of theirs.
 
-import { encodeCbor, toHex } from '@rockpool/protocol';
+import {
+  concatBytes,
+  encodeCbor,
+  type Head,
+  signInput,
+  taggedHash,
+  toHex,
+  utf8,
+} from '@rockpool/protocol';
 import t from 'tap';
+import type { KeyPair } from '../../../src/base/ports.ts';
 import { decoded, grantsShape, statementShape } from '../../../src/features/mailbox/forms.ts';
 import { rowShape } from '../../../src/features/restore/forms.ts';
+import type { Account } from '../../../src/identity/account.ts';
 import { wrapOpener } from '../../../src/identity/person/opener.ts';
+import { pointId } from '../../../src/identity/person/person-keys.ts';
+import { DAY_MS } from '../../../testing/apart.ts';
 import { act, say, userOf } from '../../../testing/conversation.ts';
 import { Club, replacePasskey } from '../../../testing/losses/club.ts';
 import type { TestClient, TestDevice } from '../../../testing/test-client.ts';
+import { useRealCryptography } from '../../../testing/test-seed.ts';
 
 async function withTwoDevices() {
   const club = new Club();
   const [ada, ben] = [club.device(), club.device()];
   await club.found({ Ada: ada, Ben: ben });
   const stolen = club.device(ben.authenticator);
-  const [stolenId, benId] = await club.visit(stolen, (it) => [it.view.me?.deviceId ?? '', userOf(it)] as const);
+  const [stolenId, benId] = await club.visit(
+    stolen,
+    (it) => [it.view.me?.deviceId ?? '', userOf(it)] as const,
+  );
   await club.visit(ada, (client) => say(client, 'before-removal'));
   const remove = () => club.visit(ben, (it) => it.succeeds(it.rockpool.shutOutDevice(stolenId)));
   const writeLater = () =>
@@ -24,8 +40,10 @@ async function withTwoDevices() {
     });
   return { club, ada, ben, benId, stolen, remove, writeLater };
 }
-const found = (opened: string) => ['before-removal', 'after-removal'].filter((it) => opened.includes(it));
-const draft = (text: string) => (client: TestClient) => act(client, (it, pool) => it.shareDraft(pool, text));
+const found = (opened: string) =>
+  ['before-removal', 'after-removal'].filter((it) => opened.includes(it));
+const draft = (text: string) => (client: TestClient) =>
+  act(client, (it, pool) => it.shareDraft(pool, text));
 
 t.test("[PER-2] a server that shows a person's former key gets nothing sealed to it", async (t) => {
   const { club, ben, stolen, remove, writeLater } = await withTwoDevices();
@@ -50,11 +68,14 @@ t.test('[PER-1] a removed passkey opens nothing that is written afterwards', asy
 async function plantOpeners(place: TestDevice, userId: string) {
   const key = `personKeys/${userId}`;
   const row = decoded(place.store.rows.get(key), rowShape);
-  const { credential = new Uint8Array(), assertion } = row?.openers.findLast((it) => it.assertion) ?? {};
+  const { credential = new Uint8Array(), assertion } =
+    row?.openers.findLast((it) => it.assertion) ?? {};
   if (row === undefined || assertion === undefined) throw new Error('no opener has an assertion');
   const pair = await place.platform().crypto.createInviteKey();
   const opener = wrapOpener(pair, { credential, secret: pair.priv });
-  await place.store.write([[key, encodeCbor({ ...row, openers: [opener, { ...opener, assertion }] })]]);
+  await place.store.write([
+    [key, encodeCbor({ ...row, openers: [opener, { ...opener, assertion }] })],
+  ]);
   return pair.pub;
 }
 
@@ -90,6 +111,100 @@ t.test('[PER-10] values of a removed device, and changed ones, do not count', as
 t.test('[PER-8] the endings of a key name an id that no member has', async (t) => {
   const { club } = await withTwoDevices();
   const items = club.mailbox.disk.items.filter(({ kind }) => kind === 'key');
-  const statements = items.flatMap(({ data }) => decoded(decoded(data, grantsShape)?.statement, statementShape) ?? []);
-  t.same(new Set(statements.map(({ endings }) => endings.map(([id]) => toHex(id)).join())), new Set(['00'.repeat(32)]));
+  const statements = items.flatMap(
+    ({ data }) => decoded(decoded(data, grantsShape)?.statement, statementShape) ?? [],
+  );
+  t.same(
+    new Set(statements.map(({ endings }) => endings.map(([id]) => toHex(id)).join())),
+    new Set(['00'.repeat(32)]),
+  );
+});
+
+/** Puts a ring as a removed device can, while its ticket lasts or with the server's help. */
+async function plantRing(
+  club: Club,
+  thief: TestDevice,
+  signer: Account,
+  head: Head,
+  older: readonly KeyPair[],
+  holder: Uint8Array,
+) {
+  const { crypto, keys } = thief.platform();
+  const [pair, user] = [await crypto.createInviteKey(), signer.user[1]];
+  const info = concatBytes(utf8('rockpool/person-ring/v1\0'), user);
+  const slots = [[pointId(holder), await crypto.seal(holder, pair.priv, info)]];
+  const ring = encodeCbor({
+    v: 1,
+    slots,
+    older: await crypto.seal(pair.pub, encodeCbor(older), info),
+    openers: [],
+  });
+  const statement = encodeCbor({
+    v: 1,
+    user,
+    device: signer.device,
+    head,
+    point: pair.pub,
+    since: 0,
+    ring: taggedHash('person', ring),
+  });
+  const signed = encodeCbor([
+    statement,
+    await keys.sign(signer.keys, signInput('personkey', statement)),
+  ]);
+  const stream = {
+    kind: 'person',
+    name: pair.pub,
+    pool: toHex(user),
+    account: user,
+    endMs: Infinity,
+    version: 0,
+  } as const;
+  const { disk } = club.mailbox.backup;
+  const items = [signed, ring].map((data, from) => ({ ...stream, from, to: from + 1, data }));
+  club.mailbox.backup.restore({ ...disk, items: [...items, ...disk.items] });
+  return pair;
+}
+
+t.test(
+  '[PER-2] [PER-4] a removed device plants no key with its expired id, and no private half',
+  async (t) => {
+    useRealCryptography(t);
+    const { club, ben, stolen, writeLater } = await withTwoDevices();
+    const expired = await club.visit(stolen, ({ room }) => room.self);
+    club.world.time.jump(100 * DAY_MS);
+    const id = await club.visit(stolen, ({ room }) => room.deviceId);
+    await club.visit(ben, (it) => it.succeeds(it.rockpool.shutOutDevice(id)));
+    const { head, pub, ecdh } = await club.visit(ben, ({ engine, room }) => ({
+      head: engine.rooms.get(room.userId)?.head as Head,
+      pub: room.personKeys.own?.point as Uint8Array,
+      ecdh: room.device(room.deviceId)?.ecdh as Uint8Array,
+    }));
+    const { priv } = await stolen.platform().crypto.createInviteKey();
+    const planted = await plantRing(club, stolen, expired, head, [{ pub, priv }], ecdh);
+    await writeLater();
+    await club.visit(ben, draft('after-removal'));
+    const loot = club.sealed.lootOf(stolen);
+    const opened = club.sealed.openedWith({
+      ...loot,
+      bytes: [...(loot.bytes ?? []), priv, planted.priv],
+    });
+    t.same(found(opened), ['before-removal']);
+    t.equal(
+      await club.visit(club.device(ben.authenticator), ({ pool }) => pool.draft),
+      'after-removal',
+    );
+  },
+);
+
+t.test('[PER-4] half a ring is made whole again', async (t) => {
+  const { club, ben } = await withTwoDevices();
+  await club.visit(ben, draft('Mine'));
+  const { disk } = club.mailbox.backup;
+  club.mailbox.backup.restore({
+    ...disk,
+    items: disk.items.filter((it) => it.kind !== 'person' || it.from === 0),
+  });
+  await club.visit(ben);
+  t.equal(await club.visit(club.device(ben.authenticator), ({ pool }) => pool.draft), 'Mine');
 });

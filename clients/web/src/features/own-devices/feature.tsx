@@ -36,7 +36,9 @@ function FirstSyncNote() {
           </p>
           {isAgentWindow && me.firstSync.deviceIds.length > 0 && <InWebClient what="firstSync" />}
           {me.restore?.isLocked && (
-            <Button look="primary" onClick={() => openDialog('restore')}>{t('unlock')}</Button>
+            <Button look="primary" onClick={() => openDialog('restore')}>
+              {t('unlock')}
+            </Button>
           )}
           {me.temporaryUntilMs === undefined && !me.restore?.isLocked && (
             <Button onClick={() => openDialog('archive')}>{t('importExport')}</Button>

@@ -21,7 +21,13 @@ export const restore: Feature = {
   dialogs: { restore: notBorrowed<DialogProps>(RestoreDialog) },
   railNotes: isAgentWindow ? [] : [Offer],
   settings: [
-    { dialog: 'restore', Icon: LifeBuoy, label: () => t('title'), hint: outlookInWords, isOffered: isFullDevice },
+    {
+      dialog: 'restore',
+      Icon: LifeBuoy,
+      label: () => t('title'),
+      hint: outlookInWords,
+      isOffered: isFullDevice,
+    },
   ],
 };
 

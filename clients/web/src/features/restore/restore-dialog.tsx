@@ -27,15 +27,28 @@ export function RestoreDialog({ onClose }: DialogProps) {
         </p>
         {action.error !== undefined && <Failure error={action.error} />}
         {restore?.isLocked && restore.paperKeyOpens && <PaperKeyForm action={action} />}
-        {restore !== undefined && (isAgentWindow ? <p className="soft small">{t('inBrowser')}</p> : <OnOrOff isOn={restore.isOn} action={action} />)}
-        {restore !== undefined && restore.openingPasskeys > 0 && restore.openingPasskeys < restore.passkeys && (
-          <p className="small">{t('somePasskeys')}</p>
-        )}
+        {restore !== undefined &&
+          (isAgentWindow ? (
+            <p className="soft small">{t('inBrowser')}</p>
+          ) : (
+            <OnOrOff isOn={restore.isOn} action={action} />
+          ))}
+        {restore !== undefined &&
+          restore.openingPasskeys > 0 &&
+          restore.openingPasskeys < restore.passkeys && (
+            <p className="small">{t('somePasskeys')}</p>
+          )}
         {restore?.isOn && !isAgentWindow && (
           <div className="dialog-actions">
-            {!restore.paperKeyOpens && <Button onClick={() => openDialog('paper-key')}>{t('makePaperKey')}</Button>}
+            {!restore.paperKeyOpens && (
+              <Button onClick={() => openDialog('paper-key')}>{t('makePaperKey')}</Button>
+            )}
             {lacksPasskey && (
-              <Button look="primary" busy={action.busy} onClick={() => action.run(() => rockpool.setRestorable(true))}>
+              <Button
+                look="primary"
+                busy={action.busy}
+                onClick={() => action.run(() => rockpool.setRestorable(true))}
+              >
                 {t('usePasskey')}
               </Button>
             )}
@@ -53,11 +66,17 @@ function OnOrOff({ isOn, action }: { readonly isOn: boolean; readonly action: Ac
     setAsking(false);
     document.querySelector<HTMLElement>('dialog [role=switch]')?.focus();
   };
-  const set = (turnsOn: boolean) => action.run(() => rockpool.setRestorable(turnsOn)).then(endQuestion);
+  const set = (turnsOn: boolean) =>
+    action.run(() => rockpool.setRestorable(turnsOn)).then(endQuestion);
   return (
     <>
       <div>
-        <Switch label={t('switch')} isOn={isOn} busy={action.busy} onChange={(turnsOn) => (turnsOn ? set(true) : setAsking(true))}>
+        <Switch
+          label={t('switch')}
+          isOn={isOn}
+          busy={action.busy}
+          onChange={(turnsOn) => (turnsOn ? set(true) : setAsking(true))}
+        >
           {t('meaning')}
         </Switch>
       </div>
@@ -87,7 +106,12 @@ function PaperKeyForm({ action }: { readonly action: ActionState }) {
         void action.run(() => rockpool.restoreWithPaperKey(inLatin(typed)));
       }}
     >
-      <TextField label={t('paperKey')} value={typed} spellCheck={false} onChange={({ target }) => setTyped(target.value)} />
+      <TextField
+        label={t('paperKey')}
+        value={typed}
+        spellCheck={false}
+        onChange={({ target }) => setTyped(target.value)}
+      />
       <Button type="submit" busy={action.busy}>
         {t('unlock')}
       </Button>

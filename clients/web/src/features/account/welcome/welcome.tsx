@@ -1,4 +1,3 @@
-import { useRestoreChoice } from './restore-choice.tsx';
 import { type Capabilities, clockText } from '@rockpool/client-core';
 import { KeyRound, MonitorSmartphone, Smartphone, Usb } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
@@ -13,6 +12,7 @@ import { LanguageField } from '../../../ui/language-field.tsx';
 import { useAction } from '../../../ui/use-action.ts';
 import { WelcomeFrame } from '../../../ui/welcome-frame.tsx';
 import { IntoApp, JoinForm, OutOfWebView } from '../../ways-in/on-use.ts';
+import { useRestoreChoice } from './restore-choice.tsx';
 import { t } from './texts.ts';
 import { canCreate, canPair, isPerhapsUsed, welcomeWords } from './welcome-words.ts';
 

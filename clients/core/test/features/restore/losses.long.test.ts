@@ -1,0 +1,19 @@
+import t from 'tap';
+import { Losses } from '../../../testing/losses/simulate.ts';
+
+const SEEDS = (process.env['SEEDS'] ?? '1,2,3').split(',').map(Number);
+const STEPS = 30;
+
+t.test(
+  'after any loss everything comes back, and no thief opens what is written after a removal',
+  async (t) => {
+    for (const seed of SEEDS) {
+      const losses = new Losses(seed);
+      const thieves = await losses.run(STEPS).catch((cause: Error) => {
+        t.comment(losses.story.join('; '), cause.stack);
+        return 0;
+      });
+      t.ok(thieves > 0, `seed ${seed} holds, and its thieves do open earlier texts`);
+    }
+  },
+);

@@ -1,0 +1,97 @@
+import assert from 'node:assert/strict';
+import { accessibilityFaults } from '../kit/browser/accessibility.ts';
+import { PHONE } from '../kit/browser/touch-checks.ts';
+import { journey, tags } from '../kit/journey.ts';
+import { recordTraffic } from '../kit/mailbox/mailbox-traffic.ts';
+import { keepShot } from '../kit/options.ts';
+import type { Person } from '../kit/person.ts';
+import { expect } from '../kit/waiting.ts';
+
+const SWITCH = { name: 'Bring my things back on a new device' };
+
+journey.use({ clusterOptions: { nodes: 1, mailbox: true } });
+
+/** The same page keeps its authenticator. A copy of a passkey would lack its PRF. */
+async function signInEmpty(person: Person, origin: string): Promise<void> {
+  await person.open('about:blank');
+  const devTools = await person.page.context().newCDPSession(person.page);
+  await devTools.send('Storage.clearDataForOrigin', { origin, storageTypes: 'all' });
+  await person.open(origin);
+  await person.press('Sign in with a passkey');
+}
+
+const row = ({ page }: Person, name: string) => page.locator('.pool-rail-item', { hasText: name });
+
+journey(
+  'a passkey brings everything back to an empty browser while nobody is online',
+  tags({ tier: 'ci', features: ['restore'] }),
+  async ({ onCluster: test }) => {
+    const [ada, ben] = [await test.person('ada'), await test.person('ben', PHONE)];
+    const traffic = recordTraffic([ada, ben]);
+    const { origin } = test.cluster;
+    const leave = (person: Person) =>
+      traffic.isQuiet(person).then(() => person.open('about:blank'));
+    const signUp = async (person: Person, link: string, name: string) => {
+      await person.open(link);
+      await person.page.getByRole('textbox', { name: 'Your name' }).fill(name);
+      await expect(person.page.getByRole('switch', SWITCH)).toBeChecked();
+    };
+
+    await test.step('Ada declines at first, and Ben takes the default', async () => {
+      await signUp(ada, await test.cluster.firstAdminLink(), 'Ada');
+      await ada.page.getByRole('switch', SWITCH).uncheck();
+      await ada.press('Create account');
+      await ada.page.getByRole('textbox', { name: 'Pool name' }).waitFor();
+      await ada.createPool('Harbour');
+      await ada.page.getByRole('switch', { name: 'Use the mailbox' }).click();
+      await signUp(ben, await ada.invite(), 'Ben');
+      await keepShot(ben, 'restore-sign-up');
+      await ben.press('Join with a new account');
+      await ben.say('Count me in');
+      await ada.reads('Count me in');
+      await ben.messageField.fill('Shall I bring');
+      await leave(ben);
+    });
+    await test.step('Ada takes the offer with one prompt, and writes to Ben and to herself', async () => {
+      await ada.say('We sail at six');
+      await keepShot(ada, 'restore-offer');
+      await ada.press('Use my passkey');
+      await ada.page
+        .getByRole('dialog')
+        .getByText(/^Your passkey brings back.*1 conversation,/)
+        .waitFor();
+      assert.equal(ada.passkeys.prompts, 2);
+      assert.deepEqual(await accessibilityFaults(ada.page), []);
+      await keepShot(ada, 'restore-dialog');
+      await ada.page.keyboard.press('Escape');
+      await row(ada, 'My devices').click();
+      await ada.page.getByRole('heading', { name: 'My devices' }).first().waitFor();
+      await ada.say('Buy rope');
+      await leave(ada);
+    });
+    await test.step("Ben's empty phone has the names, the waiting mail and his draft", async () => {
+      await signInEmpty(ben, origin);
+      await ben.reads('We sail at six');
+      await expect(ben.list('Messages')).toContainText('Ada');
+      await expect(ben.messageField).toHaveValue('Shall I bring');
+      await expect(ben.button('Stop waiting')).toHaveCount(0);
+      assert.equal(ben.passkeys.prompts, 2);
+      await keepShot(ben, 'restore-back');
+      await ben.open(`${ben.page.url()}?dialog=settings`);
+      await ben.page.getByText(/^Your passkey brings back/).waitFor();
+      await keepShot(ben, 'restore-settings');
+      await ben.open('about:blank');
+    });
+    await test.step("Ada's empty browser has her note, which no server could read", async () => {
+      await signInEmpty(ada, origin);
+      await row(ada, 'Harbour').waitFor();
+      await row(ada, 'My devices').click();
+      await ada.reads('Buy rope');
+      const sent = Buffer.concat(traffic.bodies);
+      assert.deepEqual(
+        ['Buy rope', 'Shall I bring', 'Harbour'].filter((it) => sent.includes(it)),
+        [],
+      );
+    });
+  },
+);
