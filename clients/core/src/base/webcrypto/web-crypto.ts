@@ -108,5 +108,5 @@ async function importPair(subtle: Subtle, pair: KeyPair): Promise<CryptoKeyPair>
   return {
     privateKey: await subtle.importKey('jwk', jwkOf(pair), ECDH, false, ['deriveBits']),
     publicKey: await subtle.importKey('raw', asArrayBuffer(pair.pub), ECDH, true, []),
-  };
+  } as CryptoKeyPair;
 }

@@ -194,7 +194,7 @@ t.test("[BOX-6] also for an ending that the pool's chain does not mention", asyn
   await phone.succeeds(phone.rockpool.signOut());
   t.ok(b.room.device(lost), 'it has not heard');
   const { statement } = await parts.done(parts.keys.forSealing(FOR_ALL));
-  t.equal(statement.endings.length, 1);
+  t.equal(statement.endings.length, 2, 'the entry of PER-8, and the ending');
   await stopAll(a, b, phone);
 });
 

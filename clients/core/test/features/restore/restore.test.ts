@@ -67,7 +67,10 @@ t.test(
       });
       return userOf(client);
     });
-    t.equal(await club.visit(phone, ({ pool }) => pool.unread), 2);
+    t.same(await club.visit(phone, ({ pool, files }) => [pool.unread, files[0]?.transfer.state]), [
+      2,
+      'complete',
+    ]);
     await club.visit(ben, async (client) => {
       client.rockpool.markShown(client.pool.id, 'all');
       await draft('On the laptop')(client);
@@ -76,7 +79,6 @@ t.test(
       t.match(client.pool, {
         unread: 0,
         draft: 'On the laptop',
-        files: [{ transfer: { state: 'complete' } }],
       });
       await act(client, (it, pool) => it.ignore(pool, adaId, 'blocked'));
       await draft('')(client);

@@ -1,4 +1,4 @@
-import { type Capabilities, clockText } from '@rockpool/client-core';
+import { type Capabilities, type ClientView, clockText } from '@rockpool/client-core';
 import { KeyRound, MonitorSmartphone, Smartphone, Usb } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
 import { isAppleTab, isInstalled } from '../../../platform/adapters/install-offer.ts';
@@ -34,9 +34,7 @@ export function Welcome(props: {
   const mayCreate = canCreate(arrival, server);
   const waiting = server.status !== 'online';
   const restore = useRestoreChoice(mayCreate && !waiting);
-  const isInvited = arrival.kind === 'firstAdmin' || arrival.kind === 'invite';
-  const hadAccount = view.signInEndedMs !== undefined || isPerhapsUsed(arrival, server);
-  const signsIn = !mayCreate || !isInvited || hadAccount;
+  const signsIn = prefersSignIn(view);
   const words = welcomeWords(view);
   const title = isStartedAnew && arrival.kind === 'none' ? t('signedOut') : words.title;
   if (view.linking !== undefined) {
@@ -147,6 +145,12 @@ export function Welcome(props: {
       <LanguageField />
     </WelcomeFrame>
   );
+}
+
+function prefersSignIn({ arrival, server, signInEndedMs }: ClientView): boolean {
+  const isInvited = arrival.kind === 'firstAdmin' || arrival.kind === 'invite';
+  const hadAccount = signInEndedMs !== undefined || isPerhapsUsed(arrival, server);
+  return !canCreate(arrival, server) || !isInvited || hadAccount;
 }
 
 function PasskeyOptions({ capabilities }: { readonly capabilities: Capabilities }) {
