@@ -128,7 +128,7 @@ export class FileUploader {
     return lacking.some((devices) => devices.every((it) => needs.isAway(it))) ? 'away' : 'online';
   }
 
-  /** The devices (hex) of each recipient of whom no device is known to have the file. In "My devices", each device is one. */
+  /** The devices (hex) of each recipient of whom no device is known to have the file. Each device with a status is one too, and in "My devices" each device. */
   #recipientsWithout({ entry, tagHex }: OfferedFile): readonly (readonly string[])[] {
     const { room, statuses, needs } = this.#host;
     const isRecipient = (user: string) =>
@@ -137,7 +137,11 @@ export class FileUploader {
     const hasIt = (device: string) =>
       entry.transfer.holders?.includes(device) || statuses.all.get(device)?.has.has(tagHex);
     const recipients = Map.groupBy(devices, ([device, user]) => (room.isOwn ? device : user));
-    return [...recipients.values()]
+    // A person's phone and laptop may never be on together.
+    const further = [...needs.devices()].filter(
+      ([device, user]) => statuses.all.has(device) && (isRecipient(user) || user === room.userId),
+    );
+    return [...recipients.values(), ...further.map((it) => [it])]
       .map((all) => all.map(([device]) => device))
       .filter((all) => !all.some(hasIt));
   }
