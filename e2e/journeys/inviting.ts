@@ -35,7 +35,9 @@ journey(
     await test.step('a used link that the pool has forgotten says what may have happened', async () => {
       const cy = await test.person('cy');
       await cy.open(used);
-      await cy.page.getByText(/it has been used, was withdrawn.* for a new link/).waitFor();
+      await cy.page
+        .getByText(/it has been used, was withdrawn.* Ask “Ada” for a new link/)
+        .waitFor();
     });
     assert.deepEqual([...ada.complaints, ...ben.complaints], []);
   },

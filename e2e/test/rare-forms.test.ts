@@ -310,6 +310,15 @@ for (const [commit, forms] of rare.rareSamples()) {
     });
   }
 
+  const welcomed = later?.welcomed;
+  if (welcomed !== undefined) {
+    t.test(`${commit}: the key of a link stays until its welcome can be read`, async (t) => {
+      const newcomer = await openAlone(welcomed);
+      t.ok(await newcomer.device.store.get(`welcomeLink/${newcomer.pool.id}`));
+      await newcomer.stop();
+    });
+  }
+
   if (directory !== undefined) {
     t.test(`${commit}: a directory goes on after its grace period`, async (t) => {
       const cluster = Object.assign(new RestoredCluster(), { timeMs: directory.timeMs });

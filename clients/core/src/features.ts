@@ -39,6 +39,7 @@ import { sharedFolders } from './features/shared-folders/api.ts';
 import { signIn } from './features/sign-in/api.ts';
 import { start as startSignIn } from './features/sign-in/sign-in.ts';
 import { typing } from './features/typing/api.ts';
+import { welcome } from './features/welcome/api.ts';
 import { whispers } from './features/whispers/api.ts';
 
 export const FEATURES = [
@@ -64,6 +65,7 @@ export const FEATURES = [
   withAccount(mailbox, () => import('./features/mailbox/mailbox.ts')),
   withAccount(backup, () => import('./features/backup/backup.ts')),
   withAccount(chats, () => import('./features/chats/chats.ts')),
+  withAccount(welcome, () => import('./features/welcome/welcome.ts')),
   withAccount(alwaysOn, () => import('./features/always-on/always-on.ts')),
   withAccount(board, () => import('./features/board/board.ts')),
   withAccount(broadcasts, () => import('./features/broadcasts/broadcasts.ts')),

@@ -381,6 +381,16 @@ bob.store.write = async (rows) => {
 };
 await session([bob], (b) => b.succeeds(b.rockpool.endMembership(reefId, userOf(b))));
 
+// A newcomer keeps the key of the link, because the mailbox with its welcome is down.
+const newcomer = keptDevice(second.device());
+await session([ann], async (a) => {
+  const { link } = await a.succeeds(a.rockpool.invite(reefId));
+  const joining = newcomer.open(new URL(link).hash.slice(1));
+  await joining.succeeds(joining.rockpool.createAccount());
+  await joining.stop();
+});
+later.welcomed = await newcomer.keep();
+
 // A restored directory with a pool's undelivered message, a settled fork, and an account that is pending, has tried a
 // code and has a link that was brought back.
 const { RestoredCluster, NOW }: typeof Restored = await load(

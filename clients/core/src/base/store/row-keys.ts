@@ -134,6 +134,8 @@ export const rowKeys = {
   keptForOthers: 'keptForOthers/',
   /** Prefix that is followed by the id of a pool whose name is known only from an invite link. */
   invitedAs: 'invitedAs/',
+  /** Prefix that is followed by the id of a pool whose welcome this device has yet to read. */
+  welcomeLinks: 'welcomeLink/',
   /** The hash of what this device's newest `push` record says. */
   push: (pool: Bytes) => `push/${toHex(pool)}`,
   /** It exists while messages of this device may lack their pushes. */

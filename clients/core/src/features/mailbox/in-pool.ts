@@ -13,6 +13,7 @@ import type { PartSummary } from '../../pool/sleep/summary.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
 import type { PoolView } from '../../view/pool.ts';
 import type { mailbox, PoolMailbox } from './api.ts';
+import { shareBox } from './box-users.ts';
 import { CONFIRMATION_WAIT_MS, FILES_DELAY_MS, GATHER_MS, STATUS_DELAY_MS } from './limits.ts';
 import { createParts, type Parts } from './parts.ts';
 import { Reader } from './reader.ts';
@@ -71,6 +72,8 @@ export class MailboxInPool implements PoolPartOf<typeof mailbox>, Watched {
       },
     });
     this.#writer = new Writer(this.#parts, this.#reader);
+    const isReady = () => this.#writer.isReady && this.#reader.stage === 'fetched';
+    shareBox({ parts: this.#parts, isReady });
   }
 
   get isMember(): boolean {
@@ -82,7 +85,9 @@ export class MailboxInPool implements PoolPartOf<typeof mailbox>, Watched {
   }
 
   get needsLook(): boolean {
-    return this.#reader.isStale || (this.#parts.switch.wasChosen && this.cursor === undefined);
+    const isExpected =
+      this.#parts.switch.wasChosen || [...this.#parts.users].some((it) => it.needsLook);
+    return this.#reader.isStale || (isExpected && this.cursor === undefined);
   }
 
   async onMadeFrom(other: PoolView): Promise<void> {
@@ -179,6 +184,7 @@ export class MailboxInPool implements PoolPartOf<typeof mailbox>, Watched {
 
   onServiceChanged(): void {
     this.#parts.room.changed();
+    for (const user of this.#parts.users) user.onServiceChanged();
     if (this.#parts.service.isDown) return;
     if (this.#reader.stage === 'unread') void this.#reader.tasks.records.run();
     this.#writer.runAllAfter(0);

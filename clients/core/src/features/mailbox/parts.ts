@@ -21,6 +21,16 @@ import { RecordUploader } from './upload-records.ts';
 
 export type Parts = ReturnType<typeof createParts>;
 
+/** Another feature that has streams in the box. */
+export interface BoxUser {
+  /** It expects something in the box, even if this device knows no setting of the mailbox. */
+  readonly needsLook: boolean;
+  /** Runs after each look, before the mail is read. */
+  fetch(): Promise<void>;
+  /** The mailbox has come or gone, answers again, or may now be written to. */
+  onServiceChanged(): void;
+}
+
 interface PartEvents {
   maySeal(): boolean;
   onLooked(): void;
@@ -45,6 +55,7 @@ export function createParts(
   const recordFetcher = new RecordFetcher(room, box, index);
   return {
     ...common,
+    users: new Set<BoxUser>(),
     switch: new Switch(room, box, events.onSwitched),
     drops: new Drops(common),
     recordFetcher,

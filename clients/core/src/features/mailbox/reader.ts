@@ -48,6 +48,7 @@ export class Reader {
     const { box, keys, index, statuses, left, recordFetcher } = this.#parts;
     if (!this.isUsable || this.isStale || box.cursor === undefined) return;
     const isSwitchRead = await this.#parts.switch.read();
+    for (const user of this.#parts.users) await user.fetch();
     await box.readAhead();
     await keys.read();
     await index.update();

@@ -21,9 +21,11 @@ import { failedBy, reworded, succeeded } from '../../base/result.ts';
 import { textIn } from '../../base/text/wording.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { withLimitExplained } from '../../engine/pool-limit.ts';
+import { namesOfInvite } from '../../identity/arrival.ts';
 import { fetchLinks } from '../../identity/chains/fetch-links.ts';
 import { ownAuthor } from '../../identity/submit-link.ts';
 import type { NodeConnection } from '../../net/session/node-connection.ts';
+import { keptLinksOf } from '../welcome/kept-links.ts';
 import { failed } from './api.ts';
 import { type InvitePreview, previewInvite } from './preview-invite.ts';
 import { say } from './texts.ts';
@@ -75,6 +77,7 @@ export async function joinPool(
       if (preview.value.isMember) return openJoinedPool(engine, invite);
       const envelope = await joinEnvelope(engine, invite, preview.value);
       const { pool } = invite;
+      await keptLinksOf(engine).keep(invite);
       const answer = await connection.request({
         type: 'statement',
         chain: 'pool',
@@ -90,7 +93,8 @@ export async function joinPool(
       // This person may have used the invite: on another device, or in an attempt whose response was lost.
       const opened = await openJoinedPool(engine, invite, tries === 0 ? 1 : TRIES_MAX);
       if (opened.ok) return opened;
-      if (preview === 'offline' || !preview.ok) return inviteRefused(last);
+      keptLinksOf(engine).forget(toHex(invite.pool[1]));
+      if (preview === 'offline' || !preview.ok) return withInviter(inviteRefused(last), invite);
       // A pool that is full is refused with the same code, but its chain has more links than this.
       const mayBeFull = preview.value.links.length > POOL_MEMBERS_MAX;
       return mayBeFull ? failedBy(last) : withLimitExplained(engine, failedBy(last));
@@ -111,6 +115,18 @@ export function inviteRefused(refusal: Refusal | 'offline'): ReturnType<typeof f
   const message = code === 'CHAIN_EXPIRED' ? say('inviteExpired') : textIn(ended, 'message');
   return reworded(failure, { message, remedy: textIn(ended, 'remedy') });
 }
+
+/** Says whom to ask for a new link, if this one has ended and has the name of its maker. */
+export function withInviter(
+  failure: ReturnType<typeof failed>,
+  invite: InviteLink,
+): ReturnType<typeof failed> {
+  const name = namesOfInvite(invite)?.by;
+  if (name === undefined || !ENDED.includes(failure.error.code)) return failure;
+  return reworded(failure, { remedy: say('askInviter', { name }) });
+}
+
+const ENDED = ['INVITE_ENDED', 'CHAIN_UNKNOWN', 'CHAIN_EXPIRED', 'CHAIN_USED'];
 
 const RETRYABLE: ReadonlySet<string> = new Set([
   'CHAIN_CONFLICT',

@@ -31,7 +31,7 @@ import type { signIn } from './api.ts';
 import { failed } from './api.ts';
 import { type AccountChoices, createAccount } from './create-account.ts';
 import { joinAccount } from './join-account.ts';
-import { inviteRefused, joinPool, proveInvite } from './join-pool.ts';
+import { inviteRefused, joinPool, proveInvite, withInviter } from './join-pool.ts';
 import { signInWithPasskey } from './passkey-sign-in.ts';
 import { say } from './texts.ts';
 
@@ -90,7 +90,7 @@ function inviteFailed(
 ): ReturnType<typeof failed> {
   if (isOfOtherCluster(engine, invite)) return failed('INVITE_ELSEWHERE');
   const isEnded = refusal !== 'offline' && refusal.code === 'CHAIN_UNKNOWN';
-  return isEnded ? failed('INVITE_ENDED') : inviteRefused(refusal);
+  return withInviter(isEnded ? failed('INVITE_ENDED') : inviteRefused(refusal), invite);
 }
 
 function isOfOtherCluster({ session }: FeatureContext, { realm }: InviteLink): boolean {

@@ -7,6 +7,7 @@ export const say = textsOf({
     'An account was already created with this link, or the link is older than an hour.',
   'firstAdminRefused.remedy': 'If the account is yours, sign in. Otherwise ask for a new link.',
   inviteExpired: 'This invite link has expired.',
+  askInviter: 'Ask “{name}” for a new link.',
   unusedPasskey:
     'The passkey “{name}” that you have just made belongs to no account yet. Another try replaces it; otherwise you can delete it.',
   alreadyMember: 'You are a member of this pool already.',

@@ -290,6 +290,9 @@ t.test(
     const [owner, member] = (await writtenMembers(world, 101)).devices;
     if (owner === undefined || member === undefined) throw new Error('the pool has no members');
     await visit(owner, async (client) => {
+      // The welcome of an open invite would get a copy.
+      for (const { id } of client.pool.invites)
+        await act(client, (rockpool, poolId) => rockpool.withdrawInvite(poolId, id));
       await act(client, (rockpool, poolId) => rockpool.setMailbox(poolId, true));
       const before = putsOf(world).length;
       t.ok(isLeft(client, await say(client, 'To a hundred')));

@@ -1,0 +1,106 @@
+// [WEL-6] Takes out of the welcomes what is deleted or hidden, and drops those of ended invites. What is due follows from the
+// box's listing, so nothing is stored.
+
+import { toHex } from '@rockpool/protocol';
+import { MAILBOX_ITEMS_PER_PUT_MAX } from '@rockpool/protocol/limits';
+import type { MailboxItem } from '@rockpool/protocol/mailbox';
+import type { HeldRecord, Position } from '../../records/logs/device-log.ts';
+import { allItemsOf, type Part } from '../mailbox/box.ts';
+import type { Parts } from '../mailbox/parts.ts';
+import { tagOf } from '../mailbox/statuses.ts';
+import { type Listing, placeOf, seqsIn, welcomesIn } from './forms.ts';
+import { givesHistory, type Invite, inviteAt, invitesToFill, isOver } from './invites.ts';
+
+export class WelcomeDrops {
+  readonly #parts: Parts;
+  /** The listed records that were found to need no mark, each as invite, log and seq. */
+  #kept = new Set<string>();
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  outdate(): void {
+    this.#kept = new Set();
+  }
+
+  async carryOut(): Promise<void> {
+    const { box, room } = this.#parts;
+    const welcomes = this.#welcomes();
+    const open = welcomes.filter(([invite]) => !isOver(this.#parts, invite));
+    const marks = (await Promise.all(open.map((it) => this.#mark(...it)))).flat();
+    try {
+      for (let at = 0; at < marks.length; at += MAILBOX_ITEMS_PER_PUT_MAX)
+        await box.put(marks.slice(at, at + MAILBOX_ITEMS_PER_PUT_MAX));
+    } finally {
+      // A mailbox that is too full for a mark must not keep its record from being dropped.
+      const due = welcomes
+        .flatMap(([invite, listing]) => this.#dueIn(invite, listing))
+        .filter(({ stream }) => room.isOwner || toHex(stream.account) === room.userId);
+      if (due.length > 0) await box.drop(due);
+    }
+  }
+
+  /** It leaves out those whose invites are not in the chain here, which may be behind. */
+  #welcomes(): readonly (readonly [Invite, Listing])[] {
+    return [...welcomesIn(this.#parts.box)].flatMap(([seq, listing]) => {
+      const invite = inviteAt(this.#parts.room, seq);
+      return invite === undefined ? [] : [[invite, listing] as const];
+    });
+  }
+
+  #dueIn(invite: Invite, listing: Listing): readonly Part[] {
+    if (isOver(this.#parts, invite)) return listing.streams.map(({ stream }) => allItemsOf(stream));
+    const isHidden = !givesHistory(this.#parts.room, invite);
+    return listing.of('messages').flatMap((it): readonly Part[] => {
+      if (isHidden) return [allItemsOf(it.stream)];
+      const seqs = seqsIn(it).filter((seq) => listing.isDeleted(it, seq));
+      return seqs.map((seq) => ({ stream: it.stream, range: [seq, seq + 1] }));
+    });
+  }
+
+  async #mark(invite: Invite, listing: Listing): Promise<readonly MailboxItem[]> {
+    const { logs, host } = this.#parts.room;
+    const kept = this.#kept;
+    const logKeys = [...[...logs.logs()].map(({ key }) => key), ...logs.logsWithLoose()];
+    const byTag = new Map(logKeys.map((key) => [toHex(tagOf(key, invite.hash)), key]));
+    const unchecked = new Map<string, Position>();
+    for (const it of listing.of('messages')) {
+      const listed = seqsIn(it).map((seq) => [it.log, seq] as const);
+      for (const [log, seq] of it.of ? [it.of, ...listed] : listed) {
+        const logKey = byTag.get(toHex(log));
+        if (
+          logKey &&
+          !kept.has(`${invite.seq}/${logKey}/${seq}`) &&
+          !listing.has('deleted', log, seq)
+        )
+          unchecked.set(`${logKey}/${seq}`, [logKey, seq]);
+      }
+    }
+    const records = await logs.reader.readAt([...unchecked.values()]);
+    const lifeMs = Math.max(1, Math.floor(invite.expiry - host.session.nowMs()));
+    const isFilled = invitesToFill(this.#parts).some(({ seq }) => seq === invite.seq);
+    const marks: MailboxItem[] = [];
+    for (const record of records) {
+      const { logKey, header } = record;
+      if (
+        logs.showsRetraction(record) ||
+        (!isFilled && (await this.#lacksEdit(invite, listing, record)))
+      ) {
+        const log = tagOf(logKey, invite.hash);
+        const place = placeOf({ invite: invite.seq, layer: 'deleted', log }, header.seq);
+        listing.markDeleted(log, header.seq);
+        marks.push({ ...place, lifeMs, data: Uint8Array.of(0) });
+      } else kept.add(`${invite.seq}/${logKey}/${header.seq}`);
+    }
+    return marks;
+  }
+
+  async #lacksEdit({ hash }: Invite, listing: Listing, message: HeldRecord): Promise<boolean> {
+    const { logs, authors } = this.#parts.room;
+    const edits = message.header.kind === 'text' ? await logs.partsOf(message.id) : [];
+    return edits
+      .filter((edit) => authors.authorOf(edit) === authors.authorOf(message))
+      .some(({ logKey, header }) => !listing.has('messages', tagOf(logKey, hash), header.seq));
+  }
+}

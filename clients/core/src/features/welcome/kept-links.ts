@@ -1,0 +1,64 @@
+// [WEL-7] The keys of the links whose welcomes this device has yet to read. A page may stop right after its join.
+
+import {
+  bytes,
+  decodeCbor,
+  encodeCbor,
+  INVITE_LIFE_MAX_MS,
+  type InviteLink,
+  map,
+  oneOf,
+  type ShapeType,
+  toHex,
+  uint,
+} from '@rockpool/protocol';
+import { rowKeys } from '../../base/store/row-keys.ts';
+import type { FeatureContext } from '../../engine/context.ts';
+
+const ROW_BYTES_MAX = 256;
+const rowShape = map({ v: oneOf(1), priv: bytes(32), pub: bytes(65), ms: uint() });
+export type KeptLink = ShapeType<typeof rowShape>;
+
+const kept = new WeakMap<FeatureContext, KeptLinks>();
+
+export function keptLinksOf(engine: FeatureContext): KeptLinks {
+  const links = kept.get(engine) ?? new KeptLinks(engine);
+  kept.set(engine, links);
+  return links;
+}
+
+export class KeptLinks {
+  readonly #engine: FeatureContext;
+  readonly #byPool = new Map<string, KeptLink | undefined>();
+
+  constructor(engine: FeatureContext) {
+    this.#engine = engine;
+  }
+
+  async load(): Promise<void> {
+    const { store, clock } = this.#engine.platform;
+    for (const [key, row] of await store.list(rowKeys.welcomeLinks)) {
+      const poolId = key.slice(rowKeys.welcomeLinks.length);
+      const read = decodeCbor(row, rowShape, ROW_BYTES_MAX);
+      this.#byPool.set(poolId, read.ok ? read.value : undefined);
+      if (!read.ok || clock.nowMs() > read.value.ms + INVITE_LIFE_MAX_MS) this.forget(poolId);
+    }
+  }
+
+  of(poolId: string): KeptLink | undefined {
+    return this.#byPool.get(poolId);
+  }
+
+  keep({ pool, priv, pub }: InviteLink): Promise<void> {
+    const { writer, platform } = this.#engine;
+    const link = { v: 1, priv, pub, ms: Math.floor(platform.clock.nowMs()) } as const;
+    this.#byPool.set(toHex(pool[1]), link);
+    return writer.put(rowKeys.welcomeLinks + toHex(pool[1]), encodeCbor(link));
+  }
+
+  forget(poolId: string): void {
+    if (!this.#byPool.delete(poolId)) return;
+    // The engine logs each failure of its store, and the next start finds the row again.
+    this.#engine.writer.erase(rowKeys.welcomeLinks + poolId).catch(() => {});
+  }
+}

@@ -1,0 +1,107 @@
+// [WEL-4] [WEL-5] Adds to the welcomes what the box does not list.
+
+import { type Bytes, encodeCbor, toHex } from '@rockpool/protocol';
+import { MAILBOX_ITEMS_PER_PUT_MAX } from '@rockpool/protocol/limits';
+import type { MailboxItem } from '@rockpool/protocol/mailbox';
+import { type HeldRecord, sizeOf } from '../../records/logs/device-log.ts';
+import { isPartOfMessage } from '../../records/logs/expiring-notes.ts';
+import { Cipher } from '../mailbox/cipher.ts';
+import { FOR_ALL } from '../mailbox/key-rules.ts';
+import type { Parts } from '../mailbox/parts.ts';
+import { tagOf } from '../mailbox/statuses.ts';
+import { lifeOf } from '../mailbox/upload-records.ts';
+import type { Content, Contents } from './contents.ts';
+import { Listing, placeOf, secretInfo, seqsIn, welcomesIn } from './forms.ts';
+import { givesHistory, type Invite, invitesToFill } from './invites.ts';
+import { MESSAGE_ITEMS_MAX, WELCOME_PUT_BYTES } from './limits.ts';
+
+type Due = Content & { readonly place: ReturnType<typeof placeOf> };
+
+const SECRET_BYTES = 32;
+
+/** Makes one request, if one is due. Resolves with whether there may be more to do. */
+export async function uploadSome(parts: Parts, contents: Contents): Promise<boolean> {
+  const invites = invitesToFill(parts);
+  if (invites.length === 0) return false;
+  const withHistory = invites.filter((invite) => givesHistory(parts.room, invite));
+  const [standing, recent] = await Promise.all([
+    contents.standing(),
+    withHistory.length > 0 ? contents.recent() : [],
+  ]);
+  // Pictures are large, and matter less than messages.
+  const isPicture = ({ record }: Content) => record.header.kind === 'picture';
+  const [first, last] = [standing.filter((it) => !isPicture(it)), standing.filter(isPicture)];
+  const listings = welcomesIn(parts.box);
+  for (const invite of invites) {
+    const all = [...first, ...(withHistory.includes(invite) ? recent : []), ...last];
+    const due = nextDue(parts, invite, listings.get(invite.seq) ?? new Listing(), all);
+    if (due.length === 0) continue;
+    await put(parts, invite, due);
+    return true;
+  }
+  return false;
+}
+
+function nextDue(parts: Parts, invite: Invite, listing: Listing, all: readonly Content[]) {
+  const { room, counts } = parts;
+  const tags = new Map<string, Bytes>();
+  const tagFor = ({ logKey }: HeldRecord) => {
+    const tag = tags.get(logKey) ?? tagOf(logKey, invite.hash);
+    tags.set(logKey, tag);
+    return tag;
+  };
+  // A header may link both a name and a message.
+  const due = new Map<string, Due>();
+  let messages = listing.of('messages').reduce((sum, it) => sum + seqsIn(it).length, 0);
+  let bytes = 0;
+  for (const content of all) {
+    if (bytes >= WELCOME_PUT_BYTES || due.size >= MAILBOX_ITEMS_PER_PUT_MAX) break;
+    const { layer, record, message } = content;
+    const { seq, kind } = record.header;
+    const of = message && isPartOfMessage(kind) && ([tagFor(message), message.header.seq] as const);
+    const label = { invite: invite.seq, layer, log: tagFor(record), ...(of && { of }) };
+    if (listing.has(layer, label.log, seq) || listing.isDeleted(label, seq)) continue;
+    const isOwnWork = room.isOwner || room.authors.authorOf(record) === room.userId;
+    if (!isOwnWork || lifeMsOf(parts, invite, content) <= 0) continue;
+    const place = placeOf(label, seq);
+    if (counts.records.missing(toHex(place.name), [seq, seq + 1], []).length === 0) continue;
+    // An edit goes beyond the limit too, or newcomers would read what its author has replaced.
+    const isCorrection = kind === 'edit' && of && listing.has('messages', ...of);
+    if (message && messages++ >= MESSAGE_ITEMS_MAX && !isCorrection) continue;
+    due.set(`${toHex(place.name)}/${seq}`, { ...content, place });
+    bytes += sizeOf(record);
+  }
+  return [...due.values()];
+}
+
+/** [WEL-6] How long the welcome may have it from now on. */
+function lifeMsOf({ room }: Parts, invite: Invite, { layer, record, message }: Content): number {
+  const leftMs = Math.floor(invite.expiry - room.host.session.nowMs());
+  if (layer !== 'headers' && room.logs.isDeleted(record)) return 0;
+  if (message === undefined) return leftMs;
+  if (!givesHistory(room, invite) || room.logs.isDeleted(message)) return 0;
+  return Math.min(leftMs, lifeOf(room, message.header.ms));
+}
+
+async function put(parts: Parts, invite: Invite, due: readonly Due[]): Promise<void> {
+  const { room, box, keys, counts } = parts;
+  const { platform } = room.host;
+  // The key seals nothing here. Getting it reads the chains in which another device knows of an ending.
+  const key = await keys.forSealing(FOR_ALL);
+  const secret = platform.random.bytes(SECRET_BYTES);
+  const sealedSecret = await platform.crypto.seal(invite.key, secret, secretInfo(invite));
+  const cipher = new Cipher(platform, invite.hash, secret);
+  const sealed = await Promise.all(
+    due.map(({ place, record }) => cipher.seal(place, [encodeCbor(record.wire)])),
+  );
+  keys.checkSealing([key]);
+  const items = due.flatMap((it, at): MailboxItem[] => {
+    const lifeMs = lifeMsOf(parts, invite, it);
+    return lifeMs > 0
+      ? [{ ...it.place, lifeMs, data: encodeCbor([sealedSecret, sealed[at]]) }]
+      : [];
+  });
+  if (items.length === 0 || !invitesToFill(parts).some(({ seq }) => seq === invite.seq)) return;
+  await box.put(items);
+  for (const { name, from, to } of items) counts.records.add(toHex(name), [from, to]);
+}

@@ -1,0 +1,129 @@
+// Turns the events of a pool into reading and writing its welcomes.
+
+import type { FeatureContext } from '../../engine/context.ts';
+import type { PartOf } from '../../engine/feature.ts';
+import type { PoolPart } from '../../pool/pool-part.ts';
+import type { Room } from '../../pool/room.ts';
+import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
+import { type SharedBox, useBox } from '../mailbox/box-users.ts';
+import { GATHER_MS } from '../mailbox/limits.ts';
+import type { BoxUser } from '../mailbox/parts.ts';
+import { Task } from '../mailbox/task.ts';
+import type { welcome } from './api.ts';
+import { Contents } from './contents.ts';
+import { WelcomeDrops } from './drops.ts';
+import { fetchWelcome } from './fetch.ts';
+import { welcomesIn } from './forms.ts';
+import { type KeptLinks, keptLinksOf } from './kept-links.ts';
+import { AUTHOR_WAIT_MS } from './limits.ts';
+import { uploadSome } from './upload.ts';
+
+export function start(engine: FeatureContext): PartOf<typeof welcome> {
+  const links = keptLinksOf(engine);
+  return { load: () => links.load(), pool: (room) => new WelcomeInPool(room, links) };
+}
+
+class WelcomeInPool implements PoolPart, BoxUser {
+  readonly readers = [
+    { add: (record: HeldRecord, isNew: boolean) => isNew && this.#onRecord(record) },
+  ];
+  readonly #room: Room;
+  readonly #links: KeptLinks;
+  readonly #box: SharedBox;
+  readonly #contents: Contents;
+  readonly #drops: WelcomeDrops;
+  readonly #writing: Task;
+  /** Counts the events that may have made work due, and those of them whose work is done. */
+  readonly #counts = { due: 0, done: 0 };
+
+  constructor(room: Room, links: KeptLinks) {
+    this.#room = room;
+    this.#links = links;
+    this.#box = useBox(room, this);
+    this.#contents = new Contents(room);
+    this.#drops = new WelcomeDrops(this.#box.parts);
+    this.#writing = new Task(room.scope, () => this.#write());
+  }
+
+  get needsLook(): boolean {
+    return this.#room.isMember && this.#links.of(this.#room.id) !== undefined;
+  }
+
+  async fetch(): Promise<void> {
+    const link = this.#links.of(this.#room.id);
+    if (link === undefined) return;
+    await fetchWelcome(this.#box.parts, link);
+    // A room that is closing takes no records.
+    if (!this.#room.scope.isClosed) this.#links.forget(this.#room.id);
+  }
+
+  isBehind(): boolean {
+    const { service } = this.#box.parts;
+    return this.needsLook && service.mayExist && !service.isDown;
+  }
+
+  hasWork(): boolean {
+    return this.#writing.isPending;
+  }
+
+  /** It never says true, because that reminds the person of an unsent message. */
+  hasUnsent(): false | undefined {
+    const isDue = this.#counts.done < this.#counts.due && this.#box.parts.service.mayExist;
+    return isDue && this.#mayHaveWork ? undefined : false;
+  }
+
+  onOpened(): void {
+    this.onServiceChanged();
+  }
+
+  onServiceChanged(): void {
+    if (!this.#box.parts.service.mayExist) this.#links.forget(this.#room.id);
+    this.#writeAfter(0);
+  }
+
+  onCaughtUp(): void {
+    this.#writeAfter(0);
+  }
+
+  onMembersChanged(): void {
+    this.#contents.outdate();
+    this.#drops.outdate();
+    this.onServiceChanged();
+  }
+
+  onHidden(): void {
+    this.#writing.hurry();
+  }
+
+  #onRecord(record: HeldRecord): void {
+    const isRevision = ['retract', 'edit'].includes(record.header.kind);
+    if (isRevision) this.#drops.outdate();
+    if (!this.#contents.onRecord(record) && !isRevision) return;
+    this.#writeAfter(deviceOf(record.logKey) === this.#room.deviceId ? GATHER_MS : AUTHOR_WAIT_MS);
+  }
+
+  get #mayHaveWork(): boolean {
+    const { members, host, isMember, isPassive } = this.#room;
+    const { parts } = this.#box;
+    if (!isMember || isPassive || !parts.switch.isOn) return false;
+    return members.openInvites(host.session.nowMs()).length > 0 || welcomesIn(parts.box).size > 0;
+  }
+
+  #writeAfter(delayMs: number): void {
+    if (!this.#mayHaveWork) return;
+    this.#counts.due += 1;
+    this.#writing.runAfter(delayMs);
+    // Browsers delay the timers of a hidden page by a second or more.
+    if (this.#room.isHidden) this.#writing.hurry();
+  }
+
+  async #write(): Promise<void> {
+    const { parts, isReady } = this.#box;
+    await this.#room.history.read;
+    if (!isReady()) return;
+    const { due } = this.#counts;
+    await this.#drops.carryOut();
+    while (await uploadSome(parts, this.#contents)) if (!isReady()) return;
+    this.#counts.done = due;
+  }
+}
