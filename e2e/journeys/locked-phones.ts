@@ -11,6 +11,7 @@ import { chooseLive } from '../kit/live/audience.ts';
 import { message } from '../kit/messages/message-actions.ts';
 import { keepShot } from '../kit/options.ts';
 import { Person } from '../kit/person.ts';
+import { withdrawInvites } from '../kit/pools/membership.ts';
 import { RunningCluster } from '../kit/servers/cluster.ts';
 import { becomes } from '../kit/waiting.ts';
 
@@ -29,10 +30,12 @@ journey(
       const open = (name: string) => openPhone(test, stub, directory, name);
       const [ada, ben] = [await open('ada'), await open('ben')];
       await test.step('two phones are in a pool with a mailbox', () => meet(test, ada, ben));
+      const club = ada.page.url();
       await whileStopped(test, ada, ben);
       await inBackground(test, ada, ben);
       await withReminders(test, ada, ben);
       await afterTap(test, ada, ben);
+      await withNewcomers(test, ada, ben, club);
     });
   },
 );
@@ -61,6 +64,7 @@ async function meet(test: ClusterTest, ada: Phone, ben: Phone): Promise<void> {
   await ada.createAccount(await test.cluster.firstAdminLink(), 'Ada');
   await ada.createPool('Club');
   await ben.joinAsNewcomer(await ada.invite(), 'Ben');
+  await withdrawInvites(ada);
   const pool = ada.page.url();
   await ben.open('about:blank');
   await ada.say('Welcome');
@@ -223,6 +227,42 @@ async function afterTap(test: ClusterTest, ada: Phone, ben: Phone): Promise<void
     await ada.page.evaluate(lockNotificationState);
     await ada.browser.deliver('{}');
     await ada.browser.shows('Rockpool | ');
+  });
+}
+
+async function withNewcomers(
+  test: ClusterTest,
+  ada: Phone,
+  ben: Phone,
+  club: string,
+): Promise<void> {
+  const link = await test.step('Ada makes a link for many, and puts her phone away', async () => {
+    await ben.open('about:blank');
+    await ada.open(club);
+    await ada.reads('Another tunnel');
+    const isLeft = ada.page.waitForResponse(
+      (it) =>
+        it.url().endsWith('/mailbox/put') &&
+        !!it.request().postDataBuffer()?.includes('rockpool/welcome'),
+    );
+    await ada.press('Invite');
+    await ada.page.getByText(/^For 100 people, until .* Whoever has the link/).waitFor();
+    const made = await ada.page.getByRole('textbox', { name: 'Invite link' }).inputValue();
+    await isLeft;
+    await keepShot(ada, 'welcome-link');
+    await ada.open('about:blank');
+    return made;
+  });
+  await test.step('a newcomer finds names, messages and previews, and his greeting is pushed', async () => {
+    const cam = await test.person('cam');
+    await cam.joinAsNewcomer(link, 'Cam');
+    await cam.reads('When is training?');
+    await cam.list('Members').getByText('Ben').first().waitFor();
+    await cam.showsPicture('IMG_1.jpg');
+    await cam.say('Hello, I am new');
+    await Promise.all([ada, ben].map((it) => it.pushOf('Hello, I am new')));
+    await keepShot(cam, 'welcome-newcomer');
+    assert.deepEqual(cam.complaints, []);
   });
 }
 

@@ -28,7 +28,19 @@ const t = texts('invite', english);
 /** How many people one link can admit. */
 const GROUPS = [1, 5, 20, 100];
 
-/** Shows the last link while it works. Otherwise it creates a link for one person when it opens. */
+/**
+ * After a link for several people, the first release can neither follow nor join the pool. So the dialog makes one unasked only on
+ * servers with a mailbox, and while no member's device may have that release.
+ */
+function useDefaultUses({ members, mailbox }: PoolView): number {
+  const { me, server } = useView();
+  const hasMailbox = me?.mailbox !== undefined || mailbox?.isOn;
+  const devices = members.flatMap((it) => it.devices);
+  const mayBeOld = devices.some(({ isOlder, lacks }) => isOlder || lacks?.includes('mailbox'));
+  return hasMailbox && server.level !== 1 && !mayBeOld ? Math.max(...GROUPS) : 1;
+}
+
+/** Shows the last link while it works. Otherwise it creates one when it opens. */
 export function InviteDialog(props: {
   readonly pool: PoolView;
   /** The last link that was made here. */
@@ -47,9 +59,12 @@ export function InviteDialog(props: {
   const [earlierId] = useState(invite?.id);
   // Effects may run twice in development; a second link would be a second valid invite.
   const asked = useRef(invite !== undefined);
-  const [uses, setUses] = useState(invite?.uses ?? 1);
+  const [chosen, setUses] = useState(invite?.uses);
+  const defaultUses = useDefaultUses(props.pool);
+  const uses = chosen ?? defaultUses;
   const ask = async () => {
     asked.current = true;
+    setUses(uses);
     const result = await run(() => rockpool.invite(props.pool.id, uses));
     if (result.ok) props.onMade({ ...result.value, uses, history });
   };
@@ -62,7 +77,7 @@ export function InviteDialog(props: {
   return (
     <Dialog title={t('title', { pool: poolName(props.pool) })} onClose={props.onClose}>
       {error !== undefined && <Failure error={error} />}
-      {isSpent && (
+      {(isSpent || newcomer) && (
         <p role="status">{newcomer ? t('joined', { name: newcomer.name }) : t('spent')}</p>
       )}
       {(isSpent || error !== undefined) && (
