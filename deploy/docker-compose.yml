@@ -48,6 +48,13 @@ x-settings: &settings
   ROCKPOOL_BACKUP_KEY: ${ROCKPOOL_BACKUP_KEY:-}
   ROCKPOOL_DISK_BALLAST: ${ROCKPOOL_DISK_BALLAST:-}
   ROCKPOOL_DISK_FREE_MIN: ${ROCKPOOL_DISK_FREE_MIN:-}
+  ROCKPOOL_MAILBOX_BACKUP_QUOTA: ${ROCKPOOL_MAILBOX_BACKUP_QUOTA:-}
+  ROCKPOOL_MAILBOX_BACKUP_POOL_QUOTA: ${ROCKPOOL_MAILBOX_BACKUP_POOL_QUOTA:-}
+  ROCKPOOL_MAILBOX_BACKUP_ACCOUNT_QUOTA: ${ROCKPOOL_MAILBOX_BACKUP_ACCOUNT_QUOTA:-}
+  ROCKPOOL_MAILBOX_BACKUP_STORE: ${ROCKPOOL_MAILBOX_BACKUP_STORE:-}
+  ROCKPOOL_MAILBOX_S3_REGION: ${ROCKPOOL_MAILBOX_S3_REGION:-}
+  ROCKPOOL_MAILBOX_S3_KEY_ID: ${ROCKPOOL_MAILBOX_S3_KEY_ID:-}
+  ROCKPOOL_MAILBOX_S3_SECRET: ${ROCKPOOL_MAILBOX_S3_SECRET:-}
   ROCKPOOL_LOG_FORMAT: ${ROCKPOOL_LOG_FORMAT:-}
   ROCKPOOL_LOG_LEVEL: ${ROCKPOOL_LOG_LEVEL:-}
   ROCKPOOL_PUBLIC_ORIGIN: ${ROCKPOOL_PUBLIC_ORIGIN:-}
@@ -344,7 +351,7 @@ services:
       ROCKPOOL_LOG_LEVEL: ${ROCKPOOL_LOG_LEVEL:-}
     depends_on:
       init: { condition: service_completed_successfully }
-    networks: { front: {} }
+    networks: { front: {}, bucket: {} }
     volumes: [mailbox:/data, settings:/settings:ro]
 
   # Makes `docker compose up` fail for refused settings, once the services above run.
@@ -406,6 +413,8 @@ networks:
   edge: {}
   # From the nodes to the push services of browsers, and to STUN and relay. It has no published port.
   push: {}
+  # From the mailbox to an S3 bucket for the backups of pools. It has no published port.
+  bucket: {}
   # From the front door to the nodes and the mailbox.
   front: { internal: true }
   # Among the nodes.

@@ -70,10 +70,13 @@ stun:
 # Keeps sealed messages and files for devices that are away (docs/operating/mailbox-server.md).
 mailbox:
   enabled: false
-  # It must hold ROCKPOOL_MAILBOX_QUOTA, which is 20 GB unless `settings` has it.
+  # It must hold ROCKPOOL_MAILBOX_QUOTA, which is 20 GB unless `settings` has it, and the backups of pools unless
+  # they are in a bucket (docs/operating/pool-backups.md). Those stop growing before the volume is full.
   size: 25Gi
   className: ""
   settings: {}
+  # The name of a Secret with ROCKPOOL_MAILBOX_S3_KEY_ID and ROCKPOOL_MAILBOX_S3_SECRET.
+  bucketSecret: ""
   resources:
     requests: { cpu: 50m, memory: 192Mi }
 

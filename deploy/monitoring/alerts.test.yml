@@ -192,6 +192,21 @@ tests:
           - { value: 1, labels: '{alertname="RockpoolMailboxDown"}' }
           - { value: 1, labels: '{alertname="RockpoolMailboxFull"}' }
 
+  - name: of the stores for backups of pools, one is well, one fails, one loses objects and one fills up
+    interval: 1m
+    input_series:
+      - { series: 'rockpool_ready{instance="node-1"}', values: "1x40" }
+      - { series: 'rockpool_mailbox_backup_up{instance="well"}', values: "1x35 0x5" }
+      - { series: 'rockpool_mailbox_backup_up{instance="fails"}', values: "0x40" }
+      - { series: 'rockpool_mailbox_backup_damaged{instance="loses"}', values: "0x10 3x30" }
+      - { series: 'rockpool_mailbox_backup_used_ratio{instance="fills"}', values: "0.8x40" }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples:
+          - { value: 2, labels: '{alertname="RockpoolPoolBackupsFail"}' }
+          - { value: 1, labels: '{alertname="RockpoolPoolBackupsFull"}' }
+
   - name: a mailbox runs, and reaches no node
     interval: 1m
     input_series:

@@ -187,3 +187,19 @@ groups:
         annotations:
           summary: The mailbox is nearly full, so it deletes items early or refuses them
           next_step: Raise ROCKPOOL_MAILBOX_QUOTA, or free space on its disk.
+
+      - alert: RockpoolPoolBackupsFail
+        expr: rockpool_mailbox_backup_up == 0 or delta(rockpool_mailbox_backup_damaged[1h]) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: The store with the backups of pools fails, or has lost objects
+          next_step: Read the mailbox's log. If objects are lost, restore them from your copy.
+
+      - alert: RockpoolPoolBackupsFull
+        expr: rockpool_mailbox_backup_used_ratio >= 0.8
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: The backups of pools are nearly full, and take no files from 90 % on
+          next_step: Raise ROCKPOOL_MAILBOX_BACKUP_QUOTA, or free space on their disk.

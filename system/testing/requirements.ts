@@ -8,7 +8,7 @@ export function requirePrograms(packages: Readonly<Record<string, string>>): voi
   const directories = (process.env['PATH'] ?? '').split(delimiter);
   const missing = Object.entries(packages)
     .filter(([program]) => !directories.some((it) => existsSync(join(it, program))))
-    .map(([program, from]) => `${program} (Debian package ${from})`);
+    .map(([program, from]) => `${program} (${from.includes(' ') ? '' : 'Debian package '}${from})`);
   if (missing.length > 0) throw new Error(`This test needs ${missing.join(' and ')} on the PATH.`);
 }
 

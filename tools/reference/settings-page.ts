@@ -44,6 +44,9 @@ const MAILBOX: Rows = {
       return [name, [initial, `like --${option}: ${means}`]];
     }),
   ),
+  ROCKPOOL_MAILBOX_S3_REGION: ['us-east-1', 'the region of the bucket for backups'],
+  ROCKPOOL_MAILBOX_S3_KEY_ID: ['', 'the id of the access key for that bucket'],
+  ROCKPOOL_MAILBOX_S3_SECRET: ['', 'the secret of that key'],
 };
 
 const CONTAINERS: Rows = {

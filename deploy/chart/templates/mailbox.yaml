@@ -29,6 +29,9 @@ spec:
           {{- with .Values.mailbox.settings }}
           env: {{- include "rockpool.env" . | trim | nindent 12 }}
           {{- end }}
+          {{- with .Values.mailbox.bucketSecret }}
+          envFrom: [{ secretRef: { name: {{ quote . }} } }]
+          {{- end }}
           ports:
             - { name: http, containerPort: 8060 }
             - { name: metrics, containerPort: 9464 }

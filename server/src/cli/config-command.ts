@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { command, type Environment, type Terminal } from '@rockpool/cli';
 import { type Config, loadConfig } from '../config.ts';
 import { VARIABLES, type VariableName } from '../config-variables.ts';
-import { mailboxProblems } from '../mailbox/settings.ts';
+import { BUCKET_VARIABLES, mailboxProblems } from '../mailbox/settings.ts';
 import { OperatorFailure, operatorMessage } from '../operator-errors.ts';
 import { withoutPassword } from '../setting-values.ts';
 import { gatherSettings, readSettingsFile } from '../settings.ts';
@@ -103,7 +103,15 @@ function settingsInForce(env: Environment, config: Config | undefined): readonly
 /** A node ignores them. They are shown because one file often has the settings of both. */
 function mailboxSettings(env: Environment): readonly SettingInForce[] {
   return Object.entries(env).flatMap(([name, value]) =>
-    name.startsWith('ROCKPOOL_MAILBOX') && value ? [{ name, value, source: 'environment' }] : [],
+    name.startsWith('ROCKPOOL_MAILBOX') && value
+      ? [
+          {
+            name,
+            value: name === BUCKET_VARIABLES.secret ? '(hidden)' : value,
+            source: 'environment',
+          },
+        ]
+      : [],
   );
 }
 

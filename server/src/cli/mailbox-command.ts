@@ -13,11 +13,12 @@ export const mailboxCommand = command({
   name: 'mailbox',
   summary: 'runs the mailbox, which keeps sealed messages and files for devices that are away',
   forms: [
-    '--data --nodes [--address] [--port] [--metrics-port] [--trusted-proxies] [--machines] [--quota] [--pool-quota] [--account-quota] [--file-max] [--free-min]',
+    '--data --nodes [--address] [--port] [--metrics-port] [--trusted-proxies] [--machines] [--quota] [--pool-quota] [--account-quota] [--file-max] [--free-min] [--backup-quota] [--backup-pool-quota] [--backup-account-quota] [--backup-store]',
   ],
   options: MAILBOX_OPTIONS,
   notes: [
-    'The proxy must send /mailbox and /mailbox/* to it. It can read no item, and needs no backup (docs/operating/mailbox-server.md).',
+    'The proxy must send /mailbox and /mailbox/* to it. It can read no item (docs/operating/mailbox-server.md).',
+    'Only the backups of pools are worth a copy (docs/operating/pool-backups.md).',
     `Sizes may have a unit, as in 20GB. They also have variables, such as ${MAILBOX_VARIABLES['pool-quota']} for --pool-quota.`,
   ].join('\n'),
   async run({ env, terminal, stopped, options }) {
@@ -44,7 +45,7 @@ function startFailure(
     code === 'STORE_IN_USE'
       ? `Another mailbox uses ${dataDir}.`
       : code === 'STORE_VERSION'
-        ? `A newer version wrote ${dataDir}. Empty it: devices upload again what is missing.`
+        ? `A newer version wrote ${dataDir}. Empty it, but keep its folder backup: devices upload again what is missing.`
         : `The mailbox cannot use ${dataDir}: ${message}`;
   return operatorMessage('MAILBOX_DATA', words);
 }

@@ -11,7 +11,7 @@ import type { NodeStatus } from '../control/control-messages.ts';
 import { mayBeRunning } from '../control/start-signal.ts';
 import { formerClusterSign } from '../former-cluster.ts';
 import { isLocalhost } from '../host-name.ts';
-import { MAILBOX_VARIABLES } from '../mailbox/settings.ts';
+import { BUCKET_VARIABLES, MAILBOX_VARIABLES } from '../mailbox/settings.ts';
 import { isNodeDirectory, nodeDirectory } from '../node-directory.ts';
 import { OperatorFailure } from '../operator-errors.ts';
 import { Certificate } from './certificate.ts';
@@ -93,7 +93,7 @@ function mailboxProcess(
 ): NodeProcess | undefined {
   if (mailboxPort === undefined) return undefined;
   const urls = nodes.map(({ httpPort }) => `http://${LOOPBACK}:${httpPort}`).join();
-  const sizes = Object.values(MAILBOX_VARIABLES).map((name) => [name, process.env[name] ?? '']);
+  const names = Object.values({ ...MAILBOX_VARIABLES, ...BUCKET_VARIABLES });
   return new NodeProcess({
     name: 'mailbox',
     args: [
@@ -102,7 +102,7 @@ function mailboxProcess(
       `--nodes=${urls}`,
       `--port=${mailboxPort}`,
     ],
-    settings: Object.fromEntries(sizes),
+    settings: Object.fromEntries(names.map((name) => [name, process.env[name] ?? ''])),
     logPath: join(dataDir, 'logs', 'mailbox.log'),
     changed,
   });

@@ -2,6 +2,7 @@
 
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { processMetrics } from '../observability/metrics.ts';
+import type { Backups } from './backup/backups.ts';
 import type { RouteParts } from './routes.ts';
 
 const PUT_BUCKETS_SECONDS = [0.005, 0.02, 0.1, 0.5, 2, 10, 60];
@@ -33,15 +34,7 @@ export class MailboxMetrics {
     quotaBytes: number,
   ): void {
     processMetrics(this.#registry);
-    const gauge = (name: string, help: string, read: () => number | Promise<number>) => {
-      const registers = [this.#registry];
-      const made: Gauge = new Gauge({
-        name,
-        help,
-        registers,
-        collect: async () => made.set(await read()),
-      });
-    };
+    const gauge = this.#gauge;
     gauge('rockpool_mailbox_bytes', 'What the items count in the quota', () => keeper.total.bytes);
     gauge('rockpool_mailbox_quota_bytes', 'The quota for all items', () => quotaBytes);
     gauge('rockpool_mailbox_items', 'Stored items', () => keeper.total.items);
@@ -54,6 +47,46 @@ export class MailboxMetrics {
     const used = 'How full it is: of its quota, or of the room on its disk if that is less';
     gauge('rockpool_mailbox_used_ratio', used, () => keeper.usedPercent / 100);
   }
+
+  observeBackups(backups: Backups, quotaBytes: number): void {
+    const [gauge, { usage }] = [this.#gauge, backups];
+    gauge('rockpool_mailbox_backup_up', '1 while the store of backups works', () =>
+      Number(backups.isUp),
+    );
+    gauge('rockpool_mailbox_backup_bytes', 'What backups count in their quota', () =>
+      usage.of('bytes'),
+    );
+    gauge('rockpool_mailbox_backup_deleted_bytes', 'Deleted items that are not erased yet', () =>
+      usage.of('deleted'),
+    );
+    gauge('rockpool_mailbox_backup_quota_bytes', 'The quota for all backups', () => quotaBytes);
+    gauge(
+      'rockpool_mailbox_backup_used_ratio',
+      'How full their quota or disk is',
+      () => backups.usedPercent / 100,
+    );
+    gauge('rockpool_mailbox_backup_items', 'Stored items of backups', () => usage.of('items'));
+    gauge(
+      'rockpool_mailbox_backup_pools',
+      'Pools with a backup or its switch',
+      () => backups.poolCount,
+    );
+    gauge(
+      'rockpool_mailbox_backup_damaged',
+      'Objects found missing or damaged since the start',
+      () => backups.damaged,
+    );
+  }
+
+  readonly #gauge = (name: string, help: string, read: () => number | Promise<number>) => {
+    const registers = [this.#registry];
+    const made: Gauge = new Gauge({
+      name,
+      help,
+      registers,
+      collect: async () => made.set(await read()),
+    });
+  };
 
   text(): Promise<string> {
     return this.#registry.metrics();

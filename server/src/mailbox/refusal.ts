@@ -15,6 +15,7 @@ const REFUSALS = {
   failed: [500, 'The mailbox has failed. Its log says why.'],
   noKey: [503, 'The mailbox reaches no node, so it cannot check tickets.'],
   noDisk: [503, 'The mailbox cannot use its disk.'],
+  noStore: [503, 'The mailbox cannot use the store of its backups, or is still reading it.'],
   full: [507, 'The mailbox is full.'],
 } as const;
 

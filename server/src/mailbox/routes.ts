@@ -9,6 +9,11 @@ import {
   MAILBOX_TICKETS_MAX,
 } from '@rockpool/protocol/limits';
 import {
+  BACKUP_PATH,
+  BACKUP_REQUESTS,
+  type BackupItem,
+  type BackupRequest,
+  type BackupRequestName,
   BoxLists,
   MAILBOX_PATH,
   MAILBOX_REQUESTS,
@@ -22,6 +27,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { RateLimitName, RateLimits } from '../limits/rate-limits.ts';
 import { acceptOnlyCbor } from '../push/cbor-routes.ts';
 import { CBOR_TYPE } from '../push/signers.ts';
+import type { Backups } from './backup/backups.ts';
 import { MemoryBudget } from './memory-budget.ts';
 import { DISCARDED_BYTES_MAX, Refusal } from './refusal.ts';
 import { asBuffer } from './rows.ts';
@@ -38,13 +44,19 @@ const BODY_BYTES_MAX = {
   drop: 128 * 1024,
   switch: 2048,
   wait: 64 * 1024,
+  limit: 1024,
+  undo: 1024,
+  people: 32 * 1024,
 } as const;
 /** In the rate limits, a ticket that does not fit and a hundred listed streams each count like this many requests. */
 const POINTS = { badTicket: 5, hundredStreams: 1 } as const;
+/** An item in the answer to `people` is read from the store, so it counts like this many listed streams. */
+const STREAMS_PER_PERSON = 20;
 const DONE = { v: 1 } as const;
 
 export interface RouteParts {
   readonly keeper: StoreKeeper;
+  readonly backups: Backups | undefined;
   readonly tickets: TicketChecker;
   readonly waits: Waits;
   readonly limits: RateLimits;
@@ -60,14 +72,18 @@ interface Visit {
   hold(bytes: number): void;
 }
 
-export async function mailboxRoutes(app: FastifyInstance, parts: RouteParts): Promise<void> {
-  const { keeper, tickets, limits, fileBytesMax, addressOf } = parts;
-  const instance = randomUUID();
-  const lists = new BoxLists();
+type RequestName = keyof typeof BODY_BYTES_MAX;
+
+/** Returns a function that adds a route below this path, which needs a ticket. */
+function ticketedRoutes(
+  app: FastifyInstance,
+  { tickets, limits, addressOf }: RouteParts,
+  path: string,
+) {
   const budget = new MemoryBudget();
   const visits = new WeakMap<FastifyRequest, Visit>();
 
-  const admit = async (name: MailboxRequestName, request: FastifyRequest, reply: FastifyReply) => {
+  const admit = async (name: RequestName, request: FastifyRequest, reply: FastifyReply) => {
     const bytes = announcedBytes(name, request);
     const [, text] = /^Ticket ([\w-]{1,1024})$/.exec(request.headers.authorization ?? '') ?? [];
     const signed = text === undefined ? undefined : fromBase64url(text);
@@ -78,22 +94,76 @@ export async function mailboxRoutes(app: FastifyInstance, parts: RouteParts): Pr
     }
     await pay(limits, 'mailboxDevices', hex(ticket.device));
     if (name === 'switch' && !ticket.owner) throw new Refusal('forbidden');
+    if ((name === 'limit' || name === 'undo') && !ticket.owner) throw new Refusal('forbidden');
     const hold = (more: number) => whenClosed(reply, budget.take(hex(ticket.user), more));
     hold(bytes);
     visits.set(request, { ticket, hold });
   };
-  const route = <Name extends Exclude<MailboxRequestName, 'wait'>>(
-    name: Name,
-    answer: (body: MailboxRequest<Name>, visit: Visit) => Promise<object>,
+  return (
+    name: RequestName,
+    answer: (request: FastifyRequest, visit: Visit) => Promise<object>,
   ) => {
     const onRequest = (request: FastifyRequest, reply: FastifyReply) => admit(name, request, reply);
     const options = { bodyLimit: BODY_BYTES_MAX[name], onRequest };
-    app.post(`${MAILBOX_PATH}/${name}`, options, async (request, reply) => {
+    app.post(`${path}/${name}`, options, async (request, reply) => {
       const visit = visits.get(request);
       if (visit === undefined) throw new Error('a request was not admitted');
-      return send(reply, await answer(bodyOf(name, request), visit));
+      return send(reply, await answer(request, visit));
     });
   };
+}
+
+/** [BAK-1] They have a budget of memory of their own, so that a store that hangs takes none from mail. */
+function backupRoutes(app: FastifyInstance, parts: RouteParts, backups: Backups): void {
+  const add = ticketedRoutes(app, parts, BACKUP_PATH);
+  const route = <Name extends BackupRequestName>(
+    name: Name,
+    answer: (body: BackupRequest<Name>, visit: Visit) => Promise<unknown>,
+  ) => {
+    const shape = BACKUP_REQUESTS[name].request as Shape<BackupRequest<Name>>;
+    add(name, async (request, visit) => (await answer(decode(shape, request), visit)) ?? DONE);
+  };
+  route('look', (body, visit) => {
+    const answer = backups.look(visit.ticket, body);
+    return paidList(parts, visit, answer, answer.streams.length);
+  });
+  route('people', async (body, visit) => {
+    const answer = await backups.people(visit.ticket, body);
+    return paidList(parts, visit, answer, STREAMS_PER_PERSON * answer.people.length);
+  });
+  route('read', (body, { ticket, hold }) => backups.read(ticket, body, hold));
+  route('put', ({ items }, { ticket }) =>
+    backups.put(ticket, items, checkedBytes(items, parts.fileBytesMax)),
+  );
+  route('drop', (body, { ticket }) => backups.drop(ticket, body));
+  route('switch', (body, { ticket }) => backups.change(ticket, (it) => it.set({ switch: body })));
+  route('limit', (limit, { ticket }) => backups.change(ticket, (it) => it.set({ limit })));
+  route('undo', (_, { ticket }) => backups.change(ticket, (it) => it.undo()));
+}
+
+/** Encodes an answer that lists this many streams, and counts it in the limits. */
+async function paidList(
+  { limits }: RouteParts,
+  { ticket, hold }: Visit,
+  answer: object,
+  streams: number,
+) {
+  const points = POINTS.hundredStreams * Math.floor(streams / 100);
+  if (points > 0) await limits.take('mailboxDevices', hex(ticket.device), points);
+  const encoded = encodeCbor(answer);
+  hold(encoded.length);
+  return encoded;
+}
+
+export async function mailboxRoutes(app: FastifyInstance, parts: RouteParts): Promise<void> {
+  const { keeper, backups, tickets, limits, fileBytesMax, addressOf } = parts;
+  const instance = randomUUID();
+  const lists = new BoxLists();
+  const add = ticketedRoutes(app, parts, MAILBOX_PATH);
+  const route = <Name extends Exclude<MailboxRequestName, 'wait'>>(
+    name: Name,
+    answer: (body: MailboxRequest<Name>, visit: Visit) => Promise<object>,
+  ) => add(name, (request, visit) => answer(bodyOf(name, request), visit));
 
   acceptOnlyCbor(app);
   app.addHook('onRequest', async (request) => {
@@ -108,15 +178,14 @@ export async function mailboxRoutes(app: FastifyInstance, parts: RouteParts): Pr
     // Otherwise `rockpool doctor` would call a mailbox well that refuses every device.
     if (!(await tickets.hasKey())) throw new Refusal('noKey');
     const { usedPercent } = keeper;
-    return send(reply.header(INSTANCE_HEADER, instance), { v: 1, fileBytesMax, usedPercent });
+    const backup = backups && { usedPercent: backups.usedPercent, up: Number(backups.isUp) };
+    const info = { v: 1, fileBytesMax, usedPercent, ...(backup && { backup }) };
+    return send(reply.header(INSTANCE_HEADER, instance), info);
   });
+  if (backups) backupRoutes(app, parts, backups);
   route('look', async ({ cursor }, { ticket, hold }) => {
     const answer = await keeper.use(false, (store) => store.look(ticket, cursor));
-    const points = POINTS.hundredStreams * Math.floor(answer.streams.length / 100);
-    if (points > 0) await limits.take('mailboxDevices', hex(ticket.device), points);
-    const encoded = encodeCbor(answer);
-    hold(encoded.length);
-    return encoded;
+    return paidList(parts, { ticket, hold }, answer, answer.streams.length);
   });
   route('read', (body, { ticket, hold }) =>
     keeper.use(false, (store) => store.read(ticket, body.parts, hold)),
@@ -180,21 +249,24 @@ async function wait(
 }
 
 /** The most that the body can have. */
-function announcedBytes(name: MailboxRequestName, { headers }: FastifyRequest): number {
+function announcedBytes(name: RequestName, { headers }: FastifyRequest): number {
   const bytes = Number(headers['content-length'] ?? BODY_BYTES_MAX[name]);
   if (bytes > BODY_BYTES_MAX[name]) throw new Refusal('tooLarge');
   return bytes;
 }
 
-function bodyOf<Name extends MailboxRequestName>(name: Name, { body }: FastifyRequest) {
-  const shape = MAILBOX_REQUESTS[name].request as Shape<MailboxRequest<Name>>;
+function bodyOf<Name extends MailboxRequestName>(name: Name, request: FastifyRequest) {
+  return decode(MAILBOX_REQUESTS[name].request as Shape<MailboxRequest<Name>>, request);
+}
+
+function decode<Body>(shape: Shape<Body>, { body }: FastifyRequest): Body {
   const read = decodeKnownFields(body instanceof Buffer ? body : Buffer.of(), shape, Infinity);
   if (!read.ok) throw new Refusal('malformed');
   return read.value;
 }
 
 /** The size of the items together. */
-function checkedBytes(items: readonly MailboxItem[], fileBytesMax: number): number {
+function checkedBytes(items: readonly (MailboxItem | BackupItem)[], fileBytesMax: number): number {
   let bytes = 0;
   for (const { kind, from, to, data } of items) {
     if (to <= from || to - from > MAILBOX_ITEM_SPAN_MAX) throw new Refusal('malformed');

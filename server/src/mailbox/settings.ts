@@ -1,5 +1,6 @@
 // The settings of `rockpool mailbox`. Its sizes have variables too, so that they can be set where another program starts it.
 
+import { join } from 'node:path';
 import { type Environment, type OptionValues, parseSize, UsageError } from '@rockpool/cli';
 import type { ListenAddress } from '../config.ts';
 import {
@@ -18,7 +19,26 @@ import {
 } from '../setting-values.ts';
 import { isServiceLink, normalise } from '../settings.ts';
 
+export interface Bucket {
+  readonly endpoint: string;
+  readonly bucket: string;
+  /** Empty, or with a slash at its end. */
+  readonly prefix: string;
+  readonly region: string;
+  readonly credentials: { readonly accessKeyId: string; readonly secretAccessKey: string };
+}
+
+export interface BackupSettings {
+  /** A directory, or a bucket. */
+  readonly place: string | Bucket;
+  readonly quotaBytes: number;
+  readonly poolBytes: number;
+  readonly accountBytes: number;
+}
+
 export interface MailboxSettings {
+  /** Without it, it keeps no backups of pools. */
+  readonly backup?: BackupSettings | undefined;
   readonly dataDir: string;
   readonly nodes: readonly string[];
   readonly http: ListenAddress;
@@ -43,6 +63,17 @@ export const MAILBOX_VARIABLES = {
   'account-quota': 'ROCKPOOL_MAILBOX_ACCOUNT_QUOTA',
   'file-max': 'ROCKPOOL_MAILBOX_FILE_MAX',
   'free-min': 'ROCKPOOL_MAILBOX_FREE_MIN',
+  'backup-quota': 'ROCKPOOL_MAILBOX_BACKUP_QUOTA',
+  'backup-pool-quota': 'ROCKPOOL_MAILBOX_BACKUP_POOL_QUOTA',
+  'backup-account-quota': 'ROCKPOOL_MAILBOX_BACKUP_ACCOUNT_QUOTA',
+  'backup-store': 'ROCKPOOL_MAILBOX_BACKUP_STORE',
+} as const;
+
+/** They have no options, because every user of a machine can read those. */
+export const BUCKET_VARIABLES = {
+  region: 'ROCKPOOL_MAILBOX_S3_REGION',
+  keyId: 'ROCKPOOL_MAILBOX_S3_KEY_ID',
+  secret: 'ROCKPOOL_MAILBOX_S3_SECRET',
 } as const;
 
 /** Differs for each running mailbox, so that `rockpool doctor` notices two under one host name. */
@@ -90,6 +121,22 @@ export const MAILBOX_OPTIONS = {
   'free-min': {
     value: 'MB',
     help: 'free space below which it takes no files; below half of it, nothing (default: 1000)',
+  },
+  'backup-quota': {
+    value: 'MB',
+    help: 'megabytes for the backups of all pools; 0 offers none (default: 20000)',
+  },
+  'backup-pool-quota': {
+    value: 'MB',
+    help: 'for the backup of one pool (default: half of --backup-quota)',
+  },
+  'backup-account-quota': {
+    value: 'MB',
+    help: 'for what one account puts into backups (default: a quarter of --backup-quota)',
+  },
+  'backup-store': {
+    value: 'PLACE',
+    help: 'a directory for the backups, or an S3 bucket as https://HOST/BUCKET (default: backup in --data)',
   },
 } as const;
 
@@ -143,12 +190,21 @@ export function readMailboxSizes(env: Environment, options: Partial<Options> = {
     const name = options[option] === undefined ? variable : `--${option}`;
     const text = options[option] ?? variableIn(env, variable);
     const bytes = text === undefined ? initial : valid(name, parseMailboxSize(text));
-    if (text !== undefined && bytes < MEGABYTE && option.endsWith('quota'))
+    const isNone = option === 'backup-quota' && bytes === 0;
+    if (text !== undefined && bytes < MEGABYTE && option.endsWith('quota') && !isNone)
       throw new UsageError(`${name} must be at least 1 MB`);
     return bytes;
   };
   const diskBytes = size('quota', DEFAULT_BYTES.quota);
+  const quotaBytes = size('backup-quota', DEFAULT_BYTES.quota);
+  const backup = {
+    place: readBackupPlace(env, options),
+    quotaBytes,
+    poolBytes: size('backup-pool-quota', quotaBytes / 2),
+    accountBytes: size('backup-account-quota', quotaBytes / 4),
+  };
   return {
+    backup: quotaBytes > 0 ? backup : undefined,
     diskBytes,
     boxBytes: size('pool-quota', diskBytes / 2),
     accountBytes: size('account-quota', diskBytes / 4),
@@ -157,9 +213,32 @@ export function readMailboxSizes(env: Environment, options: Partial<Options> = {
   };
 }
 
+function readBackupPlace(env: Environment, options: Partial<Options>): string | Bucket {
+  const variable = MAILBOX_VARIABLES['backup-store'];
+  const name = options['backup-store'] === undefined ? variable : '--backup-store';
+  const text =
+    options['backup-store'] ?? variableIn(env, variable) ?? join(options.data ?? '', 'backup');
+  if (!text.includes('://')) return valid(name, parsePath(text));
+  const [, endpoint = '', bucket, path = ''] =
+    /^(https?:\/\/[^/@?#]+)\/([\w.-]+)((?:\/[\w.-]+)*)\/?$/.exec(text) ?? [];
+  if (bucket === undefined || !URL.canParse(endpoint))
+    throw new UsageError(
+      `${name} must be a directory, or a URL such as https://s3.example.org/BUCKET`,
+    );
+  const { region, keyId, secret } = BUCKET_VARIABLES;
+  const [accessKeyId, secretAccessKey] = [variableIn(env, keyId), variableIn(env, secret)];
+  if (!accessKeyId || !secretAccessKey)
+    throw new UsageError(`${name} is a bucket, which needs ${keyId} and ${secret}`);
+  return {
+    ...{ endpoint, bucket, prefix: `${path}/`.slice(1) },
+    region: variableIn(env, region) ?? 'us-east-1',
+    credentials: { accessKeyId, secretAccessKey },
+  };
+}
+
 /** A misspelt quota would silently become the default. */
 function refuseUnknownVariables(env: Environment): void {
-  const sizes: readonly string[] = Object.values(MAILBOX_VARIABLES);
+  const sizes: readonly string[] = Object.values({ ...MAILBOX_VARIABLES, ...BUCKET_VARIABLES });
   for (const [name, value] of Object.entries(env)) {
     if (!name.startsWith('ROCKPOOL_MAILBOX') || !value || isServiceLink(name, value, env)) continue;
     if (!sizes.includes(name) && !PLACE_VARIABLES.includes(name))

@@ -1,6 +1,7 @@
 // Assembles `rockpool mailbox`: the store, the check of tickets, HTTP and metrics.
 
 import type { AddressInfo } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { VERSION } from '@rockpool/cli';
 import { MAILBOX_STREAMS_MAX } from '@rockpool/protocol/limits';
 import type { FastifyInstance } from 'fastify';
@@ -9,6 +10,7 @@ import { createApp, type LogSink } from '../http/create-app.ts';
 import { type Allowances, addressKey, RateLimits } from '../limits/rate-limits.ts';
 import { LOOKUP_EVERY_MS, MachineAddresses } from '../neighbours/machine-addresses.ts';
 import { listenMetrics } from '../observability/metrics-listener.ts';
+import { Backups } from './backup/backups.ts';
 import { MailboxMetrics } from './metrics.ts';
 import { mailboxRoutes } from './routes.ts';
 import type { MailboxSettings } from './settings.ts';
@@ -27,6 +29,8 @@ const FILE_SHARE_MAX = 0.85;
 const REQUEST_TIMEOUT_MS = 300_000;
 /** Longer than a `wait`. */
 const SILENCE_TIMEOUT_MS = 60_000;
+/** Mail waits no longer for the index of the backups. */
+const BACKUPS_WAIT_MS = 2_000;
 
 export interface MailboxOptions extends MailboxSettings {
   readonly logSink?: LogSink;
@@ -59,6 +63,7 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
   });
   const tickets = new TicketChecker({ nodes, log, nowMs });
   metrics.observe({ keeper, waits, tickets }, diskBytes);
+  const backups = await startBackups(options, app, metrics);
   countRequests(app, metrics);
   const fileRoom = Math.floor(FILE_SHARE_MAX * Math.min(diskBytes, boxBytes, accountBytes));
   const { machinesHost } = options;
@@ -68,7 +73,7 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
   lookUp();
   await app.register(mailboxRoutes, {
     addressOf: (request) => addressKey(machines.visitorOf(request)),
-    ...{ keeper, waits, fileBytesMax: Math.min(options.fileBytesMax, fileRoom) },
+    ...{ keeper, backups, waits, fileBytesMax: Math.min(options.fileBytesMax, fileRoom) },
     tickets,
     limits: new RateLimits(options.allowances),
   });
@@ -80,7 +85,7 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
     waits.close();
     // The waits are answered before their connections are closed.
     await new Promise(setImmediate);
-    await Promise.all([app.close(), closeMetrics?.()]);
+    await Promise.all([app.close(), closeMetrics?.(), backups?.close()]);
     await keeper.close();
   };
   try {
@@ -97,9 +102,22 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
   return { port: (app.server.address() as AddressInfo).port, stop };
 }
 
+async function startBackups(
+  options: MailboxOptions,
+  { log }: FastifyInstance,
+  metrics: MailboxMetrics,
+) {
+  const { backup, freeBytesMin, nowMs = Date.now } = options;
+  if (backup === undefined) return undefined;
+  const backups = await Backups.open({ ...backup, freeBytesMin, log, nowMs });
+  metrics.observeBackups(backups, backup.quotaBytes);
+  await Promise.race([backups.sweep(), sleep(BACKUPS_WAIT_MS, undefined, { ref: false })]);
+  return backups;
+}
+
 function countRequests(app: FastifyInstance, metrics: MailboxMetrics): void {
   app.addHook('onResponse', async ({ routeOptions }, { statusCode: status, elapsedTime }) => {
-    const request = routeOptions.url?.split('/').at(-1) ?? 'other';
+    const request = routeOptions.url?.replace(/^\/(mailbox\/)?/, '') ?? 'other';
     metrics.requests.inc({ request, status });
     if (request === 'put' && status === 200) metrics.putSeconds.observe(elapsedTime / 1000);
   });

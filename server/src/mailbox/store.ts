@@ -374,11 +374,11 @@ function newId(): number {
   return Number(randomBytes(8).readBigUInt64BE() >> 12n);
 }
 
-function encodeCursor(cursor: Cursor): Buffer {
+export function encodeCursor(cursor: Cursor): Buffer {
   return Buffer.from(Float64Array.from(cursor).buffer);
 }
 
-function decodeCursor(bytes: Uint8Array | undefined): Cursor | undefined {
+export function decodeCursor(bytes: Uint8Array | undefined): Cursor | undefined {
   if (bytes?.length !== 16) return undefined;
   const [incarnation = -1, changes = -1] = new Float64Array(new Uint8Array(bytes).buffer);
   return Number.isInteger(changes) ? [incarnation, changes] : undefined;

@@ -37,7 +37,12 @@ async function watchedMailbox(t: Parameters<typeof testMailbox>[0]) {
 
 t.test('[BOX-2] what one member puts, another lists and reads', async (t) => {
   const { as, origin, logged } = await testMailbox(t);
-  t.same(await infoAt(origin), { v: 1, fileBytesMax: 1e9, usedPercent: 0 });
+  t.same(await infoAt(origin), {
+    v: 1,
+    fileBytesMax: 1e9,
+    usedPercent: 0,
+    backup: { usedPercent: 0, up: 1 },
+  });
   const empty = await as(2).ask('look', {});
   t.same([empty.whole, empty.streams], [1, []]);
   const name = new Uint8Array(20).fill(0xab);

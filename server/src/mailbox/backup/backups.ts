@@ -1,0 +1,263 @@
+// [BAK-1] The backups of all pools: answers their requests, reads their index from the objects, and sweeps them.
+
+import { ConcurrencyLimit } from '@rockpool/cluster';
+import { BACKUP_PERSON_BYTES_MAX, MAILBOX_READ_BYTES_MAX } from '@rockpool/protocol/limits';
+import type { BackupAnswer, BackupItem, BackupRequest } from '@rockpool/protocol/mailbox';
+import { shortageOf } from '@rockpool/storage';
+import { Refusal } from '../refusal.ts';
+import type { BackupSettings } from '../settings.ts';
+import { type Asker, hex, type StoreOptions } from '../store.ts';
+import { parseName, ROOT } from './names.ts';
+import { DirectoryObjects, type Objects } from './objects.ts';
+import { type Item, PoolBackup, type PoolHost } from './pool-backup.ts';
+import { isPersonal, Usage } from './usage.ts';
+
+const POOLS_MAX = 200_000;
+const WAITING_CHANGES_MAX = 256;
+const POOLS_LOADED_AT_ONCE = 16;
+/** Each is a request to the store. */
+const READ_ITEMS_MAX = 1024;
+const SWEEP_EVERY_MS = 60_000;
+const RETRY_AFTER_MS = 5_000;
+/** Of `freeBytesMin`. A mailbox on the same disk takes files down to 1, and messages down to a half. */
+const FREE_SHARES = { file: 2, records: 1, key: 0.75, person: 0.75, values: 0.75 } as const;
+
+interface Options extends BackupSettings, Pick<StoreOptions, 'log' | 'nowMs'> {
+  readonly freeBytesMin: number;
+}
+
+export class Backups {
+  readonly usage: Usage;
+  /** Objects that were found missing or damaged. */
+  damaged = 0;
+  readonly #options: Options;
+  readonly #host: PoolHost;
+  readonly #pools = new Map<string, PoolBackup>();
+  readonly #queues = new Map<string, { readonly turns: ConcurrencyLimit; length: number }>();
+  /** The pools whose objects are about to be listed again. */
+  readonly #doubted = new Set<string>();
+  #isLoaded = false;
+  #isClosed = false;
+  /** The kinds of work that have failed the last time. A store may list and read well, and refuse each write. */
+  readonly #failing = new Set<'sweep' | 'read' | 'write'>();
+  #freeBytes = Infinity;
+  #timer: NodeJS.Timeout | undefined;
+  #sweeping: Promise<void> = Promise.resolve();
+
+  private constructor(options: Options, objects: Objects) {
+    const onDamaged = () => {
+      if (this.damaged++ === 0) options.log.warn({}, 'objects of backups are missing or damaged');
+    };
+    this.#options = options;
+    this.usage = new Usage(options);
+    this.#host = { objects, usage: this.usage, nowMs: options.nowMs, onDamaged };
+  }
+
+  /** Requests are refused until the first `sweep` has read the index. */
+  static async open(options: Options): Promise<Backups> {
+    const { place } = options;
+    if (typeof place === 'string') return new Backups(options, new DirectoryObjects(place));
+    // Loaded here because the client of S3 is large.
+    return new Backups(options, (await import('./bucket-objects.ts')).bucketObjects(place));
+  }
+
+  get isUp(): boolean {
+    return this.#isLoaded && this.#failing.size === 0;
+  }
+
+  get poolCount(): number {
+    return this.#pools.size;
+  }
+
+  /** Of the quota, or of what the disk has room for if that is less. */
+  get usedPercent(): number {
+    const { quotaBytes, freeBytesMin } = this.#options;
+    const [bytes, room] = [
+      this.usage.of('bytes'),
+      this.#freeBytes - FREE_SHARES.file * freeBytesMin,
+    ];
+    return room <= 0
+      ? 100
+      : Math.min(100, Math.floor((100 * bytes) / Math.min(quotaBytes, bytes + room)));
+  }
+
+  look({ pool, user }: Asker, request: BackupRequest<'look'>): BackupAnswer<'look'> {
+    return this.#of(hex(pool)).look(hex(user), request);
+  }
+
+  /** `reserve` is told the size of the answer before it is read, and may throw. */
+  async read(
+    { pool, user }: Asker,
+    { parts }: BackupRequest<'read'>,
+    reserve: (bytes: number) => void,
+  ): Promise<BackupAnswer<'read'>> {
+    const backup = this.#of(hex(pool));
+    const found = parts
+      .values()
+      .flatMap((part, place) => backup.find(hex(user), part).map((item) => ({ place, item })));
+    const chosen: { place: number; item: Item }[] = [];
+    let [bytes, hasMore] = [0, false];
+    for (const next of found) {
+      hasMore =
+        bytes + next.item.bytes > MAILBOX_READ_BYTES_MAX || chosen.length === READ_ITEMS_MAX;
+      if (hasMore) break;
+      bytes += next.item.bytes;
+      chosen.push(next);
+    }
+    reserve(bytes);
+    const items = chosen.map(async ({ place, item }) =>
+      (await this.#dataOf(hex(pool), item)).map(
+        (data) => [place, item.from, item.to, data] as const,
+      ),
+    );
+    return { v: 1, items: (await Promise.all(items)).flat(), more: hasMore ? 1 : 0 };
+  }
+
+  async people(asker: Asker, { users }: BackupRequest<'people'>): Promise<BackupAnswer<'people'>> {
+    const people = [...new Map(users.map((it) => [hex(it), it]))].flatMap(([pool, user]) =>
+      this.#of(pool)
+        .personItems(hex(asker.user))
+        .filter(({ bytes }) => bytes <= BACKUP_PERSON_BYTES_MAX)
+        .map(async (item) => (await this.#dataOf(pool, item)).map((data) => [user, data] as const)),
+    );
+    return { v: 1, people: (await Promise.all(people)).flat() };
+  }
+
+  async put(asker: Asker, items: readonly BackupItem[], bytes: number): Promise<void> {
+    const user = hex(asker.user);
+    if (items.some(isPersonal) && hex(asker.pool) !== user) throw new Refusal('forbidden');
+    const share = Math.max(...items.map(({ kind }) => FREE_SHARES[kind]));
+    if (this.#freeBytes - bytes < share * this.#options.freeBytesMin) throw new Refusal('full');
+    await this.change(asker, (backup) => backup.put(user, items));
+    this.#freeBytes -= bytes;
+  }
+
+  async drop(asker: Asker, { parts }: BackupRequest<'drop'>): Promise<void> {
+    const user = hex(asker.user);
+    if (!asker.owner && parts.some(({ account }) => hex(account) !== user))
+      throw new Refusal('forbidden');
+    await this.change(asker, (it) =>
+      it.delete(parts.values().flatMap((part) => it.find(user, part))),
+    );
+  }
+
+  change(asker: Asker, work: (backup: PoolBackup) => Promise<void>): Promise<void> {
+    const pool = hex(asker.pool);
+    if ((this.#queues.get(pool)?.length ?? 0) >= WAITING_CHANGES_MAX)
+      throw new Refusal('tooMany', RETRY_AFTER_MS);
+    return this.#inTurn(pool, () => {
+      if (!this.#pools.has(pool) && this.#pools.size >= POOLS_MAX) throw new Refusal('full');
+      const backup = this.#of(pool);
+      this.#pools.set(pool, backup);
+      return this.#watch('write', work(backup));
+    });
+  }
+
+  /** Reads the index unless that is done, and erases what is due. It never rejects, and repeats itself until `close`. */
+  sweep(): Promise<void> {
+    this.#sweeping = this.#sweeping.then(async () => {
+      const pauseMs = await this.#watch('sweep', this.#sweep()).then(
+        () => SWEEP_EVERY_MS,
+        () => RETRY_AFTER_MS,
+      );
+      clearTimeout(this.#timer);
+      if (!this.#isClosed) this.#timer = setTimeout(() => void this.sweep(), pauseMs);
+    });
+    return this.#sweeping;
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+    this.#host.objects.close?.();
+    await this.#sweeping;
+  }
+
+  async #sweep(): Promise<void> {
+    this.#freeBytes = await this.#host.objects.freeBytes();
+    if (!this.#isLoaded) {
+      const unknown = await this.#load();
+      this.#isLoaded = true;
+      const counts = { pools: this.#pools.size, items: this.usage.of('items'), unknown };
+      this.#options.log.info(counts, 'the backups are loaded');
+    }
+    for (const pool of [...this.#pools.keys()]) {
+      for (let hasMore = true; hasMore && !this.#isClosed; )
+        hasMore = await this.#inTurn(pool, () => this.#of(pool).sweep());
+      // A sweep that erases nothing never waits, and would hold up all requests.
+      await new Promise(setImmediate);
+    }
+  }
+
+  /** Reads the index of one pool, or of all. Resolves with the number of objects that it does not know. */
+  async #load(only?: string): Promise<number> {
+    const found = new Map(only ? [[only, new PoolBackup(this.#host, only)]] : []);
+    let unknown = 0;
+    try {
+      for await (const name of this.#host.objects.list(only ? `${ROOT}${only}/` : ROOT)) {
+        if (this.#isClosed) throw new Refusal('noStore');
+        const object = parseName(name);
+        unknown += Number(object === undefined);
+        if (object === undefined) continue;
+        const backup = found.get(object.pool) ?? new PoolBackup(this.#host, object.pool);
+        found.set(object.pool, backup);
+        backup.found(object);
+      }
+      const turns = new ConcurrencyLimit(POOLS_LOADED_AT_ONCE);
+      const loads = [...found.values()].map((backup) => turns.run(() => backup.load()));
+      await Promise.allSettled(loads);
+      await Promise.all(loads);
+    } catch (error) {
+      for (const backup of found.values()) backup.unload();
+      throw error;
+    }
+    for (const [pool, backup] of found) {
+      this.#pools.get(pool)?.unload();
+      this.#pools.set(pool, backup);
+    }
+    return unknown;
+  }
+
+  /** Where one object is missing, others may be. Devices upload again only what is not listed, so the pool is listed anew. */
+  async #dataOf(pool: string, item: Item): Promise<readonly Uint8Array[]> {
+    const backup = this.#of(pool);
+    const data = await this.#watch('read', backup.dataOf(item));
+    if (data === 'missing' && !this.#doubted.has(pool) && this.#pools.get(pool) === backup) {
+      this.#doubted.add(pool);
+      const loading = this.#inTurn(pool, () => this.#watch('read', this.#load(pool)));
+      await loading.finally(() => this.#doubted.delete(pool));
+    }
+    return typeof data === 'string' ? [] : [data];
+  }
+
+  #of(pool: string): PoolBackup {
+    if (!this.#isLoaded) throw new Refusal('noStore');
+    return this.#pools.get(pool) ?? new PoolBackup(this.#host, pool);
+  }
+
+  #inTurn<T>(pool: string, work: () => Promise<T>): Promise<T> {
+    const queue = this.#queues.get(pool) ?? { turns: new ConcurrencyLimit(1), length: 0 };
+    this.#queues.set(pool, queue);
+    queue.length += 1;
+    return queue.turns.run(work).finally(() => {
+      if (--queue.length === 0) this.#queues.delete(pool);
+    });
+  }
+
+  /** Turns a failure of the store into a refusal, and logs the first of a series. */
+  async #watch<T>(kind: 'sweep' | 'read' | 'write', work: Promise<T>): Promise<T> {
+    try {
+      const result = await work;
+      this.#failing.delete(kind);
+      return result;
+    } catch (err) {
+      if (err instanceof Refusal) throw err;
+      // The name of an object has a pool and an account, which do not belong in the log.
+      const cause = String(err).replace(/[\da-f]{64}[^\s']*/g, '...');
+      if (!this.#failing.has(kind) && !this.#isClosed)
+        this.#options.log.warn({ cause, kind }, 'the store of backups fails');
+      this.#failing.add(kind);
+      throw new Refusal(kind === 'write' && shortageOf(err) ? 'full' : 'noStore');
+    }
+  }
+}

@@ -1,0 +1,48 @@
+// [BAK-2] The names of objects. They have all that the index needs, in letters that every file system keeps apart.
+//
+//   v1/POOL/KIND/ACCOUNT[-READER]/STREAM/FROM-TO-BYTES-WRITTEN-ORDER-CRC   an item
+//   v1/POOL/state/ORDER                                                    the switch and the limit
+//   v1/POOL/deleted/ORDER                                                  the items that one request has deleted
+
+import type { BackupItem } from '@rockpool/protocol/mailbox';
+
+export const ROOT = 'v1/';
+/** The deletion of all items of a pool fits. */
+export const OBJECT_BYTES_MAX = 4 * 1024 * 1024;
+
+export interface StreamName {
+  readonly kind: BackupItem['kind'];
+  readonly account: string;
+  readonly reader: string | undefined;
+  readonly name: string;
+}
+
+const FACTS = ['from', 'to', 'bytes', 'writtenMs', 'order', 'crc'] as const;
+/** `writtenMs` is 0 if no time limit applies. `order` is the time of storing in microseconds, and unique in its pool. */
+export type Facts = Readonly<Record<(typeof FACTS)[number], number>>;
+
+const POOL = /^v1\/([\da-f]{64})\/(.*)$/;
+const ITEM =
+  /^(key|records|file|person|values)\/([\da-f]{64})(?:-([\da-f]{64}))?\/([\da-f/]{2,321})\/(\d{1,16}(?:-\d{1,16}){5})$/;
+const NOTE = /^(state|deleted)\/(\d{1,16})$/;
+
+export function itemName({ kind, account, reader, name }: StreamName, facts: Facts): string {
+  // The name of a directory has at most 255 bytes.
+  const stream = name.replace(/^.{240}(?=.)/, '$&/');
+  const numbers = FACTS.map((fact) => facts[fact]).join('-');
+  return `${kind}/${account}${reader ? `-${reader}` : ''}/${stream}/${numbers}`;
+}
+
+/** Undefined for an object that this version does not know. */
+export function parseName(whole: string) {
+  const [, pool = '', rest = ''] = POOL.exec(whole) ?? [];
+  const [, note, order] = NOTE.exec(rest) ?? [];
+  if (note !== undefined) return { pool, note, order: Number(order) };
+  const [, kind, account = '', reader, name = '', numbers = ''] = ITEM.exec(rest) ?? [];
+  if (kind === undefined) return undefined;
+  const values = numbers.split('-').map(Number);
+  const facts = Object.fromEntries(FACTS.map((fact, at) => [fact, values[at]])) as Facts;
+  const stream = { kind, account, reader, name: name.replace('/', '') } as StreamName;
+  const isValid = itemName(stream, facts) === rest;
+  return isValid ? { pool, stream, facts, order: facts.order } : undefined;
+}

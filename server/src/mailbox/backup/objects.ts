@@ -1,0 +1,88 @@
+// [BAK-2] Where backups rest: named objects that never change. This file has the directory; a bucket has the same names.
+
+import { mkdir, readdir, readFile, rename, rm, rmdir, writeFile } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
+import { ConcurrencyLimit, freeBytesAt } from '@rockpool/cluster';
+import { syncDirectory } from '@rockpool/storage';
+import { keepOthersOut } from '@rockpool/system/directories';
+
+export interface Objects {
+  /** The names below a prefix, which ends with a slash. */
+  list(prefix: string): AsyncIterable<string>;
+  /** Undefined if there is none. */
+  get(name: string): Promise<Uint8Array | undefined>;
+  /** Resolves once it is durable. */
+  put(name: string, data: Uint8Array): Promise<void>;
+  remove(name: string): Promise<void>;
+  /** Rejects if the store cannot be reached. */
+  freeBytes(): Promise<number>;
+  close?(): void;
+}
+
+/** Node has four threads for all files, and mail must not wait for them. */
+const CHANGES_AT_ONCE_MAX = 2;
+const READS_AT_ONCE_MAX = 8;
+
+export class DirectoryObjects implements Objects {
+  readonly #dir: string;
+  readonly #changes = new ConcurrencyLimit(CHANGES_AT_ONCE_MAX);
+  readonly #reads = new ConcurrencyLimit(READS_AT_ONCE_MAX);
+  /** The same few names serve all writes, so that what a crash leaves there is overwritten. */
+  readonly #drafts = Array.from({ length: CHANGES_AT_ONCE_MAX }, (_, at) => `${at}.tmp`);
+
+  constructor(dir: string) {
+    this.#dir = resolve(dir);
+  }
+
+  async *list(prefix: string): AsyncIterable<string> {
+    const reading = readdir(join(this.#dir, prefix), { withFileTypes: true });
+    for (const entry of (await reading.catch(unless('ENOENT'))) ?? []) {
+      if (entry.isDirectory()) yield* this.list(`${prefix}${entry.name}/`);
+      else yield prefix + entry.name;
+    }
+  }
+
+  get(name: string): Promise<Uint8Array | undefined> {
+    return this.#reads.run(() => readFile(join(this.#dir, name)).catch(unless('ENOENT')));
+  }
+
+  put(name: string, data: Uint8Array): Promise<void> {
+    return this.#changes.run(async () => {
+      const [path, draft = ''] = [join(this.#dir, name), this.#drafts.pop()];
+      try {
+        const isNew = await mkdir(dirname(path), { recursive: true, mode: 0o700 });
+        await writeFile(join(this.#dir, draft), data, { mode: 0o600, flush: true });
+        await rename(join(this.#dir, draft), path);
+        for (const dir of isNew ? this.#above(name) : [dirname(path)]) await syncDirectory(dir);
+      } finally {
+        this.#drafts.push(draft);
+      }
+    });
+  }
+
+  /** Must not run beside a `put` of the same pool, whose directories it removes once they are empty. */
+  remove(name: string): Promise<void> {
+    return this.#changes.run(async () => {
+      await rm(join(this.#dir, name), { force: true });
+      for (const dir of this.#above(name).slice(0, -2))
+        await rmdir(dir).catch(unless('ENOENT', 'ENOTEMPTY', 'EEXIST'));
+    });
+  }
+
+  async freeBytes(): Promise<number> {
+    if (await mkdir(this.#dir, { recursive: true, mode: 0o700 })) await keepOthersOut(this.#dir);
+    return freeBytesAt(this.#dir);
+  }
+
+  /** The directories that lead to an object, the deepest first. */
+  #above(name: string): readonly string[] {
+    const parts = name.split('/');
+    return parts.map((_, at) => join(this.#dir, ...parts.slice(0, at))).reverse();
+  }
+}
+
+function unless(...codes: readonly string[]) {
+  return (error: NodeJS.ErrnoException): undefined => {
+    if (!codes.includes(error.code ?? '')) throw error;
+  };
+}

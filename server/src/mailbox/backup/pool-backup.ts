@@ -1,0 +1,376 @@
+// [BAK-2] to [BAK-5] The backup of one pool, with its index. A change reaches the index once it is durable. Changes must not overlap.
+
+import { randomInt } from 'node:crypto';
+import { crc32 } from 'node:zlib';
+import {
+  array,
+  decodeCbor,
+  encodeCbor,
+  map,
+  type Shape,
+  type ShapeType,
+  uint,
+} from '@rockpool/protocol';
+import {
+  BACKUP_PERSON_STREAMS_MAX,
+  BACKUP_UNDO_MS,
+  MAILBOX_RANGES_MAX,
+  MAILBOX_STREAMS_MAX,
+} from '@rockpool/protocol/limits';
+import {
+  BACKUP_REQUESTS,
+  type BackupAnswer,
+  type BackupItem,
+  type BackupRequest,
+  mergeRanges,
+} from '@rockpool/protocol/mailbox';
+import { ID_END } from '../catalog/entries.ts';
+import { Refusal } from '../refusal.ts';
+import { decodeCursor, encodeCursor, hex } from '../store.ts';
+import {
+  type Facts,
+  itemName,
+  OBJECT_BYTES_MAX,
+  type parseName,
+  ROOT,
+  type StreamName,
+} from './names.ts';
+import type { Objects } from './objects.ts';
+import {
+  type Charge,
+  countsDeleted,
+  DELETED_PERSON_ITEMS_MAX,
+  SHARES,
+  type Usage,
+} from './usage.ts';
+
+export interface PoolHost {
+  readonly objects: Objects;
+  readonly usage: Usage;
+  nowMs(): number;
+  onDamaged(): void;
+}
+
+export interface Item extends Facts {
+  readonly stream: Stream;
+  /** The order of the object that names it as deleted. */
+  deletion: number | undefined;
+  isDamaged: boolean;
+}
+
+interface Stream extends StreamName {
+  readonly items: Set<Item>;
+  changedAt: number;
+}
+
+const HOUR_MS = 3_600_000;
+/** Other changes of the pool get their turn after this many. */
+const ERASED_AT_ONCE_MAX = 128;
+const stateShape = map(
+  {},
+  { switch: BACKUP_REQUESTS.switch.request, limit: BACKUP_REQUESTS.limit.request },
+);
+const deletedShape = array(uint(), OBJECT_BYTES_MAX);
+type State = ShapeType<typeof stateShape>;
+
+export class PoolBackup {
+  readonly #host: PoolHost;
+  readonly #pool: string;
+  readonly #streams = new Map<string, Stream>();
+  /** The orders of the objects of these two kinds. Of the states, the last one counts. */
+  #states: number[] = [];
+  readonly #deletions = new Set<number>();
+  #state: State = {};
+  #order = 0;
+  /** What was written before this time is hidden. */
+  #sinceMs = 0;
+  readonly #incarnation = randomInt(2 ** 47);
+  #changes = 0;
+  /** The count of changes after items have last left the listing. */
+  #goneAt = 0;
+
+  constructor(host: PoolHost, pool: string) {
+    this.#host = host;
+    this.#pool = pool;
+  }
+
+  /** Takes in a listed object. `load` must follow the last one. */
+  found({ stream, facts, note, order }: NonNullable<ReturnType<typeof parseName>>): void {
+    this.#order = Math.max(this.#order, order);
+    if (stream) this.#add(stream, facts);
+    else if (note === 'state') this.#states.push(order);
+    else this.#deletions.add(order);
+  }
+
+  async load(): Promise<void> {
+    const newest = this.#states.sort((a, b) => a - b).at(-1);
+    if (newest) this.#state = (await this.#decode(`state/${newest}`, stateShape)) ?? {};
+    const byOrder = new Map(this.#items().map((item) => [item.order, item]));
+    for (const deletion of this.#deletions) {
+      const orders = (await this.#decode(`deleted/${deletion}`, deletedShape)) ?? [];
+      this.#mark(
+        orders.flatMap((order) => byOrder.get(order) ?? []),
+        deletion,
+      );
+    }
+  }
+
+  /** Takes the pool out of the quotas, because its index is replaced. */
+  unload(): void {
+    for (const item of this.#items()) this.#forget(item);
+  }
+
+  look(viewer: string, { kinds, cursor }: BackupRequest<'look'>): BackupAnswer<'look'> {
+    this.#applyLimit();
+    const [incarnation, since = 0] = decodeCursor(cursor) ?? [];
+    const isWhole = incarnation !== this.#incarnation || since < this.#goneAt;
+    const streams = [...this.#streams.values()]
+      .filter(({ kind, changedAt }) => kinds.includes(kind) && (isWhole || changedAt > since))
+      .flatMap((stream) => listingOf(stream, this.#listed(stream, viewer)));
+    const { switch: switched, limit } = this.#state;
+    return {
+      v: 1,
+      cursor: encodeCursor([this.#incarnation, this.#changes]),
+      whole: isWhole ? 1 : 0,
+      streams: streams.slice(0, MAILBOX_STREAMS_MAX),
+      ...(switched && { switch: { on: switched.on, setting: switched.setting } }),
+      ...(limit && { limit: { keptMs: limit.keptMs, beforeMs: limit.beforeMs } }),
+    };
+  }
+
+  /** The listed items that overlap a part, in ascending order. */
+  find(viewer: string, part: BackupRequest<'read'>['parts'][number]): readonly Item[] {
+    this.#applyLimit();
+    const key = keyOf({ kind: part.kind, account: hex(part.account), name: hex(part.name) });
+    return this.#listed(this.#streams.get(key), viewer)
+      .filter(({ from, to }) => Math.max(from, part.from) < Math.min(to, part.to))
+      .sort((a, b) => a.from - b.from || a.order - b.order);
+  }
+
+  /** [BAK-6] The first items of the newest `person` streams, the newest first. */
+  personItems(viewer: string): readonly Item[] {
+    const newestFirst = (items: readonly Item[]) => items.toSorted((a, b) => b.order - a.order);
+    const firsts = [...this.#streams.values()]
+      .filter(({ kind }) => kind === 'person')
+      .flatMap((it) => newestFirst(this.#listed(it, viewer)).find(({ to }) => to === 1) ?? []);
+    return newestFirst(firsts).slice(0, BACKUP_PERSON_STREAMS_MAX);
+  }
+
+  /** An item that is `missing` or `damaged` is not listed from then on. `erased`: on purpose, during this call. */
+  async dataOf(item: Item): Promise<Uint8Array | 'missing' | 'damaged' | 'erased'> {
+    const data = await this.#host.objects.get(this.#path(itemName(item.stream, item)));
+    if (data?.length === item.bytes && crc32(data) === item.crc) return data;
+    if (item.deletion !== undefined || this.#isHidden(item)) return 'erased';
+    item.isDamaged = true;
+    this.#goneAt = ++this.#changes;
+    this.#host.onDamaged();
+    return data === undefined ? 'missing' : 'damaged';
+  }
+
+  async put(account: string, items: readonly BackupItem[]): Promise<void> {
+    const { objects, usage } = this.#host;
+    if (this.#state.switch?.on === 0) throw new Refusal('off');
+    const rows = items.map(({ kind, name, reader, from, to, data, writtenMs = 0 }) => ({
+      stream: { kind, account, name: hex(name), reader: reader && hex(reader) },
+      facts: { from, to, writtenMs, bytes: data.length, order: this.#next(), crc: crc32(data) },
+      data,
+    }));
+    const reserved = this.#reserve(rows);
+    const writes = rows.map((it) =>
+      objects.put(this.#path(itemName(it.stream, it.facts)), it.data),
+    );
+    const results = await Promise.allSettled(writes);
+    usage.add(reserved, -1);
+    const stored = rows.filter((_, at) => results[at]?.status === 'fulfilled');
+    for (const { stream, facts } of stored) this.#add(stream, facts);
+    await this.delete(stored.flatMap(({ stream, facts }) => this.#replacedBy(stream, facts)));
+    await Promise.all(writes);
+  }
+
+  /** Counts the rows before they are written, because other pools write meanwhile. Throws if they do not fit. */
+  #reserve(rows: readonly { stream: StreamName; facts: Facts }[]): readonly Charge[] {
+    const { usage } = this.#host;
+    const charges: Charge[] = [];
+    const begun = new Map<string, StreamName>();
+    let share = Infinity;
+    for (const { stream, facts } of rows) {
+      const known = this.#streams.get(keyOf(stream)) ?? begun.get(keyOf(stream));
+      if (known && known.reader !== stream.reader) throw new Refusal('otherReader');
+      if (!known) charges.push(usage.chargeOfStream(this.#pool, stream));
+      begun.set(keyOf(stream), stream);
+      charges.push(...usage.chargesOfItem(this.#pool, stream, facts.bytes));
+      const freed = this.#replacedBy(stream, facts).reduce((sum, { bytes }) => sum + bytes, 0);
+      if (freed < facts.bytes) share = Math.min(share, SHARES[stream.kind]);
+    }
+    usage.add(charges, 1);
+    // A deletion replaces an item, which must work in a full backup too.
+    if (usage.fit(charges, share) && usage.fit(charges.filter(countsDeleted), 1)) return charges;
+    usage.add(charges, -1);
+    throw new Refusal('full');
+  }
+
+  #replacedBy(stream: StreamName, { from, to, order }: Facts): readonly Item[] {
+    return [...(this.#streams.get(keyOf(stream))?.items ?? [])].filter(
+      (it) => it.deletion === undefined && it.order < order && from <= it.from && it.to <= to,
+    );
+  }
+
+  async delete(items: Iterable<Item>): Promise<void> {
+    const { values = [], kept = [] } = Object.groupBy(new Set(items), ({ stream }) =>
+      stream.kind === 'values' ? 'values' : 'kept',
+    );
+    if (kept.length > 0) {
+      const [deletion, orders] = [this.#next(), kept.map(({ order }) => order)];
+      await this.#host.objects.put(this.#path(`deleted/${deletion}`), encodeCbor(orders));
+      this.#deletions.add(deletion);
+      this.#mark(kept, deletion);
+    }
+    // As if they were deleted long ago, so that the next sweep erases them if this fails.
+    this.#mark(values, 0);
+    await this.#erase(values);
+    if (!kept.some(({ stream }) => stream.kind === 'person')) return;
+    // The oldest stay, so a thief can neither push them out nor use up the allowance for a week.
+    const deleted = this.#items().filter((it) => it.stream.kind === 'person' && it.deletion);
+    await this.#erase(deleted.sort((a, b) => a.order - b.order).slice(DELETED_PERSON_ITEMS_MAX));
+  }
+
+  async undo(): Promise<void> {
+    const byDeletion = Map.groupBy(this.#items(), ({ deletion }) => deletion);
+    for (const deletion of this.#deletions) {
+      await this.#endDeletion(deletion);
+      this.#mark(byDeletion.get(deletion) ?? [], undefined);
+    }
+  }
+
+  async set(changed: State): Promise<void> {
+    const [state, order] = [structuredClone({ ...this.#state, ...changed }), this.#next()];
+    await this.#host.objects.put(this.#path(`state/${order}`), encodeCbor(state));
+    const earlier = this.#states;
+    [this.#state, this.#states] = [state, [order]];
+    this.#goneAt = ++this.#changes;
+    for (const it of earlier) await this.#host.objects.remove(this.#path(`state/${it}`));
+  }
+
+  /** Erases some of what can no longer be undone. Resolves with whether more is due. */
+  async sweep(): Promise<boolean> {
+    this.#applyLimit();
+    const finalMs = this.#host.nowMs() - BACKUP_UNDO_MS;
+    const isFinal = (order = Infinity) => order / 1000 <= finalMs;
+    const hasStood = isFinal(this.#states.at(-1));
+    const due = this.#items().filter(
+      (it) => isFinal(it.deletion) || (hasStood && this.#isHidden(it)),
+    );
+    await this.#erase(due.slice(0, ERASED_AT_ONCE_MAX));
+    if (due.length > ERASED_AT_ONCE_MAX) return true;
+    for (const deletion of this.#deletions)
+      if (isFinal(deletion)) await this.#endDeletion(deletion);
+    return false;
+  }
+
+  async #endDeletion(deletion: number): Promise<void> {
+    await this.#host.objects.remove(this.#path(`deleted/${deletion}`));
+    this.#deletions.delete(deletion);
+  }
+
+  async #erase(items: readonly Item[]): Promise<void> {
+    const removals = items.map(async (item) => {
+      await this.#host.objects.remove(this.#path(itemName(item.stream, item)));
+      this.#forget(item);
+    });
+    await Promise.allSettled(removals);
+    await Promise.all(removals);
+  }
+
+  /** Items have whole hours, so the listing changes only then. */
+  #applyLimit(): void {
+    const { keptMs = 0, beforeMs = 0 } = this.#state.limit ?? {};
+    const ms = Math.max(beforeMs, keptMs && this.#host.nowMs() - keptMs);
+    const sinceMs = Math.ceil(ms / HOUR_MS) * HOUR_MS;
+    if (sinceMs !== this.#sinceMs) this.#goneAt = ++this.#changes;
+    this.#sinceMs = sinceMs;
+  }
+
+  #isHidden({ writtenMs }: Item): boolean {
+    return this.#state.switch?.on === 0 || (writtenMs > 0 && writtenMs < this.#sinceMs);
+  }
+
+  /** Without a viewer, what its uploader sees. */
+  #listed(stream: Stream | undefined, viewer = stream?.account): readonly Item[] {
+    if (!stream || (stream.reader && viewer !== stream.reader && viewer !== stream.account))
+      return [];
+    return [...stream.items].filter(
+      (it) => it.deletion === undefined && !it.isDamaged && !this.#isHidden(it),
+    );
+  }
+
+  #items(): readonly Item[] {
+    return [...this.#streams.values()].flatMap(({ items }) => [...items]);
+  }
+
+  #add(name: StreamName, facts: Facts): void {
+    const { usage } = this.#host;
+    const stream = this.#streams.get(keyOf(name)) ?? { ...name, items: new Set(), changedAt: 0 };
+    if (stream.items.size === 0) usage.add([usage.chargeOfStream(this.#pool, stream)], 1);
+    const item = { ...facts, stream, deletion: undefined, isDamaged: false };
+    this.#streams.set(keyOf(name), stream);
+    stream.items.add(item);
+    this.#count(item, 1);
+  }
+
+  #mark(items: readonly Item[], deletion: number | undefined): void {
+    for (const item of items) {
+      this.#count(item, -1);
+      item.deletion = deletion;
+      this.#count(item, 1);
+    }
+    for (const stream of new Set(items.map((item) => item.stream)))
+      if (this.#listed(stream).length === 0) this.#goneAt = this.#changes;
+  }
+
+  #forget(item: Item): void {
+    const [{ usage }, { stream }] = [this.#host, item];
+    this.#count(item, -1);
+    stream.items.delete(item);
+    if (stream.items.size > 0) return;
+    usage.add([usage.chargeOfStream(this.#pool, stream)], -1);
+    this.#streams.delete(keyOf(stream));
+  }
+
+  #count({ stream, bytes, deletion }: Item, sign: 1 | -1): void {
+    const { usage } = this.#host;
+    usage.add(usage.chargesOfItem(this.#pool, stream, bytes, deletion !== undefined), sign);
+    stream.changedAt = ++this.#changes;
+  }
+
+  /** One that is damaged deletes and hides nothing. An owner's device sends the switch and the limit again. */
+  async #decode<T>(name: string, shape: Shape<T>): Promise<T | undefined> {
+    const data = await this.#host.objects.get(this.#path(name));
+    const read = data && decodeCbor(data, shape, OBJECT_BYTES_MAX);
+    if (!read?.ok) this.#host.onDamaged();
+    return read?.ok ? read.value : undefined;
+  }
+
+  #next(): number {
+    this.#order = Math.max(this.#order + 1, Math.floor(this.#host.nowMs()) * 1000);
+    return this.#order;
+  }
+
+  #path(name: string): string {
+    return `${ROOT}${this.#pool}/${name}`;
+  }
+}
+
+function keyOf({ kind, account, name }: Omit<StreamName, 'reader'>): string {
+  return `${kind} ${account} ${name}`;
+}
+
+function listingOf({ account, kind, name }: Stream, items: readonly Item[]) {
+  if (items.length === 0) return [];
+  const writtenMs = items.reduce((latest, item) => Math.max(latest, item.writtenMs), 0);
+  return {
+    ...{ account: Buffer.from(account, 'hex'), kind, name: Buffer.from(name, 'hex') },
+    ranges: mergeRanges(items.map(({ from, to }) => [from, to])).slice(-MAILBOX_RANGES_MAX),
+    version: items.reduce((sum, { order }) => (sum + order) % ID_END, 0),
+    ...(writtenMs > 0 && { writtenMs }),
+  };
+}

@@ -1,0 +1,82 @@
+// [BAK-3] [BAK-6] What items count in the quotas of backups, and whether more fit.
+
+import { MAILBOX_STREAMS_MAX } from '@rockpool/protocol/limits';
+import type { BackupSettings } from '../settings.ts';
+import type { StreamName } from './names.ts';
+
+/** How far each kind may fill a quota. So files keep no message out, and messages no grant or deletion. */
+export const SHARES = { file: 0.9, records: 0.98, key: 1, person: 1, values: 1 } as const;
+const PERSONAL_ITEMS_MAX = 4096;
+/** They fit into the allowance, whatever their size. */
+export const DELETED_PERSON_ITEMS_MAX = 48;
+const PAGE_BYTES = 4096;
+/** With these, each `look` fits into an answer. */
+const POOL_ITEMS_MAX = 200_000;
+const RECORD_STREAMS_MAX = MAILBOX_STREAMS_MAX - PERSONAL_ITEMS_MAX;
+/** The index is in memory, so a small item counts as this part of the quota, up to SMALL_BYTES_MAX. */
+const SMALL_SHARE = 1e-6;
+const SMALL_BYTES_MAX = 32_768;
+
+export type Charge = readonly [counter: string, amount: number, max: number];
+
+export function countsDeleted([counter]: Charge): boolean {
+  return counter.startsWith('stored ');
+}
+
+export function isPersonal({ kind }: Pick<StreamName, 'kind'>): boolean {
+  return kind === 'person' || kind === 'values';
+}
+
+export class Usage {
+  readonly #quotas: BackupSettings;
+  readonly #counters = new Map<string, number>();
+
+  constructor(quotas: BackupSettings) {
+    this.#quotas = quotas;
+  }
+
+  of(counter: 'bytes' | 'items' | 'deleted'): number {
+    return this.#counters.get(counter) ?? 0;
+  }
+
+  /** What an item counts. One that is deleted and not yet erased leaves room for as much again. */
+  chargesOfItem(pool: string, stream: StreamName, size: number, isDeleted = false): Charge[] {
+    const { quotaBytes, poolBytes, accountBytes } = this.#quotas;
+    const smallBytes = isPersonal(stream) ? 0 : Math.min(SMALL_BYTES_MAX, quotaBytes * SMALL_SHARE);
+    const bytes = Math.ceil(Math.max(size, PAGE_BYTES, smallBytes));
+    const own: Charge[] = isPersonal(stream)
+      ? [[`personal ${pool}`, bytes, PERSONAL_ITEMS_MAX * PAGE_BYTES]]
+      : [
+          [`pool ${pool}`, bytes, poolBytes],
+          [`items ${pool}`, 1, POOL_ITEMS_MAX],
+          [`account ${stream.account}`, bytes, accountBytes],
+        ];
+    return [
+      ['items', 1, Infinity],
+      ['bytes', isPersonal(stream) ? 0 : bytes, quotaBytes],
+      ['deleted', isDeleted ? bytes : 0, Infinity],
+      ...(isDeleted ? [] : own),
+      ...own.map(([counter, amount, max]): Charge => [`stored ${counter}`, amount, 2 * max]),
+    ];
+  }
+
+  chargeOfStream(pool: string, stream: StreamName): Charge {
+    if (stream.kind === 'file') return [`files ${pool}`, 1, MAILBOX_STREAMS_MAX];
+    return [`streams ${pool}`, isPersonal(stream) ? 0 : 1, RECORD_STREAMS_MAX];
+  }
+
+  add(charges: readonly Charge[], sign: 1 | -1): void {
+    for (const [counter, amount] of charges) {
+      const sum = (this.#counters.get(counter) ?? 0) + sign * amount;
+      if (sum === 0) this.#counters.delete(counter);
+      else this.#counters.set(counter, sum);
+    }
+  }
+
+  /** Whether the counters of these charges, which have been added, are within this share of their quotas. */
+  fit(charges: readonly Charge[], share: number): boolean {
+    return charges.every(
+      ([counter, amount, max]) => amount === 0 || (this.#counters.get(counter) ?? 0) <= share * max,
+    );
+  }
+}
