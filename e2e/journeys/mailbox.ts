@@ -29,16 +29,17 @@ journey.use({ clusterOptions: { nodes: 1, mailbox: true } });
 
 journey(
   'people whose phones are never open together talk; one is removed, one joins, one changes phones',
-  tags({ tier: 'ci', features: ['mailbox'] }),
+  tags({ tier: 'ci', features: ['mailbox', 'backup'] }),
   async ({ onCluster: test }) => {
-    const [ada, ben, cam, dan, newPhone] = [
+    const [ada, ben, cam, dan, eve, newPhone] = [
       await test.person('ada', CALM_PHONE),
       await test.person('ben', CALM_PHONE),
       await test.person('cam', CALM_PHONE),
       await test.person('dan', CALM_PHONE),
+      await test.person('eve', CALM_PHONE),
       await test.person('new phone', CALM_PHONE),
     ];
-    const traffic = recordTraffic([ada, ben, cam, dan, newPhone]);
+    const traffic = recordTraffic([ada, ben, cam, dan, eve, newPhone]);
     let pool = '';
     let isOn = false;
     /** Each page is closed before the next one opens. */
@@ -165,8 +166,27 @@ journey(
         .tap();
       await ada.page.getByRole('dialog').getByText('Delivered to').waitFor();
     });
+    await turn(ada, 'Ada turns the backup on', async () => {
+      invite = await ada.invite();
+      await ada.press('Members and files');
+      await ada.page.getByRole('switch', { name: 'Keep a backup' }).click();
+      await ada.button('Repair after a theft').scrollIntoViewIfNeeded();
+      assert.deepEqual(await accessibilityFaults(ada.page), []);
+    });
     await test.step('the mailbox has got, stored and logged nothing readable', () =>
       assertNothingReadable(test, traffic.bodies));
+    await arrive(eve, 'Eve joins', () => eve.joinAsNewcomer(invite));
+    await turn(ada, 'Ada comes by, and empties the mailbox', async () => {
+      await ada.press('Members and files');
+      await ada.page.getByRole('switch', { name: 'Use the mailbox' }).click();
+      await ada.press('Turn off and delete');
+    });
+    await turn(eve, 'Eve gets history and photo from the backup', async () => {
+      await eve.reads(QUESTION);
+      await eve.previews(PHOTO.name);
+      await eve.press('Members and files');
+      await eve.page.getByText(/^The backup is on/).scrollIntoViewIfNeeded();
+    });
   },
 );
 

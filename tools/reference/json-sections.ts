@@ -122,7 +122,7 @@ export const SECTIONS: readonly Section[] = [
   },
   {
     title: 'rockpool pools',
-    files: /pools\/pools-command|mailbox\/mailbox-action/,
+    files: /pools\/pools-command|mailbox\/mailbox-action|backup\/backup-action/,
     events: {
       pool: 'One of your pools. `new` and `rename` print the short form.',
       members:
@@ -136,6 +136,7 @@ export const SECTIONS: readonly Section[] = [
       dismissed: 'The result of `dismiss`.',
       kept: 'The result of `keep` and `drop`.',
       keptOnServer: 'The result of --on-server.',
+      backup: 'The result of `backup`.',
       mailbox: 'The result of `mailbox`.',
     },
   },

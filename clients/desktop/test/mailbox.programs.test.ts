@@ -79,3 +79,13 @@ t.test('commands end once the mailbox has it, and the recipient gets it later', 
     out: /is off.*\n.*deleted/,
   });
 });
+
+t.test('an owner turns the backup on, and a member sees that', async (t) => {
+  const backup = (data: string, ...words: string[]) =>
+    runHere(data, ['pools', 'backup', 'book', ...words]);
+  t.match(await backup(b.data, 'on'), { code: 1, errors: /owner/ });
+  t.match(await backup(a.data, 'maybe'), { code: 2 });
+  t.match(await backup(a.data, 'on'), { out: /^The backup of Book club is on/ });
+  await until(async () => /is on\.\n$/.test((await backup(b.data)).out));
+  t.match(await backup(a.data, 'repair', '--json'), { events: [{ event: 'backup', isOn: true }] });
+});

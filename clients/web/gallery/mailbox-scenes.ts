@@ -65,6 +65,7 @@ export function mailboxScenes(home: ClientView, base: PoolView): Record<string, 
   return {
     mailbox: scene({ mailbox: on }),
     'mailbox-files': scene({ mailbox: on, files }, [...texts, ...files]),
+    'backup-full': scene({ mailbox: on, backup: { isOn: true, trouble: 'full' } }),
     'mailbox-offer': scene({}),
     'mailbox-offer-member': scene(asMember),
     'mailbox-key': scene(

@@ -3,6 +3,7 @@
 import { account } from './features/account/feature.tsx';
 import { admin } from './features/admin/feature.tsx';
 import { alwaysOn } from './features/always-on/feature.tsx';
+import { backup } from './features/backup/feature.tsx';
 import { board } from './features/board/feature.tsx';
 import { broadcasts } from './features/broadcasts/feature.tsx';
 import { calls } from './features/calls/feature.tsx';
@@ -62,6 +63,7 @@ export const FEATURES: readonly Feature[] = [
   notifications,
   storage,
   mailbox,
+  backup,
   alwaysOn,
   doctor,
   admin,

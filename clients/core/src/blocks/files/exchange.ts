@@ -245,7 +245,7 @@ export class BlockExchange {
   }
 
   /** The blocks that somebody waits for, the most urgent first. There are none while connected devices send fast. */
-  *unservedBlocks(id: string): Iterable<number> {
+  *unservedBlocks(id: string, onlyForReads = false): Iterable<number> {
     const { file, download, otherWay, reads } = this.#registry.get(id) ?? {};
     if (file === undefined || reads === undefined || file.isLost || (!file.wanted && reads.isEmpty))
       return;
@@ -255,6 +255,7 @@ export class BlockExchange {
     // No other block is written before the blocks of a draft are proven.
     if (file.draft !== undefined) return yield file.draft.leaves.length;
     for (const block of reads.blocks()) if (!file.held.has(block)) yield block;
+    if (onlyForReads) return;
     if (isServed) return yield* download.blocksToShare();
     for (let block = 0; file.wanted && block < file.blocks; block++)
       if (!file.held.has(block)) yield block;

@@ -1,42 +1,31 @@
-import { failed, succeeded } from '../../base/result.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
-import { MAILBOX_SETTING } from '../../pool/rules/rules.ts';
-import { Box } from '../mailbox/box.ts';
+import type { Id } from '../../view/entries.ts';
 import { mailboxServiceOf } from '../mailbox/service.ts';
-import { Switch } from '../mailbox/switch.ts';
-import { Task } from '../mailbox/task.ts';
+import { type PoolCounts, UploadCounts } from '../mailbox/upload-counts.ts';
 import type { backup } from './api.ts';
-
-const [ON, OFF] = [{ isOn: true }, { isOn: false }];
+import { BackupInPool } from './in-pool.ts';
 
 export function start(engine: FeatureContext, { scope }: SignIn): PartOf<typeof backup> {
   const service = mailboxServiceOf(engine, scope);
+  const open = new Set<BackupInPool>();
+  /** They outlast the rooms. */
+  const allCounts = new Map<Id, PoolCounts>();
+  const newCounts = () => new UploadCounts(engine.platform.clock);
+  const tell = (event: (part: BackupInPool) => void) => {
+    for (const part of open) event(part);
+  };
   return {
-    pool: (room) => {
-      const box = new Box(service, room, () => {}, ['key', 'records']);
-      const visit = new Task(room.scope, async () => {
-        if (!service.hasBackup || !service.isUsable || room.isPassive || !room.isMember) return;
-        await box.look();
-        if (await setting.read()) await setting.write();
-      });
-      const setting = new Switch(room, box, () => {
-        room.changed();
-        visit.runAfter(0);
-      });
-      const setBackup = async (isOn: boolean) => {
-        if (!room.isOwner) return failed('POOL_OWNERS_ONLY');
-        if (isOn && !room.view().mailbox?.isOn)
-          await room.writeSecond('setting', { v: 1, key: MAILBOX_SETTING, value: 'on' });
-        await setting.set(isOn);
-        return succeeded();
-      };
-      return {
-        actions: { setBackup },
-        view: () => (setting.wasChosen ? { backup: setting.isOn ? ON : OFF } : {}),
-        onActive: () => void visit.run(),
-        stop: service.listen(() => void visit.run()),
-      };
+    pool: (room, summary) => {
+      const counts = allCounts.get(room.id) ?? { records: newCounts(), files: newCounts() };
+      const part = new BackupInPool({ engine, service, room, counts }, summary?.memos.backup);
+      allCounts.set(room.id, counts);
+      open.add(part);
+      room.scope.own({ stop: () => void open.delete(part) });
+      return part;
     },
+    onOnline: () => tell((part) => part.onOnline()),
+    onFileChanged: (fileId) => tell((part) => part.onFileChanged(fileId)),
+    stop: service.listen(() => tell((part) => part.onServiceChanged())),
   };
 }

@@ -186,12 +186,18 @@ export class Box {
 
   /** Yields all items of these streams. It is meant for small ones. */
   async *readAll(streams: readonly Stream[]): AsyncIterable<readonly [Stream, readonly Item[]]> {
-    let parts = streams.map(allItemsOf);
+    for await (const { part, items } of this.readParts(streams.map(allItemsOf)))
+      yield [part.stream, items];
+  }
+
+  /** Yields the items of these parts, with as many requests as that takes. */
+  async *readParts<P extends Part>(all: readonly P[]): AsyncIterable<PartAnswer<P>> {
+    let parts = all;
     for (let page = 0; parts.length > 0 && page < READ_PAGES_MAX; page++) {
       const answers = await this.read(parts);
-      const rest: Part[] = [];
+      const rest: P[] = [];
       for (const { part, items, isComplete } of answers) {
-        yield [part.stream, items];
+        yield { part, items, isComplete };
         const from = Math.max(...items.map(({ to }) => to));
         if (!isComplete && from < part.range[1])
           rest.push({ ...part, range: [from, part.range[1]] });

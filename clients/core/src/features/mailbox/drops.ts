@@ -28,16 +28,14 @@ const dueShape = map(
 const rowShape = map({ v: oneOf(1), due: array(dueShape, DUE_DROPS_MAX) });
 type Due = ShapeType<typeof dueShape>;
 
-export class Drops {
-  readonly #host: UploadHost;
+export class DueDrops {
   readonly #room: Room;
   readonly #rowKey: string;
   #due: readonly Due[] = [];
 
-  constructor(host: UploadHost) {
-    this.#host = host;
-    this.#room = host.room;
-    this.#rowKey = `mailboxDrops/${host.room.id}`;
+  constructor(room: Room, rowSuffix = '') {
+    this.#room = room;
+    this.#rowKey = `mailboxDrops/${room.id}${rowSuffix}`;
   }
 
   async load(): Promise<void> {
@@ -48,10 +46,22 @@ export class Drops {
   /** Reads a new record of any kind. Returns whether it has made something due. */
   onRecord(record: HeldRecord): boolean {
     const due = dueAfter(record, deviceOf(record.logKey) === this.#room.deviceId ? 1 : 0);
-    if (due === undefined) return false;
+    if (due !== undefined) this.add(due);
+    return due !== undefined;
+  }
+
+  get due(): readonly Due[] {
+    return this.#due;
+  }
+
+  add(due: Due): void {
     this.#add([due]);
     this.#save();
-    return true;
+  }
+
+  onDone(due: readonly Due[]): void {
+    this.#due = this.#due.filter((it) => !due.includes(it));
+    this.#save();
   }
 
   #add(due: readonly Due[]): void {
@@ -60,10 +70,27 @@ export class Drops {
     this.#due = all.length > DUE_DROPS_MAX ? [{ what: 'all', isOwn }] : all;
   }
 
+  /** If the store fails and this device stops too, the items stay until they end. */
+  #save(): void {
+    const row = this.#due.length > 0 ? encodeCbor({ v: 1, due: this.#due }) : undefined;
+    this.#room.host.writer.putUnawaited(this.#rowKey, row);
+  }
+}
+
+export class Drops extends DueDrops {
+  readonly #host: UploadHost;
+  readonly #room: Room;
+
+  constructor(host: UploadHost) {
+    super(host.room);
+    this.#host = host;
+    this.#room = host.room;
+  }
+
   /** Resolves with whether it has dropped something. */
   async carryOut(): Promise<boolean> {
     const { box, needs, index } = this.#host;
-    const due = this.#due;
+    const { due } = this;
     if (due.length === 0) return false;
     const parts: Part[] = [];
     for (const it of due) {
@@ -78,8 +105,7 @@ export class Drops {
       for (const { stream } of streams) needs.refill(logKey, stream.ranges[0]?.[0] ?? 0);
     }
     if (parts.length > 0) await box.drop(parts);
-    this.#due = this.#due.filter((it) => !due.includes(it));
-    this.#save();
+    this.onDone(due);
     return parts.length > 0;
   }
 
@@ -109,12 +135,6 @@ export class Drops {
         )
         .map(({ stream }): Part => ({ stream, range: [seq, seq + 1] })),
     ]);
-  }
-
-  /** If the store fails and this device stops too, the items stay until they end. */
-  #save(): void {
-    const row = this.#due.length > 0 ? encodeCbor({ v: 1, due: this.#due }) : undefined;
-    this.#room.host.writer.putUnawaited(this.#rowKey, row);
   }
 }
 

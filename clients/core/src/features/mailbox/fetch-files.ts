@@ -135,8 +135,10 @@ export class FileFetcher {
   }
 
   #missingBlocks({ entry, file }: OfferedFile): Iterable<number> {
-    if (!file.complete) return this.#room.host.swarm.exchange.unservedBlocks(file.id);
-    return this.#missingOfSample(entry.id, file);
+    // [BAK-12] Otherwise a new phone would download the photos of years.
+    const onlyForReads = this.#box.isBackup && !this.#room.files.isRequested(entry.id);
+    if (!file.complete) return this.#room.host.swarm.exchange.unservedBlocks(file.id, onlyForReads);
+    return onlyForReads ? [] : this.#missingOfSample(entry.id, file);
   }
 
   #missingOfSample(entryId: string, file: OfferedFile['file']): readonly number[] {

@@ -11,12 +11,12 @@ import {
 import { mergeRanges, type Range, rangesWithout } from '@rockpool/protocol/mailbox';
 import type { Room } from '../../pool/room.ts';
 import { deviceOf, type HeldRecord, logKeyOf } from '../../records/logs/device-log.ts';
-import { type Box, endOf, type Part, type PartAnswer } from './box.ts';
+import { type Box, endOf, type Item, type Part, type PartAnswer } from './box.ts';
 import { decoded, recordsShape } from './forms.ts';
 import { RECORDS_STORED_AT_ONCE, STATUS_FAULTS_MAX } from './limits.ts';
 import type { Source, StreamIndex } from './stream-index.ts';
 
-type LogPart = Part & Source & { readonly logKey: string };
+export type LogPart = Part & Source & { readonly logKey: string };
 
 /** What this device has asked one stream for. It is not asked again until the log or the stream changes. */
 interface Asked {
@@ -258,10 +258,8 @@ export class RecordFetcher {
   async #open({ part, items }: PartAnswer<LogPart>) {
     const opened = await Promise.all(
       items.map(async (item) => {
-        const records = decoded(await part.key.cipher.open(item, item.data), recordsShape);
-        const isInPlace =
-          records?.length === item.to - item.from && isAt(records[0], part.logKey, item.from);
-        return isInPlace ? [{ records, range: [item.from, item.to] as const }] : [];
+        const records = await recordsIn(item, part);
+        return records ? [{ records, range: [item.from, item.to] as const }] : [];
       }),
     );
     const valid = opened.flat();
@@ -292,6 +290,14 @@ export class RecordFetcher {
     const ids = bare.flatMap((signed) => (signed.ok ? [recordLink(signed.value.headerBytes)] : []));
     logs.missingBodies.giveUp(ids, (key) => key === logKey);
   }
+}
+
+/** Undefined unless the item opens, and has what its place says. */
+export async function recordsIn(item: Item, part: LogPart) {
+  const records = decoded(await part.key.cipher.open(item, item.data), recordsShape);
+  const isInPlace =
+    records?.length === item.to - item.from && isAt(records[0], part.logKey, item.from);
+  return isInPlace ? records : undefined;
 }
 
 function isAt(wire: WireRecord | undefined, logKey: string, seq: number): boolean {

@@ -2,17 +2,18 @@
 
 import { BLOCK_BYTES, fromHex, toHex } from '@rockpool/protocol';
 import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
-import { type MailboxItem, type Range, rangesWithout } from '@rockpool/protocol/mailbox';
+import { type Range, rangesWithout } from '@rockpool/protocol/mailbox';
 import { logIdOf } from '../../records/logs/device-log.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { MailboxFile } from './api.ts';
+import type { NewItem } from './box.ts';
 import { PUT_BLOCKS_MAX, TROUBLE_SHOWN_MS } from './limits.ts';
 import { cipherFor, type OfferedFile, type Offers, Pace, sealBlock } from './offers.ts';
 import type { OwnItems } from './own-items.ts';
 import type { DeviceStatus, Statuses } from './statuses.ts';
 import { NotNow } from './task.ts';
 import type { UploadCounts } from './upload-counts.ts';
-import { lifeOf, type UploadHost } from './upload-records.ts';
+import { lifeOf, type UploadHost, writtenMsOf } from './upload-records.ts';
 
 export interface FileUploadHost extends UploadHost {
   readonly statuses: Statuses;
@@ -190,46 +191,54 @@ export class FileUploader {
   }
 
   async #upload(offer: OfferedFile): Promise<void> {
-    const { room, box, keys, index } = this.#host;
-    const { entry, file } = offer;
-    const [[from, end] = [0, 0]] = this.#missing(offer);
-    const to = Math.min(end, from + this.#pace.blocks);
-    const record = await room.record(entry.id);
-    const before = record && keys.rules.beforeFor(record.header);
-    // A member who joined after this offer gets no key that may seal its file, and so cannot upload it.
-    if (before === undefined || !keys.rules.admits(room.userId, before))
-      return this.#counts.add(entry.id, [0, file.blocks]);
-    await room.host.platform.transferLimits?.turn('up', (to - from) * BLOCK_BYTES);
-    const key = await keys.forSealing(before);
-    const [logKey, seq] = recordPlace(entry.id);
-    const name = await key.cipher.nameOf(['file', ...logIdOf(logKey), seq]);
-    const [cipher, lifeMs] = [cipherFor(offer, key), Math.max(1, lifeOf(room, entry.timeMs))];
-    const reader =
-      entry.whisperTo && fromHex(entry.mine ? entry.whisperTo.userId : entry.author.userId);
-    const itemOf = async (block: number): Promise<MailboxItem> => {
-      const [data, proof] = await Promise.all([file.readBlock(block), file.proof(block)]);
-      if (data === undefined || proof === undefined) {
-        await room.host.swarm.checkOriginal(file.id);
-        throw new NotNow('later');
-      }
-      const place = { kind: 'file', name, from: block, to: block + 1 } as const;
-      return {
-        ...place,
-        lifeMs,
-        data: await sealBlock(cipher, place, data, proof),
-        ...(reader && { reader }),
-      };
-    };
-    const items = await Promise.all(
-      Array.from({ length: to - from }, (_, at) => itemOf(from + at)),
-    );
-    keys.checkSealing([key]);
-    await this.#pace.time(() => box.put(items));
-    await index.update();
-    this.#counts.add(entry.id, [from, to]);
-    this.#refusedMs.delete(entry.id);
-    // The message was deleted while these blocks were on their way, and its other blocks have been dropped.
-    const stream = room.files.ofEntry(entry.id) === undefined && box.own('file', name);
-    if (stream) await box.drop([{ stream, range: [0, file.blocks] }]);
+    await uploadBlocks(this.#host, offer, this.#missing(offer), this.#pace);
+    this.#refusedMs.delete(offer.entry.id);
   }
+}
+
+/** Makes one request with the first of the missing blocks. */
+export async function uploadBlocks(
+  { room, box, keys, index, counts }: Omit<UploadHost, 'needs'>,
+  offer: OfferedFile,
+  [[from, end] = [0, 0]]: readonly Range[],
+  pace: Pace,
+): Promise<void> {
+  const { entry, file } = offer;
+  const to = Math.min(end, from + pace.blocks);
+  const record = await room.record(entry.id);
+  const before = record && keys.rules.beforeFor(record.header);
+  // A member who joined after this offer gets no key that may seal its file, and so cannot upload it.
+  if (before === undefined || !keys.rules.admits(room.userId, before))
+    return counts.files.add(entry.id, [0, file.blocks]);
+  await room.host.platform.transferLimits?.turn('up', (to - from) * BLOCK_BYTES);
+  const key = await keys.forSealing(before);
+  const [logKey, seq] = recordPlace(entry.id);
+  const name = await key.cipher.nameOf(['file', ...logIdOf(logKey), seq]);
+  const [cipher, lifeMs] = [cipherFor(offer, key), Math.max(1, lifeOf(room, entry.timeMs))];
+  const writtenMs = await writtenMsOf(room, record ? [record] : []);
+  const reader =
+    entry.whisperTo && fromHex(entry.mine ? entry.whisperTo.userId : entry.author.userId);
+  const itemOf = async (block: number): Promise<NewItem> => {
+    const [data, proof] = await Promise.all([file.readBlock(block), file.proof(block)]);
+    if (data === undefined || proof === undefined) {
+      await room.host.swarm.checkOriginal(file.id);
+      throw new NotNow('later');
+    }
+    const place = { kind: 'file', name, from: block, to: block + 1 } as const;
+    return {
+      ...place,
+      lifeMs,
+      writtenMs,
+      data: await sealBlock(cipher, place, data, proof),
+      ...(reader && { reader }),
+    };
+  };
+  const items = await Promise.all(Array.from({ length: to - from }, (_, at) => itemOf(from + at)));
+  keys.checkSealing([key]);
+  await pace.time(() => box.put(items));
+  await index.update();
+  counts.files.add(entry.id, [from, to]);
+  // The message was deleted while these blocks were on their way, and its other blocks have been dropped.
+  const stream = room.files.ofEntry(entry.id) === undefined && box.own('file', name);
+  if (stream) await box.drop([{ stream, range: [0, file.blocks] }]);
 }

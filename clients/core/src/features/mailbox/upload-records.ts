@@ -6,18 +6,13 @@ import {
   MAILBOX_ITEM_SPAN_MAX,
   MAILBOX_ITEMS_PER_PUT_MAX,
 } from '@rockpool/protocol/limits';
-import {
-  type MailboxItem,
-  mergeRanges,
-  type Range,
-  rangesWithout,
-} from '@rockpool/protocol/mailbox';
+import { mergeRanges, type Range, rangesWithout } from '@rockpool/protocol/mailbox';
 import type { Room } from '../../pool/room.ts';
 import { hasContent } from '../../pool/rules/keeping.ts';
 import { DAY_MS } from '../../pool/rules/rules.ts';
-import { type HeldRecord, logIdOf, positionsIn } from '../../records/logs/device-log.ts';
+import { type HeldRecord, logIdOf, positionsIn, shownTime } from '../../records/logs/device-log.ts';
 import { isExpiringNote, wholeOf } from '../../records/logs/expiring-notes.ts';
-import type { Box } from './box.ts';
+import type { Box, NewItem } from './box.ts';
 import type { Layer } from './forms.ts';
 import { FOR_ALL } from './key-rules.ts';
 import type { Keys, OpenKey } from './keys.ts';
@@ -35,6 +30,8 @@ export interface UploadHost {
   readonly counts: PoolCounts;
 }
 
+type RecordHost = Omit<UploadHost, 'needs'> & { readonly needs: Pick<Needs, 'of' | 'isOwn'> };
+
 /** Consecutive records that become one item. */
 interface Run {
   readonly logKey: string;
@@ -45,21 +42,34 @@ interface Run {
 
 /** The bytes of a record beside its body. */
 const RECORD_OVERHEAD_BYTES = 400;
+const HOUR_MS = 3_600_000;
 
 /** How long the box may keep what was written at this time: 30 days, or until the pool's time limit. */
-export function lifeOf({ rules, host }: Room, writtenMs: number): number {
+export function lifeOf(
+  { rules, host }: Room,
+  writtenMs: number,
+  maxMs = MAILBOX_ITEM_LIFE_MAX_MS,
+): number {
   const { keptDays } = rules.current;
   const leftMs = keptDays === 0 ? Infinity : writtenMs + keptDays * DAY_MS - host.session.nowMs();
-  return Math.floor(Math.min(MAILBOX_ITEM_LIFE_MAX_MS, leftMs));
+  return Math.floor(Math.min(maxMs, leftMs));
+}
+
+/** [BAK-4] The `writtenMs` of an item with these records; 0 if no time limit deletes any of them. */
+export async function writtenMsOf(room: Room, records: readonly HeldRecord[]): Promise<number> {
+  const expiring = records.filter((it) => it.wire.body !== undefined && expires(it));
+  const messages = await Promise.all(expiring.map((it) => editedBy(room, it)));
+  const oldestMs = Math.min(...messages.map((it) => shownTime(it).ms));
+  return messages.length > 0 ? Math.ceil(oldestMs / HOUR_MS) * HOUR_MS : 0;
 }
 
 export class RecordUploader {
-  readonly #host: UploadHost;
+  readonly #host: RecordHost;
   readonly #counts: UploadCounts;
   /** By log: the records that this device cannot or need not upload with their bodies. */
   readonly #skipped = new Map<string, readonly Range[]>();
 
-  constructor(host: UploadHost) {
+  constructor(host: RecordHost) {
     this.#host = host;
     this.#counts = host.counts.records;
   }
@@ -101,7 +111,7 @@ export class RecordUploader {
 
   /** The newest records that are due. They matter most, and a new message must not wait behind history. */
   async #nextRun(logKey: string): Promise<Run | undefined> {
-    const { room, needs } = this.#host;
+    const { room, box, needs } = this.#host;
     const { logs } = room;
     // [BOX-20] Readers store nothing beyond the end of a removal, and whoever may rule is asked about it.
     const awaiting = logs.ends.removalEndOf(logKey) ? logs.unconfirmed.awaitingRuling() : [];
@@ -124,7 +134,10 @@ export class RecordUploader {
       const same = records.slice(befores.findLastIndex((it) => it !== before) + 1);
       if (before !== undefined)
         return { logKey, layer: 'whole', before, records: await this.#endingTogether(same) };
-      const skipped = [...(this.#skipped.get(logKey) ?? []), rangeOf({ records: same })];
+      const [from, to] = rangeOf({ records: same });
+      // Otherwise each visit to a backup would read all that has ever expired.
+      const isPast = box.isBackup && same.some((it) => room.keeping.isExpired(it));
+      const skipped = [...(this.#skipped.get(logKey) ?? []), [isPast ? 0 : from, to] as const];
       this.#skipped.set(logKey, mergeRanges(skipped));
     }
     const records = await this.#newestOf(logKey, this.#missing(logKey, 'headers', needed));
@@ -186,22 +199,25 @@ export class RecordUploader {
   /** Undefined if the record has no body that a time limit deletes. */
   async #lifeOfBody(record: HeldRecord): Promise<number | undefined> {
     if (record.wire.body === undefined || !expires(record)) return undefined;
-    return Math.max(1, lifeOf(this.#host.room, (await this.#editedBy(record)).header.ms));
+    const { room, box } = this.#host;
+    const { ms } = (await editedBy(room, record)).header;
+    return Math.max(1, lifeOf(room, ms, box.isBackup ? Infinity : undefined));
   }
 
   /** [BOX-9] The `before` of the key for a record with its body. Undefined if it goes only into the layer `headers`. */
   async #beforeFor(record: HeldRecord, lacking: readonly Need[]): Promise<number | undefined> {
-    const { room, keys, needs } = this.#host;
+    const { room, box, keys, needs } = this.#host;
     const { header, wire, logKey } = record;
     // Somebody else may have a missing body. A retracted one nobody needs, and one that its author has deleted will not come.
-    const isGone = needs.isOwn(logKey)
-      ? room.logs.isDeleted(record)
-      : room.logs.showsRetraction(record);
+    const isGone =
+      needs.isOwn(logKey) && !box.isBackup
+        ? room.logs.isDeleted(record)
+        : room.logs.showsRetraction(record);
     if (wire.body === undefined && !isGone) return undefined;
     if (wire.body !== undefined && expires(record) && lifeOf(room, header.ms) <= 0)
       return undefined;
     if (!keys.rules.hasLateMembers) return FOR_ALL;
-    const edited = await this.#editedBy(record);
+    const edited = await editedBy(room, record);
     const before = Math.min(keys.rules.beforeFor(header), keys.rules.beforeFor(edited.header));
     const isNeeded = lacking.some(
       ({ user, from }) => from <= header.seq && keys.rules.admits(user, before),
@@ -209,15 +225,9 @@ export class RecordUploader {
     return isNeeded && keys.rules.admits(room.userId, before) ? before : undefined;
   }
 
-  /** The message of an edit or preview, or else the record itself. Both expire with their message, and are hidden with it. */
-  async #editedBy(record: HeldRecord): Promise<HeldRecord> {
-    const whole = wholeOf(record);
-    return (whole && (await this.#host.room.logs.reader.find(whole))) || record;
-  }
-
-  async #seal(run: Run): Promise<{ readonly key: OpenKey; readonly item: MailboxItem }> {
+  async #seal(run: Run): Promise<{ readonly key: OpenKey; readonly item: NewItem }> {
     const { logKey, layer, before, records } = run;
-    const { keys } = this.#host;
+    const { room, box, keys } = this.#host;
     const key = await keys.forSealing(before);
     const [from, to] = rangeOf(run);
     const place = {
@@ -231,15 +241,26 @@ export class RecordUploader {
     const wires = records.map(
       (it): WireRecord => (isLeftOut(it) ? { record: it.wire.record } : it.wire),
     );
-    const lives = await Promise.all(
-      records.filter((it) => !isLeftOut(it)).map((it) => this.#lifeOfBody(it)),
-    );
+    const withBodies = records.filter((it) => !isLeftOut(it));
+    const lives = await Promise.all(withBodies.map((it) => this.#lifeOfBody(it)));
+    const writtenMs = box.isBackup ? await writtenMsOf(room, withBodies) : 0;
     const lifeMs = Math.min(MAILBOX_ITEM_LIFE_MAX_MS, ...lives.filter((it) => it !== undefined));
     return {
       key,
-      item: { ...place, lifeMs, data: await key.cipher.seal(place, [encodeCbor(wires)]) },
+      item: {
+        ...place,
+        lifeMs,
+        writtenMs,
+        data: await key.cipher.seal(place, [encodeCbor(wires)]),
+      },
     };
   }
+}
+
+/** The message of an edit or preview, or else the record itself. Both expire with their message, and are hidden with it. */
+async function editedBy({ logs }: Room, record: HeldRecord): Promise<HeldRecord> {
+  const whole = wholeOf(record);
+  return (whole && (await logs.reader.find(whole))) || record;
 }
 
 /** Whether the pool's time limit deletes the record's body. */

@@ -153,10 +153,13 @@ export class PoolFiles {
   /** Whether this device would download the file of an entry, if no other audience had an offer of it. */
   wouldFetch(entryId: string): boolean {
     const file = this.#byEntry.get(entryId);
-    if (file === undefined) return false;
-    const requests = this.#host.swarm.file(file.id)?.use.requests;
-    const isRequested = this.#audiencesOf(entryId).every((it) => requests?.has(requestKey(it)));
-    return isRequested || this.#comesByItself(file);
+    return file !== undefined && (this.isRequested(entryId) || this.#comesByItself(file));
+  }
+
+  /** Whether somebody on this device has asked for the file of an entry. */
+  isRequested(entryId: string): boolean {
+    const requests = this.#host.swarm.file(this.#byEntry.get(entryId)?.id ?? '')?.use.requests;
+    return this.#audiencesOf(entryId).every((it) => requests?.has(requestKey(it)));
   }
 
   #comesByItself({ isAutomatic, size }: OfferedFile): boolean {

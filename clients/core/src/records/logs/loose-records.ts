@@ -323,7 +323,8 @@ function isShownLoose({ header }: HeldRecord): boolean {
   return !WAITING_KINDS.includes(header.kind);
 }
 
-function recordIn(row: {
+/** It verifies nothing. */
+export function recordIn(row: {
   readonly wire: WireRecord;
   readonly arrivedMs?: number;
 }): HeldRecord | undefined {

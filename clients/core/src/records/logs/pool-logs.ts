@@ -293,6 +293,10 @@ export class PoolLogs {
     return this.#bodies.isRetracted(record) && !isExpired(record) && !isWithheld(record);
   }
 
+  isRetracted(record: HeldRecord): boolean {
+    return this.#bodies.isRetracted(record);
+  }
+
   /** Whether a record is retracted, has expired or is withheld. */
   isDeleted(record: HeldRecord): boolean {
     return this.#bodies.isDeleted(record);

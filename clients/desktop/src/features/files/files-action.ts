@@ -8,6 +8,7 @@ import { progressLine } from '../../cli/progress-line.ts';
 import { AGENT_OPTIONS, type AgentTask } from '../../cli/with-agent.ts';
 import { failureOf } from '../../platform/failure.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
+import { BACKUP } from '../backup/requests.ts';
 import type { FILE_ACTIONS, ListedFile } from './file-types.ts';
 import { FILES } from './requests.ts';
 
@@ -131,7 +132,9 @@ async function change(
     } catch (error) {
       if (failureOf(error)?.code !== 'FILE_LAST_COPY') throw error;
     }
-    const question = `This may be the last copy of ${file.name}; \`rockpool files save ${file.shortId}\` saves it. Delete it?`;
+    const { isOn } = await agent.request(BACKUP.backup, { pool: file.pool.id });
+    const backup = isOn ? " The pool's backup may have it, but a server can lose it." : '';
+    const question = `This may be the last copy of ${file.name}; \`rockpool files save ${file.shortId}\` saves it.${backup} Delete it?`;
     if (!(await askPerson(context.terminal, plainLine(question), signal))) return false;
   }
   await agent.request(FILES.changeFile, input);

@@ -44,7 +44,7 @@ export function isRefusing({ mailbox }: PoolView): boolean {
   return !mailbox?.isOn || mailbox.trouble === 'down' || mailbox.trouble === 'full';
 }
 
-function poolIn(view: ClientView, poolId: Id): PoolView {
+export function poolIn(view: ClientView, poolId: Id): PoolView {
   const pool = allPools(view).find(({ id }) => id === poolId);
   if (pool === undefined) throw new AgentError('POOL_UNKNOWN');
   return pool;

@@ -19,6 +19,7 @@ import {
 } from '../../cli/with-agent.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import { jsonLine, plainLine } from '../../platform/plain-text.ts';
+import { backupAction } from '../backup/backup-action.ts';
 import { listOf } from '../files/requests.ts';
 import { mailboxAction } from '../mailbox/mailbox-action.ts';
 import { MAILBOX } from '../mailbox/requests.ts';
@@ -43,6 +44,7 @@ export const poolsCommand = command({
     'keep POOL [--on-server]',
     'drop POOL',
     'mailbox POOL [on|off]',
+    'backup POOL [on|off|repair]',
     'join LINK',
     'show|leave POOL',
     'rename POOL NAME',
@@ -57,6 +59,8 @@ export const poolsCommand = command({
     'keep, drop': 'says whether your always-on devices take part in a pool; at first they do',
     mailbox:
       'shows whether messages wait on the server, which cannot read them; an owner turns that on, or off, which deletes what waits; POOL can be me',
+    backup:
+      'shows whether the server keeps the history, which it cannot read; an owner turns that on or off, or undoes what a stolen device has taken out; POOL can be me',
     leave:
       'ends your membership, and erases the pool from your devices; in a terminal it first waits 10 seconds if something would be lost',
     invite: 'prints a link with which one person can join, or N people',
@@ -204,6 +208,7 @@ const POOL_ACTIONS: Readonly<Record<string, PoolAction | undefined>> = {
   ),
   drop: inPool([], (use, pool, _, options) => setKept(use, pool, false, options)),
   mailbox: mailboxAction,
+  backup: backupAction,
   join: {
     takes: ['LINK'],
     prepare([link = ''], options) {

@@ -11,6 +11,7 @@ import {
   type LucideIcon,
   Share2,
 } from 'lucide-react';
+import { useView } from '../../platform/services.ts';
 import { inPool, ofFile } from '../../shell/dialogs.tsx';
 import { atEnd, type Feature, type MessageAction, type PopupProps } from '../../shell/feature.ts';
 import { ConfirmAtMessage } from '../../shell/message/action-menu.tsx';
@@ -19,6 +20,7 @@ import { useMessageContext } from '../../shell/message/message-context.ts';
 import { isPicture, isVoice } from '../../shell/pictures/preview-kind.ts';
 import type { Message } from '../../shell/rights.ts';
 import { dialogOnUse } from '../../ui/on-use.tsx';
+import { backupOfCopies } from '../backup/files.ts';
 import { QuotedPicture } from './albums/quoted-picture.tsx';
 import { FileBody } from './file-body.tsx';
 import { FileFacts } from './file-facts.tsx';
@@ -127,6 +129,9 @@ function Share({ entry, onClose }: PopupProps) {
 }
 
 function DeleteLastCopy(props: PopupProps) {
+  const [{ ownPool, pools }, context] = [useView(), useMessageContext()];
+  const pool = [ownPool, ...pools].find((it) => it?.id === context.poolId);
+  const copies = filesFor('deleteHere', props.entry).map(({ id }) => ({ pool, entryId: id }));
   const remove = async (rockpool: Rockpool, poolId: Id) => {
     const removed = await forEachPart(filesFor('deleteHere', props.entry), (id) =>
       deleteHere(rockpool, poolId, id),
@@ -138,7 +143,7 @@ function DeleteLastCopy(props: PopupProps) {
     <ConfirmAtMessage
       {...props}
       title={t('deleteHere.title')}
-      effect={t('deleteHere.effect')}
+      effect={`${t('deleteHere.effect')} ${backupOfCopies(copies)}`.trim()}
       confirm={t('action.deleteHere')}
       action={remove}
     />

@@ -23,6 +23,7 @@ import { fileName } from '../../ui/file-name.ts';
 import { Phrases } from '../../ui/phrases.tsx';
 import { ProgressBar } from '../../ui/progress-bar.tsx';
 import { type ActionState, useAction } from '../../ui/use-action.ts';
+import { useFileFromBackup } from '../backup/files.ts';
 import { nextStep } from './next-step.ts';
 import { playsInCard, ViewButton } from './preview/view-button.tsx';
 import { saveToDisk } from './save-to-disk.ts';
@@ -66,7 +67,8 @@ export function FileCard({ entry, poolId }: { readonly entry: FileEntry; readonl
   const action = useAction();
   const { transfer } = entry;
   const isInMailbox = useIsInMailbox(poolId, transfer.state === 'complete' ? undefined : entry.id);
-  const note = noteWords(entry, isInMailbox);
+  const inBackup = useFileFromBackup(poolId, entry);
+  const note = noteWords(entry, isInMailbox, inBackup);
   const words = transferWords(entry, isInMailbox);
   const name = fileName(entry);
   const Icon = iconOf(entry);

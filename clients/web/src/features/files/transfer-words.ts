@@ -51,10 +51,15 @@ export function factWords({ folder, size, transfer }: FileEntry): string {
 }
 
 /** What helps to decide on the next step. */
-export function noteWords({ transfer, mine }: FileEntry, isInMailbox = false): string | undefined {
+export function noteWords(
+  { transfer, mine }: FileEntry,
+  isInMailbox = false,
+  inBackup?: string,
+): string | undefined {
   const { peopleOnline: count = 0, isOriginal, isUnsent, isOriginalLost, isKept } = transfer;
   if (isOriginalLost && count === 0) return t('attachAgain');
   if (transfer.onRequest && transfer.lacksRoom) return t('lacksRoom');
+  if (transfer.onRequest && count === 0 && inBackup) return inBackup;
   if (transfer.onRequest)
     return count === 0 && isInMailbox ? t('inMailbox') : t('peopleOnline', { count });
   if (mine && transfer.withoutRoom)

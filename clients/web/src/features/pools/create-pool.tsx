@@ -26,6 +26,7 @@ function CreatePoolForm({ onCreated }: { readonly onCreated?: (poolId: Id) => vo
   const [name, setName] = useState('');
   const { me } = useView();
   const [hasMailbox, setHasMailbox] = useState(false);
+  const [hasBackup, setHasBackup] = useState(false);
   const hasOwnAnchor = me?.devices.some(({ kind }) => kind === 'anchor') === true;
   const [isKept, setIsKept] = useState(true);
   const hasServerAnchor = useServerAnchor();
@@ -41,7 +42,7 @@ function CreatePoolForm({ onCreated }: { readonly onCreated?: (poolId: Id) => vo
         const { poolId } = created.value;
         if (!isKept) await rockpool.keepPool(poolId, false);
         // If this fails, the mailbox is offered again at the first message that waits.
-        if (hasMailbox) await rockpool.setMailbox(poolId, true);
+        if (hasMailbox) await rockpool[hasBackup ? 'setBackup' : 'setMailbox'](poolId, true);
         // A notice tells the person if the server's always-on device does not join.
         if (isOnServer && !hasMailbox) void rockpool.addServerAnchor(poolId);
         onCreated?.(poolId);
@@ -58,6 +59,11 @@ function CreatePoolForm({ onCreated }: { readonly onCreated?: (poolId: Id) => vo
       {me?.mailbox !== undefined && (
         <Choice isChosen={hasMailbox} onChange={setHasMailbox}>
           {t('useMailbox')}
+        </Choice>
+      )}
+      {hasMailbox && me?.mailbox?.hasBackup && (
+        <Choice isChosen={hasBackup} onChange={setHasBackup}>
+          {t('keepBackup')}
         </Choice>
       )}
       {hasOwnAnchor && (

@@ -15,6 +15,7 @@ import { Phrases } from '../../ui/phrases.tsx';
 import { poolName } from '../../ui/pool-name.ts';
 import { useAction } from '../../ui/use-action.ts';
 import { bytesInWords, dateInWords } from '../../ui/words.ts';
+import { backupOfCopies } from '../backup/files.ts';
 import { SaveFiles } from '../files/save-files.tsx';
 import { type Copy, copiesToFree, inPools } from './choose-copies.ts';
 import './storage.css';
@@ -119,7 +120,9 @@ function Choice({ copies, storage, onFreed }: Props & { readonly copies: readonl
       {error !== undefined && <Failure error={error} />}
       {step === 'asking' && (
         <div role="alert" tabIndex={-1} ref={takeFocus}>
-          <Caution>{t('last.question', { count: unneeded.length })}</Caution>
+          <Caution>
+            {t('last.question', { count: unneeded.length })} {backupOfCopies(unneeded)}
+          </Caution>
         </div>
       )}
       <div className="dialog-actions">

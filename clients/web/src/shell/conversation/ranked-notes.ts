@@ -9,6 +9,7 @@ const TOPICS = [
   'deliveryOffer',
   'onlyHere',
   'waitsForKey',
+  'backup',
   'historyMissing',
   'entriesMissing',
   'unheard',

@@ -11,6 +11,7 @@ import { PREVIEW_SIDE_PIXELS } from '../../../shell/pictures/prepare.ts';
 import { previewKind, shownType } from '../../../shell/pictures/preview-kind.ts';
 import { encoded, stillOf } from '../../../shell/pictures/still.ts';
 import { type ImageFault, imageSize } from '../../../ui/shown-images.ts';
+import { useFileFromBackup } from '../../backup/files.ts';
 
 const KEPT_MAX = 200;
 /** A preview is outside input, and ten kilobytes can state millions of pixels. */
@@ -34,6 +35,7 @@ const drawings = new Turns();
 
 /** With `isLarge`, a photo gets sharper once its file is here. */
 export function useThumbnail(poolId: Id, entry: FileEntry, isLarge = false): Thumbnail {
+  useFileFromBackup(poolId, entry);
   const { rockpool } = useServices();
   const { id, name, size, mediaType } = entry;
   const isSharp = isLarge && previewKind(entry) === 'image';

@@ -8,6 +8,7 @@ import { Failure } from '../../../ui/failure.tsx';
 import { Switch } from '../../../ui/switch.tsx';
 import { useAction } from '../../../ui/use-action.ts';
 import { listInWords } from '../../../ui/words.ts';
+import { BackupSwitch } from '../../backup/backup-switch.tsx';
 import { MailboxSwitch } from '../../mailbox/mailbox-switch.tsx';
 import { PictureField } from '../../profiles/picture-field.tsx';
 import { KeptField } from './kept-field.tsx';
@@ -29,6 +30,7 @@ export function SettingsDialog(props: { readonly pool: PoolView; readonly onClos
         <h3>{t('forAll')}</h3>
         {isOwner ? <RuleFields pool={pool} /> : <RuleList pool={pool} />}
         <MailboxSwitch pool={pool} />
+        <BackupSwitch pool={pool} />
         <p className="soft small">{t('olderVersions')}</p>
         {older.length > 0 && (
           <Caution>{t('olderHere', { names: listInWords(older.map(({ name }) => name)) })}</Caution>

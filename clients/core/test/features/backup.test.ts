@@ -1,0 +1,249 @@
+import { BLOCK_BYTES, toHex } from '@rockpool/protocol';
+import t from 'tap';
+import { decoded, grantsShape } from '../../src/features/mailbox/forms.ts';
+import type { PoolRules } from '../../src/index.ts';
+import { DAY_MS, joinApart, textsAt, threeApart, visit } from '../../testing/apart.ts';
+import type { FakeMailbox } from '../../testing/fake-mailbox.ts';
+import { contentHash, hashOf, offer, transferOf, untilComplete } from '../../testing/files.ts';
+import { fileOf, type TestClient, type TestDevice } from '../../testing/test-client.ts';
+import { randomBytes } from '../../testing/test-seed.ts';
+
+const listed = ({ disk }: FakeMailbox, kind = 'records') =>
+  disk.items.filter((it) => it.kind === kind && !it.isDeleted);
+const turn = (isOn: boolean) => (it: TestClient) =>
+  it.succeeds(it.rockpool.setBackup(it.pool.id, isOn));
+const say = (text: string) => async (it: TestClient) =>
+  (await it.succeeds(it.rockpool.sendText(it.pool.id, text))).entryId;
+const retract = (id: string) => (it: TestClient) =>
+  it.succeeds(it.rockpool.retract(it.pool.id, id));
+const troubleAt = (place: TestDevice) => visit(place, ({ pool }) => pool.backup?.trouble);
+/** Long enough to show in the size of an item. */
+const LONG = 'x'.repeat(20_000);
+const hasLong = (backup: FakeMailbox) =>
+  listed(backup).some(({ data }) => data.length > LONG.length);
+
+async function backedUp(rules: Partial<PoolRules> = {}) {
+  const all = await threeApart(rules);
+  await visit(all.a, turn(true));
+  await visit(all.b);
+  // From now on, only the backup carries anything.
+  all.mailbox.state = 'full';
+  all.mailbox.restore();
+  return { ...all, backup: all.mailbox.backup };
+}
+
+t.test('[BAK-7] only an owner turns it on, and nothing is uploaded before', async (t) => {
+  const { mailbox, a, b, c } = await threeApart();
+  await visit(b, say('early'));
+  t.equal(
+    await visit(b, (it) => it.failureOf(it.rockpool.setBackup(it.pool.id, true))),
+    'POOL_OWNERS_ONLY',
+  );
+  await visit(b, (it) =>
+    it.world.time.settled(it.room.writeSecond('setting', { v: 1, key: 'backup', value: 'on' })),
+  );
+  mailbox.backup.restore({ items: [], switches: mailbox.disk.switches });
+  await visit(a, (it) => it.succeeds(it.rockpool.setMailbox(it.pool.id, false)));
+  t.same(mailbox.backup.disk.items, []);
+  await visit(a, turn(true));
+  mailbox.restore();
+  await visit(c, ({ pool, texts }) => {
+    t.match(pool, { backup: { isOn: true }, mailbox: { isOn: true } });
+    t.same(texts, ['early'], "the owner's device has uploaded another member's history");
+  });
+});
+
+t.test(
+  '[BAK-8] [BAK-12] after two years a newcomer gets the history, and a file when it is opened',
+  async (t) => {
+    const { world, a, b } = await backedUp();
+    const content = new Uint8Array(randomBytes(2.5 * BLOCK_BYTES));
+    await visit(b, say('long ago'));
+    const id = await visit(b, (it) => offer(it, fileOf('crab.jpg', content, 'image/jpeg')));
+    for (let days = 0; days < 730; days += 28) {
+      await world.time.pass(28 * DAY_MS);
+      await visit(a);
+    }
+    const { place } = await joinApart(world, await visit(a, (it) => it.inviteFragment()));
+    t.match(await visit(place, ({ pool }) => pool.backup), { waitsForKey: true });
+    await visit(a);
+    await visit(place, async (it) => {
+      t.same([it.texts, it.pool.backup], [['long ago'], { isOn: true, files: [id] }]);
+      t.match(transferOf(it, id), { state: 'waiting', bytesHeld: 0 });
+      await it.succeeds(it.rockpool.fetchFile(it.pool.id, id));
+      await untilComplete(it, id);
+      t.equal(await contentHash(it, id), hashOf(content));
+    });
+  },
+);
+
+t.test(
+  '[BAK-9] a message is there half a second after it was sent from a sleeping pool',
+  async (t) => {
+    const { world, mailbox, a, c } = await threeApart();
+    a.poolsSleep = true;
+    await visit(a, turn(true));
+    const phone = a.open();
+    await world.time.pass(60_000);
+    t.notOk(phone.engine.rooms.has(phone.pool.id), 'the pool sleeps');
+    mailbox.roundTripMs = 100;
+    await phone.sendText('last words');
+    await world.time.pass(500);
+    await phone.losePower();
+    mailbox.restore();
+    t.same(await textsAt(c), ['last words']);
+  },
+);
+
+t.test('[BAK-9] [BAK-10] single messages are merged, and the newest come back first', async (t) => {
+  const { world, mailbox, backup, b, c } = await backedUp();
+  const texts = Array.from({ length: 320 }, (_, at) => `text ${at}`);
+  const before = listed(backup).length;
+  await visit(b, async (it) => {
+    for (const text of texts) {
+      await it.sendText(text);
+      await world.time.pass(20);
+    }
+  });
+  t.ok(listed(backup).length - before < 16, `${listed(backup).length - before} further items`);
+  mailbox.roundTripMs = 100;
+  const reader = c.open();
+  await reader.until('the newest is there', () => reader.texts.includes('text 319'));
+  t.notOk(reader.texts.includes('text 200'));
+  await world.time.pass(3_000);
+  t.same(reader.texts, texts);
+  await reader.stop();
+});
+
+for (const who of ['a', 'b'] as const) {
+  t.test(
+    `[BAK-11] a deletion by ${who === 'a' ? 'an owner' : 'its author'} takes out only that message`,
+    async (t) => {
+      const { backup, ...people } = await backedUp();
+      backup.state = 'down';
+      const ids = [await visit(people.b, say(LONG))];
+      await visit(people.b, say('stays'));
+      backup.state = 'up';
+      ids.push(await visit(people.b, (it) => offer(it, fileOf('a.txt', Uint8Array.of(1)))));
+      t.same([hasLong(backup), listed(backup, 'file').length], [true, 1]);
+      await visit(people[who], async (it) => {
+        backup.state = 'down';
+        for (const id of ids) await retract(id)(it);
+      });
+      backup.state = 'up';
+      await visit(people[who]);
+      t.same([hasLong(backup), listed(backup, 'file')], [false, []]);
+      t.same(await textsAt(people.c), ['stays']);
+    },
+  );
+}
+
+t.test('[BAK-7] a new time limit hides what is older, and keeps the rest', async (t) => {
+  const { world, backup, a, b, c } = await backedUp();
+  await visit(b, say(LONG));
+  await world.time.pass(10 * DAY_MS);
+  await visit(b, say('young'));
+  await visit(a, (it) => it.succeeds(it.rockpool.setRules(it.pool.id, { keptDays: 7 })));
+  const sizes: number[] = [];
+  backup.lie = (item) => {
+    sizes.push(item.data.length);
+    return [item];
+  };
+  await visit(c, (it) => t.same([it.texts, it.room.logs.logsWithLoose()], [['young'], []]));
+  t.ok(Math.max(...sizes) < LONG.length);
+});
+
+t.test('[BAK-8] a removed member gets no later key, and a late one no earlier key', async (t) => {
+  const { world, backup, a, c, userC } = await backedUp({ history: 'sinceJoining' });
+  const idAt = (place: TestDevice) => visit(place, ({ view }) => view.me?.deviceId ?? '');
+  const [owner, removed] = [await idAt(a), await idAt(c)];
+  await visit(a, (it) => it.succeeds(it.rockpool.endMembership(it.pool.id, userC)));
+  await visit(a, say(LONG));
+  const { place } = await joinApart(world, await visit(a, (it) => it.inviteFragment()));
+  await visit(a, say('welcome'));
+  t.same(await textsAt(place), ['welcome']);
+  const keyOf = ({ name }: { name: Uint8Array }) => toHex(name.subarray(0, 16));
+  const keys = listed(backup)
+    .filter(({ data }) => data.length > LONG.length)
+    .map(keyOf);
+  const grants = listed(backup, 'key')
+    .filter((it) => keys.includes(keyOf(it)))
+    .flatMap(({ data }) => decoded(data, grantsShape)?.grants ?? []);
+  const hasGrant = (device: string) => grants.some(([id]) => device.startsWith(toHex(id)));
+  t.same([owner, removed, await idAt(place)].map(hasGrant), [true, false, false]);
+});
+
+t.test(
+  'a backup that is full, down, absent or emptied is named, holds up no mail, and is filled later',
+  async (t) => {
+    const { world, mailbox, backup, a, b, c } = await backedUp();
+    mailbox.state = 'up';
+    for (const state of ['full', 'down', 'none'] as const) {
+      backup.state = state;
+      await visit(a, say(state));
+      await visit(b, ({ texts, pool }) =>
+        t.same([texts.at(-1), pool.mailbox?.trouble], [state, undefined]),
+      );
+      t.equal(await troubleAt(a), state === 'none' ? 'absent' : state);
+    }
+    backup.state = 'up';
+    await visit(b, async (it) => {
+      t.equal(it.pool.backup?.trouble, undefined);
+      backup.restore();
+      await it.sendText('emptied');
+      await world.time.pass(15_000);
+      t.equal(it.pool.backup?.trouble, 'emptied');
+    });
+    mailbox.restore();
+    t.same(await textsAt(c), ['full', 'down', 'none', 'emptied']);
+  },
+);
+
+t.test('[BAK-10] a lying backup forges nothing, and is named', async (t) => {
+  const { backup, b, c } = await backedUp();
+  await visit(b, say('true'));
+  const lies: readonly FakeMailbox['lie'][] = [
+    () => [],
+    (item) => [{ ...item, data: item.data.map((byte, at) => byte ^ Number(at === 40)) }],
+    (item) => [{ ...item, from: item.from + 1, to: item.to + 1 }],
+  ];
+  for (const lie of lies) {
+    backup.lie = (item) => (item.kind === 'records' ? lie(item) : [item]);
+    await visit(c, ({ texts, pool }) => t.same([texts, pool.backup?.trouble], [[], 'faulty']));
+  }
+  backup.lie = (item) => [item];
+  await visit(c, ({ texts, pool }) => t.same([texts, pool.backup?.trouble], [['true'], undefined]));
+});
+
+t.test('[BAK-5] an owner undoes what a thief has taken out', async (t) => {
+  const { backup, a, b, c } = await backedUp();
+  await visit(b, say('precious'));
+  const id = await visit(b, (it) => offer(it, fileOf('a.txt', Uint8Array.of(1))));
+  await visit(b, retract(await visit(b, say(LONG))));
+  const junk = listed(backup, 'file').map((it) => ({ ...it, data: Uint8Array.of(0) }));
+  const taken = backup.disk.items.map((it) => ({ ...it, isDeleted: true }));
+  backup.restore({ ...backup.disk, items: [...taken, ...junk] });
+  await visit(a, turn(false));
+  await visit(a, turn(true));
+  t.same(await textsAt(c), []);
+  await visit(a, (it) => it.succeeds(it.rockpool.repairBackup(it.pool.id)));
+  t.notOk(hasLong(backup), 'what its author has deleted is taken out again');
+  await visit(c, async (it) => {
+    t.same(it.texts, ['precious']);
+    await it.succeeds(it.rockpool.fetchFile(it.pool.id, id));
+    await untilComplete(it, id);
+  });
+});
+
+t.test('[BAK-7] a chat takes the backup over, and "My devices" has its own', async (t) => {
+  const { mailbox, backup, a, userB } = await backedUp();
+  mailbox.state = 'up';
+  await visit(a, async (it) => {
+    const { poolId } = await it.succeeds(it.rockpool.startChat(it.pool.id, userB));
+    await it.succeeds(it.rockpool.setBackup(it.ownPool.id, true));
+    for (const id of [poolId, it.ownPool.id]) await it.succeeds(it.rockpool.sendText(id, LONG));
+    await it.world.time.pass(1_000);
+    const pools = new Set(listed(backup).map(({ pool }) => pool));
+    t.same([pools.has(poolId), pools.has(it.ownPool.id)], [true, true]);
+  });
+});

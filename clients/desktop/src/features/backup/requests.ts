@@ -1,0 +1,16 @@
+import { map } from '@rockpool/protocol';
+import { anyId, request, requestTable } from '../../agent/request.ts';
+import { poolIn } from '../mailbox/requests.ts';
+
+export const BACKUP = requestTable({
+  backup: request(map({ pool: anyId }), ({ pool }, { view }) => {
+    const { id, name, backup } = poolIn(view, pool);
+    const { isOn = false, trouble, waitsForKey } = backup ?? {};
+    return {
+      pool: { id, name },
+      isOn,
+      ...(trouble && { trouble }),
+      ...(waitsForKey && { waitsForKey }),
+    };
+  }),
+});
