@@ -236,6 +236,16 @@ for (const [commit, forms] of rare.rareSamples()) {
     });
   }
 
+  const restorable = later?.restorable;
+  if (restorable !== undefined) {
+    t.test(`${commit}: a device has its person's key, and the opener of the passkey`, async (t) => {
+      const e = await openAlone(restorable);
+      t.match(e.view.me?.restore, { isOn: true, openingPasskeys: 1 });
+      t.same([e.room.personKeys.pairs.size, e.texts], [1, ['psst']]);
+      await e.stop();
+    });
+  }
+
   const removing = later?.removing;
   if (removing !== undefined) {
     t.test(`${commit}: the day of waiting for a lost device's records goes on`, async (t) => {

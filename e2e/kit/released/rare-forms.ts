@@ -41,6 +41,8 @@ export interface RareForms {
     erasing?: KeptDevice;
     /** Not in 08f46f77. It has joined while the mailbox was down. */
     welcomed?: KeptDevice;
+    /** Not in 08f46f77. */
+    restorable?: KeptDevice;
     /** Not in 08f46f77. Its page has ended before it offered a file. */
     sending?: KeptDevice;
     /** Not in 08f46f77. The same device with summaries of its pools. */

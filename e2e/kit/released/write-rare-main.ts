@@ -1,4 +1,5 @@
 // Writes DIRECTORY/rare.json.br with the code of CHECKOUT: its engine over its fakes, and single modules.
+
 import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,6 +11,7 @@ import type * as Testing from '@rockpool/client-core/testing';
 import { toHex, type WireRecord } from '@rockpool/protocol';
 import type * as Chains from '@rockpool/protocol/testing';
 import type * as Steps from '../../../clients/core/testing/conversation.ts';
+import type * as Losses from '../../../clients/core/testing/losses/club.ts';
 import type * as Restored from '../../../server/test/directory/restored-cluster.ts';
 import * as rare from './rare-forms.ts';
 
@@ -390,6 +392,14 @@ await session([ann], async (a) => {
   await joining.stop();
 });
 later.welcomed = await newcomer.keep();
+// A person with a key of their own has whispered in a pool with a mailbox.
+const { Club }: typeof Losses = await load('clients/core/testing/losses/club');
+const club = new Club();
+const [eve, fay] = [keptDevice(club.world.device()), club.device()];
+await club.found({ Eve: eve, Fay: fay });
+const toFay = { whisperTo: await club.visit(fay, userOf) };
+await club.visit(eve, (e) => e.succeeds(e.rockpool.sendText(club.poolId, 'psst', toFay)));
+later.restorable = await eve.keep();
 
 // A restored directory with a pool's undelivered message, a settled fork, and an account that is pending, has tried a
 // code and has a link that was brought back.

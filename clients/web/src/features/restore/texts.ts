@@ -13,6 +13,6 @@ export function outlookInWords({ me, pools, ownPool }: ClientView): string {
   if (restore.state === 'checking') return t('outlook.checking');
   if (restore.openingPasskeys === 0 && !restore.paperKeyOpens) return t('outlook.noKey');
   const key = restore.openingPasskeys > 0 ? 'passkey' : 'paper';
-  const count = pools.filter((it) => !it.ended && (!it.backup?.isOn || it.backup.trouble)).length;
+  const count = pools.filter((it) => !it.backup?.isOn || it.backup.trouble).length;
   return t(count === 0 ? 'outlook.all' : 'outlook.most', { key, count });
 }
