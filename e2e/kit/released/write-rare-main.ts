@@ -392,6 +392,7 @@ await session([ann], async (a) => {
   await joining.stop();
 });
 later.welcomed = await newcomer.keep();
+
 // A person with a key of their own has whispered in a pool with a mailbox.
 const { Club }: typeof Losses = await load('clients/core/testing/losses/club');
 const club = new Club();
