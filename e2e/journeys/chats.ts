@@ -13,7 +13,7 @@ import { becomes, expect } from '../kit/waiting.ts';
 journey.use({ usesHeadlessShell: false });
 
 journey(
-  'private chats: one tap on a member, an invite, and two people who start one at once',
+  'private chats: one tap on a member, adding known people, and two people who start one at once',
   tags({ tier: 'ci', features: ['chats'] }),
   async ({ onCluster: test }) => {
     const [ada, ben, cam] = [
@@ -52,19 +52,16 @@ journey(
       assert.doesNotMatch(await ada.list('Messages').ariaSnapshot(), /whisper|privately/i);
       await check(ada, 'starting');
     });
-    await test.step('Ben is asked, accepts, and answers', async () => {
-      await ben.page.getByRole('button', { name: /^Ada Would like to chat with you 1/ }).waitFor();
+    await test.step('Ben finds the chat in his list, and answers', async () => {
+      await ben.page.getByRole('button', { name: /Ada.*I have it 1/ }).waitFor();
       const harbour = ben.page.getByRole('button', { name: /Harbour/ });
       await expect(harbour).toHaveText(/(Who has the key\?|joined)$/);
-      await check(ben, 'request');
-      await listed(ben, 'Harbour').click();
-      await ben.reads('I have it');
-      await check(ben, 'invite');
-      await ben.press('All pools');
-      await ben.button('Hide the request of Ada').tap();
-      await listed(ben, 'Ada').waitFor({ state: 'detached' });
-      await listed(ben, 'Harbour').click();
-      await ben.page.locator('.entry').getByRole('button', { name: 'Open the chat' }).tap();
+      await check(ben, 'list');
+      await ben.press('New chat');
+      const person = ben.page.getByRole('dialog').getByRole('button', { name: /^Ada/ });
+      await person.waitFor();
+      await check(ben, 'new');
+      await person.tap();
       await isIn(ben, 'Ada');
       await ben.reads('I have it');
       await ben.button('Call and more').waitFor();
@@ -72,7 +69,9 @@ journey(
       await act(ada, 'I have it', 'Reply');
       await ada.say('Both keys');
       await message(ben, 'Both keys').getByText('I have it').waitFor();
-      assert.ok((await offeredActions(ada, 'Bring it along')).includes('Forward'));
+      const offered = await offeredActions(ada, 'Bring it along');
+      assert.ok(offered.includes('Forward'));
+      assert.doesNotMatch(offered.join(), /whisper|privately/i);
       await check(ben, 'phone');
       await check(ada, 'open');
     });
@@ -98,7 +97,7 @@ journey(
       await becomes(sound, { microphones: 0, chimes: 2 });
       await check(ada, 'calls');
     });
-    await test.step('adding people starts a new pool, whose invite goes to the partner', async () => {
+    await test.step('adding people starts a new pool, which they join without a link', async () => {
       await ada.press('Add people');
       const dialog = ada.page.getByRole('dialog', { name: 'New pool' });
       await dialog.getByText('This chat stays between the two of you').waitFor();
@@ -106,7 +105,19 @@ journey(
       await dialog.getByRole('textbox').fill('Keys');
       await dialog.getByRole('textbox').press('Enter');
       await isIn(ada, 'Keys');
-      await ben.page.locator(`.entry a[href^="${test.cluster.origin}/#"]`).waitFor();
+      await ben.press('All pools');
+      await listed(ben, 'Keys').click();
+      await ben.page
+        .getByText(/Ada.? has added you to this pool/)
+        .first()
+        .waitFor();
+      await check(ben, 'added');
+      await ada.press('Add people you know');
+      await ada.press('Add');
+      await ada.button('Joined').waitFor();
+      await check(ada, 'add-known');
+      await ada.page.keyboard.press('Escape');
+      await listed(cam, 'Keys').waitFor();
     });
     await test.step('the pool shows nothing of it, to anybody', async () => {
       await ada.open(group);
@@ -114,7 +125,7 @@ journey(
         await person.reads('Who has the key?');
         assert.doesNotMatch(
           await person.page.getByRole('main').ariaSnapshot(),
-          /have it|keys|privately/,
+          /have it|keys|privately|added you/,
         );
       }
     });

@@ -193,7 +193,7 @@ async function afterTap(test: ClusterTest, ada: Phone, ben: Phone): Promise<void
     await ada.reload();
     await isPushedTo(ada);
   });
-  await test.step('the notification of a private answer opens the chat, and not the club', async () => {
+  await test.step('the notifications of a first private message and its answer open the chat, and not the club', async () => {
     await ada.press('Chat with Ben');
     const isInChat = () => ada.page.getByRole('heading', { level: 1, name: 'Ben' }).waitFor();
     await isInChat();
@@ -201,8 +201,11 @@ async function afterTap(test: ClusterTest, ada: Phone, ben: Phone): Promise<void
     await message(ada, 'How are you?').locator('[data-mark=left]').waitFor();
     const chat = ada.page.url();
     await ada.open('about:blank');
+    await ben.browser.deliverBytes(await ben.pushOf('How are you?'));
+    await ben.browser.shows('Ada | How are you?');
+    await ben.browser.click();
     await ben.open(origin);
-    await ben.page.getByRole('button', { name: /^Ada Would like to chat/ }).click();
+    await ben.reads('How are you?');
     await ben.page.getByRole('heading', { level: 1, name: 'Ada' }).waitFor();
     await ben.say('Surgery on Monday');
     const push = await ada.pushOf('Surgery on Monday');
@@ -213,11 +216,8 @@ async function afterTap(test: ClusterTest, ada: Phone, ben: Phone): Promise<void
     await ada.browser.click();
     await ada.open(origin);
     await ada.page.waitForURL(`${chat}/messages/*`);
-    await ada.open('about:blank');
     // A locked browser's worker knows no chats, and opens the pool that the push names.
-    const { pool = '', entry } = decodePush(push)?.message ?? {};
-    assert.ok(!chat.endsWith(pool));
-    await ada.open(`${origin}/#/pools/${pool}/messages/${entry}`);
+    assert.equal(`${origin}/#/pools/${decodePush(push)?.message.pool}`, chat);
     await isInChat();
     await ada.reads('Surgery on Monday');
     await keepShot(ada, 'locked-phones-chat');

@@ -220,8 +220,6 @@ async function createChats(
     succeed(await partner.rockpool.renameMe(`Friend ${at + 1}`, 0));
     const { poolId } = succeed(await partner.rockpool.startChat(shared, userOf(me)));
     succeed(await partner.rockpool.sendText(poolId, 'A word?'));
-    await untilIn(me, shared, 'a request comes', (it) => (it.chatRequests?.length ?? 0) > 0);
-    succeed(await me.rockpool.startChat(shared, userOf(partner)));
     await untilIn(me, poolId, 'the chat opens', ({ chat }) => chat?.state === 'open');
     succeed(await me.rockpool.sendText(poolId, 'Yes.'));
     const others = [me.ids.map(() => idOf(partner))];

@@ -305,6 +305,12 @@ t.test('[PUSH-10] a page deletes the pushes that the engine has judged', async (
   );
   status = 'online';
   t.same(await take(), []);
+  const aged = (id: string, days: number) => ({
+    ...pushOf(id, id),
+    timeMs: Date.now() - days * 86_400_000,
+  });
+  state = { ...STATE, pushed: [aged('invited', 6), aged('expired', 8)] };
+  t.same(await take(), ['invited'], '[CHAT-11] that of a chat which is not joined yet stays');
 });
 
 t.test('[PUSH-14] notifications name albums and recordings, and show no invite', async (t) => {

@@ -14,7 +14,7 @@ const callShape = map({ state: oneOf('ringing', 'missed', 'answered'), until: ui
 export type PushedCall = ShapeType<typeof callShape>;
 
 const subjectShape = map({
-  is: oneOf('photos', 'videos', 'voice', 'join', 'test', 'deleted'),
+  is: oneOf('photos', 'videos', 'voice', 'join', 'test', 'deleted', 'added'),
   count: uint(ALBUM_FILES_MAX),
 });
 /**

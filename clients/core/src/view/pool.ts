@@ -31,9 +31,10 @@ export interface PathTrouble {
  * - `removals`: it erases and hides nothing because somebody was removed, has left or has lost a device.
  * - `keepers`: it deletes no file that other devices rely on without a question.
  * - `notifications`: it reads pushes that name their subject, such as ten photos.
+ * - `chats`: it joins a private chat by itself, and fetches its first messages there.
  * @internal
  */
-export const ABILITIES = ['mailbox', 'removals', 'keepers', 'notifications'] as const;
+export const ABILITIES = ['mailbox', 'removals', 'keepers', 'notifications', 'chats'] as const;
 /** @internal */
 export type Ability = (typeof ABILITIES)[number];
 

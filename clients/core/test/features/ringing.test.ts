@@ -10,6 +10,7 @@ import { RING_MS, RINGS_MAX } from '../../src/features/ringing/limits.ts';
 import { FEATURES } from '../../src/features.ts';
 import type { Rockpool } from '../../src/index.ts';
 import { threeApart, visit } from '../../testing/apart.ts';
+import { takeAllForReleased } from '../../testing/chats.ts';
 import { act, join, restart, threeInAPool, userOf } from '../../testing/conversation.ts';
 import {
   Engine,
@@ -186,6 +187,7 @@ t.test('[RING-3] somebody who calls again and again stops ringing', async (t) =>
 });
 
 t.test('[RING-3] a private chat rings once its request is accepted', async (t) => {
+  takeAllForReleased(t);
   const { world, a, b } = await twoInAPool();
   const shared = a.pool.id;
   const { poolId } = await a.succeeds(a.rockpool.startChat(shared, userOf(b)));

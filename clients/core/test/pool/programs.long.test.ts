@@ -160,7 +160,7 @@ t.test(
     await client.stop();
     await (await open(place, '0.3.0')).stop();
     t.same(await known(), [
-      [{ version: undefined, lacks: ['removals', 'keepers', 'notifications'] }],
+      [{ version: undefined, lacks: ['removals', 'keepers', 'notifications', 'chats'] }],
       0,
     ]);
     await (await open(place, 'today')).stop();

@@ -30,8 +30,9 @@ export const POOL_STEPS = {
     if (chat.id !== undefined && !isAsked) return false;
     const starting = device.rockpool.startChat(pool.id, userId);
     if (!(await scene.attempt(starting))) return false;
+    scene.chatPartner ??= person;
     chat.id ??= (await scene.succeed(starting)).poolId;
-    chat.facts.join(device.name);
+    if (!chat.facts.members.has(personOf(device.name))) chat.facts.join(device.name);
     return true;
   },
   'kept-days': (at, days) => setRules(at, { keptDays: Number(days) }),

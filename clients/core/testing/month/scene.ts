@@ -35,6 +35,8 @@ export class Scene {
   readonly mailbox: WatchedMailbox;
   /** Undefined while the servers have no mailbox. */
   mailboxMode: MailboxMode | undefined;
+  /** The person with whom the chat was started. */
+  chatPartner: string | undefined;
   readonly devices = new Map<string, Device>();
   readonly invites = new Map<string, Invite>();
   /** By person. */
@@ -188,7 +190,9 @@ export class Scene {
     const traces = new Map([...this.mailbox.tracesFor(disk), ...onDisk]);
     for (const { facts, released } of closed) {
       checkRemoved(facts, name, released.withoutLeaked(traces));
-      checkOutsider(facts, name, traces);
+      // [CHAT-10] A chat is written for its partner from the start.
+      const isPartner = facts === chat.facts && personOf(name) === this.chatPartner;
+      checkOutsider(facts, name, isPartner ? onDisk : traces);
     }
     if (isThird) checkThirdPerson(chat.facts, name, chat.released.withoutLeaked(traces));
   }
@@ -224,6 +228,9 @@ export class Scene {
     for (const pool of this.madePools) {
       const screen = this.screenOf(device, pool);
       if (screen === undefined) continue;
+      // [CHAT-9] The partner's device joins by itself.
+      const isPartner = pool.name === 'chat' && personOf(device.name) === this.chatPartner;
+      if (isPartner && pool.facts.members.size === 1) pool.facts.join(device.name);
       checkBelongs(pool.facts, device.name, screen);
       pool.facts.see(device.name, screen);
       pool.released.see(device.name, screen);

@@ -37,6 +37,8 @@ export interface Feature {
 
   /** Says what is going on in a pool. The list of pools shows the first such line in place of the newest message. */
   readonly railLines?: readonly ((pool: PoolView) => string | undefined)[];
+  /** In the header of the list of pools. */
+  readonly railButtons?: readonly FunctionComponent[];
   /** Items at the top of the list of pools. */
   readonly railRows?: readonly FunctionComponent<PoolsProps>[];
   /** Below the list of pools. */
@@ -260,6 +262,7 @@ export function collectSlots(features: readonly Feature[]): Slots {
     panels: all('panels'),
     withoutPools: all('withoutPools'),
     railLines: all('railLines'),
+    railButtons: all('railButtons'),
     railRows: all('railRows'),
     railNotes: all('railNotes'),
     railFoot: all('railFoot'),

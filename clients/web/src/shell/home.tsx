@@ -42,6 +42,8 @@ const WIDE_SCREEN = '(min-width: 1024px)';
 
 /** Further code is loaded after this time, by which the first screen has what it needs. */
 const BACKGROUND_DELAY_MS = 2_000;
+/** A notification may name a pool that this device is about to join. */
+const POOL_AWAITED_MS = 4_000;
 
 export function Home() {
   const { storageWarnings } = useServices();
@@ -163,10 +165,18 @@ function useDetails(poolId: Id | undefined) {
 function MissingPool() {
   const { poolId } = usePlace();
   const removal = useView().me?.removedFrom?.find((it) => it.poolId === poolId);
+  const [isAwaited, setAwaited] = useState(true);
+  useEffect(() => {
+    const timer = setTimeout(setAwaited, POOL_AWAITED_MS, false);
+    return () => clearTimeout(timer);
+  }, []);
+  const title = t(isAwaited ? 'fetchingTitle' : 'missingTitle');
   return (
     <section className="no-pools">
-      <h1>{removal ? t('removedTitle', { pool: removal.pool }) : t('missingTitle')}</h1>
-      <p className="soft">{removal ? t('removed', { name: removal.by }) : t('missing')}</p>
+      <h1>{removal ? t('removedTitle', { pool: removal.pool }) : title}</h1>
+      <p className="soft">
+        {removal ? t('removed', { name: removal.by }) : !isAwaited && t('missing')}
+      </p>
       <Button look="primary" onClick={() => places.replace({ pane: 'pools' })}>
         {t('toYourPools')}
       </Button>

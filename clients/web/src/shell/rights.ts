@@ -15,6 +15,8 @@ export type Message = TextEntry | FileEntry;
 export type PoolRights = Pick<PoolView, 'role' | 'members'> & {
   readonly rules?: PoolView['rules'] | undefined;
   readonly alarm?: PoolView['alarm'] | undefined;
+  /** For a caller that passes too little of the view for `poolTraits`. */
+  readonly isPair?: boolean;
 };
 
 /** Who may write may also start a call, broadcast and draw. */
@@ -29,7 +31,7 @@ export function hasAllFeatures(pool: PoolRights): boolean {
 
 /** The members to whom this person may whisper. A private chat has nobody to hide a message from. */
 export function whisperPartners(pool: PoolRights): readonly MemberView[] {
-  if (poolTraits(pool).pair) return [];
+  if (pool.isPair ?? poolTraits(pool).pair) return [];
   return pool.members.filter(({ isMe, role }) => !isMe && (mayWrite(pool) || role === 'owner'));
 }
 

@@ -80,7 +80,13 @@ export class WholeHistory {
     }
   }
 
+  /** [CHAT-8] No pool shows the invites that travel through it. */
   async *entries(): AsyncIterable<Entry> {
+    for await (const entry of this.#allEntries())
+      if (entry.kind !== 'text' || !(entry.isChatInvite || entry.addsTo)) yield entry;
+  }
+
+  async *#allEntries(): AsyncIterable<Entry> {
     // Showing the second logs adds the edits and reactions of all messages.
     for (const [key, length] of this.#lengths) {
       for (let from = 0; this.#logs.isSecond(key) && from < length; from += RECORDS_PER_READ) {

@@ -9,19 +9,23 @@ import type { Id, PersonView } from '../../view/entries.ts';
 export interface ChatView {
   readonly partner: PersonView;
   /**
-   * - `starting`: nothing of the partner has come through this pool yet, so messages travel as whispers in a shared pool.
-   * - `open`: messages travel in this pool.
+   * - `starting`: nothing of the partner has come through this pool yet.
+   * - `open`: both take part in this pool.
    * - `ended`: the partner is not in it, and there is no shared pool through which they could be invited.
    */
   readonly state: 'starting' | 'open' | 'ended';
   /** The other pools of the same two people. They are not listed, and this chat shows their messages. */
   readonly replaces: readonly Id[];
+  /** The partner has written first, and that has not arrived. */
+  readonly awaitsFirst?: true;
 }
 
 /** A chat that a member has started and that this person has not joined. */
 export interface ChatRequest {
   readonly invite: Message;
-  /** What that member has written so far, oldest first. */
+  /** The pool of the chat, which its notifications name. */
+  readonly poolId?: Id;
+  /** What has come as whispers, because one of the two has a released device. Oldest first. */
   readonly messages: readonly Message[];
 }
 
@@ -31,7 +35,9 @@ declare module '../../view/pool.ts' {
     readonly chat?: ChatView;
     /** The pool was this person's private chat until a released program let this third person in. */
     readonly wasChatUntil?: PersonView;
-    /** Their whispers are among this pool's `entries` and `unread`, so that they can be read before the chat is accepted. */
+    /** Who has added this person to the pool without a link. */
+    readonly addedBy?: PersonView;
+    /** Their `messages` are among this pool's `entries` and `unread`, so that they can be read before the chat is accepted. */
     readonly chatRequests?: readonly ChatRequest[];
   }
 }
@@ -40,6 +46,8 @@ declare module '../../view/entries.ts' {
   interface MessageMarks {
     /** The whisper invites its recipient to a private chat. `startChat` with its author accepts. */
     readonly isChatInvite?: true;
+    /** The whisper adds its recipient to this pool. `name` is empty if the pool has none. */
+    readonly addsTo?: { readonly poolId: Id; readonly name: string };
     /** The whisper is shown in a private chat, where it need not be told from other messages. It still takes no notes. */
     readonly isInChat?: true;
   }
@@ -49,6 +57,10 @@ const ERRORS = {
   CHAT_ENDED: {
     message: 'This person is not in the chat, and there is no pool in which you can reach them.',
     remedy: 'Invite them to one of your pools.',
+  },
+  PERSON_UNREACHABLE: {
+    message: 'There is no pool or chat in which you can write to this person.',
+    remedy: 'Send them an invite link.',
   },
 } as const;
 
@@ -69,6 +81,14 @@ export const chats = {
      * The member learns of a new chat with its first message.
      */
     startChat: inPool<(poolId: Id, userId: Id) => Acted<{ readonly poolId: Id }>>({
+      isNotForOwnPool: true,
+      order: 'inTurn',
+    }),
+    /**
+     * For owners. Invites somebody from another pool or a chat, whose device then joins by itself. It also succeeds if they
+     * have blocked this person, and then nothing happens.
+     */
+    addMember: inPool<(poolId: Id, userId: Id) => Acted>({
       isNotForOwnPool: true,
       order: 'inTurn',
     }),

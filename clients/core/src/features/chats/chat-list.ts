@@ -6,7 +6,8 @@ import type { Id } from '../../view/entries.ts';
 import type { ChatView } from './api.ts';
 import { type ChatMemo, type ChatPool, sleepingChatPool } from './chat-pool.ts';
 import { ChatRoom } from './chat-room.ts';
-import { type Thread, threadsIn } from './threads.ts';
+import { type Invite, inviteIn } from './invites.ts';
+import { type Thread, threadsIn } from './released/threads.ts';
 
 export interface Chat<Pool = ChatPool> {
   readonly partner: Id;
@@ -16,6 +17,8 @@ export interface Chat<Pool = ChatPool> {
   /** Further pools of the same two people, including those that this person has left. */
   readonly others: readonly Pool[];
   readonly threads: readonly Thread[];
+  /** Those of both people, oldest first. */
+  readonly invites: readonly Invite[];
   /** The shared pool in which whispers reach the partner. */
   readonly through: Pool | undefined;
 }
@@ -61,26 +64,48 @@ export class ChatList {
     );
   }
 
+  /** The invites from and to this person in all pools, oldest first. */
+  invites(): readonly Invite[] {
+    return this.#all()
+      .flatMap(({ room, whispers }) => whispers.flatMap((it) => inviteIn(room.id, it) ?? []))
+      .sort((a, b) => a.whisper.timeMs - b.whisper.timeMs);
+  }
+
+  /** Whether the invite is for this person, who has not been in its pool since. */
+  isUnanswered({ whisper, poolId }: Invite): boolean {
+    const pool = this.pool(poolId);
+    return !whisper.mine && !pool?.room.isMember && whisper.timeMs > (pool?.leftMs ?? 0);
+  }
+
+  /** The pool or chat in which a whisper reaches this person best. */
+  reaching(userId: Id, among = this.#all()): ChatPool | undefined {
+    const pools = among.filter((it) => it.reaches(userId));
+    return pools.find(({ room }) => room.view().mailbox?.isOn) ?? pools[0];
+  }
+
   /** A block holds in all pools. */
   isBlocked(userId: Id): boolean {
     const [any] = this.#engine.pools.values();
     return any?.values.ignored().get(userId) === 'blocked';
   }
 
-  chats(threads = this.threads()): readonly Chat[] {
+  chats(threads = this.threads(), all = this.invites()): readonly Chat[] {
     const poolsWith = Map.groupBy(this.#all(), (it) => it.partner);
     const threadsWith = Map.groupBy(threads, (it) => it.partner);
+    const invitesWith = Map.groupBy(all, (it) => it.kind !== 'pool' && it.other);
     return [...poolsWith].flatMap(([partner, pools]) => {
       const [main, ...others] = partner === undefined ? [] : pools.toSorted(byRank);
       if (partner === undefined || !main?.room.isMember) return [];
       const own = threadsWith.get(partner) ?? [];
       const used = this.pool(own[0]?.poolId ?? this.chosenIn.get(partner) ?? '');
-      const through = used?.reaches(partner)
-        ? used
-        : poolsWith.get(undefined)?.find((it) => it.reaches(partner));
+      const through =
+        used?.partner === undefined && used?.reaches(partner)
+          ? used
+          : this.reaching(partner, poolsWith.get(undefined) ?? []);
       const isOpen = through === undefined ? main.hasPartner : main.isOpen;
       const state = isOpen ? 'open' : through === undefined ? 'ended' : 'starting';
-      return { partner, state, main, others, threads: own, through } satisfies Chat;
+      const invites = invitesWith.get(partner) ?? [];
+      return { partner, state, main, others, threads: own, invites, through } satisfies Chat;
     });
   }
 
@@ -114,7 +139,7 @@ function isOpen(chat: Chat): chat is OpenChat {
   return poolsOf(chat).every((it) => it instanceof ChatRoom);
 }
 
-/** [CHAT-4] Sorts pools that both people are in first, and then by id, so that their devices choose the same one. */
+/** [CHAT-12] Sorts pools that both people are in first, and then by id, so that their devices choose the same one. */
 function byRank(a: ChatPool, b: ChatPool): number {
   const rank = (it: ChatPool) => (!it.room.isMember ? 2 : it.hasPartner ? 0 : 1);
   return rank(a) - rank(b) || (a.room.id < b.room.id ? -1 : 1);

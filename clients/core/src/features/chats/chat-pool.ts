@@ -3,15 +3,7 @@
 import type { Message } from '../../pool/notes/marked-entry.ts';
 import type { ListedPool } from '../../pool/room.ts';
 import type { Id, PersonView } from '../../view/entries.ts';
-
-/** [CHAT-6] A whisper that its author has written again in the chat's own pool. */
-export interface Copy {
-  readonly author: Id;
-  readonly whisperId: Id;
-  readonly copyId: Id;
-  /** The time of the whisper. */
-  readonly timeMs: number;
-}
+import type { Copy } from './released/copies.ts';
 
 export interface ChatMemo {
   /** Undefined unless the pool is a private chat. */
@@ -20,11 +12,19 @@ export interface ChatMemo {
   readonly person: PersonView | undefined;
   /** Whether the partner has ever joined, even if they have left since. */
   readonly wasJoined: boolean;
-  /** [CHAT-3] A record of the partner has come through this pool, so messages can take the same way. */
+  /** A record of the partner has come through this pool. */
   readonly isOpen: boolean;
   readonly hasOpenInvite: boolean;
+  /** This device has made the chat. */
+  readonly isMadeHere: boolean;
+  /** This person has another name here than their usual one. */
+  readonly hasAlias: boolean;
+  /** When this person's membership ended or, while they are a member, the partner's. 0 if it never did. */
+  readonly leftMs: number;
+  /** The newest message that this person has written here while the partner was no member, unless they have joined since. */
+  readonly waiting: { readonly timeMs: number; readonly isFromHere: boolean } | undefined;
   readonly copies: readonly Copy[];
-  /** Those that may belong to a chat. */
+  /** The invites, and the whispers that may belong to a chat. */
   readonly whispers: readonly Message[];
 }
 
@@ -49,7 +49,7 @@ export function sleepingChatPool(pool: ListedPool): ChatPool | undefined {
   if (memo === undefined) return undefined;
   const { members, rules, role, alarm } = pool.view();
   const roles = new Map(members.map((it) => [it.userId, it.role]));
-  const isUsable = pool.isMember && alarm?.level !== 'stop' && memo.partner === undefined;
+  const isUsable = pool.isMember && alarm?.level !== 'stop';
   const mayWrite = rules?.writers !== 'owners' || role === 'owner';
   return {
     ...memo,

@@ -1,33 +1,39 @@
 // What one open pool knows of private chats: whether it is one, and the whispers in it that belong to one.
 
-import type { Marker, Message } from '../../pool/notes/marked-entry.ts';
+import { toHex } from '@rockpool/protocol';
+import { isTextOrFile, type Marker, type Message } from '../../pool/notes/marked-entry.ts';
 import type { Room } from '../../pool/room.ts';
+import { MAILBOX_SETTING } from '../../pool/rules/rules.ts';
 import type { PartSummary } from '../../pool/sleep/summary.ts';
-import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
+import { deviceOf } from '../../records/logs/device-log.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
-import { secondBodyOf } from '../../records/logs/second-body.ts';
 import type { NewestRecords } from '../../records/readers.ts';
 import type { Id, PersonView } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
-import type { ChatMemo, ChatPool, Copy } from './chat-pool.ts';
-import { inviteIn, threadsIn } from './threads.ts';
+import type { ChatMemo, ChatPool } from './chat-pool.ts';
+import { inviteIn } from './invites.ts';
+import { type Copy, readCopies } from './released/copies.ts';
+import { threadsIn } from './released/threads.ts';
+import { settingIn } from './setting-in.ts';
 
 /** The key of the setting by which the founder names the partner, who is not in the chain until they join. */
 export const PARTNER_KEY = 'chatWith';
-const COPY_KEY = 'chatCopy';
 
 export class ChatRoom implements ChatPool {
   readonly room: Room;
   readonly marker: Marker = {
     notes: [],
-    fields: ['isChatInvite'],
+    fields: ['isChatInvite', 'addsTo'],
     mark: ({ entry, origin }) => {
-      const isInvite = entry.kind === 'text' && entry.whisperTo && inviteIn(entry.text);
-      if (isInvite || origin.answers !== undefined) this.#mayHaveThreads = true;
-      return isInvite ? { isChatInvite: true } : {};
+      const invite = inviteIn(this.room.id, entry);
+      if (invite || origin.answers !== undefined) this.#mayHaveThreads = true;
+      if (invite?.kind !== 'pool') return invite ? { isChatInvite: true } : {};
+      return { addsTo: { poolId: invite.poolId, name: invite.link.name ?? '' } };
     },
   };
-  readonly #named: NewestRecords<Id>;
+  readonly #named: NewestRecords<{ readonly partner: Id; readonly device: Id }>;
+  readonly #mailbox: NewestRecords<string>;
+  readonly #keptDays: NewestRecords<string>;
   readonly #copies: NewestRecords<Copy>;
   /** Only pools with an invite or with a whispered answer are searched for threads. */
   #mayHaveThreads = false;
@@ -38,29 +44,68 @@ export class ChatRoom implements ChatPool {
     this.#remembered = memo?.whispers;
     this.room = room;
     this.#named = room.newestRecords({
-      read: (record) => settingIn(room, record, PARTNER_KEY),
-      changed: room.changed,
-    });
-    this.#copies = room.newestRecords({
       read: (record) => {
-        const [author, value = ''] = settingIn(room, record, COPY_KEY) ?? [];
-        const [whisperId = '', copyId = '', time] = value.split(' ');
-        const timeMs = Number(time);
-        if (author === undefined || !Number.isSafeInteger(timeMs) || timeMs < 0) return undefined;
-        return [`${author}/${copyId}`, { author, whisperId, copyId, timeMs }];
+        const found = settingIn(room, record, PARTNER_KEY);
+        return found && [found[0], { partner: found[1], device: deviceOf(record.logKey) }];
       },
-      changed: room.changed,
+      changed: () => {
+        room.authors.setChatPartner(this.#named.of(room.userId)?.partner);
+        this.nameInvitee();
+        room.changed();
+      },
     });
+    this.#mailbox = room.newestRecords({ read: (it) => settingIn(room, it, MAILBOX_SETTING) });
+    this.#keptDays = room.newestRecords({ read: (it) => settingIn(room, it, 'keptDays') });
+    this.#copies = readCopies(room);
   }
 
   /** Undefined unless the pool is a private chat. It is none if somebody other than the named partner has used the invite. */
   get partner(): Id | undefined {
     const { room } = this;
     const people = room.authors.chatPeople;
-    if (people === undefined) return undefined;
-    const joined = people.find((id) => id !== room.userId);
-    const named = this.#named.of(room.userId) ?? joined;
-    return joined === undefined || joined === named ? named : undefined;
+    return (
+      people && (people.find((id) => id !== room.userId) ?? this.#named.of(room.userId)?.partner)
+    );
+  }
+
+  /** [CHAT-10] To be called when the partner may have changed. */
+  nameInvitee(): void {
+    this.room.members.setInvitee(this.partner);
+  }
+
+  get hasChosenMailbox(): boolean {
+    return this.#mailbox.size > 0;
+  }
+
+  get hasChosenTimeLimit(): boolean {
+    return this.#keptDays.size > 0;
+  }
+
+  get isMadeHere(): boolean {
+    const { members, userId, deviceId } = this.room;
+    return members.newestId(this.#named.of(userId)?.device ?? '') === deviceId;
+  }
+
+  get hasAlias(): boolean {
+    return this.room.people.aliases.of(this.room.userId) !== undefined;
+  }
+
+  get leftMs(): number {
+    const { host, ref, members, userId, isMember } = this.room;
+    const absent = isMember ? this.partner : userId;
+    const end = absent && members.state.former?.findLast(({ user }) => toHex(user[1]) === absent);
+    return (end && host.chains.pool(ref)?.links[end.endedSeq]?.time) || 0;
+  }
+
+  get waiting(): ChatMemo['waiting'] {
+    if (this.partner === undefined || this.hasPartner) return undefined;
+    const { entries, members, deviceId } = this.room;
+    const last = entries
+      .newest()
+      .filter(isTextOrFile)
+      .findLast((it) => it.mine && !it.whisperTo);
+    if (last === undefined || last.timeMs <= this.leftMs) return undefined;
+    return { timeMs: last.timeMs, isFromHere: members.newestId(last.deviceId) === deviceId };
   }
 
   get person(): PersonView | undefined {
@@ -97,17 +142,12 @@ export class ChatRoom implements ChatPool {
     const { room } = this;
     const role = room.members.all().get(userId)?.entry.role;
     const mayWrite = room.rules.current.writers === 'everybody' || room.isOwner || role === 'owner';
-    const isUsable = room.isMember && !room.isSendingPaused && this.partner === undefined;
+    const isUsable = room.isMember && !room.isSendingPaused;
     return role !== undefined && mayWrite && isUsable;
   }
 
   get copies(): readonly Copy[] {
     return this.#copies.all();
-  }
-
-  async writeCopy({ id, timeMs }: Message, copyId: Id): Promise<void> {
-    const value = `${id} ${copyId} ${Math.floor(timeMs)}`;
-    await this.room.writeSecond('setting', { v: 1, key: COPY_KEY, value });
   }
 
   get whispers(): readonly Message[] {
@@ -125,23 +165,26 @@ export class ChatRoom implements ChatPool {
   summary({ entries }: PoolView): PartSummary {
     const { room, partner, person, wasJoined, isOpen, hasOpenInvite, copies } = this;
     const threads = threadsIn(room.id, this.whispers, { has: () => true });
-    const whispers = threads.flatMap(({ invites, messages }) => [...invites, ...messages]);
+    const whispers = [
+      ...threads.flatMap(({ invites, messages }) => [...invites, ...messages]),
+      ...this.whispers.filter((it) => it.addsTo),
+    ];
     const deletedWhispers = entries.flatMap(({ id, kind }) =>
       kind === 'retracted' && this.wasWhisper(id) ? id : [],
     );
-    const facts = { partner, person, wasJoined, isOpen, hasOpenInvite, copies };
+    const { isMadeHere, hasAlias, leftMs, waiting } = this;
+    const facts = {
+      partner,
+      person,
+      wasJoined,
+      isOpen,
+      hasOpenInvite,
+      copies,
+      isMadeHere,
+      hasAlias,
+      leftMs,
+      waiting,
+    };
     return { memos: { chats: { ...facts, whispers, deletedWhispers } }, hidden: whispers };
   }
-}
-
-export function copyOf(copies: readonly Copy[], { id, author }: Message): Copy | undefined {
-  return copies.find((it) => it.whisperId === id && it.author === author.userId);
-}
-
-/** The author and the value of a record, if it is a setting with this key. */
-function settingIn({ authors }: Room, record: HeldRecord, key: string) {
-  const body = record.header.kind === 'setting' ? secondBodyOf(record) : undefined;
-  if (body?.kind !== 'setting' || body.key !== key) return undefined;
-  const author = authors.authorOf(record);
-  return author === undefined ? undefined : ([author, body.value] as const);
 }

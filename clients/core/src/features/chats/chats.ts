@@ -1,26 +1,39 @@
+import { logOf } from '../../base/log.ts';
 import { succeeded } from '../../base/result.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import { Turns } from '../../base/turns.ts';
 import type { ActionCall, FeatureContext, SignIn } from '../../engine/context.ts';
 import type { Acted, PartOf, PoolPartOf } from '../../engine/feature.ts';
-import type { Message } from '../../pool/notes/marked-entry.ts';
 import type { Room } from '../../pool/room.ts';
+import { DAY_MS } from '../../pool/rules/rules.ts';
 import { failedFinally, type SendOptions } from '../../pool/write-message.ts';
-import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { Id, PersonView } from '../../view/entries.ts';
+import { addMember, hasAdded } from './additions.ts';
 import { type chats, failed } from './api.ts';
 import type { OpenChat } from './chat-list.ts';
 import { type Chat, ChatList } from './chat-list.ts';
 import type { ChatRoom } from './chat-room.ts';
-import { copyOf } from './chat-room.ts';
 import { FollowUp, markRead } from './follow-up.ts';
-import { acceptChat, createChat, invitePartner } from './membership.ts';
-import { Resender } from './resender.ts';
+import {
+  createChat,
+  followInvite,
+  isInvited,
+  leaveOthers,
+  takeOverMailbox,
+  whisperInvite,
+} from './membership.ts';
+import { Resender } from './released/resender.ts';
+import { asWhisper, uncopiedIn } from './released/whispered.ts';
 import { ShownChats } from './shown-chats.ts';
-import { newestInvite } from './threads.ts';
 
 /** The actions that send a message. Their second argument is a `SendOptions`. */
 const SENDING = new Set(['sendText', 'offerFile']);
+
+interface Context {
+  readonly engine: FeatureContext;
+  readonly list: ChatList;
+  readonly turns: Turns;
+}
 
 export function start(engine: FeatureContext, { scope }: SignIn): PartOf<typeof chats> {
   const list = new ChatList(engine);
@@ -29,47 +42,37 @@ export function start(engine: FeatureContext, { scope }: SignIn): PartOf<typeof 
   const turns = new Turns();
   const followUp = new FollowUp(engine, scope, list, turns);
   const resender = new Resender(engine, list);
+  const context = { engine, list, turns };
   return {
-    pool: (room, summary) => poolPart(engine, list, turns, list.add(room, summary?.memos.chats)),
+    pool: (room, summary) => poolPart(context, list.add(room, summary?.memos.chats)),
     onAsleep: (pool) => list.onAsleep(pool),
     pools: (pools) => {
-      const threads = list.threads();
-      const all = list.chats(threads);
-      followUp.onChanged(all, threads);
+      const [threads, invites] = [list.threads(), list.invites()];
+      const all = list.chats(threads, invites);
+      followUp.onChanged(all, invites);
       resender.onChanged(all);
       return shown.show(pools, {
         threads,
-        isBlocked: (userId) => list.isBlocked(userId),
+        invites: invites.filter((it) => !followUp.isLeftToPerson(it)),
+        additions: invites.filter((it) => hasAdded(engine, it)),
+        isRequest: (it) =>
+          !list.isBlocked(it.other) &&
+          (it.kind === 'released' ? !it.whisper.mine : it.kind === 'chat' && list.isUnanswered(it)),
         wasWhisper: (poolId, entryId) => list.pool(poolId)?.wasWhisper(entryId) === true,
-        chats: all.flatMap(({ main: { room, person, copies }, state, others, threads }) => {
+        chats: all.flatMap(({ main, state, others, threads, invites }) => {
+          const { room, person: partner, copies, hasPartner } = main;
           const replaces = others.map((it) => it.room.id);
-          return person
-            ? { poolId: room.id, partner: person, copies, state, replaces, threads }
+          return partner
+            ? { poolId: room.id, partner, hasPartner, copies, state, replaces, threads, invites }
             : [];
         }),
       });
     },
-    redirect: (call) => {
-      const chat = list.of(call.poolId);
-      if (chat === undefined) return undefined;
-      if (!SENDING.has(call.action)) {
-        const poolId = sourceOf(chat, call.args[0]);
-        return poolId ? Promise.resolve(succeeded({ ...call, poolId })) : undefined;
-      }
-      const isSimple = chat.state === 'open' && !sourceOf(chat, optionsOf(call).replyTo);
-      if (isSimple) return Promise.resolve(succeeded({ ...call, poolId: chat.main.room.id }));
-      const sent = turns.run(() => list.whileOpen(chat.partner, (it) => send(engine, it, call)));
-      return sent.then((result) => result ?? failed('CHAIN_UNKNOWN'));
-    },
+    redirect: (call) => redirect(context, call),
   };
 }
 
-function poolPart(
-  engine: FeatureContext,
-  list: ChatList,
-  turns: Turns,
-  part: ChatRoom,
-): PoolPartOf<typeof chats> {
+function poolPart({ engine, list, turns }: Context, part: ChatRoom): PoolPartOf<typeof chats> {
   const { room } = part;
   let wasChatUntil: PersonView | undefined;
   return {
@@ -83,9 +86,27 @@ function poolPart(
       wasChatUntil = reuseIfEqual(wasChatUntil, isTold ? room.people.person(third) : undefined);
       return wasChatUntil ? { wasChatUntil } : {};
     },
-    actions: { startChat: (userId) => turns.run(() => startChat(engine, list, room, userId)) },
+    actions: {
+      startChat: (userId) => turns.run(() => startChat(engine, list, room, userId)),
+      addMember: (userId) => addMember(engine, list, room, userId),
+    },
+    // A worker that sends in the background must stay until the invite is written too.
+    hasUnsent: () => {
+      const chat = part.waiting?.isFromHere ? list.of(room.id) : undefined;
+      const isRecent = engine.session.nowMs() < (part.waiting?.timeMs ?? 0) + DAY_MS;
+      const mayInvite = isRecent && chat?.through !== undefined && !list.isBlocked(chat.partner);
+      return mayInvite && !isInvited(chat, part, engine.session.nowMs());
+    },
+    onOpened: () => part.nameInvitee(),
+    onMembersChanged: () => part.nameInvitee(),
+    onSent: () => {
+      const shared = part.hasChosenMailbox ? undefined : list.of(room.id)?.through?.room.view();
+      const log = logOf(engine.platform, 'chats');
+      if (shared) log.spawn(takeOverMailbox(part, shared), 'A chat has got no mailbox yet.');
+    },
     // A pool that has given way has no messages, and its id must go on leading to the chat.
-    outlastsLeaving: () => !part.wasJoined && !!list.of(room.id)?.others.includes(part),
+    outlastsLeaving: () =>
+      !part.wasJoined && !part.waiting && !!list.of(room.id)?.others.includes(part),
     whispersInUse: () => list.chats().flatMap((chat) => uncopiedIn(engine, chat, room.id)),
     onShown: (entryIds) => {
       const chat = list.of(room.id);
@@ -107,24 +128,14 @@ async function startChat(
   if (existing !== undefined) return succeeded({ poolId: existing.main.room.id });
   const role = shared.members.all().get(userId)?.entry.role;
   if (role === undefined || userId === shared.userId) return failedFinally('WHISPER_NO_RECIPIENT');
-  const threads = list.threads().filter(({ partner }) => partner === userId);
-  const invite = newestInvite(threads, false);
-  const accepted = invite && (await acceptChat(engine, shared, invite));
+  const invite = list
+    .invites()
+    .findLast((it) => it.kind !== 'pool' && it.other === userId && !it.whisper.mine);
+  const accepted = invite && (await followInvite(engine, invite));
   if (accepted !== undefined) return accepted;
   return list.pool(shared.id)?.reaches(userId)
     ? createChat(engine, shared, userId)
     : failed('POOL_OWNERS_WRITE');
-}
-
-/** [CHAT-6] The chat's whispers in a pool, until this device has a copy of each. Only the whole thread says what belongs to it. */
-function uncopiedIn({ rooms }: FeatureContext, { main, threads }: Chat, poolId: Id): readonly Id[] {
-  const isCopied = (whisper: Message) => {
-    const [logKey, seq] = recordPlace(copyOf(main.copies, whisper)?.copyId ?? '');
-    return seq < (rooms.get(main.room.id)?.logs.log(logKey)?.length ?? 0);
-  };
-  return threads
-    .filter((it) => it.poolId === poolId && !it.messages.every(isCopied))
-    .flatMap(({ invites, messages }) => [...invites, ...messages].map(({ id }) => id));
 }
 
 /** The other pools that store messages of the chat, each with the ids of those messages. */
@@ -145,27 +156,38 @@ function optionsOf({ args }: ActionCall): SendOptions {
   return args[1] ?? {};
 }
 
-/** [CHAT-3] Decides where a message goes while the chat is not open, or if it answers a message in another pool. */
-async function send(engine: FeatureContext, chat: OpenChat, call: ActionCall): Acted<ActionCall> {
-  const { main, through, partner, threads } = chat;
-  const { replyTo, ...options } = optionsOf(call);
-  const to = (room: Room, more: SendOptions) =>
-    succeeded({ ...call, poolId: room.id, args: [call.args[0], { ...options, ...more }] });
-  const thread = threads.find(({ poolId }) => poolId === through?.room.id);
-  const answered = thread?.messages.find(({ id }) => id === replyTo)?.id;
-  const answersOwn = replyTo !== undefined && main.room.entry(replyTo) !== undefined;
-  // A record can only answer one in its own pool. If that is impossible, the message goes without its quote.
-  if (chat.state === 'open' && answered === undefined) return to(main.room, {});
-  if (main.hasPartner && answersOwn) return to(main.room, { replyTo });
-  if (through === undefined) return failed('CHAT_ENDED');
-  let invite = thread?.invites.at(-1)?.id;
-  if (!main.hasPartner && (invite === undefined || !main.hasOpenInvite)) {
-    const invited = await invitePartner(engine, chat);
-    // Without a server, the message still travels beside an earlier invite, which is renewed later.
-    if (!invited.ok && invite === undefined) return invited;
-    if (invited.ok) invite = invited.value.entryId;
+function redirect(context: Context, call: ActionCall): Acted<ActionCall> | undefined {
+  const { engine, list, turns } = context;
+  const chat = list.of(call.poolId);
+  if (chat === undefined) return undefined;
+  const whileOpen = async <T>(work: (chat: OpenChat) => Acted<T>) =>
+    (await turns.run(() => list.whileOpen(chat.partner, work))) ?? failed('CHAIN_UNKNOWN');
+  const inMain = succeeded({ ...call, poolId: chat.main.room.id });
+  if (call.action === 'endMembership' && call.args[0] === engine.view().me?.userId)
+    return whileOpen((it) => leaveOthers(engine, it)).then((left) => (left.ok ? inMain : left));
+  if (!SENDING.has(call.action)) {
+    const poolId = sourceOf(chat, call.args[0]);
+    return poolId ? Promise.resolve(succeeded({ ...call, poolId })) : undefined;
   }
-  // The invite that the partner has used is gone, if it has expired as a message or was sent in another pool.
-  if (invite === undefined) return to(main.room, {});
-  return to(through.room, { whisperTo: partner, replyTo: answered ?? invite });
+  const isSimple = chat.state === 'open' && !sourceOf(chat, optionsOf(call).replyTo);
+  return isSimple ? Promise.resolve(inMain) : whileOpen((it) => send(engine, it, call));
+}
+
+/** [CHAT-8] Prepares a message while the chat is not open, or one that answers a message in another pool. */
+async function send(engine: FeatureContext, chat: OpenChat, call: ActionCall): Acted<ActionCall> {
+  const { main, through, partner: userId } = chat;
+  const { room } = main;
+  const { replyTo, ...options } = optionsOf(call);
+  const to = (poolId: Id, more: SendOptions) =>
+    succeeded({ ...call, poolId, args: [call.args[0], { ...options, ...more }] });
+  if (chat.state === 'ended') return failed('CHAT_ENDED');
+  const whisper = await asWhisper(engine, chat, replyTo);
+  if (whisper) return whisper.ok ? to(whisper.value.poolId, whisper.value.options) : whisper;
+  const { session, platform } = engine;
+  if (through && !main.hasPartner && session.online && !isInvited(chat, main, session.nowMs())) {
+    const invited = await whisperInvite(engine, 'chat', { room, shared: through.room, userId });
+    if (!invited.ok) logOf(platform, 'chats').warn('An invite is sent later.', invited.error.code);
+  }
+  // A record can only answer one in its own pool. Otherwise the message goes without its quote.
+  return to(room.id, replyTo === undefined || sourceOf(chat, replyTo) ? {} : { replyTo });
 }

@@ -1,4 +1,4 @@
-// Finishes chats in the background: joins the partner's pool if both have started one, and renews an invite that has expired.
+// Finishes chats in the background: follows invites, renews those that have expired, and keeps a chat's several pools as one.
 
 import { logOf } from '../../base/log.ts';
 import { type ActionResult, succeeded } from '../../base/result.ts';
@@ -6,17 +6,29 @@ import type { Scope } from '../../base/scope.ts';
 import { Soon } from '../../base/soon.ts';
 import type { Turns } from '../../base/turns.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import { isTemporaryDevice } from '../../identity/temporary-device.ts';
-import { isTextOrFile } from '../../pool/notes/marked-entry.ts';
 import { isUnread } from '../../pool/unread/is-unread.ts';
 import type { Id } from '../../view/entries.ts';
 import type { Chat, ChatList, OpenChat } from './chat-list.ts';
-import { copyOf } from './chat-room.ts';
-import { CHAT_CHECK_DELAY_MS, CHAT_RETRY_MS } from './limits.ts';
-import { acceptChat, invitedPoolId, invitePartner, leaveUnused } from './membership.ts';
-import { nextStep } from './next-step.ts';
-import { takeOverSettings } from './own-settings.ts';
-import { newestInvite, type Thread } from './threads.ts';
+import type { ChatPool } from './chat-pool.ts';
+import type { Invite, InviteKind } from './invites.ts';
+import { Joiner } from './joiner.ts';
+import {
+  CHAT_CHECK_DELAY_MS,
+  CHAT_RENEWAL_PAUSE_MS,
+  CHAT_RENEWED_FOR_MS,
+  CHAT_RETRY_MS,
+} from './limits.ts';
+import {
+  exposedId,
+  isInvited,
+  leaveUnused,
+  replaceInvite,
+  unusedOf,
+  whisperInvite,
+} from './membership.ts';
+import { nextStep } from './released/next-step.ts';
+import { copiesOfRead } from './released/whispered.ts';
+import { SeveralPools } from './several-pools.ts';
 
 /** Wakes the pool only if one of the entries is unread there. */
 export function markRead(engine: FeatureContext, poolId: Id, entryIds: readonly Id[]): void {
@@ -29,17 +41,20 @@ export function markRead(engine: FeatureContext, poolId: Id, entryIds: readonly 
 
 export class FollowUp {
   readonly #engine: FeatureContext;
+  readonly #scope: Scope;
   readonly #list: ChatList;
+  readonly #joiner: Joiner;
+  readonly #several: SeveralPools;
   readonly #check: Soon;
-  /** The ids of the whispers whose invites this device has already used or found invalid. They are not tried again. */
-  readonly #useless = new Set<Id>();
-  /** By the id of a pool that has given way: the pool that has got its settings since the start. */
-  readonly #takenOverBy = new Map<Id, Id>();
-  #notBeforeMs = 0;
+  /** The pools and people for which nothing is tried for a while. */
+  readonly #paused = new Set<Id>();
 
   constructor(engine: FeatureContext, scope: Scope, list: ChatList, turns: Turns) {
     this.#engine = engine;
+    this.#scope = scope;
     this.#list = list;
+    this.#joiner = new Joiner(engine, list);
+    this.#several = new SeveralPools(engine);
     const log = logOf(engine.platform, 'chats');
     this.#check = new Soon(scope, CHAT_CHECK_DELAY_MS, () =>
       log.spawn(
@@ -49,102 +64,101 @@ export class FollowUp {
     );
   }
 
-  /** To be called with the chats and all threads whenever they may have changed. */
-  onChanged(chats: readonly Chat[], threads: readonly Thread[]): void {
-    const isUnfinished = ({ main, others }: Chat) =>
-      !main.hasPartner || others.some(({ room, wasJoined }) => room.isMember && !wasJoined);
+  /** To be called with the chats and all invites whenever they may have changed. */
+  onChanged(chats: readonly Chat[], invites: readonly Invite[]): void {
     for (const { room } of chats.flatMap(({ others }) => others))
       if (room.isMember && room.summary) this.#engine.sleep.outdate(room.id);
-    const hasWork = this.#givenWay(chats).length + this.#noNews(chats, threads).length > 0;
-    if (hasWork || chats.some(isUnfinished)) this.#check.request();
+    const mayHaveWork =
+      chats.some(({ main, others }) => !main.hasPartner || others.length > 0) ||
+      invites.some((it) => this.#list.isUnanswered(it) || exposedId(this.#engine, it)) ||
+      this.#noNews(chats, invites).length > 0;
+    if (mayHaveWork) this.#check.request();
   }
 
-  /** The pools whose settings are still to be taken over, each with the pool that has replaced it. */
-  #givenWay(chats: readonly Chat[]) {
-    const { rooms } = this.#engine;
-    return chats
-      .flatMap(({ main, others }) =>
-        others.flatMap(({ room, wasJoined }) => {
-          const [from, to] = [rooms.get(room.id), rooms.get(main.room.id)];
-          return from && to && !wasJoined ? { from, to } : [];
-        }),
-      )
-      .filter(({ from, to }) => this.#takenOverBy.get(from.id) !== to.id);
+  /** [CHAT-13] Whether the person must see the link to a pool, because this device does not follow it. */
+  isLeftToPerson(invite: Invite): boolean {
+    if (invite.kind !== 'pool' || this.#list.isBlocked(invite.other)) return false;
+    return this.#list.isUnanswered(invite) && !this.#joiner.isDue(invite);
   }
 
   /** The unread entries that are no news: invites, and the copies of whispers that the person has read. */
-  #noNews(chats: readonly Chat[], threads: readonly Thread[]) {
+  #noNews(chats: readonly Chat[], invites: readonly Invite[]) {
     const isNew = (poolId: Id, id: Id) =>
       isUnread(this.#engine.pools.get(poolId)?.view() ?? {}, id);
-    const invites = threads.flatMap((it) => it.invites.map(({ id }) => [it.poolId, id] as const));
-    const copies = chats.flatMap(({ main: { room, copies }, threads }) =>
-      threads
-        .flatMap(({ poolId, messages }) => messages.filter(({ id }) => !isNew(poolId, id)))
-        .flatMap((whisper) => copyOf(copies, whisper) ?? [])
-        .map(({ copyId }) => [room.id, copyId] as const),
-    );
-    return [...invites, ...copies].filter(([poolId, id]) => isNew(poolId, id));
+    const unseen = invites
+      .filter((it) => it.kind !== 'pool' || !this.#list.isUnanswered(it))
+      .map(({ sharedId, whisper }) => [sharedId, whisper.id] as const);
+    const copies = chats.flatMap((chat) => copiesOfRead(chat, isNew));
+    return [...unseen, ...copies].filter(([poolId, id]) => isNew(poolId, id));
   }
 
   async #run(): Promise<void> {
-    const { platform, session } = this.#engine;
-    const threads = this.#list.threads();
-    const chats = this.#list.chats(threads);
-    for (const [poolId, id] of this.#noNews(chats, threads)) markRead(this.#engine, poolId, [id]);
-    for (const { from, to } of this.#givenWay(chats)) {
-      this.#takenOverBy.set(from.id, to.id);
-      await takeOverSettings(this.#engine, from, to);
+    const [engine, list, joiner] = [this.#engine, this.#list, this.#joiner];
+    const [chats, invites] = [list.chats(), list.invites()];
+    for (const [poolId, id] of this.#noNews(chats, invites)) markRead(engine, poolId, [id]);
+    for (const chat of chats) await this.#several.align(chat);
+    if (!joiner.mayAct || !engine.session.online) return;
+    if (!engine.hasCaughtUp) return this.#check.request();
+    for (const invite of invites.toReversed()) {
+      const id = exposedId(engine, invite);
+      if (id) await this.#try(invite.other, () => replaceInvite(engine, invite, id));
+      if (joiner.isDue(invite)) await this.#try(invite.other, () => joiner.follow(invite));
     }
-    const mayAct = platform.deviceKind !== 'anchor' && !isTemporaryDevice(this.#engine);
-    if (!mayAct || !session.online || platform.clock.nowMs() < this.#notBeforeMs) return;
-    for (const chat of this.#list.chats()) {
-      const isDue = chat.main.hasPartner ? this.#mayLeaveOthers(chat) : this.#nextStep(chat);
-      const done = isDue && (await this.#list.whileOpen(chat.partner, (it) => this.#step(it)));
-      if (!done || done.ok) continue;
-      this.#notBeforeMs = platform.clock.nowMs() + CHAT_RETRY_MS;
-      logOf(platform, 'chats').warn('A private chat is completed later.', done.error.code);
+    for (const chat of list.chats()) {
+      const step = this.#stepFor(chat);
+      if (step) await this.#try(chat.partner, () => list.whileOpen(chat.partner, step));
     }
   }
 
-  #mayLeaveOthers({ others }: Chat): boolean {
-    return others.some(
-      ({ room, wasJoined }) =>
-        room.isMember && !wasJoined && !room.view().entries.some(isTextOrFile),
-    );
+  async #try(person: Id, run: () => Promise<ActionResult<unknown> | undefined>): Promise<void> {
+    const done = this.#paused.has(person) || this.#scope.isClosed ? undefined : await run();
+    if (done === undefined || done.ok) return;
+    this.#pause(person, CHAT_RETRY_MS);
+    logOf(this.#engine.platform, 'chats').warn('An invite is completed later.', done.error.code);
   }
 
-  #nextStep({ main, threads, through, partner }: Chat) {
-    if (through === undefined) return undefined;
-    const theirs = newestInvite(threads, false);
-    const isUsable = theirs && !this.#useless.has(theirs.id) && !this.#list.isBlocked(partner);
-    const times = threads.flatMap(({ messages }) => messages.at(-1)?.timeMs ?? []);
-    return nextStep({
-      ownId: main.room.id,
-      hasOpenInvite: main.hasOpenInvite,
-      wasLeft: main.wasJoined,
-      theirId: isUsable ? invitedPoolId(theirs) : undefined,
-      invitedMs: newestInvite(threads, true)?.timeMs,
-      writtenMs: Math.max(0, ...times),
+  #pause(id: Id, forMs: number): void {
+    this.#paused.add(id);
+    this.#scope.after(forMs, () => {
+      this.#paused.delete(id);
+      this.#check.request();
     });
   }
 
-  async #step(chat: OpenChat): Promise<ActionResult<unknown>> {
-    const engine = this.#engine;
-    const { main, threads, through } = chat;
-    if (main.hasPartner) return leaveUnused(engine, chat);
-    const [step, theirs] = [this.#nextStep(chat), newestInvite(threads, false)];
-    if (step === 'invite') return this.#renew(chat);
-    if (!step || !theirs || !through) return succeeded();
-    const joined = await acceptChat(engine, through.room, theirs);
-    if (joined?.ok !== false) this.#useless.add(theirs.id);
-    this.#check.request();
-    return joined ?? succeeded();
+  #stepFor(chat: Chat): ((chat: OpenChat) => Promise<ActionResult<unknown>>) | undefined {
+    const uninvited = [chat.main, ...chat.others].find((it) => this.#lacksInvite(chat, it));
+    if (uninvited) return (it) => this.#renew(it, uninvited.room.id, 'chat');
+    if (unusedOf(chat).length > 0) return (it) => leaveUnused(this.#engine, it);
+    const step = nextStep(chat, (it) => this.#joiner.mayTry(it));
+    if (step === 'invite') return (it) => this.#renew(it, chat.main.room.id, 'released');
+    return step && (() => this.#joiner.follow(step));
   }
 
-  /** The partner may have used the invite while this device was away. */
-  async #renew(chat: OpenChat): Promise<ActionResult<unknown>> {
-    const read = await this.#engine.chains.refreshPool(chat.main.room.ref);
-    const isDue = read === 'ok' && !chat.main.wasJoined && !chat.main.hasOpenInvite;
-    return isDue ? invitePartner(this.#engine, chat) : succeeded();
+  /** [CHAT-8] */
+  #lacksInvite(chat: Chat, pool: ChatPool): boolean {
+    const { waiting, room } = pool;
+    const nowMs = this.#engine.session.nowMs();
+    if (!waiting || nowMs > waiting.timeMs + CHAT_RENEWED_FOR_MS || !room.isMember) return false;
+    if (!chat.through || this.#paused.has(room.id) || this.#list.isBlocked(chat.partner))
+      return false;
+    if (!pool.hasOpenInvite) return true;
+    // The whisper was not written, or has expired with its pool. Another device may just not have it yet.
+    const partner = chat.through.room.view().members.find((it) => it.userId === chat.partner);
+    return waiting.isFromHere && !!partner?.devices.length && !isInvited(chat, pool, nowMs);
+  }
+
+  async #renew(chat: OpenChat, poolId: Id, kind: InviteKind): Promise<ActionResult<unknown>> {
+    const engine = this.#engine;
+    const [room, shared] = [engine.rooms.get(poolId), chat.through?.room];
+    if (room === undefined || shared === undefined) return succeeded();
+    const [seq] = room.head;
+    const [read] = await Promise.all([engine.chains.refreshPool(room.ref), shared.allEntries()]);
+    // The partner may have joined while this device was away, and the shared pool may not have been read yet.
+    const [now, pool] = [this.#list.with(chat.partner), this.#list.pool(poolId)];
+    const isDue = now && pool && !isInvited(now, pool, engine.session.nowMs());
+    if (read !== 'ok' || room.head[0] !== seq || !isDue) return succeeded();
+    const invited = await whisperInvite(engine, kind, { room, shared, userId: chat.partner });
+    if (room.head[0] !== seq) this.#pause(poolId, CHAT_RENEWAL_PAUSE_MS);
+    return invited;
   }
 }

@@ -1,22 +1,33 @@
 // Brings two people into one chat: makes its pool, invites the partner, or joins theirs.
 
-import { POOL_NAME_BYTES_MAX, toHex } from '@rockpool/protocol';
+import {
+  type Bytes,
+  equalBytes,
+  POOL_NAME_BYTES_MAX,
+  peekPoolStatement,
+  type StoredLink,
+  toHex,
+} from '@rockpool/protocol';
 import { type ActionResult, failedBy, succeeded } from '../../base/result.ts';
 import { nameFailure } from '../../base/text/name-failure.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Acted } from '../../engine/feature.ts';
+import { deviceEndings } from '../../identity/chains/ended-devices.ts';
 import { chatIn, chatSalt, SALT_RANDOM_BYTES } from '../../pool/members/chat-chain.ts';
 import { isTextOrFile } from '../../pool/notes/marked-entry.ts';
 import type { Room } from '../../pool/room.ts';
+import { INVITE_LIFE_MS } from '../../pool/rules/hiding-invite.ts';
 import { prepareMessage } from '../../pool/write-message.ts';
-import type { Id, TextEntry } from '../../view/entries.ts';
-import { createPool, signInvite } from '../pools/create.ts';
-import { endMembership } from '../pools/take-back.ts';
+import type { Id } from '../../view/entries.ts';
+import type { PoolView } from '../../view/pool.ts';
+import { createInvite, createPool, signInvite } from '../pools/create.ts';
+import { invitedNamesOf } from '../pools/invited-names.ts';
+import { endMembership, withdrawInvite } from '../pools/take-back.ts';
 import { joinPool, proveInvite } from '../sign-in/join-pool.ts';
-import { failed } from './api.ts';
-import type { OpenChat } from './chat-list.ts';
-import { PARTNER_KEY } from './chat-room.ts';
-import { inviteIn, inviteText } from './threads.ts';
+import type { Chat, OpenChat } from './chat-list.ts';
+import type { ChatPool } from './chat-pool.ts';
+import { type ChatRoom, PARTNER_KEY } from './chat-room.ts';
+import { type Invite, type InviteKind, inviteText } from './invites.ts';
 
 type Started = Acted<{ readonly poolId: Id }>;
 
@@ -35,60 +46,157 @@ export async function createChat(engine: FeatureContext, shared: Room, partner: 
 }
 
 /** The person keeps the name that they have in the shared pool, or have chosen in a pool that gives way. */
-async function takeOverAlias(from: Room, chat: Room): Promise<void> {
+export async function takeOverAlias(from: Room, chat: Room): Promise<void> {
   const name = from.people.aliases.of(from.userId);
-  if (name !== undefined) await chat.writeSecond('alias', { v: 1, name });
+  if (name !== undefined && name !== chat.people.aliases.of(chat.userId))
+    await chat.writeSecond('alias', { v: 1, name });
 }
 
-/** Whispers a new invite to the partner, and resolves with the id of that whisper. */
-export async function invitePartner(
+/** [CHAT-10] The shared pool may have got its mailbox after the chat was made. */
+export async function takeOverMailbox(chat: ChatRoom, shared: PoolView): Promise<void> {
+  const { parts, host } = chat.room;
+  if (chat.hasChosenMailbox || !shared.mailbox?.isOn || !host.session.online) return;
+  // The box knows whether the partner has turned it off.
+  for (const part of parts.values()) await part.catchUp?.();
+  if (chat.hasChosenMailbox || !host.session.online) return;
+  // A backup would also take what the two have written while there was none.
+  const { backup: _backup, ...rest } = shared;
+  for (const part of parts.values()) await part.onMadeFrom?.(rest);
+}
+
+/** Whispers a new invite to `room`, and resolves with the id of that whisper. */
+export async function whisperInvite(
   engine: FeatureContext,
-  { main, through, partner }: OpenChat,
+  kind: InviteKind,
+  { room, shared, userId }: { room: Room; shared: Room; userId: Id },
 ): Acted<{ readonly entryId: Id }> {
-  if (through === undefined) return failed('CHAT_ENDED');
-  const write = await prepareMessage(through.room, { whisperTo: partner });
+  const write = await prepareMessage(shared, { whisperTo: userId });
   if (!write.ok) return write;
-  const invite = await signInvite(engine, main.room, 1, 'owner');
-  return invite.ok ? write.value({ text: inviteText(invite.value.link) }) : invite;
+  shared.activate();
+  const made = await (kind === 'pool'
+    ? createInvite(engine, room, 1)
+    : signInvite(engine, room, 1, 'owner'));
+  if (!made.ok) return made;
+  const { link, namedLink = link } = made.value;
+  return write.value({ text: inviteText(kind, kind === 'pool' ? namedLink : link) });
 }
 
-export function invitedPoolId({ text }: TextEntry): Id | undefined {
-  const invite = inviteIn(text);
-  return invite && toHex(invite.pool[1]);
+/** [CHAT-8] Whether the partner has been sent an invite to this pool of the chat that still works. */
+export function isInvited({ invites }: Chat, pool: ChatPool, nowMs: number): boolean {
+  const sinceMs = Math.max(pool.leftMs, nowMs - INVITE_LIFE_MS.all);
+  const isCurrent = ({ kind, poolId, whisper }: Invite) =>
+    kind === 'chat' && whisper.mine && poolId === pool.room.id && whisper.timeMs > sinceMs;
+  return pool.hasOpenInvite && invites.some(isCurrent);
 }
 
-/** [CHAT-4] Joins the chat to which a whisper in `shared` invites. Resolves to undefined if that invite cannot be used. */
-export async function acceptChat(
+/** [CHAT-9] [CHAT-13] Joins the pool of an invite. Resolves to undefined if that cannot be used. */
+export async function followInvite(
   engine: FeatureContext,
-  shared: Room,
-  whisper: TextEntry,
+  { kind, link, poolId, sharedId, whisper }: Invite,
 ): Promise<Awaited<Started> | undefined> {
-  const invite = inviteIn(whisper.text);
-  if (invite === undefined) return undefined;
   const connection = await engine.session.connection('auth');
-  const preview = connection ? await proveInvite(engine, connection, invite) : 'offline';
+  const preview = connection ? await proveInvite(engine, connection, link) : 'offline';
   if (preview === 'offline' || (!preview.ok && !preview.code.startsWith('CHAIN_')))
     return failedBy(preview);
+  if (!preview.ok) return undefined;
   // Anybody can whisper these words with an invite to any pool.
-  const chat = preview.ok ? chatIn(preview.value.links) : undefined;
-  const two = [whisper.author.userId, shared.userId];
-  if (chat?.opened || !chat?.people.every((id) => two.includes(id))) return undefined;
-  const joined = await joinPool(engine, invite);
-  const room = joined.ok ? engine.rooms.get(joined.value.poolId) : undefined;
-  if (room !== undefined) await takeOverAlias(shared, room);
-  return joined;
+  const chat = chatIn(preview.value.links);
+  const two = [whisper.author.userId, whisper.whisperTo?.userId];
+  const isOfTwo = !chat?.opened && chat?.people.every((id) => two.includes(id));
+  const fits =
+    kind === 'pool' ? !chat && isOwnInvite(preview.value, whisper.author.userId) : isOfTwo;
+  if (!fits) return undefined;
+  return engine.sleep.whileOpen([sharedId, poolId], async () => {
+    if (kind === 'pool') invitedNamesOf(engine).keep(link);
+    const joined = await joinPool(engine, link);
+    const [shared, room] = [engine.rooms.get(sharedId), engine.rooms.get(poolId)];
+    if (joined.ok && shared && room) await takeOverAlias(shared, room);
+    if (!joined.ok && joined.error.code !== 'OFFLINE') invitedNamesOf(engine).forget(poolId);
+    return joined;
+  });
 }
 
-/** Leaves the pools that a chat has replaced and that hold nothing, because each counts towards the person's limit. */
-export async function leaveUnused(
-  engine: FeatureContext,
-  { main, others }: OpenChat,
-): Promise<ActionResult> {
-  for (const { room, wasJoined } of others) {
-    if (!room.isMember || wasJoined) continue;
+/** Whether this user has made the invite, for one person. Whoever merely has a pool's link must not put others into it. */
+function isOwnInvite(pool: { links: readonly StoredLink[]; invite: Bytes }, userId: Id): boolean {
+  return pool.links.some(({ envelope }) => {
+    const link = peekPoolStatement(envelope);
+    if (!link.ok || !equalBytes(link.value.hash, pool.invite)) return false;
+    const { statement, author } = link.value;
+    return (
+      statement.kind === 'pool.invite' && statement.uses === 1 && toHex(author.user[1]) === userId
+    );
+  });
+}
+
+/** [CHAT-14] The id of this person's invite, if it is open and a device of its recipient has ended since the whisper. */
+export function exposedId(
+  { chains, pools, session }: FeatureContext,
+  invite: Invite,
+): Id | undefined {
+  const { kind, whisper, link, poolId, sharedId, other } = invite;
+  const [view, shared] = [pools.get(poolId)?.view(), pools.get(sharedId)];
+  if (
+    kind === 'released' ||
+    !whisper.mine ||
+    !shared ||
+    view?.role !== 'owner' ||
+    view.invites.length === 0
+  )
+    return undefined;
+  const made = chains
+    .pool(link.pool)
+    ?.states.at(-1)
+    ?.invites.find(({ key }) => equalBytes(key, link.pub));
+  const member = chains
+    .pool(shared.ref)
+    ?.states.at(-1)
+    ?.members.find(({ user }) => toHex(user[1]) === other);
+  const chain = member && chains.user(member.user);
+  if (!made || !chain) return undefined;
+  const timesMs = [...deviceEndings(chain).ended.values()].map(
+    ({ seq }) => chain.links[seq]?.time ?? 0,
+  );
+  const hasEnded = timesMs.some((ms) => whisper.timeMs < ms && ms < session.nowMs());
+  return hasEnded ? view.invites.find(({ id }) => id === toHex(made.hash))?.id : undefined;
+}
+
+/** [CHAT-14] */
+export function replaceInvite(engine: FeatureContext, invite: Invite, id: Id): Acted<unknown> {
+  const { kind, poolId, sharedId, other: userId } = invite;
+  return engine.sleep.whileOpen([poolId, sharedId], async () => {
+    const [room, shared] = [engine.rooms.get(poolId), engine.rooms.get(sharedId)];
+    if (!room?.isOwner || !shared) return succeeded();
+    const withdrawn = await withdrawInvite(engine, room, id);
+    const isDue = withdrawn.ok && shared.isMember && !room.members.all().has(userId);
+    return isDue ? whisperInvite(engine, kind, { room, shared, userId }) : withdrawn;
+  });
+}
+
+/** [CHAT-12] The pools that a chat has replaced and that hold nothing. Another device may just lack their messages. */
+export function unusedOf<Pool extends ChatPool>({ main, others, invites }: Chat<Pool>) {
+  const isWritten = ({ room }: ChatPool) =>
+    room.view().entries.some(isTextOrFile) ||
+    invites.some(({ kind, poolId }) => kind === 'chat' && poolId === room.id);
+  return others.filter(
+    (it) => main.hasPartner && it.room.isMember && it.isMadeHere && !it.wasJoined && !isWritten(it),
+  );
+}
+
+/** Each pool counts towards the person's limit. */
+export async function leaveUnused(engine: FeatureContext, chat: OpenChat): Promise<ActionResult> {
+  for (const { room } of unusedOf(chat)) {
     const { window } = await room.allEntries();
     if (window.hasOlder || window.newest().some(isTextOrFile)) continue;
-    await takeOverAlias(room, main.room);
+    await takeOverAlias(room, chat.main.room);
+    const left = await endMembership(engine, room, room.userId);
+    if (!left.ok) return left;
+  }
+  return succeeded();
+}
+
+/** [CHAT-12] The next pool would otherwise take the place of the one that the person leaves. */
+export async function leaveOthers(engine: FeatureContext, chat: OpenChat): Promise<ActionResult> {
+  for (const { room } of chat.others.filter((it) => it.room.isMember)) {
     const left = await endMembership(engine, room, room.userId);
     if (!left.ok) return left;
   }

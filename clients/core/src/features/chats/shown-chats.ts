@@ -2,19 +2,23 @@
 // are stored. The pools through which some of them have travelled do not show them.
 
 import { reuseIfEqual, reuseIfSameFields } from '../../base/reuse-if-equal.ts';
-import { isTextOrFile, type Message } from '../../pool/notes/marked-entry.ts';
+import { deliveryMark } from '../../pool/delivery/delivery-mark.ts';
+import { isTextOrFile } from '../../pool/notes/marked-entry.ts';
 import { isUnread } from '../../pool/unread/is-unread.ts';
 import type { Entry, Id } from '../../view/entries.ts';
 import type { MemberView, PoolView } from '../../view/pool.ts';
 import type { ChatRequest, ChatView } from './api.ts';
-import type { Copy } from './chat-pool.ts';
-import { copyOf } from './chat-room.ts';
-import type { Thread } from './threads.ts';
+import type { Invite } from './invites.ts';
+import { type Copy, copyOf } from './released/copies.ts';
+import { ShownWhispers } from './released/shown-whispers.ts';
+import type { Thread } from './released/threads.ts';
 
 export interface ChatFacts extends Pick<ChatView, 'state' | 'replaces'> {
   readonly poolId: Id;
   /** The partner, as the chat's own pool knows them. */
   readonly partner: ChatView['partner'];
+  readonly hasPartner: boolean;
+  readonly invites: readonly Invite[];
   readonly copies: readonly Copy[];
   readonly threads: readonly Thread[];
 }
@@ -22,7 +26,11 @@ export interface ChatFacts extends Pick<ChatView, 'state' | 'replaces'> {
 export interface Facts {
   readonly chats: readonly ChatFacts[];
   readonly threads: readonly Thread[];
-  isBlocked(userId: Id): boolean;
+  /** Those that are not shown as ordinary whispers. */
+  readonly invites: readonly Invite[];
+  /** Those by which this person has come into a pool. */
+  readonly additions: readonly Invite[];
+  isRequest(invite: Invite): boolean;
   /** Whether the entry was a whisper, which a deleted one does not say itself. */
   wasWhisper(poolId: Id, entryId: Id): boolean;
 }
@@ -36,44 +44,55 @@ export class ShownChats {
   #last = new Map<Id, PoolView>();
   /** By the view of a chat's pool: all else from which the chat was built. A person may have hundreds, and few change. */
   readonly #built = new WeakMap<PoolView, { from: readonly unknown[]; view: PoolView }>();
-  readonly #changed = { chat: new WeakMap<Entry, Entry>(), pool: new WeakMap<Entry, Entry>() };
+  readonly #whispers = new ShownWhispers();
 
   show(pools: readonly PoolView[], facts: Facts): readonly PoolView[] {
-    const { chats, threads } = facts;
-    if (chats.length + threads.length === 0) return pools;
+    const { chats, threads, invites, additions } = facts;
+    if (chats.length + threads.length + invites.length === 0) return pools;
     const replaced = new Set(chats.flatMap((it) => it.replaces));
-    const byId = new Map(pools.map((pool) => [pool.id, pool]));
+    const byId = new Map(
+      pools.map((it) => [it.id, replaced.has(it.id) ? this.#sharedPool(it, facts) : it]),
+    );
     const chatIn = new Map(chats.map((chat) => [chat.poolId, chat]));
     const shown = pools
       .filter(({ id }) => !replaced.has(id))
       .map((pool) => {
         const chat = chatIn.get(pool.id);
-        if (chat !== undefined) return this.#builtChat(pool, chat, byId);
-        const next = this.#sharedPool(pool, facts);
+        const rest = this.#sharedPool(pool, facts);
+        if (chat !== undefined) return this.#builtChat(rest, chat, byId);
+        const addedBy = additions.find(({ poolId }) => poolId === pool.id)?.whisper.author;
+        const next = addedBy ? { ...rest, addedBy } : rest;
         return next === pool ? pool : reuseParts(this.#last.get(pool.id), next);
       });
     this.#last = new Map(shown.map((pool) => [pool.id, pool]));
     return shown;
   }
 
-  /** Keeps the whispers of somebody with whom there is no chat yet, and their newest invite. */
-  #sharedPool(pool: PoolView, { chats, threads, isBlocked, wasWhisper }: Facts): PoolView {
+  /** Hides invites, and the whispers that a chat shows. A request that comes with whispers stays beside them. */
+  #sharedPool(pool: PoolView, facts: Facts): PoolView {
+    const { chats, threads, isRequest, wasWhisper } = facts;
     const own = threads.filter(({ poolId }) => poolId === pool.id);
-    if (own.length === 0) return pool;
+    const invites = facts.invites.filter(({ sharedId }) => sharedId === pool.id);
+    if (own.length + invites.length === 0) return pool;
     const requests: ChatRequest[] = [];
     const partners = new Set(chats.map((it) => it.partner.userId));
-    const hidden = own.flatMap(({ partner, invites, messages }): readonly Entry[] => {
-      if (partners.has(partner)) return [...invites, ...messages];
-      const offered = isBlocked(partner) ? undefined : invites.findLast(({ mine }) => !mine);
-      if (offered && memberIn([pool], partner)) requests.push({ invite: offered, messages });
-      return invites.filter((it) => it !== offered);
-    });
+    const unseen = new Set<Entry>(invites.map(({ whisper }) => whisper));
+    for (const { partner, messages } of own) {
+      if (partners.has(partner)) for (const it of messages) unseen.add(it);
+      const offered =
+        !partners.has(partner) && invites.findLast((it) => it.other === partner && isRequest(it));
+      if (!offered) continue;
+      const { whisper: invite, poolId, kind } = offered;
+      if (memberIn([pool], partner)) requests.push({ invite, poolId, messages });
+      if (kind === 'released') unseen.delete(invite);
+    }
+    const hidden = [...unseen];
     const ids = new Set(hidden.map(({ id }) => id));
     // A message that is deleted in a chat must leave no trace in the shared pool.
     const isHidden = ({ id, kind }: Entry) =>
       ids.has(id) || (kind === 'retracted' && wasWhisper(pool.id, id));
     const rest = <E extends Entry>(entries: readonly E[]) =>
-      entries.filter((it) => !isHidden(it)).map((it) => this.#shown(it, own, 'pool'));
+      entries.filter((it) => !isHidden(it)).map((it) => this.#whispers.shown(it, own, 'pool'));
     const { earlier, late } = pool;
     return {
       ...pool,
@@ -115,13 +134,15 @@ export class ShownChats {
   #chat(pool: PoolView, facts: ChatFacts, pools: ReadonlyMap<Id, PoolView>, known?: MemberView) {
     const { state, replaces, copies, threads } = facts;
     const { userId } = facts.partner;
-    const whispered = threads.map(({ poolId, messages }): Guests[number] => {
-      const source = pools.get(poolId);
-      // In an open chat the partner is a member, so its own `ignored` hides them.
-      const isBlocked = state !== 'open' && source?.ignored[userId]?.how === 'blocked';
-      const wanted = messages.filter((it) => (it.mine || !isBlocked) && !copyOf(copies, it));
-      return [source ?? {}, wanted.map((it) => this.#shown(it, threads, 'chat'))];
-    });
+    const whispered = threads
+      .filter(({ messages }) => messages.length > 0)
+      .map(({ poolId, messages }): Guests[number] => {
+        const source = pools.get(poolId);
+        // In an open chat the partner is a member, so its own `ignored` hides them.
+        const isBlocked = state !== 'open' && source?.ignored[userId]?.how === 'blocked';
+        const wanted = messages.filter((it) => (it.mine || !isBlocked) && !copyOf(copies, it));
+        return [source ?? {}, wanted.map((it) => this.#whispers.shown(it, threads, 'chat'))];
+      });
     const replaced = replaces.flatMap((id) => pools.get(id) ?? []);
     const guests: Guests = [
       ...whispered,
@@ -132,12 +153,20 @@ export class ShownChats {
       ...(hasInventedName && { hasInventedName }),
       ...(isNameUnknown && { isNameUnknown }),
     };
-    const { picture: _picture, hasInventedName: _isInvented, ...merged } = withGuests(pool, guests);
+    const {
+      picture: _picture,
+      hasInventedName: _isInvented,
+      ...merged
+    } = withGuests(withSureMarks(pool, facts, pools), guests);
+    const awaitsFirst =
+      state === 'starting' &&
+      facts.invites.some((it) => it.kind === 'chat' && !it.whisper.mine) &&
+      merged.entries.length === 0;
     const last = this.#last.get(pool.id);
     return {
       ...merged,
-      entries: this.#inPlace(merged.entries, copies, loadedFromMs(pool)),
-      files: this.#inPlace(merged.files, copies, 0),
+      entries: this.#whispers.inPlace(merged.entries, copies, loadedFromMs(pool)),
+      files: this.#whispers.inPlace(merged.files, copies, 0),
       ...{ name, hue, ...(known?.picture && { picture: known.picture }) },
       ...(state === 'starting' &&
         known && { members: reuseIfEqual(last?.members, withPartner(pool.members, known)) }),
@@ -145,40 +174,19 @@ export class ShownChats {
         partner: { userId, name, hue, ...unsure },
         state,
         replaces,
+        ...(awaitsFirst && { awaitsFirst }),
       }),
     };
   }
+}
 
-  /** A message answers the invite only to show that it belongs to the chat, so the invite is not quoted, even once it has expired. */
-  #shown<E extends Entry>(entry: E, threads: readonly Thread[], where: 'chat' | 'pool'): E {
-    if (!isTextOrFile(entry) || entry.whisperTo === undefined) return entry;
-    const { replyTo, ...rest }: Message = entry;
-    const isInvite = ({ id }: Entry) => id === replyTo?.entryId;
-    const isQuoted = !threads.some(({ invites, messages }) =>
-      replyTo?.entryId === undefined ? messages.includes(entry) : invites.some(isInvite),
-    );
-    if (isQuoted && where === 'pool') return entry;
-    const changed = this.#changed[where];
-    if (!changed.has(entry))
-      changed.set(entry, {
-        ...(isQuoted ? entry : rest),
-        ...(where === 'chat' && { isInChat: true }),
-      });
-    return changed.get(entry) as E;
-  }
-
-  /** [CHAT-6] Shows each copy at the time of its whisper. */
-  #inPlace<E extends Entry>(entries: readonly E[], copies: readonly Copy[], fromMs: number) {
-    if (copies.length === 0) return entries;
-    const placed = entries.map((entry) => {
-      const copy = copies.find((it) => it.copyId === entry.id && it.author === entry.author.userId);
-      if (copy === undefined || copy.timeMs >= entry.timeMs) return entry;
-      const { chat } = this.#changed;
-      if (!chat.has(entry)) chat.set(entry, { ...entry, timeMs: copy.timeMs });
-      return chat.get(entry) as E;
-    });
-    return placed.filter(({ timeMs }) => timeMs >= fromMs).sort((a, b) => a.timeMs - b.timeMs);
-  }
+/** [CHAT-8] What is in the mailbox is of no use to the partner while its invite is only here. */
+function withSureMarks(pool: PoolView, facts: ChatFacts, pools: ReadonlyMap<Id, PoolView>) {
+  if (facts.hasPartner || pool.mailbox === undefined) return pool;
+  const invite = facts.invites.findLast(({ poolId }) => poolId === pool.id);
+  const shared = invite && pools.get(invite.sharedId);
+  const isSent = shared && deliveryMark(invite.whisper, shared)?.state !== 'here';
+  return isSent ? pool : { ...pool, mailbox: { ...pool.mailbox, left: {} } };
 }
 
 /** The partner's name and picture come through the chat's pool only after both have used it. Until then, other pools have them. */

@@ -19,6 +19,13 @@ export function isForPeople({ endings: [first] }: KeyStatement): boolean {
   return first !== undefined && equalBytes(first[0], FOR_PEOPLE[0]);
 }
 
+/** [CHAT-10] The partner of a chat, while mail waits for their join. */
+export function invitedTo({ members, rules, host }: Room): Member | undefined {
+  const { invitee } = members;
+  const isInvited = invitee && members.openInvites(host.session.nowMs()).length > 0;
+  return isInvited && rules.current.history === 'all' ? invitee : undefined;
+}
+
 export class KeyRules {
   readonly endings: KeyStatement['endings'];
   /** A removal may have happened that the chains here do not show, so no key can cover it. */
@@ -33,13 +40,17 @@ export class KeyRules {
     const { members, rules, authors, host } = room;
     const all = [...members.all()];
     this.#room = room;
-    this.endings = [FOR_PEOPLE, ...all.flatMap(([, member]) => this.#endingOf(member))].slice(
+    // An invitee keeps the keys that they were granted, so their endings count also while no invite is open.
+    const holders = [...members.all().values(), ...(members.invitee ? [members.invitee] : [])];
+    this.endings = [FOR_PEOPLE, ...holders.flatMap((member) => this.#endingOf(member))].slice(
       -POOL_MEMBERS_MAX,
     );
     this.#encodedEndings = encodeCbor(this.endings);
     const isSuspended = ([id, { ending }]: [string, PoolDevice]) =>
       !ending && members.isRemoved(id);
     this.mayMissRemoval =
+      members.doubtsInvitee ||
+      (authors.chatPeople?.length === 1 && members.invitee === undefined) ||
       members.isNewer ||
       host.chains.isNewer('pool', room.ref) ||
       all.some(([, { devices }]) => [...devices].some(isSuspended));
@@ -122,7 +133,8 @@ export class KeyRules {
   unknownEndings(key: KeyStatement): readonly Member[] {
     const { members, host } = this.#room;
     return key.endings.flatMap(([user, seq, hash]) => {
-      const member = members.all().get(toHex(user));
+      const isInvitee = members.invitee && equalBytes(members.invitee.entry.user[1], user);
+      const member = isInvitee ? members.invitee : members.all().get(toHex(user));
       const head = member && host.chains.user(member.entry.user)?.states[seq]?.head;
       const isKnown = head !== undefined && equalBytes(head.subarray(0, SHORT_ID_BYTES), hash);
       return member === undefined || isKnown ? [] : [member];
@@ -133,7 +145,11 @@ export class KeyRules {
   peopleOf(key: KeyStatement): readonly Member[] {
     if (!this.hasHead(key)) return [];
     const unknown = new Set(this.unknownEndings(key));
-    return [...this.#room.members.all()]
+    const invited = invitedTo(this.#room);
+    return [
+      ...this.#room.members.all(),
+      ...(invited ? [[toHex(invited.entry.user[1]), invited] as const] : []),
+    ]
       .filter(([user, member]) => !unknown.has(member) && this.admits(user, key.before))
       .map(([, member]) => member);
   }
@@ -142,7 +158,10 @@ export class KeyRules {
   recipientsOf(key: KeyStatement): readonly PoolDevice[] {
     const { members, host } = this.#room;
     return this.peopleOf(key).flatMap((member) => {
-      const awaited = members.awaitedDevices(member, host.session.nowMs());
+      const awaited =
+        member === members.invitee
+          ? members.inviteeDevices(host.session.nowMs())
+          : members.awaitedDevices(member, host.session.nowMs());
       return [...member.devices]
         .filter(
           ([id, { entry }]) =>

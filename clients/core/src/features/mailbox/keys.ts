@@ -280,6 +280,9 @@ export class Keys {
     return this.#turns.run(async () => {
       this.#checkAllowed();
       if (!this.#host.isFollowed()) await this.#readChains([this.#host.room.ref]);
+      // [CHAT-10] Nodes report no links of somebody who is not in the pool.
+      const { invitee } = this.#host.room.members;
+      if (invitee) await this.#readChains([invitee.entry.user]);
       // Another device may have made a key for an ending that is not known here yet.
       if (!this.#hasReadEndings)
         await this.#readChains(this.#valid().flatMap((it) => this.#unknownChains(it)));
@@ -444,7 +447,8 @@ export class Keys {
     const due = [...new Map(refs.map((ref) => [toHex(ref[1]), ref]))].filter(([id, ref]) => {
       const isFresh = nowMs < (this.#chainReadMs.get(id) ?? -Infinity) + CHAIN_FRESH_MS;
       const wasMember = members.has(ref) || findFormerMember(members.state, ref) !== undefined;
-      return !isFresh && (id === poolId || wasMember);
+      const isInvitee = members.invitee && equalBytes(members.invitee.entry.user[1], ref[1]);
+      return !isFresh && (id === poolId || wasMember || isInvitee);
     });
     const read = async ([id, ref]: readonly [string, Ref]) => {
       const result = await (id === poolId

@@ -1,8 +1,10 @@
 // [BOX-12] Which records the other devices lack, as far as this one knows.
 
+import { toHex } from '@rockpool/protocol';
 import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import type { Room } from '../../pool/room.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
+import { invitedTo } from './key-rules.ts';
 import type { Statuses } from './statuses.ts';
 
 /** A device of this member (hex) lacks a log from this seq on. */
@@ -53,6 +55,8 @@ export class Needs {
       for (const id of members.awaitedDevices({ devices }, nowMs))
         if (id !== deviceId) yield [id, user];
     }
+    const invited = invitedTo(this.#room)?.entry.user;
+    if (invited) for (const id of members.inviteeDevices(nowMs)) yield [id, toHex(invited[1])];
   }
 
   isAway(device: string): boolean {

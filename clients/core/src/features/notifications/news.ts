@@ -133,14 +133,19 @@ export class NewsWatcher {
   /** Each pool as it was last, and since when it is known here. What was written before that is history. */
   #pools = new Map<Id, { readonly pool: PoolView; readonly sinceMs: number }>();
 
+  #startMs: number | undefined;
+
   /** What is new since the last call: the newest wanted message of each pool, and finished downloads. */
   next(view: ClientView, nowMs: number) {
     const messages: News<TextEntry | FileEntry>[] = [];
     const downloads: News<FileEntry>[] = [];
     const known = this.#pools;
     this.#pools = new Map();
+    this.#startMs ??= nowMs;
     for (const pool of [...view.pools, ...(view.ownPool ? [view.ownPool] : [])]) {
-      const { pool: before = pool, sinceMs = nowMs } = known.get(pool.id) ?? {};
+      // The first message of a chat is written before this person joins it.
+      const first = pool.chat && { pool: { ...pool, entries: [] }, sinceMs: this.#startMs };
+      const { pool: before = pool, sinceMs = nowMs } = known.get(pool.id) ?? first ?? {};
       this.#pools.set(pool.id, { pool, sinceMs });
       const fromMs = sinceMs - (view.server.clockAheadMs ?? 0);
       const entry = view.me && newestWanted(before, pool, fromMs, view.me);

@@ -4,6 +4,7 @@ import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { Acted, PartOf, PoolPartOf } from '../../engine/feature.ts';
 import type { Room } from '../../pool/room.ts';
 import type { BrowserSubscription, notifications } from './api.ts';
+import { borrowTargets } from './borrowed-targets.ts';
 import { JoinPush } from './join-push.ts';
 import { NotifyClient } from './notify-client.ts';
 import { OwnPush } from './own-push.ts';
@@ -58,7 +59,9 @@ export function start(
       own.onOpening(room, summary?.memos.notifications?.basis);
       const pool = { room, records: new PushRecords(room) };
       records.set(room, pool.records);
-      const sender = senders.get(room.id) ?? new PushSender(engine, client, pool);
+      const sender =
+        senders.get(room.id) ??
+        new PushSender(engine, client, pool, (chat) => borrowTargets(engine, recordsOf, chat));
       senders.set(room.id, sender);
       return poolPart(pool, { values, own, sender, client });
     },

@@ -38,7 +38,7 @@ export interface Told {
 /** `carried` is undefined for a browser that reads only the first form. */
 export async function payloadFor(
   room: Room,
-  { deviceId, isExpired }: Target,
+  { deviceId, isExpired, readsSubject }: Target,
   { entry, isDeleted, count, call }: Told,
   carried: CarriedRecords | undefined,
 ): Promise<Bytes> {
@@ -48,7 +48,6 @@ export async function payloadFor(
     : summaryOf(entry, room.entries.newest());
   const author = truncate(entry.author.name, DISPLAY_NAME_BYTES_MAX);
   const isPrivate = entry.whisperTo !== undefined || isChat(room);
-  const readsSubject = carried !== undefined && room.programs.has(deviceId, 'notifications');
   const hasCaption = entryId !== entry.id;
   const message: PushPayload = {
     v: 1,
@@ -60,6 +59,24 @@ export async function payloadFor(
     author,
     text: beginningOf(text),
   };
+  if (entry.addsTo && carried && readsSubject) {
+    const { poolId: pool, name } = entry.addsTo;
+    const about = {
+      pool,
+      entry: NO_ENTRY,
+      count,
+      kind: 'text',
+      poolName: name,
+      author,
+      text: '',
+    } as const;
+    const added = encodePushWithRecords({
+      message: about,
+      subject: { is: 'added', count: 1 },
+      records: [],
+    });
+    if (added) return added;
+  }
   const log = logOf(room.host.platform, 'notifications');
   const withRecords = await carried
     ?.payloadFor(deviceId, entry, { message, call, subject: readsSubject ? subject : undefined })

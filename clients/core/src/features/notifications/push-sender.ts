@@ -1,6 +1,6 @@
 // [PUSH-4] Hands the pushes for this device's messages to a node at once, and replaces or cancels them while it holds them.
 
-import { toHex } from '@rockpool/protocol';
+import { equalRefs, type Ref } from '@rockpool/protocol';
 import {
   defaultNotifyLevel,
   isWanted,
@@ -18,6 +18,7 @@ import type { FeatureContext } from '../../engine/context.ts';
 import { isTextOrFile, type Message } from '../../pool/notes/marked-entry.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { Entry, Id } from '../../view/entries.ts';
+import { type Targets, unheardPartner } from './borrowed-targets.ts';
 import { CarriedRecords } from './carried-records.ts';
 import { DueRow } from './due-row.ts';
 import {
@@ -56,6 +57,8 @@ interface Due {
   /** Oldest first. They stay while a node holds their push. */
   messages: readonly Untold[];
   held?: Plan | undefined;
+  /** The target for which the held push was made. Only a request for the same pool replaces or cancels it. */
+  heldFor?: Target;
   pushedMs: number;
   /** The call for which a push has made it ring. */
   ringing?: Id | undefined;
@@ -83,6 +86,10 @@ export class PushSender {
   /** The messages that were written while the mailbox may have had newer subscriptions and levels, with the keys of their targets. */
   readonly #early = new Map<Id, Set<string>>();
   readonly #gone = new WeakSet<PushRecord>();
+  readonly #borrow: (chat: OpenPool) => Promise<Targets>;
+  #borrowed: Targets = new Map();
+  /** The messages that wait until a shared pool is open, with the keys of the targets for which they are due already. */
+  readonly #unborrowed = new Map<Id, Set<string>>();
   #pool: OpenPool;
   /** Messages that are being written, and the reading of the row. */
   #unfinished = 1;
@@ -94,7 +101,13 @@ export class PushSender {
   #retryMs = 0;
   #cancelRound: (() => void) | undefined;
 
-  constructor(engine: FeatureContext, client: NotifyClient, pool: OpenPool) {
+  constructor(
+    engine: FeatureContext,
+    client: NotifyClient,
+    pool: OpenPool,
+    borrow: (chat: OpenPool) => Promise<Targets>,
+  ) {
+    this.#borrow = borrow;
     this.scope = new OwnScope(engine.platform);
     this.#rounds = this.scope.turns();
     this.#engine = engine;
@@ -140,7 +153,8 @@ export class PushSender {
   }
 
   onSending(written: Promise<unknown>): void {
-    if (this.#pool.records.size === 0 && !this.#isBehind) return;
+    const { room, records } = this.#pool;
+    if (records.size === 0 && !this.#isBehind && !unheardPartner(room)) return;
     this.#unfinished += 1;
     this.#row.store();
     const done = () => {
@@ -184,8 +198,8 @@ export class PushSender {
   }
 
   tryNow(): void {
-    if (this.scope.isClosed || (this.#due.size + this.#early.size === 0 && !this.#row.isStored))
-      return;
+    const count = this.#due.size + this.#early.size + this.#unborrowed.size;
+    if (this.scope.isClosed || (count === 0 && !this.#row.isStored)) return;
     // Asked now, because an engine that is stopped right after a message has no connection any more.
     const keys = this.#engine.session.online ? this.#client.serverKeys() : undefined;
     if (this.#queued === undefined) this.#inTurn(() => this.#round());
@@ -204,22 +218,45 @@ export class PushSender {
     const { room, records } = this.#pool;
     const entries = room.entries.newest();
     const isEarly = this.#isBehind;
-    if ((records.size === 0 && !isEarly) || !isToldApart(entry, entries)) return;
+    const borrows = unheardPartner(room) !== undefined;
+    if ((records.size === 0 && !isEarly && !borrows) || !isToldApart(entry, entries)) return;
     if (isEarly) this.#early.set(entry.id, known);
     if (this.#early.size > PUSH_COUNTED_MESSAGES_MAX)
       this.#early.delete(this.#early.keys().next().value ?? '');
-    const count = summaryOf(entry, entries).entryId === entry.id ? 1 : 0;
-    this.#makeDue(entry, known, { count });
+    if (borrows) this.#unborrowed.set(entry.id, known);
+    else {
+      this.#borrowed = new Map();
+      this.#makeNewDue(entry, known);
+    }
+  }
+
+  #makeNewDue(entry: Message, known: Set<string>): void {
+    const { entryId } = summaryOf(entry, this.#pool.room.entries.newest());
+    this.#makeDue(entry, known, { count: entryId === entry.id ? 1 : 0 });
+  }
+
+  /** [CHAT-11] */
+  async #addBorrowed(): Promise<void> {
+    this.#borrowed = await this.#borrow(this.#pool);
+    for (const [entryId, known] of this.#unborrowed) {
+      const entry = this.#pool.room.entry(entryId);
+      if (isTextOrFile(entry)) this.#makeNewDue(entry, known);
+    }
+    this.#unborrowed.clear();
+  }
+
+  get #targets(): Targets {
+    return new Map([...this.#borrowed, ...targetsIn(this.#pool.room, this.#pool.records)]);
   }
 
   #makeDue(entry: Message, known: Set<string>, how: Pick<Untold, 'count' | 'revises'>): void {
-    const { room, records } = this.#pool;
+    const { room } = this.#pool;
     const untold = { entryId: entry.id, sinceMs: this.#nowMs(), ...how };
-    for (const [key, { wishes, member }] of targetsIn(room, records)) {
+    for (const [key, { wishes, member }] of this.#targets) {
       const mayRead = entry.whisperTo
         ? member.userId === entry.whisperTo.userId
         : entry.timeMs >= (room.keeping.hiddenBeforeMs(member.userId) ?? 0);
-      const level = wishes.level ?? defaultNotifyLevel();
+      const level = entry.addsTo ? 'all' : (wishes.level ?? defaultNotifyLevel());
       if (!mayRead || !isWanted(level, isMeantFor(entry, member)) || known.has(key)) continue;
       known.add(key);
       const due = this.#due.get(key) ?? { messages: [], pushedMs: 0 };
@@ -239,7 +276,7 @@ export class PushSender {
   }
 
   #listUnpushed(): void {
-    const ids = new Set(this.#early.keys());
+    const ids = new Set([...this.#early.keys(), ...this.#unborrowed.keys()]);
     for (const { messages, held } of this.#due.values())
       for (const it of messages) if (!held?.messages.includes(it)) ids.add(it.entryId);
     const before = this.unpushed;
@@ -253,6 +290,7 @@ export class PushSender {
     const keys = await asked;
     await this.#pool.room.privateMessages?.opened;
     this.#addEarlyAgain();
+    if (this.#unborrowed.size > 0) await this.#addBorrowed();
     const steps = this.#steps();
     const nowMs = this.#nowMs();
     // For nodes that hold nothing, this device waits itself.
@@ -279,12 +317,13 @@ export class PushSender {
 
   /** Forgets what needs no push any more, and returns what a node must be told. */
   #steps(): Step[] {
-    const { room, records } = this.#pool;
-    const targets = room.isMember ? targetsIn(room, records) : undefined;
+    const targets = this.#pool.room.isMember ? this.#targets : undefined;
     const nowMs = this.#nowMs();
     const steps: Step[] = [];
     for (const [key, due] of this.#due) {
-      const target = targets?.get(key);
+      const current = targets?.get(key);
+      const held = due.held && due.held.atMs > nowMs ? due.heldFor : undefined;
+      const target = current && held && !equalRefs(held.pool, current.pool) ? held : current;
       if (target === undefined || this.#gone.has(target.record)) {
         this.#due.delete(key);
         continue;
@@ -335,12 +374,13 @@ export class PushSender {
   async #handOver(steps: readonly Step[], keys: ServerKeys): Promise<boolean> {
     const carried = new CarriedRecords(this.#pool.room);
     const requests: Promise<boolean>[] = [];
-    for (let at = 0; at < steps.length; at += PUSHES_PER_REQUEST_MAX)
-      requests.push(this.#request(steps.slice(at, at + PUSHES_PER_REQUEST_MAX), keys, carried));
+    for (const [pool, rest] of Map.groupBy(steps, ({ target }) => target.pool))
+      while (rest.length > 0)
+        requests.push(this.#request(pool, rest.splice(0, PUSHES_PER_REQUEST_MAX), keys, carried));
     return (await Promise.all(requests)).every(Boolean);
   }
 
-  async #request(steps: readonly Step[], keys: ServerKeys, carried: CarriedRecords) {
+  async #request(pool: Ref, steps: readonly Step[], keys: ServerKeys, carried: CarriedRecords) {
     const made = await Promise.all(steps.map((step) => this.#pushFor(step, keys, carried)));
     const sent = steps.filter((_, at) => made[at] !== undefined);
     const pushes = made.filter((push) => push !== undefined);
@@ -348,10 +388,12 @@ export class PushSender {
     const content = { pushes, ...(cancels.length > 0 && { cancels }) };
     const isEmpty = pushes.length + cancels.length === 0;
     const nowMs = this.#nowMs();
-    const gone = isEmpty ? [] : await this.#client.post(this.#pool.room.ref, content, keys);
+    const gone = isEmpty ? [] : await this.#client.post(pool, content, keys);
     if (gone === undefined) return false;
-    for (const { due, plan } of steps)
+    for (const { due, plan, target } of steps) {
       due.held = plan && { ...plan, atMs: Math.max(plan.atMs, nowMs) };
+      due.heldFor = target;
+    }
     for (const [place, { target }] of sent.entries())
       if (gone.includes(place)) this.#gone.add(target.record);
     return true;
@@ -363,9 +405,8 @@ export class PushSender {
     carried: CarriedRecords,
   ): Promise<Push | undefined> {
     if (plan === undefined) return undefined;
-    const { room, records } = this.#pool;
-    const keepsRecords = records.keepsRecords(toHex(target.writer.device));
-    const payload = await payloadFor(room, target, plan, keepsRecords ? carried : undefined);
+    const { room } = this.#pool;
+    const payload = await payloadFor(room, target, plan, target.keepsRecords ? carried : undefined);
     const push = await sealedPush(room, target, payload).catch(
       this.#log.warning('A member has published an invalid key for pushes.'),
     );

@@ -1,6 +1,6 @@
 // [PUSH-13] The browsers of other members that can be woken.
 
-import { toHex } from '@rockpool/protocol';
+import { type Ref, toHex } from '@rockpool/protocol';
 import type { PoolDevice } from '../../pool/members/members.ts';
 import type { Room } from '../../pool/room.ts';
 import type { MemberView } from '../../view/pool.ts';
@@ -8,6 +8,11 @@ import type { PushRecord, PushRecords } from './push-records.ts';
 import { newestWishes } from './push-records.ts';
 
 export interface Target {
+  /** The pool that has `record`. The address opens only in a request for that pool. */
+  readonly pool: Ref;
+  /** [PUSH-10] [PUSH-14] What its service worker can read. */
+  readonly keepsRecords: boolean;
+  readonly readsSubject: boolean;
   /** The device under the id with which it wrote `record`. The address opens only for that id. */
   readonly writer: PoolDevice;
   readonly record: PushRecord;
@@ -30,7 +35,13 @@ export function targetsIn(room: Room, records: PushRecords): ReadonlyMap<string,
       if (record.target === undefined) continue;
       const { path = 'offline' } = member.devices.find((it) => it.deviceId === deviceId) ?? {};
       const seemsOnline = path !== 'offline' && !room.away.has(deviceId);
-      const state = { isExpired: !room.device(deviceId), seemsOnline };
+      const state = {
+        isExpired: !room.device(deviceId),
+        seemsOnline,
+        pool: room.ref,
+        keepsRecords: records.keepsRecords(toHex(writer.device)),
+        readsSubject: room.programs.has(deviceId, 'notifications'),
+      };
       const target = { deviceId, writer, record, member, wishes: newestWishes(record, all) };
       targets.set(`${member.userId}/${toHex(record.target.key)}`, { ...target, ...state });
     }

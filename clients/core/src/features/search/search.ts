@@ -121,7 +121,10 @@ async function findIn(room: Room, index: SearchIndex, filter: Filter): Promise<r
   const entries = await room.allEntries();
   const { ignored } = room.view();
   const isHit = (entry: Message) =>
-    matches(entry, filter) && ignored[entry.author.userId]?.how !== 'blocked';
+    matches(entry, filter) &&
+    !entry.isChatInvite &&
+    !entry.addsTo &&
+    ignored[entry.author.userId]?.how !== 'blocked';
   const found = new Map<string, Message>();
   const { stored } = entries;
   for (const page of pagesOf(filter.kind === 'file' ? [] : index.candidates(), room, filter)) {

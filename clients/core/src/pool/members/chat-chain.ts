@@ -26,9 +26,13 @@ export interface OpenedChat {
   readonly timeMs: number;
 }
 
-/** `people`: the first two who have been in the pool (hex), its founder first. Undefined if it did not begin as a private chat. */
+/**
+ * `people`: the first two who have been in the pool (hex), its founder first. Undefined if it did not begin as a private chat.
+ * Whoever joins in place of the `partner` is a third person.
+ */
 export function chatIn(
   links: readonly StoredLink[],
+  partner?: string,
 ): { readonly people: readonly string[]; readonly opened?: OpenedChat } | undefined {
   const people: string[] = [];
   for (const [seq, { envelope, time }] of links.entries()) {
@@ -40,6 +44,7 @@ export function chatIn(
     } else if (statement.kind !== 'pool.join') continue;
     const user = toHex(author.user[1]);
     if (people.includes(user)) continue;
+    if (people.length === 1 && partner !== undefined && partner !== user) people.push(partner);
     if (people.length === 2) return { people, opened: { people, third: user, seq, timeMs: time } };
     people.push(user);
   }

@@ -5,6 +5,7 @@ import {
   type DeviceEntry,
   equalRefs,
   findFormerMember,
+  fromHex,
   isDeviceActive,
   type PoolState,
   type Ref,
@@ -51,6 +52,9 @@ export class Members {
   /** The invites with uses left. Cached per state, because a pool may have a used invite for each member. */
   #unused: PoolState['invites'] | undefined;
   #invites: readonly OpenInviteView[] = [];
+  #inviteeId = '';
+  /** A list with only the invitee, so that their devices are judged like a member's without getting any right here. */
+  #ifJoined: Members | undefined;
 
   readonly #isSuspended: (user: Ref, device: string) => boolean;
 
@@ -94,6 +98,49 @@ export class Members {
   /** All members by user id in hex. */
   all(): ReadonlyMap<string, Member> {
     return this.#members;
+  }
+
+  /** [CHAT-10] The one person for whom the pool is meant, while they are no member. They count once their chain is here. */
+  get invitee(): Member | undefined {
+    return this.#members.has(this.#inviteeId)
+      ? undefined
+      : this.#ifJoined?.all().get(this.#inviteeId);
+  }
+
+  setInvitee(userId = ''): void {
+    this.#inviteeId = userId;
+    const id = fromHex(userId);
+    // A held chain is found by its id alone, and has the slot.
+    const state = id && this.#chains.user([0, id])?.states.at(-1);
+    const entry: MemberEntry | undefined = state && {
+      user: state.ref,
+      role: 'owner',
+      joinedSeq: Infinity,
+      userHead: [state.seq, state.head],
+    };
+    this.#ifJoined =
+      entry &&
+      new Members(
+        this.#chains,
+        { ...this.#state, members: [entry], former: [] },
+        this.#isSuspended,
+      );
+  }
+
+  /** The invitee's devices (hex) that are in use or awaited. */
+  inviteeDevices(nowMs: number): readonly string[] {
+    const [invitee, list] = [this.invitee, this.#ifJoined];
+    if (invitee === undefined || list === undefined) return [];
+    const inUse = [...invitee.devices.keys()].filter((id) => list.deviceInUse(id, nowMs) === id);
+    return [...inUse, ...list.awaitedDevices(invitee, nowMs)];
+  }
+
+  /** Whether the invitee may have removed a device although their chain here does not say so. */
+  get doubtsInvitee(): boolean {
+    const [invitee, list] = [this.invitee, this.#ifJoined];
+    if (invitee === undefined || list === undefined) return false;
+    const isSuspended = [...invitee.devices].some(([id, it]) => !it.ending && list.isRemoved(id));
+    return isSuspended || list.hasFork || list.isNewer;
   }
 
   has(user: Ref): boolean {
@@ -235,12 +282,14 @@ export class Members {
     return [...ids, ...left];
   }
 
-  /** Reads a user's chain again after it grew or forked. False if the user is no member. */
+  /** Reads a user's chain again after it grew or forked. False if the user is neither a member nor the invitee. */
   userChanged(user: Ref): boolean {
     const member = this.#members.get(toHex(user[1]));
     if (member !== undefined) this.#read(member.entry);
     else if (findFormerMember(this.#state, user) !== undefined) this.#readDevices(user);
-    return member !== undefined;
+    const isInvitee = this.#inviteeId === toHex(user[1]);
+    if (isInvitee) this.setInvitee(this.#inviteeId);
+    return member !== undefined || isInvitee;
   }
 
   #read(entry: MemberEntry): string {

@@ -36,6 +36,7 @@ export class RecordAuthors {
   /** By the state after a person's last join. */
   readonly #absences = new WeakMap<object, readonly Absence[]>();
   #lastChat: { readonly state: object; readonly chat: ReturnType<typeof chatIn> } | undefined;
+  #partner: string | undefined;
   /** [REC-15] */
   readonly isUnconfirmed: (position: Position) => boolean;
 
@@ -141,6 +142,12 @@ export class RecordAuthors {
     return this.openedChat ? undefined : this.#chat?.people;
   }
 
+  /** [CHAT-7] The user (hex) for whom this person has made the chat. */
+  setChatPartner(user: string | undefined): void {
+    this.#partner = user;
+    this.#lastChat = undefined;
+  }
+
   get openedChat(): OpenedChat | undefined {
     return this.#chat?.opened;
   }
@@ -149,7 +156,7 @@ export class RecordAuthors {
     const { state, isOwn } = this.#members;
     if (this.#lastChat?.state !== state) {
       const links = isOwn ? undefined : this.#chains.pool(this.#pool)?.links;
-      this.#lastChat = { state, chat: links && chatIn(links) };
+      this.#lastChat = { state, chat: links && chatIn(links, this.#partner) };
     }
     return this.#lastChat.chat;
   }

@@ -1,4 +1,4 @@
-// Private chats: the buttons that open one, and the invite to one.
+// Private chats: the buttons that open one, and the request for one. Also adds known people to a pool.
 
 import {
   type ActionError,
@@ -9,16 +9,18 @@ import {
   type PoolView,
   type Rockpool,
 } from '@rockpool/client-core';
-import { MessageCircle, TriangleAlert, X } from 'lucide-react';
-import { useEffect, useState } from 'react';
+import { MessageCircle, MessageCirclePlus, TriangleAlert, UserPlus, X } from 'lucide-react';
+import { type ReactNode, useEffect, useEffectEvent, useState } from 'react';
 import { flushSync } from 'react-dom';
 import english from '../../../messages/en/chats.json' with { type: 'json' };
 import railEnglish from '../../../messages/en/rail.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 import { pageFlag } from '../../platform/page-flag.ts';
-import { openPool, places, usePlace } from '../../platform/place/use-place.ts';
+import { openDialog, openNewPool, places, usePlace } from '../../platform/place/use-place.ts';
 import { useServices, useView } from '../../platform/services.ts';
+import { inSharedPool, notBorrowed } from '../../shell/dialogs.tsx';
 import type {
+  DialogProps,
   Feature,
   MemberProps,
   MessageBodyProps,
@@ -38,6 +40,7 @@ import { shownName } from '../../ui/distinct-name.ts';
 import { Failure } from '../../ui/failure.tsx';
 import { Held, useHeld } from '../../ui/held.ts';
 import { failedUnexpectedly } from '../../ui/own-error.ts';
+import { AddPeopleDialog, NewChatDialog } from './known-people.tsx';
 import { chatTraits } from './traits.ts';
 import './chats.css';
 
@@ -47,6 +50,14 @@ const ofRail = texts('rail', railEnglish);
 type ChatRequest = NonNullable<PoolView['chatRequests']>[number];
 
 export const chats: Feature = {
+  dialogs: {
+    'new-chat': notBorrowed(NewChat),
+    'add-people': notBorrowed(
+      inSharedPool((props) => mayAdd(props.pool) && <AddPeopleDialog {...props} />),
+    ),
+  },
+  railButtons: [notBorrowed(NewChatButton)],
+  detailButtons: [notBorrowed(AddPeopleButton)],
   poolTraits: [chatTraits],
   messageTraits: [
     ({ isInChat }) => isInChat && { hidesWhisper: true },
@@ -54,11 +65,27 @@ export const chats: Feature = {
       isChatInvite && { railLine: ofRail('chatInvite', { name: author.name }) },
   ],
   memberButtons: [ChatButton],
-  pageParts: [Opening, FollowMessage],
+  pageParts: [Opening, FollowMessage, notBorrowed(FollowRequest)],
   railRows: [Requests],
   poolBars: [
-    ({ pool }) =>
-      pool.wasChatUntil && <Opened key={pool.id} poolId={pool.id} third={pool.wasChatUntil} />,
+    ({ pool: { id, wasChatUntil: third } }) =>
+      third && (
+        <Told
+          key={id}
+          flag={`rockpool-chat-opened-${id}`}
+          icon={<TriangleAlert aria-hidden="true" />}
+          text={t('opened', { name: shownName(third) })}
+        />
+      ),
+    ({ pool: { id, addedBy } }) =>
+      addedBy && (
+        <Told
+          key={id}
+          flag={`rockpool-added-${id}`}
+          icon={<UserPlus aria-hidden="true" />}
+          text={t('added', { name: shownName(addedBy) })}
+        />
+      ),
   ],
   messageBodies: [{ takes: ({ isChatInvite }) => isChatInvite === true, Body: Invite }],
   messageActions: [
@@ -87,7 +114,12 @@ async function openChat(rockpool: Rockpool, poolId: Id, person: PersonView): Pro
   flushSync(() =>
     opening.set(started.ok || !isAwaited ? undefined : { name, error: started.error }),
   );
-  if (started.ok && isAwaited) openPool(started.value.poolId);
+  if (!started.ok || !isAwaited) return;
+  // Back must lead neither to the list of people, nor to a chat that could not be joined.
+  const [place, chatId] = [places.current(), started.value.poolId];
+  const isListed = rockpool.view().pools.some(({ id }) => id === (place.poolId ?? id));
+  if (place.dialog !== undefined || !isListed) places.replace({ poolId: chatId });
+  else openNewPool(chatId);
 }
 
 /** It covers the shared pool until the chat is there, so that nothing private is written into the wrong field. */
@@ -113,6 +145,58 @@ function FollowMessage() {
     if (otherId !== undefined) places.replace({ poolId: otherId, entryId });
   }, [otherId, entryId]);
   return null;
+}
+
+/** The notification of a first message names a chat that this device has not joined. Choosing it accepts the request. */
+function FollowRequest() {
+  const { rockpool } = useServices();
+  const { poolId } = usePlace();
+  const { pools, server } = useView();
+  const isNamed = (it: ChatRequest) => poolId !== undefined && it.poolId === poolId;
+  const shared = pools.find(({ chatRequests }) => chatRequests?.some(isNamed));
+  const from = shared?.chatRequests?.find(isNamed)?.invite.author;
+  const accept = useEffectEvent(() => shared && from && openChat(rockpool, shared.id, from));
+  const dueId = server.status === 'online' && from?.userId;
+  useEffect(() => {
+    if (dueId) void accept();
+  }, [dueId]);
+  return null;
+}
+
+function NewChatButton() {
+  return (
+    <IconButton
+      label={t('new')}
+      icon={<MessageCirclePlus />}
+      onClick={() => openDialog('new-chat')}
+    />
+  );
+}
+
+function NewChat(props: DialogProps) {
+  const { rockpool } = useServices();
+  return (
+    <NewChatDialog
+      {...props}
+      onChoose={(person) => void openChat(rockpool, person.pool.id, person)}
+    />
+  );
+}
+
+function mayAdd({ role, chat }: PoolView): boolean {
+  return role === 'owner' && chat === undefined;
+}
+
+function AddPeopleButton({ pool }: PoolProps) {
+  const hasOthers = useView().pools.length > 1;
+  return (
+    hasOthers &&
+    mayAdd(pool) && (
+      <Button look="quiet" onClick={() => openDialog('add-people')}>
+        {t('add')}
+      </Button>
+    )
+  );
 }
 
 function ChatButton({ poolId, member }: MemberProps) {
@@ -143,9 +227,9 @@ function Invite({ entry: { author }, tabIndex }: MessageBodyProps) {
   );
 }
 
-/** It stays until it is answered, because the person may go on writing as if only one other could read it. */
-function Opened({ poolId, third }: { readonly poolId: Id; readonly third: PersonView }) {
-  const known = pageFlag(`rockpool-chat-opened-${poolId}`);
+/** It stays until it is answered, because the person should know who reads what they write. */
+function Told(props: { readonly flag: string; readonly icon: ReactNode; readonly text: string }) {
+  const known = pageFlag(props.flag);
   const [isKnown, setKnown] = useState(known.isSet);
   if (isKnown) return null;
   const dismiss = () => {
@@ -154,10 +238,7 @@ function Opened({ poolId, third }: { readonly poolId: Id; readonly third: Person
     focusPane('conversation');
   };
   return (
-    <LiveBar
-      icon={<TriangleAlert aria-hidden="true" />}
-      text={t('opened', { name: shownName(third) })}
-    >
+    <LiveBar icon={props.icon} text={props.text}>
       <IconButton label={t('understood')} icon={<X />} onClick={dismiss} />
     </LiveBar>
   );

@@ -8,7 +8,8 @@ const PAIR: NonNullable<PoolTraits['pair']> = {
     if (chat?.state === 'ended') return t('chat.ended');
     return members.some((it) => !it.isMe && isPresent(it)) ? t('chat.online') : t('chat');
   },
-  empty: (pool) => t('chat.empty', { name: poolName(pool) }),
+  empty: (pool) =>
+    t(pool.chat?.awaitsFirst ? 'chat.awaited' : 'chat.empty', { name: poolName(pool) }),
 };
 
 export const chatTraits: PoolTraitsOf = ({ chat, chatRequests }) => ({

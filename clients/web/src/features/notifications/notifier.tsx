@@ -47,7 +47,7 @@ import { poolName } from '../../ui/pool-name.ts';
 import { useLasting } from '../../ui/use-lasting.ts';
 import { usePageInUse } from '../../ui/use-screen.ts';
 import { subscribe, unsubscribe } from './push-subscription.ts';
-import { takePushed } from './pushed-records.ts';
+import { mayJoinYet, takePushed } from './pushed-records.ts';
 import {
   type PushState,
   setSetting,
@@ -127,6 +127,7 @@ function preferences(showsText: boolean): Preferences {
     videos: counted('videos'),
     voice: [ofMessages('voiceMessage')],
     deleted: [t('deleted')],
+    added: [t('added')],
     join: [t('joined')],
     test: [t('test.body')],
   };
@@ -171,12 +172,17 @@ function useTitle(count: number, pool: string | undefined): void {
 }
 
 /** Closes the notifications of the pool on this screen, and of messages that were read anywhere, withdrawn or have expired. */
-function useClosing(isOn: boolean, { pools, ownPool }: ClientView, seenId: Id | undefined): void {
+function useClosing(isOn: boolean, view: ClientView, seenId: Id | undefined): void {
+  const { pools, ownPool } = view;
   const close = useEffectEvent(() =>
     closeNotifications(({ poolId, entryId, timeMs, isDownload, isUnsent }) => {
       if (isUnsent) return document.visibilityState === 'visible';
-      const pool = [ownPool, ...pools].find((each) => each !== undefined && each.id === poolId);
-      if (!isOn || pool === undefined || pool.id === seenId) return true;
+      const pool = [ownPool, ...pools].find(
+        (it) => it && [it.id, ...(it.chat?.replaces ?? [])].includes(poolId ?? ''),
+      );
+      if (!isOn || poolId === undefined) return true;
+      if (pool === undefined) return !mayJoinYet(view, poolId, timeMs);
+      if (pool.id === seenId) return true;
       if (entryId !== undefined && withdrawnIds(pool).includes(entryId)) return true;
       if (timeMs !== undefined && hasExpired(pool, timeMs, Date.now())) return true;
       // A push may come long before its message, so close a notification only once the message is here and read.
@@ -306,7 +312,10 @@ function usePushedRecords({ me, pools, server }: ClientView): void {
   const { rockpool, runsEngine } = useServices();
   const { hasAnswered } = useNotificationSettings();
   const mayHaveSome = runsEngine && hasAnswered && !isAgentWindow;
-  const state = mayHaveSome && me !== undefined && `${pools.length} ${server.status}`;
+  const state =
+    mayHaveSome &&
+    me !== undefined &&
+    `${pools.flatMap(({ id, chat }) => [id, ...(chat?.replaces ?? [])]).length} ${server.status}`;
   useEffect(() => {
     if (!state) return;
     const take = () =>

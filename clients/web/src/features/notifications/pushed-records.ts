@@ -1,6 +1,7 @@
 // [PUSH-10] Hands the records that the service worker has kept to the engine, which verifies them.
 
-import type { Rockpool } from '@rockpool/client-core';
+import type { ClientView, Id, Rockpool } from '@rockpool/client-core';
+import { INVITE_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import type { changeState, KeptPush } from '../../platform/service-worker/notifications.ts';
 
 type Engine = Pick<Rockpool, 'view' | 'receivePushed'>;
@@ -17,9 +18,20 @@ export async function takePushed(rockpool: Engine, change: typeof changeState): 
   }
 }
 
+/** [CHAT-11] Whether a push of this time may be for a chat or pool whose invite this device has yet to follow. */
+export function mayJoinYet({ me }: ClientView, poolId: Id, timeMs = 0): boolean {
+  const isOut =
+    me?.leftPoolIds?.includes(poolId) || me?.removedFrom?.some((it) => it.poolId === poolId);
+  return !isOut && Date.now() < timeMs + INVITE_LIFE_MAX_MS;
+}
+
 async function isSettled(rockpool: Engine, poolId: string, pushes: readonly KeptPush[]) {
-  const { pools, server } = rockpool.view();
-  if (!pools.some(({ id }) => id === poolId)) return server.status === 'online';
+  const view = rockpool.view();
+  const isListed = view.pools.some(
+    ({ id, chat }) => id === poolId || chat?.replaces.includes(poolId),
+  );
+  if (!isListed || view.me?.leftPoolIds?.includes(poolId))
+    return view.server.status === 'online' && !mayJoinYet(view, poolId, pushes.at(-1)?.timeMs);
   const result = await rockpool.receivePushed(
     poolId,
     pushes.flatMap(({ records }) => records),

@@ -149,12 +149,8 @@ export function PoolFromChatDialog(props: {
   const [isCreated, setIsCreated] = useState(false);
   const invitePartner = async (poolId: Id) => {
     setIsCreated(true);
-    const invite = await run(() => rockpool.invite(poolId));
-    if (!invite.ok) return;
-    const sent = await run(() =>
-      rockpool.sendText(chat.id, invite.value.namedLink ?? invite.value.link),
-    );
-    if (!sent.ok) return;
+    const added = await run(() => rockpool.addMember(poolId, chat.chat?.partner.userId ?? ''));
+    if (!added.ok) return;
     onClose();
     openNewPool(poolId);
   };

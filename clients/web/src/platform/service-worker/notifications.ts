@@ -85,6 +85,8 @@ export interface KeptPush {
   readonly id: string;
   readonly pool: Id;
   readonly records: readonly WireRecord[];
+  /** When it came. Released workers have saved none. */
+  readonly timeMs?: number;
 }
 
 /** Counts a push, and keeps its records. */
@@ -98,7 +100,7 @@ export function withPush(state: State, count: number, push: KeptPush): State {
   };
 }
 
-/** [PUSH-14] The first messages of a chat travel in a shared pool. A tap must not open that, where the answer would go to everybody. */
+/** [PUSH-14] With a released device, the first messages of a chat travel in a shared pool. A tap must not open that, where the answer would go to everybody. */
 export function poolShowing({ pool, entry, poolName, author }: PushPayload, state?: State): Id {
   const [device = ''] = entry.split('-');
   return (poolName === author && state?.chats?.[device]) || pool;

@@ -53,8 +53,10 @@ async function onChosen(
 /** Also shows a push that cannot be read: browsers end a subscription whose pushes show nothing. */
 async function show(worker: ServiceWorkerGlobalScope, bytes: Uint8Array): Promise<void> {
   const { message, records = [], call, subject } = decodePush(bytes) ?? {};
-  const entry = message && subject?.is !== 'join' && { entryId: message.entry };
-  const push = { id: crypto.randomUUID(), pool: message?.pool ?? '', records };
+  const entry = message &&
+    subject?.is !== 'join' &&
+    subject?.is !== 'added' && { entryId: message.entry };
+  const push = { id: crypto.randomUUID(), pool: message?.pool ?? '', records, timeMs: Date.now() };
   const counted = changeState((before) => before && withPush(before, message?.count ?? 0, push));
   // Without the stored state, the notification is still shown.
   const state = await inTime(counted);

@@ -18,6 +18,7 @@ import type { Draft } from '../composer/draft.ts';
 import type { ActionHost, PopupProps } from '../feature.ts';
 import { focusFirstOf, MESSAGE_FIELD } from '../focus.ts';
 import { useSlots } from '../slots.ts';
+import { poolTraits } from '../traits.ts';
 import { isAlbum } from './albums.ts';
 import type { MessageContextValue } from './message-context.ts';
 import { t } from './texts.ts';
@@ -56,8 +57,9 @@ export function useMessageActions(pool: PoolView, draft: Draft) {
   const { userId = '', name = '', sharesSeen = false } = me ?? {};
   const { id: poolId, role, rules, alarm, members, ignored } = pool;
   const own = ownPool === undefined ? 'none' : ownPool.id === poolId ? 'this' : 'other';
+  const isPair = poolTraits(pool).pair !== undefined;
   const context = useMemo((): MessageContextValue => {
-    const rights = { role, rules, alarm, members, userId, ownPool: own } as const;
+    const rights = { role, rules, alarm, members, isPair, userId, ownPool: own } as const;
     return {
       poolId,
       me: { userId, name },
@@ -67,7 +69,20 @@ export function useMessageActions(pool: PoolView, draft: Draft) {
       allowed: (entry) => messageActions.filter((action) => action.isAllowed(entry, rights)),
       run: (...request) => latestRun.current(...request),
     };
-  }, [poolId, userId, name, sharesSeen, members, ignored, role, rules, alarm, own, messageActions]);
+  }, [
+    poolId,
+    userId,
+    name,
+    sharesSeen,
+    members,
+    ignored,
+    role,
+    rules,
+    alarm,
+    own,
+    isPair,
+    messageActions,
+  ]);
   const notices = notice === undefined ? [] : [notice];
   return { context, popup, close: () => setPopup(undefined), notices, tell };
 }

@@ -73,15 +73,7 @@ export function PoolRail(props: {
   );
   return (
     <Pane className="pool-rail" aria-label={t('pools')}>
-      <header className="pool-rail-head">
-        <img src="/icon.svg" alt="" width="28" height="28" />
-        {isOnlyPane ? <h1>Rockpool</h1> : <strong>Rockpool</strong>}
-        <IconButton
-          label={t('searchAll')}
-          icon={<Search />}
-          onClick={() => openDialog('search/all')}
-        />
-      </header>
+      <RailHead isOnlyPane={isOnlyPane} />
       <ul className="pool-rail-list">
         {drawAll(railRows, { pools: props.pools })}
         {usual.slice(0, count).map(itemOf)}
@@ -152,6 +144,22 @@ export function PoolRail(props: {
         )}
       </footer>
     </Pane>
+  );
+}
+
+function RailHead({ isOnlyPane }: { readonly isOnlyPane: boolean }) {
+  const { railButtons } = useSlots();
+  return (
+    <header className="pool-rail-head">
+      <img src="/icon.svg" alt="" width="28" height="28" />
+      {isOnlyPane ? <h1>Rockpool</h1> : <strong>Rockpool</strong>}
+      {drawAll(railButtons, {})}
+      <IconButton
+        label={t('searchAll')}
+        icon={<Search />}
+        onClick={() => openDialog('search/all')}
+      />
+    </header>
   );
 }
 

@@ -35,13 +35,15 @@ export function RuleFields({ pool }: { readonly pool: PoolView }) {
         options={WRITERS.map((value) => ({ value, text: t(`writers.${value}`) }))}
         onChoose={(writers) => change({ writers })}
       />
-      <SelectField
-        label={t('history')}
-        hint={t('historyHint')}
-        value={rules.history}
-        options={HISTORIES.map((value) => ({ value, text: t(`history.${value}`) }))}
-        onChoose={(history) => change({ history })}
-      />
+      {(pool.chat === undefined || rules.history !== 'all') && (
+        <SelectField
+          label={t('history')}
+          hint={t('historyHint')}
+          value={rules.history}
+          options={HISTORIES.map((value) => ({ value, text: t(`history.${value}`) }))}
+          onChoose={(history) => change({ history })}
+        />
+      )}
       <SelectField
         label={t('confirmations')}
         hint={t('confirmationsHint', { count: owners })}

@@ -1,14 +1,14 @@
 // [CHAT-6] Once one of the two is out of the pool that stores a whisper, it reaches neither them nor the devices that they add
 // later. So the device that wrote it writes it again in the chat's own pool.
 
-import { logOf } from '../../base/log.ts';
-import { Turns } from '../../base/turns.ts';
-import type { FeatureContext } from '../../engine/context.ts';
-import type { Message } from '../../pool/notes/marked-entry.ts';
-import type { Id } from '../../view/entries.ts';
-import { forward } from '../forwarding/forward.ts';
-import type { Chat, ChatList, OpenChat } from './chat-list.ts';
-import { copyOf } from './chat-room.ts';
+import { logOf } from '../../../base/log.ts';
+import { Turns } from '../../../base/turns.ts';
+import type { FeatureContext } from '../../../engine/context.ts';
+import type { Message } from '../../../pool/notes/marked-entry.ts';
+import type { Id } from '../../../view/entries.ts';
+import { forward } from '../../forwarding/forward.ts';
+import type { Chat, ChatList, OpenChat } from '../chat-list.ts';
+import { copyOf, writeCopy } from './copies.ts';
 
 export class Resender {
   readonly #engine: FeatureContext;
@@ -59,7 +59,7 @@ export class Resender {
     const copied = await forward(this.#engine, id, ids, id, { isQuiet: true });
     if (!copied.ok) throw new Error(copied.error.code);
     await Promise.all(
-      whispers.map((it, at) => main.writeCopy(it, copied.value.entryIds[at] ?? '')),
+      whispers.map((it, at) => writeCopy(main.room, it, copied.value.entryIds[at] ?? '')),
     );
   }
 }

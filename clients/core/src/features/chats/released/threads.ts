@@ -1,22 +1,7 @@
 // [CHAT-2] The whispers that belong to a private chat: its invites, and all that answer one, directly or through other answers.
 
-import { decodeInviteLink, type InviteLink } from '@rockpool/protocol';
-import type { Message } from '../../pool/notes/marked-entry.ts';
-import type { Id, TextEntry } from '../../view/entries.ts';
-
-/** Released clients show this text with its link, so it is a sentence. It is part of the protocol, and is never translated. */
-const INVITE_WORDS = 'I would like to chat with you privately: ';
-
-export function inviteText(link: string): string {
-  return INVITE_WORDS + link;
-}
-
-/** Undefined unless the text invites to a private chat. */
-export function inviteIn(text: string): InviteLink | undefined {
-  if (!text.startsWith(INVITE_WORDS)) return undefined;
-  const decoded = decodeInviteLink(text.slice(text.indexOf('#') + 1));
-  return decoded.ok ? decoded.value : undefined;
-}
+import type { Message } from '../../../pool/notes/marked-entry.ts';
+import type { Id, TextEntry } from '../../../view/entries.ts';
 
 /** The whispers of a private chat in one pool, each list oldest first. */
 export interface Thread {
@@ -53,12 +38,4 @@ export function threadsIn(
     else thread.messages.push(entry);
   }
   return [...threads.values()];
-}
-
-/** The newest invite in these threads that this person has written (`isMine`), or else the partner. */
-export function newestInvite(threads: readonly Thread[], isMine: boolean): TextEntry | undefined {
-  return threads
-    .flatMap(({ invites }) => invites.filter(({ mine }) => mine === isMine))
-    .sort((a, b) => a.timeMs - b.timeMs)
-    .at(-1);
 }

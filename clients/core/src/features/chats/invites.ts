@@ -1,0 +1,49 @@
+// The whispers that invite one person to a chat or a pool.
+
+import { decodeInviteLink, type InviteLink, toHex } from '@rockpool/protocol';
+import type { Message } from '../../pool/notes/marked-entry.ts';
+import type { Id } from '../../view/entries.ts';
+
+/** Released clients show these texts with their links, so they are sentences. They are part of the protocol, and never translated. */
+const WORDS = {
+  /** [CHAT-8] */
+  chat: 'I would like to chat with you privately: my message waits at ',
+  /** [CHAT-2] */
+  released: 'I would like to chat with you privately: ',
+  /** [CHAT-13] */
+  pool: 'I have added you to a pool: ',
+} as const;
+
+export type InviteKind = keyof typeof WORDS;
+
+export interface Invite {
+  readonly kind: InviteKind;
+  readonly whisper: Message;
+  readonly link: InviteLink;
+  /** The pool to which it invites, and the one that stores it. */
+  readonly poolId: Id;
+  readonly sharedId: Id;
+  /** Its recipient, or its author if it is for this person. */
+  readonly other: Id;
+}
+
+export function inviteText(kind: InviteKind, link: string): string {
+  return WORDS[kind] + link;
+}
+
+/** Each view asks for all invites, so each is decoded once. */
+const decoded = new WeakMap<Message, Invite | undefined>();
+
+export function inviteIn(sharedId: Id, whisper: Message): Invite | undefined {
+  if (whisper.kind !== 'text' || whisper.whisperTo === undefined) return undefined;
+  if (decoded.has(whisper)) return decoded.get(whisper);
+  const { text, mine, whisperTo, author } = whisper;
+  const kind = (['chat', 'released', 'pool'] as const).find((it) => text.startsWith(WORDS[it]));
+  const read = kind && decodeInviteLink(text.slice(text.indexOf('#') + 1));
+  const link = read?.ok ? read.value : undefined;
+  const other = (mine ? whisperTo : author).userId;
+  const invite = kind &&
+    link && { kind, whisper, link, poolId: toHex(link.pool[1]), sharedId, other };
+  decoded.set(whisper, invite);
+  return invite;
+}

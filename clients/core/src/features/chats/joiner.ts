@@ -1,0 +1,62 @@
+// [CHAT-9] [CHAT-13] Which invites this device follows without asking its person.
+
+import { INVITE_LIFE_MAX_MS, LEVEL_2_POOLS_MAX, USER_POOLS_MAX } from '@rockpool/protocol/limits';
+import { type ActionResult, succeeded } from '../../base/result.ts';
+import type { FeatureContext } from '../../engine/context.ts';
+import { isTemporaryDevice } from '../../identity/temporary-device.ts';
+import type { Id } from '../../view/entries.ts';
+import type { ChatList } from './chat-list.ts';
+import type { Invite } from './invites.ts';
+import { CHAT_POOLS_MAX, UNASKED_POOLS_PERCENT } from './limits.ts';
+import { followInvite } from './membership.ts';
+
+export class Joiner {
+  readonly #engine: FeatureContext;
+  readonly #list: ChatList;
+  /** The ids of the whispers whose invites this device has used, or that the servers have refused for good. */
+  readonly #tried = new Set<Id>();
+
+  constructor(engine: FeatureContext, list: ChatList) {
+    this.#engine = engine;
+    this.#list = list;
+  }
+
+  get mayAct(): boolean {
+    return this.#engine.platform.deviceKind !== 'anchor' && !isTemporaryDevice(this.#engine);
+  }
+
+  mayTry({ whisper, other }: Invite): boolean {
+    return !this.#tried.has(whisper.id) && !this.#list.isBlocked(other);
+  }
+
+  isDue(invite: Invite): boolean {
+    const { kind, whisper, other, sharedId } = invite;
+    const isFresh = this.#engine.session.nowMs() < whisper.timeMs + INVITE_LIFE_MAX_MS;
+    if (kind === 'released' || !isFresh || !this.#list.isUnanswered(invite)) return false;
+    if (!this.mayAct || !this.mayTry(invite)) return false;
+    const chat = kind === 'chat' ? this.#list.with(other) : undefined;
+    if (chat) return 1 + chat.others.filter(({ room }) => room.isMember).length < CHAT_POOLS_MAX;
+    const shared = this.#list.pool(sharedId);
+    // A join would tell the usual name to somebody who may know only the other one.
+    if (!shared?.room.isMember || !shared.has(other) || shared.hasAlias) return false;
+    const { firstSync, restore } = this.#engine.view().me ?? {};
+    const mayLackBlocks =
+      !!firstSync?.deviceIds.length ||
+      (restore?.isOn && (restore.isLocked || restore.state === 'checking'));
+    return !mayLackBlocks && this.#hasRoom;
+  }
+
+  get #hasRoom(): boolean {
+    const { pools, session } = this.#engine;
+    const limit = (session.view().level ?? 3) < 3 ? LEVEL_2_POOLS_MAX : USER_POOLS_MAX;
+    const count = [...pools.values()].filter((it) => it.isMember && !it.isOwn).length;
+    return 100 * count < UNASKED_POOLS_PERCENT * limit;
+  }
+
+  async follow(invite: Invite): Promise<ActionResult<unknown>> {
+    const joined = (await followInvite(this.#engine, invite)) ?? succeeded();
+    if (joined.ok || joined.error.code === 'CHAIN_QUOTA') this.#tried.add(invite.whisper.id);
+    this.#engine.changed();
+    return joined;
+  }
+}

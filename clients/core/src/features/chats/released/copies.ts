@@ -1,0 +1,40 @@
+// The records that say which messages of a chat stand for whispers.
+
+import type { Message } from '../../../pool/notes/marked-entry.ts';
+import type { Room } from '../../../pool/room.ts';
+import type { NewestRecords } from '../../../records/readers.ts';
+import type { Id } from '../../../view/entries.ts';
+import { settingIn } from '../setting-in.ts';
+
+const COPY_KEY = 'chatCopy';
+
+/** [CHAT-6] A whisper that its author has written again in the chat's own pool. */
+export interface Copy {
+  readonly author: Id;
+  readonly whisperId: Id;
+  readonly copyId: Id;
+  /** The time of the whisper. */
+  readonly timeMs: number;
+}
+
+export function readCopies(room: Room): NewestRecords<Copy> {
+  return room.newestRecords({
+    read: (record) => {
+      const [author, value = ''] = settingIn(room, record, COPY_KEY) ?? [];
+      const [whisperId = '', copyId = '', time] = value.split(' ');
+      const timeMs = Number(time);
+      if (author === undefined || !Number.isSafeInteger(timeMs) || timeMs < 0) return undefined;
+      return [`${author}/${copyId}`, { author, whisperId, copyId, timeMs }];
+    },
+    changed: room.changed,
+  });
+}
+
+export async function writeCopy(room: Room, { id, timeMs }: Message, copyId: Id): Promise<void> {
+  const value = `${id} ${copyId} ${Math.floor(timeMs)}`;
+  await room.writeSecond('setting', { v: 1, key: COPY_KEY, value });
+}
+
+export function copyOf(copies: readonly Copy[], { id, author }: Message): Copy | undefined {
+  return copies.find((it) => it.whisperId === id && it.author === author.userId);
+}

@@ -1,0 +1,58 @@
+// [CHAT-11] The browsers of a chat's partner that have not said in the chat where they are woken. A shared pool knows it.
+
+import { toHex } from '@rockpool/protocol';
+import type { FeatureContext } from '../../engine/context.ts';
+import type { Room } from '../../pool/room.ts';
+import type { OpenPool, PushRecords } from './push-records.ts';
+import { type Target, targetsIn } from './push-targets.ts';
+
+export type Targets = ReadonlyMap<string, Target>;
+
+/** The partner (hex), if the pool is a chat in which they, or one of their devices, have not been yet. */
+export function unheardPartner({ authors, members, rules, programs, userId, host }: Room) {
+  if (members.invitee !== undefined)
+    return rules.current.history === 'all' ? toHex(members.invitee.entry.user[1]) : undefined;
+  const partner = authors.chatPeople?.find((it) => it !== userId);
+  const isUnheard = (id: string) =>
+    members.deviceInUse(id, host.session.nowMs()) === id &&
+    Object.keys(programs.view(id)).length === 0;
+  const devices = [
+    ...(members
+      .all()
+      .get(partner ?? '')
+      ?.devices.keys() ?? []),
+  ];
+  return devices.some(isUnheard) ? partner : undefined;
+}
+
+export function borrowTargets(
+  { pools, rooms, sleep }: FeatureContext,
+  recordsOf: (room: Room) => PushRecords | undefined,
+  chat: OpenPool,
+): Promise<Targets> {
+  const partner = unheardPartner(chat.room);
+  const shared = [...pools.values()].filter(
+    (it) =>
+      it.isMember &&
+      it.id !== chat.room.id &&
+      it.view().members.some(({ userId }) => userId === partner),
+  );
+  const best = shared.find((it) => it.view().mailbox?.isOn) ?? shared[0];
+  return sleep.whileOpen(best ? [best.id] : [], () => {
+    const [own] = targetsIn(chat.room, chat.records).values();
+    const level = own?.wishes.level ?? 'all';
+    const targets = new Map<string, Target>();
+    for (const room of shared.flatMap(({ id }) => rooms.get(id) ?? [])) {
+      const records = recordsOf(room);
+      for (const [key, target] of records ? targetsIn(room, records) : []) {
+        const { member, wishes, deviceId } = target;
+        const hasTold = !chat.room.members.invitee && chat.records.of(deviceId);
+        // The newest wishes know the most blocks.
+        const isNewest = wishes.version > (targets.get(key)?.wishes.version ?? -1);
+        if (member.userId === partner && !hasTold && isNewest)
+          targets.set(key, { ...target, wishes: { ...wishes, level } });
+      }
+    }
+    return targets;
+  });
+}
