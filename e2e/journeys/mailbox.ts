@@ -125,9 +125,10 @@ journey(
         .first()
         .waitFor({ state: 'attached' });
     });
-    await arrive(dan, 'Dan joins, and his phone says that it waits', async () => {
+    await arrive(dan, 'Dan joins, and finds the conversation', async () => {
       await dan.joinAsNewcomer(invite);
-      await dan.page.getByText(/^Messages wait in the mailbox/).waitFor();
+      for (const text of [QUESTION, ANSWER, LATER]) await dan.reads(text);
+      await dan.page.getByText(/^Files and any further messages come/).waitFor();
     });
     await arrive(newPhone, 'Ben signs in on a new phone, and removes the old one', async () => {
       await ben.passkeys.copyTo(newPhone.passkeys);

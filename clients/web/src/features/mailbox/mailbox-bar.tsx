@@ -23,7 +23,10 @@ export function useMailboxNote(pool: PoolView): PoolNote | undefined {
   const [isDeclined, setDeclined] = useState(declined(pool.id).isSet);
   const isOffered =
     !isOn && !isDeclined && me?.mailbox !== undefined && !me.mailbox.isDown && isWaiting(pool);
-  const state = named ?? (waitsForKey ? 'waitsForKey' : isOffered ? 'offer' : undefined);
+  // A welcome may have brought all the messages that wait there.
+  const hasMessages = pool.entries.some((it) => !it.mine && ['text', 'file'].includes(it.kind));
+  const waiting = hasMessages ? 'waitsForRest' : 'waitsForKey';
+  const state = named ?? (waitsForKey ? waiting : isOffered ? 'offer' : undefined);
   if (useSettled(state, undefined) !== state || state === undefined) return undefined;
   if (state === 'offer') {
     return {
