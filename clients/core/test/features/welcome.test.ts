@@ -288,3 +288,21 @@ t.test(
     }
   },
 );
+
+t.test(
+  '[WEL-6] a sleeping pool wakes to drop its part of a welcome, and sleeps again',
+  async (t) => {
+    const { world, a, b, earlier, invite, onDisk } = await club();
+    a.poolsSleep = true;
+    const link = await invite();
+    const ada = a.open();
+    await world.time.pass(60_000);
+    t.ok(ada.pool.isAsleep);
+    t.match(await onDisk(link), 'Earlier');
+    await visit(b, (client) => act(client, (it, pool) => it.retract(pool, earlier)));
+    await world.time.pass(60_000);
+    t.notMatch(await onDisk(link), 'Earlier');
+    t.ok(ada.pool.isAsleep);
+    await ada.stop();
+  },
+);

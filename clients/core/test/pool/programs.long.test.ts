@@ -168,3 +168,26 @@ t.test(
     await owner.stop();
   },
 );
+
+t.test('[WEL-1] 0.3.0 joins by a link with a welcome, and finds no fault in the box', async (t) => {
+  const { world, place, owner } = await poolWith();
+  await say(owner, 'Welcome');
+  const { namedLink = '' } = await owner.succeeds(owner.rockpool.invite(owner.pool.id, 100));
+  await world.time.pass(2_000);
+  await owner.stop();
+  const join = async (release: Version) => {
+    const client = await open(world.device(), release, new URL(namedLink).hash.slice(1));
+    await client.succeeds(client.rockpool.createAccount());
+    await world.time.pass(5_000);
+    return client;
+  };
+  const old = await join('0.3.0');
+  const back = await open(place, 'today');
+  await say(old, 'From 0.3.0');
+  await world.time.pass(40_000);
+  t.same([old.pool.mailbox?.trouble, old.pool.mailbox?.waitsForKey], [undefined, undefined]);
+  await stopAll(old, back);
+  const next = await join('today');
+  t.same(next.texts, ['Welcome', 'From 0.3.0'], 'an owner has added its message');
+  await next.stop();
+});
