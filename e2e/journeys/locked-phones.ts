@@ -21,7 +21,7 @@ type Phone = Awaited<ReturnType<typeof openPhone>>;
 
 journey(
   'phones are locked right after sending, also without a network, and the other phone rings',
-  tags({ tier: 'ci', features: ['notifications'] }),
+  tags({ tier: 'ci', features: ['notifications', 'welcome'] }),
   async ({ directory, running }) => {
     const stub = running.adopt(await PushServiceStub.start(), (it) => it.close());
     const env = { ROCKPOOL_PUSH_SERVICES: stub.origin };
