@@ -77,7 +77,8 @@ journey(
       await expect(ben.button('Stop waiting')).toHaveCount(0);
       assert.equal(ben.passkeys.prompts, 2);
       await keepShot(ben, 'restore-back');
-      await ben.open(`${ben.page.url()}?dialog=settings`);
+      await ben.page.locator('.conversation-back button').click();
+      await ben.openSetting();
       await ben.page.getByText(/^Your passkey brings back/).waitFor();
       await keepShot(ben, 'restore-settings');
       await ben.open('about:blank');

@@ -14,7 +14,7 @@ import type { KeyPair } from '../../../src/base/ports.ts';
 import { decoded, grantsShape, statementShape } from '../../../src/features/mailbox/forms.ts';
 import { rowShape } from '../../../src/features/restore/forms.ts';
 import type { Account } from '../../../src/identity/account.ts';
-import { wrapOpener } from '../../../src/identity/person/opener.ts';
+import { type Opener, wrapOpener } from '../../../src/identity/person/opener.ts';
 import { pointId } from '../../../src/identity/person/person-keys.ts';
 import { DAY_MS } from '../../../testing/apart.ts';
 import { act, say, userOf } from '../../../testing/conversation.ts';
@@ -127,17 +127,17 @@ async function plantRing(
   signer: Account,
   head: Head,
   older: readonly KeyPair[],
-  holder: Uint8Array,
+  holder: Pick<Opener, 'point'> | Opener,
 ) {
   const { crypto, keys } = thief.platform();
   const [pair, user] = [await crypto.createInviteKey(), signer.user[1]];
   const info = concatBytes(utf8('rockpool/person-ring/v1\0'), user);
-  const slots = [[pointId(holder), await crypto.seal(holder, pair.priv, info)]];
+  const slots = [[pointId(holder.point), await crypto.seal(holder.point, pair.priv, info)]];
   const ring = encodeCbor({
     v: 1,
     slots,
     older: await crypto.seal(pair.pub, encodeCbor(older), info),
-    openers: [],
+    openers: 'wrapped' in holder ? [holder] : [],
   });
   const statement = encodeCbor({
     v: 1,
@@ -170,7 +170,7 @@ t.test(
   '[PER-2] [PER-4] a removed device plants no key with its expired id, and no private half',
   async (t) => {
     useRealCryptography(t);
-    const { club, ben, stolen, writeLater } = await withTwoDevices();
+    const { club, ben, benId, stolen, writeLater } = await withTwoDevices();
     const expired = await club.visit(stolen, ({ room }) => room.self);
     club.world.time.jump(100 * DAY_MS);
     const id = await club.visit(stolen, ({ room }) => room.deviceId);
@@ -181,9 +181,12 @@ t.test(
       ecdh: room.device(room.deviceId)?.ecdh as Uint8Array,
     }));
     const { priv } = await stolen.platform().crypto.createInviteKey();
-    const planted = await plantRing(club, stolen, expired, head, [{ pub, priv }], ecdh);
+    const planted = await plantRing(club, stolen, expired, head, [{ pub, priv }], { point: ecdh });
     await writeLater();
     await club.visit(ben, draft('after-removal'));
+    // An empty device reads this one before the true ring.
+    const [opener] = decoded(stolen.store.rows.get(`personKeys/${benId}`), rowShape)?.openers ?? [];
+    await plantRing(club, stolen, expired, head, [{ pub, priv }], opener as Opener);
     const loot = club.sealed.lootOf(stolen);
     const opened = club.sealed.openedWith({
       ...loot,
