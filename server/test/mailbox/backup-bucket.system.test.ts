@@ -8,6 +8,8 @@ import { promisify } from 'node:util';
 import { requirePrograms, until } from '@rockpool/system/testing';
 import t from 'tap';
 import { freeTcpPorts } from '../../src/launcher/free-ports.ts';
+import { bucketObjects } from '../../src/mailbox/backup/bucket-objects.ts';
+import { type Bucket, readMailboxSizes } from '../../src/mailbox/settings.ts';
 import { item, testBackups } from './backup-kit.ts';
 import { DAY_MS, item as mail, part } from './kit.ts';
 
@@ -64,7 +66,8 @@ const settings = {
   ROCKPOOL_MAILBOX_S3_SECRET: secretKey,
 };
 await until(() => fetch(endpoint).then(Boolean, () => false));
-await run('rclone mkdir weed:pools');
+// The first object makes the bucket's volumes. SeaweedFS fails writes that arrive together before that.
+await run('rclone mkdir weed:pools && echo first | rclone rcat weed:pools/first');
 
 t.test(
   '[BAK-2] a bucket is filled, copied, lost, restored, and moved into a directory',
@@ -76,24 +79,23 @@ t.test(
       await until(async () => (await look()) === 200);
     };
     await start();
-    // A list of S3 has 1,000 names on a page.
-    for (let at = 0; at < 1010; at += 202)
-      await as(1).ask('put', {
-        items: Array.from({ length: 202 }, (_, n) => item(at + n, at + n + 1)),
-      });
+    await as(1).ask('put', { items: Array.from({ length: 40 }, (_, at) => item(at, at + 1)) });
+    const objects = bucketObjects(readMailboxSizes(settings).backup?.place as Bucket, 7);
+    t.equal(new Set(await Array.fromAsync(objects.list('v1/'))).size, 40, 'all pages are listed');
+    objects.close?.();
     await as(1).ask('drop', { parts: [part(1, { to: 5 })] });
     await start(8 * DAY_MS);
     await as(1).ask('undo', {});
     const data = await as(1).data();
-    t.same([await as(1).ranges(), data.length, data[0]], [[[5, 1010]], 1005, [5, 6]]);
+    t.same([await as(1).ranges(), data.length, data[0]], [[[5, 40]], 35, [5, 6]]);
 
     await run(copy);
     await run('rclone delete "$STORE"');
     t.same([await as(1).data(), await as(1).ranges()], [[], []]);
-    await as(1).put(item(1010, 1011));
+    await as(1).put(item(40, 41));
     await run(restore);
     await start();
-    t.same(await as(1).ranges(), [[5, 1011]]);
+    t.same(await as(1).ranges(), [[5, 41]]);
 
     await run(restore, directory);
     await start(0, {});

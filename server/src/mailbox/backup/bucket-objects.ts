@@ -16,7 +16,10 @@ import type { Objects } from './objects.ts';
 const REQUESTS_AT_ONCE_MAX = 32;
 const TIMEOUT_MS = 20_000;
 
-export function bucketObjects({ bucket: Bucket, prefix, ...access }: Bucket): Objects {
+export function bucketObjects(
+  { bucket: Bucket, prefix, ...access }: Bucket,
+  namesPerPage = 1000,
+): Objects {
   // With all of this given, the client asks no metadata service for credentials or a region.
   const client = new S3Client({
     ...access,
@@ -42,7 +45,7 @@ export function bucketObjects({ bucket: Bucket, prefix, ...access }: Bucket): Ob
     async *list(below) {
       let token: string | undefined;
       do {
-        const { Contents = [], NextContinuationToken } = await page(below, 1000, token);
+        const { Contents = [], NextContinuationToken } = await page(below, namesPerPage, token);
         for (const { Key = '' } of Contents) yield Key.slice(prefix.length);
         token = NextContinuationToken;
       } while (token);

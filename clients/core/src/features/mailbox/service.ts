@@ -274,8 +274,11 @@ export class MailboxService {
     const all = this.#members();
     const hasList =
       all.size > FEW_POOLS_MAX && !this.#lacksLists && (session.hello?.level ?? 1) >= 3;
+    // "My devices" is about to look at its backup, and its ticket comes with the same request.
+    const isOwn = ({ ref }: Watched) =>
+      this.hasBackup && this.#engine.rooms.get(toHex(ref[1]))?.isOwn;
     const boxes = await this.#withTickets(
-      [...all.values()].filter((it) => !hasList || it.needsLook),
+      [...all.values()].filter((it) => !hasList || it.needsLook || isOwn(it)),
     );
     const due = boxes.filter(({ pool }) => pool.needsLook).map(({ id }) => id);
     if (due.length > 0) await this.#lookAt(due);
