@@ -121,6 +121,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
       '@rockpool/cluster',
       '@rockpool/storage',
       '@rockpool/stun',
+      '@aws-sdk/client-s3',
       '@fastify/static',
       '@fastify/websocket',
       '@hpke/core',

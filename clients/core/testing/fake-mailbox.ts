@@ -1,5 +1,5 @@
 // The mailbox of the fake cluster (BOX-1 to BOX-4), with the faults of a real or a hostile one. Its tickets have no signature.
-// A second instance inside it keeps the backups (BAK-1 to BAK-6).
+// A second instance inside it keeps the backups (BKP-1 to BKP-6).
 
 import {
   type Bytes,

@@ -131,11 +131,11 @@ export type MailboxAnswer<Name extends MailboxRequestName> = ShapeType<Requests[
 /** @internal */
 export const BACKUP_PATH = `${MAILBOX_PATH}/backup`;
 
-/** [BAK-6] `person` and `values` exist only in the backup of a user's own pool. */
+/** [BKP-6] `person` and `values` exist only in the backup of a user's own pool. */
 const backupKind = oneOf('key', 'records', 'file', 'person', 'values');
 const backupNamed = { ...named, kind: backupKind };
 const backupParts = array(map({ account, ...backupNamed, ...range }), MAILBOX_PARTS_MAX, 1);
-/** [BAK-4] Of an item: when its oldest message was written. Of a stream: the latest such time. */
+/** [BKP-4] Of an item: when its oldest message was written. Of a stream: the latest such time. */
 const written = { writtenMs: uint() };
 const timeLimit = { keptMs: uint(), beforeMs: uint() };
 const done = map({ v });

@@ -113,7 +113,7 @@ function ticketedRoutes(
   };
 }
 
-/** [BAK-1] They have a budget of memory of their own, so that a store that hangs takes none from mail. */
+/** [BKP-1] They have a budget of memory of their own, so that a store that hangs takes none from mail. */
 function backupRoutes(app: FastifyInstance, parts: RouteParts, backups: Backups): void {
   const add = ticketedRoutes(app, parts, BACKUP_PATH);
   const route = <Name extends BackupRequestName>(

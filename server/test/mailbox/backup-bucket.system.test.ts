@@ -66,11 +66,13 @@ const settings = {
   ROCKPOOL_MAILBOX_S3_SECRET: secretKey,
 };
 await until(() => fetch(endpoint).then(Boolean, () => false));
-// The first object makes the bucket's volumes. SeaweedFS fails writes that arrive together before that.
-await run('rclone mkdir weed:pools && echo first | rclone rcat weed:pools/first');
+// SeaweedFS answers some seconds before it takes writes.
+await run('rclone mkdir weed:pools');
+const firstWrite = 'rclone copy --retries 1 --low-level-retries 1 "$HOME/s3.json" weed:pools';
+await until(() => run(firstWrite).then(Boolean, () => false));
 
 t.test(
-  '[BAK-2] a bucket is filled, copied, lost, restored, and moved into a directory',
+  '[BKP-2] a bucket is filled, copied, lost, restored, and moved into a directory',
   async (t) => {
     const { as, restart, logged, dir: directory } = await testBackups(t, settings);
     const look = () => as(1).status('look', { kinds: ['key'] });

@@ -12,7 +12,7 @@ const itemsIn = (dir: string) =>
     .map((it) => join(dir, it))
     .sort();
 
-t.test('[BAK-1] [BAK-2] the index comes back from the objects, after years', async (t) => {
+t.test('[BKP-1] [BKP-2] the index comes back from the objects, after years', async (t) => {
   const { as, restart } = await testBackups(t);
   const whispered = { kind: 'file', name: new Uint8Array(160).fill(9), reader: id(2) } as const;
   t.equal(await as(1).put(item(0, 1), item(1, 2), item(0, 1, whispered)), 200);
@@ -29,7 +29,7 @@ t.test('[BAK-1] [BAK-2] the index comes back from the objects, after years', asy
   t.same((await as(1).mail.ask('look', {})).streams, [], 'the mailbox lists nothing of it');
 });
 
-t.test('[BAK-1] a member cannot switch, limit, undo or drop for others', async (t) => {
+t.test('[BKP-1] a member cannot switch, limit, undo or drop for others', async (t) => {
   const { as } = await testBackups(t);
   t.equal(await as(2).status('switch', { on: 0, setting }), 403);
   t.equal(await as(2).status('limit', { keptMs: 1, beforeMs: 0 }), 403);
@@ -39,7 +39,7 @@ t.test('[BAK-1] a member cannot switch, limit, undo or drop for others', async (
 });
 
 t.test(
-  '[BAK-2] damaged and lost objects leave the list, and none is deleted for that',
+  '[BKP-2] damaged and lost objects leave the list, and none is deleted for that',
   async (t) => {
     const { as, dir, restart } = await testBackups(t);
     await as(1).put(item(0, 1), item(1, 2), item(0, 1, { kind: 'file' }));
@@ -54,7 +54,7 @@ t.test(
   },
 );
 
-t.test('[BAK-1] mail goes on while the store fails, or if there is none', async (t) => {
+t.test('[BKP-1] mail goes on while the store fails, or if there is none', async (t) => {
   const { as, dir, restart, logged } = await testBackups(t);
   rmSync(dir, { recursive: true });
   writeFileSync(dir, '');
@@ -70,7 +70,7 @@ t.test('[BAK-1] mail goes on while the store fails, or if there is none', async 
 
 for (const quota of ['QUOTA', 'POOL_QUOTA', 'ACCOUNT_QUOTA']) {
   t.test(
-    `[BAK-3] at its ${quota} it refuses files, then records, and evicts nothing`,
+    `[BKP-3] at its ${quota} it refuses files, then records, and evicts nothing`,
     async (t) => {
       const { as, restart } = await testBackups(t, {
         ROCKPOOL_MAILBOX_BACKUP_QUOTA: '9',
@@ -92,7 +92,7 @@ for (const quota of ['QUOTA', 'POOL_QUOTA', 'ACCOUNT_QUOTA']) {
   );
 }
 
-t.test('[BAK-4] the switch and the limit hide at once, and erase after a week', async (t) => {
+t.test('[BKP-4] the switch and the limit hide at once, and erase after a week', async (t) => {
   const { as, dir, restart } = await testBackups(t);
   const aged = (days: number) => ({ writtenMs: Date.now() - days * DAY_MS });
   await as(1).put(item(0, 1, aged(40)), item(1, 2, aged(0)), item(2, 3));
@@ -113,7 +113,7 @@ t.test('[BAK-4] the switch and the limit hide at once, and erase after a week', 
   t.same(await after(8), [[], 0]);
 });
 
-t.test('[BAK-5] what is dropped or overwritten can be brought back for a week', async (t) => {
+t.test('[BKP-5] what is dropped or overwritten can be brought back for a week', async (t) => {
   const { as, dir, restart } = await testBackups(t);
   await as(1).put(item(0, 1), item(1, 2));
   await as(1).put(item(0, 1, { data: Uint8Array.of(9) }));
@@ -128,7 +128,7 @@ t.test('[BAK-5] what is dropped or overwritten can be brought back for a week', 
   t.same(readdirSync(join(dir, 'v1')), []);
 });
 
-t.test("[BAK-6] a person's own backup has values, and keys that anybody gets", async (t) => {
+t.test("[BKP-6] a person's own backup has values, and keys that anybody gets", async (t) => {
   const { as, dir } = await testBackups(t);
   const person = (name: number, bytes = 1) =>
     item(0, 1, {

@@ -5,6 +5,7 @@ import type { PoolRules } from '../../src/index.ts';
 import { DAY_MS, joinApart, textsAt, threeApart, visit } from '../../testing/apart.ts';
 import type { FakeMailbox } from '../../testing/fake-mailbox.ts';
 import { contentHash, hashOf, offer, transferOf, untilComplete } from '../../testing/files.ts';
+import { Club } from '../../testing/losses/club.ts';
 import { fileOf, type TestClient, type TestDevice } from '../../testing/test-client.ts';
 import { randomBytes } from '../../testing/test-seed.ts';
 
@@ -32,7 +33,7 @@ async function backedUp(rules: Partial<PoolRules> = {}) {
   return { ...all, backup: all.mailbox.backup };
 }
 
-t.test('[BAK-7] only an owner turns it on, and nothing is uploaded before', async (t) => {
+t.test('[BKP-7] only an owner turns it on, and nothing is uploaded before', async (t) => {
   const { mailbox, a, b, c } = await threeApart();
   await visit(b, say('early'));
   t.equal(
@@ -54,7 +55,7 @@ t.test('[BAK-7] only an owner turns it on, and nothing is uploaded before', asyn
 });
 
 t.test(
-  '[BAK-8] [BAK-12] after two years a newcomer gets the history, and a file when it is opened',
+  '[BKP-8] [BKP-12] after two years a newcomer gets the history, and a file when it is opened',
   async (t) => {
     const { world, a, b } = await backedUp();
     const content = new Uint8Array(randomBytes(2.5 * BLOCK_BYTES));
@@ -78,7 +79,7 @@ t.test(
 );
 
 t.test(
-  '[BAK-9] a message is there half a second after it was sent from a sleeping pool',
+  '[BKP-9] a message is there half a second after it was sent from a sleeping pool',
   async (t) => {
     const { world, mailbox, a, c } = await threeApart();
     a.poolsSleep = true;
@@ -95,7 +96,7 @@ t.test(
   },
 );
 
-t.test('[BAK-9] [BAK-10] single messages are merged, and the newest come back first', async (t) => {
+t.test('[BKP-9] [BKP-10] single messages are merged, and the newest come back first', async (t) => {
   const { world, mailbox, backup, b, c } = await backedUp();
   const texts = Array.from({ length: 320 }, (_, at) => `text ${at}`);
   const before = listed(backup).length;
@@ -117,7 +118,7 @@ t.test('[BAK-9] [BAK-10] single messages are merged, and the newest come back fi
 
 for (const who of ['a', 'b'] as const) {
   t.test(
-    `[BAK-11] a deletion by ${who === 'a' ? 'an owner' : 'its author'} takes out only that message`,
+    `[BKP-11] a deletion by ${who === 'a' ? 'an owner' : 'its author'} takes out only that message`,
     async (t) => {
       const { backup, ...people } = await backedUp();
       backup.state = 'down';
@@ -138,7 +139,7 @@ for (const who of ['a', 'b'] as const) {
   );
 }
 
-t.test('[BAK-7] a new time limit hides what is older, and keeps the rest', async (t) => {
+t.test('[BKP-7] a new time limit hides what is older, and keeps the rest', async (t) => {
   const { world, backup, a, b, c } = await backedUp();
   await visit(b, say(LONG));
   await world.time.pass(10 * DAY_MS);
@@ -153,7 +154,7 @@ t.test('[BAK-7] a new time limit hides what is older, and keeps the rest', async
   t.ok(Math.max(...sizes) < LONG.length);
 });
 
-t.test('[BAK-8] a removed member gets no later key, and a late one no earlier key', async (t) => {
+t.test('[BKP-8] a removed member gets no later key, and a late one no earlier key', async (t) => {
   const { world, backup, a, c, userC } = await backedUp({ history: 'sinceJoining' });
   const idAt = (place: TestDevice) => visit(place, ({ view }) => view.me?.deviceId ?? '');
   const [owner, removed] = [await idAt(a), await idAt(c)];
@@ -199,7 +200,7 @@ t.test(
   },
 );
 
-t.test('[BAK-10] a lying backup forges nothing, and is named', async (t) => {
+t.test('[BKP-10] a lying backup forges nothing, and is named', async (t) => {
   const { backup, b, c } = await backedUp();
   await visit(b, say('true'));
   const lies: readonly FakeMailbox['lie'][] = [
@@ -215,7 +216,7 @@ t.test('[BAK-10] a lying backup forges nothing, and is named', async (t) => {
   await visit(c, ({ texts, pool }) => t.same([texts, pool.backup?.trouble], [['true'], undefined]));
 });
 
-t.test('[BAK-5] an owner undoes what a thief has taken out', async (t) => {
+t.test('[BKP-5] an owner undoes what a thief has taken out', async (t) => {
   const { backup, a, b, c } = await backedUp();
   await visit(b, say('precious'));
   const id = await visit(b, (it) => offer(it, fileOf('a.txt', Uint8Array.of(1))));
@@ -235,7 +236,7 @@ t.test('[BAK-5] an owner undoes what a thief has taken out', async (t) => {
   });
 });
 
-t.test('[BAK-7] a chat takes the backup over, and "My devices" has its own', async (t) => {
+t.test('[BKP-7] a chat takes the backup over, and "My devices" has its own', async (t) => {
   const { mailbox, backup, a, userB } = await backedUp();
   mailbox.state = 'up';
   await visit(a, async (it) => {
@@ -246,4 +247,51 @@ t.test('[BAK-7] a chat takes the backup over, and "My devices" has its own', asy
     const pools = new Set(listed(backup).map(({ pool }) => pool));
     t.same([pools.has(poolId), pools.has(it.ownPool.id)], [true, true]);
   });
+});
+
+t.test('[BKP-11] a deletion does not wait for room, and the rest returns with it', async (t) => {
+  const { backup, a, b, c } = await backedUp();
+  backup.state = 'down';
+  const id = await visit(b, say(LONG));
+  await visit(b, say('stays'));
+  backup.state = 'up';
+  await visit(b);
+  backup.state = 'full';
+  await visit(a, retract(id));
+  t.notOk(hasLong(backup));
+  backup.state = 'up';
+  await visit(a);
+  t.same(await textsAt(c), ['stays']);
+});
+
+t.test(
+  "[BKP-7] an owner's empty device that has no key does not lift the time limit",
+  async (t) => {
+    const { world, backup, a } = await backedUp({ keptDays: 7 });
+    await visit(world.device(a.authenticator), (it) => it.succeeds(it.rockpool.signIn()));
+    t.equal(backup.requests.filter(({ name }) => name === 'limit').length, 1);
+  },
+);
+
+t.test('[BKP-10] removing a lost phone at once keeps what only the backup has', async (t) => {
+  const club = new Club();
+  const [ada, ben] = [club.device(), club.device()];
+  await club.found({ Ada: ada, Ben: ben }, { hasBackup: true });
+  const lost = await club.visit(ada, async (it) => {
+    await it.sendText('from the lost phone');
+    return it.view.me?.deviceId ?? '';
+  });
+  club.mailbox.restore();
+  club.mailbox.roundTripMs = 3_000;
+  await visit(club.device(ada.authenticator), async (it) => {
+    await it.succeeds(it.rockpool.signIn());
+    await it.succeeds(it.rockpool.revokeDevice(lost));
+    await club.world.time.pass(120_000);
+  });
+  club.mailbox.roundTripMs = 0;
+  club.mailbox.restore();
+  for (const place of [club.device(ada.authenticator), club.device(ben.authenticator)])
+    await club.visit(place, ({ texts, pool }) =>
+      t.same([texts, pool.backup], [['from the lost phone'], { isOn: true }]),
+    );
 });

@@ -1,4 +1,4 @@
-// [BAK-1] The backups of all pools: answers their requests, reads their index from the objects, and sweeps them.
+// [BKP-1] The backups of all pools: answers their requests, reads their index from the objects, and sweeps them.
 
 import { ConcurrencyLimit } from '@rockpool/cluster';
 import { BACKUP_PERSON_BYTES_MAX, MAILBOX_READ_BYTES_MAX } from '@rockpool/protocol/limits';

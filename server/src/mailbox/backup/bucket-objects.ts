@@ -1,4 +1,4 @@
-// [BAK-2] The objects of backups in an S3 bucket.
+// [BKP-2] The objects of backups in an S3 bucket.
 
 import {
   DeleteObjectCommand,

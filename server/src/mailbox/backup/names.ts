@@ -1,4 +1,4 @@
-// [BAK-2] The names of objects. They have all that the index needs, in letters that every file system keeps apart.
+// [BKP-2] The names of objects. They have all that the index needs, in letters that every file system keeps apart.
 //
 //   v1/POOL/KIND/ACCOUNT[-READER]/STREAM/FROM-TO-BYTES-WRITTEN-ORDER-CRC   an item
 //   v1/POOL/state/ORDER                                                    the switch and the limit

@@ -1,4 +1,4 @@
-// [BAK-2] Where backups rest: named objects that never change. This file has the directory; a bucket has the same names.
+// [BKP-2] Where backups rest: named objects that never change. This file has the directory; a bucket has the same names.
 
 import { mkdir, readdir, readFile, rename, rm, rmdir, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';

@@ -1,4 +1,4 @@
-// [BAK-2] to [BAK-5] The backup of one pool, with its index. A change reaches the index once it is durable. Changes must not overlap.
+// [BKP-2] to [BKP-5] The backup of one pool, with its index. A change reaches the index once it is durable. Changes must not overlap.
 
 import { randomInt } from 'node:crypto';
 import { crc32 } from 'node:zlib';
@@ -147,7 +147,7 @@ export class PoolBackup {
       .sort((a, b) => a.from - b.from || a.order - b.order);
   }
 
-  /** [BAK-6] The first items of the newest `person` streams, the newest first. */
+  /** [BKP-6] The first items of the newest `person` streams, the newest first. */
   personItems(viewer: string): readonly Item[] {
     const newestFirst = (items: readonly Item[]) => items.toSorted((a, b) => b.order - a.order);
     const firsts = [...this.#streams.values()]

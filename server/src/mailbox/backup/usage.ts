@@ -1,4 +1,4 @@
-// [BAK-3] [BAK-6] What items count in the quotas of backups, and whether more fit.
+// [BKP-3] [BKP-6] What items count in the quotas of backups, and whether more fit.
 
 import { MAILBOX_STREAMS_MAX } from '@rockpool/protocol/limits';
 import type { BackupSettings } from '../settings.ts';

@@ -1,4 +1,4 @@
-// [BAK-11] [BAK-12] The files of a backup. They have a list of their own, so that no message waits for it.
+// [BKP-11] [BKP-12] The files of a backup. They have a list of their own, so that no message waits for it.
 
 import { toHex } from '@rockpool/protocol';
 import { type Range, rangesWithout } from '@rockpool/protocol/mailbox';
@@ -61,21 +61,24 @@ export class BackupFiles {
   }
 
   /** This device's own files come first, and the smallest, so that a photo does not wait behind a film. */
-  nextDue(): OfferedFile | undefined {
+  due(): readonly OfferedFile[] {
     const due = this.#offers.all().filter((it) => this.#isDue(it));
-    const own = due.filter((it) => this.isOwn(it));
-    return (own.length > 0 ? own : due).sort((a, b) => a.file.size - b.file.size)[0];
+    return due.sort(
+      (a, b) => Number(this.isOwn(b)) - Number(this.isOwn(a)) || a.file.size - b.file.size,
+    );
   }
 
   isOwn({ entry }: OfferedFile): boolean {
     return this.#host.needs.isOwn(recordPlace(entry.id)[0]);
   }
 
-  /** Uploads some blocks. Other devices may be at the same file, and so it looks first. */
-  async upload(offer: OfferedFile): Promise<void> {
+  /** Resolves with whether any blocks were due. Other devices may be at the same file, and so it looks first. */
+  async uploadSome(offer: OfferedFile): Promise<boolean> {
+    if (!this.#isDue(offer)) return false;
     if (!this.#isNew(offer) || !this.isListed) await this.look();
     const missing = this.#missing(offer);
     if (missing.length > 0) await uploadBlocks(this.#host, offer, missing, this.#pace);
+    return missing.length > 0;
   }
 
   #isDue(offer: OfferedFile): boolean {

@@ -1,4 +1,4 @@
-// [BAK-10] Shows the newest messages with their authors' names, in a time that does not depend on the history's length.
+// [BKP-10] Shows the newest messages with their authors' names, in a time that does not depend on the history's length.
 
 import { isOfSecondLog, type WireRecord } from '@rockpool/protocol';
 import type { Range } from '@rockpool/protocol/mailbox';

@@ -141,7 +141,7 @@ export class BackupInPool implements PoolPartOf<typeof backup> {
     if (this.#visit.stage !== 'unread') this.#visit.tasks.read.runAfter(0);
   }
 
-  /** [BAK-10] It also sends a changed switch, which an account that closes cannot do later. */
+  /** [BKP-10] It also sends a changed switch, which an account that closes cannot do later. */
   async catchUp(): Promise<void> {
     if (this.#visit.stage === 'fetched' && !this.#isInUse) return;
     this.#parts.room.activate();
@@ -163,7 +163,7 @@ export class BackupInPool implements PoolPartOf<typeof backup> {
   hasUnsent(): boolean | undefined {
     const { tasks, trouble, maySeal, files } = this.#visit;
     if (!this.#parts.setting.isOn || !this.#mayExist || trouble !== undefined) return false;
-    const next = tasks.upload.isPending ? files.nextDue() : undefined;
+    const next = tasks.upload.isPending ? files.due()[0] : undefined;
     const isDue =
       !maySeal || tasks.own.isPending || tasks.upkeep.isPending || (next && files.isOwn(next));
     return isDue ? this.#hasSent || undefined : false;
@@ -173,6 +173,8 @@ export class BackupInPool implements PoolPartOf<typeof backup> {
     const { tasks, trouble, maySeal } = this.#visit;
     if (this.#parts.room.isPassive || !this.#mayExist) return false;
     if (!this.#isInUse) return tasks.read.isPending && trouble === undefined;
+    // It may be down for days. Only what the person has done here keeps a room open for that.
+    if (trouble === 'down') return this.#hasSent || this.#parts.drops.due.length > 0;
     return !maySeal || Object.values(tasks).some((task) => task.isPending);
   }
 
@@ -191,6 +193,7 @@ export class BackupInPool implements PoolPartOf<typeof backup> {
     if (isOn && service.offer !== undefined && !this.#mayExist) return failed('BACKUP_ABSENT');
     if (isOn && !room.view().mailbox?.isOn)
       await room.writeSecond('setting', { v: 1, key: MAILBOX_SETTING, value: 'on' });
+    this.#hasSent = true;
     await setting.set(isOn);
     return succeeded();
   }

@@ -1,4 +1,4 @@
-// [BAK-9] [BAK-11] Writes items of records again: without retracted bodies, or many as one. It works from the items themselves,
+// [BKP-9] [BKP-11] Writes items of records again: without retracted bodies, or many as one. It works from the items themselves,
 // because this device may lack their records, and stores the new item first, because it may never come back.
 
 import { encodeCbor, toHex } from '@rockpool/protocol';
@@ -11,6 +11,7 @@ import { type LogPart, recordsIn } from '../mailbox/fetch-records.ts';
 import { FOR_ALL } from '../mailbox/key-rules.ts';
 import { RECORD_ITEM_BYTES } from '../mailbox/limits.ts';
 import type { Source } from '../mailbox/stream-index.ts';
+import { NotNow } from '../mailbox/task.ts';
 import { writtenMsOf } from '../mailbox/upload-records.ts';
 import { partsIn } from './fetch-newest.ts';
 import { MERGED_RECORDS } from './limits.ts';
@@ -94,7 +95,7 @@ export class Rewriter {
   }
 
   async #clean(parts: readonly LogPart[]): Promise<void> {
-    const { box } = this.#parts;
+    const { box, room } = this.#parts;
     const cleaned = new Set<string>();
     for await (const { part, items } of box.readParts(parts)) {
       const replaced: LogPart[] = [];
@@ -102,11 +103,19 @@ export class Rewriter {
         const place = `${part.stream.id}/${item.from}/${item.to}`;
         const records = cleaned.has(place) ? undefined : await open(item, part);
         if (!records?.some((it) => this.#isRetracted(it))) continue;
-        await this.#put(part, records);
+        const isStored = await this.#put(part, records).then(
+          () => true,
+          (cause: unknown) => {
+            // The deletion must not wait for room. This device uploads the other records again once there is some.
+            const isHeld = (room.logs.log(part.logKey)?.length ?? 0) >= item.to;
+            if (!(cause instanceof NotNow && cause.reason === 'full' && isHeld)) throw cause;
+          },
+        );
         cleaned.add(place);
-        replaced.push({ ...part, range: [item.from, item.to] });
+        if (!isStored || !this.#isOwn(part))
+          replaced.push({ ...part, range: [item.from, item.to] });
       }
-      if (replaced.length > 0 && !this.#isOwn(part)) await box.drop(replaced);
+      if (replaced.length > 0) await box.drop(replaced);
     }
   }
 

@@ -1,4 +1,4 @@
-// [BAK-7] to [BAK-12] What an open pool does at its backup. Each kind of work is a task, so that a slow one holds up no other.
+// [BKP-7] to [BKP-12] What an open pool does at its backup. Each kind of work is a task, so that a slow one holds up no other.
 
 import { backoffMs } from '../../base/backoff.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
@@ -258,7 +258,7 @@ export class Visit {
   }
 
   async #writeLimit(): Promise<void> {
-    const { room, box, service } = this.#parts;
+    const { room, box, service, fetcher } = this.#parts;
     if (!this.#mayUpload || !room.isOwner || this.stage !== 'fetched') return;
     const [nowMs, keptMs] = [
       Math.floor(room.host.session.nowMs()),
@@ -269,6 +269,8 @@ export class Visit {
     const beforeMs = keptMs > 0 && expiredMs <= nowMs - keptMs ? 0 : expiredMs;
     const there = box.limit ?? { keptMs: 0, beforeMs: 0 };
     if (there.keptMs === keptMs && there.beforeMs === beforeMs) return;
+    // A device that may lack the setting must not lift the limit.
+    if (keptMs + beforeMs === 0 && (this.waitsForKey || fetcher.hasGap)) return;
     await this.tasks.own.run();
     await service.askBackup(room.ref, 'limit', { v: 1, keptMs, beforeMs });
     await this.#list();
@@ -282,13 +284,18 @@ export class Visit {
     const { room } = this.#parts;
     await room.allEntries();
     try {
-      for (let next = this.files.nextDue(); next && this.#mayUpload; next = this.files.nextDue()) {
+      const count = room.entries.fileEntries().length;
+      for (const next of this.files.due()) {
+        if (!this.#mayUpload) return;
         // People wait for the mailbox, and a phone has one line for both.
         const isMailed = room.view().mailbox?.files[next.entry.id]?.state === 'uploading';
         if (isMailed && next.file.blocks > PUT_BLOCKS_MAX)
           return this.tasks.upload.runAfter(CONFIRMATION_WAIT_MS);
         this.#onSaving('upload');
-        await this.files.upload(next);
+        while (this.#mayUpload && (await this.files.uploadSome(next))) {
+          // A new file must not wait behind the earlier ones.
+          if (room.entries.fileEntries().length !== count) return void this.tasks.upload.run();
+        }
       }
     } finally {
       this.completeFiles = reuseIfEqual(this.completeFiles, this.files.complete());

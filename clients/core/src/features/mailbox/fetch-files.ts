@@ -135,7 +135,7 @@ export class FileFetcher {
   }
 
   #missingBlocks({ entry, file }: OfferedFile): Iterable<number> {
-    // [BAK-12] Otherwise a new phone would download the photos of years.
+    // [BKP-12] Otherwise a new phone would download the photos of years.
     const onlyForReads = this.#box.isBackup && !this.#room.files.isRequested(entry.id);
     if (!file.complete) return this.#room.host.swarm.exchange.unservedBlocks(file.id, onlyForReads);
     return onlyForReads ? [] : this.#missingOfSample(entry.id, file);

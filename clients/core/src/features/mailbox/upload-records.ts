@@ -55,7 +55,7 @@ export function lifeOf(
   return Math.floor(Math.min(maxMs, leftMs));
 }
 
-/** [BAK-4] The `writtenMs` of an item with these records; 0 if no time limit deletes any of them. */
+/** [BKP-4] The `writtenMs` of an item with these records; 0 if no time limit deletes any of them. */
 export async function writtenMsOf(room: Room, records: readonly HeldRecord[]): Promise<number> {
   const expiring = records.filter((it) => it.wire.body !== undefined && expires(it));
   const messages = await Promise.all(expiring.map((it) => editedBy(room, it)));

@@ -10,7 +10,7 @@ import { CONFIRMATIONS_MAX, KEPT_DAYS_MAX } from '../limits.ts';
 export const DAY_MS = 24 * 3600 * 1000;
 /** [BOX-5] The key of the setting that switches the mailbox. It is no part of `PoolRules`. */
 export const MAILBOX_SETTING = 'mailbox';
-/** [BAK-7] The same for the backup. */
+/** [BKP-7] The same for the backup. */
 export const BACKUP_SETTING = 'backup';
 
 interface Change {
