@@ -7,6 +7,7 @@ import { createTestSubscription } from '@rockpool/protocol/testing';
 import t from 'tap';
 import { openerOf } from '../../src/features/welcome/fetch.ts';
 import { labelOf } from '../../src/features/welcome/forms.ts';
+import { MESSAGE_ITEMS_MAX } from '../../src/features/welcome/limits.ts';
 import type { PoolRules } from '../../src/index.ts';
 import { DAY_MS, textsAt, threeApart, visit } from '../../testing/apart.ts';
 import { act, say } from '../../testing/conversation.ts';
@@ -226,10 +227,28 @@ t.test('[WEL-6] a welcome goes with its invite, whose link then says whom to ask
   }
 });
 
+t.test('[WEL-6] a full welcome gives up old messages for new ones', async (t) => {
+  const { world, a, invite, onDisk } = await club();
+  const link = await invite();
+  await visit(a, async (it) => {
+    for (let count = 1; count <= MESSAGE_ITEMS_MAX; count++) {
+      await it.sendText(`${count}`);
+      if (count % 64 === 0) await world.time.pass(1_000);
+    }
+    await say(it, 'Newest');
+  });
+  t.match(await onDisk(link), 'Newest');
+  t.notMatch(await onDisk(link), 'Earlier');
+});
+
 t.test('[WEL-4] a private chat has no welcome', async (t) => {
   const { mailbox, a, userB, welcomeItems } = await club();
   const { size } = mailbox.disk.switches;
-  await visit(a, (it) => it.succeeds(it.rockpool.startChat(it.pool.id, userB)));
+  await visit(a, async (it) => {
+    const { poolId } = await it.succeeds(it.rockpool.startChat(it.pool.id, userB));
+    await it.succeeds(it.rockpool.sendText(poolId, 'Just us'));
+    await it.until('it has an invite', () => !!it.engine.rooms.get(poolId)?.view().invites[0]);
+  });
   t.equal(mailbox.disk.switches.size, size + 1, 'the chat has a box');
   t.same(welcomeItems(), []);
 });

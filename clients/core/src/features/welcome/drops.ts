@@ -5,18 +5,23 @@ import { toHex } from '@rockpool/protocol';
 import { MAILBOX_ITEMS_PER_PUT_MAX } from '@rockpool/protocol/limits';
 import type { MailboxItem } from '@rockpool/protocol/mailbox';
 import type { HeldRecord, Position } from '../../records/logs/device-log.ts';
+import { compareKeys, keyOf } from '../../records/timeline.ts';
 import { allItemsOf, type Part } from '../mailbox/box.ts';
 import type { Parts } from '../mailbox/parts.ts';
 import { tagOf } from '../mailbox/statuses.ts';
+import type { Contents } from './contents.ts';
 import { type Listing, placeOf, seqsIn, welcomesIn } from './forms.ts';
 import { givesHistory, type Invite, inviteAt, invitesToFill, isOver } from './invites.ts';
+import { MESSAGE_ITEMS_MAX } from './limits.ts';
 
 export class WelcomeDrops {
   readonly #parts: Parts;
+  readonly #contents: Contents;
   /** The listed records that were found to need no mark, each as invite, log and seq. */
   #kept = new Set<string>();
 
-  constructor(parts: Parts) {
+  constructor(parts: Parts, contents: Contents) {
+    this.#contents = contents;
     this.#parts = parts;
   }
 
@@ -29,6 +34,7 @@ export class WelcomeDrops {
     const welcomes = this.#welcomes();
     const open = welcomes.filter(([invite]) => !isOver(this.#parts, invite));
     const marks = (await Promise.all(open.map((it) => this.#mark(...it)))).flat();
+    const old = await Promise.all(open.map((it) => this.#oldIfFull(...it)));
     try {
       for (let at = 0; at < marks.length; at += MAILBOX_ITEMS_PER_PUT_MAX)
         await box.put(marks.slice(at, at + MAILBOX_ITEMS_PER_PUT_MAX));
@@ -36,6 +42,7 @@ export class WelcomeDrops {
       // A mailbox that is too full for a mark must not keep its record from being dropped.
       const due = welcomes
         .flatMap(([invite, listing]) => this.#dueIn(invite, listing))
+        .concat(...old)
         .filter(({ stream }) => room.isOwner || toHex(stream.account) === room.userId);
       if (due.length > 0) await box.drop(due);
     }
@@ -59,11 +66,41 @@ export class WelcomeDrops {
     });
   }
 
+  /** What is older than the recent messages, if the welcome needs room for new ones. */
+  async #oldIfFull(invite: Invite, listing: Listing): Promise<readonly Part[]> {
+    if (listing.messageItems < MESSAGE_ITEMS_MAX || !this.#isFilled(invite)) return [];
+    const oldest = (await this.#contents.recent()).findLast(({ message }) => message)?.message;
+    const byTag = this.#logKeysByTag(invite);
+    const old: Part[] = [];
+    for (const it of listing.of('messages')) {
+      const logKey = byTag.get(toHex(it.log));
+      // Another account may keep the message, which must not be shown without its edits.
+      if (!oldest || logKey === undefined || (it.of && listing.has('messages', ...it.of))) continue;
+      const held = await this.#parts.room.logs.reader.readAt(
+        seqsIn(it).map((seq) => [logKey, seq]),
+      );
+      for (const { header } of held.filter(
+        (record) => compareKeys(keyOf(record), keyOf(oldest)) < 0,
+      ))
+        old.push({ stream: it.stream, range: [header.seq, header.seq + 1] });
+    }
+    return old;
+  }
+
+  #isFilled(invite: Invite): boolean {
+    return invitesToFill(this.#parts).some(({ seq }) => seq === invite.seq);
+  }
+
+  #logKeysByTag({ hash }: Invite): ReadonlyMap<string, string> {
+    const { logs } = this.#parts.room;
+    const logKeys = [...[...logs.logs()].map(({ key }) => key), ...logs.logsWithLoose()];
+    return new Map(logKeys.map((key) => [toHex(tagOf(key, hash)), key]));
+  }
+
   async #mark(invite: Invite, listing: Listing): Promise<readonly MailboxItem[]> {
     const { logs, host } = this.#parts.room;
     const kept = this.#kept;
-    const logKeys = [...[...logs.logs()].map(({ key }) => key), ...logs.logsWithLoose()];
-    const byTag = new Map(logKeys.map((key) => [toHex(tagOf(key, invite.hash)), key]));
+    const byTag = this.#logKeysByTag(invite);
     const unchecked = new Map<string, Position>();
     for (const it of listing.of('messages')) {
       const listed = seqsIn(it).map((seq) => [it.log, seq] as const);
@@ -79,7 +116,7 @@ export class WelcomeDrops {
     }
     const records = await logs.reader.readAt([...unchecked.values()]);
     const lifeMs = Math.max(1, Math.floor(invite.expiry - host.session.nowMs()));
-    const isFilled = invitesToFill(this.#parts).some(({ seq }) => seq === invite.seq);
+    const isFilled = this.#isFilled(invite);
     const marks: MailboxItem[] = [];
     for (const record of records) {
       const { logKey, header } = record;

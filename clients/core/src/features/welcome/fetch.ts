@@ -22,12 +22,13 @@ interface Opened {
   readonly wire: WireRecord | undefined;
 }
 
-export async function fetchWelcome({ room, box }: Parts, link: KeptLink): Promise<void> {
+/** Resolves with false if some records must be tried again once the chains have grown. */
+export async function fetchWelcome({ room, box }: Parts, link: KeptLink): Promise<boolean> {
   // The room of somebody who has joined again may have a listing from their earlier membership.
   if (findFormerMember(room.members.state, room.self.user)) await box.look();
   const invite = inviteWithKey(room, link.pub);
   const listing = invite && welcomesIn(box).get(invite.seq);
-  if (invite === undefined || listing === undefined) return;
+  if (invite === undefined || listing === undefined) return true;
   const labels = new Map(
     listing.of('standing', 'headers', 'messages').map((it) => [it.stream, it]),
   );
@@ -45,11 +46,16 @@ export async function fetchWelcome({ room, box }: Parts, link: KeptLink): Promis
   const receive = async (layer: Layer) => {
     const wires = distinct([...wiresOf(opened, 'headers'), ...wiresOf(opened, layer)]);
     // Second logs say how to read the others.
-    await room.peers.sync.receive(wires.filter(({ record }) => isOfSecondLog(record)));
-    await room.peers.sync.receive(wires.filter(({ record }) => !isOfSecondLog(record)));
+    const second = await room.peers.sync.receive(
+      wires.filter(({ record }) => isOfSecondLog(record)),
+    );
+    const first = await room.peers.sync.receive(
+      wires.filter(({ record }) => !isOfSecondLog(record)),
+    );
+    return !second.needsChains && !first.needsChains;
   };
-  await receive('standing');
-  if (givesHistory(room, invite)) await receive('messages');
+  const hasStanding = await receive('standing');
+  return (!givesHistory(room, invite) || (await receive('messages'))) && hasStanding;
 }
 
 /** The function resolves with undefined for an item that was not sealed to this link for its place. */

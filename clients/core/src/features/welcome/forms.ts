@@ -93,6 +93,10 @@ export class Listing {
     return layers.flatMap((layer) => this.streams.filter((it) => it.layer === layer));
   }
 
+  get messageItems(): number {
+    return this.of('messages').reduce((sum, it) => sum + seqsIn(it).length, 0);
+  }
+
   markDeleted(log: Bytes, seq: number): void {
     this.#marked.add(`${toHex(log)}/${seq}`);
   }

@@ -8,6 +8,8 @@ export const MESSAGE_ITEMS_MAX = 1_024;
 /** A request takes no further item above this size, so that the names arrive even if the phone is locked at once. */
 export const WELCOME_PUT_BYTES = 128 * 1024;
 export const WELCOME_READ_BYTES_MAX = 16 * 1024 * 1024;
+/** How often a welcome is read whose records need further links. They may be junk. */
+export const FETCHES_MAX = 3;
 /** Each costs the newcomer a key exchange, and may be junk. */
 export const SECRETS_TRIED_MAX = 2_048;
 /** An owner gives the author of a new record this long to add it. */

@@ -11,7 +11,7 @@ import type { Parts } from '../mailbox/parts.ts';
 import { tagOf } from '../mailbox/statuses.ts';
 import { lifeOf } from '../mailbox/upload-records.ts';
 import type { Content, Contents } from './contents.ts';
-import { Listing, placeOf, secretInfo, seqsIn, welcomesIn } from './forms.ts';
+import { Listing, placeOf, secretInfo, welcomesIn } from './forms.ts';
 import { givesHistory, type Invite, invitesToFill } from './invites.ts';
 import { MESSAGE_ITEMS_MAX, WELCOME_PUT_BYTES } from './limits.ts';
 
@@ -52,7 +52,7 @@ function nextDue(parts: Parts, invite: Invite, listing: Listing, all: readonly C
   };
   // A header may link both a name and a message.
   const due = new Map<string, Due>();
-  let messages = listing.of('messages').reduce((sum, it) => sum + seqsIn(it).length, 0);
+  let messages = listing.messageItems;
   let bytes = 0;
   for (const content of all) {
     if (bytes >= WELCOME_PUT_BYTES || due.size >= MAILBOX_ITEMS_PER_PUT_MAX) break;

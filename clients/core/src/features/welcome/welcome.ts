@@ -8,14 +8,14 @@ import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
 import { type SharedBox, useBox } from '../mailbox/box-users.ts';
 import { GATHER_MS } from '../mailbox/limits.ts';
 import type { BoxUser } from '../mailbox/parts.ts';
-import { Task } from '../mailbox/task.ts';
+import { NotNow, Task } from '../mailbox/task.ts';
 import type { welcome } from './api.ts';
 import { Contents } from './contents.ts';
 import { WelcomeDrops } from './drops.ts';
 import { fetchWelcome } from './fetch.ts';
 import { welcomesIn } from './forms.ts';
 import { type KeptLinks, keptLinksOf } from './kept-links.ts';
-import { AUTHOR_WAIT_MS } from './limits.ts';
+import { AUTHOR_WAIT_MS, FETCHES_MAX } from './limits.ts';
 import { uploadSome } from './upload.ts';
 
 export function start(engine: FeatureContext): PartOf<typeof welcome> {
@@ -35,13 +35,14 @@ class WelcomeInPool implements PoolPart, BoxUser {
   readonly #writing: Task;
   /** Counts the events that may have made work due, and those of them whose work is done. */
   readonly #counts = { due: 0, done: 0 };
+  #partialFetches = 0;
 
   constructor(room: Room, links: KeptLinks) {
     this.#room = room;
     this.#links = links;
     this.#box = useBox(room, this);
     this.#contents = new Contents(room);
-    this.#drops = new WelcomeDrops(this.#box.parts);
+    this.#drops = new WelcomeDrops(this.#box.parts, this.#contents);
     this.#writing = new Task(room.scope, () => this.#write());
   }
 
@@ -52,14 +53,15 @@ class WelcomeInPool implements PoolPart, BoxUser {
   async fetch(): Promise<void> {
     const link = this.#links.of(this.#room.id);
     if (link === undefined) return;
-    await fetchWelcome(this.#box.parts, link);
+    const isTaken = await fetchWelcome(this.#box.parts, link);
+    if (!isTaken && ++this.#partialFetches < FETCHES_MAX) return;
     // A room that is closing takes no records.
     if (!this.#room.scope.isClosed) this.#links.forget(this.#room.id);
   }
 
   isBehind(): boolean {
     const { service } = this.#box.parts;
-    return this.needsLook && service.mayExist && !service.isDown;
+    return this.needsLook && this.#partialFetches === 0 && service.mayExist && !service.isDown;
   }
 
   hasWork(): boolean {
@@ -122,8 +124,13 @@ class WelcomeInPool implements PoolPart, BoxUser {
     await this.#room.history.read;
     if (!isReady()) return;
     const { due } = this.#counts;
-    await this.#drops.carryOut();
-    while (await uploadSome(parts, this.#contents)) if (!isReady()) return;
+    try {
+      await this.#drops.carryOut();
+      while (await uploadSome(parts, this.#contents)) if (!isReady()) return;
+    } catch (cause) {
+      // The pool must be able to sleep while the mailbox is full. The next event tries again.
+      if (!(cause instanceof NotNow && cause.reason === 'full')) throw cause;
+    }
     this.#counts.done = due;
   }
 }
