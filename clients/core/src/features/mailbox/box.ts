@@ -216,12 +216,22 @@ export class Box {
   }
 
   async drop(parts: readonly Part[]): Promise<void> {
+    await this.#drop(parts);
+    // Only the mailbox knows how far the dropped items reached.
+    await this.look();
+  }
+
+  /** Needs no look, which would list the whole box. */
+  async dropStreams(streams: readonly Stream[]): Promise<void> {
+    await this.#drop(streams.map(allItemsOf));
+    for (const { id } of streams) this.streams.delete(id);
+  }
+
+  async #drop(parts: readonly Part[]): Promise<void> {
     for (let at = 0; at < parts.length; at += MAILBOX_PARTS_MAX) {
       const some = parts.slice(at, at + MAILBOX_PARTS_MAX).map(partOf);
       await this.#ask('drop', { v: 1, parts: some });
     }
-    // Only the mailbox knows how far the dropped items reached.
-    await this.look();
   }
 
   async setSwitch(request: MailboxRequest<'switch'>): Promise<void> {

@@ -8,6 +8,7 @@ import {
   encodeCbor,
   equalBytes,
   findFormerMember,
+  fromHex,
   type Ref,
   signInput,
   taggedHash,
@@ -17,6 +18,7 @@ import {
 import { MAILBOX_KEY_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import type { KeyPair } from '../../base/ports.ts';
 import { Turns } from '../../base/turns.ts';
+import { masked } from '../../identity/person/opener.ts';
 import {
   type PersonKey,
   type PersonKeys,
@@ -59,6 +61,8 @@ interface Key {
     string,
     { readonly sig: Bytes; readonly grants: readonly (readonly [Holder, Bytes])[] }
   >;
+  /** [PER-12] The grants of this key to newer ones, as hex: a key's id, and the masked secret. */
+  readonly links: Set<string>;
   secret?: Bytes;
   cipher?: Cipher;
 }
@@ -190,7 +194,10 @@ export class Keys {
       statement,
       encoded: item.statement,
       untried: new Map(),
+      links: new Set(),
     };
+    for (const [to, sealed] of item.grants.slice(0, 1))
+      if (sealed.length === SECRET_BYTES) key.links.add(toHex(concatBytes(to, sealed)));
     const own = item.grants.flatMap(([device, sealed]) => {
       const holder = holders.get(toHex(device));
       return holder ? [[holder, sealed] as const] : [];
@@ -227,6 +234,12 @@ export class Keys {
     const { platform } = this.#host.room.host;
     const grants = [...key.untried.values()].flatMap((it) => it.grants);
     key.untried.clear();
+    const [linked] = isOpen(key) ? [] : this.#linksOf(key);
+    if (linked)
+      Object.assign(key, {
+        secret: linked.secret,
+        cipher: new Cipher(platform, key.id, linked.secret),
+      });
     for (const [{ keys, device }, sealed] of grants) {
       if (isOpen(key)) return;
       const info = grantInfo(key.id, device);
@@ -237,6 +250,36 @@ export class Keys {
       if (secret === undefined || !equalBytes(hashOf(secret), key.statement.secret)) continue;
       Object.assign(key, { secret, cipher: new Cipher(platform, key.id, secret) });
     }
+  }
+
+  /** The newer keys that are open here and really open this one. */
+  #linksOf({ id, links, statement }: Key) {
+    return [...links].flatMap((link) => {
+      const bytes = fromHex(link) ?? id;
+      const newer = this.of(bytes);
+      if (newer === undefined || newer.statement.ms <= statement.ms) return [];
+      const secret = masked(bytes.subarray(SHORT_ID_BYTES), newer.secret, id);
+      return equalBytes(hashOf(secret), statement.secret) ? [{ newer, secret }] : [];
+    });
+  }
+
+  /**
+   * [PER-12] Grants a key of the backup to a newer one for the same people, if there is one. Otherwise each renewed device would need a
+   * grant of each key that the pool has ever had. Resolves with whether a newer key opens it.
+   */
+  async #link(key: OpenKey): Promise<boolean> {
+    const [{ rules }, { statement }, lacks] = [this, key, this.#lacks(key)];
+    const covers = ({ newer }: { newer: Key }) =>
+      !lacks({ device: newer.id }) && rules.hasSameAudience(newer.statement, statement.before);
+    if (this.#linksOf(key).some(covers)) return true;
+    const newer = this.#find(statement.before);
+    const isBehind = !rules.hasHead(statement) || rules.unknownEndings(statement).length > 0;
+    if (newer === undefined || newer.statement.ms <= statement.ms || isBehind) return false;
+    this.checkSealing([newer]);
+    const link = [newer.id, masked(key.secret, newer.secret, key.id)] as const;
+    await this.#putItem(key, [link]);
+    key.links.add(toHex(concatBytes(...link)));
+    return true;
   }
 
   /** The signed keys whose items may still exist, the newest first. */
@@ -268,8 +311,12 @@ export class Keys {
 
   /** Grants the keys that are in use to the devices that lack them. */
   async grantAll(): Promise<void> {
-    for (const key of this.#inUse().filter(isOpen))
-      await this.#turns.run(() => this.#grant(key, this.#isLookUpDue.get(key)));
+    for (const key of this.#inUse().filter(isOpen)) {
+      await this.#turns.run(async () => {
+        if (this.#host.box.isBackup && (await this.#link(key))) return;
+        await this.#grant(key, this.#isLookUpDue.get(key));
+      });
+    }
   }
 
   /**
@@ -345,7 +392,16 @@ export class Keys {
     const sig = await host.sign(signInput('mailboxkey', encoded));
     const id = idOf(encoded);
     const cipher = new Cipher(host.platform, id, secret);
-    const key = { id, statement, encoded, sig, untried: new Map(), secret, cipher };
+    const key = {
+      id,
+      statement,
+      encoded,
+      sig,
+      untried: new Map(),
+      links: new Set<string>(),
+      secret,
+      cipher,
+    };
     this.#keys.set(toHex(id), key);
     return key;
   }
@@ -372,7 +428,7 @@ export class Keys {
     return this.rules.recipientsOf(key.statement).filter(this.#lacks(key));
   }
 
-  #lacks({ id }: Key): (recipient: Recipient) => boolean {
+  #lacks({ id }: Key): (recipient: Pick<Recipient, 'device'>) => boolean {
     const grants = [...this.#grants.values()].filter(({ key }) => key === toHex(id));
     const asking = this.#askedFor.get(toHex(id));
     return ({ device }) =>
@@ -406,8 +462,7 @@ export class Keys {
   }
 
   async #putGrants(key: OpenKey, devices: readonly Recipient[]): Promise<void> {
-    const { box, room } = this.#host;
-    const { platform, session } = room.host;
+    const { platform } = this.#host.room.host;
     const grants = await Promise.all(
       devices.map(async ({ device, ecdh }) => {
         const sealing = platform.crypto.seal(ecdh, key.secret, grantInfo(key.id, device));
@@ -425,6 +480,12 @@ export class Keys {
       !devices.every(({ device, person }) => (person ? mayGet(person) : allowed.has(toHex(device))))
     )
       throw new NotNow('later');
+    await this.#putItem(key, grants);
+  }
+
+  async #putItem(key: OpenKey, grants: readonly (readonly [Bytes, Bytes])[]): Promise<void> {
+    const { box, room } = this.#host;
+    const { session } = room.host;
     const name = concatBytes(key.id, room.self.device);
     const from = endOf(box.own('key', name));
     const ageMs = Math.max(0, Math.floor(session.nowMs()) - key.statement.ms);

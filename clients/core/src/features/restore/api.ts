@@ -34,7 +34,7 @@ export interface RestoreView {
   readonly paperKeyOpens: boolean;
   /**
    * - `saved`: the server has listed all that this device wants it to keep.
-   * - `checking`: it has not yet done so since this device started, or since the switch was turned on.
+   * - `checking`: it has not yet done so, or this device is offline.
    * - `failed`: it does not answer, or has no room.
    */
   readonly state: 'saved' | 'checking' | 'failed';

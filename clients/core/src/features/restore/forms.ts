@@ -2,8 +2,10 @@
 
 import {
   array,
+  type Bytes,
   bytes,
   bytesUpTo,
+  concatBytes,
   headShape,
   map,
   oneOf,
@@ -13,10 +15,15 @@ import {
   tuple,
   USER_DEVICES_MAX,
   uint,
+  utf8,
   wireRecordShape,
 } from '@rockpool/protocol';
 import { MAILBOX_ITEM_BYTES_MAX, SHARED_SECTION_VALUES_MAX } from '@rockpool/protocol/limits';
 import { OPENERS_MAX, PAIRS_MAX, STANDING_RECORDS_MAX } from './limits.ts';
+
+export function ringInfo(user: Bytes): Bytes {
+  return concatBytes(utf8('rockpool/person-ring/v1\0'), user);
+}
 
 const v = oneOf(1);
 const [id, point] = [bytes(32), bytes(65)];
@@ -55,7 +62,7 @@ export type Ring = ShapeType<typeof ringShape>;
 /** `own` is the key in use, with the seqs at which it was made and at which it last counted. */
 export const rowShape = map(
   { v, pairs: pairsShape, openers },
-  { own: map({ point, since: uint(), seq: uint() }), isRestoring: oneOf(1) },
+  { own: map({ point, since: uint(), seq: uint() }), isRestoring: oneOf(1), checkedMs: uint() },
 );
 export type Row = ShapeType<typeof rowShape>;
 

@@ -16,3 +16,8 @@ export const LOCKED_PAUSES_MS = [1_000, 3_000, 10_000];
 /** Of a pool's standing records, this much is kept. With padding, it fits into an item. */
 export const STANDING_BYTES_MAX = 280 * 1024;
 export const STANDING_RECORDS_MAX = 4_096;
+/** All pools share this much. A new key needs as much again for a moment, and the allowance is 16 MiB. */
+export const ALL_STANDING_BYTES_MAX = 6 * 1024 * 1024;
+export const RECHECK_DELAY_MS = 30_000;
+/** How often a device reads back what it has saved. Only a read shows that a listed item is damaged. */
+export const READ_BACK_INTERVAL_MS = 24 * 3600 * 1000;

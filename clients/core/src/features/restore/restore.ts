@@ -71,7 +71,7 @@ function inPool(visits: Visits, room: Room): PoolPart {
     onActive: () => mark(0),
     onMembersChanged: () => mark(0),
     hasWork: () => visits.due.has(room) && visits.isWorking && visits.state !== 'failed',
-    stop: () => void visits.due.delete(room),
+    stop: () => visits.onClosed(room),
   };
 }
 
@@ -87,10 +87,11 @@ function viewOf(
   { rings, isOn, isRestored, state, service }: Visits,
   chain: UserChain,
 ): RestoreView {
+  const whileUsable = service.isUsable ? state : 'checking';
   const { credentials, recoverySeq, recovery } = newestState(chain);
   return {
     isOn,
-    state: service.offer === undefined || service.hasBackup ? state : 'failed',
+    state: service.offer === undefined || service.hasBackup ? whileUsable : 'failed',
     openingPasskeys: new Set(rings.openers(chain).map(({ credential }) => toHex(credential))).size,
     passkeys: credentials.length,
     paperKeyOpens: recovery !== undefined && recoverySeq !== undefined,

@@ -2,7 +2,6 @@
 
 import {
   type Bytes,
-  concatBytes,
   encodeCbor,
   equalBytes,
   signInput,
@@ -20,8 +19,8 @@ import { loadRetiredKeys } from '../../identity/retired-keys.ts';
 import type { Room } from '../../pool/room.ts';
 import type { Box, Item, Stream } from '../mailbox/box.ts';
 import { decoded } from '../mailbox/forms.ts';
-import { pairsShape, type Ring, type Row, ringShape, rowShape } from './forms.ts';
-import { OPENERS_PER_PASSKEY_MAX, PAIRS_MAX } from './limits.ts';
+import { pairsShape, type Ring, type Row, ringInfo, ringShape, rowShape } from './forms.ts';
+import { OPENERS_PER_PASSKEY_MAX, PAIRS_MAX, READ_BACK_INTERVAL_MS } from './limits.ts';
 import {
   byAge,
   counts,
@@ -40,6 +39,8 @@ export interface Visit {
   readonly chain: UserChain;
   /** What the person has just shown to open the rings. */
   readonly secrets: SignInSecrets | undefined;
+  /** It also reads the streams whose names are the expected ones. */
+  readonly isThorough: boolean;
   /** Throws if the chain has grown since the visit began, or may lack a removal. */
   checkSealing(): void;
 }
@@ -59,7 +60,7 @@ export class Rings {
   constructor(engine: FeatureContext, signIn: SignIn) {
     this.#engine = engine;
     this.#signIn = signIn;
-    this.#info = concatBytes(utf8('rockpool/person-ring/v1\0'), signIn.account.user[1]);
+    this.#info = ringInfo(signIn.account.user[1]);
   }
 
   get #rowKey(): string {
@@ -91,10 +92,7 @@ export class Rings {
     { pairs = [], openers = [], own, isRestoring }: Partial<Row>,
     isFresh = false,
   ): Promise<void> {
-    const {
-      platform: { crypto },
-      writer,
-    } = this.#engine;
+    const { crypto } = this.#engine.platform;
     const vouched = await those(openers, (it) => isVouchedFor(crypto, it, chain));
     const added = await those(pairs, async (it) => !this.#pairOf(it.pub) && isWhole(crypto, it));
     const { own: held, ...before } = this.#row;
@@ -104,14 +102,14 @@ export class Rings {
     const inUse = added.filter(({ pub }) => oldest && equalBytes(pub, oldest.point));
     const all = distinct([...(isFresh ? vouched : []), ...this.openers(chain), ...vouched]);
     const byPasskey = Map.groupBy(all, ({ credential }) => toHex(credential));
-    this.#use({
+    await this.#save({
+      checkedMs: Math.floor(this.#engine.session.nowMs()),
       ...before,
       pairs: distinct([...inUse, ...before.pairs, ...added]).slice(0, PAIRS_MAX),
       openers: [...byPasskey.values()].flatMap((it) => it.slice(0, OPENERS_PER_PASSKEY_MAX)),
       ...(oldest && { own: oldest }),
       ...(isRestoring && { isRestoring }),
     });
-    await writer.put(this.#rowKey, encodeCbor(this.#row));
     if (this.#row.pairs.length > before.pairs.length) this.#signIn.personKeys.changed();
   }
 
@@ -120,8 +118,20 @@ export class Rings {
     if (this.#row[field] === undefined) return;
     const row = { ...this.#row };
     Reflect.deleteProperty(row, field);
+    await this.#save(row);
+  }
+
+  get isCheckDue(): boolean {
+    return this.#engine.session.nowMs() > (this.#row.checkedMs ?? 0) + READ_BACK_INTERVAL_MS;
+  }
+
+  noteCheck(): Promise<void> {
+    return this.#save({ ...this.#row, checkedMs: Math.floor(this.#engine.session.nowMs()) });
+  }
+
+  #save(row: Row): Promise<void> {
     this.#use(row);
-    await this.#engine.writer.put(this.#rowKey, encodeCbor(row));
+    return this.#engine.writer.put(this.#rowKey, encodeCbor(row));
   }
 
   #use(row: Row): void {
@@ -138,7 +148,8 @@ export class Rings {
 
   async read(visit: Visit): Promise<void> {
     const { box } = visit;
-    this.#merged.add(toHex(this.#plan(visit).name));
+    if (visit.isThorough) this.#merged.clear();
+    else this.#merged.add(toHex(this.#plan(visit).name));
     const unread = box.ofKind('person').filter(({ name }) => !this.#merged.has(toHex(name)));
     const items = new Map<Stream, readonly Item[]>();
     for await (const [stream, more] of box.readAll(unread))
@@ -224,7 +235,7 @@ export class Rings {
       });
     const { holders, openers, name } = this.#plan(visit);
     // A `put` that has failed may have stored only one of the two items.
-    if (`${box.own('person', name)?.ranges}` !== '0,2') {
+    if (`${box.own('person', name)?.ranges}` !== '0,2' || !this.#merged.has(toHex(name))) {
       const seal = async (point: Bytes) => [
         pointId(point),
         await crypto.seal(point, pair.priv, this.#info),

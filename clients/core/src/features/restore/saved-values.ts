@@ -28,7 +28,7 @@ import type { Item, Stream } from '../mailbox/box.ts';
 import { Cipher } from '../mailbox/cipher.ts';
 import { SHORT_ID_BYTES } from '../mailbox/forms.ts';
 import type { Saved } from './forms.ts';
-import { STANDING_BYTES_MAX, STANDING_RECORDS_MAX } from './limits.ts';
+import { ALL_STANDING_BYTES_MAX, STANDING_BYTES_MAX, STANDING_RECORDS_MAX } from './limits.ts';
 import { verified } from './proofs.ts';
 import type { Rings, Visit } from './rings.ts';
 
@@ -56,7 +56,7 @@ export class SavedValues {
   async read(visit: Visit, rings: Rings, rooms: readonly Room[]): Promise<void> {
     const [{ box }, pair] = [visit, rings.pair(visit.chain)];
     const wanted = pair && (await this.#wanted(pair, rooms));
-    const listed = box.ofKind('values').map(({ name }) => toHex(name));
+    const listed = visit.isThorough ? [] : box.ofKind('values').map(({ name }) => toHex(name));
     this.#merged = new Set(listed.filter((it) => this.#merged.has(it) || wanted?.has(it)));
     const unread = streamsOf(visit, rooms).filter(
       (it) => !this.#merged.has(toHex(it.name)) && this.#cipherOf(it.name),
@@ -101,7 +101,8 @@ export class SavedValues {
     const { box } = visit;
     const wanted = await this.#wanted(pair, rooms);
     const cipher = new Cipher(this.#engine.platform, pointId(pair.pub), pair.priv);
-    const due = [...wanted.values()].filter(({ name }) => box.own('values', name) === undefined);
+    // The sections go first, in case there is no room for all.
+    const due = [...wanted.values()].filter(({ name }) => !this.#merged.has(toHex(name))).reverse();
     const contents = due.map(({ name, content }) => ({
       name,
       saved: { v: 1, device: visit.room.self.device, ...content() },
@@ -142,7 +143,7 @@ export class SavedValues {
       );
     for (const room of rooms) {
       if (room.scope.isClosed || !(room.isOwn || room.view().mailbox?.isOn)) continue;
-      const records = fitting(await standingRecords(room));
+      const records = fitting(await standingRecords(room), this.#engine.pools.size);
       const name = concatBytes(nameOf(...records.map(({ record }) => record)), room.ref[1]);
       wanted.set(toHex(name), { name, content: () => ({ records }) });
     }
@@ -174,10 +175,10 @@ function streamsOf({ box }: Visit, rooms: readonly Room[]): readonly Stream[] {
   return box.ofKind('values').filter((it) => pools.has(poolOf(it)));
 }
 
-function fitting(records: readonly WireRecord[]): readonly WireRecord[] {
+function fitting(records: readonly WireRecord[], pools: number): readonly WireRecord[] {
   let bytes = 0;
   return records.slice(0, STANDING_RECORDS_MAX).filter(({ record, body }) => {
     bytes += record.length + (body?.length ?? 0) + RECORD_OVERHEAD_BYTES;
-    return bytes <= STANDING_BYTES_MAX;
+    return bytes <= Math.min(STANDING_BYTES_MAX, ALL_STANDING_BYTES_MAX / pools);
   });
 }

@@ -4,12 +4,12 @@ import { toHex } from '@rockpool/protocol';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { SignInSecrets } from '../../identity/person/opener.ts';
 import type { Room } from '../../pool/room.ts';
-import { allItemsOf, Box } from '../mailbox/box.ts';
+import { Box } from '../mailbox/box.ts';
 import { KeyRules } from '../mailbox/key-rules.ts';
 import { type MailboxService, mailboxServiceOf } from '../mailbox/service.ts';
 import { NotNow, Task } from '../mailbox/task.ts';
 import type { RestoreView } from './api.ts';
-import { LOCKED_PAUSES_MS, SLOW_SAVE_DELAY_MS } from './limits.ts';
+import { LOCKED_PAUSES_MS, RECHECK_DELAY_MS } from './limits.ts';
 import { inTime } from './look-up.ts';
 import { Rings, type Visit } from './rings.ts';
 import { SavedValues } from './saved-values.ts';
@@ -26,6 +26,9 @@ export class Visits {
   readonly #signIn: SignIn;
   readonly #box: Box;
   readonly #values: SavedValues;
+  readonly #recheck: Task;
+  /** The pools that have fallen asleep while they were due, because the backup had failed. */
+  readonly #missed = new Set<string>();
   readonly #lockedPauses = [...LOCKED_PAUSES_MS];
   /** Kept in memory until the rings and values have been read with it. */
   #secrets: SignInSecrets | undefined;
@@ -47,6 +50,7 @@ export class Visits {
     this.rings = new Rings(engine, signIn);
     this.#values = new SavedValues(engine, signIn);
     this.task = new Task(scope, () => this.#run());
+    this.#recheck = new Task(scope, async () => this.lookAgain());
     this.service.listen(() => void this.task.run());
   }
 
@@ -121,23 +125,37 @@ export class Visits {
     };
     const rooms = [...this.due].filter(({ isMember }) => isMember);
     this.due.clear();
+    const isThorough = this.#mayWrite && this.rings.isCheckDue;
     let isSaved = false;
     try {
       isSaved = await this.#visit(
-        { room, chain, box: this.#box, secrets: this.#secrets, checkSealing },
+        { room, chain, box: this.#box, secrets: this.#secrets, checkSealing, isThorough },
         rooms,
       );
-      if (isSaved) this.state = 'saved';
+      if (isSaved) this.#onSaved();
     } catch (cause) {
       this.#isStale = true;
       const isPassing = cause instanceof NotNow && ['later', 'off'].includes(cause.reason);
-      if (!isPassing && this.#engine.session.online) this.state = 'failed';
+      this.state = !isPassing && this.#engine.session.online ? 'failed' : 'checking';
       throw cause;
     } finally {
-      for (const it of isSaved ? [] : rooms) if (!it.scope.isClosed) this.due.add(it);
+      for (const it of isSaved ? [] : rooms) {
+        this.due.add(it);
+        if (it.scope.isClosed) this.onClosed(it);
+      }
       this.#onRingsRead();
       this.#engine.changed();
     }
+  }
+
+  #onSaved(): void {
+    this.state = 'saved';
+    for (const id of this.#missed) this.#engine.sleep.outdate(id);
+    this.#missed.clear();
+  }
+
+  onClosed(room: Room): void {
+    if (this.due.delete(room) && this.isOn) this.#missed.add(room.id);
   }
 
   get #mayWrite(): boolean {
@@ -172,10 +190,10 @@ export class Visits {
     const pair = rings.pair(chain);
     if (pair === undefined) throw new NotNow('later');
     const unneeded = [...replaced, ...(await this.#values.write(visit, pair, rooms))];
-    if (unneeded.length === 0) return true;
-    await box.drop(unneeded.map(allItemsOf));
-    // Another device may have dropped this one's streams at the same time. A backup that drops nothing must not keep this going.
-    if (!unneeded.some(({ id }) => box.streams.has(id))) this.task.runAfter(SLOW_SAVE_DELAY_MS);
+    await box.dropStreams(unneeded);
+    if (visit.isThorough) await rings.noteCheck();
+    // Another device may have dropped this one's streams at the same time.
+    if (unneeded.length > 0) this.#recheck.postpone(RECHECK_DELAY_MS);
     return true;
   }
 }

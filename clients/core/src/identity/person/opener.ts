@@ -65,7 +65,7 @@ function checkOf(secret: Bytes, point: Bytes): Bytes {
   return taggedMac('person', secret, utf8('check'), point);
 }
 
-/** Each mask covers only one key, because it depends on the point. */
-function masked(key: Bytes, secret: Bytes, point: Bytes): Bytes {
-  return taggedMac('person', secret, utf8('wrap'), point).map((byte, at) => byte ^ (key[at] ?? 0));
+/** Each mask covers only one key, because it depends on that key's point or id. */
+export function masked(key: Bytes, secret: Bytes, name: Bytes): Bytes {
+  return taggedMac('person', secret, utf8('wrap'), name).map((byte, at) => byte ^ (key[at] ?? 0));
 }

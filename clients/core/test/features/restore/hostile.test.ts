@@ -18,7 +18,7 @@ import { type Opener, wrapOpener } from '../../../src/identity/person/opener.ts'
 import { pointId } from '../../../src/identity/person/person-keys.ts';
 import { DAY_MS } from '../../../testing/apart.ts';
 import { act, say, userOf } from '../../../testing/conversation.ts';
-import { Club, replacePasskey } from '../../../testing/losses/club.ts';
+import { addPaperKey, Club, replacePasskey } from '../../../testing/losses/club.ts';
 import type { TestClient, TestDevice } from '../../../testing/test-client.ts';
 import { useRealCryptography } from '../../../testing/test-seed.ts';
 
@@ -210,4 +210,38 @@ t.test('[PER-4] half a ring is made whole again', async (t) => {
   });
   await club.visit(ben);
   t.equal(await club.visit(club.device(ben.authenticator), ({ pool }) => pool.draft), 'Mine');
+});
+
+t.test('[PER-4] a damaged ring and damaged values are put again within a day', async (t) => {
+  const { club, ben } = await withTwoDevices();
+  await club.visit(ben, draft('Mine'));
+  const { disk } = club.mailbox.backup;
+  const items = disk.items.map((it) =>
+    ['person', 'values'].includes(it.kind) ? { ...it, data: it.data.toReversed() } : it,
+  );
+  club.mailbox.backup.restore({ ...disk, items });
+  club.world.time.jump(DAY_MS);
+  await club.visit(ben);
+  t.equal(await club.visit(club.device(ben.authenticator), ({ pool }) => pool.draft), 'Mine');
+});
+
+t.test('[PER-12] a new device needs one grant, however many keys the backup has had', async (t) => {
+  const club = new Club();
+  const [ada, ben] = [club.device(), club.device()];
+  await club.found({ Ada: ada, Ben: ben }, { hasBackup: true, isRestorable: false });
+  const texts = ['one', 'two', 'three', 'four'];
+  for (const text of texts)
+    await club.visit(ada, (it) => addPaperKey(it).then(() => say(it, text)));
+  club.world.time.jump(31 * DAY_MS);
+  await club.visit(ada, (client) => act(client, (it, pool) => it.setMailbox(pool, false)));
+  const grants = () => club.mailbox.backup.disk.items.filter(({ kind }) => kind === 'key');
+  const before = grants().length;
+  t.equal(new Set(grants().map(({ name }) => toHex(name.subarray(0, 16)))).size >= 4, true);
+  const phone = club.device(ben.authenticator);
+  for (const place of [phone, ada]) await club.visit(place);
+  t.same(await club.visit(phone, (it) => it.texts), texts);
+  const byAda = grants()
+    .slice(before)
+    .filter(({ account }) => toHex(account) === toHex(grants()[0]?.account ?? account));
+  t.equal(byAda.length, 1);
 });

@@ -10,7 +10,8 @@ export function outlookInWords({ me, pools, ownPool }: ClientView): string {
   if (restore === undefined) return t('outlook.noServer');
   if (!restore.isOn) return t('outlook.off');
   if (restore.state === 'failed' || ownPool?.backup?.trouble) return t('outlook.failed');
-  if (restore.state === 'checking') return t('outlook.checking');
+  const isSaving = [ownPool, ...pools].some((it) => it?.backup?.isSaving);
+  if (restore.state === 'checking' || isSaving) return t('outlook.checking');
   if (restore.openingPasskeys === 0 && !restore.paperKeyOpens) return t('outlook.noKey');
   const key = restore.openingPasskeys > 0 ? 'passkey' : 'paper';
   const count = pools.filter((it) => !it.backup?.isOn || it.backup.trouble).length;

@@ -29,7 +29,7 @@ export interface Draft extends Transferred {
   readonly afterMs: number | undefined;
   write(text: string): void;
   /** Puts a text back that an ended page was sending, unless it has been sent. */
-  restore(text: string, afterMs: number | undefined, replyTo: Id | undefined): void;
+  putBack(text: string, afterMs: number | undefined, replyTo: Id | undefined): void;
   attach(transferred: Transferred): void;
   /** Turns the text into an attached file. */
   attachText(): void;
@@ -155,7 +155,7 @@ export class Drafts {
       edit: this.#edits.get(poolKey),
       write: (newText) => change(newText, attached),
       afterMs: after === '' ? undefined : Number(after),
-      restore: (unsent, afterMs = lastSentMs(entries()), replyTo) => {
+      putBack: (unsent, afterMs = lastSentMs(entries()), replyTo) => {
         if (sentSince(entries(), afterMs, whisperTo).includes(cleanLines(unsent))) return;
         if (replyTo !== undefined) draft.reply(replyTo);
         if (text !== '' && text !== unsent) return draft.write(`${unsent}\n${text}`);

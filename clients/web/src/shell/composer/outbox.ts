@@ -372,6 +372,6 @@ export function keepUnsent(items: readonly Outgoing[], draftOf: (poolId: Id) => 
   for (const item of items.toReversed()) {
     if (item.kind !== 'text') continue;
     const draft = draftOf(item.poolId).to(item.options?.whisperTo);
-    draft.restore(item.text, item.afterMs, item.options?.replyTo);
+    draft.putBack(item.text, item.afterMs, item.options?.replyTo);
   }
 }
