@@ -5,6 +5,7 @@ import type { Range } from '@rockpool/protocol/mailbox';
 import { deviceOf } from '../../records/logs/device-log.ts';
 import { endOf } from '../mailbox/box.ts';
 import { type LogPart, recordsIn } from '../mailbox/fetch-records.ts';
+import { afterNewestOfOthers, lackingNewest } from '../mailbox/newest-first.ts';
 import {
   FIRST_RECORDS,
   LONG_HISTORY_RECORDS,
@@ -36,6 +37,7 @@ export async function fetchNewest(parts: Parts): Promise<void> {
       first && isOfSecondLog(first.record) ? 1 : 0;
     for (const page of pages.sort((a, b) => isSecond(b) - isSecond(a)))
       await parts.room.peers.sync.receive(page);
+    if (lackingNewest.has(parts.room)) await afterNewestOfOthers(parts);
   }
 }
 

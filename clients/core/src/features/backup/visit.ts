@@ -11,6 +11,7 @@ import {
   TROUBLE_SHOWN_MS,
   WAIT_PAUSE_MS,
 } from '../mailbox/limits.ts';
+import { afterMail, lackingNewest } from '../mailbox/newest-first.ts';
 import { NotNow, Task } from '../mailbox/task.ts';
 import type { PoolBackup } from './api.ts';
 import { BackupFiles } from './backup-files.ts';
@@ -57,7 +58,10 @@ export class Visit {
     this.files = new BackupFiles(parts);
     this.#later = new Task(parts.room.scope, () => this.tasks.read.run());
     this.tasks = {
-      read: this.#task('read', () => this.#read()),
+      read: this.#task('read', () => {
+        lackingNewest.add(parts.room);
+        return this.#read().finally(() => lackingNewest.delete(parts.room));
+      }),
       own: this.#task('own', () => this.#uploadOwn()),
       upkeep: this.#task('upkeep', () => this.#keepUp()),
       others: this.#task('others', () => this.#uploadOthers()),
@@ -153,6 +157,7 @@ export class Visit {
   }
 
   async #read(): Promise<void> {
+    if (!this.#parts.room.isOwn) await afterMail(this.#parts);
     const { room, box, fetcher, removals, setting, uploader } = this.#parts;
     const isSwitchRead = await this.#list();
     // A lacking record may be the rule that hides the history from somebody, who would be granted its keys.

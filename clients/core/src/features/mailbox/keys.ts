@@ -18,6 +18,7 @@ import {
 import { MAILBOX_KEY_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import type { KeyPair } from '../../base/ports.ts';
 import { Turns } from '../../base/turns.ts';
+import type { Chains } from '../../identity/chains/chains.ts';
 import { masked } from '../../identity/person/opener.ts';
 import {
   type PersonKey,
@@ -514,7 +515,7 @@ export class Keys {
     const read = async ([id, ref]: readonly [string, Ref]) => {
       const result = await (id === poolId
         ? host.chains.refreshPool(ref)
-        : host.chains.refreshUser(ref));
+        : readUser(host.chains, ref));
       // A lasting refusal, as for a closed account, must not keep everybody else from the mailbox.
       if (result === 'offline' || (typeof result === 'object' && isPassing(result.code)))
         throw new NotNow('later');
@@ -524,6 +525,17 @@ export class Keys {
       await Promise.all(due.slice(at, at + CHAINS_AT_ONCE_MAX).map(read));
     }
   }
+}
+
+const reading = new WeakMap<Chains, Map<string, ReturnType<Chains['refreshUser']>>>();
+
+/** Reads of one chain run in turn. So fifty pools that need the same one at once share a read. */
+function readUser(chains: Chains, user: Ref) {
+  const [all, id] = [reading.get(chains) ?? new Map(), toHex(user[1])];
+  const read: ReturnType<Chains['refreshUser']> =
+    all.get(id) ?? chains.refreshUser(user).finally(() => all.delete(id));
+  reading.set(chains, all.set(id, read));
+  return read;
 }
 
 function isOpen(key: Key): key is OpenKey {

@@ -71,3 +71,8 @@ export const ITEM_LIFE_SHARE_MIN = 0.95;
 export const DELETION_EXPLAINS_MS = 60_000;
 /** [ENC-3] Arrays and maps in an answer. A full box lists two for each of its streams, and one for each of its 200,000 items. */
 export const ANSWER_CONTAINERS_MAX = 262_144;
+
+/** With this many open pools, a device that has just signed in puts other work off for their newest messages, at most this long. */
+export const MANY_ROOMS = 8;
+export const TURN_WAIT_MAX_MS = 30_000;
+export const TURN_CHECK_MS = 200;

@@ -55,6 +55,7 @@ export function createParts(
   const recordFetcher = new RecordFetcher(room, box, index);
   return {
     ...common,
+    engine,
     users: new Set<BoxUser>(),
     switch: new Switch(room, box, events.onSwitched),
     drops: new Drops(common),

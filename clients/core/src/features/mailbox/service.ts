@@ -229,7 +229,10 @@ export class MailboxService {
     name: Name,
     request: BackupRequest<Name>,
   ): Promise<BackupAnswer<Name>> {
-    const [ticket] = await this.#ticketsFor([pool]);
+    // All open pools look at their backups at once, and each would ask for its ticket alone.
+    const open = this.#tickets.has(toHex(pool[1])) ? [] : [...this.#engine.rooms.values()];
+    const others = open.filter((it) => it.isMember && !it.isPassive && it.id !== toHex(pool[1]));
+    const [ticket] = await this.#ticketsFor([pool, ...others.map(({ ref }) => ref)]);
     if (!ticket?.length) throw new NotNow('later');
     const shape = BACKUP_REQUESTS[name].answer as Shape<BackupAnswer<Name>>;
     const answer = await this.#exchange([BACKUP_PATH, name], request as object, ticket, shape);

@@ -8,6 +8,7 @@ import {
   RECIPIENTS_CHECK_MS,
   TROUBLE_SHOWN_MS,
 } from './limits.ts';
+import { afterMail } from './newest-first.ts';
 import type { Parts } from './parts.ts';
 import type { Reader } from './reader.ts';
 import { tagOf } from './statuses.ts';
@@ -81,6 +82,7 @@ export class Writer {
 
   /** Repeats a step until it says that nothing more is due. */
   async #repeat(step: () => Promise<boolean>): Promise<void> {
+    await afterMail(this.#parts, () => this.#counts.sent > 0);
     try {
       for (let hasMore = true; hasMore && this.isReady; ) hasMore = await step();
     } catch (cause) {

@@ -94,6 +94,7 @@ export class Visits {
     const { personKeys, scope } = this.#signIn;
     this.#isNew = true;
     this.#secrets = secrets;
+    personKeys.signedInMs = scope.nowMs();
     personKeys.fetched = inTime(
       scope,
       new Promise<void>((resolve) => {

@@ -32,6 +32,8 @@ export class PersonKeys {
   own: PersonKey | undefined;
   /** An empty device is fetching the pairs until this resolves. Reading a box before that would be in vain. */
   fetched: Promise<unknown> | undefined;
+  /** When it began with that, if it has signed in during this run. */
+  signedInMs = Number.NEGATIVE_INFINITY;
   /** The keys of these people that count, the oldest first. Undefined if the servers have not answered in time. */
   lookUp: (users: readonly Ref[]) => Promise<readonly PersonKey[] | undefined> = async () => [];
   /** To be called when a pair was added, so that all pools try it and grant to it. */

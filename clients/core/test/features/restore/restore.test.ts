@@ -255,3 +255,30 @@ t.test('a closed account leaves nothing in the backup', async (t) => {
   time.jump(8 * DAY_MS);
   t.equal(club.mailbox.backup.disk.items.filter(({ pool }) => pool === benId).length, 0);
 });
+
+t.test('an empty device reads the mail of all its pools before it writes to any', async (t) => {
+  const { club, time, ben } = await adaAndBen();
+  await club.visit(club.device(ben.authenticator));
+  await club.visit(ben, async (client) => {
+    for (let count = 0; count < 20; count++) {
+      const { poolId } = await client.succeeds(client.rockpool.createPool(`Pool ${count}`));
+      await client.succeeds(client.rockpool.setBackup(poolId, true));
+      await client.succeeds(client.rockpool.sendText(poolId, 'Hello'));
+    }
+  });
+  club.world.cluster.roundTripMs = 100;
+  club.mailbox.roundTripMs = 100;
+  club.mailbox.requests.length = 0;
+  const phone = club.device(ben.authenticator).open();
+  const asked = t.capture(phone.engine.session, 'request', phone.engine.session.request);
+  await phone.succeeds(phone.rockpool.signIn());
+  await time.until('all have it', () => phone.view.pools.flatMap(textsOf).length === 20);
+  t.same(club.mailbox.requests.filter(({ name }) => name === 'put').length, 0);
+  await time.pass(30_000);
+  const counts = Object.groupBy(asked.args(), ([{ type }]) => type);
+  t.ok(
+    (counts.tickets?.length ?? 0) <= 4 && (counts.fetch?.length ?? 0) < 20,
+    'pools share tickets and chains',
+  );
+  await phone.stop();
+});
