@@ -9,6 +9,7 @@ import { configCommand } from '../src/cli/config-command.ts';
 import { refusedSettings } from '../src/cli/doctor-command.ts';
 import { loadConfig } from '../src/config.ts';
 import { LiveSettings } from '../src/live-settings.ts';
+import { BUCKET_VARIABLES, MAILBOX_VARIABLES } from '../src/mailbox/settings.ts';
 import { writeRelayFiles } from '../src/turn/write-relay-files.ts';
 
 const PASSED = {
@@ -127,4 +128,17 @@ t.test('the mailbox’s settings are checked, and a node ignores them', async (t
   const elsewhere = { ROCKPOOL_MAILBOX_MACHINE: '192.0.2.2' };
   t.match(problemsOf(elsewhere), [/only for a cluster of several/]);
   t.same(problemsOf({ ...elsewhere, MACHINE_ADDRESS: '192.0.2.1' }), []);
+});
+
+t.test('the mailbox gets each of its settings, and the nodes get none', async (t) => {
+  const file = await readFile(new URL('../../deploy/docker-compose.yml', import.meta.url), 'utf8');
+  const blocks = file.split(/^(?=[a-z])/m);
+  for (const name of Object.values({ ...MAILBOX_VARIABLES, ...BUCKET_VARIABLES })) {
+    const having = blocks.filter((it) => it.includes(`  ${name}: `));
+    t.same(
+      having.map((it) => it.split(':')[0]),
+      ['x-mailbox'],
+      name,
+    );
+  }
 });

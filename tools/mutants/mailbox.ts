@@ -205,7 +205,7 @@ export const MAILBOX_MUTANTS = [
     ],
   ]),
   ...mutantsOf(source('switch'), test('authority'), [
-    ["a member's setting counts", ' || !room.authors.citesOwnership(record)', ''],
+    ["a member's setting counts", '!room.authors.citesOwnership(record)', 'false'],
     ["a member's device sends the switch", ' || !this.#room.isOwner', ''],
     ['an unconfirmed setting counts', 'this.#room.authors.isUnconfirmed(newest.position)', 'false'],
   ]),

@@ -66,10 +66,11 @@ const settings = {
   ROCKPOOL_MAILBOX_S3_SECRET: secretKey,
 };
 await until(() => fetch(endpoint).then(Boolean, () => false));
-// SeaweedFS answers some seconds before it takes writes.
+// The first write makes a volume. SeaweedFS then warms up, and refuses a second one until it is ready.
 await run('rclone mkdir weed:pools');
-const firstWrite = 'rclone copy --retries 1 --low-level-retries 1 "$HOME/s3.json" weed:pools';
-await until(() => run(firstWrite).then(Boolean, () => false));
+const write = 'rclone copyto --retries 1 --low-level-retries 1 "$HOME/s3.json" weed:pools';
+for (const name of ['first', 'second'])
+  await until(() => run(`${write}/${name}`).then(Boolean, () => false));
 
 t.test(
   '[BKP-2] a bucket is filled, copied, lost, restored, and moved into a directory',

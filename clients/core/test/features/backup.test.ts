@@ -14,7 +14,7 @@ const listed = ({ disk }: FakeMailbox, kind = 'records') =>
 const turn = (isOn: boolean) => (it: TestClient) =>
   it.succeeds(it.rockpool.setBackup(it.pool.id, isOn));
 const say = (text: string) => async (it: TestClient) =>
-  (await it.succeeds(it.rockpool.sendText(it.pool.id, text))).entryId;
+  (await it.succeeds(it.rockpool.sendText(it.pool.id, text))).entryId ?? '';
 const retract = (id: string) => (it: TestClient) =>
   it.succeeds(it.rockpool.retract(it.pool.id, id));
 const troubleAt = (place: TestDevice) => visit(place, ({ pool }) => pool.backup?.trouble);
@@ -285,7 +285,7 @@ t.test('[BKP-10] removing a lost phone at once keeps what only the backup has', 
   club.mailbox.roundTripMs = 3_000;
   await visit(club.device(ada.authenticator), async (it) => {
     await it.succeeds(it.rockpool.signIn());
-    await it.succeeds(it.rockpool.revokeDevice(lost));
+    await it.succeeds(it.rockpool.shutOutDevice(lost));
     await club.world.time.pass(120_000);
   });
   club.mailbox.roundTripMs = 0;
