@@ -5,6 +5,7 @@ import { MAILBOX_REQUESTS } from '@rockpool/protocol/mailbox';
 import { decodePushPayload } from '@rockpool/protocol/push';
 import { createTestSubscription } from '@rockpool/protocol/testing';
 import t from 'tap';
+import type { Item } from '../../src/features/mailbox/box.ts';
 import { openerOf } from '../../src/features/welcome/fetch.ts';
 import { labelOf } from '../../src/features/welcome/forms.ts';
 import { MESSAGE_ITEMS_MAX } from '../../src/features/welcome/limits.ts';
@@ -57,14 +58,14 @@ async function club(rules: Partial<PoolRules> = {}) {
       return put.ok ? put.value.items : [];
     });
   /** The bodies that the link's key opens, as one text. `id` may be that of another invite. */
-  const opened = async ({ id, fragment }: Link, items = everStored()) => {
+  const opened = async ({ id, fragment }: Link, items: readonly Item[] = everStored()) => {
     const link = decodeInviteLink(fragment);
     if (!link.ok) throw new Error(link.detail);
     const open = openerOf(a.platform('', {}), link.value, { hash: fromHex(id)! });
     const wires = await world.time.settled(Promise.all(items.map(open)));
     return wires.map((it) => textOf(it?.body)).join('');
   };
-  const onDisk = (link: Link) => opened(link, [...mailbox.disk.items]);
+  const onDisk = (link: Link) => opened(link, mailbox.disk.items);
   const welcomeItems = () => mailbox.disk.items.filter(({ name }) => labelOf(name));
   return { ...apart, earlier, invite, join, everStored, opened, onDisk, welcomeItems };
 }
