@@ -17,6 +17,10 @@ const parts = new Map<string, Command>([
     'sim:month-mailbox',
     ['npm', 'run', 'sim:month', '--', '--seeds', '50', '--mailbox', 'together'],
   ],
+  [
+    'sim:month-backup',
+    ['npm', 'run', 'sim:month', '--', '--seeds', '50', '--mailbox', 'apart', '--backup'],
+  ],
   ['sim:month-apart', ['npm', 'run', 'sim:month', '--', '--seeds', '50', '--mailbox', 'apart']],
   ['sim:month-large', ['npm', 'run', 'sim:month', '--', '--people', '50']],
   ['sim:month-mutants', ['npm', 'run', 'sim:month', '--', '--mutants']],

@@ -141,7 +141,7 @@ export const DEVICE_STEPS = {
 export function signUp(scene: Scene, name: string, fragment: string): Promise<boolean> {
   if (scene.userIds.has(personOf(name))) return Promise.resolve(false);
   return scene.addDevice(name, { kind: 'browser', fragment }, ({ rockpool }) =>
-    rockpool.createAccount(),
+    rockpool.createAccount('', scene.hasBackup),
   );
 }
 

@@ -40,6 +40,15 @@ export async function useMailbox(scene: Scene, mode: string): Promise<void> {
   await scene.succeed(founder.rockpool.setMailbox(scene.pools.club.id ?? '', true));
 }
 
+/** The club gets a backup. The founder, and whoever signs up with today's version, can restore an empty device. */
+export async function useBackup(scene: Scene): Promise<void> {
+  const founder = scene.devices.get(FOUNDER);
+  if (founder?.version !== 'today' || !scene.mailboxMode) return;
+  scene.hasBackup = true;
+  await scene.succeed(founder.rockpool.setBackup(scene.pools.club.id ?? '', true));
+  await scene.succeed(founder.rockpool.setRestorable(true));
+}
+
 /** Returns for each pool the screens of its remaining devices that reach the servers, and so each other. */
 export async function meet(scene: Scene): Promise<Meeting> {
   const { world, madePools } = scene;

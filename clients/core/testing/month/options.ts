@@ -14,6 +14,7 @@ export function readOptions() {
       people: number(4),
       days: number(120),
       mailbox: { type: 'string' },
+      backup: { type: 'boolean' },
       steps: { type: 'string' },
       shrink: { type: 'boolean' },
       trace: { type: 'boolean' },
@@ -35,6 +36,7 @@ export function readOptions() {
   if (values.mailbox !== undefined && mailbox === undefined) {
     throw new Error(`--mailbox takes ${MAILBOX_MODES.join(' or ')}.`);
   }
+  if (values.backup && mailbox === undefined) throw new Error('--backup needs --mailbox.');
   return { ...values, mailbox, seed, seeds, people, days, steps, mutant };
 }
 

@@ -22,6 +22,7 @@ export interface PlanOptions {
   readonly people: number;
   readonly days: number;
   readonly mailbox?: MailboxMode | undefined;
+  readonly backup?: boolean | undefined;
 }
 
 type Steps = Generator<string, void>;
@@ -69,10 +70,11 @@ class Planner {
   }
 
   *steps(): Steps {
-    const { people, days, mailbox } = this.#options;
-    // The founder turns the mailbox on, which 0.2.0 cannot.
-    yield* this.#install(this.#releases.filter((it) => !mailbox || it !== '0.2.0'));
+    const { people, days, mailbox, backup } = this.#options;
+    // The founder turns the mailbox on, which 0.2.0 cannot, and the backup, which no release can.
+    yield* this.#install(this.#releases.filter((it) => !backup && (!mailbox || it !== '0.2.0')));
     if (mailbox) yield `use-mailbox ${mailbox}`;
+    if (backup) yield 'use-backup';
     yield `${FOUNDER} invite i0 ${people - 1}`;
     while (this.#people < people) {
       const device = this.#newPerson();

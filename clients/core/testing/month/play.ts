@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { toBase64url } from '@rockpool/protocol';
 import { ARRIVAL_STEPS, DEVICE_STEPS, signUp } from './device-steps.ts';
 import { DISK_STEPS } from './disk-steps.ts';
-import { checkExport, gather, meet, useMailbox } from './meetings.ts';
+import { checkExport, gather, meet, useBackup, useMailbox } from './meetings.ts';
 import { MESSAGE_STEPS, type PoolStep } from './message-steps.ts';
 import { thirdPersons } from './model/private.ts';
 import { Violation } from './model/violation.ts';
@@ -45,6 +45,7 @@ const WORLD_STEPS: Record<WorldVerb, (scene: Scene, argument: string) => unknown
   'start-servers': ({ world }) => world.cluster.startAll(),
   'drop-connections': ({ world }) => world.peers.closeAll(),
   'use-mailbox': useMailbox,
+  'use-backup': useBackup,
   mailbox: ({ mailbox }, event) => mailbox.happen(event),
   meet: (scene) => meet(scene),
   gather,

@@ -12,13 +12,13 @@ type Print = (line: string) => void;
 
 /** Resolves with the number of seeds that have failed. */
 export async function runSeeds(options: Options, print: Print): Promise<number> {
-  const { people, days, steps, mailbox } = options;
+  const { people, days, steps, mailbox, backup } = options;
   const watch = options.trace ? tracer(print) : undefined;
   let failed = 0;
   for (let seed = options.seed; seed < options.seed + options.seeds; seed++) {
     const outcome = await (steps
       ? replay(seed, steps, watch)
-      : simulateMonth({ seed, people, days, mailbox }, watch));
+      : simulateMonth({ seed, people, days, mailbox, backup }, watch));
     if (outcome.violation === undefined) {
       print(`ok    seed ${seed}  ${JSON.stringify({ ...outcome.counts, trace: outcome.trace })}`);
       continue;
@@ -32,11 +32,11 @@ export async function runSeeds(options: Options, print: Print): Promise<number> 
 }
 
 function failureOf({ violation, steps }: Outcome, options: Options): string {
-  const { seed, people, days, mutant, mailbox } = options;
+  const { seed, people, days, mutant, mailbox, backup } = options;
   const again =
     options.shrink || options.steps
       ? `--trace --steps '${steps.map(textOf).join('; ')}'`
-      : `--people ${people} --days ${days} ${mailbox ? `--mailbox ${mailbox} ` : ''}--shrink`;
+      : `--people ${people} --days ${days} ${mailbox ? `--mailbox ${mailbox} ` : ''}${backup ? '--backup ' : ''}--shrink`;
   return [
     violation && PROPERTIES[violation.property],
     `After ${steps.length} steps: ${violation?.message}`,

@@ -35,6 +35,7 @@ export class Scene {
   readonly mailbox: WatchedMailbox;
   /** Undefined while the servers have no mailbox. */
   mailboxMode: MailboxMode | undefined;
+  hasBackup = false;
   /** The person with whom the chat was started. */
   chatPartner: string | undefined;
   readonly devices = new Map<string, Device>();

@@ -61,6 +61,7 @@ export const WORLD_VERBS = {
   'start-servers': '',
   'drop-connections': '',
   'use-mailbox': 'together|apart',
+  'use-backup': '',
   mailbox: 'EVENT',
   meet: '',
   gather: '',

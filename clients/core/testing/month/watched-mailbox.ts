@@ -34,8 +34,9 @@ export class WatchedMailbox {
 
   /** Notes the items that are new. Sealed bytes stay readable in this simulation. */
   look(): void {
-    for (const { kind, name, data } of this.#mailbox.disk.items) {
-      if (kind === 'status' || this.#read.has(data)) continue;
+    const { disk, backup } = this.#mailbox;
+    for (const { kind, name, data } of [...disk.items, ...backup.disk.items]) {
+      if (!['key', 'records', 'file'].includes(kind) || this.#read.has(data)) continue;
       this.#read.add(data);
       const id = toHex(name.subarray(0, SHORT_ID_BYTES));
       const key = this.#keys.get(id) ?? { devices: new Set(), labels: new Set() };
