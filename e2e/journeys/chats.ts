@@ -111,10 +111,18 @@ journey(
         .getByText(/Ada.? has added you to this pool/)
         .first()
         .waitFor();
+      await ben.page.getByText(/Ada.? online/).waitFor();
       await check(ben, 'added');
-      await ada.press('Add people you know');
+      await ada.page.locator('.conversation-invite').click();
+      await ada.button('Withdraw').waitFor();
+      await keepShot(ada, 'chats-invite');
+      await ada.page
+        .getByRole('dialog')
+        .getByRole('button', { name: 'Add people you know' })
+        .click();
       await ada.press('Add');
       await ada.button('Joined').waitFor();
+      await ada.page.locator('.details-members').getByText('Cam').waitFor();
       await check(ada, 'add-known');
       await ada.page.keyboard.press('Escape');
       await listed(cam, 'Keys').waitFor();

@@ -371,6 +371,8 @@ t.test('[CHAT-13] an owner adds a known person, who is told by whom', async (t) 
   const [groupId, id] = await visit(b, async (it) => {
     const group = it.pool.id;
     const { poolId } = await it.succeeds(it.rockpool.createPool('Keys'));
+    await it.succeeds(it.rockpool.setMailbox(poolId, true));
+    await it.succeeds(it.rockpool.sendText(poolId, 'Welcome'));
     t.equal(await it.failureOf(it.rockpool.addMember(group, userC)), 'POOL_OWNERS_ONLY');
     t.equal(await it.failureOf(it.rockpool.addMember(poolId, 'ab')), 'PERSON_UNREACHABLE');
     await it.succeeds(it.rockpool.addMember(poolId, userC));
@@ -381,6 +383,7 @@ t.test('[CHAT-13] an owner adds a known person, who is told by whom', async (t) 
   ]);
   await visit(c, async (it) => {
     t.match(poolAt(it, id), { role: 'member', addedBy: { name: 'Ben' } });
+    t.same(textsIn(poolAt(it, id)), ['Welcome']);
     await it.succeeds(it.rockpool.endMembership(id, userC));
   });
   await visit(c, (it) =>
@@ -405,3 +408,15 @@ for (const partner of ['has only an expired device', 'comes with a new phone']) 
     });
   });
 }
+
+t.test("[CHAT-9] others cannot use up a person's limit of pools", async (t) => {
+  const { a, b, c } = await named();
+  const { session } = c.engine;
+  const atLevel2 = { ...session.view(), level: 2 };
+  while (c.view.pools.length < 47) await c.succeeds(c.rockpool.createPool(''));
+  pretend(session, 'view', () => atLevel2);
+  for (const other of [a, b]) await begin(other, userOf(c), 'Hello');
+  t.equal(chatOf(c).name, 'Ada');
+  t.match(poolAt(c, groupOf(b).id).chatRequests, [{ invite: { author: { name: 'Ben' } } }]);
+  await stopAll(a, b, c);
+});

@@ -87,6 +87,8 @@ export interface Feature {
   readonly detailButtons?: readonly FunctionComponent<PoolProps>[];
   /** Below those. A list that grows without end goes `atEnd`. */
   readonly detailSections?: readonly FunctionComponent<DetailProps>[];
+  /** In the dialog that invites: further ways to bring people in. */
+  readonly inviteChoices?: readonly FunctionComponent<PoolProps>[];
   /** Beside each other member in the list of members. */
   readonly memberButtons?: readonly FunctionComponent<MemberProps>[];
   /** In the details of "My devices". */
@@ -282,6 +284,7 @@ export function collectSlots(features: readonly Feature[]): Slots {
     messageDetails: all('messageDetails'),
     messageActions: all('messageActions'),
     detailSections: all('detailSections'),
+    inviteChoices: all('inviteChoices'),
     memberButtons: all('memberButtons'),
     detailButtons: all('detailButtons'),
     detailControls: all('detailControls'),

@@ -58,6 +58,7 @@ export const chats: Feature = {
   },
   railButtons: [notBorrowed(NewChatButton)],
   detailButtons: [notBorrowed(AddPeopleButton)],
+  inviteChoices: [AddPeopleButton],
   poolTraits: [chatTraits],
   messageTraits: [
     ({ isInChat }) => isInChat && { hidesWhisper: true },
@@ -192,7 +193,11 @@ function AddPeopleButton({ pool }: PoolProps) {
   return (
     hasOthers &&
     mayAdd(pool) && (
-      <Button look="quiet" onClick={() => openDialog('add-people')}>
+      <Button
+        look="quiet"
+        icon={<UserPlus aria-hidden="true" />}
+        onClick={() => openDialog('add-people')}
+      >
         {t('add')}
       </Button>
     )

@@ -6,6 +6,7 @@ import { isAtPhoneAddress, isOnLocalhost } from '../../../platform/address-kind.
 import { rich } from '../../../platform/language/rich.ts';
 import { texts } from '../../../platform/language/texts.ts';
 import { useServices, useView } from '../../../platform/services.ts';
+import { drawAll, useSlots } from '../../../shell/slots.ts';
 import { Button } from '../../../ui/button.tsx';
 import { Caution } from '../../../ui/caution.tsx';
 import { copyText } from '../../../ui/copy-text.ts';
@@ -112,6 +113,7 @@ export function InviteDialog(props: {
           {caution !== undefined && <Caution>{caution}</Caution>}
         </>
       )}
+      <OtherChoices pool={props.pool} />
       <OpenInvites pool={props.pool} />
     </Dialog>
   );
@@ -186,6 +188,10 @@ function ShownLink(props: {
       )}
     </>
   );
+}
+
+function OtherChoices(props: { readonly pool: PoolView }) {
+  return drawAll(useSlots().inviteChoices, props);
 }
 
 function LocalLinkCaution() {
