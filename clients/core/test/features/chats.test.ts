@@ -20,7 +20,7 @@ import {
 } from '../../testing/chats.ts';
 import { storedText, userOf } from '../../testing/conversation.ts';
 import { fileOf, stopAll, type TestClient } from '../../testing/index.ts';
-import { Club } from '../../testing/losses/club.ts';
+import { Club, replacePasskey } from '../../testing/losses/club.ts';
 import { pretend } from '../../testing/pretend.ts';
 import type { TestDevice } from '../../testing/test-client.ts';
 import { useRealCryptography } from '../../testing/test-seed.ts';
@@ -208,7 +208,7 @@ t.test("[CHAT-7] whoever joins with the partner's invite is a third person", asy
   const [id, whispered] = await visit(b, async (it) => {
     await begin(it, userC, 'Secret');
     const group = await it.engine.sleep.wake(groupOf(it).id);
-    return [chatOf(it).id, group?.entries.privateTexts()[0]?.text ?? ''];
+    return [chatOf(it).id, group?.entries.privateTexts()[0]?.text ?? ''] as const;
   });
   const [ada, ben] = [a.open(), b.open()];
   await ada.succeeds(ada.rockpool.acceptInvite(whispered.split('#')[1]));
@@ -313,7 +313,14 @@ t.test(
     });
     await world.time.pass(2 * DAY_MS);
     for (const place of [b, c]) t.same(await visit(place, read), []);
-    await visit(c, (it) => it.succeeds(it.rockpool.endMembership(id, userC)));
+    await visit(c, async (it) => {
+      await world.time.pass(60_000);
+      t.notOk(
+        ids.some((pool) => roomOf(it, pool)),
+        'both pools sleep',
+      );
+      await it.succeeds(it.rockpool.endMembership(id, userC));
+    });
     await visit(c, (it) => t.same([chatsOf(it), tracesAt(it)], [[], 0]));
   },
 );
@@ -376,7 +383,7 @@ t.test('[CHAT-13] an owner adds a known person, who is told by whom', async (t) 
     t.equal(await it.failureOf(it.rockpool.addMember(group, userC)), 'POOL_OWNERS_ONLY');
     t.equal(await it.failureOf(it.rockpool.addMember(poolId, 'ab')), 'PERSON_UNREACHABLE');
     await it.succeeds(it.rockpool.addMember(poolId, userC));
-    return [group, poolId];
+    return [group, poolId] as const;
   });
   t.match(toCy(), [
     { message: { pool: id, poolName: 'Keys', author: 'Ben' }, subject: { is: 'added' } },
@@ -420,3 +427,26 @@ t.test("[CHAT-9] others cannot use up a person's limit of pools", async (t) => {
   t.match(poolAt(c, groupOf(b).id).chatRequests, [{ invite: { author: { name: 'Ben' } } }]);
   await stopAll(a, b, c);
 });
+
+t.test(
+  '[CHAT-14] the invite of an added person is replaced when they remove a passkey',
+  async (t) => {
+    const club = new Club();
+    const [ada, ben] = [club.device(), club.device()];
+    await club.found({ Ada: ada, Ben: ben });
+    const userId = await club.visit(ben, (it) =>
+      it.succeeds(it.rockpool.setAlias(club.poolId, 'Skipper')).then(() => userOf(it)),
+    );
+    const before = await club.visit(ada, async (it) => {
+      const { poolId } = await it.succeeds(it.rockpool.createPool('Keys'));
+      await it.succeeds(it.rockpool.addMember(poolId, userId));
+      return poolAt(it, poolId);
+    });
+    await club.visit(ben, (it) => replacePasskey(it, ben.authenticator));
+    const { invites } = await club.visit(ada, (it) => poolAt(it, before.id));
+    t.same(
+      invites.map(({ id }) => id === before.invites[0]?.id),
+      [false],
+    );
+  },
+);

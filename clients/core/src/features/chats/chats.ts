@@ -78,8 +78,11 @@ function poolPart({ engine, list, turns }: Context, part: ChatRoom): PoolPartOf<
   return {
     marker: part.marker,
     summary: (view) => part.summary(view),
-    // The chat shows all entries of a pool that it has replaced.
-    hasWork: () => room.isMember && !!list.of(room.id)?.others.includes(part),
+    // An open chat shows all entries of a pool that it has replaced, and its row counts the unread ones.
+    hasWork: () => {
+      const chat = room.isMember ? list.of(room.id) : undefined;
+      return !!chat?.others.includes(part) && (!chat.main.room.summary || room.view().unread > 1);
+    },
     view: () => {
       const { third } = room.authors.openedChat ?? {};
       const isTold = third !== undefined && room.keeping.chatClosedTo(third) !== undefined;

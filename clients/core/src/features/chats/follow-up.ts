@@ -66,10 +66,14 @@ export class FollowUp {
 
   /** To be called with the chats and all invites whenever they may have changed. */
   onChanged(chats: readonly Chat[], invites: readonly Invite[]): void {
-    for (const { room } of chats.flatMap(({ others }) => others))
+    const replaced = chats.flatMap(({ main, others }) => (main.room.summary ? [] : others));
+    for (const { room } of replaced)
       if (room.isMember && room.summary) this.#engine.sleep.outdate(room.id);
     const mayHaveWork =
-      chats.some(({ main, others }) => !main.hasPartner || others.length > 0) ||
+      replaced.length > 0 ||
+      chats.some(({ main, others }) =>
+        [main, ...others].some((it) => it.room.isMember && !it.hasPartner),
+      ) ||
       invites.some((it) => this.#list.isUnanswered(it) || exposedId(this.#engine, it)) ||
       this.#noNews(chats, invites).length > 0;
     if (mayHaveWork) this.#check.request();
@@ -100,8 +104,12 @@ export class FollowUp {
     if (!joiner.mayAct || !engine.session.online) return;
     if (!engine.hasCaughtUp) return this.#check.request();
     for (const invite of invites.toReversed()) {
+      const isLike = (it: Invite) => it.poolId === invite.poolId && it.other === invite.other;
       const id = exposedId(engine, invite);
-      if (id) await this.#try(invite.other, () => replaceInvite(engine, invite, id));
+      if (id)
+        await this.#try(invite.other, () =>
+          replaceInvite(engine, invite, id, invites.findLast(isLike) === invite),
+        );
       if (joiner.isDue(invite)) await this.#try(invite.other, () => joiner.follow(invite));
     }
     for (const chat of list.chats()) {

@@ -128,7 +128,7 @@ function isOwnInvite(pool: { links: readonly StoredLink[]; invite: Bytes }, user
   });
 }
 
-/** [CHAT-14] The id of this person's invite, if it is open and a device of its recipient has ended since the whisper. */
+/** [CHAT-14] The id of this person's invite, if it is open and its recipient has had an ending since the whisper. */
 export function exposedId(
   { chains, pools, session }: FeatureContext,
   invite: Invite,
@@ -153,22 +153,28 @@ export function exposedId(
     ?.members.find(({ user }) => toHex(user[1]) === other);
   const chain = member && chains.user(member.user);
   if (!made || !chain) return undefined;
-  const timesMs = [...deviceEndings(chain).ended.values()].map(
-    ({ seq }) => chain.links[seq]?.time ?? 0,
-  );
+  const { ended, newestSeq } = deviceEndings(chain);
+  const seqs = [newestSeq, ...[...ended.values()].map(({ seq }) => seq)];
+  const timesMs = seqs.map((seq) => chain.links[seq]?.time ?? 0);
   const hasEnded = timesMs.some((ms) => whisper.timeMs < ms && ms < session.nowMs());
   return hasEnded ? view.invites.find(({ id }) => id === toHex(made.hash))?.id : undefined;
 }
 
-/** [CHAT-14] */
-export function replaceInvite(engine: FeatureContext, invite: Invite, id: Id): Acted<unknown> {
+/** [CHAT-14] The new invite comes first, because only the open one tells the next start that work is left. */
+export function replaceInvite(
+  engine: FeatureContext,
+  invite: Invite,
+  id: Id,
+  isNewest: boolean,
+): Acted<unknown> {
   const { kind, poolId, sharedId, other: userId } = invite;
   return engine.sleep.whileOpen([poolId, sharedId], async () => {
     const [room, shared] = [engine.rooms.get(poolId), engine.rooms.get(sharedId)];
     if (!room?.isOwner || !shared) return succeeded();
+    const isDue = isNewest && shared.isMember && !room.members.all().has(userId);
+    const sent = isDue ? await whisperInvite(engine, kind, { room, shared, userId }) : succeeded();
     const withdrawn = await withdrawInvite(engine, room, id);
-    const isDue = withdrawn.ok && shared.isMember && !room.members.all().has(userId);
-    return isDue ? whisperInvite(engine, kind, { room, shared, userId }) : withdrawn;
+    return sent.ok ? withdrawn : sent;
   });
 }
 

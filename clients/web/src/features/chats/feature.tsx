@@ -16,7 +16,7 @@ import english from '../../../messages/en/chats.json' with { type: 'json' };
 import railEnglish from '../../../messages/en/rail.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 import { pageFlag } from '../../platform/page-flag.ts';
-import { openDialog, openNewPool, places, usePlace } from '../../platform/place/use-place.ts';
+import { openDialog, openPool, places, usePlace } from '../../platform/place/use-place.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { inSharedPool, notBorrowed } from '../../shell/dialogs.tsx';
 import type {
@@ -116,11 +116,9 @@ async function openChat(rockpool: Rockpool, poolId: Id, person: PersonView): Pro
     opening.set(started.ok || !isAwaited ? undefined : { name, error: started.error }),
   );
   if (!started.ok || !isAwaited) return;
-  // Back must lead neither to the list of people, nor to a chat that could not be joined.
-  const [place, chatId] = [places.current(), started.value.poolId];
-  const isListed = rockpool.view().pools.some(({ id }) => id === (place.poolId ?? id));
-  if (place.dialog !== undefined || !isListed) places.replace({ poolId: chatId });
-  else openNewPool(chatId);
+  // Back must not lead to the list of people.
+  if (places.current().dialog === undefined) openPool(started.value.poolId);
+  else places.replace({ poolId: started.value.poolId });
 }
 
 /** It covers the shared pool until the chat is there, so that nothing private is written into the wrong field. */
@@ -156,7 +154,14 @@ function FollowRequest() {
   const isNamed = (it: ChatRequest) => poolId !== undefined && it.poolId === poolId;
   const shared = pools.find(({ chatRequests }) => chatRequests?.some(isNamed));
   const from = shared?.chatRequests?.find(isNamed)?.invite.author;
-  const accept = useEffectEvent(() => shared && from && openChat(rockpool, shared.id, from));
+  const accept = useEffectEvent(async () => {
+    if (shared === undefined || from === undefined) return;
+    // No dialog covers the page meanwhile, because the chat may appear before the action ends.
+    const started = await rockpool.startChat(shared.id, from.userId).catch(failedUnexpectedly);
+    if (places.current().poolId !== poolId) return;
+    if (!started.ok) opening.set({ name: shownName(from), error: started.error });
+    else if (started.value.poolId !== poolId) places.replace({ poolId: started.value.poolId });
+  });
   const dueId = server.status === 'online' && from?.userId;
   useEffect(() => {
     if (dueId) void accept();
