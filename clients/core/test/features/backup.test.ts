@@ -52,6 +52,11 @@ t.test('[BKP-7] only an owner turns it on, and nothing is uploaded before', asyn
     t.match(pool, { backup: { isOn: true }, mailbox: { isOn: true } });
     t.same(texts, ['early'], "the owner's device has uploaded another member's history");
   });
+  await visit(a, turn(false));
+  await visit(c);
+  mailbox.backup.restore();
+  await visit(c, say('later'));
+  t.same(mailbox.backup.disk.items, [], 'a server that forgets the switch gets nothing');
 });
 
 t.test(
@@ -229,6 +234,8 @@ t.test('[BKP-5] an owner undoes what a thief has taken out', async (t) => {
   t.same(await textsAt(c), []);
   await visit(a, (it) => it.succeeds(it.rockpool.repairBackup(it.pool.id)));
   t.notOk(hasLong(backup), 'what its author has deleted is taken out again');
+  await visit(a, (it) => it.succeeds(it.rockpool.repairBackup(it.pool.id)));
+  t.notOk(hasLong(backup), 'also if this device has known the deletion before');
   await visit(c, async (it) => {
     t.same(it.texts, ['precious']);
     await it.succeeds(it.rockpool.fetchFile(it.pool.id, id));
