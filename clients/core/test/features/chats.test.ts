@@ -258,6 +258,7 @@ t.test(
       t.match(chatOf(it), { name: 'Ben', chat: { awaitsFirst: true } });
       await it.succeeds(it.rockpool.receivePushed(chatOf(it).id, toCy()[0]?.records ?? []));
       t.same([await read(it), tracesAt(it)], [['Hello'], 0]);
+      t.equal(lastOf(it).author.name, 'Ben');
     });
     await a.stop();
   },

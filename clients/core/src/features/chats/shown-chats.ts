@@ -163,15 +163,21 @@ export class ShownChats {
       facts.invites.some((it) => it.kind === 'chat' && !it.whisper.mine) &&
       merged.entries.length === 0;
     const last = this.#last.get(pool.id);
+    const partner = { userId, name, hue, ...unsure };
+    // A push may bring a message before the partner's name has come through this pool.
+    const lacksName = facts.partner.isNameUnknown && !isNameUnknown;
+    const entries = lacksName
+      ? merged.entries.map((it) => (it.author.userId === userId ? { ...it, author: partner } : it))
+      : merged.entries;
     return {
       ...merged,
-      entries: this.#whispers.inPlace(merged.entries, copies, loadedFromMs(pool)),
+      entries: this.#whispers.inPlace(entries, copies, loadedFromMs(pool)),
       files: this.#whispers.inPlace(merged.files, copies, 0),
       ...{ name, hue, ...(known?.picture && { picture: known.picture }) },
-      ...(state === 'starting' &&
+      ...((state === 'starting' || (state === 'open' && lacksName)) &&
         known && { members: reuseIfEqual(last?.members, withPartner(pool.members, known)) }),
       chat: reuseIfEqual(last?.chat, {
-        partner: { userId, name, hue, ...unsure },
+        partner,
         state,
         replaces,
         ...(awaitsFirst && { awaitsFirst }),
