@@ -5,7 +5,27 @@ import { mutantsOf } from './mutant.ts';
 const source = (name: string) => `clients/core/src/features/mailbox/${name}.ts`;
 const test = (name: string) => `clients/core/test/features/mailbox/${name}.test.ts`;
 
+const ENDINGS = 'clients/core/src/identity/chains/ended-devices.ts';
+const THIEVES = 'clients/core/test/features/restore/hostile.test.ts';
+
 export const MAILBOX_MUTANTS = [
+  ...mutantsOf(ENDINGS, test('key-rules'), [
+    ["a borrowed computer's end counts", "capability === 'full'", 'true'],
+    [
+      'only the first ending counts',
+      "if (capability === 'full')",
+      "if (capability === 'full' && newestSeq < 0)",
+    ],
+  ]),
+  ...mutantsOf(ENDINGS, THIEVES, [
+    ['a removed passkey is no ending', 'statement.passkeys || ', ''],
+    ['expired keys outlast an ending', '&& expiry > (', '&& Infinity > ('],
+  ]),
+  ...mutantsOf('clients/core/src/features/restore/rings.ts', THIEVES, [
+    ['an opener needs no proof', 'isVouchedFor(crypto, it, chain)', 'true'],
+    ['the halves of a pair need not fit', ' && isWhole(crypto, it)', ''],
+    ['a damaged ring stays', ' || !this.#merged.has(toHex(name)))', ')'],
+  ]),
   ...mutantsOf(source('key-rules'), test('key-rules'), [
     ["a member's chain that is too new is ignored", 'members.isNewer ||', ''],
     ["a pool's chain that is too new is ignored", "host.chains.isNewer('pool', room.ref) ||", ''],
@@ -24,16 +44,6 @@ export const MAILBOX_MUTANTS = [
       "a chat's private record is sealed for all",
       'authors.openedChat && keeping.isPrivate(written)',
       'false',
-    ],
-    [
-      "a borrowed computer's end counts",
-      "filter(({ entry }) => entry.capability === 'full')",
-      'filter(() => true)',
-    ],
-    [
-      'only the first ending counts',
-      'Math.max(...full.map(({ ending }) => ending?.seq ?? -1))',
-      'Math.min(...full.map(({ ending }) => ending?.seq ?? Infinity))',
     ],
     ['what cites a join is hidden from the joiner', 'poolSeq < join.seq && ', ''],
     ['what is later than a join is hidden from the joiner', ' && ms < join.ms', ''],
@@ -81,8 +91,12 @@ export const MAILBOX_MUTANTS = [
     ['a key with an unknown head is granted', 'if (!this.hasHead(key)) return [];', ''],
     ['a member with an unknown ending gets a grant', '!unknown.has(member) && ', ''],
     ['a late member gets a grant', ' && this.admits(user, key.before)', ''],
-    ['a borrowed computer gets a grant', "entry.capability === 'full' && this.#room", 'this.#room'],
-    ['an ended device gets a grant', ' && this.#room.device(id)', ''],
+    [
+      'a borrowed computer gets a grant',
+      "entry.capability === 'full' && (this.#room",
+      '(this.#room',
+    ],
+    ['an ended device gets a grant', 'this.#room.device(id) || awaited', 'true || awaited'],
   ]),
   ...mutantsOf(source('keys'), test('keys'), [
     [
@@ -151,14 +165,10 @@ export const MAILBOX_MUTANTS = [
     ],
     [
       'a grant is sent after a pause has begun',
-      '    this.#checkAllowed();\n    if (!devices',
-      '    if (!devices',
+      '    this.#checkAllowed();\n    const allowed',
+      '    const allowed',
     ],
-    [
-      'a grant is sent to a device that has just ended',
-      '!devices.every(({ device }) => room.device(toHex(device)))',
-      'false',
-    ],
+    ['a grant is sent to a device that has just ended', 'allowed.has(toHex(device))', 'true'],
     ['a chain counts as read without a server', "result === 'offline' || ", ''],
     [
       'a chain counts as read after a passing refusal',

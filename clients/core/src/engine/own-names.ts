@@ -29,6 +29,7 @@ export class OwnNames {
   #device: string | undefined;
   /** The device name that is being written, or was written last. */
   readonly #written = new WeakMap<PoolRoom, string>();
+  readonly #profileWrites = new WeakMap<PoolRoom, Promise<unknown>>();
   readonly #programWrites = new WeakMap<PoolRoom, Promise<unknown>>();
 
   constructor(host: OwnNamesHost) {
@@ -73,7 +74,14 @@ export class OwnNames {
     await this.#shareProgram(room);
     const known = room.people.tag(userId);
     if (chosen !== undefined && (known?.name !== chosen.name || known.hue !== chosen.hue)) {
-      await room.write('profile', { v: 1, name: chosen.name, hue: chosen.hue });
+      // The action and the node's report both open a new pool. A welcome would lack the first of two equal records.
+      const writing =
+        this.#profileWrites.get(room) ??
+        room
+          .write('profile', { v: 1, name: chosen.name, hue: chosen.hue })
+          .finally(() => this.#profileWrites.delete(room));
+      this.#profileWrites.set(room, writing);
+      await writing;
     }
     await this.#host.introduce(room);
     await this.#shareDevice(room);

@@ -35,8 +35,8 @@ export interface PoolPart {
   catchUp?(): Promise<unknown>;
   /** Whether this part expects such records, and has not fetched them yet. */
   isBehind?(): boolean;
-  /** Some part has fetched them. */
-  onCaughtUp?(): void;
+  /** Some part has fetched them. `mayHaveLost`: the server may have lost some before. */
+  onCaughtUp?(mayHaveLost?: boolean): void;
   /** Whether a server has yet to take something that the person has sent here. Undefined if this part cannot tell yet. */
   hasUnsent?(): boolean | undefined;
   /** The page is hidden, and may be stopped within a second. Work that waits for a timer must begin now. */

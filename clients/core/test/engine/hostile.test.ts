@@ -236,7 +236,10 @@ t.test(
     const arrival = liar.arrival.secret;
     if (link === undefined || arrival.kind !== 'invite') throw new Error('no link');
     const { invite } = arrival;
-    t.match(await within(createAccount(liar, link, { by: 'invite', invite })), { ok: true });
+    const choices = { name: '', isRestorable: false };
+    t.match(await within(createAccount(liar, link, { by: 'invite', invite }, choices)), {
+      ok: true,
+    });
     t.match(await within(joinPool(liar, invite)), { ok: true });
     const room = liar.rooms.get(a.pool.id)!;
     const made = randomBytes(32);

@@ -34,9 +34,7 @@ t.test('an opening without news costs one request more with 24 pools than with 4
   t.same(many.firstScreen, { listed: 24, awake: [many.shown] });
   t.equal(many.reads, few.reads);
   t.same(many.requests.toSorted(), [...few.requests, 'listTicket'].toSorted());
-  const looks = few.requests.filter((it) => it === '/mailbox/backup/look');
-  t.equal(looks.length, 2, 'the shown pool and "My devices" each ask for their backup');
-  t.ok(few.requests.length - looks.length <= 10, few.requests.join());
+  t.ok(few.requests.length <= 10, few.requests.join());
   t.equal(many.connections, 2, 'one in the shown pool, and one in "My devices"');
 });
 

@@ -302,3 +302,20 @@ t.test('[BKP-10] removing a lost phone at once keeps what only the backup has', 
       t.same([texts, pool.backup], [['from the lost phone'], { isOn: true }]),
     );
 });
+
+t.test('[BKP-7] it gets nothing while the mailbox is off, and the rest afterwards', async (t) => {
+  const { mailbox, a, b } = await threeApart();
+  const setMailbox = (isOn: boolean) =>
+    visit(a, (it) => it.succeeds(it.rockpool.setMailbox(it.pool.id, isOn)));
+  const isStored = () =>
+    mailbox.backup.disk.items.some(({ data }) => Buffer.from(data).includes('meanwhile'));
+  await visit(a, turn(true));
+  await setMailbox(false);
+  const trouble = await visit(b, (it) =>
+    it.sendText('meanwhile').then(() => it.pool.backup?.trouble),
+  );
+  t.same([trouble, isStored()], ['paused', false]);
+  await setMailbox(true);
+  await visit(b);
+  t.ok(isStored());
+});

@@ -326,3 +326,17 @@ t.test(
     await ada.stop();
   },
 );
+
+t.test('a newcomer to a new pool is told of nothing missing', async (t) => {
+  const { a, join } = await club();
+  const fragment = await visit(a, async (it) => {
+    const { poolId } = await it.succeeds(it.rockpool.createPool('Cove'));
+    await it.succeeds(it.rockpool.setMailbox(poolId, true));
+    await it.succeeds(it.rockpool.sendText(poolId, 'Hello'));
+    return new URL((await it.succeeds(it.rockpool.invite(poolId))).link).hash.slice(1);
+  });
+  t.same(await join({ id: '', fragment }, 'Dee', (it) => [it.texts, it.pool.missing]), [
+    ['Hello'],
+    undefined,
+  ]);
+});

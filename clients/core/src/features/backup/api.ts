@@ -9,13 +9,14 @@ export interface PoolBackup {
   /** An owner has turned it on. */
   readonly isOn: boolean;
   /**
+   * - `paused`: it gets nothing new, because an owner has turned the mailbox off.
    * - `absent`: these servers keep no backups any more.
    * - `down`: it does not answer.
    * - `full`: it has refused messages for lack of room; `filesFull`: only files.
    * - `emptied`: it has lost what it had, which this device is uploading again.
    * - `faulty`: it has returned something that does not open, or has not returned what it lists.
    */
-  readonly trouble?: 'absent' | 'down' | 'full' | 'filesFull' | 'emptied' | 'faulty';
+  readonly trouble?: 'paused' | 'absent' | 'down' | 'full' | 'filesFull' | 'emptied' | 'faulty';
   /** Records are being fetched from it. */
   readonly isFetching?: true;
   /** This device is uploading history or files that it lacks. */

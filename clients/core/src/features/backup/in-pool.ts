@@ -53,7 +53,7 @@ export class BackupInPool implements PoolPartOf<typeof backup> {
     this.#visit.wasFilled = memo?.wasFilled ?? false;
   }
 
-  /** A pool without a backup costs one look each time that it opens, because nothing else tells an empty device. */
+  /** A pool without a backup costs one look on each day that it opens, because nothing else tells an empty device. */
   get #isInUse(): boolean {
     return this.#parts.setting.wasChosen || this.#parts.box.streams.size > 0;
   }
@@ -97,8 +97,10 @@ export class BackupInPool implements PoolPartOf<typeof backup> {
   }
 
   /** Whoever has left something in the mailbox may have granted a key here too. */
-  onCaughtUp(): void {
-    if (this.#visit.waitsForKey) void this.#visit.tasks.read.run();
+  onCaughtUp(mayHaveLost = false): void {
+    const isFirstDoubt = mayHaveLost && !this.#visit.mayLackSetting && !this.#isInUse;
+    this.#visit.mayLackSetting ||= mayHaveLost;
+    if (this.#visit.waitsForKey || isFirstDoubt) void this.#visit.tasks.read.run();
   }
 
   onFileChanged(fileId: string): void {

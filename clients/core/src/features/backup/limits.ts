@@ -21,3 +21,5 @@ export const NEWEST_RECORDS = 32;
 /** The devices whose ends it reads in one request, and in all. */
 export const NEWEST_AT_ONCE_DEVICES = 6;
 export const NEWEST_DEVICES = 24;
+/** A pool without a backup asks for one at most this often. */
+export const FOUND_EMPTY_MS = 24 * 3600 * 1000;

@@ -40,6 +40,7 @@ export function createParts(host: PartsHost, maySeal: () => boolean, onSwitched:
     ...common,
     fetcher,
     setting: new Switch(room, box, onSwitched),
+    mailboxSetting: new Switch(room, new Box(service, room, () => {}), onSwitched),
     drops: new DueDrops(room, '/backup'),
     removals: new Removals(room, box, index, fetcher),
     uploader: new RecordUploader(common),

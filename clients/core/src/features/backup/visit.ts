@@ -16,6 +16,7 @@ import { NotNow, Task } from '../mailbox/task.ts';
 import type { PoolBackup } from './api.ts';
 import { BackupFiles } from './backup-files.ts';
 import { fetchNewest } from './fetch-newest.ts';
+import { noteFoundEmpty, wasFoundEmpty } from './found-empty.ts';
 import { AUTHORS_TURN_MS, CHECK_PAUSES, FULL_PAUSE_MS, LOOK_PAUSES } from './limits.ts';
 import type { Parts } from './parts.ts';
 import { Rewriter } from './rewriter.ts';
@@ -28,6 +29,8 @@ export class Visit {
   stage: 'unread' | 'listed' | 'fetched' = 'unread';
   isFetching = false;
   waitsForKey = false;
+  /** The mailbox, through which the setting would have come, has been emptied. */
+  mayLackSetting = false;
   /** Whether the backup had keys at the last look or upload. */
   wasFilled = false;
   completeFiles: readonly Id[] = [];
@@ -80,12 +83,23 @@ export class Visit {
   }
 
   get #mayUpload(): boolean {
-    return this.maySeal && this.#parts.setting.isOn && this.#parts.box.switch?.on !== 0;
+    return (
+      this.maySeal &&
+      this.#parts.setting.isOn &&
+      this.#parts.box.switch?.on !== 0 &&
+      !this.#isPaused
+    );
+  }
+
+  /** [BKP-7] An owner with a released version sees no backup, and turns the mailbox off to keep messages off the server. */
+  get #isPaused(): boolean {
+    return this.#parts.mailboxSetting.isOff;
   }
 
   get trouble(): PoolBackup['trouble'] {
     const { service, room, box, setting } = this.#parts;
     const refused = (why: string) => [...this.#refusals].filter(([, it]) => it.reason === why);
+    if (this.#isPaused) return 'paused';
     if (service.offer === 'none') return 'absent';
     if (service.isDown) return 'down';
     if (service.offer && !service.hasBackup) return 'absent';
@@ -159,6 +173,10 @@ export class Visit {
   async #read(): Promise<void> {
     if (!this.#parts.room.isOwn) await afterMail(this.#parts);
     const { room, box, fetcher, removals, setting, uploader } = this.#parts;
+    if ((await wasFoundEmpty(room)) && !setting.wasChosen && !this.mayLackSetting) {
+      this.stage = 'fetched';
+      return this.#onFetched();
+    }
     const isSwitchRead = await this.#list();
     // A lacking record may be the rule that hides the history from somebody, who would be granted its keys.
     if (this.stage === 'unread' && !fetcher.isBehind) this.stage = 'listed';
@@ -166,7 +184,7 @@ export class Visit {
     const isFetched = room.host.platform.onlySends || (await this.#fetch());
     this.stage = 'fetched';
     this.#onFetched();
-    if (!setting.wasChosen && box.streams.size === 0 && isSwitchRead) return;
+    if (!setting.wasChosen && box.streams.size === 0 && isSwitchRead) return noteFoundEmpty(room);
     // Bodies may have come that were lacking.
     uploader.reconsider();
     void this.tasks.upkeep.run();

@@ -52,6 +52,11 @@ export class Switch {
     return (this.#confirmed ?? this.#ofLeaver)?.on === 1;
   }
 
+  /** Whether the newest setting says so, confirmed or not. */
+  get isOff(): boolean {
+    return this.#settings.of(this.#key)?.on === 0;
+  }
+
   /** [REC-15] An unconfirmed setting neither switches the box nor empties it. */
   get #confirmed(): Setting | undefined {
     const newest = this.#settings.of(this.#key);

@@ -40,6 +40,8 @@ export interface RestoreView {
   readonly state: 'saved' | 'checking' | 'failed';
   /** The server keeps things that this device cannot open. */
   readonly isLocked?: true;
+  /** This device has just signed in, and is reading what the server keeps. */
+  readonly isFetching?: true;
   /** This device has opened and read what another device has saved. */
   readonly isRestored?: true;
 }

@@ -84,7 +84,7 @@ function inOwnPool(visits: Visits): PoolPart {
 }
 
 function viewOf(
-  { rings, isOn, isRestored, state, service }: Visits,
+  { rings, isOn, isRestored, isFetching, state, service }: Visits,
   chain: UserChain,
 ): RestoreView {
   const whileUsable = service.isUsable ? state : 'checking';
@@ -96,6 +96,7 @@ function viewOf(
     passkeys: credentials.length,
     paperKeyOpens: recovery !== undefined && recoverySeq !== undefined,
     ...(rings.isLocked && { isLocked: true }),
+    ...(isFetching && { isFetching }),
     ...(isRestored && { isRestored }),
   };
 }

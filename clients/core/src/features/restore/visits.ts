@@ -72,6 +72,12 @@ export class Visits {
     void this.task.run();
   }
 
+  get isFetching(): boolean {
+    return (
+      this.#isNew && this.state !== 'failed' && !this.rings.isLocked && this.#engine.session.online
+    );
+  }
+
   /** Whether work that is due will be done soon. */
   get isWorking(): boolean {
     const { platform } = this.#engine;
@@ -170,7 +176,7 @@ export class Visits {
 
   /** Resolves with false if it could only read. */
   async #visit(visit: Visit, rooms: readonly Room[]): Promise<boolean> {
-    const [{ box, chain }, { rings }] = [visit, this];
+    const [{ box, chain }, { rings }, hasAllRooms] = [visit, this, this.service.isUsable];
     if (this.#isStale) {
       this.#isStale = false;
       await box.look();
@@ -181,7 +187,7 @@ export class Visits {
     await rings.forget('isRestoring');
     if (visit.secrets === this.#secrets) this.#forgetSecrets();
     this.isRestored = rings.hasOpened && !rings.isLocked;
-    this.#isNew &&= !this.service.isUsable;
+    this.#isNew &&= !hasAllRooms;
     const pauseMs = rings.isLocked ? this.#lockedPauses.shift() : undefined;
     if (pauseMs !== undefined) this.#signIn.scope.after(pauseMs, () => this.lookAgain());
     if (!this.#mayWrite) return false;

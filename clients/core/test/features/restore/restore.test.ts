@@ -282,3 +282,14 @@ t.test('an empty device reads the mail of all its pools before it writes to any'
   );
   await phone.stop();
 });
+
+t.test('an empty device says that it is fetching until the names are there', async (t) => {
+  const { club, time, phone } = await adaAndBen();
+  club.mailbox.roundTripMs = 500;
+  const client = phone.open();
+  await client.succeeds(client.rockpool.signIn());
+  await time.until('it fetches', () => client.view.me?.restore?.isFetching === true);
+  await time.until('that is over', () => !client.view.me?.restore?.isFetching);
+  t.same([client.pool.name, client.view.me?.firstSync], ['Harbour', undefined]);
+  await client.stop();
+});

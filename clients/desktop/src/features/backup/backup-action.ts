@@ -13,6 +13,7 @@ const EFFECTS = new Map([
   ['repair', 'What was taken out of it in the last 7 days is back, except deleted messages.'],
 ]);
 const TROUBLES = {
+  paused: 'It gets nothing new while the mailbox is off.',
   absent: 'These servers keep no backups any more.',
   down: 'It does not answer. New messages are added once it does.',
   full: 'It is full. It keeps what it has, and takes no new messages.',

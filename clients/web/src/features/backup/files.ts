@@ -34,3 +34,10 @@ export function backupOfCopies(
   const areListed = copies.every(({ pool, entryId }) => pool?.backup?.files?.includes(entryId));
   return t(areListed ? 'lastCopy.listed' : 'lastCopy.unlisted');
 }
+
+/** The same for all files of these pools. A sleeping pool does not tell which of them are listed. */
+export function backupOfPools(pools: readonly (PoolView | undefined)[]): string {
+  const idsOf = (pool: PoolView | undefined) =>
+    pool?.isAsleep ? [''] : (pool?.files.map(({ id }) => id) ?? []);
+  return backupOfCopies(pools.flatMap((pool) => idsOf(pool).map((entryId) => ({ pool, entryId }))));
+}

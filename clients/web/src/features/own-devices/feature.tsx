@@ -29,7 +29,12 @@ function FirstSyncNote() {
   };
   return (
     <div role="status">
-      {takesLong && me?.firstSync !== undefined && (
+      {takesLong && me?.restore?.isFetching && (
+        <div className="first-sync">
+          <p>{t('fetching')}</p>
+        </div>
+      )}
+      {takesLong && me?.firstSync !== undefined && !me.restore?.isFetching && (
         <div className="first-sync">
           <p>
             <strong>{t('isNew')}</strong> {firstSyncInWords(me.firstSync, me.devices, pools)}

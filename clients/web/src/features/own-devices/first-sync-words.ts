@@ -5,7 +5,7 @@ import { t } from './texts.ts';
 const NAMED_MAX = 3;
 
 type Device = Pick<OwnDeviceView, 'deviceId' | 'name' | 'kind' | 'online'>;
-type Pool = Pick<PoolView, 'id' | 'name' | 'hasInventedName'>;
+type Pool = Pick<PoolView, 'id' | 'name' | 'hasInventedName' | 'chat'>;
 
 /** What a new device waits for, and what the person can do about it. */
 export function firstSyncInWords(
@@ -34,7 +34,7 @@ function devicesSentence(devices: readonly Device[]): string {
 function poolsSentence(pools: readonly Pool[]): string {
   if (pools.length === 0) return '';
   const names = pools
-    .filter(({ hasInventedName }) => !hasInventedName)
+    .filter(({ hasInventedName, chat }) => !hasInventedName && !chat?.partner.isNameUnknown)
     .slice(0, NAMED_MAX)
     .map(({ name }) => t('quoted', { name }));
 

@@ -9,6 +9,7 @@ export function outlookInWords({ me, pools, ownPool }: ClientView): string {
   const restore = me?.restore;
   if (restore === undefined) return t('outlook.noServer');
   if (!restore.isOn) return t('outlook.off');
+  if (ownPool?.backup?.trouble === 'paused') return t('outlook.paused');
   if (restore.state === 'failed' || ownPool?.backup?.trouble) return t('outlook.failed');
   const isSaving = [ownPool, ...pools].some((it) => it?.backup?.isSaving);
   if (restore.state === 'checking' || isSaving) return t('outlook.checking');

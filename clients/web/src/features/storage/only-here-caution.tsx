@@ -3,10 +3,12 @@ import { useEffect } from 'react';
 import english from '../../../messages/en/storage.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
+import { useView } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { bytesInWords } from '../../ui/words.ts';
+import { backupOfPools } from '../backup/files.ts';
 import { useStorage } from './pool-limit.tsx';
 
 const t = texts('storage', english);
@@ -23,6 +25,7 @@ export function OnlyHereCaution(props: {
   readonly without?: 'device' | 'person';
 }) {
   const { storage, error } = useStorage();
+  const { pools, ownPool } = useView();
   const { poolId, named = 0, onCounted } = props;
   useEffect(() => {
     if (storage || error) onCounted(true);
@@ -34,7 +37,12 @@ export function OnlyHereCaution(props: {
   if (count <= named) return null;
   return (
     <>
-      <Caution>{t(`last.${only}`, { count, size: bytesInWords(bytes) })}</Caution>
+      <Caution>
+        {t(`last.${only}`, { count, size: bytesInWords(bytes) })}{' '}
+        {backupOfPools(
+          poolId === undefined ? [ownPool, ...pools] : pools.filter(({ id }) => id === poolId),
+        )}
+      </Caution>
       <Button onClick={() => openDialog('storage')}>{t('last.saveFirst')}</Button>
     </>
   );
