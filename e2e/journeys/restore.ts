@@ -9,7 +9,7 @@ import { expect } from '../kit/waiting.ts';
 
 const SWITCH = { name: 'Bring my things back on a new device' };
 
-journey.use({ clusterOptions: { nodes: 1, mailbox: true } });
+journey.use({ clusterOptions: { nodes: 1, mailbox: true }, usesHeadlessShell: false });
 
 /** The same page keeps its authenticator. A copy of a passkey would lack its PRF. */
 async function signInEmpty(person: Person, origin: string): Promise<void> {
@@ -20,13 +20,18 @@ async function signInEmpty(person: Person, origin: string): Promise<void> {
   await person.press('Sign in with a passkey');
 }
 
+const playButton = ({ page }: Person) =>
+  page.locator('.voice-message .audio-player button').first();
 const row = ({ page }: Person, name: string) => page.locator('.pool-rail-item', { hasText: name });
 
 journey(
   'a passkey brings everything back to an empty browser while nobody is online',
   tags({ tier: 'ci', features: ['restore'] }),
   async ({ onCluster: test }) => {
-    const [ada, ben] = [await test.person('ada'), await test.person('ben', PHONE)];
+    const [ada, ben] = [
+      await test.person('ada', { permissions: ['microphone'] }),
+      await test.person('ben', PHONE),
+    ];
     const traffic = recordTraffic([ada, ben]);
     const { origin } = test.cluster;
     const leave = (person: Person) =>
@@ -67,6 +72,10 @@ journey(
       await row(ada, 'My devices').click();
       await ada.page.getByRole('heading', { name: 'My devices' }).first().waitFor();
       await ada.say('Buy rope');
+      await ada.press('Record a voice message');
+      await expect(ada.page.getByRole('timer')).not.toHaveText('0:00');
+      await ada.press('Send the voice message');
+      await expect(playButton(ada)).toBeEnabled();
       await leave(ada);
     });
     await test.step("Ben's empty phone has the names, the waiting mail and his draft", async () => {
@@ -83,11 +92,13 @@ journey(
       await keepShot(ben, 'restore-settings');
       await ben.open('about:blank');
     });
-    await test.step("Ada's empty browser has her note, which no server could read", async () => {
+    await test.step("Ada's empty browser has her notes, which no server could read", async () => {
       await signInEmpty(ada, origin);
       await row(ada, 'Harbour').waitFor();
       await row(ada, 'My devices').click();
       await ada.reads('Buy rope');
+      await expect(playButton(ada)).toBeEnabled();
+      await expect(ada.page.locator('[data-mark=here]')).toHaveCount(0);
       const sent = Buffer.concat(traffic.bodies);
       assert.deepEqual(
         ['Buy rope', 'Shall I bring', 'Harbour'].filter((it) => sent.includes(it)),

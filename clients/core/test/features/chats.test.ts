@@ -451,3 +451,25 @@ t.test(
     );
   },
 );
+
+for (const days of [0, 122]) {
+  t.test(`[CHAT-8] a first message reaches an empty phone after ${days} days`, async (t) => {
+    const club = new Club();
+    const [ben, dee] = [club.device(), club.device()];
+    await club.found({ Ben: ben, Dee: dee }, { hasBackup: true });
+    const [benId, deeId] = [await club.visit(ben, userOf), await club.visit(dee, userOf)];
+    const lost = await club.visit(dee, ({ view }) => view.me?.deviceId ?? '');
+    await club.visit(ben, (it) => begin(it, deeId, 'Can you drive me?'));
+    club.world.time.jump(days * DAY_MS);
+    const phone = club.device(dee.authenticator);
+    await visit(phone, async (it) => {
+      await it.succeeds(it.rockpool.signIn());
+      await it.succeeds(it.rockpool.shutOutDevice(lost));
+    });
+    if (days > 0) {
+      await club.visit(phone, (it) => open(it, benId));
+      await club.visit(ben);
+    }
+    t.same(await club.visit(phone, read), ['Can you drive me?']);
+  });
+}

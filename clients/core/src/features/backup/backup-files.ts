@@ -75,7 +75,7 @@ export class BackupFiles {
   /** Resolves with whether any blocks were due. Other devices may be at the same file, and so it looks first. */
   async uploadSome(offer: OfferedFile): Promise<boolean> {
     if (!this.#isDue(offer)) return false;
-    if (!this.#isNew(offer) || !this.isListed) await this.look();
+    if (!(this.isOwn(offer) && this.#isNew(offer)) || !this.isListed) await this.look();
     const missing = this.#missing(offer);
     if (missing.length > 0) await uploadBlocks(this.#host, offer, missing, this.#pace);
     return missing.length > 0;
@@ -86,7 +86,7 @@ export class BackupFiles {
     const { entry, file } = offer;
     const { network, onlySends } = room.host.platform;
     return (
-      (this.isOwn(offer) || !(this.#isNew(offer) || onlySends || network.isMetered?.())) &&
+      (this.isOwn(offer) || !(this.#isLeftToAuthor(offer) || onlySends || network.isMetered?.())) &&
       typeof service.offer === 'object' &&
       file.size <= service.offer.fileBytesMax &&
       // [FILE-5] The offer of a known root must not fetch a file out of another pool.
@@ -94,6 +94,13 @@ export class BackupFiles {
       lifeOf(room, entry.timeMs) > 0 &&
       this.#missing(offer).length > 0
     );
+  }
+
+  #isLeftToAuthor(offer: OfferedFile): boolean {
+    const [{ room }, { deviceId }] = [this.#host, offer.entry];
+    const isAway =
+      room.host.mesh.path(room.id, deviceId).path === 'offline' || room.away.has(deviceId);
+    return this.#isNew(offer) && !isAway;
   }
 
   #isNew({ entry }: OfferedFile): boolean {

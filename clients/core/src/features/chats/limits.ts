@@ -5,7 +5,7 @@ export const CHAT_CHECK_DELAY_MS = 500;
 /** If the servers have refused that, it waits at least this long before it tries again. */
 export const CHAT_RETRY_MS = 60_000;
 /** The invite to a chat is renewed for this long after the newest message that waits for the partner. */
-export const CHAT_RENEWED_FOR_MS = 90 * 24 * 3_600_000;
+export const CHAT_RENEWED_FOR_MS = 365 * 24 * 3_600_000;
 /** A device that runs renews the invite to one chat at most this often. */
 export const CHAT_RENEWAL_PAUSE_MS = 3_600_000;
 /** A device joins no further pool of a chat by itself once the chat has this many. */

@@ -68,7 +68,8 @@ export class MailboxInPool implements PoolPartOf<typeof mailbox>, Watched {
         this.#writer.tasks.upkeep.runAfter(hasNews ? 0 : CONFIRMATION_WAIT_MS);
         this.#writer.tasks.files.runAfter(0);
         if (hasNews && !this.#isCatchingUp) room.host.followUpRemovalsSoon();
-        for (const part of room.parts.values()) part.onCaughtUp?.(this.#parts.box.switch?.on !== 1);
+        const mayHaveLost = this.#parts.box.own('status', room.self.device) === undefined;
+        for (const part of room.parts.values()) part.onCaughtUp?.(mayHaveLost);
       },
     });
     this.#writer = new Writer(this.#parts, this.#reader);

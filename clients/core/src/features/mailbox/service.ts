@@ -456,9 +456,11 @@ export class MailboxService {
     const reason = REFUSALS[status ?? 0] ?? 'down';
     if (status === 401 || status === 403) this.#dropTickets();
     // It may be restarting with a newer release.
-    if (status === undefined || status >= 500) this.#lacksLists = false;
+    const mayRestart = status === undefined || status >= 500;
+    if (mayRestart) this.#lacksLists = false;
     // The mailbox may have been taken away, or come back with other limits.
-    if (status === 404 || status === 413) this.#infoMs = Number.NEGATIVE_INFINITY;
+    if (status === 404 || status === 413 || (mayRestart && reason === 'down' && !this.hasBackup))
+      this.#infoMs = Number.NEGATIVE_INFINITY;
     // A single request without an answer is usual on a phone. Without a node it is this device that is offline.
     const isCertain = status !== undefined || ++this.#unanswered > 1;
     if (reason === 'down' && isCertain && this.#engine.session.online) this.#setDown(true);

@@ -114,6 +114,8 @@ export class Visits {
     this.#secrets = secrets;
     this.#isStale = true;
     await this.task.run();
+    // A run that was under way may have failed before this one could begin.
+    if (this.#secrets !== undefined) await this.task.run();
     return this.#secrets === undefined;
   }
 

@@ -30,14 +30,14 @@ export interface DeliveryMark {
 }
 
 type Message = TextEntry | FileEntry;
-type Pool = Pick<PoolView, 'id' | 'members' | 'delivery' | 'mailbox' | 'unpushed'>;
+type Pool = Pick<PoolView, 'id' | 'members' | 'delivery' | 'mailbox' | 'unpushed' | 'backup'>;
 type Reach = Pick<DeliveryMark, 'reached' | 'awaited' | 'copies'> & {
   readonly isDelivered: boolean;
   /** The number of recipients. */
   readonly all: number;
 };
 
-/** Undefined for the messages of others, and for a file of which only the device that has offered it knows more. */
+/** Undefined for the messages of others, and for one of which only the device that has sent it knows more. */
 export function deliveryMark(entry: Message, pool: Pool): DeliveryMark | undefined {
   if (!entry.mine) return undefined;
   const ofRecord = recordReach(entry, pool);
@@ -47,7 +47,7 @@ export function deliveryMark(entry: Message, pool: Pool): DeliveryMark | undefin
   const isForNobody = outdated.length > 0 && outdated.length === reach.awaited.length;
   const isLeft = !isForNobody && isInMailbox(entry, pool);
   const isKnown = entry.kind === 'text' || entry.transfer.isUnsent || !ofRecord.isDelivered;
-  if (!isDelivered && !isLeft && !isKnown) return undefined;
+  if (!isDelivered && !isLeft && (!isKnown || mayBeRestored(entry, pool))) return undefined;
   // Whoever has seen the card of a file, or a text before its edit, may still lack the message.
   const isSeen = isDelivered && (entry.seenBy?.length ?? 0) > 0;
   const state = isSeen ? 'seen' : isDelivered ? 'delivered' : isLeft ? 'left' : 'here';
@@ -58,6 +58,14 @@ export function deliveryMark(entry: Message, pool: Pool): DeliveryMark | undefin
     ...(outdated.length > 0 && { outdated }),
     ...(isUnpushed && { isUnpushed }),
   };
+}
+
+/** Only the device that has written a message knows who has got it, and that may be lost. */
+function mayBeRestored({ deviceId }: Message, { backup, members }: Pool): boolean {
+  if (!backup?.isOn || backup.trouble) return false;
+  return (
+    members.find(({ isMe }) => isMe)?.devices.find(({ isThis }) => isThis)?.deviceId !== deviceId
+  );
 }
 
 /** The recipients, members or devices, to whom the mailbox brings nothing. */

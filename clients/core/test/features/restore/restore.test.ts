@@ -293,3 +293,41 @@ t.test('an empty device says that it is fetching until the names are there', asy
   t.same([client.pool.name, client.view.me?.firstSync], ['Harbour', undefined]);
   await client.stop();
 });
+
+t.test(
+  '[BKP-12] a file from just before the backup, and one sent without a network, come back',
+  async (t) => {
+    const { club, time, ada, ben, phone } = await adaAndBen();
+    const offer = (name: string) => (it: TestClient) =>
+      it.succeeds(it.rockpool.offerFile(it.pool.id, fileOf(name, Buffer.from(name))));
+    await club.visit(ben, offer('photo'));
+    await club.visit(ada, async (client) => {
+      await act(client, (it, pool) => it.setBackup(pool, true));
+      club.mailbox.state = 'silent';
+      await offer('voice')(client);
+    });
+    club.mailbox.state = 'up';
+    await visit(ada);
+    time.jump(120 * DAY_MS);
+    await club.visit(phone, async (client) => {
+      for (const { id } of client.files) await act(client, (it, pool) => it.fetchFile(pool, id));
+      t.same(
+        client.files.map(({ transfer }) => transfer.state),
+        ['complete', 'complete'],
+      );
+    });
+  },
+);
+
+t.test('an open device notices that the mailbox was updated', async (t) => {
+  const { club, time, ben } = await adaAndBen(false);
+  club.mailbox.backup.state = 'none';
+  await club.visit(ben, async (client) => {
+    club.mailbox.state = 'down';
+    await time.pass(26_000);
+    club.mailbox.state = 'up';
+    club.mailbox.backup.state = 'up';
+    await time.pass(30_000);
+    t.equal(await client.failureOf(client.rockpool.setRestorable(true)), 'succeeded');
+  });
+});

@@ -62,7 +62,7 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [['pool/removal/removal-exchange.ts', "peer.send({ type: 'removal', envelope });", '']],
     seed: 1,
     steps:
-      'a1 invite i0 2; b1 join i0; c1 join i0; meet; b1 lose-server; c1 lose-server; a1 remove c; a1 send m1; meet',
+      'a1 invite i0 2; b1 join i0; c1 join i0; meet; b1 send m2; seconds 2; a1 send m3; seconds 2; b1 lose-server; c1 lose-server; a1 remove c; a1 send m1; meet',
     violates: 'removed',
   },
   {

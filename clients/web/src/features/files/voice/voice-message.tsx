@@ -4,6 +4,7 @@ import english from '../../../../messages/en/voice.json' with { type: 'json' };
 import { texts } from '../../../platform/language/texts.ts';
 import { WAVEFORM_BARS } from '../../../shell/pictures/waveform.ts';
 import { IconButton } from '../../../ui/button.tsx';
+import { useFileFromBackup } from '../../backup/files.ts';
 import { Arrival } from '../albums/arrival.tsx';
 import { AudioPlayer, Bars } from './audio-player.tsx';
 import { durationInWords } from './duration.ts';
@@ -17,6 +18,7 @@ const EVEN_WAVEFORM: readonly number[] = Array(WAVEFORM_BARS).fill(48);
 type Props = { readonly entry: FileEntry; readonly poolId: Id };
 
 export function VoiceMessage({ entry, poolId }: Props) {
+  useFileFromBackup(poolId, entry);
   const isHere = entry.transfer.state === 'complete' && isPlayable(entry);
   const { waveform = EVEN_WAVEFORM, durationMs } = entry.preview ?? {};
   return (
