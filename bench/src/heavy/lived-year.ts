@@ -171,8 +171,11 @@ export async function liveYear(
 
 /** Fills the backup of each pool from this running device, and stops it. */
 export async function backUpAll(device: Device): Promise<void> {
-  for (const { id } of device.rockpool.view().pools)
+  for (const { id } of device.rockpool.view().pools) {
     succeed(await device.rockpool.setBackup(id, true));
+    // A row of the list would show the newest unread message instead.
+    device.rockpool.markShown(id, 'all');
+  }
   await settle([device], BACKUP_QUIET_MS);
   await device.stop();
 }

@@ -6,7 +6,7 @@ import { openProfile } from '@rockpool/e2e';
 import { Child } from '../harness/child.ts';
 import type { Link } from '../mailbox/link-main.ts';
 
-const SHOWN_MAX_MS = 300_000;
+const SHOWN_MAX_MS = 120_000;
 /** A person takes at least this long to confirm the prompt. */
 const PROMPT_MS = 2_000;
 
