@@ -81,7 +81,7 @@ journey(
       await untilAsleep(ada, 'Harbour');
     });
     await test.step('the search finds a message that the list does not show', async () => {
-      await ada.page.locator('.pool-rail-head button').click();
+      await ada.press('Search everything');
       await ada.page.getByRole('searchbox').fill('under the mat');
       await expect(ada.page.getByRole('dialog')).toContainText('The key is under the mat');
       await ada.page.getByRole('dialog').getByRole('button', { name: 'Close' }).click();

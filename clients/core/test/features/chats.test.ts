@@ -160,11 +160,11 @@ t.test('[CHAT-8] the invite is renewed while a message waits, but not for ever',
   const { world, b, userC } = await apart();
   await visit(b, (it) => begin(it, userC, 'Hello'));
   const open: number[] = [];
-  for (const days of [1, 7, 8, 50, 30]) {
+  for (const days of [1, 7, 8, 50, 62, 62, 62, 62, 62]) {
     await world.time.pass(days * DAY_MS);
     open.push(await visit(b, (it) => chatOf(it).invites.length));
   }
-  t.same(open, [1, 1, 1, 1, 0]);
+  t.same(open, [1, 1, 1, 1, 1, 1, 1, 1, 0]);
 });
 
 t.test(
