@@ -19,6 +19,8 @@ export class WelcomeDrops {
   readonly #contents: Contents;
   /** The listed records that were found to need no mark, each as invite, log and seq. */
   #kept = new Set<string>();
+  /** What the last run has dropped. */
+  #dropped = '';
 
   constructor(parts: Parts, contents: Contents) {
     this.#contents = contents;
@@ -44,7 +46,12 @@ export class WelcomeDrops {
         .flatMap(([invite, listing]) => this.#dueIn(invite, listing))
         .concat(...old)
         .filter(({ stream }) => room.isOwner || toHex(stream.account) === room.userId);
-      if (due.length > 0) await box.drop(due);
+      // Each drop brings a look, and so another run. That must end even if the box goes on listing the same.
+      const named = due
+        .map(({ stream, range }) => `${stream.id} ${stream.version} ${range}`)
+        .join();
+      if (due.length > 0 && named !== this.#dropped) await box.drop(due);
+      this.#dropped = named;
     }
   }
 
