@@ -36,7 +36,7 @@ export interface ClusterOptions {
   readonly rockpool?: readonly string[];
   /** A loopback address that stands for the machine's address on the local network. */
   readonly phoneAddress?: string;
-  /** Runs the mailbox too. Its sizes are variables in `env`. */
+  /** Runs the mailbox too. Without it, all that arrives has come directly. Its sizes are variables in `env`. */
   readonly mailbox?: boolean;
   /** Further variables for the launcher. */
   readonly env?: Readonly<Record<string, string>>;
@@ -80,9 +80,10 @@ export class RunningCluster implements Servers {
       const port = options.port ?? (await freeTcpPort());
       const command = [...(options.rockpool ?? ROCKPOOL), 'up', '--nodes', String(nodes)];
       if (options.phoneAddress) command.push('--phone-address', options.phoneAddress);
-      if (options.mailbox) command.push('--mailbox');
-      const variables = Object.entries(options.env ?? {}).map((pair) => pair.join('='));
-      if (variables.length > 0) command.unshift('env', ...variables);
+      // A variable, because released programs know no flag that turns it off.
+      const env = { ROCKPOOL_MAILBOX: options.mailbox ? 'yes' : 'no', ...options.env };
+      const variables = Object.entries(env).map((pair) => pair.join('='));
+      command.unshift('env', ...variables);
       const running = await launch(command, port, path, options.readyTimeoutMs);
       return new RunningCluster(running, { path, own }, nodes, command);
     } catch (error) {

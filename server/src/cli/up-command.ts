@@ -7,7 +7,7 @@ export const upCommand = command({
   name: 'up',
   summary: 'runs a complete Rockpool on this machine, to try it out',
   forms: [
-    '[--nodes] [--port] [--data] [--host [--authority]] [--phone] [--mailbox] [--fresh] [--demo]',
+    '[--nodes] [--port] [--data] [--host [--authority]] [--phone] [--mailbox] [--no-mailbox] [--fresh] [--demo]',
   ],
   options: LAUNCHER_OPTIONS,
   notes:

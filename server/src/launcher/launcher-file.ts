@@ -22,6 +22,8 @@ export interface LocalNode {
 export interface LauncherFile {
   readonly version: 1;
   readonly nodes: readonly LocalNode[];
+  /** Whether a start that says nothing runs the mailbox. Releases up to 0.3.0 neither write nor read it, and run none. */
+  readonly mailbox?: boolean;
 }
 
 /** Undefined if there is no such file. Throws an OperatorFailure if another version wrote it. */
@@ -55,9 +57,9 @@ function parse(path: string): LauncherFile | undefined {
   try {
     const file: unknown = JSON.parse(readShortFile(path, FILE_BYTES_MAX));
     if (typeof file !== 'object' || file === null) return undefined;
-    const { version, nodes } = file as Record<'version' | 'nodes', unknown>;
+    const { version, nodes, mailbox } = file as Record<keyof LauncherFile, unknown>;
     if (version !== 1 || !Array.isArray(nodes) || !nodes.every(isLocalNode)) return undefined;
-    return { version, nodes };
+    return { version, nodes, ...(typeof mailbox === 'boolean' && { mailbox }) };
   } catch {
     return undefined;
   }

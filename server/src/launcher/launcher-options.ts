@@ -21,6 +21,7 @@ export interface LauncherOptions {
   readonly dataDir: string;
   readonly fresh: boolean;
   readonly demo: boolean;
+  /** If it is left out, the data directory decides. */
   readonly mailbox?: boolean;
   /** The name under which people of other machines open this Rockpool. */
   readonly host?: string;
@@ -60,9 +61,10 @@ export const LAUNCHER_OPTIONS = {
     help: 'the same at this address, if the machine is on several networks',
   },
   mailbox: {
-    help: 'also runs the mailbox, which keeps sealed messages and files for devices that are away',
+    help: 'runs the mailbox, which keeps sealed messages and files for devices that are away (the default for a new data directory)',
     default: false,
   },
+  'no-mailbox': { help: 'runs none; a new data directory remembers that', default: false },
   fresh: { help: 'deletes the data directory first (asks at a terminal)', default: false },
   demo: { help: 'opens two browser windows as two people, with virtual passkeys', default: false },
 } as const;
@@ -85,9 +87,9 @@ export function readLauncherOptions(args: readonly string[], env: Environment): 
   if (hasPhones && host !== undefined) {
     throw new UsageError('With --host, phones open that name. Leave out --phone.');
   }
-  const hasMailbox = values.mailbox || isMailboxWanted(env);
+  const mailbox = readMailboxChoice(values.mailbox, values['no-mailbox'], env);
   // A mistake in the mailbox's variables should be told here, and not only in its log.
-  if (hasMailbox) readMailboxSizes(env);
+  if (mailbox !== false) readMailboxSizes(env);
   const usualPort = host === undefined || isLocalhost(host) ? '8080' : '443';
   return {
     nodes,
@@ -95,10 +97,16 @@ export function readLauncherOptions(args: readonly string[], env: Environment): 
     dataDir: resolve(values.data ?? launcherData(env)),
     fresh,
     demo,
-    ...(hasMailbox ? { mailbox: true } : {}),
+    ...(mailbox === undefined ? {} : { mailbox }),
     ...(host === undefined ? {} : { host, authority }),
     ...(hasPhones ? { phoneAddress: readPhoneAddress(values['phone-address']) } : {}),
   };
+}
+
+function readMailboxChoice(isOn: boolean, isOff: boolean, env: Environment): boolean | undefined {
+  if (isOn && isOff) throw new UsageError('give either --mailbox or --no-mailbox');
+  if (isOn || isOff) return isOn;
+  return env['ROCKPOOL_MAILBOX']?.trim() ? isMailboxWanted(env) : undefined;
 }
 
 function readPhoneAddress(typed: string | undefined): string {

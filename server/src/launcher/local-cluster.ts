@@ -19,6 +19,7 @@ import { freeTcpPort, LOOPBACK } from './free-ports.ts';
 import { type FrontDoor, MAILBOX_UPSTREAM, openFrontDoor } from './front-door.ts';
 import {
   isLauncherDirectory,
+  type LauncherFile,
   type LocalNode,
   readLauncherFile,
   writeLauncherFile,
@@ -66,10 +67,11 @@ export async function startLocalCluster(options: LocalClusterOptions): Promise<L
   const nodes = await choosePorts(count, former?.nodes ?? []);
   // Open the port first: do not create a cluster that nobody can reach.
   const certificate = certificateFor(options);
-  const mailboxPort = options.mailbox ? await otherPort(nodes) : undefined;
+  const mailbox = former === undefined ? (options.mailbox ?? true) : (former.mailbox ?? false);
+  const mailboxPort = (options.mailbox ?? mailbox) ? await otherPort(nodes) : undefined;
   const door = await openPublicPort({ ...options, mailboxPort }, nodes, certificate);
   try {
-    await initialise(options, nodes);
+    await initialise(options, { version: 1, nodes, mailbox });
     await certificate?.open((next) => door.useCertificate(next));
     const phone = await openForPhones(options, door);
     return new RunningLocalCluster({ ...options, mailboxPort }, nodes, door, certificate, phone);
@@ -278,11 +280,12 @@ async function openPublicPort(
 // Write the launcher's file first: it lets --fresh delete the directory if this start fails.
 async function initialise(
   { dataDir, fresh, say }: LocalClusterOptions,
-  nodes: readonly LocalNode[],
+  file: LauncherFile,
 ): Promise<void> {
+  const { nodes } = file;
   mkdirSync(join(dataDir, 'logs'), { recursive: true, mode: 0o700 });
   await keepOthersOut(dataDir);
-  writeLauncherFile(dataDir, { version: 1, nodes });
+  writeLauncherFile(dataDir, file);
   const dataDirs = nodes.map(({ name }) => nodeDirectory(dataDir, name));
   const made = await Promise.all(dataDirs.map((dir) => isInitialised(dir)));
   if (made.every((done) => done)) return;

@@ -1,6 +1,6 @@
 // The mailbox as a process of `rockpool up --mailbox`, behind its front door.
 import { once } from 'node:events';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -44,4 +44,28 @@ t.test('the front door leads to the mailbox, and says 502 while it is down', asy
   const [refused] = await once(huge, 'response');
   t.equal(refused.resume().statusCode, 413, 'the front door itself refuses a huge body');
   t.equal(cluster.readyNodes(), 1);
+});
+
+t.test('a new data directory has a mailbox, and an existing one keeps what it had', async (t) => {
+  const dataDir = await mkdtemp(join(tmpdir(), 'rockpool-up-'));
+  t.teardown(() => rm(dataDir, { recursive: true }));
+  const hasMailbox = async (flags: readonly string[] = [], env = {}) => {
+    const args = ['--nodes', '1', '--data', dataDir, '--port', `${await freeTcpPort()}`, ...flags];
+    const options = { ...readLauncherOptions(args, env), webDir: dataDir, changed() {} };
+    const cluster = await startLocalCluster(options);
+    await cluster.stop();
+    return cluster.mailboxLine() !== undefined;
+  };
+  t.equal(await hasMailbox(), true);
+  t.equal(await hasMailbox([], { ROCKPOOL_MAILBOX: 'no' }), false);
+  t.equal(await hasMailbox(), true);
+
+  const path = join(dataDir, 'launcher.json');
+  const { version, nodes } = JSON.parse(await readFile(path, 'utf8'));
+  await writeFile(path, JSON.stringify({ version, nodes }));
+  t.equal(await hasMailbox(['--mailbox']), true);
+  t.equal(await hasMailbox(), false, 'as 0.3.0 wrote the directory');
+
+  t.equal(await hasMailbox(['--fresh', '--no-mailbox']), false);
+  t.equal(await hasMailbox(), false);
 });
