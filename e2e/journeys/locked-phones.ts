@@ -68,7 +68,6 @@ async function meet(test: ClusterTest, ada: Phone, ben: Phone): Promise<void> {
   const pool = ada.page.url();
   await ben.open('about:blank');
   await ada.say('Welcome');
-  await ada.press('Turn the mailbox on');
   await ben.open(pool);
   for (const phone of [ada, ben]) {
     await phone.button('Turn on notifications').first().click();

@@ -61,7 +61,9 @@ journey(
 
     await arrive(ada, 'Ada makes a pool and an invite', async () => {
       await ada.createAccount(await test.cluster.firstAdminLink());
-      await ada.createPool(POOL);
+      await expect(ada.page.getByRole('checkbox', { name: 'Use the mailbox' })).toBeChecked();
+      await expect(ada.page.getByRole('checkbox', { name: /backup/ })).not.toBeChecked();
+      await ada.createPool(POOL, { declinesMailbox: true });
       await rename(ada, ADA);
       pool = ada.page.url();
       invite = await inviteGroup(ada, 5);

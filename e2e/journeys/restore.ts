@@ -45,10 +45,14 @@ journey(
     await test.step('Ada declines at first, and Ben takes the default', async () => {
       await signUp(ada, await test.cluster.firstAdminLink(), 'Ada');
       await ada.page.getByRole('switch', SWITCH).uncheck();
+      // The server says only after her first pool that it has a mailbox.
+      const made = Promise.withResolvers<void>();
+      await ada.page.route('**/mailbox', (route) => made.promise.then(() => route.continue()));
       await ada.press('Create account');
       await ada.page.getByRole('textbox', { name: 'Pool name' }).waitFor();
       await ada.createPool('Harbour');
-      await ada.page.getByRole('switch', { name: 'Use the mailbox' }).click();
+      made.resolve();
+      await expect(ada.page.getByRole('switch', { name: 'Use the mailbox' })).toBeChecked();
       await signUp(ben, await ada.invite(), 'Ben');
       await keepShot(ben, 'restore-sign-up');
       await ben.press('Join with a new account');

@@ -93,13 +93,14 @@ export class Person {
     await this.messageField.waitFor();
   }
 
-  async createPool(name: string): Promise<void> {
+  async createPool(name: string, { declinesMailbox = false } = {}): Promise<void> {
     // An account without pools sees the form once it knows that it has none, which can be while the dialog is open.
     const isInDialog = !(await this.poolNameField.isVisible());
     if (isInDialog) await this.press('New pool');
     const form = isInDialog ? this.page.getByRole('dialog') : this.page;
     const field = form.getByRole('textbox', { name: 'Pool name' });
     await field.fill(name);
+    if (declinesMailbox) await form.getByRole('checkbox', { name: 'Use the mailbox' }).uncheck();
     await form.getByRole('button', { name: 'Create pool', exact: true }).click();
     await field.waitFor({ state: 'detached' });
     await this.#leavesDialog();

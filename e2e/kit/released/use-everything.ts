@@ -61,7 +61,7 @@ export async function leaveMail({ ben, desk, keeper }: Scene): Promise<void> {
 }
 
 async function changeMembers({ test, ada, ben }: Scene): Promise<void> {
-  await ada.createPool(HARBOUR);
+  await ada.createPool(HARBOUR, { declinesMailbox: true });
   const link = await inviteGroup(ada, 5);
   await ben.joinAsMember(link);
   const cem = await Person.arrive(test.browser, 'cem');
@@ -186,7 +186,7 @@ async function chooseSettings({ test, ada, ben, desk, keeper }: Scene): Promise<
   await window.messageField.fill(TEXTS.windowDraft);
   await ben.press('New pool');
   await ben.page.getByRole('checkbox', { name: /whoever runs this server/ }).check();
-  await ben.createPool('Kept for Ben');
+  await ben.createPool('Kept for Ben', { declinesMailbox: true });
   await keeper.agent.event('keeping');
   await window.leave();
 }

@@ -115,7 +115,7 @@ async function useDevices(test: BrowserTest, directory: string): Promise<void> {
   const scene = { test, ada, ben, desk, keeper, more };
   await test.step('two people and two agents meet', async () => {
     await ada.createAccount(await cluster.firstAdminLink());
-    await ada.createPool(POOL);
+    await ada.createPool(POOL, { declinesMailbox: true });
     await ada.rename(PEOPLE[0]);
     await desk.joinAccount(ada, 2);
     await keeper.joinAccount(ada, 3, '--always-on', '--for-everybody', '--disk-limit', '2GB');

@@ -1,4 +1,4 @@
-import type { Id, PoolView } from '@rockpool/client-core';
+import type { Id, PoolView, Rockpool } from '@rockpool/client-core';
 import { POOL_NAME_BYTES_MAX } from '@rockpool/protocol';
 import { Link, MonitorSmartphone } from 'lucide-react';
 import { useState } from 'react';
@@ -20,12 +20,27 @@ import { JoinForm } from '../ways-in/on-use.ts';
 
 const t = texts('pools', english);
 
+const LATE_OFFER_MAX_MS = 60_000;
+
+/** On a slow network, a person may make their first pool before the server has said that it has a mailbox. */
+function turnOnOnceOffered(rockpool: Rockpool, poolId: Id): void {
+  const check = () => {
+    if (rockpool.view().me?.mailbox === undefined) return;
+    stop();
+    void rockpool.setMailbox(poolId, true);
+  };
+  const stop = rockpool.subscribe(check);
+  setTimeout(stop, LATE_OFFER_MAX_MS);
+  check();
+}
+
 function CreatePoolForm({ onCreated }: { readonly onCreated?: (poolId: Id) => void }) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
   const [name, setName] = useState('');
   const { me } = useView();
-  const [hasMailbox, setHasMailbox] = useState(false);
+  const [wantsMailbox, setWantsMailbox] = useState(true);
+  const hasMailbox = wantsMailbox && me?.mailbox !== undefined;
   const [hasBackup, setHasBackup] = useState(false);
   const hasOwnAnchor = me?.devices.some(({ kind }) => kind === 'anchor') === true;
   const [isKept, setIsKept] = useState(true);
@@ -43,6 +58,7 @@ function CreatePoolForm({ onCreated }: { readonly onCreated?: (poolId: Id) => vo
         if (!isKept) await rockpool.keepPool(poolId, false);
         // If this fails, the mailbox is offered again at the first message that waits.
         if (hasMailbox) await rockpool[hasBackup ? 'setBackup' : 'setMailbox'](poolId, true);
+        else if (wantsMailbox && !isOnServer) turnOnOnceOffered(rockpool, poolId);
         // A notice tells the person if the server's always-on device does not join.
         if (isOnServer && !hasMailbox) void rockpool.addServerAnchor(poolId);
         onCreated?.(poolId);
@@ -57,7 +73,7 @@ function CreatePoolForm({ onCreated }: { readonly onCreated?: (poolId: Id) => vo
         onChange={(event) => setName(event.target.value)}
       />
       {me?.mailbox !== undefined && (
-        <Choice isChosen={hasMailbox} onChange={setHasMailbox}>
+        <Choice isChosen={hasMailbox} onChange={setWantsMailbox}>
           {t('useMailbox')}
         </Choice>
       )}
