@@ -99,12 +99,15 @@ async function doubtedVoter() {
     replaced: nothing,
     leadership: nothing,
     nodes: () => ({
+      level: 1,
+      voterTarget: undefined,
       staying: [self, b, c],
       leaving: [],
       isDeparting: () => false,
     }),
     isConnected: () => true,
     places: { machineOf: (node) => node, zoneOf: () => '', toldBy: () => ({}) },
+    proposeTarget: () => {},
     departed: nothing,
     fatal: (error) => {
       throw error;

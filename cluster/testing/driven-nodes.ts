@@ -158,6 +158,7 @@ export class DrivenNodes {
       nodes: () => meta,
       isConnected: () => true,
       places: { machineOf: () => 'h', zoneOf: () => '', toldBy: () => ({}) },
+      proposeTarget: () => {},
       departed: () => {},
       fatal: fail,
     });

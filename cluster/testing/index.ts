@@ -3,6 +3,7 @@
 
 export { addRows } from './add-rows.ts';
 export { DamagedNode, isHonest } from './damaged-node.ts';
+export { initFive } from './init-five.ts';
 export { BatchedSocket } from './key-value/batched-socket.ts';
 export { type FrameShape, frameBuffer } from './key-value/frame-buffer.ts';
 export { type KeyValue, type KeyValueClient, PAGE_ROWS_MAX } from './key-value/key-value-client.ts';

@@ -65,6 +65,7 @@ export interface DriverPorts {
   readonly places: ReconcilerPorts['places'];
   /** The node is no longer a member of any group. */
   departed(nodeId: string): void;
+  readonly proposeTarget: ReconcilerPorts['proposeTarget'];
   fatal(error: unknown): void;
 }
 

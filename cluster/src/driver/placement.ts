@@ -1,6 +1,5 @@
 // Decides which nodes should be members and voters of a group, and the next change towards that. Every node
-// is a member of every group. Three nodes vote (in the meta group five, from nine nodes on); the others are
-// learners.
+// is a member of every group. Three or five nodes vote (ADR 0063); the others are learners.
 //
 // A vote moves only to a node where its cost (costOf) is lower. The cost counts these faults, the worst first:
 // voters that share a zone, voters that share a machine, votes on nodes that are gone, and unequal shares of votes
@@ -8,11 +7,15 @@
 
 import type { ConfigurationChange } from '../core/configuration.ts';
 import type { Configuration, NodeId } from '../core/entry.ts';
+import type { VoterTarget } from '../meta/voter-target.ts';
 import type { Presence } from './presence.ts';
 import type { VoteShares } from './vote-shares.ts';
 
 const VOTERS = 3;
-const META_VOTERS = 5;
+const MORE_VOTERS = 5;
+/** Of five voters, so that the others are a majority. */
+const ZONE_VOTERS_MAX = 2;
+/** Without a target, the meta group has five voters from so many nodes on, as released leaders decide. */
 const META_VOTERS_FROM = 9;
 
 /** The most important part comes first; a later one only decides between equals. */
@@ -23,6 +26,7 @@ export interface Placement {
   readonly configuration: Configuration;
   /** The nodes that are not leaving, ordered by id. */
   readonly staying: readonly NodeId[];
+  readonly target?: VoterTarget | undefined;
   /** True for nodes that are known to leave. A node that is merely unknown here may have joined since. */
   readonly isDeparting: (node: NodeId) => boolean;
   /**
@@ -40,6 +44,28 @@ export interface Placement {
   readonly leader: NodeId;
 }
 
+type NodePlaces = Pick<Placement, 'staying' | 'presenceOf' | 'machineOf' | 'zoneOf'>;
+
+/** undefined while a node may be away, because its place may then be unknown, and if five cannot vote anyway. */
+export function voterTargetOf(places: NodePlaces): VoterTarget | undefined {
+  const { staying, presenceOf } = places;
+  if (staying.length < MORE_VOTERS) return undefined;
+  if (staying.some((node) => presenceOf(node) !== 'steady')) return undefined;
+  return hasFiveApart(staying, places) ? MORE_VOTERS : VOTERS;
+}
+
+/** Whether five of these nodes keep a majority without any two machines, and without any one of several zones. */
+function hasFiveApart(nodes: readonly NodeId[], places: NodePlaces): boolean {
+  const { staying, presenceOf, machineOf, zoneOf } = places;
+  const machinesOf = (some: readonly NodeId[]) => new Set(some.map(machineOf)).size;
+  if (machinesOf(nodes) < MORE_VOTERS) return false;
+  const zones = new Set(staying.filter((node) => presenceOf(node) !== 'gone').map(zoneOf));
+  if (zones.size === 1) return true;
+  const byZone = [...Map.groupBy(nodes, zoneOf).values()];
+  const votes = byZone.reduce((sum, zone) => sum + Math.min(machinesOf(zone), ZONE_VOTERS_MAX), 0);
+  return votes >= MORE_VOTERS;
+}
+
 /** undefined if no change is needed, or none is possible yet. */
 export function nextChange(placement: Placement): ConfigurationChange | undefined {
   const { configuration, staying, isDeparting, mustReceiveLog } = placement;
@@ -48,7 +74,8 @@ export function nextChange(placement: Placement): ConfigurationChange | undefine
   if (missing.length > 0) return { addLearners: missing };
   const leaving = voters.filter((voter) => isDeparting(voter));
   const kept = voters.length - leaving.length;
-  const wanted = Math.max(0, wantedVoters(placement, kept) - kept);
+  const size = canHaveFive(placement) ? MORE_VOTERS : neededVoters(placement, kept);
+  const wanted = Math.max(0, size - kept);
   const promote = chooseVoters(placement, wanted);
   // Two voters are no safer than one: stay with one until two more can be promoted.
   if (promote.length === wanted && wanted + leaving.length > 0) {
@@ -59,7 +86,19 @@ export function nextChange(placement: Placement): ConfigurationChange | undefine
   const gone = learners.filter((learner) => isDeparting(learner) && !mustReceiveLog(learner));
   if (gone.length > 0) return { remove: gone };
   if (leaving.length > 0) return undefined;
-  return kept > wantedVoters(placement, kept) ? demoteVoter(placement) : moveVoter(placement);
+  return kept > size ? demoteVoter(placement) : moveVoter(placement);
+}
+
+/**
+ * Five voters stay whoever is away. A vacancy that no learner can fill at once is not waited for, because that
+ * learner may be dead. Three vote meanwhile, since four survive no more losses.
+ */
+function canHaveFive(placement: Placement): boolean {
+  const { target, configuration, isDeparting } = placement;
+  if (target !== MORE_VOTERS) return false;
+  const kept = configuration.voters.filter((voter) => !isDeparting(voter));
+  if (kept.length >= MORE_VOTERS) return true;
+  return hasFiveApart([...kept, ...chooseVoters(placement, MORE_VOTERS - kept.length)], placement);
 }
 
 /** The cheapest learners that can vote at once. */
@@ -77,7 +116,7 @@ function chooseVoters(placement: Placement, count: number): readonly NodeId[] {
   return chosen;
 }
 
-/** For the meta group of a cluster that has shrunk. A voter that may be away goes first. */
+/** For a group that returns to three voters. A voter that may be away goes first. */
 function demoteVoter(placement: Placement): ConfigurationChange | undefined {
   const { configuration, leader, presenceOf } = placement;
   const followers = configuration.voters.filter((voter) => voter !== leader);
@@ -161,24 +200,27 @@ export function nodesBlockingRemoval(after: {
   readonly group: number;
   readonly configuration: Configuration;
   readonly staying: readonly NodeId[];
+  readonly target: VoterTarget | undefined;
   readonly isLive: (node: NodeId) => boolean;
 }): readonly NodeId[] {
   const { configuration, staying, isLive } = after;
   const kept = staying.filter((node) => configuration.voters.includes(node));
   const others = staying.filter((node) => !kept.includes(node));
-  const vacancies = Math.max(0, wantedVoters(after, kept.length) - kept.length);
+  const vacancies = Math.max(0, neededVoters(after, kept.length) - kept.length);
   const filled = Math.min(vacancies, others.filter(isLive).length);
   const voting = kept.filter(isLive).length + filled;
   if (filled === vacancies && voting > (kept.length + vacancies) / 2) return [];
   return staying.filter((node) => !isLive(node));
 }
 
-function wantedVoters(
-  { group, staying }: Pick<Placement, 'group' | 'staying'>,
+/** A leaving voter stays until the group has so many others. */
+function neededVoters(
+  { group, staying, target }: Pick<Placement, 'group' | 'staying' | 'target'>,
   kept: number,
 ): number {
   if (staying.length < VOTERS) return Math.max(1, kept);
-  return group === 0 && staying.length >= META_VOTERS_FROM ? META_VOTERS : VOTERS;
+  if (target !== undefined) return VOTERS;
+  return group === 0 && staying.length >= META_VOTERS_FROM ? MORE_VOTERS : VOTERS;
 }
 
 /** Rotates the list by group number, so that the groups have different voters. */

@@ -5,10 +5,11 @@
 import { type ConfigurationChange, isMember } from '../core/configuration.ts';
 import type { RaftStatus } from '../core/types.ts';
 import { META_GROUP } from '../meta/slot-groups.ts';
+import { VOTER_TARGET_LEVEL, type VoterTarget } from '../meta/voter-target.ts';
 import type { ClusterLogger } from '../options.ts';
 import type { GroupMember } from './group-member.ts';
 import { LeaderBalance, type LedGroup } from './leader-balance.ts';
-import { nextChange } from './placement.ts';
+import { nextChange, voterTargetOf } from './placement.ts';
 import type { Places } from './places.ts';
 import { Presences } from './presence.ts';
 import { UnknownLeader } from './unknown-leader.ts';
@@ -22,6 +23,8 @@ const LAG_MAX = 64;
 export interface NodesView {
   readonly staying: readonly string[];
   readonly leaving: readonly string[];
+  readonly level: number;
+  readonly voterTarget: VoterTarget | undefined;
   isDeparting(node: string): boolean;
 }
 
@@ -36,6 +39,8 @@ export interface ReconcilerPorts {
   wake(group: number): void;
   /** As far as this node knows, no group has the node as a member. */
   departed(node: string): void;
+  /** Called again until the meta group has stored it. */
+  proposeTarget(target: VoterTarget): void;
 }
 
 interface GroupView {
@@ -81,12 +86,20 @@ export class Reconciler {
     }
     if (this.#members.get(META_GROUP)?.raft.role !== 'leader') return;
     for (const node of nodes.leaving) if (this.#isInNoGroup(node)) this.#ports.departed(node);
+    this.#updateTarget(nodes);
   }
 
   /** The connection to the node broke. */
   lost(node: string): void {
     this.#presences.lost(node);
     this.#unknown.lost(node);
+  }
+
+  #updateTarget({ level, staying, voterTarget }: NodesView): void {
+    if (level < VOTER_TARGET_LEVEL) return;
+    const { machineOf, zoneOf } = this.#ports.places;
+    const target = voterTargetOf({ staying, presenceOf: this.#presences.of, machineOf, zoneOf });
+    if (target !== undefined && target !== voterTarget) this.#ports.proposeTarget(target);
   }
 
   /** The meta group goes to the next voter in their order, so that each has its turn. */
@@ -114,6 +127,7 @@ export class Reconciler {
       group,
       configuration: status.configuration,
       staying: nodes.staying,
+      target: nodes.voterTarget,
       isDeparting: (node) => nodes.isDeparting(node),
       mustReceiveLog: (node) => group === META_GROUP && this.#isInOtherGroup(node),
       isCaughtUp: (learner) => isConnected(learner) && isCaughtUp(status, learner),

@@ -17,6 +17,7 @@ export const CLUSTER_ROW = {
   level: 0x03,
   departure: 0x04,
   fullDisk: 0x10,
+  voterTarget: 0x11,
 } as const;
 /** The level of the oldest clusters. */
 export const FIRST_LEVEL = 1;

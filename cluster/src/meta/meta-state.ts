@@ -17,6 +17,13 @@ import {
 import { decodeNodeCommand } from './node-commands.ts';
 import { type NodeChange, NodeList } from './node-list.ts';
 import { SlotGroups } from './slot-groups.ts';
+import {
+  decodeVoterTarget,
+  readVoterTarget,
+  VOTER_TARGET_LEVEL,
+  type VoterTarget,
+  voterTargetRow,
+} from './voter-target.ts';
 
 const NO_NODES: readonly MemberNode[] = [];
 
@@ -24,6 +31,7 @@ export class MetaState {
   #list: NodeList;
   #slotTable: SlotTable;
   #level: number;
+  #voterTarget: VoterTarget | undefined;
   #changed: () => void = () => {};
   #levelChanged: () => void = () => {};
   #slotGroups: SlotGroups;
@@ -37,6 +45,7 @@ export class MetaState {
   constructor(rows: readonly KeyValue[], newestLevel = FIRST_LEVEL) {
     this.#newestLevel = newestLevel;
     this.#level = readLevel(rows, newestLevel);
+    this.#voterTarget = readVoterTarget(rows);
     this.#fullDisks.read(rows);
     this.#list = readNodeList(rows);
     this.#slotTable = readTable(rows);
@@ -47,6 +56,7 @@ export class MetaState {
   restore(rows: readonly KeyValue[]): void {
     const formerLevel = this.#level;
     this.#level = readLevel(rows, this.#newestLevel);
+    this.#voterTarget = readVoterTarget(rows);
     this.#fullDisks.read(rows);
     this.#list = readNodeList(rows);
     this.#slotTable = readTable(rows);
@@ -68,6 +78,11 @@ export class MetaState {
   /** The rule version of the commands that nodes propose. It never sinks. */
   get level(): number {
     return this.#level;
+  }
+
+  /** undefined until the cluster has had five nodes at level 3. */
+  get voterTarget(): VoterTarget | undefined {
+    return this.#voterTarget;
   }
 
   get slotTable(): SlotTable {
@@ -128,6 +143,11 @@ export class MetaState {
   apply(body: Uint8Array): NodeChange {
     const disk = this.#fullDisks.apply(body, (id) => this.node(id) !== undefined);
     if (disk !== undefined) return { outcome: 'done', operations: disk };
+    const target = this.#level >= VOTER_TARGET_LEVEL ? decodeVoterTarget(body) : undefined;
+    if (target !== undefined) {
+      this.#voterTarget = target;
+      return { outcome: 'done', operations: [voterTargetRow(target)] };
+    }
     const command = decodeNodeCommand(body);
     if (command === undefined) return { outcome: 'unreadable', operations: [] };
     const change = this.#list.apply(command);

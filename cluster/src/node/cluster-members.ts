@@ -107,10 +107,11 @@ export class Members implements ClusterMembers {
     const isLive = (id: string) => {
       return id === identity.nodeId || id === expected || transport.isConnected(id);
     };
+    const target = this.#parts.meta.voterTarget;
     const blocking = groups.flatMap((group) => {
       const configuration = driver.member(group)?.raft.status().configuration;
       if (configuration === undefined) return [];
-      return nodesBlockingRemoval({ group, configuration, staying: rest, isLive });
+      return nodesBlockingRemoval({ group, configuration, staying: rest, target, isLive });
     });
     if (blocking.length === 0) return;
     const away = new Set(isLive(leaving) ? blocking : [...blocking, leaving]);

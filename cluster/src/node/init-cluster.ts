@@ -36,7 +36,13 @@ export async function initCluster(options: InitOptions): Promise<InitResult> {
   for (const dataDir of options.dataDirs) await prepareDataDir(dataDir);
   const made = await generateNodes(options);
   const nodes = made.nodes.map(({ node }) => node);
-  const rows = firstRows(nodes, shardGroups, options.level);
+  return await createStores(made, firstRows(nodes, shardGroups, options.level));
+}
+
+export async function createStores(
+  made: NewCluster,
+  rows: readonly Operation[],
+): Promise<InitResult> {
   for (const [at, { dataDir }] of made.nodes.entries()) {
     const store = await openNodeStore(storeLocation(dataDir));
     try {
@@ -111,7 +117,7 @@ export function firstRows(
   return storeRows(nodes, { slotTable: evenSlotTable(shardGroups), configuration, level });
 }
 
-function evenSlotTable(shardGroups: number): SlotTable {
+export function evenSlotTable(shardGroups: number): SlotTable {
   const assignments = Array.from({ length: shardGroups }, (_, at) => ({
     first: Math.floor((at * SLOTS) / shardGroups),
     last: Math.floor(((at + 1) * SLOTS) / shardGroups) - 1,

@@ -1,5 +1,5 @@
 // Commands that a node submits to the meta group by itself: its new address or key, whether its disk is nearly full,
-// and, as leader of the meta group, that no group has a removed node as a member any more.
+// and, as leader of the meta group, the number of voters and that no group has a removed node as a member any more.
 
 import type { Submissions } from '../driver/submissions.ts';
 import { CLUSTER } from '../format/command.ts';
@@ -9,6 +9,7 @@ import type { MemberNode } from '../meta/meta-records.ts';
 import type { MetaState } from '../meta/meta-state.ts';
 import { encodeNodeCommand } from '../meta/node-commands.ts';
 import { META_GROUP } from '../meta/slot-groups.ts';
+import { encodeVoterTarget, type VoterTarget } from '../meta/voter-target.ts';
 import type { ClusterLogger } from '../options.ts';
 import type { DiskWatch } from './disk-watch.ts';
 
@@ -55,6 +56,15 @@ export class NodeReports {
     this.#report(encodeNodeCommand({ kind: 'endDeparture', id })).then(
       () => this.#parts.logger.info({ node: id }, 'a node has left the cluster'),
       () => {},
+    );
+  }
+
+  /** The leader of the meta group repeats it after a failure. */
+  voterTarget(voters: VoterTarget): void {
+    const { logger } = this.#parts;
+    this.#report(encodeVoterTarget(voters)).then(
+      () => logger.info({ voters }, 'the number of voters of each group was set'),
+      (error) => logger.debug({ voters, code: error.code }, 'the number of voters is not set yet'),
     );
   }
 

@@ -146,8 +146,12 @@ class NodeStart {
     const greetings = this.#greetingsOf(meta, self, places);
     const transport = this.#machine.makeTransport(this.#peerPorts(store, meta, self, greetings));
     this.#transport = transport;
-    const departed = (nodeId: string) => reports.departed(nodeId);
-    const driver = new Driver({ ...this.#driverPorts(store, meta, transport), places, departed });
+    const driver: Driver = new Driver({
+      ...this.#driverPorts(store, meta, transport),
+      places,
+      departed: (nodeId) => reports.departed(nodeId),
+      proposeTarget: (target) => reports.voterTarget(target),
+    });
     this.#driver = driver;
     const { logger, dataDir } = this.#options;
     const { clock } = this.#machine;
@@ -182,11 +186,7 @@ class NodeStart {
     const address = listenAddressOf(self, this.#options);
     const port = await transport.start(address);
     const host = address.host.includes(':') ? `[${address.host}]` : address.host;
-    meta.onNodesChanged(() => {
-      greetings.listChanged();
-      this.#listeners.nodes.emit();
-    });
-    meta.onLevelChanged(() => this.#listeners.level.emit(meta.level));
+    this.#follow(meta, greetings);
     driver.start(members);
     levels.start();
     this.#clearLeftovers(store, groups);
@@ -214,6 +214,14 @@ class NodeStart {
       stop: () => this.stop(),
     });
     return { cluster: this.#cluster, driver, meta };
+  }
+
+  #follow(meta: MetaState, greetings: PeerGreetings): void {
+    meta.onNodesChanged(() => {
+      greetings.listChanged();
+      this.#listeners.nodes.emit();
+    });
+    meta.onLevelChanged(() => this.#listeners.level.emit(meta.level));
   }
 
   #placesOf(meta: MetaState, self: MemberNode): Places {

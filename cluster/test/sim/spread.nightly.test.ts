@@ -8,6 +8,7 @@ import { changesOf, unevenness } from '../../testing/sim/stack/spread-checker.ts
 const SPREAD_SECONDS_MAX = 180;
 /** More than an imbalance of the leaders must last. */
 const REST_MS = 30_000;
+const THREE_VOTERS = { newestLevel: 2 };
 
 function sharesOf({ live }: CalmCluster): { votes: number[]; leads: number[] } {
   const groups = live[0]?.cluster?.status().groups ?? [];
@@ -48,7 +49,7 @@ function votersOf({ live }: CalmCluster): readonly (readonly string[])[] {
 }
 
 t.test('a cluster grows from one node, restarts, and loses and replaces a node', async (t) => {
-  const cluster = new CalmCluster(1);
+  const cluster = new CalmCluster(1, THREE_VOTERS);
   for (const size of [4, 5]) {
     while (cluster.machines.length < size) await cluster.add({});
     await spreads(t, cluster, `${size} nodes`);
@@ -73,7 +74,7 @@ t.test('a cluster grows from one node, restarts, and loses and replaces a node',
 });
 
 t.test('nine nodes that join zone by zone vote in three zones, and shrink to eight', async (t) => {
-  const cluster = new CalmCluster(2);
+  const cluster = new CalmCluster(2, THREE_VOTERS);
   for (let at = 0; at < 9; at += 1) await cluster.add({ zone: `zone-${Math.floor(at / 3)}` });
   await spreads(t, cluster, '9 nodes');
   await rests(t, cluster, 'with 9 nodes');

@@ -14,6 +14,8 @@ import {
 
 export interface KvNodeState {
   readonly ready: boolean;
+  /** The fewest voters that a group has or is changing from. */
+  readonly voters: number;
   /** One slot of each shard group. */
   readonly groups: readonly {
     readonly slot: number;

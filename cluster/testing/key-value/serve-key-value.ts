@@ -92,6 +92,9 @@ class KeyValueNode {
     const { groups } = await this.#cluster.status();
     return {
       ready: await this.#cluster.ready(),
+      voters: Math.min(
+        ...groups.map(({ members }) => members.outgoing.length || members.voters.length),
+      ),
       groups: groups.flatMap(({ group, role, term }) => {
         const slot = this.#firstSlotOfGroups.get(group);
         return slot === undefined ? [] : [{ slot, leads: role === 'leader', term }];

@@ -57,6 +57,7 @@ const EVENTS = [
   'nodes.3',
   'nodes.5',
   'heal.minorityLeftDown',
+  'heal.twoOfFiveLost',
 ] as const;
 
 export type CoverageKey = FaultName | (typeof EVENTS)[number];

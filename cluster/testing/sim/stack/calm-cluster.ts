@@ -31,7 +31,7 @@ export class CalmCluster {
   readonly #swarm: StackSwarm;
   #failure: unknown;
 
-  constructor(seed: number) {
+  constructor(seed: number, settings: Partial<StackSwarm> = {}) {
     this.#random = new Random(seed);
     const drawn = drawStackSwarm(this.#random, { turn: 0, beyond: false });
     this.#swarm = {
@@ -41,6 +41,8 @@ export class CalmCluster {
       disk: { ...drawn.disk, meanMs: 2, spike: 0, readMs: 0 },
       clockDrift: 0,
       turnMs: 0,
+      shardGroups: SHARD_GROUPS,
+      ...settings,
     };
     const watcher = { sent: () => {}, heard: () => {} };
     const { network } = this.#swarm;
@@ -63,7 +65,7 @@ export class CalmCluster {
     const { node, model } = machine;
     const rows =
       member === undefined
-        ? firstRows([node], SHARD_GROUPS)
+        ? firstRows([node], this.#swarm.shardGroups)
         : await this.call(member, async ({ members }) => {
             if (former === undefined) await members.add(node);
             else await members.replace(former.id, node, { until: 'agreed' });

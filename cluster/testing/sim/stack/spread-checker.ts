@@ -1,10 +1,15 @@
 // Once the faults have ended, votes and leaders must spread. The check does not use the code that moves them: it
 // tries every single move, and rates the whole cluster before and after it.
 
+import type { Place } from '../../../src/ports.ts';
 import type { Random } from '../random.ts';
 import type { SimMachine } from './sim-machine.ts';
 
 const UNTOLD_CHANCE = 0.4;
+/** That five founders have a machine each, which would otherwise be rare. */
+const APART_CHANCE = 0.7;
+
+type PlaceOf = (node: SimMachine) => Place | undefined;
 
 interface Group {
   readonly voters: readonly SimMachine[];
@@ -12,11 +17,16 @@ interface Group {
 }
 
 /** In some runs nodes share machines, and these share zones. */
-export function drawPlaces(machines: readonly SimMachine[], random: Random): void {
+export function drawPlaces(
+  machines: readonly SimMachine[],
+  random: Random,
+  founders: number,
+): void {
   if (random.chance(UNTOLD_CHANCE)) return;
   const zones = random.between(1, 3);
-  for (const each of machines) {
-    const machine = random.between(1, machines.length);
+  const areApart = founders === 5 && random.chance(APART_CHANCE);
+  for (const [at, each] of machines.entries()) {
+    const machine = areApart && at < founders ? at + 1 : random.between(1, machines.length);
     each.place = { machine: `machine-${machine}`, zone: `zone-${machine % zones}` };
   }
 }
@@ -41,11 +51,21 @@ export function unevenness(
   });
   const { staying, leaving } = meta;
   const running = live.filter(({ id }) => staying.includes(id));
-  const wantedIn = (group: number) => (group === 0 && staying.length >= 9 ? 5 : 3);
+  const isRising = status.level?.risesAtMs !== undefined && live.length === meta.nodes.length;
+  if (isRising) return 'the level is about to rise';
+  if (meta.level >= 3 && staying.length >= 5 && running.length === staying.length) {
+    const target = canBeFive([], running, ({ place }) => place) ? 5 : 3;
+    if (meta.voterTarget !== target) return `the target is not ${target} voters`;
+  }
+  const wantedIn = (at: number, kept: readonly SimMachine[], { leader }: Group) => {
+    if (meta.voterTarget === undefined) return at === 0 && staying.length >= 9 ? 5 : 3;
+    const isFive = kept.length === 5 || canBeFive(kept, running, placesKnownTo(leader, running));
+    return isFive ? meta.voterTarget : 3;
+  };
   for (const [at, group] of groups.entries()) {
     const { voters } = group;
     const kept = voters.filter(({ id }) => !leaving.includes(id));
-    const lacks = wantedIn(at) - kept.length;
+    const lacks = wantedIn(at, kept, group) - kept.length;
     const canFill = running.filter((node) => !kept.includes(node)).length >= lacks;
     if (lacks !== 0 && canFill) return `group ${at} has ${kept.length} voters that stay`;
     const hasShares = at > 0 || running.length === staying.length;
@@ -54,6 +74,28 @@ export function unevenness(
     if (fault !== undefined) return `in group ${at} ${fault}`;
   }
   return undefined;
+}
+
+/** Tries every way to fill up to five voters on five machines, without three in one of several zones. */
+function canBeFive(
+  voters: readonly SimMachine[],
+  live: readonly SimMachine[],
+  placeOf: PlaceOf,
+): boolean {
+  const machines = new Set(voters.map((node) => placeOf(node)?.machine ?? node.id));
+  const zones = [...Map.groupBy(voters, (node) => placeOf(node)?.zone).values()];
+  const hasZones = new Set(live.map(({ place }) => place.zone)).size > 1;
+  if (machines.size < voters.length) return false;
+  if (hasZones && zones.some(({ length }) => length > 2)) return false;
+  return voters.length === 5 || live.some((node) => canBeFive([...voters, node], live, placeOf));
+}
+
+/** The judge may have started after a node died, and then cannot know where that one ran. */
+function placesKnownTo(judge: SimMachine, live: readonly SimMachine[]): PlaceOf {
+  const peers = judge.cluster?.nodes.peers() ?? [];
+  return (node) => {
+    return live.includes(node) ? node.place : peers.find((it) => it.node.id === node.id)?.node;
+  };
 }
 
 /** `hasShares`: false if only the safety of the group counts. */
@@ -87,11 +129,7 @@ function ratingOf(
   judge: SimMachine,
   live: readonly SimMachine[],
 ): readonly number[] {
-  // The judge may have started after a node died, and then cannot know where that one ran.
-  const peers = judge.cluster?.nodes.peers() ?? [];
-  const placeOf = (node: SimMachine) => {
-    return live.includes(node) ? node.place : peers.find((it) => it.node.id === node.id)?.node;
-  };
+  const placeOf = placesKnownTo(judge, live);
   const machineOf = (node: SimMachine) => placeOf(node)?.machine ?? node.id;
   const votes = groups.flatMap(({ voters }) => voters);
   const withinGroups = (nameOf: (node: SimMachine) => string) => {

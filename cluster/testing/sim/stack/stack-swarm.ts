@@ -47,7 +47,9 @@ export const STACK_KINDS = [
 export type StackKind = (typeof STACK_KINDS)[number];
 
 export interface StackSwarm {
-  readonly nodes: 1 | 3;
+  readonly nodes: 1 | 3 | 5;
+  /** The cluster begins at the newest level with five voters, which faults seldom leave it time to reach. */
+  readonly hasFiveVoters: boolean;
   /** Machines that can join. */
   readonly spares: number;
   readonly shardGroups: number;
@@ -85,7 +87,7 @@ export interface StackSwarm {
   readonly healsMinority: boolean;
   /** Disks are damaged only after all other faults have ended. */
   readonly damageComesLast: boolean;
-  /** The newest level that the installed version of all machines knows at first. The cluster has level 1. */
+  /** The newest level that the installed version of all machines knows at first. Most clusters have level 1. */
   readonly newestLevel: number;
   readonly levelRisesAfterMs: number;
 }
@@ -141,6 +143,8 @@ const SPARES_MAX = 3;
 
 /** One in this many runs has a hundred groups. */
 const WIDE_EVERY = 16;
+/** One in this many runs begins with five nodes. */
+const FIVE_EVERY = 3;
 
 export function drawStackSwarm(
   random: Random,
@@ -160,8 +164,11 @@ export function drawStackSwarm(
     if (isThere) kinds.set(kind, drawn);
   }
   const isWide = turn % WIDE_EVERY === WIDE_EVERY - 1;
+  const isFive = turn % FIVE_EVERY === FIVE_EVERY - 1 && !isWide;
+  const fewNodes = random.chance(0.06) && !beyond ? 1 : 3;
   return {
-    nodes: random.chance(0.06) && !beyond ? 1 : 3,
+    nodes: isFive ? 5 : fewNodes,
+    hasFiveVoters: isFive && random.chance(0.6),
     // With a hundred groups a membership change would take longer than the run.
     spares: isWide ? 0 : kinds.has('membership') ? random.between(1, SPARES_MAX) : 1,
     shardGroups: isWide ? 100 : random.between(1, 3),
@@ -198,7 +205,7 @@ export function drawStackSwarm(
     },
     healsMinority: random.chance(0.7),
     damageComesLast: !beyond && random.chance(0.35),
-    newestLevel: random.chance(0.6) ? STACK_LEVEL : FIRST_LEVEL,
+    newestLevel: random.chance(0.6) || isFive ? STACK_LEVEL : FIRST_LEVEL,
     levelRisesAfterMs: random.rate(0, 10_000),
   };
 }

@@ -6,6 +6,7 @@ import { DATA_VERSION } from '../../../src/format/identity.ts';
 import { FRAME_KIND, type FrameKind } from '../../../src/format/peer-frame.ts';
 import { decodeSnapshotChunk } from '../../../src/format/snapshot-payload.ts';
 import type { MemberNode } from '../../../src/meta/meta-records.ts';
+import { voterTargetRow } from '../../../src/meta/voter-target.ts';
 import { firstRows } from '../../../src/node/init-cluster.ts';
 import { LogStore } from '../../../src/store/log-store.ts';
 import { CoverageCounter } from '../coverage.ts';
@@ -26,7 +27,7 @@ import { changesOf, drawPlaces, unevenness } from './spread-checker.ts';
 import { StackBackups } from './stack-backups.ts';
 import { StackChecks } from './stack-checks.ts';
 import { StackClients } from './stack-clients.ts';
-import { stackMachine } from './stack-machine.ts';
+import { STACK_LEVEL, stackMachine } from './stack-machine.ts';
 import { membersOf, StackNemesis } from './stack-nemesis.ts';
 import { StackNetwork } from './stack-network.ts';
 import { CLUSTER_ID, nodeOf } from './stack-nodes.ts';
@@ -100,12 +101,15 @@ class StackWorld {
       },
     });
     const nodes = Array.from({ length: swarm.nodes + swarm.spares }, (_, at) => nodeOf(at));
-    this.#rows = firstRows(nodes.slice(0, swarm.nodes), swarm.shardGroups);
+    const founders = nodes.slice(0, swarm.nodes);
+    this.#rows = swarm.hasFiveVoters
+      ? [...firstRows(founders, swarm.shardGroups, STACK_LEVEL), voterTargetRow(5)]
+      : firstRows(founders, swarm.shardGroups);
     this.#machines = nodes.map((node, at) =>
       this.#machineOf(node, at < swarm.nodes ? 'member' : 'spare', random.fork(node.name)),
     );
     const machines = this.#machines;
-    drawPlaces(machines, random.fork('places'));
+    drawPlaces(machines, random.fork('places'), swarm.nodes);
     this.#faultSchedule = new FaultSchedule(queue, random.fork('strikes'), leftOut);
     const faultSchedule = this.#faultSchedule;
     this.#checks = new StackChecks(swarm, machines, coverage, () => queue.nowMs);
@@ -136,7 +140,7 @@ class StackWorld {
       committedIndex: (group) => this.#checks.committedIndex(group),
       broken: (error) => this.#broken(error),
     });
-    coverage.count(swarm.nodes === 1 ? 'nodes.1' : 'nodes.3');
+    coverage.count(`nodes.${swarm.nodes}`);
     if (swarm.shardGroups === 100) coverage.count('hundredGroups');
   }
 
@@ -278,6 +282,27 @@ class StackWorld {
       'the logs or leaders of the nodes differ again although there were no faults',
       () => this.#checks.hasConverged(live),
     );
+    await this.#loseTwo(live, timeoutMs);
+  }
+
+  /** With five voters, machines die at once until two are missing. The others must go on serving. */
+  async #loseTwo(live: readonly SimMachine[], timeoutMs: number): Promise<void> {
+    const groups = live[0]?.cluster?.status().groups ?? [];
+    if (!groups.every(({ members }) => members.voters.length === 5)) return;
+    const voters = new Set(groups.flatMap(({ members }) => members.voters));
+    const missing = [...voters].filter((voter) => !live.some(({ id }) => id === voter));
+    const machines = [...Map.groupBy(live, ({ machineName }) => machineName).values()];
+    // The target stays five while a node is away, although voters may have come to share a machine.
+    const isWhole = live.length === live[0]?.meta?.nodes.length;
+    const victims = this.#random.shuffled(isWhole ? machines : live.map((node) => [node]));
+    for (const node of victims.slice(missing.length, 2).flat()) node.leaveDown();
+    this.#coverage.count('heal.twoOfFiveLost');
+    await this.#runUntil(
+      FIRST_LEADER_TIMEOUTS * timeoutMs,
+      'a group has no leader after the loss of two machines',
+      () => this.#isLed(),
+    );
+    await this.#probe(LEADER_TIMEOUTS * timeoutMs);
   }
 
   async #spread(live: readonly SimMachine[], timeoutMs: number): Promise<void> {

@@ -62,7 +62,7 @@ export function nodeViews(statuses: NodeStatuses, nowMs: number): readonly NodeV
   }));
 }
 
-/** A group has at most three voters, so only the loss of one node among three or more is sure to leave a majority. */
+/** A group may have just three voters, so only the loss of one node among three or more is sure to leave a majority. */
 export function mayLackMajority(statuses: NodeStatuses): boolean {
   const stopped = statuses.filter(({ up }) => !up).length;
   return stopped > (statuses.length >= 3 ? 1 : 0);
