@@ -84,6 +84,8 @@ export interface StartOptions {
   readonly levelRisesAfterMs?: number;
   /** Whoever proves this secret may join, and learn the list of nodes. Without it, only tokens admit nodes. */
   readonly secret?: string;
+  /** With a secret: host:port of each node, or one name for all. Peers that have moved are looked for there. */
+  readonly namedNodes?: readonly string[];
   /** Called once if the node stops by itself (a failed write, damaged data, a refusal by peers). */
   readonly onFatal?: (error: NodeError) => void;
 }

@@ -118,6 +118,24 @@ t.test('[FORM-4] only the lowest of exactly the expected, empty nodes founds', a
   t.match(founderObstacle([idle, idle], { size: 3, boot: bootOf(1) }), /lowest address/);
 });
 
+t.test('nodes that have all moved find each other at the named addresses', async (t) => {
+  const nodes = await TestNodes.init(counterMachine, 3);
+  t.teardown(() => nodes.end());
+  // The ports are known only once the nodes listen.
+  const namedNodes = ['127.0.0.1:1'];
+  for (const at of [0, 1, 2]) {
+    const cluster = await nodes.start(at, {
+      secret: SECRET,
+      namedNodes,
+      addressOf: () => undefined,
+    });
+    namedNodes.push(cluster.status().listenAddress);
+  }
+  const peers = () => [...nodes.running.values()].flatMap((each) => each.nodes.peers());
+  await until(() => peers().every(({ connected }) => connected));
+  t.equal(peers().length, 6);
+});
+
 t.test('a new node is named after its host, or gets a free number', async (t) => {
   for (const [address, name] of [
     ['rockpool-2.peers.default.svc:7400', 'rockpool-2'],

@@ -19,6 +19,7 @@ export function openCluster(config: GivenConfig, options: OpenClusterOptions): P
     listenAddress: address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`,
     ...(announced !== '' && { peerAddress: announced }),
     peerAddresses: config.peers,
+    namedNodes: config.forming?.nodes ?? [],
     place: config.place ?? {},
     ...(secret !== undefined && { secret }),
   });

@@ -27,12 +27,13 @@ const STEP_MS_MAX = 5_000;
 const ANSWER_MS_MAX = { status: STEP_MS_MAX, join: 45_000, found: 0 } as const;
 const KEEP_ALIVE_MS = 10_000;
 
-/** Never rejects. */
+/** Never rejects. `onProven` is called once the other side has proved the secret. */
 export async function ask(
   secret: string,
   address: string,
   request: FormRequest,
   signal?: AbortSignal,
+  onProven?: (socket: TLSSocket) => void,
 ): Promise<Answer> {
   const socket = connect({
     ...parseAddress(address),
@@ -56,6 +57,7 @@ export async function ask(
     socket.setKeepAlive(true, KEEP_ALIVE_MS);
     const proof = await exchange(proofOf(secret, socket, 'client'), STEP_MS_MAX);
     if (!isProof(proof, secret, socket, 'server')) throw new NodeError('FORM_SECRET_REFUSED', '');
+    onProven?.(socket);
     const answer = await exchange(encodeFormRequest(request), ANSWER_MS_MAX[request.kind]);
     return decodeFormAnswer(answer) ?? failureOf(new NodeError('FORM_UNREADABLE', ''));
   } catch (error) {

@@ -44,7 +44,7 @@ export function formingPorts({ secret, nodes, signal, report }: FormingOptions):
 }
 
 /** Of one family, because a node with both may be unreachable by one, and all addresses must answer. */
-async function addressesOf(name: string): Promise<readonly string[]> {
+export async function addressesOf(name: string): Promise<readonly string[]> {
   const { host = '', port } = parseAddress(name) ?? {};
   const found = await lookup(host, { all: true });
   const family = Math.min(...found.map((each) => each.family));

@@ -11,6 +11,7 @@ import { FRAME_KIND, type PeerFrame } from '../format/peer-frame.ts';
 import type { Hello } from '../format/peer-payload.ts';
 import { KEY_KIND } from '../format/store-key.ts';
 import { MemberServer } from '../forming/member-server.ts';
+import { MovedPeers } from '../forming/moved-peers.ts';
 import { JoinServer } from '../joining/join-server.ts';
 import { type Machine, THIS_MACHINE, type Transport } from '../machine.ts';
 import { FIRST_LEVEL, type MemberNode } from '../meta/meta-records.ts';
@@ -88,6 +89,7 @@ export async function startNode(parts: NodeParts): Promise<StartedNode> {
     const store = await LogStore.open(database, { onPoison, after, ...noted, indexedPrefixes });
     const started = await starting.run(store, key);
     starting.scrub(database);
+    starting.findMovedPeers(started.cluster);
     return started;
   } catch (error) {
     await starting.abandon();
@@ -114,6 +116,7 @@ class NodeStart {
   });
   readonly #joinServer: JoinServer;
   readonly #memberServer: MemberServer;
+  readonly #movedPeers: MovedPeers;
   readonly #listeners = new NodeListeners();
   #cluster: ClusterNode | undefined;
   #store: LogStore | undefined;
@@ -137,6 +140,7 @@ class NodeStart {
     this.#joinServer = new JoinServer({ logger, machine, members: () => this.#cluster?.members });
     const { secret } = options;
     this.#memberServer = new MemberServer({ logger, secret, node: () => this.#cluster });
+    this.#movedPeers = new MovedPeers(options);
   }
 
   async run(store: LogStore, key: NodeKey): Promise<StartedNode> {
@@ -245,6 +249,10 @@ class NodeStart {
     });
   }
 
+  findMovedPeers(cluster: ClusterNode): void {
+    this.#movedPeers.search(() => cluster.status()).catch((error) => this.fatal(error));
+  }
+
   scrub(database: KeyValueStore): void {
     if (this.#stopping !== undefined) return;
     const { after } = this.#machine.clock;
@@ -292,6 +300,7 @@ class NodeStart {
   }
 
   async #stop(): Promise<void> {
+    this.#movedPeers.stop();
     this.#levels?.stop();
     await this.#driver?.stop();
     await this.#parts.disk?.stop();
@@ -375,6 +384,7 @@ class NodeStart {
           socket,
         ),
       addressOf: addressOf ?? ((node) => peerAddresses?.get(node.name) ?? addresses.of(node)),
+      foundAt: (nodeId) => this.#movedPeers.addressOf(nodeId),
       header: (receiver) => ({
         clusterId: this.#file.clusterId,
         sender: self.id,

@@ -114,11 +114,13 @@ export class PeerDialer {
 
   /**
    * After a failure, the address that worked last has its turn too: the peer may have announced one that this node
-   * cannot reach, or not yet.
+   * cannot reach, or not yet. So has one at which it was found.
    */
   #nextAddress(member: MemberNode): string | undefined {
     const known = this.#ports.addressOf(member);
-    return this.#failures % 2 === 1 ? (this.#lastAddress ?? known) : known;
+    const others = [this.#lastAddress, this.#ports.foundAt?.(this.nodeId)];
+    const all = [...new Set([known, ...others.filter((address) => address !== undefined)])];
+    return all[this.#failures % all.length];
   }
 
   /** The peer has just connected to this node: dial without back-off. */

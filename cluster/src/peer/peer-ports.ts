@@ -25,6 +25,8 @@ export interface PeerPorts {
   /** A connection that asks to join the cluster, by a token or by the cluster's secret. Resolves to false if the request was refused. */
   onJoining(socket: TLSSocket): Promise<boolean>;
   addressOf(node: MemberNode): string | undefined;
+  /** Where the peer was found when it did not answer at its address. */
+  foundAt?(nodeId: string): string | undefined;
   /** The header of a frame that is sent now. */
   header(receiver: string): FrameHeader;
   /** False if the peer's store is older than the last known one. */
