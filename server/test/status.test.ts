@@ -138,6 +138,34 @@ t.test('the last line says what to do next', (t) => {
   t.end();
 });
 
+t.test('it is shown how many machines may fail', (t) => {
+  const line = (machines: string, voters: string, away = '', outgoing = '') => {
+    const [self, ...peers] = [...machines].map((machine, at) => {
+      const id = `${at + 1}`;
+      return peer(id, { node: { ...peer(id).node, machine }, connected: !away.includes(id) });
+    });
+    const members = { voters: [...voters], outgoing: [...outgoing], learners: [] };
+    const cluster = clusterOf({ self: self!.node, peers, groups: [groupOf(0, { members })] });
+    return words(cluster).find((text) => /^(any|the loss of) \d/.test(text));
+  };
+  t.equal(line('abcde', '12345'), 'any 2 machines may fail at once');
+  t.equal(line('abcde', '12345', '5'), 'any 1 further machine may fail');
+  t.equal(line('abcde', '12345', '45'), 'the loss of 1 further machine can stop all changes');
+  t.equal(line('abcde', '12345', '345'), undefined);
+  t.equal(line('abcdd', '12345'), 'any 1 machine may fail');
+  t.equal(line('abb', '123'), 'the loss of 1 machine can stop all changes');
+  t.match(line('abcde', '123'), 'any 1 machine may fail; five voters need level 3');
+  t.match(line('abcde', '12345', '', '123'), 'any 1 machine may fail');
+  t.end();
+});
+
+t.test('a node that reaches no other says how to name new addresses', (t) => {
+  const away = [TWO!, THREE!].map((id) => peer(id, { connected: false }));
+  t.match(words(clusterOf({ peers: away })).join(), 'ROCKPOOL_PEERS');
+  t.notMatch(words(clusterOf({ peers: away.with(0, peer(TWO!)) })).join(), 'ROCKPOOL_PEERS');
+  t.end();
+});
+
 t.test('the number of idle groups is shown', (t) => {
   const groups = [groupOf(0), groupOf(1, { isResting: true }), groupOf(2, { isResting: true })];
   t.ok(words(clusterOf({ groups })).includes('2 of 3 groups idle'));

@@ -10,6 +10,7 @@ import type { StunStatus } from '../observability/stun-status.ts';
 import { durationOf, groupsOf } from '../phrases.ts';
 import { graceLines, lostLine } from './grace-period.ts';
 import { byName, levelText, peerLevelText } from './level-text.ts';
+import { toleranceLines } from './tolerance-text.ts';
 import { whyNoLeader } from './why-no-leader.ts';
 
 export type ProbedStun = StunStatus & { readonly answering: boolean };
@@ -24,6 +25,9 @@ export interface StatusView {
 
 /** A follower that lacks at most this many entries counts as up to date, because they are being sent. */
 const ENTRIES_IN_FLIGHT = 64;
+
+const MOVED_HINT =
+  'if these addresses have changed, set ROCKPOOL_PEERS=NAME=HOST:PORT,... and ROCKPOOL_PEER_ANNOUNCE on each node';
 
 /** Why this node called the election that it won. */
 const ELECTION_REASONS: Readonly<Record<string, string>> = {
@@ -64,6 +68,7 @@ export function statusText(view: StatusView): string {
     diskLine(cluster),
     `event loop delayed by at most ${Math.round(loopLagMs)} ms`,
     idleLine(groups),
+    ...toleranceLines(cluster),
   ];
   if (backup !== undefined) lines.push(...backupLines(backup, nowMs));
   lines.push(...serviceFindings(status).map(({ words }) => words));
@@ -79,6 +84,7 @@ export function statusText(view: StatusView): string {
       return `peer ${name}  ${peerAddress}${placeText(peer.node)}  ${peerText(peer, cluster.level?.newest)}`;
     }),
   );
+  if (peers.length > 0 && peers.every(({ connected }) => !connected)) lines.push(MOVED_HINT);
   const refused = Object.entries(cluster.refusals).map(([code, count]) => `${code} ${count}`);
   if (refused.length > 0)
     lines.push(`connections refused at the peer port: ${refused.sort().join(', ')}`);
