@@ -36,6 +36,7 @@ import { originsRoute } from './http/origins-route.ts';
 import { webClient } from './http/web-client.ts';
 import { type Allowances, RateLimits } from './limits/rate-limits.ts';
 import { LiveSettings } from './live-settings.ts';
+import { MailboxChooser } from './mailbox/standby/chooser.ts';
 import { TicketIssuer } from './mailbox/ticket-issuer.ts';
 import { CutOffWatch } from './neighbours/cut-off-watch.ts';
 import { MachineAddresses } from './neighbours/machine-addresses.ts';
@@ -97,6 +98,7 @@ interface Parts {
   readonly pushSecret: PushSecret;
   readonly tickets: TicketIssuer;
   readonly watch: ServiceWatch;
+  readonly mailboxes: MailboxChooser;
   readonly lost: LostChanges;
 }
 
@@ -113,8 +115,15 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     ...(options.timing === undefined ? {} : { timing: options.timing }),
     ...(options.onFatal === undefined ? {} : { onFatal: options.onFatal }),
   });
-  const watch = new ServiceWatch(settings, cluster.identity.clusterId, networkView(options.env));
-  const parts = { ...compose(options, app, cluster, settings), watch };
+  const network = networkView(options.env);
+  const mailboxes = new MailboxChooser(cluster, app.log);
+  const { clusterId } = cluster.identity;
+  const watch = new ServiceWatch(settings, clusterId, network, () => mailboxes.services);
+  const addresses = new MachineAddresses(new URL(config.publicOrigin).hostname, {
+    urls: () => [...settings.config.stunUrls, ...settings.config.turn.urls],
+    isSilent: watch.isSilent,
+  });
+  const parts = compose(options, { app, cluster, settings, mailboxes, watch, addresses });
   const greetAnew = () => parts.gateway.greetAnew(cluster.identity.name);
   cluster.onLevel((level) => {
     app.log.info({ clusterLevel: level }, 'the level of the cluster has risen');
@@ -133,7 +142,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const closers: Closer[] = [
     () => cluster.stop(),
     parts.clock.start(greetAnew),
-    parts.addresses.start(cluster),
+    addresses.start(cluster, network.addressesOf),
     parts.pushSecret.start(),
     new CutOffWatch(cluster, () => parts.gateway.sendToFrontDoor()).start(),
   ];
@@ -153,15 +162,13 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
 
 function compose(
   options: NodeOptions,
-  app: FastifyInstance,
-  cluster: Cluster,
-  settings: LiveSettings,
-): Omit<Parts, 'watch'> {
+  base: Pick<Parts, 'app' | 'cluster' | 'settings' | 'mailboxes' | 'watch' | 'addresses'>,
+): Parts {
+  const { app, cluster, settings, addresses } = base;
   const { config } = settings;
   const metrics = new Metrics();
   const clock = new ClusterClock(cluster);
   const { nowMs } = clock;
-  const addresses = new MachineAddresses(new URL(config.publicOrigin).hostname);
   const relays = () => {
     const access = settings.relays();
     return { ...access, urls: addresses.addTo(access.urls) };
@@ -188,6 +195,7 @@ function compose(
     nowMs,
     report,
     lost: (message) => lost.receive(message),
+    mailbox: base.mailboxes.receive,
   });
   const { hub, pairings } = signaling;
   const limits = new RateLimits(options.allowances);
@@ -229,8 +237,8 @@ function compose(
       };
     },
   });
-  const forClients = { signaling, gateway, limits, administration, clock, addresses, lost };
-  return { settings, app, cluster, metrics, view, commands, pushSecret, tickets, ...forClients };
+  const forClients = { signaling, gateway, limits, administration, clock, lost };
+  return { ...base, metrics, view, commands, pushSecret, tickets, ...forClients };
 }
 
 async function startServices(
@@ -347,6 +355,7 @@ async function listenHttp(parts: Parts, health: HealthOptions): Promise<void> {
     counted: (outcome) => metrics.pushed(outcome),
   });
   parts.tickets.addRoutes(app);
+  await app.register(parts.mailboxes.routes, { secret: config.forming.secret });
   await app.register(webClient, { webDir: config.webDir, keptDir: resolve(config.dataDir, 'web') });
   limitConnections(app.server, { log: app.log, refused: () => metrics.connectionRefused() });
   await app.listen({ host: config.http.address, port: config.http.port, backlog: LISTEN_BACKLOG });

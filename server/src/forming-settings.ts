@@ -39,7 +39,9 @@ export function readFormingSettings(
   const port = parseAddress(announced)?.port ?? peerPort;
   const compose = fromCompose(env);
   const problemsBefore = problems.length;
-  const secret = read('ROCKPOOL_CLUSTER_SECRET_FILE', (text) => readSecret(text || compose.file));
+  const secret = read('ROCKPOOL_CLUSTER_SECRET_FILE', (text) =>
+    readClusterSecret(text || compose.file),
+  );
   const nodes = read('ROCKPOOL_CLUSTER_NODES', (text) => parseNodes(text || compose.nodes, port));
   const size = read('ROCKPOOL_CLUSTER_SIZE', parseSize);
   if (secret === undefined && nodes?.length && problems.length === problemsBefore) {
@@ -64,7 +66,7 @@ function fromCompose(env: Environment): { readonly file: string; readonly nodes:
   return existsSync(file) ? { file, nodes: env['CLUSTER_NODES'] ?? '' } : { file: '', nodes: '' };
 }
 
-function readSecret(text: string): string | undefined | Problem {
+export function readClusterSecret(text: string): string | undefined | Problem {
   if (text === '') return undefined;
   const path = parsePath(text);
   if (path instanceof Problem) return path;

@@ -7,6 +7,7 @@ import { probeStun, startStunServer } from '@rockpool/stun';
 import { until } from '@rockpool/system/testing';
 import { generate } from 'selfsigned';
 import t, { type Test } from 'tap';
+import { serviceFindings } from '../src/findings/service-findings.ts';
 import { type NetworkView, networkView } from '../src/health/network-view.ts';
 import { ServiceWatch } from '../src/health/service-watch.ts';
 import { freeTcpPort, freeUdpPort } from '../src/launcher/free-ports.ts';
@@ -22,8 +23,11 @@ const ROUTED = { addressesOf: async () => [HERE], isLocal: () => false };
 
 /** Its certificate is of a private authority, and has `daysLeft` of 90 days. */
 async function frontDoor(t: Test, daysLeft: number | 'plain', cluster = CLUSTER) {
-  const answer: RequestListener = (_, response) =>
-    response.setHeader('rockpool-cluster', cluster).end();
+  const mailbox = { status: 204, headers: {} };
+  const answer: RequestListener = ({ url }, response) =>
+    url === '/mailbox'
+      ? response.writeHead(mailbox.status, mailbox.headers).end()
+      : response.setHeader('rockpool-cluster', cluster).end();
   const server =
     daysLeft === 'plain'
       ? createPlainServer(answer)
@@ -31,7 +35,7 @@ async function frontDoor(t: Test, daysLeft: number | 'plain', cluster = CLUSTER)
   await once(server.listen(0, HERE), 'listening');
   const close = () => void server.close();
   t.teardown(close);
-  return { port: (server.address() as AddressInfo).port, close };
+  return { port: (server.address() as AddressInfo).port, close, mailbox };
 }
 
 async function certificate(daysLeft: number) {
@@ -56,8 +60,12 @@ function watching(more: object, network: Partial<NetworkView>) {
     ...networkView(undefined),
     ...network,
   });
-  return async () => {
+  return async (form?: 'words') => {
     await watch.check();
+    if (form)
+      return serviceFindings(watch)
+        .map(({ words }) => words)
+        .join('; ');
     return watch.services.map(({ state }) => state).join(' ');
   };
 }
@@ -108,6 +116,33 @@ t.test('a silent STUN server or relay is a fault only where the node has a way',
   t.equal(await watching(config, ROUTED)(), 'unknown unknown unknown');
   t.equal(await watching(config, inContainer)(), 'down down down');
   t.equal(await watching(config, { ...ROUTED, isLocal: () => true })(), 'down down down');
+});
+
+t.test('a dead machine is named by its address, though others answer for the name', async (t) => {
+  const first = await startStunServer({ port: 0, addresses: [HERE] });
+  const second = await startStunServer({ port: first.port, addresses: ['127.0.0.2'] });
+  t.teardown(() => first.close());
+  const config = {
+    stunUrls: [`stun:${HOST}:${first.port}`],
+    turn: { urls: [`turn:${HOST}:${first.port}`] },
+  };
+  const check = watching(config, { ...ROUTED, addressesOf: async () => [HERE, '127.0.0.2'] });
+  t.equal(await check(), 'up up');
+  await second.close();
+  t.equal(
+    await check('words'),
+    'the STUN server at 127.0.0.2 does not answer; the relay at 127.0.0.2 does not answer',
+  );
+});
+
+t.test('a single mailbox is asked at the front door', async (t) => {
+  const { port, mailbox } = await frontDoor(t, 30);
+  const check = watching({ publicOrigin: `https://${HOST}:${port}` }, ROUTED);
+  t.notMatch(await check('words'), /mailbox/);
+  Object.assign(mailbox, { status: 200, headers: { 'rockpool-mailbox': '1' } });
+  t.match(await check('words'), /the mailbox at \S+ answers$/);
+  Object.assign(mailbox, { status: 502, headers: {} });
+  t.match(await check('words'), /the mailbox at \S+ does not answer$/);
 });
 
 t.test('names of examples are never asked, nor the loopback of a container', async (t) => {

@@ -50,6 +50,17 @@ t.test('clients are told two addresses of a host name that has several', async (
   t.equal(addresses.addTo(Array(16).fill(urls[0])).length, 16, 'no more than a frame holds');
 });
 
+t.test(
+  'of five machines, clients are told three living ones, also under another name',
+  async (t) => {
+    const urls = ['stun:stun.pool.test:3478'];
+    const isSilent = (_: string, address: string) => address === '192.0.2.2';
+    const addresses = new MachineAddresses('pool.test', { urls: () => urls, isSilent });
+    await addresses.lookUp(async () => [5, 4, 3, 2, 1].map((last) => `192.0.2.${last}`));
+    t.same(addresses.addTo(urls), [...urls, ...[1, 3, 4].map((it) => `stun:192.0.2.${it}:3478`)]);
+  },
+);
+
 t.test('[GW-26] only a machine of the cluster may name the address of a visitor', async (t) => {
   const addresses = new MachineAddresses('pool.test');
   const visitorOf = (ip: string, named = '203.0.113.9') =>

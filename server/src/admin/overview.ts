@@ -68,9 +68,11 @@ function ownFindings(facts: NodeFacts, nowMs: number): readonly Step[] {
     check === 'backup' ? backup !== undefined : tone === 'bad' && check !== 'node',
   );
   // The nodes of one machine use the same services, so their findings are shown once.
-  const ofServices = serviceFindings(facts.status).map((each) =>
-    machineCount(cluster) > 1 ? here(each) : each,
-  );
+  const ofServices = (facts.status.services ?? []).flatMap((service) => {
+    const namesMachine = service.silent || service.kind === 'mailbox' || service.kind === 'standby';
+    const found = serviceFindings({ services: [service] });
+    return machineCount(cluster) > 1 && !namesMachine ? found.map(here) : found;
+  });
   return [...ofNode.map(here), ...ofServices]
     .filter(({ tone }) => tone !== 'good')
     .map(

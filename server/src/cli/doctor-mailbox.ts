@@ -30,7 +30,8 @@ export async function mailboxFindings(
   const living = answers.filter((_, place) => verdicts[place]?.state !== 'down');
   if (new Set(living.map(({ instance }) => instance)).size > 1) {
     const words = 'the machines do not all lead to the same mailbox';
-    const remedy = 'Set ROCKPOOL_MAILBOX=yes on one, and ROCKPOOL_MAILBOX_MACHINE on all others.';
+    const remedy =
+      'Let the others stand by, or name one as ROCKPOOL_MAILBOX_MACHINE (docs/operating/mailbox-server.md).';
     return [{ check, tone: 'bad', words, remedy }];
   }
   const worst = verdicts.find(({ remedy }) => remedy !== undefined) ?? verdicts[0];

@@ -2,6 +2,7 @@
 
 import type { NodeStatus } from '../control/control-messages.ts';
 import type { ServiceHealth } from '../observability/service-health.ts';
+import { joinWithAnd } from '../phrases.ts';
 import type { Finding } from './finding.ts';
 
 const CHECKS = {
@@ -9,18 +10,32 @@ const CHECKS = {
   certificate: 'certificate',
   stun: 'stun',
   relay: 'relay',
+  mailbox: 'mailbox',
+  standby: 'mailbox',
+} as const;
+
+/** A node in a container may reach the front door only from inside, which says nothing about the way from outside. */
+const NAMES: Partial<Record<ServiceHealth['kind'], string>> = {
+  'front-door': 'the front door of ',
+  mailbox: 'the mailbox at ',
+  standby: 'the standby mailbox at ',
+};
+
+const STANDBY_FAULTS = {
+  silent: ['does not answer', 'Start it, or read its log. Mail goes on meanwhile.'],
+  cutOff: ['does not reach the active one', 'Open the port of the mailboxes between the machines.'],
+  behind: ['cannot copy the backups of pools', 'Its log says why. Its disk may be full.'],
 } as const;
 
 export function serviceFindings({
   services = [],
 }: Pick<NodeStatus, 'services'>): readonly Finding[] {
-  return services.map((service): Finding => {
+  const findings = services.map((service): Finding => {
     const { kind, url, state, endMs } = service;
     const check = CHECKS[kind];
     if (state === 'down') return { check, tone: 'bad', ...faultOf(service) };
     if (state === 'up') {
-      // A node in a container may reach the front door only from inside, which says nothing about the way from outside.
-      const asked = kind === 'front-door' ? `the front door of ${url}` : url;
+      const asked = `${NAMES[kind] ?? ''}${url}`;
       const words = endMs === undefined ? `${asked} answers` : endOf(url, endMs);
       return { check, tone: 'good', words };
     }
@@ -35,11 +50,35 @@ export function serviceFindings({
         'The node may have no way there. Check it from another network (docs/operating/operations.md).',
     };
   });
+  // A relay has several URLs.
+  return [...new Map(findings.map((finding) => [finding.words, finding])).values()];
 }
 
-function faultOf({ kind, url, endMs }: ServiceHealth): Pick<Finding, 'words' | 'remedy'> {
+function faultOf({
+  kind,
+  url,
+  endMs,
+  silent,
+  fault,
+}: ServiceHealth): Pick<Finding, 'words' | 'remedy'> {
   const remedy = 'Start it, or read its log. Without it, some devices cannot connect.';
+  if (silent !== undefined) {
+    const part = kind === 'stun' ? 'STUN server' : kind.replace('-', ' ');
+    return {
+      words: `the ${part} at ${joinWithAnd(silent)} does not answer`,
+      remedy: 'The other machines serve meanwhile. If this one stays away, take it out of DNS.',
+    };
+  }
   switch (kind) {
+    case 'mailbox':
+      return {
+        words: `the mailbox at ${url} does not answer`,
+        remedy: 'Start it, or read its log. Without it, people who are away get nothing.',
+      };
+    case 'standby': {
+      const [words, remedy] = STANDBY_FAULTS[fault ?? 'silent'];
+      return { words: `${NAMES.standby}${url} ${words}`, remedy };
+    }
     case 'stun':
       return { words: `the STUN server ${url} does not answer`, remedy };
     case 'relay':

@@ -1,18 +1,24 @@
-// Asks again and again what clients are told to use: the front door with its certificate, STUN servers and relays.
+// Asks again and again what clients are told to use: the front door with its certificate, STUN servers, relays and the mailbox.
 
-import { createConnection } from 'node:net';
+import { get as getPlain, type IncomingMessage } from 'node:http';
+import { get } from 'node:https';
+import { createConnection, isIPv4 } from 'node:net';
+import { MAILBOX_PATH } from '@rockpool/protocol/mailbox';
 import { probeStun } from '@rockpool/stun';
 import type { Config } from '../config.ts';
+import { INSTANCE_HEADER } from '../mailbox/settings.ts';
 import type { ServiceHealth } from '../observability/service-health.ts';
 import {
   askFrontDoor,
   askPlainFrontDoor,
   type FrontDoorAnswer,
+  type Place,
   placesOf,
 } from './ask-front-door.ts';
 import type { NetworkView } from './network-view.ts';
 
 const CHECK_EVERY_MS = 15_000;
+const MAILBOX_TIMEOUT_MS = 5_000;
 const CONNECT_TIMEOUT_MS = 3_000;
 /** Automatic renewal comes when a third of a certificate's life is left. One that is renewed by hand gets three weeks' notice. */
 const LIFE_LEFT_MIN = 0.2;
@@ -20,6 +26,8 @@ const NOTICE_MAX_MS = 21 * 24 * 3600 * 1000;
 const SERVER_URL = /^(stun|turns?):\[?(.+?)\]?:(\d+)(?:\?transport=(\w+))?$/;
 
 type State = ServiceHealth['state'];
+type Verdict = Pick<ServiceHealth, 'state' | 'silent'>;
+type Door = Place & { readonly isPlain?: boolean };
 type Certificate = FrontDoorAnswer['certificate'];
 type Settings = { readonly config: Pick<Config, 'publicOrigin' | 'stun' | 'stunUrls' | 'turn'> };
 
@@ -27,11 +35,19 @@ export class ServiceWatch {
   readonly #settings: Settings;
   readonly #clusterId: string;
   readonly #network: NetworkView;
-  /** URLs of the settings that have answered at a public address since the start. */
+  /** URLs of the settings that have answered at a public address since the start, alone and followed by that address. */
   readonly #reached = new Set<string>();
+  readonly #mailboxes: () => readonly ServiceHealth[];
   #found: readonly ServiceHealth[] = [];
 
-  constructor(settings: Settings, clusterId: string, network: NetworkView) {
+  /** `mailboxes`: those that send heartbeats. A single one sends none, and is asked at the front door. */
+  constructor(
+    settings: Settings,
+    clusterId: string,
+    network: NetworkView,
+    mailboxes: () => readonly ServiceHealth[] = () => [],
+  ) {
+    this.#mailboxes = mailboxes;
     this.#settings = settings;
     this.#clusterId = clusterId;
     this.#network = network;
@@ -47,13 +63,19 @@ export class ServiceWatch {
       });
     // An origin without HTTPS is a trial on localhost, which needs no front door.
     const secure = publicOrigin.startsWith('https:') ? [publicOrigin] : [];
+    const mailboxes = this.#mailboxes();
     return [
       ...of('front-door', this.#network.frontDoor ? [publicOrigin] : secure),
       ...of('certificate', secure),
       ...of('stun', stunUrls),
       ...of('relay', turn.urls),
+      ...(mailboxes.length > 0 ? mailboxes : this.#found.filter(({ kind }) => kind === 'mailbox')),
     ];
   }
+
+  /** Whether this address of a STUN server or relay is known to be dead. */
+  readonly isSilent = (url: string, address: string): boolean =>
+    this.#found.some((found) => found.url === url && found.silent?.includes(address));
 
   /** Returns a function that stops. */
   start(failed: (error: unknown) => void): () => void {
@@ -76,7 +98,8 @@ export class ServiceWatch {
   async check(): Promise<void> {
     const checks = this.services.map(async ({ kind, url }) => {
       if (kind === 'front-door') return this.#checkFrontDoor(url);
-      return kind === 'certificate' ? [] : [{ kind, url, state: await this.#checkServer(url) }];
+      if (kind !== 'stun' && kind !== 'relay') return [];
+      return [{ kind, url, ...(await this.#checkServer(url)) }];
     });
     this.#found = (await Promise.all(checks)).flat();
   }
@@ -84,29 +107,38 @@ export class ServiceWatch {
   async #checkFrontDoor(url: string): Promise<readonly ServiceHealth[]> {
     const { hostname } = new URL(url);
     const places = placesOf(url, await this.#network.addressesOf(hostname));
+    const addresses = places.map(({ address }) => address);
     const [inner, answers] = await Promise.all([
       this.#askInnerDoor(hostname),
       Promise.all(places.map((place) => askFrontDoor(place))),
     ]);
     // From inside, a router may show a page and a certificate of its own.
     const ofNodes = answers.flatMap((answer) => (answer?.clusterId ? [answer] : []));
-    const outer = ofNodes.some(({ clusterId }) => clusterId !== this.#clusterId)
-      ? 'down'
+    const outer: Verdict = ofNodes.some(({ clusterId }) => clusterId !== this.#clusterId)
+      ? { state: 'down' }
       : this.#judge(
           url,
-          ofNodes.length > 0,
-          places.map(({ address }) => address),
+          addresses,
+          answers.map((answer) => answer?.clusterId !== undefined),
         );
     const certificates = [inner, ...ofNodes].flatMap((answer) => answer?.certificate ?? []);
+    const door = inner?.state === 'up' ? inner.place : ofNodes[0]?.place;
     return [
-      { kind: 'front-door', url, state: outer === 'down' ? outer : (inner?.state ?? outer) },
+      {
+        kind: 'front-door',
+        url,
+        ...(outer.state === 'down' ? outer : { state: inner?.state ?? outer.state }),
+      },
       { kind: 'certificate', url, ...judgeCertificates(certificates, Date.now()) },
+      ...(door && this.#mailboxes().length === 0 ? await checkMailbox(url, door) : []),
     ];
   }
 
   async #askInnerDoor(
     hostname: string,
-  ): Promise<{ readonly state: State; readonly certificate?: Certificate } | undefined> {
+  ): Promise<
+    { readonly state: State; readonly place: Door; readonly certificate?: Certificate } | undefined
+  > {
     const door = this.#network.frontDoor;
     if (door === undefined) return undefined;
     const isPlain = door.protocol === 'http:';
@@ -114,36 +146,66 @@ export class ServiceWatch {
       address: door.hostname,
       port: Number(door.port || (isPlain ? 80 : 443)),
       hostname,
+      isPlain,
     };
     const answer = await (isPlain ? askPlainFrontDoor(place) : askFrontDoor(place));
     // During an upgrade it may lead to a node of the first release, which does not know the question.
     const isUp = answer?.clusterId === this.#clusterId || answer?.status === 404;
-    return { ...answer, state: isUp ? 'up' : 'down' };
+    return { ...answer, place, state: isUp ? 'up' : 'down' };
   }
 
-  async #checkServer(url: string): Promise<State> {
+  async #checkServer(url: string): Promise<Verdict> {
     const [, scheme, host = '', digits, transport] = SERVER_URL.exec(url.toLowerCase()) ?? [];
     const port = Number(digits);
     const { stun, publicOrigin } = this.#settings.config;
     const ownHosts = [new URL(publicOrigin).hostname, ...stun.addresses];
-    // That server is part of this process, and a question would be counted as a client's.
-    if (scheme === 'stun' && port === stun.port && ownHosts.includes(host)) return 'up';
-    const ask = scheme === 'turns' || transport === 'tcp' ? acceptsTcp : answersStun;
-    const machine = this.#network.machineOf(host);
-    if (machine !== undefined) return (await ask(machine, port)) ? 'up' : 'down';
     const addresses = await this.#network.addressesOf(host);
+    const hasMachines = addresses.filter(isIPv4).length > 1;
+    const isInProcess = scheme === 'stun' && port === stun.port && ownHosts.includes(host);
+    // A question to it would be counted as a client's.
+    if (isInProcess && !hasMachines) return { state: 'up' };
+    const ask = scheme === 'turns' || transport === 'tcp' ? acceptsTcp : answersStun;
+    const machine = isInProcess ? undefined : this.#network.machineOf(host);
+    if (machine !== undefined && !(await ask(machine, port))) return { state: 'down' };
+    if (machine !== undefined && !hasMachines) return { state: 'up' };
     const answers = await Promise.all(addresses.map((address) => ask(address, port)));
-    return this.#judge(url, answers.includes(true), addresses);
+    const verdict = this.#judge(url, addresses, answers);
+    return verdict.state === 'unknown' && (isInProcess || machine) ? { state: 'up' } : verdict;
   }
 
   /** Silence is a fault only where this node is known to have a way. */
-  #judge(url: string, hasAnswered: boolean, addresses: readonly string[]): State {
-    if (hasAnswered) {
-      this.#reached.add(url);
-      return 'up';
+  #judge(url: string, addresses: readonly string[], answers: readonly boolean[]): Verdict {
+    const living = addresses.filter((_, at) => answers[at]);
+    if (living.length === 0) {
+      const hasWay = this.#reached.has(url) || addresses.some(this.#network.isLocal);
+      return { state: hasWay ? 'down' : 'unknown' };
     }
-    return this.#reached.has(url) || addresses.some(this.#network.isLocal) ? 'down' : 'unknown';
+    for (const address of living) this.#reached.add(url).add(`${url} ${address}`);
+    const silent = addresses.filter((it, at) => !answers[at] && this.#reached.has(`${url} ${it}`));
+    return silent.length > 0 ? { state: 'down', silent: silent.sort() } : { state: 'up' };
   }
+}
+
+/** Nothing if there is none: nodes then answer in its place, with another status or a page. */
+async function checkMailbox(origin: string, door: Door): Promise<readonly ServiceHealth[]> {
+  const { address: host, port, hostname, isPlain } = door;
+  const where = {
+    host,
+    port,
+    path: MAILBOX_PATH,
+    servername: hostname,
+    headers: { host: hostname },
+  };
+  const signal = AbortSignal.timeout(MAILBOX_TIMEOUT_MS);
+  // It sends no secret, so any certificate will do.
+  const options = { ...where, signal, agent: false, rejectUnauthorized: false };
+  const answer = await new Promise<IncomingMessage | undefined>((resolve) => {
+    (isPlain ? getPlain : get)(options, resolve).on('error', () => resolve(undefined));
+  });
+  answer?.destroy();
+  const isUp = answer?.headers[INSTANCE_HEADER] !== undefined;
+  if (!isUp && (answer?.statusCode ?? 502) < 500) return [];
+  return [{ kind: 'mailbox', url: origin + MAILBOX_PATH, state: isUp ? 'up' : 'down' }];
 }
 
 /** The issuer is not judged: people's devices may trust a private authority that this node does not know. */

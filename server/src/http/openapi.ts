@@ -106,6 +106,18 @@ const OPENAPI = {
         },
       },
     },
+    '/mailbox-heartbeat': {
+      post: {
+        summary: 'Tells a mailbox which one is active (docs/internals/protocol/standby.md)',
+        requestBody: cbor('`{id, address, state, copied, choice?}`'),
+        responses: {
+          200: cbor('`{v, others, choice?}`'),
+          403: { description: "the bearer token is not that of the cluster's secret" },
+          404: { description: 'the cluster is below level 3' },
+          503: { description: 'this node is not ready' },
+        },
+      },
+    },
     '/mailbox': {
       get: {
         summary: 'Reaches a node only if the cluster has no mailbox',

@@ -14,6 +14,7 @@ const REFUSALS = {
   tooMany: [429, 'Too many requests. Wait a moment.'],
   failed: [500, 'The mailbox has failed. Its log says why.'],
   noKey: [503, 'The mailbox reaches no node, so it cannot check tickets.'],
+  noActive: [503, 'The active mailbox does not answer, and no standby has taken over yet.'],
   noDisk: [503, 'The mailbox cannot use its disk.'],
   noStore: [503, 'The mailbox cannot use the store of its backups, or is still reading it.'],
   full: [507, 'The mailbox is full.'],

@@ -63,6 +63,9 @@ export interface RouteParts {
   readonly fileBytesMax: number;
   /** The key of a request in the limits by address. */
   addressOf(request: FastifyRequest): string;
+  isReady(): boolean;
+  /** With standbys: answers the request in place of this mailbox, unless it is the active one. */
+  readonly passOn: ((request: FastifyRequest, reply: FastifyReply) => Promise<void>) | undefined;
 }
 
 /** A request that was let in. */
@@ -170,10 +173,14 @@ export async function mailboxRoutes(app: FastifyInstance, parts: RouteParts): Pr
     await pay(limits, 'mailboxAddresses', addressOf(request));
     if (request.is404) throw new Refusal('unknown');
   });
+  if (parts.passOn) app.addHook('onRequest', parts.passOn);
   app.setErrorHandler(refuse);
   // This gives unknown paths the hook above, which refuses them before their body is read.
   app.setNotFoundHandler((request, reply) => refuse(new Refusal('unknown'), request, reply));
-  app.get('/readyz', async () => ({ status: 'ready' }));
+  app.get('/readyz', async () => {
+    if (!parts.isReady()) throw new Refusal('noActive');
+    return { status: 'ready' };
+  });
   app.get(MAILBOX_PATH, async (_request, reply) => {
     // Otherwise `rockpool doctor` would call a mailbox well that refuses every device.
     if (!(await tickets.hasKey())) throw new Refusal('noKey');
@@ -293,7 +300,7 @@ function send(reply: FastifyReply, answer: object): FastifyReply {
   return reply.type(CBOR_TYPE).header('cache-control', 'no-store').send(asBuffer(bytes));
 }
 
-function refuse(error: Error, request: FastifyRequest, reply: FastifyReply): void {
+export function refuse(error: Error, request: FastifyRequest, reply: FastifyReply): void {
   const { status, message, retryAfterMs } = refusalFor(error, request);
   if (retryAfterMs !== undefined) reply.header('retry-after', Math.ceil(retryAfterMs / 1000));
   const { 'content-length': bytes = 0, 'transfer-encoding': endless } = request.headers;

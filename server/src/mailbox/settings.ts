@@ -3,11 +3,13 @@
 import { join } from 'node:path';
 import { type Environment, type OptionValues, parseSize, UsageError } from '@rockpool/cli';
 import type { ListenAddress } from '../config.ts';
+import { readClusterSecret } from '../forming-settings.ts';
 import {
   type LogFormat,
   type LogLevel,
   Problem,
   parseAddress,
+  parseAnnounced,
   parseLogFormat,
   parseLogLevel,
   parseMegabytes,
@@ -47,6 +49,8 @@ export interface MailboxSettings {
   readonly trustedProxies: readonly string[];
   /** The host name that leads to all machines of a cluster of several. */
   readonly machinesHost: string | undefined;
+  /** With standbys: where the other mailboxes reach this one, as HOST:PORT, and the cluster's secret. */
+  readonly peer?: { readonly address: string; readonly secret: string } | undefined;
   readonly diskBytes: number;
   readonly boxBytes: number;
   readonly accountBytes: number;
@@ -111,6 +115,14 @@ export const MAILBOX_OPTIONS = {
     value: 'NAME',
     help: 'with several machines: their public host name, so that the visitors whom they pass on are limited each alone',
   },
+  'peer-address': {
+    value: 'HOST:PORT',
+    help: 'with a mailbox on each machine: where the others reach this one. One is active, and the others stand by',
+  },
+  'cluster-secret-file': {
+    value: 'FILE',
+    help: 'for --peer-address: the secret that the nodes have',
+  },
   quota: { value: 'MB', help: 'megabytes for all items (default: 20000)' },
   'pool-quota': { value: 'MB', help: 'for those of one pool (default: half of --quota)' },
   'account-quota': {
@@ -153,6 +165,7 @@ export function readMailboxSettings(options: Options, env: Environment): Mailbox
     metrics: { address, port: valid('--metrics-port', parsePort(options['metrics-port'])) },
     trustedProxies: valid('--trusted-proxies', parseProxies(options['trusted-proxies'])),
     machinesHost: options.machines,
+    peer: readPeer(options),
     ...readMailboxSizes(env, options),
     logLevel: valid(
       'ROCKPOOL_LOG_LEVEL',
@@ -256,6 +269,13 @@ function variableIn(env: Environment, name: string): string | undefined {
 function parseMailboxSize(text: string): number | Problem {
   const bytes = parseSize(text) ?? parseMegabytes(text);
   return bytes instanceof Problem ? new Problem(`${bytes.words}, or a size such as 20GB`) : bytes;
+}
+
+function readPeer({ 'peer-address': text = '', 'cluster-secret-file': file = '' }: Options) {
+  if (text === '') return undefined;
+  const secret = valid('--cluster-secret-file', readClusterSecret(file));
+  if (secret === undefined) throw new UsageError('--peer-address needs --cluster-secret-file');
+  return { address: valid('--peer-address', parseAnnounced(text)), secret };
 }
 
 function readNodes(text: string): readonly string[] {

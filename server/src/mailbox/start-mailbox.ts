@@ -1,19 +1,23 @@
 // Assembles `rockpool mailbox`: the store, the check of tickets, HTTP and metrics.
 
 import type { AddressInfo } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { VERSION } from '@rockpool/cli';
 import { MAILBOX_STREAMS_MAX } from '@rockpool/protocol/limits';
-import type { FastifyInstance } from 'fastify';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { LISTEN_BACKLOG, limitConnections } from '../http/connections-max.ts';
 import { createApp, type LogSink } from '../http/create-app.ts';
 import { type Allowances, addressKey, RateLimits } from '../limits/rate-limits.ts';
 import { LOOKUP_EVERY_MS, MachineAddresses } from '../neighbours/machine-addresses.ts';
+import { VISITOR_HEADER } from '../neighbours/other-machines.ts';
 import { listenMetrics } from '../observability/metrics-listener.ts';
 import { Backups } from './backup/backups.ts';
 import { MailboxMetrics } from './metrics.ts';
 import { mailboxRoutes } from './routes.ts';
 import type { MailboxSettings } from './settings.ts';
+import { isFromPeer, listenForPeers } from './standby/peer-link.ts';
+import { Role } from './standby/role.ts';
+import { openRoleFile } from './standby/role-file.ts';
+import { passOn, peerRoutes } from './standby/routes.ts';
 import { StoreKeeper } from './store-keeper.ts';
 import { TicketChecker } from './ticket-checker.ts';
 import { Waits } from './waits.ts';
@@ -29,8 +33,6 @@ const FILE_SHARE_MAX = 0.85;
 const REQUEST_TIMEOUT_MS = 300_000;
 /** Longer than a `wait`. */
 const SILENCE_TIMEOUT_MS = 60_000;
-/** Mail waits no longer for the index of the backups. */
-const BACKUPS_WAIT_MS = 2_000;
 
 export interface MailboxOptions extends MailboxSettings {
   readonly logSink?: LogSink;
@@ -45,7 +47,7 @@ export interface RunningMailbox {
 
 /** Rejects with a DatabaseFailure, or the error of a port or directory. */
 export async function startMailbox(options: MailboxOptions): Promise<RunningMailbox> {
-  const { dataDir, nodes, diskBytes, boxBytes, accountBytes, nowMs = Date.now } = options;
+  const { dataDir, nodes, peer, diskBytes, boxBytes, accountBytes, nowMs = Date.now } = options;
   const app = createApp({ ...options, origins: [], phoneOrigin: undefined }, options.logSink, {
     requestTimeout: REQUEST_TIMEOUT_MS,
     connectionTimeout: SILENCE_TIMEOUT_MS,
@@ -54,6 +56,7 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
   log.info({ version: VERSION, nodes, diskBytes }, 'the mailbox starts');
   const metrics = new MailboxMetrics();
   const waits = new Waits();
+  const roleFile = peer && openRoleFile(dataDir, peer.address);
   const keeper = await StoreKeeper.open({
     ...{ dataDir, log, nowMs, freeBytesMin: options.freeBytesMin },
     quotas: { ...COUNTS_MAX, diskBytes, boxBytes, accountBytes },
@@ -66,26 +69,28 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
   const backups = await startBackups(options, app, metrics);
   countRequests(app, metrics);
   const fileRoom = Math.floor(FILE_SHARE_MAX * Math.min(diskBytes, boxBytes, accountBytes));
-  const { machinesHost } = options;
-  const machines = new MachineAddresses(machinesHost ?? '');
-  const lookUp = () => void (machinesHost === undefined || machines.lookUp());
-  const lookUps = setInterval(lookUp, LOOKUP_EVERY_MS);
-  lookUp();
+  const visitorOf = watchVisitors(app, options.machinesHost);
+  const role =
+    peer && roleFile && new Role({ ...peer, dataDir, nodes, keeper, backups, log }, roleFile);
   await app.register(mailboxRoutes, {
-    addressOf: (request) => addressKey(machines.visitorOf(request)),
+    addressOf: (request) => addressKey(visitorOf(request)),
+    isReady: () => role === undefined || role.hasRole,
+    passOn: role && passOn(role, visitorOf),
     ...{ keeper, backups, waits, fileBytesMax: Math.min(options.fileBytesMax, fileRoom) },
     tickets,
     limits: new RateLimits(options.allowances),
   });
+  if (role) await app.register(peerRoutes, { role, backups });
   const refused = () => metrics.requests.inc({ request: 'other', status: 'refused' });
   limitConnections(app.server, { log, refused });
   let closeMetrics: (() => Promise<void>) | undefined;
+  let closePeerPort: (() => void) | undefined;
   const stop = async () => {
-    clearInterval(lookUps);
+    await role?.stop();
     waits.close();
     // The waits are answered before their connections are closed.
     await new Promise(setImmediate);
-    await Promise.all([app.close(), closeMetrics?.(), backups?.close()]);
+    await Promise.all([app.close(), closePeerPort?.(), closeMetrics?.(), backups?.close()]);
     await keeper.close();
   };
   try {
@@ -93,6 +98,8 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
       closeMetrics = (await listenMetrics(options.metrics, metrics)).close;
     const { address: host, port } = options.http;
     await app.listen({ host, port, backlog: LISTEN_BACKLOG });
+    closePeerPort = peer && (await listenForPeers(peer.secret, peer.address, app.routing));
+    role?.start();
   } catch (error) {
     await stop();
     throw error;
@@ -102,6 +109,17 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
   return { port: (app.server.address() as AddressInfo).port, stop };
 }
 
+/** Returns a function that names the address of a request's visitor, whom another machine may have passed on. */
+function watchVisitors(app: FastifyInstance, machinesHost: string | undefined) {
+  const machines = new MachineAddresses(machinesHost ?? '');
+  const lookUp = () => void (machinesHost === undefined || machines.lookUp());
+  const lookUps = setInterval(lookUp, LOOKUP_EVERY_MS);
+  app.addHook('onClose', async () => clearInterval(lookUps));
+  lookUp();
+  return (request: FastifyRequest) =>
+    isFromPeer(request.raw) ? String(request.headers[VISITOR_HEADER]) : machines.visitorOf(request);
+}
+
 async function startBackups(
   options: MailboxOptions,
   { log }: FastifyInstance,
@@ -109,9 +127,10 @@ async function startBackups(
 ) {
   const { backup, freeBytesMin, nowMs = Date.now } = options;
   if (backup === undefined) return undefined;
-  const backups = await Backups.open({ ...backup, freeBytesMin, log, nowMs });
+  const hasStandbys = options.peer !== undefined;
+  const backups = await Backups.open({ ...backup, freeBytesMin, log, nowMs, hasStandbys });
   metrics.observeBackups(backups, backup.quotaBytes);
-  await Promise.race([backups.sweep(), sleep(BACKUPS_WAIT_MS, undefined, { ref: false })]);
+  if (!hasStandbys) await backups.resume();
   return backups;
 }
 

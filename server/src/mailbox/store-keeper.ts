@@ -2,8 +2,9 @@
 
 import { freeBytesAt } from '@rockpool/cluster';
 import { shortageOf } from '@rockpool/storage';
+import { Database } from './database.ts';
 import { Refusal } from './refusal.ts';
-import { Store, type StoreOptions } from './store.ts';
+import { databaseIn, Store, type StoreOptions } from './store.ts';
 
 const SWEEP_EVERY_MS = 1000;
 const WARN_EVERY_MS = 60_000;
@@ -69,6 +70,20 @@ export class StoreKeeper {
     if (this.freeBytes - bytes < (isFile ? freeBytesMin : freeBytesMin / 2))
       throw new Refusal('full');
     this.freeBytes -= bytes;
+  }
+
+  /** Deletes all items and switches. Opening the store removes the blocks that no row names. */
+  async empty(): Promise<void> {
+    while (this.#sweeping !== undefined) await this.#sweeping;
+    this.#store.hasFailed = true;
+    const emptying = this.#store
+      .close()
+      .then(() => Database.destroy(databaseIn(this.#options.dataDir)))
+      .then(() => this.#reopenIfNeeded());
+    this.#sweeping = emptying.catch((err) => this.#warn(err));
+    await this.#sweeping;
+    this.#sweeping = undefined;
+    await emptying;
   }
 
   async close(): Promise<void> {

@@ -61,6 +61,10 @@ export interface StoreOptions {
   ended(why: Ending, items: number): void;
 }
 
+export function databaseIn(dataDir: string): string {
+  return join(dataDir, 'mailbox.leveldb');
+}
+
 export class Store {
   readonly catalog: Catalog;
   hasFailed = false;
@@ -85,7 +89,7 @@ export class Store {
 
   /** A damaged database is replaced by an empty one: devices upload again what is missing. */
   static async open(options: StoreOptions): Promise<Store> {
-    const dir = join(options.dataDir, 'mailbox.leveldb');
+    const dir = databaseIn(options.dataDir);
     try {
       return await Store.#load(options, dir);
     } catch (err) {

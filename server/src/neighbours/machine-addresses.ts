@@ -7,37 +7,53 @@ import { type Cluster, parseAddress } from '@rockpool/cluster';
 import { addressesByDns, VISITOR_HEADER } from './other-machines.ts';
 
 export const LOOKUP_EVERY_MS = 15_000;
-/** One of two outlives the loss of any machine, and each further one costs every connection a request. */
-const NAMED_ADDRESSES = 2;
+/** Each costs every connection a request. */
+const NAMED_ADDRESSES_MAX = 3;
+/** Not `turns:`, whose certificate needs the name. */
+const NAMED_SERVER = /^(?:stun|turn):([a-z\d][^:]*):/i;
 /** What fits into a frame. */
 const URLS_MAX = 16;
 
+/** The STUN servers and relays that clients are told. */
+interface Servers {
+  urls(): readonly string[];
+  isSilent(url: string, address: string): boolean;
+}
+
 export class MachineAddresses {
   readonly #host: string;
-  #addresses: readonly string[] = [];
+  readonly #servers: Servers | undefined;
+  /** By host name; empty unless it has several. */
+  readonly #addresses = new Map<string, readonly string[]>();
 
-  constructor(host: string) {
+  constructor(host: string, servers?: Servers) {
     this.#host = host;
+    this.#servers = servers;
   }
 
-  /** Returns a function that stops. */
-  start({ nodes }: Pick<Cluster, 'nodes'>): () => void {
+  /** Returns a function that stops. `addressesOf` may decline, and is passed over once nodes run on several machines. */
+  start({ nodes }: Pick<Cluster, 'nodes'>, addressesOf: typeof addressesByDns): () => void {
     const refresh = () => {
       const machines = new Set(
         nodes.peers().map(({ node }) => parseAddress(node.peerAddress)?.host),
       );
-      if (machines.size > 1) void this.lookUp();
+      void this.lookUp(machines.size > 1 ? addressesByDns : addressesOf);
     };
     refresh();
+    nodes.onMembersChange(refresh);
     const timer = setInterval(refresh, LOOKUP_EVERY_MS).unref();
     return () => clearInterval(timer);
   }
 
   /** Keeps the known addresses while DNS fails. Those of IPv6 are left out: containers and every network that needs help have IPv4. */
   async lookUp(addressesOf = addressesByDns): Promise<void> {
-    const found = await addressesOf(this.#host).catch(() => this.#addresses);
-    const addresses = [...new Set(found.filter(isIPv4))];
-    this.#addresses = addresses.length > 1 ? addresses : [];
+    const named = this.#servers?.urls().flatMap((url) => NAMED_SERVER.exec(url)?.[1] ?? []) ?? [];
+    for (const host of new Set([this.#host, ...named])) {
+      const found = await addressesOf(host).catch(() => []);
+      // Sorted, so that all nodes name the same relays, and two devices meet in one.
+      const addresses = [...new Set(found.filter(isIPv4))].sort();
+      if (found.length > 0) this.#addresses.set(host, addresses.length > 1 ? addresses : []);
+    }
   }
 
   /** The address by which a request is limited. Only a machine of the cluster may name another one than its own. */
@@ -49,17 +65,19 @@ export class MachineAddresses {
     readonly headers: IncomingHttpHeaders;
   }): string {
     const named = String(headers[VISITOR_HEADER]);
-    return isIP(named) !== 0 && this.#addresses.includes(ip) ? named : ip;
+    return isIP(named) !== 0 && this.#addresses.get(this.#host)?.includes(ip) ? named : ip;
   }
 
-  /** These URLs, and those with the host name once more for each address. Not `turns:`, whose certificate needs the name. */
+  /** These URLs, and each again with living addresses of its name: one more than the machines that may fail. */
   addTo(urls: readonly string[]): readonly string[] {
-    const own = urls.filter((url) => /^(?:stun|turn):([^:]+):/.exec(url)?.[1] === this.#host);
-    const added = own.flatMap((url) =>
-      this.#addresses
-        .slice(0, NAMED_ADDRESSES)
-        .map((address) => url.replace(`:${this.#host}:`, `:${address}:`)),
-    );
+    const added = urls.flatMap((url) => {
+      const host = NAMED_SERVER.exec(url)?.[1] ?? '';
+      const addresses = this.#addresses.get(host) ?? [];
+      return addresses
+        .filter((address) => !this.#servers?.isSilent(url, address))
+        .slice(0, addresses.length < 5 ? 2 : NAMED_ADDRESSES_MAX)
+        .map((address) => url.replace(`:${host}:`, `:${address}:`));
+    });
     return [...urls, ...added].slice(0, URLS_MAX);
   }
 }

@@ -23,6 +23,7 @@ import {
   uint,
   union,
 } from '@rockpool/protocol';
+import { choiceShape, heartbeatShape } from '../mailbox/standby/heartbeat.ts';
 
 export const NODE_MESSAGE_BYTES_MAX = 64 * 1024;
 /** Entries in one message: about 130 bytes each. */
@@ -110,6 +111,8 @@ const nodeMessageShape = union('type', {
   }),
   /** The operator wants to hear no more of the chains that were shown so far. */
   lostDismissed: map({ v, type: oneOf('lostDismissed') }),
+  /** Level 3: a heartbeat that the sender has got from a mailbox, and the newest choice that it knows. */
+  mailbox: map({ v, type: oneOf('mailbox') }, { beat: heartbeatShape, choice: choiceShape }),
 });
 export type NodeMessage = ShapeType<typeof nodeMessageShape>;
 /** What a node sends about the devices that are connected to it. */
@@ -119,6 +122,7 @@ export type SignalMessage = Extract<NodeMessage, { type: 'signal' }>;
 export type PairingMessage = Extract<NodeMessage, { type: 'meet' | 'met' | 'pass' | 'part' }>;
 export type ReportMessage = Extract<NodeMessage, { type: 'askReport' | 'report' }>;
 export type LostMessage = Extract<NodeMessage, { type: 'lost' | 'lostDismissed' }>;
+export type MailboxMessage = Extract<NodeMessage, { type: 'mailbox' }>;
 export type OnlineEntry = ShapeType<typeof onlineEntry>;
 export type ChangeEntry = ShapeType<typeof changeEntry>;
 

@@ -4,6 +4,7 @@ import type { Bytes } from '@rockpool/protocol';
 import {
   decodeNodeMessage,
   type LostMessage,
+  type MailboxMessage,
   type PairingMessage,
   type PresenceMessage,
   type ReportMessage,
@@ -18,6 +19,7 @@ export interface NodeMessageHandlers {
   pairing(node: string, message: PairingMessage): void;
   report(node: string, message: ReportMessage): void;
   lost(message: LostMessage): void;
+  mailbox(message: MailboxMessage): void;
   /** The message could not be decoded. */
   refused(node: string, code: string): void;
 }
@@ -48,6 +50,8 @@ export function routeNodeMessages(
       case 'lost':
       case 'lostDismissed':
         return handlers.lost(message);
+      case 'mailbox':
+        return handlers.mailbox(message);
       case 'meet':
       case 'met':
       case 'pass':

@@ -1,11 +1,15 @@
 // The state of a service that clients use, as operators see it.
 
 export interface ServiceHealth {
-  readonly kind: 'front-door' | 'certificate' | 'stun' | 'relay';
-  /** As clients are told. */
+  readonly kind: 'front-door' | 'certificate' | 'stun' | 'relay' | 'mailbox' | 'standby';
+  /** As clients are told. Of a mailbox with standbys, its peer address. */
   readonly url: string;
   /** unknown: it has never answered this node, which may just have no way there. A certificate is down once it is overdue. */
   readonly state: 'up' | 'down' | 'unknown';
   /** The end of a certificate; missing if it is for another name. */
   readonly endMs?: number;
+  /** If its name has several addresses, and only some of them have fallen silent: those. */
+  readonly silent?: readonly string[];
+  /** Of a standby that runs: it does not reach the active mailbox, or fails to copy the backups. */
+  readonly fault?: 'cutOff' | 'behind';
 }

@@ -29,6 +29,7 @@ export interface SignalingOptions {
   };
   readonly report: NodeMessageHandlers['report'];
   readonly lost: NodeMessageHandlers['lost'];
+  readonly mailbox: NodeMessageHandlers['mailbox'];
   /** Wall clock in milliseconds. */
   readonly nowMs: () => number;
 }
@@ -70,6 +71,7 @@ export function createSignaling(options: SignalingOptions): Signaling {
     pairing: (node, message) => pairings.receive(node, message),
     report: options.report,
     lost: options.lost,
+    mailbox: options.mailbox,
     refused: (node, code) => {
       metrics.refused(code);
       log.warn({ node, code }, 'refused an invalid message from another node');

@@ -107,6 +107,7 @@ export class HubNetwork {
       pairing: () => {},
       report: () => {},
       lost: () => {},
+      mailbox: () => {},
       refused: (_node, code) => void this.refused.push(code),
     });
     const directory: HubDirectory = {

@@ -24,7 +24,7 @@ export function item(from: number, to: number, more: Partial<BackupItem> = {}): 
   };
 }
 
-function deviceOf(caller: Caller) {
+export function deviceOf(caller: Caller) {
   const ask = async <Name extends BackupRequestName>(name: Name, body: object) => {
     const answer = await caller.post(`backup/${name}`, body);
     const shape = BACKUP_REQUESTS[name].answer as Shape<BackupAnswer<Name>>;

@@ -36,11 +36,13 @@ export function part(user: number, more: Partial<MailboxPart> = {}): MailboxPart
 export class KeyServer {
   asked = 0;
   isDown = false;
+  /** Further fields of each answer, such as those for a heartbeat. */
+  more = {};
   #key = deriveKeyPair(randomBytes(32), 'ticket');
   readonly #server = createServer((_request, response) => {
     this.asked += 1;
     if (this.isDown) response.writeHead(503).end();
-    else response.end(encodeCbor({ v: 1, key: this.#key.point }));
+    else response.end(encodeCbor({ v: 1, key: this.#key.point, ...this.more }));
   });
 
   static async start(t: Test): Promise<KeyServer> {

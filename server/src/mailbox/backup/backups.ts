@@ -1,5 +1,6 @@
 // [BKP-1] The backups of all pools: answers their requests, reads their index from the objects, and sweeps them.
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import { ConcurrencyLimit } from '@rockpool/cluster';
 import { BACKUP_PERSON_BYTES_MAX, MAILBOX_READ_BYTES_MAX } from '@rockpool/protocol/limits';
 import type { BackupAnswer, BackupItem, BackupRequest } from '@rockpool/protocol/mailbox';
@@ -7,7 +8,8 @@ import { shortageOf } from '@rockpool/storage';
 import { Refusal } from '../refusal.ts';
 import type { BackupSettings } from '../settings.ts';
 import { type Asker, hex, type StoreOptions } from '../store.ts';
-import { parseName, ROOT } from './names.ts';
+import { Journal } from './journal.ts';
+import { parseName, ROOT, withoutNames } from './names.ts';
 import { DirectoryObjects, type Objects } from './objects.ts';
 import { type Item, PoolBackup, type PoolHost } from './pool-backup.ts';
 import { isPersonal, Usage } from './usage.ts';
@@ -19,15 +21,20 @@ const POOLS_LOADED_AT_ONCE = 16;
 const READ_ITEMS_MAX = 1024;
 const SWEEP_EVERY_MS = 60_000;
 const RETRY_AFTER_MS = 5_000;
+/** Mail waits no longer for the index. */
+const INDEX_WAIT_MS = 2_000;
 /** Of `freeBytesMin`. A mailbox on the same disk takes files down to 1, and messages down to a half. */
 const FREE_SHARES = { file: 2, records: 1, key: 0.75, person: 0.75, values: 0.75 } as const;
 
 interface Options extends BackupSettings, Pick<StoreOptions, 'log' | 'nowMs'> {
   readonly freeBytesMin: number;
+  readonly hasStandbys?: boolean;
 }
 
 export class Backups {
   readonly usage: Usage;
+  /** Undefined unless standbys copy the objects. A bucket is shared with them. */
+  readonly journal: Journal | undefined;
   /** Objects that were found missing or damaged. */
   damaged = 0;
   readonly #options: Options;
@@ -37,7 +44,7 @@ export class Backups {
   /** The pools whose objects are about to be listed again. */
   readonly #doubted = new Set<string>();
   #isLoaded = false;
-  #isClosed = false;
+  #isPaused = true;
   /** The kinds of work that have failed the last time. A store may list and read well, and refuse each write. */
   readonly #failing = new Set<'sweep' | 'read' | 'write'>();
   #freeBytes = Infinity;
@@ -49,20 +56,26 @@ export class Backups {
       if (this.damaged++ === 0) options.log.warn({}, 'objects of backups are missing or damaged');
     };
     this.#options = options;
+    this.journal = objects instanceof Journal ? objects : undefined;
     this.usage = new Usage(options);
     this.#host = { objects, usage: this.usage, nowMs: options.nowMs, onDamaged };
   }
 
-  /** Requests are refused until the first `sweep` has read the index. */
+  /** Requests are refused until `resume` has read the index. */
   static async open(options: Options): Promise<Backups> {
-    const { place } = options;
-    if (typeof place === 'string') return new Backups(options, new DirectoryObjects(place));
+    const { place, hasStandbys, freeBytesMin } = options;
+    if (typeof place === 'string')
+      return new Backups(
+        options,
+        hasStandbys ? new Journal(place, freeBytesMin) : new DirectoryObjects(place),
+      );
     // Loaded here because the client of S3 is large.
     return new Backups(options, (await import('./bucket-objects.ts')).bucketObjects(place));
   }
 
+  /** A standby does not use its store, so it knows of no failure. */
   get isUp(): boolean {
-    return this.#isLoaded && this.#failing.size === 0;
+    return this.#isPaused || (this.#isLoaded && this.#failing.size === 0);
   }
 
   get poolCount(): number {
@@ -153,7 +166,34 @@ export class Backups {
     });
   }
 
-  /** Reads the index unless that is done, and erases what is due. It never rejects, and repeats itself until `close`. */
+  /** Runs a write that the index does not see. `reload` must follow the last one. */
+  adopt(pool: string, write: () => Promise<void>): Promise<void> {
+    if (!this.#isLoaded) throw new Refusal('noStore');
+    return this.#inTurn(pool, () => this.#watch('write', write()));
+  }
+
+  async reload(pool: string): Promise<void> {
+    if (!this.#isLoaded) throw new Refusal('noStore');
+    await this.#inTurn(pool, () => this.#watch('read', this.#load(pool)));
+  }
+
+  async resume(): Promise<void> {
+    this.#isPaused = false;
+    await Promise.race([this.sweep(), sleep(INDEX_WAIT_MS, undefined, { ref: false })]);
+  }
+
+  /** Forgets the index, and leaves the objects to others. */
+  async pause(): Promise<void> {
+    this.#isPaused = true;
+    clearTimeout(this.#timer);
+    await this.#sweeping;
+    this.#isLoaded = false;
+    await Promise.all([...this.#queues.keys()].map((pool) => this.#inTurn(pool, async () => {})));
+    for (const backup of this.#pools.values()) backup.unload();
+    this.#pools.clear();
+  }
+
+  /** Reads the index unless that is done, and erases what is due. It never rejects, and repeats itself until `pause`. */
   sweep(): Promise<void> {
     this.#sweeping = this.#sweeping.then(async () => {
       const pauseMs = await this.#watch('sweep', this.#sweep()).then(
@@ -161,13 +201,13 @@ export class Backups {
         () => RETRY_AFTER_MS,
       );
       clearTimeout(this.#timer);
-      if (!this.#isClosed) this.#timer = setTimeout(() => void this.sweep(), pauseMs);
+      if (!this.#isPaused) this.#timer = setTimeout(() => void this.sweep(), pauseMs);
     });
     return this.#sweeping;
   }
 
   async close(): Promise<void> {
-    this.#isClosed = true;
+    this.#isPaused = true;
     clearTimeout(this.#timer);
     this.#host.objects.close?.();
     await this.#sweeping;
@@ -182,7 +222,7 @@ export class Backups {
       this.#options.log.info(counts, 'the backups are loaded');
     }
     for (const pool of [...this.#pools.keys()]) {
-      for (let hasMore = true; hasMore && !this.#isClosed; )
+      for (let hasMore = true; hasMore && !this.#isPaused; )
         hasMore = await this.#inTurn(pool, () => this.#of(pool).sweep());
       // A sweep that erases nothing never waits, and would hold up all requests.
       await new Promise(setImmediate);
@@ -195,7 +235,7 @@ export class Backups {
     let unknown = 0;
     try {
       for await (const name of this.#host.objects.list(only ? `${ROOT}${only}/` : ROOT)) {
-        if (this.#isClosed) throw new Refusal('noStore');
+        if (this.#isPaused) throw new Refusal('noStore');
         const object = parseName(name);
         unknown += Number(object === undefined);
         if (object === undefined) continue;
@@ -224,8 +264,7 @@ export class Backups {
     const data = await this.#watch('read', backup.dataOf(item));
     if (data === 'missing' && !this.#doubted.has(pool) && this.#pools.get(pool) === backup) {
       this.#doubted.add(pool);
-      const loading = this.#inTurn(pool, () => this.#watch('read', this.#load(pool)));
-      await loading.finally(() => this.#doubted.delete(pool));
+      await this.reload(pool).finally(() => this.#doubted.delete(pool));
     }
     return typeof data === 'string' ? [] : [data];
   }
@@ -252,10 +291,8 @@ export class Backups {
       return result;
     } catch (err) {
       if (err instanceof Refusal) throw err;
-      // The name of an object has a pool and an account, which do not belong in the log.
-      const cause = String(err).replace(/[\da-f]{64}[^\s']*/g, '...');
-      if (!this.#failing.has(kind) && !this.#isClosed)
-        this.#options.log.warn({ cause, kind }, 'the store of backups fails');
+      if (!this.#failing.has(kind) && !this.#isPaused)
+        this.#options.log.warn({ cause: withoutNames(err), kind }, 'the store of backups fails');
       this.#failing.add(kind);
       throw new Refusal(kind === 'write' && shortageOf(err) ? 'full' : 'noStore');
     }

@@ -46,3 +46,8 @@ export function parseName(whole: string) {
   const isValid = itemName(stream, facts) === rest;
   return isValid ? { pool, stream, facts, order: facts.order } : undefined;
 }
+
+/** The name of an object has a pool and an account, which do not belong in the log. */
+export function withoutNames(error: unknown): string {
+  return String(error).replace(/[\da-f]{64}[^\s']*/g, '...');
+}

@@ -42,6 +42,10 @@ export class DirectoryObjects implements Objects {
     }
   }
 
+  async folders(prefix: string): Promise<readonly string[]> {
+    return (await readdir(join(this.#dir, prefix)).catch(unless('ENOENT'))) ?? [];
+  }
+
   get(name: string): Promise<Uint8Array | undefined> {
     return this.#reads.run(() => readFile(join(this.#dir, name)).catch(unless('ENOENT')));
   }

@@ -70,7 +70,7 @@ const stateShape = map(
   {},
   { switch: BACKUP_REQUESTS.switch.request, limit: BACKUP_REQUESTS.limit.request },
 );
-const deletedShape = array(uint(), OBJECT_BYTES_MAX);
+export const deletedShape = array(uint(), OBJECT_BYTES_MAX);
 type State = ShapeType<typeof stateShape>;
 
 export class PoolBackup {

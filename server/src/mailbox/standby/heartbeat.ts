@@ -1,0 +1,54 @@
+// [STBY-1] What the mailboxes of several machines and their nodes tell each other.
+
+import { createHmac } from 'node:crypto';
+import { array, map, oneOf, type ShapeType, text, uint } from '@rockpool/protocol';
+
+export const HEARTBEAT_PATH = '/mailbox-heartbeat';
+export const HEARTBEAT_EVERY_MS = 2_000;
+export const MAILBOXES_MAX = 64;
+export const HEARTBEAT_ANSWER_BYTES_MAX = 32 * 1024;
+
+/**
+ * A mailbox that has served alone outranks the first choice among empty ones, so that a cluster grows without losing
+ * mail. Takeovers count on from there.
+ */
+export const TERMS = { first: 1, servedAlone: 2 } as const;
+
+const address = text(262);
+/** The id belongs to the data directory, so a mailbox that has lost its disk is another one. */
+const mailbox = { id: text(36), address };
+
+export const choiceShape = map({ term: uint(), ...mailbox });
+export type Choice = ShapeType<typeof choiceShape>;
+
+export const heartbeatShape = map(
+  {
+    ...mailbox,
+    /** `cutOff`: it does not reach the active mailbox. `behind`: it fails to copy the backups. */
+    state: oneOf('well', 'cutOff', 'behind', 'stopping'),
+    /** 1 if it has had a whole copy of the backups since its start, or needs none. */
+    copied: oneOf(0, 1),
+  },
+  { choice: choiceShape },
+);
+export type Heartbeat = ShapeType<typeof heartbeatShape>;
+
+export const heartbeatAnswerShape = map(
+  { others: array(address, MAILBOXES_MAX) },
+  { choice: choiceShape },
+);
+export type HeartbeatAnswer = ShapeType<typeof heartbeatAnswerShape>;
+
+export function termAfter(choice: Choice | undefined): number {
+  return choice ? Math.max(choice.term, TERMS.servedAlone) + 1 : TERMS.first;
+}
+
+/** Two leaders may choose in the same term, so ids break the tie. */
+export function newerChoice(one: Choice | undefined, other: Choice | undefined) {
+  if (one === undefined || other === undefined) return one ?? other;
+  return other.term > one.term || (other.term === one.term && other.id > one.id) ? other : one;
+}
+
+export function keyFor(purpose: 'heartbeat' | 'link', clusterSecret: string): Buffer {
+  return createHmac('sha256', clusterSecret).update(`rockpool/mailbox-${purpose}/v1`).digest();
+}

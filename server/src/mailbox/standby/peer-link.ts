@@ -1,0 +1,72 @@
+// [STBY-3] HTTPS between mailboxes. Both ends prove the cluster's secret as a pre-shared key (RFC 8446, 2.2), so they need no certificate.
+
+import { once } from 'node:events';
+import type { IncomingMessage, RequestListener } from 'node:http';
+import { Agent, createServer, request } from 'node:https';
+import { buffer } from 'node:stream/consumers';
+import { TLSSocket } from 'node:tls';
+import { parseAddress } from '@rockpool/cluster';
+import { CBOR_TYPE } from '../../push/signers.ts';
+import { keyFor } from './heartbeat.ts';
+
+/** OpenSSL binds a key from a callback to SHA-256. */
+const TLS = { minVersion: 'TLSv1.3', ciphers: 'TLS_AES_128_GCM_SHA256' } as const;
+const HANDSHAKE_TIMEOUT_MS = 5_000;
+/** The client closes an idle connection first, so that no upload meets one that is closing. */
+const IDLE_MS = { client: 50_000, server: 70_000 };
+
+/** Resolves to a function that closes the port. */
+export async function listenForPeers(secret: string, address: string, serve: RequestListener) {
+  const key = keyFor('link', secret);
+  const limits = { handshakeTimeout: HANDSHAKE_TIMEOUT_MS, keepAliveTimeout: IDLE_MS.server };
+  const server = createServer({ ...TLS, ...limits, pskCallback: () => key }, serve);
+  const { host, port } = parseAddress(address) ?? {};
+  // Behind address translation, the machine does not have the address that the others use.
+  await once(server.listen(port, host?.startsWith('127.') ? host : undefined), 'listening');
+  return () => server.close().closeAllConnections();
+}
+
+/** The port behind the front door has no TLS. */
+export function isFromPeer({ socket }: IncomingMessage): boolean {
+  return socket instanceof TLSSocket;
+}
+
+export class PeerLink {
+  readonly origin: string;
+  readonly agent: Agent;
+  readonly #closed = new AbortController();
+
+  constructor(secret: string, address: string) {
+    this.origin = `https://${address}`;
+    this.agent = new Agent({
+      ...{ ...TLS, keepAlive: true, timeout: IDLE_MS.client, maxCachedSessions: 0 },
+      pskCallback: () => ({ psk: keyFor('link', secret), identity: 'mailbox' }),
+      // This is asked only of a server that shows a certificate instead of proving the key.
+      checkServerIdentity: () => new Error('the server does not know the secret'),
+    });
+  }
+
+  get closed(): AbortSignal {
+    return this.#closed.signal;
+  }
+
+  /** Resolves to undefined if the answer has no content. Rejects unless it is a success. */
+  async ask(path: string, timeoutMs: number, body?: Uint8Array): Promise<Buffer | undefined> {
+    this.closed.throwIfAborted();
+    const post = body && { method: 'POST', headers: { 'content-type': CBOR_TYPE } };
+    const options = { agent: this.agent, signal: AbortSignal.timeout(timeoutMs), ...post };
+    const answer = await new Promise<IncomingMessage>((resolve, reject) => {
+      request(`${this.origin}/peer/${path}`, options, resolve).on('error', reject).end(body);
+    });
+    const content = await buffer(answer);
+    if (answer.statusCode === 204) return undefined;
+    if (answer.statusCode === 200) return content;
+    throw new Error(`${this.origin} answers with status ${answer.statusCode}`);
+  }
+
+  /** Ends the requests that are under way, which would wait for minutes for a machine without power. */
+  close(): void {
+    this.#closed.abort();
+    this.agent.destroy();
+  }
+}

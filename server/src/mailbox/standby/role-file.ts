@@ -1,0 +1,40 @@
+// standby.json in the mailbox's directory: its id, and the newest choice that it has followed. Nodes store no choice.
+
+import { randomUUID } from 'node:crypto';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import {
+  decodeKnownFields,
+  encodeCbor,
+  map,
+  oneOf,
+  type ShapeType,
+  text,
+} from '@rockpool/protocol';
+import { replaceFile } from '../../replace-file.ts';
+import { databaseIn } from '../store.ts';
+import { choiceShape, TERMS } from './heartbeat.ts';
+
+const FILE = 'standby.json';
+const shape = map({ v: oneOf(1), id: text(36) }, { choice: choiceShape });
+export type RoleFile = ShapeType<typeof shape>;
+
+/** To be called before the store is opened: a store without this file has served alone. */
+export function openRoleFile(dataDir: string, address: string): RoleFile {
+  const path = join(dataDir, FILE);
+  if (existsSync(path)) {
+    const stored = encodeCbor(JSON.parse(readFileSync(path, 'utf8')));
+    const read = decodeKnownFields(stored, shape, Infinity);
+    if (!read.ok) throw new Error(`${FILE} is damaged, or a newer version wrote it`);
+    return read.value;
+  }
+  const id = randomUUID();
+  const choice = { term: TERMS.servedAlone, id, address };
+  mkdirSync(dataDir, { recursive: true, mode: 0o700 });
+  return writeRoleFile(dataDir, { v: 1, id, ...(existsSync(databaseIn(dataDir)) && { choice }) });
+}
+
+export function writeRoleFile(dataDir: string, file: RoleFile): RoleFile {
+  replaceFile(join(dataDir, FILE), `${JSON.stringify(file)}\n`);
+  return file;
+}

@@ -1,0 +1,55 @@
+import t from 'tap';
+import { type Heartbeat, TERMS } from '../../src/mailbox/standby/heartbeat.ts';
+import { Roster } from '../../src/mailbox/standby/roster.ts';
+
+/** Returns a function that lets these mailboxes beat for some seconds, and names the active one. */
+function node() {
+  const roster = new Roster();
+  let nowMs = 0;
+  return (seconds: number, beats: Record<string, Partial<Heartbeat>>, isLeader = true) => {
+    for (const endMs = nowMs + seconds * 1000; nowMs < endMs; nowMs += 1000) {
+      for (const [id, more] of Object.entries(beats)) {
+        roster.hear({ id, address: `${id}:7410`, state: 'well', copied: 1, ...more }, nowMs);
+        roster.decide(isLeader, nowMs);
+      }
+    }
+    return roster.choice?.id;
+  };
+}
+const [a, b, c] = [{}, {}, {}];
+
+t.test('[STBY-2] a standby with a copy takes over from a silent mailbox, and stays', async (t) => {
+  const run = node();
+  t.equal(run(60, { a, b, c }, false), undefined, 'only the leader chooses');
+  t.equal(run(4, { a, b, c }), 'a');
+  t.equal(run(8, { b: { copied: 0 }, c }), 'a');
+  t.equal(run(2, { b: { copied: 0 }, c }), 'c');
+  const choice = { term: TERMS.first, id: 'a', address: 'a:7410' };
+  t.equal(run(600, { a: { choice }, b, c }), 'c');
+});
+
+t.test('[STBY-2] waiting mail outlasts a restart, a paused leader and a slow start', async (t) => {
+  const run = node();
+  run(4, { a, b });
+  run(600, {});
+  t.equal(run(2, { b }), 'a', 'the leader was paused');
+  run(1, { a: { state: 'stopping' }, b });
+  t.equal(run(58, { b }), 'a');
+  t.equal(run(6, { b }), 'b');
+
+  const [restarted, choice] = [node(), { term: 7, id: 'a', address: 'a:7410' }];
+  t.equal(restarted(58, { b: { choice } }), 'a');
+  t.equal(restarted(6, { b: { choice } }), 'b');
+  const emptied = { address: 'a:7410', copied: 0 } as const;
+  t.equal(node()(4, { b: { choice }, emptied }), 'b', 'nobody waits for a lost disk');
+});
+
+t.test(
+  '[STBY-2] a mailbox that has served alone stays active when its cluster grows',
+  async (t) => {
+    const run = node();
+    t.equal(run(4, { b, c }), 'b');
+    const choice = { term: TERMS.servedAlone, id: 'a', address: 'a:7410' };
+    t.equal(run(60, { a: { choice }, b, c }), 'a');
+  },
+);
