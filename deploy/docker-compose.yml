@@ -1,5 +1,5 @@
 # Rockpool on one machine: three nodes, a front door with TLS, STUN, and a mailbox, a relay and an always-on member
-# where they are wanted. deploy/README.md walks through it.
+# where they are wanted. docs/operating/compose.md walks through it.
 #
 #   cd deploy && echo 'ROCKPOOL_HOST=pool.example.org' >.env && docker compose up --detach
 #

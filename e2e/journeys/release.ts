@@ -1,4 +1,4 @@
-// Makes a release, and uses its files with the commands of deploy/README.md and docs/operating/upgrade.md.
+// Makes a release, and uses its files with the commands of docs/operating/compose.md and docs/operating/upgrade.md.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { Deployment } from '../kit/deployment/deployment.ts';

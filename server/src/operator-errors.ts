@@ -14,6 +14,10 @@ export const OPERATOR_ERRORS = {
   LAUNCHER_PORT_FORBIDDEN: entry('This user may not listen on the public port.'),
   LAUNCHER_NO_STUN_PORT: entry('No UDP port from 3478 to 3677 is free for STUN.'),
   LAUNCHER_NO_CERTIFICATE: entry('The authority gave no certificate for the name of --host.'),
+  LAUNCHER_OWN_CERTIFICATE: entry('Your own certificate or its key cannot be used.'),
+  LAUNCHER_NOT_LISTED: entry('This machine does not find itself in the list of machines.'),
+  RELAY_NO_COTURN: entry('The relay needs coturn, which is not installed.'),
+  RELAY_PORT_IN_USE: entry('Another program uses a port of the relay.'),
   LAUNCHER_PHONE_ADDRESS: entry(
     'The address for phones is not of this machine, or its port is in use.',
   ),

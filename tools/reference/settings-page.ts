@@ -1,6 +1,7 @@
 // Renders docs/reference/settings.md. Nodes and the mailbox have tables of their variables. The others are read where they
 // are needed, so they are explained here, and compared with the names that the sources and the compose files use.
 import { VARIABLES } from '../../server/src/config-variables.ts';
+import { MACHINE_VARIABLES } from '../../server/src/launcher/machine/machine-settings.ts';
 import { MAILBOX_OPTIONS, MAILBOX_VARIABLES } from '../../server/src/mailbox/settings.ts';
 import { isTestCode, type RepositoryFile } from '../rules/repository.ts';
 
@@ -32,7 +33,10 @@ const HEALTH: Rows = {
 };
 
 const MAILBOX: Rows = {
-  ROCKPOOL_MAILBOX: ['', 'yes: rockpool up and the containers start a mailbox'],
+  ROCKPOOL_MAILBOX: [
+    '',
+    'yes or no: whether a mailbox runs (empty: yes in one container and for new data of rockpool up)',
+  ],
   ROCKPOOL_MAILBOX_MACHINE: [
     '',
     'with containers on several machines: the address of the one with the mailbox; it wins over ROCKPOOL_MAILBOX',
@@ -121,7 +125,14 @@ export function renderSettingsPage(files: readonly RepositoryFile[]): string {
   const ofCompose = new Set(namesIn(/^deploy\/[^/]+\.yml$/, IN_COMPOSE));
   const used = ofCompose.union(new Set(namesIn(/^bin\/|\/src\/.*\.ts$/, IN_SOURCE)));
   const explained = [
-    ...Object.keys({ ...NODE, ...HEALTH, ...MAILBOX, ...CONTAINERS, ...AGENT }),
+    ...Object.keys({
+      ...NODE,
+      ...MACHINE_VARIABLES,
+      ...HEALTH,
+      ...MAILBOX,
+      ...CONTAINERS,
+      ...AGENT,
+    }),
     ...INTERNAL,
   ];
   const different = [...used.symmetricDifference(new Set(explained))];
@@ -130,8 +141,8 @@ export function renderSettingsPage(files: readonly RepositoryFile[]): string {
   const table = (rows: Rows) => tableOf(rows, ofCompose);
   return `# Settings
 
-This page lists the environment variables of [nodes](#nodes), [the mailbox](#the-mailbox), [containers](#containers) and
-[the agent](#the-agent). With containers, the file \`deploy/.env\` takes those that have a mark in the column \`.env\`.
+This page lists the environment variables of [nodes](#nodes), [the mailbox](#the-mailbox), [one container](#one-container),
+[separate containers](#containers) and [the agent](#the-agent). With separate containers, the file \`deploy/.env\` takes those that have a mark in the column \`.env\`.
 \`npm run reference\` generates the page.
 
 ## Nodes
@@ -153,7 +164,7 @@ ${table(NODE)}
 - Batches of STUN have up to 64 datagrams, and need Linux on x64 or arm64. If they fail, the log says why.
 - \`ROCKPOOL_TRUSTED_PROXIES\` also takes the words \`loopback\`, \`linklocal\` and \`uniquelocal\`.
 - \`ROCKPOOL_TURN_URLS\` also takes \`turn:HOST:PORT?transport=tcp\`. \`ROCKPOOL_STUN_SHARE_PORT\` needs Linux.
-- The nodes of \`rockpool up\` get only the variables for the disk, backups, logs and notifications.
+- Without \`ROCKPOOL_ALL_IN_ONE\`, the nodes of \`rockpool up\` get only the variables for the disk, backups, logs and notifications.
 - A node refuses to start with a wrong value or an unknown \`ROCKPOOL_\` name. It ignores the variables of the agent and the
   mailbox, and those that Kubernetes and Docker's links set for services whose names begin with \`rockpool\`.
 
@@ -178,9 +189,20 @@ Sizes are in megabytes. The other options are those of [\`rockpool mailbox\`](co
 
 ${table(MAILBOX)}
 
+## One container
+
+The [container of a machine](../../deploy/README.md) takes the variables of a node (but no \`ROCKPOOL_CONFIG\`), those of the
+mailbox, and these. Its log is text by default, and its node has the HTTP port 7480 on loopback.
+
+| variable | value |
+| --- | --- |
+${Object.entries(MACHINE_VARIABLES)
+  .map(([name, { means }]) => `| \`${name}\` | ${means} |`)
+  .join('\n')}
+
 ## Containers
 
-These are read by the compose files of the [deployment with containers](../../deploy/README.md).
+These are read by the compose files of the [deployment with separate containers](../operating/compose.md).
 
 ${table(CONTAINERS)}
 

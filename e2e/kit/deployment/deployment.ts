@@ -21,7 +21,7 @@ const AUTHORITY = '/data/caddy/pki/authorities/local';
 const HEALTHY_TIMEOUT_MS = 100_000;
 const RESTARTED_TIMEOUT_MS = 60_000;
 const LAST_LOG_LINES = '40';
-const README = 'deploy/README.md';
+const README = 'docs/operating/compose.md';
 
 const OTHER_SERVICES = ['stun', 'relay', 'front-door'];
 
@@ -184,7 +184,7 @@ export class Deployment implements Servers {
     return waitUntilHealthy(this.operator, this.nodes);
   }
 
-  /** deploy/README.md, "Settings". */
+  /** docs/operating/compose.md, "Settings". */
   async change(settings: Settings): Promise<void> {
     await this.operator.configure(settings);
     await this.operator.apply();

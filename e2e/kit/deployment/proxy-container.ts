@@ -7,6 +7,7 @@ import type { Deployment } from './deployment.ts';
 import { caddyImage } from './lab-engine.ts';
 import { blockOf, inlineOf, settingsOf } from './page-commands.ts';
 
+const COMPOSE_PAGE = 'docs/operating/compose.md';
 const PAGE = 'docs/operating/proxies.md';
 const SERVES_TIMEOUT_MS = 60_000;
 /** As in Tailscale: the front door trusts proxies there only by a setting. */
@@ -17,10 +18,12 @@ const RUN = 'docker run --detach --name proxy --network proxy --publish 127.0.0.
 export async function joinProxyNetwork(cluster: Deployment): Promise<void> {
   const { operator, host } = cluster;
   await operator.docker('network', 'create', '--subnet', SUBNET, 'proxy');
-  const override = blockOf(PAGE, '## A proxy in a container', { 'pool.example.org': host });
+  const override = blockOf(COMPOSE_PAGE, '## A proxy in a container', { 'pool.example.org': host });
   await writeFile(join(operator.deploy, 'docker-compose.override.yml'), override);
   await cluster.change(
-    settingsOf(blockOf(PAGE, 'Three more lines') + blockOf(PAGE, '**On another machine,**')),
+    settingsOf(
+      blockOf(COMPOSE_PAGE, 'Behind [your proxy]') + blockOf(PAGE, '**On another machine,**'),
+    ),
   );
   const running = await cluster.exec('front-door', 'cat', '/config/caddy/autosave.json');
   assert.match(running, /"trusted_proxies":\[[^\]]*"100\.64\.0\.0\/10"/);
@@ -45,7 +48,10 @@ export const PROXIES = {
       --global.checknewversion=false --global.sendanonymoususage=false`;
   },
   async Caddy({ operator, host }: Deployment) {
-    const own = { 'pool.example.org': host, '127.0.0.1:8081': inlineOf(PAGE, 'Any other proxy') };
+    const own = {
+      'pool.example.org': host,
+      '127.0.0.1:8081': inlineOf(COMPOSE_PAGE, 'Any other proxy'),
+    };
     await writeFile(join(operator.deploy, 'proxy.conf'), blockOf(PAGE, '## Caddy', own));
     return `--volume ./proxy.conf:/etc/caddy/Caddyfile:ro ${caddyImage()}`;
   },

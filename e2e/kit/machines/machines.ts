@@ -15,7 +15,8 @@ import { INTERNET_PROGRAMS, Internet } from './internet.ts';
 import { Machine } from './machine.ts';
 
 const HOST = 'pool.test';
-const PAGE = 'docs/operating/machines.md';
+const PAGE = 'docs/operating/compose.md';
+const COMMON_PAGE = 'docs/operating/machines.md';
 const SERVES_TIMEOUT_MS = 180_000;
 const PURPOSE = 'machines';
 const LAST_LOG_LINES = '30';
@@ -121,7 +122,7 @@ export class Machines implements Servers {
     return this.#internet.rootPath;
   }
 
-  /** deploy/README.md: one machine with three nodes. */
+  /** docs/operating/compose.md: one machine with three nodes. */
   async start(): Promise<void> {
     await this.#name(HOST, 0);
     await this.all[0]!.compose('up', '--detach');
@@ -190,7 +191,7 @@ export class Machines implements Servers {
     this.members.splice(this.members.indexOf(machine), 1);
     await this.#name(HOST, ...this.members);
     for (const node of nodes) await this.#asked.rockpool('remove', node);
-    await this.all[machine]!.paste(inlineOf(PAGE, 'lists them). Then'));
+    await this.all[machine]!.paste(inlineOf(COMMON_PAGE, 'names). Then'));
   }
 
   /** Loses all machines but one for good, and recovers the cluster there. */
@@ -207,7 +208,9 @@ export class Machines implements Servers {
   async rename(machine: number, host: string): Promise<void> {
     await this.#name(host, ...this.members.filter((other) => other <= machine));
     const names = { 'pool.example.net': host, 'pool.example.org': HOST };
-    await this.all[machine]!.configure(settingsOf(blockOf(PAGE, '## Move to another', names)));
+    await this.all[machine]!.configure(
+      settingsOf(blockOf(COMMON_PAGE, '## Move to another', names)),
+    );
     await this.all[machine]!.apply();
     for (const name of [HOST, host]) await this.serves(machine, name);
   }

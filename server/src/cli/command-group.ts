@@ -1,6 +1,7 @@
 // The commands of `rockpool` for operators of servers.
 
 import type { CommandGroup } from '@rockpool/cli';
+import { withMachineSettings } from '../launcher/machine/machine-commands.ts';
 import { accountsCommand } from './accounts-command.ts';
 import { auditCommand } from './audit-command.ts';
 import { backupCommand } from './backup-command.ts';
@@ -18,6 +19,7 @@ import { neighboursCommand } from './neighbours-command.ts';
 import { nodeCommand } from './node-command.ts';
 import { notifyCommand } from './notify-command.ts';
 import { recoverCommand } from './recover-command.ts';
+import { relayCommand } from './relay-command.ts';
 import { removeCommand } from './remove-command.ts';
 import { reloadCommand, renewKeyCommand } from './renew-commands.ts';
 import { replaceCommand } from './replace-command.ts';
@@ -58,9 +60,10 @@ export const serverCommands: CommandGroup = {
     auditCommand,
     mailboxCommand,
     stunCommand,
+    relayCommand,
     notifyCommand,
     neighboursCommand,
-  ],
+  ].map((command) => (command === upCommand ? command : withMachineSettings(command))),
   settings:
     'Settings of a server: "rockpool help node" lists them, "rockpool config" shows those in force.',
 };

@@ -47,7 +47,7 @@ export function composeProblems(dotenv: string, env: Environment): readonly stri
 function composeMailboxProblems(env: Environment): readonly string[] {
   if (env['ROCKPOOL_MAILBOX_MACHINE'] && env['MACHINE_ADDRESS'] === undefined)
     return [
-      'ROCKPOOL_MAILBOX_MACHINE is only for a cluster of several machines (docs/operating/machines.md)',
+      'ROCKPOOL_MAILBOX_MACHINE is only for a cluster of several machines (docs/operating/compose.md)',
     ];
   // SHARED_VALUES has the stricter check of the switch.
   return mailboxProblems({ ...env, ROCKPOOL_MAILBOX: '' });

@@ -40,7 +40,10 @@ export const doctorCommand = command({
     try {
       const findings =
         host === undefined
-          ? [...refusedSettings(env), ...(await checkNode(await runningNodeDirectory(env, data)))]
+          ? [
+              ...refusedSettings(env),
+              ...(await checkNode(await runningNodeDirectory(env, data), env)),
+            ]
           : await checkHost(host, stun);
       const ok = findings.every(({ tone }) => tone !== 'bad');
       terminal.out(json === true ? JSON.stringify({ ok, findings }) : findingsText(findings));
@@ -60,7 +63,7 @@ export function refusedSettings(env: Environment, file = FALLBACK_FILE): readonl
   return [{ check: 'node', tone: 'bad', words, remedy }];
 }
 
-async function checkNode(dataDir: string): Promise<readonly Finding[]> {
+async function checkNode(dataDir: string, env: Environment): Promise<readonly Finding[]> {
   const peers = await askPeers(dataDir);
   const facts = await askFacts(dataDir);
   const {
@@ -68,7 +71,9 @@ async function checkNode(dataDir: string): Promise<readonly Finding[]> {
     status: { stunUrls = [] },
   } = facts;
   const steps = [lostChanges(facts.status), undecided(facts.status)];
-  const isIsolated = CONTAINER_FILES.some((path) => existsSync(path));
+  // The container of `rockpool up` is on the machine's own network.
+  const isIsolated =
+    env['STARTED_BY'] !== 'rockpool-up' && CONTAINER_FILES.some((path) => existsSync(path));
   return [
     ...nodeFindings(facts, Date.now()),
     ...steps.flatMap((step) => (step ? [{ ...step, check: 'node', tone: 'bad' } as const] : [])),

@@ -1,18 +1,26 @@
-// `rockpool up`: a complete Rockpool on this machine, to try it out and for development.
+// `rockpool up`: a complete Rockpool on this machine.
 
-import { command } from '@rockpool/cli';
+import { command, UsageError } from '@rockpool/cli';
 import { LAUNCHER_OPTIONS, readLauncherOptions } from '../launcher/launcher-options.ts';
+import { isAllInOne } from '../launcher/machine/machine-settings.ts';
 
 export const upCommand = command({
   name: 'up',
-  summary: 'runs a complete Rockpool on this machine, to try it out',
+  summary: 'runs a complete Rockpool on this machine',
   forms: [
     '[--nodes] [--port] [--data] [--host [--authority]] [--phone] [--mailbox] [--no-mailbox] [--fresh] [--demo]',
   ],
   options: LAUNCHER_OPTIONS,
   notes:
-    'Everything runs on this machine, so it is not highly available (docs/operating/operations.md).',
-  async run({ args, env, stopped }) {
+    'These options are for trying it out. With ROCKPOOL_ALL_IN_ONE=yes it is one machine of a deployment (deploy/README.md).',
+  async run(context) {
+    const { args, env, stopped } = context;
+    if (isAllInOne(env)) {
+      if (args.length > 0)
+        throw new UsageError('with ROCKPOOL_ALL_IN_ONE it takes variables, and no options');
+      const { runMachine } = await import('../launcher/machine/run-machine.ts');
+      return runMachine(context);
+    }
     const options = readLauncherOptions(args, env);
     const { launch } = await import('../launcher/launch.ts');
     return launch(options, stopped);

@@ -7,7 +7,6 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import type { RequestListener } from 'node:http';
 import { join } from 'node:path';
 import { renameSync } from '@rockpool/system/files';
-import acme from 'acme-client';
 import { OperatorFailure } from '../operator-errors.ts';
 
 const RENEWAL_CHECK_MS = 3600 * 1000;
@@ -17,10 +16,14 @@ const RENEWAL_SHARE = 1 / 3;
 const POLLING = { backoffAttempts: 15, backoffMin: 1000, backoffMax: 5000 };
 /** The words of acme-client. */
 const STILL_PENDING = 'Operation is pending or processing';
+/** The pause triples, because Let's Encrypt allows five failures an hour. */
+const RETRY_MS = { first: 30_000, max: 1_800_000 };
 const CHALLENGE_PATH = '/.well-known/acme-challenge/';
 
 export interface CertificateOptions {
   readonly host: string;
+  /** Further names that it certifies. */
+  readonly formerHosts?: readonly string[];
   /** URL of the authority's ACME directory. */
   readonly authority: string;
   readonly dataDir: string;
@@ -37,10 +40,12 @@ export class Certificate {
   readonly #directory: string;
   /** What the authority expects at each path. */
   readonly #answers = new Map<string, string>();
+  readonly #hosts: string[];
   #timer: NodeJS.Timeout | undefined;
 
   constructor(options: CertificateOptions) {
     this.#options = options;
+    this.#hosts = [options.host, ...(options.formerHosts ?? [])];
     this.#directory = join(options.dataDir, 'certificate');
   }
 
@@ -82,6 +87,29 @@ export class Certificate {
     void renew();
   }
 
+  /** Like `open`, for a machine that nobody watches: a failure is logged, and its other parts keep running. */
+  async keepTrying(
+    use: (certificate: KeyAndCertificate) => void,
+    pauseMs = RETRY_MS.first,
+  ): Promise<void> {
+    const { host, say } = this.#options;
+    try {
+      // After a change of the host name, the former certificate still serves the former name.
+      if (existsSync(this.#path('certificate.pem'))) use(this.#read());
+      await this.open(use);
+      say(`The certificate for ${host} is in use.`);
+    } catch (error) {
+      say(`${(error as Error).message}\nIt is also tried again in ${pauseMs / 1000} seconds.`);
+      const nextMs = Math.min(3 * pauseMs, RETRY_MS.max);
+      this.#timer = setTimeout(() => void this.keepTrying(use, nextMs), pauseMs).unref();
+    }
+  }
+
+  /** Whether the authority is expected at this path. */
+  knows(path: string): boolean {
+    return this.#answers.has(path);
+  }
+
   close(): void {
     clearInterval(this.#timer);
   }
@@ -92,7 +120,8 @@ export class Certificate {
     const certificate = new X509Certificate(this.#read().cert);
     const endMs = certificate.validToDate.getTime();
     const lifetimeMs = endMs - certificate.validFromDate.getTime();
-    return !certificate.checkHost(this.#options.host) || endMs - nowMs <= lifetimeMs * share;
+    const lacksName = this.#hosts.some((host) => !certificate.checkHost(host));
+    return lacksName || endMs - nowMs <= lifetimeMs * share;
   }
 
   async #obtain(): Promise<void> {
@@ -101,8 +130,9 @@ export class Certificate {
     await lookup(host);
     mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
     const [accountKey, key] = [await this.#keyIn('account.pem'), await this.#keyIn('key.pem')];
+    const acme = await loadAcme();
     const client = new acme.Client({ directoryUrl: authority, accountKey, ...POLLING });
-    const [, csr] = await acme.crypto.createCsr({ altNames: [host] }, key);
+    const [, csr] = await acme.crypto.createCsr({ altNames: this.#hosts }, key);
     const certificate = await client.auto({
       csr,
       termsOfServiceAgreed: true,
@@ -112,13 +142,16 @@ export class Certificate {
       challengeCreateFn: async (_authorization, { token }, answer) => {
         this.#answers.set(`${CHALLENGE_PATH}${token}`, answer);
       },
-      challengeRemoveFn: async () => this.#answers.clear(),
+      challengeRemoveFn: async (_authorization, { token }) => {
+        this.#answers.delete(`${CHALLENGE_PATH}${token}`);
+      },
     });
     this.#write('certificate.pem', certificate);
   }
 
   async #keyIn(name: string): Promise<string> {
     const path = this.#path(name);
+    const acme = await loadAcme();
     if (!existsSync(path)) this.#write(name, await acme.crypto.createPrivateEcdsaKey());
     return readFileSync(path, 'utf8');
   }
@@ -139,6 +172,11 @@ export class Certificate {
   }
 }
 
+/** It is large, and most starts do not need it. */
+async function loadAcme() {
+  return (await import('acme-client')).default;
+}
+
 function explain(host: string, authority: string, error: unknown): string {
   if (error instanceof Error && 'hostname' in error && error.hostname === host) {
     return `${host} has no address. Create a DNS record that leads to this machine, and start again when it is known.`;
@@ -147,6 +185,6 @@ function explain(host: string, authority: string, error: unknown): string {
   const reason = message === STILL_PENDING ? 'it could not confirm the name in time' : message;
   return [
     `${new URL(authority).host} gave no certificate for ${host}: ${reason}`,
-    `Check that the DNS records of ${host} (A and AAAA) lead to this machine, and that port 80 is open to the internet; a container must publish it (--publish 80:80). Then start again.`,
+    `Check that the DNS records of ${host} (A and AAAA) lead to this machine, and that port 80 is open to the internet; a container with a network of its own must publish it (--publish 80:80). Then start again.`,
   ].join('\n');
 }

@@ -38,7 +38,7 @@ export function isMailboxPath(path: string): boolean {
   return /^\/mailbox([/?]|$)/.test(path);
 }
 
-function hostName(host: string): string {
+export function hostName(host: string): string {
   return host.replace(/:\d+$/, '').toLowerCase();
 }
 

@@ -4,25 +4,33 @@
 // not have the same files. /mailbox goes to the mailbox, if there is one.
 
 import {
+  Agent,
   createServer,
+  get,
   type IncomingMessage,
   type RequestListener,
-  type Server,
   type ServerResponse,
 } from 'node:http';
-import { createServer as createTlsServer, type Server as TlsServer } from 'node:https';
-import { createConnection, type Socket } from 'node:net';
+import { createServer as createTlsServer } from 'node:https';
+import { createConnection, type Server, type Socket } from 'node:net';
 import { createProxyServer, proxyUpgrade } from 'httpxy';
 import { DISCARDED_BYTES_MAX, Refusal } from '../mailbox/refusal.ts';
+import {
+  type OtherMachines,
+  type RemoteNode,
+  VISITOR_HEADER,
+} from '../neighbours/other-machines.ts';
 import type { KeyAndCertificate } from './certificate.ts';
 import {
   AUTHORITY_PATH,
   type FrontDoorRoute,
+  hostName,
   isMailboxPath,
   routeRequest,
 } from './front-door-routes.ts';
 import { NO_NODE_PAGE } from './no-node-page.ts';
 import type { PhoneCertificate } from './phone-certificate.ts';
+import { type SecurePort, securePort } from './secure-port.ts';
 
 const LOOPBACK_ADDRESSES = ['127.0.0.1', '::1'];
 const ALL_ADDRESSES = ['0.0.0.0', '::'];
@@ -64,6 +72,22 @@ export interface FrontDoorOptions {
   readonly plain?: RequestListener | undefined;
   /** A node became ready or stopped being ready. */
   changed?(): void;
+  readonly machine?: MachineDoorOptions;
+}
+
+/** For a machine with one node, which stands in for the nodes of all other names. */
+interface MachineDoorOptions {
+  readonly formerHosts: readonly string[];
+  /** The only address to listen on. */
+  readonly address: string | undefined;
+  /** X-Forwarded-For is then kept, and the node decides whom to believe. */
+  readonly isBehindProxy: boolean;
+  /** Where TURN that arrives at the HTTPS port goes. */
+  readonly relayPort: number | undefined;
+  /** They get the visitors while the node here is not ready. */
+  readonly others: OtherMachines | undefined;
+  /** How often to ask what is ready. */
+  readonly probeEveryMs: number;
 }
 
 /** Rejects with the listen error when the port is taken. */
@@ -77,29 +101,37 @@ class NodeProxy implements FrontDoor {
   port = 0;
   readonly #options: FrontDoorOptions;
   readonly #servers: Server[] = [];
-  readonly #tlsServers: TlsServer[] = [];
+  readonly #securePorts: SecurePort[] = [];
+  /** With a timeout, it closes idle connections before their server does, as that announces. */
+  readonly #agent = new Agent({ keepAlive: true, timeout: IDLE_CONNECTION_MS });
   readonly #proxy = createProxyServer({ xfwd: true });
   readonly #ready = new Set<string>();
   readonly #sockets = new Set<Socket>();
   #timer: NodeJS.Timeout | undefined;
   #turn = 0;
+  #probedMs = 0;
 
   constructor(options: FrontDoorOptions) {
     this.#options = options;
+    // This header is about the inner connection, and HTTP/2 forbids it.
+    this.#proxy.on('proxyRes', ({ headers }) => delete headers['keep-alive']);
   }
 
   async open(): Promise<void> {
-    const { port, host, plain } = this.#options;
+    const { port, host, plain, machine } = this.#options;
+    const usual = host === undefined ? LOOPBACK_ADDRESSES : ALL_ADDRESSES;
     this.port = port;
     try {
-      for (const address of host === undefined ? LOOPBACK_ADDRESSES : ALL_ADDRESSES) {
+      for (const address of machine?.address === undefined ? usual : [machine.address]) {
         if (plain !== undefined) await this.#listen(createServer(plain), CHALLENGE_PORT, address);
-        const server = plain === undefined ? createServer() : this.#tlsServer();
+        const server = createServer({ keepAliveTimeout: IDLE_CONNECTION_MS });
         server.on('request', (request, response) => void this.#serve(request, response, host));
         server.on('upgrade', (request, socket: Socket, head) => {
           void this.#upgrade(request, socket, head, host);
         });
-        this.port = await this.#listen(server, this.port, address);
+        const secure = plain && securePort(server, machine?.relayPort);
+        if (secure) this.#securePorts.push(secure);
+        this.port = await this.#listen(secure?.server ?? server, this.port, address);
       }
     } catch (error) {
       await this.close();
@@ -120,7 +152,7 @@ class NodeProxy implements FrontDoor {
   }
 
   useCertificate(certificate: KeyAndCertificate): void {
-    for (const server of this.#tlsServers) server.setSecureContext(certificate);
+    for (const port of this.#securePorts) port.useCertificate(certificate);
   }
 
   async openForPhones(address: string, certificate: PhoneCertificate): Promise<string> {
@@ -132,30 +164,24 @@ class NodeProxy implements FrontDoor {
     server.on('upgrade', (request, socket: Socket, head) => {
       void this.#upgrade(request, socket, head, address);
     });
+    server.keepAliveTimeout = IDLE_CONNECTION_MS;
     await this.#listen(server, this.port, address);
     return new URL(`https://${address}:${this.port}`).origin;
   }
 
   async close(): Promise<void> {
     clearInterval(this.#timer);
+    this.#agent.destroy();
     for (const socket of this.#sockets) socket.destroy();
     await Promise.all(
       this.#servers.map((server) => {
-        server.closeAllConnections();
         return new Promise<void>((resolve) => server.close(() => resolve()));
       }),
     );
   }
 
-  #tlsServer(): TlsServer {
-    const server = createTlsServer();
-    this.#tlsServers.push(server);
-    return server;
-  }
-
   /** Resolves to the port. */
   async #listen(server: Server, port: number, host: string): Promise<number> {
-    server.keepAliveTimeout = IDLE_CONNECTION_MS;
     server.on('connection', (socket) => {
       this.#sockets.add(socket);
       socket.once('close', () => this.#sockets.delete(socket));
@@ -179,7 +205,50 @@ class NodeProxy implements FrontDoor {
 
   /** `served`: the name or address that the listener of this request serves. */
   #route({ headers, url = '/' }: IncomingMessage, served: string | undefined): FrontDoorRoute {
-    return routeRequest(headers.host, url, this.port, served);
+    const { machine, upstreams } = this.#options;
+    const host = headers[':authority']?.toString() ?? headers.host;
+    const former = machine?.formerHosts.find((name) => name === hostName(host ?? ''));
+    const route = routeRequest(host, url, this.port, former ?? served);
+    const isOfOther = route.kind === 'node' && !upstreams.some(({ name }) => name === route.name);
+    return machine && isOfOther ? { kind: 'any', path: route.path } : route;
+  }
+
+  /** The proxy sets these headers itself, so a client cannot choose its address. */
+  #nameVisitor({ headers, socket }: IncomingMessage): void {
+    const before = this.#options.machine?.isBehindProxy && headers['x-forwarded-for'];
+    for (const name of ['x-forwarded-for', 'x-forwarded-host', 'x-forwarded-proto', 'forwarded']) {
+      delete headers[name];
+    }
+    if (before) headers['x-forwarded-for'] = `${before}, ${socket.remoteAddress}`;
+  }
+
+  /** A ready node of another machine, if this one cannot serve the request, which is then addressed to it. */
+  async #elsewhere(
+    request: IncomingMessage,
+    route: FrontDoorRoute,
+  ): Promise<RemoteNode | undefined> {
+    const { machine, upstreams } = this.#options;
+    if (route.kind !== 'any' || upstreams.some(({ name }) => this.ready(name))) return undefined;
+    // Without a majority no node is ready, yet known devices still meet through the one here.
+    const node = await machine?.others?.readyNode().catch(() => undefined);
+    if (node === undefined) return undefined;
+    request.url = `${node.prefix}${route.path}`;
+    request.headers[VISITOR_HEADER] = request.socket.remoteAddress ?? '';
+    return node;
+  }
+
+  async #passOn(
+    request: IncomingMessage,
+    response: ServerResponse,
+    { origin, agent }: RemoteNode,
+  ): Promise<void> {
+    try {
+      await this.#proxy.web(request, response, { target: origin, agent });
+    } catch {
+      // That machine has just stopped. The client tries again.
+      this.#options.machine?.others?.forget();
+      answerNotReady(response);
+    }
   }
 
   async #serve(request: IncomingMessage, response: ServerResponse, served?: string): Promise<void> {
@@ -195,22 +264,23 @@ class NodeProxy implements FrontDoor {
       return;
     }
     request.url = route.path;
-    removeForwardingHeaders(request);
-    const { mailboxPort } = this.#options;
-    if (mailboxPort !== undefined && route.kind === 'any' && isMailboxPath(route.path))
+    this.#nameVisitor(request);
+    const { mailboxPort, machine } = this.#options;
+    const remote = machine?.others && (await this.#elsewhere(request, route));
+    if (remote) return this.#passOn(request, response, remote);
+    if (mailboxPort !== undefined && (route.kind === 'any' || machine) && isMailboxPath(route.path))
       return this.#serveMailbox(request, response, mailboxPort);
     for (const upstream of this.#candidates(route)) {
       try {
         const target = `http://127.0.0.1:${upstream.port}`;
-        await this.#proxy.web(request, response, { target });
+        await this.#proxy.web(request, response, { target, agent: this.#agent });
         return;
       } catch {
         this.#setReady(upstream.name, false);
         if (response.headersSent || !isRepeatable(request)) break;
       }
     }
-    if (!response.headersSent) answerNotReady(response);
-    else response.destroy();
+    answerNotReady(response);
   }
 
   async #serveMailbox(
@@ -221,12 +291,16 @@ class NodeProxy implements FrontDoor {
     // The mailbox would close the connection, which looks from here as if it were down.
     if (Number(request.headers['content-length']) > DISCARDED_BYTES_MAX) {
       const { status, message } = new Refusal('tooLarge');
-      response.writeHead(status, { 'content-type': 'text/plain', connection: 'close' });
+      if (request.httpVersionMajor < 2) response.setHeader('connection', 'close');
+      response.writeHead(status, { 'content-type': 'text/plain' });
       response.end(`${message}\n`);
       return;
     }
     try {
-      await this.#proxy.web(request, response, { target: `http://127.0.0.1:${port}` });
+      await this.#proxy.web(request, response, {
+        target: `http://127.0.0.1:${port}`,
+        agent: this.#agent,
+      });
     } catch {
       // The mailbox is down, which the launcher shows. Its devices are told by the status.
       if (response.headersSent) response.destroy();
@@ -244,14 +318,19 @@ class NodeProxy implements FrontDoor {
     socket.on('error', () => socket.destroy());
     const route = this.#route(request, served);
     const upstream = await this.#reachable(route);
-    if (upstream === undefined) {
+    request.url = route.kind === 'node' || route.kind === 'any' ? route.path : '/';
+    this.#nameVisitor(request);
+    const remote = await this.#elsewhere(request, route);
+    const target = remote?.origin ?? (upstream && { host: '127.0.0.1', port: upstream.port });
+    if (target === undefined) {
       socket.end('HTTP/1.1 503 Service Unavailable\r\ncontent-length: 0\r\n\r\n');
       return;
     }
-    request.url = route.kind === 'node' || route.kind === 'any' ? route.path : '/';
-    removeForwardingHeaders(request);
-    const target = { host: '127.0.0.1', port: upstream.port };
-    const options = { xfwd: true, upgradeTimeout: UPGRADE_TIMEOUT_MS };
+    const options = {
+      xfwd: true,
+      upgradeTimeout: UPGRADE_TIMEOUT_MS,
+      ...(remote && { agent: remote.agent }),
+    };
     try {
       const inner = await proxyUpgrade(target, request, socket, head, options);
       socket.once('close', () => inner.destroy());
@@ -283,22 +362,15 @@ class NodeProxy implements FrontDoor {
   }
 
   async #probeAll(): Promise<void> {
-    const { upstreams, mailboxPort } = this.#options;
+    const { upstreams, mailboxPort, machine } = this.#options;
     const mailbox =
       mailboxPort === undefined ? [] : [{ name: MAILBOX_UPSTREAM, port: mailboxPort }];
+    const all = [...upstreams, ...mailbox];
+    const isDue = performance.now() - this.#probedMs >= (machine?.probeEveryMs ?? 0);
+    if (!isDue && this.#ready.size === all.length) return;
+    this.#probedMs = performance.now();
     await Promise.all(
-      [...upstreams, ...mailbox].map(async ({ name, port }) => {
-        const signal = AbortSignal.timeout(PROBE_TIMEOUT_MS);
-        const answer = fetch(`http://127.0.0.1:${port}/readyz`, { signal });
-        const ok = await answer.then(
-          async (response) => {
-            await response.body?.cancel();
-            return response.ok;
-          },
-          () => false,
-        );
-        this.#setReady(name, ok);
-      }),
+      all.map(async ({ name, port }) => this.#setReady(name, await isReady(port, this.#agent))),
     );
   }
 
@@ -310,11 +382,14 @@ class NodeProxy implements FrontDoor {
   }
 }
 
-/** The proxy sets these headers itself, so a client cannot choose its address. */
-function removeForwardingHeaders(request: IncomingMessage): void {
-  for (const name of ['x-forwarded-for', 'x-forwarded-host', 'x-forwarded-proto', 'forwarded']) {
-    delete request.headers[name];
-  }
+/** `fetch` would load a second HTTP client into this process. */
+function isReady(port: number, agent: Agent): Promise<boolean> {
+  const signal = AbortSignal.timeout(PROBE_TIMEOUT_MS);
+  return new Promise((resolve) => {
+    get({ host: '127.0.0.1', port, path: '/readyz', agent, signal }, (response) => {
+      resolve(response.resume().statusCode === 200);
+    }).on('error', () => resolve(false));
+  });
 }
 
 function acceptsConnection(port: number): Promise<boolean> {
@@ -337,5 +412,6 @@ function isRepeatable(request: IncomingMessage): boolean {
 
 function answerNotReady(response: ServerResponse): void {
   const headers = { 'content-type': 'text/html; charset=utf-8', 'retry-after': '1' };
-  response.writeHead(503, headers).end(NO_NODE_PAGE);
+  if (response.headersSent) response.destroy();
+  else response.writeHead(503, headers).end(NO_NODE_PAGE);
 }

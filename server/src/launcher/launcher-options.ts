@@ -31,7 +31,7 @@ export interface LauncherOptions {
   readonly phoneAddress?: string;
 }
 
-const LETS_ENCRYPT = 'https://acme-v02.api.letsencrypt.org/directory';
+export const LETS_ENCRYPT = 'https://acme-v02.api.letsencrypt.org/directory';
 
 export const LAUNCHER_OPTIONS = {
   nodes: { value: '1|3', help: 'nodes on this machine: 3 (default), or 1', default: '3' },

@@ -319,7 +319,7 @@ async function initialise(
 }
 
 /** Two launchers on the same data would stop each other's nodes, and --fresh would delete the data of a running cluster. */
-async function refuseDataInUse(dataDir: string): Promise<void> {
+export async function refuseDataInUse(dataDir: string): Promise<void> {
   const names = existsSync(dataDir) ? readdirSync(dataDir).filter(isNodeDirectory) : [];
   const running = await Promise.all(names.map((name) => mayBeRunning(join(dataDir, name))));
   if (!running.includes(true)) return;

@@ -1,7 +1,7 @@
 // Runs one node, or the mailbox, as a child process, and restarts it five seconds after it ends.
 
 import { type ChildProcess, spawn } from 'node:child_process';
-import { COMMAND_PATH } from '@rockpool/cli';
+import { COMMAND_PATH, type Environment } from '@rockpool/cli';
 import { askChildToStop } from '@rockpool/system/stopping';
 import { BoundedLog } from '../bounded-log.ts';
 import { VARIABLE_PREFIX } from '../config-variables.ts';
@@ -29,8 +29,9 @@ export interface NodeProcessOptions {
   /** The arguments of `rockpool`; by default those of a node. */
   readonly args?: readonly string[];
   /** The ROCKPOOL_ settings of the node. It inherits only those of its disk, log, backups and pushes from the launcher. */
-  readonly settings: Readonly<Record<string, string>>;
-  readonly logPath: string;
+  readonly settings: Environment;
+  /** Without it, the process writes to the launcher's own output. */
+  readonly logPath?: string;
   /** Called when the process has started or ended. */
   changed(): void;
 }
@@ -38,7 +39,7 @@ export interface NodeProcessOptions {
 export class NodeProcess {
   readonly name: string;
   readonly #options: NodeProcessOptions;
-  readonly #log: BoundedLog;
+  readonly #log: BoundedLog | undefined;
   #child: ChildProcess | undefined;
   #restart: NodeJS.Timeout | undefined;
   #stopping = false;
@@ -48,7 +49,7 @@ export class NodeProcess {
   constructor(options: NodeProcessOptions) {
     this.name = options.name;
     this.#options = options;
-    this.#log = new BoundedLog(options.logPath);
+    this.#log = options.logPath === undefined ? undefined : new BoundedLog(options.logPath);
   }
 
   get pid(): number | undefined {
@@ -56,14 +57,15 @@ export class NodeProcess {
   }
 
   start(): void {
+    const log = this.#log;
+    const printed = log === undefined ? 'inherit' : 'pipe';
     const child = spawn(process.execPath, [COMMAND_PATH, ...(this.#options.args ?? ['node'])], {
       env: { ...inheritedEnvironment(), ...this.#options.settings },
       // The IPC channel closes when the launcher ends, which stops the node.
-      stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
+      stdio: ['ignore', printed, printed, 'ipc'],
     });
     this.#child = child;
-    child.stdout?.pipe(this.#log, { end: false });
-    child.stderr?.pipe(this.#log, { end: false });
+    if (log) for (const stream of [child.stdout, child.stderr]) stream?.pipe(log, { end: false });
     let output = '';
     child.stderr?.on('data', (chunk: Buffer) => {
       output = (output + chunk.toString()).slice(-LAST_OUTPUT_CHARACTERS_MAX);
@@ -88,7 +90,8 @@ export class NodeProcess {
       await gone;
       clearTimeout(timer);
     }
-    await new Promise<void>((resolve) => this.#log.end(() => resolve()));
+    const log = this.#log;
+    if (log) await new Promise<void>((resolve) => log.end(() => resolve()));
   }
 
   #ended(child: ChildProcess, why: string): void {

@@ -6,15 +6,13 @@ import type { Socket } from 'node:net';
 import { createProxyServer, proxyUpgrade } from 'httpxy';
 import {
   ASKED_HEADER,
+  CHALLENGE,
   type MachinesOptions,
   OtherMachines,
   type RemoteNode,
   VISITOR_HEADER,
 } from './other-machines.ts';
 
-const CHALLENGE = /^\/\.well-known\/acme-challenge\/[\w-]{1,200}$/;
-/** A page and its files are asked for at once: search for a node only once. */
-const REUSE_MS = 5_000;
 const UPGRADE_TIMEOUT_MS = 5_000;
 /** Tells the front door that no machine has a ready node, so that it uses any living one of its own. */
 const NOBODY = { 'rockpool-neighbours': 'none', 'content-length': 0 };
@@ -32,22 +30,15 @@ export async function openNeighbours(
   const machines = new OtherMachines(options);
   const proxy = createProxyServer();
   const sockets = new Set<Socket>();
-  let found: { readonly node: Promise<RemoteNode>; readonly untilMs: number } | undefined;
 
-  const readyNode = (): Promise<RemoteNode> => {
-    if (found === undefined || performance.now() > found.untilMs) {
-      found = { node: machines.findReadyNode(), untilMs: performance.now() + REUSE_MS };
-    }
-    return found.node;
-  };
   /** If the node that was found before has stopped since, another one is searched for. */
   const passOn = async (run: (node: RemoteNode) => Promise<void>, isSent: () => boolean) => {
     try {
-      await run(await readyNode());
+      await run(await machines.readyNode());
     } catch (error) {
-      found = undefined;
+      machines.forget();
       if (isSent()) throw error;
-      await run(await readyNode());
+      await run(await machines.readyNode());
     }
   };
 
@@ -67,7 +58,7 @@ export async function openNeighbours(
       };
       await passOn(run, () => response.headersSent);
     } catch {
-      found = undefined;
+      machines.forget();
       if (response.headersSent) response.destroy();
       else response.writeHead(isChallenge ? 404 : 503, NOBODY).end();
     }
@@ -78,14 +69,14 @@ export async function openNeighbours(
     const { url = '/' } = request;
     nameVisitor(request);
     try {
-      const { origin, prefix, agent } = await readyNode();
+      const { origin, prefix, agent } = await machines.readyNode();
       request.url = `${prefix}${url}`;
       const options = { agent, upgradeTimeout: UPGRADE_TIMEOUT_MS };
       const inner = await proxyUpgrade(origin, request, socket, head, options);
       socket.once('close', () => inner.destroy());
     } catch {
       // The node's refusal has been forwarded, or there is no node. The client tries again.
-      found = undefined;
+      machines.forget();
       socket.end(REFUSED_UPGRADE);
     }
   };

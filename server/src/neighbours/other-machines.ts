@@ -6,6 +6,9 @@ import { get as getByTls, Agent as TlsAgent } from 'node:https';
 
 /** Nodes of one machine that its front door serves under /n/NAME/. */
 const NODES = ['1', '2', '3'];
+export const CHALLENGE = /^\/\.well-known\/acme-challenge\/[\w-]{1,200}$/;
+/** A page and its files are asked for at once: search for a node only once. */
+const REUSE_MS = 5_000;
 const PROBE_TIMEOUT_MS = 1_500;
 const ANSWER_BYTES_MAX = 1_024;
 /** Marks a question of a machine, which the others must not pass on again. */
@@ -18,6 +21,8 @@ export interface MachinesOptions {
   readonly host: string;
   /** Former host names, whose certificates are renewed too. */
   readonly formerHosts?: readonly string[];
+  /** The names under which each front door serves its own nodes. */
+  readonly nodes?: readonly string[];
   /** By default the ports of HTTP and HTTPS. Tests use others. */
   readonly plainPort?: number;
   readonly port?: number;
@@ -35,9 +40,22 @@ export interface RemoteNode {
 
 export class OtherMachines {
   readonly #options: MachinesOptions;
+  #found: { readonly node: Promise<RemoteNode>; readonly untilMs: number } | undefined;
 
   constructor(options: MachinesOptions) {
     this.#options = options;
+  }
+
+  /** Like findReadyNode, but the outcome is used again for a few seconds, or until `forget`. */
+  readyNode(): Promise<RemoteNode> {
+    if (this.#found === undefined || performance.now() > this.#found.untilMs) {
+      this.#found = { node: this.findReadyNode(), untilMs: performance.now() + REUSE_MS };
+    }
+    return this.#found.node;
+  }
+
+  forget(): void {
+    this.#found = undefined;
   }
 
   /** The first node that answers to be ready. Rejects if none does. */
@@ -50,7 +68,9 @@ export class OtherMachines {
     });
     const nodes = agents.flatMap((agent) => {
       const origin = `${scheme}://${host}`;
-      return NODES.map((name): RemoteNode => ({ origin, prefix: `/n/${name}`, agent }));
+      return (this.#options.nodes ?? NODES).map(
+        (name): RemoteNode => ({ origin, prefix: `/n/${name}`, agent }),
+      );
     });
     return Promise.any(
       nodes.map(async (node) => {

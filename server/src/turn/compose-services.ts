@@ -32,9 +32,13 @@ export function readComposeServices(env: Environment, problems: string[]): Compo
     return text || undefined;
   };
   const stunHost = read('STUN_HOST', isHost, HOST_FORM);
-  const stunPort = read('STUN_PORT', (it) => it === '0' || isUsable(it), `${PORT_FORM}, or 0`);
+  const stunPort = read(
+    'STUN_PORT',
+    (it) => it === '0' || isUnprivilegedPort(it),
+    `${PORT_FORM}, or 0`,
+  );
   const host = read('RELAY_HOST', isHost, HOST_FORM);
-  const port = read('RELAY_PORT', isUsable, PORT_FORM);
+  const port = read('RELAY_PORT', isUnprivilegedPort, PORT_FORM);
   const range = read('RELAY_PORT_RANGE', isRange, `FIRST-LAST, each ${PORT_FORM}`);
   read('RELAY_ADDRESS', isIPv4, 'an IPv4 address');
   if (Number(stunPort ?? STUN_PORT) === Number(port ?? RELAY_PORT)) {
@@ -55,16 +59,18 @@ export function readComposeServices(env: Environment, problems: string[]): Compo
   };
 }
 
-function isHost(text: string): boolean {
+export function isHost(text: string): boolean {
   const read = readHostName(text);
   return isIPv4(text) || (read.ok && read.host === text.toLowerCase());
 }
 
-function isUsable(port: string): boolean {
+export function isUnprivilegedPort(port: string): boolean {
   return /^[1-9]\d*$/.test(port) && isPort(port) && Number(port) >= PORT_MIN;
 }
 
 function isRange(text: string): boolean {
   const ports = text.split('-');
-  return ports.length === 2 && ports.every(isUsable) && Number(ports[0]) < Number(ports[1]);
+  return (
+    ports.length === 2 && ports.every(isUnprivilegedPort) && Number(ports[0]) < Number(ports[1])
+  );
 }

@@ -13,7 +13,7 @@ export interface TurnConfig {
   readonly urls: readonly string[];
   /** How clients authenticate: with credentials derived from a shared secret, or with one password for all. */
   readonly access:
-    | { readonly kind: 'secret'; readonly file: string }
+    | { readonly kind: 'secret'; readonly file: string; readonly isOfCluster?: true }
     | { readonly kind: 'password'; readonly username: string; readonly file: string }
     | undefined;
 }
@@ -39,7 +39,8 @@ const NO_RELAY: RelayAccess = { urls: [], username: '', credential: '' };
 export function openRelayAccess(turn: TurnConfig, nowMs: () => number): () => RelayAccess {
   const { urls, access } = turn;
   if (access === undefined) return () => NO_RELAY;
-  const secret = readSecret(access.file);
+  const isDerived = access.kind === 'secret' && access.isOfCluster;
+  const secret = isDerived ? relaySecretOf(readText(access.file)) : readSecret(access.file);
   if (access.kind === 'password') {
     const { username } = access;
     return () => ({ urls, username, credential: secret });
@@ -52,19 +53,27 @@ export function openRelayAccess(turn: TurnConfig, nowMs: () => number): () => Re
   };
 }
 
+/** The relay faces the internet, so it must not hold the secret that admits nodes. */
+export function relaySecretOf(clusterSecret: string): string {
+  return createHmac('sha256', clusterSecret).update('rockpool relay').digest('hex');
+}
+
 /** Tells secrets apart. It shows less of one than the credentials that every member gets. */
 export function secretDigest(path: string): string {
   return createHmac('sha256', readSecret(path)).update('digest').digest('hex').slice(0, 8);
 }
 
-function readSecret(path: string): string {
-  let text: string;
+function readText(path: string): string {
   try {
-    text = readShortFile(path, SECRET_FILE_BYTES_MAX, 'as saved by editors').trim();
+    return readShortFile(path, SECRET_FILE_BYTES_MAX, 'as saved by editors').trim();
   } catch (cause) {
     const why = cause instanceof FileTooLongError ? 'is too long for a secret' : 'cannot be read';
     throw new OperatorFailure('TURN_SECRET_FILE', `${path} ${why}.`, { cause });
   }
+}
+
+function readSecret(path: string): string {
+  const text = readText(path);
   if (text === '') throw new OperatorFailure('TURN_SECRET_FILE', `${path} is empty.`);
   if (!isSecret(text)) {
     throw new OperatorFailure('TURN_SECRET_FILE', `${path} must hold ${SECRET_FORM}.`);

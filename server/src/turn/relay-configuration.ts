@@ -54,6 +54,7 @@ export function relayConfiguration(
   host: string,
   secret: string,
   { port = RELAY_PORT, relayedPorts = RELAYED_PORTS }: RelayPorts = {},
+  tls?: { readonly port: number; readonly pem: string },
 ): string {
   return [
     '# Written by "rockpool init" at each run.',
@@ -67,7 +68,9 @@ export function relayConfiguration(
     `max-bps=${BYTES_PER_SECOND_MAX}`,
     `user-quota=${CONNECTIONS_PER_USER_MAX}`,
     'no-cli',
-    'no-tls',
+    ...(tls === undefined
+      ? ['no-tls']
+      : [`tls-listening-port=${tls.port}`, `cert=${tls.pem}`, `pkey=${tls.pem}`]),
     'no-dtls',
     'no-tcp-relay',
     'no-rfc5780',

@@ -51,8 +51,12 @@ function readTurnServers(
   const secret = values.get('ROCKPOOL_TURN_SECRET_FILE');
   const username = values.get('ROCKPOOL_TURN_USERNAME');
   const password = values.get('ROCKPOOL_TURN_PASSWORD_FILE');
-  const wrong = turnProblem(urls, secret, username, password);
+  const lacksAccess = urls.length > 0 && (secret ?? username ?? password) === undefined;
+  // `rockpool relay` derives its secret from the same file.
+  const file = lacksAccess ? values.get('ROCKPOOL_CLUSTER_SECRET_FILE') : undefined;
+  const wrong = turnProblem(urls, secret ?? file, username, password);
   if (wrong !== undefined) problems.push(wrong);
+  if (file !== undefined) return { urls, access: { kind: 'secret', file, isOfCluster: true } };
   if (secret !== undefined) return { urls, access: { kind: 'secret', file: secret } };
   if (username === undefined || password === undefined) return { urls, access: undefined };
   return { urls, access: { kind: 'password', username, file: password } };

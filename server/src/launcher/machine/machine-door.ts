@@ -1,0 +1,89 @@
+// The front door of an all-in-one machine, with its certificate.
+
+import type { RequestListener } from 'node:http';
+import type { Config } from '../../config.ts';
+import { ASKED_HEADER, CHALLENGE, OtherMachines } from '../../neighbours/other-machines.ts';
+import { OperatorFailure } from '../../operator-errors.ts';
+import { Certificate } from '../certificate.ts';
+import { LOOPBACK } from '../free-ports.ts';
+import { type FrontDoor, openFrontDoor } from '../front-door.ts';
+import { watchOwnCertificate } from '../own-certificate.ts';
+import type { MachineSettings } from './machine-settings.ts';
+
+/** Under /n/THIS_MACHINE/ a front door serves its own node and mailbox, and passes nothing on. */
+export const THIS_MACHINE = 'this-machine';
+/** A single machine has nowhere else to send visitors, so it need not know soon. */
+const PROBE_EVERY_MS = { single: 30_000, several: 1_000 };
+
+export interface MachineDoor {
+  readonly door: FrontDoor;
+  /** Where the node checks it. */
+  readonly innerUrl: string;
+  /** Gets and renews the certificate, if there is one. Returns a function that stops. */
+  keepCertificate(): () => void;
+}
+
+interface Parts {
+  readonly mailboxPort: number | undefined;
+  changed(): void;
+  say(words: string): void;
+}
+
+/** Rejects with an OperatorFailure. */
+export async function openMachineDoor(
+  { behindProxy, relay, certificate, authority, dataDir }: MachineSettings,
+  config: Config,
+  { mailboxPort, changed, say }: Parts,
+): Promise<MachineDoor> {
+  const origin = new URL(config.publicOrigin);
+  const [host = '', ...formerHosts] = config.origins.map((each) => new URL(each).hostname);
+  const publicPort = Number(origin.port || (origin.protocol === 'https:' ? 443 : 80));
+  const hasTls = origin.protocol === 'https:' && behindProxy === undefined;
+  const { host: address = LOOPBACK, port = publicPort } = behindProxy ?? {};
+  const others =
+    config.forming.nodes.length > 0
+      ? new OtherMachines({ host, formerHosts, port: publicPort, nodes: [THIS_MACHINE] })
+      : undefined;
+  const acme = new Certificate({ host, formerHosts, authority, dataDir, say });
+  const door = await openFrontDoor({
+    ...{ host, port, mailboxPort, changed },
+    upstreams: [{ name: THIS_MACHINE, port: config.http.port }],
+    plain: hasTls ? servePlain(acme, others) : undefined,
+    machine: {
+      ...{ formerHosts, others },
+      address: hasTls ? undefined : address,
+      isBehindProxy: behindProxy !== undefined,
+      relayPort: relay?.port,
+      probeEveryMs: PROBE_EVERY_MS[others ? 'several' : 'single'],
+    },
+  }).catch(({ code, message }: NodeJS.ErrnoException) => {
+    throw new OperatorFailure(
+      code === 'EACCES' ? 'LAUNCHER_PORT_FORBIDDEN' : 'LAUNCHER_PORT_IN_USE',
+      `The front door cannot open: ${message}. If a web server has that port, run Rockpool behind it (docs/operating/proxies.md).`,
+    );
+  });
+  const use = door.useCertificate.bind(door);
+  return {
+    door,
+    innerUrl: `${hasTls ? 'https' : 'http'}://${address}:${port}`,
+    keepCertificate() {
+      if (!hasTls) return () => {};
+      if (certificate) return watchOwnCertificate(certificate, [host, ...formerHosts], use, say);
+      void acme.keepTrying(use);
+      return () => acme.close();
+    },
+  };
+}
+
+/** The authority may come to any address of the name, so a machine asks the others for a challenge that it does not know. */
+function servePlain(acme: Certificate, others: OtherMachines | undefined): RequestListener {
+  return (request, response) => {
+    const { url = '/', headers } = request;
+    if (!others || !CHALLENGE.test(url) || acme.knows(url) || ASKED_HEADER in headers)
+      return acme.serve(request, response);
+    others.answerToChallenge(url, headers.host).then(
+      (answer) => response.end(answer),
+      () => response.writeHead(404).end(),
+    );
+  };
+}

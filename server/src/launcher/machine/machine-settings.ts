@@ -1,0 +1,179 @@
+// The settings of a machine that runs all parts (ROCKPOOL_ALL_IN_ONE), and those that follow from them for its node. `rockpool up`
+// and the commands beside it read the same variables, so they agree without asking each other.
+
+import { isIP, isIPv4 } from 'node:net';
+import { join, resolve } from 'node:path';
+import type { Environment } from '@rockpool/cli';
+import { parseAddress } from '@rockpool/cluster';
+import { CLUSTER_SECRET_FORM, isClusterSecret, parseNodes } from '../../forming-settings.ts';
+import { isLocalhost } from '../../host-name.ts';
+import { mailboxProblems } from '../../mailbox/settings.ts';
+import { nodeDirectory } from '../../node-directory.ts';
+import { Problem, parseYesNo } from '../../setting-values.ts';
+import { normalise } from '../../settings.ts';
+import { isHost, isUnprivilegedPort } from '../../turn/compose-services.ts';
+import { RELAY_PORT, relayUrls } from '../../turn/relay-configuration.ts';
+import { LOOPBACK } from '../free-ports.ts';
+import { LETS_ENCRYPT, launcherData } from '../launcher-options.ts';
+
+interface MachineVariable {
+  readonly means: string;
+  readonly isValid: (text: string) => boolean;
+}
+
+/** The node gets none of these. */
+export const MACHINE_VARIABLES = {
+  ROCKPOOL_ALL_IN_ONE: {
+    means: 'yes or no: whether rockpool up runs one node, front door, STUN, relay and mailbox',
+    isValid: isYesOrNo,
+  },
+  ROCKPOOL_CLUSTER_SECRET: {
+    means: `the same on all machines, with ${CLUSTER_SECRET_FORM}`,
+    isValid: isClusterSecret,
+  },
+  ROCKPOOL_CERTIFICATE: {
+    means: 'the absolute path of a folder or PEM file with your own key and certificate',
+    isValid: (text) => text.startsWith('/'),
+  },
+  ROCKPOOL_ACME_DIRECTORY: {
+    means: 'the URL of another certificate authority than Let’s Encrypt',
+    isValid: (text) => URL.parse(text)?.protocol === 'https:',
+  },
+  ROCKPOOL_BEHIND_PROXY: {
+    means: 'the IP:PORT at which your own proxy gets plain HTTP, such as 127.0.0.1:8081',
+    isValid: (text) => Boolean(parseAddress(text)?.port && isIP(parseAddress(text)?.host ?? '')),
+  },
+  ROCKPOOL_RELAY: { means: 'yes (default) or no: whether it runs a relay', isValid: isYesOrNo },
+  ROCKPOOL_RELAY_PORT: {
+    means: `a port from 1024 for the relay (default: ${RELAY_PORT})`,
+    isValid: isUnprivilegedPort,
+  },
+  ROCKPOOL_RELAY_HOST: {
+    means: 'the name or IPv4 address of STUN and relay, if ROCKPOOL_HOST leads to a proxy',
+    isValid: isHost,
+  },
+  ROCKPOOL_RELAY_ADDRESS: {
+    means: 'the public IPv4 address of this machine (default: from DNS)',
+    isValid: isIPv4,
+  },
+} as const satisfies Readonly<Record<string, MachineVariable>>;
+
+/** Settings of other deployments, which would silently do nothing here. */
+const FOREIGN =
+  /^(ROCKPOOL_(CONFIG|MAILBOX_MACHINE|ALWAYS_ON)|CLUSTER_(SECRET|NODES)|MACHINE_(ADDRESS|PEERS)|RELAY_(ADDRESS|SECRET)|FRONT_DOOR_\w+)$/;
+/** The health check of deploy/Dockerfile has it too. */
+const NODE_HTTP_PORT = '7480';
+
+export interface MachineSettings {
+  readonly dataDir: string;
+  /** The variables of the node and the mailbox. */
+  readonly nodeEnv: Environment;
+  /** Where the cluster's secret is to be kept, unless the operator has a file. Without a text, it is a random one. */
+  readonly secret: { readonly file: string; readonly text: string | undefined } | undefined;
+  readonly certificate: string | undefined;
+  readonly authority: string;
+  /** Where the front door takes plain HTTP from the operator's proxy. */
+  readonly behindProxy: { readonly host: string; readonly port: number } | undefined;
+  readonly relay:
+    | { readonly host: string; readonly port: number; readonly address: string | undefined }
+    | undefined;
+  readonly hasMailbox: boolean;
+  /** Without those that the node's own configuration has. */
+  readonly problems: readonly string[];
+}
+
+type Read = (name: string) => string | undefined;
+
+/** Also true for a wrong value, which is then reported. */
+export function isAllInOne(env: Environment): boolean {
+  return parseYesNo(normalise(env['ROCKPOOL_ALL_IN_ONE'] ?? '') || 'no') !== false;
+}
+
+export function readMachineSettings(env: Environment): MachineSettings {
+  const read: Read = (name) => normalise(env[name] ?? '') || undefined;
+  const isOn = (name: string) => parseYesNo(read(name) ?? 'yes') === true;
+  const dataDir = resolve(read('ROCKPOOL_DATA') ?? launcherData(env));
+  const behindProxy = parseAddress(read('ROCKPOOL_BEHIND_PROXY') ?? '');
+  const origin = originOf(read);
+  const host = read('ROCKPOOL_RELAY_HOST') ?? origin.hostname;
+  const port = Number(read('ROCKPOOL_RELAY_PORT') ?? RELAY_PORT);
+  const hasRelay = isOn('ROCKPOOL_RELAY') && !read('ROCKPOOL_TURN_URLS');
+  const door = `${origin.hostname}:${origin.port || 443}?transport=tcp`;
+  const turnUrls =
+    behindProxy || origin.protocol === 'http:'
+      ? relayUrls(host, port)
+      : [`turn:${host}:${port}`, `turn:${door}`, `turns:${door}`];
+  const stunPort = read('ROCKPOOL_STUN_PORT') ?? '3478';
+  const machines = parseNodes(read('ROCKPOOL_CLUSTER_NODES') ?? '', 1);
+  const count = machines instanceof Problem ? 0 : machines.length;
+  const secret = { file: join(dataDir, 'cluster-secret'), text: read('ROCKPOOL_CLUSTER_SECRET') };
+  const given = Object.entries(env).filter(([name]) => read(name) && !(name in MACHINE_VARIABLES));
+  const proxies = ['loopback', behindProxy && 'uniquelocal', read('ROCKPOOL_TRUSTED_PROXIES')];
+  return {
+    dataDir,
+    nodeEnv: {
+      ROCKPOOL_PUBLIC_ORIGIN: origin.protocol === 'http:' ? origin.origin : '',
+      ROCKPOOL_HTTP_PORT: NODE_HTTP_PORT,
+      ROCKPOOL_PEER_ADDRESS: count === 0 ? LOOPBACK : '',
+      ROCKPOOL_CLUSTER_SECRET_FILE: secret.file,
+      ROCKPOOL_CLUSTER_SIZE: String(count || 1),
+      ROCKPOOL_STUN_URLS:
+        host === origin.hostname || stunPort === '0' ? '' : `stun:${host}:${stunPort}`,
+      ROCKPOOL_TURN_URLS: hasRelay ? turnUrls.join() : '',
+      ROCKPOOL_BACKUP_DIR: join(dataDir, 'backups'),
+      ROCKPOOL_LOG_FORMAT: 'text',
+      ...Object.fromEntries(given),
+      ROCKPOOL_DATA: nodeDirectory(dataDir, '1'),
+      ROCKPOOL_HTTP_ADDRESS: LOOPBACK,
+      ROCKPOOL_TRUSTED_PROXIES: proxies.filter(Boolean).join(),
+      STARTED_BY: 'rockpool-up',
+    },
+    secret: read('ROCKPOOL_CLUSTER_SECRET_FILE') ? undefined : secret,
+    certificate: read('ROCKPOOL_CERTIFICATE'),
+    authority: read('ROCKPOOL_ACME_DIRECTORY') ?? LETS_ENCRYPT,
+    behindProxy,
+    relay: hasRelay ? { host, port, address: read('ROCKPOOL_RELAY_ADDRESS') } : undefined,
+    hasMailbox: isOn('ROCKPOOL_MAILBOX'),
+    problems: [...wrongValues(env, read), ...contradictions(read, count), ...mailboxProblems(env)],
+  };
+}
+
+/** If the name is wrong, any origin will do, because the node's configuration reports it. */
+function originOf(read: Read): URL {
+  const host = read('ROCKPOOL_HOST')?.toLowerCase() ?? '';
+  const isTrial =
+    isLocalhost(host) && !read('ROCKPOOL_CERTIFICATE') && !read('ROCKPOOL_BEHIND_PROXY');
+  const usual = isTrial ? `http://${host}:8080` : `https://${host}`;
+  return URL.parse(read('ROCKPOOL_PUBLIC_ORIGIN') ?? usual) ?? new URL('https://unknown');
+}
+
+/** They do not quote the values, because one is a secret. */
+function wrongValues(env: Environment, read: Read): readonly string[] {
+  const variables: Readonly<Record<string, MachineVariable>> = MACHINE_VARIABLES;
+  return Object.keys(env).flatMap((name) => {
+    const [text, variable] = [read(name), variables[name]];
+    if (text === undefined) return [];
+    if (FOREIGN.test(name))
+      return `${name} is not a setting of this container (docs/reference/settings.md, "One container")`;
+    return variable?.isValid(text) === false ? `${name} must be ${variable.means}` : [];
+  });
+}
+
+function contradictions(read: Read, machines: number): readonly string[] {
+  const secrets = ['ROCKPOOL_CLUSTER_SECRET', 'ROCKPOOL_CLUSTER_SECRET_FILE'].filter(read);
+  const tls = ['ROCKPOOL_CERTIFICATE', 'ROCKPOOL_ACME_DIRECTORY', 'ROCKPOOL_BEHIND_PROXY'];
+  const problems = [secrets, tls.filter(read)].flatMap((names) =>
+    names.length > 1 ? `set only one of ${names.join(' and ')}` : [],
+  );
+  if (machines > 0 && secrets.length === 0)
+    problems.push('ROCKPOOL_CLUSTER_SECRET is missing: ROCKPOOL_CLUSTER_NODES needs it');
+  // An empty machine without the list would make a cluster of its own.
+  if (machines < 2 && secrets.length > 0)
+    problems.push('ROCKPOOL_CLUSTER_NODES must list the address of each machine, with commas');
+  if (read('ROCKPOOL_HTTP_PORT') === '0') problems.push('ROCKPOOL_HTTP_PORT must not be 0');
+  return problems;
+}
+
+function isYesOrNo(text: string): boolean {
+  return !(parseYesNo(text) instanceof Problem);
+}

@@ -1,0 +1,67 @@
+// The HTTPS port of the front door. Some networks allow no other port, so it also takes TURN, with or without TLS, and passes
+// that to the relay. The first byte tells them apart (RFC 7983, section 7).
+
+import type { EventEmitter } from 'node:events';
+import type { Server as HttpServer } from 'node:http';
+import { createServer as createHttp2Server } from 'node:http2';
+import { createConnection, createServer, type Server, type Socket } from 'node:net';
+import { pipeline } from 'node:stream';
+import { createServer as createTlsServer } from 'node:tls';
+import type { KeyAndCertificate } from './certificate.ts';
+import { LOOPBACK } from './free-ports.ts';
+
+const STUN_FIRST_BYTE_MAX = 3;
+const FIRST_BYTE_TIMEOUT_MS = 30_000;
+const STREAMS_MAX = 256;
+
+export interface SecurePort {
+  /** It does not listen yet. */
+  readonly server: Server;
+  useCertificate(certificate: KeyAndCertificate): void;
+}
+
+/** `http` gets all requests and upgrades, and must not listen itself. `relayPort` is a TCP port on loopback. */
+export function securePort(http: HttpServer, relayPort: number | undefined): SecurePort {
+  const http2 = createHttp2Server({ settings: { maxConcurrentStreams: STREAMS_MAX } });
+  http2.on('request', (request, response) =>
+    (http as EventEmitter).emit('request', request, response),
+  );
+  http2.on('session', (session) => {
+    session.setTimeout(http.keepAliveTimeout, () => session.destroy());
+  });
+  const tls = createTlsServer({
+    // RFC 7443 names the last one.
+    ALPNProtocols: ['h2', 'http/1.1', 'stun.turn'],
+    handshakeTimeout: FIRST_BYTE_TIMEOUT_MS,
+  });
+  tls.on('tlsClientError', (_error, socket) => socket.destroy());
+  tls.on('secureConnection', (socket) => {
+    if (socket.alpnProtocol === 'h2') return void http2.emit('connection', socket);
+    unlessTurn(socket, relayPort, () => {
+      http.emit('connection', socket);
+      socket.resume();
+    });
+  });
+  const server = createServer({ noDelay: true }, (socket) => {
+    unlessTurn(socket, relayPort, () => tls.emit('connection', socket));
+  });
+  // Node enforces the time limits of requests only between these two.
+  server.on('listening', () => http.emit('listening'));
+  server.on('close', () => http.close());
+  return { server, useCertificate: (certificate) => tls.setSecureContext(certificate) };
+}
+
+/** Calls `otherwise` while the socket is paused, with all its bytes still to be read. */
+function unlessTurn(socket: Socket, relayPort: number | undefined, otherwise: () => void): void {
+  const timer = setTimeout(() => socket.destroy(), FIRST_BYTE_TIMEOUT_MS);
+  socket.on('error', () => socket.destroy());
+  socket.once('close', () => clearTimeout(timer));
+  socket.once('data', (bytes: Buffer) => {
+    clearTimeout(timer);
+    socket.pause().unshift(bytes);
+    if (relayPort === undefined || bytes.readUInt8() > STUN_FIRST_BYTE_MAX) return otherwise();
+    const relay = createConnection({ host: LOOPBACK, port: relayPort, noDelay: true });
+    // A failure closes both sockets, and the client then tries its other paths.
+    pipeline(socket, relay, socket, () => relay.destroy());
+  });
+}
