@@ -16,8 +16,8 @@ image:
 # The number of nodes. Three survive the loss of one. It may grow by any number, and shrink by one at a time, to two.
 replicas: 3
 
-# Whether `helm install` may make a new cluster. Upgrades and rollbacks never do. Turn it off to restore a backup, and for
-# tools that apply `helm template`, to which every run is an install.
+# Whether the first install, and the attempts that follow if it fails, may make a new cluster. Turn it off to restore a backup,
+# and for tools that apply `helm template`, to which every run is an install.
 form: true
 
 # A Secret with the key `secret`, of 32 characters or more, by which nodes know each other. Empty: the chart makes one.
@@ -67,9 +67,23 @@ stun:
   resources:
     requests: { cpu: 10m, memory: 96Mi }
 
+# Connects devices that have no direct path. It runs on the network of the hosts that `stun.nodeSelector` names.
+relay:
+  enabled: false
+  # The name that has the address of each such host. Empty: that of `stun`.
+  host: ""
+  port: 3479
+  # A Secret with a certificate for that name, for networks that allow only TLS.
+  tlsSecret: ""
+  tlsPort: 5349
+  resources:
+    requests: { cpu: 10m, memory: 96Mi }
+
 # Keeps sealed messages and files for devices that are away (docs/operating/mailbox-server.md).
 mailbox:
   enabled: false
+  # With more than one, one is active and the others stand by. Each has a volume.
+  replicas: 1
   # It must hold ROCKPOOL_MAILBOX_QUOTA, which is 20 GB unless `settings` has it, and the backups of pools unless
   # they are in a bucket (docs/operating/pool-backups.md). Those stop growing before the volume is full.
   size: 25Gi
@@ -98,7 +112,7 @@ extraVolumeMounts: []
 resources:
   requests: { cpu: 100m, memory: 256Mi }
 
-# Nodes prefer different hosts and zones. With true, a node rather waits than shares a host.
+# Nodes prefer different hosts and zones. With true, a node or mailbox rather waits than shares a host with another.
 oneNodePerHost: false
 # These three hold for the nodes and the mailbox.
 nodeSelector: {}

@@ -1,15 +1,17 @@
 // Devices that hide their addresses connect through coturn, a TURN server that shares a secret with the node.
+
 import assert from 'node:assert/strict';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { hasTurnServer, revealedBy, TestNode, TurnServer } from '@rockpool/desktop/testing';
 import { buildWebClient } from '@rockpool/server';
-import type { Browser, Locator } from 'playwright-core';
+import type { Browser } from 'playwright-core';
 import { openBrowser } from '../kit/browser/browser.ts';
 import { AgentDevice } from '../kit/desktop/agent-device.ts';
 import { journey, report, requires, tags } from '../kit/journey.ts';
 import { Person } from '../kit/person.ts';
+import { devicesReached, hideAddress } from '../kit/privacy/hidden-address.ts';
 import { candidatePairs, receivedSignals, recordSignals } from '../kit/privacy/received-signals.ts';
 import { expect } from '../kit/waiting.ts';
 
@@ -108,20 +110,4 @@ async function openPerson(browser: Browser, name: string): Promise<Person> {
   const context = await browser.newContext({ viewport: { width: 1100, height: 760 } });
   await recordSignals(context);
   return Person.in(context, name);
-}
-
-async function hideAddress(person: Person): Promise<void> {
-  await person.openSetting();
-  const name = 'Hide my address';
-  await person.page.getByRole('switch', { name }).click();
-  await person.page.getByRole('switch', { name, checked: true }).waitFor();
-  await person.press('Close');
-}
-
-/** The other devices with this kind of connection. */
-function devicesReached(person: Person, path: 'direct' | 'relayed'): Locator {
-  return person
-    .list('Members')
-    .locator(`[data-path=${path}]`)
-    .filter({ hasNotText: 'this device' });
 }

@@ -1,4 +1,5 @@
 // Installs the Helm chart with the commands of docs/operating/kubernetes.md, and changes the cluster while two people use it.
+
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,6 +7,7 @@ import { isServing, Kubernetes, NODES } from '../kit/deployment/kubernetes.ts';
 import { type ClusterTest, journey, report, requires, runOnServers, tags } from '../kit/journey.ts';
 import type { Person } from '../kit/person.ts';
 import { canary } from '../kit/privacy/canary.ts';
+import { devicesReached, hideAddress } from '../kit/privacy/hidden-address.ts';
 import { becomes } from '../kit/waiting.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
@@ -29,6 +31,13 @@ journey(
 async function operate(test: Test): Promise<void> {
   const people = [await test.person('ada'), await test.person('ben')] as const;
   await install(test, people);
+  await test.step('people who hide their addresses meet in the relay', async () => {
+    for (const person of people) await hideAddress(person);
+    for (const person of people) await person.reload();
+    await devicesReached(people[0], 'relayed').waitFor({ state: 'attached' });
+    for (const person of people) await hideAddress(person, false);
+  });
+  await loseMailbox(test);
   await losePods(test, people);
   await upgrade(test, people);
   await resize(test, people);
@@ -44,9 +53,22 @@ async function operate(test: Test): Promise<void> {
 async function install(test: Test, people: People): Promise<void> {
   const { cluster } = test;
   const [ada, ben] = people;
-  const link = await test.step('helm install --wait makes a cluster', async () => {
-    await cluster.prepare();
-    await cluster.setValues(VALUES);
+  await cluster.prepare();
+  await cluster.setValues(VALUES);
+  const wrong = `--set image.tag=missing,image.pullPolicy=Never --wait --timeout 15s`;
+  const failToInstall = () =>
+    assert.rejects(
+      cluster.shell(`helm install rockpool ${cluster.chart} --values rockpool.yaml ${wrong}`),
+    );
+  await test.step('after an install with a wrong image, an upgrade makes the cluster', async () => {
+    await failToInstall();
+    await cluster.paste(UPGRADE);
+    await cluster.hasVoters(3);
+    await cluster.paste('**To remove everything,**');
+  });
+  const link = await test.step('so does another install', async () => {
+    await failToInstall();
+    await cluster.shell('helm uninstall rockpool --wait');
     const shown = await cluster.paste('**Install** into');
     return /https:\S+#admin=\S+/.exec(shown)?.[0] ?? assert.fail(shown);
   });
@@ -85,13 +107,28 @@ async function checkOtherValues(cluster: Kubernetes): Promise<void> {
   await cluster.shell(`set -o pipefail
     kubectl create namespace restricted
     kubectl label namespace restricted pod-security.kubernetes.io/warn=restricted
-    ${template} --set stun.mode=loadBalancer,mailbox.enabled=true,monitoring.board=true \\
+    ${template} --set stun.mode=loadBalancer,relay.enabled=false,monitoring.board=true \\
       --set existingSecret=own,backups.existingClaim=shared,oneNodePerHost=true,formerHosts={old.example.org} |
       kubectl create --namespace restricted --dry-run=server --warnings-as-errors --filename -`);
   const fromTwoToOne = `kubectl create configmap other-rockpool --namespace restricted \\
       --from-literal size=2 --from-literal passkeyHost=pool.example.org
     ${template} --namespace restricted --dry-run=server --set replicas=1`;
   await assert.rejects(cluster.shell(fromTwoToOne), /cannot shrink to one/);
+}
+
+async function loseMailbox(test: Test): Promise<void> {
+  const { cluster } = test;
+  const active = async () =>
+    /^the mailbox at ([\d.]+):7410 answers/m.exec(await cluster.rockpool(0, 'status'))?.[1];
+  await test.step('a standby takes over from a mailbox that falls silent', async () => {
+    const before = (await active()) ?? assert.fail('no mailbox is active');
+    const signal = (name: string) =>
+      cluster.shell(`kill -${name} $(pgrep --full -- '--peer-address=${before}:')`);
+    await signal('STOP');
+    await becomes(async () => ((await active()) ?? before) === before, false);
+    assert.match(await cluster.rockpool(0, 'status'), new RegExp(`${before}:7410 does not answer`));
+    await signal('CONT');
+  });
 }
 
 async function losePods(test: Test, people: People): Promise<void> {
@@ -124,7 +161,6 @@ async function upgrade(test: Test, people: People): Promise<void> {
     const secret = () => cluster.run('kubectl', 'get', 'secret/rockpool', '-o=jsonpath={.data}');
     const [secretBefore, before] = [await secret(), await uids(cluster)];
     await cluster.setValues(VALUES, { 'rockpool }': 'rockpool, tag: next }' });
-    await cluster.setValues('**A mailbox**');
     let isRolling = true;
     const change = async () => {
       while (isRolling) {

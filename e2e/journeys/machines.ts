@@ -46,6 +46,7 @@ async function run(test: Test): Promise<void> {
   for (const machine of [SECOND, THIRD]) await addMachine(test, machine);
   await test.step('all machines lead to the mailbox on the second', () =>
     cluster.placeMailbox(SECOND));
+  await test.step('the others get standbys', () => cluster.addStandbys([SECOND, FIRST, THIRD]));
   for (const machine of [FIRST, SECOND, THIRD]) await loseMachine(test, machine, people);
   await test.step('a machine without its node leads visitors on', async () => {
     await cluster.all[SECOND]!.compose('stop', 'node-1');
@@ -131,6 +132,8 @@ async function loseMachine(test: Test, machine: number, people: readonly Person[
   await test.step(`${name} is cut off, and people talk`, async () => {
     await cluster.cutOff(machine);
     await converse(people);
+    for (const other of cluster.members.filter((it) => it !== machine))
+      await cluster.serves(other, undefined, '/mailbox');
   });
   await test.step('a new person signs up, and talks with all', () =>
     meetGuest(test, invite, people));

@@ -79,9 +79,32 @@ securityContext:
     {{- end }}
 {{- end }}
 
-{{/* Not empty if this may make a cluster. The chart's Secret outlives `helm uninstall`, and shows that there has been one. */}}
+{{/* Not empty from the first install until its cluster has formed, also across `helm uninstall`. */}}
+{{- define "rockpool.isUnformed" -}}
+{{- lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-form" (include "rockpool.name" .)) | dig "data" "unformed" "" -}}
+{{- end }}
+
+{{/* Not empty if this may make a cluster. The chart's Secret outlives `helm uninstall`, and shows that this install is not the first. */}}
 {{- define "rockpool.mayForm" -}}
-{{- if and .Release.IsInstall .Values.form (not (lookup "v1" "Secret" .Release.Namespace (include "rockpool.name" .) | dig "metadata" "annotations" "helm.sh/resource-policy" "")) }}yes{{ end -}}
+{{- $hadInstall := lookup "v1" "Secret" .Release.Namespace (include "rockpool.name" .) | dig "metadata" "annotations" "helm.sh/resource-policy" "" -}}
+{{- if and .Values.form (or (include "rockpool.isUnformed" .) (and .Release.IsInstall (not $hadInstall))) }}yes{{ end -}}
+{{- end }}
+
+{{/* A Job cannot be changed, so each attempt has its own. */}}
+{{- define "rockpool.formJob" -}}
+{{ include "rockpool.name" . }}-form{{ if .Release.IsUpgrade }}-{{ .Release.Revision }}{{ end }}
+{{- end }}
+
+{{/* Takes the root and the name of a component, whose pods it keeps on different hosts. */}}
+{{- define "rockpool.apart" -}}
+affinity:
+  podAntiAffinity:
+    {{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" (include "rockpool.selector" . | fromYaml)) }}
+    {{- if (first .).Values.oneNodePerHost }}
+    requiredDuringSchedulingIgnoredDuringExecution: [{{ toJson $term }}]
+    {{- else }}
+    preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm: {{ toJson $term }} }]
+    {{- end }}
 {{- end }}
 
 {{- define "rockpool.peers" -}}
@@ -108,4 +131,16 @@ securityContext:
 {{- $stun := .Values.stun -}}
 {{- $own := printf "stun:%s:%d" ($stun.host | default .Values.host) (int $stun.port) -}}
 {{- ternary $stun.urls (prepend $stun.urls $own) (eq $stun.mode "none") | join "," -}}
+{{- end }}
+
+{{- define "rockpool.relayHost" -}}
+{{ .Values.relay.host | default .Values.stun.host | default .Values.host }}
+{{- end }}
+
+{{- define "rockpool.relayUrls" -}}
+{{- $host := include "rockpool.relayHost" . -}}
+{{- with .Values.relay -}}
+turn:{{ $host }}:{{ .port }},turn:{{ $host }}:{{ .port }}?transport=tcp
+{{- if .tlsSecret }},turns:{{ $host }}:{{ .tlsPort }}?transport=tcp{{ end }}
+{{- end }}
 {{- end }}

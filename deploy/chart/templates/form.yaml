@@ -1,34 +1,62 @@
 {{- $name := printf "%s-form" (include "rockpool.name" .) }}
-{{- if include "rockpool.mayForm" . }}
-# A rollback to the first revision makes the Job below again. So its permission is a hook that only the install makes.
-apiVersion: v1
-kind: ConfigMap
-metadata:
-  name: {{ $name }}
-  labels: {{- include "rockpool.labels" (list . "form") | nindent 4 }}
-  annotations: { helm.sh/hook: pre-install }
-data:
-  until: {{ now | dateModify "1h" | unixEpoch | quote }}
-{{- end }}
-{{- if .Values.form }}
----
+{{- $mayForm := include "rockpool.mayForm" . }}
+{{- if or .Values.form (include "rockpool.isUnformed" .) }}
 # Helm deletes a hook only for another one of its name. This one takes the permission away, and then goes itself.
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ $name }}
   annotations:
-    helm.sh/hook: pre-upgrade,pre-rollback,pre-delete
+    helm.sh/hook: pre-rollback,{{ if $mayForm }}post-install,post-upgrade{{ else }}pre-install,pre-upgrade,pre-delete{{ end }}
+    helm.sh/hook-weight: "1"
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 {{- end }}
-{{- if include "rockpool.mayForm" . }}
+{{- if $mayForm }}
 ---
-# This is no hook: `helm install --wait` would run that only once the nodes are ready, which they never become without it.
-# The first upgrade deletes it.
+# A rollback makes the forming Job again. So its permission is a hook, which no rollback makes.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ $name }}
+  labels: {{- include "rockpool.labels" (list . "form") | nindent 4 }}
+  annotations: { helm.sh/hook: "pre-install,pre-upgrade" }
+data:
+  unformed: "yes"
+  until: {{ now | dateModify "1h" | unixEpoch | quote }}
+---
+# Helm takes the permission away only after this has seen a cluster.
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: {{ $name }}
+  name: {{ $name }}ed
+  labels: {{- include "rockpool.labels" (list . "form") | nindent 4 }}
+  annotations:
+    helm.sh/hook: post-install,post-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
+spec:
+  activeDeadlineSeconds: 3600
+  template:
+    {{- include "rockpool.pod" (list . "form") | nindent 4 }}
+      {{- include "rockpool.placement" . | nindent 6 }}
+      restartPolicy: Never
+      terminationGracePeriodSeconds: 1
+      containers:
+        - name: wait
+          {{- include "rockpool.container" . | nindent 10 }}
+          command:
+            - node
+            - --eval
+            - |
+              const url = 'http://{{ include "rockpool.name" . }}.{{ .Release.Namespace }}.svc:8080/readyz';
+              setInterval(() => fetch(url).then(({ ok }) => ok && process.exit(), () => console.log('No node answers yet.')), 2000);
+          resources: {{ toJson .Values.stun.resources }}
+---
+# This is no hook: `helm install --wait` would run that only once the nodes are ready, which they never become without it.
+# The next upgrade deletes it.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ include "rockpool.formJob" . }}
   labels: {{- include "rockpool.labels" (list . "form") | nindent 4 }}
 spec:
   backoffLimit: 2

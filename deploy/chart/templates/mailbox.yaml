@@ -1,13 +1,14 @@
 {{- if .Values.mailbox.enabled }}
 {{- $name := include "rockpool.name" . }}
 {{- $mailbox := list . "mailbox" }}
+{{- $replicas := .Values.mailbox.replicas | default 1 | int }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ $name }}-mailbox
   labels: {{- include "rockpool.labels" $mailbox | nindent 4 }}
 spec:
-  replicas: 1
+  replicas: {{ $replicas }}
   serviceName: {{ $name }}-mailbox
   # Otherwise a pod that cannot start would hold up the upgrade that corrects its settings.
   podManagementPolicy: Parallel
@@ -16,9 +17,20 @@ spec:
   template:
     {{- include "rockpool.pod" $mailbox | nindent 4 }}
       {{- include "rockpool.placement" . | nindent 6 }}
+      {{- include "rockpool.apart" $mailbox | nindent 6 }}
       containers:
         - name: mailbox
           {{- include "rockpool.container" . | nindent 10 }}
+          {{- if gt $replicas 1 }}
+          # The Service of a StatefulSet cannot become headless later, so these pods have no names in DNS.
+          command:
+            - sh
+            - -c
+            - |
+              case $POD_IP in *:*) POD_IP="[$POD_IP]" ;; esac
+              exec rockpool "$@" --peer-address="$POD_IP:7410" --cluster-secret-file=/cluster/secret
+            - sh
+          {{- end }}
           args:
             - mailbox
             - --data=/data/mailbox
@@ -26,9 +38,10 @@ spec:
             - --metrics-port=9464
             - --nodes=http://{{ $name }}.{{ .Release.Namespace }}.svc:8080
             - {{ printf "--trusted-proxies=%s" (join "," .Values.trustedProxies) | quote }}
-          {{- with .Values.mailbox.settings }}
-          env: {{- include "rockpool.env" . | trim | nindent 12 }}
-          {{- end }}
+          env:
+            - name: POD_IP
+              valueFrom: { fieldRef: { fieldPath: status.podIP } }
+            {{- include "rockpool.env" .Values.mailbox.settings | trim | nindent 12 }}
           {{- with .Values.mailbox.bucketSecret }}
           envFrom: [{ secretRef: { name: {{ quote . }} } }]
           {{- end }}
@@ -40,7 +53,12 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 5
           resources: {{ toJson .Values.mailbox.resources }}
-          volumeMounts: [{ name: mailbox, mountPath: /data }]
+          volumeMounts:
+            - { name: mailbox, mountPath: /data }
+      {{- if gt $replicas 1 }}
+            - { name: cluster, mountPath: /cluster, readOnly: true }
+      volumes: {{- include "rockpool.secretVolume" . | nindent 8 }}
+      {{- end }}
   volumeClaimTemplates: {{- include "rockpool.claim" (list "mailbox" .Values.mailbox) | nindent 4 }}
 ---
 apiVersion: v1

@@ -11,6 +11,7 @@
   "ROCKPOOL_STUN_URLS" (include "rockpool.stunUrls" .)
   "ROCKPOOL_TRUSTED_PROXIES" (join "," .Values.trustedProxies)
   "ROCKPOOL_METRICS_ADDRESS" "0.0.0.0" }}
+{{- if (.Values.relay).enabled }}{{ $_ := set $settings "ROCKPOOL_TURN_URLS" (include "rockpool.relayUrls" .) }}{{ end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -37,15 +38,8 @@ spec:
           labelSelector:
             matchLabels: {{- include "rockpool.selector" $node | nindent 14 }}
         {{- end }}
-      affinity:
-        podAntiAffinity:
-          {{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" (include "rockpool.selector" $node | fromYaml)) }}
-          {{- if .Values.oneNodePerHost }}
-          requiredDuringSchedulingIgnoredDuringExecution: [{{ toJson $term }}]
-          {{- else }}
-          # Unlike the rules above, this also counts on hosts that have no zone.
-          preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm: {{ toJson $term }} }]
-          {{- end }}
+      # Unlike the rules above, this also counts on hosts that have no zone.
+      {{- include "rockpool.apart" $node | nindent 6 }}
       containers:
         - name: node
           {{- include "rockpool.container" . | nindent 10 }}
@@ -75,8 +69,9 @@ spec:
             - { name: peers, containerPort: 7400 }
             - { name: metrics, containerPort: 9464 }
           # A pod gets ready once its node has caught up, however long it waits for the others.
+          # But an upgrade that corrects a failed install must get from pod to pod before there is a cluster.
           startupProbe:
-            httpGet: { path: /readyz, port: http }
+            httpGet: { path: {{ if and .Release.IsUpgrade (include "rockpool.mayForm" .) }}/livez{{ else }}/readyz{{ end }}, port: http }
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 1000000000
@@ -134,7 +129,7 @@ spec:
   selector: {{- include "rockpool.selector" $node | nindent 4 }}
   ports: [{ name: http, port: 8080 }]
 ---
-# Each group has three voters, however many nodes there are. So any two nodes may be the majority of one.
+# A group may have just three voters, however many nodes there are. So any two nodes may be the majority of one.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -173,10 +173,7 @@ export class Machines implements Servers {
 
   /** Starts the mailbox on one machine, and lets the present others lead to it. */
   async placeMailbox(place: number): Promise<void> {
-    const address = { '198.51.100.1': this.#network.addressOf(place) };
-    const elsewhere = settingsOf(
-      blockOf('docs/operating/mailbox-server.md', '**With [several', address),
-    );
+    const elsewhere = { ROCKPOOL_MAILBOX_MACHINE: this.#network.addressOf(place) };
     for (const machine of this.members) {
       await this.all[machine]!.configure(
         machine === place ? { ROCKPOOL_MAILBOX: 'yes' } : elsewhere,
@@ -184,6 +181,15 @@ export class Machines implements Servers {
       await this.all[machine]!.apply();
     }
     for (const machine of this.members) await this.serves(machine, HOST, '/mailbox');
+  }
+
+  /** Gives each present machine a mailbox. The first of them has the mail. */
+  async addStandbys(machines: readonly number[]): Promise<void> {
+    for (const machine of machines.map((at) => this.all[at]!)) {
+      await machine.paste("sed --in-place '/^COMPOSE_FILE=/s/$/:standby.yml/' .env");
+      await machine.configure({ ROCKPOOL_MAILBOX: 'yes', ROCKPOOL_MAILBOX_MACHINE: undefined });
+      await machine.apply();
+    }
   }
 
   /** Takes a machine with these nodes out of the cluster for good. */

@@ -25,6 +25,7 @@ const SHIPPED_FILES = [
   'docker-compose.yml',
   'machines.yml',
   'further-machine.yml',
+  'standby.yml',
   'monitoring.yml',
 ];
 
