@@ -33,7 +33,9 @@ WORKDIR /source
 COPY --from=manifests /source .
 RUN [ ! -e package-lock.json ] || npm ci --ignore-scripts --no-audit
 COPY . .
-RUN [ -e rockpool-*.tgz ] || npm pack
+# The bundler's allocator, V8 and the type checker keep what they have freed, which would double the build's memory.
+RUN [ -e rockpool-*.tgz ] || MIMALLOC_PURGE_DELAY=0 MIMALLOC_ALLOW_THP=0 GOMEMLIMIT=200MiB \
+      NODE_OPTIONS='--max-old-space-size=320 --max-semi-space-size=4' npm pack
 ARG TARGETARCH
 WORKDIR /image/app
 # A server has no tray. `--omit=optional` would leave out the binaries of other packages too.

@@ -1,6 +1,7 @@
 // A person with a browser. The methods use the page as people do, and find controls by their accessible names. Each person
 // has separate storage and passkeys.
 import { basename } from 'node:path';
+import { until } from '@rockpool/system/testing';
 import type {
   Browser,
   BrowserContext,
@@ -12,7 +13,6 @@ import { VirtualAuthenticator } from './browser/authenticator.ts';
 import type { DesktopPrograms } from './desktop/desktop-programs.ts';
 import { useFileInputs } from './files/save-dialog.ts';
 import { Wire } from './privacy/wire.ts';
-import { eventually } from './waiting.ts';
 
 /** Long, because a busy machine can freeze and journeys do not measure speed. */
 const ACTION_TIMEOUT_MS = 60_000;
@@ -248,9 +248,9 @@ export class Person {
     const isDrawn = (image: HTMLElement | SVGElement) =>
       image instanceof HTMLImageElement && image.decode().then(() => image.naturalWidth > 0);
     // Decoding fails if the picture replaces its preview meanwhile.
-    await eventually(async () => {
-      if (!(await picture.evaluate(isDrawn))) throw new Error(`${fileName} has no visible preview`);
-    });
+    await until(`${fileName} has a visible preview`, () =>
+      picture.evaluate(isDrawn).catch(() => false),
+    );
   }
 
   /** Waits until a part of the file has arrived, and not all of it. Its sender needs `slowUploads`. */

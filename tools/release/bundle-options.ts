@@ -27,6 +27,17 @@ const moduleUrls: Plugin = {
   },
 };
 
+/** The demo shares code with the journeys. Their runner does not start from a bundle, and would double the build's memory. */
+const noTestRunner: Plugin = {
+  name: 'no-test-runner',
+  resolveId: {
+    filter: { id: /^(@playwright\/test|tap)$/ },
+    handler(source, importer) {
+      throw new Error(`${importer} is part of the package, and must not import ${source}`);
+    },
+  },
+};
+
 /** `external`: the packages that are installed beside the bundle. */
 export function bundleOptions(dir: string, external: string[]): BuildOptions {
   return {
@@ -36,7 +47,7 @@ export function bundleOptions(dir: string, external: string[]): BuildOptions {
     external,
     // Some packages have a main file that bundlers cannot follow.
     resolve: { mainFields: ['module', 'main'] },
-    plugins: [moduleUrls],
+    plugins: [moduleUrls, noTestRunner],
     output: { dir, format: 'esm', entryFileNames: '[name].js', chunkFileNames: '[name]-[hash].js' },
   };
 }
