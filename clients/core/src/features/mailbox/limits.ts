@@ -56,6 +56,8 @@ export const TICKET_RENEWAL_MS = 8 * 60_000;
 export const REQUEST_TIMEOUT_MS = 15_000;
 /** For a request or an answer of some MiB, on a slow line. */
 export const TRANSFER_TIMEOUT_MS = 120_000;
+/** A small upload gets less time, so that a message does not wait minutes for a machine that has died. */
+export const UPLOAD_BYTES_PER_MS_MIN = 2;
 /** The least time between the starts of two `wait` requests, whatever the mailbox answers. */
 export const WAIT_PAUSE_MS = 250;
 /** How often a device asks whether its servers have a mailbox, and how full it is. */

@@ -43,6 +43,7 @@ import {
   REQUEST_TIMEOUT_MS,
   TICKET_RENEWAL_MS,
   TRANSFER_TIMEOUT_MS,
+  UPLOAD_BYTES_PER_MS_MIN,
   WAIT_PAUSE_MS,
 } from './limits.ts';
 import { NotNow, Task } from './task.ts';
@@ -77,7 +78,6 @@ const LOOKS_AT_ONCE = 16;
 
 const TIMEOUTS_MS: Partial<Record<MailboxRequestName | BackupRequestName, number>> = {
   read: TRANSFER_TIMEOUT_MS,
-  put: TRANSFER_TIMEOUT_MS,
   wait: MAILBOX_WAIT_MAX_MS + REQUEST_TIMEOUT_MS,
 };
 const REFUSALS: Readonly<Record<number, NotNow['reason']>> = {
@@ -161,6 +161,8 @@ export class MailboxService {
   }
 
   onOnline(): void {
+    // The machine that has taken these requests may have died with the node.
+    this.stop();
     for (const pool of this.#pools) pool.onOnline();
     this.hasReadChains = false;
     this.#hasReadPools = false;
@@ -425,11 +427,13 @@ export class MailboxService {
     ticket: Bytes,
     shape: Shape<Answer>,
   ) {
+    const body = encodeCbor(request);
+    const uploadMs = Math.ceil(body.length / UPLOAD_BYTES_PER_MS_MIN);
     const exchange = this.#send({
       path: `${path}/${name}`,
-      body: encodeCbor(request),
+      body,
       authorization: `Ticket ${toBase64url(ticket)}`,
-      timeoutMs: TIMEOUTS_MS[name] ?? REQUEST_TIMEOUT_MS,
+      timeoutMs: TIMEOUTS_MS[name] ?? Math.min(REQUEST_TIMEOUT_MS + uploadMs, TRANSFER_TIMEOUT_MS),
     });
     if (name === 'wait') this.#waiting = exchange;
     this.#exchanges.add(exchange);

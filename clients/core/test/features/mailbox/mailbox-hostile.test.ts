@@ -285,6 +285,31 @@ t.test('a mailbox that never answers slows no direct message, file or removal', 
   await Promise.all([a.stop(), b.stop()]);
 });
 
+for (const [where, secondsMax] of [
+  ['with', 5],
+  ['without', 20],
+] as const) {
+  t.test(`an upload to a machine that has died ${where} the node is soon repeated`, async (t) => {
+    const { world, mailbox, a, b } = await threeApart();
+    await visit(a, async (client) => {
+      await say(client, 'Before');
+      await world.time.pass(20_000);
+      mailbox.state = 'silent';
+      await client.sendText('Meanwhile');
+      await world.time.pass(1_000);
+      mailbox.state = 'up';
+      if (where === 'with') {
+        world.cluster.stopAll();
+        world.cluster.startAll();
+      }
+      await world.time.pass(secondsMax * 1_000);
+      mailbox.state = 'down';
+    });
+    mailbox.state = 'up';
+    t.same(await textsAt(b), ['Before', 'Meanwhile']);
+  });
+}
+
 t.test('[BOX-13] deleting several messages of one item leaves the others there', async (t) => {
   const { mailbox, a, b } = await threeApart();
   mailbox.state = 'down';
