@@ -79,15 +79,17 @@ securityContext:
     {{- end }}
 {{- end }}
 
-{{/* Not empty from the first install until its cluster has formed, also across `helm uninstall`. */}}
-{{- define "rockpool.isUnformed" -}}
-{{- lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-form" (include "rockpool.name" .)) | dig "data" "unformed" "" -}}
+{{/* The forming Job of an install that has not succeeded yet. The name outlives `helm uninstall`. */}}
+{{- define "rockpool.lastAttempt" -}}
+{{- lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-form" (include "rockpool.name" .)) | dig "data" "job" "" -}}
 {{- end }}
 
 {{/* Not empty if this may make a cluster. The chart's Secret outlives `helm uninstall`, and shows that this install is not the first. */}}
 {{- define "rockpool.mayForm" -}}
 {{- $hadInstall := lookup "v1" "Secret" .Release.Namespace (include "rockpool.name" .) | dig "metadata" "annotations" "helm.sh/resource-policy" "" -}}
-{{- if and .Values.form (or (include "rockpool.isUnformed" .) (and .Release.IsInstall (not $hadInstall))) }}yes{{ end -}}
+{{- $job := include "rockpool.lastAttempt" . -}}
+{{- $isUnformed := and $job (not (lookup "batch/v1" "Job" .Release.Namespace $job | dig "status" "succeeded" 0)) -}}
+{{- if and .Values.form (or $isUnformed (and (not $job) .Release.IsInstall (not $hadInstall))) }}yes{{ end -}}
 {{- end }}
 
 {{/* A Job cannot be changed, so each attempt has its own. */}}

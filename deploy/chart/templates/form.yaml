@@ -1,6 +1,6 @@
 {{- $name := printf "%s-form" (include "rockpool.name" .) }}
 {{- $mayForm := include "rockpool.mayForm" . }}
-{{- if or .Values.form (include "rockpool.isUnformed" .) }}
+{{- if or .Values.form (include "rockpool.lastAttempt" .) }}
 # Helm deletes a hook only for another one of its name. This one takes the permission away, and then goes itself.
 apiVersion: v1
 kind: ConfigMap
@@ -21,7 +21,7 @@ metadata:
   labels: {{- include "rockpool.labels" (list . "form") | nindent 4 }}
   annotations: { helm.sh/hook: "pre-install,pre-upgrade" }
 data:
-  unformed: "yes"
+  job: {{ include "rockpool.formJob" . }}
   until: {{ now | dateModify "1h" | unixEpoch | quote }}
 ---
 # Helm takes the permission away only after this has seen a cluster.
@@ -74,6 +74,7 @@ spec:
               left=$(expr "${UNTIL:-0}" - $(date +%s))
               [ "$left" -le 0 ] || exec rockpool form --timeout "$left"
               echo 'Nothing is done: only an install may form a cluster, within an hour. For a new cluster, run "rockpool form" in a node.'
+              [ -z "$UNTIL" ]
           env:
             - name: UNTIL
               valueFrom: { configMapKeyRef: { name: {{ $name }}, key: until, optional: true } }

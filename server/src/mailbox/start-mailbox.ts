@@ -16,7 +16,7 @@ import { mailboxRoutes } from './routes.ts';
 import type { MailboxSettings } from './settings.ts';
 import { isFromPeer, listenForPeers } from './standby/peer-link.ts';
 import { Role } from './standby/role.ts';
-import { openRoleFile } from './standby/role-file.ts';
+import { noteServingAlone, openRoleFile } from './standby/role-file.ts';
 import { passOn, peerRoutes } from './standby/routes.ts';
 import { StoreKeeper } from './store-keeper.ts';
 import { TicketChecker } from './ticket-checker.ts';
@@ -56,7 +56,7 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
   log.info({ version: VERSION, nodes, diskBytes }, 'the mailbox starts');
   const metrics = new MailboxMetrics();
   const waits = new Waits();
-  const roleFile = peer && openRoleFile(dataDir, peer.address);
+  const roleFile = peer ? openRoleFile(dataDir, peer.address) : noteServingAlone(dataDir);
   const keeper = await StoreKeeper.open({
     ...{ dataDir, log, nowMs, freeBytesMin: options.freeBytesMin },
     quotas: { ...COUNTS_MAX, diskBytes, boxBytes, accountBytes },

@@ -37,6 +37,10 @@ export class StoreKeeper {
     return keeper;
   }
 
+  get hasFailed(): boolean {
+    return this.#store.hasFailed;
+  }
+
   get total() {
     return { ...this.#store.catalog.all.total, boxes: this.#store.catalog.boxes.size };
   }

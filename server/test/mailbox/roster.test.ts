@@ -9,7 +9,7 @@ function node() {
   return (seconds: number, beats: Record<string, Partial<Heartbeat>>, isLeader = true) => {
     for (const endMs = nowMs + seconds * 1000; nowMs < endMs; nowMs += 1000) {
       for (const [id, more] of Object.entries(beats)) {
-        roster.hear({ id, address: `${id}:7410`, state: 'well', copied: 1, ...more }, nowMs);
+        roster.hear({ id, address: `${id}:7410`, state: 'well', copiedMs: 1, ...more }, nowMs);
         roster.decide(isLeader, nowMs);
       }
     }
@@ -22,10 +22,11 @@ t.test('[STBY-2] a standby with a copy takes over from a silent mailbox, and sta
   const run = node();
   t.equal(run(60, { a, b, c }, false), undefined, 'only the leader chooses');
   t.equal(run(4, { a, b, c }), 'a');
-  t.equal(run(8, { b: { copied: 0 }, c }), 'a');
-  t.equal(run(2, { b: { copied: 0 }, c }), 'c');
+  t.equal(run(8, { b: { copiedMs: 0 }, c }), 'a');
+  t.equal(run(2, { b: { copiedMs: 0 }, c }), 'c');
   const choice = { term: TERMS.first, id: 'a', address: 'a:7410' };
   t.equal(run(600, { a: { choice }, b, c }), 'c');
+  t.equal(run(4, { a, b: { copiedMs: 2 }, c: { state: 'broken' } }), 'b');
 });
 
 t.test('[STBY-2] waiting mail outlasts a restart, a paused leader and a slow start', async (t) => {
@@ -40,7 +41,7 @@ t.test('[STBY-2] waiting mail outlasts a restart, a paused leader and a slow sta
   const [restarted, choice] = [node(), { term: 7, id: 'a', address: 'a:7410' }];
   t.equal(restarted(58, { b: { choice } }), 'a');
   t.equal(restarted(6, { b: { choice } }), 'b');
-  const emptied = { address: 'a:7410', copied: 0 } as const;
+  const emptied = { address: 'a:7410', copiedMs: 0 } as const;
   t.equal(node()(4, { b: { choice }, emptied }), 'b', 'nobody waits for a lost disk');
 });
 

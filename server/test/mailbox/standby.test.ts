@@ -24,8 +24,14 @@ async function machines(t: Test) {
     const origin = () => `http://127.0.0.1:${running?.port}`;
     return {
       ...{ dataDir, address, origin },
-      start: async () => {
-        running = await startMailbox({ ...options, dataDir, backup, peer: { address, secret } });
+      start: async (more = {}) => {
+        running = await startMailbox({
+          ...options,
+          dataDir,
+          backup,
+          peer: { address, secret },
+          ...more,
+        });
       },
       stop: () => running?.stop(),
       choose: () => {
@@ -69,6 +75,15 @@ t.test('[STBY-3] [STBY-4] all lead to one mailbox, and a returning one is empty'
   a.choose();
   await a.start();
   t.same(await mailAt(a), [], 'also if it is chosen again at once');
+
+  await b.start();
+  t.same(await mailAt(b), []);
+  await Promise.all([a.stop(), b.stop()]);
+  await b.start({ peer: undefined });
+  await b.device().mail.status('put', { items: [item(8, 9)] });
+  await b.stop();
+  await b.start();
+  t.same(await mailAt(b), [[8, 9]], 'a cluster shrinks to a standby, and grows again');
 });
 
 t.test('[STBY-3] only holders of the secret reach what mailboxes ask each other', async (t) => {
@@ -94,6 +109,12 @@ t.test('[STBY-5] backups outlast a takeover, an unfinished copy and a lost folde
   await b.start();
   t.same(await b.device().data(), [[0, 1]]);
   await b.device().put(kept(6, 7));
+  await a.start({ freeBytesMin: 1e15 });
+  await until(
+    'a full standby has given what it has',
+    async () => (await b.device().data()).length === 3,
+  );
+  await a.stop();
   await a.start();
   await inStep(5);
   const all = '0,1,2,3,6,7';

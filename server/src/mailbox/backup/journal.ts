@@ -1,7 +1,6 @@
 // [STBY-5] A directory of objects that remembers which of them have changed lately, so that standbys can follow.
 
 import { randomInt } from 'node:crypto';
-import { Refusal } from '../refusal.ts';
 import { DirectoryObjects } from './objects.ts';
 
 const NAMES_MAX = 20_000;
@@ -27,11 +26,11 @@ export class Journal extends DirectoryObjects {
     return super.remove(name).finally(() => this.#note(name));
   }
 
-  /** Stores an object of another mailbox. A node may share the disk, and must not find it full. */
-  async putCopy(name: string, data: Uint8Array): Promise<void> {
-    if ((await this.freeBytes()) - data.length < this.#freeBytesMin * 0.75)
-      throw new Refusal('full');
-    await this.put(name, data);
+  /** Stores an object of another mailbox. False if there is no room: a node may share the disk, and must not find it full. */
+  async putCopy(name: string, data: Uint8Array): Promise<boolean> {
+    const fits = (await this.freeBytes()) - data.length >= this.#freeBytesMin * 0.75;
+    if (fits) await this.put(name, data);
+    return fits;
   }
 
   /** Waits for a change. Without `names`, the position is too old, and whole lists must be compared. */

@@ -11,16 +11,21 @@ import { deletedShape } from '../backup/pool-backup.ts';
 import type { PeerLink } from './peer-link.ts';
 
 const TIMEOUT_MS = 120_000;
+const FULL_PAUSE_MS = 600_000;
 const RETRY_AFTER_MS = 2_000;
 /** The first attempts after a takeover find the new mailbox still reading its index. */
 const FAILURES_TOLERATED = 3;
 
 export class BackupCopy {
-  isWhole = false;
   /** Resolves once the link is closed. */
   readonly ended: Promise<void>;
   readonly #link: PeerLink;
   readonly #own: Journal;
+  /** The pools whose index at the active mailbox lacks objects that it was given. */
+  readonly #given = new Set<string>();
+  #isMerged = false;
+  /** When an object first found no room here. Erasures must still be followed, since they make room. */
+  #fullSinceMs: number | undefined;
   #failures = 0;
 
   constructor(link: PeerLink, own: Journal, log: FastifyBaseLogger) {
@@ -29,8 +34,12 @@ export class BackupCopy {
     this.ended = this.#run(log);
   }
 
+  get isWhole(): boolean {
+    return this.#isMerged && !this.isFailing;
+  }
+
   get isFailing(): boolean {
-    return this.#failures > FAILURES_TOLERATED;
+    return this.#failures > FAILURES_TOLERATED || this.#fullSinceMs !== undefined;
   }
 
   async #run(log: FastifyBaseLogger): Promise<void> {
@@ -41,11 +50,15 @@ export class BackupCopy {
           `changes/${position}`,
         );
         for (const name of new Set(names)) await this.#fetch(name);
-        if (names === undefined) {
+        if (
+          names === undefined ||
+          performance.now() - (this.#fullSinceMs ?? Infinity) > FULL_PAUSE_MS
+        ) {
           await this.#merge();
-          log.info('the backups are copied');
+          if (this.#fullSinceMs === undefined) log.info('the backups are copied');
+          else log.warn('the disk has no room for a whole copy of the backups');
         }
-        [position, this.#failures, this.isWhole] = [next, 0, true];
+        [position, this.#failures, this.#isMerged] = [next, 0, true];
       } catch (error) {
         if (this.#failures++ === FAILURES_TOLERATED)
           log.warn({ cause: withoutNames(error) }, 'the backups cannot be copied');
@@ -55,13 +68,16 @@ export class BackupCopy {
   }
 
   async #merge(): Promise<void> {
+    [this.#isMerged, this.#fullSinceMs] = [false, undefined];
     const pools = [...(await this.#json<string[]>('pools')), ...(await this.#own.folders(ROOT))];
     for (const pool of new Set(pools.filter((it) => /^[\da-f]{64}$/.test(it)))) {
       const theirs = new Set(await this.#json<string[]>(`pools/${pool}`));
       const ours = new Set(await Array.fromAsync(this.#own.list(`${ROOT}${pool}/`)));
       const onlyOurs = [...ours.difference(theirs)];
-      if (onlyOurs.length > 0) await this.#give(pool, onlyOurs);
-      for (const name of theirs.difference(ours)) await this.#fetch(name);
+      if (onlyOurs.length > 0) this.#given.add(pool);
+      if (this.#given.has(pool)) await this.#give(pool, onlyOurs);
+      for (const name of theirs.difference(ours))
+        if (this.#fullSinceMs === undefined) await this.#fetch(name);
     }
   }
 
@@ -81,13 +97,15 @@ export class BackupCopy {
       else await this.#link.ask(`objects/${name}`, TIMEOUT_MS, data);
     }
     await this.#link.ask(`pools/${pool}`, TIMEOUT_MS, Uint8Array.of(0));
+    this.#given.delete(pool);
   }
 
   async #fetch(name: string): Promise<void> {
     if (parseName(name) === undefined) return;
     const data = await this.#link.ask(`objects/${name}`, TIMEOUT_MS);
     if (data === undefined) await this.#own.remove(name);
-    else if (!isDamaged(name, data)) await this.#own.putCopy(name, data);
+    else if (!isDamaged(name, data) && !(await this.#own.putCopy(name, data)))
+      this.#fullSinceMs ??= performance.now();
   }
 
   async #json<T>(path: string): Promise<T> {

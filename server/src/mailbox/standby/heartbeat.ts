@@ -24,10 +24,10 @@ export type Choice = ShapeType<typeof choiceShape>;
 export const heartbeatShape = map(
   {
     ...mailbox,
-    /** `cutOff`: it does not reach the active mailbox. `behind`: it fails to copy the backups. */
-    state: oneOf('well', 'cutOff', 'behind', 'stopping'),
-    /** 1 if it has had a whole copy of the backups since its start, or needs none. */
-    copied: oneOf(0, 1),
+    /** `cutOff`: it does not reach the active mailbox. `behind`: it fails to copy the backups. `broken`: its disk fails. */
+    state: oneOf('well', 'cutOff', 'behind', 'broken', 'stopping'),
+    /** When it last had all the backups; 0 if never. */
+    copiedMs: uint(),
   },
   { choice: choiceShape },
 );

@@ -10,13 +10,15 @@ import {
   oneOf,
   type ShapeType,
   text,
+  uint,
 } from '@rockpool/protocol';
 import { replaceFile } from '../../replace-file.ts';
 import { databaseIn } from '../store.ts';
-import { choiceShape, TERMS } from './heartbeat.ts';
+import { choiceShape, TERMS, termAfter } from './heartbeat.ts';
 
 const FILE = 'standby.json';
-const shape = map({ v: oneOf(1), id: text(36) }, { choice: choiceShape });
+/** `copiedMs` is there once nodes that choose have answered. */
+const shape = map({ v: oneOf(1), id: text(36) }, { choice: choiceShape, copiedMs: uint() });
 export type RoleFile = ShapeType<typeof shape>;
 
 /** To be called before the store is opened: a store without this file has served alone. */
@@ -32,6 +34,17 @@ export function openRoleFile(dataDir: string, address: string): RoleFile {
   const choice = { term: TERMS.servedAlone, id, address };
   mkdirSync(dataDir, { recursive: true, mode: 0o700 });
   return writeRoleFile(dataDir, { v: 1, id, ...(existsSync(databaseIn(dataDir)) && { choice }) });
+}
+
+/** A former standby that serves alone takes over, so that it keeps its mail when it gets standbys again. */
+export function noteServingAlone(dataDir: string): undefined {
+  if (!existsSync(join(dataDir, FILE))) return;
+  const { choice, ...file } = openRoleFile(dataDir, '');
+  if (choice?.id === file.id) return;
+  const term = Math.max(termAfter(choice), TERMS.servedAlone);
+  // The leader corrects the address.
+  const address = choice?.address ?? 'unknown.invalid';
+  writeRoleFile(dataDir, { ...file, choice: { term, id: file.id, address } });
 }
 
 export function writeRoleFile(dataDir: string, file: RoleFile): RoleFile {

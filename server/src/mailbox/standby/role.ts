@@ -25,13 +25,15 @@ import { PeerLink } from './peer-link.ts';
 import { type RoleFile, writeRoleFile } from './role-file.ts';
 
 /** An active mailbox that no node has confirmed for this long may have been replaced. */
-const LEASE_MS = 10_000;
+const LEASE_MS = 8_000;
 /** A request waits for a takeover, since a refused device would pause longer and longer. */
 const HOLD_MS = 12_000;
 const ASK_TIMEOUT_MS = 2_000;
 /** The pause between heartbeats while no device can be served. */
 const HURRY_MS = 500;
-/** How nodes below level 3 answer. */
+const BROKEN_AFTER_MS = 10_000;
+const SAVE_EVERY_MS = 3600_000;
+/** How nodes below level 3 answer, and a proxy that leads nowhere. */
 const NOT_CHOOSING = [400, 404];
 
 export interface RoleParts {
@@ -54,7 +56,9 @@ export class Role {
   #confirmedMs = 0;
   #others: readonly string[] = [];
   #copy: BackupCopy | undefined;
-  #hasCopied: boolean;
+  #copiedMs: number;
+  #cannotFollow = false;
+  #workedMs = performance.now();
   #changing: Promise<void> | undefined;
   #beating: Promise<void> | undefined;
   #hasWarned = false;
@@ -62,7 +66,7 @@ export class Role {
   constructor(parts: RoleParts, file: RoleFile) {
     this.#parts = parts;
     this.#file = file;
-    this.#hasCopied = parts.backups?.journal === undefined;
+    this.#copiedMs = file.copiedMs ?? 0;
   }
 
   get hasRole(): boolean {
@@ -122,7 +126,8 @@ export class Role {
       const signal = AbortSignal.timeout(ASK_TIMEOUT_MS);
       const answer = await fetch(node + HEARTBEAT_PATH, { ...post, signal });
       const body = await readShortBody(answer, HEARTBEAT_ANSWER_BYTES_MAX);
-      if (NOT_CHOOSING.includes(answer.status)) return encodeCbor({ others: [] });
+      if (NOT_CHOOSING.includes(answer.status) && this.#file.copiedMs === undefined)
+        return encodeCbor({ others: [] });
       if (answer.ok && body) return body;
       throw new Error(
         `${node} ${answer.status === 403 ? 'has another cluster secret' : 'is not ready'}`,
@@ -141,14 +146,14 @@ export class Role {
   }
 
   async #beat(): Promise<void> {
-    const isCutOff = this.#target instanceof PeerLink && !this.#isReached;
     const sentMs = performance.now();
-    const answer = await this.#send(
-      isCutOff ? 'cutOff' : this.#copy?.isFailing ? 'behind' : 'well',
-    );
+    const answer = await this.#send(this.#state());
     [this.#confirmedMs, this.#others] = [sentMs, answer.others];
     const choice = newerChoice(this.#file.choice, answer.choice);
-    if (choice === undefined || (choice === this.#file.choice && this.#target)) {
+    if (choice === undefined) return;
+    if (choice === this.#file.choice && this.#target) {
+      const { copiedMs = -Infinity } = this.#file;
+      if (answer.choice && this.#copiedMs - copiedMs > SAVE_EVERY_MS) this.#save(choice);
       this.#hasWarned = false;
       return;
     }
@@ -156,15 +161,32 @@ export class Role {
     this.#changing ??= this.#follow(choice)
       .catch(this.#warn)
       .finally(() => {
-        this.#changing = undefined;
+        [this.#changing, this.#cannotFollow] = [undefined, this.#target === undefined];
       });
+  }
+
+  #state(): Heartbeat['state'] {
+    const { keeper } = this.#parts;
+    if (!this.#cannotFollow && (this.#changing || !keeper.hasFailed))
+      this.#workedMs = performance.now();
+    if (performance.now() - this.#workedMs > BROKEN_AFTER_MS) return 'broken';
+    if (this.#target instanceof PeerLink && !this.#isReached) return 'cutOff';
+    return this.#copy?.isFailing ? 'behind' : 'well';
+  }
+
+  #save(choice: Choice): void {
+    this.#file = writeRoleFile(this.#parts.dataDir, {
+      ...this.#file,
+      choice,
+      copiedMs: this.#copiedMs,
+    });
   }
 
   /** While its own nodes restart, the other mailboxes pass the heartbeat on, so that the waiting mail stays. */
   async #send(state: Heartbeat['state']): Promise<HeartbeatAnswer> {
     const { address, secret } = this.#parts;
-    this.#hasCopied ||= this.#copy?.isWhole === true;
-    const beat = encodeCbor({ ...this.#file, address, state, copied: Number(this.#hasCopied) });
+    if (this.target && this.#copy?.isWhole !== false) this.#copiedMs = Date.now();
+    const beat = encodeCbor({ ...this.#file, address, state, copiedMs: this.#copiedMs });
     const askPeer = (peer: string) => {
       const link = new PeerLink(secret, peer);
       return link.ask('heartbeat', ASK_TIMEOUT_MS, beat).finally(() => link.close());
@@ -178,13 +200,13 @@ export class Role {
   }
 
   async #follow(choice: Choice): Promise<void> {
-    const { dataDir, secret, keeper, backups, log } = this.#parts;
+    const { secret, keeper, backups, log } = this.#parts;
     const { id, choice: former } = this.#file;
     await this.#leave();
     // Whoever has missed a term has missed deletions.
     const isUnbroken = choice.id === id && former?.id === id && choice.term <= termAfter(former);
     if (!isUnbroken && keeper.total.boxes > 0) await keeper.empty();
-    if (choice !== former) this.#file = writeRoleFile(dataDir, { v: 1, id, choice });
+    if (choice !== former) this.#save(choice);
     if (choice.id === id) {
       await backups?.resume();
       this.#target = 'here';

@@ -54,7 +54,8 @@ export class Roster {
       .map((heard) => ({
         ...heard,
         isActive: heard.id === this.choice?.id,
-        isRunning: heard.state !== 'stopping' && nowMs - heard.heardMs <= SILENCE_MAX_MS,
+        isRunning:
+          !['stopping', 'broken'].includes(heard.state) && nowMs - heard.heardMs <= SILENCE_MAX_MS,
       }))
       .filter((it) => it.isActive || it.isRunning || it.heardMs > this.#forgottenMs);
   }
@@ -69,6 +70,6 @@ export class Roster {
     if ((isUnheard || active?.state === 'stopping') && nowMs - awaySinceMs < RESTART_MAX_MS)
       return undefined;
     const running = all.filter(({ isRunning }) => isRunning);
-    return running.find(({ copied }) => copied) ?? running[0];
+    return running.sort((a, b) => b.copiedMs - a.copiedMs)[0];
   }
 }

@@ -22,6 +22,7 @@ export function passOn(role: Role, visitorOf: (request: FastifyRequest) => strin
     if (url === '/readyz') return;
     const target = await role.awaitTarget();
     if (target === 'here') return;
+    if (reply.raw.closed) throw new Refusal('noActive');
     // Two mailboxes with different choices must not pass a request back and forth.
     if (isFromPeer(raw)) throw new Refusal('noActive');
     if (Number(raw.headers['content-length']) > DISCARDED_BYTES_MAX) throw new Refusal('tooLarge');
@@ -82,7 +83,9 @@ function copyRoutes(app: FastifyInstance, backups: Backups, journal: Journal): v
     '/peer/objects/*',
     { bodyLimit: OBJECT_BYTES_MAX },
     async ({ params: { '*': name }, body }, reply) => {
-      await backups.adopt(poolOf(name), () => journal.putCopy(name, body));
+      await backups.adopt(poolOf(name), async () => {
+        if (!(await journal.putCopy(name, body))) throw new Refusal('full');
+      });
       return reply.code(204).send();
     },
   );
