@@ -73,6 +73,10 @@ x-forming: &forming
   CLUSTER_SECRET_FILE: /cluster/secret
   CLUSTER_NODES: node-1.peers:7400,node-2.peers:7400,node-3.peers:7400
 
+# A node of an earlier release would refuse the name that this has in .env.
+x-alerts: &alerts
+  ALERT_WEBHOOK: ${ROCKPOOL_ALERT_WEBHOOK:-}
+
 # Where node 1 writes a backup every day: a volume, or a folder of this machine that user 1000 may write to.
 x-backup: &backup
   ROCKPOOL_BACKUP_DIR: ${ROCKPOOL_BACKUP_DIR:-}
@@ -116,7 +120,7 @@ x-node: &node
   entrypoint: [sh, -c, *with-fallback, sh, rockpool]
   command: [node]
   environment: &node-settings
-    <<: [*settings, *forming]
+    <<: [*settings, *forming, *alerts]
     ROCKPOOL_HTTP_PORT: "8080"
     ROCKPOOL_PEER_PORT: "7400"
     # STUN runs beside the nodes: behind the engine's address translation it would see wrong addresses.
@@ -145,7 +149,17 @@ services:
     entrypoint: [bash, /deploy/guard, settings]
     command: [config, --dotenv, /deploy/.env]
     environment:
-      <<: [*settings, *relay-secret, *cluster-secret, *backup, *always-on, *mailbox, *front-door]
+      <<:
+        [
+          *settings,
+          *relay-secret,
+          *cluster-secret,
+          *alerts,
+          *backup,
+          *always-on,
+          *mailbox,
+          *front-door,
+        ]
     restart: "no"
     network_mode: none
     # For an .env that only its owner may read.

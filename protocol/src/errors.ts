@@ -127,6 +127,13 @@ export const ERRORS = {
     'Whoever runs these servers has suspended your account.',
     'Ask them why. Everything stays on your devices, and open conversations go on.',
   ),
+  AUTH_DELETED: entry(
+    403,
+    4403,
+    'never',
+    'Whoever runs these servers has deleted your account.',
+    'What is on your devices can still be read. To come back, you need a new account.',
+  ),
   CHAIN_MALFORMED: entry(
     400,
     0,

@@ -372,6 +372,9 @@ export {
   findingsShape,
   nodeFiguresShape,
   type Overview,
+  operatorFields,
+  type RelayFault,
+  relayFaultShape,
 } from './wire/admin-frames.ts';
 export {
   ANCHOR_POOL,

@@ -75,6 +75,12 @@ export const ADMIN_ACCOUNTS_PER_PAGE_MAX = 20;
 /** Problems that the administrators' page shows at once. */
 export const ADMIN_FINDINGS_MAX = 32;
 export const ADMIN_FINDING_BYTES_MAX = 600;
+/** @internal */
+export const OPERATOR_CONTACT_BYTES_MAX = 200;
+/** @internal */
+export const PRIVACY_NOTICE_BYTES_MAX = 16 * 1024;
+/** @internal */
+export const ACCOUNT_LABEL_BYTES_MAX = 100;
 
 /** How long, after a restore, clients may return lost links while chains accept no new ones. */
 export const GRACE_MAX_MS = 7 * 24 * 3600 * 1000;

@@ -10,6 +10,8 @@ import { LEVEL } from '@rockpool/protocol';
 import { type StunServer, startStunServer } from '@rockpool/stun';
 import type { FastifyInstance } from 'fastify';
 import { Administration } from './admin/administration.ts';
+import { FailedConnections } from './admin/failed-connections.ts';
+import { addPrivacyRoute } from './admin/privacy-route.ts';
 import { startBackgroundWork } from './background/start-background-work.ts';
 import { ClusterBackupKey } from './backup/cluster-backup-key.ts';
 import { type RunningBackups, startBackups } from './backup/start-backups.ts';
@@ -184,7 +186,12 @@ function compose(
   };
   const committed = (seconds: number) => metrics.committed(seconds);
   const commands = { cluster, view, party, realm: ids.realm, verify, nowMs, committed };
-  const administration = new Administration(commands, app.log);
+  const failures = new FailedConnections({
+    nowMs,
+    hasRelay: () => settings.config.turn.urls.length > 0,
+    counted: (relay) => metrics.unconnected(relay),
+  });
+  const administration = new Administration(commands, app.log, failures);
   const report = administration.reports.receive;
   const lost = new LostChanges(cluster, app.log);
   const signaling = createSignaling({
@@ -222,7 +229,6 @@ function compose(
     level: () => cluster.level,
     hello: async () => {
       const grace = await view.graceEndMs();
-      const { register } = await view.accountSettings();
       return {
         ...ids,
         name,
@@ -233,12 +239,21 @@ function compose(
         ...(config.phoneOrigin === undefined ? {} : { phone: config.phoneOrigin }),
         unclaimed: (await view.unclaimed()) ? 1 : 0,
         ...(grace === undefined ? {} : { grace }),
-        ...(register === 'invited' ? {} : { register }),
+        ...(await settingsForHello(view, config)),
       };
     },
   });
   const forClients = { signaling, gateway, limits, administration, clock, lost };
   return { ...base, metrics, view, commands, pushSecret, tickets, ...forClients };
+}
+
+async function settingsForHello(view: DirectoryView, { publicOrigin }: Config) {
+  const { register, contact, notice } = await view.accountSettings();
+  return {
+    ...(register !== 'invited' && { register }),
+    ...(contact && { contact }),
+    ...(notice && { noticeAt: publicOrigin }),
+  };
 }
 
 async function startServices(
@@ -292,6 +307,7 @@ async function startServices(
   const control = await startControl({ ...parts, log: app.log, status, peers });
   closers.push(() => control.close());
   parts.administration.start(control);
+  if (config.alertWebhook) closers.push(parts.administration.startAlerts(config));
   let stopped: Promise<void> | undefined;
   return {
     httpPort: (app.server.address() as AddressInfo).port,
@@ -356,6 +372,7 @@ async function listenHttp(parts: Parts, health: HealthOptions): Promise<void> {
   });
   parts.tickets.addRoutes(app);
   await app.register(parts.mailboxes.routes, { secret: config.forming.secret });
+  addPrivacyRoute(app, parts.view);
   await app.register(webClient, { webDir: config.webDir, keptDir: resolve(config.dataDir, 'web') });
   limitConnections(app.server, { log: app.log, refused: () => metrics.connectionRefused() });
   await app.listen({ host: config.http.address, port: config.http.port, backlog: LISTEN_BACKLOG });

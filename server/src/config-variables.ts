@@ -100,6 +100,7 @@ export const VARIABLES = {
     '',
     'origin of a rockpool notify that signs and sends them (empty: the nodes do)',
   ),
+  ROCKPOOL_ALERT_WEBHOOK: variable('', 'URL that gets a message when a problem begins or ends'),
   ROCKPOOL_METRICS_ADDRESS: variable('127.0.0.1', 'address of the private metrics listener'),
   ROCKPOOL_METRICS_PORT: variable('9464', 'port of the private metrics listener (0: off)'),
   ROCKPOOL_TRUSTED_PROXIES: variable(

@@ -4,6 +4,7 @@
 import { join } from 'node:path';
 import { type Environment, INSTALLATION } from '@rockpool/cli';
 import type { Place } from '@rockpool/cluster';
+import { readWebhook } from './alerts/webhook-setting.ts';
 import { VARIABLES, type VariableName } from './config-variables.ts';
 import { type FormingConfig, readFormingSettings } from './forming-settings.ts';
 import { readHostName } from './host-name.ts';
@@ -95,6 +96,8 @@ export interface Config {
     /** Origin of the `rockpool notify` that sends them; undefined if this node does. */
     readonly notifyService: string | undefined;
   };
+  /** This URL is a secret. */
+  readonly alertWebhook?: string;
   readonly metrics: ListenAddress;
   readonly trustedProxies: readonly string[];
   readonly webDir: string;
@@ -150,6 +153,7 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
   const services = readComposeServices(env, problems);
   const relays = readRelays({ host: hostname, ...services.relay }, values, read, problems);
   const push = readPushSettings(read);
+  const alerts = readWebhook(values.get('ROCKPOOL_ALERT_WEBHOOK'), env, problems);
   const metricsAddress = read('ROCKPOOL_METRICS_ADDRESS', parseAddress);
   const metricsPort = read('ROCKPOOL_METRICS_PORT', parsePort);
   const trustedProxies = read('ROCKPOOL_TRUSTED_PROXIES', parseProxies);
@@ -177,6 +181,7 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
       stunUrls: stunUrls?.length ? services.stunUrls(stunUrls) : ownStunUrls,
       ...relays,
       push,
+      ...alerts,
       metrics: { address: metricsAddress ?? '', port: metricsPort ?? 0 },
       trustedProxies: trustedProxies ?? [],
       webDir: webDir ?? '',

@@ -240,6 +240,8 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
       case 'admin':
       case 'anchorOffer':
         return refusal('AUTH_NOT_ADMIN');
+      case 'unconnected':
+        return { type: 'ok' };
       case 'anchor':
         return { type: 'anchor' };
       case 'anchorInvite':

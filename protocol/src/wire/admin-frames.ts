@@ -1,10 +1,12 @@
 // What administrators ask a node, and what they are told. Level 2.
 
-import { array, map, oneOf, type ShapeType, text, uint, union } from '../encoding/shape.ts';
+import { array, lines, map, oneOf, type ShapeType, text, uint, union } from '../encoding/shape.ts';
 import {
   ADMIN_ACCOUNTS_PER_PAGE_MAX,
   ADMIN_FINDING_BYTES_MAX,
   ADMIN_FINDINGS_MAX,
+  OPERATOR_CONTACT_BYTES_MAX,
+  PRIVACY_NOTICE_BYTES_MAX,
   USER_DEVICES_MAX,
   USER_POOLS_MAX,
 } from '../limits.ts';
@@ -18,6 +20,23 @@ const settings = {
   pools: uint(USER_POOLS_MAX),
 };
 
+/**
+ * What everybody may read about whoever runs the servers. An empty text stands for none.
+ * @internal
+ */
+export const operatorFields = {
+  contact: text(OPERATOR_CONTACT_BYTES_MAX),
+  notice: lines(PRIVACY_NOTICE_BYTES_MAX),
+};
+
+/**
+ * Why no relay has helped two devices: there is none, the device got no address from it, or both got one and nothing passed.
+ * @internal
+ */
+export const relayFaultShape = oneOf('none', 'unreached', 'closed');
+/** @internal */
+export type RelayFault = ShapeType<typeof relayFaultShape>;
+
 export const adminRequestShape = union('op', {
   overview: map({ op: oneOf('overview') }),
   /** The accounts whose id begins with `prefix`, from the id `from` on. */
@@ -26,6 +45,9 @@ export const adminRequestShape = union('op', {
   resume: map({ op: oneOf('resume'), account }),
   /** Changes the settings that it names. */
   settings: map({ op: oneOf('settings') }, settings),
+  /** Level 3, like the next one. */
+  delete: map({ op: oneOf('delete'), account }),
+  operator: map({ op: oneOf('operator'), ...operatorFields }),
 });
 export type AdminRequest = ShapeType<typeof adminRequestShape>;
 
@@ -73,8 +95,14 @@ export const overviewShape = map(
     findings: findingsShape,
     settings: map(settings),
   },
-  /** Not everything is known to work, even if no finding is bad. */
-  { unsure: oneOf(1) },
+  {
+    /** Not everything is known to work, even if no finding is bad. */
+    unsure: oneOf(1),
+    /** A finding says that people fail to connect. */
+    unconnected: oneOf(1),
+    /** From level 3 of the cluster on. */
+    operator: map(operatorFields),
+  },
 );
 export type Overview = ShapeType<typeof overviewShape>;
 

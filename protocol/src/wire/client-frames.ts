@@ -35,7 +35,7 @@ import {
   VISIT_BODY_BYTES_MAX,
   WATCHED_POOLS_MAX,
 } from '../limits.ts';
-import { adminRequestShape } from './admin-frames.ts';
+import { adminRequestShape, relayFaultShape } from './admin-frames.ts';
 import { storedLinkShape } from './server-frames.ts';
 
 /** The pool in which always-on devices offer themselves. No chain has this hash, so nobody can watch it. */
@@ -194,6 +194,8 @@ export const clientFrameShape = union('type', {
   visit: map({ type: oneOf('visit'), re, user: refShape, body: visitBody }),
   /** Level 2: a signal to the visitor with this address, who gets it in the same way. */
   visitAnswer: map({ type: oneOf('visitAnswer'), re, to: bytes(32), body: visitBody }),
+  /** Level 3: this device has failed to connect to another one that was awake. */
+  unconnected: map({ type: oneOf('unconnected'), re, relay: relayFaultShape }),
   ping: map({ type: oneOf('ping'), re }),
 });
 export type ClientFrame = ShapeType<typeof clientFrameShape>;

@@ -35,7 +35,7 @@ import {
   USER_POOLS_MAX,
   WATCHED_POOLS_MAX,
 } from '../limits.ts';
-import { accountPageShape, overviewShape } from './admin-frames.ts';
+import { accountPageShape, operatorFields, overviewShape } from './admin-frames.ts';
 
 const re = uint(2 ** 32 - 1);
 const chainName = oneOf('user', 'pool');
@@ -96,6 +96,10 @@ export const serverFrameShape = union('type', {
       moved: text(300),
       /** The origin for phones on the local network, if the cluster has one. Only where `level` is. */
       phone: text(300),
+      /** Level 3: how to reach whoever runs the servers. */
+      contact: operatorFields.contact,
+      /** Level 3: the origin that has a privacy notice at /privacy.html. */
+      noticeAt: text(300),
     },
   ),
   /** Success. For a statement: the chain's new head and the time of the log entry. For `auth` on level 2: whether the device may send `admin`. */

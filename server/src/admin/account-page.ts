@@ -14,10 +14,28 @@ import { accountLine } from '../control/accounts-control.ts';
 import { prefixOf, userStateKey } from '../directory/keys.ts';
 
 const ID_CHARS = 16;
+const SCANS_PER_PAGE_MAX = 10;
 
+/** Deleted accounts leave gaps, which further scans fill. */
 export async function accountPage(
   context: CommandContext,
-  { prefix, from = prefix }: Extract<AdminRequest, { op: 'accounts' }>,
+  request: Extract<AdminRequest, { op: 'accounts' }>,
+): Promise<AccountPage> {
+  const accounts: AccountPage['accounts'][number][] = [];
+  let next: string | undefined = request.from ?? request.prefix;
+  for (let scans = 0; scans < SCANS_PER_PAGE_MAX; scans++) {
+    if (next === undefined || accounts.length >= ADMIN_ACCOUNTS_PER_PAGE_MAX) break;
+    const found = await scanAccounts(context, request.prefix, next);
+    accounts.push(...found.accounts);
+    next = accounts.splice(ADMIN_ACCOUNTS_PER_PAGE_MAX)[0]?.id ?? found.next;
+  }
+  return { accounts, ...(next === undefined ? {} : { next }) };
+}
+
+async function scanAccounts(
+  context: CommandContext,
+  prefix: string,
+  from: string,
 ): Promise<AccountPage> {
   const { cluster } = context;
   const first = fromHex(from.padEnd(ID_CHARS, '0'));

@@ -15,14 +15,19 @@ import {
   type Result,
   refuse,
 } from '@rockpool/protocol';
+import { Alerts } from '../alerts/alerts.ts';
+import { postAlert } from '../alerts/webhook.ts';
 import { clusterRefusal, withCluster } from '../commands/cluster-refusal.ts';
 import type { CommandContext } from '../commands/command-context.ts';
+import type { Config } from '../config.ts';
 import { findAccount } from '../control/accounts-control.ts';
 import type { ControlRequest, NodeFacts, PeerFigures } from '../control/control-messages.ts';
 import type { Control } from '../control/start-control.ts';
 import { poolsMaxAt } from '../directory/account-rows.ts';
+import { DELETION_LEVEL } from '../directory/apply-account.ts';
 import { accountSettings } from '../directory/queries.ts';
 import { accountPage } from './account-page.ts';
+import type { FailedConnections } from './failed-connections.ts';
 import { canReport, NodeReports, type ReportLog } from './node-reports.ts';
 import { overviewOf, reportOf } from './overview.ts';
 
@@ -45,18 +50,38 @@ export function isChange(request: AdminRequest): request is Change {
 
 export class Administration {
   readonly reports: NodeReports;
+  readonly failures: FailedConnections;
+  readonly #log: ReportLog;
+  #alerts: Alerts | undefined;
   readonly #commands: CommandContext;
   /** Sockets and peers are served a moment before the node's last parts have started. */
   readonly #control = Promise.withResolvers<Control>();
 
-  constructor(commands: CommandContext, log: ReportLog) {
+  constructor(commands: CommandContext, log: ReportLog, failures: FailedConnections) {
+    this.failures = failures;
+    this.#log = log;
     this.#commands = commands;
-    const own = async () => reportOf(await this.#facts(), commands.nowMs());
+    const own = async () => ({
+      ...reportOf(await this.#facts(), commands.nowMs()),
+      unconnected: failures.list(),
+      ...(this.#alerts && { alerts: this.#alerts.state }),
+    });
     this.reports = new NodeReports(commands.cluster.nodes, own, log);
   }
 
   start(control: Control): void {
     this.#control.resolve(control);
+  }
+
+  /** Returns the function that stops them. */
+  startAlerts(config: Config): () => void {
+    this.#alerts = new Alerts({
+      nodeId: this.#commands.cluster.identity.nodeId,
+      log: this.#log,
+      survey: () => this.#survey(),
+      post: (lines) => postAlert(config, lines),
+    });
+    return this.#alerts.start();
   }
 
   async peers(): Promise<readonly PeerFigures[]> {
@@ -94,15 +119,22 @@ export class Administration {
     return (await this.#control.promise).facts();
   }
 
-  async #overview(level: number): Promise<Overview> {
-    const { nowMs, cluster } = this.#commands;
+  async #survey() {
     const facts = await this.#facts();
-    const [others, { register, devices, pools }] = await Promise.all([
-      this.reports.collect(facts.status.cluster.peers),
-      accountSettings(cluster),
-    ]);
+    const others = await this.reports.collect(facts.status.cluster.peers);
     return {
-      ...overviewOf(facts, others, nowMs()),
+      others,
+      overview: overviewOf(facts, others, this.#commands.nowMs(), this.failures.list()),
+    };
+  }
+
+  async #overview(level: number): Promise<Overview> {
+    const { cluster } = this.#commands;
+    const { overview } = await this.#survey();
+    const { register, devices, pools, contact = '', notice = '' } = await accountSettings(cluster);
+    return {
+      ...overview,
+      ...(Math.min(level, cluster.level) >= DELETION_LEVEL && { operator: { contact, notice } }),
       level: cluster.level,
       settings: { register, devices, pools: Math.min(pools, poolsMaxAt(level)) },
     };
@@ -127,6 +159,7 @@ export class Administration {
 }
 
 function controlRequestOf(change: Change): ControlRequest {
+  if (change.op === 'operator') return { ...change, op: 'set-operator' };
   if (change.op !== 'settings') return { op: change.op, account: change.account };
   const { register = '', devices = '', pools = '' } = change;
   return { op: 'set-account-settings', register, devices: `${devices}`, pools: `${pools}` };

@@ -2,7 +2,7 @@
 
 import { randomBytes } from 'node:crypto';
 import type { Cluster, PeerState } from '@rockpool/cluster';
-import { equalBytes } from '@rockpool/protocol';
+import { equalBytes, LEVEL } from '@rockpool/protocol';
 import { encodeNodeMessage, type ReportMessage } from '../node-messages/node-messages.ts';
 
 const REPORT_TIMEOUT_MS = 3_000;
@@ -49,14 +49,17 @@ export class NodeReports {
 
   readonly receive = (node: string, message: ReportMessage): void => {
     if (message.type === 'report') this.#onReport?.(node, message);
-    else void this.#answer(node, message.id);
+    else void this.#answer(node, message.id, message.level);
   };
 
-  async #answer(node: string, id: Uint8Array): Promise<void> {
+  async #answer(node: string, id: Uint8Array, level = 2): Promise<void> {
     try {
+      const own = await this.#own();
+      // A node of level 2 refuses a message with a field that it does not know.
+      const { unconnected: _unconnected, alerts: _alerts, ...ofLevel2 } = own;
       this.#nodes.send(
         node,
-        encodeNodeMessage({ v: 1, type: 'report', id, ...(await this.#own()) }),
+        encodeNodeMessage({ v: 1, type: 'report', id, ...(level < 3 ? ofLevel2 : own) }),
       );
     } catch (error) {
       this.#log.warn({ err: error }, 'could not report to another node');
@@ -65,9 +68,10 @@ export class NodeReports {
 
   async #ask(peers: readonly PeerState[]): Promise<Reports> {
     const id = new Uint8Array(randomBytes(16));
-    const question = encodeNodeMessage({ v: 1, type: 'askReport', id });
+    const question = ({ level = 1 }: PeerState) =>
+      encodeNodeMessage({ v: 1, type: 'askReport', id, ...(level >= 3 && { level: LEVEL }) });
     const asked = peers.filter(
-      (peer) => canReport(peer) && this.#nodes.send(peer.node.id, question),
+      (peer) => canReport(peer) && this.#nodes.send(peer.node.id, question(peer)),
     );
     const reports = new Map<string, NodeReport>();
     if (asked.length === 0) return reports;

@@ -13,6 +13,7 @@ import { machineCount, machineOf, nextSteps, type Step } from '../findings/next-
 import { nodeFindings, relayFindings } from '../findings/node-findings.ts';
 import { serviceFindings } from '../findings/service-findings.ts';
 import { FRAME_NODES_MAX } from '../node-states.ts';
+import { connectionFindings } from './failed-connections.ts';
 import { canReport, type NodeReport, type Reports } from './node-reports.ts';
 
 type NodeLine = Overview['nodes'][number];
@@ -106,6 +107,7 @@ export function overviewOf(
   facts: NodeFacts,
   others: Reports,
   nowMs: number,
+  ownFailures: NodeReport['unconnected'] = [],
 ): Omit<Overview, 'level' | 'settings'> {
   const { self, peers, groups } = facts.status.cluster;
   const own = reportOf(facts, nowMs);
@@ -130,7 +132,11 @@ export function overviewOf(
     const report = reports.get(node.id);
     return report ? [...worseThan(own, report, node.name), ...report.findings] : [];
   });
-  const doubts = reported.filter(({ tone }) => tone === 'fair');
+  const unconnected = connectionFindings([
+    ...ownFailures,
+    ...[...others.values()].flatMap((report) => report.unconnected ?? []),
+  ]);
+  const doubts = [...unconnected, ...reported].filter(({ tone }) => tone === 'fair');
   const findings = [
     ...doubts,
     ...nextSteps(facts.status),
@@ -152,6 +158,7 @@ export function overviewOf(
     nodes: nodes.filter((node) => shown.includes(node)),
     findings: findings.slice(0, ADMIN_FINDINGS_MAX).map(fitStep),
     ...(doubts.length > 0 && { unsure: 1 }),
+    ...(unconnected.length > 0 && { unconnected: 1 }),
   };
 }
 

@@ -1,4 +1,4 @@
-// `rockpool accounts`: lists the accounts, suspends and resumes them, and sets who may create one.
+// `rockpool accounts`: lists the accounts, suspends or deletes them, and sets who may create one.
 
 import { command, type Terminal, UsageError } from '@rockpool/cli';
 import { USER_DEVICES_MAX, USER_POOLS_MAX } from '@rockpool/protocol';
@@ -14,13 +14,16 @@ import { printAccounts, settingsText } from './account-list.ts';
 import { startedNodeDirectory } from './wait-for-start.ts';
 
 const ID = /^[0-9a-f]{16}$/;
+const DELETION =
+  'shuts the account out for good, and erases its list of pools and its last use. Its public keys stay, because others verify their pools with them. So do its messages, and its place in each pool until an owner removes it';
 
 export const accountsCommand = command({
   name: 'accounts',
-  summary: 'lists accounts, suspends and resumes them, and sets who may create one',
+  summary: 'lists accounts, suspends or deletes them, and sets who may create one',
   forms: [
     '[--json]',
     'suspend|resume|promote|demote ID…',
+    'delete ID… [--yes]',
     'settings [--register] [--devices] [--pools] [--json]',
   ],
   about: 'Servers know no names: people find the id of their account under "Settings > Account".',
@@ -31,6 +34,7 @@ export const accountsCommand = command({
     promote:
       'makes it an administrator, who sees nodes and accounts in the web client, suspends, and changes settings',
     demote: 'ends that',
+    delete: DELETION,
     settings:
       'shows who may create an account and how much each may have, or changes it for the whole cluster',
   },
@@ -50,6 +54,7 @@ export const accountsCommand = command({
       help: `pools that each account may be in, at most ${USER_POOLS_MAX}; nobody loses one`,
       default: '',
     },
+    yes: { help: 'confirms a deletion', default: false },
     data: { value: 'DIR', help: 'the data directory of a running node (else ROCKPOOL_DATA)' },
     json: { help: 'prints JSON; for the list one object a line', default: false },
   },
@@ -62,6 +67,8 @@ export const accountsCommand = command({
     if (isChange && word !== 'settings')
       throw new UsageError('these options belong to rockpool accounts settings');
     checkSettings(changes);
+    if (word === 'delete' && !values.yes)
+      throw new UsageError(`delete ${DELETION}. To go on, add --yes`);
     const data = () =>
       startedNodeDirectory(context, values.data, word === undefined ? 'answering' : 'ready');
     try {
@@ -72,6 +79,7 @@ export const accountsCommand = command({
         case 'resume':
         case 'promote':
         case 'demote':
+        case 'delete':
           return await changeAccounts({ op: word, ids, data, terminal });
         case 'settings': {
           if (ids.length > 0) throw new UsageError(`settings does not take "${ids[0]}"`);
@@ -83,7 +91,7 @@ export const accountsCommand = command({
         }
         default:
           throw new UsageError(
-            'rockpool accounts takes suspend, resume, promote, demote, settings, or none of them',
+            'rockpool accounts takes suspend, resume, promote, demote, delete, settings, or none of them',
           );
       }
     } catch (error) {
@@ -113,6 +121,7 @@ const CHANGED: Readonly<Record<AccountChange, string>> = {
   resume: 'may connect again; its devices do so by themselves',
   promote: 'is an administrator; after a reload its page has "Administration"',
   demote: 'is no administrator',
+  delete: 'is deleted; the owners of its pools should remove it there',
 };
 
 interface AccountsChange {

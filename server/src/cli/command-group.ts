@@ -26,6 +26,7 @@ import { replaceCommand } from './replace-command.ts';
 import { restoreCommand } from './restore-command.ts';
 import { statusCommand } from './status-command.ts';
 import { stunCommand } from './stun-command.ts';
+import { testAlertCommand } from './test-alert-command.ts';
 import { tokenCommand } from './token-command.ts';
 import { upCommand } from './up-command.ts';
 import { upgradeCommand } from './upgrade-command.ts';
@@ -44,6 +45,7 @@ export const serverCommands: CommandGroup = {
     accountsCommand,
     statusCommand,
     doctorCommand,
+    testAlertCommand,
     mayStopCommand,
     tokenCommand,
     joinCommand,

@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { command, type Environment, type Terminal } from '@rockpool/cli';
+import { webhookOfCompose, webhookProblems } from '../alerts/webhook-setting.ts';
 import { type Config, loadConfig } from '../config.ts';
 import { VARIABLES, type VariableName } from '../config-variables.ts';
 import { BUCKET_VARIABLES, mailboxProblems } from '../mailbox/settings.ts';
@@ -38,6 +39,7 @@ export const configCommand = command({
     const loaded = loadConfig(env);
     const found = [
       ...(dotenv === undefined ? mailboxProblems(env) : composeProblems(dotenv, env)),
+      ...webhookProblems(webhookOfCompose(env)),
       ...(loaded.ok ? relayProblems(loaded.config, env, dotenv) : loaded.problems),
     ];
     // The compose file builds a STUN address from the host name, so a wrong name would count twice.
@@ -96,6 +98,8 @@ function settingsInForce(env: Environment, config: Config | undefined): readonly
     const setting = given.get(name);
     const value = asRead[name] ?? setting?.value ?? VARIABLES[name].initial;
     const source = setting?.source ?? 'default';
+    if (name === 'ROCKPOOL_ALERT_WEBHOOK' && value !== '')
+      return [{ name, value: '(hidden)', source }];
     return value === '' ? [] : [{ name, value: withoutPassword(value), source }];
   });
 }

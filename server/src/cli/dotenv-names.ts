@@ -21,6 +21,7 @@ const NEEDED_FILES = new Map([
 /** `env` is what the compose files pass on to this check, `ownFiles` the text of the operator's own compose files. */
 export function nameProblems(content: string, env: Environment, ownFiles: string): string[] {
   const passed = Object.keys(env).filter((it) => OUR_PREFIX.test(it) || SHARED_PREFIX.test(it));
+  if (env['ALERT_WEBHOOK'] !== undefined) passed.push('ROCKPOOL_ALERT_WEBHOOK');
   const known = [...passed, ...COMPOSE_NAMES, ...NEEDED_FILES.keys()];
   const usedByOperator = new Set(ownFiles.match(/\w+/g));
   const isOfSeveral =

@@ -1,4 +1,4 @@
-// Handles the operator's requests about accounts: to list, suspend and promote them, and to set who may create one.
+// Handles the operator's requests about accounts: to list, suspend, delete and promote them, and to set who may create one.
 
 import { ClusterError, META } from '@rockpool/cluster';
 import {
@@ -16,7 +16,7 @@ import {
   poolsMaxAt,
   REGISTRATIONS,
 } from '../directory/account-rows.ts';
-import { ACCOUNTS_LEVEL } from '../directory/apply-account.ts';
+import { ACCOUNTS_LEVEL, DELETION_LEVEL } from '../directory/apply-account.ts';
 import { decodeCommand, encodeCommand } from '../directory/commands.ts';
 import { prefixOf, userStateKey } from '../directory/keys.ts';
 import { accountSettings, genesisTimeMs } from '../directory/queries.ts';
@@ -32,7 +32,7 @@ import type {
 
 type AccountsRequest = Extract<
   ControlRequest,
-  { op: 'accounts' | AccountChange | 'account-settings' | 'set-account-settings' }
+  { op: 'accounts' | AccountChange | 'account-settings' | 'set-account-settings' | 'set-operator' }
 >;
 
 const ACCOUNTS_PER_PAGE = 256;
@@ -49,6 +49,10 @@ export async function handleAccountsRequest(
         return await settingsAnswer(context);
       case 'set-account-settings':
         return tooEarly(context) ?? (await changeSettings(context, request));
+      case 'set-operator':
+        return tooEarly(context, DELETION_LEVEL) ?? (await setOperator(context, request));
+      case 'delete':
+        return tooEarly(context, DELETION_LEVEL) ?? (await changeAccount(context, request));
       case 'suspend':
       case 'resume':
       case 'promote':
@@ -61,8 +65,11 @@ export async function handleAccountsRequest(
   }
 }
 
-function tooEarly({ cluster: { level } }: CommandContext): ControlAnswer | undefined {
-  return level >= ACCOUNTS_LEVEL ? undefined : levelTooLow(level);
+function tooEarly(
+  { cluster: { level } }: CommandContext,
+  needed = ACCOUNTS_LEVEL,
+): ControlAnswer | undefined {
+  return level >= needed ? undefined : levelTooLow(level);
 }
 
 function levelTooLow(level: number): ControlAnswer {
@@ -96,18 +103,18 @@ async function* accountPages({ cluster }: CommandContext): AsyncGenerator<readon
   }
 }
 
-/** Undefined if the account was dropped meanwhile. */
+/** Undefined if the account is deleted, or was dropped meanwhile. */
 export async function accountLine(
   { cluster, view, nowMs }: CommandContext,
   user: Ref,
 ): Promise<AccountLine | undefined> {
-  const [state, createdMs, pools, { usedDay = 0, suspendedMs }] = await Promise.all([
+  const [state, createdMs, pools, { usedDay = 0, suspendedMs, deleted }] = await Promise.all([
     view.user(user),
     genesisTimeMs(cluster, user),
     view.poolsOf(user),
     view.account(user),
   ]);
-  if (state === undefined || createdMs === undefined) return undefined;
+  if (state === undefined || createdMs === undefined || deleted) return undefined;
   // The newest link is older only for accounts of which no use was stored yet.
   const lastUseMs = Math.max(usedDay * DAY_MS, state.timeMs);
   return {
@@ -131,16 +138,40 @@ async function changeAccount(
   { op, account }: Extract<AccountsRequest, { op: AccountChange }>,
 ): Promise<ControlAnswer> {
   const user = await findAccount(context, account);
-  if (user === undefined) {
+  // The account may just have been deleted through another node.
+  if (user && op === 'promote') await context.view.catchUp(user);
+  if (user === undefined || (op === 'promote' && (await context.view.account(user)).deleted)) {
     const detail = `no account has the id "${account.slice(0, 64)}"; rockpool accounts lists them`;
     return { ok: false, code: 'CHAIN_UNKNOWN', detail };
   }
+  if (op === 'delete') return deleteAccount(context, user);
   const suspended = op === 'suspend' ? 1 : 0;
   const admin = op === 'promote' ? 1 : 0;
   const done =
     op === 'promote' || op === 'demote'
       ? await submitCommand(context, META, { kind: 'setAdmin', user, admin })
       : await submitCommand(context, user[0], { kind: 'suspendAccount', user, suspended });
+  return answerOf(done);
+}
+
+/** The last administrator cannot be demoted, and therefore not deleted. */
+async function deleteAccount(context: CommandContext, user: Ref): Promise<ControlAnswer> {
+  await context.cluster.barrier(META);
+  if (await context.view.isAdmin(user)) {
+    const detail = 'this is an administrator; run rockpool accounts demote first';
+    return { ok: false, code: 'CHAIN_AUTHORITY', detail };
+  }
+  return answerOf(await submitCommand(context, user[0], { kind: 'deleteAccount', user }));
+}
+
+async function setOperator(
+  context: CommandContext,
+  { contact, notice }: Extract<AccountsRequest, { op: 'set-operator' }>,
+): Promise<ControlAnswer> {
+  return answerOf(await submitCommand(context, META, { kind: 'setOperator', contact, notice }));
+}
+
+function answerOf(done: Awaited<ReturnType<typeof submitCommand>>): ControlAnswer {
   return done.ok ? { ok: true, value: {} } : { ok: false, code: done.code, detail: done.detail };
 }
 

@@ -34,8 +34,9 @@ export function auditActs(dataDir: string, node: string, handle: Handle): Contro
   const log = new BoundedLog(join(dataDir, FILE), FILE_BYTES_MAX);
   return async (request, by) => {
     if (!isAct(request)) return handle(request);
-    // A mistaken setting may contain a password.
-    const { op: act, ...fields } = request.op === 'reload' ? { op: request.op } : request;
+    // A mistaken setting may contain a password, and a few privacy notices would fill the log.
+    const isBare = request.op === 'reload' || request.op === 'set-operator';
+    const { op: act, ...fields } = isBare ? { op: request.op } : request;
     const write = (result: string) => {
       const time = new Date().toISOString();
       const line = JSON.stringify({ time, node, by, act, ...fields, result });

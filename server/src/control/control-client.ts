@@ -141,6 +141,11 @@ export async function askAccountChange(
   await ask(dataDir, { op, account });
 }
 
+/** Resolves to the reason if the alert was not delivered. Rejects with ControlError. */
+export async function askTestAlert(dataDir: string): Promise<string | undefined> {
+  return ((await ask(dataDir, { op: 'test-alert' })) as { failure?: string }).failure;
+}
+
 /** Who may create an account, and how much each may have. Rejects with ControlError. */
 export async function askAccountSettings(dataDir: string): Promise<AccountSettings> {
   return (await ask(dataDir, { op: 'account-settings' })) as AccountSettings;

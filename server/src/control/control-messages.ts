@@ -12,7 +12,7 @@ export const CONTROL_LINE_BYTES_MAX = 64 * 1024;
 const OPERATOR_CHARS_MAX = 64;
 export const CONTROL_SOCKET = 'control.sock';
 
-export type AccountChange = 'suspend' | 'resume' | 'promote' | 'demote';
+export type AccountChange = 'suspend' | 'resume' | 'promote' | 'demote' | 'delete';
 
 export type ControlRequest =
   | { readonly op: 'status' | 'facts' | 'peers' | 'invite-first-admin' | 'backup' }
@@ -35,6 +35,8 @@ export type ControlRequest =
   /** The address at which the new machine reaches this node; empty: the one that its peers use. */
   | { readonly op: 'token'; readonly address: string }
   | { readonly op: 'renew-key' }
+  | { readonly op: 'test-alert' }
+  | { readonly op: 'set-operator'; readonly contact: string; readonly notice: string }
   /** Variables that replace the node's own, encoded like the query of a URL; empty: it keeps them. */
   | { readonly op: 'reload'; readonly environment: string }
   /** Nodes by name or id. */
@@ -74,6 +76,9 @@ const FIELDS = {
   resume: ['account'],
   promote: ['account'],
   demote: ['account'],
+  delete: ['account'],
+  'set-operator': ['contact', 'notice'],
+  'test-alert': [],
   'set-account-settings': ['register', 'devices', 'pools'],
   'take-branch': ['tip'],
   token: ['address'],

@@ -11,6 +11,7 @@ import {
 } from '@rockpool/cluster';
 import { ERRORS, FIRST_ADMIN_LIFE_MS, toBase64url } from '@rockpool/protocol';
 import type { FastifyBaseLogger } from 'fastify';
+import { sendTestAlert } from '../alerts/webhook.ts';
 import { clusterRefusal } from '../commands/cluster-refusal.ts';
 import { type CommandContext, submitCommand } from '../commands/command-context.ts';
 import { connectionsMax } from '../http/connections-max.ts';
@@ -68,9 +69,16 @@ export async function startControl(node: ControlledNode): Promise<ControlServer 
       case 'resume':
       case 'promote':
       case 'demote':
+      case 'delete':
+      case 'set-operator':
       case 'account-settings':
       case 'set-account-settings':
         return handleAccountsRequest(commands, request);
+      case 'test-alert':
+        return {
+          ok: true,
+          value: { failure: await sendTestAlert(settings.config, cluster.identity.name) },
+        };
       case 'dismiss-lost':
         node.lost.dismiss();
         return { ok: true, value: {} };

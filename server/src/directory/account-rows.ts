@@ -4,6 +4,7 @@
 import {
   map,
   oneOf,
+  operatorFields,
   type ShapeType,
   USER_DEVICES_MAX,
   USER_POOLS_MAX,
@@ -22,10 +23,16 @@ const accountShape = map(
     usedDay: uint(),
     /** Log time of the suspension. */
     suspendedMs: uint(),
+    /** Level 3: the account is deleted, and so suspended for good. */
+    deleted: oneOf(1),
   },
 );
 export type AccountRow = Unversioned<ShapeType<typeof accountShape>>;
 export const accountRow = versioned(accountShape);
+
+export function isDeletedIn(row: Uint8Array | undefined): boolean {
+  return row !== undefined && accountRow.decode(row).deleted === 1;
+}
 
 export const REGISTRATIONS = ['admin', 'invited', 'everybody'] as const;
 
@@ -38,7 +45,10 @@ export const accountSettingsFields = {
   pools: uint(USER_POOLS_MAX),
 };
 /** `level`: that of the cluster when the row was written, from level 3 on. */
-const accountSettingsShape = map({ v, ...accountSettingsFields }, { level: uint() });
+const accountSettingsShape = map(
+  { v, ...accountSettingsFields },
+  { level: uint(), ...operatorFields },
+);
 export type AccountSettings = Omit<ShapeType<typeof accountSettingsShape>, 'v' | 'level'>;
 export const accountSettingsRow = versioned(accountSettingsShape);
 

@@ -1,23 +1,35 @@
-// Commands by which operators suspend accounts and set who may create one, and the day of an account's last use.
+// Commands by which operators suspend or delete accounts and set who may create one, and the day of an account's last use.
 
 import { accept } from '@rockpool/protocol';
 import {
   type AccountRow,
+  type AccountSettings,
   accountRow,
   accountSettingsRow,
   DAY_MS,
+  isDeletedIn,
   MANY_POOLS_LEVEL,
   poolsMaxAt,
   settingsIn,
 } from './account-rows.ts';
 import type { CommandOf } from './commands.ts';
 import { encodeEvent } from './events.ts';
-import { ACCOUNT_SETTINGS_KEY, accountKey, userStateKey } from './keys.ts';
+import {
+  ACCOUNT_SETTINGS_KEY,
+  accountKey,
+  membershipChangesKey,
+  pairingTriesKey,
+  pendingAccountKey,
+  userPoolsKey,
+  userStateKey,
+} from './keys.ts';
 import { done, type Handler, type Outcome, type Rows, refusedAs } from './outcome.ts';
 import { type Bytes, META_SLOT } from './ports.ts';
 
 /** Nodes of level 1 do not know these commands, so until the level rises nobody may apply them. */
 export const ACCOUNTS_LEVEL = 2;
+/** The same for `deleteAccount` and `setOperator`. */
+export const DELETION_LEVEL = 3;
 
 export const useAccount: Handler<CommandOf<'useAccount'>> = {
   slotOf: ({ user }) => accept(user[0]),
@@ -48,28 +60,67 @@ export const suspendAccount: Handler<CommandOf<'suspendAccount'>> = {
   },
 };
 
+/** [DIR-32] The chain stays, because nobody could verify a pool without the chains of all who have ever signed in it. */
+export const deleteAccount: Handler<CommandOf<'deleteAccount'>> = {
+  slotOf: ({ user }) => accept(user[0]),
+  reads: ({ user: [, id] }) => [userStateKey(id), accountKey(id)],
+  apply(rows, { user }, { entryTimeMs, ruleVersion }) {
+    if (ruleVersion < DELETION_LEVEL) return tooEarly(ruleVersion);
+    const [, id] = user;
+    if (isDeletedIn(rows(accountKey(id)))) return done();
+    if (rows(userStateKey(id)) === undefined) return refusedAs('CHAIN_UNKNOWN', 'no such user');
+    const erased = [userPoolsKey, membershipChangesKey, pendingAccountKey, pairingTriesKey];
+    return {
+      reply: { ok: true },
+      writes: [
+        { key: accountKey(id), value: accountRow.encode({ suspendedMs: entryTimeMs, deleted: 1 }) },
+        ...erased.map((keyOf) => ({ key: keyOf(id), value: null })),
+      ],
+      events: [encodeEvent({ event: 'accountSuspended', user })],
+    };
+  },
+};
+
 export const setAccountSettings: Handler<CommandOf<'setAccountSettings'>> = {
   slotOf: () => accept(META_SLOT),
   reads: () => [ACCOUNT_SETTINGS_KEY],
   apply(rows, { v: _v, kind: _kind, ...changes }, { ruleVersion }) {
     if (ruleVersion < ACCOUNTS_LEVEL) return tooEarly(ruleVersion);
     if ((changes.pools ?? 0) > poolsMaxAt(ruleVersion)) return tooEarly(ruleVersion);
-    const before = settingsIn(rows(ACCOUNT_SETTINGS_KEY), ruleVersion);
-    const written = ruleVersion < MANY_POOLS_LEVEL ? {} : { level: ruleVersion };
-    const value = accountSettingsRow.encode({ ...before, ...changes, ...written });
-    return {
-      reply: { ok: true },
-      writes: [{ key: ACCOUNT_SETTINGS_KEY, value }],
-      events: [encodeEvent({ event: 'accountSettingsChanged' })],
-    };
+    return writeSettings(rows, changes, ruleVersion);
   },
 };
+
+export const setOperator: Handler<CommandOf<'setOperator'>> = {
+  slotOf: () => accept(META_SLOT),
+  reads: () => [ACCOUNT_SETTINGS_KEY],
+  apply(rows, { contact, notice }, { ruleVersion }) {
+    if (ruleVersion < DELETION_LEVEL) return tooEarly(ruleVersion);
+    return writeSettings(rows, { contact, notice }, ruleVersion);
+  },
+};
+
+function writeSettings(
+  rows: Rows,
+  changes: Partial<AccountSettings>,
+  ruleVersion: number,
+): Outcome {
+  const before = settingsIn(rows(ACCOUNT_SETTINGS_KEY), ruleVersion);
+  const written = ruleVersion < MANY_POOLS_LEVEL ? {} : { level: ruleVersion };
+  const value = accountSettingsRow.encode({ ...before, ...changes, ...written });
+  return {
+    reply: { ok: true },
+    writes: [{ key: ACCOUNT_SETTINGS_KEY, value }],
+    events: [encodeEvent({ event: 'accountSettingsChanged' })],
+  };
+}
 
 /** The row of an existing account, or the refusal of the command. */
 function accountIn(rows: Rows, id: Bytes, ruleVersion: number): AccountRow | Outcome {
   if (ruleVersion < ACCOUNTS_LEVEL) return tooEarly(ruleVersion);
   if (rows(userStateKey(id)) === undefined) return refusedAs('CHAIN_UNKNOWN', 'no such user');
   const row = rows(accountKey(id));
+  if (isDeletedIn(row)) return refusedAs('CHAIN_UNKNOWN', 'the account is deleted');
   return row === undefined ? {} : accountRow.decode(row);
 }
 

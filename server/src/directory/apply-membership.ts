@@ -2,10 +2,16 @@
 // the shard remembers the newest change of each pool that the user has left or joined again.
 
 import { accept, type Bytes, equalRefs, type Ref, refuse } from '@rockpool/protocol';
-import { poolsMaxAt } from './account-rows.ts';
+import { isDeletedIn, poolsMaxAt } from './account-rows.ts';
 import type { CommandOf } from './commands.ts';
 import { encodeEvent } from './events.ts';
-import { membershipChangesKey, pendingAccountKey, userPoolsKey, userStateKey } from './keys.ts';
+import {
+  accountKey,
+  membershipChangesKey,
+  pendingAccountKey,
+  userPoolsKey,
+  userStateKey,
+} from './keys.ts';
 import { done, type Handler, type Rows, refused } from './outcome.ts';
 import type { Row } from './ports.ts';
 import {
@@ -21,7 +27,7 @@ export const memberJoined: Handler<CommandOf<'memberJoined'>> = {
   reads: ({ user: [, id] }) => readsOf(id),
   apply(rows, { user, pool, seq = 0 }, { ruleVersion }) {
     const [, id] = user;
-    if (rows(userStateKey(id)) === undefined) return refused(unknownUser());
+    if (!hasAccount(rows, id)) return refused(unknownUser());
     const { pools, changes, isOlder } = membershipIn(rows, id, pool, seq);
     if (isOlder) return done();
     const isListed = pools.some((known) => equalRefs(known, pool));
@@ -51,7 +57,7 @@ export const memberLeft: Handler<CommandOf<'memberLeft'>> = {
   reads: ({ user: [, id] }) => readsOf(id),
   apply(rows, { user, pool, seq }) {
     const [, id] = user;
-    if (rows(userStateKey(id)) === undefined) return refused(unknownUser());
+    if (!hasAccount(rows, id)) return refused(unknownUser());
     const { pools, changes, isOlder } = membershipIn(rows, id, pool, seq);
     if (isOlder) return done();
     const left = pools.filter((known) => !equalRefs(known, pool));
@@ -62,7 +68,17 @@ export const memberLeft: Handler<CommandOf<'memberLeft'>> = {
 };
 
 function readsOf(id: Bytes): readonly Bytes[] {
-  return [userStateKey(id), userPoolsKey(id), pendingAccountKey(id), membershipChangesKey(id)];
+  return [
+    userStateKey(id),
+    accountKey(id),
+    userPoolsKey(id),
+    pendingAccountKey(id),
+    membershipChangesKey(id),
+  ];
+}
+
+function hasAccount(rows: Rows, id: Bytes): boolean {
+  return rows(userStateKey(id)) !== undefined && !isDeletedIn(rows(accountKey(id)));
 }
 
 function unknownUser() {

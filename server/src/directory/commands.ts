@@ -14,6 +14,7 @@ import {
   map,
   OFFER_LINKS_MAX,
   oneOf,
+  operatorFields,
   type Result,
   refShape,
   refuse,
@@ -120,6 +121,10 @@ export const commandShape = union('kind', {
   setAccountSettings: map({ v, kind: oneOf('setAccountSettings') }, accountSettingsFields),
   /** Sent to META: replaces the row of the version before. */
   setPushKey: map({ v, kind: oneOf('setPushKey'), ...pushKeyFields }),
+  /** Level 3. Sent to the user's slot. */
+  deleteAccount: map({ v, kind: oneOf('deleteAccount'), user: refShape }),
+  /** Level 3. Sent to META. */
+  setOperator: map({ v, kind: oneOf('setOperator'), ...operatorFields }),
   /** Sent to META: the operator makes the user an administrator (1), or ends that (0). */
   setAdmin: map({ v, kind: oneOf('setAdmin'), user: refShape, admin: oneOf(0, 1) }),
   /** Sent to META: creates or replaces the operator's one-time link. The token itself is never in the log. */

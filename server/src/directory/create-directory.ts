@@ -2,7 +2,13 @@
 // with the same code as clients, and does not trust the node that submitted it.
 
 import { LEVEL, type Result } from '@rockpool/protocol';
-import { setAccountSettings, suspendAccount, useAccount } from './apply-account.ts';
+import {
+  deleteAccount,
+  setAccountSettings,
+  setOperator,
+  suspendAccount,
+  useAccount,
+} from './apply-account.ts';
 import { claimAdmin, setAdmin, setFirstAdmin } from './apply-admin.ts';
 import { collectPoolLinks, collectUserLinks } from './apply-collect.ts';
 import { beginGrace, endGrace, openGrace } from './apply-grace.ts';
@@ -56,6 +62,8 @@ const HANDLERS: Handlers = {
   settleChain,
   useAccount,
   suspendAccount,
+  deleteAccount,
+  setOperator,
   setAccountSettings,
   setFirstAdmin,
   claimAdmin,

@@ -22,7 +22,7 @@ export const KEY_PREFIXES = {
   pendingAccount: 0x77,
   /** `m` user id -> how often the user has tried codes of new devices, and since when. */
   pairingTries: 0x6d,
-  /** `a` user id -> the day on which the account was last used, and since when it is suspended. */
+  /** `a` user id -> the day on which the account was last used, and since when it is suspended or deleted. */
   account: 0x61,
   /** `p` pool id -> replayed state of the pool's chain, and its size. */
   poolState: 0x70,
@@ -46,7 +46,7 @@ export const KEY_PREFIXES = {
   firstAdmin: 0x66,
   /** `A` (meta) -> the administrators. */
   admins: 0x41,
-  /** `s` (meta) -> who may create an account, and how much each may have. */
+  /** `s` (meta) -> who may create an account, and how much each may have; the operator's contact and privacy notice. */
   accountSettings: 0x73,
   /** `n` (meta) -> the secret for Web Push, sealed to each node. */
   pushKey: 0x6e,

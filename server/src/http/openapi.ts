@@ -53,6 +53,12 @@ const OPENAPI = {
         responses: { 200: { description: '`{"origins": […]}`, as in WebAuthn section 5.11' } },
       },
     },
+    '/privacy.html': {
+      get: {
+        summary: "The operator's privacy notice and contact",
+        responses: { 200: { description: 'a page' }, 404: { description: 'no notice is set' } },
+      },
+    },
     '/ws': {
       get: {
         summary:

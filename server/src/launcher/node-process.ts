@@ -7,6 +7,7 @@ import { BoundedLog } from '../bounded-log.ts';
 import { VARIABLE_PREFIX } from '../config-variables.ts';
 
 const INHERITED_SETTINGS = [
+  'ROCKPOOL_ALERT_WEBHOOK',
   'ROCKPOOL_BACKUP_DIR',
   'ROCKPOOL_BACKUP_KEY',
   'ROCKPOOL_DISK_BALLAST',

@@ -27,6 +27,8 @@ export const RATE_LIMITS = {
   signals: { points: 3000, seconds: 60 },
   /** Invites to the cluster's always-on device, by user: each takes one of its few places. */
   anchorInvites: { points: 10, seconds: 3600 },
+  /** Reports of failed connections, by user. */
+  unconnected: { points: 12, seconds: 3600 },
   /** Signals of people with a link to a file, by address. A visit takes about ten. */
   visits: { points: 600, seconds: 60 },
   /** Codes of six digits that are tried, by address. */

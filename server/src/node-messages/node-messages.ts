@@ -16,6 +16,7 @@ import {
   PAIRING_CODE_CHARS,
   type Result,
   refShape,
+  relayFaultShape,
   type ShapeType,
   SIGNAL_BODY_BYTES_MAX,
   text,
@@ -33,6 +34,9 @@ export const RESET_PARTS_MAX = 2048;
 
 /** The latest time that a Date can hold. */
 const DATE_MAX_MS = 8.64e15;
+
+/** Accounts with failed connections that a node remembers. */
+export const UNCONNECTED_MAX = 200;
 
 const v = oneOf(1);
 /** Identifies the sender's data directory (incarnation) and its current run (boot). */
@@ -87,20 +91,28 @@ const nodeMessageShape = union('type', {
   }),
   /** The sender's device has left the pairing. */
   part: map({ v, type: oneOf('part'), id: bytes(16) }),
-  /** Level 2: asks for a report, for the administrators' page. */
-  askReport: map({ v, type: oneOf('askReport'), id: bytes(16) }),
+  /** Level 2: asks for a report, for the administrators' page. Only nodes of level 3 or higher are told the sender's `level`. */
+  askReport: map({ v, type: oneOf('askReport'), id: bytes(16) }, { level: uint() }),
   /** `away`: peers that the sender does not reach. `committed` and `applied` are sums of the indexes of all groups. */
-  report: map({
-    v,
-    type: oneOf('report'),
-    id: bytes(16),
-    ready: oneOf(0, 1),
-    away: uint(),
-    committed: uint(),
-    applied: uint(),
-    figures: nodeFiguresShape,
-    findings: findingsShape,
-  }),
+  report: map(
+    {
+      v,
+      type: oneOf('report'),
+      id: bytes(16),
+      ready: oneOf(0, 1),
+      away: uint(),
+      committed: uint(),
+      applied: uint(),
+      figures: nodeFiguresShape,
+      findings: findingsShape,
+    },
+    /** Only in the answer to a question with `level`. */
+    {
+      unconnected: array(tuple(text(16), relayFaultShape), UNCONNECTED_MAX),
+      /** Of a node with a webhook: what was open after the newest alert, and its own failed deliveries in a row. */
+      alerts: map({ sentMs: uint(), open: findingsShape, failures: uint() }),
+    },
+  ),
   /** A client has shown the sender a link of this chain that the cluster lacks. */
   lost: map({
     v,

@@ -37,6 +37,12 @@ export class Metrics {
     labelNames: ['outcome'],
     registers: [this.#registry],
   });
+  readonly #unconnected = new Counter({
+    name: 'rockpool_failed_connections_total',
+    help: 'Reports of devices that could not connect to another one, by the state of the relay: none, unreached or closed',
+    labelNames: ['relay'],
+    registers: [this.#registry],
+  });
   #readGauges: () => Promise<void> = async () => {};
 
   constructor() {
@@ -110,6 +116,10 @@ export class Metrics {
 
   refused(code: string): void {
     this.#refused.inc({ code });
+  }
+
+  unconnected(relay: string): void {
+    this.#unconnected.inc({ relay });
   }
 
   pushed(outcome: string): void {

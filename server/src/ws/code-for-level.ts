@@ -8,5 +8,6 @@ const LEVEL_1_CODES: Partial<Record<ErrorCode, ErrorCode>> = {
 };
 
 export function codeForLevel(code: ErrorCode, level: number): ErrorCode {
+  if (code === 'AUTH_DELETED' && level < 3) return codeForLevel('AUTH_SUSPENDED', level);
   return level < 2 ? (LEVEL_1_CODES[code] ?? code) : code;
 }

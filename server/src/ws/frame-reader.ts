@@ -31,6 +31,7 @@ const FRAME_LEVELS: Partial<Record<ClientFrame['type'], number>> = {
   tickets: 2,
   chains: 3,
   listTicket: 3,
+  unconnected: 3,
 };
 
 /** Fields that this node does not know are ignored on sockets of level 2 and higher. Never throws. */

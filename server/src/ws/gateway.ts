@@ -96,7 +96,7 @@ export class Gateway {
   }
 
   async greet(session: Session): Promise<void> {
-    const { register, moved, phone, ...shared } = await this.#ports.hello();
+    const { register, moved, phone, contact, noticeAt, ...shared } = await this.#ports.hello();
     const { nonce, level, origin } = session.from;
     const own = { version: WIRE_VERSION, nonce, time: this.#ports.nowMs() };
     // Released clients refuse a hello with an unknown field.
@@ -104,7 +104,8 @@ export class Gateway {
     const place = moved === undefined || moved === origin || phone === origin ? {} : { moved };
     const phones = phone === undefined ? {} : { phone };
     const newer = level < 2 ? {} : { level: this.#ports.level(), ...rule, ...place, ...phones };
-    session.send({ type: 'hello', ...own, ...shared, ...newer });
+    const operator = level >= 3 && { ...(contact && { contact }), ...(noticeAt && { noticeAt }) };
+    session.send({ type: 'hello', ...own, ...shared, ...newer, ...operator });
   }
 
   close(session: Session): void {

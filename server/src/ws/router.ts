@@ -105,6 +105,8 @@ function costsOf(session: Session, frame: Request): readonly Cost[] {
       return [['reads', device, Math.ceil(frame.chains.length / CHAINS_PER_READ)]];
     case 'admin':
       return [[isChange(frame.request) ? 'statements' : 'reads', device]];
+    case 'unconnected':
+      return [['unconnected', toHex(session.user[1])]];
     case 'anchorInvite':
       return [['anchorInvites', toHex(session.user[1])]];
     case 'anchorOffer':
@@ -161,6 +163,9 @@ function handle(
       return handlePools(context, session);
     case 'admin':
       return context.administration.answer(session.state.device, frame.request, session.level);
+    case 'unconnected':
+      context.administration.failures.note(session.user, frame.relay);
+      return { type: 'ok' };
     case 'anchorOffer':
       return handleAnchorOffer(context, session);
     case 'anchor':

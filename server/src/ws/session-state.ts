@@ -58,6 +58,7 @@ export function refusalFor(state: SessionState, frame: ClientFrame): ErrorCode |
     case 'meet':
     case 'handOver':
     case 'admin':
+    case 'unconnected':
     case 'anchorOffer':
     case 'anchor':
     case 'anchorInvite':

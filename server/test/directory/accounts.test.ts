@@ -2,8 +2,9 @@ import { createTestPerson } from '@rockpool/protocol/testing';
 import t from 'tap';
 import { PENDING_ACCOUNT_DROP_MS } from '../../src/directory/apply-user.ts';
 import { META_SLOT } from '../../src/directory/ports.ts';
-import { account, accountSettings } from '../../src/directory/queries.ts';
+import { account, accountSettings, userState } from '../../src/directory/queries.ts';
 import { MemoryCluster } from './memory-cluster.ts';
+import { NOW as RESTORED_MS, RestoredCluster } from './restored-cluster.ts';
 
 const NOW = 1_800_000_000_000;
 const DAY_MS = 24 * 3600 * 1000;
@@ -87,3 +88,48 @@ t.test(
     }
   },
 );
+
+t.test(
+  '[DIR-32] a deletion leaves only the chain and a mark, and no command brings more back',
+  async (t) => {
+    const { cluster, user } = clusterWithAccount();
+    const membership = { user, pool: [1, new Uint8Array(32)], seq: 4 } as const;
+    cluster.apply(user[0], { kind: 'memberJoined', ...membership });
+    cluster.apply(user[0], { kind: 'useAccount', user });
+    cluster.level = 2;
+    t.match(cluster.apply(user[0], { kind: 'deleteAccount', user }), { code: 'CHAIN_LEVEL' });
+    t.match(cluster.apply(META_SLOT, { kind: 'setOperator', contact: 'a', notice: '' }), {
+      code: 'CHAIN_LEVEL',
+    });
+    cluster.level = 3;
+    t.match(cluster.apply(user[0], { kind: 'deleteAccount', user }), { ok: true });
+    t.same(await account(cluster, user), { v: 1, suspendedMs: NOW, deleted: 1 });
+    t.same(
+      [...'lLuU'].map((prefix) => cluster.count(prefix)),
+      [0, 0, 1, 1],
+    );
+    const before = cluster.dump();
+    cluster.timeMs += DAY_MS;
+    cluster.apply(user[0], { kind: 'suspendAccount', user, suspended: 0 });
+    for (const kind of ['useAccount', 'dropPending', 'deleteAccount'] as const)
+      cluster.apply(user[0], { kind, user });
+    for (const kind of ['memberJoined', 'memberLeft'] as const)
+      cluster.apply(user[0], { kind, ...membership });
+    t.same(cluster.dump(), before);
+  },
+);
+
+t.test('[DIR-32] an account stays deleted when its lost links come back', async (t) => {
+  const cluster = new RestoredCluster();
+  const anna = createTestPerson({ nowMs: RESTORED_MS });
+  cluster.loadUser(anna);
+  cluster.apply(anna.ref[0], { kind: 'deleteAccount', user: anna.ref });
+  anna.append(anna.deviceAdd({ nowMs: RESTORED_MS + 60_000 }).envelope, RESTORED_MS + 60_000);
+  cluster.startGracePeriod();
+  t.same(cluster.offerUserLinks(anna, -1), ['CHAIN_CONFLICT'], 'it cannot begin anew');
+  t.same(cluster.offerUserLinks(anna, 0), ['ok']);
+  cluster.endGracePeriod();
+  await cluster.settle(anna.ref);
+  t.match(await userState(cluster, anna.ref), { seq: 1 });
+  t.match(await account(cluster, anna.ref), { deleted: 1, suspendedMs: Number });
+});

@@ -55,6 +55,7 @@ const anyCommand = fc.oneof(
     { requiredKeys: ['kind', 'chain', 'ref', 'links', 'tips'] },
   ),
   fc.record({ kind: kind('useAccount'), user: ref }),
+  fc.record({ kind: kind('deleteAccount'), user: ref }),
   fc.record({ kind: kind('suspendAccount'), user: ref, suspended: fc.constantFrom(0, 1) }),
   fc.record({ kind: kind('setFirstAdmin'), tokenHash: bytes32, expiry: time }),
   fc.record({ kind: kind('claimAdmin'), tokenHash: bytes32, user: ref }),

@@ -1,3 +1,7 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
 import {
   type AdminRequest,
   accountId,
@@ -8,6 +12,7 @@ import {
 import { createTestPerson } from '@rockpool/protocol/testing';
 import { until } from '@rockpool/system/testing';
 import t, { type Test } from 'tap';
+import { FAILURE_KEPT_MS, FailedConnections } from '../../src/admin/failed-connections.ts';
 import { NodeReports } from '../../src/admin/node-reports.ts';
 import { overviewOf, reportOf } from '../../src/admin/overview.ts';
 import { readAuditLog } from '../../src/control/audit-log.ts';
@@ -72,6 +77,8 @@ t.test('one node', async (t) => {
       { op: 'suspend', account: ben.id },
       { op: 'resume', account: ben.id },
       { op: 'settings', pools: 1 },
+      { op: 'delete', account: ben.id },
+      { op: 'operator', contact: '', notice: '' },
     ];
     for (const request of requests) {
       t.match(await ask(ben.client, request), NOT_ADMIN, 'a second link made no administrator');
@@ -135,6 +142,10 @@ t.test('one node', async (t) => {
     for (const prefix of [ben.id, ben.id.slice(0, 1), ben.id.slice(0, 7), 'nobody']) {
       t.same(await page(prefix), [ids.filter((id) => id.startsWith(prefix)), undefined]);
     }
+    const deleted = ids.filter((id) => id !== anna.id).slice(0, 2);
+    await accounts('delete', ...deleted, '--yes');
+    const left = ids.filter((id) => !deleted.includes(id));
+    t.same(await page(''), [left.slice(0, 20), left[20]], 'deleted ones leave no gaps');
   });
 });
 
@@ -157,6 +168,9 @@ t.test('[ADM-2] every node is shown, also without a majority', async (t) => {
     [1, 0, 2].map((sockets) => ({ figures: { sockets, version: /^\d/, backupMs: Number } })),
   );
   await t.test('nodes that are older, silent or in trouble', (t) => otherNodes(t, cluster));
+  await t.test('a node of level 2 gets only the fields that it knows', (t) =>
+    olderAsker(t, cluster),
+  );
   await t.test('services that fail or cannot be checked', (t) => services(t, cluster));
   await t.test('more nodes than a frame holds', (t) => manyNodes(t, cluster));
 
@@ -270,3 +284,123 @@ async function manyNodes(t: Test, cluster: TestCluster): Promise<void> {
   };
   t.ok(decodeServerFrame(encodeCbor({ type: 'overview', re: 1, overview })).ok);
 }
+
+async function olderAsker(t: Test, cluster: TestCluster): Promise<void> {
+  const own = reportOf(await askFacts(cluster.dataDir('1')), 0);
+  const sent: Uint8Array[] = [];
+  const nodes = { send: (_: string, message: Uint8Array) => sent.push(message) > 0 };
+  const newer = { unconnected: [], alerts: { sentMs: 0, open: [], failures: 0 } };
+  const id = new Uint8Array(16);
+  new NodeReports(nodes, async () => ({ ...own, ...newer }), console).receive('2', {
+    v: 1,
+    type: 'askReport',
+    id,
+  });
+  t.same(await until(() => sent[0]), encodeNodeMessage({ v: 1, type: 'report', id, ...own }));
+}
+
+t.test('three nodes at level 3', async (t) => {
+  const posted: string[] = [];
+  const webhook = createServer(async (request, response) => {
+    posted.push(await text(request));
+    response.end();
+  }).listen(0, '127.0.0.1');
+  t.teardown(() => void webhook.close());
+  await once(webhook, 'listening');
+  const ROCKPOOL_ALERT_WEBHOOK = `http://127.0.0.1:${(webhook.address() as AddressInfo).port}`;
+  const { cluster, arrive, accounts, anna } = await start(t, 3, { ROCKPOOL_ALERT_WEBHOOK });
+  const ben = await arrive();
+  const open = (node: string, level = 3) => cluster.client(node, ORIGIN, `?level=${level}`);
+
+  await t.test(
+    '[ADM-5] failed connections are shown from two accounts on, whichever nodes they tell',
+    async (t) => {
+      const report = async ({ person }: typeof ben, node: string) => {
+        const client = await open(node);
+        await client.auth(person);
+        return client.request({ type: 'unconnected', relay: 'none' });
+      };
+      for (const node of ['1', ...Array(12).fill('2')]) t.match(await report(ben, node), OK);
+      t.match(await report(ben, '2'), { code: 'LIMIT_RATE' });
+      const complete = () =>
+        overviewWhen(anna.client, ({ nodes }) => nodes.every(({ figures }) => figures));
+      t.equal((await complete()).unconnected, undefined);
+      await report(anna, '3');
+      t.match(
+        (await complete()).findings.filter(({ words }) => /failed to connect/.test(words)),
+        [{ tone: 'fair', words: /^2 people .* there is no relay$/, remedy: /ROCKPOOL_RELAY=yes/ }],
+      );
+      const metrics = await fetch(
+        `http://127.0.0.1:${cluster.running.get('2')?.metricsPort}/metrics`,
+      );
+      t.match(await metrics.text(), 'rockpool_failed_connections_total{relay="none"} 12');
+    },
+  );
+
+  await t.test('the operator sends a test alert', async (t) => {
+    t.match(await run('test-alert', '--data', cluster.dataDir('2')), { code: 0 });
+    t.match(posted.join(), 'This is a test from node 2.');
+  });
+
+  await t.test('the privacy notice is served as text, until it is withdrawn', async (t) => {
+    const page = () => fetch(`http://127.0.0.1:${cluster.running.get('2')?.httpPort}/privacy.html`);
+    t.match(
+      await ask(anna.client, { op: 'operator', contact: 'Anna', notice: '<b>We\n& you' }),
+      OK,
+    );
+    await until(async () => (await page()).ok);
+    t.match(await (await page()).text(), '&lt;b>We\n&amp; you');
+    t.match((await open('2')).hello, { contact: 'Anna', noticeAt: ORIGIN });
+    t.notOk('contact' in (await open('2', 1)).hello);
+    t.match(await ask(anna.client, { op: 'operator', contact: '', notice: '' }), OK);
+    await until(async () => (await page()).status === 404);
+  });
+
+  await t.test(
+    '[ADM-4] any account but that of an administrator can be deleted, for good',
+    async (t) => {
+      t.match(await ask(anna.client, { op: 'delete', account: anna.id }), {
+        code: 'CHAIN_AUTHORITY',
+      });
+      t.match(await accounts('delete', anna.id, '--yes'), { code: 1, errors: /demote first/ });
+      t.match(await accounts('delete', ben.id), { code: 2, errors: /add --yes/ });
+      t.match(await ask(anna.client, { op: 'delete', account: ben.id }), OK);
+      await ben.client.closed;
+      t.match(readAuditLog(cluster.dataDir('1')).at(-1), {
+        act: 'delete',
+        account: ben.id,
+        result: 'done',
+      });
+      for (const change of ['resume', 'promote'])
+        t.match(await accounts(change, ben.id), { code: 1 });
+      t.notMatch((await accounts()).out, ben.id);
+      for (const [at, code] of [
+        'AUTH_DEVICE_UNKNOWN',
+        'AUTH_SUSPENDED',
+        'AUTH_DELETED',
+      ].entries()) {
+        t.match(await (await open('1', at + 1)).auth(ben.person), { code });
+      }
+    },
+  );
+});
+
+t.test(
+  '[ADM-5] a failed connection counts until its cause is gone, or its time is over',
+  async (t) => {
+    const node = { nowMs: 0, hasRelay: false };
+    const failures = new FailedConnections({
+      nowMs: () => node.nowMs,
+      hasRelay: () => node.hasRelay,
+      counted: () => {},
+    });
+    const { ref } = createTestPerson(HERE);
+    failures.note(ref, 'none');
+    node.hasRelay = true;
+    t.same(failures.list(), []);
+    failures.note(ref, 'closed');
+    t.same(failures.list(), [[accountId(ref), 'closed']]);
+    node.nowMs = FAILURE_KEPT_MS;
+    t.same(failures.list(), []);
+  },
+);

@@ -48,7 +48,7 @@ export async function handleAuth(
   if (!read.ok) return read;
   const { device: authenticated, isSuspended, changes } = read.value;
   if (isSuspended && (await isStillSuspended(context.commands.view, frame.user)))
-    return suspended();
+    return suspended(context.commands.view, frame.user);
   if (session.state.device !== undefined)
     return refuse('AUTH_PROOF', 'the socket is already authenticated');
   if (!session.ended) {
@@ -128,7 +128,9 @@ async function refusalIfInBranch(
 }
 
 /** Answered only to a device, passkey or paper key of the account, so that nobody else learns of it. */
-function suspended() {
+async function suspended(view: DirectoryView, user: Ref) {
+  if ((await view.account(user)).deleted)
+    return refuse('AUTH_DELETED', 'the operator has deleted the account');
   return refuse('AUTH_SUSPENDED', 'the operator has suspended the account');
 }
 
@@ -153,7 +155,7 @@ export async function handleEnrol(
 
 /** The client proved a passkey or the paper key of the account, and may now add its device. */
 async function enrolledAnswer(view: DirectoryView, session: Session, user: Ref): Handled {
-  if (await isStillSuspended(view, user)) return suspended();
+  if (await isStillSuspended(view, user)) return suspended(view, user);
   session.state = { ...session.state, enrolled: user };
   return chainAnswer('user', user, 0, await view.page('user', user, 0));
 }

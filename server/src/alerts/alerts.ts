@@ -1,0 +1,133 @@
+// [ADM-6] Decides which alerts this node sends. Nodes agree through their reports and not through Raft, because alerts matter
+// most when there is no majority.
+
+import { ADMIN_FINDINGS_MAX, type Overview } from '@rockpool/protocol';
+import type { NodeReport, ReportLog } from '../admin/node-reports.ts';
+
+const ROUND_MS = 15_000;
+/** A problem begins or ends after this many rounds in a row, which take a minute. A restart is shorter. */
+export const LASTING_ROUNDS = 5;
+/** Discord takes 2,000 characters, and the first line has a host name. The rest follows in the next round. */
+const MESSAGE_CHARS_MAX = 1_700;
+
+type AlertState = NonNullable<NodeReport['alerts']>;
+type Finding = Overview['findings'][number];
+
+export interface Survey {
+  readonly overview: Pick<Overview, 'time' | 'nodes' | 'findings'>;
+  /** By node id. */
+  readonly others: ReadonlyMap<string, Pick<NodeReport, 'alerts'>>;
+}
+
+interface AlertPorts {
+  readonly nodeId: string;
+  readonly log: ReportLog;
+  survey(): Promise<Survey>;
+  /** Resolves to the reason of a failure. */
+  post(lines: string): Promise<string | undefined>;
+}
+
+interface Change {
+  readonly finding: Finding;
+  readonly isOver: boolean;
+}
+
+export class Alerts {
+  state: AlertState = { sentMs: 0, open: [], failures: 0 };
+  readonly #ports: AlertPorts;
+  /** For how many rounds each change has been waiting. */
+  #rounds = new Map<string, number>();
+
+  constructor(ports: AlertPorts) {
+    this.#ports = ports;
+  }
+
+  /** Returns the function that stops it. */
+  start(): () => void {
+    let isRunning = false;
+    const timer = setInterval(() => {
+      if (isRunning) return;
+      isRunning = true;
+      void this.round()
+        .catch((err) => this.#ports.log.warn({ err }, 'the check for alerts failed'))
+        .finally(() => {
+          isRunning = false;
+        });
+    }, ROUND_MS).unref();
+    return () => clearInterval(timer);
+  }
+
+  async round(): Promise<void> {
+    const { overview, others } = await this.#ports.survey();
+    const { failures } = this.state;
+    let isSender = true;
+    for (const [id, { alerts }] of others) {
+      if (alerts === undefined) continue;
+      if (alerts.sentMs > this.state.sentMs) this.state = { ...alerts, failures };
+      if (alerts.failures === failures ? id < this.#ports.nodeId : alerts.failures < failures)
+        isSender = false;
+    }
+    const due = this.#lasting(changesOf(this.state.open, overview));
+    if (isSender && due.length > 0) await this.#send(due, overview.time);
+  }
+
+  #lasting(changes: readonly Change[]): readonly Change[] {
+    const idOf = ({ finding, isOver }: Change) => `${isOver} ${keyOf(finding)}`;
+    const roundsOf = (change: Change) => this.#rounds.get(idOf(change)) ?? 0;
+    this.#rounds = new Map(changes.map((change) => [idOf(change), roundsOf(change) + 1]));
+    return changes.filter((change) => roundsOf(change) >= LASTING_ROUNDS);
+  }
+
+  async #send(due: readonly Change[], nowMs: number): Promise<void> {
+    const sent = due.filter((_, at) => textOf(due.slice(0, at + 1)).length <= MESSAGE_CHARS_MAX);
+    const reason = await this.#ports.post(textOf(sent));
+    if (reason !== undefined) {
+      this.state = { ...this.state, failures: this.state.failures + 1 };
+      return this.#ports.log.warn({ reason }, 'an alert was not delivered and will be repeated');
+    }
+    const open = [
+      ...this.state.open.filter((each) => !sent.some(({ finding }) => finding === each)),
+      ...sent.filter(({ isOver }) => !isOver).map(({ finding }) => ({ ...finding, remedy: '' })),
+    ].slice(-ADMIN_FINDINGS_MAX);
+    this.state = { sentMs: Math.max(Math.floor(nowMs), this.state.sentMs + 1), open, failures: 0 };
+  }
+}
+
+function changesOf(
+  open: readonly Finding[],
+  { findings, nodes }: Survey['overview'],
+): readonly Change[] {
+  const bad = findings.filter(({ tone }) => tone === 'bad');
+  const notIn = (list: readonly Finding[]) => (one: Finding) =>
+    !list.some((other) => keyOf(other) === keyOf(one));
+  // The findings of a node vanish with it, and "node 2 is away" gives way to "nodes 2 and 3 are away". Neither is good news.
+  const lacksNodes = nodes.some(({ state }) => state === 'away' || state === 'silent');
+  // Nor is it if "the relay at A" gives way to "the relay at A and B".
+  const hasSpread = (one: Finding) =>
+    bad.some((other) => wordsOf(one).every((word) => wordsOf(other).includes(word)));
+  const over = open
+    .filter(notIn(bad))
+    .filter((finding) => !hasSpread(finding))
+    .filter(({ words }) => !(lacksNodes && /\bnodes? /.test(words)));
+  return [
+    ...bad.filter(notIn(open)).map((finding) => ({ finding, isOver: false })),
+    ...over.map((finding) => ({ finding, isOver: true })),
+  ];
+}
+
+/** A problem stays the same while its measured figure changes. */
+function keyOf({ words }: Finding): string {
+  return words.replace(/[\d.]+ (MB|ms)\b|made .* ago/g, '');
+}
+
+function wordsOf({ words }: Finding): readonly string[] {
+  return words.split(/,? /);
+}
+
+function textOf(changes: readonly Change[]): string {
+  return changes
+    .map(({ finding: { words, remedy }, isOver }) =>
+      isOver ? `Resolved: ${words}.` : `Problem: ${words}. ${remedy}`,
+    )
+    .join('\n');
+}
