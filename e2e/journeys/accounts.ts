@@ -3,16 +3,19 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { type ClusterTest, journey, tags } from '../kit/journey.ts';
+import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
 import { canary } from '../kit/privacy/canary.ts';
 import { expect } from '../kit/waiting.ts';
 
 const ROCKPOOL = join(import.meta.dirname, '..', '..', 'bin', 'rockpool.cjs');
+const PHONE = { width: 360, height: 740 };
+const LAST_WORDS = canary('back');
 
 journey.use({ clusterOptions: { nodes: 3 } });
 
 journey(
-  'an operator and an administrator suspend accounts, set limits, and see a node stop',
+  'an operator and an administrator suspend and delete accounts, set limits, and see a node stop',
   tags({ tier: 'ci', features: ['admin'] }),
   ({ onCluster }) => runSteps(onCluster),
 );
@@ -25,7 +28,7 @@ async function runSteps(test: ClusterTest): Promise<void> {
   };
   const ada = await test.person('ada');
   const ben = await test.person('ben');
-  const texts = { suspended: canary('suspended'), back: canary('back') };
+  const texts = { suspended: canary('suspended'), back: LAST_WORDS };
   let id = '';
 
   await test.step('a person finds the id of the account, and the operator finds it in the list', async () => {
@@ -60,6 +63,7 @@ async function runSteps(test: ClusterTest): Promise<void> {
     await cem.createPool(canary('Pool'));
   });
   await administer(test, { ada, ben, id, accounts });
+  await deleteAccount(test, { ada, ben, id, accounts });
   await watchNodes(test, ada);
 }
 
@@ -79,9 +83,9 @@ async function administer(test: ClusterTest, { ada, ben, id, accounts }: Known):
     await ben.press('Close');
     await ada.openSetting('Administration');
     await page.getByText('3 accounts', { exact: true }).waitFor();
-    await page.getByLabel('Find by id').fill('Ben');
-    await page.getByText('No account has such an id.').waitFor();
-    await page.getByLabel('Find by id').fill(` ${id.toUpperCase()}`);
+    await page.getByLabel('Find by id or label').fill('Ben');
+    await page.getByText('No account has such an id or label.').waitFor();
+    await page.getByLabel('Find by id or label').fill(` ${id.toUpperCase()}`);
     await page.getByText('1 account', { exact: true }).waitFor();
     await ada.press(`Suspend ${id}`);
     await ben.hearsOfServers(/Your account is suspended/);
@@ -98,6 +102,53 @@ async function administer(test: ClusterTest, { ada, ben, id, accounts }: Known):
       devices: 9,
       pools: 7,
     });
+  });
+}
+
+async function deleteAccount(test: ClusterTest, { ada, ben, id, accounts }: Known): Promise<void> {
+  const { page } = ada;
+  const contact = { name: 'ada@example.org' };
+  const notice = 'We keep <b>nothing</b> readable.';
+  await test.step('the administrator publishes a contact, labels an account, and finds it by that', async () => {
+    await page.setViewportSize(PHONE);
+    await page.getByLabel('Contact').fill(contact.name);
+    await page.getByLabel('Privacy notice').fill(notice);
+    await ada.press('Publish');
+    await page.getByText('Published.').waitFor();
+    await ada.press(`Label ${id}`);
+    await page.getByRole('textbox', { name: 'Label' }).fill('Ben from the choir');
+    await ada.press('Save label');
+    await ada.button('Save label').waitFor({ state: 'detached' });
+    await page.getByLabel('Find by id or label').fill('Choir');
+    await ada.press(`Show ${id}`);
+    await ada.button(`Delete ${id}`).scrollIntoViewIfNeeded();
+    await keepShot(ada, 'accounts-label');
+  });
+  await test.step('a deleted person reads that, and whom to ask', async () => {
+    await ada.press(`Delete ${id}`);
+    await keepShot(ada, 'accounts-delete');
+    await ada.press('Delete for good');
+    await page.getByText('No account has such an id or label.').waitFor();
+    assert.doesNotMatch(await accounts(), new RegExp(id));
+    await ben.hearsOfServers(/Your account is deleted/);
+    await ben.page.getByRole('link', contact).waitFor();
+    await keepShot(ben, 'accounts-deleted');
+  });
+  await test.step('a newcomer reads the notice first, and can verify the pool of the deleted person', async () => {
+    await page.setViewportSize({ width: 1100, height: 760 });
+    await ada.open(test.cluster.origin);
+    const [dan, invite] = [await test.person('dan'), await ada.invite()];
+    await dan.page.setViewportSize(PHONE);
+    await dan.open(invite);
+    await dan.page.getByRole('link', contact).waitFor();
+    await keepShot(dan, 'accounts-invite');
+    const opened = dan.page.context().waitForEvent('page');
+    await dan.page.getByRole('link', { name: 'Privacy notice' }).click();
+    await (await opened).getByText(notice).waitFor();
+    await (await opened).close();
+    await dan.press('Join with a new account');
+    await dan.reads(LAST_WORDS);
+    await ada.openSetting('Administration');
   });
 }
 

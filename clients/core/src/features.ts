@@ -73,6 +73,7 @@ export const FEATURES = [
   withAccount(ringing, () => import('./features/ringing/ringing.ts')),
   withAccount(programTopics, () => import('./features/program-topics/program-topics.ts')),
   withAccount(sharedFolders, () => import('./features/shared-folders/shared-folders.ts')),
+  withAccount(admin, () => import('./features/admin/admin.ts')),
   onUse(account, () => import('./features/account/account.ts')),
   onUse(recovery, () => import('./features/recovery/recovery.ts')),
   onUse(relaying, () => import('./features/relaying/relaying.ts')),
@@ -80,5 +81,4 @@ export const FEATURES = [
   onUse(archive, () => import('./features/archive/archive.ts')),
   onUse(handOver, () => import('./features/hand-over/hand-over.ts')),
   onUse(doctor, () => import('./features/doctor/doctor.ts')),
-  onUse(admin, () => import('./features/admin/admin.ts')),
 ] as const;

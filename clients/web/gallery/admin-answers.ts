@@ -10,6 +10,7 @@ const well: Overview = {
   level: 2,
   groups: 17,
   findings: [],
+  operator: { contact: 'ada@example.org', notice: '' },
   settings: { register: 'invited', devices: 32, pools: 64 },
   nodes: [
     {

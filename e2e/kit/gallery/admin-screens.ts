@@ -24,7 +24,7 @@ export async function adminFaults(
   await button('Resume 2f08').press('Enter');
   await page.getByRole('alert').getByText('The servers cannot agree').waitFor();
   await page.keyboard.press('Tab');
-  await button('Next page').and(page.locator(':focus')).waitFor();
+  await button('Label 3f08').and(page.locator(':focus')).waitFor();
   await takeScreenshot('admin-page-accounts');
   return [...faults, ...(await visit.faults())];
 }

@@ -137,11 +137,11 @@ class ActionRunner {
   #finish(result: Result): Result {
     this.#engine.publishNow();
     if (result.ok || !BEHIND_CODES.includes(result.error.code)) return result;
-    const { isDeviceUnknown, isSuspended, isBehind } = this.#engine.session.view();
+    const { isDeviceUnknown, isSuspended, isDeleted, isBehind } = this.#engine.session.view();
     if (isBehind) return failed('SERVERS_BEHIND');
     if (result.error.code !== 'OFFLINE') return result;
     // Servers that refuse this device answer no request, but they can be reached.
-    if (isSuspended) return failed('AUTH_SUSPENDED');
+    if (isSuspended) return failed(isDeleted ? 'AUTH_DELETED' : 'AUTH_SUSPENDED');
     return isDeviceUnknown ? failed('AUTH_DEVICE_UNKNOWN') : result;
   }
 }

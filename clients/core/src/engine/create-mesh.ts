@@ -1,6 +1,6 @@
 // Connects the mesh with the engine's pools, chains and keys.
 
-import { type Head, type Ref, toHex } from '@rockpool/protocol';
+import { type Head, type Ref, type RelayFault, toHex } from '@rockpool/protocol';
 import { Mesh } from '../net/mesh/mesh.ts';
 import type { MeshHost } from '../net/mesh/mesh-host.ts';
 import type { Peer, PeerHandlers } from '../net/mesh/peer.ts';
@@ -8,6 +8,8 @@ import { sendSignal } from '../net/session/send-signal.ts';
 import type { ChainFollower } from './chain-follower.ts';
 import type { ConnectedPools } from './connected-pools.ts';
 import type { EngineContext } from './context.ts';
+
+const REPORT_PAUSE_MS = 15 * 60_000;
 
 interface MeshEngine extends EngineContext {
   readonly signedIn: { readonly connected: ConnectedPools } | undefined;
@@ -32,6 +34,16 @@ export function createMesh(
       background(follower.refreshPool(room.ref).then(() => room.alarm.onPeerSeq(seq)));
     }
     return room.removals.addPeer(connection, head[0], () => room.peers.add(connection));
+  }
+
+  let reportedMs = Number.NEGATIVE_INFINITY;
+  function onUnconnected(relay: RelayFault): void {
+    const { session } = engine;
+    const nowMs = platform.clock.nowMs();
+    if (!session.online || (session.hello?.level ?? 1) < 3 || nowMs < reportedMs + REPORT_PAUSE_MS)
+      return;
+    reportedMs = nowMs;
+    background(session.sendOnce({ type: 'unconnected', relay }));
   }
 
   return new Mesh({
@@ -77,6 +89,7 @@ export function createMesh(
     isServerOnline: () => engine.session.online,
     sendSignal: (pool, to, body) => sendSignal(engine.session, pool, to, body),
     onPeer,
+    onUnconnected,
   });
 }
 

@@ -26,6 +26,12 @@ export const say = textsOf({
   'noPath.reason': 'No direct way between your two networks was found.',
   'noPath.help':
     'A third device of the pool that reaches both and relays for others can connect you, such as an always-on device. Or connect one of the two devices to another network, such as a phone’s hotspot, or both to the same one.',
+  'relayFault.none':
+    'A relay would connect you, but your server has none. Ask whoever runs the server to turn it on. Until then, the same Wi-Fi or an always-on device can help.',
+  'relayFault.unreached':
+    'This device does not reach your server’s relay either. Tell whoever runs the server, or try another network.',
+  'relayFault.closed':
+    'Both devices reach your server’s relay, but nothing got through. If this lasts, ask whoever runs the server to check its ports.',
   'noRelay.reason': 'Your own device hides its address, and your server has no relay for it.',
   'noRelay.help': 'Ask whoever runs the server for a relay (TURN), or stop hiding the address.',
   'relaySilent.reason':

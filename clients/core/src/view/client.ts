@@ -61,6 +61,12 @@ export interface ServerView {
   readonly isBehind?: true;
   /** Whoever runs the servers has suspended this account. Devices that are connected with each other stay so. */
   readonly isSuspended?: true;
+  /** They have deleted it. `isSuspended` is set too. */
+  readonly isDeleted?: true;
+  /** How to reach whoever runs the servers, in their own words. */
+  readonly contact?: string;
+  /** The origin that has their privacy notice at /privacy.html. */
+  readonly noticeAt?: string;
   /** The node that this device last connected to lets it use `administer`. */
   readonly isAdmin?: true;
   /** Who may create an account, if not everybody with an invite: `admin` (only with a link of the operator) or `everybody`. */

@@ -19,7 +19,7 @@ export type PathTroubleCode =
   | 'noRelay'
   | 'relaySilent';
 
-export interface PathTrouble {
+export interface PathTrouble extends Worded<'reason' | 'help'> {
   readonly code: PathTroubleCode;
   readonly reason: string;
   readonly help: string;

@@ -175,3 +175,16 @@ t.test('the engine measures the network and lists each online device once', asyn
   t.match(checked.peers[0], { deviceId: ben.view.me?.deviceId, words: 'Direct' });
   for (const client of [ada, ben]) await client.stop();
 });
+
+t.test('without a relay, a strict network is told of that and not of a hotspot', async (t) => {
+  for (const strict of [{ servers: silent }, { mapping: 'changing' }] as const) {
+    const network = { ...ordinary, ...strict };
+    const { findings } = connectionReport({
+      network,
+      peers: [],
+      serverOnline: true,
+      relay: 'none',
+    });
+    t.match(findings.find(({ tone }) => tone === 'bad')?.help, /your server has none/);
+  }
+});

@@ -115,3 +115,33 @@ t.test('a change that one node cannot pass on is made through another one', asyn
   t.ok(await a.inviteFragment());
   for (const client of [a, b]) await client.stop();
 });
+
+async function twoWithoutPath() {
+  const { world, a, b } = await twoInAPool();
+  const reports: object[] = [];
+  world.cluster.refuses = ({ re: _re, ...frame }) =>
+    void (frame.type === 'unconnected' && reports.push(frame));
+  world.peers.isBlocked = true;
+  world.peers.closeAll();
+  return { world, a, b, reports };
+}
+
+t.test(
+  '[ADM-5] each of two devices that keep failing tells its node once, and only why',
+  async (t) => {
+    const { world, a, b, reports } = await twoWithoutPath();
+    await world.time.pass(10 * 60_000);
+    t.same(reports, Array(2).fill({ type: 'unconnected', relay: 'none' }));
+    for (const client of [a, b]) await client.stop();
+  },
+);
+
+t.test('[ADM-5] a phone that answers and is then locked is no failure', async (t) => {
+  const { world, a, b, reports } = await twoWithoutPath();
+  await world.time.pass(2_000);
+  world.cluster.tamper = (frame) => (frame.type === 'signal' ? undefined : frame);
+  await world.time.until('it has failed', () => /relay/.test(otherDevice(a)?.trouble?.help ?? ''));
+  await world.time.pass(10 * 60_000);
+  t.same(reports, []);
+  for (const client of [a, b]) await client.stop();
+});

@@ -207,6 +207,7 @@ function otherRockpoolText(origin: string): string {
 function connectionText({ server, me }: ClientView): string {
   if (server.isOtherCluster) return 'Another Rockpool answers at this address';
   if (server.isBehind) return 'The servers have lost recent changes: tell whoever runs them';
+  if (server.isDeleted) return 'Whoever runs the servers has deleted your account';
   if (server.isSuspended) {
     return `Your account ${me?.accountId} is suspended: ask whoever runs the servers; open connections go on`;
   }

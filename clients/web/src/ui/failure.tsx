@@ -10,6 +10,7 @@ import { failureReport } from '../platform/log.ts';
 import { ServicesContext } from '../platform/services.ts';
 import { Button } from './button.tsx';
 import { copyText } from './copy-text.ts';
+import { OperatorContact } from './operator.tsx';
 import { isUnexplained } from './own-error.ts';
 import { t } from './texts.ts';
 import './failure.css';
@@ -22,6 +23,7 @@ export function Failure({ error }: { readonly error: Omit<ActionError, 'code'> }
         <TriangleAlert aria-hidden="true" />
         <p>
           <strong>{fromEngine(error, 'message')}</strong> {fromEngine(error, 'remedy')}
+          <OperatorContact after={`${error.message} ${error.remedy}`} />
         </p>
       </div>
       {isUnexplained(error) && <CopyReport />}

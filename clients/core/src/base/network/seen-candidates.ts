@@ -30,6 +30,10 @@ export class SeenCandidates {
     return this.#seen.size > 0;
   }
 
+  get hasRelay(): boolean {
+    return [...this.#seen.values()].some(({ kind }) => kind === 'relay');
+  }
+
   /** Whether one of the addresses is reachable from outside. */
   get isSeenOutside(): boolean {
     return [...this.#seen.values()].some(({ kind, address }) => {

@@ -1,15 +1,46 @@
 // Sends a request of the administrators' page, once: the page asks again by itself, and a person decides to repeat a change.
 
-import type { AdminRequest } from '@rockpool/protocol';
+import { type AdminRequest, map, oneOf, text, toCleanLine } from '@rockpool/protocol';
+import { ACCOUNT_LABEL_BYTES_MAX } from '@rockpool/protocol/limits';
 import type { ActionResult } from '../../base/result.ts';
 import { failed, failedBy, succeeded } from '../../base/result.ts';
-import type { FeatureContext } from '../../engine/context.ts';
+import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
 import type { Session } from '../../net/session/session.ts';
+import type { Me } from '../../view/account.ts';
 import type { AdminAnswer, admin } from './api.ts';
 
-export function start({ session }: FeatureContext): PartOf<typeof admin> {
-  return { actions: { administer: (request) => administer(session, request) } };
+const LABELS = 'label';
+const ACCOUNT_ID = /^[0-9a-f]{16}$/;
+const labelShape = map({ v: oneOf(1), label: text(ACCOUNT_LABEL_BYTES_MAX) });
+
+export function start(engine: FeatureContext, { values }: SignIn): PartOf<typeof admin> {
+  let shown: Pick<Me, 'accountLabels'> | undefined;
+  const read = () => {
+    const labels = values.keys(LABELS).flatMap((id) => {
+      const value = values.get(LABELS, id, labelShape);
+      return value ? [[id, value.label] as const] : [];
+    });
+    return labels.length === 0 ? {} : { accountLabels: Object.fromEntries(labels) };
+  };
+  return {
+    actions: {
+      administer: (request) => administer(engine.session, request),
+      labelAccount: async (id, typed) => {
+        const value = { v: 1, label: toCleanLine(typed) };
+        if (!ACCOUNT_ID.test(id) || labelShape(value) !== undefined) return failed('ACTION_INPUT');
+        await values.set(LABELS, id, value.label === '' ? undefined : value);
+        return succeeded();
+      },
+    },
+    me: () => {
+      if (values.sections.has(LABELS)) shown ??= read();
+      return shown ?? {};
+    },
+    onValuesChanged: (section) => {
+      if (section === LABELS) shown = undefined;
+    },
+  };
 }
 
 async function administer(
@@ -20,6 +51,9 @@ async function administer(
   if (connection === undefined) return failed('OFFLINE');
   // A node of level 1 would close the socket.
   if (connection.hello?.level === undefined) return failed('CHAIN_LEVEL');
+  // So would one of level 2 at these.
+  if (['delete', 'operator'].includes(request.op) && connection.hello.level < 3)
+    return failed('CHAIN_LEVEL');
   const answer = await connection.request({ type: 'admin', request });
   if (answer === 'closed') return failed('OFFLINE');
   if (!answer.ok) return failedBy(answer);

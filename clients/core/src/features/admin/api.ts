@@ -10,10 +10,19 @@ export interface AdminAnswer {
   readonly page?: AccountPage;
 }
 
+declare module '../../view/account.ts' {
+  interface Me {
+    /** What this person calls accounts, by their id. Omitted if there are none. */
+    readonly accountLabels?: Readonly<Record<string, string>>;
+  }
+}
+
 export const admin = {
   name: 'admin',
   actions: {
     /** For administrators: reads the state of the cluster or its accounts, or changes an account or the settings. */
     administer: onDevice<(request: AdminRequest) => Acted<AdminAnswer>>(),
+    /** Only the devices of this person learn the label. An empty one removes it. */
+    labelAccount: onDevice<(accountId: string, label: string) => Acted>(),
   },
 } as const;

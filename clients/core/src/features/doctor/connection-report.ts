@@ -33,6 +33,7 @@ export interface ConnectionMeasurements extends Worded<'copyWarning'> {
   /** Another cluster answers at this address, which does not know this device. */
   readonly isOtherCluster?: boolean | undefined;
   readonly isSuspended?: boolean | undefined;
+  readonly isDeleted?: boolean | undefined;
   readonly isBehind?: boolean | undefined;
   readonly copyWarning?: string | undefined;
   /** Set if this device's clock is wrong. */
@@ -48,7 +49,10 @@ export function connectionReport(measured: ConnectionMeasurements): ConnectionRe
   // about the network.
   const isSilent = network.servers.every(({ answered }) => !answered);
   const consideredNetwork = isSilent && !serverOnline ? { ...network, servers: [] } : network;
-  const findings = [...networkFindings(consideredNetwork, serverOnline), ...relayFindings];
+  const findings = [
+    ...networkFindings(consideredNetwork, serverOnline, relay === 'none'),
+    ...relayFindings,
+  ];
   const router = routerKind(consideredNetwork);
   const peerFindings = peers.map(peerFinding);
   const rest = { router, findings, servers: network.servers, peers: peerFindings };
@@ -66,6 +70,7 @@ function troubleBeforeAll(measured: ConnectionMeasurements): Text | undefined {
   if (measured.isOtherCluster) {
     return say('summary.otherCluster');
   }
+  if (measured.isDeleted) return failureText(failed('AUTH_DELETED'));
   if (measured.isSuspended) return say('summary.suspended');
   if (measured.isBehind && !measured.serverOnline) return failureText(failed('SERVERS_BEHIND'));
   return measured.copyWarning === undefined ? undefined : textIn(measured, 'copyWarning');

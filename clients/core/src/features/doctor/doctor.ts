@@ -38,7 +38,7 @@ async function checkConnection(engine: FeatureContext): Promise<ConnectionReport
     elapsedMs,
   }));
   const { online: serverOnline } = engine.session;
-  const { clockAheadMs, isOtherCluster, isSuspended, isBehind } = engine.session.view();
+  const { clockAheadMs, isOtherCluster, isSuspended, isDeleted, isBehind } = engine.session.view();
   const relay = serverOnline ? await tryRelay(engine) : undefined;
   const { copyWarning, wording = {} } = engine.view().me ?? {};
   return connectionReport({
@@ -47,6 +47,7 @@ async function checkConnection(engine: FeatureContext): Promise<ConnectionReport
     serverOnline,
     isOtherCluster,
     isSuspended,
+    isDeleted,
     isBehind,
     clockAheadMs,
     copyWarning,

@@ -2,6 +2,7 @@
 
 import type { NetworkMeasurement } from '../../base/network/measurement.ts';
 import { type Text, type Worded, worded } from '../../base/text/wording.ts';
+import { say as sayOfNet } from '../../net/texts.ts';
 import { say } from './texts.ts';
 
 /** 'fair': works with most networks. 'unknown': could not be tested, which is no fault. */
@@ -101,10 +102,15 @@ const ROUTERS: Readonly<Record<RouterKind, Verdict>> = {
 export function networkFindings(
   measured: NetworkMeasurement,
   serverOnline = false,
+  lacksRelay = false,
 ): readonly Finding[] {
+  const helped = (verdict: Verdict) =>
+    lacksRelay && verdict.tone === 'bad'
+      ? { ...verdict, help: sayOfNet('relayFault.none') }
+      : verdict;
   return [
-    finding('way out', wayOut(measured, serverOnline)),
-    finding('router', ROUTERS[routerKind(measured)]),
+    finding('way out', helped(wayOut(measured, serverOnline))),
+    finding('router', helped(ROUTERS[routerKind(measured)])),
     finding('newer addresses', IPV6[measured.ipv6]),
     finding('address servers', addressServers(measured, serverOnline)),
   ];

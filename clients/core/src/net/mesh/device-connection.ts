@@ -8,6 +8,7 @@ import {
   type ChannelFrame,
   encodeCbor,
   PEER_LEVEL,
+  type RelayFault,
   readChannelFrame,
   toHex,
 } from '@rockpool/protocol';
@@ -23,7 +24,7 @@ import type {
 import type { PathTrouble } from '../../view/pool.ts';
 import { CONNECT_TIMEOUT_MS, CONTROL_BUFFER_MAX_BYTES, PEER_PING_MS } from '../limits.ts';
 import { openConnection } from '../paths/hidden-address.ts';
-import { explainTrouble } from '../paths/path-trouble.ts';
+import { explainTrouble, relayFaultOf } from '../paths/path-trouble.ts';
 import type { ConnectionHost } from './connection-host.ts';
 import { LazyExtra } from './extra/lazy-extra.ts';
 import { bindingOf, type ConnectionParties, isHelloValid } from './hello.ts';
@@ -60,9 +61,11 @@ export class DeviceConnection implements Peer {
    * way.
    */
   trouble: PathTrouble | undefined;
+  relayFault: RelayFault | undefined;
   readonly createdMs: number;
   readonly #host: DeviceConnectionHost;
   readonly #relayOnly: boolean;
+  readonly #knowsRelay: boolean;
   readonly #connection: PeerConnection;
   readonly #negotiation: Negotiation;
   readonly #control = new MovableChannel('control', this.#controlEvents());
@@ -88,6 +91,7 @@ export class DeviceConnection implements Peer {
     this.device = toHex(parties.remote);
     this.user = toHex(parties.remoteUser);
     this.#relayOnly = paths.relayOnly;
+    this.#knowsRelay = paths.turn !== undefined;
     this.relayed = paths.relayOnly;
     this.createdMs = host.platform.clock.nowMs();
     this.#probe = new PathProbe(host.platform.clock, () => this.#handlers !== undefined);
@@ -198,7 +202,17 @@ export class DeviceConnection implements Peer {
   #giveUp(): void {
     const { localCandidates: own, remoteCandidates: other, remoteFingerprint } = this.#negotiation;
     const answered = remoteFingerprint !== undefined;
-    this.trouble = explainTrouble({ own, other, answered, relayOnly: this.#relayOnly });
+    const attempt = {
+      own,
+      other,
+      answered,
+      relayOnly: this.#relayOnly,
+      knowsRelay: this.#knowsRelay,
+    };
+    this.trouble = explainTrouble(attempt);
+    // A timer that is this late shows that this device has slept.
+    const hasSlept = this.#host.platform.clock.nowMs() - this.createdMs > 1.5 * CONNECT_TIMEOUT_MS;
+    this.relayFault = hasSlept ? undefined : relayFaultOf(attempt);
     this.close();
   }
 

@@ -8,6 +8,7 @@ import {
   type Head,
   type PeerSignal,
   type Ref,
+  type RelayFault,
   type SignedDescription,
   toHex,
 } from '@rockpool/protocol';
@@ -73,6 +74,7 @@ export class DirectAttempts {
   #sending: Promise<void> = Promise.resolve();
   #cancelRetry: (() => void) | undefined;
   #isClosed = false;
+  #lastRelayFault: RelayFault | undefined;
 
   constructor(host: DirectAttemptsHost) {
     this.#host = host;
@@ -218,6 +220,7 @@ export class DirectAttempts {
     this.#route = undefined;
     this.trouble = undefined;
     this.hasFailed = false;
+    this.#lastRelayFault = undefined;
     this.#endPause();
     before?.close();
     return this.#host.onAuthenticated(connection, head);
@@ -229,12 +232,21 @@ export class DirectAttempts {
       this.pending = undefined;
       this.trouble = connection.trouble ?? this.trouble;
       this.hasFailed = this.active === undefined;
+      this.#noteFailure(connection.relayFault);
     } else if (this.active === connection) {
       this.active = undefined;
       this.trouble = undefined;
     } else return;
     if (!this.active && !this.pending) this.#retryLater();
     this.#host.onChanged();
+  }
+
+  /** [ADM-5] A phone may be locked right after it has answered, but then it does not answer a second time. */
+  #noteFailure(fault: RelayFault | undefined): void {
+    const isRepeated = fault !== undefined && fault === this.#lastRelayFault;
+    this.#lastRelayFault = fault;
+    if (isRepeated && this.hasFailed && !this.#host.hasCircuit())
+      this.#host.mesh.onUnconnected?.(fault);
   }
 
   #retryLater(): void {

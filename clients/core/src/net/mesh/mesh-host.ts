@@ -1,6 +1,6 @@
 // What the mesh needs: the devices of members, this device, and functions of the engine.
 
-import type { Bytes, Head, Ref } from '@rockpool/protocol';
+import type { Bytes, Head, Ref, RelayFault } from '@rockpool/protocol';
 import type { IcePaths, Platform } from '../../base/ports.ts';
 import type { Peer, PeerHandlers } from './peer.ts';
 
@@ -63,6 +63,8 @@ export interface MeshHost {
   isServerOnline(): boolean;
   /** Resolves when a node has accepted the signal or refused it. */
   sendSignal(pool: Ref, to: Bytes, body: Bytes): Promise<void>;
+  /** A device that is awake cannot be reached in any way. */
+  onUnconnected?(relay: RelayFault): void;
   onPeer(peer: Peer, head: Head): PeerHandlers;
   /** Devices (hex) came online, went offline or have another path. */
   onChanged(pool: Ref, devices: Iterable<string>): void;

@@ -1,7 +1,9 @@
 // Explains why an online device cannot be reached, and what helps, in texts for people. They are shown only
 // while no member relays for the pair.
 
+import type { RelayFault } from '@rockpool/protocol';
 import type { SeenCandidates } from '../../base/network/seen-candidates.ts';
+import { worded } from '../../base/text/wording.ts';
 import type { PathTrouble, PathTroubleCode } from '../../view/pool.ts';
 import { say } from '../texts.ts';
 
@@ -13,10 +15,29 @@ export interface FailedAttempt {
   readonly answered: boolean;
   /** This side hides its address. */
   readonly relayOnly: boolean;
+  /** The servers have named a relay. */
+  readonly knowsRelay: boolean;
 }
 
 export function explainTrouble(attempt: FailedAttempt): PathTrouble {
-  return trouble(codeOf(attempt));
+  const fault = relayFaultOf(attempt);
+  return {
+    ...trouble(codeOf(attempt)),
+    ...(fault && !attempt.relayOnly && worded({ help: say(`relayFault.${fault}`) })),
+  };
+}
+
+/** Undefined if only the other device can tell why no relay has helped. */
+export function relayFaultOf({
+  own,
+  other,
+  answered,
+  knowsRelay,
+}: FailedAttempt): RelayFault | undefined {
+  if (!answered) return undefined;
+  if (!knowsRelay) return 'none';
+  if (!own.hasRelay) return 'unreached';
+  return other.hasRelay ? 'closed' : undefined;
 }
 
 export function trouble(code: PathTroubleCode): PathTrouble {

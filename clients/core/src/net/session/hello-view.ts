@@ -7,14 +7,16 @@ export function helloView(
   nowMs: number,
 ): Omit<ServerView, 'status' | 'nodes'> {
   if (hello === undefined) return { unclaimed: false };
-  const { grace, register, moved, phone, level = 1 } = hello;
+  const { grace, register, moved, phone, contact, noticeAt, level = 1 } = hello;
   return {
     unclaimed: hello.unclaimed === 1,
     level,
     ...(grace !== undefined && grace > nowMs ? { graceEndsMs: grace } : {}),
     ...(register === undefined ? {} : { register }),
+    ...(contact && { contact }),
     // These become links, so they must be nothing but origins.
     ...(moved !== undefined && isPasskeyOrigin(moved) ? { movedTo: moved } : {}),
+    ...(noticeAt && isPasskeyOrigin(noticeAt) && { noticeAt }),
     ...(phone !== undefined && /^https:\/\/[\d.:]+$/.test(phone) ? { phoneOrigin: phone } : {}),
   };
 }

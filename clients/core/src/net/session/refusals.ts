@@ -17,18 +17,22 @@ export const REFUSED_VIEWS = {
   device: { isDeviceUnknown: true },
   forgotten: { isBehind: true },
   suspended: { isSuspended: true },
+  deleted: { isSuspended: true, isDeleted: true },
 } as const;
 
 export function reconnectMaxMs(refused: keyof typeof REFUSED_VIEWS | undefined): number {
   if (refused === 'forgotten') return FORGOTTEN_DEVICE_RECONNECT_MAX_MS;
-  return refused === 'device' ? UNKNOWN_DEVICE_RECONNECT_MAX_MS : RECONNECT_MAX_MS;
+  return refused === 'device' || refused === 'deleted'
+    ? UNKNOWN_DEVICE_RECONNECT_MAX_MS
+    : RECONNECT_MAX_MS;
 }
 
 /** Undefined if the next try may succeed. */
 export function refusedAs(
   { code }: Refusal,
   { grace }: ServerHello,
-): 'device' | 'suspended' | undefined {
+): 'device' | 'suspended' | 'deleted' | undefined {
+  if (code === 'AUTH_DELETED') return 'deleted';
   if (code === 'AUTH_SUSPENDED') return 'suspended';
   return code === 'AUTH_DEVICE_UNKNOWN' && grace === undefined ? 'device' : undefined;
 }

@@ -64,7 +64,7 @@ function noticeOf({ pool: { id, name, members }, person, device, trouble }: Trou
     from: person,
     device: device.deviceId,
     through,
-    ...trouble,
+    ...(trouble && { code: trouble.code, reason: trouble.reason, help: trouble.help }),
   };
   const subject = `${plainLine(name)}  A device of ${plainLine(person.name)}`;
   if (trouble === undefined) {

@@ -18,7 +18,7 @@ import { UndoPaperKeyUse } from './undo-paper-key-use.tsx';
 
 const t = texts('account-bars', english);
 
-export type RefusalReason = 'otherCluster' | 'unknownDevice';
+export type RefusalReason = 'otherCluster' | 'unknownDevice' | 'deleted';
 
 export function StartAnewDialog(props: {
   readonly reason: RefusalReason;

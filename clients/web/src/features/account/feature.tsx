@@ -15,6 +15,7 @@ import { notBorrowed } from '../../shell/dialogs.tsx';
 import type { DialogProps, Feature } from '../../shell/feature.ts';
 import { Button } from '../../ui/button.tsx';
 import { dialogOnUse } from '../../ui/on-use.tsx';
+import { OperatorContact } from '../../ui/operator.tsx';
 import { dayInWords, timeInWords } from '../../ui/words.ts';
 import type { RefusalReason } from './bar-dialogs.tsx';
 import {
@@ -84,6 +85,7 @@ function AccountBars() {
     <Bar
       text={t(`${reason}.state`)}
       button={t('startAnew')}
+      hasContact={reason === 'deleted'}
       dialog={(onClose) => <StartAnewDialog reason={reason} onClose={onClose} />}
     />
   );
@@ -121,9 +123,10 @@ function AccountBars() {
         />
       )}
       {server.isOtherCluster && startAnew('otherCluster')}
-      {server.isBehind && <Bar text={t('behind')} />}
-      {server.isSuspended && me !== undefined && (
-        <Bar text={rich(t, 'suspended', { accountId: me.accountId })} />
+      {server.isBehind && <Bar text={t('behind')} hasContact />}
+      {server.isDeleted && startAnew('deleted')}
+      {server.isSuspended && !server.isDeleted && me !== undefined && (
+        <Bar text={rich(t, 'suspended', { accountId: me.accountId })} hasContact />
       )}
       {me?.copyWarning !== undefined && <Bar text={fromEngine(me, 'copyWarning')} />}
       {(server.isDeviceUnknown || me?.isRemoved) && startAnew('unknownDevice')}
@@ -134,6 +137,7 @@ function AccountBars() {
 function Bar(props: {
   readonly text: ReactNode;
   readonly isAlert?: boolean;
+  readonly hasContact?: boolean;
   /** The label of the button that opens `dialog`. */
   readonly button?: string;
   readonly dialog?: (onClose: () => void) => ReactNode;
@@ -144,7 +148,10 @@ function Bar(props: {
       className={props.isAlert ? 'device-note device-note-long' : 'device-note'}
       role={props.isAlert ? 'alert' : 'status'}
     >
-      <p>{props.text}</p>
+      <p>
+        {props.text}
+        {props.hasContact && <OperatorContact />}
+      </p>
       {props.button !== undefined && (
         <Button look="quiet" onClick={() => setOpen(true)}>
           {props.button}

@@ -35,7 +35,8 @@ export function SignOut({ onCancel }: { readonly onCancel: () => void }) {
   return (
     <Step>
       <p data-first tabIndex={-1}>
-        {t('leave.effect')} {server.isSuspended ? t('leave.suspended') : t('leave.canReturn')}
+        {t('leave.effect')}{' '}
+        {!server.isDeleted && t(server.isSuspended ? 'leave.suspended' : 'leave.canReturn')}
       </p>
       <UnsentCaution pools={pools} without="device" />
       <OnlyHereCaution onCounted={setCounted} named={unsentIn(pools).files.length} />

@@ -2,15 +2,17 @@ import type { AccountPage } from '@rockpool/protocol';
 import { useMemo, useRef, useState } from 'react';
 import { fromEngine } from '../../platform/language/language.ts';
 import { rich } from '../../platform/language/rich.ts';
-import { useServices } from '../../platform/services.ts';
+import { useServices, useView } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';
 import { useAction } from '../../ui/use-action.ts';
+import { DeleteDialog, LabelDialog } from './account-dialogs.tsx';
 import { t } from './texts.ts';
 import { useCurrent } from './use-current.ts';
 
 const ID_BEGINNING = /^[0-9a-f]{0,16}$/;
+const LABELS_SHOWN_MAX = 20;
 
 export function AccountList() {
   const [typed, setTyped] = useState('');
@@ -24,11 +26,25 @@ export function AccountList() {
   const request = useMemo(() => ({ op: 'accounts', prefix, from }) as const, [prefix, from]);
   const { page, error, refresh } = useCurrent(request);
   const { accounts = [], next } = (isId && page) || {};
+  const labelled = Object.entries(useView().me?.accountLabels ?? {})
+    .filter(
+      ([account, label]) =>
+        id !== '' && !account.startsWith(id) && label.toLowerCase().includes(id),
+    )
+    .slice(0, LABELS_SHOWN_MAX);
+  const onDeleted = async () => {
+    await refresh();
+    heading.current?.focus();
+  };
+  const search = (text: string) => {
+    setTyped(text);
+    setStarts([]);
+  };
   const turnTo = (pages: readonly string[]) => {
     setStarts(pages);
     heading.current?.focus();
   };
-  const count = t('accountCount', { count: accounts.length });
+  const count = t('accountCount', { count: accounts.length + labelled.length });
   const found =
     next === undefined && starts.length === 0 ? count : t('page', { number: starts.length + 1 });
   return (
@@ -37,19 +53,40 @@ export function AccountList() {
         {t('accounts')}
       </h3>
       <TextField
-        label={t('findById')}
+        label={t('find')}
         type="search"
         spellCheck={false}
         hint={t('findHint')}
         value={typed}
-        onChange={({ target }) => {
-          setTyped(target.value);
-          setStarts([]);
-        }}
+        onChange={({ target }) => search(target.value)}
       />
       <ul className="admin-accounts" aria-label={t('accounts')}>
+        {labelled.map(([account, label]) => (
+          <li key={`labelled ${account}`}>
+            <p>
+              <strong>
+                <bdi>{label}</bdi>
+              </strong>{' '}
+              <code>{account}</code>
+            </p>
+            <Button
+              aria-label={t('show.account', { id: account })}
+              onClick={() => {
+                search(account);
+                heading.current?.focus();
+              }}
+            >
+              {t('show')}
+            </Button>
+          </li>
+        ))}
         {accounts.map((account) => (
-          <AccountRow key={account.id} account={account} onChanged={refresh} />
+          <AccountRow
+            key={account.id}
+            account={account}
+            onChanged={refresh}
+            onDeleted={onDeleted}
+          />
         ))}
       </ul>
       <div className="admin-actions">
@@ -61,7 +98,7 @@ export function AccountList() {
         )}
         <p role="status" className="soft small">
           {(error && fromEngine(error, 'message')) ??
-            (page && (accounts.length === 0 ? t('noSuchAccount') : found))}
+            (page && (accounts.length + labelled.length === 0 ? t('noneFound') : found))}
         </p>
       </div>
     </section>
@@ -71,10 +108,14 @@ export function AccountList() {
 function AccountRow(props: {
   readonly account: AccountPage['accounts'][number];
   readonly onChanged: () => Promise<void>;
+  readonly onDeleted: () => Promise<void>;
 }) {
   const { id, devices, pools, createdMs, lastUse, state, admin } = props.account;
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
+  const label = useView().me?.accountLabels?.[id];
+  const [dialog, setDialog] = useState<'label' | 'delete'>();
+  const forDialog = { id, label, onClose: () => setDialog(undefined) };
   const op = state === 'suspended' ? 'resume' : 'suspend';
   // The button is not disabled meanwhile, because it would lose the focus.
   const change = async () => {
@@ -86,6 +127,9 @@ function AccountRow(props: {
     <li>
       <div>
         <p>
+          <strong>
+            <bdi>{label}</bdi>
+          </strong>{' '}
           <code>{id}</code> {admin === 1 && <span className="small">{t('administrator')} </span>}
           <strong className="small" aria-live="polite">
             {state !== 'active' && t(`account.${state}`)}
@@ -100,11 +144,31 @@ function AccountRow(props: {
           })}
         </p>
       </div>
-      {(state === 'suspended' || (state === 'active' && admin === 0)) && (
-        <Button aria-label={t(`${op}.account`, { id })} onClick={change}>
-          {t(op)}
+      <div className="admin-actions">
+        <Button
+          look="quiet"
+          aria-label={t('label.account', { id })}
+          onClick={() => setDialog('label')}
+        >
+          {t('label')}
         </Button>
-      )}
+        {admin === 0 && (
+          <Button
+            look="quiet"
+            aria-label={t('delete.account', { id })}
+            onClick={() => setDialog('delete')}
+          >
+            {t('delete')}
+          </Button>
+        )}
+        {(state === 'suspended' || (state === 'active' && admin === 0)) && (
+          <Button aria-label={t(`${op}.account`, { id })} onClick={change}>
+            {t(op)}
+          </Button>
+        )}
+      </div>
+      {dialog === 'label' && <LabelDialog {...forDialog} />}
+      {dialog === 'delete' && <DeleteDialog {...forDialog} onDeleted={props.onDeleted} />}
       {error && <Failure error={error} />}
     </li>
   );

@@ -1,6 +1,7 @@
 import type { Overview } from '@rockpool/protocol';
 import { useState } from 'react';
 import { fromNode } from '../../platform/language/language.ts';
+import { useView } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { copyText } from '../../ui/copy-text.ts';
 import { Failure } from '../../ui/failure.tsx';
@@ -10,6 +11,7 @@ import { MailboxState } from '../mailbox/mailbox-state.tsx';
 import { AccountLimits } from './account-limits.tsx';
 import { AccountList } from './account-list.tsx';
 import { figuresOf, NODE_TONES, reportOf, sentence, summaryOf } from './admin-words.ts';
+import { OperatorForm } from './operator-form.tsx';
 import { t } from './texts.ts';
 import { useCurrent } from './use-current.ts';
 import './admin-page.css';
@@ -18,6 +20,7 @@ const OVERVIEW = { op: 'overview' } as const;
 
 export function AdminPage() {
   const { overview, error, refresh } = useCurrent(OVERVIEW);
+  const lacksMailbox = useView().me?.mailbox === undefined;
   if (error && (overview === undefined || error.code === 'AUTH_NOT_ADMIN'))
     return <Failure error={error} />;
   return (
@@ -35,9 +38,16 @@ export function AdminPage() {
       {overview && (
         <>
           <FurtherFindings overview={overview} />
+          {overview.unconnected && lacksMailbox && (
+            <div className="admin-finding">
+              <ToneMark tone="fair" />
+              <p>{t('mailboxWouldHelp')}</p>
+            </div>
+          )}
           <Nodes overview={overview} />
           <MailboxState className="admin-finding" isForAdmin />
           <AccountLimits level={overview.level} settings={overview.settings} onSaved={refresh} />
+          {overview.operator && <OperatorForm operator={overview.operator} onSaved={refresh} />}
           <AccountList />
         </>
       )}

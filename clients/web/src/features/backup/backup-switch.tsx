@@ -4,10 +4,11 @@ import type { PoolProps } from '../../shell/feature.ts';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
 import { Failure } from '../../ui/failure.tsx';
+import { OperatorContact } from '../../ui/operator.tsx';
 import { Switch } from '../../ui/switch.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { bytesInWords } from '../../ui/words.ts';
-import { t } from './texts.ts';
+import { needsOperator, t } from './texts.ts';
 
 export function BackupSection({ pool }: PoolProps) {
   const { me } = useView();
@@ -51,7 +52,12 @@ export function BackupSwitch({ pool }: PoolProps) {
       ) : (
         <p className="small">{isOn ? `${t('isOn')} ${t('meaning')} ${limit ?? ''}` : t('isOff')}</p>
       )}
-      {isOn && state && <p className="small">{t(`state.${state}`)}</p>}
+      {isOn && state && (
+        <p className="small">
+          {t(`state.${state}`)}
+          {needsOperator(state) && <OperatorContact />}
+        </p>
+      )}
       {isOn && isOwner && (
         <Button look="quiet" busy={busy} onClick={repair}>
           {t('repair')}

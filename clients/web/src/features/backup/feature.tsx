@@ -5,9 +5,10 @@ import { Archive } from 'lucide-react';
 import { useView } from '../../platform/services.ts';
 import type { PoolNote } from '../../shell/conversation/ranked-notes.ts';
 import type { Feature } from '../../shell/feature.ts';
+import { OperatorContact } from '../../ui/operator.tsx';
 import { useSettled } from '../../ui/use-settled.ts';
 import { BackupSection } from './backup-switch.tsx';
-import { t } from './texts.ts';
+import { needsOperator, t } from './texts.ts';
 
 export const backup: Feature = {
   poolTraits: [(pool) => (pool.backup?.isFetching ? { awaits: 'fetching' } : undefined)],
@@ -24,7 +25,10 @@ function useBackupNote(pool: PoolView): PoolNote | undefined {
   const content = (
     <div className="mailbox-bar" data-trouble={trouble !== undefined}>
       <Archive aria-hidden="true" />
-      <p>{t(`state.${state}`)}</p>
+      <p>
+        {t(`state.${state}`)}
+        {needsOperator(state) && <OperatorContact />}
+      </p>
     </div>
   );
   return { topic: 'backup', content };

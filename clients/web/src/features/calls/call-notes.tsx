@@ -9,6 +9,7 @@ import { drawAll, useSlots } from '../../shell/slots.ts';
 import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { useHeld } from '../../ui/held.ts';
+import { OperatorContact } from '../../ui/operator.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { countdownInWords, listInWords } from '../../ui/words.ts';
 import type { CallProps } from './call-tiles.tsx';
@@ -45,7 +46,18 @@ export function CallNotes({ call, pool }: CallProps) {
   const note = (trouble: 'gone' | 'noPath', troubled: readonly Partner[]) => {
     const names = troubled.map(({ userId }) => nameOf(pool, userId));
     const values = { names: listInWords(names), count: names.length };
-    return names.length > 0 && <LiveNote text={t(trouble, values)} />;
+    return (
+      names.length > 0 && (
+        <LiveNote
+          text={
+            <>
+              {t(trouble, values)}
+              {trouble === 'noPath' && <OperatorContact />}
+            </>
+          }
+        />
+      )
+    );
   };
   return (
     <div className="call-notes">

@@ -10,6 +10,7 @@ import { Button } from '../../ui/button.tsx';
 import { deviceInWords } from '../../ui/device-words.ts';
 import { Dialog } from '../../ui/dialog.tsx';
 import { CopyReport, Failure } from '../../ui/failure.tsx';
+import { OperatorContact } from '../../ui/operator.tsx';
 import { ToneMark } from '../../ui/tone-mark.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { MailboxState } from '../mailbox/mailbox-state.tsx';
@@ -101,7 +102,12 @@ function FindingRow({ finding }: { readonly finding: Finding }) {
           <strong>{fromEngine(finding, 'title')}</strong>
         </p>
         <p className="soft small">{fromEngine(finding, 'words')}</p>
-        {finding.help !== undefined && <p className="small">{fromEngine(finding, 'help')}</p>}
+        {finding.help !== undefined && (
+          <p className="small">
+            {fromEngine(finding, 'help')}
+            <OperatorContact after={finding.help} />
+          </p>
+        )}
       </div>
     </li>
   );
@@ -120,7 +126,12 @@ function PeerRow({ peer }: { readonly peer: PeerFinding }) {
             : fromEngine(peer, 'words')}
           {figures === '' ? '' : ` · ${figures}`}
         </p>
-        {peer.help !== undefined && <p className="small">{fromEngine(peer, 'help')}</p>}
+        {peer.help !== undefined && (
+          <p className="small">
+            {fromEngine(peer, 'help')}
+            <OperatorContact after={peer.help} />
+          </p>
+        )}
       </div>
     </li>
   );

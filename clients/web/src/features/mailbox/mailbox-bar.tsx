@@ -8,6 +8,7 @@ import { focusPane } from '../../shell/focus.ts';
 import { hasAllFeatures } from '../../shell/rights.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
+import { OperatorContact } from '../../ui/operator.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { useSettled } from '../../ui/use-settled.ts';
 import { declined, whomToAsk } from './offer.ts';
@@ -37,7 +38,10 @@ export function useMailboxNote(pool: PoolView): PoolNote | undefined {
   const content = (
     <div className="mailbox-bar" data-trouble={named !== undefined}>
       <Mailbox aria-hidden="true" />
-      <p>{t(`bar.${state}`)}</p>
+      <p>
+        {t(`bar.${state}`)}
+        {(state === 'full' || state === 'faulty') && <OperatorContact />}
+      </p>
     </div>
   );
   return { topic: named ? 'deliveryTrouble' : 'waitsForKey', content };

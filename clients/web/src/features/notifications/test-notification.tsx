@@ -8,6 +8,7 @@ import { texts } from '../../platform/language/texts.ts';
 import { TEST_PUSHED } from '../../platform/service-worker/build.ts';
 import { useServices } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
+import { OperatorContact } from '../../ui/operator.tsx';
 
 const t = texts('notifications', english);
 
@@ -29,6 +30,7 @@ export function TestNotification() {
       </Button>
       <p className="small" role="status">
         {outcome && t(`test.${outcome}`)}
+        {outcome === 'lost' && <OperatorContact />}
       </p>
     </div>
   );

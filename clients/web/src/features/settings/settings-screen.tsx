@@ -9,6 +9,7 @@ import { drawAll, useSlots } from '../../shell/slots.ts';
 import { Avatar } from '../../ui/avatar.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { LanguageField } from '../../ui/language-field.tsx';
+import { OperatorLine } from '../../ui/operator.tsx';
 import { TranslationNote } from '../../ui/translation-note.tsx';
 import './settings-screen.css';
 
@@ -54,6 +55,7 @@ export function SettingsScreen({ onClose }: { readonly onClose: () => void }) {
         <TranslationNote />
       )}
       <p className="dialog-section soft small">{serversInWords(view.server)}</p>
+      <OperatorLine />
       <p className="small">
         <a href="/licenses.txt" target="_blank" rel="noreferrer">
           {t('licenses')}

@@ -9,6 +9,7 @@ import { openDialog } from '../../platform/place/use-place.ts';
 import type { DialogProps, PoolProps } from '../../shell/feature.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
+import { OperatorContact } from '../../ui/operator.tsx';
 import './shared-folders.css';
 
 const t = texts('shared-folders-app', english);
@@ -41,7 +42,10 @@ export function FoldersDialog({ pool, onClose }: DialogProps) {
     <Dialog title={t('title')} onClose={onClose}>
       <p>{t('what')}</p>
       <ol className="synced-steps">
-        <li>{t('step.get')}</li>
+        <li>
+          {t('step.get')}
+          <OperatorContact />
+        </li>
         <li>{rich(t, 'step.start', { address: location.origin })}</li>
         <li>{t('step.join')}</li>
       </ol>

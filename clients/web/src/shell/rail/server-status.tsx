@@ -35,6 +35,7 @@ function troubleOf(server: ServerView) {
   if (server.isOtherCluster) return bad(t('otherCluster'));
   if (server.isDeviceUnknown) return bad(t('signedOut'));
   if (server.isBehind) return bad(t('behind'));
+  if (server.isDeleted) return bad(t('deleted'));
   if (server.isSuspended) return bad(t('suspended'));
   if (server.status === 'offline') return bad(offlineInWords() ?? t('offline'));
   if (server.clockAheadMs !== undefined) return bad(translated(clockText(server.clockAheadMs)));

@@ -1,5 +1,6 @@
 import { useView } from '../../../platform/services.ts';
 import { Button } from '../../../ui/button.tsx';
+import { OperatorContact } from '../../../ui/operator.tsx';
 import { WelcomeFrame } from '../../../ui/welcome-frame.tsx';
 import { t } from './other-texts.ts';
 
@@ -13,6 +14,7 @@ export function AccountClosed() {
       <p>{t('closed.remains')}</p>
       <p>
         {t(`beginAnew.${way}`)} {t('closed.anotherAccount')}
+        {way === 'admin' && <OperatorContact />}
       </p>
       <div className="welcome-actions">
         <Button look="primary" onClick={() => location.reload()}>

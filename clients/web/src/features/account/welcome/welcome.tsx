@@ -9,6 +9,7 @@ import { Button } from '../../../ui/button.tsx';
 import { Failure } from '../../../ui/failure.tsx';
 import { NameField, UncheckedNames } from '../../../ui/joining.tsx';
 import { LanguageField } from '../../../ui/language-field.tsx';
+import { OperatorLine } from '../../../ui/operator.tsx';
 import { useAction } from '../../../ui/use-action.ts';
 import { WelcomeFrame } from '../../../ui/welcome-frame.tsx';
 import { IntoApp, JoinForm, OutOfWebView } from '../../ways-in/on-use.ts';
@@ -142,6 +143,7 @@ export function Welcome(props: {
       )}
       <PasskeyOptions capabilities={view.capabilities} />
       <p className="welcome-promise">{t('promise')}</p>
+      <OperatorLine />
       <LanguageField />
     </WelcomeFrame>
   );

@@ -11,6 +11,7 @@ import { PersonAvatar } from '../../../ui/avatar.tsx';
 import { Button, IconButton } from '../../../ui/button.tsx';
 import { DEVICE_KINDS, deviceInWords, troubleToExplain } from '../../../ui/device-words.ts';
 import { sharesName, shownName } from '../../../ui/distinct-name.ts';
+import { OperatorContact } from '../../../ui/operator.tsx';
 import { PersonName } from '../../../ui/person-name.tsx';
 import { Phrases } from '../../../ui/phrases.tsx';
 import { onlineFirst, presenceOf } from '../../../ui/presence.ts';
@@ -178,6 +179,7 @@ function Trouble({ trouble }: { readonly trouble: NonNullable<DeviceView['troubl
     <div className="details-trouble">
       <p>
         {fromEngine(trouble, 'reason')} {fromEngine(trouble, 'help')}
+        <OperatorContact after={trouble.help} />
       </p>
       <Button look="quiet" onClick={() => openDialog('connection')}>
         {t('checkConnection')}

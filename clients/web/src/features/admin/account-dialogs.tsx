@@ -1,0 +1,75 @@
+import { ACCOUNT_LABEL_BYTES_MAX } from '@rockpool/protocol/limits';
+import { type FormEvent, useState } from 'react';
+import { useServices } from '../../platform/services.ts';
+import { Button } from '../../ui/button.tsx';
+import { Dialog } from '../../ui/dialog.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { TextField } from '../../ui/field.tsx';
+import { tooLongInWords } from '../../ui/too-long.ts';
+import { useAction } from '../../ui/use-action.ts';
+import { t } from './texts.ts';
+
+interface AccountProps {
+  readonly id: string;
+  readonly label: string | undefined;
+  readonly onClose: () => void;
+}
+
+export function LabelDialog({ id, label = '', onClose }: AccountProps) {
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  const [typed, setTyped] = useState(label);
+  const save = async (event: FormEvent) => {
+    event.preventDefault();
+    if ((await run(() => rockpool.labelAccount(id, typed))).ok) onClose();
+  };
+  const isTooLong = tooLongInWords(typed, ACCOUNT_LABEL_BYTES_MAX) !== undefined;
+  return (
+    <Dialog title={t('label.account', { id })} onClose={onClose}>
+      <form className="dialog-form" onSubmit={save}>
+        <TextField
+          label={t('label')}
+          hint={t('label.hint')}
+          value={typed}
+          bytesMax={ACCOUNT_LABEL_BYTES_MAX}
+          onChange={({ target }) => setTyped(target.value)}
+        />
+        {error && <Failure error={error} />}
+        <Button look="primary" type="submit" busy={busy} disabled={isTooLong}>
+          {t('label.save')}
+        </Button>
+      </form>
+    </Dialog>
+  );
+}
+
+export function DeleteDialog(props: AccountProps & { readonly onDeleted: () => Promise<void> }) {
+  const { id, label, onClose } = props;
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  const remove = async () => {
+    if (!(await run(() => rockpool.administer({ op: 'delete', account: id }))).ok) return;
+    if (label !== undefined && !(await run(() => rockpool.labelAccount(id, ''))).ok) return;
+    onClose();
+    await props.onDeleted();
+  };
+  return (
+    <Dialog title={t('delete.title')} onClose={onClose}>
+      <p>
+        <strong>
+          <bdi>{label}</bdi>
+        </strong>{' '}
+        <code>{id}</code>
+      </p>
+      <p>{t('delete.effect')}</p>
+      <p>{t('delete.stays')}</p>
+      {error && <Failure error={error} />}
+      <div className="dialog-actions">
+        <Button onClick={onClose}>{t('delete.cancel')}</Button>
+        <Button look="danger" busy={busy} onClick={remove}>
+          {t('delete.confirm')}
+        </Button>
+      </div>
+    </Dialog>
+  );
+}
