@@ -295,3 +295,15 @@ t.test('[RING-4] a closed browser is told of a call at once, and of its end', as
   t.same(lines(ben), ['missed']);
   await ben.stop();
 });
+
+t.test('a call rings for somebody who has joined by a link for many', async (t) => {
+  const { world, a, b } = await twoInAPool();
+  const { link } = await a.succeeds(a.rockpool.invite(a.pool.id, 5));
+  const newcomer = world.device().open(link.slice(link.indexOf('#') + 1));
+  await newcomer.succeeds(newcomer.rockpool.createAccount());
+  await a.until('all are connected', () => a.connectedDevices === 2);
+  await world.time.pass(MOMENT_MS);
+  await enter(a);
+  t.same([b, newcomer].map(rings), [true, true]);
+  await stopAll(a, b, newcomer);
+});

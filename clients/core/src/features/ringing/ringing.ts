@@ -97,9 +97,12 @@ class PoolRinging {
     const call = { caller: entry.author.userId, steps: notes.filter(RING.has) };
     if (entry.kind !== 'text' || !isCall(call)) return {};
     const { members, userId } = this.#room;
-    // A newcomer has not missed the calls from before they joined.
+    // A newcomer has not missed the calls from before they joined. The time counts too, because a first log cites no link
+    // after one that level 1 lacks, such as an invite for many.
+    const { poolSeq, ms } = origin.written;
+    const states = this.#engine.chains.pool(this.#room.ref)?.states;
     const present = [...members.all()].filter(
-      ([, it]) => it.entry.joinedSeq <= origin.written.poolSeq,
+      ([, { entry: it }]) => it.joinedSeq <= poolSeq || (states?.[it.joinedSeq]?.timeMs ?? ms) < ms,
     );
     if (!present.some(([user]) => user === userId))
       return { ring: { state: 'accepted', acceptedBy: [], declinedBy: [] }, isFixed: true };
