@@ -16,7 +16,7 @@ import {
   type UserState,
 } from '@rockpool/protocol';
 import { LEVEL_2_POOLS_MAX } from '@rockpool/protocol/limits';
-import type { AccountRow, AccountSettings } from '../directory/account-rows.ts';
+import type { AccountRow, StoredSettings } from '../directory/account-rows.ts';
 import type { BranchesRow, PoolBranchState } from '../directory/branch-rows.ts';
 import type { GraceRow } from '../directory/grace.ts';
 import {
@@ -66,7 +66,7 @@ export class DirectoryView {
   #admins: Promise<readonly Ref[]> | undefined;
   /** Cached, because each hello frame needs them. */
   #graces: ReturnType<typeof gracesOf> | undefined;
-  #accountSettings: Promise<AccountSettings> | undefined;
+  #accountSettings: Promise<StoredSettings> | undefined;
   #settingsLevel = 0;
 
   constructor(cluster: Cluster, nowMs: () => number) {
@@ -176,7 +176,7 @@ export class DirectoryView {
     return (await this.account(user)).suspendedMs !== undefined;
   }
 
-  accountSettings(): Promise<AccountSettings> {
+  accountSettings(): Promise<StoredSettings> {
     if (this.#settingsLevel !== this.#cluster.level) this.accountSettingsChanged();
     this.#settingsLevel = this.#cluster.level;
     this.#accountSettings ??= accountSettings(this.#cluster).catch((error: unknown) => {

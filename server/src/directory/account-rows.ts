@@ -49,7 +49,8 @@ const accountSettingsShape = map(
   { v, ...accountSettingsFields },
   { level: uint(), ...operatorFields },
 );
-export type AccountSettings = Omit<ShapeType<typeof accountSettingsShape>, 'v' | 'level'>;
+export type StoredSettings = Omit<ShapeType<typeof accountSettingsShape>, 'v' | 'level'>;
+export type AccountSettings = Omit<StoredSettings, 'contact' | 'notice'>;
 export const accountSettingsRow = versioned(accountSettingsShape);
 
 export const MANY_POOLS_LEVEL = 3;
@@ -60,7 +61,7 @@ export function poolsMaxAt(level: number): number {
 }
 
 /** A row of level 2 has 64 pools also if the operator has changed only another setting, so that number rises with the level. */
-export function settingsIn(row: Uint8Array | undefined, level: number): AccountSettings {
+export function settingsIn(row: Uint8Array | undefined, level: number): StoredSettings {
   const pools = poolsMaxAt(level);
   if (row === undefined) return { register: 'invited', devices: USER_DEVICES_MAX, pools };
   const { level: written, ...set } = accountSettingsRow.decode(row);

@@ -3,13 +3,13 @@
 import { accept } from '@rockpool/protocol';
 import {
   type AccountRow,
-  type AccountSettings,
   accountRow,
   accountSettingsRow,
   DAY_MS,
   isDeletedIn,
   MANY_POOLS_LEVEL,
   poolsMaxAt,
+  type StoredSettings,
   settingsIn,
 } from './account-rows.ts';
 import type { CommandOf } from './commands.ts';
@@ -100,11 +100,7 @@ export const setOperator: Handler<CommandOf<'setOperator'>> = {
   },
 };
 
-function writeSettings(
-  rows: Rows,
-  changes: Partial<AccountSettings>,
-  ruleVersion: number,
-): Outcome {
+function writeSettings(rows: Rows, changes: Partial<StoredSettings>, ruleVersion: number): Outcome {
   const before = settingsIn(rows(ACCOUNT_SETTINGS_KEY), ruleVersion);
   const written = ruleVersion < MANY_POOLS_LEVEL ? {} : { level: ruleVersion };
   const value = accountSettingsRow.encode({ ...before, ...changes, ...written });

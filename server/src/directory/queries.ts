@@ -13,7 +13,7 @@ import {
   slotOf,
   type UserState,
 } from '@rockpool/protocol';
-import { type AccountRow, type AccountSettings, accountRow, settingsIn } from './account-rows.ts';
+import { type AccountRow, accountRow, type StoredSettings, settingsIn } from './account-rows.ts';
 import {
   ACCOUNT_SETTINGS_KEY,
   ADMINS_KEY,
@@ -188,7 +188,7 @@ export async function account(reader: RowReader, user: Ref): Promise<AccountRow>
 
 export async function accountSettings(
   reader: RowReader & { readonly level: number },
-): Promise<AccountSettings> {
+): Promise<StoredSettings> {
   const row = await reader.get(META_SLOT, ACCOUNT_SETTINGS_KEY);
   return settingsIn(row, reader.level);
 }
