@@ -34,6 +34,7 @@ import { needsBench } from './src/needs/needs-bench.ts';
 import { photosBench } from './src/photos/photos-bench.ts';
 import { raftBench } from './src/raft/raft-bench.ts';
 import { joinBench, reconnectBench } from './src/reconnect/reconnect-bench.ts';
+import { restBench } from './src/rest/rest-bench.ts';
 import { scaleBench } from './src/scale/scale-bench.ts';
 import { shareBench } from './src/share/share-bench.ts';
 import { signalBench } from './src/signal/signal-bench.ts';
@@ -62,6 +63,7 @@ const BENCHES: readonly Bench[] = [
   needsBench,
   photosBench,
   reconnectBench,
+  restBench,
   scaleBench,
   shareBench,
   signalBench,

@@ -13,4 +13,5 @@ export { forwardPort } from './network/forward-port.ts';
 export { NetworkNamespaces } from './network/network-namespaces.ts';
 export { Person } from './person.ts';
 export { RunningCluster } from './servers/cluster.ts';
+export { OutputLog } from './servers/output-log.ts';
 export { becomes } from './waiting.ts';

@@ -192,7 +192,7 @@ ${table(MAILBOX)}
 ## One container
 
 The [container of a machine](../../deploy/README.md) takes the variables of a node (but no \`ROCKPOOL_CONFIG\`), those of the
-mailbox, and these. Its log is text by default, and its node has the HTTP port 7480 on loopback.
+mailbox, and these. By default its log is text, STUN is not batched, and its node has the HTTP port 7480 on loopback.
 
 | variable | value |
 | --- | --- |

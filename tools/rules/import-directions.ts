@@ -226,7 +226,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
     node: true,
   })),
   { path: 'e2e/main.ts', files: ['e2e', 'tools/test-bundle.ts'], packages: 'any', node: true },
-  { path: 'bench', files: ['bench'], packages: 'any', node: true },
+  { path: 'bench', files: ['bench', 'tools/test-bundle.ts'], packages: 'any', node: true },
   {
     path: 'tools/release',
     files: [

@@ -14,6 +14,9 @@ const FILE_NAME = /\.(pem|crt|cer|key)$/i;
 const KEY = /-----BEGIN (?:RSA |EC )?PRIVATE KEY-----[^-]+-----END [A-Z ]+-----/g;
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
+/** Parsing the same keys again and again would be most of a resting front door's work. */
+let last: { readonly input: string; readonly chosen: KeyAndCertificate } | undefined;
+
 /** Of several that fit, it takes the one that is valid longest, with its longest chain. Throws an OperatorFailure. */
 export function readOwnCertificate(path: string, hosts: readonly string[]): KeyAndCertificate {
   try {
@@ -22,7 +25,9 @@ export function readOwnCertificate(path: string, hosts: readonly string[]): KeyA
       : [path];
     if (files.length > FILES_MAX) throw new Error(`it has more than ${FILES_MAX} files`);
     const texts = files.map((file) => readShortFile(file, FILE_BYTES_MAX));
-    return chooseCertificate(texts, hosts);
+    const input = JSON.stringify([hosts, texts]);
+    if (last?.input !== input) last = { input, chosen: chooseCertificate(texts, hosts) };
+    return last.chosen;
   } catch (cause) {
     const { code, message } = cause as NodeJS.ErrnoException;
     const hint = code === 'EACCES' ? ` Let user ${process.getuid?.()} read it.` : '';

@@ -5,7 +5,6 @@ import type { EventEmitter } from 'node:events';
 import type { Server as HttpServer } from 'node:http';
 import { createServer as createHttp2Server } from 'node:http2';
 import { createConnection, createServer, type Server, type Socket } from 'node:net';
-import { pipeline } from 'node:stream';
 import { createServer as createTlsServer } from 'node:tls';
 import type { KeyAndCertificate } from './certificate.ts';
 import { LOOPBACK } from './free-ports.ts';
@@ -62,6 +61,8 @@ function unlessTurn(socket: Socket, relayPort: number | undefined, otherwise: ()
     if (relayPort === undefined || bytes.readUInt8() > STUN_FIRST_BYTE_MAX) return otherwise();
     const relay = createConnection({ host: LOOPBACK, port: relayPort, noDelay: true });
     // A failure closes both sockets, and the client then tries its other paths.
-    pipeline(socket, relay, socket, () => relay.destroy());
+    relay.on('error', () => socket.destroy());
+    socket.once('close', () => relay.destroy());
+    socket.pipe(relay).pipe(socket);
   });
 }

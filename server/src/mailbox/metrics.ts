@@ -1,7 +1,7 @@
 // The metrics of a mailbox. No label names a pool, an account or an address.
 
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
-import { processMetrics } from '../observability/metrics.ts';
+import { withProcessMetrics } from '../observability/metrics.ts';
 import type { Backups } from './backup/backups.ts';
 import type { RouteParts } from './routes.ts';
 
@@ -33,7 +33,6 @@ export class MailboxMetrics {
     { keeper, waits, tickets }: Pick<RouteParts, 'keeper' | 'waits' | 'tickets'>,
     quotaBytes: number,
   ): void {
-    processMetrics(this.#registry);
     const gauge = this.#gauge;
     gauge('rockpool_mailbox_bytes', 'What the items count in the quota', () => keeper.total.bytes);
     gauge('rockpool_mailbox_quota_bytes', 'The quota for all items', () => quotaBytes);
@@ -89,6 +88,6 @@ export class MailboxMetrics {
   };
 
   text(): Promise<string> {
-    return this.#registry.metrics();
+    return withProcessMetrics(this.#registry).metrics();
   }
 }

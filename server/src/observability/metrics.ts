@@ -12,8 +12,9 @@ const MISNAMED = [
 ];
 const COMMIT_BUCKETS_SECONDS = [0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10];
 
-/** What every program of Rockpool reports. */
-export function processMetrics(registry: Registry): void {
+/** Adds what every program of Rockpool reports. It waits for the first request, because it wakes the process every 10 ms. */
+export function withProcessMetrics(registry: Registry): Registry {
+  if (registry.getSingleMetric('rockpool_build_info') !== undefined) return registry;
   collectDefaultMetrics({ register: registry });
   for (const name of MISNAMED) registry.removeSingleMetric(name);
   new Gauge({
@@ -22,6 +23,7 @@ export function processMetrics(registry: Registry): void {
     labelNames: ['version'],
     registers: [registry],
   }).set({ version: VERSION }, 1);
+  return registry;
 }
 
 export class Metrics {
@@ -47,7 +49,6 @@ export class Metrics {
 
   constructor() {
     const registers = [this.#registry];
-    processMetrics(this.#registry);
     const sums = this.#sums;
     const sumOf = (name: keyof typeof sums) =>
       function (this: Counter) {
@@ -141,7 +142,7 @@ export class Metrics {
   /** In the text format of Prometheus. */
   async text(): Promise<string> {
     await this.#readGauges();
-    return await this.#registry.metrics();
+    return await withProcessMetrics(this.#registry).metrics();
   }
 
   /** Registers gauges whose values are read from `sources` at each request. */

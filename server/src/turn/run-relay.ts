@@ -10,14 +10,19 @@ import { isTcpPortFree, isUdpPortFree, LOOPBACK } from '../launcher/free-ports.t
 import { addressesByDns } from '../neighbours/other-machines.ts';
 import { OperatorFailure } from '../operator-errors.ts';
 import { replaceFile } from '../replace-file.ts';
-import { addressLines, findRelayAddress, type RelayAddress } from './relay-address.ts';
+import {
+  addressLines,
+  findRelayAddress,
+  localAddresses,
+  type RelayAddress,
+} from './relay-address.ts';
 import { relayConfiguration } from './relay-configuration.ts';
 
 const PROGRAM = 'turnserver';
 const LOOKUP_EVERY_MS = 60_000;
 const RESTART_AFTER_MS = 5_000;
-/** Its other lines are a long greeting, and the private addresses that every client tries. */
-const WORTH_LOGGING = /^(?!.*A peer IP).*\b(ERROR|Cannot bind)/;
+/** Its other lines are a long greeting, or are about single clients. */
+const WORTH_LOGGING = /^(?!.*(A peer IP|check_stun_auth|session \d)).*\b(error|cannot bind)/i;
 
 export interface RelayOptions {
   readonly host: string;
@@ -96,15 +101,19 @@ export class Relay {
   #run(): void {
     const { say } = this.#options;
     const lines = ['log-file=stdout', 'pidfile=relay.pid', 'userdb=relay.db'];
+    // Coturn would not start on a machine that has only loopback.
+    if (localAddresses().every((it) => /^(127\.|::1$|fe80:)/.test(it)))
+      lines.push(`listening-ip=${LOOPBACK}`);
     const args = [...lines, ...addressLines(this.#address)].map((line) => `--${line}`);
     const child = spawn(PROGRAM, ['-c', join(this.#dir, 'turnserver.conf'), ...args], {
       cwd: this.#dir,
-      stdio: ['ignore', 'pipe', 'inherit'],
+      stdio: ['ignore', 'pipe', 'pipe'],
     });
     this.#child = child;
-    createInterface(child.stdout).on('line', (line) => {
-      if (WORTH_LOGGING.test(line)) say(`relay: ${line}`);
-    });
+    for (const stream of [child.stdout, child.stderr])
+      createInterface(stream).on('line', (line) => {
+        if (WORTH_LOGGING.test(line)) say(`relay: ${line}`);
+      });
     child.on('error', ({ message }) => say(`relay: ${message}`));
     child.once('close', (code, signal) => {
       this.#child = undefined;

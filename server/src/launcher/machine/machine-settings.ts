@@ -121,6 +121,8 @@ export function readMachineSettings(env: Environment): MachineSettings {
         host === origin.hostname || stunPort === '0' ? '' : `stun:${host}:${stunPort}`,
       ROCKPOOL_TURN_URLS: hasRelay ? turnUrls.join() : '',
       ROCKPOOL_BACKUP_DIR: join(dataDir, 'backups'),
+      // Batches need a thread, and pay only at thousands of requests a second.
+      ROCKPOOL_STUN_BATCHED: 'no',
       ROCKPOOL_LOG_FORMAT: 'text',
       ...Object.fromEntries(given),
       ROCKPOOL_DATA: nodeDirectory(dataDir, '1'),
