@@ -43,8 +43,13 @@ export class Internet {
 
   constructor(options: InternetOptions) {
     this.#options = options;
-    const resolve = `mount --bind '${join(options.directory, 'resolv.conf')}' /etc/resolv.conf && exec "$@"`;
-    this.enter = [...options.enter, 'sh', '-c', resolve, 'sh'];
+    this.enter = this.withDns(options.enter);
+  }
+
+  /** Arguments before a command that run it in any namespace with this DNS server. */
+  withDns(enter: readonly string[]): readonly string[] {
+    const resolve = `mount --bind '${join(this.#options.directory, 'resolv.conf')}' /etc/resolv.conf && exec "$@"`;
+    return [...enter, 'sh', '-c', resolve, 'sh'];
   }
 
   get rootPath(): string {
@@ -60,7 +65,7 @@ export class Internet {
     await this.name(AUTHORITY, [address]);
     this.#dns = await this.#spawn([
       ...['dnsmasq', '--keep-in-foreground', '--user=root', '--pid-file', '--conf-file=/dev/null'],
-      ...['--no-resolv', '--no-hosts', `--addn-hosts=${this.#names}`, '--local=/test/'],
+      ...['--no-resolv', '--no-hosts', `--addn-hosts=${this.#names}`, '--local=/test/internal/'],
       ...['--bind-interfaces', `--listen-address=${address}`],
     ]);
     const config = ['--config', join(directory, 'Caddyfile'), '--adapter', 'caddyfile'];
