@@ -104,6 +104,8 @@ monitoring:
 
 # Further settings of the nodes (docs/reference/settings.md), such as { ROCKPOOL_LOG_FORMAT: text }.
 settings: {}
+# The name of a Secret with further ones, such as ROCKPOOL_ALERT_WEBHOOK.
+settingsSecret: ""
 # For files that settings name, such as ROCKPOOL_TURN_SECRET_FILE.
 extraVolumes: []
 extraVolumeMounts: []

@@ -64,6 +64,9 @@ spec:
             - { name: ROCKPOOL_PEER_ANNOUNCE, value: "$(POD).{{ include "rockpool.peers" . }}:7400" }
             {{- include "rockpool.clusterEnv" . | nindent 12 }}
             {{- include "rockpool.env" (mergeOverwrite $settings .Values.settings) | trim | nindent 12 }}
+          {{- with .Values.settingsSecret }}
+          envFrom: [{ secretRef: { name: {{ quote . }} } }]
+          {{- end }}
           ports:
             - { name: http, containerPort: 8080 }
             - { name: peers, containerPort: 7400 }

@@ -92,6 +92,21 @@ function withRelay(world: TestWorld, lifeMs: number, urls = ['turn:relay.example
   };
 }
 
+t.test('after its node has changed, a device uses the relays that are named now', async (t) => {
+  const world = new TestWorld();
+  withRelay(world, HOUR_MS);
+  const { a, b } = await twoInAPool(world);
+  withRelay(world, HOUR_MS, ['turn:living.example:3478']);
+  world.cluster.stopAll();
+  world.cluster.startAll();
+  await world.time.pass(20_000);
+  await a.succeeds(a.rockpool.hideAddress(true));
+  const hidden = () => [...world.peers.connections.values()].find(({ paths }) => paths.relayOnly);
+  await world.time.until('it connects anew', () => hidden() !== undefined);
+  t.same(hidden()?.paths.turn?.urls, ['turn:living.example:3478']);
+  await Promise.all([a.stop(), b.stop()]);
+});
+
 t.test('[CALL-3] a call sends no address of a device that hides it', async (t) => {
   const world = new TestWorld();
   withRelay(world, HOUR_MS);

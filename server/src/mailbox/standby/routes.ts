@@ -13,6 +13,8 @@ import { isFromPeer } from './peer-link.ts';
 import type { Role } from './role.ts';
 
 const CHANGES_WAIT_MS = 25_000;
+/** Others, such as Trailer, can make the proxy throw where nothing catches it. */
+const PASSED_HEADERS = ['authorization', 'content-type', 'content-length', 'transfer-encoding'];
 
 /** Returns a hook, after which only the active mailbox goes on with a request. */
 export function passOn(role: Role, visitorOf: (request: FastifyRequest) => string) {
@@ -26,7 +28,8 @@ export function passOn(role: Role, visitorOf: (request: FastifyRequest) => strin
     // Two mailboxes with different choices must not pass a request back and forth.
     if (isFromPeer(raw)) throw new Refusal('noActive');
     if (Number(raw.headers['content-length']) > DISCARDED_BYTES_MAX) throw new Refusal('tooLarge');
-    raw.headers[VISITOR_HEADER] = visitorOf(request);
+    const needed = Object.entries(raw.headers).filter(([name]) => PASSED_HEADERS.includes(name));
+    raw.headers = { ...Object.fromEntries(needed), [VISITOR_HEADER]: visitorOf(request) };
     // The path of the matched route, since the link also opens /peer.
     raw.url = request.routeOptions.url;
     reply.hijack();

@@ -1,5 +1,5 @@
-// The cluster's TURN servers with their credentials. Requested after each authentication if missing or due,
-// and renewed by a timer long before they expire.
+// The cluster's TURN servers with their credentials. Requested after each authentication, since machines come
+// and go, and renewed by a timer long before they expire.
 
 import type { Result, ServerFrame } from '@rockpool/protocol';
 import type { Clock, TurnServer } from '../../base/ports.ts';
@@ -39,14 +39,16 @@ export class Relays {
     return this.#answer?.turn;
   }
 
-  /** Requests the relays if they are missing or due. Resolves when that has succeeded or failed. */
+  /** Requests the relays. If they are missing or due, it resolves only when that has succeeded or failed. */
   refresh(): Promise<void> {
-    const found = this.#answer;
-    if (found?.turn !== undefined && this.#host.nowMs() < found.renewAtMs) return Promise.resolve();
     this.#asking ??= this.#ask().finally(() => {
       this.#asking = undefined;
     });
-    return this.#asking;
+    return this.#isDue ? this.#asking : Promise.resolve();
+  }
+
+  get #isDue(): boolean {
+    return this.#answer?.turn === undefined || this.#host.nowMs() >= this.#answer.renewAtMs;
   }
 
   stop(): void {
@@ -66,10 +68,13 @@ export class Relays {
     const turn = urls.length === 0 ? undefined : { urls, username, credential };
     const before = this.#answer;
     const now = this.#host.nowMs();
-    const renewAtMs = expiry === undefined ? Infinity : now + (expiry - now) * RENEW_AFTER_SHARE;
+    // Open connections keep their credentials until those are due.
+    const kept = this.#isDue ? undefined : before;
+    const lifeMs = (expiry ?? Infinity) - now;
+    const renewAtMs = Math.min(kept?.renewAtMs ?? Infinity, now + lifeMs * RENEW_AFTER_SHARE);
     this.#answer = { turn, renewAtMs };
     if (renewAtMs !== Infinity) this.#refreshAfter(Math.max(RETRY_MS, renewAtMs - now));
-    if (before !== undefined && before.turn === undefined && turn === undefined) return;
+    if (kept || (before !== undefined && before.turn === undefined && turn === undefined)) return;
     this.#host.onRelays(before?.turn === undefined ? 'first' : 'renewed');
   }
 
