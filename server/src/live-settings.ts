@@ -96,7 +96,10 @@ export class LiveSettings {
   #openRelays({ turn, relay }: Config): () => RelayAccess {
     const relays = openRelayAccess(turn, Date.now);
     if (turn.access?.kind === 'password') this.#log.warn(STATIC_TURN_WARNING);
-    this.#relayDigest = relay && secretDigest(secretFileOf(relay));
+    const ofCluster = turn.access?.kind === 'secret' && turn.access.isOfCluster && turn.access.file;
+    this.#relayDigest = ofCluster
+      ? secretDigest(ofCluster, true)
+      : relay && secretDigest(secretFileOf(relay));
     return relays;
   }
 }

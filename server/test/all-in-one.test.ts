@@ -3,15 +3,16 @@ import { createHmac } from 'node:crypto';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
-import { createServer as createHttpServer } from 'node:http';
-import { connect as connectHttp2 } from 'node:http2';
-import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
+import { createServer as createHttpServer, IncomingMessage, ServerResponse } from 'node:http';
+import { connect as connectHttp2, createServer as createHttp2Server } from 'node:http2';
+import { type AddressInfo, connect, createServer, type Server, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { connect as connectTls } from 'node:tls';
 import { isInitialised } from '@rockpool/cluster';
 import { until } from '@rockpool/system/testing';
+import { createProxyServer } from 'httpxy';
 import t, { type Test } from 'tap';
 import { loadConfig } from '../src/config.ts';
 import { type FrontDoorOptions, openFrontDoor } from '../src/launcher/front-door.ts';
@@ -19,6 +20,7 @@ import { prepareMachine } from '../src/launcher/machine/machine-commands.ts';
 import { ownPeerAddress, prepareData } from '../src/launcher/machine/machine-data.ts';
 import { readMachineSettings } from '../src/launcher/machine/machine-settings.ts';
 import { readOwnCertificate, watchOwnCertificate } from '../src/launcher/own-certificate.ts';
+import { frameBody, OpenRequests } from '../src/launcher/proxied-requests.ts';
 import { securePort } from '../src/launcher/secure-port.ts';
 import { OtherMachines } from '../src/neighbours/other-machines.ts';
 import { openRelayAccess, relaySecretOf } from '../src/turn/relay-access.ts';
@@ -191,4 +193,37 @@ t.test('only behind a proxy does X-Forwarded-For reach the node', async (t) => {
   t.equal(await (await door(t, 'a')).get('/'), 'a node / for 127.0.0.1');
   const proxied = await door(t, 'a', { isBehindProxy: true });
   t.equal(await proxied.get('/'), 'a node / for 192.0.2.7, 127.0.0.1');
+});
+
+t.test('a request that announces trailers is served', async (t) => {
+  const socket = connect((await door(t, 'a')).opened.port, '127.0.0.1');
+  socket.write('GET / HTTP/1.1\r\nhost: localhost\r\ntrailer: x\r\nconnection: close\r\n\r\n');
+  t.match(await text(socket), 'a node /');
+});
+
+t.test('an HTTP/2 body without a length stays the body of its request', async (t) => {
+  const echo = createHttpServer(async (request, response) => response.end(await text(request)));
+  const target = `http://127.0.0.1:${await listen(t, echo)}`;
+  const proxy = createHttp2Server((request, response) => {
+    frameBody(request);
+    void createProxyServer().web(request, response, { target });
+  });
+  const session = connectHttp2(`http://127.0.0.1:${await listen(t, proxy)}`);
+  for (const method of ['GET', 'DELETE', 'OPTIONS', 'POST']) {
+    const stream = session.request({ ':method': method }, { endStream: false });
+    t.equal(await text(stream.end('a body')), 'a body', method);
+  }
+  session.close();
+});
+
+t.test('open requests are limited for each address, and in all', async (t) => {
+  const open = new OpenRequests({ all: 3, ofAddress: 1 });
+  const response = new ServerResponse(new IncomingMessage(new Socket()));
+  const from = ['192.0.2.1', '192.0.2.1', undefined, undefined, '192.0.2.2'];
+  t.same(
+    from.map((it) => open.admit(it, response)),
+    [true, false, true, true, false],
+  );
+  response.emit('close');
+  t.ok(open.admit('192.0.2.1', response));
 });

@@ -30,6 +30,7 @@ import {
 } from './front-door-routes.ts';
 import { NO_NODE_PAGE } from './no-node-page.ts';
 import type { PhoneCertificate } from './phone-certificate.ts';
+import { frameBody, OpenRequests } from './proxied-requests.ts';
 import { type SecurePort, securePort } from './secure-port.ts';
 
 const LOOPBACK_ADDRESSES = ['127.0.0.1', '::1'];
@@ -39,6 +40,8 @@ const CHALLENGE_PORT = 80;
 const HTTPS_PORT = 443;
 const PROBE_EVERY_MS = 500;
 const PROBE_TIMEOUT_MS = 1000;
+/** Each WebSocket takes one of about 28,000 local ports. */
+const CONNECTIONS_MAX = 25_000;
 const UPGRADE_TIMEOUT_MS = 5000;
 /** After Node's own 5 seconds, almost every message would wait two round trips for a new connection. */
 const IDLE_CONNECTION_MS = 120_000;
@@ -105,6 +108,7 @@ class NodeProxy implements FrontDoor {
   /** With a timeout, it closes idle connections before their server does, as that announces. */
   readonly #agent = new Agent({ keepAlive: true, timeout: IDLE_CONNECTION_MS });
   readonly #proxy = createProxyServer({ xfwd: true });
+  readonly #open = new OpenRequests();
   readonly #ready = new Set<string>();
   readonly #sockets = new Set<Socket>();
   #timer: NodeJS.Timeout | undefined;
@@ -182,6 +186,7 @@ class NodeProxy implements FrontDoor {
 
   /** Resolves to the port. */
   async #listen(server: Server, port: number, host: string): Promise<number> {
+    server.maxConnections = CONNECTIONS_MAX;
     server.on('connection', (socket) => {
       this.#sockets.add(socket);
       socket.once('close', () => this.#sockets.delete(socket));
@@ -266,6 +271,9 @@ class NodeProxy implements FrontDoor {
     request.url = route.path;
     this.#nameVisitor(request);
     const { mailboxPort, machine } = this.#options;
+    const address = machine?.isBehindProxy ? undefined : request.socket.remoteAddress;
+    if (!this.#open.admit(address, response)) return answerNotReady(response);
+    frameBody(request);
     const remote = machine?.others && (await this.#elsewhere(request, route));
     if (remote) return this.#passOn(request, response, remote);
     if (mailboxPort !== undefined && (route.kind === 'any' || machine) && isMailboxPath(route.path))
@@ -275,8 +283,11 @@ class NodeProxy implements FrontDoor {
         const target = `http://127.0.0.1:${upstream.port}`;
         await this.#proxy.web(request, response, { target, agent: this.#agent });
         return;
-      } catch {
-        this.#setReady(upstream.name, false);
+      } catch (error) {
+        // A visitor can cause other failures, so the next probe decides about those.
+        if ((error as NodeJS.ErrnoException).code === 'ECONNREFUSED')
+          this.#setReady(upstream.name, false);
+        this.#probedMs = -Infinity;
         if (response.headersSent || !isRepeatable(request)) break;
       }
     }
@@ -320,10 +331,12 @@ class NodeProxy implements FrontDoor {
     const upstream = await this.#reachable(route);
     request.url = route.kind === 'node' || route.kind === 'any' ? route.path : '/';
     this.#nameVisitor(request);
+    frameBody(request);
     const remote = await this.#elsewhere(request, route);
     const target = remote?.origin ?? (upstream && { host: '127.0.0.1', port: upstream.port });
     if (target === undefined) {
       socket.end('HTTP/1.1 503 Service Unavailable\r\ncontent-length: 0\r\n\r\n');
+      socket.destroySoon();
       return;
     }
     const options = {
@@ -336,7 +349,8 @@ class NodeProxy implements FrontDoor {
       socket.once('close', () => inner.destroy());
     } catch {
       // The refusal of the node has been forwarded, or the node has just died. The client retries.
-      socket.end();
+      if (remote) this.#options.machine?.others?.forget();
+      socket.destroySoon();
     }
   }
 

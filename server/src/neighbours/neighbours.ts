@@ -4,6 +4,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { createProxyServer, proxyUpgrade } from 'httpxy';
+import { frameBody } from '../launcher/proxied-requests.ts';
 import {
   ASKED_HEADER,
   CHALLENGE,
@@ -45,6 +46,7 @@ export async function openNeighbours(
   const serve = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const { url = '/', headers } = request;
     const isChallenge = CHALLENGE.test(url);
+    frameBody(request);
     nameVisitor(request);
     try {
       if (isChallenge) {
@@ -67,6 +69,7 @@ export async function openNeighbours(
   const upgrade = async (request: IncomingMessage, socket: Socket, head: Buffer): Promise<void> => {
     socket.on('error', () => socket.destroy());
     const { url = '/' } = request;
+    frameBody(request);
     nameVisitor(request);
     try {
       const { origin, prefix, agent } = await machines.readyNode();

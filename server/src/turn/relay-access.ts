@@ -53,14 +53,15 @@ export function openRelayAccess(turn: TurnConfig, nowMs: () => number): () => Re
   };
 }
 
-/** The relay faces the internet, so it must not hold the secret that admits nodes. */
+/** The relay faces the internet, so it is not given the secret that admits nodes. */
 export function relaySecretOf(clusterSecret: string): string {
   return createHmac('sha256', clusterSecret).update('rockpool relay').digest('hex');
 }
 
 /** Tells secrets apart. It shows less of one than the credentials that every member gets. */
-export function secretDigest(path: string): string {
-  return createHmac('sha256', readSecret(path)).update('digest').digest('hex').slice(0, 8);
+export function secretDigest(path: string, isOfCluster = false): string {
+  const secret = isOfCluster ? relaySecretOf(readText(path)) : readSecret(path);
+  return createHmac('sha256', secret).update('digest').digest('hex').slice(0, 8);
 }
 
 function readText(path: string): string {

@@ -1,4 +1,5 @@
-// The configuration of the relay (coturn) that runs beside the nodes. The relay forwards packets only to public internet addresses.
+// The configuration of the relay (coturn) that runs beside the nodes. It forwards only to public addresses, and where its
+// start allows that, to its own.
 
 /** Next to the port of the node's STUN server, 3478. */
 export const RELAY_PORT = 3479;

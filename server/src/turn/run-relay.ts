@@ -107,6 +107,8 @@ export class Relay {
     const args = [...lines, ...addressLines(this.#address)].map((line) => `--${line}`);
     const child = spawn(PROGRAM, ['-c', join(this.#dir, 'turnserver.conf'), ...args], {
       cwd: this.#dir,
+      // The other variables have secrets.
+      env: { PATH: process.env['PATH'] },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     this.#child = child;
