@@ -156,6 +156,7 @@ export const clientFrame = fc.oneof(
   frame('relays', { re }),
   frame('tickets', { re, pools: fc.array(ref, { minLength: 1, maxLength: 65 }) }),
   frame('listTicket', { re, pools: fc.array(ref, { minLength: 1, maxLength: 501 }) }),
+  frame('unconnected', { re, relay: fc.constantFrom('none', 'unreached', 'closed') }),
   frame('watch', { re, pools: fc.array(ref, { maxLength: 64 }) }),
   frame('signal', { re, pool: ref, to: id, body: upTo(2000, 1) }),
   frame('rendezvous', { re }),

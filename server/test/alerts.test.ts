@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import t from 'tap';
-import { Alerts, LASTING_ROUNDS } from '../src/alerts/alerts.ts';
+import { Alerts, LASTING_ROUNDS } from '../src/admin/alerts.ts';
 import { postAlert } from '../src/alerts/webhook.ts';
 import { nameProblems } from '../src/cli/dotenv-names.ts';
 import { readConfig } from '../src/config.ts';

@@ -15,7 +15,6 @@ import {
   type Result,
   refuse,
 } from '@rockpool/protocol';
-import { Alerts } from '../alerts/alerts.ts';
 import { postAlert } from '../alerts/webhook.ts';
 import { clusterRefusal, withCluster } from '../commands/cluster-refusal.ts';
 import type { CommandContext } from '../commands/command-context.ts';
@@ -27,6 +26,7 @@ import { poolsMaxAt } from '../directory/account-rows.ts';
 import { DELETION_LEVEL } from '../directory/apply-account.ts';
 import { accountSettings } from '../directory/queries.ts';
 import { accountPage } from './account-page.ts';
+import { Alerts } from './alerts.ts';
 import type { FailedConnections } from './failed-connections.ts';
 import { canReport, NodeReports, type ReportLog } from './node-reports.ts';
 import { overviewOf, reportOf } from './overview.ts';

@@ -4,7 +4,6 @@
 import { once } from 'node:events';
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
-import type { Config } from '../config.ts';
 
 const TIMEOUT_MS = 10_000;
 const HEADERS = {
@@ -14,7 +13,10 @@ const HEADERS = {
   'x-message': '{{.text}}',
 };
 
-type Settings = Pick<Config, 'alertWebhook' | 'publicOrigin'>;
+interface Settings {
+  readonly alertWebhook?: string;
+  readonly publicOrigin: string;
+}
 
 /** Resolves to the reason of a failure, which has no part of the URL. */
 export async function postAlert(

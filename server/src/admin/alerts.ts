@@ -2,7 +2,7 @@
 // most when there is no majority.
 
 import { ADMIN_FINDINGS_MAX, type Overview } from '@rockpool/protocol';
-import type { NodeReport, ReportLog } from '../admin/node-reports.ts';
+import type { NodeReport, ReportLog } from './node-reports.ts';
 
 const ROUND_MS = 15_000;
 /** A problem begins or ends after this many rounds in a row, which take a minute. A restart is shorter. */
