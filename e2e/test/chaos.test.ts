@@ -9,7 +9,14 @@ t.test('histories are linearizable while nodes are killed and paused', async (t)
   // The run is longer than the longest pause between faults, so that it has at least one fault.
   const lines: string[] = [];
   const report = (line: string): void => void lines.push(line);
-  await runChaos({ network: loopback, faults: PROCESS_FAULTS, minutes: 0.09, seed, report });
+  await runChaos({
+    network: loopback,
+    size: 3,
+    faults: PROCESS_FAULTS,
+    minutes: 0.09,
+    seed,
+    report,
+  });
   const last = lines.at(-1) ?? '';
   t.comment(`seed ${seed}: ${last}`);
   t.match(last, /[1-9]\d* operations/);

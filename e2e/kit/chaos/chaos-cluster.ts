@@ -1,40 +1,44 @@
-// Three node processes. One directory contains their data, logs and client sockets.
+// Three or five node processes. One directory contains their data, logs and client sockets.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { initCluster } from '@rockpool/cluster';
-import { KvNodeClient, type KvNodeState } from '@rockpool/cluster/testing';
+import { initFive, KvNodeClient, type KvNodeState } from '@rockpool/cluster/testing';
 import type { Route, TestNetwork } from './test-network.ts';
 
 const NODE_MAIN = join(import.meta.dirname, 'chaos-node-main.ts');
 const PEER_PORT = 7400;
-const READY_TRIES_MAX = 400;
+const READY_TRIES_MAX = 800;
 const READY_TRY_MS = 150;
-export const NODES = [0, 1, 2] as const;
 
 export class ChaosCluster {
   readonly directory: string;
+  readonly nodes: readonly number[];
   readonly #network: TestNetwork;
   readonly #running = new Map<number, ChildProcess>();
   readonly #killed = new WeakSet<ChildProcess>();
   /** Describes each node that ended unexpectedly. */
   readonly unexpectedExits: string[] = [];
 
-  private constructor(directory: string, network: TestNetwork) {
+  private constructor(directory: string, network: TestNetwork, size: number) {
+    this.nodes = Array.from({ length: size }, (_, at) => at);
     this.directory = directory;
     this.#network = network;
   }
 
-  static async make(directory: string, network: TestNetwork): Promise<ChaosCluster> {
-    const cluster = new ChaosCluster(directory, network);
+  static async make(directory: string, network: TestNetwork, size: 3 | 5): Promise<ChaosCluster> {
+    const cluster = new ChaosCluster(directory, network, size);
     try {
-      await initCluster({
-        dataDirs: NODES.map((node) => cluster.#path(node, 'data')),
-        nodes: NODES.map((node) => ({ name: `${node + 1}`, peerAddress: cluster.#peer(node) })),
+      await (size === 5 ? initFive : initCluster)({
+        dataDirs: cluster.nodes.map((node) => cluster.#path(node, 'data')),
+        nodes: cluster.nodes.map((node) => ({
+          name: `${node + 1}`,
+          peerAddress: cluster.#peer(node),
+        })),
       });
-      for (const node of NODES) await cluster.start(node);
+      for (const node of cluster.nodes) await cluster.start(node);
       await cluster.waitUntilReady();
       return cluster;
     } catch (error) {
@@ -101,14 +105,14 @@ export class ChaosCluster {
     }
   }
 
-  /** Resolves when every node has all entries, and every group has a leader. */
+  /** Resolves when every node votes and has all entries, and every group has a leader. */
   async waitUntilReady(): Promise<void> {
     let last: unknown = 'not every node is ready';
     for (let tries = 0; tries < READY_TRIES_MAX; tries += 1) {
       if (this.unexpectedExits.length > 0) throw new Error(this.unexpectedExits.join('; '));
       try {
-        const states = await Promise.all(NODES.map((node) => this.stateOf(node)));
-        if (states.every(({ ready }) => ready)) return;
+        const states = await Promise.all(this.nodes.map((node) => this.stateOf(node)));
+        if (states.every(({ ready, voters }) => ready && voters === this.nodes.length)) return;
       } catch (error) {
         last = error;
       }
@@ -118,7 +122,7 @@ export class ChaosCluster {
   }
 
   async end(): Promise<void> {
-    await Promise.all(NODES.map((node) => this.kill(node)));
+    await Promise.all(this.nodes.map((node) => this.kill(node)));
     await this.#network.remove();
   }
 

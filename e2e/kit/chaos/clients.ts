@@ -8,6 +8,7 @@ import {
   type Random,
   type Value,
 } from '@rockpool/cluster/testing';
+import type { ChaosCluster } from './chaos-cluster.ts';
 
 const CLIENTS = 9;
 /** One slot in each of three groups. */
@@ -18,6 +19,8 @@ const CALLS_OF_KEY_MAX = 400;
 const ANSWER_TIMEOUT_MS = 6_000;
 const OPEN_TIMEOUT_MS = 500;
 const AFTER_REFUSAL_MS = 40;
+/** Far longer than an election, and shorter than the minute after which votes move. */
+const SERVED_MS_MAX = 45_000;
 const AFTER_CALL_MS = 10;
 
 /** An acknowledged row that is written only once, so every replica must have it at the end. */
@@ -41,15 +44,15 @@ export class Clients {
   unknown = 0;
   /** The longest time between two acknowledged writes. */
   longestGap = { fromMs: 0, toMs: 0 };
-  readonly #socketOf: (node: number) => string;
+  readonly #cluster: ChaosCluster;
   readonly #random: Random;
   readonly #hotNames: { readonly slot: number; readonly name: string }[] = [];
   readonly #hot: readonly { readonly slot: number; readonly key: HotKey }[];
   #made = 0;
   #lastCommitAt = performance.now();
 
-  constructor(socketOf: (node: number) => string, random: Random) {
-    this.#socketOf = socketOf;
+  constructor(cluster: ChaosCluster, random: Random) {
+    this.#cluster = cluster;
     this.#random = random;
     this.#hot = SLOTS.flatMap((slot) =>
       Array.from({ length: HOT_KEYS_OF_SLOT }, () => ({ slot, key: this.#newKey(slot) })),
@@ -74,7 +77,7 @@ export class Clients {
 
   /** Calls a node. Records the operation in the history, unless the node refuses it. */
   async call(node: number, slot: number, key: string, call: Call): Promise<Operation | undefined> {
-    const opening = KvNodeClient.open(this.#socketOf(node), slot);
+    const opening = KvNodeClient.open(this.#cluster.socketOf(node), slot);
     const client = await withTimeout(OPEN_TIMEOUT_MS, opening, (late) => late.close());
     const invokedAt = performance.now();
     const add = (outcome: Operation['outcome']): Operation => {
@@ -98,12 +101,28 @@ export class Clients {
     }
   }
 
+  /** Rejects unless each of these nodes becomes ready, and acknowledges a new row in each slot. */
+  async requireService(nodes: readonly number[]): Promise<void> {
+    const untilMs = performance.now() + SERVED_MS_MAX;
+    const serves = async (node: number, slot: number) =>
+      (await this.#writeRow(node, slot)) && (await this.#cluster.stateOf(node)).ready;
+    for (const node of nodes) {
+      for (const slot of SLOTS) {
+        // The node may still be starting after the previous fault.
+        while (!(await serves(node, slot).catch(() => false))) {
+          if (performance.now() > untilMs) throw new Error(`node ${node + 1} does not serve`);
+          await sleep(AFTER_REFUSAL_MS);
+        }
+      }
+    }
+  }
+
   async #client(random: Random, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      const node = random.between(0, 2);
+      const node = random.pick(this.#cluster.nodes);
       try {
         const isDone = random.chance(0.2)
-          ? await this.#writeRow(node, random)
+          ? await this.#writeRow(node, random.pick(SLOTS))
           : await this.#useHotKey(node, random);
         await sleep(isDone ? AFTER_CALL_MS : AFTER_REFUSAL_MS);
       } catch {
@@ -113,8 +132,7 @@ export class Clients {
     }
   }
 
-  async #writeRow(node: number, random: Random): Promise<boolean> {
-    const slot = random.pick(SLOTS);
+  async #writeRow(node: number, slot: number): Promise<boolean> {
     const row = { slot, key: this.#newName('row'), value: this.#newName('value') };
     const done = await this.call(node, slot, row.key, { kind: 'put', value: row.value });
     if (done?.outcome === undefined) return false;

@@ -1,7 +1,7 @@
 // Injects random faults from a seed. Each lasts some seconds and is undone before the next. It does not change clocks. The
 // name is from Jepsen.
 import type { Random } from '@rockpool/cluster/testing';
-import { type ChaosCluster, NODES } from './chaos-cluster.ts';
+import type { ChaosCluster } from './chaos-cluster.ts';
 import type { Route } from './test-network.ts';
 
 const FAULT_MS = { min: 300, max: 6_000 };
@@ -9,42 +9,42 @@ const PAUSE_MS = { min: 200, max: 4_000 };
 
 /** Ends a fault. */
 type Undo = () => Promise<void>;
-export type Fault = (cluster: ChaosCluster, random: Random) => Promise<Undo>;
 
-/** The routes that each fault blocks. The nodes are in random order. */
-const CUTS: Readonly<Record<string, (a: number, b: number, c: number) => readonly Route[]>> = {
-  // A network partition: one node on one side, two on the other.
-  isolated: (a, b, c) => [...both(a, b), ...both(a, c)],
-  // One node can receive but not send.
-  mute: (a, b, c) => [route(a, b), route(a, c)],
-  // One node can send but not receive.
-  deaf: (a, b, c) => [route(b, a), route(c, a)],
-  oneWay: (a, b) => [route(a, b)],
-  // Two nodes can reach only the third.
-  bridge: (a, b) => both(a, b),
-  allApart: (a, b, c) => [...both(a, b), ...both(a, c), ...both(b, c)],
-};
+/** The nodes in random order: the largest minority, one more node, and the rest. */
+type Sides = readonly [a: Side, b: Side, c: Side];
+type Side = readonly number[];
+
+export interface Fault {
+  inject(cluster: ChaosCluster, sides: Sides): Promise<Undo>;
+  /** Only the minority is lost, so the others must go on serving. */
+  readonly sparesMajority?: true;
+}
+
+interface Watcher {
+  note(what: string): void;
+  requireService(nodes: readonly number[]): Promise<void>;
+}
 
 export const PROCESS_FAULTS: Readonly<Record<string, Fault>> = {
-  kill: (cluster, random) => killSome(cluster, random.shuffled(NODES).slice(0, 1)),
-  killMost: (cluster, random) => killSome(cluster, random.shuffled(NODES).slice(0, 2)),
-  killAll: (cluster) => killSome(cluster, NODES),
-  pause: (cluster, random) => pauseSome(cluster, random.shuffled(NODES).slice(0, 1)),
-  pauseMost: (cluster, random) => pauseSome(cluster, random.shuffled(NODES).slice(0, 2)),
+  kill: { inject: (cluster, [a]) => killSome(cluster, a), sparesMajority: true },
+  killMost: { inject: (cluster, [a, b]) => killSome(cluster, [...a, ...b]) },
+  killAll: { inject: (cluster) => killSome(cluster, cluster.nodes) },
+  pause: { inject: (cluster, [a]) => pauseSome(cluster, a), sparesMajority: true },
+  pauseMost: { inject: (cluster, [a, b]) => pauseSome(cluster, [...a, ...b]) },
 };
 
 export const ALL_FAULTS: Readonly<Record<string, Fault>> = {
   ...PROCESS_FAULTS,
-  ...Object.fromEntries(
-    Object.entries(CUTS).map(([name, routes]): [string, Fault] => [
-      name,
-      async (cluster, random) => {
-        const [a = 0, b = 1, c = 2] = random.shuffled(NODES);
-        await cluster.blockOnly(routes(a, b, c));
-        return () => cluster.blockOnly([]);
-      },
-    ]),
-  ),
+  // A network partition: the minority on one side, the majority on the other.
+  isolated: { ...cut((a, b, c) => both(a, [...b, ...c])), sparesMajority: true },
+  // The minority can receive but not send.
+  mute: cut((a, b, c) => routes(a, [...b, ...c])),
+  // The minority can send but not receive.
+  deaf: cut((a, b, c) => routes([...b, ...c], a)),
+  oneWay: cut((a, b) => routes(a, b)),
+  // Two sides can reach only the node between them.
+  bridge: cut((a, _, c) => both(a, c)),
+  allApart: cut((a, b, c) => [...both(a, b), ...both(a, c), ...both(b, c)]),
 };
 
 export class Nemesis {
@@ -53,20 +53,20 @@ export class Nemesis {
   readonly #faults: Readonly<Record<string, Fault>>;
   readonly #cluster: ChaosCluster;
   readonly #random: Random;
-  readonly #note: (what: string) => void;
+  readonly #watcher: Watcher;
   #waiting: readonly string[] = [];
 
   constructor(
     faults: Readonly<Record<string, Fault>>,
     cluster: ChaosCluster,
     random: Random,
-    note: (what: string) => void,
+    watcher: Watcher,
   ) {
     this.#faults = faults;
     this.counts = new Map(Object.keys(faults).map((name) => [name, 0]));
     this.#cluster = cluster;
     this.#random = random;
-    this.#note = note;
+    this.#watcher = watcher;
   }
 
   /** Injects faults until the signal aborts. The last fault is undone before this resolves. */
@@ -75,12 +75,21 @@ export class Nemesis {
       await sleep(this.#random.between(PAUSE_MS.min, PAUSE_MS.max), signal);
       if (signal.aborted) return;
       const name = this.#nextFault();
-      this.#note(name);
-      const undo = await this.#faults[name]?.(this.#cluster, this.#random);
+      this.#watcher.note(name);
+      const fault = this.#faults[name];
+      const nodes = this.#random.shuffled(this.#cluster.nodes);
+      const half = Math.floor(nodes.length / 2);
+      const sides = [
+        nodes.slice(0, half),
+        nodes.slice(half, half + 1),
+        nodes.slice(half + 1),
+      ] as const;
+      const undo = await fault?.inject(this.#cluster, sides);
       this.counts.set(name, (this.counts.get(name) ?? 0) + 1);
       await sleep(this.#random.between(FAULT_MS.min, FAULT_MS.max), signal);
+      if (fault?.sparesMajority) await this.#watcher.requireService(nodes.slice(half));
       await undo?.();
-      this.#note(`${name} undone`);
+      this.#watcher.note(`${name} undone`);
     }
   }
 
@@ -94,12 +103,21 @@ export class Nemesis {
   }
 }
 
-function route(from: number, to: number): Route {
-  return { from, to };
+function cut(blocked: (...sides: Sides) => readonly Route[]): Fault {
+  return {
+    async inject(cluster, sides) {
+      await cluster.blockOnly(blocked(...sides));
+      return () => cluster.blockOnly([]);
+    },
+  };
 }
 
-function both(a: number, b: number): readonly Route[] {
-  return [route(a, b), route(b, a)];
+function routes(senders: Side, receivers: Side): readonly Route[] {
+  return senders.flatMap((from) => receivers.map((to) => ({ from, to })));
+}
+
+function both(a: Side, b: Side): readonly Route[] {
+  return [...routes(a, b), ...routes(b, a)];
 }
 
 async function killSome(cluster: ChaosCluster, nodes: readonly number[]): Promise<Undo> {

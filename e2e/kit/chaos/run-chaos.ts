@@ -4,7 +4,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { checkHistory, KvNodeClient, Random } from '@rockpool/cluster/testing';
-import { ChaosCluster, NODES } from './chaos-cluster.ts';
+import { ChaosCluster } from './chaos-cluster.ts';
 import { Clients, SLOTS } from './clients.ts';
 import { type Fault, Nemesis } from './nemesis.ts';
 import type { TestNetwork } from './test-network.ts';
@@ -15,6 +15,7 @@ const LAST_READ_TRIES_MAX = 40;
 
 export interface ChaosOptions {
   readonly network: TestNetwork;
+  readonly size: 3 | 5;
   readonly faults: Readonly<Record<string, Fault>>;
   readonly minutes: number;
   readonly seed: number;
@@ -24,7 +25,7 @@ export interface ChaosOptions {
 /** Rejects after a violation and keeps histories and logs. Otherwise deletes all files. Removes the network in both cases. */
 export async function runChaos(options: ChaosOptions): Promise<void> {
   const directory = await mkdtemp(join(tmpdir(), 'rockpool-chaos-'));
-  const cluster = await ChaosCluster.make(directory, options.network);
+  const cluster = await ChaosCluster.make(directory, options.network, options.size);
   const run = new Run(cluster, options);
   const interrupted = (): void => run.stop();
   process.once('SIGINT', interrupted).once('SIGTERM', interrupted);
@@ -56,9 +57,10 @@ class Run {
     const random = new Random(options.seed);
     this.#cluster = cluster;
     this.#options = options;
-    this.#clients = new Clients((node) => cluster.socketOf(node), random.fork('clients'));
-    this.#nemesis = new Nemesis(options.faults, cluster, random.fork('nemesis'), (what) => {
-      this.#faults.push({ atMs: performance.now(), what });
+    this.#clients = new Clients(cluster, random.fork('clients'));
+    this.#nemesis = new Nemesis(options.faults, cluster, random.fork('nemesis'), {
+      note: (what) => this.#faults.push({ atMs: performance.now(), what }),
+      requireService: (nodes) => this.#clients.requireService(nodes),
     });
   }
 
@@ -111,7 +113,7 @@ class Run {
   }
 
   async #recordLeaders(): Promise<void> {
-    for (const node of NODES) {
+    for (const node of this.#cluster.nodes) {
       // Skip nodes that are down.
       const state = await this.#cluster.stateOf(node).catch(() => undefined);
       for (const { slot, leads, term } of state?.groups ?? []) {
@@ -123,7 +125,7 @@ class Run {
 
   /** Reads every hot key at every node and records it, and checks that every replica has all acknowledged rows. */
   async #readEverywhere(): Promise<void> {
-    for (const node of NODES) {
+    for (const node of this.#cluster.nodes) {
       for (const slot of SLOTS) {
         const client = await KvNodeClient.open(this.#cluster.socketOf(node), slot);
         await this.#readCurrent(node, slot);
