@@ -7,7 +7,7 @@ import { FIRST_RELEASE, ReleasedData } from '../kit/released/released-data.ts';
 import { Device, unwrap } from '../kit/versions/device.ts';
 import { Household } from '../kit/versions/household.ts';
 import { Caller, type Load, Writer } from '../kit/versions/load.ts';
-import { MixedCluster, NODES, type NodeName } from '../kit/versions/mixed-cluster.ts';
+import { FIVE_NODES, MixedCluster, NODES, type NodeName } from '../kit/versions/mixed-cluster.ts';
 import {
   assertAllArrives,
   assertOlderAreNamed,
@@ -17,12 +17,15 @@ import {
   useNewKinds,
 } from '../kit/versions/new-kinds.ts';
 import { Program } from '../kit/versions/program.ts';
+import { eventually } from '../kit/waiting.ts';
 
 const POOL = 'Tide tables';
+const FIVE_VOTERS_MAX_MS = 120_000;
 
 interface VersionsTest {
   readonly test: ClusterTest<MixedCluster>;
   readonly isLevel1: boolean;
+  readonly isFive: boolean;
   readonly released: Program;
   readonly current: Program;
 }
@@ -36,12 +39,26 @@ for (const [age, commit] of ReleasedData.commits().entries()) {
   journey(
     `a cluster of ${commit} is upgraded while released and current clients use it`,
     tags({ tier: age === 0 ? 'ci' : 'nightly' }),
-    async () => {
-      const [current, released] = await Promise.all([Program.current(), Program.released(commit)]);
-      await runOnServers(await MixedCluster.start(released), (test) =>
-        runSteps({ test, released, current, isLevel1: commit === FIRST_RELEASE }),
-      );
-    },
+    () => runFrom(commit, NODES),
+  );
+  if (age > 0) continue;
+  journey(
+    `five nodes of ${commit} are upgraded, and then survive the loss of two`,
+    tags({ tier: 'nightly' }),
+    () => runFrom(commit, FIVE_NODES),
+  );
+}
+
+async function runFrom(commit: string, names: readonly NodeName[]): Promise<void> {
+  const [current, released] = await Promise.all([Program.current(), Program.released(commit)]);
+  await runOnServers(await MixedCluster.start(released, names), (test) =>
+    runSteps({
+      test,
+      released,
+      current,
+      isLevel1: commit === FIRST_RELEASE,
+      isFive: names === FIVE_NODES,
+    }),
   );
 }
 
@@ -62,6 +79,7 @@ async function runSteps(versions: VersionsTest): Promise<void> {
       }
     });
     await upgradeUnderLoad(versions, devices);
+    if (versions.isFive) return;
     await exchange(versions, ada, devices);
     await test.step('a released device keeps 64 of 70 pools', () => outgrow(versions, devices));
   } finally {
@@ -85,7 +103,7 @@ async function upgradeUnderLoad(versions: VersionsTest, devices: readonly Device
   for (const { figures } of loads) report(figures);
   await test.step('each node has every acknowledged change', async () => {
     const invites = writers.flatMap((writer) => writer.invites);
-    await Promise.all(NODES.map((node) => assertKept(test.cluster, node, invites)));
+    await Promise.all(test.cluster.names.map((node) => assertKept(test.cluster, node, invites)));
   });
   await test.step('every device has every message', async () => {
     const texts = writers.flatMap((writer) => writer.texts);
@@ -95,7 +113,7 @@ async function upgradeUnderLoad(versions: VersionsTest, devices: readonly Device
 
 /** Each node gets the current version, and one of them the released one again in between. Then the cluster's level rises. */
 async function upgrade(
-  { test, released, current }: VersionsTest,
+  { test, released, current, isFive }: VersionsTest,
   loads: readonly Load[],
 ): Promise<void> {
   const allAreServed = () => Promise.all(loads.map((load) => load.isServed()));
@@ -103,7 +121,8 @@ async function upgrade(
   const restart = (name: NodeName, program: Program, what: string, losesData = false) =>
     test.step(`node ${name} ${what}`, async () => {
       if (losesData) await test.cluster.loseData(name);
-      await test.cluster.run(name, program, program === current ? forming : {});
+      const settings = { ...forming, ...(isFive && { ROCKPOOL_MACHINE: `machine-${name}` }) };
+      await test.cluster.run(name, program, program === current ? settings : {});
       await allAreServed();
     });
   await restart('1', current, 'gets the current version');
@@ -111,7 +130,11 @@ async function upgrade(
   await restart('2', current, 'loses its data, and rejoins beside a released node', true);
   await restart('2', released, 'gets the released version again');
   await restart('2', current, 'gets the current version for good');
-  await restart('3', current, 'gets the current version');
+  for (const name of test.cluster.names.slice(2)) {
+    await restart(name, current, 'gets the current version');
+  }
+  const status = async () => (await test.cluster.command('3', 'status')).out;
+  if (isFive) assert.match(await status(), /five voters need level 3/);
   await test.step('the cluster begins to use what is new', async () => {
     const { code, out, errors } = await test.cluster.command('1', 'upgrade', 'finish', '--json');
     assert.equal(code, 0, errors);
@@ -119,6 +142,20 @@ async function upgrade(
     assert.equal(level.cluster, level.newest);
     await allAreServed();
   });
+  if (!isFive) return;
+  await test.step('five nodes vote', () =>
+    eventually(
+      async () => assert.match(await status(), /any 2 machines may fail/),
+      FIVE_VOTERS_MAX_MS,
+    ));
+  const lost = ['1', '2'] as const;
+  await test.step('two nodes die at once, and everybody is still served', async () => {
+    await Promise.all(lost.map((name) => test.cluster.kill(name)));
+    await allAreServed();
+    await eventually(async () => assert.match(await status(), /^node 3 {2}ready/));
+    assert.match((await test.cluster.command('3', 'may-stop')).errors, /CLI_MAJORITY_NEEDED/);
+  });
+  for (const name of lost) await restart(name, current, 'starts again');
 }
 
 async function exchange(

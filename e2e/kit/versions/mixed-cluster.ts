@@ -1,4 +1,4 @@
-// Three nodes behind one front door, each run by a version of its own.
+// Three or five nodes behind one front door, each run by a version of its own.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
@@ -12,7 +12,8 @@ import type { Servers } from '../servers/servers.ts';
 import type { Program } from './program.ts';
 
 export const NODES = ['1', '2', '3'] as const;
-export type NodeName = (typeof NODES)[number];
+export const FIVE_NODES = [...NODES, '4', '5'] as const;
+export type NodeName = (typeof FIVE_NODES)[number];
 
 const READY_TIMEOUT_MS = 120_000;
 const READY_POLL_MS = 50;
@@ -50,10 +51,13 @@ export class MixedCluster implements Servers {
     this.#door = door;
   }
 
-  static async start(program: NodeProgram): Promise<MixedCluster> {
+  static async start(
+    program: NodeProgram,
+    names: readonly NodeName[] = NODES,
+  ): Promise<MixedCluster> {
     const directory = await mkdtemp(join(tmpdir(), 'versions-'));
     const ports = new Map<NodeName, Ports>();
-    for (const name of NODES) {
+    for (const name of names) {
       const [http = 0, peer = 0] = await freeTcpPorts(2);
       ports.set(name, { http, peer });
     }
@@ -61,16 +65,21 @@ export class MixedCluster implements Servers {
     const door = await openFrontDoor({ port: await freeTcpPort(), upstreams });
     const cluster = new MixedCluster(directory, ports, door);
     try {
-      const nodes = [...ports].map(([name, { peer }]) => `${name}=127.0.0.1:${peer}`).join(',');
+      const nodes = NODES.map((name) => `${name}=${cluster.#peerAddressOf(name)}`).join(',');
       const { rockpool } = program;
       const made = await runCommand(['init', '--data', directory, '--nodes', nodes], { rockpool });
       if (made.code !== 0) throw new Error(made.errors);
       await Promise.all(NODES.map((name) => cluster.run(name, program)));
+      for (const name of names.slice(NODES.length)) await cluster.#join(name, program);
       return cluster;
     } catch (error) {
       await cluster.discard();
       throw error;
     }
+  }
+
+  get names(): readonly NodeName[] {
+    return [...this.#ports.keys()];
   }
 
   get origin(): string {
@@ -107,6 +116,10 @@ export class MixedCluster implements Servers {
     return { ROCKPOOL_CLUSTER_SECRET_FILE: file, ROCKPOOL_CLUSTER_NODES: nodes.join() };
   }
 
+  kill(name: NodeName): Promise<void> {
+    return this.#stop(name, 'SIGKILL');
+  }
+
   async loseData(name: NodeName): Promise<void> {
     await this.#stop(name);
     await rm(this.#dataOf(name), { recursive: true });
@@ -129,15 +142,36 @@ export class MixedCluster implements Servers {
   }
 
   async discard(): Promise<void> {
-    await Promise.all(NODES.map((name) => this.#stop(name)));
+    await Promise.all(this.names.map((name) => this.#stop(name)));
     await this.#door.close();
     await rm(this.directory, { recursive: true, force: true });
   }
 
-  async #stop(name: NodeName): Promise<void> {
+  async #join(name: NodeName, program: NodeProgram): Promise<void> {
+    const { out: token } = await this.command('1', 'token', '--print');
+    const args = [
+      '--name',
+      name,
+      '--data',
+      this.#dataOf(name),
+      '--peer-address',
+      this.#peerAddressOf(name),
+    ];
+    const joined = await runCommand(['join', token.trim(), ...args], {
+      rockpool: program.rockpool,
+    });
+    if (joined.code !== 0) throw new Error(joined.errors);
+    await this.run(name, program);
+  }
+
+  #peerAddressOf(name: NodeName): string {
+    return `127.0.0.1:${this.#ports.get(name)?.peer}`;
+  }
+
+  async #stop(name: NodeName, signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
     const node = this.#running.get(name);
     this.#running.delete(name);
-    node?.child.kill('SIGTERM');
+    node?.child.kill(signal);
     await node?.closed;
   }
 
