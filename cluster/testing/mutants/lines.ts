@@ -206,6 +206,7 @@ export const LINES: Readonly<Record<string, readonly Line[]>> = {
       notApplicable:
         'nothing deletes a store: a node that was removed comes back under another name',
     },
+    { id: 'E17', mistake: 'the number of voters does not fit the machines and zones' },
   ],
   'Flow control, snapshots, restarts': [
     { id: 'F1', mistake: 'some groups ignore the replies to combined heartbeats' },

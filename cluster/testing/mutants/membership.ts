@@ -192,4 +192,16 @@ export const MEMBERSHIP: readonly Mutant[] = [
     file: 'core/log.ts',
     edits: [['placed && placed.index <= index', 'placed && placed.index < index']],
   },
+  {
+    id: 'E17',
+    mistake: 'five machines have only three voters',
+    reportedIn: 'this repository: cluster/test/five-voters.long.test.ts',
+    file: 'driver/placement.ts',
+    edits: [
+      [
+        'if (target !== MORE_VOTERS) return false;',
+        'if (target !== MORE_VOTERS || VOTERS > 0) return false;',
+      ],
+    ],
+  },
 ];
