@@ -1,8 +1,8 @@
 // Two real mailboxes, whose choice the test makes in place of the nodes.
 
+import { once } from 'node:events';
 import { readdirSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
-import { text } from 'node:stream/consumers';
 import { until } from '@rockpool/system/testing';
 import t, { type Test } from 'tap';
 import { freeTcpPort } from '../../src/launcher/free-ports.ts';
@@ -94,8 +94,12 @@ t.test('[STBY-3] only holders of the secret reach what mailboxes ask each other'
   await b.device().put(kept(0, 1));
   for (const { origin } of [a, b]) t.equal((await fetch(`${origin()}/peer/pools`)).status, 404);
   const socket = connect(Number(new URL(b.origin()).port), '127.0.0.1');
-  socket.write('GET /mailbox HTTP/1.1\r\nhost: a\r\ntrailer: x\r\nconnection: close\r\n\r\n');
-  t.match(await text(socket), /^HTTP.1.1 200/, 'a header that cannot be sent on is left out');
+  socket.write('GET /mailbox HTTP/1.1\r\nhost: a\r\ntrailer: x\r\n\r\n');
+  t.match(
+    String(await once(socket, 'data')),
+    /^HTTP.1.1 200/,
+    'a header that cannot be sent on is left out',
+  );
   const [right, wrong] = [new PeerLink(secret, a.address), new PeerLink('other', a.address)];
   t.teardown(() => right.close());
   t.match(String(await right.ask('pools', 60_000)), /^\["6464/);
