@@ -9,11 +9,16 @@ const JUMP_MIN_MS = 10_000;
 
 type ClockStatus = Pick<ClusterStatus, 'clockAheadMs'>;
 
+interface Watched {
+  status(): ClockStatus | Promise<ClockStatus>;
+  readonly nodes?: { peers(): readonly unknown[] };
+}
+
 export class ClusterClock {
-  readonly #cluster: { status(): ClockStatus | Promise<ClockStatus> };
+  readonly #cluster: Watched;
   #baseMs = Date.now() - performance.now();
 
-  constructor(cluster: { status(): ClockStatus | Promise<ClockStatus> }) {
+  constructor(cluster: Watched) {
     this.#cluster = cluster;
   }
 
@@ -28,7 +33,9 @@ export class ClusterClock {
   }
 
   async read(onJump: () => void): Promise<void> {
-    const { clockAheadMs = 0 } = await this.#cluster.status();
+    // A single node has no clock to compare with, and a status each second would be much of its work at rest.
+    const isAlone = this.#cluster.nodes?.peers().length === 0;
+    const { clockAheadMs = 0 } = isAlone ? {} : await this.#cluster.status();
     const beforeMs = this.#baseMs;
     this.#baseMs = Date.now() - clockAheadMs - performance.now();
     if (Math.abs(this.#baseMs - beforeMs) > JUMP_MIN_MS) onJump();
