@@ -47,7 +47,7 @@ RUN cpu=$(echo "${TARGETARCH:-$(node --print process.arch)}" | sed s/amd/x/) \
 RUN mkdir -p ../usr/local/bin && cd ../usr/local/bin \
  && printf '%s\n' '#!/bin/sh' \
       '[ -n "$ROCKPOOL_ALL_IN_ONE" ] && [ "$(id -u)" = 0 ] || exec /app/node_modules/.bin/rockpool "$@"' \
-      'HOME=/home/node exec setpriv --reuid 1000 --regid 1000 --clear-groups --no-new-privs --inh-caps -all,+net_bind_service --ambient-caps +net_bind_service "$0" "$@"' \
+      'HOME=~node exec setpriv --reuid 1000 --regid 1000 --clear-groups --no-new-privs --inh-caps -all,+net_bind_service --ambient-caps +net_bind_service "$0" "$@"' \
       >rockpool \
  && printf '%s\n' '#!/bin/bash' \
       'exec 3<>"/dev/tcp/127.0.0.1/${ROCKPOOL_HTTP_PORT:-7480}" && printf "GET /readyz HTTP/1.0\r\n\r\n" >&3 && read -r _ status _ <&3 && [ "$status" = 200 ]' \

@@ -12,17 +12,17 @@ import { text } from 'node:stream/consumers';
 import { connect as connectTls } from 'node:tls';
 import { isInitialised } from '@rockpool/cluster';
 import { until } from '@rockpool/system/testing';
-import { createProxyServer } from 'httpxy';
+import { ProxyServer } from 'httpxy';
 import t, { type Test } from 'tap';
 import { loadConfig } from '../src/config.ts';
 import { type FrontDoorOptions, openFrontDoor } from '../src/launcher/front-door.ts';
-import { prepareMachine } from '../src/launcher/machine/machine-commands.ts';
 import { ownPeerAddress, prepareData } from '../src/launcher/machine/machine-data.ts';
+import { prepareMachine } from '../src/launcher/machine/machine-secret.ts';
 import { readMachineSettings } from '../src/launcher/machine/machine-settings.ts';
 import { readOwnCertificate, watchOwnCertificate } from '../src/launcher/own-certificate.ts';
-import { frameBody, OpenRequests } from '../src/launcher/proxied-requests.ts';
 import { securePort } from '../src/launcher/secure-port.ts';
 import { OtherMachines } from '../src/neighbours/other-machines.ts';
+import { frameBody, OpenRequests } from '../src/neighbours/proxied-requests.ts';
 import { openRelayAccess, relaySecretOf } from '../src/turn/relay-access.ts';
 import { addressLines, findRelayAddress } from '../src/turn/relay-address.ts';
 import { certificateOf } from './kit/certificates.ts';
@@ -206,7 +206,7 @@ t.test('an HTTP/2 body without a length stays the body of its request', async (t
   const target = `http://127.0.0.1:${await listen(t, echo)}`;
   const proxy = createHttp2Server((request, response) => {
     frameBody(request);
-    void createProxyServer().web(request, response, { target });
+    void new ProxyServer<typeof request, typeof response>().web(request, response, { target });
   });
   const session = connectHttp2(`http://127.0.0.1:${await listen(t, proxy)}`);
   for (const method of ['GET', 'DELETE', 'OPTIONS', 'POST']) {

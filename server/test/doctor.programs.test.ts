@@ -6,7 +6,7 @@ import { encodeCbor } from '@rockpool/protocol';
 import { startStunServer } from '@rockpool/stun';
 import { generate } from 'selfsigned';
 import t, { type Test } from 'tap';
-import { checkJoin, secondClusterProblem } from '../src/cli/before-start.ts';
+import { checkJoin, secondClusterProblem } from '../src/before-start.ts';
 import { publicFindings, type Surroundings } from '../src/cli/doctor-public.ts';
 import type { NodeFacts } from '../src/control/control-messages.ts';
 import { findingsText } from '../src/findings/finding.ts';

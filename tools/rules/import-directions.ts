@@ -258,6 +258,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
       'cli/src/shell-word.ts',
       'protocol/src/limits.ts',
       'server/src/config-variables.ts',
+      'server/src/launcher/machine/machine-settings.ts',
       'server/src/mailbox/settings.ts',
     ],
     packages: ['typescript'],

@@ -1,7 +1,6 @@
 // The commands of `rockpool` for operators of servers.
 
 import type { CommandGroup } from '@rockpool/cli';
-import { withMachineSettings } from '../launcher/machine/machine-commands.ts';
 import { accountsCommand } from './accounts-command.ts';
 import { auditCommand } from './audit-command.ts';
 import { backupCommand } from './backup-command.ts';
@@ -13,6 +12,7 @@ import { graceCommand } from './grace-command.ts';
 import { initCommand } from './init-command.ts';
 import { inviteCommand } from './invite-command.ts';
 import { joinCommand } from './join-command.ts';
+import { withMachineSettings } from './machine-commands.ts';
 import { mailboxCommand } from './mailbox-command.ts';
 import { mayStopCommand } from './may-stop-command.ts';
 import { neighboursCommand } from './neighbours-command.ts';

@@ -3,17 +3,15 @@
 import { command, type Environment, UsageError } from '@rockpool/cli';
 import { type InitNode, initCluster, isInitialised, NodeError } from '@rockpool/cluster';
 import { LEVEL } from '@rockpool/protocol';
+import { passkeysProblem, secondClusterProblem } from '../before-start.ts';
 import { loadConfig } from '../config.ts';
 import { formerClusterSign } from '../former-cluster.ts';
 import { emptyNodesJoin } from '../forming-settings.ts';
-import { nodeDirectory } from '../node-directory.ts';
+import { nodeDirectory, SINGLE_NODE } from '../node-directory.ts';
 import { operatorMessage } from '../operator-errors.ts';
 import { COMPOSE_LOSS_PAGE, joinWithAnd } from '../phrases.ts';
-import { passkeysProblem, secondClusterProblem } from './before-start.ts';
 import { dataDirectory } from './data-directory.ts';
 import { writeRelay } from './write-relay.ts';
-
-export const SINGLE_NODE: InitNode = { name: '1', peerAddress: '127.0.0.1:7400' };
 
 export const initCommand = command({
   name: 'init',

@@ -5,10 +5,10 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { command, UsageError } from '@rockpool/cli';
 import { admitByToken, isInitialised, joinCluster, NodeError } from '@rockpool/cluster';
+import { checkJoin, type JoinCheck, passkeysProblem } from '../before-start.ts';
 import { emptyNodesJoin } from '../forming-settings.ts';
 import { OperatorFailure, operatorMessage } from '../operator-errors.ts';
 import { isInCompose } from '../turn/compose-services.ts';
-import { checkJoin, type JoinCheck, passkeysProblem } from './before-start.ts';
 import { dataDirectory } from './data-directory.ts';
 import { writeRelay } from './write-relay.ts';
 

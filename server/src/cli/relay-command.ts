@@ -4,11 +4,11 @@ import { isIPv4 } from 'node:net';
 import { command, readPort, UsageError } from '@rockpool/cli';
 import { readClusterSecret } from '../forming-settings.ts';
 import { watchOwnCertificate } from '../launcher/own-certificate.ts';
+import { Relay } from '../launcher/run-relay.ts';
 import { OperatorFailure } from '../operator-errors.ts';
 import { Problem } from '../setting-values.ts';
 import { isHost } from '../turn/compose-services.ts';
 import { relaySecretOf } from '../turn/relay-access.ts';
-import { Relay } from '../turn/run-relay.ts';
 
 export const relayCommand = command({
   name: 'relay',

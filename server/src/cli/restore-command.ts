@@ -7,11 +7,11 @@ import { LEVEL } from '@rockpool/protocol';
 import { keepBackupKey } from '../backup/cluster-backup-key.ts';
 import { graceOpening } from '../backup/grace-opening.ts';
 import { openBackup } from '../backup/open-backup.ts';
-import { nodeDirectory } from '../node-directory.ts';
+import { nodeDirectory, SINGLE_NODE } from '../node-directory.ts';
 import { BackupProgress } from './backup-progress.ts';
 import { dataDirectory } from './data-directory.ts';
 import { GRACE_OPTION, graceMessage, readGrace } from './grace-period.ts';
-import { countOf, readNodes, SINGLE_NODE } from './init-command.ts';
+import { countOf, readNodes } from './init-command.ts';
 import { KEY_OPTION, readFailure } from './verify-command.ts';
 
 export const restoreCommand = command({

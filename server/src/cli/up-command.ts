@@ -3,6 +3,7 @@
 import { command, UsageError } from '@rockpool/cli';
 import { LAUNCHER_OPTIONS, readLauncherOptions } from '../launcher/launcher-options.ts';
 import { isAllInOne } from '../launcher/machine/machine-settings.ts';
+import { printProblems } from './config-command.ts';
 
 export const upCommand = command({
   name: 'up',
@@ -19,7 +20,7 @@ export const upCommand = command({
       if (args.length > 0)
         throw new UsageError('with ROCKPOOL_ALL_IN_ONE it takes variables, and no options');
       const { runMachine } = await import('../launcher/machine/run-machine.ts');
-      return runMachine(context);
+      return runMachine(context, (problems) => printProblems(context.terminal, problems));
     }
     const options = readLauncherOptions(args, env);
     const { launch } = await import('../launcher/launch.ts');

@@ -20,6 +20,7 @@ import {
   type RemoteNode,
   VISITOR_HEADER,
 } from '../neighbours/other-machines.ts';
+import { frameBody, OpenRequests } from '../neighbours/proxied-requests.ts';
 import type { KeyAndCertificate } from './certificate.ts';
 import {
   AUTHORITY_PATH,
@@ -30,7 +31,6 @@ import {
 } from './front-door-routes.ts';
 import { NO_NODE_PAGE } from './no-node-page.ts';
 import type { PhoneCertificate } from './phone-certificate.ts';
-import { frameBody, OpenRequests } from './proxied-requests.ts';
 import { type SecurePort, securePort } from './secure-port.ts';
 
 const LOOPBACK_ADDRESSES = ['127.0.0.1', '::1'];

@@ -4,7 +4,6 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { createProxyServer, proxyUpgrade } from 'httpxy';
-import { frameBody } from '../launcher/proxied-requests.ts';
 import {
   ASKED_HEADER,
   CHALLENGE,
@@ -13,6 +12,7 @@ import {
   type RemoteNode,
   VISITOR_HEADER,
 } from './other-machines.ts';
+import { frameBody } from './proxied-requests.ts';
 
 const UPGRADE_TIMEOUT_MS = 5_000;
 /** Tells the front door that no machine has a ready node, so that it uses any living one of its own. */

@@ -3,13 +3,13 @@
 import { mkdirSync } from 'node:fs';
 import { initCluster, isInitialised, parseAddress } from '@rockpool/cluster';
 import { LEVEL } from '@rockpool/protocol';
-import { passkeysProblem } from '../../cli/before-start.ts';
-import { SINGLE_NODE } from '../../cli/init-command.ts';
+import { passkeysProblem } from '../../before-start.ts';
 import type { Config } from '../../config.ts';
 import { formerClusterSign } from '../../former-cluster.ts';
 import { askFrontDoor, placesOf } from '../../health/ask-front-door.ts';
 import { networkView } from '../../health/network-view.ts';
 import { addressesByDns } from '../../neighbours/other-machines.ts';
+import { SINGLE_NODE } from '../../node-directory.ts';
 import { OperatorFailure, operatorMessage } from '../../operator-errors.ts';
 import { localAddresses } from '../../turn/relay-address.ts';
 import { readLauncherFile } from '../launcher-file.ts';

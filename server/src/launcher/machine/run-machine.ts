@@ -4,20 +4,19 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type CommandContext, INSTALLATION, IS_CLONE } from '@rockpool/cli';
 import { NodeError } from '@rockpool/cluster';
-import { printProblems } from '../../cli/config-command.ts';
 import { type Config, loadConfig } from '../../config.ts';
 import { OperatorFailure } from '../../operator-errors.ts';
 import { replaceFile } from '../../replace-file.ts';
 import { relaySecretOf } from '../../turn/relay-access.ts';
-import { Relay } from '../../turn/run-relay.ts';
 import { freeTcpPort, LOOPBACK } from '../free-ports.ts';
 import { MAILBOX_UPSTREAM } from '../front-door.ts';
 import { refuseDataInUse } from '../local-cluster.ts';
 import { NodeProcess, type NodeProcessOptions } from '../node-process.ts';
+import { Relay } from '../run-relay.ts';
 import { buildWebClient } from '../web-build.ts';
-import { prepareMachine } from './machine-commands.ts';
 import { ownPeerAddress, prepareData } from './machine-data.ts';
 import { openMachineDoor, THIS_MACHINE } from './machine-door.ts';
+import { prepareMachine } from './machine-secret.ts';
 import { type MachineSettings, readMachineSettings } from './machine-settings.ts';
 
 const MAILBOX_PEER_PORT = 7410;
@@ -26,14 +25,17 @@ type Closer = () => unknown;
 type Say = (words: string) => void;
 
 /** Resolves to the exit code. */
-export async function runMachine({ env, terminal, stopped }: CommandContext): Promise<number> {
+export async function runMachine(
+  { env, terminal, stopped }: CommandContext,
+  refuse: (problems: readonly string[]) => void,
+): Promise<number> {
   const say: Say = (words) => terminal.out(words);
   const settings = readMachineSettings(env);
   const closers: Closer[] = [];
   try {
     const loaded = await loadNodeConfig(settings);
     if (!loaded.ok) {
-      printProblems(terminal, loaded.problems);
+      refuse(loaded.problems);
       return 2;
     }
     const refusal = await prepareData(settings, loaded.config);

@@ -5,8 +5,6 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { KeyAndCertificate } from '../launcher/certificate.ts';
-import { isTcpPortFree, isUdpPortFree, LOOPBACK } from '../launcher/free-ports.ts';
 import { addressesByDns } from '../neighbours/other-machines.ts';
 import { OperatorFailure } from '../operator-errors.ts';
 import { replaceFile } from '../replace-file.ts';
@@ -15,8 +13,10 @@ import {
   findRelayAddress,
   localAddresses,
   type RelayAddress,
-} from './relay-address.ts';
-import { relayConfiguration } from './relay-configuration.ts';
+} from '../turn/relay-address.ts';
+import { relayConfiguration } from '../turn/relay-configuration.ts';
+import type { KeyAndCertificate } from './certificate.ts';
+import { isTcpPortFree, isUdpPortFree, LOOPBACK } from './free-ports.ts';
 
 const PROGRAM = 'turnserver';
 const LOOKUP_EVERY_MS = 60_000;

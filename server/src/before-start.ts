@@ -3,11 +3,11 @@
 
 import { isIPv4 } from 'node:net';
 import type { Environment } from '@rockpool/cli';
-import { loadConfig } from '../config.ts';
-import { askFrontDoor, placesOf } from '../health/ask-front-door.ts';
-import { addressesByDns } from '../neighbours/other-machines.ts';
-import { operatorMessage } from '../operator-errors.ts';
-import { passkeyHostsAt, servedHost } from '../passkey-hosts.ts';
+import { loadConfig } from './config.ts';
+import { askFrontDoor, placesOf } from './health/ask-front-door.ts';
+import { addressesByDns } from './neighbours/other-machines.ts';
+import { operatorMessage } from './operator-errors.ts';
+import { passkeyHostsAt, servedHost } from './passkey-hosts.ts';
 
 /** A message unless the public name belongs to this machine alone. Other machines may be stopped, so their addresses count too. */
 export async function secondClusterProblem(

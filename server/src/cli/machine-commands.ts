@@ -1,0 +1,20 @@
+// Gives the commands on an all-in-one machine the settings of its node, so that they need no options.
+
+import type { Subcommand } from '@rockpool/cli';
+import { prepareMachine } from '../launcher/machine/machine-secret.ts';
+import { isAllInOne, readMachineSettings } from '../launcher/machine/machine-settings.ts';
+import { printProblems } from './config-command.ts';
+
+export function withMachineSettings(command: Subcommand): Subcommand {
+  return {
+    ...command,
+    async run(context) {
+      if (!isAllInOne(context.env)) return command.run(context);
+      const settings = readMachineSettings(context.env);
+      const problems = prepareMachine(settings);
+      if (problems.length === 0) return command.run({ ...context, env: settings.nodeEnv });
+      printProblems(context.terminal, problems);
+      return 1;
+    },
+  };
+}
