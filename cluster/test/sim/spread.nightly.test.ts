@@ -8,7 +8,6 @@ import { changesOf, unevenness } from '../../testing/sim/stack/spread-checker.ts
 const SPREAD_SECONDS_MAX = 180;
 /** More than an imbalance of the leaders must last. */
 const REST_MS = 30_000;
-const THREE_VOTERS = { newestLevel: 2 };
 
 function sharesOf({ live }: CalmCluster): { votes: number[]; leads: number[] } {
   const groups = live[0]?.cluster?.status().groups ?? [];
@@ -48,45 +47,54 @@ function votersOf({ live }: CalmCluster): readonly (readonly string[])[] {
   return live[0]?.cluster?.status().groups.map(({ members }) => members.voters) ?? [];
 }
 
-t.test('a cluster grows from one node, restarts, and loses and replaces a node', async (t) => {
-  const cluster = new CalmCluster(1, THREE_VOTERS);
-  for (const size of [4, 5]) {
-    while (cluster.machines.length < size) await cluster.add({});
-    await spreads(t, cluster, `${size} nodes`);
-  }
-  await rests(t, cluster, 'with 5 nodes');
-  const voters = votersOf(cluster);
-  for (const machine of cluster.machines) {
-    await cluster.stop(machine);
-    await cluster.runFor(3_000);
-    await cluster.start(machine);
-    await cluster.runFor(3_000);
-  }
-  t.same(votersOf(cluster), voters, 'a rolling restart moves no vote');
-  await spreads(t, cluster, 'after it');
-  const dead = cluster.machines[1] as SimMachine;
-  dead.leaveDown();
-  await spreads(t, cluster, 'without a node');
-  t.notOk(votersOf(cluster).flat().includes(dead.id), 'the dead node has no vote');
-  await rests(t, cluster, 'with a dead node');
-  await cluster.add({}, dead);
-  await spreads(t, cluster, 'with its successor');
-});
+for (const newestLevel of [2, 3]) {
+  t.test(
+    `at level ${newestLevel}, a cluster grows, restarts, and loses and replaces a node`,
+    async (t) => {
+      const cluster = new CalmCluster(1, { newestLevel });
+      // A dead node loses its votes only if another one is free to take them.
+      for (const size of newestLevel === 2 ? [4, 5] : [4, 5, 6]) {
+        while (cluster.machines.length < size) await cluster.add({});
+        await spreads(t, cluster, `${size} nodes`);
+      }
+      await rests(t, cluster, 'with all nodes');
+      const voters = votersOf(cluster);
+      for (const machine of cluster.machines) {
+        await cluster.stop(machine);
+        await cluster.runFor(3_000);
+        await cluster.start(machine);
+        await cluster.runFor(3_000);
+      }
+      t.same(votersOf(cluster), voters, 'a rolling restart moves no vote');
+      await spreads(t, cluster, 'after it');
+      const dead = cluster.machines[1] as SimMachine;
+      dead.leaveDown();
+      await spreads(t, cluster, 'without a node');
+      t.notOk(votersOf(cluster).flat().includes(dead.id), 'the dead node has no vote');
+      await rests(t, cluster, 'with a dead node');
+      await cluster.add({}, dead);
+      await spreads(t, cluster, 'with its successor');
+    },
+  );
 
-t.test('nine nodes that join zone by zone vote in three zones, and shrink to eight', async (t) => {
-  const cluster = new CalmCluster(2, THREE_VOTERS);
-  for (let at = 0; at < 9; at += 1) await cluster.add({ zone: `zone-${Math.floor(at / 3)}` });
-  await spreads(t, cluster, '9 nodes');
-  await rests(t, cluster, 'with 9 nodes');
-  const zoneOf = (id: string) => cluster.machines.find((node) => node.id === id)?.place.zone;
-  t.ok(votersOf(cluster).every((voters) => new Set(voters.map(zoneOf)).size === 3));
-  t.equal(votersOf(cluster)[0]?.length, 5);
-  const [first, last] = [cluster.machines[0], cluster.machines[8]] as [SimMachine, SimMachine];
-  await cluster.call(first, ({ members }) => members.remove(last.id));
-  last.leaveDown();
-  await cluster.runFor(5_000);
-  t.equal(votersOf(cluster)[0]?.length, 3);
-});
+  t.test(
+    `at level ${newestLevel}, nine nodes vote in three zones, and shrink to eight`,
+    async (t) => {
+      const cluster = new CalmCluster(2, { newestLevel });
+      for (let at = 0; at < 9; at += 1) await cluster.add({ zone: `zone-${Math.floor(at / 3)}` });
+      await spreads(t, cluster, '9 nodes');
+      await rests(t, cluster, 'with 9 nodes');
+      const zoneOf = (id: string) => cluster.machines.find((node) => node.id === id)?.place.zone;
+      t.ok(votersOf(cluster).every((voters) => new Set(voters.map(zoneOf)).size === 3));
+      t.equal(votersOf(cluster)[0]?.length, 5);
+      const [first, last] = [cluster.machines[0], cluster.machines[8]] as [SimMachine, SimMachine];
+      await cluster.call(first, ({ members }) => members.remove(last.id));
+      last.leaveDown();
+      await cluster.runFor(5_000);
+      t.equal(votersOf(cluster)[0]?.length, newestLevel === 2 ? 3 : 5);
+    },
+  );
+}
 
 t.test('a node that missed a join catches up although the new node leads META', async (t) => {
   const cluster = new CalmCluster(5);

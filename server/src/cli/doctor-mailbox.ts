@@ -6,7 +6,7 @@ import { decodeKnownFields } from '@rockpool/protocol';
 import { MAILBOX_PATH, mailboxInfoShape } from '@rockpool/protocol/mailbox';
 import type { Finding } from '../findings/finding.ts';
 import type { Place } from '../health/ask-front-door.ts';
-import { INSTANCE_HEADER } from '../mailbox/settings.ts';
+import { INSTANCE_HEADER } from '../observability/service-health.ts';
 
 const TIMEOUT_MS = 5000;
 const ANSWER_BYTES_MAX = 1024;

@@ -6,8 +6,7 @@ import { createConnection, isIPv4 } from 'node:net';
 import { MAILBOX_PATH } from '@rockpool/protocol/mailbox';
 import { probeStun } from '@rockpool/stun';
 import type { Config } from '../config.ts';
-import { INSTANCE_HEADER } from '../mailbox/settings.ts';
-import type { ServiceHealth } from '../observability/service-health.ts';
+import { INSTANCE_HEADER, type ServiceHealth } from '../observability/service-health.ts';
 import {
   askFrontDoor,
   askPlainFrontDoor,

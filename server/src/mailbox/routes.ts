@@ -25,13 +25,13 @@ import {
 } from '@rockpool/protocol/mailbox';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { RateLimitName, RateLimits } from '../limits/rate-limits.ts';
+import { INSTANCE_HEADER } from '../observability/service-health.ts';
 import { acceptOnlyCbor } from '../push/cbor-routes.ts';
 import { CBOR_TYPE } from '../push/signers.ts';
 import type { Backups } from './backup/backups.ts';
 import { MemoryBudget } from './memory-budget.ts';
 import { DISCARDED_BYTES_MAX, Refusal } from './refusal.ts';
 import { asBuffer } from './rows.ts';
-import { INSTANCE_HEADER } from './settings.ts';
 import { hex, type Store } from './store.ts';
 import type { StoreKeeper } from './store-keeper.ts';
 import type { TicketChecker } from './ticket-checker.ts';

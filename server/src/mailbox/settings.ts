@@ -80,9 +80,6 @@ export const BUCKET_VARIABLES = {
   secret: 'ROCKPOOL_MAILBOX_S3_SECRET',
 } as const;
 
-/** Differs for each running mailbox, so that `rockpool doctor` notices two under one host name. */
-export const INSTANCE_HEADER = 'rockpool-mailbox';
-
 const DEFAULT_BYTES = { quota: 20e9, file: 1e9, free: 1e9 };
 const NODES_MAX = 16;
 const MEGABYTE = 1e6;

@@ -24,7 +24,7 @@ import {
   uint,
   union,
 } from '@rockpool/protocol';
-import { choiceShape, heartbeatShape } from '../mailbox/standby/heartbeat.ts';
+import { choiceShape, heartbeatShape } from './mailbox-heartbeat.ts';
 
 export const NODE_MESSAGE_BYTES_MAX = 64 * 1024;
 /** Entries in one message: about 130 bytes each. */

@@ -1,5 +1,8 @@
 // The state of a service that clients use, as operators see it.
 
+/** Differs for each running mailbox, so that `rockpool doctor` notices two under one host name. */
+export const INSTANCE_HEADER = 'rockpool-mailbox';
+
 export interface ServiceHealth {
   readonly kind: 'front-door' | 'certificate' | 'stun' | 'relay' | 'mailbox' | 'standby';
   /** As clients are told. Of a mailbox with standbys, its peer address. */

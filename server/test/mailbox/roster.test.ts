@@ -1,6 +1,6 @@
 import t from 'tap';
-import { type Heartbeat, TERMS } from '../../src/mailbox/standby/heartbeat.ts';
 import { Roster } from '../../src/mailbox/standby/roster.ts';
+import { type Heartbeat, TERMS } from '../../src/node-messages/mailbox-heartbeat.ts';
 
 /** Returns a function that lets these mailboxes beat for some seconds, and names the active one. */
 function node() {

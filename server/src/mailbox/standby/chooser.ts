@@ -4,11 +4,16 @@ import { timingSafeEqual } from 'node:crypto';
 import { type Cluster, META } from '@rockpool/cluster';
 import { decodeKnownFields } from '@rockpool/protocol';
 import type { FastifyBaseLogger, FastifyInstance } from 'fastify';
+import {
+  HEARTBEAT_PATH,
+  type Heartbeat,
+  heartbeatShape,
+  keyFor,
+} from '../../node-messages/mailbox-heartbeat.ts';
 import { encodeNodeMessage, type MailboxMessage } from '../../node-messages/node-messages.ts';
 import { connectedPeers } from '../../node-states.ts';
 import type { ServiceHealth } from '../../observability/service-health.ts';
 import { acceptOnlyCbor, sendCbor } from '../../push/cbor-routes.ts';
-import { HEARTBEAT_PATH, type Heartbeat, heartbeatShape, keyFor } from './heartbeat.ts';
 import { Roster } from './roster.ts';
 
 /** Released nodes would log each heartbeat as an invalid message. */

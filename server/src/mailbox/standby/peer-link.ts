@@ -6,8 +6,8 @@ import { Agent, createServer, request } from 'node:https';
 import { buffer } from 'node:stream/consumers';
 import { TLSSocket } from 'node:tls';
 import { parseAddress } from '@rockpool/cluster';
+import { keyFor } from '../../node-messages/mailbox-heartbeat.ts';
 import { CBOR_TYPE } from '../../push/signers.ts';
-import { keyFor } from './heartbeat.ts';
 
 /** OpenSSL binds a key from a callback to SHA-256. */
 const TLS = { minVersion: 'TLSv1.3', ciphers: 'TLS_AES_128_GCM_SHA256' } as const;

@@ -12,9 +12,9 @@ import {
   text,
   uint,
 } from '@rockpool/protocol';
+import { choiceShape, TERMS, termAfter } from '../../node-messages/mailbox-heartbeat.ts';
 import { replaceFile } from '../../replace-file.ts';
 import { databaseIn } from '../store.ts';
-import { choiceShape, TERMS, termAfter } from './heartbeat.ts';
 
 const FILE = 'standby.json';
 /** `copiedMs` is there once nodes that choose have answered. */

@@ -4,11 +4,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { decodeKnownFields, encodeCbor } from '@rockpool/protocol';
 import type { FastifyBaseLogger } from 'fastify';
 import { readShortBody } from '../../http/short-body.ts';
-import { CBOR_TYPE } from '../../push/signers.ts';
-import type { Backups } from '../backup/backups.ts';
-import { Refusal } from '../refusal.ts';
-import type { StoreKeeper } from '../store-keeper.ts';
-import { BackupCopy } from './backup-copy.ts';
 import {
   type Choice,
   HEARTBEAT_ANSWER_BYTES_MAX,
@@ -20,7 +15,12 @@ import {
   keyFor,
   newerChoice,
   termAfter,
-} from './heartbeat.ts';
+} from '../../node-messages/mailbox-heartbeat.ts';
+import { CBOR_TYPE } from '../../push/signers.ts';
+import type { Backups } from '../backup/backups.ts';
+import { Refusal } from '../refusal.ts';
+import type { StoreKeeper } from '../store-keeper.ts';
+import { BackupCopy } from './backup-copy.ts';
 import { PeerLink } from './peer-link.ts';
 import { type RoleFile, writeRoleFile } from './role-file.ts';
 

@@ -1,6 +1,12 @@
 // [STBY-2] The mailboxes that a node has heard, and which of them is to be active. Pure.
 
-import { type Choice, type Heartbeat, MAILBOXES_MAX, newerChoice, termAfter } from './heartbeat.ts';
+import {
+  type Choice,
+  type Heartbeat,
+  MAILBOXES_MAX,
+  newerChoice,
+  termAfter,
+} from '../../node-messages/mailbox-heartbeat.ts';
 
 const SILENCE_MAX_MS = 6_000;
 /** A takeover drops the waiting mail, so a restart is worth waiting for. */
