@@ -83,6 +83,23 @@ t.test('[ADM-6] the nodes repeat a failed delivery in turn', async (t) => {
   t.same(await during(['no backup']), ['Problem: no backup. Act.']);
 });
 
+t.test('[ADM-6] a node that was cut off does not send what it saw meanwhile', async (t) => {
+  const { during, undelivering, running } = threeNodes();
+  for (const name of ['2', '3']) running.delete(name);
+  undelivering.add('1');
+  await during(['the others are away'], LASTING_ROUNDS + 2);
+  undelivering.clear();
+  t.same([...(await during(['the others are away'], 1)), ...(await during([]))], []);
+});
+
+t.test('[ADM-6] the parts of a dead machine come in one message', async (t) => {
+  const { during } = threeNodes();
+  await during(['no node'], 2);
+  t.same(await during(['no node', 'no relay']), [
+    'Problem: no node. Act.\nProblem: no relay. Act.',
+  ]);
+});
+
 t.test('a problem that spreads to another machine is not resolved', async (t) => {
   const { during } = threeNodes();
   await during(['no relay at A']);

@@ -75,13 +75,17 @@ export class Alerts {
     const idOf = ({ finding, isOver }: Change) => `${isOver} ${keyOf(finding)}`;
     const roundsOf = (change: Change) => this.#rounds.get(idOf(change)) ?? 0;
     this.#rounds = new Map(changes.map((change) => [idOf(change), roundsOf(change) + 1]));
-    return changes.filter((change) => roundsOf(change) >= LASTING_ROUNDS);
+    const isDue = changes.some((change) => roundsOf(change) >= LASTING_ROUNDS);
+    // The parts of a machine are found dead one after another.
+    return isDue ? changes.filter((change) => roundsOf(change) > 1) : [];
   }
 
   async #send(due: readonly Change[], nowMs: number): Promise<void> {
     const sent = due.filter((_, at) => textOf(due.slice(0, at + 1)).length <= MESSAGE_CHARS_MAX);
     const reason = await this.#ports.post(textOf(sent));
     if (reason !== undefined) {
+      // This node may be the one that is cut off, and reach the webhook again sooner than its peers.
+      this.#rounds.clear();
       this.state = { ...this.state, failures: this.state.failures + 1 };
       return this.#ports.log.warn({ reason }, 'an alert was not delivered and will be repeated');
     }

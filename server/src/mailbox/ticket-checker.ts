@@ -19,7 +19,7 @@ const ASK_TIMEOUT_MS = 3000;
 const ANSWER_BYTES_MAX = 1024;
 /** The tickets of a thousand devices with many pools each are verified only once. */
 const VERIFIED_MAX = 65_536;
-const NO_KEY = 'a node gave no key: check that it runs, and that --nodes names it';
+const NO_KEY = 'a node gave no key: unless it is just starting, check that --nodes names it';
 
 export interface CheckerOptions {
   /** The origins of nodes. */

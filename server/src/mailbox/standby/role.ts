@@ -227,8 +227,7 @@ export class Role {
 
   readonly #warn = (error: unknown): void => {
     const cause = String(error instanceof AggregateError ? error.errors : error);
-    if (!this.#hasWarned)
-      this.#parts.log.warn({ cause }, 'this mailbox cannot follow the choice of the nodes');
+    if (!this.#hasWarned) this.#parts.log.warn({ cause }, 'this mailbox waits for its role');
     this.#hasWarned = true;
   };
 }
