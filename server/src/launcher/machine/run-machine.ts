@@ -43,7 +43,8 @@ export async function runMachine(
       terminal.error(refusal);
       return 1;
     }
-    if (IS_CLONE) await buildWebClient(INSTALLATION, () => say('Building the web client …'));
+    if (IS_CLONE && !env['ROCKPOOL_WEB_DIR'])
+      await buildWebClient(INSTALLATION, () => say('Building the web client …'));
     await startParts(settings, loaded.config, closers, say);
     await stopped;
     return 0;
