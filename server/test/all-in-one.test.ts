@@ -16,6 +16,7 @@ import { ProxyServer } from 'httpxy';
 import t, { type Test } from 'tap';
 import { loadConfig } from '../src/config.ts';
 import { type FrontDoorOptions, openFrontDoor } from '../src/launcher/front-door.ts';
+import { missingOnMachine } from '../src/launcher/machine/machine-check.ts';
 import { ownPeerAddress, prepareData } from '../src/launcher/machine/machine-data.ts';
 import { prepareMachine } from '../src/launcher/machine/machine-secret.ts';
 import { readMachineSettings } from '../src/launcher/machine/machine-settings.ts';
@@ -75,6 +76,8 @@ t.test('mistakes are refused by name', async (t) => {
     [{ ROCKPOOL_BEHIND_PROXY: 'yes' }, /must be the IP:PORT/],
     [{ ...SEVERAL, ROCKPOOL_CLUSTER_SECRET: 'SECRET' }, /at least 32/],
     [{ ...SEVERAL, ROCKPOOL_CLUSTER_SECRET: '' }, /SECRET is missing/],
+    [{ ...SEVERAL, ROCKPOOL_CLUSTER_NODES: '192.0.2.1,192.0.2.2,192.0.2.1' }, /twice/],
+    [{ ...SEVERAL, ROCKPOOL_CLUSTER_NODES: '192.0.2.1,192.0.2.2222' }, /2222 in .* no IP/],
     [{ ROCKPOOL_CLUSTER_SECRET: SECRET }, /NODES must list/],
     [{ ROCKPOOL_CERTIFICATE: '/tls', ROCKPOOL_BEHIND_PROXY: '127.0.0.1:81' }, /only one/],
   ] as const)
@@ -226,4 +229,14 @@ t.test('open requests are limited for each address, and in all', async (t) => {
   );
   response.emit('close');
   t.ok(open.admit('192.0.2.1', response));
+});
+
+t.test('the check before a restart finds missing files and addresses', async (t) => {
+  const missing = async (env: object) => missingOnMachine((await machine(t, env)).settings);
+  const absent = join(t.testdir(), 'absent');
+  t.same(await missing({}), []);
+  t.match(await missing({ ROCKPOOL_CERTIFICATE: absent }), [/LAUNCHER_OWN_CERTIFICATE/]);
+  t.match(await missing({ ROCKPOOL_BACKUP_DIR: absent }), [/cannot be written/]);
+  const elsewhere = { ...SEVERAL, ROCKPOOL_CLUSTER_NODES: '203.0.113.251,203.0.113.252' };
+  t.match(await missing(elsewhere), [/LAUNCHER_NOT_LISTED/]);
 });

@@ -1,9 +1,10 @@
 // Gives the commands on an all-in-one machine the settings of its node, so that they need no options.
 
 import type { Subcommand } from '@rockpool/cli';
+import { missingOnMachine } from '../launcher/machine/machine-check.ts';
 import { prepareMachine } from '../launcher/machine/machine-secret.ts';
 import { isAllInOne, readMachineSettings } from '../launcher/machine/machine-settings.ts';
-import { printProblems } from './config-command.ts';
+import { configCommand, printProblems } from './config-command.ts';
 
 export function withMachineSettings(command: Subcommand): Subcommand {
   return {
@@ -11,7 +12,9 @@ export function withMachineSettings(command: Subcommand): Subcommand {
     async run(context) {
       if (!isAllInOne(context.env)) return command.run(context);
       const settings = readMachineSettings(context.env);
-      const problems = prepareMachine(settings);
+      const problems = [...prepareMachine(settings)];
+      if (command === configCommand && problems.length === 0)
+        problems.push(...(await missingOnMachine(settings)));
       if (problems.length === 0) return command.run({ ...context, env: settings.nodeEnv });
       printProblems(context.terminal, problems);
       return 1;

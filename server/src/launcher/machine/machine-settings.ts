@@ -9,7 +9,7 @@ import { CLUSTER_SECRET_FORM, isClusterSecret, parseNodes } from '../../forming-
 import { isLocalhost } from '../../host-name.ts';
 import { mailboxProblems } from '../../mailbox/settings.ts';
 import { nodeDirectory } from '../../node-directory.ts';
-import { Problem, parseYesNo } from '../../setting-values.ts';
+import { Problem, parseYesNo, splitList } from '../../setting-values.ts';
 import { normalise } from '../../settings.ts';
 import { isHost, isUnprivilegedPort } from '../../turn/compose-services.ts';
 import { RELAY_PORT, relayUrls } from '../../turn/relay-configuration.ts';
@@ -172,6 +172,13 @@ function contradictions(read: Read, machines: number): readonly string[] {
   // An empty machine without the list would make a cluster of its own.
   if (machines < 2 && secrets.length > 0)
     problems.push('ROCKPOOL_CLUSTER_NODES must list the address of each machine, with commas');
+  const listed = splitList(read('ROCKPOOL_CLUSTER_NODES') ?? '');
+  if (machines > 0 && listed.length > machines)
+    problems.push('ROCKPOOL_CLUSTER_NODES lists a machine twice');
+  for (const host of listed.map((each) => each.replace(/:\d+$/, ''))) {
+    if (/^[\d.]+$/.test(host) && !isIPv4(host))
+      problems.push(`${host} in ROCKPOOL_CLUSTER_NODES is no IP address`);
+  }
   if (read('ROCKPOOL_HTTP_PORT') === '0') problems.push('ROCKPOOL_HTTP_PORT must not be 0');
   return problems;
 }
