@@ -116,6 +116,7 @@ export class EmptyNode {
     const { address } = this.#standing;
     const former = nodes.find(({ peerAddress }) => peerAddress === address);
     const refusal = await this.#join(at, former?.name ?? freeName(address, nodes), former?.id);
+    if (refusal?.code === 'MEMBER_NAME_TAKEN') return new Refusal(refusal.code, WAITING.forName);
     if (refusal?.code !== 'MEMBER_NEEDED') return refusal;
     // No running node can take over the votes, so the former node cannot leave first, and its name is not free.
     return this.#join(at, freeName(address, nodes), former?.id);
@@ -151,6 +152,7 @@ export class EmptyNode {
 }
 
 const WAITING = {
+  forName: 'Another node has just joined under the same name, so this one tries the next.',
   forOwnAddress: (asked: readonly string[]) =>
     `This node is at none of the expected addresses (${asked.join(', ')}). Add it, or set ROCKPOOL_PEER_ANNOUNCE.`,
   forNodes: (obstacle: string) => `No cluster answers, and not all nodes are there. ${obstacle}`,
