@@ -100,6 +100,25 @@ t.test('[ADM-6] the parts of a dead machine come in one message', async (t) => {
   ]);
 });
 
+t.test('[ADM-6] after a partition, the alerts of both sides are resolved', async (t) => {
+  const { during, running } = threeNodes();
+  await during([]);
+  const all = [...running];
+  const side = (...names: string[]) => {
+    running.clear();
+    for (const [name, node] of all) if (names.includes(name)) running.set(name, node);
+  };
+  side('2', '3');
+  await during(['node 1 is away']);
+  side('1');
+  await during(['nodes 2 and 3 are away']);
+  side(...NAMES);
+  t.same((await during([])).join('\n').split('\n').sort(), [
+    'Resolved: node 1 is away.',
+    'Resolved: nodes 2 and 3 are away.',
+  ]);
+});
+
 t.test('a problem that spreads to another machine is not resolved', async (t) => {
   const { during } = threeNodes();
   await during(['no relay at A']);

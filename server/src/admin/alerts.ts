@@ -38,6 +38,9 @@ export class Alerts {
   /** For how many rounds each change has been waiting. */
   #rounds = new Map<string, number>();
 
+  /** By the id of each node that has reported: while it does not, the `sentMs` that both knew. */
+  readonly #partedMs = new Map<string, number | undefined>();
+
   constructor(ports: AlertPorts) {
     this.#ports = ports;
   }
@@ -61,14 +64,27 @@ export class Alerts {
     const { overview, others } = await this.#ports.survey();
     const { failures } = this.state;
     let isSender = true;
+    for (const [id, sentMs] of this.#partedMs)
+      if (!others.has(id)) this.#partedMs.set(id, sentMs ?? this.state.sentMs);
     for (const [id, { alerts }] of others) {
       if (alerts === undefined) continue;
-      if (alerts.sentMs > this.state.sentMs) this.state = { ...alerts, failures };
+      this.#adopt(alerts, this.#partedMs.get(id));
+      this.#partedMs.set(id, undefined);
       if (alerts.failures === failures ? id < this.#ports.nodeId : alerts.failures < failures)
         isSender = false;
     }
     const due = this.#lasting(changesOf(this.state.open, overview));
     if (isSender && due.length > 0) await this.#send(due, overview.time);
+  }
+
+  /** If both sides of a partition have sent alerts, all of them stay open. */
+  #adopt(other: AlertState, partedMs = Infinity): void {
+    const { sentMs, open, failures } = this.state;
+    if (Math.min(sentMs, other.sentMs) > partedMs) {
+      const both = new Map([...open, ...other.open].map((each) => [keyOf(each), each]));
+      const merged = [...both.values()].slice(-ADMIN_FINDINGS_MAX);
+      this.state = { sentMs: Math.max(sentMs, other.sentMs) + 1, open: merged, failures };
+    } else if (other.sentMs > sentMs) this.state = { ...other, failures };
   }
 
   #lasting(changes: readonly Change[]): readonly Change[] {

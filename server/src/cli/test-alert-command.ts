@@ -6,7 +6,7 @@ import { startedNodeDirectory } from './wait-for-start.ts';
 
 export const testAlertCommand = command({
   name: 'test-alert',
-  summary: 'lets a running node send a message to ROCKPOOL_ALERT_WEBHOOK',
+  summary: 'sends a test message to the webhook for alerts',
   forms: ['[--data]'],
   options: {
     data: { value: 'DIR', help: 'the data directory of a running node (else ROCKPOOL_DATA)' },

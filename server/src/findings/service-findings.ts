@@ -22,7 +22,7 @@ const NAMES: Partial<Record<ServiceHealth['kind'], string>> = {
 };
 
 const STANDBY_FAULTS = {
-  silent: ['does not answer', 'Start it, or read its log. Mail goes on meanwhile.'],
+  silent: ['does not answer', 'Start it, or read its log.'],
   cutOff: ['does not reach the active one', 'Open the port of the mailboxes between the machines.'],
   behind: ['cannot copy the backups of pools', 'Its log says why. Its disk may be full.'],
 } as const;
