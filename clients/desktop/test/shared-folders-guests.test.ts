@@ -1,5 +1,8 @@
 // Phones use a folder that computers keep.
 import { randomBytes } from 'node:crypto';
+import { utimesSync } from 'node:fs';
+import { join } from 'node:path';
+import { FOR_GUESTS } from '@rockpool/client-core/folders';
 import { FLAG_ROUTINE } from '@rockpool/protocol';
 import t from 'tap';
 import { FolderPool } from './kit/folder-pool.ts';
@@ -7,7 +10,7 @@ import { FolderPool } from './kit/folder-pool.ts';
 const text = (bytes: Buffer) => bytes.toString('latin1');
 
 t.test('[FOLD-20] a phone lists, searches and reads, and keeps the names', async (t) => {
-  const { pool, a, phone } = await FolderPool.of(t, ['a', 'phone']);
+  const { pool, a, phone } = await FolderPool.of(t, ['a', 'phone'], { hasMailbox: false });
   const film = randomBytes(900_000);
   a.write('Minutes/May.txt', 'May');
   a.write('Minutes/empty', '');
@@ -227,4 +230,64 @@ t.test('deleting a file that waits cancels it', async (t) => {
   await pool.only(a);
   await pool.pass(5_000);
   t.strictSame([a.state, a.tree()], ['alone', {}]);
+});
+
+t.test('[FOLD-22] a phone lists and reads while all computers are off', async (t) => {
+  const { pool, a, b, phone } = await FolderPool.of(t, ['a', 'b', 'phone']);
+  const scan = randomBytes(700_000);
+  await pool.only(a, b);
+  a.write('Minutes/March.txt', '12 June');
+  a.write('scan', scan);
+  a.write('film', randomBytes(FOR_GUESTS.fileBytes + 1));
+  await a.share();
+  await b.join();
+  await pool.until('both are up to date', () => a.state === 'upToDate' && b.state === 'upToDate');
+  await a.leavesForGuests();
+  t.ok(pool.fileBytes < 2 * scan.length, 'only one computer has left the files');
+  await pool.only(phone);
+  await phone.lists(['Minutes', 'film', 'scan']);
+  t.equal(text(await phone.read('Minutes/March.txt')), '12 June');
+  t.ok(scan.equals(await phone.read('scan')));
+  await t.rejects(phone.read('film'), /FOLDER_FILE_AWAY/);
+  t.match(await phone.list(), { isCurrent: false, isFetching: false });
+
+  await pool.only(b);
+  b.write('Minutes/March.txt', '19 June');
+  b.remove('scan');
+  await pool.until(
+    'b has deleted it',
+    () => b.folder.parts.ledger.index.target('scan')?.kind !== 'file',
+  );
+  await b.leavesForGuests();
+  await pool.only(phone);
+  await phone.lists(['Minutes', 'film']);
+  t.equal(text(await phone.read('Minutes/March.txt')), '19 June');
+});
+
+t.test('[FOLD-22] the newest files wait for guests, and do not pile up', async (t) => {
+  const { pool, a, phone } = await FolderPool.of(t, ['a', 'phone']);
+  pool.mailbox.fileBytesMax = 300_000;
+  await pool.only();
+  await pool.only(a);
+  for (const [day, name] of ['old', 'newer', 'newest'].entries()) {
+    a.write(name, randomBytes(120_000));
+    utimesSync(join(a.root, name), day * 86_400, day * 86_400);
+  }
+  await a.share();
+  await a.leavesForGuests();
+  const before = pool.fileBytes;
+  for (const version of ['one', 'two', 'three']) {
+    a.write('notes', version.padEnd(30_000));
+    await a.leavesForGuests();
+  }
+  t.ok(pool.fileBytes - before < 60_000, 'replaced versions are gone');
+  await pool.only(phone);
+  await phone.lists(['newer', 'newest', 'notes', 'old']);
+  t.equal(text(await phone.read('notes')).trim(), 'three');
+  for (const name of ['newer', 'newest']) t.equal((await phone.read(name)).length, 120_000);
+  await t.rejects(phone.read('old'), /FOLDER_FILE_AWAY/);
+
+  await pool.only(a);
+  await a.client.succeeds(a.client.rockpool.setMailbox(a.client.pool.id, false));
+  await pool.until('the copies are gone', async () => (await a.storedBytes()) === 0);
 });

@@ -41,6 +41,7 @@ export class Member {
     this.#isComputer = isComputer;
     this.root = join(pool.directory, name);
     this.device = pool.world.device();
+    if (isComputer) this.device.kind = 'desktop';
     this.device.poolsSleep = !isComputer;
     mkdirSync(this.root);
   }
@@ -144,6 +145,19 @@ export class Member {
       () => JSON.stringify([this.state, this.others]),
       () => this.state !== 'working' && isLeft(),
     );
+    await this.#pool.pass(3_000);
+  }
+
+  /** Resolves when the mailbox has all its batches for guests. */
+  async leavesForGuests(): Promise<void> {
+    await this.#pool.during(this.folder.scanNow());
+    const { parcels } = required(this.folders.mailOf(this.client.pool.id));
+    await this.#pool.until('all is left for guests', () => {
+      const all = parcels.forGuests(this.folder.settings.id);
+      const left = all.filter((it) => !parcels.isOwn(it) || parcels.isLeft(it));
+      const named = new Set(left.flatMap(({ batches }) => batches));
+      return this.folder.parts.ledger.batches.ids().every((id) => named.has(id));
+    });
     await this.#pool.pass(3_000);
   }
 

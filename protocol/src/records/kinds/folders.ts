@@ -25,8 +25,8 @@ export const FOLDERS_KINDS = {
   /** Whether always-on devices keep the folder. */
   folderKept: { body: map({ v, folder: id, on }), isState: true },
   /**
-   * Offers a file with these batches and their content. `to` has the numbers of copies; a guest's parcel is for any one that writes.
-   * With `thin`, it leaves out content that they should have.
+   * Offers a file with these batches and their content. `to` has the numbers of copies, and is empty in a parcel for guests. A guest's
+   * parcel has none, and is for any copy that writes. With `thin`, it leaves out content that they should have.
    */
   parcel: {
     body: map(
@@ -37,7 +37,7 @@ export const FOLDERS_KINDS = {
         size: uint(FILE_BYTES_MAX),
         batches: array(id, PARCEL_BATCHES_MAX, 1),
       },
-      { to: array(uint(), PARCEL_RECIPIENTS_MAX, 1), thin: on },
+      { to: array(uint(), PARCEL_RECIPIENTS_MAX), thin: on },
     ),
   },
   /** This copy needs the parcel `of` no more. `files` and `bytes` are what it lacks of its index, and `misses` says that the parcel names some of that. */

@@ -133,8 +133,11 @@ export class FileUploader {
   #recipientsWithout({ entry, tagHex }: OfferedFile): readonly (readonly string[])[] {
     const { room, statuses, needs } = this.#host;
     const isInStatus = (device: string) => statuses.all.get(device)?.has.has(tagHex);
-    if ('recipients' in entry)
-      return entry.recipients().flatMap((it) => (isInStatus(it) ? [] : [[it]]));
+    if ('recipients' in entry) {
+      const named = entry.recipients();
+      // A recipient without devices is always away.
+      return named === 'anybody' ? [[]] : named.flatMap((it) => (isInStatus(it) ? [] : [[it]]));
+    }
     const isRecipient = (user: string) =>
       entry.whisperTo ? user === entry.whisperTo.userId : room.isOwn || user !== room.userId;
     const devices = [...needs.devices()].filter(([, user]) => isRecipient(user));

@@ -52,6 +52,8 @@ export interface GuestPage {
   readonly isCurrent: boolean;
   /** Some files are not listed. */
   readonly isPartial: boolean;
+  /** No computer is on, and what they have left in the mailbox is on its way. */
+  readonly isFetching: boolean;
 }
 
 declare module '../../view/pool.ts' {

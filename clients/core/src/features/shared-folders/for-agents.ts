@@ -28,7 +28,7 @@ export {
 } from './folder-index/version-vector.ts';
 export type { Computer } from './folder-records.ts';
 export { type ComputerLink, GuestIndex } from './guest/guest-index.ts';
-export { BATCHES_AT_ONCE_MAX, MANIFEST_BYTES_MAX } from './limits.ts';
+export { BATCHES_AT_ONCE_MAX, FOR_GUESTS, MANIFEST_BYTES_MAX } from './limits.ts';
 export { type ParcelContent, packedBytesOf } from './parcel-file.ts';
 export type { Parcel } from './parcels.ts';
 export { PartRequests } from './part-requests.ts';

@@ -21,3 +21,17 @@ export const MANIFEST_BYTES_MAX = 16 * 2 ** 20;
 export const PARCEL_LIFE_SHARE = 0.95;
 /** A guest withdraws this many parcels at a time, with a pause in which the mailbox can follow. */
 export const WITHDRAWALS = { atOnce: 100, pauseMs: 3_000 };
+/**
+ * What a computer leaves in the mailbox for guests: the batches, if they have at most `listBytes`, and the newest files of up to
+ * `fileBytes`, with `contentBytes` in all. It packs its parcels anew when they reach `bytesMax` or `countMax`. After several
+ * parcels in a row, each waits for `pauseMs`. A guest's read waits for them for `waitMs`.
+ */
+export const FOR_GUESTS = {
+  listBytes: 8 * 2 ** 20,
+  fileBytes: 4 * 2 ** 20,
+  contentBytes: 16 * 2 ** 20,
+  bytesMax: 32 * 2 ** 20,
+  countMax: 64,
+  pauseMs: 300_000,
+  waitMs: 60_000,
+};

@@ -14,7 +14,7 @@ import type { RecordReader } from '../../records/readers.ts';
 import type { PoolView } from '../../view/pool.ts';
 import { bytesOf } from './file-parts.ts';
 import type { FolderRecords } from './folder-records.ts';
-import { PARCEL_LIFE_SHARE } from './limits.ts';
+import { FOR_GUESTS, PARCEL_LIFE_SHARE } from './limits.ts';
 import { type ParcelContent, packParcel, unpackParcel } from './parcel-file.ts';
 
 const DAY_MS = 86_400_000;
@@ -38,7 +38,7 @@ export interface Parcel {
   readonly root: Bytes;
   readonly size: number;
   readonly timeMs: number;
-  /** The numbers of the copies that it is for. Undefined if it is from a guest, and for whichever computer comes first. */
+  /** The numbers of the copies that it is for. Empty if it is for guests. Undefined if it is from a guest, and for whichever computer comes first. */
   readonly to: readonly number[] | undefined;
   /** It leaves out content that its recipients should have. */
   readonly isThin: boolean;
@@ -68,6 +68,15 @@ export class Parcels implements RecordReader {
   all(folder?: string): readonly Parcel[] {
     const found = [...this.#ready].filter((it) => folder === undefined || it.folder === folder);
     return found.sort((a, b) => a.timeMs - b.timeMs);
+  }
+
+  /** [FOLD-22] The newest first. */
+  forGuests(folder: string): readonly Parcel[] {
+    const found = this.all(folder).filter(({ to }) => to?.length === 0);
+    const senders = found.length > 0 ? this.#records.computersOf(folder) : [];
+    const isFromComputer = ({ device }: Parcel) =>
+      senders.some((it) => it.device === this.#room.members.newestId(device));
+    return found.filter((it) => isFromComputer(it) && it.size <= FOR_GUESTS.bytesMax).reverse();
   }
 
   isOwn({ device }: Parcel): boolean {
@@ -231,8 +240,9 @@ export class Parcels implements RecordReader {
     files.addUnshown({ ...entry, recipients: () => this.#recipientsOf(parcel) }, { root, size });
   }
 
-  #recipientsOf(parcel: Parcel): readonly string[] {
+  #recipientsOf(parcel: Parcel): readonly string[] | 'anybody' {
     const { folder, to } = parcel;
+    if (to?.length === 0) return 'anybody';
     const [computers, receipts] = [this.#records.computersOf(folder), this.receiptsOf(parcel)];
     // Each computer counts for a guest's parcel, because the one that is on may not want its file.
     const waiting = computers.filter(({ number, writes }) =>

@@ -17,6 +17,8 @@ export interface FolderMail {
   readonly parcels: Parcels;
   /** The pool's mailbox takes files of up to this size now. Undefined if it is off. */
   fileBytesMax(): number | undefined;
+  /** Whether a member has a device that cannot keep a directory. */
+  hasGuests(): boolean;
 }
 
 export interface PlatformWithFolders extends Platform {
@@ -45,7 +47,12 @@ function forAgent(engine: FeatureContext, room: Room): PoolPartOf<typeof sharedF
     if (!room.view().mailbox?.isOn) return undefined;
     return offer && offer.usedPercent < MAILBOX_USED_PERCENT_MAX ? offer.fileBytesMax : 0;
   };
-  const onChanged = platform.onFolderMail?.({ pool: room.id, records, parcels, fileBytesMax });
+  const hasGuests = () =>
+    [...room.members.all().values()].some(({ devices }) =>
+      [...devices.values()].some(({ kind }) => kind === 'browser' || kind === 'phone'),
+    );
+  const mail = { pool: room.id, records, parcels, fileBytesMax, hasGuests };
+  const onChanged = platform.onFolderMail?.(mail);
   const refuse = () => failed('FOLDER_UNKNOWN');
   return {
     readers: [parcels],

@@ -28,8 +28,8 @@ export interface FileOfEntry {
 /** Stands for the entry of a file that a feature offers without showing it. Its id names a record of a second log. */
 export interface UnshownEntry
   extends Pick<FileEntry, 'id' | 'deviceId' | 'timeMs' | 'mine' | 'author'> {
-  /** The devices (hex) that still need the file. */
-  recipients(): readonly string[];
+  /** The devices (hex) that still need the file. `anybody` may ask for it while its author is off. */
+  recipients(): readonly string[] | 'anybody';
 }
 
 export interface OfferedFile {

@@ -26,12 +26,13 @@ import {
   versionsIn,
 } from '../folder-index/listing.ts';
 import { nameOf } from '../folder-index/paths.ts';
-import { CONNECTION_WAIT_MS, MANIFEST_BYTES_MAX } from '../limits.ts';
+import { CONNECTION_WAIT_MS, FOR_GUESTS, MANIFEST_BYTES_MAX } from '../limits.ts';
 import type { ParcelContent } from '../parcel-file.ts';
 import type { Parcel, Parcels } from '../parcels.ts';
 import { type GetPart, hashed, PartMissing, readerOf } from './file-content.ts';
 import { GuestIndex } from './guest-index.ts';
 import type { GuestTopic } from './guest-topic.ts';
+import { LeftParcels } from './left-parcels.ts';
 
 const REFUSALS = {
   invalid: 'FOLDER_NAME_INVALID',
@@ -50,6 +51,7 @@ type Carried = Pick<ParcelContent, 'files' | 'get'>;
 
 export class GuestFolder {
   readonly guest: GuestIndex;
+  readonly left: LeftParcels;
   readonly #host: GuestHost;
   /** Each change must see the one before, or two files could get one name. */
   readonly #changes = new Turns();
@@ -64,6 +66,7 @@ export class GuestFolder {
         room.host.writer.putUnawaited(rowKeys.folderBatches(room.ref[1], id) + batch, bytes),
       onChanged: room.changed,
     });
+    this.left = new LeftParcels(this.guest, topic, host.parcels);
   }
 
   static async open(host: GuestHost, id: string, definition: FolderDefinition) {
@@ -81,6 +84,10 @@ export class GuestFolder {
     return folder;
   }
 
+  async readLeft(): Promise<void> {
+    if (await this.left.read()) this.#host.room.changed();
+  }
+
   list({ path = '', words = '', count }: GuestListing): GuestPage {
     const { index, isCurrent, isPartial } = this.guest;
     const top = childrenIn(index, '');
@@ -90,14 +97,15 @@ export class GuestFolder {
     const rows = inListOrder(all)
       .slice(0, count)
       .map((row) => (isWaiting(row.path) ? { ...row, isWaiting: true as const } : row));
-    return { rows, total: all.length, ...totalOf(top), isCurrent, isPartial };
+    const { isFetching } = this.left;
+    return { rows, total: all.length, ...totalOf(top), isCurrent, isPartial, isFetching };
   }
 
   async openFile(path: string): Acted<FileSource> {
     const file = this.guest.index.target(path);
     if (file?.kind !== 'file') return failed('FOLDER_PATH_UNKNOWN');
     const { crypto } = this.#host.room.host.platform;
-    const own = await this.#ownHolders(file.data);
+    const own = await this.#parcelHolders(file.data);
     try {
       const read = await readerOf(crypto, file, () => this.#holders(file.data, own));
       return succeeded({ name: nameOf(path), size: file.size, mediaType: '', read });
@@ -171,23 +179,29 @@ export class GuestFolder {
     return new Set(this.#waiting().flatMap(({ batches }) => batches));
   }
 
-  async #ownHolders(hash: string): Promise<readonly GetPart[]> {
-    const contents = await Promise.all(this.#waiting().map((it) => this.#host.parcels.open(it)));
-    const content = contents.find((it) => it?.files.has(hash));
+  async #parcelHolders(hash: string): Promise<readonly GetPart[]> {
+    const own = await Promise.all(this.#waiting().map((it) => this.#host.parcels.open(it)));
+    const find = () => [...own, ...this.left.contents()].find((it) => it?.files.has(hash));
+    await this.#waitWhile(() => !find() && this.left.isFetching, FOR_GUESTS.waitMs);
+    const content = find();
     // Once a computer has taken the parcel, its file is gone here, and that computer is asked.
     return content ? [(part) => content.get(hash, part).catch(() => undefined)] : [];
   }
 
   async #holders(hash: string, own: readonly GetPart[]): Promise<readonly GetPart[]> {
-    const [{ room, topic }, { id }] = [this.#host, this.guest];
-    const { clock } = room.host.platform;
+    const [{ topic }, { id }] = [this.#host, this.guest];
     const isComing = () => topic.linksOf(id).length === 0 && topic.computersOf(id).length > 0;
-    for (let ms = 0; own.length === 0 && isComing() && ms < CONNECTION_WAIT_MS; ms += POLL_MS)
-      await new Promise<void>((resolve) => clock.after(POLL_MS, resolve));
+    if (own.length === 0) await this.#waitWhile(isComing, CONNECTION_WAIT_MS);
     const computers = topic.linksOf(id).map(({ requests }): GetPart => {
       return (part, length) => requests.get(bytesOf(id), hash, part, length);
     });
     return [...own, ...computers];
+  }
+
+  async #waitWhile(holds: () => boolean, msMax: number): Promise<void> {
+    const { clock } = this.#host.room.host.platform;
+    for (let ms = 0; holds() && ms < msMax; ms += POLL_MS)
+      await new Promise<void>((resolve) => clock.after(POLL_MS, resolve));
   }
 }
 

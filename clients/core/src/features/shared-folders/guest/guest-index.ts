@@ -55,6 +55,10 @@ export class GuestIndex {
     this.#host = host;
   }
 
+  get hasRoom(): boolean {
+    return this.index.size < GUEST_VERSIONS_MAX;
+  }
+
   /** Without a link, it follows nobody. */
   follow(link: ComputerLink | undefined): void {
     if (link === this.link) return;
@@ -93,7 +97,7 @@ export class GuestIndex {
   #onListed(): void {
     this.isCurrent = true;
     this.isPartial = this.#hasMissed;
-    if (!this.#hasMissed || this.index.size >= GUEST_VERSIONS_MAX) return;
+    if (!this.#hasMissed || !this.hasRoom) return;
     this.#cancelAgain ??= this.#host.after(this.#againMs, () => this.#listAll());
     this.#againMs = Math.min(2 * this.#againMs, LIST_AGAIN_MS.longest);
   }
@@ -112,13 +116,12 @@ export class GuestIndex {
   }
 
   async #fetch({ requests, device }: ComputerLink, id: string): Promise<void> {
-    const hasRoom = () => this.index.size < GUEST_VERSIONS_MAX;
-    const bytes = hasRoom()
+    const bytes = this.hasRoom
       ? await requests.get(bytesOf(this.id), id, FOLDER_PART.batch, FOLDER_BATCH_BYTES_MAX)
       : undefined;
     // The computer has dropped it for newer batches, which it lists next.
     if (bytes?.length === 0) return;
-    const isValid = bytes !== undefined && toHex(sha256Bytes(bytes)) === id && hasRoom();
+    const isValid = bytes !== undefined && toHex(sha256Bytes(bytes)) === id && this.hasRoom;
     const changes = isValid ? await acceptedChanges(this.#host.topic, this, device, bytes) : 'lost';
     if (typeof changes === 'string') this.#hasMissed = true;
     else if (bytes && changes) this.add(bytes, changes);

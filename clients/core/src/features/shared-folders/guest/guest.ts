@@ -36,6 +36,7 @@ export class Guest implements Part {
   readonly #records: FolderRecords;
   readonly #parcels: Parcels;
   readonly #folders = new Map<string, Promise<GuestFolder>>();
+  readonly #opened = new Map<string, GuestFolder>();
   readonly #tidying: Soon;
   readonly #turns = new Turns();
   /** The folders that records named when this device last looked. */
@@ -68,6 +69,12 @@ export class Guest implements Part {
     };
   }
 
+  /** A computer may have gone off, and a parcel may have come. */
+  onPublished(): void {
+    for (const folder of this.#opened.values())
+      this.#topic.host.log.spawn(folder.readLeft(), 'A parcel for guests was not read.');
+  }
+
   view(pool: PoolView): Partial<PoolView> {
     const folders = this.#all(pool).sort((a, b) => (a.name < b.name ? -1 : 1));
     const names = [...new Set(folders.map(({ name }) => name))];
@@ -85,6 +92,8 @@ export class Guest implements Part {
     const [topic, parcels] = [this.#topic, this.#parcels];
     return [...this.#definitions()].map(([id, definition]) => {
       const [opened, online] = [topic.opened.get(id), topic.computersOf(id)];
+      const left = this.#opened.get(id)?.left;
+      const listed = [opened?.revision, opened?.isCurrent, opened?.isPartial];
       // Only a computer that writes records reads parcels.
       const takers = this.#records.computersOf(id).filter(({ writes }) => writes);
       const mayWrite =
@@ -101,7 +110,12 @@ export class Guest implements Part {
         mayWrite: mayWrite && takers.length > 0,
         waiting: waiting.length,
         waitsIn: waiting.every((it) => parcels.isLeft(it, pool)) ? 'mailbox' : elsewhere,
-        revision: [opened?.revision, opened?.isCurrent, opened?.isPartial, waiting.length].join(),
+        revision: [
+          ...listed,
+          left?.unreadCount,
+          pool.mailbox?.listed?.length,
+          waiting.length,
+        ].join(),
       };
     });
   }
@@ -117,6 +131,10 @@ export class Guest implements Part {
       this.#folders.delete(id);
       throw cause;
     });
+    if (!this.#opened.has(id)) {
+      this.#opened.set(id, folder);
+      this.onPublished();
+    }
     return run(folder);
   }
 

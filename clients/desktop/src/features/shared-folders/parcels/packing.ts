@@ -1,11 +1,18 @@
 // [FOLD-19] Chooses what goes into a parcel.
 
-import { decoded, MANIFEST_BYTES_MAX, packedBytesOf } from '@rockpool/client-core/folders';
+import {
+  decoded,
+  MANIFEST_BYTES_MAX,
+  type ParcelContent,
+  packedBytesOf,
+} from '@rockpool/client-core/folders';
 import type { Bytes } from '@rockpool/protocol';
 import { PARCEL_BATCHES_MAX } from '@rockpool/protocol/limits';
+import type { FolderParts } from '../folder-parts.ts';
 import type { Ledger } from '../ledger.ts';
 import { PARCELS } from '../limits.ts';
 import { pace } from '../pace.ts';
+import { readPart } from '../read-part.ts';
 
 /** A batch's and a file's share of the manifest are at most this much beyond their own bytes. */
 const LINE_BYTES = 48;
@@ -23,8 +30,8 @@ export interface Packing {
   readonly bytesMax: number;
   /** The room that a batch has now. One that needs more waits. */
   roomFor(id: string): number;
-  /** Content that the recipients have. */
-  readonly had: ReadonlySet<string>;
+  /** Content that is left out, most often because the recipients have it. */
+  readonly had: Pick<ReadonlySet<string>, 'has'>;
   readonly stop: AbortSignal;
 }
 
@@ -46,6 +53,15 @@ export async function pack(ledger: Ledger, packing: Packing): Promise<Packed> {
     if (isFull || packed.batches.length === PARCEL_BATCHES_MAX) break;
   }
   return packed;
+}
+
+export function contentOf(parts: FolderParts, packed: Packed): ParcelContent {
+  const get = async (hash: string, part: number) => {
+    parts.stop.throwIfAborted();
+    const content = readPart(parts, hash, part);
+    return content && new Uint8Array(content);
+  };
+  return { ...packed, get };
 }
 
 /** Whether a parcel of this size cannot have all content of the batch. */

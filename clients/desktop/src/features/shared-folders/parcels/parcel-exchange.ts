@@ -1,12 +1,14 @@
 // Runs the sending and receiving of one folder's parcels beside the folder's turns.
 
 import type { Log } from '@rockpool/client-core';
+import { GuestParcelSender } from './for-guests.ts';
 import { ParcelReceiver } from './receiver.ts';
 import { ParcelSender, type ParcelsHost } from './sender.ts';
 
 export class ParcelExchange {
   readonly sender: ParcelSender;
   readonly receiver: ParcelReceiver;
+  readonly #forGuests: GuestParcelSender;
   readonly #host: ParcelsHost;
   readonly #log: Log;
   #isRunning = false;
@@ -18,6 +20,7 @@ export class ParcelExchange {
     this.#log = log;
     this.sender = new ParcelSender(host);
     this.receiver = new ParcelReceiver(host);
+    this.#forGuests = new GuestParcelSender(host);
   }
 
   /** Called after each turn of the folder, and whenever the pool may have changed. */
@@ -54,6 +57,7 @@ export class ParcelExchange {
         this.#isDue = false;
         await this.receiver.receive();
         await this.sender.send();
+        await this.#forGuests.send();
       }
     } catch (cause) {
       // Most often a file has changed while it was packed, and its next batch is on the way.

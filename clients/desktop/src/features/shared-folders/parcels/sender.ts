@@ -5,8 +5,8 @@ import { PARCEL_RECIPIENTS_MAX } from '@rockpool/protocol/limits';
 import type { Folder } from '../folder.ts';
 import type { Following } from '../following.ts';
 import { PARCELS } from '../limits.ts';
-import { readPart } from '../read-part.ts';
-import { isTooLarge, movedContent, pack } from './packing.ts';
+import { contentOf, isTooLarge, movedContent, pack } from './packing.ts';
+import { ParcelPace } from './parcel-pace.ts';
 
 export interface ParcelsHost {
   readonly folder: Folder;
@@ -21,13 +21,13 @@ export interface ParcelsHost {
 
 export class ParcelSender {
   readonly #host: ParcelsHost;
-  #sentMs: readonly number[] = [];
-  #dueMs: number | undefined;
+  readonly #pace: ParcelPace;
   /** What the last attempt that found no room has depended on. */
   #withoutRoom = '';
 
   constructor(host: ParcelsHost) {
     this.#host = host;
+    this.#pace = new ParcelPace(host.folder, PARCELS.pauseMs);
   }
 
   /** Whether the mailbox has all that this device owes to the computer. */
@@ -62,8 +62,8 @@ export class ParcelSender {
     const unneeded = fileBytesMax === undefined ? this.#own() : this.#unneeded();
     await Promise.all(unneeded.map((it) => mail.parcels.withdraw(it)));
     const due = fileBytesMax ? this.#due() : new Map<Computer, readonly string[]>();
-    if (due.size === 0) this.#dueMs = undefined;
-    if (!fileBytesMax || due.size === 0 || !this.#isTime()) return;
+    if (due.size === 0) this.#pace.onNothingDue();
+    if (!fileBytesMax || due.size === 0 || !this.#pace.isTime()) return;
     const budget = 2 * largestParcel(fileBytesMax);
     const room = this.#own().reduce((left, { size }) => left - size, budget);
     const [computers, { ledger, stop, wake }] = [[...due.keys()], folder.parts];
@@ -83,20 +83,11 @@ export class ParcelSender {
     });
     this.#withoutRoom = packed.batches.length === 0 ? basis : '';
     if (packed.batches.length === 0) return;
-    this.#sentMs = [...this.#sentMs, performance.now()].slice(-PARCELS.burst);
-    this.#dueMs = undefined;
-    const get = async (hash: string, part: number) => {
-      stop.throwIfAborted();
-      const content = readPart(folder.parts, hash, part);
-      return content && new Uint8Array(content);
-    };
-    await mail.parcels.send(
-      folder.settings.id,
-      { ...packed, get },
-      { to, ...(had.size > 0 && { thin: 1 }) },
-    );
-    // Full parcels are no sign of a file that keeps changing.
-    if (packed.batches.length < ids.length) this.#sentMs = this.#sentMs.slice(0, -1);
+    this.#pace.onSending(packed.batches.length < ids.length);
+    await mail.parcels.send(folder.settings.id, contentOf(folder.parts, packed), {
+      to,
+      ...(had.size > 0 && { thin: 1 }),
+    });
     wake();
   }
 
@@ -106,7 +97,8 @@ export class ParcelSender {
 
   #own(): readonly Parcel[] {
     const { folder, mail } = this.#host;
-    return mail.parcels.all(folder.settings.id).filter((it) => mail.parcels.isOwn(it));
+    const forComputers = mail.parcels.all(folder.settings.id).filter(({ to }) => to?.length !== 0);
+    return forComputers.filter((it) => mail.parcels.isOwn(it));
   }
 
   /** A computer that has joined later gets all batches, because their authors may be gone. */
@@ -183,17 +175,6 @@ export class ParcelSender {
       return ids.length > 0 ? [[computer, ids] as const] : [];
     });
     return new Map(due.slice(0, PARCEL_RECIPIENTS_MAX));
-  }
-
-  #isTime(): boolean {
-    const { parts, puller } = this.#host.folder;
-    const [nowMs, [oldestMs = 0]] = [performance.now(), this.#sentMs];
-    const isFrequent =
-      this.#sentMs.length === PARCELS.burst && nowMs - oldestMs < PARCELS.burst * PARCELS.pauseMs;
-    this.#dueMs ??= nowMs + (isFrequent ? PARCELS.pauseMs : parts.timing.parcelMs);
-    if (nowMs < this.#dueMs) parts.wake(this.#dueMs - nowMs);
-    // The content of other devices' batches may still be on its way.
-    return nowMs >= this.#dueMs && !puller.isBusy;
   }
 }
 

@@ -105,13 +105,13 @@ function Files(
   const { page } = listed;
   const unadded = useUnadded(pool.id, true);
   const names = unadded.files.flatMap((it) => (it.folder === folder.id ? it.name : []));
-  const empty =
-    page?.isCurrent || page?.files ? common('noFiles') : folder.isOnline ? common('loading') : '';
+  const unlisted = folder.isOnline || page?.isFetching ? common('loading') : '';
+  const empty = page?.isCurrent || page?.files ? common('noFiles') : unlisted;
   const size = page?.files && common('size', { count: page.files, size: bytesInWords(page.bytes) });
   return (
     <div className="synced-tabs">
       <div role="status" className="synced-status synced-notes">
-        {!folder.isOnline && page && (
+        {!folder.isOnline && page && !(page.isFetching && page.files === 0) && (
           <Note text={t(page.files > 0 ? 'offListed' : 'offUnlisted')} />
         )}
         {names.length > 0 && (

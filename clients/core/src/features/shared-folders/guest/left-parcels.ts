@@ -1,0 +1,60 @@
+// [FOLD-22] Reads the parcels that computers have left for guests, while none of them is on.
+
+import { acceptedChanges } from '../batch-rules.ts';
+import type { ParcelContent } from '../parcel-file.ts';
+import type { Parcel, Parcels } from '../parcels.ts';
+import type { GuestIndex } from './guest-index.ts';
+import type { GuestTopic } from './guest-topic.ts';
+
+export class LeftParcels {
+  readonly #index: GuestIndex;
+  readonly #topic: GuestTopic;
+  readonly #parcels: Parcels;
+  readonly #read = new WeakMap<Parcel, ParcelContent>();
+  readonly #reading = new Set<Parcel>();
+
+  constructor(index: GuestIndex, topic: GuestTopic, parcels: Parcels) {
+    this.#index = index;
+    this.#topic = topic;
+    this.#parcels = parcels;
+  }
+
+  get unreadCount(): number {
+    return this.#unread().length;
+  }
+
+  get isFetching(): boolean {
+    return this.#unread().some((it) => this.#parcels.canCome(it));
+  }
+
+  contents(): readonly ParcelContent[] {
+    return this.#parcels.forGuests(this.#index.id).flatMap((it) => this.#read.get(it) ?? []);
+  }
+
+  /** Begins the downloads, and takes in those that have ended. Resolves to whether there were any. */
+  async read(): Promise<boolean> {
+    const due = this.#unread().filter((it) => !this.#reading.has(it));
+    for (const parcel of due) this.#reading.add(parcel);
+    const taken = await Promise.all(
+      due.map((it) => this.#take(it).finally(() => this.#reading.delete(it))),
+    );
+    return taken.includes(true);
+  }
+
+  #unread(): readonly Parcel[] {
+    const { id } = this.#index;
+    if (this.#topic.computersOf(id).length > 0) return [];
+    return this.#parcels.forGuests(id).filter((it) => !this.#read.has(it));
+  }
+
+  async #take(parcel: Parcel): Promise<boolean> {
+    const content = await this.#parcels.open(parcel);
+    if (content === undefined) return false;
+    for (const bytes of content.batches) {
+      const changes = await acceptedChanges(this.#topic.host, this.#index, parcel.device, bytes);
+      if (typeof changes === 'object' && this.#index.hasRoom) this.#index.add(bytes, changes);
+    }
+    this.#read.set(parcel, content);
+    return true;
+  }
+}

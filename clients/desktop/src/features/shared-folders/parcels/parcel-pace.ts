@@ -1,0 +1,38 @@
+// Decides when the next parcel goes. Each leaves records that all members store, so a file that keeps changing must not send one each time.
+
+import type { Folder } from '../folder.ts';
+import { PARCELS } from '../limits.ts';
+
+export class ParcelPace {
+  readonly #folder: Folder;
+  readonly #pauseMs: number;
+  #sentMs: readonly number[] = [];
+  #dueMs: number | undefined;
+
+  constructor(folder: Folder, pauseMs: number) {
+    this.#folder = folder;
+    this.#pauseMs = pauseMs;
+  }
+
+  /** If it is too early, the folder is woken at the right time. */
+  isTime(): boolean {
+    const { parts, puller } = this.#folder;
+    const [nowMs, [oldestMs = 0]] = [performance.now(), this.#sentMs];
+    const isFrequent =
+      this.#sentMs.length === PARCELS.burst && nowMs - oldestMs < PARCELS.burst * this.#pauseMs;
+    this.#dueMs ??= nowMs + (isFrequent ? this.#pauseMs : parts.timing.parcelMs);
+    if (nowMs < this.#dueMs) parts.wake(this.#dueMs - nowMs);
+    // The content of other devices' batches may still be on its way.
+    return nowMs >= this.#dueMs && !puller.isBusy;
+  }
+
+  onNothingDue(): void {
+    this.#dueMs = undefined;
+  }
+
+  /** Full parcels are no sign of a file that keeps changing. */
+  onSending(isFull: boolean): void {
+    if (!isFull) this.#sentMs = [...this.#sentMs, performance.now()].slice(-PARCELS.burst);
+    this.#dueMs = undefined;
+  }
+}
