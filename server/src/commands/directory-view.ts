@@ -298,7 +298,9 @@ export class DirectoryView {
     if (state === undefined) this.#members.delete(key);
     if (state === undefined) return undefined;
     const revoked = revokedByBranches(branches);
-    const members = state.members.map(({ user }) => toHex(user[1]));
+    // [DIR-33]
+    const joined = branches?.links.flatMap((it) => it.joined ?? []) ?? [];
+    const members = [...state.members.map(({ user }) => user[1]), ...joined].map(toHex);
     return new Set(members.filter((user) => !revoked.has(user)));
   }
 }

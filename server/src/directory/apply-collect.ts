@@ -210,8 +210,8 @@ function outcomeOf<State>(
 ): Outcome {
   const chain = kind === 'collectUserLinks' ? 'user' : 'pool';
   const events = genesis === undefined ? [] : [...genesisEvents(chain, ref)];
-  if (entries.some(({ revokes }) => revokes.length > 0)) {
-    events.push(encodeEvent({ event: 'revocationCollected', chain, ref }));
+  if (entries.some(({ revokes, joined }) => revokes.length > 0 || joined !== undefined)) {
+    events.push(encodeEvent({ event: 'authorityCollected', chain, ref }));
   }
   if (entries.length === 0) return { reply: { ok: true, head }, writes, events };
   const offer = {

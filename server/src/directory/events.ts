@@ -36,10 +36,10 @@ const eventShape = union('event', {
   ),
   /** A pool was added to the user's list, on the user's shard. */
   memberJoined: map({ v, event: oneOf('memberJoined'), user: refShape, pool: refShape }),
-  /** In the grace period, a link was collected that ends somebody's authority. */
-  revocationCollected: map({
+  /** In the grace period, a link was collected that ends somebody's authority, or makes them a member. */
+  authorityCollected: map({
     v,
-    event: oneOf('revocationCollected'),
+    event: oneOf('authorityCollected'),
     chain: oneOf('user', 'pool'),
     ref: refShape,
   }),

@@ -140,7 +140,7 @@ export async function notifyHub(
     case 'poolChanged':
       view.poolChanged(event.pool);
       return hub.poolChanged(event.pool, event.head, event.joined);
-    case 'revocationCollected':
+    case 'authorityCollected':
       if (event.chain === 'user') return hub.userChanged(event.ref, undefined);
       view.poolChanged(event.ref);
       return hub.membersChanged(event.ref);

@@ -244,7 +244,7 @@ t.test('[DIR-29] during the grace period a stolen device is shut out at once', a
     [...((await context.view.poolMembers(pool.ref)) ?? [])],
     [anna, ben].map(({ ref }) => toHex(ref[1])),
   );
-  const events = cluster.events.filter(({ event }) => event === 'revocationCollected');
+  const events = cluster.events.filter(({ event }) => event === 'authorityCollected');
   t.match(events, [{ chain: 'user' }, { chain: 'pool' }]);
   cluster.endGracePeriod();
   t.equal(await cluster.settle(anna.ref), 'ok');

@@ -114,6 +114,13 @@ t.test('[GW-15] newer links come back into a restored cluster, and nothing is lo
   t.match(await offer(nobody, 'pool', pool, { evidence }), { type: 'ok' }, 'again');
   t.match(await account(), { type: 'ok' });
   t.match(await nobody.auth(ben), { type: 'ok' });
+  const joined = await cluster.client('1', ORIGIN, '?level=2');
+  await joined.auth(ben);
+  const issued = await joined.request({ type: 'tickets', pools: [pool.ref] });
+  t.ok(
+    issued.type === 'tickets' && issued.tickets[0]?.length,
+    '[DIR-33] he has the mailbox meanwhile',
+  );
   t.match(await offer(again, 'user', anna), { type: 'ok' });
   const dataDir = cluster.dataDir('1');
   t.match(await askStatus(dataDir), { grace: { chains: 2, undecided: 0, endsAtMs: Number } });
