@@ -382,6 +382,35 @@ t.test('[PUSH-13] a subscription outlives new keys and their expiry', async (t) 
   t.same([notify.pushes.length, last()], [3, '{}']);
 });
 
+t.test('[PUSH-13] a sender learns of a new sign-in, and tells the text after all', async (t) => {
+  const { world, a, b, placeA, placeB, notify, browser, subscription, settle } = await subscribed();
+  world.cluster.mailbox.state = 'up';
+  await stopAll(a, b);
+  const signedIn = async (place: typeof placeA) => {
+    const client = place.open();
+    await settle(5_000);
+    await client.succeeds(client.rockpool.signIn());
+    await settle(10_000);
+    return client;
+  };
+  world.time.jump(122 * DAY_MS);
+  const ada = await signedIn(placeA);
+  await ada.succeeds(ada.rockpool.setMailbox(ada.pool.id, true));
+  await settle(10_000);
+  await ada.stop();
+  const ben = await signedIn(placeB);
+  await ben.succeeds(ben.rockpool.setPushSubscription(subscription));
+  await settle(10_000);
+  await ben.stop();
+  world.cluster.roundTripMs = 200;
+  world.cluster.mailbox.roundTripMs = 200;
+  const again = await reopen(placeA);
+  await again.sendText('Is anybody there?');
+  await settle(2 * PUSH_PAUSE_MS);
+  t.match(Buffer.from(browser.decrypt(notify.pushes.at(-1)!.body)).toString(), 'Is anybody');
+  await again.stop();
+});
+
 t.test('[PUSH-13] new keys take no subscription back before the page has named it', async (t) => {
   const { world, a, b, placeA, placeB, texts, settle } = await subscribed();
   await stopAll(a, b);

@@ -254,13 +254,15 @@ export class PushSender {
   #makeDue(entry: Message, known: Set<string>, how: Pick<Untold, 'count' | 'revises'>): void {
     const { room } = this.#pool;
     const untold = { entryId: entry.id, sinceMs: this.#nowMs(), ...how };
-    for (const [key, { wishes, member }] of this.#targets) {
+    for (const [key, { wishes, member, isExpired }] of this.#targets) {
       const mayRead = entry.whisperTo
         ? member.userId === entry.whisperTo.userId
         : entry.timeMs >= (room.keeping.hiddenBeforeMs(member.userId) ?? 0);
       const level = entry.addsTo ? 'all' : (wishes.level ?? defaultNotifyLevel());
       if (!mayRead || !isWanted(level, isMeantFor(entry, member)) || known.has(key)) continue;
-      known.add(key);
+      // Its push has no content, and this device may be about to learn that the person has signed in again.
+      if (isExpired && known.has(`${key}/expired`)) continue;
+      known.add(isExpired ? `${key}/expired` : key);
       const due = this.#due.get(key) ?? { messages: [], pushedMs: 0 };
       if (due.messages.some(({ entryId }) => entryId === entry.id)) continue;
       due.messages = [...due.messages, untold].slice(-PUSH_COUNTED_MESSAGES_MAX);
@@ -339,7 +341,8 @@ export class PushSender {
     return steps;
   }
 
-  #plan({ deviceId, member, seemsOnline }: Target, due: Due, nowMs: number): Plan | undefined {
+  #plan(target: Target, due: Due, nowMs: number): Plan | undefined {
+    const { deviceId, member, seemsOnline, isExpired } = target;
     const { room } = this.#pool;
     // [RING-4] Only another push can change what a closed browser shows.
     const state = due.ringing && callFor(room.entry(due.ringing), member.userId)?.state;
@@ -368,7 +371,7 @@ export class PushSender {
     const atMs = Math.max(first.sinceMs + (seemsOnline ? pauseMs : 0), due.pushedMs + pauseMs);
     const count = messages.reduce((sum, it) => sum + it.count, 0);
     const edit = entry.kind === 'text' ? entry.editId : undefined;
-    const print = [entry.id, edit, isDeleted, messages.length, call?.state, atMs].join();
+    const print = [entry.id, edit, isDeleted, messages.length, call?.state, atMs, isExpired].join();
     return { entry, isDeleted, count, call, messages, atMs, print };
   }
 
