@@ -82,5 +82,6 @@ git archive HEAD | tar --extract --directory "$draft/rockpool"
 )
 tar --create --gzip --owner=0 --group=0 --directory "$draft" --file "$release/rockpool-$version-deploy.tar.gz" rockpool
 
-cp docs/operating/upgrade.md "$release/UPGRADE.md"
+# Its links lead into the manual, which the archive above unpacks beside it.
+sed --regexp-extended 's,\]\(([^#):][^):]*)\),](rockpool/docs/operating/\1),g' docs/operating/upgrade.md > "$release/UPGRADE.md"
 finish
