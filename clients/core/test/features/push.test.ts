@@ -14,42 +14,10 @@ import { compareKeys } from '../../src/records/timeline.ts';
 import { act, join, messageAt, say, storedText, userOf } from '../../testing/conversation.ts';
 import type { TestClient } from '../../testing/index.ts';
 import { fileOf, furtherDevice, reopen, stopAll, twoInAPool } from '../../testing/index.ts';
+import { MOMENT_MS, subscribed, ZONE } from '../../testing/subscribed.ts';
 import { useRealCryptography } from '../../testing/test-seed.ts';
 
 useRealCryptography(t);
-
-const ZONE = 'Europe/Berlin';
-const MOMENT_MS = 2_000;
-const DAY_MS = 24 * 3_600_000;
-
-/** Ada and Ben, whose browser has subscribed. */
-async function subscribed({ holds = true } = {}) {
-  const place = await twoInAPool();
-  const { world, a, b } = place;
-  world.cluster.notify.holds = holds;
-  const browser = createTestSubscription('https://push.example/send/ben');
-  const { endpoint, key, auth } = browser;
-  const subscription = { endpoint, key, auth, zone: ZONE };
-  await a.succeeds(a.rockpool.renameMe('Ada', 10));
-  await b.succeeds(b.rockpool.renameMe('Ben', 20));
-  await b.succeeds(b.rockpool.setPushSubscription(subscription));
-  const settle = (ms = MOMENT_MS) => world.time.pass(ms);
-  await settle();
-  const { notify } = world.cluster;
-  const payloads = () => notify.pushes.map(({ body }) => decodePushPayload(browser.decrypt(body))!);
-  const benLeaves = async () => {
-    await settle();
-    await b.stop();
-    await a.until('he is away', () => !a.pool.members.some(({ isMe, online }) => !isMe && online));
-  };
-  const says = async (text: string) => {
-    await a.sendText(text);
-    await settle(PUSH_PAUSE_MS + MOMENT_MS);
-  };
-  const texts = () => payloads().map(({ text }) => text);
-  const ben = b.view.me!;
-  return { ...place, browser, ben, subscription, notify, payloads, texts, settle, benLeaves, says };
-}
 
 t.test('[PUSH-5] encryption gives the example of RFC 8291', async (t) => {
   const bytes = (text: string) => fromBase64url(text)!;
@@ -356,72 +324,6 @@ t.test('[PUSH-1] a reply wakes its author, and released senders read the default
   await settle();
   t.same(texts(), ['At six']);
   await a.stop();
-});
-
-t.test('[PUSH-13] a subscription outlives new keys and their expiry', async (t) => {
-  const { world, a, b, ben, placeA, placeB, notify, browser, settle } = await subscribed();
-  await stopAll(a, b);
-  const visit = async (place: typeof placeA, text?: string) => {
-    const client = await reopen(place);
-    await settle(5_000);
-    if (text) await client.sendText(text);
-    await settle();
-    await client.stop();
-    return client.view.me?.deviceId;
-  };
-  const last = () => Buffer.from(browser.decrypt(notify.pushes.at(-1)!.body)).toString();
-  world.time.jump(70 * DAY_MS);
-  t.not(await visit(placeB), ben.deviceId, 'Ada never gets a record of his new keys');
-  await visit(placeA, 'After the renewal');
-  t.match(last(), 'After the renewal');
-  world.time.jump(70 * DAY_MS);
-  await visit(placeA, 'After the old keys have expired');
-  t.match(last(), 'After the old keys have expired');
-  world.time.jump(30 * DAY_MS);
-  await visit(placeA, 'After all his keys have expired');
-  t.same([notify.pushes.length, last()], [3, '{}']);
-});
-
-t.test('[PUSH-13] a sender learns of a new sign-in, and tells the text after all', async (t) => {
-  const { world, a, b, placeA, placeB, notify, browser, subscription, settle } = await subscribed();
-  world.cluster.mailbox.state = 'up';
-  await stopAll(a, b);
-  const signedIn = async (place: typeof placeA) => {
-    const client = place.open();
-    await settle(5_000);
-    await client.succeeds(client.rockpool.signIn());
-    await settle(10_000);
-    return client;
-  };
-  world.time.jump(122 * DAY_MS);
-  const ada = await signedIn(placeA);
-  await ada.succeeds(ada.rockpool.setMailbox(ada.pool.id, true));
-  await settle(10_000);
-  await ada.stop();
-  const ben = await signedIn(placeB);
-  await ben.succeeds(ben.rockpool.setPushSubscription(subscription));
-  await settle(10_000);
-  await ben.stop();
-  world.cluster.roundTripMs = 200;
-  world.cluster.mailbox.roundTripMs = 200;
-  const again = await reopen(placeA);
-  await again.sendText('Is anybody there?');
-  await settle(2 * PUSH_PAUSE_MS);
-  t.match(Buffer.from(browser.decrypt(notify.pushes.at(-1)!.body)).toString(), 'Is anybody');
-  await again.stop();
-});
-
-t.test('[PUSH-13] new keys take no subscription back before the page has named it', async (t) => {
-  const { world, a, b, placeA, placeB, texts, settle } = await subscribed();
-  await stopAll(a, b);
-  world.time.jump(70 * DAY_MS);
-  const [ada, ben] = [await reopen(placeA), await reopen(placeB)];
-  await settle(30_000);
-  await ben.stop();
-  await ada.sendText('Still woken');
-  await settle(PUSH_PAUSE_MS + MOMENT_MS);
-  t.same(texts(), ['Still woken']);
-  await ada.stop();
 });
 
 t.test('[PUSH-12] a join wakes the inviter, and no other member', async (t) => {
