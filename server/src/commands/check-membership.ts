@@ -2,7 +2,15 @@
 // create one; otherwise one invite could lead to many permanent accounts. Its first join carries a deadline, so that the account is
 // never dropped while it joins.
 
-import { accept, type Ref, type Result, refuse, toHex, type UserState } from '@rockpool/protocol';
+import {
+  accept,
+  findMember,
+  type Ref,
+  type Result,
+  refuse,
+  toHex,
+  type UserState,
+} from '@rockpool/protocol';
 import { PENDING_ACCOUNT_MAX_MS } from '../directory/apply-user.ts';
 import type { PendingAccountRow } from '../directory/rows.ts';
 import type { DirectoryView } from './directory-view.ts';
@@ -44,8 +52,9 @@ export async function checkMembership(
   }
   if (kind === 'pool.join') return accept({ joinBy: pending.since + PENDING_ACCOUNT_MAX_MS });
   // The user's shard learns of a join a moment after the pool's shard.
-  const members = await view.poolMembers(pending.pool);
-  return members?.has(toHex(ref[1])) === true
+  const [members, pool] = [await view.poolMembers(pending.pool), await view.pool(pending.pool)];
+  // [DIR-33] A join that is only collected may still be overruled, and the account dropped.
+  return members?.has(toHex(ref[1])) && pool && findMember(pool, ref)
     ? accept({})
     : refuse('AUTH_ADMISSION', 'a new account must first join the pool that it was invited to');
 }

@@ -28,6 +28,7 @@ import {
   poolBranchState,
   userBranchState,
 } from '../directory/grace-queries.ts';
+import { joinedInBranches } from '../directory/joined-in-branches.ts';
 import {
   account,
   accountSettings,
@@ -298,8 +299,7 @@ export class DirectoryView {
     if (state === undefined) this.#members.delete(key);
     if (state === undefined) return undefined;
     const revoked = revokedByBranches(branches);
-    // [DIR-33]
-    const joined = branches?.links.flatMap((it) => it.joined ?? []) ?? [];
+    const joined = joinedInBranches(state.head, branches);
     const members = [...state.members.map(({ user }) => user[1]), ...joined].map(toHex);
     return new Set(members.filter((user) => !revoked.has(user)));
   }

@@ -156,6 +156,30 @@ t.test('[GW-15] newer links come back into a restored cluster, and nothing is lo
   t.match(await offer(again, 'pool', pool, { evidence }), { code: 'CHAIN_LATE' });
 });
 
+t.test('[DIR-33] a join by an invite that was withdrawn counts for nothing', async (t) => {
+  const { cluster, anna, pool, client, file } = await backedUp(t);
+  const invite = pool.invite(anna);
+  await client.statement('pool', pool.ref, invite.envelope);
+  pool.append(invite.envelope, anna);
+  const ben = createTestPerson(HERE);
+  const join = { envelope: pool.join(ben, invite), time: Date.now() };
+  await restored(cluster, file);
+  const holder = await cluster.client('1', ORIGIN, '?level=2');
+  const evidence = [...anna.links, ...ben.links];
+  const joined = { ...pool, links: [...pool.links, join] };
+  t.match(await offer(holder, 'pool', joined, { evidence }), { type: 'ok' });
+  await offer(holder, 'user', ben, { after: -1, pool: pool.ref });
+  await holder.auth(ben);
+  const hasTicket = async () => {
+    const issued = await holder.request({ type: 'tickets', pools: [pool.ref] });
+    return issued.type === 'tickets' && issued.tickets[0]?.length !== 0;
+  };
+  t.ok(await hasTicket());
+  pool.append(pool.change(anna, { kind: 'pool.withdraw', invite: invite.hash }), anna);
+  t.match(await offer(holder, 'pool', pool, { after: 1, evidence }), { type: 'ok' });
+  t.notOk(await hasTicket());
+});
+
 t.test('[GW-17] the operator chooses between two equal histories', async (t) => {
   const { cluster, anna, client, file } = await backedUp(t);
   await client.close();
