@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { createHash, randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { leafInput } from '@rockpool/protocol';
+import { MAILBOX_PATH } from '@rockpool/protocol/mailbox';
 import { accessibilityFaults } from '../kit/browser/accessibility.ts';
 import { PHONE, touchFaults } from '../kit/browser/touch-checks.ts';
 import { smallPicture } from '../kit/files/picture.ts';
@@ -107,11 +108,20 @@ journey(
       await hasMark(ben, SECRET, 'left');
       await send(ben, SECRET_PHOTO, 'Send whisper');
     });
+    const slowMail = Promise.withResolvers<void>();
+    await ada.page.route(`**${MAILBOX_PATH}/**`, async (route) => {
+      await slowMail.promise;
+      await route.fallback();
+    });
     await turn(
       ada,
       'Ada sees that all was delivered, reads the whisper, and removes Cam',
       async () => {
+        const updating = ada.page.locator('.conversation-head').getByText('Updating…');
+        await updating.waitFor();
+        slowMail.resolve();
         await messageSays(ada, SECRET, 'Whisper to you');
+        await updating.waitFor({ state: 'detached' });
         await ada.previews(SECRET_PHOTO.name);
         await hasMark(ada, QUESTION, 'withAll');
         await hasMark(ada, PHOTO.name, 'withAll');

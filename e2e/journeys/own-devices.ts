@@ -2,9 +2,10 @@ import { causesNotice } from '../kit/browser/brief-states.ts';
 import { AgentDevice } from '../kit/desktop/agent-device.ts';
 import { smallPicture } from '../kit/files/picture.ts';
 import { type ClusterTest, journey, report, tags } from '../kit/journey.ts';
-import { act, forwardTo } from '../kit/messages/message-actions.ts';
+import { act, forwardTo, message } from '../kit/messages/message-actions.ts';
 import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
+import { expect } from '../kit/waiting.ts';
 
 const OWN = 'My devices';
 const TIDES = 'Tide tables';
@@ -93,9 +94,15 @@ async function run(test: ClusterTest, agent: AgentDevice): Promise<void> {
     await phone.reads('chapter three');
     const tookMs = Math.round(performance.now() - startedMs);
     report(`${tookMs} ms from the tap to the pool's new message`);
+    await phone.say('on the bus');
+    await phone.say('nearly there');
+    await laptop.reads('nearly there');
+    await expect(message(laptop, 'on the bus').locator('.entry-device')).toHaveCount(1);
+    await expect(laptop.list('Messages').locator('.entry-device')).toHaveCount(1);
+    await keepShot(laptop, 'own-devices-changed');
   });
   await test.step('with only the agent online, a new browser has names and messages', async () => {
-    await agent.waitForMessage('chapter three');
+    await agent.waitForMessage('nearly there');
     await laptop.passkeys.copyTo(fresh.passkeys);
     await Promise.all([laptop.leave(), phone.leave()]);
     await fresh.signIn(test.cluster.origin);

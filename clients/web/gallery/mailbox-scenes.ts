@@ -72,6 +72,7 @@ export function mailboxScenes(home: ClientView, base: PoolView): Record<string, 
       { ...asMember, hasInventedName: true, mailbox: { ...on, waitsForKey: true } },
       [],
     ),
+    'mailbox-new-phone': scene({ createdMs: 0, mailbox: { ...on, mayLackOwn: true } }, []),
     ...Object.fromEntries(troubles),
   };
 }
