@@ -264,6 +264,7 @@ export class PushSender {
       if (isExpired && known.has(`${key}/expired`)) continue;
       known.add(isExpired ? `${key}/expired` : key);
       const due = this.#due.get(key) ?? { messages: [], pushedMs: 0 };
+      if (due.held && due.held.atMs <= this.#nowMs()) onPushed(due, due.held);
       if (due.messages.some(({ entryId }) => entryId === entry.id)) continue;
       due.messages = [...due.messages, untold].slice(-PUSH_COUNTED_MESSAGES_MAX);
       this.#due.set(key, due);
