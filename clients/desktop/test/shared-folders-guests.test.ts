@@ -291,3 +291,47 @@ t.test('[FOLD-22] the newest files wait for guests, and do not pile up', async (
   await a.client.succeeds(a.client.rockpool.setMailbox(a.client.pool.id, false));
   await pool.until('the copies are gone', async () => (await a.storedBytes()) === 0);
 });
+
+t.test('[FOLD-22] what waits for guests is renewed, and goes with the folder', async (t) => {
+  const { pool, a, phone } = await FolderPool.of(t, ['a', 'phone']);
+  a.write('notes', 'notes');
+  await a.share();
+  await a.leavesForGuests();
+  await pool.only();
+  pool.world.time.jump(20 * 86_400_000);
+  await pool.only(a);
+  await pool.until('it is renewed', () => {
+    const [only, ...more] = a.folders.mailOf(a.client.pool.id)?.parcels.all() ?? [];
+    return more.length === 0 && (only?.timeMs ?? 0) > pool.world.time.nowMs() - 86_400_000;
+  });
+  await pool.pass(3_000);
+  await pool.only();
+  pool.world.time.jump(20 * 86_400_000);
+  await pool.only(phone);
+  await phone.lists(['notes']);
+  await pool.only(a);
+  await a.leavesForGuests();
+  await a.ask({ action: 'leave', folder: 'Club' });
+  await pool.until('all is gone', async () => pool.fileBytes + (await a.storedBytes()) === 0);
+  t.equal(pool.fileBytes, 0);
+});
+
+t.test('[FOLD-22] a newcomer who gets no history gets the folder', async (t) => {
+  const { pool, a } = await FolderPool.of(t, ['a', 'phone']);
+  const { rockpool, pool: shown } = a.client;
+  await a.client.succeeds(rockpool.setRules(shown.id, { history: 'sinceJoining' }));
+  a.write('notes', 'notes');
+  await a.share();
+  await a.leavesForGuests();
+  const late = await pool.add('phone2');
+  await pool.pass(10_000);
+  await pool.until('it is left anew', () => {
+    const { parcels } = a.folders.mailOf(shown.id) ?? {};
+    return parcels?.all().every((it) => !parcels.isHiddenFromSomebody(it)) === true;
+  });
+  await pool.pass(3_000);
+  await pool.only();
+  await pool.only(late);
+  await late.lists(['notes']);
+  t.equal(text(await late.read('notes')), 'notes');
+});

@@ -244,19 +244,23 @@ export class FolderPool {
     const members = pool.#members;
     test.teardown(() => pool.only());
     pool.mailbox.state = 'up';
-    for (const name of names) {
-      const [member, [owner]] = [new Member(pool, name, !name.startsWith('phone')), members];
-      members.push(member);
-      await member.start(owner ? await owner.client.inviteFragment() : pool.world.adminFragment);
-      const { client } = member;
-      await client.succeeds(client.rockpool.createAccount());
-      if (!owner) await client.succeeds(client.rockpool.createPool('Harbour'));
-      if (!owner) await client.succeeds(client.rockpool.setMailbox(client.pool.id, hasMailbox));
-      client.rockpool.setActivePool(client.pool.id);
-    }
+    for (const name of names) await pool.add(name, hasMailbox);
     await pool.pass(10_000);
     const named = Object.fromEntries(names.map((name, at) => [name, members[at]]));
     return { pool, ...(named as Record<Name, Member>) };
+  }
+
+  /** The first one makes the pool. */
+  async add(name: string, hasMailbox = true): Promise<Member> {
+    const [member, [owner]] = [new Member(this, name, !name.startsWith('phone')), this.#members];
+    this.#members.push(member);
+    await member.start(owner ? await owner.client.inviteFragment() : this.world.adminFragment);
+    const { client } = member;
+    await client.succeeds(client.rockpool.createAccount());
+    if (!owner) await client.succeeds(client.rockpool.createPool('Harbour'));
+    if (!owner) await client.succeeds(client.rockpool.setMailbox(client.pool.id, hasMailbox));
+    client.rockpool.setActivePool(client.pool.id);
+    return member;
   }
 
   /** The bytes of the files in the mailbox. */

@@ -24,7 +24,8 @@ export const WITHDRAWALS = { atOnce: 100, pauseMs: 3_000 };
 /**
  * What a computer leaves in the mailbox for guests: the batches, if they have at most `listBytes`, and the newest files of up to
  * `fileBytes`, with `contentBytes` in all. It packs its parcels anew when they reach `bytesMax` or `countMax`. After several
- * parcels in a row, each waits for `pauseMs`. A guest's read waits for them for `waitMs`.
+ * parcels in a row, each waits for `pauseMs`. A parcel is renewed after `lifeShare` of its time in the mailbox, because the computer may
+ * be off for long. A guest's read waits for them for `waitMs`.
  */
 export const FOR_GUESTS = {
   listBytes: 8 * 2 ** 20,
@@ -33,5 +34,6 @@ export const FOR_GUESTS = {
   bytesMax: 32 * 2 ** 20,
   countMax: 64,
   pauseMs: 300_000,
+  lifeShare: 0.5,
   waitMs: 60_000,
 };

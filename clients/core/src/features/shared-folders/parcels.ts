@@ -105,11 +105,22 @@ export class Parcels implements RecordReader {
     return seq < (chainEnds.endOf(log)?.count ?? 0) && !logs.isUnconfirmed([log, seq]);
   }
 
+  /** Whether a member has joined since who gets no history, and so no key for it. */
+  isHiddenFromSomebody({ timeMs }: Parcel): boolean {
+    const { members, keeping } = this.#room;
+    return [...members.all().keys()].some((user) => timeMs < (keeping.hiddenBeforeMs(user) ?? 0));
+  }
+
+  /** Whether `open` has begun its download. It does not while the device lacks room. */
+  isRequested({ id }: Parcel): boolean {
+    return this.#room.files.ofEntry(id) !== undefined;
+  }
+
   /** Whether the mailbox is about to delete it for its age. */
-  isOld({ timeMs }: Parcel): boolean {
+  isOld({ timeMs }: Parcel, lifeShare = PARCEL_LIFE_SHARE): boolean {
     const { rules, host } = this.#room;
     const lifeMs = Math.min(MAILBOX_ITEM_LIFE_MAX_MS, rules.current.keptDays * DAY_MS || Infinity);
-    return host.session.nowMs() > timeMs + lifeMs * PARCEL_LIFE_SHARE;
+    return host.session.nowMs() > timeMs + lifeMs * lifeShare;
   }
 
   add(record: HeldRecord): void {
@@ -189,8 +200,8 @@ export class Parcels implements RecordReader {
         return undefined;
       this.#offer(parcel);
       await files.fetch(parcel.id);
-      // The cache must not take it before it is used.
-      await host.swarm.setKept(id, true);
+      // The cache must not take it before it is used. One for guests is never used up, and may outlast its sender.
+      if (parcel.to?.length !== 0) await host.swarm.setKept(id, true);
     } else if (host.swarm.transferFacts(id)?.state === 'failed') await files.fetch(parcel.id);
     if (!files.hasCome(parcel.id)) return undefined;
     const read = (offset: number, length: number) => host.swarm.read(id, offset, length);
@@ -203,11 +214,11 @@ export class Parcels implements RecordReader {
     return !this.isAway(device) || this.#room.view().mailbox?.listed?.includes(id) === true;
   }
 
-  /** Whether the mailbox has the record and the file of an own parcel. */
-  isLeft({ id }: Parcel, { mailbox }: PoolView = this.#room.view()): boolean {
+  /** Whether the mailbox has the record and the file of an own parcel. Guests that were online got the record directly. */
+  isLeft({ id, to }: Parcel, { mailbox }: PoolView = this.#room.view()): boolean {
     const [log, seq] = recordPlace(id);
     const hasRecord = mailbox?.left[log]?.some(([from, to]) => from <= seq && seq < to) === true;
-    return hasRecord && mailbox?.files[id]?.state === 'left';
+    return (hasRecord || to?.length === 0) && mailbox?.files[id]?.state === 'left';
   }
 
   isAway(device: string): boolean {

@@ -130,6 +130,10 @@ export class SharedFolders {
       await mail.records.tell(definition, folder && copyOf(folder));
       this.#told.set(id, number);
     }
+    // Nobody takes a parcel from a computer that has left its folder.
+    const { parcels } = mail;
+    const orphans = parcels.all().filter((it) => parcels.isOwn(it) && !this.joined.has(it.folder));
+    await Promise.all(orphans.map((it) => parcels.withdraw(it)));
   }
 
   mailOf(pool: string): FolderMail | undefined {

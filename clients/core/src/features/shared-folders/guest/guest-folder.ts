@@ -89,7 +89,8 @@ export class GuestFolder {
   }
 
   list({ path = '', words = '', count }: GuestListing): GuestPage {
-    const { index, isCurrent, isPartial } = this.guest;
+    const { index, isCurrent } = this.guest;
+    const isPartial = this.guest.isPartial || (!isCurrent && this.left.isPartial);
     const top = childrenIn(index, '');
     const all = words ? matchesIn(index, words) : path === '' ? top : childrenIn(index, path);
     const waiting = this.#waitingBatches();

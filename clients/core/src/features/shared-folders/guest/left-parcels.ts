@@ -7,6 +7,8 @@ import type { GuestIndex } from './guest-index.ts';
 import type { GuestTopic } from './guest-topic.ts';
 
 export class LeftParcels {
+  /** A parcel had a batch that could not be taken in. */
+  isPartial = false;
   readonly #index: GuestIndex;
   readonly #topic: GuestTopic;
   readonly #parcels: Parcels;
@@ -24,7 +26,8 @@ export class LeftParcels {
   }
 
   get isFetching(): boolean {
-    return this.#unread().some((it) => this.#parcels.canCome(it));
+    const isAsked = (it: Parcel) => this.#reading.has(it) || this.#parcels.isRequested(it);
+    return this.#unread().some((it) => isAsked(it) && this.#parcels.canCome(it));
   }
 
   contents(): readonly ParcelContent[] {
@@ -50,9 +53,16 @@ export class LeftParcels {
   async #take(parcel: Parcel): Promise<boolean> {
     const content = await this.#parcels.open(parcel);
     if (content === undefined) return false;
+    const { host } = this.#topic;
     for (const bytes of content.batches) {
-      const changes = await acceptedChanges(this.#topic.host, this.#index, parcel.device, bytes);
-      if (typeof changes === 'object' && this.#index.hasRoom) this.#index.add(bytes, changes);
+      const changes = await acceptedChanges(
+        host,
+        this.#index,
+        host.describe(parcel.device).id,
+        bytes,
+      );
+      if (typeof changes === 'string' || !this.#index.hasRoom) this.isPartial = true;
+      else if (changes) this.#index.add(bytes, changes);
     }
     this.#read.set(parcel, content);
     return true;

@@ -11,6 +11,8 @@ const FILE_OVERHEAD_BYTES = 600;
 export class GuestParcelSender {
   readonly #host: ParcelsHost;
   readonly #pace: ParcelPace;
+  /** Own parcels whose current batches are to go again. */
+  readonly #retired = new WeakSet<Parcel>();
 
   constructor(host: ParcelsHost) {
     this.#host = host;
@@ -21,20 +23,36 @@ export class GuestParcelSender {
     const { folder, mail } = this.#host;
     const { parcels } = mail;
     const bytesMax = mail.fileBytesMax();
-    // The mailbox is nearly full, or has not answered yet.
-    if (bytesMax === 0) return;
-    const current = new Set(bytesMax && mail.hasGuests() ? this.#listed(bytesMax) : []);
+    const isWanted = bytesMax !== undefined && mail.hasGuests();
+    const current = new Set(isWanted ? this.#listed(bytesMax || Infinity) : []);
     const all = parcels.forGuests(folder.settings.id);
-    const stale = this.#stale(all, current);
-    const isUsable = (it: Parcel) =>
-      parcels.isOwn(it) ? !stale.includes(it) : !parcels.isOld(it) && parcels.canCome(it);
-    const left = new Set(all.filter(isUsable).flatMap(({ batches }) => batches));
-    const due = this.#ownShareOf([...current.difference(left)].reverse());
-    if (bytesMax === undefined || due.length === 0) this.#pace.onNothingDue();
-    else if (this.#pace.isTime()) await this.#leave(due, bytesMax);
-    // Until then, guests are better off with an old list than with none.
-    else return;
-    await Promise.all(stale.map((it) => parcels.withdraw(it)));
+    const own = all.filter((it) => parcels.isOwn(it));
+    const isUseless = ({ batches }: Parcel) => !batches.some((id) => current.has(id));
+    this.#retire(own, isUseless);
+    const usable = all.filter((it) =>
+      own.includes(it) ? !this.#retired.has(it) : !this.#isOutdated(it) && parcels.canCome(it),
+    );
+    const left = new Set(usable.flatMap(({ batches }) => batches));
+    // With 0 the mailbox is nearly full, or has not answered yet.
+    const due = bytesMax ? this.#ownShareOf([...current.difference(left)].reverse()) : [];
+    if (due.length === 0) this.#pace.onNothingDue();
+    else if (bytesMax && this.#pace.isTime()) return this.#leave(due, bytesMax);
+    // Until their successors are in the mailbox, guests are better off with an old list than with none.
+    const isReplaced = bytesMax !== 0 && due.length === 0 && usable.every(this.#isLeft);
+    const isMuch = bytesOf(own) >= 2 * FOR_GUESTS.bytesMax || own.length >= 2 * FOR_GUESTS.countMax;
+    const mayGo = (it: Parcel) => isReplaced || isMuch || (bytesMax === 0 && isUseless(it));
+    const gone = own.filter((it) => this.#retired.has(it) && mayGo(it));
+    await Promise.all(gone.map((it) => parcels.withdraw(it)));
+  }
+
+  readonly #isLeft = (parcel: Parcel) => {
+    const { parcels } = this.#host.mail;
+    return !parcels.isOwn(parcel) || parcels.isLeft(parcel);
+  };
+
+  #isOutdated(parcel: Parcel): boolean {
+    const { parcels } = this.#host.mail;
+    return parcels.isOld(parcel, FOR_GUESTS.lifeShare) || parcels.isHiddenFromSomebody(parcel);
   }
 
   /** The stored batches, the oldest first. None if they are too many. */
@@ -45,12 +63,11 @@ export class GuestParcelSender {
     return bytes <= Math.min(bytesMax, FOR_GUESTS.listBytes) ? ids : [];
   }
 
-  #stale(all: readonly Parcel[], current: ReadonlySet<string>): readonly Parcel[] {
-    const { parcels } = this.#host.mail;
-    const own = all.filter((it) => parcels.isOwn(it));
-    const bytes = own.reduce((sum, { size }) => sum + size, 0);
-    if (own.length >= FOR_GUESTS.countMax || bytes >= FOR_GUESTS.bytesMax) return own;
-    return own.filter((it) => parcels.isOld(it) || !it.batches.some((id) => current.has(id)));
+  #retire(own: readonly Parcel[], isUseless: (parcel: Parcel) => boolean): void {
+    const used = own.filter((it) => !this.#retired.has(it));
+    const isFull = used.length >= FOR_GUESTS.countMax || bytesOf(used) >= FOR_GUESTS.bytesMax;
+    for (const it of used)
+      if (isFull || isUseless(it) || this.#isOutdated(it)) this.#retired.add(it);
   }
 
   /** Of the computers that are on, a batch's author sends it. If that is not among them, the one with the lowest number does. */
@@ -77,6 +94,10 @@ export class GuestParcelSender {
     await mail.parcels.send(folder.settings.id, contentOf(folder.parts, packed), { to: [] });
     wake();
   }
+}
+
+function bytesOf(parcels: readonly Parcel[]): number {
+  return parcels.reduce((sum, { size }) => sum + size, 0);
 }
 
 /** The hashes of the newest small files. Content counts once for each of its paths, because each may go in another parcel. */
