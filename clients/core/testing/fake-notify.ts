@@ -24,6 +24,8 @@ export class FakeNotify {
   state: 'on' | 'off' | 'failing' = 'on';
   /** False for a released node, which refuses what it does not know. */
   holds = true;
+  /** Pushes take this long to reach a node. */
+  roundTripMs = 0;
   /** Name of the key in use. */
   keyName = 'first';
   /** A test with cheap cryptography sets its own. */

@@ -6,7 +6,12 @@ import { FakeNodeSocket } from './fake-node-socket.ts';
 export function fakeSockets(cluster: FakeCluster, owner: object): SocketPort {
   return {
     origin: FAKE_ORIGIN,
-    request: (_path, body) => cluster.time.track(cluster.notify.answer(body)),
+    async request(_path, body) {
+      const { time, notify } = cluster;
+      if (body && notify.roundTripMs > 0)
+        await new Promise<void>((resolve) => time.after(notify.roundTripMs, resolve));
+      return time.track(notify.answer(body));
+    },
     open(path, events) {
       const { pathname, searchParams } = new URL(path, FAKE_ORIGIN);
       const name = pathname.match(/^\/n\/([^/]+)\/ws$/)?.[1];

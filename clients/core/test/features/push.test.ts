@@ -431,6 +431,18 @@ t.test('[PUSH-16] an edit or deletion of the newest text replaces its push', asy
   await b.stop();
 });
 
+t.test('[PUSH-16] an edit follows a push that was on its way meanwhile', async (t) => {
+  const { a, notify, plain, settle } = await keepingRecords();
+  notify.roundTripMs = 5_000;
+  const entry = await say(a, 'Bring 10 euros');
+  await settle(500);
+  await act(a, (it, pool) => it.editText(pool, entry, 'Bring 20 euros'));
+  await settle(3 * PUSH_PAUSE_MS);
+  t.match(decodePush(plain())?.message, { entry, count: 0, text: 'Bring 20 euros' });
+  t.equal(notify.pushes.length, 2);
+  await a.stop();
+});
+
 t.test('[PUSH-10] a push carries its message, its notes and earlier ones', async (t) => {
   const { a, ben, notify, plain, benOpens, settle, says } = await keepingRecords();
   await says('x'.repeat(3000));

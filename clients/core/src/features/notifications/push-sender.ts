@@ -60,6 +60,8 @@ interface Due {
   /** The target for which the held push was made. Only a request for the same pool replaces or cancels it. */
   heldFor?: Target;
   pushedMs: number;
+  /** A message as it was before an edit or deletion, for which its push may be too far on its way. */
+  revised?: Message | undefined;
   /** The call for which a push has made it ring. */
   ringing?: Id | undefined;
 }
@@ -183,7 +185,9 @@ export class PushSender {
     const unsent = new Set<string>();
     for (const [key, due] of this.#due) {
       if (due.held && due.held.atMs <= this.#nowMs()) onPushed(due, due.held);
-      if (due.messages.some(({ entryId }) => entryId === entry.id)) unsent.add(key);
+      if (!due.messages.some(({ entryId }) => entryId === entry.id)) continue;
+      unsent.add(key);
+      due.revised = entry;
     }
     const push = () => {
       this.#makeDue(entry, unsent, { count: 0, revises: entry });
@@ -371,8 +375,15 @@ export class PushSender {
     // A page that a phone has put to sleep seems online for a while, but confirms no message.
     const atMs = Math.max(first.sinceMs + (seemsOnline ? pauseMs : 0), due.pushedMs + pauseMs);
     const count = messages.reduce((sum, it) => sum + it.count, 0);
-    const edit = entry.kind === 'text' ? entry.editId : undefined;
-    const print = [entry.id, edit, isDeleted, messages.length, call?.state, atMs, isExpired].join();
+    const print = [
+      entry.id,
+      editOf(entry),
+      isDeleted,
+      messages.length,
+      call?.state,
+      atMs,
+      isExpired,
+    ].join();
     return { entry, isDeleted, count, call, messages, atMs, print };
   }
 
@@ -425,11 +436,21 @@ export class PushSender {
   }
 }
 
-function onPushed(due: Due, { messages, atMs, entry, call }: Plan): void {
+function onPushed(due: Due, { messages, atMs, entry, call, isDeleted }: Plan): void {
+  const { revised } = due;
   due.messages = due.messages.filter((it) => !messages.includes(it));
+  const isOutdated = !isDeleted && revised?.id === entry.id && editOf(revised) === editOf(entry);
+  if (isOutdated && due.messages.length === 0) {
+    due.messages = [{ entryId: entry.id, sinceMs: atMs, count: 0, revises: revised }];
+    due.revised = undefined;
+  }
   due.pushedMs = atMs;
   due.held = undefined;
   if (call?.state === 'ringing') due.ringing = entry.id;
+}
+
+function editOf(entry: Message): Id | undefined {
+  return entry.kind === 'text' ? entry.editId : undefined;
 }
 
 /** Undefined unless the entry is a call. */
