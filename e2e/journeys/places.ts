@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { anotherTab, choosePool, hasDraft, showsPool } from '../kit/browser/web-app.ts';
 import { type ClusterTest, journey, tags } from '../kit/journey.ts';
+import { act } from '../kit/messages/message-actions.ts';
 import type { Person } from '../kit/person.ts';
 import { expect } from '../kit/waiting.ts';
 
@@ -105,7 +106,10 @@ async function addresses(test: ClusterTest, ada: Person): Promise<void> {
     await ada.press('Close');
   });
   await test.step('the address of a message opens it, and a reload keeps the position', async () => {
-    const address = await ada.list('Messages').getByRole('link').first().getAttribute('href');
+    await act(ada, 'the first message', 'Details');
+    const address = await page.getByRole('dialog').getByRole('link').getAttribute('href');
+    await page.getByRole('dialog').getByRole('link').click();
+    await page.getByRole('dialog').waitFor({ state: 'detached' });
     await ada.say(LONG_TEXT);
     await ada.say('the last message');
     await ada.reads('the last message');

@@ -16,6 +16,7 @@ const WRITTEN_FIELDS = [
   'people',
   'savedAs',
   'pool',
+  'poolName',
   'by',
 ];
 /** The engine's name, in a field that is otherwise written by people. */

@@ -2,6 +2,7 @@ import type { Id } from '@rockpool/client-core';
 import type { ReactNode } from 'react';
 import english from '../../../messages/en/message-details.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
+import { hashOf } from '../../platform/place/place.ts';
 import { useView } from '../../platform/services.ts';
 import { unfinishedAlbums } from '../../shell/composer/outbox.ts';
 import { rowFacts, slowestPart } from '../../shell/conversation/row-facts.ts';
@@ -20,7 +21,7 @@ const t = texts('message-details', english);
 
 export function MessageDetails(props: { readonly entry: Message; readonly onClose: () => void }) {
   const { entry } = props;
-  const { members } = useMessageContext();
+  const { members, poolId } = useMessageContext();
   const { messageDetails } = useSlots();
   const { reactions = [], moreReactions = 0, seenBy = [], importance } = entry;
   const versions = entry.kind === 'text' ? (entry.versions ?? []) : [];
@@ -35,7 +36,11 @@ export function MessageDetails(props: { readonly entry: Message; readonly onClos
         <Fact name={t('details.author')}>
           <PersonName person={entry.author} isShared />
         </Fact>
-        <Fact name={t('details.time')}>{momentInWords(entry.timeMs)}</Fact>
+        <Fact name={t('details.time')}>
+          <a href={hashOf({ poolId, entryId: entry.id })} onClick={props.onClose}>
+            {momentInWords(entry.timeMs)}
+          </a>
+        </Fact>
         <Fact name={t('details.device')}>
           {device?.name !== undefined && (
             <>
