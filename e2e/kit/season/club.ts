@@ -1,7 +1,7 @@
 // Twelve people, their devices, and the days that pass for all of them.
 import { join } from 'node:path';
 import type { BrowserContextOptions } from 'playwright-core';
-import { choosePool } from '../browser/web-app.ts';
+import { showsPool } from '../browser/web-app.ts';
 import type { ClusterTest } from '../journey.ts';
 import { message } from '../messages/message-actions.ts';
 import type { Person } from '../person.ts';
@@ -61,7 +61,9 @@ export async function toList(person: Person): Promise<void> {
 
 export async function enter(person: Person, name = CLUB): Promise<void> {
   await toList(person);
-  await choosePool(person, name);
+  // Another row's newest message may begin with this name.
+  await rowOf(person, name).getByRole('button').first().click();
+  await showsPool(person, name);
 }
 
 export function rowOf({ page }: Person, name: string) {

@@ -35,6 +35,8 @@ export const WELCOME = 'Welcome to the club';
 export const PRIVATE = 'How was the surgery?';
 const LAPTOP = "Dee's laptop";
 /** The last four only make up the number, and are left out of a shortened story. */
+/** About 40 words a minute, which is usual on a phone. */
+const KEYSTROKE_MS = 300;
 const AT_COMPUTERS = [
   'Eve',
   'Fay',
@@ -259,7 +261,7 @@ export async function useManyDevices(club: Club): Promise<void> {
   });
   await dee.answer(said('Ada', 'Who has the key?'), 'Dee reads on the phone', async (it) => {
     await it.reads('Who has the key?');
-    await it.messageField.fill('I think that');
+    await it.messageField.pressSequentially('I think that', { delay: KEYSTROKE_MS });
   });
   await club.atComputer(LAPTOP, 'the laptop agrees, and gets 50 conversations', async (it) => {
     await softly('nothing is unread on the laptop, and the draft is there', async () => {

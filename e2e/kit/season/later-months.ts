@@ -251,7 +251,12 @@ export async function outlastServers(club: Club): Promise<void> {
     await it.goToEnd();
     await it.reads('We are back');
   });
-  await ben.answer(said('Ada', 'We are back'), 'Ben has all that was written', async (it) => {
-    for (const text of ['We are back', 'Hello from Max', 'Max joins us']) await it.reads(text);
+  await ben.answer(said('Ada', 'We are back'), 'Ben has what Ada has written', async (it) => {
+    for (const text of ['We are back', 'Max joins us']) await it.reads(text);
   });
+  // [DIR-33] Ben has never seen the join, and the servers add it to the chain only now.
+  await softly('the grace period ends', async () => {
+    expect((await operate('grace', '--end')).code).toBe(0);
+  });
+  await ben.use('Ben has all that was written', (it) => it.reads('Hello from Max'));
 }

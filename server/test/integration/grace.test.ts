@@ -176,7 +176,7 @@ t.test('[DIR-33] a join by an invite that was withdrawn counts for nothing', asy
   };
   t.ok(await hasTicket());
   pool.append(pool.change(anna, { kind: 'pool.withdraw', invite: invite.hash }), anna);
-  t.match(await offer(holder, 'pool', pool, { after: 1, evidence }), { type: 'ok' });
+  t.match(await offer(holder, 'pool', pool, { evidence }), { type: 'ok' });
   t.notOk(await hasTicket());
 });
 
