@@ -34,9 +34,9 @@ import { AWAY, expect, softly } from './visits.ts';
 export const WELCOME = 'Welcome to the club';
 export const PRIVATE = 'How was the surgery?';
 const LAPTOP = "Dee's laptop";
-/** The last four only make up the number, and are left out of a shortened story. */
 /** About 40 words a minute, which is usual on a phone. */
 const KEYSTROKE_MS = 300;
+/** The last four only make up the number, and are left out of a shortened story. */
 const AT_COMPUTERS = [
   'Eve',
   'Fay',
