@@ -3,6 +3,7 @@ import { createTestSubscription } from '@rockpool/protocol/testing';
 import t from 'tap';
 import { decoded, grantsShape } from '../../src/features/mailbox/forms.ts';
 import type { PoolRules } from '../../src/index.ts';
+import { deliveryMark } from '../../src/pool/delivery/delivery-mark.ts';
 import { DAY_MS, joinApart, textsAt, threeApart, visit } from '../../testing/apart.ts';
 import type { FakeMailbox } from '../../testing/fake-mailbox.ts';
 import { contentHash, hashOf, offer, transferOf, untilComplete } from '../../testing/files.ts';
@@ -338,4 +339,17 @@ t.test('[PUSH-15] a subscription that only the backup still has gets its push', 
   const pushes = world.cluster.notify.pushes.filter((it) => it.endpoint === endpoint);
   t.same([pushes.length, sender.pool.unpushed ?? []], [1, []]);
   await sender.stop();
+});
+
+t.test('a backed-up message does not count as unsent when its mail has ended', async (t) => {
+  const { world, a } = await threeApart();
+  await visit(a, turn(true));
+  const id = await visit(a, say('the first week'));
+  const markOf = (it: TestClient) => {
+    const entry = it.pool.entries.find((entry) => entry.id === id);
+    return entry?.kind === 'text' ? deliveryMark(entry, it.pool)?.state : 'missing';
+  };
+  t.equal(await visit(a, async (it) => markOf(it)), 'left');
+  world.time.jump(35 * DAY_MS);
+  t.equal(await visit(a, async (it) => markOf(it)), undefined);
 });

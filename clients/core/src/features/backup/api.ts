@@ -31,6 +31,8 @@ declare module '../../view/pool.ts' {
   interface PoolView {
     /** Omitted until an owner has turned it on for the first time. */
     readonly backup?: PoolBackup;
+    /** @internal While the backup is on: messages from before this time have left the mailbox, and so have their receipts. */
+    readonly mailEndedMs?: number;
   }
 }
 

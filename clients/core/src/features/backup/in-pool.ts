@@ -1,5 +1,6 @@
 // The backup in one open pool: turns the pool's events into work, and makes the view.
 
+import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import { logOf } from '../../base/log.ts';
 import { succeeded } from '../../base/result.ts';
 import { reuseIfSameFields } from '../../base/reuse-if-equal.ts';
@@ -13,6 +14,8 @@ import { NotNow } from '../mailbox/task.ts';
 import { type backup, failed, type PoolBackup } from './api.ts';
 import { createParts, type Parts, type PartsHost } from './parts.ts';
 import { Visit } from './visit.ts';
+
+const DAY_MS = 86_400_000;
 
 interface BackupMemo {
   readonly wasFilled: boolean;
@@ -227,6 +230,9 @@ export class BackupInPool implements PoolPartOf<typeof backup> {
     const { isOn, wasChosen } = this.#parts.setting;
     const { trouble, isFetching, waitsForKey, saving, completeFiles: files } = this.#visit;
     if (!wasChosen && !isFetching) return {};
+    // In whole days, so that the view does not change all the time.
+    const endedMs = this.#parts.room.host.session.nowMs() - MAILBOX_ITEM_LIFE_MAX_MS;
+    const mailEndedMs = Math.ceil(endedMs / DAY_MS) * DAY_MS;
     this.#view = reuseIfSameFields<PoolBackup>(this.#view, {
       isOn,
       ...(isOn && trouble && { trouble }),
@@ -235,6 +241,6 @@ export class BackupInPool implements PoolPartOf<typeof backup> {
       ...(waitsForKey && { waitsForKey }),
       ...(files.length > 0 && { files }),
     });
-    return { backup: this.#view };
+    return { backup: this.#view, ...(isOn && { mailEndedMs }) };
   }
 }

@@ -30,7 +30,10 @@ export interface DeliveryMark {
 }
 
 type Message = TextEntry | FileEntry;
-type Pool = Pick<PoolView, 'id' | 'members' | 'delivery' | 'mailbox' | 'unpushed' | 'backup'>;
+type Pool = Pick<
+  PoolView,
+  'id' | 'members' | 'delivery' | 'mailbox' | 'unpushed' | 'backup' | 'mailEndedMs'
+>;
 type Reach = Pick<DeliveryMark, 'reached' | 'awaited' | 'copies'> & {
   readonly isDelivered: boolean;
   /** The number of recipients. */
@@ -60,9 +63,13 @@ export function deliveryMark(entry: Message, pool: Pool): DeliveryMark | undefin
   };
 }
 
-/** Only the device that has written a message knows who has got it, and that may be lost. */
-function mayBeRestored({ deviceId }: Message, { backup, members }: Pool): boolean {
+/** Only the device that has written a message knows who has got it, and that may be lost, or may have missed the receipts. */
+function mayBeRestored(
+  { deviceId, timeMs }: Message,
+  { backup, members, mailEndedMs = 0 }: Pool,
+): boolean {
   if (!backup?.isOn || backup.trouble) return false;
+  if (timeMs < mailEndedMs) return true;
   return (
     members.find(({ isMe }) => isMe)?.devices.find(({ isThis }) => isThis)?.deviceId !== deviceId
   );
