@@ -246,7 +246,7 @@ export function PoolItem(props: {
           </span>
           {newest !== undefined && (
             <span className="pool-rail-time soft small">
-              {shortTimeInWords(newest.timeMs, Date.now())}
+              {shortTimeInWords((previewed ?? newest).timeMs, Date.now())}
             </span>
           )}
         </span>
