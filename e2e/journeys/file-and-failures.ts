@@ -89,19 +89,17 @@ async function runSteps(test: ClusterTest, directory: string): Promise<void> {
     const [saved] = await Promise.all([
       ben.save(names.file, TRANSFER_TIMEOUT_MS),
       stunAnswers(cluster.dataDirectory),
-      ada.hearsOfServers(new RegExp(`Node ${home} stopped; no action needed`)),
+      // The node restarts by itself, and the page says so only for ten seconds.
+      ada
+        .hearsOfServers(new RegExp(`Node ${home} stopped; no action needed`))
+        .then(() => ada.hearsOfServers(new RegExp(`Node ${home} is back`))),
     ]);
     assert.equal(await digest(saved), await digest(path), 'the file arrives bit for bit');
     await fileDetailsSay(ben, names.file, /direct from .* · 0 bytes through the server/);
     const through = (await webSocketBytes(cluster.dataDirectory, survivors)) - before;
     assert.ok(through < SERVER_BYTES_MAX, `${through} bytes went through the servers`);
   });
-  await test.step('the node restarts, and the page reports it', async () => {
-    await Promise.all([
-      ada.hearsOfServers(new RegExp(`Node ${home} is back`)),
-      cluster.nodeRestarted(home, pid),
-    ]);
-  });
+  await test.step('the node has restarted', () => cluster.nodeRestarted(home, pid));
   await test.step('a third person joins while another node is down', async () => {
     const link = await ada.invite();
     const release = await cluster.keepDown(survivors[0] ?? 0);

@@ -5,6 +5,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { TestNode } from '@rockpool/desktop/testing';
+import { buildWebClient } from '@rockpool/server';
 import { build, loadConfigFromFile } from 'vite';
 import { accessibilityFaults } from '../kit/browser/accessibility.ts';
 import { PHONE } from '../kit/browser/touch-checks.ts';
@@ -158,6 +159,8 @@ async function cannotStoreFiles({ test, ada }: Scene): Promise<void> {
 }
 
 async function useWindow({ test, ada, webkit, shoot }: Scene): Promise<void> {
+  // An agent shows the clone's own build, which the node above does not make.
+  await buildWebClient(join(WEB_CLIENT, '..', '..'), () => {});
   const desk = await AgentDevice.create();
   const close = () => desk.leave();
   test.defer(close);
