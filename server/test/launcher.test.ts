@@ -216,6 +216,7 @@ t.test('options of rockpool up', (t) => {
     fresh: true,
     demo: true,
   });
+  t.match(read('--demo'), { dataDir: /rockpool-demo-\w{8}$/, isTemporary: true });
   t.match(read('--host', 'Pool.example.org.'), {
     host: 'pool.example.org',
     port: 443,

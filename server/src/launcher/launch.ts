@@ -1,5 +1,6 @@
 // Runs a complete Rockpool on this machine, for `rockpool up` and `npm start`.
 
+import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { INSTALLATION, IS_CLONE } from '@rockpool/cli';
 import { NodeError } from '@rockpool/cluster';
@@ -41,6 +42,8 @@ export async function launch(
     write: (text) => void process.stdout.write(text),
   });
   const stopped = stopRequested.then(() => board.say('Stopping …'));
+  // It fails if somebody else has made a directory of this name.
+  if (options.isTemporary) await mkdir(options.dataDir, { mode: 0o700 });
   try {
     if (IS_CLONE) {
       await buildWebClient(INSTALLATION, () => board.say('Building the web client …'));
@@ -54,13 +57,16 @@ export async function launch(
     wake.stop();
     await Promise.all([demo?.stop(), cluster.stop()]);
     board.show([]);
-    board.say(`Rockpool has stopped. The next start has the same data, from ${options.dataDir}.`);
+    const kept = `The next start has the same data, from ${options.dataDir}.`;
+    board.say(`Rockpool has stopped. ${options.isTemporary ? 'The demo keeps no data.' : kept}`);
     return 0;
   } catch (error) {
     const known = error instanceof OperatorFailure || error instanceof NodeError;
     const words = error instanceof Error ? (known ? error.message : error.stack) : String(error);
     process.stderr.write(`${words}\n`);
     return 1;
+  } finally {
+    if (options.isTemporary) await rm(options.dataDir, { recursive: true, force: true });
   }
 }
 

@@ -1,6 +1,7 @@
 // The options of `rockpool up`, which `npm start` runs in a clone.
 
-import { networkInterfaces } from 'node:os';
+import { randomBytes } from 'node:crypto';
+import { networkInterfaces, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import {
   type Environment,
@@ -21,6 +22,8 @@ export interface LauncherOptions {
   readonly dataDir: string;
   readonly fresh: boolean;
   readonly demo: boolean;
+  /** The data directory is the demo's own, and is deleted at the end. Nobody has its administrator's passkey afterwards. */
+  readonly isTemporary?: true;
   /** If it is left out, the data directory decides. */
   readonly mailbox?: boolean;
   /** The name under which people of other machines open this Rockpool. */
@@ -66,7 +69,10 @@ export const LAUNCHER_OPTIONS = {
   },
   'no-mailbox': { help: 'runs none; a new data directory remembers that', default: false },
   fresh: { help: 'deletes the data directory first (asks at a terminal)', default: false },
-  demo: { help: 'opens two browser windows as two people, with virtual passkeys', default: false },
+  demo: {
+    help: 'opens two browser windows as two people, with virtual passkeys; without --data, it keeps nothing',
+    default: false,
+  },
 } as const;
 
 /** Where `rockpool up` keeps its data by default: in a clone beside the sources, else in the data directory of the user. */
@@ -91,12 +97,17 @@ export function readLauncherOptions(args: readonly string[], env: Environment): 
   // A mistake in the mailbox's variables should be told here, and not only in its log.
   if (mailbox !== false) readMailboxSizes(env);
   const usualPort = host === undefined || isLocalhost(host) ? '8080' : '443';
+  const isTemporary = demo && values.data === undefined;
+  const usualData = isTemporary
+    ? join(tmpdir(), `rockpool-demo-${randomBytes(4).toString('hex')}`)
+    : launcherData(env);
   return {
     nodes,
     port: readPort(values.port ?? usualPort),
-    dataDir: resolve(values.data ?? launcherData(env)),
+    dataDir: resolve(values.data ?? usualData),
     fresh,
     demo,
+    ...(isTemporary && { isTemporary }),
     ...(mailbox === undefined ? {} : { mailbox }),
     ...(host === undefined ? {} : { host, authority }),
     ...(hasPhones ? { phoneAddress: readPhoneAddress(values['phone-address']) } : {}),
