@@ -93,7 +93,14 @@ t.test('a phone that has installed the certificate reaches a node without a warn
 });
 
 t.test('a terminal shows the address as a QR code, a log does not', async (t) => {
-  const access = { origin: 'https://192.168.1.20:8080', fingerprint: 'AB:CD' };
-  t.match(phoneLines(access, true).join('\n'), /opens https:..192.168.1.20:8080\n.*█.*AB CD/s);
+  const access = {
+    origin: 'https://192.168.1.20:8080',
+    fingerprint: 'AB:CD',
+    serverFingerprint: '12:34',
+  };
+  t.match(
+    phoneLines(access, true).join('\n'),
+    /opens https:..192.168.1.20:8080\n.*█.*12 34.*AB CD/s,
+  );
   t.notMatch(phoneLines(access, false).join('\n'), /█/);
 });

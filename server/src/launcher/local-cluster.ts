@@ -1,5 +1,6 @@
 // A cluster on one machine: the directories, ports, settings and processes of its nodes, and the proxy in front of them.
 
+import { X509Certificate } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { initCluster, isInitialised } from '@rockpool/cluster';
@@ -221,7 +222,8 @@ async function openForPhones(
   const certificate = await phoneCertificate(dataDir, phoneAddress, Date.now());
   try {
     const origin = await door.openForPhones(phoneAddress, certificate);
-    return { origin, fingerprint: certificate.authority.fingerprint256 };
+    const serverFingerprint = new X509Certificate(certificate.cert).fingerprint256;
+    return { origin, fingerprint: certificate.authority.fingerprint256, serverFingerprint };
   } catch (error) {
     const code = error instanceof Error && 'code' in error ? error.code : undefined;
     if (code !== 'EADDRINUSE' && code !== 'EADDRNOTAVAIL') throw error;

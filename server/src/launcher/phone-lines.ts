@@ -7,16 +7,20 @@ export interface PhoneAccess {
   readonly origin: string;
   /** SHA-256 of the authority's certificate, as phones show it. */
   readonly fingerprint: string;
+  /** The same of the server's own certificate, which a browser's warning shows. */
+  readonly serverFingerprint: string;
 }
 
 export const PHONE_HINT = 'To add a phone on the same network, start with --phone.';
 
-export function phoneLines({ origin, fingerprint }: PhoneAccess, isTerminal: boolean): string[] {
+export function phoneLines(access: PhoneAccess, isTerminal: boolean): string[] {
+  const { origin, fingerprint, serverFingerprint } = access;
   return [
     `A phone on the same network opens ${origin}`,
     ...(isTerminal ? qrCode(origin).lines.map((line) => `  ${line}`) : []),
-    'It warns that the connection is not private, because this machine made the certificate itself. Go on to the page,',
-    'and choose “Add this device with another device”.',
+    'It warns that the connection is not private, because this machine made the certificate itself. Its SHA-256 is',
+    serverFingerprint.replaceAll(':', ' '),
+    'Go on to the page, and choose “Add this device with another device”.',
     `If an iPhone does not connect, install ${origin}${AUTHORITY_PATH} (docs/using/phones.md). Its SHA-256 must be`,
     fingerprint.replaceAll(':', ' '),
   ];
