@@ -106,7 +106,7 @@ export class TicketIssuer {
     // The user may have joined through another node a moment ago.
     if (!(await isMember())) await view.catchUp(pool);
     if (!(await isMember())) return undefined;
-    const listed = (await view.pool(pool))?.members.find((it) => equalRefs(it.user, user));
+    const listed = (await view.pool(pool))?.members.find((member) => equalRefs(member.user, user));
     // [DIR-33] The chain does not have a collected join yet.
     return listed?.role ?? 'member';
   }

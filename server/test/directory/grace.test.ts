@@ -325,7 +325,11 @@ t.test(
     cluster.startGracePeriod();
     t.same(cluster.offerPoolLinks(pool, -1, [anna, ben]), ['ok']);
     t.equal((await poolState(cluster, pool.ref))?.seq, 0);
-    t.match(cluster.events.slice(-2), [{ event: 'poolChanged' }, { event: 'outboxAdded' }]);
+    t.match(cluster.events.slice(-3), [
+      { event: 'poolChanged' },
+      { event: 'outboxAdded' },
+      { event: 'authorityCollected' },
+    ]);
     t.same(cluster.offerUserLinks(ben, -1, pool.ref), ['ok']);
     t.same(cluster.offerUserLinks(ben, -1, pool.ref), ['CHAIN_CONFLICT'], 'it has begun');
     const register = {
