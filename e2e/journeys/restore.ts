@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { setTimeout } from 'node:timers/promises';
+import type { Route } from 'playwright-core';
 import { accessibilityFaults } from '../kit/browser/accessibility.ts';
 import { PHONE } from '../kit/browser/touch-checks.ts';
 import { journey, tags } from '../kit/journey.ts';
@@ -19,6 +21,8 @@ async function signInEmpty(person: Person, origin: string): Promise<void> {
   await person.open(origin);
   await person.press('Sign in with a passkey');
 }
+
+const SLOW_ANSWER_MS = 3_000;
 
 const playButton = ({ page }: Person) =>
   page.locator('.voice-message .audio-player button').first();
@@ -57,7 +61,11 @@ journey(
       await expect(ada.page.getByRole('switch', { name: 'Use the mailbox' })).toBeChecked();
       await signUp(ben, await ada.invite(), 'Ben');
       await keepShot(ben, 'restore-sign-up');
-      await ben.press('Join with a new account');
+      // He is quicker than the server's answer about its backups, and must get the default all the same.
+      const late = (route: Route) => setTimeout(SLOW_ANSWER_MS).then(() => route.continue());
+      await ben.page.route('**/mailbox', late, { times: 1 });
+      await ben.page.reload();
+      await ben.submitName('Ben');
       await ben.say('Count me in');
       await ada.reads('Count me in');
       await ben.messageField.fill('Shall I bring');

@@ -6,10 +6,13 @@ import { t } from './texts.ts';
 /** [BOX-2] Only servers that keep backups answer in this form. */
 const infoShape = map({ v: uint(), backup: map({ usedPercent: uint() }) });
 const INFO_BYTES_MAX = 1024;
+/** The form waits this long for the answer, so that a quick person gets the same default as a slow one. */
+const ANSWER_WAIT_MS = 5_000;
 
 /** Whether a new account is to be restorable, and the switch for that. It is off where the switch is not shown. */
 export function useRestoreChoice(isNeeded: boolean) {
   const [isOn, setOn] = useState<boolean>();
+  const [hasAsked, setAsked] = useState(false);
   useEffect(() => {
     if (!isNeeded) return;
     const ask = async () => {
@@ -17,7 +20,11 @@ export function useRestoreChoice(isNeeded: boolean) {
       if (decodeKnownFields(body, infoShape, INFO_BYTES_MAX).ok) setOn((chosen) => chosen ?? true);
     };
     // Without an answer, the list of pools makes the offer later.
-    ask().catch(() => setOn(undefined));
+    void ask()
+      .catch(() => setOn(undefined))
+      .then(() => setAsked(true));
+    const timer = setTimeout(() => setAsked(true), ANSWER_WAIT_MS);
+    return () => clearTimeout(timer);
   }, [isNeeded]);
   const control = isOn !== undefined && (
     <div>
@@ -26,5 +33,5 @@ export function useRestoreChoice(isNeeded: boolean) {
       </Switch>
     </div>
   );
-  return { isOn: isOn === true, control };
+  return { isOn: isOn === true, isKnown: hasAsked, control };
 }

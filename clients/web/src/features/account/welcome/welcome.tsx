@@ -70,7 +70,11 @@ export function Welcome(props: {
   const lacksLink = (arrival.kind === 'none' || arrival.kind === 'broken') && !server.unclaimed;
   const create = (name: string) => run(() => rockpool.createAccount(name, restore.isOn));
   const form = mayCreate && (
-    <AccountForm isPrimary={!signsIn && !suggestsApp} isBusy={busy || waiting} onSubmit={create} />
+    <AccountForm
+      isPrimary={!signsIn && !suggestsApp}
+      isBusy={busy || waiting || !restore.isKnown}
+      onSubmit={create}
+    />
   );
   const options = (
     <>
