@@ -128,6 +128,10 @@ async function withoutInstalling(test: ClusterTest, ada: Person): Promise<void> 
     const android = await test.person('android', CALM_PHONE);
     await android.page.context().grantPermissions(['notifications']);
     await android.joinAsNewcomer(await ada.invite());
+    // The note about the member who has just gone comes after some seconds, and outranks the offer to install.
+    const note = android.page.locator('.pool-note', { hasText: 'There may be newer messages' });
+    const closeNote = note.getByRole('button');
+    await android.page.addLocatorHandler(closeNote, () => closeNote.click());
     // A private window makes no such offer by itself.
     await android.page.evaluate(() => {
       const prompt = async () => {
