@@ -63,7 +63,14 @@ t.test('parts that failed to load are tried again, and the report names them', a
 
   await ada.openSetting('Account');
   await ada.page.getByText('This part of the page could not be loaded.').waitFor();
-  await ada.page.unrouteAll();
+  // The page also loads its parts ahead, so the part must stay out of reach until the press.
+  await ada.page.evaluate(() =>
+    addEventListener('pointerdown', () => document.body.setAttribute('data-pressed', ''), true),
+  );
+  await ada.page.route('**/devices-dialog-*', async (route) => {
+    const wasPressed = await ada.page.evaluate(() => document.body.hasAttribute('data-pressed'));
+    await (wasPressed ? route.continue() : route.abort());
+  });
   await ada.press('Try again');
   await ada.button('Close my account').waitFor();
   await ada.page.keyboard.press('Escape');
