@@ -515,6 +515,7 @@ export class PoolRoom {
       const files = this.entries.fileEntries().filter(({ author }) => author.userId === user);
       this.files.setAutomatic(files, !ignored.isBlocked(user));
     }
+    this.unread.dropBlocked();
     this.unread.onMarksChanged();
     this.topics.onMembersChanged();
     this.changed();

@@ -2,11 +2,13 @@
 
 import type { Ref } from '@rockpool/protocol';
 import type { Scope } from '../base/scope.ts';
+import { deviceOf } from '../records/logs/device-log.ts';
 import type { PoolLogs } from '../records/logs/pool-logs.ts';
 import type { Entry } from '../view/entries.ts';
 import type { PoolEntries } from './entries/pool-entries.ts';
 import type { IgnoredPeople } from './members/ignored-people.ts';
 import type { Members } from './members/members.ts';
+import type { RecordAuthors } from './members/record-authors.ts';
 import type { PoolPart } from './pool-part.ts';
 import type { PoolRoomHost } from './pool-room-host.ts';
 import type { PoolValues } from './pool-values.ts';
@@ -19,6 +21,7 @@ interface Room {
   readonly deviceId: string;
   readonly values: PoolValues;
   readonly members: Members;
+  readonly authors: RecordAuthors;
   readonly ignored: IgnoredPeople;
   readonly logs: PoolLogs;
   readonly unread: UnreadMessages;
@@ -36,6 +39,7 @@ export function createUnread(room: Room): UnreadMessages {
     isNews: (entry): entry is Entry =>
       (entry?.kind === 'text' || entry?.kind === 'file' || entry?.kind === 'unreadable') &&
       (members.isOwn ? entry.deviceId !== room.deviceId : ignored.isNews(entry)),
+    isBlocked: (logKey) => ignored.isBlocked(room.authors.userOf(deviceOf(logKey)) ?? ''),
     logs: () => room.logs,
     onRead: (lengths) => {
       for (const part of room.parts.values()) part.onRead?.(lengths);

@@ -32,6 +32,7 @@ export interface UnreadMessagesHost {
   logs(): PoolLogs;
   /** Whether an entry counts as unread until it is shown. */
   isNews(entry: Entry | undefined): entry is Entry;
+  isBlocked(logKey: string): boolean;
   changed(): void;
   /** The person has read these logs up to these lengths on this device. */
   onRead(lengths: Lengths): void;
@@ -208,6 +209,12 @@ export class UnreadMessages {
   setOnScreen(onScreen: boolean): void {
     this.#onScreen = onScreen;
     if (onScreen) this.markAll();
+  }
+
+  /** The messages of somebody who is blocked are hidden, so the person could never read those that had come before. */
+  dropBlocked(): void {
+    for (const logKey of [...this.#byLog.keys()])
+      if (this.#host.isBlocked(logKey)) this.#set(logKey, []);
   }
 
   /** Subtracts what the person has read on other devices. */

@@ -1,6 +1,7 @@
 // Muting and blocking somebody for oneself.
 
 import t from 'tap';
+import { threeApart, visit } from '../../../testing/apart.ts';
 import { fileOf, twoInAPool } from '../../../testing/index.ts';
 import { randomBytes } from '../../../testing/test-seed.ts';
 
@@ -57,3 +58,24 @@ t.test('who was removed from the pool can still be unblocked', async (t) => {
   await again.stop();
   await b.stop();
 });
+
+t.test(
+  'what has come before a block is not unread any more, also in a sleeping pool',
+  async (t) => {
+    const { world, a, b, c, userB } = await threeApart();
+    const other = await visit(Object.assign(a, { poolsSleep: true }), async (it) => {
+      const { id } = it.pool;
+      return { id, sales: (await it.succeeds(it.rockpool.createPool('Sales'))).poolId };
+    });
+    await visit(b, (it) => it.sendText('Buy my boat'));
+    await visit(c, (it) => it.sendText('Training is at six'));
+    await visit(a, async (it) => {
+      const pool = () => it.view.pools.find(({ id }) => id === other.id);
+      await world.time.pass(120_000);
+      t.match(pool(), { unread: 2, isAsleep: true });
+      await it.succeeds(it.rockpool.ignore(other.sales, userB, 'blocked'));
+      await world.time.pass(1_000);
+      t.equal(pool()?.unread, 1);
+    });
+  },
+);
