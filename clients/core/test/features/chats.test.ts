@@ -18,7 +18,7 @@ import {
   textsIn,
   write,
 } from '../../testing/chats.ts';
-import { storedText, userOf } from '../../testing/conversation.ts';
+import { openWithSlowWrites, storedText, userOf } from '../../testing/conversation.ts';
 import { fileOf, stopAll, type TestClient } from '../../testing/index.ts';
 import { Club, replacePasskey } from '../../testing/losses/club.ts';
 import { pretend } from '../../testing/pretend.ts';
@@ -352,6 +352,31 @@ t.test('[CHAT-9] [CHAT-13] a blocked person brings nobody into a chat or a pool'
     rules.ignored.some((id) => userB.startsWith(toHex(id))),
   );
   t.same(isDropped, [true, true], 'nodes are told of the block');
+});
+
+t.test('[CHAT-11] a block holds within two seconds, also with twenty pools', async (t) => {
+  const { world, mailbox, b, c, userB, userC } = await apart();
+  await visit(c, async (it) => {
+    for (let number = 1; number <= 20; number++)
+      await it.succeeds(it.rockpool.createPool(`Crew ${number}`));
+  });
+  await visit(b, (it) => begin(it, userC, 'Buy my boat'));
+  // All pools are open, and the chat is the last of them.
+  const cy = await openWithSlowWrites(Object.assign(c, { poolsSleep: false }), 30);
+  await subscribe(cy);
+  await world.time.pass(30_000);
+  await read(cy);
+  await cy.succeeds(cy.rockpool.ignore(chatOf(cy).id, userB, 'blocked'));
+  await world.time.pass(2_000);
+  // Nothing more leaves a locked phone.
+  mailbox.state = 'down';
+  await cy.stop();
+  mailbox.state = 'up';
+  await visit(b, (it) => begin(it, userC, 'Half the price'));
+  t.same(
+    world.cluster.notify.pushes.map(({ rules }) => rules.ignored.length),
+    [0, 1],
+  );
 });
 
 t.test(

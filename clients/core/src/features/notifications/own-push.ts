@@ -28,7 +28,7 @@ import type { BrowserSubscription } from './api.ts';
 import { PUSH_RETRY_MS, PUSH_UPDATE_DELAY_MS } from './limits.ts';
 import type { NotifyClient } from './notify-client.ts';
 import type { PushRecords } from './push-records.ts';
-import { notifyLevelOf, quietHoursOf, wishesVersionOf } from './push-records.ts';
+import { chosenVersionOf, notifyLevelOf, quietHoursOf, wishesVersionOf } from './push-records.ts';
 
 export class OwnPush {
   readonly #engine: FeatureContext;
@@ -38,7 +38,7 @@ export class OwnPush {
   /** `unknown` until the platform has said whether it has a subscription. */
   #subscription: BrowserSubscription | undefined | 'unknown' = 'unknown';
   readonly #turns: Turns;
-  #cancelUpdate: (() => void) | undefined;
+  #timer: { readonly dueMs: number; cancel(): void } | undefined;
   /** By room: the subscription and the servers' key for which its record was last checked. */
   readonly #bases = new WeakMap<Room, string | undefined>();
   #updates = 0;
@@ -70,20 +70,23 @@ export class OwnPush {
   }
 
   get isPending(): boolean {
-    return this.#updates > 0 || this.#cancelUpdate !== undefined;
+    return this.#updates > 0 || this.#timer !== undefined;
   }
 
   /** To be called when the pools or the person's wishes have changed, and when a node is reached. */
   updateSoon(delayMs = PUSH_UPDATE_DELAY_MS): void {
-    this.#cancelUpdate?.();
-    this.#cancelUpdate = this.#scope.after(delayMs, () => this.hurry());
+    const dueMs = this.#scope.nowMs() + delayMs;
+    // A block wakes all pools, and none of them may put off its record.
+    if (this.#timer !== undefined && this.#timer.dueMs <= dueMs) return;
+    this.#timer?.cancel();
+    this.#timer = { dueMs, cancel: this.#scope.after(delayMs, () => this.hurry()) };
   }
 
   /** Writes now what waits for its time. */
   hurry(): void {
-    if (this.#cancelUpdate === undefined) return;
-    this.#cancelUpdate();
-    this.#cancelUpdate = undefined;
+    if (this.#timer === undefined) return;
+    this.#timer.cancel();
+    this.#timer = undefined;
     void this.#update();
   }
 
@@ -103,7 +106,10 @@ export class OwnPush {
     const account = this.#engine.account();
     if (account === undefined || isTemporaryDevice(this.#engine)) return;
     const [open, own] = [[...this.#engine.rooms.values()], this.#subscription];
-    const rooms = open.filter((room) => this.#hasToTell(room, account));
+    // The phone may be locked before all are written, so the pool in which the person has just chosen something comes first.
+    const rooms = open
+      .filter((room) => this.#hasToTell(room, account))
+      .sort((a, b) => chosenVersionOf(b) - chosenVersionOf(a));
     if (!this.#engine.session.online) return;
     const needsKeys = rooms.length > 0 || typeof own === 'object';
     const keys = needsKeys ? await this.#client.serverKeys() : { seal: undefined };

@@ -76,6 +76,15 @@ export function notifyLevelOf({ values, id }: Room): NotifyLevel | undefined {
   return values.shared.get('notify', id, notifyLevelShape);
 }
 
+/** The newest version among the wishes that the person has made in this very pool. */
+export function chosenVersionOf({ values: { shared }, id }: Room): number {
+  const ignored = shared.keys('ignored').filter((key) => key.startsWith(id));
+  return Math.max(
+    shared.version('notify', id),
+    ...ignored.map((key) => shared.version('ignored', key)),
+  );
+}
+
 /** The newest version among the level, the quiet hours and the ignored people, whom any pool may have blocked. */
 export function wishesVersionOf({ values: { shared }, id }: Room): number {
   return Math.max(
