@@ -88,7 +88,12 @@ export async function jumpWhileOlderArrive(visit: GalleryVisit): Promise<void> {
   const list = page.getByRole('region', { name: 'Conversation' });
   await list.press('Home');
   await waitForScroll(list, 'top');
-  const address = await messages.getByRole('link').nth(3).getAttribute('href');
+  await messages.getByRole('button', { name: 'Message actions' }).nth(3).press('Enter');
+  const dialog = page.getByRole('dialog');
+  await dialog.getByRole('button', { name: 'Details', exact: true }).click();
+  const address = await dialog.getByRole('link').getAttribute('href');
+  await page.keyboard.press('Escape');
+  await dialog.waitFor({ state: 'detached' });
   await list.press('End');
   await waitForScroll(list, 'bottom');
   await page.evaluate(async (hash) => {
