@@ -11,8 +11,6 @@ const NARROW = {
 } as const;
 const WIDE = { width: 1280, height: 800 };
 const DIALOGS_MIN = 20;
-/** All scenes together come close to the time limit of one step. */
-const SCENES_PER_STEP = 20;
 
 /** Screens behind a button that differ from scene to scene: the scene, then its buttons. */
 const VARIANTS = [
@@ -55,12 +53,8 @@ async function tourScreens(test: BrowserTest, gallery: Gallery): Promise<void> {
   // The sheet of components labels them with words of its own.
   const scenes = (await visit.sceneNames()).filter((scene) => scene !== 'components');
   const tour = await PseudoLanguageTour.begin(visit);
-  for (let from = 0; from < scenes.length; from += SCENES_PER_STEP) {
-    const some = scenes.slice(from, from + SCENES_PER_STEP);
-    await test.step(`${some[0]} to ${some.at(-1)} and what their buttons open, 360 px`, async () => {
-      for (const scene of some) await tour.explore(scene);
-    });
-  }
+  for (const scene of scenes)
+    await test.step(`${scene} and what its buttons open, 360 px`, () => tour.explore(scene));
   await test.step('screens that differ from scene to scene, 360 px', async () => {
     for (const [scene, ...buttons] of VARIANTS) await tour.explore(scene, buttons);
   });
