@@ -52,12 +52,9 @@ async function tourScreens(test: BrowserTest, gallery: Gallery): Promise<void> {
   const visit = await gallery.visit(test.browser, NARROW);
   // The sheet of components labels them with words of its own.
   const scenes = (await visit.sceneNames()).filter((scene) => scene !== 'components');
-  const tour = await PseudoLanguageTour.begin(visit);
-  for (const scene of scenes)
-    await test.step(`${scene} and what its buttons open, 360 px`, () => tour.explore(scene));
-  await test.step('screens that differ from scene to scene, 360 px', async () => {
-    for (const [scene, ...buttons] of VARIANTS) await tour.explore(scene, buttons);
-  });
+  const tour = await PseudoLanguageTour.begin(test, visit);
+  for (const scene of scenes) await tour.explore(scene);
+  for (const [scene, ...buttons] of VARIANTS) await tour.explore(scene, buttons);
   await test.step('a long quote in English keeps its beginning', async () => {
     await visit.show('messages');
     const quote = visit.page.locator('a.entry-quote bdi:last-child').first();
@@ -65,10 +62,8 @@ async function tourScreens(test: BrowserTest, gallery: Gallery): Promise<void> {
       .poll(() => quote.evaluate(showsBeginningOf, 'We meet at the harbour. '.repeat(9)))
       .toBeTruthy();
   });
-  await test.step('three panes, 1280 px', async () => {
-    await visit.page.setViewportSize(WIDE);
-    for (const scene of ['conversation', 'my-devices', 'paper-key-used']) await tour.explore(scene);
-  });
+  await visit.page.setViewportSize(WIDE);
+  for (const scene of ['conversation', 'my-devices', 'paper-key-used']) await tour.explore(scene);
   report(`${scenes.length} scenes, ${tour.dialogCount} dialogs`);
   assert.deepEqual(tour.faults, []);
   assert.ok(tour.dialogCount >= DIALOGS_MIN, 'the tour reaches the dialogs');

@@ -1,5 +1,6 @@
 // Opens each scene of the gallery in the pseudo-language, and presses each button once, so that it also reaches dialogs
 // that no list names.
+import type { BrowserTest } from '../journey.ts';
 import type { GalleryVisit } from './gallery.ts';
 import { findOverflow, findUnmirrored, findUntranslated, useButtons } from './language-checks.ts';
 
@@ -8,17 +9,19 @@ const PSEUDO_LANGUAGE = 'ar-XB';
 const PRESSES_IN_A_ROW_MAX = 5;
 
 export class PseudoLanguageTour {
+  readonly #test: BrowserTest;
   readonly #visit: GalleryVisit;
   readonly #pressed = new Set<string>();
   /** Where each was seen first. */
   readonly #faults = new Map<string, string>();
   readonly #dialogs = new Set<string>();
 
-  private constructor(visit: GalleryVisit) {
+  private constructor(test: BrowserTest, visit: GalleryVisit) {
+    this.#test = test;
     this.#visit = visit;
   }
 
-  static async begin(visit: GalleryVisit): Promise<PseudoLanguageTour> {
+  static async begin(test: BrowserTest, visit: GalleryVisit): Promise<PseudoLanguageTour> {
     // Some buttons store something that changes the next scene, and some reload the page.
     await visit.page.addInitScript('localStorage.clear()');
     await visit.page.addInitScript(
@@ -26,7 +29,7 @@ export class PseudoLanguageTour {
         if (event.navigationType === 'reload') event.preventDefault();
       })`,
     );
-    return new PseudoLanguageTour(visit);
+    return new PseudoLanguageTour(test, visit);
   }
 
   get faults(): string[] {
@@ -40,12 +43,13 @@ export class PseudoLanguageTour {
 
   /** Checks the screen after these buttons of a scene, and all screens behind buttons that were not pressed yet. */
   async explore(scene: string, path: readonly string[] = []): Promise<void> {
-    await this.#open(scene, path);
-    await this.#exploreHere(scene, path);
+    await this.#exploreFrom(scene, path, () => this.#open(scene, path));
   }
 
-  async #exploreHere(scene: string, path: readonly string[]): Promise<void> {
-    await this.#check([scene, ...path].join(' > '));
+  /** Each screen is a step, because one scene may lead to hundreds. */
+  async #exploreFrom(scene: string, path: readonly string[], reach: () => Promise<void>) {
+    const place = [scene, ...path].join(' > ');
+    await this.#test.step(place, () => reach().then(() => this.#check(place)));
     if (path.length === PRESSES_IN_A_ROW_MAX) return;
     const names = await this.#buttons();
     const fresh = names.filter((name) => {
@@ -54,9 +58,10 @@ export class PseudoLanguageTour {
       return !this.#pressed.has(kind) && this.#pressed.add(kind);
     });
     for (const name of fresh) {
-      if (!(await this.#returnsTo(names))) await this.#open(scene, path);
-      await this.#press(name);
-      await this.#exploreHere(scene, [...path, name]);
+      await this.#exploreFrom(scene, [...path, name], async () => {
+        if (!(await this.#returnsTo(names))) await this.#open(scene, path);
+        await this.#press(name);
+      });
     }
   }
 
