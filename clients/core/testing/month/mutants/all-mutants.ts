@@ -239,7 +239,9 @@ export const MUTANTS: readonly Mutant[] = [
   {
     id: 'open-is-read',
     mistake: 'a pool on the screen counts as wholly read',
-    edits: [['engine/engine.ts', 'isShown && !scrolled.includes(room.id)', 'isShown']],
+    edits: [
+      ['engine/signed-in.ts', 'isShown && !this.#screen.scrolled.includes(room.id)', 'isShown'],
+    ],
     seed: 1,
     steps: 'a1 invite i0 2; b1 join i0; a1 read all; b1 send m1; meet',
     violates: 'unread',
