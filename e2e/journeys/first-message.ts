@@ -49,8 +49,9 @@ journey(
     await test.step('a message travels each way', async () => {
       await ada.say('low water at six');
       await ben.reads('low water at six');
-      await ben.say('I bring the bucket');
-      await ada.reads('I bring the bucket');
+      // Both bubbles must fit side by side, also with a time as wide as 12:48 AM.
+      await ben.say('the bucket?');
+      await ada.reads('the bucket?');
       const [own, other] = await Promise.all(
         ['low water', 'the bucket'].map((it) =>
           message(ada, it).locator('.entry-bubble').boundingBox(),
