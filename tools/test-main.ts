@@ -49,6 +49,7 @@ async function run(file: string): Promise<FileResult> {
   process.argv[1] = resolve(file);
   const options: TestOpts = { name: file, cb: () => import(pathToFileURL(resolve(file)).href) };
   const test = new Test(options);
+  tearDownFirst(test);
   setCurrent(test);
   test.on('data', (text) => process.stdout.write(text));
   const onError = (error: Error) => {
@@ -71,6 +72,15 @@ async function run(file: string): Promise<FileResult> {
   const { pass, fail } = test.counts;
   const ok = isFinished && test.passing() && test.count > 0 && !process.exitCode;
   return { ok, pass, fail, processorMs: (user + system) / 1000 };
+}
+
+/**
+ * tap runs the teardown and removes `t.testdir()` in the order in which a test first uses them. The directory would often go
+ * first, while the server that the teardown stops still writes into it.
+ */
+function tearDownFirst(test: InstanceType<typeof Test>): void {
+  test.teardown(() => {});
+  test.on('subtestAdd', (subtest) => subtest instanceof Test && tearDownFirst(subtest));
 }
 
 /** Returns a function that sets the properties back. It throws if one is not configurable, which fails the file that made it. */

@@ -1,5 +1,6 @@
 // `npm test` must detect every kind of failure.
 import { execFile } from 'node:child_process';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import t from 'tap';
 
@@ -105,3 +106,17 @@ console.error(process.pid, fc.sample(fc.nat(), 3).join());`;
     t.equal(new Set(errors.match(/ .*/g)).size, 1);
   },
 );
+
+t.test('the directory of a test is there during its teardown, and gone afterwards', async (t) => {
+  const source = `${TAP}import { writeFile } from 'node:fs/promises';
+function useDirectory(t) {
+  const directory = t.testdir();
+  t.teardown(() => writeFile(directory + '/last', ''));
+  t.pass();
+}
+useDirectory(t);
+t.test(async (t) => t.test(async (t) => useDirectory(t)));`;
+  const cwd = t.testdir({ 'one.test.ts': source });
+  t.match(await runTests(cwd), { code: 0, out: /^2 passed, 0 failed$/m });
+  t.same(await readdir(join(cwd, '.tap', 'fixtures')), []);
+});
