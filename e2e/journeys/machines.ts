@@ -186,6 +186,9 @@ async function moveToNewName(test: Test, ada: Person, ben: Person): Promise<void
     ]) {
       await ada.press(button);
     }
+    // The account is older than the mailbox, so what she has read is known only under the former name.
+    await ada.list('Messages').getByRole('listitem').first().waitFor();
+    await ada.goToEnd();
     await ada.reads('before the move');
   });
 }
