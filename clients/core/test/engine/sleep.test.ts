@@ -98,6 +98,24 @@ t.test('[MESH-10] a sleeping pool fetches a file when its holder comes online', 
   await stopAll(me, back);
 });
 
+t.test(
+  '[MESH-10] a device that was set back gets what it had once the pool is shown',
+  async (t) => {
+    const { world, place, me, friend, chat, settle } = await asleep();
+    const older = place.store.copy();
+    await send(me, chat, 'mine');
+    await world.time.pass(1_000);
+    await send(friend, chat, 'theirs');
+    await settle(me, friend);
+    await me.stop();
+    place.store = older;
+    const again = await reopen(place);
+    await settle(again, friend);
+    t.same(textsOf(await shown(again, chat)), ['a word?', 'yes', 'mine', 'theirs']);
+    await stopAll(again, friend);
+  },
+);
+
 t.test('mail wakes its pool alone, and the receipt that of its sender', async (t) => {
   const { world, place, friendPlace, me, friend, chat, settle } = await asleep(true);
   await me.stop();
