@@ -25,7 +25,7 @@ export const LOG_END_LAST_WAIT_MS = 30_000;
 /** In a pool of up to this many members, a device reads all their chains each time it comes online. */
 export const MEMBERS_READ_MAX = 50;
 
-/** Entries in a pool's view, and how many older ones `showOlder` adds. Older messages are only in the store. */
+/** Entries in a pool's view, and the most that `showOlder` adds. Older messages are only in the store. */
 export const ENTRIES_SHOWN = 10_000;
 
 /** The same where pools sleep, for a pool that has not been on the screen since it opened. */

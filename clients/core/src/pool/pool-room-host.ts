@@ -21,7 +21,7 @@ export interface PoolRoomHost {
   readonly swarm: Swarm;
   readonly paths: PathChoice;
   readonly relayQuota: RelayQuota;
-  /** Entries in a pool's view, and how many `showOlder` adds. */
+  /** Entries in a pool's view, and the most that `showOlder` adds. */
   readonly entriesShown: number;
   /** The entries that a room reads before it is on the screen. */
   readonly entriesUnshown: number;

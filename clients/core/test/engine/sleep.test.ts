@@ -279,7 +279,7 @@ t.test('reading on another device clears the count', async (t) => {
 
 t.test('a pool opens with its first unread message, however many follow', async (t) => {
   const { place, me, friend, group, settle } = await asleep();
-  for (let at = 0; at < 700; at++) await send(friend, group, `${at}`);
+  for (let at = 0; at < 1_100; at++) await send(friend, group, `${at}`);
   await settle(me, friend);
   me.rockpool.keepAwake(group);
   await me.until('it wakes', () => !poolOf(me, group).isAsleep);
@@ -288,6 +288,8 @@ t.test('a pool opens with its first unread message, however many follow', async 
   await me.stop();
   const again = await reopen(place);
   t.equal((await shown(again, group)).entries.length, 500);
+  again.rockpool.showOlder(group);
+  t.equal((await shown(again, group)).entries.length, 1_000, 'scrolling doubles the view');
   again.rockpool.showOlder(group);
   t.ok(textsOf(await shown(again, group)).includes('0'));
   await stopAll(again, friend);

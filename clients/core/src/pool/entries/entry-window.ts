@@ -25,7 +25,7 @@ const SLACK = 1 / 20;
 const AFTER_ALL: TimelineKey = { ms: Number.POSITIVE_INFINITY, counter: 0, device: '', seq: 0 };
 
 export interface EntryWindowHost {
-  /** The most entries in the view at first, and how many `showOlder` adds. */
+  /** The most entries in the view at first, and the most that `showOlder` adds. */
   readonly size: number;
   /** What is needed of `size` before the person asks for older entries. */
   unshownSize(): number;
@@ -159,7 +159,8 @@ export class EntryWindow {
 
   showOlder(): void {
     if (!this.hasOlder || this.#lacks(this.#size)) return;
-    this.#shownSize = this.#size + this.#host.size;
+    // A small window only doubles, because reading a whole `size` keeps a page busy for many seconds.
+    this.#shownSize = this.#size + Math.min(this.#size, this.#host.size);
     this.fill();
     this.#host.changed();
   }

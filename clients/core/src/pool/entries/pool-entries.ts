@@ -61,7 +61,7 @@ export interface PoolEntriesHost {
   readonly swarm: Swarm;
   readonly pool: Ref;
   readonly self: Account;
-  /** Entries in the view, and how many `showOlder` adds. */
+  /** Entries in the view, and the most that `showOlder` adds. */
   readonly entriesShown: number;
   entriesUnshown(): number;
   readonly members: Members;
