@@ -98,7 +98,12 @@ async function scrollToEnd(list: Element, { px, rest }: { px: number; rest: numb
     resting = list.scrollTop === before ? resting + 1 : 0;
     const now = await new Promise<number>(requestAnimationFrame);
     if (resting === 0) times.push(now - last);
+    // On a slow machine the list reaches its first row before the older entries are read.
+    else if (document.querySelector('.entry-list-older')) resting = 1;
     last = now;
   }
+  // The tenth allows for rows that grow after they were passed.
+  if (times.length * Math.abs(px) < 0.9 * list.scrollHeight - list.clientHeight)
+    throw new Error(`the list of ${list.scrollHeight} pixels has jumped in ${times.length} frames`);
   return times;
 }

@@ -3,6 +3,8 @@ import t from 'tap';
 import { namesInZip } from '../src/features/files/names-in-zip.ts';
 import { albumPlaces } from '../src/shell/composer/album-places.ts';
 import { withAdded } from '../src/shell/composer/attached.ts';
+import { hideBlocked } from '../src/shell/conversation/hide-blocked.ts';
+import { type KeyedRows, keyOf, withKeys } from '../src/shell/conversation/row-keys.ts';
 import { partsOf, unreadRows, withAlbums } from '../src/shell/message/albums.ts';
 import { WAVEFORM_BARS, waveformOf } from '../src/shell/pictures/waveform.ts';
 
@@ -41,6 +43,32 @@ t.test(
     );
   },
 );
+
+t.test('the first row keeps its key when older entries become part of it', async (t) => {
+  const keysOf = (...lists: (readonly Entry[])[]) => {
+    let keyed: KeyedRows | undefined;
+    return lists.map((rows) => {
+      const now = withKeys(rows, keyed);
+      keyed = now;
+      return rows.map(({ id }) => keyOf(now, id)).join(' ');
+    });
+  };
+  const album = { ...ALBUM, captionId: 'caption' };
+  const [one, two, three] = [photo('1', { album }), photo('2', { album }), photo('3', { album })];
+  const all = [text('old'), text('caption'), one, two, three, text('new')];
+  const pages = [4, 3, 1, 0].map((from) => withAlbums(all.slice(from)));
+  t.same(keysOf(...pages), ['3 new', '3 new', '3 new', 'old 3 new']);
+
+  const deleted = withAlbums(all.with(4, entry('3', { kind: 'retracted' })));
+  const afterDeleting = keysOf(...pages, deleted).at(-1) ?? '';
+  t.equal(new Set(afterDeleting.split(' ')).size, 4, 'a part that becomes a row has its own key');
+  t.same(keysOf(all.slice(0, 3), all.slice(1, 3)), ['old caption 1', 'caption 1'], 'it expires');
+
+  const said = [...'abba'].map((userId, id) => text(`${id}`, { author: { userId } }));
+  const ignored = { b: { userId: 'b', name: 'b', hue: 0, how: 'blocked' } } as const;
+  const runs = [said.slice(2), said].map((entries) => hideBlocked({ entries, ignored }, new Set()));
+  t.same(keysOf(...runs.map(({ entries }) => entries)), ['2 3', '0 2 3'], 'hidden messages');
+});
 
 t.test('[CON-10] an album has only pictures of one device, for the same readers', async (t) => {
   const others = [

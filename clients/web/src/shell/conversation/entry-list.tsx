@@ -119,7 +119,9 @@ function Rows(props: {
   const [focused, setFocused] = useState<Id>();
   const lastInView = virtualizer.range?.endIndex ?? 0;
   const tabStop =
-    rows.find(({ key, index }) => key === focused && entries[index]?.kind !== 'retracted') ??
+    rows.find(
+      ({ index }) => entries[index]?.id === focused && entries[index]?.kind !== 'retracted',
+    ) ??
     rows.findLast(({ index }) => index <= lastInView && isShownMessage(entries[index], hidden));
   return (
     <ol

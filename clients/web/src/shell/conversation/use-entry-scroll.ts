@@ -18,6 +18,7 @@ import { logged } from '../../platform/log.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { hasPart } from '../message/albums.ts';
 import { rangeOfFound } from './found-words.ts';
+import { type KeyedRows, keyOf, withKeys } from './row-keys.ts';
 import {
   type Target,
   THE_END,
@@ -115,11 +116,14 @@ export function useEntryScroll(pool: PoolView, onMissing: () => void) {
 }
 
 function useRows(scroller: RefObject<HTMLElement | null>, entries: PoolView['entries']) {
+  const latest = useRef<KeyedRows>(undefined);
+  if (latest.current?.rows !== entries) latest.current = withKeys(entries, latest.current);
+  const keyed = latest.current;
   return useVirtualizer({
     count: entries.length,
     getScrollElement: () => scroller.current,
     estimateSize: () => ROW_ESTIMATE_PX,
-    getItemKey: (index) => entries[index]?.id ?? index,
+    getItemKey: (index) => (entries[index] ? keyOf(keyed, entries[index].id) : index),
     // The rows outside the screen follow the first frame.
     overscan: useDeferredValue(OVERSCAN_ROWS, 0),
     anchorTo: 'end',
