@@ -102,6 +102,8 @@ async function viewAlbum(test: ClusterTest, { ada, ben }: Scene): Promise<void> 
     await page.keyboard.press('z');
     await page.locator('.pswp--zoomed-in').waitFor();
     await page.setViewportSize({ width: 1280, height: 800 });
+    // The page learns of its new size with the next frame, and no person presses a key before that.
+    await page.evaluate(() => new Promise((it) => requestAnimationFrame(() => setTimeout(it))));
     await page.keyboard.press('Escape');
     await hasFocus(ada.button('View IMG_1.jpg'));
   });
