@@ -1,6 +1,6 @@
 // A person with a browser. The methods use the page as people do, and find controls by their accessible names. Each person
 // has separate storage and passkeys.
-import { randomBytes } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { basename } from 'node:path';
 import { friendlyName } from '@rockpool/protocol';
 import { until } from '@rockpool/system/testing';
@@ -85,8 +85,11 @@ export class Person {
     await this.submitName(name);
   }
 
-  /** Fills in the open page for a new account. Where the name does not matter, a generated one is typed. */
-  async submitName(name = friendlyName(new Uint8Array(randomBytes(32))).name): Promise<void> {
+  /**
+   * Fills in the open page for a new account. Where the name does not matter, a generated one is typed. It is the same in
+   * each run, because a random one would now and then contain a word that a journey looks for, as "Camel" does "Cam".
+   */
+  async submitName(name = friendlyName(hash('sha256', this.name, 'buffer')).name): Promise<void> {
     // Released pages say "Create account" also for an invite.
     const submit = this.button('Create account').or(this.button('Join with a new account'));
     await submit.or(this.button('Join in the app')).first().waitFor();
@@ -134,10 +137,11 @@ export class Person {
   }
 
   async rename(name: string): Promise<void> {
-    await this.page.getByRole('button', { name: 'Change name or picture' }).click();
+    const own = this.page.getByRole('button', { name: 'Change name or picture' });
+    await own.click();
     await this.page.getByRole('textbox', { name: 'Name', exact: true }).fill(name);
     await this.press('Save');
-    await this.page.getByRole('button', { name }).waitFor();
+    await own.getByText(name, { exact: true }).waitFor();
     await this.#leavesDialog();
   }
 
