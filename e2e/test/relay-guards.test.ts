@@ -113,6 +113,16 @@ t.test('the relay outlasts a failed lookup, and ends when its address changes', 
   await Promise.all([once(relay, 'exit'), name([ANOTHER])]);
 });
 
+t.test('the relay keeps its public address when only the first lookup succeeds', async (t) => {
+  const programs = await mkdtemp(join(tmpdir(), 'rockpool-getent-'));
+  t.teardown(() => rm(programs, { recursive: true }));
+  const answersOnce = `#!/bin/sh\nmkdir "$0.asked" 2>/dev/null && echo '${PUBLIC} STREAM'\n`;
+  await writeFile(join(programs, 'getent'), answersOnce, { mode: 0o755 });
+  const PATH = `${programs}:${process.env['PATH']}`;
+  const { send } = await startRelay(t, [PRIVATE], [], { PATH });
+  t.match(await send('itself'), /Total lost packets 0/);
+});
+
 t.test('a relay whose port is taken names the setting', async (t) => {
   const { start } = await startRelay(t, [PUBLIC, PRIVATE]);
   t.match(String(await once(start().stderr, 'data')), /has port 3479.*RELAY_PORT/);
