@@ -111,7 +111,13 @@ export class Phone {
       await this.#wake();
       await this.#setWorkerClock();
       for (const bytes of waiting.values()) await this.browser.deliverBytes(bytes);
-      await expect.poll(() => this.#notifications()).toContain(news.words);
+      // Chromium closes a notification after 25 seconds, so the last look alone would not show a wrong one.
+      const seen = new Set<string>();
+      const look = async () => {
+        for (const words of await this.#notifications()) seen.add(words);
+        return [...seen];
+      };
+      await expect.poll(look).toContain(news.words);
       await this.#dismissAllBut(news.words);
       await this.browser.click(news.button);
     });
