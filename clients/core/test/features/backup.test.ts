@@ -1,4 +1,5 @@
 import { BLOCK_BYTES, toHex } from '@rockpool/protocol';
+import { decodePush } from '@rockpool/protocol/push';
 import { createTestSubscription } from '@rockpool/protocol/testing';
 import t from 'tap';
 import { decoded, grantsShape } from '../../src/features/mailbox/forms.ts';
@@ -340,6 +341,36 @@ t.test('[PUSH-15] a subscription that only the backup still has gets its push', 
   t.same([pushes.length, sender.pool.unpushed ?? []], [1, []]);
   await sender.stop();
 });
+
+for (const last of ['message', 'edit'])
+  t.test(`[PUSH-15] a late push does not replace that of a newer ${last}`, async (t) => {
+    useRealCryptography(t);
+    const { world, mailbox, a, b } = await threeApart();
+    await visit(a, turn(true));
+    const { endpoint, key, auth, decrypt } = createTestSubscription('https://push.example/send/b');
+    await visit(b, (it) =>
+      it.succeeds(it.rockpool.setPushSubscription({ endpoint, key, auth, zone: 'UTC' })),
+    );
+    mailbox.roundTripMs = 100;
+    mailbox.backup.state = 'silent';
+    const sender = a.open();
+    await sender.until('the pool is open', () => sender.view.pools.length > 0);
+    await say('At six')(sender);
+    const edited = last === 'edit' && (await say('Sorry')(sender));
+    // The mailbox brings the subscription now, while the backup is still awaited.
+    await world.time.pass(2_000);
+    const text = 'Sorry, at five';
+    if (edited) await sender.succeeds(sender.rockpool.editText(sender.pool.id, edited, text));
+    else await say(text)(sender);
+    await world.time.pass(60_000);
+    const told = world.cluster.notify.pushes
+      .filter((it) => it.endpoint === endpoint)
+      .map(({ body }) => decodePush(decrypt(body) ?? new Uint8Array())?.message)
+      .map((it) => [it?.text, it?.count]);
+    t.same(told, [[text, 2]]);
+    t.same(sender.pool.unpushed ?? [], []);
+    await sender.stop();
+  });
 
 t.test('a backed-up message does not count as unsent when its mail has ended', async (t) => {
   const { world, a } = await threeApart();

@@ -170,6 +170,7 @@ export class PushSender {
 
   onSent(entryId: Id): void {
     const entry = this.#pool.room.entry(entryId);
+    this.#addEarlyAgain();
     if (isTextOrFile(entry)) this.#add(entry);
     this.#listUnpushed();
     this.tryNow();
@@ -190,6 +191,7 @@ export class PushSender {
       due.revised = entry;
     }
     const push = () => {
+      this.#addEarlyAgain();
       this.#makeDue(entry, unsent, { count: 0, revises: entry });
       this.#listUnpushed();
       this.tryNow();
@@ -275,13 +277,12 @@ export class PushSender {
     }
   }
 
+  /** [PUSH-15] A browser shows its last push, so this also comes before a newer message or an edit is added. */
   #addEarlyAgain(): void {
-    if (this.#early.size === 0 || this.#isBehind) return;
     for (const [entryId, known] of this.#early) {
       const entry = this.#pool.room.entry(entryId);
       if (isTextOrFile(entry)) this.#add(entry, known);
     }
-    this.#early.clear();
   }
 
   #listUnpushed(): void {
@@ -298,7 +299,10 @@ export class PushSender {
     this.#queued = undefined;
     const keys = await asked;
     await this.#pool.room.privateMessages?.opened;
-    this.#addEarlyAgain();
+    if (this.#early.size > 0 && !this.#isBehind) {
+      this.#addEarlyAgain();
+      this.#early.clear();
+    }
     if (this.#unborrowed.size > 0) await this.#addBorrowed();
     const steps = this.#steps();
     const nowMs = this.#nowMs();
