@@ -75,7 +75,7 @@ journey(
       await ada.say(QUESTION);
       await messageSays(ada, QUESTION, /^Only on this device · waits for/);
       await ada.button('Turn the mailbox on').waitFor();
-      await becomes(() => isClosingWarnedOf(ada), true);
+      await becomes(() => ada.isClosingWarnedOf(), true);
       const onlyHere = /^A message is only on this device/;
       await ada.page.locator('.pool-rail').getByText(onlyHere).waitFor({ state: 'attached' });
       const second = ada.page.getByRole('main').getByText(onlyHere);
@@ -88,7 +88,7 @@ journey(
       isOn = true;
       await hasMark(ada, QUESTION, 'left');
       await send(ada, PHOTO, 'Send');
-      await becomes(() => isClosingWarnedOf(ada), false);
+      await becomes(() => ada.isClosingWarnedOf(), false);
     });
     await turn(cam, 'Cam gets the text and the photo', async () => {
       await cam.reads(QUESTION);
@@ -241,10 +241,6 @@ async function rename(person: Person, name: string): Promise<void> {
   await person.page.getByRole('textbox', { name: 'Name', exact: true }).fill(name);
   await person.press('Save');
   await person.page.waitForURL(POOL_ADDRESS);
-}
-
-function isClosingWarnedOf({ page }: Person): Promise<boolean> {
-  return page.evaluate(() => !dispatchEvent(new Event('beforeunload', { cancelable: true })));
 }
 
 async function assertNothingReadable(test: ClusterTest, bodies: readonly Buffer[]): Promise<void> {

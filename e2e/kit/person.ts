@@ -264,6 +264,12 @@ export class Person {
     await this.#send();
   }
 
+  /** Whether the browser would ask before it closes the page. */
+  isClosingWarnedOf(): Promise<boolean> {
+    const close = () => dispatchEvent(new Event('beforeunload', { cancelable: true }));
+    return this.page.evaluate(close).then((mayClose) => !mayClose);
+  }
+
   /** Waits until the conversation shows a picture, and its file is here. */
   async previews(fileName: string): Promise<void> {
     await this.showsPicture(fileName);

@@ -12,7 +12,7 @@ import { DAY_MS } from './calendar.ts';
 import { CLUB, type Club, enter, rowOf, send, showMembers, toList } from './club.ts';
 import { PRIVATE, said, WELCOME } from './first-weeks.ts';
 import { UNREADABLE } from './phone.ts';
-import { expect, softly } from './visits.ts';
+import { expect, linger, softly } from './visits.ts';
 
 const QUIET_DAYS = 122;
 const MINUTES = 'The regatta is on 12 June.';
@@ -225,6 +225,9 @@ export async function outlastServers(club: Club): Promise<void> {
   await club.atComputer('Max', 'Max joins', async (it) => {
     await it.joinAsNewcomer(link, 'Max');
     await it.say('Hello from Max');
+    await linger(it);
+    // A newcomer's page is busy with the history. He stays while the browser warns that his message has not left.
+    await expect.poll(() => it.isClosingWarnedOf()).toBe(false);
   });
   await ada.answer(said('Max', 'Hello from Max'), 'Ada sees Max', (it) =>
     it.reads('Hello from Max'),
