@@ -66,6 +66,35 @@ t.test('[FOLD-14] nothing is removed while an earlier version is not to be had',
   await t.rejects(restore(a, { timeMs: timeMs - 60_000 }), { code: 'SHARED_FOLDER_NO_HISTORY' });
 });
 
+t.test(
+  '[FOLD-14] a change just after the moment is undone, also if the time came late',
+  async (t) => {
+    const { network, a, b } = await pair(t, { note: 'before' });
+    for (const device of [a, b]) device.clockAheadMs = -4_000;
+    const timeMs = await moment();
+    a.write('note', 'after');
+    await network.agree();
+    t.strictSame(await restore(a, { timeMs }), ['restored note']);
+    t.strictSame(await network.agree(), { note: 'before' });
+  },
+);
+
+t.test('a computer whose clock is wrong dates its changes by the servers', async (t) => {
+  const { network, a, b } = await pair(t, { stays: '' });
+  for (const aheadMs of [-60_000, 60_000]) {
+    for (const device of [a, b]) device.clockAheadMs = aheadMs;
+    const sinceMs = Date.now() + aheadMs;
+    a.write(`${aheadMs}`, '');
+    await network.agree();
+    const untilMs = Date.now() + aheadMs;
+    const changes = rowsOf(await changesOf(taskOf(a), `${aheadMs}`, 0), 'change');
+    t.strictSame(
+      changes.map(({ timeMs }) => sinceMs <= timeMs && timeMs <= untilMs),
+      [true],
+    );
+  }
+});
+
 t.test('without a version, what the own bin lacks comes from the others', async (t) => {
   const { network, a } = await afterAccident(t);
   t.strictSame(await restore(a, { path: 'd/one' }), ['restored d/one']);

@@ -12,7 +12,13 @@ import { type FolderSettings, saveSettings } from './folder-settings.ts';
 import { followFreed } from './free.ts';
 import { Generation } from './generation.ts';
 import { Ledger } from './ledger.ts';
-import { RESCAN_MS, RETRIED_PATHS, type Timing, UNWATCHED_RESCAN_MS } from './limits.ts';
+import {
+  RESCAN_MS,
+  RETRIED_PATHS,
+  SERVER_TIME_LAG_MAX_MS,
+  type Timing,
+  UNWATCHED_RESCAN_MS,
+} from './limits.ts';
 import { Problem, reasonOf } from './problem.ts';
 import { Puller } from './puller.ts';
 import { publish, record } from './recording.ts';
@@ -27,6 +33,15 @@ export interface FolderHost {
   readonly store: StorePort;
   readonly timing: Timing;
   readonly tree: Tree;
+}
+
+/**
+ * The estimate of the servers' time lags by as long as their hello was on its way. If that explains the difference, this
+ * computer's clock counts. Otherwise a change would be dated before a moment that a program took just before making it, and going
+ * back to that moment would keep the change.
+ */
+function exactMs(serverMs: number, localMs: number): number {
+  return localMs - serverMs <= SERVER_TIME_LAG_MAX_MS ? Math.max(serverMs, localMs) : serverMs;
 }
 
 export class Folder {
@@ -63,7 +78,7 @@ export class Folder {
     this.settings = settings;
     this.#store = store;
     const clock = {
-      nowMs: () => this.#serverMs(),
+      nowMs: () => exactMs(this.#serverMs(), Date.now()),
       isRight: () => this.#pool?.host.isClockRight() ?? false,
     };
     const [bin, stop] = [new Bin(tree, ledger, clock), this.#stop.signal];

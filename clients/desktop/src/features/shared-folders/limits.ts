@@ -64,6 +64,8 @@ export const BINNED_BYTES_MIN = 4_096;
 /** How long the bin keeps files, and how long the history keeps replaced batches. */
 export const BIN_DAYS = 30;
 export const DAY_MS = 86_400_000;
+/** How late a busy computer may have read the servers' time. */
+export const SERVER_TIME_LAG_MAX_MS = 5_000;
 /** After this long without a second copy of its changes, a folder tells its person. */
 export const OUT_OF_STEP_MS = 3 * DAY_MS;
 /** Limits for the spare copies of a device's own files. They take at most `shareOfBin` of the bin's room. */
