@@ -156,7 +156,10 @@ export class Member {
       const all = parcels.forGuests(this.folder.settings.id);
       const left = all.filter((it) => !parcels.isOwn(it) || parcels.isLeft(it));
       const named = new Set(left.flatMap(({ batches }) => batches));
-      return this.folder.parts.ledger.batches.ids().every((id) => named.has(id));
+      // A file that has just been written is read only after the scan.
+      return (
+        !this.folder.isBusy && this.folder.parts.ledger.batches.ids().every((id) => named.has(id))
+      );
     });
     await this.#pool.pass(3_000);
   }
