@@ -10,8 +10,9 @@ import type { Page } from 'playwright-core';
 import t, { type Test } from 'tap';
 import { openBrowser } from '../kit/browser/browser.ts';
 import { PortsPage, type SuiteOutcome } from '../kit/browser/ports-page.ts';
+import { slowDownSignaling } from '../kit/browser/processes.ts';
 
-requirePrograms({ turnserver: 'coturn' });
+requirePrograms({ turnserver: 'coturn', taskset: 'util-linux' });
 
 type TurnAccess = NonNullable<IcePaths['turn']>;
 
@@ -28,11 +29,13 @@ interface PageWindow {
   readonly ports: {
     run(suite: string): Promise<readonly SuiteOutcome[]>;
     echo(begins: boolean, say: (signal: SideSignal) => void, paths?: IcePaths): Side;
+    greet(count: number, onConnected: () => Promise<void>): Promise<number>;
     renew(first: TurnAccess, second: TurnAccess): Promise<Renewed>;
     heldElsewhere(): Promise<unknown>;
     fillDevice(): Promise<unknown>;
   };
   readonly say: (signal: SideSignal) => void;
+  readonly slowDown: () => Promise<void>;
   side: Side;
 }
 
@@ -119,6 +122,18 @@ for (const begins of ['the browser', 'the desktop'] as const) {
     },
   );
 }
+
+t.test('a busy browser sends the first frame on a channel of the other side', async (t) => {
+  const busy = await openBrowser();
+  t.teardown(() => busy.close());
+  const page = await ports.visit(busy);
+  await page.exposeFunction('slowDown', async () => t.ok((await slowDownSignaling(busy)) > 0));
+  const lost = await page.evaluate(() => {
+    const { ports, slowDown } = window as unknown as PageWindow;
+    return ports.greet(100, slowDown);
+  });
+  t.equal(lost, 0);
+});
 
 t.test('an ICE restart in the browser closes the connection of the desktop', async (t) => {
   const page = await ports.visit(browser);

@@ -200,6 +200,26 @@ function echo(begins: boolean, say: Side['sendSignal'], paths?: IcePaths): Side 
   return side;
 }
 
+/** Opens channels, on which the other end speaks first. Counts those whose first frame was lost. */
+async function greet(count: number, onConnected: () => Promise<void>): Promise<number> {
+  const [left, right] = [new Side(browserPeers, false), new Side(browserPeers, true)];
+  const first = left.create('first');
+  left.connectSignals(right);
+  await first.until('open', () => first.isOpen);
+  await onConnected();
+  let lost = 0;
+  for (let at = 0; at < count; at++) {
+    const other = right.channel(`${at}`);
+    other.events.onOpen = () => other.channel?.send(Uint8Array.of(1));
+    other.events.onMessage = () => other.channel?.send(Uint8Array.of(2));
+    const line = left.create(`${at}`);
+    line.events.onOpen = () => line.channel?.send(Uint8Array.of(0));
+    await line.until('a frame arrives', () => line.received.length > 0);
+    if (line.received[0]?.[0] !== 1) lost++;
+  }
+  return lost;
+}
+
 type TurnAccess = NonNullable<IcePaths['turn']>;
 
 /** Connects two ends in this page through a relay, and renews the credentials of one. */
@@ -241,7 +261,7 @@ function ufragOf(sdp = ''): string {
   return /^a=ice-ufrag:(.*)$/m.exec(sdp)?.[1] ?? '';
 }
 
-const door = { run, heldElsewhere, fillDevice, echo, renew };
+const door = { run, heldElsewhere, fillDevice, echo, greet, renew };
 declare global {
   interface Window {
     /** The interface for the test that controls this page. */

@@ -1,5 +1,9 @@
-// Stops or ends all processes of a browser without notice, as a phone does.
+// Slows down, stops or ends the processes of a browser without notice, as a phone does.
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+import { setPriority } from 'node:os';
+import type { Browser } from 'playwright-core';
 import type { Person } from '../person.ts';
 
 /** The processes that this person's browser has now. */
@@ -65,4 +69,23 @@ export async function pageFreezer({ page }: Person) {
     await paused;
     return () => session.send('Debugger.disable');
   };
+}
+
+/** Lets the script of a page overtake Chromium's signaling thread, as on a busy phone. Returns the number of such threads. */
+export async function slowDownSignaling(browser: Browser): Promise<number> {
+  const devtools = await browser.newBrowserCDPSession();
+  const { processInfo } = await devtools.send('SystemInfo.getProcessInfo');
+  const status = readFileSync('/proc/self/status', 'utf8');
+  const core = /^Cpus_allowed_list:\s*(\d+)/m.exec(status)?.[1] ?? '0';
+  let count = 0;
+  for (const { id } of processInfo.filter(({ type }) => type === 'renderer')) {
+    for (const thread of readdirSync(`/proc/${id}/task`)) {
+      const name = readFileSync(`/proc/${id}/task/${thread}/comm`, 'utf8');
+      if (!name.startsWith('WebRTC_Signal')) continue;
+      for (const pinned of [id, thread]) execFileSync('taskset', ['-pc', core, `${pinned}`]);
+      setPriority(Number(thread), 19);
+      count++;
+    }
+  }
+  return count;
 }

@@ -28,6 +28,7 @@ export const browserPeers: PeerConnectionPort = {
     };
     connection.onconnectionstatechange = () => events.onState(connection.connectionState);
     connection.ondatachannel = ({ channel }) => {
+      waitUntilSendable(connection);
       const wrapped = wrapChannel(connection, channel);
       events.onChannel(wrapped, (channelEvents) => connectEvents(channel, channelEvents));
     };
@@ -82,6 +83,15 @@ function firstCandidate(connection: RTCPeerConnection): Promise<void> {
       { once: true },
     );
   });
+}
+
+/**
+ * Chromium (seen in 156) announces a channel of the other side as open just before it can send, and silently drops
+ * what is sent in between. Both steps are one task of its signaling thread (libwebrtc's
+ * DataChannelController::OnDataChannelOpenMessage). This getter waits for that thread, and so for the second step.
+ */
+function waitUntilSendable(connection: RTCPeerConnection): void {
+  void connection.canTrickleIceCandidates;
 }
 
 export function configurationOf({ stun, turn, relayOnly }: IcePaths): RTCConfiguration {
