@@ -5,6 +5,7 @@ import { type Cluster, META } from '@rockpool/cluster';
 import { decodeKnownFields } from '@rockpool/protocol';
 import type { FastifyBaseLogger, FastifyInstance } from 'fastify';
 import {
+  HEARTBEAT_EVERY_MS,
   HEARTBEAT_PATH,
   type Heartbeat,
   heartbeatShape,
@@ -23,12 +24,19 @@ export class MailboxChooser {
   readonly #cluster: Cluster;
   readonly #log: FastifyBaseLogger;
   readonly #roster = new Roster();
+  /** The active mailbox's last heartbeat to this node. Those from other nodes are not repeated, or they could circulate. */
+  #activeBeat: { readonly beat: Heartbeat; readonly heardMs: number } | undefined;
 
   constructor(cluster: Cluster, log: FastifyBaseLogger) {
     this.#cluster = cluster;
     this.#log = log;
     // A returning node must know the choice before it is ready, or it would confirm its mailbox's outdated one.
-    cluster.nodes.onPeerChange(({ connected }) => connected && this.#roster.choice && this.#tell());
+    // It must also know that the active mailbox has run, or it would wait a minute for one that dies just now.
+    cluster.nodes.onPeerChange(({ connected }) => {
+      if (!connected || this.#roster.choice === undefined) return;
+      const { beat, heardMs = -Infinity } = this.#activeBeat ?? {};
+      this.#tell(performance.now() - heardMs <= 2 * HEARTBEAT_EVERY_MS ? beat : undefined);
+    });
     cluster.nodes.onMembersChange(() => this.#roster.forgetSilent(performance.now()));
   }
 
@@ -68,6 +76,8 @@ export class MailboxChooser {
       const beat = decodeKnownFields(body ?? Buffer.of(), heartbeatShape, Infinity);
       if (!beat.ok) return reply.code(422).send();
       this.receive({ beat: beat.value });
+      if (beat.value.id === this.#roster.choice?.id)
+        this.#activeBeat = { beat: beat.value, heardMs: performance.now() };
       this.#tell(beat.value);
       if (!(await this.#cluster.ready())) return reply.code(503).send();
       const { choice } = this.#roster;

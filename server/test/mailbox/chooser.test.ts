@@ -1,0 +1,80 @@
+import type { Cluster } from '@rockpool/cluster';
+import { type Bytes, encodeCbor } from '@rockpool/protocol';
+import Fastify from 'fastify';
+import t, { type Test } from 'tap';
+import { MailboxChooser } from '../../src/mailbox/standby/chooser.ts';
+import {
+  HEARTBEAT_PATH,
+  type Heartbeat,
+  keyFor,
+} from '../../src/node-messages/mailbox-heartbeat.ts';
+import { decodeNodeMessage } from '../../src/node-messages/node-messages.ts';
+import { CBOR_TYPE } from '../../src/push/signers.ts';
+
+const SECRET = 'a secret of the cluster';
+const CHOICE = { term: 1, id: '1'.repeat(32), address: 'one:7410' };
+const ACTIVE: Heartbeat = {
+  id: CHOICE.id,
+  address: CHOICE.address,
+  state: 'well',
+  copiedMs: 1,
+  choice: CHOICE,
+};
+const STANDBY: Heartbeat = { ...ACTIVE, id: '2'.repeat(32), address: 'two:7410' };
+
+/** The node of the active mailbox gets a heartbeat, and `afterMs` later a leader connects that has just started. */
+async function returningLeader(t: Test, afterMs: number) {
+  const clock = { nowMs: 0 };
+  t.capture(performance, 'now', () => clock.nowMs);
+  const app = Fastify();
+  t.teardown(() => app.close());
+  const peers: { node: { id: string }; connected: boolean }[] = [];
+  const listeners: ((peer: unknown) => void)[] = [];
+  const start = (isLeader: boolean): MailboxChooser => {
+    const nodes = {
+      peers: () => (isLeader ? [] : peers),
+      onPeerChange: (listener: (peer: unknown) => void) => isLeader || listeners.push(listener),
+      onMembersChange: () => {},
+      send(_: string, bytes: Bytes) {
+        const message = decodeNodeMessage(bytes);
+        if (message.ok && message.value.type === 'mailbox') leader.receive(message.value);
+      },
+    };
+    const cluster = {
+      nodes,
+      level: 3,
+      ready: () => true,
+      isLeader: () => isLeader,
+      groupOf: () => 0,
+    };
+    return new MailboxChooser(cluster as unknown as Cluster, app.log);
+  };
+  const leader = start(true);
+  await app.register(start(false).routes, { secret: SECRET });
+  const authorization = `Bearer ${keyFor('heartbeat', SECRET).toString('hex')}`;
+  const { statusCode } = await app.inject({
+    method: 'POST',
+    url: HEARTBEAT_PATH,
+    headers: { authorization, 'content-type': CBOR_TYPE },
+    body: Buffer.from(encodeCbor(ACTIVE)),
+  });
+  t.equal(statusCode, 200);
+  clock.nowMs += afterMs;
+  peers.push({ node: { id: 'leader' }, connected: true });
+  for (const listener of listeners) listener(peers[0]);
+  return { leader, clock };
+}
+
+t.test(
+  '[STBY-2] a node that has just returned replaces a mailbox that dies within seconds',
+  async (t) => {
+    const { leader, clock } = await returningLeader(t, 1_000);
+    for (; clock.nowMs <= 13_000; clock.nowMs += 2_000) leader.receive({ beat: STANDBY });
+    t.equal(leader.services.find(({ kind }) => kind === 'mailbox')?.url, STANDBY.address);
+  },
+);
+
+t.test('[STBY-1] an old heartbeat is not passed on as a sign of life', async (t) => {
+  const { leader } = await returningLeader(t, 7_000);
+  t.same(leader.services, []);
+});
