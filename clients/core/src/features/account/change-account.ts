@@ -13,7 +13,6 @@ import {
   type UserChange,
   type UserState,
 } from '@rockpool/protocol';
-import type { PasskeyFailure } from '../../base/ports.ts';
 import type { ActionResult } from '../../base/result.ts';
 import { failedBy, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
@@ -30,6 +29,8 @@ export interface AccountChange {
   readonly signers: readonly Bytes[];
   /** A new paper key signs too. */
   readonly paperKeySigns?: (link: Bytes) => Promise<Signature>;
+  /** What must be done before the link is submitted. It runs after the prompt, so that cancelling changes nothing. */
+  readonly onceSigned?: () => Promise<ActionResult>;
 }
 
 const CHALLENGE_BYTES = 32;
@@ -86,10 +87,10 @@ export async function changeAccount(
   if (refusal !== undefined) return refusal;
   const { passkeys } = engine.platform;
   const rpId = engine.session.hello?.rpId ?? '';
-  let failure: PasskeyFailure | 'last' | undefined;
+  let failure: ActionResult | undefined;
   const submitted = await submitUserLink(engine, async (state) => {
     const { ref: user, seq, head: prev } = state;
-    const { change, signers: allow, paperKeySigns } = changeOf(state);
+    const { change, signers: allow, paperKeySigns, onceSigned } = changeOf(state);
     const place = { v: 1, kind: 'user.change', user, seq: seq + 1, prev };
     const link = encodeCbor({ ...place, time: engine.session.nowMs(), ...change });
     // Browsers take an empty list for permission to use any passkey.
@@ -98,16 +99,20 @@ export async function changeAccount(
       ? 'last'
       : await passkeys.authenticate({ rpId, challenge: linkHash(link), allow });
     if (typeof signed === 'string') {
-      failure = signed;
+      failure = failed(signed === 'last' ? 'PASSKEY_LAST' : PASSKEY_FAILURES[signed]);
       return refuse('AUTH_PASSKEY', 'no passkey has signed');
+    }
+    const prepared = await onceSigned?.();
+    if (prepared?.ok === false) {
+      failure = prepared;
+      return refuse('CHAIN_AUTHORITY', 'the change was not prepared');
     }
     const { credential, authData, clientData, sig } = signed;
     const passkey = { by: 'passkey' as const, credential, authData, clientData, sig };
     const sigs = paperKeySigns === undefined ? [passkey] : [passkey, await paperKeySigns(link)];
     return { ok: true, value: encodeEnvelope({ v: 1, link, sigs }) };
   });
-  if (failure === 'last') return failed('PASSKEY_LAST');
-  if (failure !== undefined) return failed(PASSKEY_FAILURES[failure]);
+  if (failure !== undefined) return failure;
   if (submitted === 'offline' || !submitted.ok) return failedBy(submitted);
   return succeeded();
 }

@@ -3,35 +3,50 @@
 import { isDeviceActive, NO_PAPER_KEY, toHex } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
 import type { ActionResult } from '../../base/result.ts';
-import { failed } from '../../base/result.ts';
+import { succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { orDisconnected } from '../../identity/sign-out.ts';
 import type { Room } from '../../pool/room.ts';
 import { BACKUP_SETTING } from '../../pool/rules/rules.ts';
-import { endMembership } from '../pools/take-back.ts';
-import { changeAccount } from './change-account.ts';
+import { failed } from '../pools/api.ts';
+import { endMembership, isOnlyOwner } from '../pools/take-back.ts';
+import { changeAccount, ownState } from './change-account.ts';
 
-/** Stops at a pool that this person may not leave, because others would have no owner. */
+/** Changes nothing until the passkey has signed, and nothing if others would be left in a pool without an owner. */
 export async function closeAccount(engine: FeatureContext): Promise<ActionResult> {
   const account = engine.account();
   if (account === undefined) return failed('AUTH_REQUIRED');
   const userId = toHex(account.user[1]);
-  for (const room of [...engine.rooms.values()]) {
-    const left =
-      room.isMember && !room.isOwn ? await endMembership(engine, room, userId) : undefined;
-    if (left?.ok === false) return left;
-  }
-  const own = engine.rooms.get(userId);
-  const backedUp = own?.view().backup?.isOn ? own : undefined;
-  // A closed account gets no ticket with which it could delete its backup.
-  if (backedUp) await switchBackup(backedUp, 'off');
-  const closed = await changeAccount(engine, ({ credentials, devices, recovery }) => {
+  const pools = () => [...engine.rooms.values()].filter((room) => room.isMember && !room.isOwn);
+  const isNeeded = () => pools().some((room) => isOnlyOwner(engine, room, userId));
+  if (isNeeded()) return failed('POOL_ONLY_OWNER');
+  let backedUp: Room | undefined;
+  const leaveAll = async (signedSeq: number): Promise<ActionResult> => {
+    const refreshed = await engine.chains.refreshUser(account.user);
+    if (refreshed === 'offline') return failed('OFFLINE');
+    // Another link came first during the prompt, so the node will refuse this one, and a further prompt follows.
+    if (ownState(engine)?.seq !== signedSeq) return succeeded();
+    if (isNeeded()) return failed('POOL_ONLY_OWNER');
+    for (const room of pools()) {
+      const left = await endMembership(engine, room, userId);
+      if (!left.ok) return left;
+    }
+    const own = engine.rooms.get(userId);
+    if (own?.view().backup?.isOn) {
+      backedUp = own;
+      // A closed account gets no ticket with which it could delete its backup.
+      await switchBackup(own, 'off');
+    }
+    return succeeded();
+  };
+  const closed = await changeAccount(engine, ({ credentials, devices, recovery, seq }) => {
     const passkeys = credentials.map(({ id }) => id);
     const active = devices.filter((device) => isDeviceActive(device, engine.session.nowMs()));
     const change = { passkeys, devices: active.map(({ id }) => id) };
     return {
       change: recovery === undefined ? change : { ...change, recovery: NO_PAPER_KEY },
       signers: passkeys,
+      onceSigned: () => leaveAll(seq),
     };
   });
   const result = orDisconnected(engine, closed);

@@ -80,7 +80,7 @@ async function unlessDone(
 }
 
 /** This person is the only owner, and there are other members. */
-function isOnlyOwner(engine: FeatureContext, room: Room, userId: Id): boolean {
+export function isOnlyOwner(engine: FeatureContext, room: Room, userId: Id): boolean {
   const members = [...room.members.all().values()];
   const owners = members.filter(({ entry }) => entry.role === 'owner');
   const isSelf = userId === toHex(engine.account()?.user[1] ?? new Uint8Array(0));
