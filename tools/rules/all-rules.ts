@@ -14,7 +14,7 @@ import { importFolders } from './import-folders.ts';
 import { jsxText } from './jsx-text.ts';
 import { levelComparisons } from './level-comparisons.ts';
 import { exactVersions, lockFile } from './packages.ts';
-import { noReminders, noSilencers, noStrayTests, noWorkplacePaths } from './plain-text.ts';
+import { noAbsolutePaths, noReminders, noSilencers, noStrayTests } from './plain-text.ts';
 import { privacyPage } from './privacy-page.ts';
 import { protocolRules } from './protocol-rules.ts';
 import { pureFolders } from './pure-folders.ts';
@@ -40,7 +40,7 @@ export function allRules(errors: ErrorTables): readonly Rule[] {
     featureJourneys,
     noReminders,
     noSilencers,
-    noWorkplacePaths,
+    noAbsolutePaths,
     exactVersions,
     lockFile,
     typeCheckCoverage,

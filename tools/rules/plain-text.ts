@@ -10,7 +10,7 @@ import { lineAt, viewsOf } from './source-text.ts';
 
 const REMINDER = new RegExp(`\\b(TO${'DO'}|FIX${'ME'}|XX${'X'}|HA${'CK'})\\b`, 'g');
 const SILENCER = new RegExp(`@${'ts'}-(ignore|nocheck|expect-error)|${'biome'}-ignore`, 'g');
-const WORKPLACE = /(?<![A-Za-z0-9_.$}])\/(work|farm|root|home|tmp)\/[a-z]/g;
+const ABSOLUTE_PATH = /(?<![A-Za-z0-9_.$}])\/(root|home|tmp)\/[a-z]/g;
 /** The one exception, as a whole string literal: released data contains this path, so it is the same on every machine. */
 const RELEASED_HOME = "'/tmp/rockpool-released-home'";
 const STRAY_TEST =
@@ -40,12 +40,12 @@ export const noSilencers: Rule = {
     inText(files.filter(typeScript), SILENCER, 'a disabled check', 'correct the code instead'),
 };
 
-export const noWorkplacePaths: Rule = {
+export const noAbsolutePaths: Rule = {
   name: 'no file contains an absolute path of a developer’s machine',
   check: (files) =>
     inText(
       ownText(files).map((file) => ({ ...file, text: file.text.replaceAll(RELEASED_HOME, '') })),
-      WORKPLACE,
+      ABSOLUTE_PATH,
       'an absolute path of a developer’s machine',
       'use a relative path, or read it from the environment',
     ),

@@ -18,7 +18,7 @@ import { jsxText } from '../rules/jsx-text.ts';
 import { levelComparisons } from '../rules/level-comparisons.ts';
 import { renderLimitPage } from '../rules/limit-table.ts';
 import { exactVersions, lockFile } from '../rules/packages.ts';
-import { noReminders, noSilencers, noStrayTests, noWorkplacePaths } from '../rules/plain-text.ts';
+import { noAbsolutePaths, noReminders, noSilencers, noStrayTests } from '../rules/plain-text.ts';
 import { privacyPage } from '../rules/privacy-page.ts';
 import { protocolRules } from '../rules/protocol-rules.ts';
 import { pureFolders } from '../rules/pure-folders.ts';
@@ -269,16 +269,16 @@ t.test('forbidden text is found', async (t) => {
     [noReminders, 'docs/a.md', `${'FIX'}ME`],
     [noSilencers, 'a/src/a.ts', `// @${'ts'}-ignore`],
     [noSilencers, 'a/src/a.ts', `// ${'biome'}-ignore lint: because`],
-    [noWorkplacePaths, 'docs/a.md', `see /${'home'}/somebody/rockpool`],
-    [noWorkplacePaths, 'a/src/a.ts', `const path = '/${'tmp'}/x';`],
-    [noWorkplacePaths, 'a/src/a.ts', `const path = '/${'tmp'}/rockpool-released-home/x';`],
+    [noAbsolutePaths, 'docs/a.md', `see /${'home'}/somebody/rockpool`],
+    [noAbsolutePaths, 'a/src/a.ts', `const path = '/${'tmp'}/x';`],
+    [noAbsolutePaths, 'a/src/a.ts', `const path = '/${'tmp'}/rockpool-released-home/x';`],
   ];
   for (const [rule, path, text] of cases) {
     t.same(findingsIn(rule, { [path]: text }), [`${path}:1`], text);
   }
   t.same(findingsIn(noStrayTests, { 'a/test/a.test.ts': 'reader.skip(4);' }), []);
-  t.same(findingsIn(noWorkplacePaths, { 'docs/a.md': 'GET /api/home/x, ./work/x' }), []);
-  t.same(findingsIn(noWorkplacePaths, { 'a.ts': "'/tmp/rockpool-released-home'" }), []);
+  t.same(findingsIn(noAbsolutePaths, { 'docs/a.md': 'GET /api/home/x, ./tmp/x' }), []);
+  t.same(findingsIn(noAbsolutePaths, { 'a.ts': "'/tmp/rockpool-released-home'" }), []);
 });
 
 t.test('inexact and different versions and registry addresses are found', async (t) => {
