@@ -61,12 +61,9 @@ export const REMOVAL_MUTANTS = [
     ['anybody is asked', 'hasSay(device, logKey) && !logs', '!logs'],
     ['what was disowned is asked about again', ' && !logs.ends.isDisowned(logKey)', ''],
     ["a lost device's records are kept unasked", ' || this.#host.isShutOut(deviceOf(logKey))', ''],
-    ['any kind is kept unasked', ' && KINDS_KEPT_UNASKED.includes(header.kind)', ''],
+    ['any kind is kept unasked', " && afterRemoval !== 'asked'", ''],
     ['what follows a deletion is kept unasked', 'header.seq === keepable.count && ', ''],
     ['what leads to no proven record is kept unasked', 'if (isProof(wire)) proven', 'proven'],
-    ['a deletion is kept unasked', "...['poll', 'vote',", "...['retract', 'poll', 'vote',"],
-    ['an edit is kept unasked', "...['poll', 'vote',", "...['edit', 'poll', 'vote',"],
-    ["an owner's setting is kept unasked", "...['poll', 'vote',", "...['setting', 'poll', 'vote',"],
     [
       'an unnamed log is kept although the statement had room',
       'return isFull && ',
@@ -74,6 +71,13 @@ export const REMOVAL_MUTANTS = [
     ],
     ["a lost device's unnamed log is kept unasked", ' && !subject.isDevice && this', ' && this'],
     ['anybody corrects the chain', ' || !hasSay(device, logKey)) continue', ') continue'],
+  ]),
+  ...mutantsOf('protocol/src/records/kinds/messages.ts', test('rulers'), [
+    ['a deletion is kept unasked', 'isLasting:', "afterRemoval: 'kept', isLasting:"],
+    ['an edit is kept unasked', 'hasReceipts:', "afterRemoval: 'kept', hasReceipts:"],
+  ]),
+  ...mutantsOf('protocol/src/records/kinds/pool.ts', test('rulers'), [
+    ["an owner's setting is kept unasked", 'standingRank:', "afterRemoval: 'kept', standingRank:"],
   ]),
   ...mutantsOf(source('chain-ends'), test('suspensions'), [
     [

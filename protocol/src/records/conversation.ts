@@ -8,6 +8,7 @@ export {
   SEEN_LOGS_MAX,
 } from '../limits.ts';
 export { ALBUM_ID_BYTES, type Preview, previewShape } from './kinds/previews.ts';
+export { meaningOf } from './meaning-of.ts';
 export { SECOND_KINDS } from './second-bodies.ts';
 export {
   decodeGrantContent,

@@ -12,6 +12,7 @@ import {
   type WireRecord,
   wireRecordShape,
 } from '@rockpool/protocol';
+import { meaningOf } from '@rockpool/protocol/conversation';
 import type { StorePort } from '../base/ports.ts';
 import { logKeys, poolPrefixes, positionIn, rowKeys } from '../base/store/row-keys.ts';
 import type { RowWriter } from '../base/store/row-writer.ts';
@@ -26,8 +27,6 @@ const PAGE_DIGITS = 3;
 const PAGE_ROWS = 10 ** PAGE_DIGITS;
 const ROW_BYTES_MAX = 64 * 1024;
 const markShape = map({ v: oneOf(1), keepsWhispers: oneOf(0, 1) });
-/** The kinds of records that decide whether a whisper opens, and whether it still counts. */
-const KINDS_FOR_WHISPERS = new Set(['grant', 'retract', 'moved', 'closed', 'ruling', 'setting']);
 
 /** If some whispers are kept, so are the second logs, in which the other records lose their bodies. */
 export async function beginErasing(host: Host, [, pool]: Ref, whispers: ReadonlySet<string>) {
@@ -54,7 +53,7 @@ function withoutBody(row: Bytes): Bytes | undefined {
   if (!wire.ok || wire.value.body === undefined) return undefined;
   const { record } = wire.value;
   const signed = decodeAnyRecord(record);
-  const isNeeded = signed.ok && KINDS_FOR_WHISPERS.has(signed.value.header.kind);
+  const isNeeded = signed.ok && meaningOf(signed.value.header).isNeededForWhispers;
   return isNeeded ? undefined : encodeCbor({ record });
 }
 

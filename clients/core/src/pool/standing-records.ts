@@ -1,6 +1,7 @@
 // [WEL-2] The records with which a device that has none of a pool's logs shows it rightly, and notifies its members.
 
 import { toHex, type WireRecord } from '@rockpool/protocol';
+import { meaningOf } from '@rockpool/protocol/conversation';
 import {
   deviceOf,
   type HeldRecord,
@@ -12,14 +13,8 @@ import { compareKeys, keyOf } from '../records/timeline.ts';
 import { LINKING_HEADERS_MAX } from './limits.ts';
 import type { Room } from './room.ts';
 
-/** The most important first. */
-const KINDS = [
-  ...['setting', 'pool', 'alias', 'profile', 'name'],
-  ...['program', 'push', 'pushRecords', 'device', 'picture'],
-];
-
 export function isStanding({ header }: HeldRecord): boolean {
-  return KINDS.includes(header.kind);
+  return meaningOf(header).standingRank !== undefined;
 }
 
 /** The most important come first. Any beginning of the list takes effect when it is handed to `PoolSync.receive`. */
@@ -36,13 +31,14 @@ export async function heldStandingRecords(room: Room): Promise<readonly HeldReco
   const newest = [...Map.groupBy(all, (it) => subjectOf(room, it))].flatMap(([subject, records]) =>
     subject === undefined ? [] : records.slice(0, 1),
   );
-  const rankOf = (record: HeldRecord) => {
+  const rankOf = ({ header }: HeldRecord) => meaningOf(header).standingRank ?? 0;
+  const isCurrent = (record: HeldRecord) => {
     const { kind } = record.header;
-    const isCurrent =
-      kind === 'setting' || kind === 'pool' || authors.isMember(authors.authorOf(record) ?? '');
-    return KINDS.indexOf(kind) + (isCurrent ? 0 : KINDS.length);
+    return (
+      kind === 'setting' || kind === 'pool' || authors.isMember(authors.authorOf(record) ?? '')
+    );
   };
-  newest.sort((a, b) => rankOf(a) - rankOf(b));
+  newest.sort((a, b) => Number(isCurrent(b)) - Number(isCurrent(a)) || rankOf(a) - rankOf(b));
   const chosen = await Promise.all(newest.map((it) => recordToPassOn(room, positionOf(it))));
   const linked = await withLinkingHeaders(
     room,

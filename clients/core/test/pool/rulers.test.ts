@@ -154,6 +154,18 @@ t.test("[BOX-20] no deletion, edit, rule or lost device's record is kept unasked
   await owner.stop();
 });
 
+t.test('[BOX-20] a call or another name holds back no later reaction', async (t) => {
+  const { owner, logKeys, wires, keepsUnasked } = await withWitness(async (c, id) => {
+    const of = new Uint8Array(32);
+    await c.world.time.settled(c.room.writeSecond('ringTime', { v: 1, of, seconds: 30 }));
+    await c.world.time.settled(c.room.writeSecond('alias', { v: 1, name: 'Skipper' }));
+    await act(c, (it, pool) => it.react(pool, id, '👍', true));
+  });
+  t.ok(await keepsUnasked());
+  t.equal(owner.room.logs.endOf(logKeys[1])?.count, wires.get(logKeys[1])?.length);
+  await owner.stop();
+});
+
 t.test('[BOX-20] a proven record proves only those that lead to it', async (t) => {
   const { owner, logKeys, wires, keepsUnasked } = await withWitness(async (c) => {
     for (const text of ['earlier', 'between', 'proven', 'later']) await say(c, text);

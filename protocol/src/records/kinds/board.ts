@@ -3,8 +3,15 @@
 import { bytesUpTo, map } from '../../encoding/shape.ts';
 import { BOARD_UPDATE_BYTES_MAX } from '../../limits.ts';
 import { v } from './kind.ts';
+import { CHANGE } from './meaning.ts';
 
 export const BOARD_KINDS = {
   /** A change of the whiteboard, which only programs that show it read. */
-  board: { body: map({ v, update: bytesUpTo(BOARD_UPDATE_BYTES_MAX, 1) }), isContent: true },
+  board: {
+    ...CHANGE,
+    counted: 'always',
+    mark: 'board',
+    body: map({ v, update: bytesUpTo(BOARD_UPDATE_BYTES_MAX, 1) }),
+    isContent: true,
+  },
 } as const;

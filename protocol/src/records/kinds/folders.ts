@@ -3,6 +3,7 @@
 import { array, bytes, map, text, uint } from '../../encoding/shape.ts';
 import { FILE_BYTES_MAX, PARCEL_BATCHES_MAX, PARCEL_RECIPIENTS_MAX } from '../../limits.ts';
 import { id, on, v } from './kind.ts';
+import { BOOKKEEPING, CHANGE } from './meaning.ts';
 
 const FOLDER_NAME_BYTES_MAX = 100;
 export const FOLDER_WRITERS_MAX = 32;
@@ -16,6 +17,9 @@ export const definitionShape = map(
 export const FOLDERS_KINDS = {
   /** The device keeps a copy of the folder, with this random number and since this time. Without `copy`, it has left. */
   folder: {
+    ...BOOKKEEPING,
+    // It may be the record by which a person shares the folder.
+    afterRemoval: 'asked',
     body: map(
       { v, definition: definitionShape },
       { copy: map({ number: uint(), ms: uint(), writes: on }) },
@@ -23,12 +27,15 @@ export const FOLDERS_KINDS = {
     isState: true,
   },
   /** Whether always-on devices keep the folder. */
-  folderKept: { body: map({ v, folder: id, on }), isState: true },
+  folderKept: { ...CHANGE, counted: 'never', body: map({ v, folder: id, on }), isState: true },
   /**
    * Offers a file with these batches and their content. `to` has the numbers of copies, and is empty in a parcel for guests. A guest's
    * parcel has none, and is for any copy that writes. With `thin`, it leaves out content that they should have.
    */
   parcel: {
+    ...CHANGE,
+    counted: 'never',
+    mark: 'file',
     body: map(
       {
         v,
@@ -42,6 +49,7 @@ export const FOLDERS_KINDS = {
   },
   /** This copy needs the parcel `of` no more. `files` and `bytes` are what it lacks of its index, and `misses` says that the parcel names some of that. */
   parcelTaken: {
+    ...BOOKKEEPING,
     body: map({ v, of: id, copy: uint(), files: uint(), bytes: uint(), misses: on }),
     isNote: true,
   },

@@ -1,8 +1,9 @@
 // How a kind of record in second logs is declared.
 
 import { bytes, oneOf, type Shape } from '../../encoding/shape.ts';
+import type { Meaning } from './meaning.ts';
 
-export interface SecondKindRules {
+export interface SecondKindRules extends Meaning {
   readonly body: Shape<object>;
   /** It says something about the message that its `of` names, and expires with that message. */
   readonly isNote?: true;

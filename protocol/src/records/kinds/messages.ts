@@ -3,20 +3,33 @@
 import { array, lines, map } from '../../encoding/shape.ts';
 import { MESSAGE_TEXT_BYTES_MAX, POOL_MEMBERS_MAX } from '../../limits.ts';
 import { id, v } from './kind.ts';
+import { DETAIL, REVISION } from './meaning.ts';
 
 export const MESSAGES_KINDS = {
   /** The record `of` answers the record `to`. */
-  reply: { body: map({ v, of: id, to: id }), isNote: true },
+  reply: { ...DETAIL, body: map({ v, of: id, to: id }), isNote: true },
   /** A new text. Counts if it comes from the author of `of`. */
   edit: {
+    ...REVISION,
+    hasReceipts: true,
     body: map({ v, of: id, text: lines(MESSAGE_TEXT_BYTES_MAX) }),
     isNote: true,
     isContent: true,
   },
   /** Users who are notified of `of`, whatever names its text has. */
-  mention: { body: map({ v, of: id, users: array(id, POOL_MEMBERS_MAX) }), isNote: true },
+  mention: {
+    ...DETAIL,
+    body: map({ v, of: id, users: array(id, POOL_MEMBERS_MAX) }),
+    isNote: true,
+  },
   /** The author of `of` passes on what somebody else has sent. */
-  forwarded: { body: map({ v, of: id }), isNote: true },
+  forwarded: { ...DETAIL, body: map({ v, of: id }), isNote: true },
   /** Deletes the body of `of` on every device. By its author or an owner. */
-  retract: { body: map({ v, of: id }) },
+  retract: {
+    ...REVISION,
+    isLasting: true,
+    isNeededForWhispers: true,
+    mark: 'open',
+    body: map({ v, of: id }),
+  },
 } as const;

@@ -3,6 +3,7 @@
 import { bytes, bytesUpTo, map, oneOf, uint } from '../../encoding/shape.ts';
 import { PUSH_SEALED_BYTES_MAX } from '../../limits.ts';
 import { id, v } from './kind.ts';
+import { BOOKKEEPING } from './meaning.ts';
 
 const sealed = bytesUpTo(PUSH_SEALED_BYTES_MAX, 1);
 export const notifyLevelShape = oneOf('all', 'mentions', 'none');
@@ -13,6 +14,8 @@ export const NOTIFICATIONS_KINDS = {
    * is the beginning of the hash of the key to which `rules` and `address` are sealed.
    */
   push: {
+    ...BOOKKEEPING,
+    standingRank: 7,
     body: map(
       { v, service: bytes(8), version: uint(), rules: sealed },
       {
@@ -23,5 +26,5 @@ export const NOTIFICATIONS_KINDS = {
     isState: true,
   },
   /** The browser of the device's record `push` with this id reads pushes that carry records. */
-  pushRecords: { body: map({ v, push: id }), isState: true },
+  pushRecords: { ...BOOKKEEPING, standingRank: 8, body: map({ v, push: id }), isState: true },
 } as const;

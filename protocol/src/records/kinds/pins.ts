@@ -2,9 +2,10 @@
 
 import { map } from '../../encoding/shape.ts';
 import { id, on, v } from './kind.ts';
+import { CHANGE } from './meaning.ts';
 
 export const PINS_KINDS = {
-  pin: { body: map({ v, of: id, on }), isNote: true, isState: true },
-  important: { body: map({ v, of: id, on }), isNote: true, isState: true },
-  confirm: { body: map({ v, of: id, on }), isNote: true, isState: true },
+  pin: { ...CHANGE, body: map({ v, of: id, on }), isNote: true, isState: true },
+  important: { ...CHANGE, body: map({ v, of: id, on }), isNote: true, isState: true },
+  confirm: { ...CHANGE, body: map({ v, of: id, on }), isNote: true, isState: true },
 } as const;

@@ -2,18 +2,20 @@
 
 import { array, map, uint } from '../../encoding/shape.ts';
 import { id, on, v } from './kind.ts';
+import { CHANGE, DETAIL, RESPONSE } from './meaning.ts';
 
 /** Beyond what clients offer, so that they can offer more without a new version of the body. */
 const CHOICES_MAX = 64;
 
 export const POLLS_KINDS = {
   /** The text `of` is a poll: a question in its first line, and an option in each further one. */
-  poll: { body: map({ v, of: id, multiple: on }), isNote: true },
+  poll: { ...DETAIL, body: map({ v, of: id, multiple: on }), isNote: true },
   /** The options that the person chooses, from 0. None takes the vote back. */
   vote: {
+    ...RESPONSE,
     body: map({ v, of: id, choices: array(uint(CHOICES_MAX - 1), CHOICES_MAX) }),
     isNote: true,
   },
   /** Later votes do not count. By the author of the poll or an owner. */
-  pollEnd: { body: map({ v, of: id }), isNote: true },
+  pollEnd: { ...CHANGE, body: map({ v, of: id }), isNote: true },
 } as const;

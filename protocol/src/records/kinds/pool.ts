@@ -11,10 +11,16 @@ import {
   SETTING_VALUE_BYTES_MAX,
 } from '../../limits.ts';
 import { id, on, v } from './kind.ts';
+import { BOOKKEEPING, CHANGE, LOG_STRUCTURE } from './meaning.ts';
 
 export const POOL_KINDS = {
   /** What the pool allows, by owners. */
   setting: {
+    ...CHANGE,
+    counted: 'never',
+    beyondGap: 'stays',
+    isNeededForWhispers: true,
+    standingRank: 1,
     body: map({
       v,
       key: text(SETTING_KEY_BYTES_MAX, 'required'),
@@ -27,11 +33,15 @@ export const POOL_KINDS = {
    * of the first].
    */
   moved: {
+    ...LOG_STRUCTURE,
     body: map({ v, from: array(id, MOVED_RECORDS_MAX, 1), to: tuple(bytes(16), uint()) }),
     isState: true,
   },
   /** Signed headers that prove a fault of the device `signer`: two for one place, or one that names another author. */
   report: {
+    ...BOOKKEEPING,
+    // An owner must not be able to delete a report against themselves.
+    isLasting: true,
     body: map({ v, signer: id, records: array(bytesUpTo(RECORD_HEADER_BYTES_MAX + 64), 2, 1) }),
     isState: true,
   },
@@ -40,9 +50,16 @@ export const POOL_KINDS = {
    * count up to there, or with `keeps: 0` are hidden as a thief's.
    */
   ruling: {
+    ...LOG_STRUCTURE,
+    isSent: true,
     body: map({ v, keeps: on, logs: array(tuple(id, bytes(16), uint(), id), RULING_LOGS_MAX, 1) }),
     isState: true,
   },
   /** The last record of a device. Its other logs end as named here; those that are not named do not count. */
-  closed: { body: map({ v, logs: array(logEndShape, CLOSED_LOGS_MAX) }), isState: true },
+  closed: {
+    ...LOG_STRUCTURE,
+    afterRemoval: 'ignored',
+    body: map({ v, logs: array(logEndShape, CLOSED_LOGS_MAX) }),
+    isState: true,
+  },
 } as const;

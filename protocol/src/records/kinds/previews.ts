@@ -3,6 +3,7 @@
 import { bytes, bytesUpTo, map, type ShapeType, tuple, uint } from '../../encoding/shape.ts';
 import { ALBUM_FILES_MAX, PREVIEW_IMAGE_BYTES_MAX, WAVEFORM_BARS_MAX } from '../../limits.ts';
 import { id, v } from './kind.ts';
+import { DETAIL } from './meaning.ts';
 
 export const ALBUM_ID_BYTES = 8;
 const SIDE_PIXELS_MAX = 65_535;
@@ -28,5 +29,5 @@ export type Preview = ShapeType<typeof previewShape>;
 
 export const PREVIEWS_KINDS = {
   /** Counts if it comes from the author of the file `of`. */
-  preview: { body: map({ v, of: id }, fields), isNote: true, isContent: true },
+  preview: { ...DETAIL, body: map({ v, of: id }, fields), isNote: true, isContent: true },
 } as const;

@@ -8,18 +8,36 @@ import {
   PROGRAM_WORD_BYTES_MAX,
 } from '../../limits.ts';
 import { id, v } from './kind.ts';
+import { BOOKKEEPING, INTRODUCTION } from './meaning.ts';
 
 const word = text(PROGRAM_WORD_BYTES_MAX, 'required');
 
 export const PROFILES_KINDS = {
   /** Another name of the person in this pool. An empty one removes it. */
-  alias: { body: map({ v, name: text(FULL_NAME_BYTES_MAX) }), isState: true },
+  alias: {
+    ...INTRODUCTION,
+    standingRank: 3,
+    body: map({ v, name: text(FULL_NAME_BYTES_MAX) }),
+    isState: true,
+  },
   /** The full name where `of`, a record of the same device, has a shortened one. */
-  name: { body: map({ v, of: id, name: text(FULL_NAME_BYTES_MAX, 'required') }), isState: true },
+  name: {
+    ...INTRODUCTION,
+    standingRank: 5,
+    body: map({ v, of: id, name: text(FULL_NAME_BYTES_MAX, 'required') }),
+    isState: true,
+  },
   /** The name of the device that writes it. */
-  device: { body: map({ v, name: text(FULL_NAME_BYTES_MAX, 'required') }), isState: true },
+  device: {
+    ...BOOKKEEPING,
+    standingRank: 9,
+    body: map({ v, name: text(FULL_NAME_BYTES_MAX, 'required') }),
+    isState: true,
+  },
   /** What the device that writes it runs. Readers ignore the abilities that they do not know. */
   program: {
+    ...BOOKKEEPING,
+    standingRank: 6,
     body: map({ v, version: word, abilities: array(word, ABILITIES_MAX) }),
     isState: true,
   },
@@ -28,6 +46,10 @@ export const PROFILES_KINDS = {
    * this pool only, or the pool's.
    */
   picture: {
+    ...INTRODUCTION,
+    // The pool's picture is an owner's act.
+    afterRemoval: 'asked',
+    standingRank: 10,
     body: map({ v, image: bytesUpTo(PICTURE_BYTES_MAX) }, { of: oneOf('alias', 'pool') }),
     isState: true,
   },

@@ -3,10 +3,13 @@
 import { map, text } from '../../encoding/shape.ts';
 import { REACTION_BYTES_MAX } from '../../limits.ts';
 import { id, on, v } from './kind.ts';
+import { RESPONSE } from './meaning.ts';
 
 export const REACTIONS_KINDS = {
   /** One per person and emoji. */
   reaction: {
+    ...RESPONSE,
+    counted: 'always',
     body: map({ v, of: id, emoji: text(REACTION_BYTES_MAX, 'required'), on }),
     isNote: true,
   },

@@ -3,13 +3,21 @@
 import { map, oneOf, uint } from '../../encoding/shape.ts';
 import { CALL_SECONDS_MAX } from '../../limits.ts';
 import { id, v } from './kind.ts';
+import { RESPONSE } from './meaning.ts';
 
 export const RINGING_KINDS = {
   /** What a person has done about the call that the text `of` stands for. */
   ring: {
+    ...RESPONSE,
+    counted: 'never',
     body: map({ v, of: id, step: oneOf('started', 'ended', 'accepted', 'declined') }),
     isNote: true,
   },
   /** For how long the writer's device was in that call with somebody else. */
-  ringTime: { body: map({ v, of: id, seconds: uint(CALL_SECONDS_MAX) }), isNote: true },
+  ringTime: {
+    ...RESPONSE,
+    counted: 'never',
+    body: map({ v, of: id, seconds: uint(CALL_SECONDS_MAX) }),
+    isNote: true,
+  },
 } as const;

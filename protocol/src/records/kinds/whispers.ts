@@ -4,6 +4,7 @@ import { bytes, bytesUpTo, map } from '../../encoding/shape.ts';
 import { RECORD_BODY_BYTES_MAX } from '../../limits.ts';
 import { WHISPER_SLOT_BYTES, WHISPER_SLOTS } from '../whisper.ts';
 import { v } from './kind.ts';
+import { BOOKKEEPING, MESSAGE } from './meaning.ts';
 
 const forOneMember = map({
   v,
@@ -13,11 +14,19 @@ const forOneMember = map({
 
 export const WHISPERS_KINDS = {
   /** A text or file for one member. */
-  whisper: { body: forOneMember, isContent: true },
+  whisper: { ...MESSAGE, mark: 'file', body: forOneMember, isContent: true },
   /** The keys of earlier whispers, for devices that one member has added since. */
-  grant: { body: forOneMember, isContent: true },
+  grant: {
+    ...BOOKKEEPING,
+    isNeededForWhispers: true,
+    mark: 'file',
+    body: forOneMember,
+    isContent: true,
+  },
   /** The key of one whisper, for the person's key of its recipient. */
   personGrant: {
+    ...BOOKKEEPING,
+    mark: 'file',
     body: map({ v, tag: bytes(16), slot: bytes(WHISPER_SLOT_BYTES) }),
     isContent: true,
   },

@@ -1,6 +1,7 @@
 // The mailbox in one open pool: turns the pool's events into reading and writing, and makes the view.
 
 import { type Bytes, type Ref, toHex } from '@rockpool/protocol';
+import { meaningOf } from '@rockpool/protocol/conversation';
 import { logOf } from '../../base/log.ts';
 import { failed, succeeded } from '../../base/result.ts';
 import { reuseIfEqual, reuseIfSameFields } from '../../base/reuse-if-equal.ts';
@@ -20,9 +21,6 @@ import { Reader } from './reader.ts';
 import type { MailboxService, Watched } from './service.ts';
 import type { MailboxMemo, SleepingBoxes } from './sleeping-boxes.ts';
 import { Writer } from './writer.ts';
-
-/** Beside messages, people wait for these records to arrive. */
-const SENT_KINDS = ['retract', 'edit', 'reaction', 'vote', 'ring', 'parcel'];
 
 export class MailboxInPool implements PoolPartOf<typeof mailbox>, Watched {
   readonly actions = { setMailbox: (isOn: boolean) => this.#set(isOn) };
@@ -252,7 +250,7 @@ export class MailboxInPool implements PoolPartOf<typeof mailbox>, Watched {
     const isOwn = deviceOf(record.logKey) === room.deviceId;
     if (isOwn) own.runAfter(needs.isAnybodyAway ? GATHER_MS : CONFIRMATION_WAIT_MS);
     else upkeep.runAfter(STATUS_DELAY_MS);
-    if (isOwn && SENT_KINDS.includes(record.header.kind)) this.#writer.onSent();
+    if (isOwn && meaningOf(record.header).isSent) this.#writer.onSent();
   }
 
   async #set(isOn: boolean): Acted {

@@ -9,12 +9,12 @@ import {
   recordLink,
   type WireRecord,
 } from '@rockpool/protocol';
+import { meaningOf } from '@rockpool/protocol/conversation';
 import type { Platform } from '../../base/ports.ts';
 import { type HeldRecord, logKeyOf } from '../../records/logs/device-log.ts';
 import { isSigned } from '../../records/logs/is-signed.ts';
 import type { End } from '../../records/logs/log-ends.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
-import { BOOKKEEPING } from '../../records/logs/unconfirmed-records.ts';
 import { validateBody } from '../../records/logs/validate-record.ts';
 import type { PoolRules, UnconfirmedMessage } from '../../view/pool.ts';
 import { MAILBOX_SETTING, ruleIn } from '../rules/rules.ts';
@@ -64,9 +64,6 @@ export interface TailHost {
   ): Promise<{ readonly author: string; readonly timeMs: number } | undefined>;
 }
 
-const COUNTED_KINDS = ['text', 'file', 'edit', 'whisper', 'retract', 'reaction', 'board'];
-const UNLISTED_KINDS = [...COUNTED_KINDS, 'vote', 'pollEnd', 'pin', 'important', 'confirm'];
-
 /** Stops before the first record that is not valid. `onRecord` gets those before it. */
 export async function readTail(
   host: TailHost,
@@ -92,7 +89,8 @@ export async function readTail(
       const record = await nextRecord(host, wire, logKey, tail);
       if (record === undefined) return tail;
       onRecord?.(record);
-      tail.hasContent ||= !BOOKKEEPING.includes(record.header.kind);
+      const { afterRemoval, counted } = meaningOf(record.header);
+      tail.hasContent ||= afterRemoval !== 'ignored';
       if (host.citesOwnership(record)) {
         Object.assign(tail.rules, ruleIn(record));
         Object.assign(tail, switchIn(record));
@@ -100,8 +98,8 @@ export async function readTail(
       const hasRoom = messages.length < UNCONFIRMED_SHOWN_MAX;
       const message = hasRoom ? await messageOf(host, record) : undefined;
       if (message !== undefined) messages.push([record, message]);
-      else if (wire.body !== undefined && COUNTED_KINDS.includes(record.header.kind)) tail.more++;
-      else if (UNLISTED_KINDS.includes(record.header.kind) && !host.isGone(record)) tail.unlisted++;
+      else if (wire.body !== undefined && counted === 'always') tail.more++;
+      else if (counted !== 'never' && !host.isGone(record)) tail.unlisted++;
       Object.assign(tail, poolNameIn(record));
       tail.count++;
       tail.id = record.id;

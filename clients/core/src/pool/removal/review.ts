@@ -10,7 +10,7 @@ import {
   toHex,
   type WireRecord,
 } from '@rockpool/protocol';
-import { RULING_LOGS_MAX } from '@rockpool/protocol/conversation';
+import { meaningOf, RULING_LOGS_MAX } from '@rockpool/protocol/conversation';
 import type { Scope } from '../../base/scope.ts';
 import type { Turns } from '../../base/turns.ts';
 import { knows } from '../../net/mesh/levels.ts';
@@ -25,7 +25,6 @@ import {
 } from '../../records/logs/device-log.ts';
 import type { End } from '../../records/logs/log-ends.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
-import { BOOKKEEPING } from '../../records/logs/unconfirmed-records.ts';
 import { firstPage } from '../../records/sync/peer-sync.ts';
 import type { PersonView } from '../../view/entries.ts';
 import type { UnconfirmedQuestion } from '../../view/pool.ts';
@@ -57,13 +56,6 @@ export interface ReviewHost extends TailHost {
   /** The store could not be read or written. */
   failed(cause: unknown): void;
 }
-
-/** A ruling cannot be undone, so one that nobody is asked for keeps no deletion, no edit and no owner's act. */
-const KINDS_KEPT_UNASKED = [
-  ...['text', 'file', 'whisper', 'reply', 'mention', 'forwarded', 'preview', 'ring'],
-  ...['poll', 'vote', 'reaction', 'profile', 'name'],
-  ...BOOKKEEPING,
-];
 
 type Kept = Pick<Tail, 'from' | 'count' | 'id' | 'hasContent'>;
 
@@ -261,8 +253,9 @@ export class Review {
       let keepable: Kept = { ...end, from: end.count, hasContent: false };
       let proven = keepable;
       await readTail(this.#host, witness, { logKey, end, length }, ({ id, header, wire }) => {
-        if (header.seq === keepable.count && KINDS_KEPT_UNASKED.includes(header.kind)) {
-          const hasContent = keepable.hasContent || !BOOKKEEPING.includes(header.kind);
+        const { afterRemoval } = meaningOf(header);
+        if (header.seq === keepable.count && afterRemoval !== 'asked') {
+          const hasContent = keepable.hasContent || afterRemoval !== 'ignored';
           keepable = { from: end.count, count: header.seq + 1, id, hasContent };
         }
         if (isProof(wire)) proven = keepable;

@@ -12,7 +12,7 @@ import {
   tuple,
   uint,
 } from '@rockpool/protocol';
-import { SECOND_KINDS } from '@rockpool/protocol/conversation';
+import { meaningOf } from '@rockpool/protocol/conversation';
 import { logOf } from '../../base/log.ts';
 import type { Scope } from '../../base/scope.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
@@ -301,8 +301,8 @@ export class Keeping {
 }
 
 /** Whether the body has a person's words, as opposed to names, rules and notes. */
-export function hasContent({ header: { kind } }: HeldRecord): boolean {
-  return kind === 'text' || kind === 'file' || SECOND_KINDS.get(kind)?.isContent === true;
+export function hasContent({ header }: HeldRecord): boolean {
+  return meaningOf(header).isContent === true;
 }
 
 function isDuring({ left, joined }: Absence, { poolSeq, ms }: Written): boolean {

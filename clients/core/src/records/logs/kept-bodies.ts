@@ -2,6 +2,7 @@
 // previews, and of what its author wrote again in another log. Expired and withheld bodies are deleted in the same way.
 
 import { type Bytes, type SecondBodies, type SecondBody, toHex } from '@rockpool/protocol';
+import { meaningOf } from '@rockpool/protocol/conversation';
 import type { StorePort } from '../../base/ports.ts';
 import { MISSING_BODIES_MAX } from '../limits.ts';
 import { BodyBudget } from './body-budget.ts';
@@ -27,12 +28,6 @@ export interface KeptBodiesHost extends MissingBodiesHost {
   /** Deletes the retracted or expired bodies at these positions, and those of the record with this id and of its edits. */
   deleteBodies(positions: readonly Position[], id?: Bytes): void;
 }
-
-/**
- * Kinds whose bodies cannot be retracted. Others need them to understand the logs, and an owner must not be able to delete a
- * report against themselves.
- */
-const LASTING_KINDS = ['retract', 'moved', 'closed', 'ruling', 'report'];
 
 export class KeptBodies {
   readonly missing: MissingBodies;
@@ -149,5 +144,5 @@ export class KeptBodies {
 }
 
 function isLasting({ header }: HeldRecord): boolean {
-  return header.flags !== undefined && LASTING_KINDS.includes(header.kind);
+  return meaningOf(header).isLasting === true;
 }

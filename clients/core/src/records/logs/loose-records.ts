@@ -18,6 +18,7 @@ import {
   type WireRecord,
   wireRecordShape,
 } from '@rockpool/protocol';
+import { meaningOf } from '@rockpool/protocol/conversation';
 import { logOf } from '../../base/log.ts';
 import { type LogKeys, logKeys } from '../../base/store/row-keys.ts';
 import { LOOSE_BYTES_MAX, LOOSE_BYTES_PER_AUTHOR_MAX } from '../limits.ts';
@@ -28,14 +29,6 @@ import { validateInPool } from './validate-record.ts';
 
 const rowShape = map({ v: oneOf(1), wire: wireRecordShape }, { arrivedMs: uint() });
 const ROW_BYTES_MAX = 64 * 1024;
-/** These kinds change which other records count, which only a whole log can justify. They wait unread until the gap closes. */
-const WAITING_KINDS = ['closed', 'moved', 'ruling'];
-
-/** A message and what its author says about it, and the acts without which a device could delete or reveal more. */
-const STAYING_KINDS = [
-  ...['text', 'file', 'whisper', 'edit', 'reply', 'mention', 'poll', 'preview'],
-  ...['retract', 'setting'],
-];
 
 /** A record beyond a gap, whose signature is valid if its author is known. */
 export interface BeyondGap {
@@ -238,7 +231,7 @@ export class LooseRecords {
 
   /**
    * Removes the records for which `isDropped` holds, and those that were moved. Of those that the end of their log does not vouch
-   * for, the STAYING_KINDS stay as unconfirmed (REC-15) unless they are disowned, because the person may have read them.
+   * for, some kinds stay as unconfirmed (REC-15) unless they are disowned, because the person may have read them.
    */
   async judge(isDropped = (_: HeldRecord) => false): Promise<void> {
     const { moved, isDisowned } = this.#host;
@@ -247,7 +240,7 @@ export class LooseRecords {
     for (const record of [...this.logKeys()].flatMap((logKey) => this.of(logKey).toReversed())) {
       const { id, logKey, header } = record;
       const isWithin = this.#isWithinEnd(record);
-      const mayStay = isWithin || (STAYING_KINDS.includes(header.kind) && !isDisowned(logKey));
+      const mayStay = isWithin || (meaningOf(header).beyondGap === 'stays' && !isDisowned(logKey));
       if (!mayStay || isDropped(record) || moved.copiesOf(logKey, id).length > 0) {
         this.#forget(record);
         dropped.push(record);
@@ -320,7 +313,7 @@ export class LooseRecords {
 }
 
 function isShownLoose({ header }: HeldRecord): boolean {
-  return !WAITING_KINDS.includes(header.kind);
+  return meaningOf(header).beyondGap !== 'waits';
 }
 
 /** It verifies nothing. */

@@ -12,14 +12,13 @@ import {
   tuple,
   uint,
 } from '@rockpool/protocol';
+import { meaningOf } from '@rockpool/protocol/conversation';
 import type { StorePort } from '../../base/ports.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import { MISSING_BODIES_MAX } from '../limits.ts';
 import { type HeldRecord, type Position, positionOf } from './device-log.ts';
 import type { PoolLogHost } from './pool-log-host.ts';
 
-/** The kinds whose authors can see who has received them. */
-const AWAITED_KINDS = ['text', 'file', 'edit', 'whisper'];
 const rowShape = tuple(text(128), uint());
 const ROW_BYTES_MAX = 256;
 
@@ -84,8 +83,7 @@ export class MissingBodies {
     const [id, position] = [toHex(record.id), positionOf(record)];
     this.#all.set(id, { id: record.id, position });
     this.#first = undefined;
-    if (!isNew || !AWAITED_KINDS.includes(record.header.kind) || this.#host.isPrivate(record))
-      return;
+    if (!isNew || !meaningOf(record.header).hasReceipts || this.#host.isPrivate(record)) return;
     this.#awaited.set(id, position);
     this.#changed(this.#host.writer.put(this.#rowKey(id), encodeCbor(position)));
   }

@@ -12,7 +12,7 @@ import {
   uint,
   vectorEntryShape,
 } from '@rockpool/protocol';
-import { SECOND_KINDS } from '@rockpool/protocol/conversation';
+import { meaningOf } from '@rockpool/protocol/conversation';
 import type { StorePort } from '../../base/ports.ts';
 import { type LogKeys, positionIn } from '../../base/store/row-keys.ts';
 import type { Row } from '../../base/store/row-writer.ts';
@@ -28,24 +28,7 @@ import { KINDS_VERSION } from './second-body.ts';
  */
 export type Mark = 'state' | 'file' | 'open' | 'board';
 
-/** A change of one of these tables needs a higher number in VERSIONS, so that the index is built again. */
-const FIRST_MARKS = new Map<string, Mark>([
-  ['profile', 'state'],
-  ['pool', 'state'],
-  ['file', 'file'],
-]);
-const SECOND_MARKS = new Map<string, Mark>([
-  ...[...SECOND_KINDS].flatMap(([kind, { isState }]) =>
-    isState ? [[kind, 'state'] as const] : [],
-  ),
-  ['whisper', 'file'],
-  ['grant', 'file'],
-  ['personGrant', 'file'],
-  ['parcel', 'file'],
-  ['retract', 'open'],
-  ['board', 'board'],
-]);
-
+/** A change of a released kind's mark needs a higher number, so that the index is built again. */
 const VERSIONS = { first: 7, second: 9 + KINDS_VERSION } as const;
 const MARK_ROW = encodeCbor({ v: 1 });
 const ROW_BYTES_MAX = 128;
@@ -54,7 +37,8 @@ const FIRST_RELEASE_NAMES_BYTES_MAX = 256 * 1024;
 
 export function markOf({ header, wire }: HeldRecord): Mark | undefined {
   if (wire.body === undefined) return 'open';
-  return (header.flags === undefined ? FIRST_MARKS : SECOND_MARKS).get(header.kind);
+  const { mark, isState } = meaningOf(header);
+  return mark ?? (isState && 'state');
 }
 
 export class RecordIndex {

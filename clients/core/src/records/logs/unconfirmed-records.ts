@@ -2,6 +2,7 @@
 // passed on, until a ruling keeps or disowns them.
 
 import { equalBytes } from '@rockpool/protocol';
+import { meaningOf } from '@rockpool/protocol/conversation';
 import { RECORDS_PER_READ } from '../limits.ts';
 import type { DeviceLog, HeldRecord, LogLength, Position } from './device-log.ts';
 import type { End, LogEnds } from './log-ends.ts';
@@ -16,20 +17,6 @@ export interface UnconfirmedRecordsHost {
   /** Takes back what a disowned record has deleted. */
   undo(record: HeldRecord): Promise<void>;
 }
-
-/** The kinds that a program writes by itself. No person is asked to rule on a log that has only these beyond its end. */
-export const BOOKKEEPING = [
-  'seen',
-  'acknowledge',
-  'push',
-  'pushRecords',
-  'device',
-  'program',
-  'grant',
-  'personGrant',
-  'closed',
-  'report',
-];
 
 interface Tail {
   readonly from: number;
@@ -122,7 +109,7 @@ export class UnconfirmedRecords {
     let hasContent = false;
     for (let at = from; at < length; at += RECORDS_PER_READ) {
       for (const record of await this.#host.read(key, at, at + RECORDS_PER_READ)) {
-        hasContent ||= !BOOKKEEPING.includes(record.header.kind);
+        hasContent ||= meaningOf(record.header).afterRemoval !== 'ignored';
         if (isDisowned && !isForked) await this.#host.undo(record);
       }
     }
