@@ -10,11 +10,12 @@ import { options } from '../kit/options.ts';
 import { Person } from '../kit/person.ts';
 import { Answers } from '../kit/released/answers.ts';
 import { linksInBackup } from '../kit/released/links-in-backup.ts';
+import { hasServersSample, openOnServers, writeOnServers } from '../kit/released/on-servers.ts';
 import { Everything } from '../kit/released/open-everything.ts';
 import { FIRST_RELEASE, ReleasedData } from '../kit/released/released-data.ts';
 import { HOME } from '../kit/released/sample.ts';
 import { shiftClock } from '../kit/released/shift-clock.ts';
-import { writeReleasedData } from '../kit/released/write-data.ts';
+import { thisCommit, writeReleasedData } from '../kit/released/write-data.ts';
 import { RunningCluster } from '../kit/servers/cluster.ts';
 
 const SAVE_TIMEOUT_MS = 60_000;
@@ -26,6 +27,16 @@ for (const kept of options.write ? [undefined] : ReleasedData.commits()) {
     tags({ tier: 'ci' }),
     async ({ inBrowser: test, directory, running }) =>
       open(test, kept ?? (await writeReleasedData(test)), directory, running),
+  );
+  if (kept !== undefined && !hasServersSample(kept)) continue;
+  journey(
+    `this version opens what ${kept ?? 'it'} has left on the servers alone`,
+    tags({ tier: 'ci' }),
+    async ({ inBrowser: test, directory }) => {
+      const commit = kept ?? (await thisCommit());
+      if (!hasServersSample(commit)) await writeOnServers(test, commit, directory);
+      await openOnServers(test, commit, directory);
+    },
   );
 }
 

@@ -40,7 +40,9 @@ export class Answers {
         for (const answer of found) this.#lines.push([question, answer]);
         writeFileSync(this.#path, this.#lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
       } else {
-        assert.partialDeepStrictEqual({ [question]: found.map(asReleased) }, { [question]: kept });
+        const knowsLastCopies = JSON.stringify(kept).includes('lastCopyBytes');
+        const compared = knowsLastCopies ? found : found.map(asReleased);
+        assert.partialDeepStrictEqual({ [question]: compared }, { [question]: kept });
         assert.equal(found.length, kept.length, `${question} prints other lines`);
       }
     }

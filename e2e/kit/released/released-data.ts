@@ -80,15 +80,22 @@ export class ReleasedData {
     await copyFile(join(from, 'backup'), data.backup);
     const later = commit === FIRST_RELEASE ? [] : (['locked', 'more'] as const);
     for (const part of ['cluster', 'agent', 'profile', ...later] as const) {
-      await mkdir(data[part]);
-      await execute('tar', ['-xzf', join(from, `${part}.tar.gz`), '-C', data[part]]);
+      await unpack(join(from, `${part}.tar.gz`), data[part]);
     }
     return data;
   }
 
   /** The command line of `rockpool`, with the clock of the data. */
   get rockpool(): readonly string[] {
-    const clock = `${CLOCK}?offsetMs=${this.clockOffsetMs}`;
-    return ['env', `NODE_OPTIONS=--import=${clock}`, process.execPath, COMMAND];
+    return rockpoolWithClock(this.clockOffsetMs);
   }
+}
+
+export function rockpoolWithClock(offsetMs: number): readonly string[] {
+  return ['env', `NODE_OPTIONS=--import=${CLOCK}?offsetMs=${offsetMs}`, process.execPath, COMMAND];
+}
+
+export async function unpack(archive: string, directory: string): Promise<void> {
+  await mkdir(directory, { recursive: true });
+  await execute('tar', ['-xzf', archive, '-C', directory]);
 }

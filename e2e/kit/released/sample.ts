@@ -92,12 +92,15 @@ export async function withNode(
 export function repeatablePasskeySecrets(): void {
   const { credentials } = navigator;
   if (credentials === undefined) return;
-  const get = credentials.get.bind(credentials);
-  credentials.get = async (options) => {
-    const answer = await get(options);
-    const salt = options?.publicKey?.extensions?.prf?.eval?.first;
-    if (answer === null || salt === undefined) return answer;
-    const prf = { results: { first: await crypto.subtle.digest('SHA-256', salt) } };
-    return Object.assign(answer, { getClientExtensionResults: () => ({ prf }) });
-  };
+  for (const name of ['create', 'get'] as const) {
+    const ask = credentials[name].bind(credentials);
+    const replaced = async (options?: CredentialCreationOptions & CredentialRequestOptions) => {
+      const answer = await ask(options);
+      const salt = options?.publicKey?.extensions?.prf?.eval?.first;
+      if (answer === null || salt === undefined) return answer;
+      const prf = { results: { first: await crypto.subtle.digest('SHA-256', salt) } };
+      return Object.assign(answer, { getClientExtensionResults: () => ({ prf }) });
+    };
+    Object.assign(credentials, { [name]: replaced });
+  }
 }

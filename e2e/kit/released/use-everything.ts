@@ -185,8 +185,9 @@ async function chooseSettings({ test, ada, ben, desk, keeper }: Scene): Promise<
   await beginWhisper(window, 'Skipper');
   await window.messageField.fill(TEXTS.windowDraft);
   await ben.press('New pool');
+  await ben.page.getByRole('checkbox', { name: 'Use the mailbox' }).uncheck();
   await ben.page.getByRole('checkbox', { name: /whoever runs this server/ }).check();
-  await ben.createPool('Kept for Ben', { declinesMailbox: true });
+  await ben.createPool('Kept for Ben');
   await keeper.agent.event('keeping');
   await window.leave();
 }

@@ -44,12 +44,16 @@ const execute = promisify(execFile);
 
 const run = (...args: readonly string[]) => outputOf(runCommand(args));
 
+export async function thisCommit(): Promise<string> {
+  const { stdout } = await execute('git', ['rev-parse', '--short=8', 'HEAD'], { cwd: RELEASED });
+  return stdout.trim();
+}
+
 /** Resolves to the name of this commit. Data that is kept already stays as it is. */
 export async function writeReleasedData(test: BrowserTest): Promise<string> {
-  const { stdout } = await execute('git', ['rev-parse', '--short=8', 'HEAD'], { cwd: RELEASED });
-  const commit = stdout.trim();
+  const commit = await thisCommit();
   const to = join(RELEASED, commit);
-  if (existsSync(to)) return commit;
+  if (existsSync(join(to, 'facts.json'))) return commit;
   // Keep the name short: the path of a Unix socket has a length limit.
   const directory = await mkdtemp(join(tmpdir(), 'release-'));
   const at = (path: string) => join(directory, path);
@@ -59,7 +63,7 @@ export async function writeReleasedData(test: BrowserTest): Promise<string> {
     await test.step('an operator changes settings, makes backups and restores one', () =>
       operate(directory));
     await clearReserve(directory);
-    await mkdir(to);
+    await mkdir(to, { recursive: true });
     await cp(at('backup'), join(to, 'backup'));
     for (const part of ['cluster', 'agent', 'more'])
       await pack(join(to, `${part}.tar.gz`), at(part), ['.']);
@@ -186,7 +190,7 @@ async function operate(directory: string): Promise<void> {
   );
 }
 
-async function pack(archive: string, from: string, parts: readonly string[]): Promise<void> {
+export async function pack(archive: string, from: string, parts: readonly string[]): Promise<void> {
   const owner = ['--owner=0', '--group=0', '--numeric-owner', '--sort=name'];
   await execute('tar', ['-czf', archive, ...owner, ...LEFT_OUT, '-C', from, ...parts]);
 }
