@@ -1,4 +1,4 @@
-// `npm run sim:month`. docs/internals/testing.md describes its options.
+// `npm run sim:month`. docs/internals/month.md describes its options.
 
 import { MUTANTS } from './mutants/all-mutants.ts';
 import { putBack } from './mutants/mutant.ts';

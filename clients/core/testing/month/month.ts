@@ -1,4 +1,4 @@
-// Runs the plan of a seed, or given steps. docs/internals/testing.md describes the simulation.
+// Runs the plan of a seed, or given steps. docs/internals/month.md describes the simulation.
 
 import { loadRelease } from './engines.ts';
 import { type PlanOptions, planOf } from './planner.ts';

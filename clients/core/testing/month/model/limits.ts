@@ -1,4 +1,4 @@
-// The exceptions to the properties. Some are limits of the design, and some are known faults. docs/internals/testing.md lists them.
+// The exceptions to the properties. Some are limits of the design, and some are known faults. docs/internals/month.md lists them.
 
 import { personOf } from '../steps.ts';
 import type { Act, Facts, Message } from './facts.ts';

@@ -1,5 +1,5 @@
 // What a device may do while it runs a release. These faults cannot be mended there. All else is demanded of it too, and after
-// its update everything is. docs/internals/testing.md lists them.
+// its update everything is. docs/internals/month.md lists them.
 
 import { personOf, type Version } from '../steps.ts';
 import type { Act, Facts, Message, TimeLimit } from './facts.ts';
