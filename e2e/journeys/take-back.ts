@@ -7,7 +7,7 @@ import { openProfile } from '../kit/browser/browser.ts';
 import { type ClusterTest, journey, tags } from '../kit/journey.ts';
 import { Person } from '../kit/person.ts';
 import { canary, searchCanaries } from '../kit/privacy/canary.ts';
-import { expect } from '../kit/waiting.ts';
+import { expect, WAIT_MAX_MS, waitUntil } from '../kit/waiting.ts';
 
 journey(
   'a second passkey, a removed device, a paper key, a locked browser, and a sign-out that leaves nothing on the disk',
@@ -220,7 +220,20 @@ async function signOutFromProfile(owner: Person): Promise<void> {
     'guest',
     async (guest, directory) => {
       await guest.joinAsNewcomer(await owner.invite());
-      await guest.say(message);
+      await guest.messageField.fill(message);
+      // The browser writes localStorage to the disk while people type, and at once when the page closes.
+      const pool = guest.page.url();
+      await guest.open('about:blank');
+      const drafts = () =>
+        searchCanaries(['rockpool-draft/'], join(directory, 'Default', 'Local Storage'), {});
+      await waitUntil(
+        'the draft is on the disk',
+        WAIT_MAX_MS,
+        async () => (await drafts()).finds.length > 0,
+      );
+      await guest.open(pool);
+      await expect(guest.messageField).toHaveValue(message);
+      await guest.press('Send');
       await owner.reads(message);
       await guest.rename(name);
       assert.ok((await searchCanaries(secrets, directory, {})).finds.length > 0, 'it was stored');

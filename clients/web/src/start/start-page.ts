@@ -2,9 +2,10 @@
 
 import english from '../../messages/en/page.json' with { type: 'json' };
 import { isAgentWindow } from '../platform/adapters/agent-window.ts';
-import { isBorrowedComputer } from '../platform/adapters/borrowed-computer.ts';
+import { isBorrowedComputer, setPageStorage } from '../platform/adapters/borrowed-computer.ts';
 import { findMissingFeature } from '../platform/adapters/browser-support.ts';
 import { leaveClearedPage } from '../platform/adapters/delete-site-data.ts';
+import { erasableStorage, loadDraftKey } from '../platform/adapters/erasable-storage.ts';
 import { keepInstallOffer } from '../platform/adapters/install-offer.ts';
 import { holdPageBuild, pageBuild } from '../platform/adapters/page-build.ts';
 import { StorageWarnings } from '../platform/adapters/storage-warnings.ts';
@@ -41,7 +42,10 @@ export async function startPage(show: (state: PageState) => void): Promise<void>
   show({ kind: 'ready', services: await startBorrowed(pagePlatform()) });
 }
 
-function startTab(show: (state: PageState) => void): void {
+async function startTab(show: (state: PageState) => void): Promise<void> {
+  const loadKey = () => loadDraftKey().catch(logged('Drafts cannot be stored.'));
+  setPageStorage(erasableStorage);
+  await loadKey();
   const page = { ...leaveClearedPage(), storageWarnings: new StorageWarnings(localStorage) };
   const takeOver = () =>
     void tab.takeOver().catch(logged('This tab did not take the engine over.'));
@@ -60,6 +64,8 @@ function startTab(show: (state: PageState) => void): void {
         show({ kind: 'opening', screen });
       }),
     onState(state) {
+      // Another tab may have signed out meanwhile, which deletes the key.
+      if (state.kind === 'ready') void loadKey();
       if (state.kind === 'elsewhere') show({ ...state, takeOver });
       else if (state.kind !== 'ready') show(state);
       else show({ kind: 'ready', services: { ...page, ...servicesOf(tab, state.engine) } });

@@ -25,7 +25,7 @@ export function pageStorage(): PageStorage {
 
 let lockedStorage: PageStorage | undefined;
 
-/** Replaces localStorage: a locked browser encrypts settings and drafts, and an agent's window stores them in the agent. */
+/** Replaces localStorage: a browser encrypts drafts, a locked one also settings, and an agent's window stores them in the agent. */
 export function setPageStorage(storage: PageStorage): void {
   lockedStorage = storage;
 }

@@ -1,6 +1,7 @@
 import { deleteDB } from 'idb';
 import { isSecretLink } from '../place/place.ts';
 import { DATABASE, LOCKED_DATABASE } from './database.ts';
+import { DRAFT_KEY_DATABASE } from './erasable-storage.ts';
 import { forgetOriginals } from './stored-originals.ts';
 
 /** Nodes answer this path with `Clear-Site-Data`. */
@@ -15,8 +16,7 @@ const RETRY_MS = 100;
 /** Deletes what this page keeps in the browser. The engine must have stopped. Passkeys are not deleted. */
 export async function deleteSiteData(): Promise<void> {
   localStorage.clear();
-  await deleteDB(DATABASE);
-  await deleteDB(LOCKED_DATABASE);
+  for (const name of [DRAFT_KEY_DATABASE, DATABASE, LOCKED_DATABASE]) await deleteDB(name);
   await forgetOriginals();
   const root = await navigator.storage.getDirectory();
   for await (const name of root.keys()) await removeEntry(root, name);

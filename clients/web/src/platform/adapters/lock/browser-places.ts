@@ -4,6 +4,7 @@ import type { BlobPort } from '@rockpool/client-core';
 import { LANGUAGE_CHOICE } from '../../language/choice.ts';
 import type { BrowserStorage } from '../browser-storage.ts';
 import { type Database, LOCKED_DATABASE, openDatabase } from '../database.ts';
+import { erasableStorage } from '../erasable-storage.ts';
 import { browserKeyStore } from '../key-store.ts';
 import { openStoreAsOwner } from '../store.ts';
 import type { LockPlaces, RowsAndKeys } from './convert.ts';
@@ -25,18 +26,18 @@ export async function browserPlaces({
     page: {
       read: pageValues,
       write(values) {
-        for (const [key, value] of Object.entries(values)) localStorage.setItem(key, value);
+        for (const [key, value] of Object.entries(values)) erasableStorage.setItem(key, value);
       },
       clear() {
-        for (const key of Object.keys(pageValues())) localStorage.removeItem(key);
+        for (const key of Object.keys(pageValues())) erasableStorage.removeItem(key);
       },
     },
   };
 }
 
 function pageValues(): Record<string, string> {
-  const entries = Object.entries<string>(localStorage);
-  return Object.fromEntries(entries.filter(([key]) => key !== LANGUAGE_CHOICE));
+  const keys = erasableStorage.keys().filter((key) => key !== LANGUAGE_CHOICE);
+  return Object.fromEntries(keys.map((key) => [key, erasableStorage.getItem(key) ?? '']));
 }
 
 function listedKeys(database: Database): RowsAndKeys['keys'] {
