@@ -1,8 +1,17 @@
+import { availableParallelism } from 'node:os';
 import { defineConfig } from '@playwright/test';
+import { LONGEST_JOURNEYS } from '../tools/longest.ts';
 import type { WorkerOptions } from './kit/journey.ts';
 import { WAIT_MAX_MS } from './kit/waiting.ts';
 
 const isCi = process.env['CI'] !== undefined;
+const CI_TIER = {
+  name: 'ci',
+  grep: /@ci\b/,
+  timeout: 15 * 60_000,
+  use: { usesHeadlessShell: true },
+};
+const longest = LONGEST_JOURNEYS.map((name) => `${name}.ts`);
 
 export default defineConfig<object, WorkerOptions>({
   testDir: 'journeys',
@@ -10,8 +19,8 @@ export default defineConfig<object, WorkerOptions>({
   outputDir: 'test-results',
   // Node strips the types itself, so journeys load the product as its users do.
   build: { external: ['**/*'] },
-  // Journeys that compete for the processor fail in ways that cannot be repeated.
-  workers: 1,
+  // A journey mostly waits for one process at a time, and uses less than a core.
+  workers: Math.min(availableParallelism() + 1, 8),
   // Several faults of the product have shown only as a journey that failed now and then.
   retries: 0,
   forbidOnly: isCi,
@@ -28,7 +37,10 @@ export default defineConfig<object, WorkerOptions>({
     trace: { mode: 'retain-on-failure', screenshots: false, snapshots: !isCi },
   },
   projects: [
-    { name: 'ci', grep: /@ci\b/, timeout: 15 * 60_000, use: { usesHeadlessShell: true } },
-    { name: 'nightly', grep: /@nightly\b/, timeout: 120 * 60_000 },
+    // Playwright keeps the order of projects, but sorts the files of each by name.
+    ...longest.map((testMatch) => ({ ...CI_TIER, testMatch })),
+    { ...CI_TIER, testIgnore: longest },
+    // Some of these measure, and some use the machine's Docker or fixed ports.
+    { name: 'nightly', grep: /@nightly\b/, timeout: 120 * 60_000, workers: 1 },
   ],
 });

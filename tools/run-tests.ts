@@ -1,4 +1,4 @@
-// `npm test`: runs the test files of a stage, or those with one of the given words in their path. Prints one line per file,
+// `npm test`: runs the test files of some stages, or those with one of the given words in their path. Prints one line per file,
 // followed by the output of the file if it failed.
 import { fork } from 'node:child_process';
 import { randomInt } from 'node:crypto';
@@ -7,6 +7,7 @@ import { globSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join, sep } from 'node:path';
 import { parseArgs } from 'node:util';
+import { LONGEST_TESTS } from './longest.ts';
 import { startProgramsFromBundle } from './test-bundle.ts';
 import type { FileResult } from './test-main.ts';
 import { STAGES, sharesProcess, stageOf } from './test-stages.ts';
@@ -19,18 +20,19 @@ const EXIT_TIMEOUT_MS = 5000;
 
 const { values, positionals: words } = parseArgs({
   allowPositionals: true,
-  options: { stage: { type: 'string' } },
+  options: { stage: { type: 'string', multiple: true } },
 });
-const stage = values.stage ?? (words.length === 0 ? 'quick' : undefined);
-if (stage !== undefined && !STAGES.some((it) => it === stage))
+const stages: readonly string[] = values.stage ?? (words.length === 0 ? ['quick'] : STAGES);
+if (!stages.every((stage) => STAGES.some((it) => it === stage)))
   refuse(`The stages are ${STAGES.join(', ')}.`);
 const seed = process.env['TEST_SEED'] || String(randomInt(1e9));
 if (!/^\d{1,15}$/.test(seed)) refuse('TEST_SEED must be a whole number.');
 const waiting = globSync('**/*.test.ts', { exclude: ['**/node_modules', '**/.tap'] })
   .map((file) => file.replaceAll(sep, '/'))
-  .filter((file) => stage === undefined || stageOf(file) === stage)
+  .filter((file) => stages.includes(stageOf(file)))
   .filter((file) => words.length === 0 || words.some((word) => file.includes(word)))
-  .sort();
+  .sort()
+  .sort((a, b) => placeOf(a) - placeOf(b));
 if (waiting.length === 0) refuse('No test file has one of these words in its path.');
 
 print(`TEST_SEED=${seed}`);
@@ -42,6 +44,10 @@ await Promise.all(Array.from({ length: PROCESSES }, runWaitingFiles));
 for (const file of failed) print(`FAIL  TEST_SEED=${seed} npm test -- ${file}`);
 print(`${counts.pass} passed, ${counts.fail} failed`);
 if (failed.length > 0) process.exitCode = 1;
+
+function placeOf(file: string): number {
+  return LONGEST_TESTS.includes(file) ? LONGEST_TESTS.indexOf(file) : LONGEST_TESTS.length;
+}
 
 async function runWaitingFiles(): Promise<void> {
   let shared: ReturnType<typeof startProcess> | undefined;

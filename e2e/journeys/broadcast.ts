@@ -12,7 +12,7 @@ journey.use({ usesHeadlessShell: false });
 
 journey(
   'one page broadcasts to four while the page that forwards is killed',
-  tags({ tier: 'ci', features: ['broadcasts'] }),
+  tags({ tier: 'ci', features: ['broadcasts'], runsAlone: true }),
   ({ onCluster }) => broadcast(onCluster, 4),
 );
 

@@ -29,7 +29,7 @@ requires(() => NatLab.missingRequirement());
 
 journey(
   'a call of three survives a change of network and the death of all servers',
-  tags({ tier: 'ci', features: ['calls'] }),
+  tags({ tier: 'ci', features: ['calls'], runsAlone: true }),
   async ({ running }) => {
     const lab = running.adopt(await NatLab.build(), (it) => it.remove());
     const servers = running.adopt(await LabServers.start(lab), (it) => it.end());

@@ -15,7 +15,7 @@ const STEP_TIMEOUT_MS = 300_000;
 
 interface Fixtures {
   clusterOptions: ClusterOptions;
-  /** A new cluster, and the browser that all journeys share. */
+  /** A new cluster with the defaults of `rockpool up`, and the browser that the journeys of a worker share. */
   onCluster: ClusterTest;
   inBrowser: BrowserTest;
   /** A temporary directory, whose path is short enough for Unix sockets. */
@@ -61,10 +61,16 @@ export const journey = base.extend<Fixtures, WorkerOptions>({
 
 /**
  * `.ci/run` runs the tier `ci`, and `npm run nightly` the other. `features` names the folders in the clients' `features/`
- * whose main job the journey does; `npm run check` demands a journey of the tier `ci` for each.
+ * whose main job the journey does; `npm run check` demands a journey of the tier `ci` for each. One that `runsAlone` judges sound or
+ * video in real time, which other journeys would disturb.
  */
-export function tags(about: { tier: 'ci' | 'nightly'; features?: string[] }): TestDetails {
-  return { tag: [about.tier, ...(about.features ?? [])].map((name) => `@${name}`) };
+export function tags(about: {
+  tier: 'ci' | 'nightly';
+  features?: string[];
+  runsAlone?: true;
+}): TestDetails {
+  const tag = [about.tier, ...(about.features ?? [])].map((name) => `@${name}`);
+  return { tag, ...(about.runsAlone && { lock: '-exclusive-' }) };
 }
 
 /** Fails the journeys of a file if `findMissing` resolves to a sentence about what this machine lacks. */

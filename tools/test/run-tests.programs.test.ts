@@ -38,6 +38,8 @@ t.test('runs the chosen files, in processes without the options of the test runn
   t.match(await runTests(benches), { code: 0, out: /^1 passed, 0 failed$/m });
   t.match(await runTests(benches, ['bench/']), { code: 0, out: /^ok .*bench\/two\.test\.ts$/m });
   t.match(await runTests(benches, ['.long.']), { code: 0, out: /^ok .*a\.long\.test\.ts$/m });
+  const two = await runTests(benches, ['--stage', 'long', '--stage', 'nightly']);
+  t.match(two, { code: 0, out: /^2 passed, 0 failed$/m });
 });
 
 const FAILING: Readonly<Record<string, [source: string, output: RegExp]>> = {

@@ -1,0 +1,17 @@
+// What takes longest starts first, so that no core is idle at the end of a run. Both lists are in the order of the times that
+// `.ci/run` prints. They decide only the order: what they leave out runs afterwards.
+
+/** Files of e2e/journeys. */
+export const LONGEST_JOURNEYS = [
+  'released-data',
+  'versions',
+  'power-cuts',
+  'mailbox',
+  'locked-phones',
+  'window',
+  'notifications',
+  'first-start',
+  'firefox',
+];
+
+export const LONGEST_TESTS: readonly string[] = [];
