@@ -13,6 +13,9 @@ const FILE_BYTES = 1024 * 1024;
 const SAVE_TIMEOUT_MS = 60_000;
 const AWAY = 'about:blank';
 
+// A mailbox would do the work of the always-on member.
+journey.use({ clusterOptions: { nodes: 1, mailbox: false } });
+
 journey(
   'two people who are never online together talk and share a file through the always-on member',
   tags({ tier: 'ci', features: ['always-on'] }),

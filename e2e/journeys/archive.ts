@@ -38,7 +38,8 @@ async function runSteps(test: ClusterTest, directory: string): Promise<void> {
 
   await test.step('everything is saved as a ZIP file', async () => {
     await ada.createAccount(await test.cluster.firstAdminLink());
-    await ada.createPool(canary('Pool'));
+    // A backup would bring everything back before the import.
+    await ada.createPool(canary('Pool'), { declinesMailbox: true });
     await ada.say(text);
     await ada.attach(path);
     await fileDetailsSay(ada, file, /On this device/);

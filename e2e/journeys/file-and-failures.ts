@@ -23,7 +23,8 @@ const NODES = [1, 2, 3];
 /** With this many clients, some would ask the killed node if the nodes did not share a port. */
 const STUN_CLIENTS = 30;
 
-journey.use({ clusterOptions: { nodes: 3 } });
+// All that arrives must have come directly.
+journey.use({ clusterOptions: { nodes: 3, mailbox: false } });
 
 journey(
   'files are transferred directly, also while a node is killed, and remain after a reload',

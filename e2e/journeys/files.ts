@@ -12,6 +12,7 @@ import {
   visitorStep,
 } from '../kit/files/preview-steps.ts';
 import { type ClusterTest, journey, tags } from '../kit/journey.ts';
+import { holdMailbox } from '../kit/mailbox/hold-mailbox.ts';
 import { act, fileDetailsSay } from '../kit/messages/message-actions.ts';
 import type { Person } from '../kit/person.ts';
 
@@ -90,12 +91,14 @@ async function sendFolder(test: ClusterTest, { ada, ben, directory }: Scene): Pr
     await ben.press('Close');
     const address = ada.page.url();
     await ada.open('about:blank');
+    const release = await holdMailbox(ben);
     await ben.press('Download Trip');
     await ben.press('Pause the download of Trip');
     await ada.open(address);
     await ben.page.getByText('1 person online has all of it').waitFor();
     await ben.page.getByText(/^Paused at \d+ KB of 1\.1 MB$/).waitFor();
     await ben.press('Continue the download of Trip');
+    release();
     await ben.press('Open Trip');
   });
   await test.step('its ZIP file has the structure, the content and the times', async () => {

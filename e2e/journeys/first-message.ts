@@ -6,7 +6,8 @@ import { message } from '../kit/messages/message-actions.ts';
 import { newerDataSteps } from '../kit/released/newer-data-steps.ts';
 import { expect } from '../kit/waiting.ts';
 
-journey.use({ clusterOptions: { nodes: 3 } });
+// This is the main job with direct delivery alone.
+journey.use({ clusterOptions: { nodes: 3, mailbox: false } });
 
 journey(
   'two people connect by an invite link and exchange messages while a node is killed',

@@ -13,8 +13,6 @@ import { becomes, expect } from '../kit/waiting.ts';
 
 const MINUTES = 'Present: Ada, Ben.\nThe regatta is on 12 June.';
 
-journey.use({ clusterOptions: { nodes: 1, mailbox: true } });
-
 journey(
   'a phone reads, saves, adds, renames and deletes the files of a shared folder',
   tags({ tier: 'ci', features: ['shared-folders'] }),

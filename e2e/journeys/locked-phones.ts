@@ -24,7 +24,7 @@ journey(
   async ({ directory, running }) => {
     const stub = running.adopt(await PushServiceStub.start(), (it) => it.close());
     const env = { ROCKPOOL_PUSH_SERVICES: stub.origin };
-    const cluster = await RunningCluster.start({ nodes: 1, mailbox: true, env });
+    const cluster = await RunningCluster.start({ nodes: 1, env });
     await runOnServers(cluster, async (test) => {
       const open = (name: string) => openPhone(test, stub, directory, name);
       const [ada, ben] = [await open('ada'), await open('ben')];

@@ -26,8 +26,6 @@ const [QUESTION, ANSWER] = [canary('question'), canary('answer')];
 const [SECRET, LATER, WELCOME] = [canary('secret'), canary('later'), canary('welcome')];
 const [PHOTO, SECRET_PHOTO] = [photo('beach'), photo('cake')];
 
-journey.use({ clusterOptions: { nodes: 1, mailbox: true } });
-
 journey(
   'people whose phones are never open together talk; one is removed, one joins, one changes phones',
   tags({ tier: 'ci', features: ['mailbox', 'backup'] }),
@@ -40,7 +38,7 @@ journey(
       await test.person('eve', CALM_PHONE),
       await test.person('new phone', CALM_PHONE),
     ];
-    const traffic = recordTraffic([ada, ben, cam, dan, eve, newPhone]);
+    const traffic = await recordTraffic([ada, ben, cam, dan, eve, newPhone]);
     let pool = '';
     let isOn = false;
     /** Each page is closed before the next one opens. */

@@ -1,43 +1,19 @@
-import { journey, tags } from '../kit/journey.ts';
+import { type ClusterTest, journey, tags } from '../kit/journey.ts';
+import { recordTraffic } from '../kit/mailbox/mailbox-traffic.ts';
 import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
 import { changeMember } from '../kit/pools/membership.ts';
+import { expect } from '../kit/waiting.ts';
 
 const AWAY = 'about:blank';
 const TEXT = 'The key is with the baker';
 
 journey(
-  'an owner who was away removes a member, and what another one had read stays for all',
+  'without a mailbox, an owner who was away removes a member, and what another one had read stays for all',
   tags({ tier: 'ci', features: ['moderation'] }),
   async ({ onCluster: test }) => {
-    const [ada, ben, cam] = [
-      await test.person('ada'),
-      await test.person('ben'),
-      await test.person('cam'),
-    ];
+    const { ada, ben, cam, pool, mark } = await writeWhileOwnerIsAway(test, false);
     const shoot = (person: Person, name: string) => keepShot(person, `removal-${name}`);
-    const mark = ben.list('Messages').getByText(/^Not everybody may have/);
-    const pool = await test.step('three people are in a pool', async () => {
-      await ada.createAccount(await test.cluster.firstAdminLink());
-      await ada.createPool('Hill walkers');
-      for (const [person, name] of [
-        [ben, 'Ben'],
-        [cam, 'Cam'],
-      ] as const) {
-        await person.joinAsNewcomer(await ada.invite());
-        await person.rename(name);
-        await person.say(`Hello from ${name}`);
-        await ada.reads(`Hello from ${name}`);
-      }
-      return ada.page.url();
-    });
-    await test.step('Cam writes while the owner is away, and Ben reads it', async () => {
-      await ada.open(AWAY);
-      await cam.say(TEXT);
-      await ben.reads(TEXT);
-      await cam.open(AWAY);
-      await ben.open(AWAY);
-    });
     await test.step('the owner, alone, removes Cam; Ben still has the message', async () => {
       await ada.open(pool);
       await changeMember(ada, 'Cam', 'Remove from this pool');
@@ -70,3 +46,56 @@ journey(
     });
   },
 );
+
+journey(
+  'an owner who was away removes a member, and the mailbox has what that one wrote before',
+  tags({ tier: 'ci', features: ['moderation'] }),
+  async ({ onCluster: test }) => {
+    const { ada, ben, pool, mark } = await writeWhileOwnerIsAway(test, true);
+    await test.step('the owner, alone, removes Cam; both have the message, and nobody is asked', async () => {
+      await ada.open(pool);
+      await changeMember(ada, 'Cam', 'Remove from this pool');
+      await ada.reads(TEXT);
+      await ben.open(pool);
+      await ben
+        .list('Messages')
+        .getByText(/removed .?Cam/)
+        .waitFor();
+      await ben.reads(TEXT);
+      for (const doubt of [mark, ada.button('Review')]) await expect(doubt).toHaveCount(0);
+    });
+  },
+);
+
+async function writeWhileOwnerIsAway(test: ClusterTest, hasMailbox: boolean) {
+  const [ada, ben, cam] = [
+    await test.person('ada'),
+    await test.person('ben'),
+    await test.person('cam'),
+  ];
+  const traffic = await recordTraffic([cam]);
+  const mark = ben.list('Messages').getByText(/^Not everybody may have/);
+  const pool = await test.step('three people are in a pool', async () => {
+    await ada.createAccount(await test.cluster.firstAdminLink());
+    await ada.createPool('Hill walkers', { declinesMailbox: !hasMailbox });
+    for (const [person, name] of [
+      [ben, 'Ben'],
+      [cam, 'Cam'],
+    ] as const) {
+      await person.joinAsNewcomer(await ada.invite());
+      await person.rename(name);
+      await person.say(`Hello from ${name}`);
+      await ada.reads(`Hello from ${name}`);
+    }
+    return ada.page.url();
+  });
+  await test.step('Cam writes while the owner is away, and Ben reads it', async () => {
+    await ada.open(AWAY);
+    await cam.say(TEXT);
+    await ben.reads(TEXT);
+    if (hasMailbox) await traffic.isQuiet(cam);
+    await cam.open(AWAY);
+    await ben.open(AWAY);
+  });
+  return { ada, ben, cam, pool, mark };
+}

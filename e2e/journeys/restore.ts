@@ -11,7 +11,7 @@ import { expect } from '../kit/waiting.ts';
 
 const SWITCH = { name: 'Bring my things back on a new device' };
 
-journey.use({ clusterOptions: { nodes: 1, mailbox: true }, usesHeadlessShell: false });
+journey.use({ usesHeadlessShell: false });
 
 /** The same page keeps its authenticator. A copy of a passkey would lack its PRF. */
 async function signInEmpty(person: Person, origin: string): Promise<void> {
@@ -36,7 +36,7 @@ journey(
       await test.person('ada', { permissions: ['microphone'] }),
       await test.person('ben', PHONE),
     ];
-    const traffic = recordTraffic([ada, ben]);
+    const traffic = await recordTraffic([ada, ben]);
     const { origin } = test.cluster;
     const leave = (person: Person) =>
       traffic.isQuiet(person).then(() => person.open('about:blank'));

@@ -36,7 +36,7 @@ journey(
     const calendar = running.use(await Calendar.in(directory));
     const stub = running.adopt(await PushServiceStub.start(), (it) => it.close());
     const env = { ROCKPOOL_PUSH_SERVICES: stub.origin, NODE_OPTIONS: calendar.nodeOptions };
-    const cluster = await RunningCluster.start({ mailbox: true, env });
+    const cluster = await RunningCluster.start({ env });
     await runOnServers(cluster, async (test) => {
       const club = await gatherClub(test, directory, { origin: cluster.origin, stub, calendar });
       for (const number of `1${options.pairs ?? '2345678'}`) {

@@ -21,11 +21,14 @@ import { expect, waitUntil } from '../kit/waiting.ts';
 
 const SIDES = ['desk', 'laptop'] as const;
 const FILM_BYTES = 64 * 2 ** 20;
-/** The film takes five seconds, so that the cable can be pulled in the middle. */
-const SLOW_CABLE = ['tbf', 'rate', '100mbit', 'burst', '64kb', 'latency', '50ms'];
+/** The film takes ten seconds, so that the cable can be pulled in the middle. */
+const SLOW_CABLE = ['tbf', 'rate', '50mbit', 'burst', '64kb', 'latency', '50ms'];
 const WAIT_MAX_MS = 120_000;
 
 requires(() => NetworkNamespaces.missingRequirement([{ program: 'tc', from: 'iproute2' }]));
+
+// The cable must be the only way for a file.
+journey.use({ clusterOptions: { nodes: 1, mailbox: false } });
 
 journey(
   'two agents keep a folder the same while their cable is pulled and put back',
@@ -74,7 +77,9 @@ async function runSteps(
     assert.deepEqual(textsIn(there), textsIn(here));
   });
   await test.step('the cable is pulled in the middle of a file', async () => {
-    writeFileSync(join(here, 'film'), randomBytes(FILM_BYTES));
+    // On a busy machine, the agent would send the first part of a file that is written in place.
+    writeFileSync(join(desk.directory, 'film'), randomBytes(FILM_BYTES));
+    renameSync(join(desk.directory, 'film'), join(here, 'film'));
     const sizeOf = (name: string) => statSync(join(unfinished, name)).size;
     await waitUntil(
       'a part of the file has come',

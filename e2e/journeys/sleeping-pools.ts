@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { advance, allowAdvancing, STEP_MS } from '../kit/browser/page-time.ts';
 import { journey, tags } from '../kit/journey.ts';
 import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
@@ -11,7 +12,12 @@ const row = ({ page }: Person, name: string) =>
 /** Reloading ends what keeps a pool in use after it has left the screen. */
 async function untilAsleep(person: Person, name: string): Promise<void> {
   await person.page.reload();
-  await expect(row(person, name)).toHaveAttribute('data-asleep', 'true', { timeout: 60_000 });
+  await fallsAsleep(person, name);
+}
+
+function fallsAsleep(person: Person, name: string): Promise<void> {
+  const isAsleep = () => row(person, name).getAttribute('data-asleep');
+  return becomes(() => advance(person.page, STEP_MS).then(isAsleep), 'true');
 }
 
 /** Runs in the page. A summary that is not due is stored a moment after its pool has fallen asleep. */
@@ -44,6 +50,7 @@ journey(
   tags({ tier: 'ci', features: ['pool-list'] }),
   async ({ onCluster: test }) => {
     const [ada, ben] = [await test.person('ada'), await test.person('ben')];
+    await allowAdvancing(ada.page);
     let address = '';
 
     await test.step('Ada leaves a pool alone, and it falls asleep', async () => {
@@ -63,7 +70,7 @@ journey(
       await ben.say('High tide at six');
       await expect(row(ada, 'Harbour')).toContainText(/High tide at six.*1/);
       await ben.page.goto('about:blank');
-      await expect(row(ada, 'Harbour')).toHaveAttribute('data-asleep', 'true', { timeout: 60_000 });
+      await fallsAsleep(ada, 'Harbour');
       await becomes(() => ada.page.evaluate(hasSummaryAtRest), true);
       await ada.page.reload();
       await expect(row(ada, 'Harbour')).toContainText(/High tide at six.*1/);

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { journey, tags } from '../kit/journey.ts';
+import { holdMailbox } from '../kit/mailbox/hold-mailbox.ts';
 import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
 import { expect } from '../kit/waiting.ts';
@@ -17,7 +18,7 @@ journey(
   async ({ onCluster: test }) => {
     const [ada, ben] = [await test.person('ada'), await test.person('ben')];
     const shoot = (person: Person, name: string) => keepShot(person, `unread-${name}`);
-    const pool = await test.step('Ben writes while nobody is there', async () => {
+    const { pool, release } = await test.step('Ben writes while he reaches nobody', async () => {
       await ada.createAccount(await test.cluster.firstAdminLink());
       await ada.createPool('Hill walkers');
       await ben.joinAsNewcomer(await ada.invite());
@@ -25,11 +26,12 @@ journey(
       await ben.reads('Welcome');
       const address = ada.page.url();
       await ada.open(AWAY);
+      const release = await holdMailbox(ben);
       await ben.say(LATE);
       await ben.reads(LATE);
       await ben.open(AWAY);
       await ben.page.setViewportSize(PHONE);
-      return address;
+      return { pool: address, release };
     });
     await test.step('Ada, alone, writes several screens', async () => {
       await ada.open(pool);
@@ -41,6 +43,7 @@ journey(
       await isInSight(ada, `Stage ${MISSED}.`);
     });
     await test.step('Ben comes, and stays at the first of them', async () => {
+      release();
       await ben.open(pool);
       await ben.page.getByRole('button', { name: /^\d+ new messages$/ }).waitFor();
       await isInSight(ben, 'New messages');

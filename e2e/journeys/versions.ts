@@ -20,11 +20,14 @@ import { Program } from '../kit/versions/program.ts';
 import { eventually } from '../kit/waiting.ts';
 
 const POOL = 'Tide tables';
+/** Only up to this release does an upgrade raise the level, and do devices lack something. These had no mailbox by default. */
+const LAST_OF_LEVEL_2 = '08f46f77';
 const FIVE_VOTERS_MAX_MS = 120_000;
 
 interface VersionsTest {
   readonly test: ClusterTest<MixedCluster>;
   readonly isLevel1: boolean;
+  readonly isLevel3: boolean;
   readonly isFive: boolean;
   readonly released: Program;
   readonly current: Program;
@@ -35,13 +38,15 @@ requires(async () => {
   return missing.find((sentence) => sentence !== undefined);
 });
 
+journey.describe.configure({ mode: 'parallel' });
+
 for (const [age, commit] of ReleasedData.commits().entries()) {
   journey(
     `a cluster of ${commit} is upgraded while released and current clients use it`,
-    tags({ tier: age === 0 ? 'ci' : 'nightly' }),
+    tags({ tier: age === 0 || commit === LAST_OF_LEVEL_2 ? 'ci' : 'nightly' }),
     () => runFrom(commit, NODES),
   );
-  if (age > 0) continue;
+  if (commit !== LAST_OF_LEVEL_2) continue;
   journey(
     `five nodes of ${commit} are upgraded, and then survive the loss of two`,
     tags({ tier: 'nightly' }),
@@ -51,12 +56,15 @@ for (const [age, commit] of ReleasedData.commits().entries()) {
 
 async function runFrom(commit: string, names: readonly NodeName[]): Promise<void> {
   const [current, released] = await Promise.all([Program.current(), Program.released(commit)]);
-  await runOnServers(await MixedCluster.start(released, names), (test) =>
+  const commits = ReleasedData.commits();
+  const isLevel3 = commits.indexOf(commit) < commits.indexOf(LAST_OF_LEVEL_2);
+  await runOnServers(await MixedCluster.start(released, names, { hasMailbox: isLevel3 }), (test) =>
     runSteps({
       test,
       released,
       current,
       isLevel1: commit === FIRST_RELEASE,
+      isLevel3,
       isFive: names === FIVE_NODES,
     }),
   );
@@ -81,6 +89,7 @@ async function runSteps(versions: VersionsTest): Promise<void> {
     await upgradeUnderLoad(versions, devices);
     if (versions.isFive) return;
     await exchange(versions, ada, devices);
+    if (versions.isLevel3) return;
     await test.step('a released device keeps 64 of 70 pools', () => outgrow(versions, devices));
   } finally {
     await Promise.all(devices.map((device) => device.close()));
@@ -113,7 +122,7 @@ async function upgradeUnderLoad(versions: VersionsTest, devices: readonly Device
 
 /** Each node gets the current version, and one of them the released one again in between. Then the cluster's level rises. */
 async function upgrade(
-  { test, released, current, isFive }: VersionsTest,
+  { test, released, current, isFive, isLevel3 }: VersionsTest,
   loads: readonly Load[],
 ): Promise<void> {
   const allAreServed = () => Promise.all(loads.map((load) => load.isServed()));
@@ -132,6 +141,10 @@ async function upgrade(
   await restart('2', current, 'gets the current version for good');
   for (const name of test.cluster.names.slice(2)) {
     await restart(name, current, 'gets the current version');
+  }
+  if (isLevel3) {
+    await test.step('the mailbox gets the current version', () =>
+      test.cluster.runMailbox(current).then(allAreServed));
   }
   const status = async () => (await test.cluster.command('3', 'status')).out;
   if (isFive) assert.match(await status(), /five voters need level 3/);
@@ -163,7 +176,7 @@ async function exchange(
   ada: Household,
   devices: readonly Device[],
 ): Promise<void> {
-  const { test, released, current, isLevel1 } = versions;
+  const { test, released, current, isLevel1, isLevel3 } = versions;
   const [ben, cam, dora, eli] = devices as readonly [Device, Device, Device, Device];
   const eva = await arrive(versions, 'eva', current);
   await test.step('somebody with a current page and agent joins', async () => {
@@ -179,7 +192,7 @@ async function exchange(
     assert.ok(await ada.pageIsOf(released));
     assert.ok(await eva.pageIsOf(current));
   });
-  const pool: MixedPool = { name: POOL, isLevel1, ada, eva, ben, cam, dora, eli };
+  const pool: MixedPool = { name: POOL, isLevel1, isLevel3, ada, eva, ben, cam, dora, eli };
   await useNewKinds(test, current, pool);
   await test.step('everything still arrives, once', () => assertAllArrives(pool));
   await test.step('current devices name the older ones', () => assertOlderAreNamed(pool));

@@ -12,7 +12,8 @@ import { canary } from '../kit/privacy/canary.ts';
 const FILE_BYTES = 32 * 1024 * 1024;
 const TRANSFER_TIMEOUT_MS = 90_000;
 
-journey.use({ clusterOptions: { nodes: 3 } });
+// All that arrives must have come directly.
+journey.use({ clusterOptions: { nodes: 3, mailbox: false } });
 
 journey(
   'messages and a transfer continue while all servers are down; a new device receives the history',

@@ -27,7 +27,9 @@ declare global {
 
 /** Opens a pool with this many messages in a new tab. `running` ends the browser and the servers. */
 async function openFilled(running: AsyncDisposableStack, messages: number) {
-  const cluster = running.adopt(await RunningCluster.start({ nodes: 1 }), (it) => it.discard());
+  const cluster = running.adopt(await RunningCluster.start({ nodes: 1, mailbox: false }), (it) =>
+    it.discard(),
+  );
   const browser = running.adopt(await openMeasuredBrowser(), (it) => it.close());
   await fillBrowser(browser, cluster, messages);
   // A new tab has a new process, as an installed app has.

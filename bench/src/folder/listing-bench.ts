@@ -24,7 +24,9 @@ export const listingBench: Bench = {
 async function measure(seconds: number): Promise<Sample> {
   const files = seconds * FILES_PER_SECOND;
   await using running = new AsyncDisposableStack();
-  const cluster = running.adopt(await RunningCluster.start({ nodes: 1 }), (it) => it.discard());
+  const cluster = running.adopt(await RunningCluster.start({ nodes: 1, mailbox: false }), (it) =>
+    it.discard(),
+  );
   const { context } = running.adopt(await openMeasuredBrowser(), (it) => it.close());
   const desk = running.adopt(await AgentDevice.create(), (it) => it.leave());
   const person = await Person.in(context, 'bench');

@@ -71,7 +71,7 @@ class Year {
     await copyFile(CLOCK, clock);
     await this.goTo(agoMs);
     const env = { NODE_OPTIONS: `--import=${pathToFileURL(clock)}` };
-    const launch = () => RunningCluster.start({ nodes: 1, mailbox: true, env });
+    const launch = () => RunningCluster.start({ nodes: 1, env });
     Year.#starting = Year.#starting?.then(launch) ?? launch();
     this.#cluster = await Year.#starting;
     return this.#running.adopt(this.#cluster, (it) => it.discard());

@@ -20,7 +20,9 @@ export interface DrawFigures {
 
 export async function measureDrawing(): Promise<DrawFigures> {
   await using running = new AsyncDisposableStack();
-  const cluster = running.adopt(await RunningCluster.start(), (it) => it.discard());
+  const cluster = running.adopt(await RunningCluster.start({ mailbox: false }), (it) =>
+    it.discard(),
+  );
   const browser = running.adopt(await openMeasuredBrowser(), (it) => it.close());
   const person = await Person.in(browser.context, 'bench');
   await person.createAccount(await cluster.firstAdminLink());

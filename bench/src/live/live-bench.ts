@@ -66,7 +66,9 @@ async function simulated(): Promise<Sample> {
 
 async function inBrowsers(): Promise<Sample> {
   await using running = new AsyncDisposableStack();
-  const cluster = running.adopt(await RunningCluster.start({ nodes: 1 }), (it) => it.discard());
+  const cluster = running.adopt(await RunningCluster.start({ nodes: 1, mailbox: false }), (it) =>
+    it.discard(),
+  );
   const browser = running.adopt(await openBrowser(), (it) => it.close());
   const arrive = (name: string) => Person.arrive(browser, name);
   const { source, others } = await gatherAudience(await cluster.firstAdminLink(), PAGES, arrive);
@@ -79,7 +81,9 @@ async function inBrowsers(): Promise<Sample> {
 /** In percent of one core. Agents decode nothing, so this is the cost of receiving and of passing on. */
 async function forwardingCpu(seconds: number): Promise<Sample> {
   await using running = new AsyncDisposableStack();
-  const cluster = running.adopt(await RunningCluster.start({ nodes: 1 }), (it) => it.discard());
+  const cluster = running.adopt(await RunningCluster.start({ nodes: 1, mailbox: false }), (it) =>
+    it.discard(),
+  );
   const start = async (link: string) => running.adopt(await startAgent(link), (it) => it.stop());
   const source = await start(await cluster.firstAdminLink());
   const listeners = [await start(await source.createPool())];

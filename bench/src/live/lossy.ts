@@ -25,7 +25,9 @@ interface Seen {
 
 export async function measureLossy(seconds: number): Promise<Sample> {
   await using running = new AsyncDisposableStack();
-  const cluster = running.adopt(await RunningCluster.start({ nodes: 1 }), (it) => it.discard());
+  const cluster = running.adopt(await RunningCluster.start({ nodes: 1, mailbox: false }), (it) =>
+    it.discard(),
+  );
   const spaces = running.adopt(await NetworkNamespaces.open('lossy'), (it) => it.remove());
   await joinInLine(spaces);
   for (const side of SIDES) {

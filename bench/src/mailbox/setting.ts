@@ -20,7 +20,7 @@ export async function startSetting(
 ) {
   const directory = await mkdtemp(join(tmpdir(), 'rockpool-bench-'));
   running.defer(() => rm(directory, { recursive: true, force: true, maxRetries: 5 }));
-  const cluster = await RunningCluster.start({ nodes: 1, mailbox: true, env });
+  const cluster = await RunningCluster.start({ nodes: 1, env });
   running.defer(() => cluster.discard());
   const args = [join(import.meta.dirname, 'link-main.ts')];
   const child = await Child.start({ command: process.execPath, args, servesCalls: true });

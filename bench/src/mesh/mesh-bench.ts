@@ -50,7 +50,7 @@ async function deliveryCosts(): Promise<Sample> {
 
 async function measure(path: 'direct' | 'relayed', seconds: number): Promise<Sample> {
   await using running = new AsyncDisposableStack();
-  const cluster = await RunningCluster.start({ nodes: 1 });
+  const cluster = await RunningCluster.start({ nodes: 1, mailbox: false });
   running.defer(() => cluster.discard());
   const networks = running.use(await threeNetworks(cluster.origin, path === 'direct'));
   const start = async (link: string, enter: readonly string[]) =>

@@ -55,7 +55,7 @@ async function measure(start: Start, mib: number): Promise<Sample> {
   const networks = running.use(
     await twoNetworks((spaces) => spaces.cable(...SENDER_END, ...RECEIVER_END)),
   );
-  const cluster = await RunningCluster.start({ nodes: 1 });
+  const cluster = await RunningCluster.start({ nodes: 1, mailbox: false });
   running.defer(() => cluster.discard());
   await networks.forward(cluster.origin);
   const other = await startAgent(await cluster.firstAdminLink(), { enter: networks.receiver });

@@ -32,7 +32,9 @@ export const photosBench: Bench = {
 async function measure(seconds: number): Promise<Sample> {
   const photos = Math.ceil((seconds * PHOTOS_PER_SECOND) / ALBUM_PHOTOS) * ALBUM_PHOTOS;
   await using running = new AsyncDisposableStack();
-  const cluster = running.adopt(await RunningCluster.start({ nodes: 1 }), (it) => it.discard());
+  const cluster = running.adopt(await RunningCluster.start({ nodes: 1, mailbox: false }), (it) =>
+    it.discard(),
+  );
   const { context } = running.adopt(await openMeasuredBrowser(), (it) => it.close());
   const sender = await Person.in(context, 'bench');
   await sender.createAccount(await cluster.firstAdminLink());

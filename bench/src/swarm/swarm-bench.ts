@@ -52,7 +52,7 @@ async function measure(path: string, mib: number, count: number): Promise<Sample
       await spaces.run(side, ['tc', 'qdisc', 'add', 'dev', name, 'root', ...UPLOAD_20_MBIT]);
     }),
   );
-  const cluster = await RunningCluster.start({ nodes: 1 });
+  const cluster = await RunningCluster.start({ nodes: 1, mailbox: false });
   running.defer(() => cluster.discard());
   await networks.forward(cluster.origin);
   const source = await startAgent(await cluster.firstAdminLink(), { enter: networks.sender });

@@ -17,7 +17,7 @@ export async function engineTransfer(
   const directory = await mkdtemp(join(tmpdir(), 'rockpool-bench-file-'));
   starting.defer(() => rm(directory, { recursive: true, force: true }));
   const path = await writeRandomFile(directory, bytes);
-  const cluster = await RunningCluster.start({ nodes: 1 });
+  const cluster = await RunningCluster.start({ nodes: 1, mailbox: false });
   starting.defer(() => cluster.discard());
   await makeReachable?.(cluster.origin);
   const sender = await from(await cluster.firstAdminLink());

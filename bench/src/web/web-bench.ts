@@ -38,7 +38,9 @@ export const webBench: Bench = {
 
 async function measure(): Promise<Sample> {
   await using running = new AsyncDisposableStack();
-  const cluster = running.adopt(await RunningCluster.start({ nodes: 1 }), (it) => it.discard());
+  const cluster = running.adopt(await RunningCluster.start({ nodes: 1, mailbox: false }), (it) =>
+    it.discard(),
+  );
   const { context } = running.adopt(await openMeasuredBrowser(), (it) => it.close());
   const person = await Person.in(context, 'bench');
   const firstLoadKB = (await firstLoadBytes(person, await cluster.firstAdminLink())) / 1000;

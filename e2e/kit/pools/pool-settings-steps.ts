@@ -80,6 +80,10 @@ export async function ruleSteps(test: ClusterTest, ada: Person, ben: Person): Pr
     await choosePool(ben, 'Harbour');
   });
   await markSteps(test, ada, ben);
+}
+
+/** The pool has no mailbox, and hides its history. */
+export async function directNewcomerSteps(test: ClusterTest, ada: Person, ben: Person) {
   const cy = await test.person('cy');
   await test.step('with nobody online, a newcomer is not shown the default rules', async () => {
     const link = await ada.invite();

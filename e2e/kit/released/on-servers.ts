@@ -1,13 +1,14 @@
 // What only the servers keep for somebody who has taken every default: a pool's backup, the person's key and notes, a welcome
 // and a folder's parcel. The sample has no device, so all that the reader finds has come from there.
+
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { choosePool } from '../browser/web-app.ts';
 import { AgentDevice } from '../desktop/agent-device.ts';
 import type { BrowserTest } from '../journey.ts';
-import { recordTraffic } from '../mailbox/mailbox-traffic.ts';
 import { Person } from '../person.ts';
 import { RunningCluster } from '../servers/cluster.ts';
 import { RELEASED, rockpoolWithClock, unpack } from './released-data.ts';
@@ -17,7 +18,7 @@ import { pack } from './write-data.ts';
 
 /** Mail has expired by then, and only the backup is left. */
 const LATER_MS = 35 * 24 * 3_600_000;
-/** A computer waits for further changes before it leaves a parcel. */
+/** A computer waits for further changes before it leaves a parcel. Only the writer waits for that, once for each release. */
 const PARCEL_LEFT_MS = 20_000;
 
 const archiveOf = (commit: string) => join(RELEASED, commit, 'servers.tar.gz');
@@ -30,7 +31,6 @@ export async function writeOnServers(test: BrowserTest, commit: string, director
     const desk = opened.adopt(await AgentDevice.create(), (it) => it.leave());
     const run = (...args: string[]) => outputOf(desk.agent.run(args));
     const ada = await arrive('ada');
-    const traffic = recordTraffic([ada]);
     await ada.createAccount(await cluster.firstAdminLink(), 'Ada');
     await ada.createPool(HARBOUR);
     await desk.joinAccount(ada, 2);
@@ -45,7 +45,7 @@ export async function writeOnServers(test: BrowserTest, commit: string, director
     await choosePool(ada, 'My devices');
     await ada.page.getByRole('heading', { name: 'My devices' }).first().waitFor();
     await ada.say(TEXTS.note);
-    await traffic.isQuiet(ada, PARCEL_LEFT_MS);
+    await setTimeout(PARCEL_LEFT_MS);
     const facts = { timeMs: Date.now(), invite, passkeys: await ada.passkeys.credentials() };
     await writeFile(join(directory, 'facts.json'), JSON.stringify(facts));
   }

@@ -97,7 +97,7 @@ async function useDevices(test: BrowserTest, directory: string): Promise<void> {
   const stub = opened.adopt(await PushServiceStub.start(), (it) => it.close());
   const env = { ROCKPOOL_PUSH_SERVICES: stub.origin };
   const dataDirectory = join(directory, 'cluster');
-  const cluster = await RunningCluster.start({ dataDirectory, port: PORT, env, mailbox: true });
+  const cluster = await RunningCluster.start({ dataDirectory, port: PORT, env });
   opened.defer(() => cluster.discard());
   await emptyHome();
   opened.defer(async () => {

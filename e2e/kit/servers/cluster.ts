@@ -36,7 +36,7 @@ export interface ClusterOptions {
   readonly rockpool?: readonly string[];
   /** A loopback address that stands for the machine's address on the local network. */
   readonly phoneAddress?: string;
-  /** Runs the mailbox too. Without it, all that arrives has come directly. Its sizes are variables in `env`. */
+  /** Default: as `rockpool up` decides, so a new cluster has one. Without it, all that arrives has come directly. */
   readonly mailbox?: boolean;
   /** Further variables for the launcher. */
   readonly env?: Readonly<Record<string, string>>;
@@ -47,7 +47,6 @@ export class RunningCluster implements Servers {
   readonly trustedKeys = [];
   readonly origin: string;
   readonly dataDirectory: string;
-  /** Only of use with the option `mailbox`. */
   readonly mailbox: ClusterMailbox;
   readonly #ownsDirectory: boolean;
   readonly #nodes: number;
@@ -80,8 +79,9 @@ export class RunningCluster implements Servers {
       const port = options.port ?? (await freeTcpPort());
       const command = [...(options.rockpool ?? ROCKPOOL), 'up', '--nodes', String(nodes)];
       if (options.phoneAddress) command.push('--phone-address', options.phoneAddress);
+      const env = { ...options.env };
       // A variable, because released programs know no flag that turns it off.
-      const env = { ROCKPOOL_MAILBOX: options.mailbox ? 'yes' : 'no', ...options.env };
+      if (options.mailbox !== undefined) env['ROCKPOOL_MAILBOX'] = options.mailbox ? 'yes' : 'no';
       const variables = Object.entries(env).map((pair) => pair.join('='));
       command.unshift('env', ...variables);
       const running = await launch(command, port, path, options.readyTimeoutMs);

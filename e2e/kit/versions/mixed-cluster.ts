@@ -21,6 +21,8 @@ const OUTPUT_CHARACTERS_MAX = 2_000;
 
 type NodeProgram = Pick<Program, 'rockpool' | 'webDirectory'>;
 
+type ProcessName = NodeName | 'mailbox';
+
 interface RunningNode {
   readonly program: NodeProgram;
   readonly child: ChildProcess;
@@ -38,14 +40,17 @@ export class MixedCluster implements Servers {
   readonly directory: string;
   readonly #ports: ReadonlyMap<NodeName, Ports>;
   readonly #door: Awaited<ReturnType<typeof openFrontDoor>>;
-  readonly #running = new Map<NodeName, RunningNode>();
-  readonly #output = new Map<NodeName, string>();
+  readonly #mailboxPort: number | undefined;
+  readonly #running = new Map<ProcessName, RunningNode>();
+  readonly #output = new Map<ProcessName, string>();
 
   private constructor(
     directory: string,
     ports: ReadonlyMap<NodeName, Ports>,
     door: Awaited<ReturnType<typeof openFrontDoor>>,
+    mailboxPort: number | undefined,
   ) {
+    this.#mailboxPort = mailboxPort;
     this.directory = directory;
     this.#ports = ports;
     this.#door = door;
@@ -54,6 +59,7 @@ export class MixedCluster implements Servers {
   static async start(
     program: NodeProgram,
     names: readonly NodeName[] = NODES,
+    { hasMailbox = true } = {},
   ): Promise<MixedCluster> {
     const directory = await mkdtemp(join(tmpdir(), 'versions-'));
     const ports = new Map<NodeName, Ports>();
@@ -62,8 +68,9 @@ export class MixedCluster implements Servers {
       ports.set(name, { http, peer });
     }
     const upstreams = [...ports].map(([name, { http }]) => ({ name, port: http }));
-    const door = await openFrontDoor({ port: await freeTcpPort(), upstreams });
-    const cluster = new MixedCluster(directory, ports, door);
+    const mailboxPort = hasMailbox ? await freeTcpPort() : undefined;
+    const door = await openFrontDoor({ port: await freeTcpPort(), upstreams, mailboxPort });
+    const cluster = new MixedCluster(directory, ports, door, mailboxPort);
     try {
       const nodes = NODES.map((name) => `${name}=${cluster.#peerAddressOf(name)}`).join(',');
       const { rockpool } = program;
@@ -71,6 +78,7 @@ export class MixedCluster implements Servers {
       if (made.code !== 0) throw new Error(made.errors);
       await Promise.all(NODES.map((name) => cluster.run(name, program)));
       for (const name of names.slice(NODES.length)) await cluster.#join(name, program);
+      if (hasMailbox) await cluster.runMailbox(program);
       return cluster;
     } catch (error) {
       await cluster.discard();
@@ -87,11 +95,21 @@ export class MixedCluster implements Servers {
   }
 
   /** Stops the node if it runs, starts this version of it on the same data, and waits until it is ready. */
-  async run(name: NodeName, program: NodeProgram, more = {}): Promise<void> {
+  run(name: NodeName, program: NodeProgram, more = {}): Promise<void> {
+    return this.#restart(name, program, ['node'], { ...this.#settings(name, program), ...more });
+  }
+
+  runMailbox(program: NodeProgram): Promise<void> {
+    const nodes = [...this.#ports.values()].map(({ http }) => `http://127.0.0.1:${http}`);
+    const place = [`--data=${join(this.directory, 'mailbox')}`, `--port=${this.#mailboxPort}`];
+    return this.#restart('mailbox', program, ['mailbox', `--nodes=${nodes.join()}`, ...place], {});
+  }
+
+  async #restart(name: ProcessName, program: NodeProgram, words: readonly string[], env: object) {
     await this.#stop(name);
     const [command = '', ...args] = program.rockpool;
-    const child = spawn(command, [...args, 'node'], {
-      env: { ...process.env, ...this.#settings(name, program), ...more },
+    const child = spawn(command, [...args, ...words], {
+      env: { ...process.env, ...env },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     const closed = once(child, 'close');
@@ -142,7 +160,7 @@ export class MixedCluster implements Servers {
   }
 
   async discard(): Promise<void> {
-    await Promise.all(this.names.map((name) => this.#stop(name)));
+    await Promise.all([...this.#running.keys()].map((name) => this.#stop(name)));
     await this.#door.close();
     await rm(this.directory, { recursive: true, force: true });
   }
@@ -168,17 +186,18 @@ export class MixedCluster implements Servers {
     return `127.0.0.1:${this.#ports.get(name)?.peer}`;
   }
 
-  async #stop(name: NodeName, signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
+  async #stop(name: ProcessName, signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
     const node = this.#running.get(name);
     this.#running.delete(name);
     node?.child.kill(signal);
     await node?.closed;
   }
 
-  async #ready(name: NodeName, child: ChildProcess): Promise<void> {
+  async #ready(name: ProcessName, child: ChildProcess): Promise<void> {
     const deadlineMs = performance.now() + READY_TIMEOUT_MS;
     for (;;) {
-      const url = `http://127.0.0.1:${this.#ports.get(name)?.http}/readyz`;
+      const port = name === 'mailbox' ? this.#mailboxPort : this.#ports.get(name)?.http;
+      const url = `http://127.0.0.1:${port}/readyz`;
       if (
         await fetch(url).then(
           ({ ok }) => ok,

@@ -25,6 +25,8 @@ export interface MixedPool {
   readonly name: string;
   /** The released devices know no second logs, and so no edits or whispers. */
   readonly isLevel1: boolean;
+  /** They can show everything. */
+  readonly isLevel3: boolean;
   /** With a released page and agent. Made the pool. */
   readonly ada: Household;
   /** With a current page and agent. */
@@ -124,10 +126,16 @@ export async function assertAllArrives({ name, ada, eva, ...devices }: MixedPool
 }
 
 /** Current devices say which others need an update or cannot show everything, and raise no false alarm. */
-export async function assertOlderAreNamed({ eva, cam, eli, isLevel1 }: MixedPool): Promise<void> {
+export async function assertOlderAreNamed({
+  eva,
+  cam,
+  eli,
+  isLevel1,
+  isLevel3,
+}: MixedPool): Promise<void> {
   await eva.person.press('Connection details');
   const note = eva.person.list('Members').getByText('older version').first();
-  await note.waitFor();
+  await note.waitFor({ state: isLevel3 ? 'detached' : 'visible' });
   for (const device of [cam, eli]) {
     // A device learns the level of another when they connect.
     await device.until('dora is connected', () =>
@@ -138,7 +146,10 @@ export async function assertOlderAreNamed({ eva, cam, eli, isLevel1 }: MixedPool
     const { alarm, members } = device.pool;
     assert.equal(alarm, undefined, `${device.name}: ${alarm?.message}`);
     const released = members.filter(({ devices }) => devices.some(({ lacks }) => lacks));
-    assert.deepEqual(released.map(({ name }) => name).sort(), [LONG_NAME, 'ben', 'dora']);
+    assert.deepEqual(
+      released.map(({ name }) => name).sort(),
+      isLevel3 ? [] : [LONG_NAME, 'ben', 'dora'],
+    );
     const older = members.filter(({ devices }) => devices.some(({ isOlder }) => isOlder));
     assert.deepEqual(
       older.map(({ name }) => name).sort(),
