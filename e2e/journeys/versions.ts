@@ -38,8 +38,6 @@ requires(async () => {
   return missing.find((sentence) => sentence !== undefined);
 });
 
-journey.describe.configure({ mode: 'parallel' });
-
 for (const [age, commit] of ReleasedData.commits().entries()) {
   journey(
     `a cluster of ${commit} is upgraded while released and current clients use it`,

@@ -29,6 +29,7 @@ const PROTOCOL_NPM = ['cborg', '@noble/hashes'];
 const WEB_PACKAGES = [
   PROTOCOL,
   '@rockpool/client-core',
+  '@noble/ciphers',
   '@tanstack/react-virtual',
   '@zip.js/zip.js',
   'idb',
@@ -212,7 +213,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
     node: true,
   },
 
-  { path: 'e2e', files: ['e2e'], packages: 'any', node: true },
+  { path: 'e2e', files: ['e2e', 'tools/longest.ts'], packages: 'any', node: true },
   // These give each stored form to the module that reads or writes it. Most of those are not exported.
   ...[
     'e2e/kit/released',
