@@ -2,7 +2,7 @@ import type { ClientView } from '@rockpool/client-core';
 import t from 'tap';
 import { chooseRecipient } from '../src/agent/choose.ts';
 
-function chosen(choice: string, ...poolNames: string[]): string {
+function chosen(choice: string, ...given: (string | object)[]): string {
   const devices = [
     { deviceId: '01', kind: 'desktop', name: 'Desk', isThis: true },
     { deviceId: '02', kind: 'phone', name: 'Pixel' },
@@ -11,7 +11,7 @@ function chosen(choice: string, ...poolNames: string[]): string {
     { deviceId: '05', kind: 'anchor', name: 'Attic' },
     { deviceId: '06', kind: 'anchor', name: 'Cellar' },
   ];
-  const pools = poolNames.map((name) => ({ id: 'aa', name }));
+  const pools = given.map((it) => ({ id: 'aa', ...(typeof it === 'string' ? { name: it } : it) }));
   const view = { pools, ownPool: { id: 'bb', name: 'My devices' }, me: { devices } };
   const { pool, device } = chooseRecipient(view as unknown as ClientView, choice);
   return device?.name ?? pool.name;
@@ -26,10 +26,26 @@ t.test('--to takes the own devices, or one by its name or kind', async (t) => {
     t.throws(() => chosen(choice), { code: 'POOL_UNKNOWN' });
 });
 
-t.test('a pool wins over these words, also by the beginning of its name', async (t) => {
-  t.equal(chosen('me', 'Members'), 'Members');
+t.test('no pool and no chat takes the words for the own devices', async (t) => {
+  for (const name of ['Melanie', 'Me', 'Myself', 'My devices too'])
+    for (const choice of ['me', 'myself', 'my devices'])
+      t.equal(chosen(choice, name, { name, chat: {} }), 'My devices');
+});
+
+t.test('a pool that the person has chosen wins over a device and a longer name', async (t) => {
   t.equal(chosen('phone', 'Phone bank'), 'Phone bank');
-  t.throws(() => chosen('me', 'Members', 'Menu'), { code: 'POOL_AMBIGUOUS' });
+  t.equal(chosen('book', 'Book', { name: 'Book sale', addedBy: {} }), 'Book');
+});
+
+t.test('a chat or a pool that was joined unasked wins over nothing', async (t) => {
+  for (const unasked of [{ chat: {} }, { addedBy: {} }]) {
+    const named = (name: string) => ({ name, ...unasked });
+    const code = 'POOL_AMBIGUOUS';
+    t.equal(chosen('book', named('Book'), 'Chess'), 'Book');
+    for (const other of ['Book club', named('Book club')])
+      t.throws(() => chosen('book', named('Book'), other), { code });
+    for (const name of ['Phone', 'Pixel']) t.throws(() => chosen(name, named(name)), { code });
+  }
 });
 
 t.test('an unknown recipient is answered with the pools and the devices', async (t) => {

@@ -45,15 +45,20 @@ export const KIND_WORDS: Readonly<Record<OwnDeviceView['kind'], string>> = {
   anchor: 'always-on',
 };
 
-/** A pool or, if none matches, "My devices", perhaps with one other device in it, by its name or kind. */
+/**
+ * "My devices" for its exact words. Otherwise a pool or, if none matches, one other device by its name or kind. Other people decide
+ * that a chat or a pool to which they add this person exists, and what it is called, so such a one never wins over another target.
+ */
 export function chooseRecipient(
   { pools, ownPool, me }: ClientView,
   choice: string,
 ): { readonly pool: PoolView; readonly device?: Choosable } {
-  if (ownPool === undefined || matches(pools, choice).length > 0)
-    return { pool: choosePool(pools, choice) };
   const wanted = normalized(choice);
-  if (OWN_POOL_WORDS.includes(wanted) || wanted === ownPool.id) return { pool: ownPool };
+  if (OWN_POOL_WORDS.includes(wanted) || wanted === ownPool?.id) {
+    if (ownPool === undefined)
+      throw new AgentError('POOL_UNKNOWN', '"My devices" is not open yet.');
+    return { pool: ownPool };
+  }
   const others = (me?.devices ?? [])
     .filter(({ isThis, isTemporary }) => !isThis && !isTemporary)
     .map(({ deviceId: id, kind, name = KIND_WORDS[kind] }) => ({ id, name, kind }));
@@ -61,7 +66,21 @@ export function chooseRecipient(
   const ofKind = others.filter(({ kind }) =>
     [kind, KIND_WORDS[kind]].includes(wanted.replace(/^my /, '')),
   );
-  const [device, ...more] = isNamed || ofKind.length === 0 ? matches(others, choice) : ofKind;
+  const devices = isNamed || ofKind.length === 0 ? matches(others, choice) : ofKind;
+  if (ownPool === undefined || matches(pools, choice).length > 0) {
+    const pool = choosePool(pools, choice);
+    const rivals = [
+      ...matches(
+        pools.filter((it) => it !== pool),
+        choice,
+      ),
+      ...devices,
+    ];
+    if ((pool.chat || pool.addedBy) && rivals.length > 0)
+      throw new AgentError('POOL_AMBIGUOUS', `"${choice}": ${list([pool, ...rivals])}.`);
+    return { pool };
+  }
+  const [device, ...more] = devices;
   if (device === undefined) {
     const inPools = pools.length === 0 ? POOL_WORDS.none : POOL_WORDS.all + list(pools);
     const own = others.length === 0 ? '' : `, and "me" is all your devices: ${list(others)}`;

@@ -124,7 +124,7 @@ export function showFailure(
 
 export const TO_OPTION = {
   value: 'POOL',
-  help: 'the name of a pool, or the beginning of its name or id (see rockpool pools); if no pool matches: me for all your devices, or the name or kind of one, such as phone',
+  help: 'the name of a pool, or the beginning of its name or id (see rockpool pools); me for all your devices; if no pool matches, the name or kind of one of them, such as phone',
 } as const;
 
 /** Throws POOL_UNKNOWN, POOL_AMBIGUOUS or CHOICE_AMBIGUOUS. */
