@@ -198,8 +198,13 @@ export const files = {
     fileSettings: onDevice<() => Acted<StorageView['settings']>>(),
     /** Changes the given settings. `askAboveBytesByPool` is replaced as a whole. */
     setFileSettings: onDevice<(settings: Partial<FileSettings>) => Acted>(),
-    /** Deletes the oldest freeable files, of one pool or of all, until this much is freed or none is left. */
-    freeUp: onDevice<(bytes: number, poolId?: Id) => Acted<{ readonly freedBytes: number }>>({
+    /**
+     * Deletes the oldest freeable files, of one pool or of all, until this much is freed or none is left. `withSent` goes on with
+     * the person's own files that another device has confirmed, although that one may count on this copy.
+     */
+    freeUp: onDevice<
+      (bytes: number, poolId?: Id, withSent?: boolean) => Acted<{ readonly freedBytes: number }>
+    >({
       opensAllPools: true,
     }),
     /** The newest files that the person's devices have sent and received, the newest first. */

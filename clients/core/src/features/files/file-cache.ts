@@ -30,6 +30,8 @@ interface StoredFile {
   isNeeded: boolean;
   readonly standing: Standing;
   readonly isOnlyMine: boolean;
+  /** This person has offered it. */
+  isSent?: boolean;
   offer?: Pick<LastCopy, 'poolId' | 'entryId'>;
 }
 
@@ -117,11 +119,14 @@ export class FileCache {
   }
 
   /** Spare copies go before those of a keeper. Returns the bytes that were freed. */
-  async freeUp(bytes: number, pool?: string): Promise<number> {
+  async freeUp(bytes: number, pool?: string, withSent = false): Promise<number> {
     const stored = await this.#stored(pool);
     const only = (wanted: Standing) => stored.filter(({ standing }) => standing === wanted);
-    const freed = await this.#deleteOldest(only('spare'), bytes);
-    return freed + (await this.#deleteOldest(only('keeper'), bytes - freed));
+    const sent = withSent ? only('first').filter(({ isSent }) => isSent) : [];
+    let freed = 0;
+    for (const files of [only('spare'), only('keeper'), sent])
+      freed += await this.#deleteOldest(files, bytes - freed);
+    return freed;
   }
 
   async #check(): Promise<void> {
@@ -273,6 +278,7 @@ export class FileCache {
         const known = stored.get(room.files.ofEntry(entry.id)?.id ?? '');
         if (known === undefined) continue;
         known.pools.add(room.id);
+        known.isSent ||= entry.mine;
         if (room.isMember) known.offer ??= { poolId: room.id, entryId: entry.id };
         known.timeMs = Math.max(known.timeMs, entry.timeMs);
         if (room.isOwn || entry.isPinned || inUse.has(entry.id)) known.isNeeded = true;

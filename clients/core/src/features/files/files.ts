@@ -22,7 +22,8 @@ export function start(engine: FeatureContext, { values, scope }: SignIn): PartOf
       ...outgoingFiles(engine),
       storage: async () => succeeded(await cache.view()),
       lastCopies: async (poolId) => succeeded(await cache.lastCopies(poolId)),
-      freeUp: async (bytes, poolId) => succeeded({ freedBytes: await cache.freeUp(bytes, poolId) }),
+      freeUp: async (bytes, poolId, withSent) =>
+        succeeded({ freedBytes: await cache.freeUp(bytes, poolId, withSent) }),
       fileSettings: () => succeeded(swarm.settings.current),
       setFileSettings: async (changes) => {
         if (!(await swarm.settings.change(changes))) return failed('SIZE_INVALID');

@@ -28,6 +28,9 @@ export const FILES_OPTIONS = {
     value: 'SIZE',
     help: 'delete the oldest files that another device keeps until this much is freed; or all',
   },
+  sent: {
+    help: 'with --free: also files that you have sent and another device has, although that one may delete its copy too',
+  },
   'last-copies': { help: 'list the files that could be gone for everybody without this device' },
   'ask-above': {
     value: 'SIZE',

@@ -30,7 +30,7 @@ export const filesCommand = command({
     'save ID [INSIDE] [-] [--into]',
     'show ID',
     'history',
-    'cache [--limit] [--free] [--into] [--ask-above] [--pool] [--last-copies]',
+    'cache [--limit] [--free] [--sent] [--into] [--ask-above] [--pool] [--last-copies]',
     'links',
     'unlink LINK…',
     'link FILE [--for] [--once] [--in-place]',

@@ -101,13 +101,15 @@ const NO_LIMIT = Number.MAX_SAFE_INTEGER;
 
 export const cacheAction: FilesAction = (
   _,
-  { limit, free, into, 'ask-above': ask, 'last-copies': isListed, from, pool = from },
+  { limit, free, sent, into, 'ask-above': ask, 'last-copies': isListed, from, pool = from },
 ) => {
   if (pool !== undefined && limit !== undefined) {
     throw new UsageError('--limit applies to all pools together, so leave out --pool');
   }
   if (into !== undefined && free === undefined) throw new UsageError('--into needs --free');
+  if (sent && free === undefined) throw new UsageError('--sent needs --free');
   const changes = {
+    ...(sent && { withSent: true }),
     ...(limit !== undefined && { limitBytes: sizeOf('--limit', limit, 'none') }),
     ...(free !== undefined && { freeBytes: sizeOf('--free', free, 'all') }),
     ...(ask !== undefined && {

@@ -56,7 +56,13 @@ const sliceShape = map(
 /** `pool` applies to `askAboveBytes` and `freeBytes`. Null removes the limit of that pool. */
 const cacheShape = map(
   {},
-  { pool: anyId, limitBytes: uint(), askAboveBytes: orNull(uint()), freeBytes: uint() },
+  {
+    pool: anyId,
+    limitBytes: uint(),
+    askAboveBytes: orNull(uint()),
+    freeBytes: uint(),
+    withSent: flag,
+  },
 );
 
 const LISTS = {
@@ -190,13 +196,13 @@ async function changeFile(
 }
 
 async function changeCache(
-  { pool, limitBytes, askAboveBytes, freeBytes: toFree }: ShapeType<typeof cacheShape>,
+  { pool, limitBytes, askAboveBytes, freeBytes: toFree, withSent }: ShapeType<typeof cacheShape>,
   { rockpool, fileLimits }: RequestContext,
 ): Promise<CacheUse> {
   if (limitBytes !== undefined) unwrap(await rockpool.setFileSettings({ cacheBytes: limitBytes }));
   if (askAboveBytes !== undefined) await setAskAbove(rockpool, askAboveBytes, pool);
   await fileLimits.load();
-  const freed = toFree === undefined ? {} : unwrap(await rockpool.freeUp(toFree, pool));
+  const freed = toFree === undefined ? {} : unwrap(await rockpool.freeUp(toFree, pool, withSent));
   const { settings, pools: _, ...use } = unwrap(await rockpool.storage());
   return {
     ...use,
