@@ -4,7 +4,7 @@ import { type ClientView, deliveryMark, type Id, type PoolView } from '@rockpool
 import { map } from '@rockpool/protocol';
 import { allPools } from '../../agent/pool-facts.ts';
 import { anyId, request, requestTable } from '../../agent/request.ts';
-import { waitForViewUpTo } from '../../agent/wait-for-view.ts';
+import { waitForView, waitForViewUpTo } from '../../agent/wait-for-view.ts';
 import { AgentError } from '../../platform/agent-errors.ts';
 import type { MailboxState } from './api.ts';
 
@@ -30,14 +30,25 @@ export const MAILBOX = requestTable({
   textLeft: request(map({ pool: anyId, entry: anyId }), async (text, context) => {
     const isLeft = await waitForViewUpTo(LEAVING_MS, context, context.gone, (view) => {
       const pool = poolIn(view, text.pool);
-      const entry = pool.entries.findLast(({ id }) => id === text.entry);
-      const mark = entry?.kind === 'text' ? deliveryMark(entry, pool) : undefined;
+      const mark = markOf(pool, text.entry);
       if (mark?.isLeft) return true;
       return mark === undefined || mark.isWithAll || isRefusing(pool) ? false : undefined;
     });
     return isLeft ?? false;
   }),
+  /** Waits until a recipient or the mailbox has the text. */
+  textConfirmed: request(map({ pool: anyId, entry: anyId }), (text, { rockpool, gone }) =>
+    waitForView(rockpool, gone, (view) => {
+      const mark = markOf(poolIn(view, text.pool), text.entry);
+      return mark === undefined || mark.state === 'here' ? undefined : null;
+    }),
+  ),
 });
+
+function markOf(pool: PoolView, entryId: Id) {
+  const entry = pool.entries.findLast(({ id }) => id === entryId);
+  return entry?.kind === 'text' ? deliveryMark(entry, pool) : undefined;
+}
 
 /** Whether there is no point in waiting for the mailbox. */
 export function isRefusing({ mailbox }: PoolView): boolean {

@@ -26,10 +26,12 @@ import { forwardMessage, MESSAGES } from './requests.ts';
 
 export const TEXT_HELP = 'the message, also without quotes; `-` reads it from standard input';
 
+const CONFIRM_SECONDS = '10';
+
 export const sayCommand = command({
   name: 'say',
   summary: 'sends a text message to a pool',
-  forms: ['TEXT --to [--whisper]', '- --to < FILE'],
+  forms: ['TEXT --to [--whisper] [--confirm]', '- --to < FILE'],
   terms: {
     TEXT: TEXT_HELP,
   },
@@ -42,16 +44,20 @@ export const sayCommand = command({
     'no-wait': {
       help: 'do not wait until the mailbox, or the one device that --to names, has the message',
     },
+    confirm: {
+      help: `exit with 4 unless a recipient or the mailbox has the message within --timeout, or ${CONFIRM_SECONDS} seconds; it then stays queued`,
+    },
     ...AGENT_OPTIONS,
   },
   notes: EXIT_CODES,
   run(context) {
     const { terminal, options, positionals } = context;
-    const { to, whisper, json } = options;
+    const { to, whisper, json, confirm } = options;
     if (to === undefined) throw new UsageError('--to POOL is missing');
     if (positionals.length === 0) {
       throw new UsageError('the text is missing; use - to read it from standard input');
     }
+    if (confirm && options['no-wait']) throw new UsageError('give either --confirm or --no-wait');
     let unfinished = '';
     const say = async (task: AgentTask) => {
       const { agent } = task;
@@ -59,7 +65,18 @@ export const sayCommand = command({
       const reader =
         whisper === undefined ? {} : { whisperTo: await readerOf(task, pool, whisper) };
       const waits = options['no-wait'] !== true;
-      const saying = { to: pool, words: positionals, json, waits, ...reader };
+      const confirmed = (entry: string) => {
+        unfinished = 'The message stays queued, and the agent delivers it later.';
+        return agent.request(MAILBOX.textConfirmed, { pool: pool.id, entry });
+      };
+      const saying = {
+        to: pool,
+        words: positionals,
+        json,
+        waits,
+        ...reader,
+        ...(confirm && { confirmed }),
+      };
       const { isLeft, ...said } = await sayText(context, task, saying);
       const { device } = pool;
       if (device === undefined || !waits || isLeft) return;
@@ -68,7 +85,8 @@ export const sayCommand = command({
       terminal.error(plainLine(`${device.name} has it.`));
       if (json === true) terminal.out(jsonLine({ event: 'delivered', ...said, device }));
     };
-    return withAgent(context, options, say, () => unfinished);
+    const timeout = options.timeout ?? (confirm ? CONFIRM_SECONDS : undefined);
+    return withAgent(context, { ...options, timeout }, say, () => unfinished);
   },
 });
 
@@ -78,6 +96,8 @@ interface Saying {
   readonly json: boolean | undefined;
   /** Whether to wait until the text is in the mailbox, if somebody is away. Default: yes. */
   readonly waits?: boolean;
+  /** Waits until somebody else has the text. */
+  readonly confirmed?: (entry: string) => Promise<unknown>;
   readonly replyTo?: string;
   readonly whisperTo?: string;
 }
@@ -86,13 +106,14 @@ interface Saying {
 export async function sayText(
   { terminal }: CommandContext,
   { agent, signal }: AgentTask,
-  { to, words, json, waits = true, ...addressing }: Saying,
+  { to, words, json, waits = true, confirmed, ...addressing }: Saying,
 ) {
   const { id, name, devices, device, hasMailbox } = to;
   const text = await textOf(words, terminal.input, signal);
   const sent = await agent.request(MESSAGES.say, { pool: id, text, ...addressing });
   const { entryId: entry, shortId, whisperTo, waitsFor = [] } = sent;
   if (entry === undefined) throw new AgentError('TEXT_EMPTY');
+  await confirmed?.(entry);
   const awaited = waitsFor.filter((recipient) => recipient.id === (device ?? recipient).id);
   const isAway = awaited.length > 0 || devices === 0 || whisperTo !== undefined;
   // The text is sent, so an interruption of this wait is no failure: a script would send it again.
@@ -107,6 +128,7 @@ export async function sayText(
   const whispered = whisperTo && `Whispered to ${whisperTo.name} in ${name}.`;
   if (isLeft)
     terminal.error(plainLine(`${whispered ?? `Sent to ${name}.`} It is left in the mailbox.`));
+  else if (devices === 0 && confirmed === undefined) terminal.error(plainLine(queuedMessage(name)));
   else terminal.error(plainLine(whispered ?? sentMessage(name, devices)));
   if (awaited.length > 0 && !isLeft) terminal.error(plainLine(deliveryInWords(awaited)));
   const said = { pool: { id, name }, entry };
@@ -137,7 +159,11 @@ function sentMessage(pool: string, devices: number): string {
   if (devices > 0) {
     return `Sent to ${pool}; ${countInWords(devices, 'other device is', 'other devices are')} online.`;
   }
-  return `Sent to ${pool}. No other device is online; the agent delivers the message later.`;
+  return `Sent to ${pool}.`;
+}
+
+function queuedMessage(pool: string): string {
+  return `Queued for ${pool}. No other device is online; the agent delivers the message later.`;
 }
 
 /** Rejects when `signal` aborts, because the input may never end. */
