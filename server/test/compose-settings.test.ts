@@ -1,4 +1,5 @@
 // The lines of a compose deployment's .env that are not settings of a node.
+
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { CommandContext, Environment } from '@rockpool/cli';
@@ -7,6 +8,7 @@ import t from 'tap';
 import { composeProblems } from '../src/cli/compose-problems.ts';
 import { configCommand } from '../src/cli/config-command.ts';
 import { refusedSettings } from '../src/cli/doctor-command.ts';
+import { nameProblems } from '../src/cli/dotenv-names.ts';
 import { loadConfig } from '../src/config.ts';
 import { LiveSettings } from '../src/live-settings.ts';
 import { BUCKET_VARIABLES, MAILBOX_VARIABLES } from '../src/mailbox/settings.ts';
@@ -141,4 +143,12 @@ t.test('the mailbox gets each of its settings, and the nodes get none', async (t
       name,
     );
   }
+});
+
+t.test("a setting of backups asks for a newer compose file than 0.3.0's", async (t) => {
+  const line = 'ROCKPOOL_MAILBOX_BACKUP_QUOTA=0';
+  t.match(nameProblems(line, { ROCKPOOL_MAILBOX_QUOTA: '' }, ''), [
+    /needs the compose file of this version/,
+  ]);
+  t.same(nameProblems(line, { ROCKPOOL_MAILBOX_BACKUP_QUOTA: '0' }, ''), []);
 });

@@ -3,6 +3,7 @@
 
 import type { Environment } from '@rockpool/cli';
 import { isVariable } from '../config-variables.ts';
+import { BUCKET_VARIABLES, MAILBOX_VARIABLES } from '../mailbox/settings.ts';
 
 /** A line's name, and the start of its value. */
 const LINES = /^[ \t]*(?:export[ \t]+)?([\w.-]+)[ \t]*[=:]?[ \t"']*([^\s#]?)/gm;
@@ -11,6 +12,8 @@ const SHARED_PREFIX = /^(MACHINES?|RELAY|STUN)_/i;
 /** A name with more wrong, missing or added letters is taken for another name. */
 const EDITS_MAX = 2;
 const COMPOSE_NAMES = ['COMPOSE_FILE', 'COMPOSE_PROJECT_NAME'];
+/** The compose file of this version passes all of these on. */
+const OF_MAILBOX: readonly string[] = Object.values({ ...MAILBOX_VARIABLES, ...BUCKET_VARIABLES });
 const NEEDED_FILES = new Map([
   ['MACHINE_ADDRESS', 'docker-compose.yml:machines.yml'],
   ['CLUSTER_SECRET', 'docker-compose.yml:machines.yml:further-machine.yml'],
@@ -34,6 +37,8 @@ export function nameProblems(content: string, env: Environment, ownFiles: string
       return `${name} in .env has no effect without the line COMPOSE_FILE=${files}`;
     }
     if (env[name] !== undefined || known.includes(name) || usedByOperator.has(name)) return [];
+    if (OF_MAILBOX.includes(name))
+      return `${name} in .env needs the compose file of this version: see docs/operating/upgrade.md`;
     const meant = closest(name.toUpperCase(), known);
     const hint = meant === undefined ? '' : `. Did you mean ${meant}?`;
     if (isVariable(name)) {
