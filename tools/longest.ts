@@ -4,7 +4,6 @@
 /** Files of e2e/journeys. */
 export const LONGEST_JOURNEYS = [
   'released-data',
-  'versions',
   'power-cuts',
   'mailbox',
   'locked-phones',

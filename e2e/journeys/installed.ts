@@ -37,7 +37,8 @@ journey(
       await update(test, ada, program, directory);
       await offline(test, ada, directory);
     };
-    await runOnServers(await MixedCluster.start(program), steps);
+    // The app must get everything from a member or an export. The journey restore gets it from the servers.
+    await runOnServers(await MixedCluster.start(program, NODES, { hasMailbox: false }), steps);
   },
 );
 

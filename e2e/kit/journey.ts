@@ -61,8 +61,8 @@ export const journey = base.extend<Fixtures, WorkerOptions>({
 
 /**
  * `.ci/run` runs the tier `ci`, and `npm run nightly` the other. `features` names the folders in the clients' `features/`
- * whose main job the journey does; `npm run check` demands a journey of the tier `ci` for each. One that `runsAlone` judges sound or
- * video in real time, which other journeys would disturb.
+ * whose main job the journey does; `npm run check` demands a journey of the tier `ci` for each. One that `runsAlone` makes sound,
+ * video or load in real time, which other journeys would disturb.
  */
 export function tags(about: {
   tier: 'ci' | 'nightly';
