@@ -1,4 +1,5 @@
 // Opens rare.json.br of each released commit. The engine is judged only by its view, its actions and its ports.
+
 import { X509Certificate } from 'node:crypto';
 import { type BigIntStats, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -12,6 +13,7 @@ import { serviceOf } from '../../cli/src/service/services.ts';
 import { stateOf } from '../../cli/src/service/unit-file.ts';
 import { loadUnread } from '../../clients/core/src/pool/unread/stored-unread.ts';
 import { isLeft } from '../../clients/core/testing/apart.ts';
+import { joinsUnasked } from '../../clients/desktop/src/agent/joins-unasked.ts';
 import { LostOriginals } from '../../clients/desktop/src/features/files/lost-originals.ts';
 import { OwnReceiver } from '../../clients/desktop/src/features/nearby/own-receiver.ts';
 import { FormerVersions } from '../../clients/desktop/src/features/shared-folders/former-versions.ts';
@@ -93,6 +95,8 @@ for (const [commit, forms] of rare.rareSamples()) {
     const nearby = new OwnReceiver(a.device.platform(), a.rockpool, () => {});
     await nearby.load();
     t.has(await nearby.answer({}), { directory: '/srv/in' });
+    const hasChosen = (await a.device.store.get('agent/joinsUnasked')) !== undefined;
+    t.equal(await joinsUnasked(a.device.store), !hasChosen);
     await a.stop();
   });
 

@@ -2,6 +2,7 @@ import { globSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import t from 'tap';
+import { joinsUnasked } from '../../clients/desktop/src/agent/joins-unasked.ts';
 import { Folder } from '../../clients/desktop/src/features/shared-folders/folder.ts';
 import { loadSettings } from '../../clients/desktop/src/features/shared-folders/folder-settings.ts';
 import { FOLDER_TIMING } from '../../clients/desktop/src/features/shared-folders/limits.ts';
@@ -24,6 +25,16 @@ for (const commit of ReleasedData.commits()) {
     t.ok(unpacked.length > files.length);
     for (const { parentPath, name } of unpacked) await writeFile(join(parentPath, name), 'changed');
     t.same(await digests(), before);
+  });
+
+  t.test(`an agent of ${commit} joins unasked only if it did`, async (t) => {
+    const { agent } = await ReleasedData.unpack(commit, shortDirectory(t));
+    const opened = await openDeviceStore(await openDataDirectory(agent), t.error);
+    const store = opened.rows(ROW_KIND.engine);
+    const did = ![FIRST_RELEASE, 'b3f8dd52', '08f46f77'].includes(commit);
+    t.equal(await joinsUnasked(store), did);
+    t.same([await joinsUnasked(store, !did), await joinsUnasked(store)], [!did, !did]);
+    await opened.close();
   });
 
   if (commit === FIRST_RELEASE) continue;

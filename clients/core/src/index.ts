@@ -177,6 +177,7 @@ export { CONFIRMATIONS_MAX, KEPT_DAYS_MAX } from './pool/limits.ts';
 export type { LivePeer } from './pool/live/topic.ts';
 export { isUnread } from './pool/unread/is-unread.ts';
 export type { SendOptions } from './pool/write-message.ts';
+export { isStoreBefore040 } from './records/logs/record-index.ts';
 export type * from './released-types.ts';
 export type { Rockpool } from './rockpool.ts';
 export {
@@ -197,7 +198,12 @@ export { changeInWords } from './view/change-in-words.ts';
 export type { Arrival, ClientView, NodeView, Notice, ServerView, Stage } from './view/client.ts';
 export { DEFAULT_RULES } from './view/default-rules.ts';
 export { deliveryInWords } from './view/delivery-in-words.ts';
-export { deviceInWords, findMemberDevice, type MemberDevice } from './view/device-in-words.ts';
+export {
+  deviceInWords,
+  findMemberDevice,
+  gainedByUpdate,
+  type MemberDevice,
+} from './view/device-in-words.ts';
 export type {
   Entry,
   FileEntry,

@@ -122,7 +122,7 @@ t.test('a reader that is too far behind is told once, and other pools do not cou
     ({ kind: 'entry', pool: { id: pool }, entry: { id, kind: 'text', timeMs: 1 } }) as News;
   const { signal } = new AbortController();
   await Promise.all([journal.open('slow', 0), journal.open('choosy', 0)]);
-  const chosen = journal.next('choosy', 'wanted', signal);
+  const chosen = journal.next('choosy', (it) => it === 'wanted', signal);
   for (const id of ['0', '1', '2', '3', '4']) {
     await journal.add([news('other', id)], 0);
     await new Promise(setImmediate);
@@ -130,7 +130,10 @@ t.test('a reader that is too far behind is told once, and other pools do not cou
   await journal.add([news('wanted', '5')], 0);
   t.equal((await chosen).note.entry, '5');
   const restarted = await EventJournal.load(store, 3);
-  await t.rejects(restarted.next('slow', undefined, signal), { code: 'EVENTS_LOST' });
-  t.equal((await restarted.next('slow', undefined, signal)).note.entry, '3');
+  await t.rejects(
+    restarted.next('slow', () => true, signal),
+    { code: 'EVENTS_LOST' },
+  );
+  t.equal((await restarted.next('slow', () => true, signal)).note.entry, '3');
   t.equal((await store.list('agent/events/')).length, 3);
 });

@@ -148,6 +148,7 @@ devices.renewed = await ada.keep();
 ada.kind = 'anchor';
 await interrupt('account', 'replacing');
 
+await (await load('clients/desktop/src/agent/joins-unasked')).joinsUnasked(ada.store, false);
 rare.fakeNearbyNetwork();
 const { OwnReceiver } = await load('clients/desktop/src/features/nearby/own-receiver');
 await session([ada], async (a) => {

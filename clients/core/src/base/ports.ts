@@ -389,6 +389,8 @@ export interface Platform {
    * the platform must first remove the rows that begin with `SUMMARY_ROWS`.
    */
   readonly poolsSleep?: true;
+  /** [CHAT-9] New chats and pools stay requests, and the first messages of a chat come as whispers, as on 0.3.0. */
+  readonly joinsOnRequest?: true;
   /** What the device is called until a person names it, such as `Firefox on Windows`. */
   readonly deviceName?: string;
   /** The URL fragment with which the page was opened, without `#`; empty if there was none. */

@@ -11,7 +11,7 @@ import {
   saveProfile,
 } from '../identity/account.ts';
 import type { NameTag } from '../pool/members/people.ts';
-import { OWN_PROGRAM } from '../pool/members/programs.ts';
+import { ownProgram } from '../pool/members/programs.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
 
 export interface OwnNamesHost {
@@ -102,10 +102,11 @@ export class OwnNames {
 
   /** [REC-17] It comes before the names, so that a name without it shows a released program. */
   async #shareProgram(room: PoolRoom): Promise<void> {
-    if (room.programs.isNamedAsOwn(room.deviceId)) return;
+    const program = ownProgram(this.#host.platform);
+    if (room.programs.isNamedAs(room.deviceId, program)) return;
     const writing =
       this.#programWrites.get(room) ??
-      room.writeSecond('program', OWN_PROGRAM).finally(() => this.#programWrites.delete(room));
+      room.writeSecond('program', program).finally(() => this.#programWrites.delete(room));
     this.#programWrites.set(room, writing);
     await writing;
   }

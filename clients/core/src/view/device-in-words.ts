@@ -2,7 +2,7 @@
 
 import type { DeviceKind } from './account.ts';
 import type { Id } from './entries.ts';
-import type { MemberView } from './pool.ts';
+import type { Ability, DeviceView, MemberView } from './pool.ts';
 
 export interface MemberDevice {
   readonly deviceId: Id;
@@ -41,4 +41,15 @@ export function deviceInWords(device: MemberDevice | undefined): string {
   if (device === undefined) return 'another device';
   const name = device.name ?? KINDS[device.kind];
   return device.isMine ? `your ${name}` : `${device.person.name} (${name})`;
+}
+
+/**
+ * What an update would let these devices do. One that names its version lacks `chats` only by its person's choice.
+ * @internal
+ */
+export function gainedByUpdate(devices: readonly DeviceView[]): readonly Ability[] {
+  const gained = devices.flatMap(({ lacks = [], version }) =>
+    lacks.filter((it) => it !== 'chats' || version === undefined),
+  );
+  return [...new Set(gained)];
 }

@@ -8,7 +8,12 @@ import type {
   OpenInviteView,
   PoolView,
 } from '@rockpool/client-core';
-import { findMemberDevice, mayLackOwnMessages, unsentIn } from '@rockpool/client-core';
+import {
+  findMemberDevice,
+  gainedByUpdate,
+  mayLackOwnMessages,
+  unsentIn,
+} from '@rockpool/client-core';
 import { AgentError } from '../platform/agent-errors.ts';
 import type { AgentProgress } from './control-messages.ts';
 import type { Connection, Named, ReportSummary } from './pool-events.ts';
@@ -133,7 +138,7 @@ export function poolMembers(pool: PoolView): PoolMembers {
     members: pool.members.map((member) => {
       const { userId: id, name, role, isMe, online, inviteId } = member;
       const connections = connectionsOf(member, pool);
-      const lacks = [...new Set(member.devices.flatMap(({ lacks = [] }) => lacks))].filter(
+      const lacks = gainedByUpdate(member.devices).filter(
         (ability) => ability !== 'mailbox' || pool.mailbox?.isOn,
       );
       return {

@@ -11,6 +11,7 @@ import {
 } from '@rockpool/cli';
 import { bytesInWords, countInWords, type Platform, type StorageUse } from '@rockpool/client-core';
 import { chooseMode } from '../agent/always-on-settings.ts';
+import { joinsUnasked } from '../agent/joins-unasked.ts';
 import { runAgent } from '../agent/run-agent.ts';
 import type { AgentFeature, LoadedFeatures } from '../agent/running-features.ts';
 import { loadForAgent } from '../agent/running-features.ts';
@@ -35,7 +36,7 @@ export const agentCommand = (features: readonly AgentFeature[]): Subcommand =>
     summary:
       'makes this machine a device of yours, without a browser; the first start adds it to your account',
     forms: [
-      '[--server] [--data] [--hide-address] [--direct-port] [--json] [--verbose]',
+      '[--server] [--data] [--hide-address] [--join-unasked] [--direct-port] [--json] [--verbose]',
       '--always-on [--for-everybody] [--disk-limit]',
       '--sign-out [--server] [--data]',
     ],
@@ -51,6 +52,10 @@ export const agentCommand = (features: readonly AgentFeature[]): Subcommand =>
       'hide-address': {
         value: 'yes|no',
         help: 'yes: connect only through the relay of your server, so that other people do not learn the network address of this device; saved for later starts',
+      },
+      'join-unasked': {
+        value: 'yes|no',
+        help: 'no: join no chat or pool by itself, and get private messages as whispers; saved for later starts (default: yes, but no after an update from 0.3.0 or earlier)',
       },
       'direct-port': {
         value: 'PORT',
@@ -74,7 +79,8 @@ export const agentCommand = (features: readonly AgentFeature[]): Subcommand =>
     async run(context) {
       const { env, terminal, stopped, options } = context;
       const alwaysOn = readAlwaysOn(options, env);
-      const hideAddress = yesOrNo(options['hide-address']);
+      const hideAddress = yesOrNo('--hide-address', options['hide-address']);
+      const joins = yesOrNo('--join-unasked', options['join-unasked']);
       const directPort = readDirectPort(options['direct-port'], env);
       const stop = new AbortController();
       void stopped.then(() => stop.abort());
@@ -91,6 +97,7 @@ export const agentCommand = (features: readonly AgentFeature[]): Subcommand =>
           json: options.json === true,
           isVerbose: options.verbose === true,
           hideAddress,
+          joins,
           directPort,
           alwaysOn,
           stop,
@@ -114,15 +121,16 @@ interface AgentStart {
   readonly isVerbose: boolean;
   /** Undefined: keep the saved setting. */
   readonly hideAddress: boolean | undefined;
+  readonly joins: boolean | undefined;
   readonly directPort: number | 'off';
   readonly alwaysOn: AlwaysOnChoice;
   readonly stop: AbortController;
 }
 
-function yesOrNo(text: string | undefined): boolean | undefined {
+function yesOrNo(option: string, text: string | undefined): boolean | undefined {
   if (text === undefined) return undefined;
   if (text === 'yes' || text === 'no') return text === 'yes';
-  throw new UsageError('--hide-address takes yes or no');
+  throw new UsageError(`${option} takes yes or no`);
 }
 
 async function run(
@@ -146,9 +154,10 @@ async function run(
       const warning = await directPortWarning(platform, start.directPort);
       if (warning !== undefined) terminal.error(warning);
       const mode = await chooseMode(platform.store, start.alwaysOn);
+      const joins = await joinsUnasked(platform.store, start.joins);
       try {
         await runAgent({
-          platform,
+          platform: joins ? platform : { ...platform, joinsOnRequest: true },
           dataDirectory,
           features,
           screen,

@@ -36,6 +36,7 @@ export class Joiner {
     if (!this.mayAct || !this.mayTry(invite)) return false;
     const chat = kind === 'chat' ? this.#list.with(other) : undefined;
     if (chat) return 1 + chat.others.filter(({ room }) => room.isMember).length < CHAT_POOLS_MAX;
+    if (this.#engine.platform.joinsOnRequest) return false;
     const shared = this.#list.pool(sharedId);
     // A join would tell the usual name to somebody who may know only the other one.
     if (!shared?.room.isMember || !shared.has(other) || shared.hasAlias) return false;

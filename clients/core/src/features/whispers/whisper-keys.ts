@@ -152,7 +152,17 @@ export class WhisperKeys {
     if (content === 'newer') return content;
     const other = isOwn ? toHex(content.to) : author;
     const sealedFor = await this.#sealedFor(record, tag, other);
-    this.readers.add({ position: positionOf(record), ...sealedFor, tag, key, isOwn, other });
+    const isEstimated = isOwn && found.isStored && sealedFor.sureSeq !== undefined;
+    const isOf030 = isEstimated && (await this.#isOf030(tag));
+    this.readers.add({
+      position: positionOf(record),
+      ...sealedFor,
+      isOf030,
+      tag,
+      key,
+      isOwn,
+      other,
+    });
     return content;
   }
 
@@ -242,6 +252,14 @@ export class WhisperKeys {
     const seqAt = (ms: number) => links.findLastIndex(({ time }) => time <= ms);
     const sureSeq = mayBeOldest ? 0 : Math.max(0, seqAt(header.ms - UNHEARD_DEVICE_MS));
     return { seq: seqAt(header.ms), sureSeq, timeMs: header.ms };
+  }
+
+  /** Whether 0.3.0 has opened this whisper here. Only the first start after the update can tell, so that notes it. */
+  async #isOf030(tag: Bytes): Promise<boolean> {
+    const { logs, host } = this.#room;
+    const key = `${rowKeys.sealedFor(tag)}/0.3.0`;
+    if (logs.wasOf030) host.writer.putUnawaited(key, encodeCbor({ v: 1 }));
+    return logs.wasOf030 || (await this.#platform.store.get(key)) !== undefined;
   }
 
   /**

@@ -13,6 +13,8 @@ export interface Seal {
   readonly seq: number;
   /** Set if `seq` is an estimate. The writer may not have known the devices that arrived after this link. */
   readonly sureSeq?: number;
+  /** 0.3.0 has marked it by the estimate. An update takes no mark back, but grants go by `sureSeq`. */
+  readonly isOf030?: boolean;
   /** When a whisper was written. Keys that had expired by then got no slot. */
   readonly timeMs?: number;
 }

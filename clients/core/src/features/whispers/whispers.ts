@@ -171,7 +171,9 @@ class Whispers implements PoolPart, PrivateMessages, RecordReader {
     const { host, authors, members, peers, entries, programs } = this.#room;
     const { holders } = entries;
     const deviceInUse = (device: string) => members.deviceInUse(device, host.session.nowMs());
-    const seals = this.#keys.readers.sealsOf(position);
+    const seals = this.#keys.readers
+      .sealsOf(position)
+      .map((it) => (it.isOf030 ? { ...it, sureSeq: it.seq } : it));
     const holding = holders.devicesWith(...position).filter((it) => authors.userOf(it) === to);
     // Somebody who has left is known only by their devices.
     const former = members.device(holding[0] ?? '')?.user;

@@ -2,6 +2,7 @@
 // device is away.
 
 import { toHex, VERSION } from '@rockpool/protocol';
+import type { Platform } from '../../base/ports.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import type { NewestRecords, NewestRule, RecordReader } from '../../records/readers.ts';
@@ -13,7 +14,10 @@ interface Program {
 }
 
 /** The body of this device's record. */
-export const OWN_PROGRAM = { v: 1, version: VERSION, abilities: ABILITIES } as const;
+export function ownProgram({ joinsOnRequest }: Pick<Platform, 'joinsOnRequest'>) {
+  const abilities = ABILITIES.filter((it) => it !== 'chats' || !joinsOnRequest);
+  return { v: 1, version: VERSION, abilities } as const;
+}
 
 /** Devices are hex throughout. */
 export interface ProgramsHost {
@@ -69,10 +73,10 @@ export class Programs implements RecordReader {
     return isNamed || this.#shown.has(`${ability} ${device}`);
   }
 
-  /** Whether the device's newest record says what this device would write. */
-  isNamedAsOwn(device: string): boolean {
+  /** Whether the device's newest record names this program. */
+  isNamedAs(device: string, program: Program): boolean {
     const { version, abilities = [] } = this.#named.of(device) ?? {};
-    return version === VERSION && abilities.join() === ABILITIES.join();
+    return version === program.version && abilities.join() === program.abilities.join();
   }
 
   /** Empty for a device of which nothing is known yet. */

@@ -45,6 +45,10 @@ export class PoolLog {
     this.#received = new ReceivedRecords(host, this.#held, this.#own, this.loose, this.#vouched);
   }
 
+  get wasOf030(): boolean {
+    return this.#held.index.wasOf030;
+  }
+
   /** Reads the newest record of each log. */
   async load(): Promise<void> {
     await this.#own.load();

@@ -194,6 +194,11 @@ export class PoolLogs {
     this.reader.show(this.#shownLoose().filter((record) => record.logKey === logKey));
   }
 
+  /** Whether 0.3.0 was the last to open this pool. */
+  get wasOf030(): boolean {
+    return this.#second.wasOf030;
+  }
+
   #shownLoose(): readonly HeldRecord[] {
     return [...this.#second.loose.shown(), ...this.#first.loose.shown()];
   }

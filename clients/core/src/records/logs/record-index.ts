@@ -8,7 +8,6 @@ import {
   decodeCbor,
   encodeCbor,
   map,
-  oneOf,
   uint,
   vectorEntryShape,
 } from '@rockpool/protocol';
@@ -30,6 +29,10 @@ export type Mark = 'state' | 'file' | 'open' | 'board';
 
 /** A change of a released kind's mark needs a higher number, so that the index is built again. */
 const VERSIONS = { first: 7, second: 9 + KINDS_VERSION } as const;
+const SECOND_VERSION_OF_020 = 7;
+/** 9, and the version of that release's kinds. */
+const SECOND_VERSION_OF_030 = 26_581_013;
+const lengthShape = map({ v: uint(), length: uint() });
 const MARK_ROW = encodeCbor({ v: 1 });
 const ROW_BYTES_MAX = 128;
 const firstReleaseNamesShape = array(vectorEntryShape, 2_000);
@@ -41,7 +44,21 @@ export function markOf({ header, wire }: HeldRecord): Mark | undefined {
   return mark ?? (isState && 'state');
 }
 
+/**
+ * Whether a release up to 0.3.0 was the last to open pools with this store. Later ones index a record of their own in each.
+ * @internal
+ */
+export async function isStoreBefore040(store: StorePort): Promise<boolean> {
+  const isNewer = (await store.list('indexed2/')).some(([, row]) => {
+    const decoded = decodeCbor(row, lengthShape, ROW_BYTES_MAX);
+    return !decoded.ok || ![SECOND_VERSION_OF_020, SECOND_VERSION_OF_030].includes(decoded.value.v);
+  });
+  return !isNewer && (await store.list('log/')).length > 0;
+}
+
 export class RecordIndex {
+  /** True only until the pool closes, because the index is built anew. */
+  wasOf030 = false;
   /** By log: the number of records at its start that are in the index. The first release writes records without indexing them. */
   readonly lengths = new Map<string, number>();
   readonly #store: StorePort;
@@ -56,10 +73,12 @@ export class RecordIndex {
 
   async load(): Promise<void> {
     const { indexed } = this.#keys;
-    const lengthShape = map({ v: oneOf(this.#version), length: uint() });
     for (const [key, row] of await this.#store.list(indexed)) {
       const decoded = decodeCbor(row, lengthShape, ROW_BYTES_MAX);
-      if (decoded.ok) this.lengths.set(key.slice(indexed.length), decoded.value.length);
+      if (!decoded.ok) continue;
+      const { v, length } = decoded.value;
+      if (v === this.#version) this.lengths.set(key.slice(indexed.length), length);
+      this.wasOf030 ||= v === SECOND_VERSION_OF_030;
     }
   }
 

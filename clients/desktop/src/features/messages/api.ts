@@ -13,6 +13,8 @@ export interface MessageOptions {
 }
 
 export interface EventOptions extends MessageOptions {
+  /** With `pool`: also what happens from now on in the private chats with its current members. */
+  readonly chats?: boolean | undefined;
   /**
    * A name for this program. The agent keeps events for it from the first call on, and a later call goes on with the event
    * that was not finished. Not together with `since` or `last`.

@@ -37,6 +37,7 @@ export const feedShape = map(
    */
   {
     pool: anyId,
+    chats: flag,
     sinceMs: uint(),
     after: anyId,
     last: uint(),

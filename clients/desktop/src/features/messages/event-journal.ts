@@ -120,7 +120,7 @@ export class EventJournal {
   }
 
   /** Waits for the reader's next note, and does not move past it. Rejects once with EVENTS_LOST if notes were dropped. */
-  async next(name: string, pool: string | undefined, gone: AbortSignal) {
+  async next(name: string, isWanted: (pool: string) => boolean, gone: AbortSignal) {
     for (;;) {
       gone.throwIfAborted();
       const from = this.#readers.get(name);
@@ -132,7 +132,7 @@ export class EventJournal {
       const [end, grown] = [this.#end, this.#grown.promise];
       for (let position = from; position < end; position += 1) {
         const note = this.#notes[position - this.#first];
-        if (note !== undefined && note.pool === (pool ?? note.pool)) return { position, note };
+        if (note !== undefined && isWanted(note.pool)) return { position, note };
       }
       await this.advance(name, end);
       await untilAborted(grown, gone);

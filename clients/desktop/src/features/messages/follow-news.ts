@@ -9,9 +9,21 @@ import { EntryReport, type News } from '../../agent/report-entries.ts';
 /** A message's reply reference and mentions are separate records, which arrive a moment after the message. */
 export const NOTES_WAIT_MS = 250;
 
-export interface Follower {
+export interface Followed {
   /** Without it, all pools are followed. */
   readonly pool?: Id | undefined;
+  /** Also the private chats with those who are members of that pool now. */
+  readonly chats?: boolean | undefined;
+}
+
+export function isFollowed({ pool, chats }: Followed, { pools }: ClientView, id: Id): boolean {
+  if (id === (pool ?? id)) return true;
+  const partner = chats && pools.find((it) => it.id === id)?.chat?.partner.userId;
+  const members = partner ? pools.find((it) => it.id === pool)?.members : undefined;
+  return members?.some(({ userId }) => userId === partner) === true;
+}
+
+export interface Follower extends Followed {
   readonly sinceMs?: number | undefined;
   /** With this function, the first view is news too. It chooses among the entries that earlier runs have stored. */
   readonly wasMissed?: ((entry: Entry) => boolean) | undefined;
@@ -27,7 +39,7 @@ export function followNews(
   follower: Follower,
 ): void {
   const { rockpool, view: first, gone, events } = source;
-  const { pool: only, sinceMs = 0, wasMissed } = follower;
+  const { sinceMs = 0, wasMissed } = follower;
   gone.throwIfAborted();
   const report = new EntryReport(sinceMs, events, 'with own entries');
   const seen = new WeakSet(allPools(first).map(({ lateChanges = [] }) => lateChanges));
@@ -36,7 +48,8 @@ export function followNews(
     const view = rockpool.view();
     for (const pool of allPools(view)) {
       const { id, lateChanges } = pool;
-      if (lateChanges === undefined || seen.has(lateChanges) || id !== (only ?? id)) continue;
+      if (lateChanges === undefined || seen.has(lateChanges) || !isFollowed(follower, view, id))
+        continue;
       seen.add(lateChanges);
       lateRead = lateRead
         .then(async () => follower.onLateChanges(await lateChangesOf(source, pool, sinceMs)))
@@ -44,7 +57,7 @@ export function followNews(
     }
     follower.onView(
       view,
-      report.update(view).filter((it) => it.pool.id === (only ?? it.pool.id)),
+      report.update(view).filter((it) => isFollowed(follower, view, it.pool.id)),
     );
   };
   gone.addEventListener('abort', rockpool.subscribe(update));

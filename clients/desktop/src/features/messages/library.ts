@@ -63,12 +63,12 @@ function events(connections: Connections, options: EventOptions) {
   const release = () => agent && connections.release(agent);
   const opening = connections.inTurn(async () => {
     agent = await connections.open();
-    const { resume: name, pool, since, last } = options;
+    const { resume: name, pool, chats, since, last } = options;
     if (name === undefined) return feedOf(agent, options, true);
     if ((since ?? last) !== undefined)
       throw new AgentError('ARGUMENT_WRONG', 'resume goes with neither since nor last.');
     const only = pool === undefined ? pool : (await chosenPool(agent, pool)).id;
-    return resumeFeed(agent, { name, pool: only }, connections);
+    return resumeFeed(agent, { name, pool: only, ...(chats && { chats }) }, connections);
   });
   opening.catch(release);
   return (async function* (): AsyncGenerator<PoolEvent> {
@@ -84,7 +84,7 @@ function events(connections: Connections, options: EventOptions) {
 
 async function feedOf(
   agent: AgentConnection,
-  options: MessageOptions,
+  options: EventOptions,
   follow: boolean,
   words?: string,
 ) {
@@ -95,6 +95,7 @@ async function feedOf(
     ...(since !== undefined && startOf(since)),
     ...(last !== undefined && { last }),
     ...(words !== undefined && { words }),
+    ...(options.chats && { chats: true }),
     follow,
   });
 }

@@ -11,6 +11,7 @@ import { allPools } from '../../agent/pool-facts.ts';
 import type { News } from '../../agent/report-entries.ts';
 import {
   anyId,
+  flag,
   type RequestContext,
   request,
   requestTable,
@@ -19,7 +20,7 @@ import {
 import { waitForViewUpTo } from '../../agent/wait-for-view.ts';
 import { failureOf } from '../../platform/failure.ts';
 import type { Note } from './event-journal.ts';
-import { NOTES_WAIT_MS } from './follow-news.ts';
+import { type Followed, isFollowed, NOTES_WAIT_MS } from './follow-news.ts';
 
 const RECONNECT_MS = 500;
 const readerName = typedText(100);
@@ -28,18 +29,23 @@ const readerName = typedText(100);
 const keyOf = (name: string, pool = '') => `${pool}/${name}`;
 
 export const RESUMING = requestTable({
-  resume: request(map({ name: readerName }, { pool: anyId }), ({ name, pool }, { journal }) =>
-    journal.open(keyOf(name, pool)),
+  resume: request(
+    map({ name: readerName }, { pool: anyId, chats: flag }),
+    ({ name, pool }, { journal }) => journal.open(keyOf(name, pool)),
   ),
   /** `handled` is the position of the event that the program got last. */
   resumedEvent: request(
-    map({ name: readerName }, { pool: anyId, handled: uint() }),
-    async ({ name, pool, handled }, context): Promise<{ position: number; event: PoolEvent }> => {
+    map({ name: readerName }, { pool: anyId, chats: flag, handled: uint() }),
+    async (
+      { name, pool, chats, handled },
+      context,
+    ): Promise<{ position: number; event: PoolEvent }> => {
       const { journal, gone, events } = context;
       const key = keyOf(name, pool);
       if (handled !== undefined) await journal.advance(key, handled + 1);
+      const isWanted = (id: string) => isFollowed({ pool, chats }, context.rockpool.view(), id);
       for (;;) {
-        const { position, note } = await journal.next(key, pool, gone);
+        const { position, note } = await journal.next(key, isWanted, gone);
         await waitForDetails(note, context);
         const news = await newsOf(note, context);
         if (news !== undefined) return { position, event: eventOf(news, events) };
@@ -86,7 +92,7 @@ export interface Reconnecting {
 /** Resolves when the agent notes events for this reader. The events wait for the agent whenever it is away. */
 export async function resumeFeed(
   first: AgentConnection,
-  reader: { readonly name: string; readonly pool?: string | undefined },
+  reader: Followed & { readonly name: string },
   connections: Reconnecting,
 ) {
   await first.request(RESUMING.resume, reader);

@@ -1,6 +1,7 @@
 // Adds this computer to an account. The passkey works only in a browser at the server's address, so the person confirms there.
 
 import { createRockpool, type Rockpool } from '@rockpool/client-core';
+import { joinsUnasked } from '../../../agent/joins-unasked.ts';
 import { pairDevice } from '../../../agent/pair-device.ts';
 import { waitForViewUpTo } from '../../../agent/wait-for-view.ts';
 import { systemKeyring } from '../../../platform/adapters/keyring.ts';
@@ -33,6 +34,8 @@ export async function joinAccount(joining: Joining): Promise<void> {
   });
   const rockpool = createRockpool(platform);
   const join = async () => {
+    // A store that this short run leaves half filled must not pass for that of an earlier release.
+    await joinsUnasked(platform.store);
     const engine = { rockpool, clock: platform.clock };
     void questions.show({ kind: 'looking', host: new URL(origin).host });
     const isOnline = await waitForViewUpTo(SERVER_WAIT_MS, engine, questions.closed, (view) =>

@@ -1,6 +1,6 @@
 // Who has to update, and for what.
 
-import type { MemberView, PoolView } from '@rockpool/client-core';
+import { gainedByUpdate, type MemberView, type PoolView } from '@rockpool/client-core';
 import { listInWords } from '../../../ui/words.ts';
 import { t } from './texts.ts';
 
@@ -18,7 +18,7 @@ export function updateFirst(
 
 /** For example "Needs an update for the mailbox". Undefined if the member's devices lack nothing that this pool uses. */
 export function needsUpdate({ devices }: MemberView, hasMailbox: boolean): string | undefined {
-  const lacks = [...new Set(devices.flatMap(({ lacks = [] }) => lacks))];
+  const lacks = gainedByUpdate(devices);
   const used = lacks.filter((it) => hasMailbox || it !== 'mailbox');
   if (used.length === 0) return undefined;
   return t('update.needed', { uses: listInWords(used.map((it) => t(`update.for.${it}`))) });
