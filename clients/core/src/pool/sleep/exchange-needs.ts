@@ -1,12 +1,13 @@
 // [MESH-10] Whether this device has something for another one in a pool, or may get something from it.
 
-import { deviceOf } from '../../records/logs/device-log.ts';
 import type { PoolRoom } from '../pool-room.ts';
 
-/** Only the device's (hex) own word counts, because a connection seems open long after a phone has stopped the page. */
+/**
+ * Only the device's (hex) own word counts, because a connection seems open long after a phone has stopped the page. That holds
+ * for its own logs too, since it may have lost what it wrote.
+ */
 export function hasAllRecords({ logs, entries }: PoolRoom, device: string): boolean {
   for (const { key } of logs.logs()) {
-    if (deviceOf(key) === device) continue;
     if (entries.holders.lengthOn(device, key) < logs.confirmedLength(key)) return false;
   }
   return true;
