@@ -213,6 +213,7 @@ export class SignedIn implements SignIn {
     this.sleep.onOpened(room, slept);
     this.connected.onOpened(room);
     if (slept === undefined || slept.dueMs <= engine.session.nowMs()) room.activate();
+    room.keeping.resume();
     room.valuesChanged();
     room.readMembers();
     this.#showOnScreen(room);

@@ -150,10 +150,10 @@ export class PoolRoom {
     this.#readers.push(this.rules);
     this.keeping = new Keeping({
       ...{ scope, writer, session, pool, authors, logs },
-      device: this.deviceId,
-      rules: this.rules,
+      ...{ device: this.deviceId, rules: this.rules },
       firstLogsCite: () => this.levelOne.head()[0],
       isBehind: () => this.peers.sync.isBehind,
+      hasUnreadBox: () => this.#hasUnreadBox,
       onExpired: (beforeMs) => this.#onExpired(beforeMs),
       onWithheld: () => this.entries.removeWithheldLines(),
     });
@@ -244,6 +244,12 @@ export class PoolRoom {
         this.changed();
       },
     });
+  }
+
+  /** A passive room reads no box. Whether a room is passive is decided only when the engine lists it. */
+  get #hasUnreadBox(): boolean {
+    if (!this.isMember || (this.isPassive && this.host.rooms.has(this.id))) return false;
+    return [...this.parts.values()].some((part) => part.isBehind?.() || part.lacksOlder?.());
   }
 
   #onExpired(beforeMs: number): void {

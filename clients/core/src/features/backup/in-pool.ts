@@ -49,6 +49,7 @@ export class BackupInPool implements PoolPartOf<typeof backup> {
       () => this.#onSwitched(),
     );
     this.#visit = new Visit(this.#parts, () => {
+      host.room.keeping.resume();
       if (!this.#isAwaited || this.#visit.waitsForKey || this.#parts.fetcher.hasGap) return;
       this.#isAwaited = false;
       host.room.host.followUpRemovalsSoon();

@@ -63,6 +63,7 @@ export class MailboxInPool implements PoolPartOf<typeof mailbox>, Watched {
         if (isFirst || !own.isWaiting) void own.run();
       },
       onFetched: (hasNews) => {
+        room.keeping.resume();
         this.#writer.tasks.upkeep.runAfter(hasNews ? 0 : CONFIRMATION_WAIT_MS);
         this.#writer.tasks.files.runAfter(0);
         if (hasNews && !this.#isCatchingUp) room.host.followUpRemovalsSoon();

@@ -22,7 +22,12 @@ import { RECORD_LOGS_MAX } from '../../records/limits.ts';
 import { type HeldRecord, shownTime } from '../../records/logs/device-log.ts';
 import { isExpiringNote, wholeOf } from '../../records/logs/expiring-notes.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
-import { EXPIRY_CHECK_MS, EXPIRY_PAUSE_MS, EXPIRY_PAUSES_MAX } from '../limits.ts';
+import {
+  EXPIRY_BOX_PAUSES_MAX,
+  EXPIRY_CHECK_MS,
+  EXPIRY_PAUSE_MS,
+  EXPIRY_PAUSES_MAX,
+} from '../limits.ts';
 import type { OpenedChat } from '../members/chat-chain.ts';
 import type { Absence, RecordAuthors } from '../members/record-authors.ts';
 import { DAY_MS, type Rules, type Written } from './rules.ts';
@@ -58,6 +63,8 @@ export interface KeepingHost {
   firstLogsCite(): number;
   /** Whether a connected device has records that are not here yet. */
   isBehind(): boolean;
+  /** Whether records may wait on a server that this device has yet to read. */
+  hasUnreadBox(): boolean;
   /** Messages from before this time are being deleted. */
   onExpired(beforeMs: number): void;
   /** The messages that are hidden from this device are being deleted. */
@@ -213,11 +220,14 @@ export class Keeping {
   check(): void {
     if (this.#running === undefined || this.#host.scope.isClosed) return;
     this.#cancelCheck?.();
-    const { rules, scope, isBehind } = this.#host;
+    const { rules, scope, session, isBehind, hasUnreadBox } = this.#host;
     // The record that lifts a limit may be among those that are on their way.
     const isWithholdingDue = this.isWithholding !== this.#done.has(DONE_WITHHELD);
     const isDue = rules.current.keptDays > 0 || isWithholdingDue;
-    const isPaused = isDue && this.#pauses < EXPIRY_PAUSES_MAX && isBehind();
+    // Nothing expires without the servers' time, so a start without them must not use up the pauses.
+    const mayExpire = rules.current.keptDays > 0 && session.isClockRight;
+    const waitsForBox = mayExpire && this.#pauses < EXPIRY_BOX_PAUSES_MAX && hasUnreadBox();
+    const isPaused = isDue && this.#pauses < EXPIRY_PAUSES_MAX && (waitsForBox || isBehind());
     this.#pauses = isPaused ? this.#pauses + 1 : 0;
     // Afterwards, because the records that are being read may have further rules.
     if (!isPaused) void Promise.resolve().then(() => this.#expire());
@@ -225,6 +235,11 @@ export class Keeping {
     if (this.daysHere === 0 && !isDue) return;
     const delayMs = isPaused ? EXPIRY_PAUSE_MS : EXPIRY_CHECK_MS;
     this.#cancelCheck = scope.after(delayMs, () => this.check());
+  }
+
+  /** Ends a pause early if its reason is gone, so that expired messages are shown no longer than they must be. */
+  resume(): void {
+    if (this.#pauses > 0 && !this.#host.hasUnreadBox() && !this.#host.isBehind()) this.check();
   }
 
   /** Hides expired messages at once, without waiting for the store or for a deletion that is running. */
