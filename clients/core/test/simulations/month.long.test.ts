@@ -4,13 +4,17 @@ import t from 'tap';
 import { Violation } from '../../testing/month/model/violation.ts';
 import { replay, simulateMonth } from '../../testing/month/month.ts';
 import { shrink } from '../../testing/month/shrink.ts';
-import { parsePlan, type Step, textOf } from '../../testing/month/steps.ts';
+import { DEFAULTS, parsePlan, type Step, textOf } from '../../testing/month/steps.ts';
 
 t.test('people who come at different times for 120 days break no property', async (t) => {
   const done = new Set<string>();
-  for (const seed of [1, 2, 6]) {
-    const { violation, counts } = await simulateMonth({ seed, people: 4, days: 120 });
-    t.equal(violation?.message, undefined, `npm run sim:month -- --seed ${seed}`);
+  for (const [seed, servers, flags] of [
+    [1, DEFAULTS, ''],
+    [2, DEFAULTS, ''],
+    [6, {}, '--mailbox none'],
+  ] as const) {
+    const { violation, counts } = await simulateMonth({ seed, people: 4, days: 120, ...servers });
+    t.equal(violation?.message, undefined, `npm run sim:month -- --seed ${seed} ${flags}`);
     for (const verb of Object.keys(counts)) done.add(verb);
   }
   const verbs = ['edit', 'delete', 'whisper', 'file', 'read', 'remove', 'shut-out', 'restore'];
@@ -20,13 +24,19 @@ t.test('people who come at different times for 120 days break no property', asyn
 t.test(
   'with a mailbox that fails at times, also devices that never meet get everything',
   async (t) => {
-    for (const [mailbox, seed] of [
-      ['together', 1],
-      ['apart', 1],
-      ['apart', 2],
+    for (const [mailbox, backup, seed] of [
+      ['together', true, 6],
+      ['apart', true, 1],
+      ['apart', false, 2],
     ] as const) {
-      const { violation, counts } = await simulateMonth({ seed, people: 3, days: 40, mailbox });
-      const command = `npm run sim:month -- --seed ${seed} --people 3 --days 40 --mailbox ${mailbox}`;
+      const { violation, counts } = await simulateMonth({
+        seed,
+        people: 3,
+        days: 40,
+        mailbox,
+        backup,
+      });
+      const command = `npm run sim:month -- --seed ${seed} --people 3 --days 40 --mailbox ${mailbox} ${backup ? '--backup' : ''}`;
       t.equal(violation?.message, undefined, command);
       t.ok(counts['mailbox'] && counts['send']);
     }
@@ -199,7 +209,7 @@ t.test('a place that 0.3.0 has stored as vacated stays unread after the update',
 });
 
 t.test('a seed decides the whole run, and its steps repeat it', async (t) => {
-  const options = { seed: 5, people: 3, days: 7 };
+  const options = { seed: 5, people: 3, days: 7, ...DEFAULTS };
   const first = await simulateMonth(options);
   t.equal(first.violation?.message, undefined);
   t.equal((await simulateMonth(options)).trace, first.trace);

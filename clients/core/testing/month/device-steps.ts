@@ -2,6 +2,7 @@
 
 import type { Platform } from '../../src/index.ts';
 import { copyOf, Device } from './device.ts';
+import { heldBy } from './model/held.ts';
 import { checkRestart } from './model/same.ts';
 import { Violation } from './model/violation.ts';
 import type { Scene } from './scene.ts';
@@ -110,7 +111,8 @@ export const DEVICE_STEPS = {
     if (!scene.isInUse(device.name)) return false;
     await scene.start(device);
     if (!(await scene.attempt(device.rockpool.signOut()))) return false;
-    for (const facts of scene.allFacts) facts.remove(device.name, device.name);
+    for (const facts of scene.allFacts)
+      facts.remove(device.name, device.name, heldBy(facts, device.name));
     await scene.stop(device);
     return true;
   },
@@ -132,7 +134,7 @@ export const DEVICE_STEPS = {
     for (const { facts, released } of Object.values(scene.pools)) {
       if (device.version === '0.2.0') released.withOpenInvites.add(name);
       facts.device(name).isStolen = true;
-      facts.remove(device.name, name);
+      facts.remove(device.name, name, heldBy(facts, device.name));
     }
     return true;
   },

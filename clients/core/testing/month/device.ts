@@ -9,7 +9,7 @@ import { MemoryBlobs, MemoryStore } from '../memory-store.ts';
 import type { Dice } from '../mesh/dice.ts';
 import { type StoredKeys, seededCryptoPort, seededKeyPort } from '../seeded-crypto.ts';
 import { engineOf } from './engines.ts';
-import { personOf, type Version } from './steps.ts';
+import { isEarly, personOf, type Version } from './steps.ts';
 import type { World } from './world.ts';
 
 export interface Disk {
@@ -66,7 +66,7 @@ export class Device {
     this.#tab = {};
     if (this.isCutOff) this.#world.cluster.keepOut(this.#tab);
     // A browser's store does this at the next start of today's version.
-    if (this.version !== 'today') {
+    if (isEarly(this.version)) {
       const { store } = this.disk;
       await store.write((await store.list(SUMMARY_ROWS)).map(([key]) => [key, undefined]));
     }

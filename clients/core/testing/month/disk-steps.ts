@@ -4,6 +4,7 @@ import { contentOfFile } from './labels.ts';
 import type { InPool, PoolStep } from './message-steps.ts';
 import { find } from './model/screen.ts';
 import type { DeviceVerb } from './steps.ts';
+import { isEarly } from './steps.ts';
 
 const FILE_BYTES_MAX = contentOfFile('m999').length;
 
@@ -31,7 +32,7 @@ export const DISK_STEPS = {
 } satisfies Partial<Record<DeviceVerb, PoolStep>>;
 
 function becomeShort({ scene, device }: InPool): boolean {
-  if (device.version !== 'today') return false;
+  if (isEarly(device.version)) return false;
   for (const facts of scene.allFacts) facts.device(device.name).isShortOfRoom = true;
   return true;
 }

@@ -6,14 +6,15 @@ import { contentOfFile, labelsIn } from './labels.ts';
 import { checkNothingWaits } from './model/delivered.ts';
 import { checkNewestDraft } from './model/drafts.ts';
 import { checkGone, checkGoneFromDisk } from './model/gone.ts';
+import { shareActs } from './model/held.ts';
 import { EXPIRY_PAUSE_MS, mayPauseExpiry } from './model/limits.ts';
 import type { Screen, Screens, Traces } from './model/screen.ts';
-import { shareLimits } from './model/time-limits.ts';
+import { mailLimits, shareLimits } from './model/time-limits.ts';
 import { Violation } from './model/violation.ts';
 import type { Pool } from './pool.ts';
 import { POOL_STEPS } from './pool-steps.ts';
 import type { Scene } from './scene.ts';
-import { FOUNDER, MAILBOX_MODES, personOf } from './steps.ts';
+import { FOUNDER, isEarly, MAILBOX_MODES, personOf } from './steps.ts';
 
 type Meeting = ReadonlyMap<Pool, Screens>;
 
@@ -40,10 +41,10 @@ export async function useMailbox(scene: Scene, mode: string): Promise<void> {
   await scene.succeed(founder.rockpool.setMailbox(scene.pools.club.id ?? '', true));
 }
 
-/** The club gets a backup. The founder, and whoever signs up with today's version, can restore an empty device. */
+/** The club gets a backup. The founder, and whoever signs up with 0.4.0 or later, can restore an empty device. */
 export async function useBackup(scene: Scene): Promise<void> {
   const founder = scene.devices.get(FOUNDER);
-  if (founder?.version !== 'today' || !scene.mailboxMode) return;
+  if (!founder || isEarly(founder.version) || !scene.mailboxMode) return;
   scene.hasBackup = true;
   await scene.succeed(founder.rockpool.setBackup(scene.pools.club.id ?? '', true));
   await scene.succeed(founder.rockpool.setRestorable(true));
@@ -87,7 +88,9 @@ function meetIn(scene: Scene, pool: Pool, present: readonly Device[]): Screens {
     met.set(device.name, screen);
   }
   facts.hearOfRemovals(met.keys());
+  shareActs(facts, [...met.keys()]);
   shareLimits(facts, [...met.keys()]);
+  for (const device of present) if (scene.hasMailbox(device, pool)) mailLimits(facts, device.name);
   released.checkSame(met);
   return met;
 }

@@ -8,7 +8,7 @@ import { contentOfFile, drafted, labelsIn, written } from './labels.ts';
 import { find } from './model/screen.ts';
 import type { Pool } from './pool.ts';
 import type { Scene } from './scene.ts';
-import { type DeviceVerb, personOf } from './steps.ts';
+import { type DeviceVerb, isEarly, personOf } from './steps.ts';
 
 /** A running device that shows the pool. */
 export interface InPool {
@@ -95,7 +95,7 @@ export const MESSAGE_STEPS = {
         pool.id,
         shown.map(({ id }) => id),
       );
-    if (device.version !== 'today') {
+    if (isEarly(device.version)) {
       const labels = shown.map(({ label }) => label);
       scene.pool.released.read(device.name, labels, await tracesOnDisk(device.disk));
     }

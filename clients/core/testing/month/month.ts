@@ -3,7 +3,7 @@
 import { loadRelease } from './engines.ts';
 import { type PlanOptions, planOf } from './planner.ts';
 import { type Outcome, play, type Watcher } from './play.ts';
-import { parsePlan, RELEASES, type Release, type Step } from './steps.ts';
+import { EARLY_RELEASES, parsePlan, RELEASES, type Release, type Step } from './steps.ts';
 
 /** The engine loads parts of itself when it first needs them. That takes real time, which would change the order of events. */
 const WARM_UP = 'a1 invite i1 1; b1 join i1; a1 file m1; a1 whisper m2 b; a1 draft m3; a1 export';
@@ -14,7 +14,7 @@ async function warmUp(releases: readonly Release[]): Promise<void> {
   for (const version of ['today', ...releases] as const) {
     if (warmedUp.has(version)) continue;
     if (version !== 'today') await loadRelease(version);
-    const mailbox = version === '0.2.0' ? '' : 'use-mailbox together';
+    const mailbox = version === '0.2.0' ? '' : 'use-mailbox together; use-backup';
     const { violation } = await play(0, () =>
       parsePlan(`install ${version}; ${mailbox}; ${WARM_UP}`),
     );
@@ -27,7 +27,7 @@ export async function simulateMonth(
   { seed, ...options }: PlanOptions & { readonly seed: number },
   watch?: Watcher,
 ): Promise<Outcome> {
-  await warmUp(RELEASES);
+  await warmUp(options.backup ? RELEASES : EARLY_RELEASES);
   return play(seed, (scene) => planOf(scene, options), watch);
 }
 

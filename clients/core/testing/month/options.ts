@@ -2,7 +2,7 @@
 
 import { parseArgs } from 'node:util';
 import { MUTANTS } from './mutants/all-mutants.ts';
-import { MAILBOX_MODES, parsePlan } from './steps.ts';
+import { DEFAULTS, MAILBOX_MODES, parsePlan } from './steps.ts';
 
 /** Throws with a sentence for the person if they are wrong. */
 export function readOptions() {
@@ -32,12 +32,13 @@ export function readOptions() {
   if (values.mutant !== undefined && mutant === undefined) {
     throw new Error(`The mutants are: ${MUTANTS.map(({ id }) => id).join(', ')}.`);
   }
-  const mailbox = MAILBOX_MODES.find((mode) => mode === values.mailbox);
-  if (values.mailbox !== undefined && mailbox === undefined) {
-    throw new Error(`--mailbox takes ${MAILBOX_MODES.join(' or ')}.`);
+  const chosen = values.mailbox === undefined ? DEFAULTS : values;
+  const [mailbox, backup] = [MAILBOX_MODES.find((it) => it === chosen.mailbox), chosen.backup];
+  if (chosen.mailbox !== 'none' && mailbox === undefined) {
+    throw new Error(`--mailbox takes ${MAILBOX_MODES.join(', ')} or none.`);
   }
-  if (values.backup && mailbox === undefined) throw new Error('--backup needs --mailbox.');
-  return { ...values, mailbox, seed, seeds, people, days, steps, mutant };
+  if (backup && mailbox === undefined) throw new Error('--backup needs a mailbox.');
+  return { ...values, mailbox, backup, seed, seeds, people, days, steps, mutant };
 }
 
 export type Options = ReturnType<typeof readOptions>;

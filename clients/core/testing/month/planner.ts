@@ -7,7 +7,9 @@ import type { Screen } from './model/screen.ts';
 import type { Pool } from './pool.ts';
 import type { Scene } from './scene.ts';
 import {
+  EARLY_RELEASES,
   FOUNDER,
+  isEarly,
   MAILBOX_EVENTS,
   type MailboxMode,
   type PoolName,
@@ -64,15 +66,18 @@ class Planner {
     this.#dice = scene.world.dice('the plan');
     this.#hasTimeLimits = this.#dice.chance(0.3);
     const dice = scene.world.dice('the ingredients');
-    this.#releases = dice.chance(0.4) ? dice.pick([['0.2.0'], ['0.3.0'], RELEASES]) : [];
+    const releases: readonly Release[] = options.backup ? RELEASES : EARLY_RELEASES;
+    this.#releases = dice.chance(0.4) ? dice.pick([...releases.map((it) => [it]), releases]) : [];
     this.#hasTeam = dice.chance(0.35);
     this.#hasSmallDisks = dice.chance(0.3);
   }
 
   *steps(): Steps {
     const { people, days, mailbox, backup } = this.#options;
-    // The founder turns the mailbox on, which 0.2.0 cannot, and the backup, which no release can.
-    yield* this.#install(this.#releases.filter((it) => !backup && (!mailbox || it !== '0.2.0')));
+    // The founder turns the mailbox on, which 0.2.0 cannot, and the backup, which 0.3.0 cannot either.
+    yield* this.#install(
+      this.#releases.filter((it) => (backup ? !isEarly(it) : !mailbox || it !== '0.2.0')),
+    );
     if (mailbox) yield `use-mailbox ${mailbox}`;
     if (backup) yield 'use-backup';
     yield `${FOUNDER} invite i0 ${people - 1}`;
@@ -189,7 +194,7 @@ class Planner {
     else if (roll <= 81) yield this.#trouble(device);
     else if (roll <= 89) yield* this.#manageDevices(device);
     else yield* this.#managePool(device, screen);
-    const isOld = this.#scene.devices.get(device)?.version !== 'today';
+    const isOld = isEarly(this.#scene.devices.get(device)?.version);
     if (this.#scene.pool.name === 'chat' && isOld && !isThief && this.#dice.chance(0.2))
       yield* this.#addToChat(device);
   }
@@ -356,7 +361,7 @@ class Planner {
     else yield `${device} picture ${dice.between(0, 255)}`;
   }
 
-  /** Only a release makes the invite. Mostly it has been updated when the third person comes. */
+  /** Only an early release makes the invite. Mostly it has been updated when the third person comes. */
   *#addToChat(device: string): Steps {
     const { facts, invites } = this.#scene;
     if (facts.members.size !== 2 || !facts.remains(device)) return;

@@ -7,6 +7,7 @@ import { DISK_STEPS } from './disk-steps.ts';
 import { checkExport, gather, meet, useBackup, useMailbox } from './meetings.ts';
 import { MESSAGE_STEPS, type PoolStep } from './message-steps.ts';
 import { thirdPersons } from './model/private.ts';
+import { loseMail } from './model/time-limits.ts';
 import { Violation } from './model/violation.ts';
 import { POOL_STEPS } from './pool-steps.ts';
 import { Scene } from './scene.ts';
@@ -46,7 +47,10 @@ const WORLD_STEPS: Record<WorldVerb, (scene: Scene, argument: string) => unknown
   'drop-connections': ({ world }) => world.peers.closeAll(),
   'use-mailbox': useMailbox,
   'use-backup': useBackup,
-  mailbox: ({ mailbox }, event) => mailbox.happen(event),
+  mailbox: ({ mailbox, allFacts }, event) => {
+    mailbox.happen(event);
+    if (event === 'empty' || event === 'restore') for (const facts of allFacts) loseMail(facts);
+  },
   meet: (scene) => meet(scene),
   gather,
 };

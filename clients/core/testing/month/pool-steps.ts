@@ -3,10 +3,11 @@
 import type { PoolRules } from '../../src/index.ts';
 import { tracesOnDisk } from './find-traces.ts';
 import type { InPool, PoolStep } from './message-steps.ts';
+import { heldBy } from './model/held.ts';
 import { checkLacks } from './model/private.ts';
 import { checkShown } from './model/stays.ts';
 import { seeLimit, setLimit } from './model/time-limits.ts';
-import { type DeviceVerb, personOf } from './steps.ts';
+import { type DeviceVerb, isEarly, personOf } from './steps.ts';
 
 const JPEG_START = [0xff, 0xd8, 0xff];
 /** Who accepts a request after its invite has expired starts a second chat, which is not simulated. */
@@ -19,6 +20,8 @@ export const POOL_STEPS = {
     team.id = (await scene.succeed(rockpool.createPool('Team'))).poolId;
     team.facts.join(name);
     if (scene.mailboxMode) await scene.succeed(rockpool.setMailbox(team.id, true));
+    if (scene.hasBackup && !isEarly(version))
+      await scene.succeed(rockpool.setBackup(team.id, true));
     return true;
   },
   /** Starts the chat, or accepts the request for it. */
@@ -69,7 +72,7 @@ export const POOL_STEPS = {
     const warnedOf = person === personOf(device.name) ? await filesInLeaveWarning(at) : [];
     if (!(await scene.attempt(device.rockpool.endMembership(pool.id, id)))) return false;
     for (const label of warnedOf) scene.pool.copies.givenUp.add(label);
-    scene.facts.remove(device.name, person);
+    scene.facts.remove(device.name, person, heldBy(scene.facts, device.name));
     return true;
   },
   keep: (at, person) => rule(at, person, true),
@@ -86,7 +89,7 @@ export const POOL_STEPS = {
 
 /** As in the page, somebody who leaves is told if files on this device may exist with nobody else. */
 async function filesInLeaveWarning({ scene, device, pool }: InPool): Promise<readonly string[]> {
-  if (device.version !== 'today') return [];
+  if (isEarly(device.version)) return [];
   const { pools } = await scene.succeed(device.rockpool.storage());
   if (!pools.some(({ poolId, onlyMineFiles }) => poolId === pool.id && onlyMineFiles)) return [];
   const shown = scene.screenOf(device)?.messages ?? [];

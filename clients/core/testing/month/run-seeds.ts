@@ -36,7 +36,7 @@ function failureOf({ violation, steps }: Outcome, options: Options): string {
   const again =
     options.shrink || options.steps
       ? `--trace --steps '${steps.map(textOf).join('; ')}'`
-      : `--people ${people} --days ${days} ${mailbox ? `--mailbox ${mailbox} ` : ''}${backup ? '--backup ' : ''}--shrink`;
+      : `--people ${people} --days ${days} --mailbox ${mailbox ?? 'none'} ${backup ? '--backup ' : ''}--shrink`;
   return [
     violation && PROPERTIES[violation.property],
     `After ${steps.length} steps: ${violation?.message}`,

@@ -11,7 +11,7 @@ import { checkBelongs, checkOutsider, checkThirdPerson, thirdPersons } from './m
 import { checkRemoved } from './model/removed.ts';
 import type { Screen, Screens, Traces } from './model/screen.ts';
 import { checkStays } from './model/stays.ts';
-import { seeLimit } from './model/time-limits.ts';
+import { seeLimit, seeMail } from './model/time-limits.ts';
 import { checkUnread } from './model/unread.ts';
 import { Violation } from './model/violation.ts';
 import { Pool } from './pool.ts';
@@ -76,6 +76,13 @@ export class Scene {
   /** Whether it remains in any pool. */
   isInUse(device: string): boolean {
     return this.allFacts.some((facts) => facts.remains(device));
+  }
+
+  /** Whether the pool's mailbox works for this device. No release waits for it before it deletes by a time limit. */
+  hasMailbox(device: Device, pool: Pool): boolean {
+    const { hasServers, cluster } = this.world;
+    const isReached = hasServers && !device.isCutOff && cluster.mailbox.state === 'up';
+    return isReached && device.version === 'today' && pool.viewOn(device)?.mailbox?.isOn === true;
   }
 
   get running(): readonly Device[] {
@@ -236,6 +243,8 @@ export class Scene {
       pool.facts.see(device.name, screen);
       pool.released.see(device.name, screen);
       seeLimit(pool.facts, device.name, screen.keptDays);
+      const reach = pool.viewOn(device)?.backup?.isOn ? 'backup' : 'mail';
+      seeMail(pool.facts, device.name, this.hasMailbox(device, pool) ? reach : 'nothing');
       pool.copies.see(device.name, screen, () => this.screensIn(pool));
     }
   }

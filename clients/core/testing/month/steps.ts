@@ -71,11 +71,16 @@ export const WORLD_VERBS = {
 export const MAILBOX_MODES = ['together', 'apart'] as const;
 export type MailboxMode = (typeof MAILBOX_MODES)[number];
 
+/** What new servers, pools and accounts have. */
+export const DEFAULTS = { mailbox: 'together', backup: true } as const;
+
 /** The club is there from the start. The chat is started in the team. `in` chooses the pool of the next steps. */
 export const POOLS = ['club', 'team', 'chat'] as const;
 export type PoolName = (typeof POOLS)[number];
 
-export const RELEASES = ['0.2.0', '0.3.0'] as const;
+/** They have neither backups nor sleeping pools, and have the faults in `model/released.ts`. */
+export const EARLY_RELEASES = ['0.2.0', '0.3.0'] as const;
+export const RELEASES = [...EARLY_RELEASES, '0.4.0'] as const;
 export type Release = (typeof RELEASES)[number];
 export const VERSIONS = [...RELEASES, 'today'] as const;
 export type Version = (typeof VERSIONS)[number];
@@ -90,6 +95,10 @@ export type Step =
   | { readonly device?: undefined; readonly verb: WorldVerb; readonly args: readonly string[] };
 
 export const FOUNDER = 'a1';
+
+export function isEarly(version: Version | undefined): boolean {
+  return EARLY_RELEASES.some((it) => it === version);
+}
 
 export function personOf(device: string): string {
   return device.replace(/\d+$/, '');

@@ -9,6 +9,8 @@ export interface Removal {
   /** The device that has made it. */
   readonly by: string;
   readonly timeMs: number;
+  /** What that device is known to have had then, by the `order` of each act. */
+  readonly held: ReadonlySet<number>;
   /** The people who came in with an invite of the removed. */
   readonly finders: Set<string>;
   /** True once the removed member has joined again, which ends the removal. */
@@ -70,10 +72,14 @@ export interface DeviceFacts {
   /** The labels of the messages and edits that it has listed, and of the messages that it has listed as read. */
   readonly seen: Set<string>;
   readonly read: Set<string>;
+  /** What it has written, and what the devices had that it has met, by the `order` of each act. */
+  readonly held: Set<number>;
   /** The ids of the entries that it has listed as deleted. */
   readonly deleted: Set<string>;
   /** The time limits that it is known to have heard of, each with the latest time at which it did. */
   readonly heardLimits: Map<TimeLimit, number>;
+  /** The time limits that wait for it in the mailbox, each with the last time at which it ran and could not fetch them. */
+  readonly mailedLimits: Map<TimeLimit, number>;
   /** When it was last seen running. */
   seenMs: number;
   /** Its present id. */
@@ -121,7 +127,9 @@ export class Facts {
       isBeyondMending: false,
       knownRemovals,
       deleted: new Set(),
+      held: new Set(),
       heardLimits: new Map(),
+      mailedLimits: new Map(),
       seenMs: 0,
       seen,
       read,
@@ -144,6 +152,7 @@ export class Facts {
 
   act(device: string): Act {
     const knownRemovals = new Set(this.device(device).knownRemovals);
+    this.device(device).held.add(this.#order);
     return {
       device,
       keys: this.device(device).keys,
@@ -201,8 +210,15 @@ export class Facts {
     }
   }
 
-  remove(by: string, of: string): void {
-    const removal = { of, by, timeMs: this.nowMs(), finders: new Set<string>(), isOver: false };
+  remove(by: string, of: string, held: Removal['held']): void {
+    const removal = {
+      of,
+      by,
+      held,
+      timeMs: this.nowMs(),
+      finders: new Set<string>(),
+      isOver: false,
+    };
     this.removals.push(removal);
     this.members.delete(of);
     if (!this.covers(removal, by)) this.device(by).knownRemovals.add(removal);
@@ -229,6 +245,7 @@ export class Facts {
 
   noteKeys(name: string, keys: string): void {
     const device = this.device(name);
+    if (device.keys !== keys) device.mailedLimits.clear();
     device.keys = keys;
     device.isBeyondMending ||= device.setBackTo !== undefined && device.setBackTo.keys !== keys;
   }
@@ -258,6 +275,8 @@ export class Facts {
     this.device(name).read.clear();
     this.device(name).deleted.clear();
     this.device(name).heardLimits.clear();
+    this.device(name).mailedLimits.clear();
+    this.device(name).held.clear();
   }
 
   covers({ of, finders }: Removal, device: string): boolean {

@@ -1,7 +1,7 @@
 // The exceptions to the properties. Some are limits of the design, and some are known faults. docs/internals/month.md lists them.
 
 import { personOf } from '../steps.ts';
-import type { Act, Facts, Message } from './facts.ts';
+import type { Act, Facts, Message, Removal } from './facts.ts';
 import type { Screen, Screens, Traces } from './screen.ts';
 
 const DAY_MS = 24 * 3_600_000;
@@ -76,9 +76,14 @@ export function mayKeepEdit(facts: Facts, label: string, device: string, met: Sc
   return !isKnown && !hasExpired(facts, edit, met.get(device)?.keptDays ?? 0);
 }
 
-/** Its device or person was removed afterwards, or did not know of that yet. The remover may have lacked it. */
-export function isContested(facts: Facts, { device, knownRemovals }: Act): boolean {
-  return facts.removals.some((it) => facts.covers(it, device) && !knownRemovals.has(it));
+/** The removals of its device or person that came later, or of which the device did not know yet. */
+export function removalsAfter(facts: Facts, { device, knownRemovals }: Act): readonly Removal[] {
+  return facts.removals.filter((it) => facts.covers(it, device) && !knownRemovals.has(it));
+}
+
+/** Whoever has removed its device or person may have lacked it. */
+export function isContested(facts: Facts, act: Act): boolean {
+  return removalsAfter(facts, act).some(({ held }) => !held.has(act.order));
 }
 
 export function mayBeDisowned(facts: Facts, label: string): boolean {

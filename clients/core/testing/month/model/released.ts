@@ -1,7 +1,7 @@
-// What a device may do while it runs a release. These faults cannot be mended there. All else is demanded of it too, and after
+// What a device may do while it runs 0.2.0 or 0.3.0. These faults cannot be mended there. All else is demanded of it too, and after
 // its update everything is. docs/internals/month.md lists them.
 
-import { personOf, type Version } from '../steps.ts';
+import { isEarly, personOf, type Version } from '../steps.ts';
 import type { Act, Facts, Message, TimeLimit } from './facts.ts';
 import { isContested, mayBeForked, mayBeWithheld } from './limits.ts';
 import { thirdPersons } from './private.ts';
@@ -29,7 +29,7 @@ export class ReleasedFaults {
   /** The device need not keep what its release may hide. After its update, `same` demands that it gets that again. */
   see(device: string, screen: Screen): void {
     const [facts, version] = [this.#facts, this.#versionOf(device)];
-    if (version === 'today') return;
+    if (!isEarly(version)) return;
     // Both releases take back an owner's deletion that the remover lacked.
     facts.device(device).deleted.clear();
     const listed = new Set(screen.messages.flatMap(({ label, edits }) => [label, ...edits]));
@@ -80,7 +80,7 @@ export class ReleasedFaults {
   mayOpenChat(device: string): boolean {
     const thirds = thirdPersons(this.#facts);
     const isOfTwo = this.#facts.members.has(personOf(device)) && !thirds.includes(personOf(device));
-    return this.#versionOf(device) !== 'today' && isOfTwo && thirds.length > 0;
+    return isEarly(this.#versionOf(device)) && isOfTwo && thirds.length > 0;
   }
 
   /** 0.3.0 does not know that a third person is sent only the headers of a chat's past, and counts those as copies. */
@@ -108,7 +108,7 @@ export class ReleasedFaults {
     const facts = this.#facts;
     const changed = (change: (screen: Screen) => Screen, among = [...screens]) =>
       new Map(among.map(([name, screen]) => [name, change(screen)]));
-    const updated = [...screens].filter(([name]) => this.#versionOf(name) === 'today');
+    const updated = [...screens].filter(([name]) => !isEarly(this.#versionOf(name)));
     const counted = (it: Shown) => (this.#uncounted.has(it.label) ? asRead(it) : it);
     checkSame(
       facts,

@@ -10,6 +10,7 @@ import {
   mayBeWithheld,
   mayLackEdit,
   mayLackMailboxKey,
+  removalsAfter,
 } from './limits.ts';
 import { find, type Screen, type Screens, type Shown } from './screen.ts';
 import { type Property, Violation } from './violation.ts';
@@ -20,11 +21,14 @@ type Described = readonly (readonly [who: string, what: unknown])[];
 export function checkSame(facts: Facts, screens: Screens, how?: 'apart'): void {
   const all = [...screens];
   // Rulings need a connection, and only its author gives a new device the key of a whisper. So
-  // of those who were removed, only the messages to everybody must be the same.
-  const open = new Set(
-    [...facts.messages.values()].flatMap((it) => (it.readers ? [] : it.written)),
-  );
-  const mayStayApart = (act: Act) => how === 'apart' && isContested(facts, act) && !open.has(act);
+  // of those who were removed, only the messages to everybody must be the same, and what the remover had about them.
+  const messages = new Map([...facts.messages.values()].map((it) => [it.written, it]));
+  const mayStayApart = (act: Act) => {
+    if (how !== 'apart') return false;
+    const message = messages.get(act);
+    if (message === undefined) return isContested(facts, act);
+    return message.readers !== undefined && removalsAfter(facts, act).length > 0;
+  };
   const isSettled = (act: Act) => !mayBeForked(facts, act) && !mayStayApart(act);
   const compare = (subject: string, among: typeof all, describe: (screen: Screen) => unknown) =>
     checkEqual(

@@ -1,9 +1,11 @@
-// Which time limit may have deleted a message on a device. A limit applies there until the device has heard of a later one.
+// Which time limit may have deleted a message on a device. A limit applies there until the device has heard of a later one,
+// or could fetch that from the mailbox.
 
 import type { Facts, Message, TimeLimit } from './facts.ts';
 import { isContested, mayBeForked, mayBeOverruled } from './limits.ts';
 
 const DAY_MS = 24 * 3_600_000;
+const MAIL_LIFE_MS = 30 * DAY_MS;
 
 /** A device has changed the limit. That overrules the limits which it had heard of, and no concurrent one. */
 export function setLimit(facts: Facts, device: string, keptDays: number): void {
@@ -32,6 +34,30 @@ export function shareLimits(facts: Facts, devices: readonly string[]): void {
     for (const device of devices) hear(facts, device, limit);
 }
 
+/** The device has had a working mailbox for a minute, so the changes that it has made wait there for all others. */
+export function mailLimits(facts: Facts, author: string): void {
+  for (const limit of sureLimits(facts, author).filter(({ device }) => device === author)) {
+    for (const [name, { mailedLimits }] of facts.devices) {
+      if (facts.remains(name) && !mailedLimits.has(limit)) mailedLimits.set(limit, facts.nowMs());
+    }
+  }
+}
+
+/** The device runs, and can read this much of what waits for it. */
+export function seeMail(facts: Facts, device: string, reach: 'nothing' | 'mail' | 'backup'): void {
+  const { mailedLimits } = facts.device(device);
+  for (const limit of mailedLimits.keys()) {
+    const hasEnded = reach === 'mail' && facts.nowMs() > limit.timeMs + MAIL_LIFE_MS;
+    if (reach === 'nothing' || hasEnded || isContested(facts, limit))
+      mailedLimits.set(limit, facts.nowMs());
+  }
+}
+
+/** The mailbox was emptied or set back. */
+export function loseMail(facts: Facts): void {
+  for (const { mailedLimits } of facts.devices.values()) mailedLimits.clear();
+}
+
 function hear(facts: Facts, device: string, limit: TimeLimit): void {
   const { heardLimits } = facts.device(device);
   if (!heardLimits.has(limit)) heardLimits.set(limit, facts.nowMs());
@@ -44,8 +70,8 @@ function sureLimits(facts: Facts, device: string): readonly TimeLimit[] {
 
 /** It became too old while a limit applied on this device. A removal brings no limit back; only a person's ruling does. */
 export function isTooOldOn(facts: Facts, { isNote, times }: Message, device: string): boolean {
-  const { heardLimits, seenMs } = facts.device(device);
-  const lasting = [...heardLimits].filter(
+  const { heardLimits, mailedLimits, seenMs } = facts.device(device);
+  const lasting = [...heardLimits, ...mailedLimits].filter(
     ([it]) => !mayBeOverruled(facts, it) && !mayBeForked(facts, it),
   );
   const hasDeleted = (limit: TimeLimit) => {
