@@ -32,6 +32,8 @@ export const MAILBOX_SERVER_MUTANTS = [
     ['a member drops the items of others', '!asker.owner && named', 'false && named'],
     ['one own part lets a member drop others', 'named.some(', 'named.every('],
     ['a member turns the switch', "if (!asker.owner) throw new Refusal('forbidden');", ''],
+  ]),
+  ...mutantsOf(source('requests'), test('authority'), [
     ['an item loses its reader', 'item.reader && hex(item.reader)', 'undefined'],
   ]),
   ...mutantsOf(source('catalog/catalog'), test('authority'), [

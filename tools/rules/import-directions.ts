@@ -140,6 +140,12 @@ const FOLDER_RULES: readonly FolderRule[] = [
     node: true,
   },
   { path: 'server/test', files: ['server'], packages: 'any', node: true },
+  {
+    path: 'server/test/mailbox/contract.test.ts',
+    files: ['server', 'clients/core/testing'],
+    packages: 'any',
+    node: true,
+  },
 
   {
     path: 'clients/core/src',
@@ -154,6 +160,13 @@ const FOLDER_RULES: readonly FolderRule[] = [
     packages: [],
     node: true,
   },
+  // The fake mailbox keeps and refuses items by the server's own code.
+  ...['clients/core/testing/fake-mailbox.ts', 'clients/core/testing/mailbox'].map((path) => ({
+    path,
+    files: ['clients/core', 'server/src/mailbox'],
+    packages: [PROTOCOL],
+    node: true,
+  })),
   { path: 'clients/core/test', files: ['clients/core'], packages: 'any', node: true },
   {
     path: 'clients/web/src',

@@ -1,5 +1,5 @@
-// The mailbox of the fake cluster (BOX-1 to BOX-4), with the faults of a real or a hostile one. Its tickets have no signature.
-// A second instance inside it keeps the backups (BKP-1 to BKP-6).
+// The mailbox over HTTP in virtual time, with the faults that tests choose. The real server's code decides what it keeps and refuses.
+// It has no rate limits, and checks no signature of a ticket.
 
 import {
   type Bytes,
@@ -9,15 +9,7 @@ import {
   type Shape,
   toHex,
 } from '@rockpool/protocol';
-import {
-  BACKUP_PERSON_BYTES_MAX,
-  BACKUP_PERSON_STREAMS_MAX,
-  BACKUP_UNDO_MS,
-  MAILBOX_ITEM_SPAN_MAX,
-  MAILBOX_PUT_BYTES_MAX,
-  MAILBOX_READ_BYTES_MAX,
-  MAILBOX_TICKET_LIFE_MS,
-} from '@rockpool/protocol/limits';
+import { MAILBOX_TICKET_LIFE_MS } from '@rockpool/protocol/limits';
 import {
   BACKUP_PATH,
   BACKUP_REQUESTS,
@@ -26,34 +18,21 @@ import {
   decodeMailboxTicket,
   encodeMailboxTicket,
   MAILBOX_REQUESTS,
-  type MailboxAnswer,
-  type MailboxPart,
   type MailboxRequest,
-  type MailboxRequestName,
   type MailboxTicket,
-  mergeRanges,
 } from '@rockpool/protocol/mailbox';
+import { isPersonal } from '../../../server/src/mailbox/backup/usage.ts';
+import { Refusal } from '../../../server/src/mailbox/refusal.ts';
+import { BODY_BYTES_MAX, checkedBytes } from '../../../server/src/mailbox/requests.ts';
 import type { HttpExchange, HttpPort, HttpRequest } from '../src/base/ports.ts';
-import type { NewItem } from '../src/features/mailbox/box.ts';
+import { MemoryBackups } from './mailbox/memory-backups.ts';
+import { MemoryMail } from './mailbox/memory-mail.ts';
+import type { MailboxDisk, StoredItem, StoreHost } from './mailbox/store.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
-export interface StoredItem extends NewItem {
-  /** In a backup: it was dropped or replaced, and is kept until `endMs` for an `undo`. */
-  readonly isDeleted?: boolean;
-  /** Hex. */
-  readonly pool: string;
-  readonly account: Bytes;
-  readonly endMs: number;
-  readonly version: number;
-}
+export type { MailboxDisk, StoredItem };
 
-/** All that the mailbox has on its disk. */
-export interface MailboxDisk {
-  readonly items: readonly StoredItem[];
-  /** By pool (hex). */
-  readonly switches: ReadonlyMap<string, NonNullable<MailboxAnswer<'look'>['switch']>>;
-}
-
+type RequestName = keyof typeof BODY_BYTES_MAX;
 type Answer = Awaited<HttpExchange['answer']>;
 
 export class FakeMailbox {
@@ -68,39 +47,48 @@ export class FakeMailbox {
   /** Each request that has arrived, with its device (hex). */
   readonly requests: { readonly name: string; readonly device: string; readonly body: Bytes }[] =
     [];
-  #disk: MailboxDisk = { items: [], switches: new Map() };
-  #version = 0;
+  /** Those of a server without settings. A test may change them at any time. */
+  readonly quotas = { quotaBytes: 20e9, poolBytes: 10e9, accountBytes: 5e9 };
+  /** No device may send a request that every mailbox refuses, so that fails the test. */
+  throwsAtBadRequests = true;
+  readonly #store: MemoryMail | MemoryBackups;
   readonly #time: VirtualTime;
-  /** By pool and device: what its last `look` has seen. */
-  readonly #looks = new Map<string, { cursor: string; versions: Map<string, number> }>();
   /** Each answers a `wait` if one of its boxes has changed. */
   readonly #waiting = new Set<() => void>();
 
   /** It has its own state, disk and requests. With the state `none`, the mailbox is a released one. */
   readonly backup: FakeMailbox;
   readonly #isBackup: boolean;
-  /** By pool (hex). */
-  readonly #limits = new Map<string, Omit<BackupRequest<'limit'>, 'v'>>();
 
   constructor(time: VirtualTime, isBackup = false) {
     this.#time = time;
     this.#isBackup = isBackup;
     this.backup = isBackup ? this : new FakeMailbox(time, true);
     if (isBackup) this.state = 'up';
+    let id = 1;
+    const host: StoreHost = {
+      quotas: this.quotas,
+      nowMs: () => time.nowMs(),
+      // Versions are sums of ids, which a counter would make equal. This is the generator of Park and Miller.
+      newId: () => {
+        id = (id * 48_271) % 2_147_483_647;
+        return id;
+      },
+      lie: (item) => this.lie(item),
+    };
+    this.#store = isBackup ? new MemoryBackups(host) : new MemoryMail(host);
   }
 
   /** It never changes afterwards, so it is also a backup. */
   get disk(): MailboxDisk {
-    const { items, switches } = this.#disk;
-    return { items: items.filter(({ endMs }) => endMs > this.#time.nowMs()), switches };
+    const { items, ...rest } = this.#store.disk;
+    return { items: items.filter(({ endMs }) => endMs > this.#time.nowMs()), ...rest };
   }
 
   /** Without a backup, it is emptied. */
   restore(disk: MailboxDisk = { items: [], switches: new Map() }): void {
-    this.#change({
-      ...disk,
-      items: disk.items.map((item) => ({ ...item, version: ++this.#version })),
-    });
+    this.#store.restore(disk);
+    this.#endWaits();
   }
 
   ticket(ticket: Omit<MailboxTicket, 'v' | 'expiry'>): Bytes {
@@ -139,34 +127,74 @@ export class FakeMailbox {
     const result = this.#answerTo(request);
     if (typeof result === 'object' && 'waitMs' in result)
       return this.#wait(result as MailboxRequest<'wait'>, answer);
-    if (result !== undefined) answer(result);
+    if (result instanceof Promise) void result.then(answer);
+    else if (result !== undefined) answer(result);
     return () => {};
   }
 
-  /** A status, an answer, or for `wait` the request itself. */
+  /** A status, an answer, a promise of either, or for `wait` the request itself. */
   #answerTo(request: HttpRequest): number | object | undefined {
     const { path, body, authorization } = request;
     if (this.state === 'silent') return undefined;
     if (this.state === 'down') return 502;
     if (this.state === 'none') return body === undefined ? 204 : 404;
     if (body === undefined) return this.#info();
-    if (!this.#isBackup && path.startsWith(BACKUP_PATH)) return this.backup.#answerTo(request);
+    if (!this.#isBackup && path.startsWith(BACKUP_PATH)) {
+      this.backup.fileBytesMax = this.fileBytesMax;
+      return this.backup.#answerTo(request);
+    }
     const ticket = this.#validTicket(fromBase64url(authorization?.split(' ')[1] ?? ''));
     if (ticket === undefined) return 401;
-    const name = path.split('/').at(-1) as MailboxRequestName;
+    const name = path.split('/').at(-1) as RequestName;
+    if (ticket.list && name !== 'wait') return 401;
+    try {
+      const asked = this.#decode(name, body);
+      this.requests.push({ name, device: toHex(ticket.device), body });
+      if (name === 'wait') return asked;
+      this.#admit(name, asked, ticket);
+      const answer = this.#store.answer(name as never, asked as never, ticket);
+      if (name !== 'look' && name !== 'read') this.#endWaits();
+      return answer instanceof Promise ? answer.catch(statusOf) : answer;
+    } catch (error) {
+      return statusOf(error);
+    }
+  }
+
+  #decode(name: RequestName, body: Bytes): object {
     const requests = { ...MAILBOX_REQUESTS, ...(this.#isBackup && BACKUP_REQUESTS) };
-    const read = decodeCbor(
-      body,
-      requests[name].request as Shape<never>,
-      2 * MAILBOX_PUT_BYTES_MAX,
-    );
-    if (!read.ok) throw new Error(`a malformed ${name}: ${read.detail}`);
-    this.requests.push({ name, device: toHex(ticket.device), body });
-    return name === 'wait' ? read.value : this.#answers[name](read.value, ticket);
+    try {
+      if (body.length > BODY_BYTES_MAX[name]) throw new Refusal('tooLarge');
+      const read = decodeCbor(body, requests[name]?.request as Shape<object>, body.length);
+      if (!read.ok) throw Object.assign(new Refusal('malformed'), { cause: read.detail });
+      if (name === 'put') checkedBytes((read.value as BackupRequest<'put'>).items, Infinity);
+      return read.value;
+    } catch (cause) {
+      throw this.throwsAtBadRequests
+        ? new Error(`a device has sent a bad ${name}`, { cause })
+        : cause;
+    }
+  }
+
+  #admit(name: RequestName, asked: object, { pool, user, owner }: MailboxTicket): void {
+    const { items = [], parts = [] } = asked as Partial<
+      BackupRequest<'put'> & BackupRequest<'drop'>
+    >;
+    const isOther = (id: Bytes) => toHex(id) !== toHex(user);
+    const needsOwner =
+      name === 'drop'
+        ? parts.some(({ account }) => isOther(account))
+        : ['switch', 'limit', 'undo'].includes(name);
+    checkedBytes(items, this.fileBytesMax);
+    if ((needsOwner && !owner) || (items.some(isPersonal) && isOther(pool)))
+      throw new Refusal('forbidden');
+    if (this.state === 'full' && !items.every(isPersonal)) throw new Refusal('full');
   }
 
   #info(): object {
-    const used = ({ state }: FakeMailbox) => ({ usedPercent: state === 'full' ? 100 : 0 });
+    const used = (it: FakeMailbox) => {
+      const share = it.state === 'full' ? 1 : it.#store.usedBytes / it.quotas.quotaBytes;
+      return { usedPercent: Math.min(100, Math.floor(100 * share)) };
+    };
     const { backup, fileBytesMax } = this;
     const up = Number(backup.state !== 'down');
     return {
@@ -176,141 +204,10 @@ export class FakeMailbox {
     };
   }
 
-  /** The items on the disk once these are deleted. */
-  #without(isGone: (item: StoredItem) => boolean): readonly StoredItem[] {
-    return this.disk.items.flatMap((item) => {
-      if (item.isDeleted || !isGone(item)) return [item];
-      const endMs = this.#time.nowMs() + BACKUP_UNDO_MS;
-      return this.#isBackup && item.kind !== 'values' ? [{ ...item, isDeleted: true, endMs }] : [];
-    });
-  }
-
   #validTicket(bytes: Bytes | undefined): MailboxTicket | undefined {
     const { ticket } = (bytes && decodeMailboxTicket(bytes)) ?? {};
     return ticket && ticket.expiry > this.#time.nowMs() ? ticket : undefined;
   }
-
-  readonly #answers = {
-    look: ({ cursor, kinds }: Partial<BackupRequest<'look'>>, ticket: MailboxTicket) => {
-      const listed = this.#visibleTo(ticket).filter(
-        (it) => kinds?.some((kind) => kind === it.kind) ?? true,
-      );
-      const streams = [...Map.groupBy(listed, streamOf).values()].flatMap((items) => {
-        const ranges = mergeRanges(items.map(({ from, to }) => [from, to]));
-        const version = items.reduce((sum, item) => sum + item.version, 0);
-        const writtenMs = Math.max(...items.map((it) => it.writtenMs ?? 0)) || undefined;
-        return items
-          .slice(0, 1)
-          .map(({ account, kind, name }) => ({ account, kind, name, ranges, version, writtenMs }));
-      });
-      const now = {
-        cursor: toHex(this.#cursorOf(ticket)),
-        versions: new Map(streams.map((it) => [streamOf(it), it.version])),
-      };
-      const lookKey = toHex(ticket.pool) + toHex(ticket.device) + kinds;
-      const before = this.#looks.get(lookKey);
-      this.#looks.set(lookKey, now);
-      const isPartial =
-        cursor &&
-        before?.cursor === toHex(cursor) &&
-        [...before.versions.keys()].every((it) => now.versions.has(it));
-      return {
-        cursor: this.#cursorOf(ticket),
-        whole: isPartial ? 0 : 1,
-        streams: streams.filter(
-          (it) => !isPartial || before.versions.get(streamOf(it)) !== it.version,
-        ),
-        switch: this.#disk.switches.get(toHex(ticket.pool)),
-        limit: this.#limits.get(toHex(ticket.pool)),
-      };
-    },
-    read: ({ parts }: MailboxRequest<'read'>, ticket: MailboxTicket) => {
-      const byStream = Map.groupBy(this.#visibleTo(ticket), streamOf);
-      const all = parts.flatMap((part, place) => {
-        const items = (byStream.get(streamOf(part)) ?? []).filter((item) => overlaps(item, part));
-        return items
-          .sort((a, b) => a.from - b.from)
-          .flatMap(this.lie)
-          .map(({ from, to, data }) => [place, from, to, data] as const);
-      });
-      let bytes = 0;
-      const items = all.filter(([, , , data]) => {
-        bytes += data.length;
-        return bytes <= MAILBOX_READ_BYTES_MAX;
-      });
-      return { items, more: Number(items.length < all.length) };
-    },
-    put: ({ items }: { items: readonly NewItem[] }, { pool, user: account }: MailboxTicket) => {
-      if (items.reduce((sum, { data }) => sum + data.length, 0) > MAILBOX_PUT_BYTES_MAX)
-        throw new Error('a put is too large');
-      if (items.some(({ from, to }) => to <= from || to - from > MAILBOX_ITEM_SPAN_MAX))
-        throw new Error('an item has a wrong range');
-      if (this.#disk.switches.get(toHex(pool))?.on === 0) return 409;
-      const personal = items.filter(({ kind }) => kind === 'person' || kind === 'values');
-      if (personal.length > 0 && toHex(pool) !== toHex(account)) return 403;
-      if (this.state === 'full' && personal.length < items.length) return 507;
-      const added = items.map((item) => ({
-        ...item,
-        pool: toHex(pool),
-        account,
-        endMs: this.#time.nowMs() + (item.lifeMs ?? Infinity),
-        version: ++this.#version,
-      }));
-      const replaces = (item: StoredItem, old: StoredItem) =>
-        item.from <= old.from &&
-        old.to <= item.to &&
-        item.pool === old.pool &&
-        streamOf(item) === streamOf(old);
-      this.#change({
-        items: [...this.#without((old) => added.some((it) => replaces(it, old))), ...added],
-      });
-      return {};
-    },
-    drop: ({ parts }: MailboxRequest<'drop'>, ticket: MailboxTicket) => {
-      if (ticket.owner === 0 && parts.some(({ account }) => toHex(account) !== toHex(ticket.user)))
-        return 403;
-      const dropped = this.#visibleTo(ticket).filter((item) =>
-        parts.some((it) => streamOf(it) === streamOf(item) && overlaps(item, it)),
-      );
-      this.#change({ items: this.#without((item) => dropped.includes(item)) });
-      return {};
-    },
-    switch: ({ on, setting }: MailboxRequest<'switch'>, { pool, owner }: MailboxTicket) => {
-      if (owner === 0) return 403;
-      const endMs = on === 1 ? Infinity : this.#time.nowMs() + BACKUP_UNDO_MS;
-      const items = this.disk.items.flatMap((item) => {
-        if (item.pool !== toHex(pool) || item.isDeleted) return [item];
-        return this.#isBackup ? [{ ...item, endMs }] : on === 1 ? [item] : [];
-      });
-      this.#change({
-        items,
-        switches: new Map(this.#disk.switches).set(toHex(pool), { on, setting }),
-      });
-      return {};
-    },
-    limit: ({ keptMs, beforeMs }: BackupRequest<'limit'>, { pool, owner }: MailboxTicket) => {
-      if (owner === 0) return 403;
-      this.#limits.set(toHex(pool), { keptMs, beforeMs });
-      return {};
-    },
-    undo: (_: object, { pool, owner }: MailboxTicket) => {
-      if (owner === 0) return 403;
-      const undone = (it: StoredItem) =>
-        it.isDeleted && it.pool === toHex(pool) ? { ...it, isDeleted: false, endMs: Infinity } : it;
-      this.#change({ items: this.disk.items.map(undone) });
-      return {};
-    },
-    people: ({ users }: BackupRequest<'people'>) => ({
-      people: users.flatMap((user) =>
-        this.#visibleTo({ pool: user, user })
-          .filter((it) => it.kind === 'person' && it.to === 1)
-          .slice(-BACKUP_PERSON_STREAMS_MAX)
-          .filter(({ data }) => data.length <= BACKUP_PERSON_BYTES_MAX)
-          .map(({ data }) => [user, data])
-          .reverse(),
-      ),
-    }),
-  };
 
   /** Returns a function that ends the waiting. */
   #wait(
@@ -327,11 +224,8 @@ export class FakeMailbox {
       answer(this.lists ? { changed: [], listed: 0 } : { changed: [0] });
       return () => {};
     }
-    const hasChanged = ({ ticket, cursor }: (typeof named)[number]) => {
-      if (ticket === undefined) return true;
-      if (cursor !== undefined) return toHex(cursor) !== toHex(this.#cursorOf(ticket));
-      return this.#visibleTo(ticket).length > 0 || this.#disk.switches.has(toHex(ticket.pool));
-    };
+    const hasChanged = ({ ticket, cursor }: (typeof named)[number]) =>
+      ticket === undefined || (this.#store as MemoryMail).hasChanged(ticket, cursor);
     const check = (isOver = false) => {
       const changed = waited.filter(hasChanged).map(({ place }) => place);
       if (changed.length === 0 && !isOver) return;
@@ -348,38 +242,12 @@ export class FakeMailbox {
     return end;
   }
 
-  #visibleTo({ pool, user }: Pick<MailboxTicket, 'pool' | 'user'>): readonly StoredItem[] {
-    const id = toHex(pool);
-    if (this.#isBackup && this.#disk.switches.get(id)?.on === 0) return [];
-    const { keptMs = 0, beforeMs = 0 } = this.#limits.get(id) ?? {};
-    const sinceMs = Math.max(beforeMs, keptMs && this.#time.nowMs() - keptMs);
-    const isListed = ({ isDeleted, writtenMs = Infinity }: StoredItem) =>
-      !isDeleted && writtenMs >= sinceMs;
-    const mayRead = ({ reader, account }: StoredItem) =>
-      reader === undefined || [reader, account].map(toHex).includes(toHex(user));
-    return this.disk.items.filter((item) => item.pool === id && isListed(item) && mayRead(item));
-  }
-
-  #cursorOf(ticket: MailboxTicket): Bytes {
-    const items = this.#visibleTo(ticket);
-    const setting = this.#disk.switches.get(toHex(ticket.pool))?.setting.subarray(-8) ?? 0;
-    return encodeCbor([
-      items.length,
-      items.reduce((sum, { version }) => sum + version, 0),
-      setting,
-    ]);
-  }
-
-  #change(changed: Partial<MailboxDisk>): void {
-    this.#disk = { ...this.#disk, ...changed };
+  #endWaits(): void {
     for (const check of [...this.#waiting]) check();
   }
 }
 
-function streamOf({ account, kind, name }: Pick<StoredItem, 'account' | 'kind' | 'name'>): string {
-  return `${toHex(account)}/${kind}/${toHex(name)}`;
-}
-
-function overlaps(item: StoredItem, { from, to }: MailboxPart): boolean {
-  return item.from < to && from < item.to;
+function statusOf(error: unknown): number {
+  if (error instanceof Refusal) return error.status;
+  throw error;
 }

@@ -2,23 +2,16 @@
 
 import { randomUUID } from 'node:crypto';
 import { decodeKnownFields, encodeCbor, fromBase64url, type Shape } from '@rockpool/protocol';
-import {
-  BLOCK_BYTES,
-  MAILBOX_ITEM_SPAN_MAX,
-  MAILBOX_PUT_BYTES_MAX,
-  MAILBOX_TICKETS_MAX,
-} from '@rockpool/protocol/limits';
+import { MAILBOX_TICKETS_MAX } from '@rockpool/protocol/limits';
 import {
   BACKUP_PATH,
   BACKUP_REQUESTS,
-  type BackupItem,
   type BackupRequest,
   type BackupRequestName,
   BoxLists,
   MAILBOX_PATH,
   MAILBOX_REQUESTS,
   type MailboxAnswer,
-  type MailboxItem,
   type MailboxRequest,
   type MailboxRequestName,
   type MailboxTicket,
@@ -31,23 +24,13 @@ import { CBOR_TYPE } from '../push/signers.ts';
 import type { Backups } from './backup/backups.ts';
 import { MemoryBudget } from './memory-budget.ts';
 import { DISCARDED_BYTES_MAX, Refusal } from './refusal.ts';
+import { BODY_BYTES_MAX, checkedBytes, hex } from './requests.ts';
 import { asBuffer } from './rows.ts';
-import { hex, type Store } from './store.ts';
+import type { Store } from './store.ts';
 import type { StoreKeeper } from './store-keeper.ts';
 import type { TicketChecker } from './ticket-checker.ts';
 import type { Waits } from './waits.ts';
 
-const BODY_BYTES_MAX = {
-  look: 1024,
-  read: 128 * 1024,
-  put: MAILBOX_PUT_BYTES_MAX + 128 * 1024,
-  drop: 128 * 1024,
-  switch: 2048,
-  wait: 64 * 1024,
-  limit: 1024,
-  undo: 1024,
-  people: 32 * 1024,
-} as const;
 /** In the rate limits, a ticket that does not fit and a hundred listed streams each count like this many requests. */
 const POINTS = { badTicket: 5, hundredStreams: 1 } as const;
 /** An item in the answer to `people` is read from the store, so it counts like this many listed streams. */
@@ -270,19 +253,6 @@ function decode<Body>(shape: Shape<Body>, { body }: FastifyRequest): Body {
   const read = decodeKnownFields(body instanceof Buffer ? body : Buffer.of(), shape, Infinity);
   if (!read.ok) throw new Refusal('malformed');
   return read.value;
-}
-
-/** The size of the items together. */
-function checkedBytes(items: readonly (MailboxItem | BackupItem)[], fileBytesMax: number): number {
-  let bytes = 0;
-  for (const { kind, from, to, data } of items) {
-    if (to <= from || to - from > MAILBOX_ITEM_SPAN_MAX) throw new Refusal('malformed');
-    if (kind === 'file' && to > Math.ceil(fileBytesMax / BLOCK_BYTES))
-      throw new Refusal('tooLarge');
-    bytes += data.length;
-  }
-  if (bytes > MAILBOX_PUT_BYTES_MAX) throw new Refusal('tooLarge');
-  return bytes;
 }
 
 async function pay(limits: RateLimits, name: RateLimitName, key: string): Promise<void> {

@@ -2,7 +2,6 @@
 
 import type { AddressInfo } from 'node:net';
 import { VERSION } from '@rockpool/cli';
-import { MAILBOX_STREAMS_MAX } from '@rockpool/protocol/limits';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { LISTEN_BACKLOG, limitConnections } from '../http/connections-max.ts';
 import { createApp, type LogSink } from '../http/create-app.ts';
@@ -12,6 +11,7 @@ import { VISITOR_HEADER } from '../neighbours/other-machines.ts';
 import { listenMetrics } from '../observability/metrics-listener.ts';
 import { Backups } from './backup/backups.ts';
 import { MailboxMetrics } from './metrics.ts';
+import { COUNTS_MAX } from './requests.ts';
 import { mailboxRoutes } from './routes.ts';
 import type { MailboxSettings } from './settings.ts';
 import { isFromPeer, listenForPeers } from './standby/peer-link.ts';
@@ -22,11 +22,6 @@ import { StoreKeeper } from './store-keeper.ts';
 import { TicketChecker } from './ticket-checker.ts';
 import { Waits } from './waits.ts';
 
-/**
- * `items` bounds the memory. A box lists at most one range for each item, so with `boxItems` and `boxStreams` a `look` fits
- * into MAILBOX_ANSWER_BYTES_MAX.
- */
-export const COUNTS_MAX = { items: 1_000_000, boxItems: 200_000, boxStreams: MAILBOX_STREAMS_MAX };
 /** The part of a quota that a file can fill, since its blocks grow by proofs and padding. */
 const FILE_SHARE_MAX = 0.85;
 /** A full `put` takes this long at 60 kbit/s. */

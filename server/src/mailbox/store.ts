@@ -3,36 +3,33 @@
 
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
-import {
-  MAILBOX_ITEM_LIFE_MAX_MS,
-  MAILBOX_KEY_LIFE_MAX_MS,
-  MAILBOX_READ_BYTES_MAX,
-  MAILBOX_STREAMS_MAX,
-} from '@rockpool/protocol/limits';
+import { MAILBOX_STREAMS_MAX } from '@rockpool/protocol/limits';
 import type {
   MailboxAnswer,
   MailboxItem,
   MailboxPart,
   MailboxRequest,
-  MailboxTicket,
 } from '@rockpool/protocol/mailbox';
 import type { KeyRange, Operation } from '@rockpool/storage';
 import { BlockFiles } from './block-files.ts';
-import { Catalog, type Cursor, type Part, type PutPlan, rangesOf } from './catalog/catalog.ts';
-import type { Item, ItemRow } from './catalog/entries.ts';
+import { Catalog, type PutPlan } from './catalog/catalog.ts';
+import type { Item } from './catalog/entries.ts';
 import type { Quotas } from './catalog/make-room.ts';
 import { Database, DatabaseFailure } from './database.ts';
 import { loadCatalog } from './load-catalog.ts';
 import { Refusal } from './refusal.ts';
 import {
-  asBuffer,
-  dataKey,
-  encodeItem,
-  encodeSwitch,
-  itemKey,
-  rowRange,
-  switchKey,
-} from './rows.ts';
+  type Asker,
+  answerOf,
+  chooseToRead,
+  decodeCursor,
+  encodeCursor,
+  hex,
+  type NewRow,
+  partOf,
+  rowOf,
+} from './requests.ts';
+import { dataKey, encodeItem, encodeSwitch, itemKey, rowRange, switchKey } from './rows.ts';
 
 /** Switches never expire, so their number needs a limit of its own. */
 const BOXES_MAX = 100_000;
@@ -46,10 +43,7 @@ const PAUSES_PER_ERASING = 20;
 /** About what the row of an item and its deletion take. */
 const ROW_BYTES = 300;
 
-export type Asker = Pick<MailboxTicket, 'pool' | 'user' | 'owner'>;
 export type Ending = 'replaced' | 'evicted' | 'dropped' | 'expired' | 'lost';
-
-type NewRow = ItemRow & { readonly data: Uint8Array };
 
 export interface StoreOptions {
   readonly dataDir: string;
@@ -117,18 +111,9 @@ export class Store {
 
   async look(asker: Asker, cursor?: Uint8Array): Promise<MailboxAnswer<'look'>> {
     const pool = this.#current(asker);
-    const listing = this.catalog.look(pool, hex(asker.user), decodeCursor(cursor));
-    const streams = listing.streams.map((stream) => ({
-      account: Buffer.from(stream.account, 'hex'),
-      kind: stream.kind,
-      name: Buffer.from(stream.name, 'hex'),
-      ranges: rangesOf(stream),
-      version: stream.version,
-    }));
+    const answer = answerOf(this.catalog.look(pool, hex(asker.user), decodeCursor(cursor)));
     await this.#writes.get(pool);
-    const switched = listing.switch && { switch: listing.switch };
-    const whole = listing.isWhole ? 1 : 0;
-    return { v: 1, cursor: encodeCursor(listing.cursor), whole, streams, ...switched };
+    return answer;
   }
 
   hasChanged(asker: Asker, cursor?: Uint8Array): boolean {
@@ -145,7 +130,9 @@ export class Store {
   ): Promise<MailboxAnswer<'read'>> {
     for (let tries = 1; ; tries += 1) {
       const pool = this.#current(asker);
-      const { chosen, bytes, more } = this.#choose(pool, hex(asker.user), parts.map(partOf));
+      const { chosen, bytes, more } = chooseToRead(parts, MAILBOX_STREAMS_MAX, (part) =>
+        this.catalog.find(pool, hex(asker.user), partOf(part)),
+      );
       reserve(bytes);
       await this.#writes.get(pool);
       const data = await this.#dataOf(chosen.map(([, item]) => item));
@@ -162,7 +149,7 @@ export class Store {
   }
 
   async put(asker: Asker, items: readonly MailboxItem[]): Promise<void> {
-    const rows = items.map((item) => this.#rowOf(asker, item));
+    const rows = items.map((item) => rowOf(asker, item, newId(), this.#options.nowMs()));
     const plan = () => {
       const planned = this.catalog.planPut(this.#current(asker), hex(asker.user), rows);
       if (typeof planned === 'string') throw new Refusal(planned);
@@ -265,20 +252,6 @@ export class Store {
     this.#inBackground(this.#commit(ended));
   }
 
-  #choose(pool: string, viewer: string, parts: readonly Part[]) {
-    const chosen: (readonly [place: number, Item])[] = [];
-    let bytes = 0;
-    for (const [place, part] of parts.entries()) {
-      for (const item of this.catalog.find(pool, viewer, part)) {
-        if (bytes + item.bytes > MAILBOX_READ_BYTES_MAX || chosen.length === MAILBOX_STREAMS_MAX)
-          return { chosen, bytes, more: 1 } as const;
-        chosen.push([place, item]);
-        bytes += item.bytes;
-      }
-    }
-    return { chosen, bytes, more: 0 } as const;
-  }
-
   async #dataOf(items: readonly Item[]): Promise<Map<Item, Uint8Array | undefined>> {
     const inRows = items.filter(({ stream }) => stream.kind !== 'file');
     const inFiles = new Set(items.filter(({ stream }) => stream.kind === 'file'));
@@ -289,20 +262,6 @@ export class Store {
     ]);
     const found = [...rows, ...files];
     return new Map([...inRows, ...inFiles].map((item, place) => [item, found[place]]));
-  }
-
-  #rowOf({ pool, user }: Asker, item: MailboxItem): NewRow {
-    const { kind, from, to, data } = item;
-    const lifeMaxMs = kind === 'key' ? MAILBOX_KEY_LIFE_MAX_MS : MAILBOX_ITEM_LIFE_MAX_MS;
-    return {
-      ...{ pool: hex(pool), account: hex(user), kind, name: hex(item.name), from, to },
-      reader: item.reader && hex(item.reader),
-      id: newId(),
-      data,
-      bytes: data.length,
-      expiryMs: this.#options.nowMs() + Math.min(item.lifeMs, lifeMaxMs),
-      order: 0,
-    };
   }
 
   #apply(pool: string, plan: PutPlan<NewRow>): Promise<void> {
@@ -365,25 +324,7 @@ export class Store {
   }
 }
 
-export function hex(bytes: Uint8Array): string {
-  return asBuffer(bytes).toString('hex');
-}
-
-function partOf({ account, kind, name, from, to }: MailboxPart): Part {
-  return { account: hex(account), kind, name: hex(name), from, to };
-}
-
 /** 52 random bits. */
 function newId(): number {
   return Number(randomBytes(8).readBigUInt64BE() >> 12n);
-}
-
-export function encodeCursor(cursor: Cursor): Buffer {
-  return Buffer.from(Float64Array.from(cursor).buffer);
-}
-
-export function decodeCursor(bytes: Uint8Array | undefined): Cursor | undefined {
-  if (bytes?.length !== 16) return undefined;
-  const [incarnation = -1, changes = -1] = new Float64Array(new Uint8Array(bytes).buffer);
-  return Number.isInteger(changes) ? [incarnation, changes] : undefined;
 }

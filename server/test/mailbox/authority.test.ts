@@ -3,7 +3,7 @@
 import { until } from '@rockpool/system/testing';
 import t from 'tap';
 import { Refusal } from '../../src/mailbox/refusal.ts';
-import { COUNTS_MAX } from '../../src/mailbox/start-mailbox.ts';
+import { COUNTS_MAX } from '../../src/mailbox/requests.ts';
 import { Store } from '../../src/mailbox/store.ts';
 import { Caller, id, item, KeyServer, part, testMailbox } from './kit.ts';
 

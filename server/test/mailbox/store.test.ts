@@ -6,8 +6,8 @@ import { MAILBOX_ANSWER_BYTES_MAX, MAILBOX_NAME_BYTES_MAX } from '@rockpool/prot
 import { type MailboxItem, type MailboxStream, mergeRanges } from '@rockpool/protocol/mailbox';
 import t, { type Test } from 'tap';
 import type { Quotas } from '../../src/mailbox/catalog/make-room.ts';
-import { COUNTS_MAX } from '../../src/mailbox/start-mailbox.ts';
-import { type Asker, ERASE_EVERY_MS, Store } from '../../src/mailbox/store.ts';
+import { type Asker, COUNTS_MAX } from '../../src/mailbox/requests.ts';
+import { ERASE_EVERY_MS, Store } from '../../src/mailbox/store.ts';
 import { DAY_MS, id, item, part } from './kit.ts';
 
 const KINDS = ['key', 'status', 'records', 'file'] as const;

@@ -1,13 +1,15 @@
 // [BKP-1] The backups of all pools: answers their requests, reads their index from the objects, and sweeps them.
 
+import { randomInt } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ConcurrencyLimit } from '@rockpool/cluster';
-import { BACKUP_PERSON_BYTES_MAX, MAILBOX_READ_BYTES_MAX } from '@rockpool/protocol/limits';
+import { BACKUP_PERSON_BYTES_MAX } from '@rockpool/protocol/limits';
 import type { BackupAnswer, BackupItem, BackupRequest } from '@rockpool/protocol/mailbox';
 import { shortageOf } from '@rockpool/storage';
 import { Refusal } from '../refusal.ts';
+import { type Asker, BACKUP_READ_ITEMS_MAX, chooseToRead, hex } from '../requests.ts';
 import type { BackupSettings } from '../settings.ts';
-import { type Asker, hex, type StoreOptions } from '../store.ts';
+import type { StoreOptions } from '../store.ts';
 import { Journal } from './journal.ts';
 import { parseName, ROOT, withoutNames } from './names.ts';
 import { DirectoryObjects, type Objects } from './objects.ts';
@@ -17,8 +19,6 @@ import { isPersonal, Usage } from './usage.ts';
 const POOLS_MAX = 200_000;
 const WAITING_CHANGES_MAX = 256;
 const POOLS_LOADED_AT_ONCE = 16;
-/** Each is a request to the store. */
-const READ_ITEMS_MAX = 1024;
 const SWEEP_EVERY_MS = 60_000;
 const RETRY_AFTER_MS = 5_000;
 /** Mail waits no longer for the index. */
@@ -38,7 +38,7 @@ export class Backups {
   /** Objects that were found missing or damaged. */
   damaged = 0;
   readonly #options: Options;
-  readonly #host: PoolHost;
+  readonly #host: PoolHost & { readonly objects: Objects };
   readonly #pools = new Map<string, PoolBackup>();
   readonly #queues = new Map<string, { readonly turns: ConcurrencyLimit; length: number }>();
   /** The pools whose objects are about to be listed again. */
@@ -58,7 +58,13 @@ export class Backups {
     this.#options = options;
     this.journal = objects instanceof Journal ? objects : undefined;
     this.usage = new Usage(options);
-    this.#host = { objects, usage: this.usage, nowMs: options.nowMs, onDamaged };
+    this.#host = {
+      objects,
+      usage: this.usage,
+      nowMs: options.nowMs,
+      newId: () => randomInt(2 ** 47),
+      onDamaged,
+    };
   }
 
   /** Requests are refused until `resume` has read the index. */
@@ -105,25 +111,16 @@ export class Backups {
     reserve: (bytes: number) => void,
   ): Promise<BackupAnswer<'read'>> {
     const backup = this.#of(hex(pool));
-    const found = parts
-      .values()
-      .flatMap((part, place) => backup.find(hex(user), part).map((item) => ({ place, item })));
-    const chosen: { place: number; item: Item }[] = [];
-    let [bytes, hasMore] = [0, false];
-    for (const next of found) {
-      hasMore =
-        bytes + next.item.bytes > MAILBOX_READ_BYTES_MAX || chosen.length === READ_ITEMS_MAX;
-      if (hasMore) break;
-      bytes += next.item.bytes;
-      chosen.push(next);
-    }
+    const { chosen, bytes, more } = chooseToRead(parts, BACKUP_READ_ITEMS_MAX, (part) =>
+      backup.find(hex(user), part),
+    );
     reserve(bytes);
-    const items = chosen.map(async ({ place, item }) =>
+    const items = chosen.map(async ([place, item]) =>
       (await this.#dataOf(hex(pool), item)).map(
         (data) => [place, item.from, item.to, data] as const,
       ),
     );
-    return { v: 1, items: (await Promise.all(items)).flat(), more: hasMore ? 1 : 0 };
+    return { v: 1, items: (await Promise.all(items)).flat(), more };
   }
 
   async people(asker: Asker, { users }: BackupRequest<'people'>): Promise<BackupAnswer<'people'>> {

@@ -1,6 +1,5 @@
 // [BKP-2] to [BKP-5] The backup of one pool, with its index. A change reaches the index once it is durable. Changes must not overlap.
 
-import { randomInt } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 import {
   array,
@@ -26,7 +25,7 @@ import {
 } from '@rockpool/protocol/mailbox';
 import { ID_END } from '../catalog/entries.ts';
 import { Refusal } from '../refusal.ts';
-import { decodeCursor, encodeCursor, hex } from '../store.ts';
+import { decodeCursor, encodeCursor, hex } from '../requests.ts';
 import {
   type Facts,
   itemName,
@@ -45,9 +44,10 @@ import {
 } from './usage.ts';
 
 export interface PoolHost {
-  readonly objects: Objects;
+  readonly objects: Pick<Objects, 'get' | 'put' | 'remove'>;
   readonly usage: Usage;
   nowMs(): number;
+  newId(): number;
   onDamaged(): void;
 }
 
@@ -66,7 +66,7 @@ interface Stream extends StreamName {
 const HOUR_MS = 3_600_000;
 /** Other changes of the pool get their turn after this many. */
 const ERASED_AT_ONCE_MAX = 128;
-const stateShape = map(
+export const stateShape = map(
   {},
   { switch: BACKUP_REQUESTS.switch.request, limit: BACKUP_REQUESTS.limit.request },
 );
@@ -84,7 +84,7 @@ export class PoolBackup {
   #order = 0;
   /** What was written before this time is hidden. */
   #sinceMs = 0;
-  readonly #incarnation = randomInt(2 ** 47);
+  readonly #incarnation: number;
   #changes = 0;
   /** The count of changes after items have last left the listing. */
   #goneAt = 0;
@@ -92,6 +92,7 @@ export class PoolBackup {
   constructor(host: PoolHost, pool: string) {
     this.#host = host;
     this.#pool = pool;
+    this.#incarnation = host.newId();
   }
 
   /** Takes in a listed object. `load` must follow the last one. */

@@ -1,7 +1,6 @@
 // [BKP-3] [BKP-6] What items count in the quotas of backups, and whether more fit.
 
 import { MAILBOX_STREAMS_MAX } from '@rockpool/protocol/limits';
-import type { BackupSettings } from '../settings.ts';
 import type { StreamName } from './names.ts';
 
 /** How far each kind may fill a quota. So files keep no message out, and messages no grant or deletion. */
@@ -17,6 +16,8 @@ const RECORD_STREAMS_MAX = MAILBOX_STREAMS_MAX - PERSONAL_ITEMS_MAX;
 const SMALL_SHARE = 1e-6;
 const SMALL_BYTES_MAX = 32_768;
 
+type BackupQuotas = Readonly<Record<'quotaBytes' | 'poolBytes' | 'accountBytes', number>>;
+
 export type Charge = readonly [counter: string, amount: number, max: number];
 
 export function countsDeleted([counter]: Charge): boolean {
@@ -28,10 +29,10 @@ export function isPersonal({ kind }: Pick<StreamName, 'kind'>): boolean {
 }
 
 export class Usage {
-  readonly #quotas: BackupSettings;
+  readonly #quotas: BackupQuotas;
   readonly #counters = new Map<string, number>();
 
-  constructor(quotas: BackupSettings) {
+  constructor(quotas: BackupQuotas) {
     this.#quotas = quotas;
   }
 

@@ -1,0 +1,124 @@
+// [BOX-2] [BOX-4] The limits of requests, and their translation to and from the catalog. It needs neither a disk nor HTTP, so the
+// mailbox of the clients' tests answers by the same code.
+
+import {
+  BLOCK_BYTES,
+  MAILBOX_ITEM_LIFE_MAX_MS,
+  MAILBOX_ITEM_SPAN_MAX,
+  MAILBOX_KEY_LIFE_MAX_MS,
+  MAILBOX_PUT_BYTES_MAX,
+  MAILBOX_READ_BYTES_MAX,
+  MAILBOX_STREAMS_MAX,
+} from '@rockpool/protocol/limits';
+import type {
+  BackupItem,
+  MailboxAnswer,
+  MailboxItem,
+  MailboxPart,
+  MailboxTicket,
+} from '@rockpool/protocol/mailbox';
+import { type Cursor, type Listing, type Part, rangesOf } from './catalog/catalog.ts';
+import type { ItemRow } from './catalog/entries.ts';
+import { Refusal } from './refusal.ts';
+
+/**
+ * `items` bounds the memory. A box lists at most one range for each item, so with `boxItems` and `boxStreams` a `look` fits
+ * into MAILBOX_ANSWER_BYTES_MAX.
+ */
+export const COUNTS_MAX = { items: 1_000_000, boxItems: 200_000, boxStreams: MAILBOX_STREAMS_MAX };
+export const BODY_BYTES_MAX = {
+  look: 1024,
+  read: 128 * 1024,
+  put: MAILBOX_PUT_BYTES_MAX + 128 * 1024,
+  drop: 128 * 1024,
+  switch: 2048,
+  wait: 64 * 1024,
+  limit: 1024,
+  undo: 1024,
+  people: 32 * 1024,
+} as const;
+/** Each is a request to the store. */
+export const BACKUP_READ_ITEMS_MAX = 1024;
+
+export type Asker = Pick<MailboxTicket, 'pool' | 'user' | 'owner'>;
+export type NewRow = ItemRow & { readonly data: Uint8Array };
+
+/** The size of the items together. */
+export function checkedBytes(
+  items: readonly (MailboxItem | BackupItem)[],
+  fileBytesMax: number,
+): number {
+  let bytes = 0;
+  for (const { kind, from, to, data } of items) {
+    if (to <= from || to - from > MAILBOX_ITEM_SPAN_MAX) throw new Refusal('malformed');
+    if (kind === 'file' && to > Math.ceil(fileBytesMax / BLOCK_BYTES))
+      throw new Refusal('tooLarge');
+    bytes += data.length;
+  }
+  if (bytes > MAILBOX_PUT_BYTES_MAX) throw new Refusal('tooLarge');
+  return bytes;
+}
+
+export function rowOf({ pool, user }: Asker, item: MailboxItem, id: number, nowMs: number): NewRow {
+  const { kind, from, to, data } = item;
+  const lifeMaxMs = kind === 'key' ? MAILBOX_KEY_LIFE_MAX_MS : MAILBOX_ITEM_LIFE_MAX_MS;
+  return {
+    ...{ pool: hex(pool), account: hex(user), kind, name: hex(item.name), from, to },
+    reader: item.reader && hex(item.reader),
+    id,
+    data,
+    bytes: data.length,
+    expiryMs: nowMs + Math.min(item.lifeMs, lifeMaxMs),
+    order: 0,
+  };
+}
+
+export function answerOf(listing: Listing): MailboxAnswer<'look'> {
+  const streams = listing.streams.map((stream) => ({
+    account: Buffer.from(stream.account, 'hex'),
+    kind: stream.kind,
+    name: Buffer.from(stream.name, 'hex'),
+    ranges: rangesOf(stream),
+    version: stream.version,
+  }));
+  const switched = listing.switch && { switch: listing.switch };
+  const whole = listing.isWhole ? 1 : 0;
+  return { v: 1, cursor: encodeCursor(listing.cursor), whole, streams, ...switched };
+}
+
+/** As many items of the parts as one answer has room for. */
+export function chooseToRead<Asked, Found extends { readonly bytes: number }>(
+  parts: readonly Asked[],
+  itemsMax: number,
+  find: (part: Asked) => Iterable<Found>,
+) {
+  const chosen: (readonly [place: number, Found])[] = [];
+  let bytes = 0;
+  for (const [place, part] of parts.entries()) {
+    for (const item of find(part)) {
+      if (bytes + item.bytes > MAILBOX_READ_BYTES_MAX || chosen.length === itemsMax)
+        return { chosen, bytes, more: 1 } as const;
+      chosen.push([place, item]);
+      bytes += item.bytes;
+    }
+  }
+  return { chosen, bytes, more: 0 } as const;
+}
+
+export function hex(bytes: Uint8Array): string {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('hex');
+}
+
+export function partOf({ account, kind, name, from, to }: MailboxPart): Part {
+  return { account: hex(account), kind, name: hex(name), from, to };
+}
+
+export function encodeCursor(cursor: Cursor): Buffer {
+  return Buffer.from(Float64Array.from(cursor).buffer);
+}
+
+export function decodeCursor(bytes: Uint8Array | undefined): Cursor | undefined {
+  if (bytes?.length !== 16) return undefined;
+  const [incarnation = -1, changes = -1] = new Float64Array(new Uint8Array(bytes).buffer);
+  return Number.isInteger(changes) ? [incarnation, changes] : undefined;
+}
