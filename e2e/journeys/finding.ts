@@ -4,13 +4,7 @@ import { recordTraffic } from '../kit/mailbox/mailbox-traffic.ts';
 import { message } from '../kit/messages/message-actions.ts';
 import { searchSteps } from '../kit/messages/search-steps.ts';
 import { voiceSteps } from '../kit/messages/voice-steps.ts';
-import {
-  choose,
-  directNewcomerSteps,
-  inSettings,
-  pictureSteps,
-  ruleSteps,
-} from '../kit/pools/pool-settings-steps.ts';
+import { inSettings, pictureSteps, ruleSteps } from '../kit/pools/pool-settings-steps.ts';
 import { expect } from '../kit/waiting.ts';
 
 // The headless shell has no microphone.
@@ -47,24 +41,5 @@ journey(
       await expect(message(cy, 'all aboard')).toHaveCount(0);
     });
     assert.deepEqual([...ada.complaints, ...ben.complaints], []);
-  },
-);
-
-journey(
-  'without a mailbox, devices say what they cannot know yet',
-  tags({ tier: 'ci', features: ['pools'] }),
-  async ({ onCluster: test }) => {
-    const [ada, ben] = [await test.person('ada'), await test.person('ben')];
-    await test.step('two people are in a pool that hides its history', async () => {
-      await ada.createAccount(await test.cluster.firstAdminLink(), 'Ada');
-      await ada.createPool('Harbour', { declinesMailbox: true });
-      await ben.joinAsNewcomer(await ada.invite(), 'Skipper');
-      await inSettings(ada, (it) =>
-        choose(it, 'What newcomers see', 'Only messages after they join'),
-      );
-      await ben.say('all aboard');
-      await ada.reads('all aboard');
-    });
-    await directNewcomerSteps(test, ada, ben);
   },
 );

@@ -1,7 +1,7 @@
 // Upgrades a cluster of a released version while released and current clients use it.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { type ClusterTest, journey, report, requires, runOnServers, tags } from '../kit/journey.ts';
+import { type BrowserTest, ClusterTest, journey, report, requires, tags } from '../kit/journey.ts';
 import { linksInBackup } from '../kit/released/links-in-backup.ts';
 import { FIRST_RELEASE, ReleasedData } from '../kit/released/released-data.ts';
 import { Device, unwrap } from '../kit/versions/device.ts';
@@ -42,30 +42,31 @@ for (const [age, commit] of ReleasedData.commits().entries()) {
   journey(
     `a cluster of ${commit} is upgraded while released and current clients use it`,
     tags({ tier: age === 0 || commit === LAST_OF_LEVEL_2 ? 'ci' : 'nightly', runsAlone: true }),
-    () => runFrom(commit, NODES),
+    ({ inBrowser }) => runFrom(inBrowser, commit, NODES),
   );
   if (commit !== LAST_OF_LEVEL_2) continue;
   journey(
     `five nodes of ${commit} are upgraded, and then survive the loss of two`,
     tags({ tier: 'nightly' }),
-    () => runFrom(commit, FIVE_NODES),
+    ({ inBrowser }) => runFrom(inBrowser, commit, FIVE_NODES),
   );
 }
 
-async function runFrom(commit: string, names: readonly NodeName[]): Promise<void> {
+async function runFrom(
+  { browser }: BrowserTest,
+  commit: string,
+  names: readonly NodeName[],
+): Promise<void> {
   const [current, released] = await Promise.all([Program.current(), Program.released(commit)]);
   const commits = ReleasedData.commits();
   const isLevel3 = commits.indexOf(commit) < commits.indexOf(LAST_OF_LEVEL_2);
-  await runOnServers(await MixedCluster.start(released, names, { hasMailbox: isLevel3 }), (test) =>
-    runSteps({
-      test,
-      released,
-      current,
-      isLevel1: commit === FIRST_RELEASE,
-      isLevel3,
-      isFive: names === FIVE_NODES,
-    }),
-  );
+  const cluster = await MixedCluster.start(released, names, { hasMailbox: isLevel3 });
+  await using test = new ClusterTest(cluster, browser);
+  const [isLevel1, isFive] = [commit === FIRST_RELEASE, names === FIVE_NODES];
+  await runSteps({ test, released, current, isLevel1, isLevel3, isFive }).catch(async (error) => {
+    await test.reportFailure();
+    throw error;
+  });
 }
 
 async function runSteps(versions: VersionsTest): Promise<void> {
