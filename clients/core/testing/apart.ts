@@ -31,7 +31,7 @@ export const textsAt = (place: TestDevice) => visit(place, ({ texts }) => texts)
 export async function joinApart(world: TestWorld, invite: string) {
   const place = world.device();
   const join = async (client: TestClient) => {
-    await client.succeeds(client.rockpool.createAccount());
+    await client.createAccount();
     return client.view.me?.userId ?? '';
   };
   return { place, userId: await visit(place, join, invite) };
@@ -44,10 +44,10 @@ export async function threeApart(rules: Partial<PoolRules> = {}) {
   mailbox.state = 'up';
   const a = world.device();
   const create = async (client: TestClient) => {
-    await client.succeeds(client.rockpool.createAccount());
-    await client.succeeds(client.rockpool.createPool('Harbour'));
+    await client.createAccount();
+    await client.createPool('Harbour');
     await client.succeeds(client.rockpool.setRules(client.pool.id, rules));
-    await client.succeeds(client.rockpool.setMailbox(client.pool.id, true));
+    if (!world.hasDefaults) await client.succeeds(client.rockpool.setMailbox(client.pool.id, true));
     return [await client.inviteFragment(), await client.inviteFragment()] as const;
   };
   const invites = await visit(a, create, world.adminFragment);

@@ -24,7 +24,7 @@ export async function threeInAPool() {
 
 export async function join(owner: TestClient, place: TestDevice): Promise<TestClient> {
   const client = place.open(await owner.inviteFragment());
-  await client.succeeds(client.rockpool.createAccount());
+  await client.createAccount();
   return client;
 }
 

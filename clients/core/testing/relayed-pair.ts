@@ -37,14 +37,14 @@ export async function relayedPair() {
   world.peers.hasPath = (x, y) => !strict.has(x) || !strict.has(y);
   const relayPlace = world.device();
   const relay = relayPlace.open(world.adminFragment);
-  await relay.succeeds(relay.rockpool.createAccount());
-  await relay.succeeds(relay.rockpool.createPool('Harbour'));
+  await relay.createAccount();
+  await relay.createPool('Harbour');
   const places = new Map<TestClient, TestDevice>();
   const joinPool = async (router?: 'strict', place = world.device()) => {
     const client = place.open(await relay.inviteFragment());
     places.set(client, place);
     if (router === 'strict') strict.add(client.tab);
-    await client.succeeds(client.rockpool.createAccount());
+    await client.createAccount();
     return client;
   };
   const a = await joinPool('strict');

@@ -17,6 +17,7 @@ import {
 } from '../src/index.ts';
 import type { PoolRoom } from '../src/pool/pool-room.ts';
 import { rockpoolOf } from '../src/rockpool.ts';
+import { hasDefaults } from './defaults.ts';
 import { FAKE_ORIGIN, FakeCluster } from './fake-cluster.ts';
 import { FakeDirectNetwork } from './fake-direct.ts';
 import { FakeNetwork } from './fake-network.ts';
@@ -37,10 +38,15 @@ if (isSeeded()) {
 
 export class TestWorld {
   readonly hasCheapCryptography = hasCheapCryptography();
+  readonly hasDefaults = hasDefaults();
   readonly time = new VirtualTime();
   readonly cluster = new FakeCluster(this.time);
   readonly peers = new FakePeerNetwork(this.time);
   readonly direct = new FakeDirectNetwork(this.time);
+
+  constructor() {
+    if (this.hasDefaults) this.cluster.mailbox.state = 'up';
+  }
 
   get adminFragment(): string {
     return `admin=${toBase64url(this.cluster.adminToken)}`;
@@ -217,6 +223,18 @@ export class TestClient {
     return result.ok ? 'succeeded' : result.error.code;
   }
 
+  /** With the defaults, it can be restored, like one that the web client makes. */
+  async createAccount(): Promise<void> {
+    await this.succeeds(this.rockpool.createAccount(undefined, this.world.hasDefaults));
+  }
+
+  /** With the defaults, its mailbox and its backup are on, as the web client makes it. */
+  async createPool(name: string) {
+    const created = await this.succeeds(this.rockpool.createPool(name));
+    if (this.world.hasDefaults) await this.succeeds(this.rockpool.setBackup(created.poolId, true));
+    return created;
+  }
+
   /** Sends a text to the only pool. */
   sendText(text: string): Promise<unknown> {
     return this.succeeds(this.rockpool.sendText(this.pool.id, text));
@@ -258,10 +276,10 @@ export async function twoInAPool(world = new TestWorld()) {
   const placeA = world.device();
   const placeB = world.device();
   const a = placeA.open(world.adminFragment);
-  await a.succeeds(a.rockpool.createAccount());
-  await a.succeeds(a.rockpool.createPool('Harbour'));
+  await a.createAccount();
+  await a.createPool('Harbour');
   const b = placeB.open(await a.inviteFragment());
-  await b.succeeds(b.rockpool.createAccount());
+  await b.createAccount();
   await world.time.until(
     'both are connected',
     () => a.connectedDevices === 1 && b.connectedDevices === 1,

@@ -7,8 +7,8 @@ import { type TestClient, TestWorld } from './test-client.ts';
 /** A person with an account and a pool, and a device without an account. */
 export async function withAccount(world = new TestWorld()) {
   const a = world.device().open(world.adminFragment);
-  await a.succeeds(a.rockpool.createAccount());
-  await a.succeeds(a.rockpool.createPool('Harbour'));
+  await a.createAccount();
+  await a.createPool('Harbour');
   const n = world.device().open();
   await world.time.until('both are online', () =>
     [a, n].every(({ view }) => view.server.status === 'online'),

@@ -176,7 +176,7 @@ t.test('at the disk limit the oldest files of others go, and stay away', async (
 t.test('files of a pool that is not kept go first', async (t) => {
   const { a, b, anchor, offer, named } = await withAnchor(2);
   await offer(a, 'old', 1);
-  const { poolId } = await b.succeeds(b.rockpool.createPool('Attic'));
+  const { poolId } = await b.createPool('Attic');
   await offer(b, 'dropped', 1, poolId);
   await b.succeeds(b.rockpool.keepPool(poolId, false));
   await offer(a, 'new', 1);
@@ -225,7 +225,7 @@ async function withOffer() {
     });
     return undefined;
   };
-  const { poolId } = await a.succeeds(a.rockpool.createPool('Tides'));
+  const { poolId } = await a.createPool('Tides');
   return { ...parts, passes, poolId, pool: () => a.view.pools.find(({ id }) => id === poolId) };
 }
 
@@ -244,7 +244,7 @@ t.test(
 
 t.test('[OWN-10] it joins on a sealed invite, and leaves that pool when it is alone', async (t) => {
   const { a, b, anchor, poolId, pool, rest, news } = await withOffer();
-  await b.succeeds(b.rockpool.createPool('Attic'));
+  await b.createPool('Attic');
   await a.succeeds(a.rockpool.addServerAnchor(poolId));
   t.equal(pool()?.members.length, 2);
   await rest();
@@ -257,7 +257,7 @@ t.test('[OWN-10] it joins on a sealed invite, and leaves that pool when it is al
 
 t.test('a device that has been connected for long still joins by an invite', async (t) => {
   const { world, a, b } = await twoInAPool();
-  const { poolId } = await a.succeeds(a.rockpool.createPool('Tides'));
+  const { poolId } = await a.createPool('Tides');
   const laterMs = world.time.nowMs() + SOCKET_PROOF_LIFE_MAX_MS;
   await a.until(
     'time has passed',

@@ -7,6 +7,7 @@ import { encodePart, type HistoryPart, readPart } from '../../src/features/archi
 import { importInWords } from '../../src/features/archive/import-in-words.ts';
 import type { ArchivedFile, ArchiveReader, BoardUpdate } from '../../src/index.ts';
 import { act, say, userOf } from '../../testing/conversation.ts';
+import { withoutDefaults } from '../../testing/defaults.ts';
 import {
   fileOf,
   stopAll,
@@ -127,6 +128,8 @@ t.test('an export keeps the whiteboard', async (t) => {
 });
 
 t.test('a device that lost its storage gets everything back from an export', async (t) => {
+  // The export must be the only copy from which the new device can get anything.
+  withoutDefaults(t);
   const { world, placeA, a, b } = await twoInAPool();
   await b.succeeds(b.rockpool.renameMe('Ben <b>', 20));
   await a.succeeds(a.rockpool.renameMe('Mia', 10));
@@ -186,6 +189,8 @@ t.test('a device that lost its storage gets everything back from an export', asy
 });
 
 t.test('imported notes are restored, and wait for no device', async (t) => {
+  // The export must be the only copy from which the new device can get anything.
+  withoutDefaults(t);
   const { world, placeA, a, b } = await twoInAPool();
   await a.succeeds(a.rockpool.sendText(a.ownPool.id, 'a note'));
   await a.sendText('a message');
@@ -292,6 +297,8 @@ t.test('what a device wrote with its former keys is restored', async (t) => {
 });
 
 t.test('an export has the messages and files that are too old for the view', async (t) => {
+  // The export must be the only copy from which the new device can get anything.
+  withoutDefaults(t);
   const { world, a, b, placeA, placeB } = await twoInAPool();
   await b.stop();
   await a.succeeds(a.rockpool.offerFile(a.pool.id, fileOf('old.txt', randomBytes(9))));

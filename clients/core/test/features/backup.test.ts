@@ -6,11 +6,15 @@ import { decoded, grantsShape } from '../../src/features/mailbox/forms.ts';
 import type { PoolRules } from '../../src/index.ts';
 import { deliveryMark } from '../../src/pool/delivery/delivery-mark.ts';
 import { DAY_MS, joinApart, textsAt, threeApart, visit } from '../../testing/apart.ts';
+import { withoutDefaults } from '../../testing/defaults.ts';
 import type { FakeMailbox } from '../../testing/fake-mailbox.ts';
 import { contentHash, hashOf, offer, transferOf, untilComplete } from '../../testing/files.ts';
 import { Club } from '../../testing/losses/club.ts';
 import { fileOf, type TestClient, type TestDevice } from '../../testing/test-client.ts';
 import { randomBytes, useRealCryptography } from '../../testing/test-seed.ts';
+
+// These tests turn the backup on themselves, some of them after messages were written.
+withoutDefaults(t);
 
 const listed = ({ disk }: FakeMailbox, kind = 'records') =>
   disk.items.filter((it) => it.kind === kind && !it.isDeleted);

@@ -11,6 +11,7 @@ import { BOARD_RECORDS_MAX } from '../../src/features/board/limits.ts';
 import type { BoardEnd, BoardEvents, BoardUpdate, BoardViewer } from '../../src/index.ts';
 import { EXPIRY_CHECK_MS } from '../../src/pool/limits.ts';
 import { act, join, restart, say, threeInAPool, userOf } from '../../testing/conversation.ts';
+import { withoutDefaults } from '../../testing/defaults.ts';
 import { stopAll, type TestClient, twoInAPool } from '../../testing/index.ts';
 
 function listener() {
@@ -158,6 +159,8 @@ t.test('an update of 100 MB is refused, and so is too much in one day', async (t
 });
 
 t.test('a start reads few records of the board, and finds the notes between them', async (t) => {
+  // Mailbox and backup read the names and rules several times, which this count cannot tell from drawings.
+  withoutDefaults(t);
   const { a, b, placeA } = await twoInAPool();
   await b.stop();
   const entry = await say(a, 'before');

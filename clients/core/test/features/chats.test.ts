@@ -19,6 +19,7 @@ import {
   write,
 } from '../../testing/chats.ts';
 import { openWithSlowWrites, storedText, userOf } from '../../testing/conversation.ts';
+import { withoutDefaults } from '../../testing/defaults.ts';
 import { fileOf, stopAll, type TestClient } from '../../testing/index.ts';
 import { Club, replacePasskey } from '../../testing/losses/club.ts';
 import { pretend } from '../../testing/pretend.ts';
@@ -224,7 +225,7 @@ t.test("[CHAT-7] whoever joins with the partner's invite is a third person", asy
 
 t.test("[CHAT-13] a link of somebody else's is shown, and not followed", async (t) => {
   const { a, b, c, world } = await named();
-  const { poolId } = await a.succeeds(a.rockpool.createPool('Sales'));
+  const { poolId } = await a.createPool('Sales');
   const text = inviteText('pool', (await a.succeeds(a.rockpool.invite(poolId, 1))).link);
   await b.succeeds(b.rockpool.sendText(b.pool.id, text, { whisperTo: userOf(c) }));
   await world.time.pass(5_000);
@@ -247,6 +248,7 @@ t.test('[CHAT-11] a phone is woken although only the laptop has been in the chat
 t.test(
   '[CHAT-11] without a mailbox, a member passes on the invite, and the push has the message',
   async (t) => {
+    withoutDefaults(t);
     const { world, a, b, c, placeC } = await named();
     const [toCy, userC] = [await subscribe(c), userOf(c)];
     await world.time.pass(1_000);
@@ -344,7 +346,7 @@ t.test('[CHAT-9] [CHAT-13] a blocked person brings nobody into a chat or a pool'
   });
   await visit(b, async (it) => {
     await begin(it, userC, 'Let me in');
-    const { poolId } = await it.succeeds(it.rockpool.createPool('Sales'));
+    const { poolId } = await it.createPool('Sales');
     await it.succeeds(it.rockpool.addMember(poolId, userC));
   });
   await visit(c, (it) => t.same([it.view.pools.length, tracesAt(it)], [1, 0]));
@@ -357,8 +359,7 @@ t.test('[CHAT-9] [CHAT-13] a blocked person brings nobody into a chat or a pool'
 t.test('[CHAT-11] a block holds within two seconds, also with twenty pools', async (t) => {
   const { world, mailbox, b, c, userB, userC } = await apart();
   await visit(c, async (it) => {
-    for (let number = 1; number <= 20; number++)
-      await it.succeeds(it.rockpool.createPool(`Crew ${number}`));
+    for (let number = 1; number <= 20; number++) await it.createPool(`Crew ${number}`);
   });
   await visit(b, (it) => begin(it, userC, 'Buy my boat'));
   // All pools are open, and the chat is the last of them.
@@ -383,7 +384,7 @@ t.test(
   '[CHAT-9] a device follows no false invite, and asks a person who uses another name',
   async (t) => {
     const { a, b, c, world } = await named();
-    const { poolId } = await a.succeeds(a.rockpool.createPool('Sales'));
+    const { poolId } = await a.createPool('Sales');
     const { link } = await a.succeeds(a.rockpool.invite(poolId));
     await a.succeeds(
       a.rockpool.sendText(b.pool.id, inviteText('chat', link), { whisperTo: userOf(b) }),
@@ -403,7 +404,7 @@ t.test('[CHAT-13] an owner adds a known person, who is told by whom', async (t) 
   const { b, c, userC, toCy } = await apart();
   const [groupId, id] = await visit(b, async (it) => {
     const group = it.pool.id;
-    const { poolId } = await it.succeeds(it.rockpool.createPool('Keys'));
+    const { poolId } = await it.createPool('Keys');
     await it.succeeds(it.rockpool.setMailbox(poolId, true));
     await it.succeeds(it.rockpool.sendText(poolId, 'Welcome'));
     t.equal(await it.failureOf(it.rockpool.addMember(group, userC)), 'POOL_OWNERS_ONLY');
@@ -446,7 +447,7 @@ t.test("[CHAT-9] others cannot use up a person's limit of pools", async (t) => {
   const { a, b, c } = await named();
   const { session } = c.engine;
   const atLevel2 = { ...session.view(), level: 2 };
-  while (c.view.pools.length < 47) await c.succeeds(c.rockpool.createPool(''));
+  while (c.view.pools.length < 47) await c.createPool('');
   pretend(session, 'view', () => atLevel2);
   for (const other of [a, b]) await begin(other, userOf(c), 'Hello');
   t.equal(chatOf(c).name, 'Ada');
@@ -464,7 +465,7 @@ t.test(
       it.succeeds(it.rockpool.setAlias(club.poolId, 'Skipper')).then(() => userOf(it)),
     );
     const before = await club.visit(ada, async (it) => {
-      const { poolId } = await it.succeeds(it.rockpool.createPool('Keys'));
+      const { poolId } = await it.createPool('Keys');
       await it.succeeds(it.rockpool.addMember(poolId, userId));
       return poolAt(it, poolId);
     });

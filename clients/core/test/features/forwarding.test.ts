@@ -30,7 +30,7 @@ async function twoPools() {
   const two = await twoInAPool();
   const { world, a, placeB } = two;
   const harbour = a.pool.id;
-  await a.succeeds(a.rockpool.createPool('Cove'));
+  await a.createPool('Cove');
   const cove = a.view.pools.find(({ id }) => id !== harbour)?.id ?? '';
   const invite = async () => (await a.succeeds(a.rockpool.invite(cove))).link.split('#')[1];
   await two.b.stop();
@@ -39,7 +39,7 @@ async function twoPools() {
   await b.succeeds(b.rockpool.acceptInvite());
   const placeC = world.device();
   const c = placeC.open(await invite());
-  await c.succeeds(c.rockpool.createAccount());
+  await c.createAccount();
   await c.until('all are connected', () => c.connectedDevices === 2);
   await world.time.pass(2_000);
   const forward = async (entryIds: readonly Id[]) =>

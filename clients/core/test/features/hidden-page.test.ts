@@ -139,7 +139,7 @@ t.test('[PUSH-15] a late push goes to nobody from whom its message is hidden', a
   ada.page.stop('killed');
   const benAgain = await open(placeB);
   const cy = world.device().open(invite);
-  await cy.succeeds(cy.rockpool.createAccount());
+  await cy.createAccount();
   await subscribe(cy);
   await time.pass(SETTLED_MS);
   for (const client of [cy, benAgain]) await client.stop();

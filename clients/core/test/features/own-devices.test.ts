@@ -2,6 +2,7 @@
 
 import { PICTURE_BYTES_MAX } from '@rockpool/protocol';
 import t from 'tap';
+import { withoutDefaults } from '../../testing/defaults.ts';
 import {
   fileOf,
   furtherDevice,
@@ -21,7 +22,7 @@ async function withoutPool() {
   const placeA = world.device();
   placeA.deviceName = 'Laptop';
   const a = placeA.open(world.adminFragment);
-  await a.succeeds(a.rockpool.createAccount());
+  await a.createAccount();
   return { world, placeA, a };
 }
 
@@ -102,6 +103,8 @@ t.test('an account from before the own pool has its name there', async (t) => {
 });
 
 t.test('a new device says what it waits for, also after a restart', async (t) => {
+  // A restored device waits for no other.
+  withoutDefaults(t);
   const { world, a, b, placeA, placeB } = await twoInAPool();
   await b.sendText('hello');
   await a.until('it came', () => a.texts.length === 1);
@@ -166,7 +169,7 @@ t.test('[OWN-3] read marks, drafts and blocks reach a device that was away', asy
 t.test('an old message that arrives after newer ones were read is unread', async (t) => {
   const { world, a, b, placeA, placeB } = await twoInAPool();
   const c = world.device().open(await a.inviteFragment());
-  await c.succeeds(c.rockpool.createAccount());
+  await c.createAccount();
   await stopAll(a, c);
   await b.sendText('written alone');
   await b.stop();
@@ -220,7 +223,7 @@ t.test('[REC-12] a picture reaches the own devices and all pools', async (t) => 
   await a.succeeds(a.rockpool.setPicture(jpeg));
   const { client: second } = await furtherDevice(placeA);
   await second.until('it is here', () => second.view.me?.picture === url);
-  await second.succeeds(second.rockpool.createPool('Later'));
+  await second.createPool('Later');
   t.equal(second.view.pools[1]?.members[0]?.picture, url);
   await b.stop();
   const ben = await reopen(placeB);

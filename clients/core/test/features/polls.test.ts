@@ -7,6 +7,7 @@ import {
   storedText,
   threeInAPool,
 } from '../../testing/conversation.ts';
+import { withoutDefaults } from '../../testing/defaults.ts';
 import { stopAll, type TestClient } from '../../testing/index.ts';
 
 const WHEN = { question: 'When do we sail?', options: ['Friday', 'Saturday', 'Sunday'] };
@@ -83,6 +84,8 @@ t.test('[CON-9] several answers count only where the poll allows them', async (t
 t.test(
   '[CON-9] a vote counts if it was cast before the closing, whenever it arrives',
   async (t) => {
+    // The mailbox would tell the last voter of the closing.
+    withoutDefaults(t);
     const { world, a, b, c, placeA, placeB, placeC, id, votes, votersAt, pollAt } = await asked();
     t.same(
       [a, b, c].map((client) => pollAt(client)?.mayClose),

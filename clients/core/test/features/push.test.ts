@@ -4,7 +4,7 @@ import { webcrypto } from 'node:crypto';
 import { fromBase64url, toBase64url, toHex, utf8 } from '@rockpool/protocol';
 import { decodePush, decodePushPayload } from '@rockpool/protocol/push';
 import { createTestSubscription } from '@rockpool/protocol/testing';
-import t from 'tap';
+import t, { type Test } from 'tap';
 import { encryptPush } from '../../src/features/notifications/encrypt-push.ts';
 import { PUSH_PAUSE_MS, PUSH_RETRY_MS } from '../../src/features/notifications/limits.ts';
 import type { PushRecord } from '../../src/features/notifications/push-records.ts';
@@ -12,6 +12,7 @@ import { pushRecordIn } from '../../src/features/notifications/push-records.ts';
 import type { SendOptions } from '../../src/index.ts';
 import { compareKeys } from '../../src/records/timeline.ts';
 import { act, join, messageAt, say, storedText, userOf } from '../../testing/conversation.ts';
+import { withoutDefaults } from '../../testing/defaults.ts';
 import type { TestClient } from '../../testing/index.ts';
 import { fileOf, furtherDevice, reopen, stopAll, twoInAPool } from '../../testing/index.ts';
 import { MOMENT_MS, subscribed, ZONE } from '../../testing/subscribed.ts';
@@ -170,7 +171,7 @@ t.test('[PUSH-2] the nodes learn of a block that was made in another pool', asyn
   const { a, b, ben, notify, benLeaves, says } = await subscribed();
   const before = await newestPush(a, ben.deviceId);
   const ada = a.view.me!.userId;
-  const { poolId } = await b.succeeds(b.rockpool.createPool('Attic'));
+  const { poolId } = await b.createPool('Attic');
   await b.succeeds(b.rockpool.ignore(poolId, ada, 'blocked'));
   await benLeaves();
   await says('Hello');
@@ -396,7 +397,9 @@ t.test('wrong wishes are refused, and servers may offer no pushes', async (t) =>
 });
 
 /** Ben's browser keeps pushed records, and is closed. */
-async function keepingRecords() {
+async function keepingRecords(test: Test) {
+  // The pushes must be all that the browser gets.
+  withoutDefaults(test);
   const scene = await subscribed();
   const { a, b, subscription, notify, browser, placeB } = scene;
   await b.succeeds(b.rockpool.setPushSubscription({ ...subscription, keepsRecords: true }));
@@ -414,7 +417,7 @@ async function keepingRecords() {
 }
 
 t.test('[PUSH-16] an edit or deletion of the newest text replaces its push', async (t) => {
-  const { a, notify, plain, benOpens, settle } = await keepingRecords();
+  const { a, notify, plain, benOpens, settle } = await keepingRecords(t);
   const older = await say(a, 'Training');
   const entry = await say(a, 'Bring 10 euros');
   await settle(3 * PUSH_PAUSE_MS);
@@ -432,7 +435,7 @@ t.test('[PUSH-16] an edit or deletion of the newest text replaces its push', asy
 });
 
 t.test('[PUSH-16] an edit follows a push that was on its way meanwhile', async (t) => {
-  const { a, notify, plain, settle } = await keepingRecords();
+  const { a, notify, plain, settle } = await keepingRecords(t);
   notify.roundTripMs = 5_000;
   const entry = await say(a, 'Bring 10 euros');
   await settle(500);
@@ -444,7 +447,7 @@ t.test('[PUSH-16] an edit follows a push that was on its way meanwhile', async (
 });
 
 t.test('[PUSH-10] a push carries its message, its notes and earlier ones', async (t) => {
-  const { a, ben, notify, plain, benOpens, settle, says } = await keepingRecords();
+  const { a, ben, notify, plain, benOpens, settle, says } = await keepingRecords(t);
   await says('x'.repeat(3000));
   t.match(decodePush(plain()), { message: { text: /^x{509}…$/ }, records: { length: 0 } });
   const question = await say(a, 'Low tide?');
@@ -465,7 +468,7 @@ t.test('[PUSH-10] a push carries its message, its notes and earlier ones', async
 });
 
 t.test('[PUSH-10] polls, edits and retractions are carried, and whispers are not', async (t) => {
-  const { a, ben, placeB, plain, benOpens, settle } = await keepingRecords();
+  const { a, ben, placeB, plain, benOpens, settle } = await keepingRecords(t);
   const mistake = await say(a, 'A mistake');
   await act(a, (it, pool) => it.retract(pool, mistake));
   const typo = await say(a, 'Hgih tide');
@@ -488,7 +491,7 @@ t.test('[PUSH-10] polls, edits and retractions are carried, and whispers are not
 t.test(
   '[PUSH-10] a browser that has written a newer push record gets the first form',
   async (t) => {
-    const { a, placeB, subscription, plain, says, settle } = await keepingRecords();
+    const { a, placeB, subscription, plain, says, settle } = await keepingRecords(t);
     await says('new form');
     t.equal(decodePushPayload(plain()), undefined);
     // This is what a release does that knows nothing of records in pushes.
@@ -505,7 +508,7 @@ t.test(
 t.test(
   '[PUSH-14] an album is told once, with its caption, and a recording by its kind',
   async (t) => {
-    const { a, notify, plain, settle } = await keepingRecords();
+    const { a, notify, plain, settle } = await keepingRecords(t);
     const offer = async (name: string, mediaType: string, options: object) => {
       const source = { ...fileOf(name, utf8(name)), mediaType };
       await a.succeeds(a.rockpool.offerFile(a.pool.id, source, options));

@@ -172,7 +172,7 @@ t.test(
     t.equal(b.engine.rooms.get(chatOf(b).id)?.members.all().size, 1);
 
     await c.succeeds(c.rockpool.ignore(groupOf(c).id, userOf(b), undefined));
-    const { poolId } = await a.succeeds(a.rockpool.createPool('Sales'));
+    const { poolId } = await a.createPool('Sales');
     const { link } = await a.succeeds(a.rockpool.invite(poolId));
     await a.succeeds(
       a.rockpool.sendText(a.pool.id, inviteText('released', link), { whisperTo: userOf(c) }),

@@ -12,6 +12,7 @@ import type { Rockpool } from '../../src/index.ts';
 import { threeApart, visit } from '../../testing/apart.ts';
 import { takeAllForReleased } from '../../testing/chats.ts';
 import { act, join, restart, threeInAPool, userOf } from '../../testing/conversation.ts';
+import { withoutDefaults } from '../../testing/defaults.ts';
 import {
   Engine,
   furtherDevice,
@@ -244,7 +245,7 @@ t.test(
     await a.succeeds(a.rockpool.sendText(poolId, 'Hello'));
     await world.time.pass(3_000);
     await b.succeeds(b.rockpool.startChat(shared, ada));
-    const alone = await b.succeeds(b.rockpool.createPool('Attic'));
+    const alone = await b.createPool('Attic');
     await world.time.pass(5_000);
     const at = (id: string) => b.view.pools.find((pool) => pool.id === id);
     const reaches = async () => {
@@ -292,6 +293,8 @@ t.test('[RING-1] whoever was away finds a missed call in the mailbox', async (t)
 });
 
 t.test('[RING-4] a closed browser is told of a call at once, and of its end', async (t) => {
+  // The push must be all that the browser gets.
+  withoutDefaults(t);
   useRealCryptography(t);
   const { world, a, b, placeB } = await twoInAPool();
   const browser = createTestSubscription('https://push.example/send/ben');
@@ -333,7 +336,7 @@ t.test('a call rings for somebody who has joined by a link for many', async (t) 
   const { world, a, b } = await twoInAPool();
   const { link } = await a.succeeds(a.rockpool.invite(a.pool.id, 5));
   const newcomer = world.device().open(link.slice(link.indexOf('#') + 1));
-  await newcomer.succeeds(newcomer.rockpool.createAccount());
+  await newcomer.createAccount();
   await a.until('all are connected', () => a.connectedDevices === 2);
   await world.time.pass(MOMENT_MS);
   await enter(a);

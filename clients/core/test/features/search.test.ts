@@ -70,8 +70,8 @@ async function longHistory(t: Test) {
   const world = new TestWorld();
   const place = world.device();
   const first = place.open(world.adminFragment);
-  await first.succeeds(first.rockpool.createAccount());
-  await first.succeeds(first.rockpool.createPool('Harbour'));
+  await first.createAccount();
+  await first.createPool('Harbour');
   const models = (await place.store.list(`record/${first.pool.id}/`)).map(([, row]) => row);
   await first.stop();
   await place.store.write([...writtenConversation(models.slice(0, 1), 1_000)]);

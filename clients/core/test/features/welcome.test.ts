@@ -100,7 +100,7 @@ t.test(
       for (const text of texts) await it.sendText(text);
     });
     const dan = world.device();
-    await visit(dan, (it) => it.succeeds(it.rockpool.createAccount()), (await invite()).fragment);
+    await visit(dan, (it) => it.createAccount(), (await invite()).fragment);
     t.same(await textsAt(dan), texts.slice(20));
     await visit(a);
     t.same(await textsAt(dan), ['Earlier', ...texts]);
@@ -130,7 +130,7 @@ t.test('[WEL-7] the key of a link outlasts a restart, until its welcome is read'
   const { world, mailbox, invite } = await club();
   const [{ fragment }, dan] = [await invite(), world.device()];
   mailbox.state = 'down';
-  await visit(dan, (it) => it.succeeds(it.rockpool.createAccount()), fragment);
+  await visit(dan, (it) => it.createAccount(), fragment);
   mailbox.state = 'up';
   t.same(await textsAt(dan), ['Earlier']);
   t.same(await dan.store.list('welcomeLink/'), []);
@@ -330,7 +330,7 @@ t.test(
 t.test('a newcomer to a new pool is told of nothing missing', async (t) => {
   const { a, join } = await club();
   const fragment = await visit(a, async (it) => {
-    const { poolId } = await it.succeeds(it.rockpool.createPool('Cove'));
+    const { poolId } = await it.createPool('Cove');
     await it.succeeds(it.rockpool.setMailbox(poolId, true));
     await it.succeeds(it.rockpool.sendText(poolId, 'Hello'));
     return new URL((await it.succeeds(it.rockpool.invite(poolId))).link).hash.slice(1);

@@ -20,7 +20,7 @@ export class Club {
   /** The first of these people owns the pool. */
   async found(
     people: Readonly<Record<string, TestDevice>>,
-    { hasBackup = false, isRestorable = true } = {},
+    { hasBackup = this.world.hasDefaults, isRestorable = true } = {},
   ): Promise<void> {
     this.mailbox.state = 'up';
     let fragment = this.world.adminFragment;

@@ -20,7 +20,7 @@ async function twoPools({ hasMailbox }: { readonly hasMailbox: boolean }) {
     const harbour = it.pool.id;
     const original = await offer(it, photo);
     const offered = it.room.files.ofEntry(original);
-    const { poolId: cove } = await it.succeeds(it.rockpool.createPool('Cove'));
+    const { poolId: cove } = await it.createPool('Cove');
     if (hasMailbox) await it.succeeds(it.rockpool.setMailbox(cove, true));
     const invite = async () =>
       (await it.succeeds(it.rockpool.invite(cove))).link.split('#')[1] ?? '';

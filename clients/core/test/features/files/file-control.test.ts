@@ -2,6 +2,7 @@ import { BLOCK_BYTES } from '@rockpool/protocol';
 import t from 'tap';
 import { READ_WAIT_MS, SAMPLE_BLOCKS } from '../../../src/blocks/limits.ts';
 import { join, restart, storedText, threeInAPool } from '../../../testing/conversation.ts';
+import { withoutDefaults } from '../../../testing/defaults.ts';
 import {
   contentHash,
   hashOf,
@@ -140,6 +141,8 @@ t.test('[FILE-13] a phone asks before 300 MB, but not in “My devices”', asyn
 });
 
 t.test('a read of an incomplete file downloads its blocks and no others', async (t) => {
+  // The backup would serve the blocks once the other devices are gone.
+  withoutDefaults(t);
   const { world, a, b, c } = await threeInAPool();
   await b.succeeds(b.rockpool.setFileSettings({ askAboveBytes: 0 }));
   const id = await offer(a, FILM);

@@ -57,15 +57,15 @@ t.test('a file offered while no other device is online is delivered later', asyn
   const world = new TestWorld();
   const place = world.device();
   const a = place.open(world.adminFragment);
-  await a.succeeds(a.rockpool.createAccount());
-  await a.succeeds(a.rockpool.createPool(''));
+  await a.createAccount();
+  await a.createPool('');
   const content = randomBytes(BLOCK_BYTES * 3);
   await a.succeeds(a.rockpool.offerFile(a.pool.id, fileOf('early.bin', content)));
   const fragment = await a.inviteFragment();
   await a.stop();
   const again = place.open();
   const b = world.device().open(fragment);
-  await b.succeeds(b.rockpool.createAccount());
+  await b.createAccount();
   await world.time.until('arrived', () => complete(b));
   t.equal(await read(b), hash(content));
   await again.stop();
@@ -115,7 +115,7 @@ t.test(
       return encodeBlockFrame({ ...decoded.value, payload });
     };
     const c = world.device().open(await a.inviteFragment());
-    await c.succeeds(c.rockpool.createAccount());
+    await c.createAccount();
     await world.time.until('arrived', () => complete(c));
     t.equal(spoilt, 1);
     t.equal(await read(c), hash(content));
@@ -146,7 +146,7 @@ t.test('a third device downloads from both devices that have the file', async (t
   await a.succeeds(a.rockpool.offerFile(a.pool.id, fileOf('x.bin', content)));
   await world.time.until('arrived', () => complete(b));
   const c = world.device().open(await a.inviteFragment());
-  await c.succeeds(c.rockpool.createAccount());
+  await c.createAccount();
   await world.time.until('arrived', () => complete(c));
   t.same(
     [...(c.files[0]?.transfer.sources ?? [])].sort(),
@@ -168,11 +168,11 @@ t.test('a card names nobody who got the same content in another pool or message'
   await a.succeeds(a.rockpool.offerFile(id, file()));
   await b.until('it came', () => complete(b));
   const c = world.device().open(await a.inviteFragment());
-  await c.succeeds(c.rockpool.createAccount());
+  await c.createAccount();
   await c.until('it came', () => complete(c));
   await world.time.pass(5_000);
   await a.succeeds(a.rockpool.offerFile(id, file(), { whisperTo: b.view.me?.userId ?? '' }));
-  const { poolId: other } = await a.succeeds(a.rockpool.createPool('Other'));
+  const { poolId: other } = await a.createPool('Other');
   await a.succeeds(a.rockpool.offerFile(other, file()));
   await world.time.pass(1_000);
   t.ok(sourcesIn(id)?.[0]?.includes(b.view.me?.name ?? ''));

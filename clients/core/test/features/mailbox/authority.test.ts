@@ -10,11 +10,15 @@ import { tagOf } from '../../../src/features/mailbox/statuses.ts';
 import { NotNow } from '../../../src/features/mailbox/task.ts';
 import { Writer } from '../../../src/features/mailbox/writer.ts';
 import { act, join, say, threeInAPool, userOf } from '../../../testing/conversation.ts';
+import { withoutDefaults } from '../../../testing/defaults.ts';
 import { offer, untilComplete } from '../../../testing/files.ts';
 import { borrowedComputer, furtherDevice, stopAll } from '../../../testing/own-devices.ts';
 import { pretend } from '../../../testing/pretend.ts';
 import { fileOf, type TestClient, TestWorld, twoInAPool } from '../../../testing/test-client.ts';
 import { LocalBox } from './kit.ts';
+
+// These tests run the mailbox's parts step by step, which the engine's own must not do beside them.
+withoutDefaults(t);
 
 type Parts = ReturnType<LocalBox['partsOf']>;
 

@@ -5,10 +5,14 @@ import t from 'tap';
 import type { KeyStatement } from '../../../src/features/mailbox/forms.ts';
 import { FOR_ALL, KeyRules } from '../../../src/features/mailbox/key-rules.ts';
 import { act, join, threeInAPool, userOf } from '../../../testing/conversation.ts';
+import { withoutDefaults } from '../../../testing/defaults.ts';
 import { borrowedComputer, furtherDevice, stopAll } from '../../../testing/own-devices.ts';
 import { pretend } from '../../../testing/pretend.ts';
 import { type TestClient, twoInAPool } from '../../../testing/test-client.ts';
 import { statementOf } from './kit.ts';
+
+// These tests run the mailbox's parts step by step, which the engine's own must not do beside them.
+withoutDefaults(t);
 
 const rulesOf = ({ room }: TestClient) => new KeyRules(room);
 const idsOf = (...clients: TestClient[]) => clients.map(({ room }) => room.deviceId);

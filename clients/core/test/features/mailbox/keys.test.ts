@@ -17,11 +17,15 @@ import { KEYS_PER_ACCOUNT_MAX } from '../../../src/features/mailbox/limits.ts';
 import { NotNow } from '../../../src/features/mailbox/task.ts';
 import { DAY_MS } from '../../../testing/apart.ts';
 import { act, join, threeInAPool, userOf } from '../../../testing/conversation.ts';
+import { withoutDefaults } from '../../../testing/defaults.ts';
 import { borrowedComputer, furtherDevice, reopen, stopAll } from '../../../testing/own-devices.ts';
 import { pretend } from '../../../testing/pretend.ts';
 import { type TestClient, TestWorld, twoInAPool } from '../../../testing/test-client.ts';
 import { randomBytes } from '../../../testing/test-seed.ts';
 import { LocalBox, statementOf } from './kit.ts';
+
+// These tests run the mailbox's parts step by step, which the engine's own must not do beside them.
+withoutDefaults(t);
 
 const LATER = new NotNow('later');
 const bytes = (length: number) => new Uint8Array(randomBytes(length));

@@ -4,7 +4,11 @@ import { MAILBOX_REQUESTS } from '@rockpool/protocol/mailbox';
 import t from 'tap';
 import { textsAt, threeApart, visit } from '../../../testing/apart.ts';
 import { say } from '../../../testing/conversation.ts';
+import { withoutDefaults } from '../../../testing/defaults.ts';
 import type { FakeMailbox } from '../../../testing/fake-mailbox.ts';
+
+// A backup would deliver what the mailbox fails to, and so hide its faults.
+withoutDefaults(t);
 
 /** Adds streams with so many ranges each to the answers that list a whole box. */
 function pad(mailbox: FakeMailbox, count: number, each: number): void {

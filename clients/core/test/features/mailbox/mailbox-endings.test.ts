@@ -3,7 +3,11 @@
 import t from 'tap';
 import { DAY_MS, isLeft, textsAt, threeApart, visit } from '../../../testing/apart.ts';
 import { act, say } from '../../../testing/conversation.ts';
+import { withoutDefaults } from '../../../testing/defaults.ts';
 import type { TestClient } from '../../../testing/test-client.ts';
+
+// A backup would deliver what the mailbox fails to, and so hide its faults.
+withoutDefaults(t);
 
 const troubleOf = ({ pool }: TestClient) => pool.mailbox?.trouble;
 

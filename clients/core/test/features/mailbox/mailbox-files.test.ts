@@ -3,12 +3,16 @@ import t from 'tap';
 import type { Id } from '../../../src/index.ts';
 import { DAY_MS, threeApart, visit } from '../../../testing/apart.ts';
 import { act } from '../../../testing/conversation.ts';
+import { withoutDefaults } from '../../../testing/defaults.ts';
 import { FakeLinks } from '../../../testing/fake-links.ts';
 import type { FakeMailbox } from '../../../testing/fake-mailbox.ts';
 import { contentHash, hashOf, offer, transferOf, untilComplete } from '../../../testing/files.ts';
 import { furtherDevice } from '../../../testing/own-devices.ts';
 import { fileOf, type TestClient, TestWorld, twoInAPool } from '../../../testing/test-client.ts';
 import { randomBytes } from '../../../testing/test-seed.ts';
+
+// A backup would deliver what the mailbox fails to, and so hide its faults.
+withoutDefaults(t);
 
 const blocksIn = ({ disk }: FakeMailbox) => disk.items.filter(({ kind }) => kind === 'file');
 const stateOf = ({ pool }: TestClient, id: Id) => pool.mailbox?.files[id];

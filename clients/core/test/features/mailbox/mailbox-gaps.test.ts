@@ -4,7 +4,11 @@ import t from 'tap';
 import { recordPlace } from '../../../src/records/logs/entry-id.ts';
 import { DAY_MS, textsAt, threeApart, visit } from '../../../testing/apart.ts';
 import { act, say } from '../../../testing/conversation.ts';
+import { withoutDefaults } from '../../../testing/defaults.ts';
 import type { TestClient, TestDevice } from '../../../testing/test-client.ts';
+
+// A backup would deliver what the mailbox fails to, and so hide its faults.
+withoutDefaults(t);
 
 async function rounds(count: number, ...places: readonly TestDevice[]): Promise<void> {
   for (let round = 0; round < count; round++) for (const place of places) await visit(place);

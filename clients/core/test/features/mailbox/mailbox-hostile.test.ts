@@ -13,11 +13,15 @@ import {
   waitingFor,
 } from '../../../testing/apart.ts';
 import { act, say } from '../../../testing/conversation.ts';
+import { withoutDefaults } from '../../../testing/defaults.ts';
 import type { FakeMailbox, StoredItem } from '../../../testing/fake-mailbox.ts';
 import { offer, untilComplete } from '../../../testing/files.ts';
 import { furtherDevice } from '../../../testing/own-devices.ts';
 import { fileOf, type TestDevice, TestWorld, twoInAPool } from '../../../testing/test-client.ts';
 import { useRealCryptography } from '../../../testing/test-seed.ts';
+
+// A backup would deliver what the mailbox fails to, and so hide its faults.
+withoutDefaults(t);
 
 useRealCryptography(t);
 

@@ -4,7 +4,11 @@ import t from 'tap';
 import { mayLackOwnMessages } from '../../../src/index.ts';
 import { DAY_MS, joinApart, threeApart, visit } from '../../../testing/apart.ts';
 import { act, say, userOf } from '../../../testing/conversation.ts';
+import { withoutDefaults } from '../../../testing/defaults.ts';
 import type { TestClient, TestDevice } from '../../../testing/test-client.ts';
+
+// A backup would deliver what the mailbox fails to, and so hide its faults.
+withoutDefaults(t);
 
 const shown = ({ pool }: TestClient) =>
   pool.entries.flatMap((it) => (it.kind === 'text' ? it.text + (it.isUnconfirmed ? '?' : '') : []));

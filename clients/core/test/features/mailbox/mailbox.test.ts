@@ -9,10 +9,14 @@ import {
   waitingFor,
 } from '../../../testing/apart.ts';
 import { act, messageAt, say, threeInAPool } from '../../../testing/conversation.ts';
+import { withoutDefaults } from '../../../testing/defaults.ts';
 import { furtherDevice, textsOf } from '../../../testing/own-devices.ts';
 import { TestWorld, twoInAPool } from '../../../testing/test-client.ts';
 import { useRealCryptography } from '../../../testing/test-seed.ts';
 import { writtenMembers } from '../../../testing/written-members.ts';
+
+// A backup would deliver what the mailbox fails to, and so hide its faults.
+withoutDefaults(t);
 
 const putsOf = (world: TestWorld) =>
   world.cluster.mailbox.requests.filter(({ name }) => name === 'put');

@@ -3,7 +3,11 @@ import { BoxLists } from '@rockpool/protocol/mailbox';
 import t, { type Test } from 'tap';
 import { OwnScope } from '../../../src/base/scope.ts';
 import { MailboxService } from '../../../src/features/mailbox/service.ts';
+import { withoutDefaults } from '../../../testing/defaults.ts';
 import { twoInAPool } from '../../../testing/index.ts';
+
+// A backup would deliver what the mailbox fails to, and so hide its faults.
+withoutDefaults(t);
 
 /** A service with 500 pools that only note their looks. The engine's own one has found no mailbox, and rests. */
 async function withBoxes(t: Test, isReleased = false) {

@@ -65,7 +65,7 @@ t.test(
     const { world, a, b, c, userB } = await threeApart();
     const other = await visit(Object.assign(a, { poolsSleep: true }), async (it) => {
       const { id } = it.pool;
-      return { id, sales: (await it.succeeds(it.rockpool.createPool('Sales'))).poolId };
+      return { id, sales: (await it.createPool('Sales')).poolId };
     });
     await visit(b, (it) => it.sendText('Buy my boat'));
     await visit(c, (it) => it.sendText('Training is at six'));

@@ -3,6 +3,7 @@
 import t from 'tap';
 import { DAY_MS, visit } from '../../../testing/apart.ts';
 import { act, say, storedText, userOf } from '../../../testing/conversation.ts';
+import { withoutDefaults } from '../../../testing/defaults.ts';
 import { addPaperKey, Club } from '../../../testing/losses/club.ts';
 import { borrowedComputer, textsOf } from '../../../testing/own-devices.ts';
 import { fileOf, type TestClient } from '../../../testing/test-client.ts';
@@ -92,6 +93,8 @@ t.test(
 t.test(
   '[PER-6] an existing account saves nothing until one prompt, and nothing after turning it off',
   async (t) => {
+    // The servers must have no pool's backup beside what the account turns on.
+    withoutDefaults(t);
     const { club, ada, ben, phone } = await adaAndBen(false);
     const { backup } = club.mailbox;
     await club.visit(ada, (client) => say(client, 'Earlier'));
@@ -261,7 +264,7 @@ t.test('an empty device reads the mail of all its pools before it writes to any'
   await club.visit(club.device(ben.authenticator));
   await club.visit(ben, async (client) => {
     for (let count = 0; count < 20; count++) {
-      const { poolId } = await client.succeeds(client.rockpool.createPool(`Pool ${count}`));
+      const { poolId } = await client.createPool(`Pool ${count}`);
       await client.succeeds(client.rockpool.setBackup(poolId, true));
       await client.succeeds(client.rockpool.sendText(poolId, 'Hello'));
     }

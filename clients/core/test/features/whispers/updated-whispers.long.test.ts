@@ -1,6 +1,7 @@
 import t from 'tap';
 import { deliveryMark, isStoreBefore040 } from '../../../src/index.ts';
 import { messageAt, say, userOf } from '../../../testing/conversation.ts';
+import { withoutDefaults } from '../../../testing/defaults.ts';
 import { reopen, stopAll, TestClient, type TestDevice, TestWorld } from '../../../testing/index.ts';
 import { engineOf, loadRelease } from '../../../testing/month/engines.ts';
 
@@ -12,6 +13,8 @@ function openReleased(place: TestDevice, fragment = ''): TestClient {
 }
 
 t.test('[CON-8] a whisper that 0.3.0 has marked as delivered stays so', async (t) => {
+  // 0.3.0 had no mailbox by default.
+  withoutDefaults(t);
   const world = new TestWorld();
   const [placeA, placeB] = [world.device(), world.device()];
   const a = openReleased(placeA, world.adminFragment);

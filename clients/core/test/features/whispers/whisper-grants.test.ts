@@ -10,6 +10,7 @@ import {
   threeInAPool,
   userOf,
 } from '../../../testing/conversation.ts';
+import { withoutDefaults } from '../../../testing/defaults.ts';
 import {
   furtherDevice,
   reopen,
@@ -20,6 +21,8 @@ import {
 import { useRealCryptography } from '../../../testing/test-seed.ts';
 
 useRealCryptography(t);
+// The key of a restorable person would open these whispers without a grant.
+withoutDefaults(t);
 
 const settle = ({ world }: TestClient) => world.time.pass(30_000);
 const whisper = (from: TestClient, to: TestClient, text: string) =>
