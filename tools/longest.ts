@@ -13,4 +13,11 @@ export const LONGEST_JOURNEYS = [
   'firefox',
 ];
 
-export const LONGEST_TESTS: readonly string[] = [];
+export const LONGEST_TESTS: readonly string[] = [
+  'clients/core/test/simulations/month.long.test.ts',
+  'clients/desktop/test/released-manuals.programs.test.ts',
+  'clients/desktop/test/shared-folders-random.long.test.ts',
+  'cluster/test/black-box.long.test.ts',
+  'clients/core/test/features/chats.test.ts',
+  'clients/core/test/features/welcome.test.ts',
+];
