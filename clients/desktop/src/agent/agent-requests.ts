@@ -6,6 +6,7 @@ import { AgentError } from '../platform/agent-errors.ts';
 import { chooseRecipient } from './choose.ts';
 import { messageOf } from './event-of.ts';
 import { findPresent } from './find-messages.ts';
+import { NAME_WAIT_MS } from './news-delay.ts';
 import type { Recipient } from './pool-facts.ts';
 import { poolMembers, poolSummaries, poolSummary, poolWithId } from './pool-facts.ts';
 import { warningInWords } from './pool-warnings.ts';
@@ -33,10 +34,17 @@ export const typedChoice = typedText(POOL_NAME_BYTES_MAX);
 export const AGENT = requestTable({
   status: request(noInput, (_, context) => agentStatus(context)),
   pools: request(noInput, (_, { view }) => poolSummaries(view)),
-  pool: request(map({ choice: typedChoice }), ({ choice }, { view }): Recipient => {
-    const { pool, device } = chooseRecipient(view, choice);
-    const own = pool === view.ownPool && { isOwn: true as const, ...(device && { device }) };
-    return { ...poolSummary(pool), ...own };
+  pool: request(map({ choice: typedChoice }), async ({ choice }, context): Promise<Recipient> => {
+    // A device that has just joined learns the names of its pools a moment later.
+    const found = await waitForViewUpTo(NAME_WAIT_MS, context, context.gone, (view) => {
+      try {
+        return recipientIn(view, choice);
+      } catch (error) {
+        if (view.pools.some(({ hasInventedName }) => hasInventedName)) return undefined;
+        throw error;
+      }
+    });
+    return found ?? recipientIn(context.rockpool.view(), choice);
   }),
   /** Returns the id of "My devices", whatever other pools are called. */
   ownPool: request(noInput, (_, { rockpool, gone }) =>
@@ -50,6 +58,12 @@ export const AGENT = requestTable({
     return messageOf(pool, entry, context.events);
   }),
 });
+
+function recipientIn(view: ClientView, choice: string): Recipient {
+  const { pool, device } = chooseRecipient(view, choice);
+  const own = pool === view.ownPool && { isOwn: true as const, ...(device && { device }) };
+  return { ...poolSummary(pool), ...own };
+}
 
 /** Waits a moment for a server, because only a server can say that this device was removed. */
 async function agentStatus({
