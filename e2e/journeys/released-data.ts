@@ -57,6 +57,7 @@ async function open(
     assert.equal(result.code, 0, result.errors);
     return result;
   };
+  await test.step('the agent has its files without a server', async () => everything?.inCache());
   const cluster = await test.step('the nodes start', () => {
     const port = Number(new URL(facts.origin).port);
     const mailbox = facts.hasMailbox === true;

@@ -42,6 +42,19 @@ export class Everything {
     this.#browser = browser;
   }
 
+  /** To be called before the servers start. With a mailbox, the agent makes and takes parcels, which count in its cache. */
+  async inCache(): Promise<void> {
+    await cp(this.#data.agent, this.#at('desk'), { recursive: true });
+    const agent = await AgentProcess.on(this.#at('desk'), [], this.#data.rockpool);
+    agent.start();
+    try {
+      await agent.event('status', ({ server }) => server === 'offline');
+      await this.#answers.compare('desk', (it) => agent.run(it), ['files cache']);
+    } finally {
+      await agent.end('SIGTERM');
+    }
+  }
+
   async inNodes(): Promise<void> {
     const { rockpool, cluster } = this.#data;
     const env = { ROCKPOOL_DATA: join(cluster, 'node-1') };
@@ -77,7 +90,7 @@ export class Everything {
     const run = (args: readonly string[]) => agent.run(args);
     await this.#answers.compare('desk', run, [
       ...['pools', `pools show ${HARBOUR}`, 'devices', 'messages --since all', 'limits'],
-      ...['files', 'files history', 'files links', 'files cache', 'relaying'],
+      ...['files', 'files history', 'files links', 'relaying'],
       ...['folders list Papers', 'folders versions Papers'],
     ]);
     assert.equal(await outputOf(run(['files', 'save', 'trip', 'plan.txt', '-'])), TEXTS.oldPlan);
