@@ -67,6 +67,7 @@ journey(
       await dialog.getByText('is deleted for everybody').waitFor();
       await ben.press('Delete');
       await becomes(inMinutes, ['Spring.txt']);
+      await expect(dialog.getByText(/\d changes?\b/), 'both are confirmed').toHaveCount(0);
     });
     const photo = await ben.page.screenshot();
     await test.step('the computer is off; he still sees the folder, and adds a photo', async () => {
