@@ -41,7 +41,7 @@ requires(async () => {
 for (const [age, commit] of ReleasedData.commits().entries()) {
   journey(
     `a cluster of ${commit} is upgraded while released and current clients use it`,
-    tags({ tier: age === 0 ? 'ci' : 'nightly', runsAlone: true }),
+    tags({ tier: age === 0 || commit === LAST_OF_LEVEL_2 ? 'ci' : 'nightly', runsAlone: true }),
     ({ inBrowser }) => runFrom(inBrowser, commit, NODES),
   );
   if (commit !== LAST_OF_LEVEL_2) continue;
