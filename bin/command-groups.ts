@@ -2,8 +2,11 @@
 
 import { type GroupLoader, installationCommands } from '@rockpool/cli';
 
-/** The most frequent commands of servers. No command for devices has one of these names. */
-const OF_SERVERS = ['up', 'node', 'init', 'invite', 'backup', 'join', 'stun', 'may-stop'];
+/** The commands of servers that run for long or often. No command for devices has one of these names. */
+const OF_SERVERS = [
+  ...['up', 'node', 'mailbox', 'stun', 'relay'],
+  ...['init', 'invite', 'backup', 'join', 'may-stop', 'accounts', 'config'],
+];
 /** Servers and devices both have a `status` command. Only these options need the one for devices. */
 const AGENT_STATUS_OPTIONS = ['--agent', '--help', '-h'];
 

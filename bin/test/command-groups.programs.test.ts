@@ -37,6 +37,14 @@ t.test('each command for devices is loaded without the others', async (t) => {
   }
 });
 
+t.test('no server keeps the commands for devices in its memory', async (t) => {
+  for (const name of ['up', 'node', 'mailbox', 'stun', 'relay'])
+    t.notOk(
+      (await commandsFor(name)).some((it) => it.name === 'pools'),
+      name,
+    );
+});
+
 t.test('status asks the agent with --agent, and a node without it', async (t) => {
   const data = t.testdir();
   const ofAgent = rockpool('status', '--data', data, '--agent', '--json');
