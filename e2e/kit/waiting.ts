@@ -3,7 +3,8 @@ import { expect as base } from '@playwright/test';
 
 /** Long, because a busy machine can freeze and journeys do not measure speed. */
 export const WAIT_MAX_MS = 60_000;
-const intervals = [50];
+/** Each look costs processor time in the page, which other journeys need during a long wait. */
+const intervals = [50, 50, 100, 250];
 
 export const expect = base.configure({ timeout: WAIT_MAX_MS });
 
@@ -21,7 +22,7 @@ export async function waitUntil(
   timeout: number,
   holds: () => boolean | Promise<boolean>,
 ): Promise<void> {
-  await expect.poll(holds, { message, timeout, intervals: [50, 50, 100, 250] }).toBe(true);
+  await expect.poll(holds, { message, timeout, intervals }).toBe(true);
 }
 
 /** Waits until `read` no longer throws. It must only observe: an action that is repeated would hide a fault. */
