@@ -160,6 +160,8 @@ async function whileClosed({ test, stub, ada, ben, browser }: Scene): Promise<vo
   await test.step('a closed browser rings, and then shows a missed call', async () => {
     await ben.open('about:blank');
     await ada.list('Members').getByText('Offline').first().waitFor();
+    // [RING-4] An open page has got a push too if it took over two seconds to confirm a call.
+    stub.skipEarlier();
     await ada.call();
     const ringing = await nextPush();
     await browser.deliverBytes(ringing);

@@ -65,6 +65,11 @@ export class PushServiceStub {
     return this.requests[this.#taken++]!;
   }
 
+  /** From now on, `next` returns only later requests. */
+  skipEarlier(): void {
+    this.#taken = this.requests.length;
+  }
+
   async close(): Promise<void> {
     this.#server.closeAllConnections();
     await once(this.#server.close(), 'close');
