@@ -31,9 +31,9 @@ t.test('the bytes until a pool is on the screen have not jumped', async (t) => {
   await devTools.send('Network.setCacheDisabled', { cacheDisabled: true });
   await ada.reload();
   await ada.reads('Low tide is at noon');
-  // The text is shown in a font of the system until Inter has arrived.
+  // The screen waits neither for Inter nor for the visits to the mailbox, of which any number may have begun by then.
   const loaded = (await ada.page.evaluate(loadedBeforeMark)).filter(
-    ({ name }) => !name.endsWith('.woff2'),
+    ({ name }) => !name.endsWith('.woff2') && !name.startsWith('/mailbox/'),
   );
   const bytes = loaded.reduce((sum, { transferSize }) => sum + transferSize, 0);
   t.ok(loaded.some(({ name, transferSize }) => name.includes('/home-') && transferSize > 0));
