@@ -25,6 +25,10 @@ const parts = new Map<string, Command>([
   ['sim:month-apart', ['npm', 'run', 'sim:month', '--', '--seeds', '25', '--mailbox', 'apart']],
   ['sim:month-large', ['npm', 'run', 'sim:month', '--', '--people', '50', '--mailbox', 'none']],
   ['sim:month-mutants', ['npm', 'run', 'sim:month', '--', '--mutants']],
+  [
+    'sim:mailbox',
+    ['env', 'MAILBOX_SEEDS=1-500', 'node', 'server/test/mailbox/replication.long.test.ts'],
+  ],
   ['mutants', ['npm', 'run', 'mutants']],
   ['sim:folders', ['env', 'FOLDER_SEEDS=1-200', 'FOLDER_STEPS=300', 'node', FOLDERS]],
   ['fuzz', ['env', 'FUZZ_SCALE=50', 'npm', 'test', '--', '/fuzz.test.ts']],

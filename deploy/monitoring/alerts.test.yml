@@ -207,6 +207,20 @@ tests:
           - { value: 2, labels: '{alertname="RockpoolPoolBackupsFail"}' }
           - { value: 1, labels: '{alertname="RockpoolPoolBackupsFull"}' }
 
+  - name: the standbys are away for a moment, and later for long
+    interval: 1m
+    input_series:
+      - { series: 'rockpool_ready{instance="node-1"}', values: "1x20" }
+      - { series: 'rockpool_only_copies{instance="node-1"}', values: "0 1x3 0x5 1x10" }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { value: 1, labels: '{alertname="RockpoolOneCopy"}' }
+
   - name: a mailbox runs, and reaches no node
     interval: 1m
     input_series:

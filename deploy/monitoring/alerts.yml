@@ -180,6 +180,14 @@ groups:
           summary: The mailbox does not answer, so messages arrive only while people are online together
           next_step: Start the mailbox, or read its log. Ignore this if you have just turned it off.
 
+      - alert: RockpoolOneCopy
+        expr: max(rockpool_only_copies) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Mail and the backups of pools have one copy, which the loss of one machine would destroy
+          next_step: Run rockpool status, which shows each copy and what holds it up.
+
       - alert: RockpoolMailboxFull
         expr: rockpool_mailbox_used_ratio >= 0.9
         for: 30m

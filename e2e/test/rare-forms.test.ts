@@ -32,7 +32,9 @@ import { pairingTries, pendingAccount, userState } from '../../server/src/direct
 import { outboxRow } from '../../server/src/directory/rows.ts';
 import { readLauncherFile } from '../../server/src/launcher/launcher-file.ts';
 import { phoneCertificate } from '../../server/src/launcher/phone-certificate.ts';
+import { Replica } from '../../server/src/mailbox/standby/replica.ts';
 import { RestoredCluster } from '../../server/test/directory/restored-cluster.ts';
+import { MemoryDisk } from '../../server/test/mailbox/sim/memory-disk.ts';
 import * as rare from '../kit/released/rare-forms.ts';
 
 const bytes = (hex = '') => new Uint8Array(Buffer.from(hex, 'hex'));
@@ -83,6 +85,16 @@ function openAlone(kept: rare.KeptDevice) {
 
 for (const [commit, forms] of rare.rareSamples()) {
   const { ben, renewing, renewed, replacing, last, everyday } = forms.devices;
+
+  const { standby } = forms;
+  if (standby)
+    t.test(`${commit}: a mailbox knows its position, and what it has erased`, async (t) => {
+      const disk = new MemoryDisk();
+      for (const [key, row] of Object.entries(standby.rows)) disk.stored.rows.set(key, bytes(row));
+      const replica = await Replica.open(disk);
+      t.same(replica.position, { term: 7, index: 2 });
+      t.ok(await replica.isErased(rare.ERASED_OBJECT, standby.timeMs));
+    });
 
   t.test(`${commit}: choices, a report and two histories are known without a server`, async (t) => {
     const a = await openAlone(last);

@@ -62,7 +62,9 @@ for (const path of globSync('*/{agent,cluster,more}/**/CURRENT', { cwd: copies }
   await cursor.close();
   await store.close();
 }
-for (const [, { devices, later, directory }] of rareSamples()) {
+for (const [, { devices, later, directory, standby }] of rareSamples()) {
+  for (const key of Object.keys(standby?.rows ?? {}))
+    sampled.add(`mailbox ${Buffer.from(key.slice(0, 2), 'hex')}`);
   for (const [, key = ''] of directory?.rows.map((line) => line.split(' ')) ?? [])
     sampled.add(`directory ${Buffer.from(key.slice(0, 2), 'hex')}`);
   for (const { rows } of Object.values({ ...devices, ...later })) {

@@ -52,6 +52,10 @@ export const OPERATOR_ERRORS = {
   CLI_JOIN_OTHER_NODE: entry('The data directory holds a node that did not join with this token.'),
   CLI_HOST_CHANGED: entry('No passkey would work under the new host name.'),
   CLI_MAJORITY_NEEDED: entry('Without this node the cluster would refuse changes.'),
+  CLI_ONLY_COPY: entry(
+    'No other machine has all mail and backups yet.',
+    'rockpool status shows each copy, and what holds it up.',
+  ),
   CLI_BACKUP_EXISTS: entry('The file exists already.'),
   CLI_BACKUP_UNWRITABLE: entry(
     'The backup could not be written completely, and was removed.',

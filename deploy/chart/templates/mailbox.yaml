@@ -48,6 +48,14 @@ spec:
           ports:
             - { name: http, containerPort: 8060 }
             - { name: metrics, containerPort: 9464 }
+          {{- if gt $replicas 1 }}
+          # A rolling update goes on only once this pod has copied the mail and backups. It is given a week for that.
+          startupProbe:
+            httpGet: { path: /readyz?copy, port: http }
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: 300000
+          {{- end }}
           readinessProbe:
             httpGet: { path: /readyz, port: http }
             periodSeconds: 5

@@ -54,6 +54,8 @@ export interface RareForms {
   };
   /** The rows of a directory after a grace period, as `MemoryCluster` dumps them. Since 08f46f77. */
   readonly directory?: { readonly timeMs: number; readonly rows: readonly string[] };
+  /** The rows of a mailbox with standbys that has erased ERASED_OBJECT in term 7, by their keys in hex. Not in 9630f90a. */
+  readonly standby?: { readonly timeMs: number; readonly rows: HexByName };
   readonly files: HexByName;
   readonly keyring: HexByName;
   readonly localStorage: Record<string, string>;
@@ -70,6 +72,7 @@ export const ALBUM = { id: '0123456789abcdef', index: 0, count: 2 };
 export const QUIET_HOURS = { from: 1320, to: 420 };
 export const CALL_DEVICES = { microphone: 'headset', camera: 'front', speaker: 'desk' };
 export const NODES = [{ name: 'a', httpPort: 81, peerPort: 82, metricsPort: 83, stunPort: 84 }];
+export const ERASED_OBJECT = `v1/${'ab'.repeat(32)}/state/1`;
 export const PHONE_ADDRESS = '192.0.2.1';
 
 export const LONG_NAME = `Ann ${'of the long name '.repeat(6)}`.trim();

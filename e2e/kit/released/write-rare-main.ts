@@ -533,11 +533,21 @@ await originals.add(
   (await listFolder({ path: 'sent', location: Buffer.from(resolve('sent')) })).original,
 );
 
+const disk = new (await load('server/test/mailbox/sim/memory-disk')).MemoryDisk();
+const replica = await (await load('server/src/mailbox/standby/replica')).Replica.open(disk);
+replica.listener = () => {};
+await replica.begin(7);
+await replica.noteErasure(rare.ERASED_OBJECT, time.nowMs());
+const standbyRows = Object.fromEntries(
+  [...disk.stored.rows].map(([key, row]) => [key, toHex(row)]),
+);
+
 const paths = fs.globSync('**').filter((path) => fs.statSync(path).isFile());
 const forms: rare.RareForms = {
   devices,
   later,
   directory: { timeMs: restored.timeMs, rows: restored.dump() },
+  standby: { timeMs: time.nowMs(), rows: standbyRows },
   files: Object.fromEntries(paths.map((path) => [path, fs.readFileSync(path, 'hex')])),
   keyring,
   localStorage,

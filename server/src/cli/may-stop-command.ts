@@ -1,5 +1,5 @@
 // `rockpool may-stop`: tells a script such as deploy/apply whether the cluster keeps its majority without a node,
-// or without its whole machine or zone.
+// or without its whole machine or zone, and whether another machine has the mail.
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { command } from '@rockpool/cli';
@@ -10,35 +10,48 @@ import { allNodes, machineOf, nodesOf } from '../findings/next-step.ts';
 import { operatorMessage } from '../operator-errors.ts';
 import { joinWithAnd } from '../phrases.ts';
 import { dataDirectory } from './data-directory.ts';
+import { onlyCopyAt, refusalFor } from './only-copy.ts';
+import { progressLine } from './progress-line.ts';
 
 /** Enough for a node that has just restarted to connect again. */
 const WAIT_SECONDS = 15;
 
 export const mayStopCommand = command({
   name: 'may-stop',
-  summary: 'fails if a node is needed for the majority because others are away',
+  summary:
+    'fails if a node is needed for the majority, or its machine has the only copy of the mail',
   forms: ['[--machine] [--zone] [--wait] [--data]'],
   options: {
     machine: { help: 'asks whether all nodes of its machine may stop at once' },
     zone: { help: 'asks the same for its zone' },
-    wait: { help: `gives the others ${WAIT_SECONDS} s to come back` },
+    wait: {
+      help: `gives the others ${WAIT_SECONDS} s to come back, and waits while mail is copied`,
+    },
     data: { value: 'DIR', help: 'the data directory of the node (else ROCKPOOL_DATA)' },
   },
-  async run({ env, terminal, options }) {
+  async run({ env, terminal, stopped, options }) {
     const data = dataDirectory(env, options.data);
     const judge = (cluster: ClusterStatus) =>
       (options.zone ? placeProblem(cluster, 'zone') : undefined) ??
       (options.machine ? placeProblem(cluster, 'machine') : undefined) ??
       majorityProblem(cluster);
     const isAlone = !options.machine && !options.zone;
-    let problem = await problemAt(data, judge, isAlone);
-    for (let left = options.wait ? WAIT_SECONDS : 0; problem && left > 0; left -= 1) {
-      await pause(1_000);
-      problem = await problemAt(data, judge, isAlone);
+    const progress = progressLine(terminal);
+    let isStopped = false;
+    void stopped.then(() => {
+      isStopped = true;
+    });
+    for (let left = options.wait ? WAIT_SECONDS : 0; ; await pause(1_000)) {
+      const { problem, copying } = await problemAt(data, judge, isAlone);
+      if (problem && !isStopped && options.wait && (copying || left-- > 0)) {
+        if (copying) progress.say(copying);
+        continue;
+      }
+      progress.clear();
+      if (problem === undefined) return 0;
+      terminal.error(problem);
+      return 1;
     }
-    if (problem === undefined) return 0;
-    terminal.error(problem);
-    return 1;
   },
 });
 
@@ -47,18 +60,23 @@ async function problemAt(
   dataDir: string,
   judge: (cluster: ClusterStatus) => string | undefined,
   isAlone: boolean,
-): Promise<string | undefined> {
+): Promise<{ problem?: string; copying?: string }> {
   try {
-    return judge((await askStatus(dataDir)).cluster);
+    const status = await askStatus(dataDir);
+    const [problem, only] = [judge(status.cluster), onlyCopyAt(status, status.cluster.self)];
+    if (problem !== undefined) return { problem };
+    // Without a standby that could copy, no later time is better.
+    if (!only?.hasStandby) return {};
+    return { problem: refusalFor(only), ...(only.isCopied && { copying: only.words }) };
   } catch (error) {
     if (!(error instanceof ControlError)) throw error;
     const mayRun = await mayBeRunning(dataDir);
     // A stopped node is part of no majority.
-    if (!mayRun && isAlone) return undefined;
+    if (!mayRun && isAlone) return {};
     const words = mayRun
       ? `The node in ${dataDir} runs but does not answer, so the majority may need it. Try again, or ask another node with rockpool status.`
       : `The node in ${dataDir} does not run, so it cannot speak for the others. Ask one of them.`;
-    return operatorMessage('CLI_CANNOT_TELL', words);
+    return { problem: operatorMessage('CLI_CANNOT_TELL', words) };
   }
 }
 

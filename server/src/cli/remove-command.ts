@@ -25,10 +25,12 @@ export const removeCommand = command({
     const data = await startedNodeDirectory(context, values.data, 'ready', [node]);
     return await watchDeparture({
       data,
+      node,
       terminal,
       stopped,
       ask: () => askRemoval(data, node),
-      done: ({ name, id }) => `Node ${name} (${id}) has left the cluster. You can delete its data.`,
+      done: ({ name, id }) => `Node ${name} (${id}) has left the cluster.`,
+      unneeded: 'You can delete its data.',
     });
   },
 });

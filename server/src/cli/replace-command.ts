@@ -27,6 +27,7 @@ export const replaceCommand = command({
     const data = await startedNodeDirectory(context, values.data, 'ready', [former]);
     return await watchDeparture({
       data,
+      node: former,
       terminal,
       stopped,
       ask: () => askReplacement(data, former, node),

@@ -1,58 +1,79 @@
-// Shows the progress while a node leaves the groups of its cluster. The cluster removes the node by itself, also if this command is
-// interrupted.
+// Waits until another machine has a node's mail, and shows the progress while the node leaves the groups of its cluster. Once
+// that has begun, the cluster removes the node by itself, also if this command is interrupted.
 
 import { setTimeout } from 'node:timers/promises';
 import type { Terminal } from '@rockpool/cli';
 import { askStatus, ControlError } from '../control/control-client.ts';
 import type { DepartureAnswer, NodeStatus } from '../control/control-messages.ts';
+import { allNodes } from '../findings/next-step.ts';
 import { operatorMessage } from '../operator-errors.ts';
+import { onlyCopyAt, refusalFor } from './only-copy.ts';
+import { progressLine } from './progress-line.ts';
 
 const POLL_INTERVAL_MS = 500;
 const TIMEOUT_MS = 600_000;
-const CLEAR = '\r\x1b[K';
+/** A standby that has just started needs a moment to reach the active mailbox. */
+const FAULTY_POLLS_MAX = 30;
 
 export interface Departure {
   readonly data: string;
+  /** The name or id of the node that leaves. */
+  readonly node: string;
   readonly terminal: Terminal;
   readonly stopped: Promise<void>;
   /** Asks the running node to start the removal. Rejects with ControlError. */
   ask(): Promise<DepartureAnswer>;
   /** The message to print at the end. */
   done(node: DepartureAnswer): string;
+  /** Follows that, unless its machine still has the only copy of something. */
+  readonly unneeded?: string;
 }
 
 /** Resolves to the exit code. */
 export async function watchDeparture(departure: Departure): Promise<number> {
-  const { data, terminal, ask, done } = departure;
+  const { data, terminal, ask, done, unneeded = '' } = departure;
+  const progress = progressLine(terminal);
+  let isStopped = false;
+  void departure.stopped.then(() => {
+    isStopped = true;
+  });
+  const fail = (message: string) => {
+    progress.clear();
+    terminal.error(message);
+    return 1;
+  };
   try {
+    let status = await askStatus(data);
+    const leaving = allNodes(status.cluster).find((it) =>
+      [it.name, it.id].includes(departure.node),
+    );
+    const onlyCopy = () => leaving && onlyCopyAt(status, leaving);
+    for (let [only, faulty] = [onlyCopy(), 0]; only?.hasStandby; only = onlyCopy()) {
+      if (isStopped || (!only.isCopied && ++faulty > FAULTY_POLLS_MAX))
+        return fail(refusalFor(only));
+      progress.say(only.words);
+      status = await setTimeout(POLL_INTERVAL_MS).then(() => askStatus(data));
+    }
     const node = await ask();
-    let isStopped = false;
-    void departure.stopped.then(() => {
-      isStopped = true;
-    });
-    let said = '';
+    // Once the node has left, the others may forget a mailbox that is silent.
+    const only = onlyCopy();
     const untilMs = performance.now() + TIMEOUT_MS;
     for (;;) {
       const words = progressText(await askStatus(data), node);
       if (words === undefined) break;
-      if (words !== said) say(terminal, words);
-      said = words;
+      progress.say(words);
       if (isStopped || performance.now() > untilMs) {
-        terminal.draw?.(CLEAR);
         const rest = 'The cluster continues with the removal.';
-        terminal.error(operatorMessage('CLI_DEPARTURE_SLOW', `${words}. ${rest}`));
-        return 1;
+        return fail(operatorMessage('CLI_DEPARTURE_SLOW', `${words}. ${rest}`));
       }
       await setTimeout(POLL_INTERVAL_MS);
     }
-    terminal.draw?.(CLEAR);
-    terminal.out(done(node));
+    progress.clear();
+    terminal.out(`${done(node)} ${only ? `Keep its data: ${only.words}.` : unneeded}`.trim());
     return 0;
   } catch (error) {
     if (!(error instanceof ControlError)) throw error;
-    terminal.draw?.(CLEAR);
-    terminal.error(error.message);
-    return 1;
+    return fail(error.message);
   }
 }
 
@@ -63,9 +84,4 @@ function progressText({ cluster }: NodeStatus, { id, name }: DepartureAnswer): s
     return [...voters, ...outgoing, ...learners].includes(id);
   });
   return `node ${name} is leaving: it is still in ${inside.length} of ${cluster.groups.length} groups`;
-}
-
-function say(terminal: Terminal, words: string): void {
-  if (terminal.draw === undefined) terminal.error(words);
-  else terminal.draw(`${CLEAR}${words}`);
 }

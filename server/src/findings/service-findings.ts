@@ -24,16 +24,20 @@ const NAMES: Partial<Record<ServiceHealth['kind'], string>> = {
 const STANDBY_FAULTS = {
   silent: ['does not answer', 'Start it, or read its log.'],
   cutOff: ['does not reach the active one', 'Open the port of the mailboxes between the machines.'],
-  behind: ['cannot copy the backups of pools', 'Its log says why. Its disk may be full.'],
+  behind: ['cannot copy the mail and backups', 'Its log says why. Its disk may be full.'],
 } as const;
 
 export function serviceFindings({
   services = [],
 }: Pick<NodeStatus, 'services'>): readonly Finding[] {
   const findings = services.map((service): Finding => {
-    const { kind, url, state, endMs } = service;
+    const { kind, url, state, endMs, copiedPercent = 100 } = service;
     const check = CHECKS[kind];
     if (state === 'down') return { check, tone: 'bad', ...faultOf(service) };
+    if (copiedPercent < 100)
+      return { check, tone: 'good', words: `${NAMES.standby}${url} has copied ${copiedPercent} %` };
+    if (service.copiedPercent)
+      return { check, tone: 'good', words: `${NAMES.standby}${url} answers, and has a whole copy` };
     if (state === 'up') {
       const asked = `${NAMES[kind] ?? ''}${url}`;
       const words = endMs === undefined ? `${asked} answers` : endOf(url, endMs);
@@ -50,8 +54,35 @@ export function serviceFindings({
         'The node may have no way there. Check it from another network (docs/operating/operations.md).',
     };
   });
+  const all = [...findings, ...copyFindings(services)];
   // A relay has several URLs.
-  return [...new Map(findings.map((finding) => [finding.words, finding])).values()];
+  return [...new Map(all.map((finding) => [finding.words, finding])).values()];
+}
+
+function copyFindings(services: readonly ServiceHealth[]): readonly Finding[] {
+  const check = 'mailbox';
+  return services.flatMap(({ kind, url, state, isOnlyCopy }): readonly Finding[] => {
+    if (isOnlyCopy && kind === 'mailbox') {
+      const words = `mail and the backups of pools have one copy, at ${url}`;
+      const remedy = 'Keep that machine and its data until a standby mailbox has a whole copy.';
+      return [{ check, tone: 'bad', words, remedy }];
+    }
+    if (isOnlyCopy) {
+      const words = `some backups of pools may have one copy, at the former mailbox ${url}`;
+      return [
+        {
+          check,
+          tone: 'bad',
+          words,
+          remedy: 'Start it with its data, so that it hands them over.',
+        },
+      ];
+    }
+    const isAlone =
+      kind === 'mailbox' && state === 'up' && !services.some((it) => it.kind === 'standby');
+    const words = 'mail and the backups of pools have one copy, because no mailbox stands by';
+    return isAlone ? [{ check, tone: 'good', words }] : [];
+  });
 }
 
 function faultOf({

@@ -139,7 +139,7 @@ const OPENAPI = {
     '/mailbox-heartbeat': {
       post: {
         summary: 'Tells a mailbox which one is active (docs/internals/protocol/standby.md)',
-        requestBody: cbor('`{id, address, state, copiedMs, choice?}`'),
+        requestBody: cbor('`{id, address, state, copiedMs, choice?, copy?}`'),
         responses: {
           200: cbor('`{v, others, choice?}`'),
           403: { description: "the bearer token is not that of the cluster's secret" },

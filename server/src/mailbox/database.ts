@@ -29,6 +29,7 @@ export class DatabaseFailure extends Error {
 
 export class Database {
   readonly level: LevelStore;
+  hasFailed = false;
   #next: { readonly operations: Operation[]; readonly written: Promise<void> } | undefined;
   #last: Promise<void> = Promise.resolve();
 
@@ -97,6 +98,22 @@ export class Database {
     }
   }
 
+  /** The first keys of a range, after all writes so far. */
+  async keys(range: KeyRange, max: number): Promise<readonly Uint8Array[]> {
+    await this.#last;
+    const [cursor, keys] = [this.level.cursor(range), [] as Uint8Array[]];
+    try {
+      while (keys.length < max) {
+        const rows = await cursor.next(max - keys.length);
+        if (rows.length === 0) break;
+        for (const [key] of rows) keys.push(key);
+      }
+      return keys;
+    } finally {
+      await cursor.close();
+    }
+  }
+
   /** Resolves when the operations are durable. After one failure all writes fail, because LevelDB's log may have a gap. */
   write(operations: readonly Operation[]): Promise<void> {
     if (this.#next === undefined) {
@@ -107,6 +124,9 @@ export class Database {
       this.#last = before.then(async () => {
         await this.level.write(batch.map(stored));
         if (LEVELDB_LEAVES_DRIVE_CACHE) await syncDirectory(this.#dir);
+      });
+      this.#last.catch(() => {
+        this.hasFailed = true;
       });
       this.#next = { operations: batch, written: this.#last };
     }

@@ -46,7 +46,10 @@ export interface RouteParts {
   readonly fileBytesMax: number;
   /** The key of a request in the limits by address. */
   addressOf(request: FastifyRequest): string;
-  isReady(): boolean;
+  /** `withCopy`: a standby must also have copied all that it can. */
+  isReady(withCopy: boolean): boolean;
+  /** Runs a request. With standbys, it resolves once they have all that the answer shows. */
+  serve<T>(request: () => Promise<T>): Promise<T>;
   /** With standbys: answers the request in place of this mailbox, unless it is the active one. */
   readonly passOn: ((request: FastifyRequest, reply: FastifyReply) => Promise<void>) | undefined;
 }
@@ -63,7 +66,7 @@ type RequestName = keyof typeof BODY_BYTES_MAX;
 /** Returns a function that adds a route below this path, which needs a ticket. */
 function ticketedRoutes(
   app: FastifyInstance,
-  { tickets, limits, addressOf }: RouteParts,
+  { tickets, limits, addressOf, serve }: RouteParts,
   path: string,
 ) {
   const budget = new MemoryBudget();
@@ -94,7 +97,7 @@ function ticketedRoutes(
     app.post(`${path}/${name}`, options, async (request, reply) => {
       const visit = visits.get(request);
       if (visit === undefined) throw new Error('a request was not admitted');
-      return send(reply, await answer(request, visit));
+      return send(reply, await serve(() => answer(request, visit)));
     });
   };
 }
@@ -160,8 +163,8 @@ export async function mailboxRoutes(app: FastifyInstance, parts: RouteParts): Pr
   app.setErrorHandler(refuse);
   // This gives unknown paths the hook above, which refuses them before their body is read.
   app.setNotFoundHandler((request, reply) => refuse(new Refusal('unknown'), request, reply));
-  app.get('/readyz', async () => {
-    if (!parts.isReady()) throw new Refusal('noActive');
+  app.get<{ Querystring: { copy?: string } }>('/readyz', async ({ query }) => {
+    if (!parts.isReady(query.copy !== undefined)) throw new Refusal('noActive');
     return { status: 'ready' };
   });
   app.get(MAILBOX_PATH, async (_request, reply) => {

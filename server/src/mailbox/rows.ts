@@ -3,14 +3,17 @@
 
 import { MAILBOX_NAME_BYTES_MAX } from '@rockpool/protocol/limits';
 import type { KeyRange } from '@rockpool/storage';
+import type { Position } from '../node-messages/mailbox-heartbeat.ts';
 import type { ItemFacts, ItemRow, Switch } from './catalog/entries.ts';
 
 /** The version of all rows and of the block files. */
 export const FORMAT = 1;
 export const FORMAT_KEY = Buffer.from('f');
+/** Of a mailbox with standbys. 0.4.0 ignores this row, and the table of erasures. */
+export const POSITION_KEY = Buffer.from('p');
 
-/** What is known of an item, its bytes unless they are in a file, and a box's switch. */
-type Table = 'i' | 'd' | 's';
+/** What is known of an item, its bytes unless they are in a file, a box's switch, and the erasure of a backup's object. */
+type Table = 'i' | 'd' | 's' | 'e';
 
 const KINDS = ['key', 'status', 'records', 'file'] as const;
 /** An item's key has its order, so that a start gets the oldest first, and then the key of its bytes. */
@@ -39,6 +42,28 @@ export function itemKey(pool: string, { id, order }: ItemFacts): Buffer {
 
 export function dataKeyIn(key: Buffer): Buffer {
   return key.subarray(DATA_KEY_AT);
+}
+
+/** The id of an item, from its key. */
+export function idIn(key: Buffer): number {
+  return key.readDoubleBE(DATA_KEY_AT + POOL_END);
+}
+
+/** The key of an item's bytes has its pool. */
+export function poolIn(key: Buffer): string {
+  return key.toString('hex', 1, POOL_END);
+}
+
+/** The period comes first, so that old erasures lie together. */
+export function erasureKey(period: number, hash: Buffer): Buffer {
+  const start = Buffer.alloc(5, 'e');
+  start.writeUInt32BE(period, 1);
+  return Buffer.concat([start, hash]);
+}
+
+/** Undefined for a row that stands alone. */
+export function tableOf(key: Uint8Array): string | undefined {
+  return key.length > 1 ? String.fromCharCode(key[0] ?? 0) : undefined;
 }
 
 /** The keys of a table. With a pool, those of its items' bytes. */
@@ -73,7 +98,7 @@ export function decodeItem(key: Buffer, bytes: Buffer): ItemRow | undefined {
   return {
     order: key.readDoubleBE(1),
     pool: key.toString('hex', DATA_KEY_AT + 1, DATA_KEY_AT + POOL_END),
-    id: key.readDoubleBE(DATA_KEY_AT + POOL_END),
+    id: idIn(key),
     from: bytes.readDoubleBE(0),
     to: bytes.readDoubleBE(8),
     bytes: bytes.readDoubleBE(16),
@@ -92,6 +117,17 @@ export function encodeSwitch({ on, setting }: Switch): Buffer {
 export function decodeSwitch(key: Buffer, bytes: Buffer): readonly [pool: string, Switch] {
   const setting = new Uint8Array(bytes.subarray(1));
   return [key.toString('hex', 1), { on: bytes[0] === 1 ? 1 : 0, setting }];
+}
+
+export function encodePosition({ term, index }: Position): Buffer {
+  const bytes = Buffer.alloc(16);
+  bytes.writeDoubleBE(term, 0);
+  bytes.writeDoubleBE(index, 8);
+  return bytes;
+}
+
+export function decodePosition(bytes: Buffer): Position {
+  return { term: bytes.readDoubleBE(0), index: bytes.readDoubleBE(8) };
 }
 
 /** The same memory, with the methods of a Buffer. */

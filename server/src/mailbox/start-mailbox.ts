@@ -2,7 +2,7 @@
 
 import type { AddressInfo } from 'node:net';
 import { VERSION } from '@rockpool/cli';
-import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { FastifyBaseLogger, FastifyInstance, FastifyRequest } from 'fastify';
 import { LISTEN_BACKLOG, limitConnections } from '../http/connections-max.ts';
 import { createApp, type LogSink } from '../http/create-app.ts';
 import { type Allowances, addressKey, RateLimits } from '../limits/rate-limits.ts';
@@ -14,9 +14,16 @@ import { MailboxMetrics } from './metrics.ts';
 import { COUNTS_MAX } from './requests.ts';
 import { mailboxRoutes } from './routes.ts';
 import type { MailboxSettings } from './settings.ts';
-import { isFromPeer, listenForPeers } from './standby/peer-link.ts';
+import { askingNodes } from './standby/ask-nodes.ts';
+import { SYSTEM_CLOCK } from './standby/clock.ts';
+import { isFromPeer, listenForPeers, PeerLink } from './standby/peer-link.ts';
 import { Role } from './standby/role.ts';
-import { noteServingAlone, openRoleFile } from './standby/role-file.ts';
+import {
+  noteServingAlone,
+  openRoleFile,
+  type RoleFile,
+  writeRoleFile,
+} from './standby/role-file.ts';
 import { passOn, peerRoutes } from './standby/routes.ts';
 import { StoreKeeper } from './store-keeper.ts';
 import { TicketChecker } from './ticket-checker.ts';
@@ -52,11 +59,17 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
   const metrics = new MailboxMetrics();
   const waits = new Waits();
   const roleFile = peer ? openRoleFile(dataDir, peer.address) : noteServingAlone(dataDir);
+  let role: Role<PeerLink> | undefined;
+  let wasDamaged = false;
   const keeper = await StoreKeeper.open({
     ...{ dataDir, log, nowMs, freeBytesMin: options.freeBytesMin },
     quotas: { ...COUNTS_MAX, diskBytes, boxBytes, accountBytes },
     changed: (pool) => waits.wake(pool),
     reopened: () => waits.wake(),
+    damaged() {
+      wasDamaged = true;
+      role?.noteLoss();
+    },
     ended: (reason, items) => metrics.ended.inc({ reason }, items),
   });
   const tickets = new TicketChecker({ nodes, log, nowMs });
@@ -65,17 +78,18 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
   countRequests(app, metrics);
   const fileRoom = Math.floor(FILE_SHARE_MAX * Math.min(diskBytes, boxBytes, accountBytes));
   const visitorOf = watchVisitors(app, options.machinesHost);
-  const role =
-    peer && roleFile && new Role({ ...peer, dataDir, nodes, keeper, backups, log }, roleFile);
+  if (peer && roleFile) role = makeRole(options, peer, { keeper, backups, log }, roleFile);
+  if (wasDamaged) role?.noteLoss();
   await app.register(mailboxRoutes, {
     addressOf: (request) => addressKey(visitorOf(request)),
-    isReady: () => role === undefined || role.hasRole,
+    isReady: (withCopy) => role === undefined || (withCopy ? role.isSettled : role.hasRole),
+    serve: (request) => (role ? role.serve(request) : request()),
     passOn: role && passOn(role, visitorOf),
     ...{ keeper, backups, waits, fileBytesMax: Math.min(options.fileBytesMax, fileRoom) },
     tickets,
     limits: new RateLimits(options.allowances),
   });
-  if (role) await app.register(peerRoutes, { role, backups });
+  if (role) await app.register(peerRoutes, { role });
   const refused = () => metrics.requests.inc({ request: 'other', status: 'refused' });
   limitConnections(app.server, { log, refused });
   let closeMetrics: (() => Promise<void>) | undefined;
@@ -102,6 +116,25 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
   // A wrong --nodes should be in the log before the first device comes.
   void tickets.hasKey();
   return { port: (app.server.address() as AddressInfo).port, stop };
+}
+
+function makeRole(
+  { dataDir, nodes, nowMs = Date.now }: MailboxOptions,
+  { address, secret }: NonNullable<MailboxOptions['peer']>,
+  parts: { keeper: StoreKeeper; backups: Backups | undefined; log: FastifyBaseLogger },
+  file: RoleFile,
+): Role<PeerLink> {
+  const { keeper, backups } = parts;
+  return new Role(
+    {
+      ...{ ...parts, address, clock: { ...SYSTEM_CLOCK, dateMs: nowMs } },
+      count: () => keeper.total.items + (backups?.journal ? backups.usage.of('items') : 0),
+      save: (changed) => writeRoleFile(dataDir, changed),
+      connect: (other) => new PeerLink(secret, other),
+      askNodes: askingNodes(nodes, secret),
+    },
+    file,
+  );
 }
 
 /** Returns a function that names the address of a request's visitor, whom another machine may have passed on. */

@@ -2,9 +2,9 @@
 
 import { freeBytesAt } from '@rockpool/cluster';
 import { shortageOf } from '@rockpool/storage';
-import { Database } from './database.ts';
 import { Refusal } from './refusal.ts';
-import { databaseIn, Store, type StoreOptions } from './store.ts';
+import type { Replica } from './standby/replica.ts';
+import { Store, type StoreOptions } from './store.ts';
 
 const SWEEP_EVERY_MS = 1000;
 const WARN_EVERY_MS = 60_000;
@@ -41,6 +41,10 @@ export class StoreKeeper {
     return this.#store.hasFailed;
   }
 
+  get replica(): Replica {
+    return this.#store.replica;
+  }
+
   get total() {
     return { ...this.#store.catalog.all.total, boxes: this.#store.catalog.boxes.size };
   }
@@ -68,26 +72,35 @@ export class StoreKeeper {
     }
   }
 
-  /** Nodes may share the disk, and must not find it full. Nothing is evicted for that, since others may have filled it. */
+  /** Throws a Refusal unless they fit. */
   takeSpace(bytes: number, isFile: boolean): void {
-    const { freeBytesMin } = this.#options;
-    if (this.freeBytes - bytes < (isFile ? freeBytesMin : freeBytesMin / 2))
-      throw new Refusal('full');
-    this.freeBytes -= bytes;
+    if (!this.hasRoom(bytes, isFile)) throw new Refusal('full');
   }
 
-  /** Deletes all items and switches. Opening the store removes the blocks that no row names. */
-  async empty(): Promise<void> {
+  /** Counts the bytes if they fit. Nodes may share the disk, and must not find it full. Nothing is evicted for that, since others may have filled it. */
+  hasRoom(bytes: number, isFile: boolean): boolean {
+    const { freeBytesMin } = this.#options;
+    const fits = this.freeBytes - bytes >= (isFile ? freeBytesMin : freeBytesMin / 2);
+    if (fits) this.freeBytes -= bytes;
+    return fits;
+  }
+
+  async standBy(): Promise<Replica> {
     while (this.#sweeping !== undefined) await this.#sweeping;
-    this.#store.hasFailed = true;
-    const emptying = this.#store
-      .close()
-      .then(() => Database.destroy(databaseIn(this.#options.dataDir)))
-      .then(() => this.#reopenIfNeeded());
-    this.#sweeping = emptying.catch((err) => this.#warn(err));
+    this.#store.becomeCopy();
+    return this.replica;
+  }
+
+  /** Loads the catalog of a copy. */
+  async serve(): Promise<Replica> {
+    while (this.#sweeping !== undefined) await this.#sweeping;
+    this.#store.hasFailed ||= this.#store.isCopy;
+    const opening = this.#reopenIfNeeded();
+    this.#sweeping = opening.catch((err) => this.#warn(err));
     await this.#sweeping;
     this.#sweeping = undefined;
-    await emptying;
+    await opening;
+    return this.replica;
   }
 
   async close(): Promise<void> {
@@ -116,6 +129,7 @@ export class StoreKeeper {
   async #reopenIfNeeded(): Promise<void> {
     if (!this.#store.hasFailed && (await this.#store.isGone())) {
       this.#options.log.warn({}, 'the directory was emptied or replaced, so it is opened anew');
+      this.#options.damaged?.();
       this.#store.hasFailed = true;
     }
     if (!this.#store.hasFailed) return;

@@ -29,7 +29,8 @@ import {
   partOf,
   rowOf,
 } from './requests.ts';
-import { dataKey, encodeItem, encodeSwitch, itemKey, rowRange, switchKey } from './rows.ts';
+import { dataKey, encodeItem, encodeSwitch, itemKey, poolIn, rowRange, switchKey } from './rows.ts';
+import { type Block, Replica } from './standby/replica.ts';
 
 /** Switches never expire, so their number needs a limit of its own. */
 const BOXES_MAX = 100_000;
@@ -53,6 +54,8 @@ export interface StoreOptions {
   /** A change of this pool's box has become durable. The pool is in hex. */
   changed(pool: string): void;
   ended(why: Ending, items: number): void;
+  /** Items are lost by damage. It is called before their rows are deleted, which no standby must repeat. */
+  damaged?(): void;
 }
 
 export function databaseIn(dataDir: string): string {
@@ -60,8 +63,11 @@ export function databaseIn(dataDir: string): string {
 }
 
 export class Store {
-  readonly catalog: Catalog;
+  catalog: Catalog;
+  readonly replica: Replica;
   hasFailed = false;
+  /** It is a standby's, which changes only through `replica` and has no catalog. To serve, it must be opened anew. */
+  isCopy = false;
   readonly #options: StoreOptions;
   readonly #database: Database;
   readonly #blocks: BlockFiles;
@@ -73,11 +79,17 @@ export class Store {
   #unerased: KeyRange | undefined = rowRange('d');
   #eraseAtMs: number;
 
-  private constructor(options: StoreOptions, database: Database) {
+  private constructor(
+    options: StoreOptions,
+    database: Database,
+    blocks: BlockFiles,
+    replica: Replica,
+  ) {
     this.#options = options;
     this.#database = database;
     this.#eraseAtMs = options.nowMs() + ERASE_EVERY_MS;
-    this.#blocks = new BlockFiles(join(options.dataDir, 'blocks'));
+    this.#blocks = blocks;
+    this.replica = replica;
     this.catalog = new Catalog(options.quotas, newId);
   }
 
@@ -89,24 +101,44 @@ export class Store {
     } catch (err) {
       if (!(err instanceof DatabaseFailure && err.code === 'STORE_DAMAGED')) throw err;
       options.log.warn({ err }, 'the database is damaged, so the mailbox starts empty');
+      options.damaged?.();
       await Database.destroy(dir);
       return Store.#load(options, dir);
     }
   }
 
   static async #load(options: StoreOptions, dir: string): Promise<Store> {
-    const store = new Store(options, await Database.open(dir));
+    const [rows, blocks] = [
+      await Database.open(dir),
+      new BlockFiles(join(options.dataDir, 'blocks')),
+    ];
     try {
+      const deleted = (key: Buffer) => {
+        store.#garbageBytes += ROW_BYTES;
+        store.#eraseLater(rowRange('d', poolIn(key)));
+      };
+      const store: Store = new Store(
+        options,
+        rows,
+        blocks,
+        await Replica.open({ rows, blocks, deleted }),
+      );
       const { catalog } = store;
-      const { lastOrder, ...removed } = await loadCatalog(catalog, store.#database, store.#blocks);
+      const { lastOrder, ...removed } = await loadCatalog(catalog, rows, blocks);
       store.#lastOrder = lastOrder;
+      if (removed.lost > 0) options.damaged?.();
       options.ended('lost', removed.lost);
       options.log.info({ ...catalog.all.total, ...removed }, 'the items are loaded');
       return store;
     } catch (error) {
-      await store.close();
+      await rows.close();
       throw error;
     }
+  }
+
+  becomeCopy(): void {
+    this.isCopy = true;
+    this.catalog = new Catalog(this.#options.quotas, newId);
   }
 
   async look(asker: Asker, cursor?: Uint8Array): Promise<MailboxAnswer<'look'>> {
@@ -142,7 +174,10 @@ export class Store {
       });
       if (items.length === chosen.length) return { v: 1, items, more };
       const lost = [...data.keys()].filter((item) => !data.get(item) && this.catalog.has(item));
-      if (lost.length > 0) this.#options.log.warn({ items: lost.length }, 'items were damaged');
+      if (lost.length > 0) {
+        this.#options.log.warn({ items: lost.length }, 'items were damaged');
+        this.#options.damaged?.();
+      }
       await this.#remove('lost', lost);
       if (tries === READ_TRIES_MAX) return { v: 1, items, more: 1 };
     }
@@ -180,7 +215,7 @@ export class Store {
   }
 
   async switch(asker: Asker, { on, setting }: MailboxRequest<'switch'>): Promise<void> {
-    const pool = hex(asker.pool);
+    const pool = this.#current(asker);
     const { boxes } = this.catalog;
     if (!asker.owner) throw new Refusal('forbidden');
     if (!boxes.has(pool) && boxes.size >= BOXES_MAX) throw new Refusal('full');
@@ -196,6 +231,8 @@ export class Store {
   /** Deletes what has expired in boxes that nobody asks for, and frees the space of deleted rows. */
   async sweep(): Promise<void> {
     for (const pool of [...this.catalog.boxes.keys()]) this.#expire(pool);
+    // The writes of a copy do not pass here.
+    this.hasFailed ||= this.#database.hasFailed;
     await this.#eraseIfDue();
     if (this.#garbageBytes < GARBAGE_BYTES_MIN) return;
     if (this.#garbageBytes < (await this.#database.level.tableBytes(rowRange('d'))) / 4) return;
@@ -240,6 +277,7 @@ export class Store {
 
   /** The asker's pool in hex. No item that has ended is left in its box. */
   #current(asker: Asker): string {
+    if (this.isCopy) throw new Refusal('noActive');
     const pool = hex(asker.pool);
     this.#expire(pool);
     return pool;
@@ -278,7 +316,8 @@ export class Store {
     this.catalog.remove(gone);
     this.#options.ended('replaced', plan.replaced.size);
     this.#options.ended('evicted', plan.evicted.length);
-    return this.#commit(gone, operations, pool);
+    const blocks = plan.rows.filter(({ kind }) => kind === 'file');
+    return this.#commit(gone, operations, pool, blocks);
   }
 
   async #remove(why: Ending, items: readonly Item[]): Promise<void> {
@@ -288,8 +327,13 @@ export class Store {
     await this.#commit(items);
   }
 
-  /** Writes what the catalog has just been told: `gone` was removed, and the `operations` are of the box of `pool`. */
-  async #commit(gone: readonly Item[], operations: Operation[] = [], pool?: string): Promise<void> {
+  /** Writes what the catalog has just been told: `gone` was removed, and the `operations` and `blocks` are of the box of `pool`. */
+  async #commit(
+    gone: readonly Item[],
+    operations: Operation[] = [],
+    pool?: string,
+    blocks: readonly Block[] = [],
+  ): Promise<void> {
     const pools = new Set(pool === undefined ? [] : [pool]);
     const files: number[] = [];
     const withContent = new Set<string>();
@@ -304,7 +348,7 @@ export class Store {
       if (kind === 'records' || kind === 'key') withContent.add(box.pool);
       this.#garbageBytes += ROW_BYTES + (kind === 'file' ? 0 : bytes);
     }
-    const written = this.#database.write(operations);
+    const written = this.replica.commit(operations, blocks, files);
     for (const changed of withContent) this.#eraseLater(rowRange('d', changed));
     for (const changed of pools) this.#writes.set(changed, written);
     await written.catch((error: unknown) => {

@@ -21,15 +21,27 @@ const mailbox = { id: text(36), address };
 export const choiceShape = map({ term: uint(), ...mailbox });
 export type Choice = ShapeType<typeof choiceShape>;
 
+/** The term in which a mailbox's newest change was made, and the count of its changes. */
+export const positionShape = map({ term: uint(), index: uint() });
+export type Position = ShapeType<typeof positionShape>;
+export const NO_POSITION: Position = { term: 0, index: 0 };
+
+/** `percent`: how far a standby has compared. `inStep`: the standbys of the active mailbox. `needsLeader`: the leader must hear this before the answer. */
+const copyShape = map(
+  { position: positionShape, percent: uint(100) },
+  { inStep: array(mailbox.id, MAILBOXES_MAX), needsLeader: oneOf(1) },
+);
+
 export const heartbeatShape = map(
   {
     ...mailbox,
-    /** `cutOff`: it does not reach the active mailbox. `behind`: it fails to copy the backups. `broken`: its disk fails. */
+    /** `cutOff`: it does not reach the active mailbox. `behind`: it fails to copy. `broken`: its disk fails. */
     state: oneOf('well', 'cutOff', 'behind', 'broken', 'stopping'),
     /** When it last had all the backups; 0 if never. */
     copiedMs: uint(),
   },
-  { choice: choiceShape },
+  /** 0.4.0 sends no `copy`, and its nodes refuse a message of another node that has it. */
+  { choice: choiceShape, copy: copyShape },
 );
 export type Heartbeat = ShapeType<typeof heartbeatShape>;
 

@@ -123,7 +123,7 @@ const nodeMessageShape = union('type', {
   }),
   /** The operator wants to hear no more of the chains that were shown so far. */
   lostDismissed: map({ v, type: oneOf('lostDismissed') }),
-  /** Level 3: a heartbeat that the sender has got from a mailbox, and the newest choice that it knows. */
+  /** Level 3: a heartbeat that the sender has got from a mailbox, and the newest choice that it knows. With neither: the sender knows `copy`. */
   mailbox: map({ v, type: oneOf('mailbox') }, { beat: heartbeatShape, choice: choiceShape }),
 });
 export type NodeMessage = ShapeType<typeof nodeMessageShape>;

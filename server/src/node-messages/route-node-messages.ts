@@ -19,7 +19,7 @@ export interface NodeMessageHandlers {
   pairing(node: string, message: PairingMessage): void;
   report(node: string, message: ReportMessage): void;
   lost(message: LostMessage): void;
-  mailbox(message: MailboxMessage): void;
+  mailbox(node: string, message: MailboxMessage): void;
   /** The message could not be decoded. */
   refused(node: string, code: string): void;
 }
@@ -51,7 +51,7 @@ export function routeNodeMessages(
       case 'lostDismissed':
         return handlers.lost(message);
       case 'mailbox':
-        return handlers.mailbox(message);
+        return handlers.mailbox(node, message);
       case 'meet':
       case 'met':
       case 'pass':

@@ -13,6 +13,10 @@ export interface ServiceHealth {
   readonly endMs?: number;
   /** If its name has several addresses, and only some of them have fallen silent: those. */
   readonly silent?: readonly string[];
-  /** Of a standby that runs: it does not reach the active mailbox, or fails to copy the backups. */
+  /** Of a standby that runs: it does not reach the active mailbox, or fails to copy. */
   readonly fault?: 'cutOff' | 'behind';
+  /** Of a standby that runs: how much it has copied; 100 while it is in step. Missing if it or the active mailbox is of 0.4.0. */
+  readonly copiedPercent?: number;
+  /** It has mail or backups that no running mailbox has, although the cluster has several machines. */
+  readonly isOnlyCopy?: true;
 }

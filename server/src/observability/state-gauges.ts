@@ -177,7 +177,13 @@ function serviceGauges(gauge: MakeGauge): (services: readonly ServiceHealth[]) =
     'End of the certificate of the front door',
     ['url'],
   );
+  const onlyCopies = gauge(
+    'rockpool_only_copies',
+    'Mailboxes with mail or backups that no other machine of the cluster has',
+    [],
+  );
   return (services) => {
+    onlyCopies.set(services.filter(({ isOnlyCopy }) => isOnlyCopy).length);
     up.reset();
     end.reset();
     for (const { kind, url, state, endMs } of services) {

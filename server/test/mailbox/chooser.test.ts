@@ -37,7 +37,7 @@ async function returningLeader(t: Test, afterMs: number) {
       onMembersChange: () => {},
       send(_: string, bytes: Bytes) {
         const message = decodeNodeMessage(bytes);
-        if (message.ok && message.value.type === 'mailbox') leader.receive(message.value);
+        if (message.ok && message.value.type === 'mailbox') leader.receive('node', message.value);
       },
     };
     const cluster = {
@@ -69,7 +69,7 @@ t.test(
   '[STBY-2] a node that has just returned replaces a mailbox that dies within seconds',
   async (t) => {
     const { leader, clock } = await returningLeader(t, 1_000);
-    for (; clock.nowMs <= 13_000; clock.nowMs += 2_000) leader.receive({ beat: STANDBY });
+    for (; clock.nowMs <= 13_000; clock.nowMs += 2_000) leader.receive('node', { beat: STANDBY });
     t.equal(leader.services.find(({ kind }) => kind === 'mailbox')?.url, STANDBY.address);
   },
 );

@@ -46,6 +46,30 @@ t.test('[STBY-2] waiting mail outlasts a restart, a paused leader and a slow sta
 });
 
 t.test(
+  '[STBY-2] a standby in step takes over at once, and another one after a minute',
+  async (t) => {
+    const choice = { term: 5, id: 'a', address: 'a:7410' };
+    const at = (index: number, more = {}) => ({
+      choice,
+      copy: { position: { term: 5, index }, percent: 0, ...more },
+    });
+    const [run, stale] = [node(), { ...at(7), copiedMs: 9 }];
+    run(4, { a: at(9, { inStep: ['c'] }), b: stale, c: at(9) });
+    run(1, { a: { ...at(9), state: 'stopping' }, b: stale, c: at(9) });
+    t.equal(run(3, { b: stale, c: at(9) }), 'c');
+
+    const alone = node();
+    alone(4, { a: at(9, { inStep: [] }), b: stale, c: at(8) });
+    t.equal(alone(64, { b: stale, c: at(8) }), 'a');
+    t.equal(alone(4, { b: stale, c: at(8) }), 'c', 'the position counts, and not the clock');
+
+    const upgraded = node();
+    upgraded(4, { a: at(9, { inStep: ['c'] }), b: { choice, copiedMs: 9 }, c: at(9) });
+    t.equal(upgraded(10, { b: { choice, copiedMs: 9 }, c: at(9) }), 'c', '0.4.0 has no mail');
+  },
+);
+
+t.test(
   '[STBY-2] a mailbox that has served alone stays active when its cluster grows',
   async (t) => {
     const run = node();

@@ -1,17 +1,19 @@
 // Two real mailboxes, whose choice the test makes in place of the nodes.
 
 import { once } from 'node:events';
-import { readdirSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
+import type { MailboxItem } from '@rockpool/protocol/mailbox';
 import { until } from '@rockpool/system/testing';
 import t, { type Test } from 'tap';
 import { freeTcpPort } from '../../src/launcher/free-ports.ts';
 import { readMailboxSizes } from '../../src/mailbox/settings.ts';
+import { KEYS_PER_PAGE } from '../../src/mailbox/standby/changes.ts';
 import { PeerLink } from '../../src/mailbox/standby/peer-link.ts';
 import { openRoleFile } from '../../src/mailbox/standby/role-file.ts';
 import { type RunningMailbox, startMailbox } from '../../src/mailbox/start-mailbox.ts';
 import { deviceOf, item as kept } from './backup-kit.ts';
-import { Caller, item, part, testMailbox } from './kit.ts';
+import { Caller, DAY_MS, id, item, part, testMailbox } from './kit.ts';
 
 const secret = 's'.repeat(32);
 
@@ -21,15 +23,17 @@ async function machines(t: Test) {
   const machine = async (name: string) => {
     const [dataDir, address] = [`${options.dataDir}/${name}`, `127.0.0.1:${await freeTcpPort()}`];
     const { backup } = readMailboxSizes({}, { data: dataDir });
-    const { id } = openRoleFile(dataDir, address);
+    const logged: string[] = [];
     let running: RunningMailbox | undefined;
     t.teardown(() => running?.stop());
     const origin = () => `http://127.0.0.1:${running?.port}`;
     return {
       ...{ dataDir, address, origin },
       start: async (more = {}) => {
+        logged.length = 0;
         running = await startMailbox({
           ...options,
+          logSink: (line) => void logged.push(line),
           dataDir,
           backup,
           peer: { address, secret },
@@ -38,9 +42,15 @@ async function machines(t: Test) {
       },
       stop: () => running?.stop(),
       choose: () => {
+        const { id } = openRoleFile(dataDir, address);
+        logged.length = 0;
         node.more = { others: [], choice: { term: ++term, id, address } };
       },
-      device: () => deviceOf(new Caller(origin(), node.ticket(1))),
+      serves: () =>
+        until(`${name} serves`, () => logged.some((it) => it.includes('is the active one'))),
+      hasCopy: () =>
+        until(`${name} is in step`, async () => (await fetch(`${origin()}/readyz?copy`)).ok),
+      device: (pool = id(100)) => deviceOf(new Caller(origin(), node.ticket(1, { pool }))),
       objects: () =>
         readdirSync(dataDir, { recursive: true, encoding: 'utf8' })
           .filter((path) => /^backup.v1.*(\d-\d+|deleted.\d+)$/.test(path))
@@ -58,35 +68,122 @@ async function machines(t: Test) {
     );
   return { a, b, inStep };
 }
+type Machine = Awaited<ReturnType<typeof machines>>['a'];
 
-t.test('[STBY-3] [STBY-4] all lead to one mailbox, and a returning one is empty', async (t) => {
+const mailAt = async ({ device }: Machine) =>
+  (await device().mail.ask('look', {})).streams.flatMap(({ ranges }) => ranges);
+const file = (from: number) => item(from, from + 1, { kind: 'file' });
+const blocksOf = ({ dataDir }: Machine) => readdirSync(`${dataDir}/blocks`);
+
+t.test('[STBY-4] a successor has the mail, and what it drops stays dropped', async (t) => {
   const { a, b } = await machines(t);
-  const mailAt = async ({ device }: typeof a) =>
-    (await device().mail.ask('look', {})).streams.flatMap(({ ranges }) => ranges);
-  t.equal(await b.device().mail.status('put', { items: [item(0, 1)] }), 200);
-  await a.stop();
-  await a.start();
-  t.same(await mailAt(a), [[0, 1]], 'a restart loses nothing');
-
+  await b.hasCopy();
+  const leave = ({ device }: Machine, ...items: MailboxItem[]) =>
+    device().mail.status('put', { items });
+  t.equal(await leave(b, item(0, 1), item(2, 3), file(7)), 200);
+  t.same(blocksOf(b), blocksOf(a), 'the standby has the file before the answer');
   await a.stop();
   await b.stop();
   await b.start();
-  const held = b.device().mail.status('put', { items: [item(5, 6)] });
+  const held = leave(b, item(5, 6));
   b.choose();
   t.equal(await held, 200, 'a request waits for the takeover');
+  t.equal(String(await mailAt(b)), '0,1,2,3,5,6,7,8');
+  const read = await b.device().mail.ask('read', { parts: [part(1, { kind: 'file' })] });
+  t.same(read.items, [[0, 7, 8, file(7).data]]);
+
+  await b.device().mail.status('drop', { parts: [part(1, { to: 1 }), part(1, { kind: 'file' })] });
+  await a.start();
+  await a.hasCopy();
+  t.same(blocksOf(a), []);
   await b.stop();
   a.choose();
-  await a.start();
-  t.same(await mailAt(a), [], 'also if it is chosen again at once');
+  await a.serves();
+  t.equal(String(await mailAt(a)), '2,3,5,6', 'the returning machine has replaced its mail');
 
   await b.start();
-  t.same(await mailAt(b), []);
+  await b.hasCopy();
   await Promise.all([a.stop(), b.stop()]);
   await b.start({ peer: undefined });
-  await b.device().mail.status('put', { items: [item(8, 9)] });
+  await leave(b, item(8, 9));
   await b.stop();
   await b.start();
-  t.same(await mailAt(b), [[8, 9]], 'a cluster shrinks to a standby, and grows again');
+  t.equal(
+    String(await mailAt(b)),
+    '2,3,5,6,8,9',
+    'a cluster shrinks to a standby, and grows again',
+  );
+});
+
+t.test('[STBY-4] a standby copies more than a page of items, and a switch', async (t) => {
+  const { a, b } = await machines(t);
+  await b.stop();
+  const { mail } = a.device();
+  const count = KEYS_PER_PAGE + 64;
+  for (let from = 0; from < count; from += 16) {
+    const items = Array.from({ length: 16 }, (_, at) => item(from + at, from + at + 1));
+    await mail.ask('put', { items });
+  }
+  const switched = { on: 1, setting: new Uint8Array(32).fill(3) } as const;
+  t.equal(await mail.status('switch', switched), 200);
+  await b.start();
+  await b.hasCopy();
+  await a.stop();
+  b.choose();
+  await b.serves();
+  t.same(await mailAt(b), [[0, count]]);
+  t.same((await b.device().mail.ask('look', {})).switch, switched);
+});
+
+t.test('[STBY-6] a mailbox that has lost mail empties no standby', async (t) => {
+  const { a, b } = await machines(t);
+  await b.hasCopy();
+  await a.device().mail.status('put', { items: [file(7)] });
+  const idOf = ({ dataDir, address }: Machine) => openRoleFile(dataDir, address).id;
+  const former = idOf(a);
+  await a.stop();
+  rmSync(`${a.dataDir}/blocks`, { recursive: true });
+  await a.start();
+  t.not(idOf(a), former, 'the nodes no longer take it for the chosen one');
+  b.choose();
+  await b.serves();
+  await a.hasCopy();
+  t.equal(blocksOf(a).length, 1);
+
+  await b.stop();
+  cpSync(b.dataDir, `${b.dataDir}-snapshot`, { recursive: true });
+  await b.start();
+  await b.serves();
+  await a.hasCopy();
+  for (const from of [10, 12, 14]) await b.device().mail.status('put', { items: [file(from)] });
+  await b.stop();
+  rmSync(b.dataDir, { recursive: true });
+  renameSync(`${b.dataDir}-snapshot`, b.dataDir);
+  const setBack = idOf(b);
+  await b.start();
+  await until('the machine that was set back makes way', () => idOf(b) !== setBack);
+  t.equal(blocksOf(a).length, 4);
+});
+
+t.test('[STBY-5] an erased object does not come back, also after months', async (t) => {
+  const { a, b, inStep } = await machines(t);
+  const values = (byte: number) => kept(0, 1, { kind: 'values', data: Uint8Array.of(byte) });
+  await a.device(id(1)).put(values(1));
+  await inStep(1);
+  for (const [byte, laterMs] of [
+    [2, 0],
+    [3, 70 * DAY_MS],
+  ] as const) {
+    await b.stop();
+    await a.device(id(1)).put(values(byte));
+    const current = a.objects();
+    const later = { nowMs: () => Date.now() + laterMs };
+    await a.stop();
+    await Promise.all([a.start(later), b.start(later)]);
+    await b.hasCopy();
+    t.same([a.objects(), b.objects()], [current, current]);
+    t.equal(existsSync(`${b.dataDir}/backup/set-aside`), laterMs > 0);
+  }
 });
 
 t.test('[STBY-3] a standby says that it closes a connection, so no proxy reuses it', async (t) => {

@@ -73,7 +73,9 @@ export class Backups {
     if (typeof place === 'string')
       return new Backups(
         options,
-        hasStandbys ? new Journal(place, freeBytesMin) : new DirectoryObjects(place),
+        hasStandbys
+          ? new Journal(new DirectoryObjects(place), freeBytesMin)
+          : new DirectoryObjects(place),
       );
     // Loaded here because the client of S3 is large.
     return new Backups(options, (await import('./bucket-objects.ts')).bucketObjects(place));

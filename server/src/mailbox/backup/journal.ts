@@ -1,29 +1,50 @@
-// [STBY-5] A directory of objects that remembers which of them have changed lately, so that standbys can follow.
+// [STBY-5] A directory of objects that tells of its changes, so that standbys can follow.
 
 import { randomInt } from 'node:crypto';
-import { DirectoryObjects } from './objects.ts';
+import { SYSTEM_CLOCK, Waiters } from '../standby/clock.ts';
+import type { DirectoryObjects, Objects } from './objects.ts';
 
 const NAMES_MAX = 20_000;
 const NAMES_PER_ANSWER_MAX = 500;
 
-export class Journal extends DirectoryObjects {
+type Directory = Pick<DirectoryObjects, Exclude<keyof Objects, 'close'> | 'folders'>;
+
+interface Listener {
+  willErase(name: string): Promise<void>;
+  /** Without data, it is erased. */
+  changed(name: string, data?: Uint8Array): void;
+}
+
+export class Journal implements Objects {
+  /** Of the active mailbox. */
+  listener: Listener | undefined;
+  readonly #directory: Directory;
   readonly #freeBytesMin: number;
-  readonly #waiting = new Set<() => void>();
+  readonly #waiting = new Waiters(SYSTEM_CLOCK);
+  /** For standbys of 0.4.0. */
   readonly #names: string[] = [];
   /** The position of the first name. It begins anywhere, so that no position of an earlier run fits. */
   #first = randomInt(1, 2 ** 47);
 
-  constructor(dir: string, freeBytesMin: number) {
-    super(dir);
+  constructor(directory: Directory, freeBytesMin: number) {
+    this.#directory = directory;
     this.#freeBytesMin = freeBytesMin;
   }
 
-  override put(name: string, data: Uint8Array): Promise<void> {
-    return super.put(name, data).finally(() => this.#note(name));
+  readonly list = (prefix: string) => this.#directory.list(prefix);
+  readonly folders = (prefix: string) => this.#directory.folders(prefix);
+  readonly get = (name: string) => this.#directory.get(name);
+  readonly freeBytes = () => this.#directory.freeBytes();
+
+  async put(name: string, data: Uint8Array): Promise<void> {
+    await this.#directory.put(name, data).finally(() => this.#note(name));
+    this.listener?.changed(name, data);
   }
 
-  override remove(name: string): Promise<void> {
-    return super.remove(name).finally(() => this.#note(name));
+  async remove(name: string): Promise<void> {
+    await this.listener?.willErase(name);
+    await this.#directory.remove(name).finally(() => this.#note(name));
+    this.listener?.changed(name);
   }
 
   /** Stores an object of another mailbox. False if there is no room: a node may share the disk, and must not find it full. */
@@ -35,14 +56,7 @@ export class Journal extends DirectoryObjects {
 
   /** Waits for a change. Without `names`, the position is too old, and whole lists must be compared. */
   async since(position: number, waitMs: number): Promise<{ next: number; names?: string[] }> {
-    if (position === this.#first + this.#names.length) {
-      const { promise, resolve } = Promise.withResolvers<void>();
-      const timer = setTimeout(resolve, waitMs).unref();
-      this.#waiting.add(resolve);
-      await promise;
-      this.#waiting.delete(resolve);
-      clearTimeout(timer);
-    }
+    if (position === this.#first + this.#names.length) await this.#waiting.wait(waitMs);
     const at = position - this.#first;
     if (!(at >= 0 && at <= this.#names.length)) return { next: this.#first + this.#names.length };
     const names = this.#names.slice(at, at + NAMES_PER_ANSWER_MAX);
@@ -52,6 +66,6 @@ export class Journal extends DirectoryObjects {
   #note(name: string): void {
     if (this.#names.push(name) > NAMES_MAX)
       this.#first += this.#names.splice(0, NAMES_MAX / 2).length;
-    for (const wake of this.#waiting) wake();
+    this.#waiting.wake();
   }
 }

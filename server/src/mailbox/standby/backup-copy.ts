@@ -1,119 +1,138 @@
-// [STBY-5] A standby's copy of the backups. What the active mailbox merely lacks is given to it, and never deleted here: it may
-// have lost its disk, or have taken over with an unfinished copy.
+// [STBY-5] A standby's copy of the backups. It removes an object only if its erasure is on record. What the active mailbox merely
+// lacks is given to it: it may have lost its disk, or have taken over with an unfinished copy.
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
 import { decodeCbor } from '@rockpool/protocol';
-import type { FastifyBaseLogger } from 'fastify';
 import type { Journal } from '../backup/journal.ts';
-import { OBJECT_BYTES_MAX, parseName, ROOT, withoutNames } from '../backup/names.ts';
+import { OBJECT_BYTES_MAX, parseName, ROOT } from '../backup/names.ts';
 import { deletedShape } from '../backup/pool-backup.ts';
-import type { PeerLink } from './peer-link.ts';
+import type { StoreOptions } from '../store.ts';
+import type { Clock } from './clock.ts';
+import type { Link } from './link.ts';
+import type { Replica } from './replica.ts';
 
 const TIMEOUT_MS = 120_000;
-const FULL_PAUSE_MS = 600_000;
-const RETRY_AFTER_MS = 2_000;
-/** The first attempts after a takeover find the new mailbox still reading its index. */
-const FAILURES_TOLERATED = 3;
+const FETCHED_AT_ONCE = 8;
+const SET_ASIDE = 'set-aside/';
+
+interface Parts {
+  readonly link: Link;
+  readonly replica: Replica;
+  readonly objects: Journal;
+  readonly clock: Clock;
+  readonly log: StoreOptions['log'];
+  isOutdated(): boolean;
+  isFull(): void;
+}
 
 export class BackupCopy {
-  /** Resolves once the link is closed. */
-  readonly ended: Promise<void>;
-  readonly #link: PeerLink;
-  readonly #own: Journal;
+  readonly #parts: Parts;
   /** The pools whose index at the active mailbox lacks objects that it was given. */
   readonly #given = new Set<string>();
-  #isMerged = false;
-  /** When an object first found no room here. Erasures must still be followed, since they make room. */
-  #fullSinceMs: number | undefined;
-  #failures = 0;
+  #isFull = false;
 
-  constructor(link: PeerLink, own: Journal, log: FastifyBaseLogger) {
-    this.#link = link;
-    this.#own = own;
-    this.ended = this.#run(log);
+  constructor(parts: Parts) {
+    this.#parts = parts;
   }
 
-  get isWhole(): boolean {
-    return this.#isMerged && !this.isFailing;
-  }
-
-  get isFailing(): boolean {
-    return this.#failures > FAILURES_TOLERATED || this.#fullSinceMs !== undefined;
-  }
-
-  async #run(log: FastifyBaseLogger): Promise<void> {
-    const signal = this.#link.closed;
-    for (let position = 0; !signal.aborted; ) {
-      try {
-        const { next, names } = await this.#json<Awaited<ReturnType<Journal['since']>>>(
-          `changes/${position}`,
-        );
-        for (const name of new Set(names)) await this.#fetch(name);
-        if (
-          names === undefined ||
-          performance.now() - (this.#fullSinceMs ?? Infinity) > FULL_PAUSE_MS
-        ) {
-          await this.#merge();
-          if (this.#fullSinceMs === undefined) log.info('the backups are copied');
-          else log.warn('the disk has no room for a whole copy of the backups');
-        }
-        [position, this.#failures, this.#isMerged] = [next, 0, true];
-      } catch (error) {
-        if (this.#failures++ === FAILURES_TOLERATED)
-          log.warn({ cause: withoutNames(error) }, 'the backups cannot be copied');
-        await Promise.allSettled([sleep(RETRY_AFTER_MS, undefined, { signal })]);
+  /** `listed`: the pools of the active mailbox. `progress` is awaited after each step, with the objects that it has settled. */
+  async compare(listed: Uint8Array, progress: (count: number) => Promise<void>): Promise<void> {
+    const { objects } = this.#parts;
+    this.#isFull = false;
+    const pools = new Set([...jsonOf<string[]>(listed), ...(await objects.folders(ROOT))]);
+    for (const pool of pools.values().filter((it) => /^[\da-f]{64}$/.test(it))) {
+      const theirs = new Set(jsonOf<string[]>(await this.#ask(`pools/${pool}`)));
+      const ours = new Set(await Array.fromAsync(objects.list(`${ROOT}${pool}/`)));
+      await this.#settle(pool, [...ours.difference(theirs)]);
+      const missing = [...theirs.difference(ours)];
+      await progress(theirs.size - missing.length);
+      for (let at = 0; at < missing.length && !this.#isFull; at += FETCHED_AT_ONCE) {
+        const names = missing.slice(at, at + FETCHED_AT_ONCE);
+        await this.store(await Promise.all(names.map((name) => this.#fetch(name))));
+        await progress(names.length);
       }
     }
   }
 
-  async #merge(): Promise<void> {
-    [this.#isMerged, this.#fullSinceMs] = [false, undefined];
-    const pools = [...(await this.#json<string[]>('pools')), ...(await this.#own.folders(ROOT))];
-    for (const pool of new Set(pools.filter((it) => /^[\da-f]{64}$/.test(it)))) {
-      const theirs = new Set(await this.#json<string[]>(`pools/${pool}`));
-      const ours = new Set(await Array.fromAsync(this.#own.list(`${ROOT}${pool}/`)));
-      const onlyOurs = [...ours.difference(theirs)];
-      if (onlyOurs.length > 0) this.#given.add(pool);
-      if (this.#given.has(pool)) await this.#give(pool, onlyOurs);
-      for (const name of theirs.difference(ours))
-        if (this.#fullSinceMs === undefined) await this.#fetch(name);
-    }
+  /** Follows the journal of a mailbox of 0.4.0, until that has restarted or moved on too far. */
+  async followReleased(copied: () => void): Promise<void> {
+    type Answer = Awaited<ReturnType<Journal['since']>>;
+    let answer = jsonOf<Answer>(await this.#ask('changes/0'));
+    await this.compare((await this.#ask('pools')) ?? Buffer.of(), async () => {});
+    do {
+      copied();
+      answer = jsonOf<Answer>(await this.#ask(`changes/${answer.next}`));
+      for (const name of new Set(answer.names)) {
+        const object = await this.#fetch(name);
+        if (object.data) await this.store([object]);
+        else if (parseName(name)) await this.#parts.objects.remove(name);
+      }
+    } while (answer.names !== undefined);
+  }
+
+  /** Stores those that have data. */
+  async store(all: readonly { name: string; data?: Uint8Array | undefined }[]): Promise<void> {
+    const writes = all.map(async ({ name, data }) => {
+      if (data === undefined || !isSound(name, data)) return;
+      if (await this.#parts.objects.putCopy(name, data)) return;
+      this.#isFull = true;
+      this.#parts.isFull();
+    });
+    await Promise.allSettled(writes);
+    await Promise.all(writes);
+  }
+
+  /** Deals with what only this standby has. */
+  async #settle(pool: string, surplus: readonly string[]): Promise<void> {
+    const { replica, objects, clock, log, isOutdated } = this.#parts;
+    const names: string[] = [];
+    for (const name of surplus.filter(parseName))
+      if (await replica.isErased(name, clock.dateMs())) await objects.remove(name);
+      else names.push(name);
+    if (names.length > 0 && isOutdated()) {
+      log.warn({ objects: names.length, folder: SET_ASIDE }, 'old objects are set aside');
+      for (const name of names) {
+        const data = await objects.get(name);
+        if (data) await objects.put(SET_ASIDE + name, data);
+        await objects.remove(name);
+      }
+    } else if (names.length > 0 || this.#given.has(pool)) await this.#give(pool, names);
   }
 
   /** Deletions go first, so that the items which they name are never listed. */
   async #give(pool: string, names: readonly string[]): Promise<void> {
+    const { link, replica, objects } = this.#parts;
+    this.#given.add(pool);
     const orders = new Set(names.map((name) => parseName(name)?.facts?.order));
     const isDeletion = (name: string) => parseName(name)?.note === 'deleted';
     for (const name of [...names.filter(isDeletion), ...names.filter((it) => !isDeletion(it))]) {
-      const data = parseName(name) && (await this.#own.get(name));
-      if (data === undefined || isDamaged(name, data)) continue;
-      const deleted = isDeletion(name)
-        ? decodeCbor(data, deletedShape, OBJECT_BYTES_MAX)
-        : undefined;
-      // If the active mailbox has all the items but not their deletion, an owner may have undone it.
+      const data = await objects.get(name);
+      if (data === undefined || !isSound(name, data)) continue;
+      // 0.4.0 keeps no record of erasures. If it has all the items but not their deletion, an owner may have undone that.
+      const isInDoubt = isDeletion(name) && replica.position.term === 0;
+      const deleted = isInDoubt ? decodeCbor(data, deletedShape, OBJECT_BYTES_MAX) : undefined;
       if (deleted?.ok && !deleted.value.some((order) => orders.has(order)))
-        await this.#own.remove(name);
-      else await this.#link.ask(`objects/${name}`, TIMEOUT_MS, data);
+        await objects.remove(name);
+      else await link.ask(`objects/${name}`, TIMEOUT_MS, data);
     }
-    await this.#link.ask(`pools/${pool}`, TIMEOUT_MS, Uint8Array.of(0));
+    await link.ask(`pools/${pool}`, TIMEOUT_MS, Uint8Array.of(0));
     this.#given.delete(pool);
   }
 
-  async #fetch(name: string): Promise<void> {
-    if (parseName(name) === undefined) return;
-    const data = await this.#link.ask(`objects/${name}`, TIMEOUT_MS);
-    if (data === undefined) await this.#own.remove(name);
-    else if (!isDamaged(name, data) && !(await this.#own.putCopy(name, data)))
-      this.#fullSinceMs ??= performance.now();
+  async #fetch(name: string) {
+    return { name, data: parseName(name) && (await this.#ask(`objects/${name}`)) };
   }
 
-  async #json<T>(path: string): Promise<T> {
-    return JSON.parse(String(await this.#link.ask(path, TIMEOUT_MS)));
+  #ask(path: string): Promise<Uint8Array | undefined> {
+    return this.#parts.link.ask(path, TIMEOUT_MS);
   }
 }
 
-function isDamaged(name: string, data: Uint8Array): boolean {
-  const crc = parseName(name)?.facts?.crc;
-  return crc !== undefined && crc !== crc32(data);
+function jsonOf<T>(bytes: Uint8Array | undefined): T {
+  return JSON.parse(new TextDecoder().decode(bytes));
+}
+
+function isSound(name: string, data: Uint8Array): boolean {
+  const object = parseName(name);
+  return object !== undefined && (object.facts?.crc ?? crc32(data)) === crc32(data);
 }

@@ -8,6 +8,7 @@ import {
   HEARTBEAT_EVERY_MS,
   HEARTBEAT_PATH,
   type Heartbeat,
+  type HeartbeatAnswer,
   heartbeatShape,
   keyFor,
 } from '../../node-messages/mailbox-heartbeat.ts';
@@ -19,48 +20,80 @@ import { Roster } from './roster.ts';
 
 /** Released nodes would log each heartbeat as an invalid message. */
 const LEVEL_MIN = 3;
+/** 0.4.0 never sends this, and ignores it. */
+const GREETING = encodeNodeMessage({ v: 1, type: 'mailbox' });
 
 export class MailboxChooser {
   readonly #cluster: Cluster;
-  readonly #log: FastifyBaseLogger;
+  readonly #log: Pick<FastifyBaseLogger, 'info'>;
+  readonly #nowMs: () => number;
   readonly #roster = new Roster();
+  /** The connected nodes that take heartbeats with `copy`. */
+  readonly #knowingCopies = new Set<string>();
   /** The active mailbox's last heartbeat to this node. Those from other nodes are not repeated, or they could circulate. */
   #activeBeat: { readonly beat: Heartbeat; readonly heardMs: number } | undefined;
 
-  constructor(cluster: Cluster, log: FastifyBaseLogger) {
+  constructor(
+    cluster: Cluster,
+    log: Pick<FastifyBaseLogger, 'info'>,
+    nowMs = () => performance.now(),
+  ) {
     this.#cluster = cluster;
     this.#log = log;
-    // A returning node must know the choice before it is ready, or it would confirm its mailbox's outdated one.
-    // It must also know that the active mailbox has run, or it would wait a minute for one that dies just now.
-    cluster.nodes.onPeerChange(({ connected }) => {
-      if (!connected || this.#roster.choice === undefined) return;
-      const { beat, heardMs = -Infinity } = this.#activeBeat ?? {};
-      this.#tell(performance.now() - heardMs <= 2 * HEARTBEAT_EVERY_MS ? beat : undefined);
+    this.#nowMs = nowMs;
+    cluster.nodes.onPeerChange(({ node, connected }) => {
+      if (connected) this.#greet();
+      else this.#knowingCopies.delete(node.id);
     });
-    cluster.nodes.onMembersChange(() => this.#roster.forgetSilent(performance.now()));
+    cluster.nodes.onMembersChange(() => this.#roster.forgetSilent(nowMs()));
   }
 
   get services(): readonly ServiceHealth[] {
-    const all = this.#roster.mailboxes(performance.now());
+    const all = this.#roster.mailboxes(this.#nowMs());
     const active = all.find(({ isActive, isRunning }) => isActive && isRunning);
-    return all.map(({ address, state, choice, isActive, isRunning }) => {
+    const hasCopy = all.some((it) => it.isHolder && it.isRunning && !it.isActive);
+    const needsCopy = all.length > 1 || this.#cluster.nodes.peers().length > 0;
+    return all.map(({ address, state, choice, copy, isActive, isRunning, ...it }) => {
       // A standby is not at fault for missing a mailbox that is dead or replaced.
       const follows = isRunning && active !== undefined && choice?.id === active.id;
       const fault = follows && (state === 'cutOff' || state === 'behind') && { fault: state };
-      const kind = isActive ? 'mailbox' : 'standby';
-      return { kind, url: address, state: isRunning && !fault ? 'up' : 'down', ...fault };
+      const copiedPercent = it.isHolder ? 100 : copy?.percent;
+      const isCopying = !isActive && isRunning && active?.copy && copiedPercent !== undefined;
+      return {
+        ...{ kind: isActive ? 'mailbox' : 'standby', url: address },
+        ...{ state: isRunning && !fault ? 'up' : 'down', ...fault },
+        ...(isCopying && { copiedPercent }),
+        ...((isActive ? needsCopy && !hasCopy : it.isStranded) && { isOnlyCopy: true }),
+      };
     });
   }
 
-  readonly receive = ({ beat, choice }: Pick<MailboxMessage, 'beat' | 'choice'>): void => {
-    this.#roster.learn(choice);
-    if (beat) this.#roster.hear(beat, performance.now());
-    const isLeader = this.#cluster.isLeader(this.#cluster.groupOf(META));
-    const chosen = this.#roster.decide(isLeader, performance.now());
-    if (chosen === undefined) return;
-    this.#log.info({ address: chosen.address }, 'a mailbox is chosen to be the active one');
-    this.#tell();
+  readonly receive = (node: string, message: Pick<MailboxMessage, 'beat' | 'choice'>): void => {
+    if (message.beat?.copy) this.#knowingCopies.add(node);
+    if (message.beat || message.choice) this.#hear(message);
+    else if (!this.#knowingCopies.has(node)) {
+      this.#knowingCopies.add(node);
+      this.#greet();
+    }
   };
+
+  /** Undefined if this node cannot speak for the cluster. */
+  async answer(beat: Heartbeat): Promise<HeartbeatAnswer | undefined> {
+    this.#hear({ beat });
+    if (beat.id === this.#roster.choice?.id) this.#activeBeat = { beat, heardMs: this.#nowMs() };
+    this.#tell(beat);
+    // A node that was cut off or paused believes for a while that it is ready. The barrier follows the heartbeat to the leader.
+    if (beat.copy?.needsLeader) {
+      const [{ status }] = await Promise.allSettled([
+        this.#cluster.barrier(META, { timeoutMs: HEARTBEAT_EVERY_MS }),
+      ]);
+      if (status === 'rejected') return undefined;
+    }
+    if (!(await this.#cluster.ready())) return undefined;
+    const { choice } = this.#roster;
+    const others = this.services.map(({ url }) => url).filter((it) => it !== beat.address);
+    return { others, ...(choice && { choice }) };
+  }
 
   readonly routes = async (
     app: FastifyInstance,
@@ -75,25 +108,46 @@ export class MailboxChooser {
       if (this.#cluster.level < LEVEL_MIN) return reply.code(404).send();
       const beat = decodeKnownFields(body ?? Buffer.of(), heartbeatShape, Infinity);
       if (!beat.ok) return reply.code(422).send();
-      this.receive({ beat: beat.value });
-      if (beat.value.id === this.#roster.choice?.id)
-        this.#activeBeat = { beat: beat.value, heardMs: performance.now() };
-      this.#tell(beat.value);
-      if (!(await this.#cluster.ready())) return reply.code(503).send();
-      const { choice } = this.#roster;
-      const others = this.services.map(({ url }) => url).filter((it) => it !== beat.value.address);
-      return sendCbor(reply, { others, ...(choice && { choice }) });
+      const answer = await this.answer(beat.value);
+      return answer ? sendCbor(reply, answer) : reply.code(503).send();
     });
   };
 
-  #tell(beat?: Heartbeat): void {
-    const { choice } = this.#roster;
-    const bytes = encodeNodeMessage({
-      v: 1,
-      type: 'mailbox',
-      ...(beat && { beat }),
-      ...(choice && { choice }),
-    });
-    for (const { id } of connectedPeers(this.#cluster)) this.#cluster.nodes.send(id, bytes);
+  #hear({ beat, choice }: Pick<MailboxMessage, 'beat' | 'choice'>): void {
+    this.#roster.learn(choice);
+    if (beat) this.#roster.hear(beat, this.#nowMs());
+    const isLeader = this.#cluster.isLeader(this.#cluster.groupOf(META));
+    const chosen = this.#roster.decide(isLeader, this.#nowMs());
+    if (chosen === undefined) return;
+    this.#log.info({ address: chosen.address }, 'a mailbox is chosen to be the active one');
+    this.#tell();
   }
+
+  /**
+   * A returning node must know the choice before it is ready, or it would confirm its mailbox's outdated one. It must also know
+   * that the active mailbox has run, or it would wait a minute for one that dies just now.
+   */
+  #greet(): void {
+    if (this.#cluster.level < LEVEL_MIN) return;
+    for (const { id } of connectedPeers(this.#cluster)) this.#cluster.nodes.send(id, GREETING);
+    if (this.#roster.choice === undefined) return;
+    const { beat, heardMs = -Infinity } = this.#activeBeat ?? {};
+    this.#tell(this.#nowMs() - heardMs <= 2 * HEARTBEAT_EVERY_MS ? beat : undefined);
+  }
+
+  #tell(whole?: Heartbeat): void {
+    const { choice } = this.#roster;
+    for (const { id } of connectedPeers(this.#cluster)) {
+      const knowsCopies = this.#knowingCopies.has(id);
+      // It may have missed the greeting, because the cluster's level was lower then.
+      if (!knowsCopies) this.#cluster.nodes.send(id, GREETING);
+      const beat = whole && (knowsCopies ? whole : withoutCopy(whole));
+      const message = { ...(beat && { beat }), ...(choice && { choice }) };
+      this.#cluster.nodes.send(id, encodeNodeMessage({ v: 1, type: 'mailbox', ...message }));
+    }
+  }
+}
+
+function withoutCopy({ copy: _, ...beat }: Heartbeat): Heartbeat {
+  return beat;
 }

@@ -8,6 +8,7 @@ import { TLSSocket } from 'node:tls';
 import { parseAddress } from '@rockpool/cluster';
 import { keyFor } from '../../node-messages/mailbox-heartbeat.ts';
 import { CBOR_TYPE } from '../../push/signers.ts';
+import { type Link, UnknownRequest } from './link.ts';
 
 /** OpenSSL binds a key from a callback to SHA-256. */
 const TLS = { minVersion: 'TLSv1.3', ciphers: 'TLS_AES_128_GCM_SHA256' } as const;
@@ -31,7 +32,7 @@ export function isFromPeer({ socket }: IncomingMessage): boolean {
   return socket instanceof TLSSocket;
 }
 
-export class PeerLink {
+export class PeerLink implements Link {
   readonly origin: string;
   readonly agent: Agent;
   readonly #closed = new AbortController();
@@ -50,7 +51,6 @@ export class PeerLink {
     return this.#closed.signal;
   }
 
-  /** Resolves to undefined if the answer has no content. Rejects unless it is a success. */
   async ask(path: string, timeoutMs: number, body?: Uint8Array): Promise<Buffer | undefined> {
     this.closed.throwIfAborted();
     const post = body && { method: 'POST', headers: { 'content-type': CBOR_TYPE } };
@@ -61,7 +61,8 @@ export class PeerLink {
     const content = await buffer(answer);
     if (answer.statusCode === 204) return undefined;
     if (answer.statusCode === 200) return content;
-    throw new Error(`${this.origin} answers with status ${answer.statusCode}`);
+    const words = `${this.origin} answers with status ${answer.statusCode}`;
+    throw answer.statusCode === 404 ? new UnknownRequest(words) : new Error(words);
   }
 
   /** Ends the requests that are under way, which would wait for minutes for a machine without power. */

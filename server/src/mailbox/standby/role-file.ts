@@ -17,8 +17,11 @@ import { replaceFile } from '../../replace-file.ts';
 import { databaseIn } from '../store.ts';
 
 const FILE = 'standby.json';
-/** `copiedMs` is there once nodes that choose have answered. */
-const shape = map({ v: oneOf(1), id: text(36) }, { choice: choiceShape, copiedMs: uint() });
+/** `copiedMs` and `joinedMs` are there once nodes that choose have answered. */
+const shape = map(
+  { v: oneOf(1), id: text(36) },
+  { choice: choiceShape, copiedMs: uint(), joinedMs: uint() },
+);
 export type RoleFile = ShapeType<typeof shape>;
 
 /** To be called before the store is opened: a store without this file has served alone. */

@@ -1,101 +1,153 @@
-// [STBY-3] [STBY-4] Whether this mailbox is the active one or a standby. It sends the heartbeats, and follows the nodes' choice.
+// [STBY-1] [STBY-3] Whether this mailbox is the active one or a standby. It sends the heartbeats, and follows the nodes' choice.
 
-import { setTimeout as sleep } from 'node:timers/promises';
+import { randomUUID } from 'node:crypto';
 import { decodeKnownFields, encodeCbor } from '@rockpool/protocol';
-import type { FastifyBaseLogger } from 'fastify';
-import { readShortBody } from '../../http/short-body.ts';
 import {
   type Choice,
   HEARTBEAT_ANSWER_BYTES_MAX,
   HEARTBEAT_EVERY_MS,
-  HEARTBEAT_PATH,
   type Heartbeat,
   type HeartbeatAnswer,
   heartbeatAnswerShape,
-  keyFor,
   newerChoice,
-  termAfter,
 } from '../../node-messages/mailbox-heartbeat.ts';
-import { CBOR_TYPE } from '../../push/signers.ts';
 import type { Backups } from '../backup/backups.ts';
 import { Refusal } from '../refusal.ts';
+import type { StoreOptions } from '../store.ts';
 import type { StoreKeeper } from '../store-keeper.ts';
-import { BackupCopy } from './backup-copy.ts';
-import { PeerLink } from './peer-link.ts';
-import { type RoleFile, writeRoleFile } from './role-file.ts';
+import { answerPeer, type PeerRequest } from './answer-peer.ts';
+import { type Clock, Waiters } from './clock.ts';
+import { Feed } from './feed.ts';
+import { Follower } from './follower.ts';
+import type { Link } from './link.ts';
+import { ERASURES_KEPT_MS, type Replica } from './replica.ts';
+import type { RoleFile } from './role-file.ts';
 
 /** An active mailbox that no node has confirmed for this long may have been replaced. */
 const LEASE_MS = 8_000;
 /** A request waits for a takeover, since a refused device would pause longer and longer. */
 const HOLD_MS = 12_000;
-const ASK_TIMEOUT_MS = 2_000;
+export const ASK_TIMEOUT_MS = 2_000;
 /** The pause between heartbeats while no device can be served. */
 const HURRY_MS = 500;
 const BROKEN_AFTER_MS = 10_000;
 const SAVE_EVERY_MS = 3600_000;
-/** How nodes below level 3 answer, and a proxy that leads nowhere. */
-const NOT_CHOOSING = [400, 404];
 
-export interface RoleParts {
-  readonly dataDir: string;
+export interface RoleParts<L extends Link> {
   readonly address: string;
-  readonly secret: string;
-  readonly nodes: readonly string[];
-  readonly keeper: StoreKeeper;
-  readonly backups: Backups | undefined;
-  readonly log: FastifyBaseLogger;
+  readonly keeper: Pick<StoreKeeper, 'replica' | 'hasFailed' | 'serve' | 'standBy' | 'hasRoom'>;
+  readonly backups: Pick<Backups, 'journal' | 'adopt' | 'reload' | 'resume' | 'pause'> | undefined;
+  readonly clock: Clock;
+  readonly log: StoreOptions['log'];
+  /** Of items and objects. */
+  count(): number;
+  save(file: RoleFile): void;
+  connect(address: string): L;
+  /** Resolves to the first answer of a node, or to undefined if `mayNotChoose` and they do not. */
+  askNodes(beat: Uint8Array, mayNotChoose: boolean): Promise<Uint8Array | undefined>;
 }
 
-export class Role {
-  readonly #parts: RoleParts;
-  readonly #stopped = new AbortController();
+export class Role<L extends Link> {
+  readonly #parts: RoleParts<L>;
+  readonly #pause: Waiters;
+  readonly #requests: Waiters;
   #file: RoleFile;
-  /** Where requests go. Undefined until the nodes have answered, and while the role changes. */
-  #target: 'here' | PeerLink | undefined;
+  /** Undefined until the nodes have answered, and while the role changes. It ends when its store is opened anew. */
+  #role: { readonly replica: Replica; feed?: Feed; follower?: Follower; link?: L } | undefined;
+  /** The id under which it has taken that role. */
+  #followed: string | undefined;
   #isReached = false;
   #confirmedMs = 0;
   #others: readonly string[] = [];
-  #copy: BackupCopy | undefined;
   #copiedMs: number;
   #cannotFollow = false;
-  #workedMs = performance.now();
+  #workedMs: number;
   #changing: Promise<void> | undefined;
   #beating: Promise<void> | undefined;
+  #isDue = false;
+  #isStopped = false;
   #hasWarned = false;
 
-  constructor(parts: RoleParts, file: RoleFile) {
+  constructor(parts: RoleParts<L>, file: RoleFile) {
     this.#parts = parts;
+    [this.#pause, this.#requests] = [new Waiters(parts.clock), new Waiters(parts.clock)];
     this.#file = file;
     this.#copiedMs = file.copiedMs ?? 0;
+    this.#workedMs = parts.clock.nowMs();
   }
 
   get hasRole(): boolean {
-    return this.#target !== undefined;
+    return this.#role !== undefined;
   }
 
-  get target(): 'here' | PeerLink | undefined {
-    if (this.#target !== 'here') return this.#isReached ? this.#target : undefined;
-    const isSure = this.#others.length === 0 || performance.now() - this.#confirmedMs < LEASE_MS;
-    return isSure ? 'here' : undefined;
+  /** It serves, or it has copied all that it can. */
+  get isSettled(): boolean {
+    return this.hasRole && this.#role?.follower?.isSettled !== false;
+  }
+
+  /** Where requests go. */
+  get target(): 'here' | L | undefined {
+    if (this.#role?.link) return this.#isReached ? this.#role.link : undefined;
+    const hasLease = this.#parts.clock.nowMs() - this.#confirmedMs < LEASE_MS;
+    return this.#feed && (this.#others.length === 0 || hasLease) ? 'here' : undefined;
+  }
+
+  /** Whether a device's request would be answered now. */
+  get #isServed(): boolean {
+    return this.target !== undefined && this.#feed?.isAnnounced !== false;
+  }
+
+  get #feed(): Feed | undefined {
+    return this.#role?.replica === this.#parts.keeper.replica ? this.#role.feed : undefined;
   }
 
   /** Throws a Refusal if there is none in time. */
-  async awaitTarget(): Promise<'here' | PeerLink> {
-    const endMs = performance.now() + HOLD_MS;
+  async awaitTarget(): Promise<'here' | L> {
+    const { clock } = this.#parts;
+    const endMs = clock.nowMs() + HOLD_MS;
     for (;;) {
       const { target } = this;
       if (target !== undefined) return target;
-      if (performance.now() > endMs || this.#stopped.signal.aborted) throw new Refusal('noActive');
-      await sleep(HURRY_MS / 2);
+      if (clock.nowMs() > endMs || this.#isStopped) throw new Refusal('noActive');
+      await this.#requests.wait(HURRY_MS / 2);
     }
+  }
+
+  /** [STBY-4] Runs a device's request. Its answer, which may show the changes of others too, waits until the standbys have them. */
+  async serve<T>(request: () => Promise<T>): Promise<T> {
+    const feed = this.#feed;
+    if (feed === undefined) throw new Refusal('noActive');
+    const answer = await request();
+    await feed.copied(this.#parts.clock.nowMs() + HOLD_MS);
+    // The machine may have been paused, and replaced meanwhile.
+    if ((await this.awaitTarget()) !== 'here' || feed !== this.#feed) throw new Refusal('noActive');
+    return answer;
+  }
+
+  async answerPeer(request: PeerRequest): Promise<Uint8Array | undefined> {
+    const { keeper, backups, clock } = this.#parts;
+    if (request.path === 'heartbeat')
+      return this.#askNodes(request.body ?? Buffer.of()).catch(() =>
+        Promise.reject(new Refusal('noKey')),
+      );
+    const feed = this.#feed;
+    if (this.target !== 'here' || !feed) throw new Refusal('noActive');
+    const isErased = (name: string) => keeper.replica.isErased(name, clock.dateMs());
+    return answerPeer({ feed, backups, isErased }, request);
   }
 
   /** Finds out whether the active mailbox answers. */
   async probe(): Promise<void> {
-    const link = this.#target;
-    if (!(link instanceof PeerLink)) return;
+    const link = this.#role?.link;
+    if (link === undefined) return;
     const [{ status }] = await Promise.allSettled([link.ask('active', ASK_TIMEOUT_MS)]);
-    if (link === this.#target) this.#isReached = status === 'fulfilled';
+    if (link === this.#role?.link) this.#isReached = status === 'fulfilled';
+  }
+
+  /** [STBY-6] This mailbox has lost mail. Under a new id it makes way for a standby that has it, and copies it back. */
+  noteLoss(): void {
+    const hasJoined = this.#file.copiedMs !== undefined;
+    if (hasJoined && this.#feed?.inStep.length !== 0) this.#makeWay();
   }
 
   start(): void {
@@ -103,95 +155,108 @@ export class Role {
   }
 
   async stop(): Promise<void> {
-    if (this.#beating === undefined || this.#stopped.signal.aborted) return;
-    this.#stopped.abort();
+    if (this.#beating === undefined || this.#isStopped) return;
+    this.#isStopped = true;
+    this.#pause.wake();
     await this.#beating;
-    await this.#send('stopping').catch(this.#warn);
     await this.#changing;
-    await this.#leave();
+    // A standby takes over within seconds of this heartbeat, so nothing is answered after it.
+    const leaving = this.#leave();
+    await this.#send('stopping').catch(this.#warn);
+    await leaving;
   }
 
-  /** Resolves to the first answer of a node. */
-  askNodes(beat: Uint8Array): Promise<Uint8Array> {
-    const { nodes, secret } = this.#parts;
-    const authorization = `Bearer ${keyFor('heartbeat', secret).toString('hex')}`;
-    const headers = { authorization, 'content-type': CBOR_TYPE };
-    const post = {
-      method: 'POST',
-      headers,
-      body: new Uint8Array(beat),
-      redirect: 'manual',
-    } as const;
-    const ask = async (node: string) => {
-      const signal = AbortSignal.timeout(ASK_TIMEOUT_MS);
-      const answer = await fetch(node + HEARTBEAT_PATH, { ...post, signal });
-      const body = await readShortBody(answer, HEARTBEAT_ANSWER_BYTES_MAX);
-      if (NOT_CHOOSING.includes(answer.status) && this.#file.copiedMs === undefined)
-        return encodeCbor({ others: [] });
-      if (answer.ok && body) return body;
-      throw new Error(
-        `${node} ${answer.status === 403 ? 'has another cluster secret' : 'is not ready'}`,
-      );
-    };
-    return Promise.any(nodes.map(ask));
-  }
+  readonly #makeWay = (): void => {
+    this.#parts.log.warn({}, 'this mailbox has lost mail, so a standby with a copy may take over');
+    this.#role?.feed?.close();
+    this.#write({ ...this.#file, id: randomUUID() });
+    this.#hurry();
+  };
+
+  readonly #hurry = (): void => {
+    this.#isDue = true;
+    this.#pause.wake();
+  };
 
   async #beatUntilStopped(): Promise<void> {
-    const { signal } = this.#stopped;
-    while (!signal.aborted) {
-      const pause = sleep(this.target ? HEARTBEAT_EVERY_MS : HURRY_MS, undefined, { signal });
+    const { clock } = this.#parts;
+    while (!this.#isStopped) {
+      const startMs = clock.nowMs();
+      this.#isDue = false;
       void this.probe();
-      await Promise.allSettled([pause, this.#beat().catch(this.#warn)]);
+      await this.#beat().catch(this.#warn);
+      const pauseMs = startMs + (this.#isServed ? HEARTBEAT_EVERY_MS : HURRY_MS) - clock.nowMs();
+      if (!this.#isDue && !this.#isStopped) await this.#pause.wait(Math.max(0, pauseMs));
     }
   }
 
   async #beat(): Promise<void> {
-    const sentMs = performance.now();
-    const answer = await this.#send(this.#state());
-    [this.#confirmedMs, this.#others] = [sentMs, answer.others];
+    const { clock, keeper } = this.#parts;
+    const [sentMs, { id }, report] = [clock.nowMs(), this.#file, this.#feed?.report()];
+    const answer = await this.#send(this.#state(), report?.inStep);
     const choice = newerChoice(this.#file.choice, answer.choice);
-    if (choice === undefined) return;
-    if (choice === this.#file.choice && this.#target) {
+    this.#others = answer.others;
+    if (choice === undefined || id !== this.#file.id) return;
+    if (choice.id === id) this.#confirmedMs = sentMs;
+    const isSame = this.#followed === id && this.#role?.replica === keeper.replica;
+    if (choice === this.#file.choice && isSame) {
+      report?.heard();
       const { copiedMs = -Infinity } = this.#file;
       if (answer.choice && this.#copiedMs - copiedMs > SAVE_EVERY_MS) this.#save(choice);
       this.#hasWarned = false;
       return;
     }
-    // Emptying a large store takes long, and the heartbeats must go on.
+    // Loading a large store takes long, and the heartbeats must go on.
     this.#changing ??= this.#follow(choice)
       .catch(this.#warn)
       .finally(() => {
-        [this.#changing, this.#cannotFollow] = [undefined, this.#target === undefined];
+        [this.#changing, this.#cannotFollow] = [undefined, !this.hasRole];
+        if (this.#feed) this.#hurry();
       });
   }
 
   #state(): Heartbeat['state'] {
-    const { keeper } = this.#parts;
+    const { keeper, clock } = this.#parts;
     if (!this.#cannotFollow && (this.#changing || !keeper.hasFailed))
-      this.#workedMs = performance.now();
-    if (performance.now() - this.#workedMs > BROKEN_AFTER_MS) return 'broken';
-    if (this.#target instanceof PeerLink && !this.#isReached) return 'cutOff';
-    return this.#copy?.isFailing ? 'behind' : 'well';
+      this.#workedMs = clock.nowMs();
+    if (clock.nowMs() - this.#workedMs > BROKEN_AFTER_MS) return 'broken';
+    if (this.#role?.link && !this.#isReached) return 'cutOff';
+    return this.#role?.follower?.isFailing ? 'behind' : 'well';
   }
 
   #save(choice: Choice): void {
-    this.#file = writeRoleFile(this.#parts.dataDir, {
-      ...this.#file,
-      choice,
-      copiedMs: this.#copiedMs,
-    });
+    const { joinedMs = this.#parts.clock.dateMs() } = this.#file;
+    this.#write({ ...this.#file, choice, copiedMs: this.#copiedMs, joinedMs });
   }
 
-  /** While its own nodes restart, the other mailboxes pass the heartbeat on, so that the waiting mail stays. */
-  async #send(state: Heartbeat['state']): Promise<HeartbeatAnswer> {
-    const { address, secret } = this.#parts;
-    if (this.target && this.#copy?.isWhole !== false) this.#copiedMs = Date.now();
-    const beat = encodeCbor({ ...this.#file, address, state, copiedMs: this.#copiedMs });
+  #write(file: RoleFile): void {
+    this.#parts.save(file);
+    this.#file = file;
+  }
+
+  async #askNodes(beat: Uint8Array): Promise<Uint8Array> {
+    const answer = await this.#parts.askNodes(beat, this.#file.copiedMs === undefined);
+    return answer ?? encodeCbor({ others: [] });
+  }
+
+  /** While its own nodes restart, the other mailboxes pass the heartbeat on, so that it goes on serving. */
+  async #send(state: Heartbeat['state'], inStep?: readonly string[]): Promise<HeartbeatAnswer> {
+    const { address, keeper, clock, connect } = this.#parts;
+    const follower = this.#role?.follower;
+    if (this.target && follower?.isWhole !== false) this.#copiedMs = clock.dateMs();
+    const needsLeader = this.#feed && !this.#isServed ? 1 : undefined;
+    const copy = {
+      position: keeper.replica.position,
+      percent: follower?.percent ?? 0,
+      inStep,
+      needsLeader,
+    };
+    const beat = encodeCbor({ ...this.#file, address, state, copiedMs: this.#copiedMs, copy });
     const askPeer = (peer: string) => {
-      const link = new PeerLink(secret, peer);
+      const link = connect(peer);
       return link.ask('heartbeat', ASK_TIMEOUT_MS, beat).finally(() => link.close());
     };
-    const body = await this.askNodes(beat).catch((error) =>
+    const body = await this.#askNodes(beat).catch((error) =>
       Promise.any(this.#others.map(askPeer)).catch(() => Promise.reject(error)),
     );
     const read = body && decodeKnownFields(body, heartbeatAnswerShape, HEARTBEAT_ANSWER_BYTES_MAX);
@@ -200,29 +265,55 @@ export class Role {
   }
 
   async #follow(choice: Choice): Promise<void> {
-    const { secret, keeper, backups, log } = this.#parts;
-    const { id, choice: former } = this.#file;
     await this.#leave();
-    // Whoever has missed a term has missed deletions.
-    const isUnbroken = choice.id === id && former?.id === id && choice.term <= termAfter(former);
-    if (!isUnbroken && keeper.total.boxes > 0) await keeper.empty();
-    if (choice !== former) this.#save(choice);
-    if (choice.id === id) {
-      await backups?.resume();
-      this.#target = 'here';
-      return log.info({ term: choice.term }, 'this mailbox is the active one');
-    }
-    this.#target = new PeerLink(secret, choice.address);
-    this.#copy = backups?.journal && new BackupCopy(this.#target, backups.journal, log);
-    log.info({ term: choice.term, active: choice.address }, 'this mailbox is a standby');
+    if (choice !== this.#file.choice) this.#save(choice);
+    this.#followed = this.#file.id;
+    await (choice.id === this.#file.id ? this.#becomeActive(choice) : this.#standBy(choice));
+    this.#requests.wake();
+  }
+
+  async #becomeActive({ id, term }: Choice): Promise<void> {
+    const { keeper, backups, clock, count, log } = this.#parts;
+    const replica = await keeper.serve();
+    // Loading the store may have shown a loss.
+    if (id !== this.#file.id) return;
+    await replica.begin(term);
+    const feed = new Feed({
+      ...{ term, replica, clock, count, expectsStandbys: this.#others.length > 0 },
+      ...{ hasNews: this.#hurry, isBehind: this.#makeWay },
+    });
+    if (backups?.journal)
+      backups.journal.listener = {
+        willErase: (name) => replica.noteErasure(name, clock.dateMs()),
+        changed: (name, data) => feed.push({ type: 'object', name, ...(data && { data }) }),
+      };
+    await backups?.resume();
+    this.#role = { replica, feed };
+    log.info({ term }, 'this mailbox is the active one');
+  }
+
+  async #standBy({ term, address }: Choice): Promise<void> {
+    const { keeper, backups, clock, connect, log } = this.#parts;
+    const [replica, link] = [await keeper.standBy(), connect(address)];
+    const follower = new Follower({
+      ...{ id: this.#file.id, term, link, replica, objects: backups?.journal, clock, log },
+      failed: () => void this.probe(),
+      takeSpace: (bytes) => keeper.hasRoom(bytes, false),
+      isOutdated: () =>
+        clock.dateMs() - (this.#copiedMs || (this.#file.joinedMs ?? Infinity)) > ERASURES_KEPT_MS,
+    });
+    this.#role = { replica, follower, link };
+    log.info({ term, active: address }, 'this mailbox is a standby');
     await this.probe();
   }
 
   async #leave(): Promise<void> {
-    if (this.#target instanceof PeerLink) this.#target.close();
-    [this.#target, this.#isReached] = [undefined, false];
-    await Promise.all([this.#copy?.ended, this.#parts.backups?.pause()]);
-    this.#copy = undefined;
+    const [{ backups }, { feed, follower } = {}] = [this.#parts, this.#role];
+    [this.#role, this.#isReached] = [undefined, false];
+    feed?.close();
+    follower?.stop();
+    await Promise.all([follower?.ended, backups?.pause()]);
+    if (backups?.journal) backups.journal.listener = undefined;
   }
 
   readonly #warn = (error: unknown): void => {

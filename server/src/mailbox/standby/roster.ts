@@ -4,30 +4,38 @@ import {
   type Choice,
   type Heartbeat,
   MAILBOXES_MAX,
+  NO_POSITION,
   newerChoice,
   termAfter,
 } from '../../node-messages/mailbox-heartbeat.ts';
 
 const SILENCE_MAX_MS = 6_000;
-/** A takeover drops the waiting mail, so a restart is worth waiting for. */
+/** A successor that was not in step lacks mail, so a restart is worth waiting for. */
 const RESTART_MAX_MS = 60_000;
 /** A leader that was paused or cut off hears the active mailbox again within this time. */
 const DOUBT_MS = 3_000;
 const FORGET_AFTER_MS = 24 * 3600 * 1000;
 
 type Heard = Heartbeat & { readonly heardMs: number };
+type Ranked = Heard & { readonly isHolder: boolean };
 
 export class Roster {
   choice: Choice | undefined;
   /** By address. */
   readonly #heard = new Map<string, Heard>();
-  #firstHeardMs: number | undefined;
+  /** The ids of the mailboxes that have all that was acknowledged, as the active one has last said. */
+  #holders: readonly string[] | undefined;
+  /** Those that had more than their successor, until they are in step again. */
+  readonly #stranded = new Set<string>();
   #forgottenMs = -Infinity;
   #vacantSinceMs: number | undefined;
 
   hear(beat: Heartbeat, nowMs: number): void {
-    this.#firstHeardMs ??= nowMs;
     this.learn(beat.choice);
+    const isActive = beat.id === this.choice?.id && beat.choice?.term === this.choice.term;
+    if (isActive && beat.copy?.inStep) this.#holders = [beat.id, ...beat.copy.inStep];
+    if (beat.id === this.choice?.id && beat.state === 'stopping') this.#vacantSinceMs = undefined;
+    for (const id of this.#holders ?? []) this.#stranded.delete(id);
     if (beat.choice === undefined) this.forgetSilent(nowMs);
     for (const { id, address, heardMs } of this.#heard.values())
       if (id === beat.id || nowMs - heardMs > FORGET_AFTER_MS) this.#heard.delete(address);
@@ -37,14 +45,17 @@ export class Roster {
 
   learn(choice: Choice | undefined): void {
     this.choice = newerChoice(this.choice, choice);
+    if (this.choice === undefined || this.#holders?.includes(this.choice.id) !== false) return;
+    for (const id of this.#holders) this.#stranded.add(id);
+    this.#holders = undefined;
   }
 
   /** Returns a new choice, which only the leader makes. */
   decide(isLeader: boolean, nowMs: number): Choice | undefined {
-    const next = isLeader ? this.#successor(nowMs) : undefined;
+    const { next, waitMs = 0 } = isLeader ? this.#successor(nowMs) : {};
     this.#vacantSinceMs = next && (this.#vacantSinceMs ?? nowMs);
-    if (next === undefined || nowMs - (this.#vacantSinceMs ?? nowMs) < DOUBT_MS) return undefined;
-    this.choice = { term: termAfter(this.choice), id: next.id, address: next.address };
+    if (next === undefined || nowMs - (this.#vacantSinceMs ?? nowMs) < waitMs) return undefined;
+    this.learn({ term: termAfter(this.choice), id: next.id, address: next.address });
     this.#vacantSinceMs = undefined;
     return this.choice;
   }
@@ -60,22 +71,37 @@ export class Roster {
       .map((heard) => ({
         ...heard,
         isActive: heard.id === this.choice?.id,
+        isHolder: this.#holders?.includes(heard.id) ?? false,
+        isStranded: this.#stranded.has(heard.id),
         isRunning:
           !['stopping', 'broken'].includes(heard.state) && nowMs - heard.heardMs <= SILENCE_MAX_MS,
       }))
-      .filter((it) => it.isActive || it.isRunning || it.heardMs > this.#forgottenMs);
+      .filter(
+        (it) => it.isActive || it.isRunning || it.isStranded || it.heardMs > this.#forgottenMs,
+      );
   }
 
-  #successor(nowMs: number): Heard | undefined {
+  #successor(nowMs: number): { next?: Heard | undefined; waitMs?: number } {
+    const { choice } = this;
     const all = this.mailboxes(nowMs);
     const active = all.find(({ isActive }) => isActive);
-    if (active?.isRunning) return active.address === this.choice?.address ? undefined : active;
+    if (active?.isRunning)
+      return active.address === choice?.address ? {} : { next: active, waitMs: DOUBT_MS };
+    const [next] = all.filter(({ isRunning }) => isRunning).sort(bestFirst);
     // After a power cut, machines start one after another.
-    const isUnheard = this.choice && !active && !this.#heard.has(this.choice.address);
-    const awaySinceMs = active?.heardMs ?? this.#firstHeardMs ?? nowMs;
-    if ((isUnheard || active?.state === 'stopping') && nowMs - awaySinceMs < RESTART_MAX_MS)
-      return undefined;
-    const running = all.filter(({ isRunning }) => isRunning);
-    return running.sort((a, b) => b.copiedMs - a.copiedMs)[0];
+    const mayReturn = active
+      ? active.state === 'stopping'
+      : !this.#heard.has(choice?.address ?? '');
+    // No standby has the mail of 0.4.0, so only its own return is worth waiting for.
+    const isReleased = !(active ?? next)?.copy && this.#holders === undefined;
+    const isBest = choice === undefined || next?.isHolder || (isReleased && !mayReturn);
+    return { next, waitMs: isBest ? DOUBT_MS : RESTART_MAX_MS };
   }
+}
+
+/** Objects have no position, and a heartbeat is seconds old, so being in step counts before the index. */
+function bestFirst(a: Ranked, b: Ranked): number {
+  const [one, other] = [a.copy?.position ?? NO_POSITION, b.copy?.position ?? NO_POSITION];
+  const byHolding = Number(b.isHolder) - Number(a.isHolder);
+  return other.term - one.term || byHolding || other.index - one.index || b.copiedMs - a.copiedMs;
 }

@@ -4,20 +4,18 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { createProxyServer } from 'httpxy';
 import { VISITOR_HEADER } from '../../neighbours/other-machines.ts';
 import { acceptOnlyCbor } from '../../push/cbor-routes.ts';
-import type { Backups } from '../backup/backups.ts';
-import type { Journal } from '../backup/journal.ts';
-import { OBJECT_BYTES_MAX, parseName, ROOT } from '../backup/names.ts';
+import { OBJECT_BYTES_MAX } from '../backup/names.ts';
 import { DISCARDED_BYTES_MAX, Refusal } from '../refusal.ts';
 import { refuse } from '../routes.ts';
-import { isFromPeer } from './peer-link.ts';
+import { asBuffer } from '../rows.ts';
+import { isFromPeer, type PeerLink } from './peer-link.ts';
 import type { Role } from './role.ts';
 
-const CHANGES_WAIT_MS = 25_000;
 /** Others, such as Trailer, can make the proxy throw where nothing catches it. */
 const PASSED_HEADERS = ['authorization', 'content-type', 'content-length', 'transfer-encoding'];
 
 /** Returns a hook, after which only the active mailbox goes on with a request. */
-export function passOn(role: Role, visitorOf: (request: FastifyRequest) => string) {
+export function passOn(role: Role<PeerLink>, visitorOf: (request: FastifyRequest) => string) {
   const proxy = createProxyServer();
   // These headers are about one hop. With those of the active mailbox, a front door would reuse a connection that is closing.
   proxy.on('proxyRes', ({ headers }, _request, response) => {
@@ -25,8 +23,8 @@ export function passOn(role: Role, visitorOf: (request: FastifyRequest) => strin
     delete headers['keep-alive'];
   });
   return async (request: FastifyRequest, reply: FastifyReply): Promise<void> => {
-    const { raw, url } = request;
-    if (url === '/readyz') return;
+    const { raw } = request;
+    if (request.routeOptions.url === '/readyz') return;
     const target = await role.awaitTarget();
     if (target === 'here') return;
     if (reply.raw.closed) throw new Refusal('noActive');
@@ -52,49 +50,20 @@ export function passOn(role: Role, visitorOf: (request: FastifyRequest) => strin
 
 export async function peerRoutes(
   app: FastifyInstance,
-  { role, backups }: { readonly role: Role; readonly backups: Backups | undefined },
+  { role }: { readonly role: Role<PeerLink> },
 ): Promise<void> {
   acceptOnlyCbor(app);
   app.setErrorHandler(refuse);
-  app.addHook('onRequest', async ({ raw, url }) => {
+  app.addHook('onRequest', async ({ raw }) => {
     if (!isFromPeer(raw)) throw new Refusal('unknown');
-    if (role.target !== 'here' && url !== '/peer/heartbeat') throw new Refusal('noActive');
   });
-  app.get('/peer/active', (_request, reply) => reply.code(204).send());
-  app.post<{ Body: Buffer }>('/peer/heartbeat', async ({ body }) =>
-    Buffer.from(await role.askNodes(body).catch(() => Promise.reject(new Refusal('noKey')))),
-  );
-  if (backups?.journal) copyRoutes(app, backups, backups.journal);
-}
-
-function copyRoutes(app: FastifyInstance, backups: Backups, journal: Journal): void {
-  type Named = { Params: Record<'*' | 'pool' | 'position', string>; Body: Buffer };
-  const poolOf = (name: string) => {
-    const pool = parseName(name)?.pool;
-    if (pool === undefined) throw new Refusal('malformed');
-    return pool;
-  };
-  const poolPath = '/peer/pools/:pool(^[\\da-f]{64}$)';
-  app.get<Named>('/peer/changes/:position', ({ params }) =>
-    journal.since(Number(params.position), CHANGES_WAIT_MS),
-  );
-  app.get('/peer/pools', () => journal.folders(ROOT));
-  app.get<Named>(poolPath, ({ params }) => Array.fromAsync(journal.list(`${ROOT}${params.pool}/`)));
-  app.post<Named>(poolPath, async ({ params }, reply) =>
-    reply.code(204).send(await backups.reload(params.pool)),
-  );
-  app.get<Named>('/peer/objects/*', async ({ params: { '*': name } }, reply) => {
-    const data = poolOf(name) && (await journal.get(name));
-    return reply.code(data ? 200 : 204).send(data);
-  });
-  app.post<Named>(
-    '/peer/objects/*',
-    { bodyLimit: OBJECT_BYTES_MAX },
-    async ({ params: { '*': name }, body }, reply) => {
-      await backups.adopt(poolOf(name), async () => {
-        if (!(await journal.putCopy(name, body))) throw new Refusal('full');
-      });
-      return reply.code(204).send();
+  app.route<{ Params: { '*': string }; Body: Buffer | undefined }>({
+    ...{ method: ['GET', 'POST'], url: '/peer/*', bodyLimit: OBJECT_BYTES_MAX },
+    async handler({ params: { '*': path }, body }, reply) {
+      const { raw } = reply;
+      const whenGone = (then: () => void) => raw.once('close', () => raw.writableEnded || then());
+      const answer = await role.answerPeer({ path, body, whenGone });
+      return reply.code(answer ? 200 : 204).send(answer && asBuffer(answer));
     },
-  );
+  });
 }

@@ -1,0 +1,36 @@
+// [STBY-7] Whether a node's machine has mail or backups that no other one has.
+
+import { type NodeInfo, parseAddress } from '@rockpool/cluster';
+import type { NodeStatus } from '../control/control-messages.ts';
+import { operatorMessage } from '../operator-errors.ts';
+
+export interface OnlyCopy {
+  readonly words: string;
+  /** A standby runs, and could have a whole copy. */
+  readonly hasStandby: boolean;
+  /** One is copying, so that waiting helps. */
+  readonly isCopied: boolean;
+}
+
+export function refusalFor({ words }: OnlyCopy): string {
+  return operatorMessage('CLI_ONLY_COPY', `Not yet: ${words}. rockpool status shows each copy.`);
+}
+
+/** A mailbox is on the machine of a node if the others reach both at the same host. */
+export function onlyCopyAt(
+  { services = [] }: Pick<NodeStatus, 'services'>,
+  { name, peerAddress }: Pick<NodeInfo, 'name' | 'peerAddress'>,
+): OnlyCopy | undefined {
+  const hostOf = (address: string) => parseAddress(address)?.host;
+  const only = services.find((it) => it.isOnlyCopy && hostOf(it.url) === hostOf(peerAddress));
+  if (only === undefined) return undefined;
+  const standbys = services.filter(({ copiedPercent = 100 }) => copiedPercent < 100);
+  const percents = standbys.flatMap((it) => (it.state === 'up' ? (it.copiedPercent ?? 0) : []));
+  const isCopied = percents.length > 0 && only.state === 'up';
+  const progress = isCopied ? `, of which ${Math.max(...percents)} % are copied` : '';
+  return {
+    words: `the machine of node ${name} has the only copy of mail and backups${progress}`,
+    hasStandby: standbys.length > 0,
+    isCopied,
+  };
+}

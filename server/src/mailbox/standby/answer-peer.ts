@@ -1,0 +1,54 @@
+// [STBY-4] [STBY-5] What the active mailbox answers its standbys.
+
+import { decodeKnownFields, encodeCbor } from '@rockpool/protocol';
+import type { Backups } from '../backup/backups.ts';
+import { parseName, ROOT } from '../backup/names.ts';
+import { Refusal } from '../refusal.ts';
+import { FOLLOW_WAIT_MS, followShape } from './changes.ts';
+import type { Feed } from './feed.ts';
+
+export interface PeerRequest {
+  /** Below /peer. */
+  readonly path: string;
+  readonly body: Uint8Array | undefined;
+  /** Takes what is to happen if the connection closes before the answer. */
+  whenGone(then: () => void): void;
+}
+
+export interface Answering {
+  readonly feed: Feed;
+  readonly backups: Pick<Backups, 'journal' | 'adopt' | 'reload'> | undefined;
+  isErased(name: string): Promise<boolean>;
+}
+
+/** Resolves to the content of the answer. Throws a Refusal. */
+export async function answerPeer(
+  { feed, backups, isErased }: Answering,
+  { path, body, whenGone }: PeerRequest,
+): Promise<Uint8Array | undefined> {
+  if (path === 'active') return undefined;
+  if (path === 'follow') {
+    const request = decodeKnownFields(body ?? Buffer.of(), followShape, Infinity);
+    if (!request.ok) throw new Refusal('malformed');
+    return encodeCbor(await feed.follow(request.value, whenGone));
+  }
+  const [, kind, rest = ''] = /^(changes|pools|objects)(?:\/(.+))?$/.exec(path) ?? [];
+  const journal = backups?.journal;
+  if (kind === undefined || !backups || !journal) throw new Refusal('unknown');
+  const json = (value: unknown) => Buffer.from(JSON.stringify(value));
+  if (kind === 'changes') return json(await journal.since(Number(rest), FOLLOW_WAIT_MS));
+  if (path === 'pools') return json(await journal.folders(ROOT));
+  const pool = kind === 'pools' ? /^[\da-f]{64}$/.exec(rest)?.[0] : parseName(rest)?.pool;
+  if (pool === undefined) throw new Refusal('malformed');
+  if (body === undefined)
+    return kind === 'pools'
+      ? json(await Array.fromAsync(journal.list(`${ROOT}${pool}/`)))
+      : journal.get(rest);
+  if (kind === 'pools') await backups.reload(pool);
+  else
+    await backups.adopt(pool, async () => {
+      if (!(await isErased(rest)) && !(await journal.putCopy(rest, body)))
+        throw new Refusal('full');
+    });
+  return undefined;
+}

@@ -1,0 +1,68 @@
+// [STBY-4] What a standby asks the active mailbox, and the changes that it gets.
+
+import {
+  array,
+  bytesUpTo,
+  map,
+  oneOf,
+  type ShapeType,
+  text,
+  uint,
+  union,
+} from '@rockpool/protocol';
+import { positionShape } from '../../node-messages/mailbox-heartbeat.ts';
+import { OBJECT_BYTES_MAX } from '../backup/names.ts';
+
+/** An answer ends with the change that passes this size, so that a slow link still shows progress in time. */
+export const ANSWER_BYTES = 1024 * 1024;
+export const KEYS_PER_PAGE = 4096;
+/** The active mailbox holds a request this long while nothing changes. */
+export const FOLLOW_WAIT_MS = 25_000;
+
+const key = bytesUpTo(128);
+const flag = oneOf(0, 1);
+/** Without it, the row, block or object is deleted. */
+const content = { data: bytesUpTo(OBJECT_BYTES_MAX) };
+
+const changeShape = union('type', {
+  /** One batch of LevelDB. */
+  rows: map(
+    { type: oneOf('rows'), rows: array(map({ key }, content), Infinity) },
+    { position: positionShape },
+  ),
+  block: map({ type: oneOf('block'), id: uint() }, content),
+  object: map({ type: oneOf('object'), name: text(1024) }, content),
+});
+export type Change = ShapeType<typeof changeShape>;
+
+/** All keys that the standby has from `from` up to `to`, without that. */
+const pageShape = map({ from: key, to: key, keys: array(key, KEYS_PER_PAGE) });
+export type Page = ShapeType<typeof pageShape>;
+
+/** Each request of a session acknowledges the answer before it. One without `session` begins a new one. */
+export const followShape = map(
+  { id: text(36), term: uint(), position: positionShape, isWhole: flag },
+  { session: uint(), page: pageShape },
+);
+export type Follow = ShapeType<typeof followShape>;
+
+export const followAnswerShape = map(
+  {
+    session: uint(),
+    changes: array(changeShape, Infinity),
+    /** That of a whole copy after these changes. */
+    position: positionShape,
+    hasMore: flag,
+    isInStep: flag,
+    /** Items and objects. */
+    count: uint(),
+  },
+  /** The page is compared up to `next`. The active mailbox has `items` there, and lacks those in `surplus`. */
+  { compared: map({ next: key, items: uint(), surplus: array(key, KEYS_PER_PAGE) }) },
+);
+export type FollowAnswer = ShapeType<typeof followAnswerShape>;
+
+export function bytesOf(change: Change): number {
+  const parts = change.type === 'rows' ? change.rows : [change];
+  return parts.reduce((sum, { data }) => sum + 64 + (data?.length ?? 0), 0);
+}

@@ -1,0 +1,200 @@
+// [STBY-4] The active mailbox's side of replication, for one stretch of serving: it queues each change for each standby, and
+// knows when all that are in step have it.
+
+import { randomInt } from 'node:crypto';
+import type { Position } from '../../node-messages/mailbox-heartbeat.ts';
+import { Refusal } from '../refusal.ts';
+import {
+  ANSWER_BYTES,
+  bytesOf,
+  type Change,
+  FOLLOW_WAIT_MS,
+  type Follow,
+  type FollowAnswer,
+} from './changes.ts';
+import { type Clock, Waiters } from './clock.ts';
+import type { Replica } from './replica.ts';
+
+/** A standby that owes an acknowledgement for this long is given up. */
+const SILENCE_MAX_MS = 4_000;
+/** After a takeover or a start, answers wait this long for the first standby. */
+const GRACE_MS = 3_000;
+/** Of a standby for which nobody waits yet. It then compares anew, and keeps what it has got. */
+const QUEUE_BYTES_MAX = 32 * 1024 * 1024;
+
+interface Standby {
+  readonly id: string;
+  readonly session: number;
+  readonly queue: Change[];
+  bytes: number;
+  position: Position;
+  /** This and the next two are counts of changes. */
+  sent: number;
+  acknowledged: number;
+  /** When its copy was whole. Answers wait for it from then on, and it is in step once it has got so far. */
+  wholeAt: number | undefined;
+  /** Infinity while its request is held here. */
+  answeredMs: number;
+}
+
+export interface FeedParts {
+  readonly term: number;
+  readonly replica: Replica;
+  readonly clock: Clock;
+  readonly expectsStandbys: boolean;
+  /** Items and objects. */
+  count(): number;
+  /** The nodes should hear `report` soon. */
+  hasNews(): void;
+  /** A standby has more than this mailbox, whose disk must have been set back. */
+  isBehind(): void;
+}
+
+export class Feed {
+  readonly #parts: FeedParts;
+  readonly #standbys = new Map<string, Standby>();
+  readonly #answers: Waiters;
+  readonly #requests: Waiters;
+  readonly #graceEndMs: number;
+  #count = 0;
+  /** How often a standby was given up. The nodes may still count on those of an earlier feed, so the start is one such time. */
+  #losses = 1;
+  #announcedLosses = 0;
+  #isClosed = false;
+
+  constructor(parts: FeedParts) {
+    const { clock, replica, expectsStandbys } = parts;
+    this.#parts = parts;
+    [this.#answers, this.#requests] = [new Waiters(clock), new Waiters(clock)];
+    this.#graceEndMs = clock.nowMs() + (expectsStandbys ? GRACE_MS : 0);
+    replica.listener = this.push;
+  }
+
+  get inStep(): readonly string[] {
+    return [...this.#standbys.values()].filter(isInStep).map(({ id }) => id);
+  }
+
+  /** No answer is given until the nodes know on which standbys they can no longer count. */
+  get isAnnounced(): boolean {
+    return this.#announcedLosses === this.#losses;
+  }
+
+  /** For a heartbeat. `heard` is to be called once the nodes have confirmed that. */
+  report() {
+    const [{ inStep }, losses] = [this, this.#losses];
+    if (inStep.length === 0 && this.#parts.clock.nowMs() < this.#graceEndMs) return undefined;
+    const heard = () => {
+      this.#announcedLosses = losses;
+      this.#answers.wake();
+    };
+    return { inStep, heard };
+  }
+
+  readonly push = (change: Change): void => {
+    this.#count += 1;
+    for (const standby of this.#standbys.values()) {
+      standby.queue.push(change);
+      standby.bytes += bytesOf(change);
+      if (standby.wholeAt === undefined && standby.bytes > QUEUE_BYTES_MAX) this.#giveUp(standby);
+    }
+    this.#requests.wake();
+  };
+
+  /** Resolves once each standby in step has all changes so far. Throws a Refusal after `endMs` or `close`. */
+  async copied(endMs: number): Promise<void> {
+    const [{ clock }, count] = [this.#parts, this.#count];
+    const owes = (it: Standby) => it.wholeAt !== undefined && it.acknowledged < count;
+    while (!this.#isClosed) {
+      for (const standby of this.#standbys.values())
+        if (owes(standby) && clock.nowMs() - standby.answeredMs > SILENCE_MAX_MS)
+          this.#giveUp(standby);
+      if (this.isAnnounced && !this.#standbys.values().some(owes)) return;
+      if (!this.isAnnounced && clock.nowMs() > endMs) break;
+      await this.#answers.wait(SILENCE_MAX_MS / 8);
+    }
+    throw new Refusal('noActive');
+  }
+
+  /** `whenGone` takes what is to happen if the standby closes the connection before the answer. */
+  async follow(request: Follow, whenGone: (then: () => void) => void): Promise<FollowAnswer> {
+    const standby = this.#admit(request);
+    whenGone(() => this.#giveUp(standby));
+    const { clock, replica, count } = this.#parts;
+    const wasInStep = isInStep(standby);
+    standby.answeredMs = Infinity;
+    standby.acknowledged = standby.sent;
+    if (request.isWhole) standby.wholeAt ??= this.#count;
+    this.#answers.wake();
+    if (isInStep(standby) && !wasInStep) this.#parts.hasNews();
+    const endMs = clock.nowMs() + (wasInStep ? FOLLOW_WAIT_MS : 0);
+    while (standby.queue.length === 0 && this.#has(standby) && clock.nowMs() < endMs)
+      await this.#requests.wait(endMs - clock.nowMs());
+    const { changes = [], compared } = request.page ? await replica.compare(request.page) : {};
+    if (!this.#has(standby)) throw new Refusal('noActive');
+    return {
+      changes: [...changes, ...take(standby, clock.nowMs())],
+      ...{ session: standby.session, position: standby.position, count: count() },
+      hasMore: standby.queue.length > 0 ? 1 : 0,
+      isInStep: isInStep(standby) ? 1 : 0,
+      ...(compared && { compared }),
+    };
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#parts.replica.listener = undefined;
+    this.#standbys.clear();
+    this.#answers.wake();
+    this.#requests.wake();
+  }
+
+  #admit({ id, term, position, session, isWhole }: Follow): Standby {
+    const own = this.#parts.replica.position;
+    if (position.term === own.term && position.index > own.index) this.#parts.isBehind();
+    if (this.#isClosed || term !== this.#parts.term) throw new Refusal('noActive');
+    const known = this.#standbys.get(id);
+    // One that stops being whole has not stored the last answer.
+    if (known && known.session === session && (isWhole || known.wholeAt === undefined))
+      return known;
+    if (known) this.#giveUp(known);
+    if (session !== undefined) throw new Refusal('noActive');
+    const standby = {
+      ...{ id, session: randomInt(2 ** 47), queue: [], bytes: 0, position: own },
+      ...{ sent: this.#count, acknowledged: 0, wholeAt: undefined, answeredMs: Infinity },
+    };
+    this.#standbys.set(id, standby);
+    return standby;
+  }
+
+  #has(standby: Standby): boolean {
+    return this.#standbys.get(standby.id) === standby;
+  }
+
+  #giveUp(standby: Standby): void {
+    if (!this.#has(standby)) return;
+    this.#standbys.delete(standby.id);
+    this.#answers.wake();
+    this.#requests.wake();
+    if (!isInStep(standby)) return;
+    this.#losses += 1;
+    this.#parts.hasNews();
+  }
+}
+
+function isInStep({ acknowledged, wholeAt }: Standby): boolean {
+  return wholeAt !== undefined && acknowledged >= wholeAt;
+}
+
+function take(standby: Standby, nowMs: number): readonly Change[] {
+  let [count, bytes] = [0, 0];
+  for (const change of standby.queue) {
+    if (bytes >= ANSWER_BYTES) break;
+    count += 1;
+    bytes += bytesOf(change);
+    if (change.type === 'rows' && change.position) standby.position = change.position;
+  }
+  standby.sent += count;
+  standby.bytes -= bytes;
+  standby.answeredMs = nowMs;
+  return standby.queue.splice(0, count);
+}

@@ -1,0 +1,210 @@
+// [STBY-4] A standby's side of replication: it compares its copy with the active mailbox, and then repeats each change.
+// One step follows another, so nothing that it has fetched can overtake a later deletion.
+
+import { decodeKnownFields, encodeCbor } from '@rockpool/protocol';
+import { NO_POSITION } from '../../node-messages/mailbox-heartbeat.ts';
+import type { Journal } from '../backup/journal.ts';
+import { withoutNames } from '../backup/names.ts';
+import type { StoreOptions } from '../store.ts';
+import { BackupCopy } from './backup-copy.ts';
+import {
+  bytesOf,
+  type Change,
+  FOLLOW_WAIT_MS,
+  type FollowAnswer,
+  followAnswerShape,
+  type Page,
+} from './changes.ts';
+import { type Clock, Waiters } from './clock.ts';
+import { type Link, unlessUnknown } from './link.ts';
+import { COMPARED, type Replica } from './replica.ts';
+
+const TIMEOUT_MS = FOLLOW_WAIT_MS + 15_000;
+const FULL_PAUSE_MS = 600_000;
+const RETRY_AFTER_MS = 500;
+/** After a takeover, the new mailbox first reads its index. */
+const FAILING_AFTER_MS = 8_000;
+
+export interface FollowerParts {
+  readonly id: string;
+  readonly term: number;
+  readonly link: Link;
+  readonly replica: Replica;
+  readonly objects: Journal | undefined;
+  readonly clock: Clock;
+  readonly log: StoreOptions['log'];
+  /** It has been away for longer than erasures are remembered. */
+  isOutdated(): boolean;
+  /** The active mailbox may be gone. */
+  failed(): void;
+  /** False if these bytes of mail do not fit. */
+  takeSpace(bytes: number): boolean;
+}
+
+export class Follower {
+  /** Resolves after `stop`. */
+  readonly ended: Promise<void>;
+  /** It has all that the active mailbox can give, which with 0.4.0 is only the backups. */
+  isWhole = false;
+  /** Nothing is gained by waiting longer for it. */
+  isSettled = false;
+  readonly #parts: FollowerParts;
+  readonly #pause: Waiters;
+  readonly #backups: BackupCopy | undefined;
+  #answer: FollowAnswer | undefined;
+  #compared = 0;
+  /** When something first found no room here. Deletions must still be followed, since they make room. */
+  #fullSinceMs: number | undefined;
+  #failingSinceMs: number | undefined;
+
+  constructor(parts: FollowerParts) {
+    const { objects, clock } = parts;
+    this.#parts = parts;
+    this.#pause = new Waiters(clock);
+    this.#backups = objects && new BackupCopy({ ...parts, objects, isFull: this.#noteFull });
+    this.ended = this.#run();
+  }
+
+  get percent(): number {
+    const { count = Infinity } = this.#answer ?? {};
+    return Math.min(99, Math.floor((100 * this.#compared) / Math.max(1, count)));
+  }
+
+  get isFailing(): boolean {
+    const failingMs = this.#parts.clock.nowMs() - (this.#failingSinceMs ?? Infinity);
+    return failingMs > FAILING_AFTER_MS || this.#fullSinceMs !== undefined;
+  }
+
+  stop(): void {
+    this.#parts.link.close();
+    this.#pause.wake();
+  }
+
+  async #run(): Promise<void> {
+    const { link, clock, log } = this.#parts;
+    for (let hasWarned = false; !link.closed.aborted; ) {
+      try {
+        [this.#answer, this.#compared] = [undefined, 0];
+        const first = await this.#step().catch(unlessUnknown);
+        this.#fullSinceMs = undefined;
+        await (first ? this.#follow() : this.#followReleased());
+      } catch (error) {
+        this.#parts.failed();
+        hasWarned &&= this.#failingSinceMs !== undefined;
+        [this.isWhole, this.isSettled] = [false, false];
+        this.#failingSinceMs ??= clock.nowMs();
+        if (this.isFailing && !hasWarned && !link.closed.aborted) {
+          log.warn({ cause: withoutNames(error) }, 'mail and backups cannot be copied');
+          hasWarned = true;
+        }
+      }
+      if (!link.closed.aborted) await this.#pause.wait(RETRY_AFTER_MS * (this.isFailing ? 8 : 1));
+    }
+  }
+
+  /** Returns when a full disk is to be tried again. */
+  async #follow(): Promise<void> {
+    const { link, replica, clock, log } = this.#parts;
+    this.isSettled = false;
+    await this.#compareMail();
+    const pools = await link.ask('pools', TIMEOUT_MS).catch(unlessUnknown);
+    if (pools && !this.#backups) throw new Error('this mailbox has no directory for backups');
+    if (pools) await this.#backups?.compare(pools, (count) => this.#progress(count));
+    const { position } = await this.#drain();
+    if (this.#fullSinceMs === undefined) {
+      await replica.repeat([], position);
+      this.isWhole = true;
+      log.info({}, 'mail and backups are copied');
+    }
+    this.#failingSinceMs = undefined;
+    while (this.isWhole) this.isSettled = (await this.#step()).isInStep === 1;
+    log.warn({}, 'the disk has no room for a whole copy of mail and backups');
+    while (clock.nowMs() - (this.#fullSinceMs ?? 0) < FULL_PAUSE_MS) {
+      await this.#drain();
+      await this.#pause.wait(RETRY_AFTER_MS * 8);
+    }
+  }
+
+  async #compareMail(): Promise<void> {
+    const { replica } = this.#parts;
+    // An item may have been replaced by one that is still to come, so it stays until the end.
+    const surplus: (readonly Uint8Array[])[] = [];
+    for (let from: Uint8Array = COMPARED.from; Buffer.compare(from, COMPARED.to) < 0; ) {
+      const { compared } = await this.#step(await replica.page(from));
+      if (compared === undefined) throw new Error('the active mailbox has compared nothing');
+      surplus.push(compared.surplus);
+      from = compared.next;
+      await this.#progress(compared.items);
+      if (this.#fullSinceMs !== undefined) break;
+    }
+    for (const keys of surplus) await replica.prune(keys);
+  }
+
+  /** 0.4.0 lets only its backups be copied. Mail that stayed here would miss its deletions. Returns once that mailbox has restarted. */
+  async #followReleased(): Promise<void> {
+    const { replica } = this.#parts;
+    this.isSettled = true;
+    if (replica.position.term > 0) await replica.repeat([], NO_POSITION);
+    for (let page = await replica.page(COMPARED.from); page.keys.length > 0; ) {
+      await replica.prune(page.keys);
+      page = await replica.page(page.to);
+    }
+    const copied = () => {
+      [this.isWhole, this.#failingSinceMs] = [this.#fullSinceMs === undefined, undefined];
+    };
+    await (this.#backups ? this.#backups.followReleased(copied) : copied());
+  }
+
+  async #progress(count: number): Promise<void> {
+    this.#compared += count;
+    await this.#drain();
+  }
+
+  async #drain(): Promise<FollowAnswer> {
+    for (;;) {
+      const answer = await this.#step();
+      if (!answer.hasMore) return answer;
+    }
+  }
+
+  async #step(page?: Page): Promise<FollowAnswer> {
+    const { id, term, link, replica } = this.#parts;
+    const session = this.#answer?.session;
+    this.isWhole &&= session !== undefined;
+    const asked = { id, term, position: replica.position, isWhole: Number(this.isWhole) };
+    const body = await link.ask('follow', TIMEOUT_MS, encodeCbor({ ...asked, session, page }));
+    const read = decodeKnownFields(body ?? Buffer.of(), followAnswerShape, Infinity);
+    if (!read.ok) throw new Error('the answer of the active mailbox cannot be read');
+    this.#answer = read.value;
+    if (read.value.changes.length > 0) await this.#repeat(read.value);
+    return read.value;
+  }
+
+  /** What is stored comes before what is removed, since it may replace that. */
+  async #repeat({ changes, position }: FollowAnswer): Promise<void> {
+    const { replica, objects, takeSpace } = this.#parts;
+    const ofBackups = changes.filter((change) => change.type === 'object');
+    if (ofBackups.length > 0 && !objects) throw new Error('this mailbox keeps no backups');
+    await this.#backups?.store(ofBackups);
+    let mail: readonly Change[] = changes.filter(({ type }) => type !== 'object');
+    const bytes = mail.reduce((sum, change) => sum + bytesOf(change), 0);
+    if (!takeSpace(bytes) && mail.some(isAddition)) this.#noteFull();
+    if (this.#fullSinceMs !== undefined) mail = mail.flatMap(deletionsOf);
+    if (mail.length > 0) await replica.repeat(mail, this.isWhole ? position : undefined);
+    for (const { name, data } of ofBackups) if (data === undefined) await objects?.remove(name);
+  }
+
+  readonly #noteFull = (): void => {
+    this.#fullSinceMs ??= this.#parts.clock.nowMs();
+    [this.isWhole, this.isSettled] = [false, false];
+  };
+}
+
+function isAddition(change: Change): boolean {
+  return (change.type === 'rows' ? change.rows : [change]).some(({ data }) => data !== undefined);
+}
+
+function deletionsOf(change: Change): readonly Change[] {
+  if (change.type !== 'rows') return change.data ? [] : [change];
+  return [{ type: 'rows', rows: change.rows.filter(({ data }) => data === undefined) }];
+}

@@ -1,0 +1,15 @@
+// The way from one mailbox to another, as replication needs it. peer-link.ts has the real one.
+
+export interface Link {
+  readonly closed: AbortSignal;
+  /** Resolves to undefined if the answer has no content. Rejects unless it is a success. */
+  ask(path: string, timeoutMs: number, body?: Uint8Array): Promise<Uint8Array | undefined>;
+  close(): void;
+}
+
+/** The other mailbox has no such request: it is of 0.4.0, or keeps no backups in a directory. */
+export class UnknownRequest extends Error {}
+
+export function unlessUnknown(error: unknown): undefined {
+  if (!(error instanceof UnknownRequest)) throw error;
+}

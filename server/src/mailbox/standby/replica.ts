@@ -1,0 +1,197 @@
+// [STBY-4] A mailbox's rows and block files as replication sees them: the one point where changes are committed, and how a
+// standby compares and repeats them.
+
+import { createHash } from 'node:crypto';
+import type { Operation } from '@rockpool/storage';
+import { NO_POSITION, type Position } from '../../node-messages/mailbox-heartbeat.ts';
+import type { BlockFiles } from '../block-files.ts';
+import type { Database } from '../database.ts';
+import {
+  asBuffer,
+  dataKeyIn,
+  decodeItem,
+  decodePosition,
+  encodePosition,
+  erasureKey,
+  idIn,
+  POSITION_KEY,
+  rowRange,
+  tableOf,
+} from '../rows.ts';
+import { ANSWER_BYTES, bytesOf, type Change, KEYS_PER_PAGE, type Page } from './changes.ts';
+
+/** The erasure of an object is remembered for at least this long, and at most twice as long. */
+export const ERASURES_KEPT_MS = 30 * 24 * 3600_000;
+/** The bytes of items lie before these keys, and go with their items. */
+export const COMPARED = { from: rowRange('e').from, to: rowRange('s').to };
+
+export interface Block {
+  readonly id: number;
+  readonly data: Uint8Array;
+}
+
+export interface Disk {
+  readonly rows: Pick<Database, 'get' | 'keys' | 'write'>;
+  readonly blocks: Pick<BlockFiles, 'read' | 'remove' | 'write'>;
+  /** A standby has deleted the row with the bytes of an item. */
+  deleted(key: Buffer): void;
+}
+
+export class Replica {
+  /** That of the last durable change of a whole copy. */
+  position: Position;
+  /** Of the active mailbox. It gets each change once that is durable, so no standby is ever ahead. */
+  listener: ((change: Change) => void) | undefined;
+  readonly #disk: Disk;
+  #written: Position;
+  #period: number | undefined;
+
+  private constructor(disk: Disk, position: Position) {
+    this.#disk = disk;
+    this.position = position;
+    this.#written = position;
+  }
+
+  static async open(disk: Disk): Promise<Replica> {
+    const [stored] = await disk.rows.get([POSITION_KEY]);
+    return new Replica(disk, stored ? decodePosition(asBuffer(stored)) : NO_POSITION);
+  }
+
+  /** The mailbox becomes the active one. */
+  async begin(term: number): Promise<void> {
+    await this.repeat([], { term, index: this.#written.index + 1 });
+  }
+
+  /** `added` are on the disk already, and the caller removes the blocks that are `gone` afterwards. */
+  async commit(
+    operations: readonly Operation[],
+    added: readonly Block[] = [],
+    gone: readonly number[] = [],
+  ): Promise<void> {
+    const { listener } = this;
+    if (listener === undefined) return this.#disk.rows.write(operations);
+    const position = { term: this.#written.term, index: this.#written.index + 1 };
+    await this.#write(operations, position);
+    for (const { id, data } of added) listener({ type: 'block', id, data });
+    const rows = operations.map(({ key, payload }) => ({ key, ...(payload && { data: payload }) }));
+    listener({ type: 'rows', rows, position });
+    for (const id of gone) listener({ type: 'block', id });
+  }
+
+  /** In this order no row ever lacks its block. */
+  async repeat(changes: readonly Change[], position?: Position): Promise<void> {
+    const { blocks, deleted } = this.#disk;
+    const [added, gone]: [Block[], number[]] = [[], []];
+    const operations: Operation[] = [];
+    for (const change of changes) {
+      if (change.type === 'rows')
+        for (const { key, data = null } of change.rows) operations.push({ key, payload: data });
+      else if (change.type !== 'block') continue;
+      else if (change.data === undefined) gone.push(change.id);
+      else if (!(await blocks.read(change.id, change.data.length)))
+        added.push({ id: change.id, data: change.data });
+    }
+    if (added.length > 0) {
+      const once = new Map(added.map((block) => [block.id, block]));
+      // A failed write may have left a part.
+      await blocks.remove(once.keys());
+      await blocks.write([...once.values()]);
+    }
+    if (position) await this.#write(operations, position);
+    else await this.#disk.rows.write(operations);
+    for (const { key, payload } of operations)
+      if (payload === null && tableOf(key) === 'd') deleted(asBuffer(key));
+    await blocks.remove(gone);
+  }
+
+  /** Deletes rows on a standby, and the bytes of those that are items. */
+  prune(keys: readonly Uint8Array[]): Promise<void> {
+    const items = keys.filter((key) => tableOf(key) === 'i').map(asBuffer);
+    const rows = [...keys, ...items.map(dataKeyIn)].map((key) => ({ key }));
+    const blocks = items.map((key) => ({ type: 'block', id: idIn(key) }) as const);
+    return this.repeat([{ type: 'rows', rows }, ...blocks]);
+  }
+
+  async page(from: Uint8Array, to: Uint8Array = COMPARED.to): Promise<Page> {
+    const found = await this.#disk.rows.keys({ from, to }, KEYS_PER_PAGE + 1);
+    const keys = found.slice(0, KEYS_PER_PAGE).filter((key) => tableOf(key) !== undefined);
+    return { from, to: found[KEYS_PER_PAGE] ?? to, keys };
+  }
+
+  /** What a standby with this page lacks. Rows may change meanwhile, since the changes that follow correct that. */
+  async compare(theirs: Page) {
+    const textOf = (key: Uint8Array) => asBuffer(key).toString('latin1');
+    const others = new Map(theirs.keys.map((key) => [textOf(key), key]));
+    const own = await this.page(theirs.from, theirs.to);
+    const changes: Change[] = [];
+    let [next, items, bytes] = [own.to, 0, 0];
+    for (const key of own.keys) {
+      if (bytes >= ANSWER_BYTES) {
+        next = key;
+        break;
+      }
+      items += Number(tableOf(key) === 'i');
+      // Only a switch changes under its key.
+      if (others.delete(textOf(key)) && tableOf(key) !== 's') continue;
+      for (const change of await this.#read(asBuffer(key))) {
+        changes.push(change);
+        bytes += bytesOf(change);
+      }
+    }
+    const lacking = [...others.values()].filter((key) => Buffer.compare(key, next) < 0);
+    const rows = lacking.filter((key) => tableOf(key) !== 'i').map((key) => ({ key }));
+    changes.push({ type: 'rows', rows });
+    const surplus = lacking.filter((key) => tableOf(key) === 'i');
+    return { changes, compared: { next, items, surplus } };
+  }
+
+  /** [STBY-5] Must be durable before the object is removed. */
+  async noteErasure(name: string, dateMs: number): Promise<void> {
+    const period = Math.floor(dateMs / ERASURES_KEPT_MS);
+    await this.commit([{ key: erasureKey(period, hashOf(name)), payload: Uint8Array.of(1) }]);
+    if (period === this.#period) return;
+    this.#period = period;
+    const end = erasureKey(Math.max(0, period - 1), Buffer.of());
+    for (;;) {
+      const { keys } = await this.page(COMPARED.from, end);
+      if (keys.length === 0) return;
+      await this.commit(keys.map((key) => ({ key, payload: null })));
+    }
+  }
+
+  async isErased(name: string, dateMs: number): Promise<boolean> {
+    const [period, hash] = [Math.floor(dateMs / ERASURES_KEPT_MS), hashOf(name)];
+    // The clock of the machine that erased it may be ahead.
+    const keys = [period - 1, period, period + 1].map((it) => erasureKey(Math.max(0, it), hash));
+    return (await this.#disk.rows.get(keys)).some((found) => found !== undefined);
+  }
+
+  async #write(operations: readonly Operation[], position: Position): Promise<void> {
+    this.#written = position;
+    const row = { key: POSITION_KEY, payload: encodePosition(position) };
+    await this.#disk.rows.write([...operations, row]);
+    this.position = position;
+  }
+
+  /** Nothing if a part of it has been deleted meanwhile, or is damaged. */
+  async #read(key: Buffer): Promise<readonly Change[]> {
+    const { rows, blocks } = this.#disk;
+    const isItem = tableOf(key) === 'i';
+    const [data, bytes] = await rows.get(isItem ? [key, dataKeyIn(key)] : [key]);
+    if (data === undefined) return [];
+    const row = { key, data };
+    if (!isItem) return [{ type: 'rows', rows: [row] }];
+    if (bytes) return [{ type: 'rows', rows: [row, { key: dataKeyIn(key), data: bytes }] }];
+    const item = decodeItem(key, asBuffer(data));
+    const block = item && (await blocks.read(item.id, item.bytes));
+    if (block === undefined) return [];
+    return [
+      { type: 'block', id: idIn(key), data: block },
+      { type: 'rows', rows: [row] },
+    ];
+  }
+}
+
+function hashOf(name: string): Buffer {
+  return createHash('sha256').update(name).digest().subarray(0, 16);
+}

@@ -1,0 +1,178 @@
+// Three machines go through rounds of faults while devices write. It throws if
+// - an answer is given for one copy although no node says so,
+// - a mailbox takes over without an acknowledged change, unless all that have it have been away for a minute, or
+// - after a round the machines differ from the ledger, or do not get in step.
+
+import { Random } from '../../../../cluster/testing/sim/random.ts';
+import { agrees, type Entry, Ledger } from './ledger.ts';
+import { Machine, type World } from './machine.ts';
+import { Nodes } from './nodes.ts';
+import { Time } from './time.ts';
+
+const ROUNDS = 6;
+const REQUEST_EVERY_MS = 700;
+const RESTART_MS = 55_000;
+/** The nodes hear a mailbox within this time. */
+const HEARD_MS = 8_000;
+const SETTLED_MS = 180_000;
+const NOTES_SHOWN = 40;
+
+const PASSING = ['power', 'crash', 'stop', 'pause', 'isolate', 'cut'] as const;
+type Fault = (typeof PASSING)[number] | 'disk' | 'replace';
+
+export class Simulation implements World {
+  readonly time = new Time();
+  readonly random: Random;
+  readonly nodes: Nodes;
+  readonly machines: readonly Machine[];
+  readonly counts = { acknowledged: 0, withOneCopy: 0, takeovers: 0, lostWithOneCopy: 0 };
+  readonly #ledger: Ledger;
+  readonly #notes: string[] = [];
+  readonly #healedMs = new Map<Machine, number>();
+  #failure: string | undefined;
+  #active: Machine | undefined;
+  #answeredMs = 0;
+  #isWriting = true;
+
+  constructor(seed: number) {
+    this.random = new Random(seed);
+    this.nodes = new Nodes(this.time, this.random.fork('nodes'));
+    this.#ledger = new Ledger(this.random.fork('devices'));
+    this.machines = ['a', 'b', 'c'].map((name) => new Machine(name, this));
+  }
+
+  async run(): Promise<void> {
+    for (const machine of this.machines) machine.start();
+    const write = () => {
+      if (this.#isWriting) this.#request(this.random.pick(this.machines));
+      this.time.after(this.random.exponential(REQUEST_EVERY_MS / 3), write);
+    };
+    write();
+    for (let round = 0; round <= ROUNDS && this.#failure === undefined; round += 1) {
+      if (round > 0) await this.#round();
+      await this.#settle();
+    }
+    if (this.#failure !== undefined) throw new Error(this.#failure);
+  }
+
+  note(words: string): void {
+    this.#notes.push(`${(this.time.nowMs / 1000).toFixed(3)} ${words}`);
+  }
+
+  becameActive(machine: Machine): void {
+    this.counts.takeovers += Number(this.#active !== undefined && this.#active !== machine);
+    this.#active = machine;
+    // Objects come back with the machine that has them.
+    const lackingAt = ({ stored }: Machine) =>
+      this.#ledger.lacking(stored).filter(({ kind, isThere }) => kind !== 'object' || !isThere);
+    const lost = lackingAt(machine);
+    if (lost.length === 0) return;
+    const isHeard = (it: Machine) => this.time.nowMs - (this.#healedMs.get(it) ?? 0) > HEARD_MS;
+    const better = this.machines.filter(isHeard).find((it) => lackingAt(it).length < lost.length);
+    if (better || this.time.nowMs - this.#answeredMs < RESTART_MS)
+      this.#fail(`${machine.name} has taken over without`, lost);
+    this.counts.lostWithOneCopy += lost.length;
+    for (const entry of lost) entry.isThere = undefined;
+  }
+
+  #fail(words: string, entries: readonly Entry[] = []): void {
+    const said = `${words} ${JSON.stringify(entries.slice(0, 3))}`;
+    this.#failure ??= [said, ...this.#notes.slice(-NOTES_SHOWN)].join('\n');
+  }
+
+  #request({ mailbox }: Machine): void {
+    if (!mailbox?.process.runs || mailbox.role.target !== 'here') return;
+    void this.#ledger.request(mailbox).then((entry) => {
+      if (entry === undefined) return;
+      this.#answeredMs = this.time.nowMs;
+      this.counts.acknowledged += 1;
+      // A machine that has never had an item has no copy of its deletion, but neither can it bring the item back.
+      if (this.machines.filter(({ stored }) => agrees(stored, entry)).length > 1) return;
+      this.counts.withOneCopy += 1;
+      if (!this.#isSaid('one copy')) this.#fail('no node says that this has one copy:', [entry]);
+    });
+  }
+
+  #isSaid(what: 'one copy' | 'in step'): boolean {
+    const told = [...this.nodes.all].map(({ chooser }) => chooser.services);
+    return what === 'one copy'
+      ? told.some((services) => services.some(({ isOnlyCopy }) => isOnlyCopy))
+      : told.every((all) => all.filter((it) => it.copiedPercent === 100).length === 2);
+  }
+
+  /** Up to two standbys fall behind, and then the active mailbox or all machines fail. */
+  async #round(): Promise<void> {
+    const { random, time } = this;
+    const active = this.#active!;
+    const standbys = random.shuffled(this.machines.filter((it) => it !== active));
+    const heals: (() => void)[] = [];
+    for (const machine of standbys.slice(0, random.between(0, 2))) {
+      const kinds: readonly Fault[] = heals.length > 0 ? ['crash', 'stop', 'cut'] : PASSING;
+      heals.push(this.#strike(machine, random.pick(kinds)));
+      await time.pass(random.between(0, 12_000));
+    }
+    const mayLoseDisk = !this.#isSaid('one copy') && heals.length < 2;
+    const fault = random.pick<Fault>([
+      ...PASSING,
+      'pause',
+      ...(mayLoseDisk ? (['disk', 'replace'] as const) : []),
+    ]);
+    this.#request(active);
+    await time.pass(random.between(0, 20));
+    const healActive = this.#strike(active, fault);
+    if (random.chance(0.15)) {
+      for (const heal of heals.splice(0)) heal();
+      for (const machine of standbys) heals.push(this.#strike(machine, 'power'));
+    }
+    const awayMs = random.pick([2_000, 8_000, 20_000, 100_000]) * random.rate(0.5, 1.2);
+    time.after(awayMs, healActive);
+    for (const heal of heals) time.after(random.between(0, 20_000), heal);
+    await time.pass(Math.max(awayMs, 20_000) + 1);
+  }
+
+  /** Returns the function that heals it. */
+  #strike(machine: Machine, fault: Fault): () => void {
+    const { node, mailbox } = machine;
+    this.note(`${machine.name}: ${fault}`);
+    this.#healedMs.set(machine, Infinity);
+    let stopping: Promise<void> | undefined;
+    if (fault === 'power') machine.kill();
+    else if (fault === 'crash') machine.killMailbox(true);
+    else if (fault === 'stop')
+      stopping = mailbox?.role.stop().then(() => machine.killMailbox(true));
+    else if (fault === 'pause') for (const it of [node, mailbox]) it?.process.pause();
+    else if (fault === 'isolate') node!.isIsolated = true;
+    else if (fault === 'cut') machine.isCut = true;
+    else machine.loseDisk();
+    if (fault === 'replace') machine.address = `${machine.name}${this.random.next()}:7410`;
+    return () => {
+      this.note(`${machine.name}: healed`);
+      this.#healedMs.set(machine, this.time.nowMs);
+      if (stopping) machine.killMailbox(true);
+      for (const it of [mailbox, node]) it?.process.resume();
+      if (node) node.isIsolated = false;
+      machine.isCut = false;
+      machine.start();
+    };
+  }
+
+  async #settle(): Promise<void> {
+    const isSettled = () =>
+      this.#isSaid('in step') && this.machines.every((it) => it.mailbox?.role.isSettled);
+    if (!(await this.time.pass(SETTLED_MS, isSettled))) this.#fail('the copies do not get in step');
+    await this.time.pass(HEARD_MS);
+    if (!(await this.time.pass(SETTLED_MS, isSettled)))
+      this.#fail('the copies do not stay in step');
+    this.#isWriting = false;
+    await this.time.pass(1_000);
+    this.#isWriting = true;
+    for (const { name, stored } of this.machines) {
+      const lacking = this.#ledger.lacking(stored);
+      if (lacking.length > 0) this.#fail(`${name} is in step without`, lacking);
+    }
+    const contents = this.machines.map(({ stored }) =>
+      String([...stored.rows.keys(), ...stored.objects.keys()].sort()),
+    );
+    if (new Set(contents).size > 1) this.#fail('the copies differ');
+  }
+}

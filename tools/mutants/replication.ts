@@ -1,0 +1,39 @@
+// [STBY-2] [STBY-4] [STBY-5] What keeps acknowledged mail and backups safe. `npm run e2e -- mailbox-chaos` runs the first three too.
+
+import { mutantsOf } from './mutant.ts';
+
+const of = (name: string, mistake: string, from: string, to: string) =>
+  mutantsOf(
+    `server/src/mailbox/standby/${name}.ts`,
+    'server/test/mailbox/replication.long.test.ts',
+    [[mistake, from, to]],
+  );
+
+export const REPLICATION_MUTANTS = [
+  ...of('feed', 'no answer waits for a standby', ' && !this.#standbys.values().some(owes))', ')'),
+  ...of(
+    'role',
+    'the lease is not checked again',
+    "(await this.awaitTarget()) !== 'here' || feed !== this.#feed",
+    'false',
+  ),
+  ...of(
+    'roster',
+    'a stale standby takes over',
+    'other.term - one.term || byHolding || other.index - one.index || b.copiedMs - a.copiedMs',
+    'one.index - other.index',
+  ),
+  ...of(
+    'roster',
+    'nobody waits for the only copy',
+    'isBest ? DOUBT_MS : RESTART_MAX_MS',
+    'DOUBT_MS',
+  ),
+  ...of('feed', 'one copy is not announced', '    this.#losses += 1;\n', ''),
+  ...of(
+    'backup-copy',
+    'erased objects stay',
+    'await replica.isErased(name, clock.dateMs())',
+    'false',
+  ),
+];
