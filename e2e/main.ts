@@ -20,8 +20,8 @@ const USAGE = `usage: npm run e2e -- [NAME …] [--tier TIER] [OPTION …]
   --since COMMIT the same for all changes since this commit
   --last-failed  runs only what has failed in the last run
   --shots DIR    directory for the screenshots that some journeys take, such as screens
-  --minutes N    duration of the journey chaos
-  --seed N       repeats the random faults of chaos or disk
+  --minutes N    duration of chaos or mailbox-chaos
+  --seed N       repeats the random faults of chaos, mailbox-chaos or disk
   --pairs WORDS  runs only the parts of nat or machine-faults with these words in their name, or of season with these digits
   --write        nat writes its results to docs/operating/nat-matrix.md, released-data the data of this commit to e2e/released`;
 const ROOT = join(import.meta.dirname, '..');

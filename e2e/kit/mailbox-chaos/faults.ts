@@ -1,0 +1,113 @@
+// What happens to three machines while devices write. Each fault begins with all in step, and ends with all healed.
+import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { waitUntil } from '../waiting.ts';
+import type { Devices } from './devices.ts';
+import type { Machine, Machines } from './machines.ts';
+
+/** With no standby in step, the nodes wait a minute. */
+const TAKEOVER_MS = 150_000;
+/** Longer than the active mailbox waits for a standby. */
+const BEHIND_MS = 8_000;
+
+export interface Scene {
+  readonly machines: Machines;
+  readonly devices: Devices;
+  readonly active: Machine;
+  readonly standbys: readonly [Machine, Machine];
+}
+
+function takeover({ machines, active, standbys }: Scene): Promise<void> {
+  const hasChanged = async () => ((await machines.activeFor(standbys[0])) ?? active) !== active;
+  return waitUntil('a standby has taken over', TAKEOVER_MS, hasChanged);
+}
+
+/** The fault lasts until the successor has served for a while. */
+function untilReplaced(strike: (scene: Scene) => unknown, heal: (scene: Scene) => unknown) {
+  return (scene: Scene) =>
+    scene.devices.writeDuring(async () => {
+      await strike(scene);
+      await takeover(scene);
+      await sleep(3_000);
+      await heal(scene);
+      await sleep(3_000);
+    });
+}
+
+const start = ({ active }: Scene) => active.start();
+
+export const FAULTS = {
+  kill: untilReplaced(({ active }) => active.end('SIGKILL'), start),
+  reboot: untilReplaced(({ active }) => active.end('SIGTERM'), start),
+  'lost disk': untilReplaced(({ active }) => active.loseDisk(), start),
+  pause: untilReplaced(
+    ({ active }) => active.signal('SIGSTOP'),
+    ({ active }) => active.signal('SIGCONT'),
+  ),
+  partition: untilReplaced(
+    ({ machines, active }) => machines.isolate(active),
+    ({ machines }) => machines.isolate(),
+  ),
+
+  'stale standby': untilReplaced(async ({ active, standbys: [stale] }) => {
+    await stale.cutPort(true);
+    await sleep(BEHIND_MS);
+    await active.loseDisk();
+    await stale.cutPort(false);
+  }, start),
+
+  'crashed mailboxes': ({ machines, devices }: Scene) =>
+    devices.writeDuring(async () => {
+      for (const machine of machines.members) {
+        await machine.end('SIGKILL', ['mailbox']);
+        machine.start();
+        await sleep(5_000);
+      }
+    }),
+
+  'power cut': ({ machines, devices, active, standbys }: Scene) =>
+    devices.writeDuring(async () => {
+      await sleep(2_000);
+      await Promise.all(machines.members.map((it) => it.end('SIGKILL')));
+      for (const machine of [...standbys, active]) {
+        machine.start();
+        await sleep(6_000);
+      }
+    }),
+
+  /** The steps of docs/operating/machines.md. The new machine takes the place of the active one. */
+  replacement: ({ machines, devices, active }: Scene) =>
+    devices.writeDuring(async () => {
+      const { members, spare } = machines;
+      const name = (await active.status())?.cluster.self.name ?? '';
+      members.push(spare);
+      spare.start();
+      await waitUntil('it has joined', TAKEOVER_MS, async () => (await spare.status())?.ready === true);
+      assert.match((await spare.rockpool('remove', name)).stdout, /You can delete its data/);
+      await active.loseDisk();
+      members.splice(members.indexOf(active), 1);
+      machines.spare = active;
+    }),
+
+  /** Mail that is acknowledged as one copy may be lost with its machine, so only backups are written then. They come back. */
+  'only copy': async (scene: Scene) => {
+    const { machines, devices, active, standbys } = scene;
+    for (const standby of standbys) await standby.cutPort(true);
+    await devices.touch(active);
+    assert.match((await standbys[0].rockpool('status')).stdout, /have one copy, at/);
+    await assert.rejects(active.rockpool('may-stop'), /CLI_ONLY_COPY/);
+    const { boxes } = devices;
+    devices.boxes = ['mailbox/backup'];
+    await devices.writeDuring(() => sleep(3_000));
+    devices.boxes = boxes;
+    const replaced = Promise.withResolvers<void>();
+    const slowUpload = devices.put(active, 'mailbox', replaced.promise);
+    await sleep(1_000);
+    await machines.isolate(active);
+    for (const standby of standbys) await standby.cutPort(false);
+    await takeover(scene);
+    replaced.resolve();
+    await slowUpload;
+    await machines.isolate();
+  },
+} as const;
