@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Random } from '../../cluster/testing/sim/random.ts';
+import { Random } from '@rockpool/cluster/testing';
 import { Namespaces } from '../kit/chaos/namespaces.ts';
 import { journey, report, requires, tags } from '../kit/journey.ts';
 import { Devices } from '../kit/mailbox-chaos/devices.ts';
@@ -87,7 +87,10 @@ journey(
       }
       await suffer('lost disk', machines, devices, random);
       for (const name of readdirSync(directory).filter((it) => it.endsWith('node.log')))
-        assert.doesNotMatch(readFileSync(join(directory, name), 'utf8'), /message from another node/);
+        assert.doesNotMatch(
+          readFileSync(join(directory, name), 'utf8'),
+          /message from another node/,
+        );
     });
   },
 );
@@ -95,7 +98,12 @@ journey(
 async function suffer(fault: Fault, machines: Machines, devices: Devices, random: Random) {
   const active = await machines.inStep();
   const standbys = random.shuffled(machines.members.filter((it) => it !== active));
-  await FAULTS[fault]({ machines, devices, active, standbys: standbys as unknown as Scene['standbys'] });
+  await FAULTS[fault]({
+    machines,
+    devices,
+    active,
+    standbys: standbys as unknown as Scene['standbys'],
+  });
   await devices.check(await machines.inStep());
   report(`${fault}: ${devices.acknowledged} puts and drops so far, and none lost`);
 }

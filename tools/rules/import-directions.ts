@@ -141,12 +141,6 @@ const FOLDER_RULES: readonly FolderRule[] = [
   },
   { path: 'server/test', files: ['server'], packages: 'any', node: true },
   {
-    path: 'server/test/mailbox/sim',
-    files: ['server', 'cluster/testing/sim/random.ts'],
-    packages: 'any',
-    node: true,
-  },
-  {
     path: 'server/test/mailbox/contract.test.ts',
     files: ['server', 'clients/core/testing'],
     packages: 'any',
@@ -233,13 +227,8 @@ const FOLDER_RULES: readonly FolderRule[] = [
   },
 
   { path: 'e2e', files: ['e2e', 'tools/longest.ts'], packages: 'any', node: true },
-  // These ask nodes and sign tickets without accounts, and draw their faults as the simulations do.
-  ...['e2e/kit/mailbox-chaos', 'e2e/journeys/mailbox-chaos.ts'].map((path) => ({
-    path,
-    files: ['e2e', 'server/src', 'cluster/testing/sim/random.ts'],
-    packages: 'any' as const,
-    node: true,
-  })),
+  // It asks nodes and signs tickets without any account.
+  { path: 'e2e/kit/mailbox-chaos', files: ['e2e', 'server/src'], packages: 'any', node: true },
   // These give each stored form to the module that reads or writes it. Most of those are not exported.
   ...[
     'e2e/kit/released',

@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { createServer, request } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Random } from '@rockpool/cluster/testing';
 import { decodeCbor, encodeCbor, type Shape, toBase64url } from '@rockpool/protocol';
 import {
   BACKUP_REQUESTS,
@@ -14,7 +15,6 @@ import {
   MAILBOX_REQUESTS,
   type MailboxAnswer,
 } from '@rockpool/protocol/mailbox';
-import type { Random } from '../../../cluster/testing/sim/random.ts';
 import { deriveKeyPair } from '../../../server/src/push/seals.ts';
 import type { Machine, Machines } from './machines.ts';
 
@@ -93,7 +93,10 @@ export class Devices {
         const read = decodeCbor(body, shapes[name].answer as Shape<MailboxAnswer<Name>>, Infinity);
         return read.ok ? read.value : assert.fail(`${box}/${name} is refused`);
       };
-      const { streams } = await ask('look', box === 'mailbox' ? {} : { kinds: ['records', 'file'] });
+      const { streams } = await ask(
+        'look',
+        box === 'mailbox' ? {} : { kinds: ['records', 'file'] },
+      );
       const listed = new Set(streams.map(({ name }) => toBase64url(name)));
       const known = this.#entries.filter((it) => it.box === box && it.isThere !== undefined);
       const wrong = known.filter(({ name, isThere }) => listed.has(toBase64url(name)) !== isThere);
@@ -104,7 +107,10 @@ export class Devices {
       for (let at = 0; at < kept.length; at += READ_AT_ONCE) {
         const some = kept.slice(at, at + READ_AT_ONCE);
         const { items } = await ask('read', { parts: some.map(partOf) });
-        assert.deepEqual(items.map(([, , , data]) => Buffer.from(data)), some.map(({ data }) => data));
+        assert.deepEqual(
+          items.map(([, , , data]) => Buffer.from(data)),
+          some.map(({ data }) => data),
+        );
       }
     }
   }
@@ -119,7 +125,11 @@ export class Devices {
       return this.put(machine, this.#random.pick(this.boxes));
     const entry = this.#random.pick(kept);
     entry.isThere = undefined;
-    return this.#note(entry, false, this.#ask(machine, `${entry.box}/drop`, { parts: [partOf(entry)] }));
+    return this.#note(
+      entry,
+      false,
+      this.#ask(machine, `${entry.box}/drop`, { parts: [partOf(entry)] }),
+    );
   }
 
   async #note(entry: Entry, isThere: boolean, answer: Promise<unknown>): Promise<boolean> {
@@ -140,9 +150,15 @@ export class Devices {
       'content-type': 'application/cbor',
       'content-length': body.length,
     };
-    const sent = request({ socketPath: door, path: `/${path}`, method: 'POST', headers, agent: false });
-    const answer = once(sent, 'response').then(
-      async ([response]) => (response.statusCode === 200 ? await buffer(response) : void response.resume()),
+    const sent = request({
+      socketPath: door,
+      path: `/${path}`,
+      method: 'POST',
+      headers,
+      agent: false,
+    });
+    const answer = once(sent, 'response').then(async ([response]) =>
+      response.statusCode === 200 ? await buffer(response) : void response.resume(),
     );
     const outcome = answer.catch(() => undefined);
     sent.on('error', () => {

@@ -82,7 +82,11 @@ export const FAULTS = {
       const name = (await active.status())?.cluster.self.name ?? '';
       members.push(spare);
       spare.start();
-      await waitUntil('it has joined', TAKEOVER_MS, async () => (await spare.status())?.ready === true);
+      await waitUntil(
+        'it has joined',
+        TAKEOVER_MS,
+        async () => (await spare.status())?.ready === true,
+      );
       assert.match((await spare.rockpool('remove', name)).stdout, /You can delete its data/);
       await active.loseDisk();
       members.splice(members.indexOf(active), 1);

@@ -39,7 +39,13 @@ export class Machine {
     const rockpool = join(this.root, 'bin', 'rockpool.cjs');
     const preload = mutant ? ['--import', join(CLONE, 'tools', 'mutants', 'preload.ts')] : [];
     const lines = {
-      doors: [join(import.meta.dirname, 'doors-main.ts'), this.door, keySocket, MAILBOX_PORT, KEY_PORT],
+      doors: [
+        join(import.meta.dirname, 'doors-main.ts'),
+        this.door,
+        keySocket,
+        MAILBOX_PORT,
+        KEY_PORT,
+      ],
       node: [...preload, rockpool, 'node'],
       mailbox: [
         ...[...preload, rockpool, 'mailbox', `--data=${this.#data}/mailbox`, '--free-min=0'],
@@ -52,7 +58,10 @@ export class Machine {
       if (this.#running.has(part)) continue;
       const log = openSync(join(directory, `${this.address}-${part}.log`), 'a');
       const [command = '', ...args] = [...this.#enter, process.execPath, ...lines[part]];
-      this.#running.set(part, spawn(command, args, { env: this.#env, stdio: ['ignore', log, log] }));
+      this.#running.set(
+        part,
+        spawn(command, args, { env: this.#env, stdio: ['ignore', log, log] }),
+      );
       closeSync(log);
     }
   }
@@ -153,7 +162,12 @@ export class Machines {
   /** Without a machine, all reach each other again. */
   isolate(machine?: Machine): Promise<void> {
     const routes = this.members.flatMap(({ place }) =>
-      machine === undefined ? [] : [{ from: place, to: machine.place }, { from: machine.place, to: place }],
+      machine === undefined
+        ? []
+        : [
+            { from: place, to: machine.place },
+            { from: machine.place, to: place },
+          ],
     );
     return this.network.blockOnly(routes);
   }
@@ -182,7 +196,8 @@ export class Machines {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    for (const it of [...this.members, this.spare]) await it.end('SIGKILL', ['mailbox', 'node', 'doors']);
+    for (const it of [...this.members, this.spare])
+      await it.end('SIGKILL', ['mailbox', 'node', 'doors']);
     await this.network.remove();
   }
 }

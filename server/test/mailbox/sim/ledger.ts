@@ -1,6 +1,6 @@
 // Devices that put and drop mail and objects, and the ledger of what they were told.
 
-import type { Random } from '../../../../cluster/testing/sim/random.ts';
+import type { Random } from '@rockpool/cluster/testing';
 import { Refusal } from '../../../src/mailbox/refusal.ts';
 import { dataKey, encodeItem, itemKey } from '../../../src/mailbox/rows.ts';
 import { expectRefusal, inTurn, type Mailbox } from './machine.ts';

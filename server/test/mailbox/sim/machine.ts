@@ -1,7 +1,7 @@
 // A machine with a node and a mailbox. The mailbox has the real role, feed, follower, replica and journal, over a disk in memory.
 
+import type { Random } from '@rockpool/cluster/testing';
 import { decodeKnownFields, encodeCbor } from '@rockpool/protocol';
-import type { Random } from '../../../../cluster/testing/sim/random.ts';
 import { Journal } from '../../../src/mailbox/backup/journal.ts';
 import { Refusal } from '../../../src/mailbox/refusal.ts';
 import { idIn } from '../../../src/mailbox/rows.ts';

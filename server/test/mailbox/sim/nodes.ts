@@ -2,8 +2,8 @@
 // majority or the lead.
 
 import type { Cluster } from '@rockpool/cluster';
+import type { Random } from '@rockpool/cluster/testing';
 import type { Bytes } from '@rockpool/protocol';
-import type { Random } from '../../../../cluster/testing/sim/random.ts';
 import { MailboxChooser } from '../../../src/mailbox/standby/chooser.ts';
 import { decodeNodeMessage } from '../../../src/node-messages/node-messages.ts';
 import { Process, type Time } from './time.ts';

@@ -3,7 +3,7 @@
 // - a mailbox takes over without an acknowledged change, unless all that have it have been away for a minute, or
 // - after a round the machines differ from the ledger, or do not get in step.
 
-import { Random } from '../../../../cluster/testing/sim/random.ts';
+import { Random } from '@rockpool/cluster/testing';
 import { agrees, type Entry, Ledger } from './ledger.ts';
 import { Machine, type World } from './machine.ts';
 import { Nodes } from './nodes.ts';

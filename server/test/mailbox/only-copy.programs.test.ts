@@ -1,0 +1,52 @@
+// What real nodes and their commands say of copies. The test sends the heartbeats of two mailboxes.
+import { encodeCbor } from '@rockpool/protocol';
+import { until } from '@rockpool/system/testing';
+import t from 'tap';
+import { askingNodes } from '../../src/mailbox/standby/ask-nodes.ts';
+import { runWith } from '../kit/run-command.ts';
+import { TestCluster } from '../kit/test-cluster.ts';
+
+const SECRET = 's'.repeat(32);
+const choice = { term: 3, id: 'here', address: '127.0.0.1:7410' };
+
+t.test('[STBY-7] may-stop and remove wait for the copy, and status shows it', async (t) => {
+  const dir = t.testdir({ secret: SECRET });
+  const cluster = await TestCluster.start(3, { ROCKPOOL_CLUSTER_SECRET_FILE: `${dir}/secret` });
+  const ask = askingNodes([`http://127.0.0.1:${cluster.port('1')}`], SECRET);
+  const position = { term: 3, index: 1 };
+  const beat = (more: object) =>
+    ask(encodeCbor({ ...choice, choice, state: 'well', copiedMs: 1, ...more }), false);
+  let [inStep, standby]: [string[], object] = [[], { copy: { position, percent: 40 } }];
+  const beatBoth = () =>
+    Promise.allSettled([
+      beat({ copy: { position, percent: 0, inStep } }),
+      beat({ id: 'there', address: '192.0.2.1:7410', ...standby }),
+    ]);
+  const beats = setInterval(beatBoth, 200);
+  t.teardown(() => Promise.all([clearInterval(beats), cluster.discard()]));
+  const run = (name: string, ...args: string[]) =>
+    runWith({ stopped: new Promise(() => {}) }, ...args, '--data', cluster.dataDir(name));
+  const says = (words: RegExp) =>
+    until(`status says ${words}`, async () => words.test((await run('2', 'status')).out));
+
+  await says(/192.0.2.1:7410 has copied 40 %\nmail and the backups of pools have one copy, at 127/);
+  t.match(await run('1', 'may-stop'), { code: 1, errors: /40 % are copied.*CLI_ONLY_COPY/ });
+  const interrupted = await runWith({}, 'remove', '3', '--data', cluster.dataDir('1'));
+  t.match(interrupted, { code: 1, errors: /CLI_ONLY_COPY/ });
+  t.match((await run('1', 'status')).out, /^peer 3/m, 'the node is still a member');
+
+  const stopping = run('1', 'may-stop', '--wait');
+  standby = { copy: { position, percent: 70 } };
+  await says(/70 %/);
+  inStep = ['there'];
+  t.match(await stopping, { code: 0, drawn: /% are copied/ });
+  await says(/has a whole copy/);
+  t.notMatch((await run('1', 'status')).out, /one copy/);
+
+  [inStep, standby] = [[], {}];
+  await says(/192.0.2.1:7410 answers\nmail and the backups of pools have one copy/);
+  t.equal((await run('1', 'may-stop')).code, 0, 'a standby of 0.4.0 will never have the mail');
+  const { code, out } = await run('1', 'remove', '3');
+  t.equal(code, 0);
+  t.match(out, /has left the cluster. Keep its data: /);
+});
