@@ -6,15 +6,24 @@ import { decodeKnownFields } from '@rockpool/protocol';
 import { MAILBOX_PATH, mailboxInfoShape } from '@rockpool/protocol/mailbox';
 import type { Finding } from '../findings/finding.ts';
 import type { Place } from '../health/ask-front-door.ts';
-import { INSTANCE_HEADER } from '../observability/service-health.ts';
+import { INSTANCE_HEADER, VERSIONS_HEADER } from '../observability/service-health.ts';
 import { joinWithAnd } from '../phrases.ts';
 
 const TIMEOUT_MS = 5000;
 const ANSWER_BYTES_MAX = 1024;
 
+const KEPT_VERSIONS: Finding = {
+  check: 'mailbox',
+  tone: 'bad',
+  words: 'the bucket of the backups keeps versions, so what people delete stays there',
+  remedy:
+    'Suspend its versioning, and delete the former versions (docs/operating/pool-backups.md).',
+};
+
 interface Answer {
   readonly status?: number | undefined;
   readonly instance?: string | string[] | undefined;
+  readonly keepsVersions?: boolean;
   readonly body: Uint8Array;
 }
 
@@ -45,7 +54,8 @@ export async function mailboxFindings(
   const worst = verdicts.find(({ remedy }) => remedy !== undefined) ?? verdicts[0];
   if (worst === undefined) return [];
   const { state: _, ...said } = worst;
-  return [{ check, tone: said.remedy === undefined ? 'good' : 'bad', ...said }];
+  const versions = answers.some((it) => it.keepsVersions) ? [KEPT_VERSIONS] : [];
+  return [{ check, tone: said.remedy === undefined ? 'good' : 'bad', ...said }, ...versions];
 }
 
 function ask({ address, port, hostname }: Place, ca: string | undefined): Promise<Answer> {
@@ -59,7 +69,8 @@ function ask({ address, port, hostname }: Place, ca: string | undefined): Promis
         body = Buffer.concat([body, chunk]);
         if (body.length > ANSWER_BYTES_MAX) response.destroy();
       });
-      response.on('close', () => resolve({ status, instance: headers[INSTANCE_HEADER], body }));
+      const [instance, keepsVersions] = [headers[INSTANCE_HEADER], VERSIONS_HEADER in headers];
+      response.on('close', () => resolve({ status, instance, keepsVersions, body }));
     }).on('error', () => resolve({ body: Buffer.of() }));
   });
 }

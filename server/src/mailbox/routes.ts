@@ -18,7 +18,7 @@ import {
 } from '@rockpool/protocol/mailbox';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { RateLimitName, RateLimits } from '../limits/rate-limits.ts';
-import { INSTANCE_HEADER } from '../observability/service-health.ts';
+import { INSTANCE_HEADER, VERSIONS_HEADER } from '../observability/service-health.ts';
 import { acceptOnlyCbor } from '../push/cbor-routes.ts';
 import { CBOR_TYPE } from '../push/signers.ts';
 import type { Backups } from './backup/backups.ts';
@@ -170,6 +170,7 @@ export async function mailboxRoutes(app: FastifyInstance, parts: RouteParts): Pr
     const { usedPercent } = keeper;
     const backup = backups && { usedPercent: backups.usedPercent, up: Number(backups.isUp) };
     const info = { v: 1, fileBytesMax, usedPercent, ...(backup && { backup }) };
+    if (backups?.keepsVersions) reply.header(VERSIONS_HEADER, 'kept');
     return send(reply.header(INSTANCE_HEADER, instance), info);
   });
   if (backups) backupRoutes(app, parts, backups);

@@ -2,6 +2,8 @@
 
 /** Differs for each running mailbox, so that `rockpool doctor` notices two under one host name. */
 export const INSTANCE_HEADER = 'rockpool-mailbox';
+/** A mailbox sends it while its bucket keeps versions. Only operators need that, so it is not in the devices' answer. */
+export const VERSIONS_HEADER = 'rockpool-bucket-versions';
 
 export interface ServiceHealth {
   readonly kind: 'front-door' | 'certificate' | 'stun' | 'relay' | 'mailbox' | 'standby';

@@ -37,6 +37,7 @@ export class Backups {
   readonly journal: Journal | undefined;
   /** Objects that were found missing or damaged. */
   damaged = 0;
+  keepsVersions = false;
   readonly #options: Options;
   readonly #host: PoolHost & { readonly objects: Objects };
   readonly #pools = new Map<string, PoolBackup>();
@@ -224,6 +225,7 @@ export class Backups {
       // A sweep that erases nothing never waits, and would hold up all requests.
       await new Promise(setImmediate);
     }
+    this.keepsVersions = (await this.#host.objects.keepsVersions?.()) ?? false;
   }
 
   /** Reads the index of one pool, or of all. Resolves with the number of objects that it does not know. */

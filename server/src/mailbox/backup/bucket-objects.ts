@@ -2,6 +2,7 @@
 
 import {
   DeleteObjectCommand,
+  GetBucketVersioningCommand,
   GetObjectCommand,
   ListObjectsV2Command,
   NoSuchKey,
@@ -69,6 +70,12 @@ export function bucketObjects(
       await ask((how) => client.send(new DeleteObjectCommand(at(name)), how));
     },
     freeBytes: () => page('', 1).then(() => Infinity),
+    keepsVersions: () =>
+      ask((how) => client.send(new GetBucketVersioningCommand({ Bucket }), how)).then(
+        ({ Status }) => Status === 'Enabled',
+        // Some providers lack this request, and the key need not be allowed to make it.
+        () => false,
+      ),
     close() {
       closed.abort();
       client.destroy();

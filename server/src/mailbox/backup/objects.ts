@@ -16,6 +16,8 @@ export interface Objects {
   remove(name: string): Promise<void>;
   /** Rejects if the store cannot be reached. */
   freeBytes(): Promise<number>;
+  /** Whether removed objects stay as former versions. It never rejects. */
+  keepsVersions?(): Promise<boolean>;
   close?(): void;
 }
 
