@@ -4,6 +4,7 @@ import { missingBrowser } from '../transfer/measured-browser.ts';
 import { mailboxDownloads, plainDownloads } from './downloads.ts';
 import { handOverTimes } from './hand-over.ts';
 import { pageTimes } from './page-times.ts';
+import { timesOnMachines } from './replication.ts';
 import { senderCost } from './sender-cost.ts';
 
 export const mailboxBench: Bench = {
@@ -28,11 +29,22 @@ export const mailboxBench: Bench = {
         description: "one GET with Node's https, to a file",
         measure: plainDownloads,
       },
+      {
+        key: 'oneMachine',
+        description: 'a node and its mailbox, for a text from Chromium',
+        measure: () => timesOnMachines(1),
+      },
+      {
+        key: 'threeMachines',
+        description: 'the same with three nodes, an active mailbox and two standbys',
+        measure: () => timesOnMachines(3),
+      },
     ];
   },
   defaultRounds: 1,
   ratios: [
     { key: 'download', figure: 'downloadMiBPerSecond', peer: 'https' },
     { key: 'loopbackDownload', figure: 'loopbackMiBPerSecond', peer: 'https' },
+    { key: 'replicatedLeave', figure: 'depositMs', of: 'threeMachines', peer: 'oneMachine' },
   ],
 };

@@ -31,14 +31,19 @@ export async function pageTimes(): Promise<Sample> {
   await reader.open(address);
   const catchUpMs = await reader.page.evaluate(() => globalThis.openedMs);
 
+  const { median, max } = await depositTimes(reader, 'answer');
+  return { depositMs: median, slowestDepositMs: max, catchUpMs };
+}
+
+/** No earlier text of the page may begin with `word`. */
+export async function depositTimes(writer: Person, word: string) {
   const times: number[] = [];
   for (let at = 0; at < DEPOSITS; at++) {
-    await reader.messageField.fill(`answer ${at}`);
+    await writer.messageField.fill(`${word} ${at}`);
     await sleep(PAUSE_MS);
-    times.push(await reader.button('Send').evaluate(pressAndWait, `answer ${at}`));
+    times.push(await writer.button('Send').evaluate(pressAndWait, `${word} ${at}`));
   }
-  const { median, max } = spreadOf(times);
-  return { depositMs: median, slowestDepositMs: max, catchUpMs };
+  return spreadOf(times);
 }
 
 /** Runs in the page, before its scripts. The list draws only some rows, but each says how many there are. */

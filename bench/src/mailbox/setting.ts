@@ -11,17 +11,23 @@ import { Child } from '../harness/child.ts';
 import { EngineDevice, succeed } from './engine-device.ts';
 import type { Link } from './link-main.ts';
 
+type Servers = Pick<RunningCluster, 'origin' | 'firstAdminLink'>;
 export type Setting = Awaited<ReturnType<typeof startSetting>>;
 
 /** `running` ends all of it. */
-export async function startSetting(
+export function startSetting(running: AsyncDisposableStack, env: Record<string, string> = {}) {
+  return settingAround(running, async () =>
+    running.adopt(await RunningCluster.start({ nodes: 1, env }), (it) => it.discard()),
+  );
+}
+
+export async function settingAround<Cluster extends Servers>(
   running: AsyncDisposableStack,
-  env: Record<string, string> = {},
+  startCluster: (directory: string) => Promise<Cluster>,
 ) {
   const directory = await mkdtemp(join(tmpdir(), 'rockpool-bench-'));
   running.defer(() => rm(directory, { recursive: true, force: true, maxRetries: 5 }));
-  const cluster = await RunningCluster.start({ nodes: 1, env });
-  running.defer(() => cluster.discard());
+  const cluster = await startCluster(directory);
   const args = [join(import.meta.dirname, 'link-main.ts')];
   const child = await Child.start({ command: process.execPath, args, servesCalls: true });
   running.defer(() => child.stop());
@@ -39,7 +45,10 @@ export async function startSetting(
 }
 
 /** The owner of a pool whose mailbox is on, and an invite to it. */
-export async function ownerWithMailbox({ cluster, device }: Setting) {
+export async function ownerWithMailbox({
+  cluster,
+  device,
+}: Pick<Setting, 'device'> & { cluster: Servers }) {
   const owner = await device('owner');
   await owner.createAccount(await cluster.firstAdminLink());
   const { poolId } = succeed(await owner.rockpool.createPool('Harbour'));

@@ -76,7 +76,10 @@ export interface NodeSettings {
   readonly metricsPort?: number;
 }
 
-export async function startNode(settings: NodeSettings): Promise<Child> {
+export async function startNode(
+  settings: NodeSettings,
+  environment: Record<string, string> = {},
+): Promise<Child> {
   const { data, port, peerPort, peerHost = LOOPBACK, metricsPort = await freeTcpPort() } = settings;
   return Child.start({
     command: process.execPath,
@@ -92,6 +95,7 @@ export async function startNode(settings: NodeSettings): Promise<Child> {
       ROCKPOOL_METRICS_PORT: String(metricsPort),
       ROCKPOOL_STUN_ADDRESS: LOOPBACK,
       ROCKPOOL_STUN_PORT: String(await freeUdpPort()),
+      ...environment,
     },
   });
 }
