@@ -79,7 +79,7 @@ x-forming: &forming
 x-alerts: &alerts
   ALERT_WEBHOOK: ${ROCKPOOL_ALERT_WEBHOOK:-}
 
-# Where node 1 writes a backup every day: a volume, or a folder of this machine that user 1000 may write to.
+# Where node 1 and the mailbox write their backups: a volume, or a folder of this machine that user 1000 may write to.
 x-backup: &backup
   ROCKPOOL_BACKUP_DIR: ${ROCKPOOL_BACKUP_DIR:-}
 
@@ -362,13 +362,14 @@ services:
     command: [--nodes, "http://node-1:8080,http://node-2:8080,http://node-3:8080"]
     environment:
       <<: *mailbox
+      ROCKPOOL_BACKUP_DIR: /backups
       ROCKPOOL_TRUSTED_PROXIES: uniquelocal,${ROCKPOOL_TRUSTED_PROXIES:-}
       ROCKPOOL_LOG_FORMAT: ${ROCKPOOL_LOG_FORMAT:-}
       ROCKPOOL_LOG_LEVEL: ${ROCKPOOL_LOG_LEVEL:-}
     depends_on:
       init: { condition: service_completed_successfully }
     networks: { front: {}, bucket: {} }
-    volumes: [mailbox:/data, settings:/settings:ro]
+    volumes: [mailbox:/data, settings:/settings:ro, "${ROCKPOOL_BACKUP_DIR:-backups}:/backups"]
 
   # Makes `docker compose up` fail for refused settings, once the services above run.
   settings-accepted:

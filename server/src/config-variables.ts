@@ -29,7 +29,10 @@ export const VARIABLES = {
     '32',
     'MB to reserve on that disk, which are released when it is full',
   ),
-  ROCKPOOL_BACKUP_DIR: variable('', 'folder for a backup every day, if this node is to make them'),
+  ROCKPOOL_BACKUP_DIR: variable(
+    '',
+    'folder for a backup every day, if this node is to make them. A mailbox copies the backups of pools into it',
+  ),
   ROCKPOOL_BACKUP_KEY: variable(
     '',
     'public key that encrypts all backups (from rockpool backup --new-key), or none',

@@ -58,6 +58,10 @@ export const OPERATOR_ERRORS = {
     'Check the free space and who may write there.',
   ),
   CLI_BACKUP_UNREADABLE: entry('The backup cannot be read.'),
+  CLI_BACKUP_POOLS: entry(
+    'The copy of the backups of pools is damaged or incomplete, or could not be restored.',
+    'See docs/operating/pool-backups.md, "Copy and restore".',
+  ),
   CLI_BACKUP_KEY: entry('The secret key of an encrypted backup is missing or wrong.'),
   CLI_RECOVER_UNCONFIRMED: entry('The recovery, which can lose data, was not confirmed.'),
   CLI_NO_TERMINAL: entry(

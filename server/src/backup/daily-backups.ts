@@ -16,6 +16,7 @@ import {
   outdated,
 } from './backup-names.ts';
 import type { ClusterBackupKey } from './cluster-backup-key.ts';
+import { MIRROR_FAULT_FILE, mirrorFault, STILL_COPYING } from './mirror-names.ts';
 
 const CHECK_EVERY_MS = 15_000;
 const WAIT_FOR_READY_MS = 5000;
@@ -63,6 +64,8 @@ export class DailyBackups {
   #written: BackupContents | undefined;
   #behindSinceMs: number | undefined;
   #failure: string | undefined;
+  /** Why the mailbox's copy of the backups of pools in the folder is not complete. */
+  #mirror: { readonly fault: string; readonly sinceMs: number } | undefined;
   #timer: NodeJS.Timeout | undefined;
   #running: Promise<void> = Promise.resolve();
   #isStopped = false;
@@ -73,12 +76,15 @@ export class DailyBackups {
   }
 
   get state(): BackupState {
+    const { fault, sinceMs } = this.#mirror ?? {};
+    const behindSinceMs = sinceMs ?? this.#behindSinceMs;
+    const failure = this.#failure ?? (fault === STILL_COPYING ? undefined : fault);
     return {
       directory: this.#options.directory,
       ...(this.#newestMs === undefined ? {} : { newestMs: this.#newestMs }),
       ...(this.#written && { accounts: this.#written.accounts, pools: this.#written.pools }),
-      ...(this.#behindSinceMs === undefined ? {} : { behindSinceMs: this.#behindSinceMs }),
-      ...(this.#failure === undefined ? {} : { failure: this.#failure }),
+      ...(behindSinceMs === undefined ? {} : { behindSinceMs }),
+      ...(failure === undefined ? {} : { failure }),
     };
   }
 
@@ -151,11 +157,14 @@ export class DailyBackups {
     this.#timer = setTimeout(() => this.start(), isReady ? pauseMs : WAIT_FOR_READY_MS);
   }
 
-  /** The backups in the folder, newest first. Notes when the newest one was made. */
+  /** The backups in the folder, newest first. Notes when the newest one was made, and what the mailbox says of its copy. */
   async #list(today: number): Promise<readonly Listed[]> {
-    const { cluster, directory } = this.#options;
+    const { cluster, directory, nowMs } = this.#options;
+    const names = await readdir(directory);
+    const fault = names.includes(MIRROR_FAULT_FILE) ? await mirrorFault(directory) : undefined;
+    this.#mirror = fault ? { fault, sinceMs: this.#mirror?.sinceMs ?? nowMs() } : undefined;
     const found: Listed[] = [];
-    for (const backup of dailyBackupsOf(cluster.identity.realm, await readdir(directory))) {
+    for (const backup of dailyBackupsOf(cluster.identity.realm, names)) {
       try {
         found.push({ ...backup, madeMs: (await stat(join(directory, backup.name))).mtimeMs });
       } catch (error) {

@@ -18,7 +18,7 @@ export const mailboxCommand = command({
   options: MAILBOX_OPTIONS,
   notes: [
     'The proxy must send /mailbox and /mailbox/* to it. It can read no item (docs/operating/mailbox-server.md).',
-    'Only the backups of pools are worth a copy (docs/operating/pool-backups.md).',
+    'With ROCKPOOL_BACKUP_DIR it keeps a copy of the backups of pools in that folder (docs/operating/pool-backups.md).',
     `Sizes may have a unit, as in 20GB. They also have variables, such as ${MAILBOX_VARIABLES['pool-quota']} for --pool-quota.`,
   ].join('\n'),
   async run({ env, terminal, stopped, options }) {

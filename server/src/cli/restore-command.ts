@@ -1,7 +1,7 @@
-// `rockpool restore`: creates a new cluster from a backup, in empty directories.
+// `rockpool restore`: creates a new cluster from a backup, in empty directories, and brings back the backups of pools.
 
-import { resolve } from 'node:path';
-import { command, UsageError } from '@rockpool/cli';
+import { dirname, join, resolve } from 'node:path';
+import { command, type Environment, UsageError } from '@rockpool/cli';
 import { restoreCluster } from '@rockpool/cluster';
 import { LEVEL } from '@rockpool/protocol';
 import { keepBackupKey } from '../backup/cluster-backup-key.ts';
@@ -27,7 +27,10 @@ export const restoreCommand = command({
     grace: GRACE_OPTION,
     key: KEY_OPTION,
   },
-  notes: 'Stop every node of the former cluster first, and never start one again.',
+  notes: [
+    'Stop every node of the former cluster first, and never start one again.',
+    'The single container also restores the folder pool-backups beside FILE. With that folder as FILE, only the backups of pools are restored, into the stopped mailbox in --data.',
+  ].join('\n'),
   async run({ env, terminal, options: values, positionals }) {
     const graceMs = readGrace(values.grace);
     const [name, ...more] = positionals;
@@ -39,6 +42,16 @@ export const restoreCommand = command({
     const dataDirs = nodes.map((node) => (single ? data : nodeDirectory(data, node.name)));
     const progress = new BackupProgress(terminal);
     const file = resolve(name);
+    // Loaded here because the other commands do not need it.
+    const { isMirror, mirrorIn, restoreLine, restoreMirror } = await import(
+      './mirrored-backups.ts'
+    );
+    const mailbox = mailboxBeside(env, data);
+    if (isMirror(file)) {
+      if (mailbox === undefined && values.data === undefined)
+        throw new UsageError('--data must name the directory of the mailbox');
+      return restoreMirror({ env, terminal }, file, mailbox ?? data);
+    }
     try {
       const { read, publicKey } = await openBackup(file, {
         file: values.key,
@@ -56,11 +69,24 @@ export const restoreCommand = command({
       progress.clear();
       terminal.out(`Made cluster ${clusterId} of ${countOf(nodes)} in ${data} from ${file}.`);
       if (graceMs > 0) terminal.error(graceMessage(graceMs));
-      return 0;
     } catch (error) {
       progress.clear();
       terminal.error(readFailure(error, file));
       return 1;
     }
+    const mirror = mirrorIn(dirname(file), env['ROCKPOOL_BACKUP_DIR']);
+    if (mirror && mailbox) return restoreMirror({ env, terminal }, mirror, mailbox);
+    terminal.error(
+      mirror === undefined
+        ? 'No backups of pools lie beside the file, so no messages or files were restored. Those that the mailbox or a device has kept stay.'
+        : `If the mailbox has lost its data too, stop it and run:\n  ${restoreLine(mirror, 'MAILBOX_DIR')}`,
+    );
+    return 0;
   },
 });
+
+/** Only an all-in-one machine knows where the mailbox of its node is. */
+function mailboxBeside(env: Environment, data: string): string | undefined {
+  const isOwn = env['STARTED_BY'] === 'rockpool-up' && env['ROCKPOOL_DATA'] === data;
+  return isOwn ? join(dirname(data), 'mailbox') : undefined;
+}

@@ -1,7 +1,7 @@
 // `rockpool verify`: checks a backup for damage.
 
 import { stat } from 'node:fs/promises';
-import { resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { command, UsageError } from '@rockpool/cli';
 import { NodeError } from '@rockpool/cluster';
 import { contentsText, readContents } from '../backup/backup-contents.ts';
@@ -22,6 +22,7 @@ export const verifyCommand = command({
   options: {
     key: KEY_OPTION,
   },
+  notes: 'It also checks the folder pool-backups beside FILE. FILE may be that folder itself.',
   async run({ terminal, options: values, positionals }) {
     const [name, ...more] = positionals;
     if (name === undefined || more.length > 0)
@@ -29,6 +30,9 @@ export const verifyCommand = command({
     const path = resolve(name);
     const progress = new BackupProgress(terminal);
     try {
+      // Loaded here because the other commands do not need it.
+      const { isMirror, mirrorIn, verifyMirror } = await import('./mirrored-backups.ts');
+      if (isMirror(path)) return await verifyMirror(terminal, path);
       const { size } = await stat(path);
       const { read } = await openBackup(path, { file: values.key, input: terminal.input });
       const { head, rows, bytes, ...counts } = await readContents(read(), (done) => {
@@ -43,6 +47,9 @@ export const verifyCommand = command({
         terminal.out(`${kind} ${group}  index ${base.index}, term ${base.term}`);
       }
       terminal.out(contentsText(counts));
+      const mirror = mirrorIn(dirname(path));
+      if (mirror !== undefined) return await verifyMirror(terminal, mirror);
+      terminal.error('No backups of pools lie beside it, so it restores no messages or files.');
       return 0;
     } catch (error) {
       progress.clear();

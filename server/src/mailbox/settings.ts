@@ -41,6 +41,8 @@ export interface BackupSettings {
 export interface MailboxSettings {
   /** Without it, it keeps no backups of pools. */
   readonly backup?: BackupSettings | undefined;
+  /** The folder of the daily backups, which gets a copy of the backups of pools. */
+  readonly backupDir?: string | undefined;
   readonly dataDir: string;
   readonly nodes: readonly string[];
   readonly http: ListenAddress;
@@ -155,7 +157,9 @@ type Options = OptionValues<typeof MAILBOX_OPTIONS>;
 export function readMailboxSettings(options: Options, env: Environment): MailboxSettings {
   if (!options.data) throw new UsageError('--data must name a directory for the items');
   const address = valid('--address', parseAddress(options.address));
+  const backupDir = variableIn(env, 'ROCKPOOL_BACKUP_DIR');
   return {
+    backupDir: backupDir && valid('ROCKPOOL_BACKUP_DIR', parsePath(backupDir)),
     dataDir: valid('--data', parsePath(options.data)),
     nodes: readNodes(options.nodes ?? ''),
     http: { address, port: valid('--port', parsePort(options.port)) },

@@ -10,6 +10,7 @@ import { LOOKUP_EVERY_MS, MachineAddresses } from '../neighbours/machine-address
 import { VISITOR_HEADER } from '../neighbours/other-machines.ts';
 import { listenMetrics } from '../observability/metrics-listener.ts';
 import { Backups } from './backup/backups.ts';
+import { Mirror } from './backup/mirror.ts';
 import { MailboxMetrics } from './metrics.ts';
 import { COUNTS_MAX } from './requests.ts';
 import { mailboxRoutes } from './routes.ts';
@@ -123,7 +124,8 @@ async function startBackups(
   const { backup, freeBytesMin, nowMs = Date.now } = options;
   if (backup === undefined) return undefined;
   const hasStandbys = options.peer !== undefined;
-  const backups = await Backups.open({ ...backup, freeBytesMin, log, nowMs, hasStandbys });
+  const mirror = Mirror.of({ ...options, log });
+  const backups = await Backups.open({ ...backup, freeBytesMin, log, nowMs, hasStandbys, mirror });
   metrics.observeBackups(backups, backup.quotaBytes);
   if (!hasStandbys) await backups.resume();
   return backups;

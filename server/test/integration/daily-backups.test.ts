@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { mkdir, readdir, readFile, stat, utimes, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rm, stat, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { COMMAND_PATH } from '@rockpool/cli';
@@ -9,6 +9,7 @@ import t from 'tap';
 import { backupFailure } from '../../src/backup/backup-file.ts';
 import { dailyName, dayOf } from '../../src/backup/backup-names.ts';
 import { DailyBackups } from '../../src/backup/daily-backups.ts';
+import { MIRROR_FAULT_FILE, STILL_COPYING } from '../../src/backup/mirror-names.ts';
 import { run } from '../kit/run-command.ts';
 import { ORIGIN, TestCluster } from '../kit/test-cluster.ts';
 
@@ -193,3 +194,18 @@ t.test(
     t.match(await run('verify', daily), { out: /^1 account, 0 pools$/m });
   },
 );
+
+t.test('a backup is not called fine while the mailbox has not copied its part', async (t) => {
+  const directory = t.testdir();
+  const { backups } = backupsOf(directory, Date.now, [bytes]);
+  const stateWith = async (fault?: string) => {
+    const file = join(directory, MIRROR_FAULT_FILE);
+    await (fault === undefined ? rm(file) : writeFile(file, fault));
+    await backups.check();
+    return [backups.state.failure, backups.state.behindSinceMs !== undefined];
+  };
+  t.same(await stateWith(STILL_COPYING), [undefined, true]);
+  t.same(await stateWith('No room.'), ['No room.', true]);
+  t.match(await stateWith(''), [/log of the mailbox/, true]);
+  t.same(await stateWith(), [undefined, false]);
+});

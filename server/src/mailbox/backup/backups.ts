@@ -11,6 +11,7 @@ import { type Asker, BACKUP_READ_ITEMS_MAX, chooseToRead, hex } from '../request
 import type { BackupSettings } from '../settings.ts';
 import type { StoreOptions } from '../store.ts';
 import { Journal } from './journal.ts';
+import type { Mirror } from './mirror.ts';
 import { parseName, ROOT, withoutNames } from './names.ts';
 import { DirectoryObjects, type Objects } from './objects.ts';
 import { type Item, PoolBackup, type PoolHost } from './pool-backup.ts';
@@ -29,6 +30,7 @@ const FREE_SHARES = { file: 2, records: 1, key: 0.75, person: 0.75, values: 0.75
 interface Options extends BackupSettings, Pick<StoreOptions, 'log' | 'nowMs'> {
   readonly freeBytesMin: number;
   readonly hasStandbys?: boolean;
+  readonly mirror?: Mirror | undefined;
 }
 
 export class Backups {
@@ -70,11 +72,11 @@ export class Backups {
   /** Requests are refused until `resume` has read the index. */
   static async open(options: Options): Promise<Backups> {
     const { place, hasStandbys, freeBytesMin } = options;
-    if (typeof place === 'string')
-      return new Backups(
-        options,
-        hasStandbys ? new Journal(place, freeBytesMin) : new DirectoryObjects(place),
-      );
+    if (typeof place === 'string') {
+      const objects = hasStandbys ? new Journal(place, freeBytesMin) : new DirectoryObjects(place);
+      options.mirror?.follow(objects);
+      return new Backups(options, objects);
+    }
     // Loaded here because the client of S3 is large.
     return new Backups(options, (await import('./bucket-objects.ts')).bucketObjects(place));
   }
@@ -208,6 +210,7 @@ export class Backups {
     clearTimeout(this.#timer);
     this.#host.objects.close?.();
     await this.#sweeping;
+    await this.#options.mirror?.close();
   }
 
   async #sweep(): Promise<void> {

@@ -28,10 +28,12 @@ export class DirectoryObjects implements Objects {
   readonly #changes = new ConcurrencyLimit(CHANGES_AT_ONCE_MAX);
   readonly #reads = new ConcurrencyLimit(READS_AT_ONCE_MAX);
   /** The same few names serve all writes, so that what a crash leaves there is overwritten. */
-  readonly #drafts = Array.from({ length: CHANGES_AT_ONCE_MAX }, (_, at) => `${at}.tmp`);
+  readonly #drafts: string[];
 
-  constructor(dir: string) {
+  /** `writer` keeps the drafts of several programs apart. */
+  constructor(dir: string, writer = '') {
     this.#dir = resolve(dir);
+    this.#drafts = Array.from({ length: CHANGES_AT_ONCE_MAX }, (_, at) => `${writer}${at}.tmp`);
   }
 
   async *list(prefix: string): AsyncIterable<string> {

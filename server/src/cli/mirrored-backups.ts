@@ -1,0 +1,102 @@
+// The part of `rockpool verify` and `rockpool restore` that reads a mailbox's copy of the backups of pools.
+
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { Environment, Terminal } from '@rockpool/cli';
+import { MIRROR_FOLDER, mirrorFault } from '../backup/mirror-names.ts';
+import { isIntact, putIfRoom } from '../mailbox/backup/mirror.ts';
+import { parseName, ROOT, withoutNames } from '../mailbox/backup/names.ts';
+import { DirectoryObjects } from '../mailbox/backup/objects.ts';
+import { readMailboxSizes } from '../mailbox/settings.ts';
+import { operatorMessage } from '../operator-errors.ts';
+import { BackupProgress, sizeOf } from './backup-progress.ts';
+
+const DAMAGED_NAMED_MAX = 10;
+/** Of `freeBytesMin`. A store fills its disk down to this. */
+const FREE_SHARE = 0.75;
+
+export function isMirror(path: string): boolean {
+  return existsSync(join(path, ROOT));
+}
+
+/** The first mirror in these folders of backups. */
+export function mirrorIn(...folders: readonly (string | undefined)[]): string | undefined {
+  return folders.flatMap((it) => (it ? join(it, MIRROR_FOLDER) : [])).find(isMirror);
+}
+
+/** Resolves to the exit code. */
+export async function verifyMirror(terminal: Terminal, mirror: string): Promise<number> {
+  const { contents, faults } = await readMirror(terminal, mirror, 'verifying');
+  terminal.out(`${mirror} has ${contents}`);
+  if (faults.length === 0) return 0;
+  terminal.error(operatorMessage('CLI_BACKUP_POOLS', faults.join('\n')));
+  return 1;
+}
+
+/** Adds what the store of the mailbox in `data` lacks. Resolves to the exit code. Damage must not keep the rest from starting. */
+export async function restoreMirror(
+  { env, terminal }: { readonly env: Environment; readonly terminal: Terminal },
+  mirror: string,
+  data: string,
+): Promise<number> {
+  try {
+    const { backup, freeBytesMin } = readMailboxSizes(env, { data });
+    if (typeof backup?.place !== 'string') {
+      terminal.error(
+        `${mirror} was left out, because the mailbox keeps no backups in a directory.`,
+      );
+      return 0;
+    }
+    const store = new DirectoryObjects(backup.place);
+    const add = async (name: string, bytes: Uint8Array) => {
+      const present = await store.get(name);
+      if (present === undefined || !isIntact(name, present))
+        await putIfRoom(store, name, bytes, FREE_SHARE * freeBytesMin);
+    };
+    const { contents, faults } = await readMirror(terminal, mirror, 'restoring', add);
+    terminal.out(`Restored ${contents} into ${backup.place}.`);
+    if (faults.length > 0) terminal.error(faults.join('\n'));
+    return 0;
+  } catch (error) {
+    const words = `The backups of pools were not all restored (${withoutNames(error)}). Mend that, and go on with:\n  ${restoreLine(mirror, data)}`;
+    terminal.error(operatorMessage('CLI_BACKUP_POOLS', words));
+    return 1;
+  }
+}
+
+export function restoreLine(mirror: string, data: string): string {
+  return `rockpool restore ${mirror} --data ${data}`;
+}
+
+async function readMirror(
+  terminal: Terminal,
+  mirror: string,
+  what: string,
+  take?: (name: string, data: Uint8Array) => Promise<void>,
+) {
+  const [objects, progress] = [new DirectoryObjects(mirror), new BackupProgress(terminal)];
+  const named: string[] = [];
+  let [count, bytes, damaged] = [0, 0, 0];
+  try {
+    for await (const name of objects.list(ROOT)) {
+      // A running mailbox may have erased it since it was listed.
+      const data = parseName(name) && (await objects.get(name));
+      if (data === undefined) continue;
+      if (isIntact(name, data)) {
+        await take?.(name, data);
+        [count, bytes] = [count + 1, bytes + data.length];
+        progress.show(what, bytes);
+      } else if (damaged++ < DAMAGED_NAMED_MAX) named.push(`  ${join(mirror, name)}`);
+    }
+  } finally {
+    progress.clear();
+  }
+  const fault = await mirrorFault(dirname(mirror));
+  return {
+    contents: `${count} ${count === 1 ? 'object' : 'objects'} (${sizeOf(bytes)}) of the backups of pools`,
+    faults: [
+      ...(fault === undefined ? [] : [`${mirror} is not complete. ${fault}`]),
+      ...(damaged === 0 ? [] : [`Damaged objects: ${damaged}, such as`, ...named]),
+    ],
+  };
+}
