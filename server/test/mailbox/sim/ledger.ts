@@ -27,7 +27,8 @@ export class Ledger {
   }
 
   /** Resolves to the entry if the mailbox has acknowledged its change. */
-  async request(mailbox: Mailbox): Promise<Entry | undefined> {
+  async request(mailbox: Mailbox, uploadMs = 0): Promise<Entry | undefined> {
+    if (uploadMs > 0) await mailbox.process.sleep(uploadMs);
     const kept = this.entries.filter(({ isThere }) => isThere);
     const isPut = !this.#random.chance(kept.length / KEPT_MAX / 2);
     const kind = this.#random.pick(['records', 'file', 'object'] as const);

@@ -80,9 +80,9 @@ export class Simulation implements World {
     this.#failure ??= [said, ...this.#notes.slice(-NOTES_SHOWN)].join('\n');
   }
 
-  #request({ mailbox }: Machine): void {
+  #request({ mailbox }: Machine, uploadMs = 0): void {
     if (!mailbox?.process.runs || mailbox.role.target !== 'here') return;
-    void this.#ledger.request(mailbox).then((entry) => {
+    void this.#ledger.request(mailbox, uploadMs).then((entry) => {
       if (entry === undefined) return;
       this.#answeredMs = this.time.nowMs;
       this.counts.acknowledged += 1;
@@ -115,16 +115,20 @@ export class Simulation implements World {
     const fault = random.pick<Fault>([
       ...PASSING,
       'pause',
+      'isolate',
       ...(mayLoseDisk ? (['disk', 'replace'] as const) : []),
     ]);
-    this.#request(active);
+    // Only an absence of over a minute makes a standby take over that was not in step.
+    const isLong = random.chance(heals.length === 2 ? 0.6 : 0.2);
+    const awayMs = isLong ? random.between(50_000, 120_000) : random.exponential(10_000);
+    // These requests are let in before the fault, and their bodies arrive during it.
+    for (const share of [0, 0.3, 0.9, 0.95, 1]) this.#request(active, share * awayMs);
     await time.pass(random.between(0, 20));
     const healActive = this.#strike(active, fault);
     if (random.chance(0.15)) {
       for (const heal of heals.splice(0)) heal();
       for (const machine of standbys) heals.push(this.#strike(machine, 'power'));
     }
-    const awayMs = random.pick([2_000, 8_000, 20_000, 100_000]) * random.rate(0.5, 1.2);
     time.after(awayMs, healActive);
     for (const heal of heals) time.after(random.between(0, 20_000), heal);
     await time.pass(Math.max(awayMs, 20_000) + 1);
