@@ -26,10 +26,21 @@ export const positionShape = map({ term: uint(), index: uint() });
 export type Position = ShapeType<typeof positionShape>;
 export const NO_POSITION: Position = { term: 0, index: 0 };
 
-/** `percent`: how far a standby has compared. `inStep`: the standbys of the active mailbox. `needsLeader`: the leader must hear this before the answer. */
+/**
+ * The mailboxes that have all that was acknowledged: the active one and the standbys in step. `since` is the position at which it
+ * began to serve, and `count` numbers its reports from then on.
+ */
+export const holdersShape = map({
+  since: positionShape,
+  count: uint(),
+  ids: array(mailbox.id, MAILBOXES_MAX),
+});
+export type Holders = ShapeType<typeof holdersShape>;
+
+/** `percent`: how far a standby has compared. `needsLeader`: the leader must hear this heartbeat before it is answered. */
 const copyShape = map(
   { position: positionShape, percent: uint(100) },
-  { inStep: array(mailbox.id, MAILBOXES_MAX), needsLeader: oneOf(1) },
+  { holders: holdersShape, needsLeader: oneOf(1) },
 );
 
 export const heartbeatShape = map(

@@ -24,7 +24,7 @@ import {
   uint,
   union,
 } from '@rockpool/protocol';
-import { choiceShape, heartbeatShape } from './mailbox-heartbeat.ts';
+import { choiceShape, heartbeatShape, holdersShape } from './mailbox-heartbeat.ts';
 
 export const NODE_MESSAGE_BYTES_MAX = 64 * 1024;
 /** Entries in one message: about 130 bytes each. */
@@ -123,8 +123,8 @@ const nodeMessageShape = union('type', {
   }),
   /** The operator wants to hear no more of the chains that were shown so far. */
   lostDismissed: map({ v, type: oneOf('lostDismissed') }),
-  /** Level 3: a heartbeat that the sender has got from a mailbox, and the newest choice that it knows. With neither: the sender knows `copy`. */
-  mailbox: map({ v, type: oneOf('mailbox') }, { beat: heartbeatShape, choice: choiceShape }),
+  /** Level 3: a heartbeat that the sender has got from a mailbox, and the newest choice that it knows. With neither: the sender takes `copy` and `holders`. */
+  mailbox: map({ v, type: oneOf('mailbox') }, { beat: heartbeatShape, choice: choiceShape, holders: holdersShape }),
 });
 export type NodeMessage = ShapeType<typeof nodeMessageShape>;
 /** What a node sends about the devices that are connected to it. */

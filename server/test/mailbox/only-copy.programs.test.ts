@@ -17,9 +17,10 @@ t.test('[STBY-7] may-stop and remove wait for the copy, and status shows it', as
   const beat = (more: object) =>
     ask(encodeCbor({ ...choice, choice, state: 'well', copiedMs: 1, ...more }), false);
   let [inStep, standby]: [string[], object] = [[], { copy: { position, percent: 40 } }];
+  let count = 0;
   const beatBoth = () =>
     Promise.allSettled([
-      beat({ copy: { position, percent: 0, inStep } }),
+      beat({ copy: { position, percent: 0, holders: { since: position, count: ++count, ids: ['here', ...inStep] } } }),
       beat({ id: 'there', address: '192.0.2.1:7410', ...standby }),
     ]);
   const beats = setInterval(beatBoth, 200);

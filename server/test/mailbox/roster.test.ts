@@ -53,18 +53,20 @@ t.test(
       choice,
       copy: { position: { term: 5, index }, percent: 0, ...more },
     });
-    const [run, stale] = [node(), { ...at(7), copiedMs: 9 }];
-    run(4, { a: at(9, { inStep: ['c'] }), b: stale, c: at(9) });
+    const since = { term: 5, index: 1 };
+  const holding = (...ids: string[]) => ({ holders: { since, count: 1, ids: ['a', ...ids] } });
+  const [run, stale] = [node(), { ...at(7), copiedMs: 9 }];
+    run(4, { a: at(9, holding('c')), b: stale, c: at(9) });
     run(1, { a: { ...at(9), state: 'stopping' }, b: stale, c: at(9) });
     t.equal(run(3, { b: stale, c: at(9) }), 'c');
 
     const alone = node();
-    alone(4, { a: at(9, { inStep: [] }), b: stale, c: at(8) });
+    alone(4, { a: at(9, holding()), b: stale, c: at(8) });
     t.equal(alone(64, { b: stale, c: at(8) }), 'a');
     t.equal(alone(4, { b: stale, c: at(8) }), 'c', 'the position counts, and not the clock');
 
     const upgraded = node();
-    upgraded(4, { a: at(9, { inStep: ['c'] }), b: { choice, copiedMs: 9 }, c: at(9) });
+    upgraded(4, { a: at(9, holding('c')), b: { choice, copiedMs: 9 }, c: at(9) });
     t.equal(upgraded(10, { b: { choice, copiedMs: 9 }, c: at(9) }), 'c', '0.4.0 has no mail');
   },
 );

@@ -23,6 +23,8 @@ const LEVEL_MIN = 3;
 /** 0.4.0 never sends this, and ignores it. */
 const GREETING = encodeNodeMessage({ v: 1, type: 'mailbox' });
 
+type Told = Pick<MailboxMessage, 'beat' | 'choice' | 'holders'>;
+
 export class MailboxChooser {
   readonly #cluster: Cluster;
   readonly #log: Pick<FastifyBaseLogger, 'info'>;
@@ -68,7 +70,7 @@ export class MailboxChooser {
     });
   }
 
-  readonly receive = (node: string, message: Pick<MailboxMessage, 'beat' | 'choice'>): void => {
+  readonly receive = (node: string, message: Told): void => {
     if (message.beat?.copy) this.#knowingCopies.add(node);
     if (message.beat || message.choice) this.#hear(message);
     else if (!this.#knowingCopies.has(node)) {
@@ -113,8 +115,8 @@ export class MailboxChooser {
     });
   };
 
-  #hear({ beat, choice }: Pick<MailboxMessage, 'beat' | 'choice'>): void {
-    this.#roster.learn(choice);
+  #hear({ beat, choice, holders }: Told): void {
+    this.#roster.learn(choice, holders);
     if (beat) this.#roster.hear(beat, this.#nowMs());
     const isLeader = this.#cluster.isLeader(this.#cluster.groupOf(META));
     const chosen = this.#roster.decide(isLeader, this.#nowMs());
@@ -136,13 +138,13 @@ export class MailboxChooser {
   }
 
   #tell(whole?: Heartbeat): void {
-    const { choice } = this.#roster;
+    const { choice, holders } = this.#roster;
     for (const { id } of connectedPeers(this.#cluster)) {
       const knowsCopies = this.#knowingCopies.has(id);
       // It may have missed the greeting, because the cluster's level was lower then.
       if (!knowsCopies) this.#cluster.nodes.send(id, GREETING);
       const beat = whole && (knowsCopies ? whole : withoutCopy(whole));
-      const message = { ...(beat && { beat }), ...(choice && { choice }) };
+      const message = { ...(beat && { beat }), ...(choice && { choice }), ...(knowsCopies && holders && { holders }) };
       this.#cluster.nodes.send(id, encodeNodeMessage({ v: 1, type: 'mailbox', ...message }));
     }
   }

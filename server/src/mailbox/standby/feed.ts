@@ -38,6 +38,7 @@ interface Standby {
 }
 
 export interface FeedParts {
+  readonly id: string;
   readonly term: number;
   readonly replica: Replica;
   readonly clock: Clock;
@@ -56,7 +57,9 @@ export class Feed {
   readonly #answers: Waiters;
   readonly #requests: Waiters;
   readonly #graceEndMs: number;
+  readonly #since: Position;
   #count = 0;
+  #reports = 0;
   /** How often a standby was given up. The nodes may still count on those of an earlier feed, so the start is one such time. */
   #losses = 1;
   #announcedLosses = 0;
@@ -67,6 +70,7 @@ export class Feed {
     this.#parts = parts;
     [this.#answers, this.#requests] = [new Waiters(clock), new Waiters(clock)];
     this.#graceEndMs = clock.nowMs() + (expectsStandbys ? GRACE_MS : 0);
+    this.#since = replica.position;
     replica.listener = this.push;
   }
 
@@ -87,7 +91,8 @@ export class Feed {
       this.#announcedLosses = losses;
       this.#answers.wake();
     };
-    return { inStep, heard };
+    const ids = [this.#parts.id, ...inStep];
+    return { holders: { since: this.#since, count: ++this.#reports, ids }, heard };
   }
 
   readonly push = (change: Change): void => {

@@ -8,6 +8,7 @@ import {
   HEARTBEAT_EVERY_MS,
   type Heartbeat,
   type HeartbeatAnswer,
+  type Holders,
   heartbeatAnswerShape,
   newerChoice,
 } from '../../node-messages/mailbox-heartbeat.ts';
@@ -193,7 +194,7 @@ export class Role<L extends Link> {
   async #beat(): Promise<void> {
     const { clock, keeper } = this.#parts;
     const [sentMs, { id }, report] = [clock.nowMs(), this.#file, this.#feed?.report()];
-    const answer = await this.#send(this.#state(), report?.inStep);
+    const answer = await this.#send(this.#state(), report?.holders);
     const choice = newerChoice(this.#file.choice, answer.choice);
     this.#others = answer.others;
     if (choice === undefined || id !== this.#file.id) return;
@@ -240,7 +241,7 @@ export class Role<L extends Link> {
   }
 
   /** While its own nodes restart, the other mailboxes pass the heartbeat on, so that it goes on serving. */
-  async #send(state: Heartbeat['state'], inStep?: readonly string[]): Promise<HeartbeatAnswer> {
+  async #send(state: Heartbeat['state'], holders?: Holders): Promise<HeartbeatAnswer> {
     const { address, keeper, clock, connect } = this.#parts;
     const follower = this.#role?.follower;
     if (this.target && follower?.isWhole !== false) this.#copiedMs = clock.dateMs();
@@ -248,7 +249,7 @@ export class Role<L extends Link> {
     const copy = {
       position: keeper.replica.position,
       percent: follower?.percent ?? 0,
-      inStep,
+      holders,
       needsLeader,
     };
     const beat = encodeCbor({ ...this.#file, address, state, copiedMs: this.#copiedMs, copy });
@@ -279,7 +280,7 @@ export class Role<L extends Link> {
     if (id !== this.#file.id) return;
     await replica.begin(term);
     const feed = new Feed({
-      ...{ term, replica, clock, count, expectsStandbys: this.#others.length > 0 },
+      ...{ id, term, replica, clock, count, expectsStandbys: this.#others.length > 0 },
       ...{ hasNews: this.#hurry, isBehind: this.#makeWay },
     });
     if (backups?.journal)

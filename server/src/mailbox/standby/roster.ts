@@ -3,6 +3,7 @@
 import {
   type Choice,
   type Heartbeat,
+  type Holders,
   MAILBOXES_MAX,
   NO_POSITION,
   newerChoice,
@@ -21,21 +22,18 @@ type Ranked = Heard & { readonly isHolder: boolean };
 
 export class Roster {
   choice: Choice | undefined;
+  /** The newest report. Nodes pass it on, because one that has missed it may become the leader. */
+  holders: Holders | undefined;
   /** By address. */
   readonly #heard = new Map<string, Heard>();
-  /** The ids of the mailboxes that have all that was acknowledged, as the active one has last said. */
-  #holders: readonly string[] | undefined;
   /** Those that had more than their successor, until they are in step again. */
   readonly #stranded = new Set<string>();
   #forgottenMs = -Infinity;
   #vacantSinceMs: number | undefined;
 
   hear(beat: Heartbeat, nowMs: number): void {
-    this.learn(beat.choice);
-    const isActive = beat.id === this.choice?.id && beat.choice?.term === this.choice.term;
-    if (isActive && beat.copy?.inStep) this.#holders = [beat.id, ...beat.copy.inStep];
+    this.learn(beat.choice, beat.copy?.holders);
     if (beat.id === this.choice?.id && beat.state === 'stopping') this.#vacantSinceMs = undefined;
-    for (const id of this.#holders ?? []) this.#stranded.delete(id);
     if (beat.choice === undefined) this.forgetSilent(nowMs);
     for (const { id, address, heardMs } of this.#heard.values())
       if (id === beat.id || nowMs - heardMs > FORGET_AFTER_MS) this.#heard.delete(address);
@@ -43,11 +41,17 @@ export class Roster {
       this.#heard.set(beat.address, { ...beat, heardMs: nowMs });
   }
 
-  learn(choice: Choice | undefined): void {
+  learn(choice: Choice | undefined, holders?: Holders): void {
     this.choice = newerChoice(this.choice, choice);
-    if (this.choice === undefined || this.#holders?.includes(this.choice.id) !== false) return;
-    for (const id of this.#holders) this.#stranded.add(id);
-    this.#holders = undefined;
+    if (holders && (this.holders === undefined || isNewer(holders, this.holders)))
+      this.holders = holders;
+    for (const id of this.holders?.ids ?? [])
+      this.#stranded[this.#holders === undefined ? 'add' : 'delete'](id);
+  }
+
+  /** Undefined once a mailbox is chosen that is not among them. */
+  get #holders(): readonly string[] | undefined {
+    return this.choice && this.holders?.ids.includes(this.choice.id) ? this.holders.ids : undefined;
   }
 
   /** Returns a new choice, which only the leader makes. */
@@ -97,6 +101,11 @@ export class Roster {
     const isBest = choice === undefined || next?.isHolder || (isReleased && !mayReturn);
     return { next, waitMs: isBest ? DOUBT_MS : RESTART_MAX_MS };
   }
+}
+
+function isNewer(one: Holders, other: Holders): boolean {
+  const [a, b] = [one.since, other.since];
+  return (a.term - b.term || a.index - b.index || one.count - other.count) > 0;
 }
 
 /** Objects have no position, and a heartbeat is seconds old, so being in step counts before the index. */

@@ -68,7 +68,9 @@ export class Simulation implements World {
     const lost = lackingAt(machine);
     if (lost.length === 0) return;
     const isHeard = (it: Machine) => this.time.nowMs - (this.#healedMs.get(it) ?? 0) > HEARD_MS;
-    const better = this.machines.filter(isHeard).find((it) => lackingAt(it).length < lost.length);
+    // A machine that is further behind agrees with more drops, because it has never had those items.
+    const hasMore = ({ stored }: Machine) => lost.some((it) => it.isThere && agrees(stored, it));
+    const better = this.machines.filter(isHeard).find(hasMore);
     if (better || this.time.nowMs - this.#answeredMs < RESTART_MS)
       this.#fail(`${machine.name} has taken over without`, lost);
     this.counts.lostWithOneCopy += lost.length;
