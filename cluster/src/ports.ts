@@ -277,8 +277,10 @@ export interface ClusterStatus {
   /** How long the disk takes to confirm a write. */
   readonly syncs: SyncFigures;
   readonly groups: readonly GroupStatus[];
-  /** Names of the nodes whose disk is nearly full. While there are any, the cluster refuses changes. */
+  /** Names of the nodes whose disk is nearly full. */
   readonly full: readonly string[];
+  /** False: changes are refused for lack of space. Nodes up to 0.4.0 lack it, and refuse them while any disk is full. */
+  readonly majorityHasRoom?: boolean;
   readonly peers: readonly PeerState[];
   /** Number of refusals by the peer port since the start, by code. */
   readonly refusals: Readonly<Record<string, number>>;

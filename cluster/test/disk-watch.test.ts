@@ -37,7 +37,7 @@ t.test('a node that starts on a nearly full disk logs it once', async (t) => {
   await looked();
   look();
   await looked();
-  t.same(lines, ['the disk of this node is nearly full: the cluster refuses changes']);
+  t.same(lines, ['the disk of this node is nearly full: changes need a majority with room']);
   free = 2 * MIN;
   look();
   await looked();

@@ -103,6 +103,7 @@ async function doubtedVoter() {
       voterTarget: undefined,
       staying: [self, b, c],
       leaving: [],
+      full: [],
       isDeparting: () => false,
     }),
     isConnected: () => true,

@@ -1,4 +1,4 @@
-// A nearly full disk makes the whole cluster read-only, until there is enough space again.
+// Nearly full disks make the cluster read-only while no majority has room.
 
 import { execFileSync } from 'node:child_process';
 import { mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
@@ -38,58 +38,63 @@ const sizeOf = (path: string) =>
     () => 0,
   );
 
-t.test(
-  '[STO-26] with one nearly full disk no node accepts commands, but everything else works',
-  async (t) => {
-    let free = 10 * MIN;
-    let looks = 0;
-    const nodes = await TestNodes.init(counterMachine, 3);
-    t.teardown(() => nodes.end());
-    const disk = {
-      freeBytesMin: MIN,
-      ballastBytes: BALLAST,
-      everyMs: EVERY_MS,
-      freeBytes: async () => {
-        looks += 1;
-        return free;
-      },
+t.test('[STO-26] changes are refused only while no majority has room', async (t) => {
+  const free = [10 * MIN, 10 * MIN];
+  let looks = 0;
+  const nodes = await TestNodes.init(counterMachine, 3);
+  t.teardown(() => nodes.end());
+  const start = (at: number) => {
+    const freeBytes = async () => {
+      if (at === 0) looks += 1;
+      return free[at] ?? 10 * MIN;
     };
-    const full = await nodes.start(0, { disk });
-    const others = [await nodes.start(1), await nodes.start(2)];
-    const all = [full, ...others];
-    const ballast = join(nodes.dataDirs[0]!, 'ballast');
-    t.equal(await sizeOf(ballast), BALLAST);
-    for (const cluster of all) t.equal(await outcomeOf(cluster), 'taken');
-    free = MIN - 1;
-    await until(() => all.every((cluster) => cluster.status().full[0] === '1'));
-    for (const cluster of all) {
-      t.equal(await outcomeOf(cluster), 'CLUSTER_READ_ONLY');
-      await cluster.barrier(3, { timeoutMs: TIMEOUT_MS });
-      t.equal((await cluster.scan(3, { prefix: key('k'), limit: 9 })).length, 1, 'reads go on');
-    }
-    free = MIN;
-    await nodes.stop(0);
-    await until(() => [0, 1].every((group) => others.some((cluster) => cluster.isLeader(group))));
-    t.equal(
-      await outcomeOf(others[0]!),
-      'CLUSTER_READ_ONLY',
-      'the cluster stays read-only while that node is down',
-    );
-    free = MIN - 1;
-    const again = await nodes.start(0, { disk });
-    t.equal(await sizeOf(ballast), 0, 'a start on a full disk deletes the ballast');
-    await until(() => again.ready());
-    t.equal(await outcomeOf(again), 'CLUSTER_READ_ONLY', 'the cluster is still read-only');
-    free = 1.25 * MIN;
-    const seen = looks;
-    await until(() => looks > seen + 3);
-    t.same(again.status().full, ['1'], 'slightly more space is not enough');
-    free = 1.25 * MIN + BALLAST;
-    await until(() => [again, ...others].every((cluster) => cluster.status().full.length === 0));
-    t.equal(await sizeOf(ballast), BALLAST, 'the ballast is there again');
-    for (const cluster of [again, ...others]) t.equal(await outcomeOf(cluster), 'taken');
-  },
-);
+    const disk = { freeBytesMin: MIN, ballastBytes: BALLAST, everyMs: EVERY_MS, freeBytes };
+    return nodes.start(at, { disk });
+  };
+  const all = [await start(0), await start(1), await start(2)];
+  const others = all.slice(1);
+  const allKnow = (of: ClusterNode[], names: string) =>
+    until(() => of.every((cluster) => cluster.status().full.toSorted().join() === names));
+  const ballast = join(nodes.dataDirs[0]!, 'ballast');
+  t.equal(await sizeOf(ballast), BALLAST);
+  for (const cluster of all) t.equal(await outcomeOf(cluster), 'taken');
+
+  free[0] = MIN - 1;
+  await allKnow(all, '1');
+  for (const cluster of all) {
+    t.equal(await outcomeOf(cluster), 'taken', 'one full disk stops no node');
+    t.equal(cluster.status().majorityHasRoom, true);
+  }
+
+  free[1] = MIN - 1;
+  await allKnow(all, '1,2');
+  for (const cluster of all) {
+    t.equal(await outcomeOf(cluster), 'CLUSTER_READ_ONLY');
+    t.equal(cluster.status().majorityHasRoom, false);
+    await cluster.barrier(3, { timeoutMs: TIMEOUT_MS });
+    t.equal((await cluster.scan(3, { prefix: key('k'), limit: 9 })).length, 1, 'reads go on');
+  }
+  await until(() => all[2]!.groups.every((group) => all[2]!.isLeader(group)));
+  t.pass('the node with room leads all groups');
+
+  free[1] = 10 * MIN;
+  await allKnow(all, '1');
+  await nodes.stop(0);
+  for (const cluster of others)
+    t.equal(await outcomeOf(cluster), 'taken', 'changes go on while the full node is down');
+
+  const again = await start(0);
+  t.equal(await sizeOf(ballast), 0, 'a start on a full disk deletes the ballast');
+  await until(() => again.ready());
+  free[0] = 1.25 * MIN;
+  const seen = looks;
+  await until(() => looks > seen + 3);
+  t.same(again.status().full, ['1'], 'slightly more space is not enough');
+  free[0] = 1.25 * MIN + BALLAST;
+  await allKnow([again, ...others], '');
+  t.equal(await sizeOf(ballast), BALLAST, 'the ballast is there again');
+  for (const cluster of [again, ...others]) t.equal(await outcomeOf(cluster), 'taken');
+});
 
 function mountSmall(path: string, bytes: number): void {
   execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${bytes}`, 'tmpfs', path]);

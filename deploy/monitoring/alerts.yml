@@ -57,7 +57,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: A disk is nearly full, so nothing can be changed
+          summary: A disk is nearly full, and changes stop unless a majority of the nodes has room
           next_step: "`rockpool status` names the node. Free space there: a quarter more than ROCKPOOL_DISK_FREE_MIN."
 
       - alert: RockpoolDiskFilling

@@ -133,7 +133,8 @@ t.test('the last line says what to do next', (t) => {
     /nodes 2 and 3 are away, and changes are refused/,
   );
   t.match(next({ peers: [peer(TWO!, { isBehind: true })] }), /node 2 has lost data\. Replace/);
-  t.match(next({ full: ['2'] }), /Free some at node 2/);
+  t.match(next({ full: ['2'] }), /changes are refused.*Free some at node 2/s);
+  t.match(next({ full: ['2'], majorityHasRoom: true }), /changes go on.*Free some at node 2/s);
   t.match(next({ level: { cluster: 1, newest: 2, isHeld: false } }), /upgrade finish/);
   t.end();
 });

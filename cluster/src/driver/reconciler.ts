@@ -25,6 +25,8 @@ export interface NodesView {
   readonly leaving: readonly string[];
   readonly level: number;
   readonly voterTarget: VoterTarget | undefined;
+  /** The nodes whose disk is nearly full. */
+  readonly full: readonly { readonly id: string }[];
   isDeparting(node: string): boolean;
 }
 
@@ -73,6 +75,7 @@ export class Reconciler {
     this.#presences.observe(this.#ticks, nodes.staying, isConnected);
     this.#unknown.observe(nodes.staying.filter((node) => !isConnected(node)));
     this.#handOverIfUnknown();
+    this.#handOverIfFull();
     const all = [...this.#members.values()];
     if (all.some(({ raft }) => raft.role === 'leader')) {
       const groups = all.map((member) => ({ member, status: member.raft.status() }));
@@ -116,6 +119,26 @@ export class Reconciler {
     raft?.transfer(successor);
   }
 
+  /** A node stops when a write fails, and its groups would then wait for an election. */
+  #handOverIfFull(): void {
+    const { self, hasWrongClock, wake } = this.#ports;
+    if (!this.#isFull(self)) return;
+    for (const { raft, group } of this.#members.values()) {
+      const status = raft.status();
+      if (!isSettledLeader(status)) continue;
+      const successor = status.configuration.voters.find((node) => {
+        return isCaughtUp(status, node) && !this.#isFull(node) && !hasWrongClock(node);
+      });
+      if (successor === undefined) continue;
+      wake(group);
+      raft.transfer(successor);
+    }
+  }
+
+  #isFull(node: string): boolean {
+    return this.#ports.nodes().full.some(({ id }) => id === node);
+  }
+
   #advance({ member, status }: GroupView, nodes: NodesView, shares: VoteShares): void {
     if (!isSettledLeader(status)) return;
     const { self, isConnected, places } = this.#ports;
@@ -152,7 +175,8 @@ export class Reconciler {
     const { self, isConnected, places, hasWrongClock } = this.#ports;
     const mayLead = (node: string) => {
       const isReleased = places.toldBy(node) === undefined;
-      return this.#presences.of(node) === 'steady' && !isReleased && !hasWrongClock(node);
+      const isFit = !hasWrongClock(node) && !this.#isFull(node);
+      return this.#presences.of(node) === 'steady' && !isReleased && isFit;
     };
     const led = groups.map(({ member: { group }, status }): LedGroup => {
       const { leader, configuration } = status;

@@ -1,8 +1,9 @@
 // The nodes that reported a nearly full disk, [STO-26]: key rest 0x10 and node id, payload u8 (1); no row if
-// the disk has space. Command: kind u8 (0x10) | node id (16) | full u8 (0 or 1). While the list is not empty
-// the application's commands are refused, so that the remaining space serves elections and replication.
+// the disk has space. Command: kind u8 (0x10) | node id (16) | full u8 (0 or 1). While no majority of a group
+// has room, the application's commands are refused, so that the remaining space serves elections and replication.
 
 import type { KeyValue, Operation } from '@rockpool/storage';
+import type { Configuration } from '../core/entry.ts';
 import { ByteReader, ByteWriter, fromHex, toHex } from '../format/bytes.ts';
 import { CLUSTER_ROW, clusterRowKey } from './meta-records.ts';
 
@@ -38,6 +39,19 @@ export class FullDisks {
     const payload = full === 1 ? Uint8Array.of(1) : null;
     return [{ key: clusterRowKey(CLUSTER_ROW.fullDisk, fromHex(id)), payload }];
   }
+}
+
+/**
+ * A full node keeps following, because its devices need its reads and the others may need its vote. If that uses up
+ * its disk it stops, which such a majority survives.
+ */
+export function majorityHasRoom(
+  { voters, outgoing }: Configuration,
+  full: readonly { readonly id: string }[],
+): boolean {
+  return [voters, outgoing].every((ids) => {
+    return ids.length === 0 || 2 * full.filter(({ id }) => ids.includes(id)).length < ids.length;
+  });
 }
 
 export function encodeDiskState(nodeId: string, isFull: boolean): Uint8Array {

@@ -1,5 +1,5 @@
 // Checks the free space of a node's disk and manages the ballast file. A nearly full disk is reported to the
-// cluster, which then refuses the application's commands until there is clearly more space. A node that
+// cluster, and the report holds until there is clearly more space. A node that
 // starts on a full disk deletes the ballast first, so that it can start and take part in replication.
 
 import type { After, Cancel } from '@rockpool/storage';
@@ -92,7 +92,7 @@ export class DiskWatch {
       this.#isLogged = true;
       logger.error(
         { freeBytes, freeBytesMin },
-        'the disk of this node is nearly full: the cluster refuses changes',
+        'the disk of this node is nearly full: changes need a majority with room',
       );
     }
     if (!this.#stopped && isReported() !== this.#isFull) await report(this.#isFull);

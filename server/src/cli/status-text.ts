@@ -78,7 +78,8 @@ export function statusText(view: StatusView): string {
   if (isClockOff) lines.push('clock of this node differs from the others by seconds: check NTP');
   lines.push(
     ...full.map((name) => {
-      return `node ${name} is nearly out of disk space: changes are refused (CLUSTER_READ_ONLY)`;
+      const effect = cluster.majorityHasRoom ? 'go on' : 'are refused (CLUSTER_READ_ONLY)';
+      return `node ${name} is nearly out of disk space: changes ${effect}`;
     }),
     ...peers.toSorted(byName).map((peer) => {
       const { name, peerAddress } = peer.node;

@@ -107,12 +107,12 @@ function freeSpace({ disk, status: { cluster } }: NodeFacts): Finding {
   const words = `${Math.round(freeBytes / MEGABYTE)} MB are free on the disk`;
   if (cluster.full.includes(cluster.self.name) && freeBytes < freeBytesToResume) {
     const missing = Math.ceil((freeBytesToResume - freeBytes) / MEGABYTE);
-    const remedy = `Free ${missing} MB more, and the cluster accepts changes again.`;
+    const remedy = `Free ${missing} MB more, and this node has room for changes again.`;
     return { check: 'space', tone: 'bad', words, remedy };
   }
   if (freeBytes >= FREE_FACTOR * freeBytesMin) return { check: 'space', tone: 'good', words };
   const least = Math.round(freeBytesMin / MEGABYTE);
-  const remedy = `Free some space: below ${least} MB the cluster refuses changes.`;
+  const remedy = `Free some space: below ${least} MB it counts as full, and changes need a majority of nodes with room.`;
   return { check: 'space', tone: 'bad', words, remedy };
 }
 

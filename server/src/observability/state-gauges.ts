@@ -131,7 +131,7 @@ function healthGauges(
   );
   const freeMin = gauge(
     'rockpool_disk_free_min_bytes',
-    'ROCKPOOL_DISK_FREE_MIN: with less free space, changes are refused',
+    'ROCKPOOL_DISK_FREE_MIN: with less free space, a disk counts as nearly full',
     [],
   );
   return (isReady, isClockOff, { freeBytes, freeBytesMin }) => {

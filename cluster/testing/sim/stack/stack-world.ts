@@ -5,6 +5,7 @@ import type { Operation } from '@rockpool/storage';
 import { DATA_VERSION } from '../../../src/format/identity.ts';
 import { FRAME_KIND, type FrameKind } from '../../../src/format/peer-frame.ts';
 import { decodeSnapshotChunk } from '../../../src/format/snapshot-payload.ts';
+import { majorityHasRoom } from '../../../src/meta/full-disks.ts';
 import type { MemberNode } from '../../../src/meta/meta-records.ts';
 import { voterTargetRow } from '../../../src/meta/voter-target.ts';
 import { firstRows } from '../../../src/node/init-cluster.ts';
@@ -396,13 +397,18 @@ class StackWorld {
     }
   }
 
-  /** Whether writes are refused because a node that is now refused or stopped has reported a full disk. Only an operator can change that. */
+  /** Whether writes are refused because half of the voters have reported a full disk, and are now refused or stopped. Only an operator can change that. */
   #isReadOnly(): boolean {
     const names = new Set(this.#healthy().map(({ node }) => node.name));
-    const status = this.#healthy()
-      .find(({ cluster }) => cluster !== undefined)
-      ?.cluster?.status();
-    return status?.full.some((name) => !names.has(name)) ?? false;
+    const cluster = this.#healthy().find((machine) => machine.cluster !== undefined)?.cluster;
+    if (cluster === undefined) return false;
+    const { full, peers, groups } = cluster.status();
+    const stuck = peers.filter(({ node }) => full.includes(node.name) && !names.has(node.name));
+    const { members } = groups.find(({ group }) => group === cluster.groupOf(0))!;
+    return !majorityHasRoom(
+      members,
+      stuck.map(({ node }) => node),
+    );
   }
 
   async #runFor(ms: number): Promise<void> {
