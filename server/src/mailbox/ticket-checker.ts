@@ -19,6 +19,8 @@ const ASK_TIMEOUT_MS = 3000;
 const ANSWER_BYTES_MAX = 1024;
 /** The tickets of a thousand devices with many pools each are verified only once. */
 const VERIFIED_MAX = 65_536;
+/** Nodes start together with the mailbox, and may take longer. */
+const NODE_START_MS = 60_000;
 const NO_KEY = 'a node gave no key: unless it is just starting, check that --nodes names it';
 
 export interface CheckerOptions {
@@ -34,10 +36,13 @@ export class TicketChecker {
   readonly #answers = new Map<string, Promise<Bytes>>();
   /** For each node whose last answer was a failure: resolves when it may be asked again. */
   readonly #pauses = new Map<string, Promise<void>>();
+  readonly #warnedOf = new Set<string>();
+  readonly #startedMs: number;
   #key: Bytes | undefined;
 
   constructor(options: CheckerOptions) {
     this.#options = options;
+    this.#startedMs = options.nowMs();
   }
 
   /** Asks the nodes unless one has told its key before. Without a key no device can be served. */
@@ -80,11 +85,17 @@ export class TicketChecker {
     this.#answers.set(node, answer);
     const { log } = this.#options;
     const pause = () => sleep(ASK_EVERY_MS, undefined, { ref: false });
-    const failed = (err: unknown) => {
-      if (!this.#pauses.has(node)) log.warn({ node, err }, NO_KEY);
+    const failed = ({ message, cause }: Error) => {
+      const details = { node, reason: cause instanceof Error ? cause.message : message };
+      const isOverdue = this.#options.nowMs() - this.#startedMs > NODE_START_MS;
+      if (isOverdue && !this.#warnedOf.has(node)) {
+        this.#warnedOf.add(node);
+        log.warn(details, NO_KEY);
+      } else if (!this.#pauses.has(node)) log.info(details, NO_KEY);
       this.#pauses.set(node, pause());
     };
     const answered = async () => {
+      this.#warnedOf.delete(node);
       if (this.#pauses.delete(node)) log.info({ node }, 'the node has given its key');
       await pause();
     };
