@@ -245,6 +245,28 @@ t.test('an HTTP/2 body without a length stays the body of its request', async (t
   session.close();
 });
 
+t.test('an oversized body gets 413, although its server has hung up', async (t) => {
+  const port = await listen(
+    t,
+    createServer((socket) => socket.once('data', () => socket.destroy())),
+  );
+  const opened = await openFrontDoor({
+    port: 0,
+    upstreams: [{ name: 'own', port }],
+    mailboxPort: port,
+  });
+  t.teardown(() => opened.close());
+  const statusOf = async (path: string, bytes: number) => {
+    // A stream has no length, like most bodies of HTTP/2.
+    const body = new Blob([new Uint8Array(bytes)]).stream();
+    return (await fetch(opened.origin + path, { method: 'POST', body, duplex: 'half' })).status;
+  };
+  t.equal(await statusOf('/mailbox/put', 4_000_000), 413);
+  t.equal(await statusOf('/notify', 4_000_000), 413);
+  t.equal(await statusOf('/mailbox/put', 1_000_000), 502);
+  t.equal(await statusOf('/notify', 100), 503);
+});
+
 t.test('open requests are limited for each address, and in all', async (t) => {
   const open = new OpenRequests({ all: 3, ofAddress: 1 });
   const response = new ServerResponse(new IncomingMessage(new Socket()));

@@ -15,12 +15,13 @@ import { createServer as createTlsServer } from 'node:https';
 import { createConnection, type Server, type Socket } from 'node:net';
 import { createProxyServer, proxyUpgrade } from 'httpxy';
 import { DISCARDED_BYTES_MAX, Refusal } from '../mailbox/refusal.ts';
+import { BODY_BYTES_MAX } from '../mailbox/requests.ts';
 import {
   type OtherMachines,
   type RemoteNode,
   VISITOR_HEADER,
 } from '../neighbours/other-machines.ts';
-import { frameBody, OpenRequests } from '../neighbours/proxied-requests.ts';
+import { frameBody, measureBody, OpenRequests } from '../neighbours/proxied-requests.ts';
 import type { KeyAndCertificate } from './certificate.ts';
 import {
   AUTHORITY_PATH,
@@ -42,6 +43,8 @@ const PROBE_EVERY_MS = 500;
 const PROBE_TIMEOUT_MS = 1000;
 /** Each WebSocket takes one of about 28,000 local ports. */
 const CONNECTIONS_MAX = 25_000;
+/** No route of a node or of the mailbox takes more. */
+const LARGEST_BODY_BYTES = BODY_BYTES_MAX.put;
 const UPGRADE_TIMEOUT_MS = 5000;
 /** After Node's own 5 seconds, almost every message would wait two round trips for a new connection. */
 const IDLE_CONNECTION_MS = 120_000;
@@ -247,9 +250,11 @@ class NodeProxy implements FrontDoor {
     response: ServerResponse,
     { origin, agent }: RemoteNode,
   ): Promise<void> {
+    const isTooLarge = measureBody(request, LARGEST_BODY_BYTES);
     try {
       await this.#proxy.web(request, response, { target: origin, agent });
     } catch {
+      if (await isTooLarge()) return answerTooLarge(response);
       // That machine has just stopped. The client tries again.
       this.#options.machine?.others?.forget();
       answerNotReady(response);
@@ -278,6 +283,7 @@ class NodeProxy implements FrontDoor {
     if (remote) return this.#passOn(request, response, remote);
     if (mailboxPort !== undefined && (route.kind === 'any' || machine) && isMailboxPath(route.path))
       return this.#serveMailbox(request, response, mailboxPort);
+    const isTooLarge = measureBody(request, LARGEST_BODY_BYTES);
     for (const upstream of this.#candidates(route)) {
       try {
         const target = `http://127.0.0.1:${upstream.port}`;
@@ -291,7 +297,8 @@ class NodeProxy implements FrontDoor {
         if (response.headersSent || !isRepeatable(request)) break;
       }
     }
-    answerNotReady(response);
+    if (await isTooLarge()) answerTooLarge(response);
+    else answerNotReady(response);
   }
 
   async #serveMailbox(
@@ -301,22 +308,20 @@ class NodeProxy implements FrontDoor {
   ): Promise<void> {
     // The mailbox would close the connection, which looks from here as if it were down.
     if (Number(request.headers['content-length']) > DISCARDED_BYTES_MAX) {
-      const { status, message } = new Refusal('tooLarge');
       if (request.httpVersionMajor < 2) response.setHeader('connection', 'close');
-      response.writeHead(status, { 'content-type': 'text/plain' });
-      response.end(`${message}\n`);
-      return;
+      return answerTooLarge(response);
     }
+    const isTooLarge = measureBody(request, LARGEST_BODY_BYTES);
     try {
       await this.#proxy.web(request, response, {
         target: `http://127.0.0.1:${port}`,
         agent: this.#agent,
       });
     } catch {
+      if (await isTooLarge()) return answerTooLarge(response);
       // The mailbox is down, which the launcher shows. Its devices are told by the status.
       if (response.headersSent) response.destroy();
       else response.writeHead(502, { 'content-type': 'text/plain' }).end('The mailbox is down.\n');
-      request.resume();
     }
   }
 
@@ -422,6 +427,12 @@ function acceptsConnection(port: number): Promise<boolean> {
 /** A request body can be forwarded only once. Rockpool's own requests have none, but other clients may send one. */
 function isRepeatable(request: IncomingMessage): boolean {
   return request.method === 'GET' || request.method === 'HEAD';
+}
+
+function answerTooLarge(response: ServerResponse): void {
+  const { status, message } = new Refusal('tooLarge');
+  if (response.headersSent) response.destroy();
+  else response.writeHead(status, { 'content-type': 'text/plain' }).end(`${message}\n`);
 }
 
 function answerNotReady(response: ServerResponse): void {

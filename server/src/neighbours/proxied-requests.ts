@@ -16,6 +16,29 @@ export function frameBody(request: IncomingMessage | Http2ServerRequest): void {
   if (hasBody && headers['content-length'] === undefined) headers['transfer-encoding'] = 'chunked';
 }
 
+/**
+ * A server hangs up on a body that is too large, and its refusal is then often lost. After such a failure, the returned
+ * function discards the rest of the body, and tells whether it has more than `bytesMax`.
+ */
+export function measureBody(request: IncomingMessage, bytesMax: number): () => Promise<boolean> {
+  const { 'content-length': length = 0, 'transfer-encoding': chunked } = request.headers;
+  const { promise, resolve } = Promise.withResolvers<boolean>();
+  if (chunked === undefined) resolve(Number(length) > bytesMax);
+  else {
+    let bytes = 0;
+    // Without the pause, the listener would take the first chunks before the proxy reads.
+    request.pause().on('data', (chunk: Buffer) => {
+      bytes += chunk.length;
+      if (bytes > bytesMax) resolve(true);
+    });
+    for (const event of ['end', 'close']) request.once(event, () => resolve(false));
+  }
+  return () => {
+    request.unpipe().resume();
+    return promise;
+  };
+}
+
 export class OpenRequests {
   readonly #max: typeof REQUESTS_MAX;
   readonly #byAddress = new Map<string, number>();
