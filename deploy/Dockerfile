@@ -46,12 +46,15 @@ RUN cpu=$(echo "${TARGETARCH:-$(node --print process.arch)}" | sed s/amd/x/) \
 RUN [ ! -d /source/installers ] || { cp -r /source/installers node_modules/rockpool && chmod -R a+rX node_modules/rockpool/installers; }
 # On the machine's own network Docker lets only root listen on ports 80 and 443. So machine/compose.yaml starts as root, and
 # `rockpool` gives up all else before Node runs. Its health check is a shell, because Node would cost more than a resting server.
+# Docker makes the mounted folder of the certificate for root, so that is handed over first.
 RUN mkdir -p ../usr/local/bin && cd ../usr/local/bin \
  && printf '%s\n' '#!/bin/sh' \
       '[ -n "$ROCKPOOL_ALL_IN_ONE" ] && [ "$(id -u)" = 0 ] || exec /app/node_modules/.bin/rockpool "$@"' \
+      '[ ! -d /data/certificate ] || chown --no-dereference 1000:1000 /data/certificate' \
       'HOME=~node exec setpriv --reuid 1000 --regid 1000 --clear-groups --no-new-privs --inh-caps -all,+net_bind_service --ambient-caps +net_bind_service "$0" "$@"' \
       >rockpool \
  && printf '%s\n' '#!/bin/bash' \
+      '[ ! -e "$ROCKPOOL_DATA/certificate/missing.txt" ] || { cat "$ROCKPOOL_DATA/certificate/missing.txt"; exit 1; }' \
       'exec 3<>"/dev/tcp/127.0.0.1/${ROCKPOOL_HTTP_PORT:-7480}" && printf "GET /readyz HTTP/1.0\r\n\r\n" >&3 && read -r _ status _ <&3 && [ "$status" = 200 ]' \
       >rockpool-ready \
  && chmod 755 rockpool rockpool-ready

@@ -11,6 +11,7 @@ services:
     volumes:
       - data:/data
       - backups:/backups
+      - ./certificate:/data/certificate # outlasts the volumes, because authorities give only a few a week
     network_mode: host # STUN and the relay must see real addresses
     user: root # Rockpool becomes user 1000 at once, and keeps only the right to ports 80 and 443
     restart: unless-stopped

@@ -1,6 +1,7 @@
 // `rockpool doctor` on a server: checks a running node, and its public host name as clients meet it.
 
 import { existsSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
 import { command, type Environment, UsageError } from '@rockpool/cli';
 import { askFacts, askPeers, ControlError } from '../control/control-client.ts';
 import { type Finding, findingsText } from '../findings/finding.ts';
@@ -8,6 +9,7 @@ import { lostChanges, undecided } from '../findings/next-step.ts';
 import { nodeFindings, relayFindings } from '../findings/node-findings.ts';
 import { serviceFindings } from '../findings/service-findings.ts';
 import { readHostName } from '../host-name.ts';
+import { certificateFindings } from '../launcher/certificate-notes.ts';
 import { Problem, parseStunUrls } from '../setting-values.ts';
 import { isInCompose } from '../turn/compose-services.ts';
 import { runningNodeDirectory } from './data-directory.ts';
@@ -79,6 +81,8 @@ async function checkNode(dataDir: string, env: Environment): Promise<readonly Fi
     ...steps.flatMap((step) => (step ? [{ ...step, check: 'node', tone: 'bad' } as const] : [])),
     ...relayFindings(facts, peers),
     ...serviceFindings(facts.status),
+    // `rockpool up` keeps the certificate beside the directories of its nodes.
+    ...certificateFindings(dirname(resolve(dataDir))),
     ...(await publicFindings({ origin, stunUrls }, { isIsolated })),
     ...fromOutside({ origin, stunUrls }),
   ];

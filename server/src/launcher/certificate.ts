@@ -1,13 +1,17 @@
 // The TLS certificate of `rockpool up --host NAME`: obtained from an ACME authority (RFC 8555, challenge HTTP-01), kept in the data
 // directory and renewed.
 
-import { X509Certificate } from 'node:crypto';
+import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { lookup } from 'node:dns/promises';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import type { RequestListener } from 'node:http';
 import { join } from 'node:path';
-import { renameSync } from '@rockpool/system/files';
+import { createSecureContext } from 'node:tls';
+import { syncDirectory } from '@rockpool/system/files';
 import { OperatorFailure } from '../operator-errors.ts';
+import { durationOf } from '../phrases.ts';
+import { replaceFile } from '../replace-file.ts';
+import { noteCertificate } from './certificate-notes.ts';
 
 const RENEWAL_CHECK_MS = 3600 * 1000;
 /** The share of its lifetime that a certificate has left when it is renewed, as Let's Encrypt recommends. */
@@ -18,6 +22,9 @@ const POLLING = { backoffAttempts: 15, backoffMin: 1000, backoffMax: 5000 };
 const STILL_PENDING = 'Operation is pending or processing';
 /** The pause triples, because Let's Encrypt allows five failures an hour. */
 const RETRY_MS = { first: 30_000, max: 1_800_000 };
+/** Let's Encrypt counts its limits by the week. */
+const RETRY_AFTER_MAX_MS = 7 * 86_400_000;
+const REQUEST_TIMEOUT_MS = 30_000;
 const CHALLENGE_PATH = '/.well-known/acme-challenge/';
 
 export interface CertificateOptions {
@@ -35,6 +42,16 @@ export interface KeyAndCertificate {
   readonly cert: string;
 }
 
+/** The authority is away or limits its orders, so nothing is wrong with this machine's name or ports. */
+class AuthorityUnavailable extends Error {
+  readonly retryAfterMs: number;
+
+  constructor(words: string, retryAfterMs = 0) {
+    super(words);
+    this.retryAfterMs = retryAfterMs;
+  }
+}
+
 export class Certificate {
   readonly #options: CertificateOptions;
   readonly #directory: string;
@@ -42,6 +59,8 @@ export class Certificate {
   readonly #answers = new Map<string, string>();
   readonly #hosts: string[];
   #timer: NodeJS.Timeout | undefined;
+  #isInUse = false;
+  #isClosed = false;
 
   constructor(options: CertificateOptions) {
     this.#options = options;
@@ -60,30 +79,39 @@ export class Certificate {
     }
   };
 
+  /** Whether browsers get a certificate for the host. It is true already when `use` is called. */
+  get isInUse(): boolean {
+    return this.#isInUse;
+  }
+
   /** Calls `use` with the certificate, and again after each renewal. Rejects with an OperatorFailure if there is none. */
   async open(use: (certificate: KeyAndCertificate) => void): Promise<void> {
-    const { host, authority, say } = this.#options;
+    const { host, authority, dataDir, say } = this.#options;
     if (this.#isDue(Date.now(), 0)) {
       say(`Getting a certificate for ${host} …`);
       try {
         await this.#obtain();
-      } catch (error) {
-        throw new OperatorFailure('LAUNCHER_NO_CERTIFICATE', explain(host, authority, error));
+      } catch (cause) {
+        const words = explain(host, authority, cause);
+        throw new OperatorFailure('LAUNCHER_NO_CERTIFICATE', words, { cause });
       }
     }
-    use(this.#read());
+    this.#use(use);
     const renew = async () => {
-      if (!this.#isDue(Date.now(), RENEWAL_SHARE)) return;
+      let pauseMs = RENEWAL_CHECK_MS;
       try {
-        await this.#obtain();
-        use(this.#read());
+        if (this.#isDue(Date.now(), RENEWAL_SHARE)) {
+          await this.#obtain();
+          this.#use(use);
+        }
       } catch (error) {
-        say(
-          `The certificate was not renewed; it is tried again. ${explain(host, authority, error)}`,
-        );
+        pauseMs = pauseAfter(error, pauseMs);
+        const words = `${explain(host, authority, error)}\n${againIn(pauseMs)}`;
+        say(`The certificate was not renewed. ${words}`);
+        noteCertificate(dataDir, { kind: this.#serves() ? 'not-renewed' : 'missing', words });
       }
+      this.#later(renew, pauseMs);
     };
-    this.#timer = setInterval(() => void renew(), RENEWAL_CHECK_MS);
     void renew();
   }
 
@@ -92,16 +120,21 @@ export class Certificate {
     use: (certificate: KeyAndCertificate) => void,
     pauseMs = RETRY_MS.first,
   ): Promise<void> {
-    const { host, say } = this.#options;
+    const { host, dataDir, say } = this.#options;
     try {
+      if (pauseMs === RETRY_MS.first && !this.#serves())
+        noteCertificate(dataDir, { kind: 'missing', words: 'It is being ordered.' });
       // After a change of the host name, the former certificate still serves the former name.
-      if (existsSync(this.#path('certificate.pem'))) use(this.#read());
+      this.#use(use);
       await this.open(use);
       say(`The certificate for ${host} is in use.`);
     } catch (error) {
-      say(`${(error as Error).message}\nIt is also tried again in ${pauseMs / 1000} seconds.`);
-      const nextMs = Math.min(3 * pauseMs, RETRY_MS.max);
-      this.#timer = setTimeout(() => void this.keepTrying(use, nextMs), pauseMs).unref();
+      const { message, cause } = error as Error;
+      const waitMs = pauseAfter(cause, pauseMs);
+      const words = `${message}\n${againIn(waitMs)}`;
+      say(words);
+      noteCertificate(dataDir, { kind: this.#serves() ? 'not-renewed' : 'missing', words });
+      this.#later(() => this.keepTrying(use, Math.min(3 * pauseMs, RETRY_MS.max)), waitMs);
     }
   }
 
@@ -111,16 +144,34 @@ export class Certificate {
   }
 
   close(): void {
-    clearInterval(this.#timer);
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
   }
 
-  /** Whether there is no certificate for the host with more than this share of its lifetime left. */
-  #isDue(nowMs: number, share: number): boolean {
-    if (!existsSync(this.#path('certificate.pem'))) return true;
-    const certificate = new X509Certificate(this.#read().cert);
+  #later(run: () => Promise<void>, afterMs: number): void {
+    if (!this.#isClosed) this.#timer = setTimeout(() => void run(), afterMs).unref();
+  }
+
+  #use(use: (certificate: KeyAndCertificate) => void): void {
+    const kept = this.#read();
+    if (kept === undefined) return;
+    this.#isInUse = this.#serves();
+    use(kept);
+    if (this.#isInUse) noteCertificate(this.#options.dataDir);
+  }
+
+  #serves(): boolean {
+    return !this.#isDue(Date.now(), 0, [this.#options.host]);
+  }
+
+  /** Whether there is no certificate for the hosts with more than this share of its lifetime left. */
+  #isDue(nowMs: number, share: number, hosts = this.#hosts): boolean {
+    const kept = this.#read();
+    if (kept === undefined) return true;
+    const certificate = new X509Certificate(kept.cert);
     const endMs = certificate.validToDate.getTime();
     const lifetimeMs = endMs - certificate.validFromDate.getTime();
-    const lacksName = this.#hosts.some((host) => !certificate.checkHost(host));
+    const lacksName = hosts.some((host) => !certificate.checkHost(host));
     return lacksName || endMs - nowMs <= lifetimeMs * share;
   }
 
@@ -146,25 +197,40 @@ export class Certificate {
         this.#answers.delete(`${CHALLENGE_PATH}${token}`);
       },
     });
-    this.#write('certificate.pem', certificate);
+    await this.#write('certificate.pem', certificate);
+    if (this.#read() === undefined) throw new Error('what it sent does not fit the key');
   }
 
   async #keyIn(name: string): Promise<string> {
-    const path = this.#path(name);
-    const acme = await loadAcme();
-    if (!existsSync(path)) this.#write(name, await acme.crypto.createPrivateEcdsaKey());
-    return readFileSync(path, 'utf8');
+    try {
+      const kept = readFileSync(this.#path(name), 'utf8');
+      createPrivateKey(kept);
+      return kept;
+    } catch {
+      // It is missing or damaged. If the cause is the folder, the write says so.
+      const key = String(await (await loadAcme()).crypto.createPrivateEcdsaKey());
+      await this.#write(name, key);
+      return key;
+    }
   }
 
-  #read(): KeyAndCertificate {
+  #read(): KeyAndCertificate | undefined {
     const read = (name: string) => readFileSync(this.#path(name), 'utf8');
-    return { key: read('key.pem'), cert: read('certificate.pem') };
+    try {
+      const kept = { key: read('key.pem'), cert: read('certificate.pem') };
+      // Only this reads the whole chain, but it accepts empty texts.
+      createSecureContext(kept);
+      const fits = new X509Certificate(kept.cert).checkPrivateKey(createPrivateKey(kept.key));
+      return fits ? kept : undefined;
+    } catch {
+      // Damaged files are replaced like missing ones.
+      return undefined;
+    }
   }
 
-  #write(name: string, content: string | Buffer): void {
-    const draft = this.#path(`${name}.draft`);
-    writeFileSync(draft, content, { mode: 0o600 });
-    renameSync(draft, this.#path(name));
+  async #write(name: string, text: string): Promise<void> {
+    replaceFile(this.#path(name), text);
+    await syncDirectory(this.#directory);
   }
 
   #path(name: string): string {
@@ -174,7 +240,39 @@ export class Certificate {
 
 /** It is large, and most starts do not need it. */
 async function loadAcme() {
-  return (await import('acme-client')).default;
+  const acme = (await import('acme-client')).default;
+  const { defaults, interceptors } = acme.axios;
+  defaults.timeout = REQUEST_TIMEOUT_MS;
+  // The library's own interceptors wait silently, also for days, and lose the reason of a failed connection.
+  interceptors.request.clear();
+  interceptors.response.clear();
+  interceptors.response.use(
+    (response) => {
+      const { status, data, headers } = response;
+      if (status !== 429 && status < 500) return response;
+      const words = `refuses orders for now: ${data?.detail ?? 'it gives no reason'} (HTTP ${status})`;
+      throw new AuthorityUnavailable(words, retryAfterMsOf(String(headers['retry-after'])));
+    },
+    ({ code, message }: NodeJS.ErrnoException) => {
+      throw new AuthorityUnavailable(`cannot be reached (${code ?? message})`);
+    },
+  );
+  return acme;
+}
+
+/** The header has seconds or a date (RFC 9110, 10.2.3). */
+function retryAfterMsOf(header: string): number {
+  const ms = /^\d+$/.test(header) ? Number(header) * 1000 : Date.parse(header) - Date.now();
+  return Math.min(ms || 0, RETRY_AFTER_MAX_MS);
+}
+
+function pauseAfter(error: unknown, usualMs: number): number {
+  return Math.max(usualMs, error instanceof AuthorityUnavailable ? error.retryAfterMs : 0);
+}
+
+function againIn(pauseMs: number): string {
+  const at = new Date(Date.now() + pauseMs).toISOString().slice(0, 16);
+  return `It is tried again in ${durationOf(pauseMs)}, at ${at}Z.`;
 }
 
 function explain(host: string, authority: string, error: unknown): string {
@@ -182,6 +280,10 @@ function explain(host: string, authority: string, error: unknown): string {
     return `${host} has no address. Create a DNS record that leads to this machine, and start again when it is known.`;
   }
   const message = error instanceof Error ? error.message : String(error);
+  if (error instanceof AuthorityUnavailable)
+    return `There is no new certificate for ${host}, because ${new URL(authority).host} ${message}.`;
+  if (error instanceof Error && 'path' in error)
+    return `The certificate for ${host} cannot be stored: ${message}. Its folder needs space, and must belong to user ${process.getuid?.()}.`;
   const reason = message === STILL_PENDING ? 'it could not confirm the name in time' : message;
   return [
     `${new URL(authority).host} gave no certificate for ${host}: ${reason}`,

@@ -5,6 +5,7 @@ import type { Config } from '../../config.ts';
 import { ASKED_HEADER, CHALLENGE, OtherMachines } from '../../neighbours/other-machines.ts';
 import { OperatorFailure } from '../../operator-errors.ts';
 import { Certificate } from '../certificate.ts';
+import { noteCertificate } from '../certificate-notes.ts';
 import { LOOPBACK } from '../free-ports.ts';
 import { type FrontDoor, openFrontDoor } from '../front-door.ts';
 import { watchOwnCertificate } from '../own-certificate.ts';
@@ -19,6 +20,8 @@ export interface MachineDoor {
   readonly door: FrontDoor;
   /** Where the node checks it. */
   readonly innerUrl: string;
+  /** False while browsers cannot connect for lack of a certificate. */
+  isOpen(): boolean;
   /** Gets and renews the certificate, if there is one. Returns a function that stops. */
   keepCertificate(): () => void;
 }
@@ -70,10 +73,15 @@ export async function openMachineDoor(
   return {
     door,
     innerUrl: `${hasTls ? 'https' : 'http'}://${address}:${port}`,
+    isOpen: () => !hasTls || Boolean(certificate) || acme.isInUse,
     keepCertificate() {
+      noteCertificate(dataDir);
       if (!hasTls) return () => {};
       if (certificate) return watchOwnCertificate(certificate, [host, ...formerHosts], use, say);
-      void acme.keepTrying(use);
+      void acme.keepTrying((obtained) => {
+        use(obtained);
+        changed();
+      });
       return () => acme.close();
     },
   };

@@ -73,10 +73,15 @@ async function startParts(settings: MachineSettings, config: Config, closers: Cl
   const mailboxPort = settings.hasMailbox ? await freeTcpPort() : undefined;
   let announce = () => {};
   const parts = { mailboxPort, changed: () => announce(), say };
-  const { door, innerUrl, keepCertificate } = await openMachineDoor(settings, config, parts);
+  const { door, innerUrl, isOpen, keepCertificate } = await openMachineDoor(
+    settings,
+    config,
+    parts,
+  );
   closers.push(() => door.close());
   announce = () => {
     if (!door.ready(THIS_MACHINE) || (mailboxPort && !door.ready(MAILBOX_UPSTREAM))) return;
+    if (!isOpen()) return;
     announce = () => {};
     say(`Rockpool is ready at ${config.publicOrigin}`);
   };

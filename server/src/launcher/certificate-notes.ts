@@ -1,0 +1,40 @@
+// Why a front door has no certificate, or no new one. The notes are files, because other processes read them: `doctor`, and
+// the health check in deploy/Dockerfile. Each start writes them anew.
+
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Finding } from '../findings/finding.ts';
+
+const NOTES = {
+  missing: 'this machine has no certificate',
+  'not-renewed': 'the certificate of this machine was not renewed',
+};
+
+export interface CertificateNote {
+  readonly kind: keyof typeof NOTES;
+  readonly words: string;
+}
+
+const pathOf = (dataDir: string, kind: string) => join(dataDir, 'certificate', `${kind}.txt`);
+
+/** Without a note, nothing is wrong. */
+export function noteCertificate(dataDir: string, note?: CertificateNote): void {
+  try {
+    for (const kind of Object.keys(NOTES))
+      if (kind !== note?.kind) rmSync(pathOf(dataDir, kind), { force: true });
+    if (note === undefined) return;
+    mkdirSync(join(dataDir, 'certificate'), { recursive: true, mode: 0o700 });
+    writeFileSync(pathOf(dataDir, note.kind), note.words);
+  } catch {
+    // The disk may be full, and the log has the same words.
+  }
+}
+
+export function certificateFindings(dataDir: string): readonly Finding[] {
+  return Object.entries(NOTES).flatMap(([kind, words]) => {
+    const path = pathOf(dataDir, kind);
+    if (!existsSync(path)) return [];
+    const remedy = readFileSync(path, 'utf8').replaceAll('\n', ' ');
+    return [{ check: 'certificate', tone: 'bad', words, remedy }];
+  });
+}
