@@ -98,10 +98,11 @@ async function onThree(test: Test, signsIn: () => Promise<void>): Promise<void> 
     await allServe();
     await signsIn();
   });
-  await test.step('an empty machine rejoins', async () => {
+  await test.step('an empty machine rejoins, and orders no new certificate', async () => {
     await erase(first);
     await start(first);
     await allServe();
+    assert.doesNotMatch(await first.compose('logs'), /Getting a certificate/);
   });
   await test.step('the last machine recovers, and the others join it', async () => {
     await Promise.all([first, third].map(erase));
