@@ -13,7 +13,7 @@ const HOST = 'localhost';
 const DAY_MS = 86_400_000;
 
 const limited: RequestListener = (_request, response) => {
-  response.writeHead(429, { 'retry-after': 34 * 3600, 'content-type': 'application/problem+json' });
+  response.writeHead(429, { 'retry-after': String(34 * 3600), 'content-type': 'application/json' });
   response.end(JSON.stringify({ detail: 'too many certificates' }));
 };
 
