@@ -124,7 +124,10 @@ const nodeMessageShape = union('type', {
   /** The operator wants to hear no more of the chains that were shown so far. */
   lostDismissed: map({ v, type: oneOf('lostDismissed') }),
   /** Level 3: a heartbeat that the sender has got from a mailbox, and the newest choice that it knows. With neither: the sender takes `copy` and `holders`. */
-  mailbox: map({ v, type: oneOf('mailbox') }, { beat: heartbeatShape, choice: choiceShape, holders: holdersShape }),
+  mailbox: map(
+    { v, type: oneOf('mailbox') },
+    { beat: heartbeatShape, choice: choiceShape, holders: holdersShape },
+  ),
 });
 export type NodeMessage = ShapeType<typeof nodeMessageShape>;
 /** What a node sends about the devices that are connected to it. */

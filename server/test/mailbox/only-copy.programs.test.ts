@@ -20,7 +20,13 @@ t.test('[STBY-7] may-stop and remove wait for the copy, and status shows it', as
   let count = 0;
   const beatBoth = () =>
     Promise.allSettled([
-      beat({ copy: { position, percent: 0, holders: { since: position, count: ++count, ids: ['here', ...inStep] } } }),
+      beat({
+        copy: {
+          position,
+          percent: 0,
+          holders: { since: position, count: ++count, ids: ['here', ...inStep] },
+        },
+      }),
       beat({ id: 'there', address: '192.0.2.1:7410', ...standby }),
     ]);
   const beats = setInterval(beatBoth, 200);

@@ -54,8 +54,8 @@ t.test(
       copy: { position: { term: 5, index }, percent: 0, ...more },
     });
     const since = { term: 5, index: 1 };
-  const holding = (...ids: string[]) => ({ holders: { since, count: 1, ids: ['a', ...ids] } });
-  const [run, stale] = [node(), { ...at(7), copiedMs: 9 }];
+    const holding = (...ids: string[]) => ({ holders: { since, count: 1, ids: ['a', ...ids] } });
+    const [run, stale] = [node(), { ...at(7), copiedMs: 9 }];
     run(4, { a: at(9, holding('c')), b: stale, c: at(9) });
     run(1, { a: { ...at(9), state: 'stopping' }, b: stale, c: at(9) });
     t.equal(run(3, { b: stale, c: at(9) }), 'c');

@@ -7,7 +7,10 @@ import type { DirectoryObjects, Objects } from './objects.ts';
 const NAMES_MAX = 20_000;
 const NAMES_PER_ANSWER_MAX = 500;
 
-type Directory = Pick<DirectoryObjects, 'list' | 'folders' | 'get' | 'put' | 'remove' | 'freeBytes'>;
+type Directory = Pick<
+  DirectoryObjects,
+  'list' | 'folders' | 'get' | 'put' | 'remove' | 'freeBytes'
+>;
 
 interface Listener {
   willErase(name: string): Promise<void>;

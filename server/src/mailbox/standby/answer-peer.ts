@@ -32,7 +32,7 @@ export async function answerPeer(
     if (!request.ok) throw new Refusal('malformed');
     return encodeCbor(await feed.follow(request.value, whenGone));
   }
-  const [, kind, rest = ''] = /^(changes|pools|objects)(?:\/(.+))?$/.exec(path) ?? [];
+  const [, kind, rest = ''] = /^(changes|pools|objects|erased)(?:\/(.+))?$/.exec(path) ?? [];
   const journal = backups?.journal;
   if (kind === undefined || !backups || !journal) throw new Refusal('unknown');
   const json = (value: unknown) => Buffer.from(JSON.stringify(value));
@@ -45,6 +45,7 @@ export async function answerPeer(
       ? json(await Array.fromAsync(journal.list(`${ROOT}${pool}/`)))
       : journal.get(rest);
   if (kind === 'pools') await backups.reload(pool);
+  else if (kind === 'erased') await backups.adopt(pool, () => journal.remove(rest));
   else
     await backups.adopt(pool, async () => {
       if (!(await isErased(rest)) && !(await journal.putCopy(rest, body)))

@@ -27,7 +27,7 @@ interface Parts {
 
 export class BackupCopy {
   readonly #parts: Parts;
-  /** The pools whose index at the active mailbox lacks objects that it was given. */
+  /** The pools whose objects this standby has changed at the active mailbox, which must then read their index anew. */
   readonly #given = new Set<string>();
   #isFull = false;
 
@@ -36,15 +36,23 @@ export class BackupCopy {
   }
 
   /** `listed`: the pools of the active mailbox. `progress` is awaited after each step, with the objects that it has settled. */
-  async compare(listed: Uint8Array, progress: (count: number) => Promise<void>): Promise<void> {
-    const { objects } = this.#parts;
+  async compare(
+    listed: Uint8Array,
+    progress: (count: number) => Promise<void>,
+    isErasedHere = (_name: string) => false,
+  ): Promise<void> {
+    const { objects, link } = this.#parts;
     this.#isFull = false;
     const pools = new Set([...jsonOf<string[]>(listed), ...(await objects.folders(ROOT))]);
     for (const pool of pools.values().filter((it) => /^[\da-f]{64}$/.test(it))) {
       const theirs = new Set(jsonOf<string[]>(await this.#ask(`pools/${pool}`)));
       const ours = new Set(await Array.fromAsync(objects.list(`${ROOT}${pool}/`)));
+      const { erased = [], missing = [] } = Object.groupBy(theirs.difference(ours), (name) =>
+        isErasedHere(name) ? 'erased' : 'missing',
+      );
+      if (erased.length > 0) this.#given.add(pool);
+      for (const name of erased) await link.ask(`erased/${name}`, TIMEOUT_MS, Uint8Array.of(0));
       await this.#settle(pool, [...ours.difference(theirs)]);
-      const missing = [...theirs.difference(ours)];
       await progress(theirs.size - missing.length);
       for (let at = 0; at < missing.length && !this.#isFull; at += FETCHED_AT_ONCE) {
         const names = missing.slice(at, at + FETCHED_AT_ONCE);

@@ -20,6 +20,7 @@ export const KEYS_PER_PAGE = 4096;
 export const FOLLOW_WAIT_MS = 25_000;
 
 const key = bytesUpTo(128);
+const keys = array(key, KEYS_PER_PAGE);
 const flag = oneOf(0, 1);
 /** Without it, the row, block or object is deleted. */
 const content = { data: bytesUpTo(OBJECT_BYTES_MAX) };
@@ -36,7 +37,7 @@ const changeShape = union('type', {
 export type Change = ShapeType<typeof changeShape>;
 
 /** All keys that the standby has from `from` up to `to`, without that. */
-const pageShape = map({ from: key, to: key, keys: array(key, KEYS_PER_PAGE) });
+const pageShape = map({ from: key, to: key, keys });
 export type Page = ShapeType<typeof pageShape>;
 
 /** Each request of a session acknowledges the answer before it. One without `session` begins a new one. */
@@ -57,8 +58,8 @@ export const followAnswerShape = map(
     /** Items and objects. */
     count: uint(),
   },
-  /** The page is compared up to `next`. The active mailbox has `items` there, and lacks those in `surplus`. */
-  { compared: map({ next: key, items: uint(), surplus: array(key, KEYS_PER_PAGE) }) },
+  /** The page is compared up to `next`. The active mailbox has `items` there, lacks those in `surplus`, and has `adopted` these erasures. */
+  { compared: map({ next: key, items: uint(), surplus: keys, adopted: keys }) },
 );
 export type FollowAnswer = ShapeType<typeof followAnswerShape>;
 

@@ -144,7 +144,11 @@ export class MailboxChooser {
       // It may have missed the greeting, because the cluster's level was lower then.
       if (!knowsCopies) this.#cluster.nodes.send(id, GREETING);
       const beat = whole && (knowsCopies ? whole : withoutCopy(whole));
-      const message = { ...(beat && { beat }), ...(choice && { choice }), ...(knowsCopies && holders && { holders }) };
+      const message = {
+        ...(beat && { beat }),
+        ...(choice && { choice }),
+        ...(knowsCopies && holders && { holders }),
+      };
       this.#cluster.nodes.send(id, encodeNodeMessage({ v: 1, type: 'mailbox', ...message }));
     }
   }

@@ -17,7 +17,7 @@ import {
 } from './changes.ts';
 import { type Clock, Waiters } from './clock.ts';
 import { type Link, unlessUnknown } from './link.ts';
-import { COMPARED, type Replica } from './replica.ts';
+import { COMPARED, erasedBy, type Replica } from './replica.ts';
 
 const TIMEOUT_MS = FOLLOW_WAIT_MS + 15_000;
 const FULL_PAUSE_MS = 600_000;
@@ -53,6 +53,8 @@ export class Follower {
   readonly #backups: BackupCopy | undefined;
   #answer: FollowAnswer | undefined;
   #compared = 0;
+  /** The erasures of which the active mailbox has learned from this one. It may still have their objects. */
+  #adopted: Uint8Array[] = [];
   /** When something first found no room here. Deletions must still be followed, since they make room. */
   #fullSinceMs: number | undefined;
   #failingSinceMs: number | undefined;
@@ -109,7 +111,13 @@ export class Follower {
     await this.#compareMail();
     const pools = await link.ask('pools', TIMEOUT_MS).catch(unlessUnknown);
     if (pools && !this.#backups) throw new Error('this mailbox has no directory for backups');
-    if (pools) await this.#backups?.compare(pools, (count) => this.#progress(count));
+    if (pools)
+      await this.#backups?.compare(
+        pools,
+        (count) => this.#progress(count),
+        erasedBy(this.#adopted),
+      );
+    this.#adopted = [];
     const { position } = await this.#drain();
     if (this.#fullSinceMs === undefined) {
       await replica.repeat([], position);
@@ -133,6 +141,7 @@ export class Follower {
       const { compared } = await this.#step(await replica.page(from));
       if (compared === undefined) throw new Error('the active mailbox has compared nothing');
       surplus.push(compared.surplus);
+      this.#adopted.push(...compared.adopted);
       from = compared.next;
       await this.#progress(compared.items);
       if (this.#fullSinceMs !== undefined) break;

@@ -24,6 +24,8 @@ import { ANSWER_BYTES, bytesOf, type Change, KEYS_PER_PAGE, type Page } from './
 export const ERASURES_KEPT_MS = 30 * 24 * 3600_000;
 /** The bytes of items lie before these keys, and go with their items. */
 export const COMPARED = { from: rowRange('e').from, to: rowRange('s').to };
+const ERASED = Uint8Array.of(1);
+const HASH_BYTES = 16;
 
 export interface Block {
   readonly id: number;
@@ -139,16 +141,19 @@ export class Replica {
       }
     }
     const lacking = [...others.values()].filter((key) => Buffer.compare(key, next) < 0);
-    const rows = lacking.filter((key) => tableOf(key) !== 'i').map((key) => ({ key }));
-    changes.push({ type: 'rows', rows });
-    const surplus = lacking.filter((key) => tableOf(key) === 'i');
-    return { changes, compared: { next, items, surplus } };
+    const [surplus = [], switches = [], adopted = []] = ['i', 's', 'e'].map((table) =>
+      lacking.filter((key) => tableOf(key) === table),
+    );
+    changes.push({ type: 'rows', rows: switches.map((key) => ({ key })) });
+    // [STBY-5] That mailbox has erased these objects while it served alone.
+    if (adopted.length > 0) await this.commit(adopted.map((key) => ({ key, payload: ERASED })));
+    return { changes, compared: { next, items, surplus, adopted } };
   }
 
   /** [STBY-5] Must be durable before the object is removed. */
   async noteErasure(name: string, dateMs: number): Promise<void> {
     const period = Math.floor(dateMs / ERASURES_KEPT_MS);
-    await this.commit([{ key: erasureKey(period, hashOf(name)), payload: Uint8Array.of(1) }]);
+    await this.commit([{ key: erasureKey(period, hashOf(name)), payload: ERASED }]);
     if (period === this.#period) return;
     this.#period = period;
     const end = erasureKey(Math.max(0, period - 1), Buffer.of());
@@ -193,5 +198,11 @@ export class Replica {
 }
 
 function hashOf(name: string): Buffer {
-  return createHash('sha256').update(name).digest().subarray(0, 16);
+  return createHash('sha256').update(name).digest().subarray(0, HASH_BYTES);
+}
+
+/** Returns a function that says whether one of these keys records the erasure of an object. */
+export function erasedBy(keys: readonly Uint8Array[]): (name: string) => boolean {
+  const hashes = new Set(keys.map((key) => asBuffer(key).subarray(-HASH_BYTES).toString('hex')));
+  return (name) => hashes.size > 0 && hashes.has(hashOf(name).toString('hex'));
 }

@@ -62,10 +62,8 @@ export class Simulation implements World {
   becameActive(machine: Machine): void {
     this.counts.takeovers += Number(this.#active !== undefined && this.#active !== machine);
     this.#active = machine;
-    // Objects come back with the machine that has them.
-    const lackingAt = ({ stored }: Machine) =>
-      this.#ledger.lacking(stored).filter(({ kind, isThere }) => kind !== 'object' || !isThere);
-    const lost = lackingAt(machine);
+    // Objects and their erasures come back with the machine that has them.
+    const lost = this.#ledger.lacking(machine.stored).filter(({ kind }) => kind !== 'object');
     if (lost.length === 0) return;
     const isHeard = (it: Machine) => this.time.nowMs - (this.#healedMs.get(it) ?? 0) > HEARD_MS;
     // A machine that is further behind agrees with more drops, because it has never had those items.
