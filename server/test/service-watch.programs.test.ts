@@ -140,7 +140,10 @@ t.test('a single mailbox is asked at the front door', async (t) => {
   const check = watching({ publicOrigin: `https://${HOST}:${port}` }, ROUTED);
   t.notMatch(await check('words'), /mailbox/);
   Object.assign(mailbox, { status: 200, headers: { 'rockpool-mailbox': '1' } });
-  t.match(await check('words'), /the mailbox at \S+ answers$/);
+  t.match(
+    await check('words'),
+    /the mailbox at \S+ answers; mail and the backups of pools have one copy, because no mailbox stands by$/,
+  );
   Object.assign(mailbox, { status: 502, headers: {} });
   t.match(await check('words'), /the mailbox at \S+ does not answer$/);
 });

@@ -29,6 +29,12 @@ export const REPLICATION_MUTANTS = [
     'isBest ? DOUBT_MS : RESTART_MAX_MS',
     'DOUBT_MS',
   ),
+  ...of(
+    'feed',
+    'a damaged mailbox disowns its standbys',
+    'if (this.#isClosed) return undefined;',
+    '',
+  ),
   ...of('feed', 'one copy is not announced', '    this.#losses += 1;\n', ''),
   ...of(
     'backup-copy',

@@ -9,7 +9,7 @@ const NAMES_PER_ANSWER_MAX = 500;
 
 type Directory = Pick<
   DirectoryObjects,
-  'list' | 'folders' | 'get' | 'put' | 'remove' | 'freeBytes'
+  'list' | 'folders' | 'get' | 'put' | 'remove' | 'move' | 'freeBytes'
 >;
 
 interface Listener {
@@ -37,6 +37,7 @@ export class Journal implements Objects {
   readonly list = (prefix: string) => this.#directory.list(prefix);
   readonly folders = (prefix: string) => this.#directory.folders(prefix);
   readonly get = (name: string) => this.#directory.get(name);
+  readonly move = (name: string, to: string) => this.#directory.move(name, to);
   readonly freeBytes = () => this.#directory.freeBytes();
 
   async put(name: string, data: Uint8Array): Promise<void> {

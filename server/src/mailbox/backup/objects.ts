@@ -77,6 +77,12 @@ export class DirectoryObjects implements Objects {
     });
   }
 
+  /** It is no erasure, so a copy in the operator's folder stays. */
+  async move(name: string, to: string): Promise<void> {
+    await mkdir(dirname(join(this.#dir, to)), { recursive: true, mode: 0o700 });
+    await rename(join(this.#dir, name), join(this.#dir, to));
+  }
+
   async freeBytes(): Promise<number> {
     if (await mkdir(this.#dir, { recursive: true, mode: 0o700 })) await keepOthersOut(this.#dir);
     return freeBytesAt(this.#dir);

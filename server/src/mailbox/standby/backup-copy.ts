@@ -8,7 +8,7 @@ import { OBJECT_BYTES_MAX, parseName, ROOT } from '../backup/names.ts';
 import { deletedShape } from '../backup/pool-backup.ts';
 import type { StoreOptions } from '../store.ts';
 import type { Clock } from './clock.ts';
-import type { Link } from './link.ts';
+import { type Link, NoRoom } from './link.ts';
 import type { Replica } from './replica.ts';
 
 const TIMEOUT_MS = 120_000;
@@ -36,23 +36,15 @@ export class BackupCopy {
   }
 
   /** `listed`: the pools of the active mailbox. `progress` is awaited after each step, with the objects that it has settled. */
-  async compare(
-    listed: Uint8Array,
-    progress: (count: number) => Promise<void>,
-    isErasedHere = (_name: string) => false,
-  ): Promise<void> {
-    const { objects, link } = this.#parts;
+  async compare(listed: Uint8Array, progress: (count: number) => Promise<void>): Promise<void> {
+    const { objects } = this.#parts;
     this.#isFull = false;
     const pools = new Set([...jsonOf<string[]>(listed), ...(await objects.folders(ROOT))]);
     for (const pool of pools.values().filter((it) => /^[\da-f]{64}$/.test(it))) {
       const theirs = new Set(jsonOf<string[]>(await this.#ask(`pools/${pool}`)));
       const ours = new Set(await Array.fromAsync(objects.list(`${ROOT}${pool}/`)));
-      const { erased = [], missing = [] } = Object.groupBy(theirs.difference(ours), (name) =>
-        isErasedHere(name) ? 'erased' : 'missing',
-      );
-      if (erased.length > 0) this.#given.add(pool);
-      for (const name of erased) await link.ask(`erased/${name}`, TIMEOUT_MS, Uint8Array.of(0));
-      await this.#settle(pool, [...ours.difference(theirs)]);
+      const { erased, others: missing } = await this.#byErasure(theirs.difference(ours));
+      await this.#give(pool, await this.#keep(ours.difference(theirs)), erased);
       await progress(theirs.size - missing.length);
       for (let at = 0; at < missing.length && !this.#isFull; at += FETCHED_AT_ONCE) {
         const names = missing.slice(at, at + FETCHED_AT_ONCE);
@@ -90,27 +82,46 @@ export class BackupCopy {
     await Promise.all(writes);
   }
 
-  /** Deals with what only this standby has. */
-  async #settle(pool: string, surplus: readonly string[]): Promise<void> {
-    const { replica, objects, clock, log, isOutdated } = this.#parts;
-    const names: string[] = [];
-    for (const name of surplus.filter(parseName))
-      if (await replica.isErased(name, clock.dateMs())) await objects.remove(name);
-      else names.push(name);
-    if (names.length > 0 && isOutdated()) {
-      log.warn({ objects: names.length, folder: SET_ASIDE }, 'old objects are set aside');
-      for (const name of names) {
-        const data = await objects.get(name);
-        if (data) await objects.put(SET_ASIDE + name, data);
-        await objects.remove(name);
-      }
-    } else if (names.length > 0 || this.#given.has(pool)) await this.#give(pool, names);
+  async #byErasure(names: Iterable<string>) {
+    const { replica, clock } = this.#parts;
+    const [erased, others]: [string[], string[]] = [[], []];
+    for (const name of names)
+      if (parseName(name))
+        ((await replica.isErased(name, clock.dateMs())) ? erased : others).push(name);
+    return { erased, others };
+  }
+
+  /** Of the objects that only this standby has, resolves to those that the active mailbox should have too. */
+  async #keep(surplus: Iterable<string>): Promise<readonly string[]> {
+    const { objects, log, isOutdated } = this.#parts;
+    const { erased, others } = await this.#byErasure(surplus);
+    for (const name of erased) await objects.remove(name);
+    if (others.length === 0 || !isOutdated()) return others;
+    log.warn({ objects: others.length, folder: SET_ASIDE }, 'old objects are set aside');
+    for (const name of others) await objects.move(name, SET_ASIDE + name);
+    return [];
+  }
+
+  /** Erasures come last, since what is given may replace them. */
+  async #give(pool: string, names: readonly string[], erased: readonly string[]): Promise<void> {
+    const { link, log } = this.#parts;
+    if (names.length + erased.length === 0 && !this.#given.has(pool)) return;
+    this.#given.add(pool);
+    try {
+      await this.#upload(names);
+      for (const name of erased) await link.ask(`erased/${name}`, TIMEOUT_MS, Uint8Array.of(0));
+    } catch (error) {
+      // Mail may still fit there, and needs its copy.
+      if (!(error instanceof NoRoom)) throw error;
+      log.warn({}, 'the active mailbox has no room for objects that only this one has');
+    }
+    await link.ask(`pools/${pool}`, TIMEOUT_MS, Uint8Array.of(0));
+    this.#given.delete(pool);
   }
 
   /** Deletions go first, so that the items which they name are never listed. */
-  async #give(pool: string, names: readonly string[]): Promise<void> {
+  async #upload(names: readonly string[]): Promise<void> {
     const { link, replica, objects } = this.#parts;
-    this.#given.add(pool);
     const orders = new Set(names.map((name) => parseName(name)?.facts?.order));
     const isDeletion = (name: string) => parseName(name)?.note === 'deleted';
     for (const name of [...names.filter(isDeletion), ...names.filter((it) => !isDeletion(it))]) {
@@ -123,8 +134,6 @@ export class BackupCopy {
         await objects.remove(name);
       else await link.ask(`objects/${name}`, TIMEOUT_MS, data);
     }
-    await link.ask(`pools/${pool}`, TIMEOUT_MS, Uint8Array.of(0));
-    this.#given.delete(pool);
   }
 
   async #fetch(name: string) {

@@ -58,8 +58,8 @@ export const followAnswerShape = map(
     /** Items and objects. */
     count: uint(),
   },
-  /** The page is compared up to `next`. The active mailbox has `items` there, lacks those in `surplus`, and has `adopted` these erasures. */
-  { compared: map({ next: key, items: uint(), surplus: keys, adopted: keys }) },
+  /** The page is compared up to `next`. The active mailbox has `items` there, and lacks those in `surplus`. */
+  { compared: map({ next: key, items: uint(), surplus: keys }) },
 );
 export type FollowAnswer = ShapeType<typeof followAnswerShape>;
 

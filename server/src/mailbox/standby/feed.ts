@@ -17,6 +17,8 @@ import type { Replica } from './replica.ts';
 
 /** A standby that owes an acknowledgement for this long is given up. */
 const SILENCE_MAX_MS = 4_000;
+/** It has more time for a large answer, as if its link had 2 Mbit/s. */
+const SLOW_LINK = { bytesPerMs: 250, maxMs: 12_000 };
 /** After a takeover or a start, answers wait this long for the first standby. */
 const GRACE_MS = 3_000;
 /** Of a standby for which nobody waits yet. It then compares anew, and keeps what it has got. */
@@ -33,7 +35,7 @@ interface Standby {
   acknowledged: number;
   /** When its copy was whole. Answers wait for it from then on, and it is in step once it has got so far. */
   wholeAt: number | undefined;
-  /** Infinity while its request is held here. */
+  /** When its last answer should have arrived. Infinity while its request is held here. */
   answeredMs: number;
 }
 
@@ -86,6 +88,7 @@ export class Feed {
   /** For a heartbeat. `heard` is to be called once the nodes have confirmed that. */
   report() {
     const [{ inStep }, losses] = [this, this.#losses];
+    if (this.#isClosed) return undefined;
     if (inStep.length === 0 && this.#parts.clock.nowMs() < this.#graceEndMs) return undefined;
     const heard = () => {
       this.#announcedLosses = losses;
@@ -200,6 +203,6 @@ function take(standby: Standby, nowMs: number): readonly Change[] {
   }
   standby.sent += count;
   standby.bytes -= bytes;
-  standby.answeredMs = nowMs;
+  standby.answeredMs = nowMs + Math.min(SLOW_LINK.maxMs, bytes / SLOW_LINK.bytesPerMs);
   return standby.queue.splice(0, count);
 }

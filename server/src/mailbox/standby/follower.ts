@@ -5,6 +5,7 @@ import { decodeKnownFields, encodeCbor } from '@rockpool/protocol';
 import { NO_POSITION } from '../../node-messages/mailbox-heartbeat.ts';
 import type { Journal } from '../backup/journal.ts';
 import { withoutNames } from '../backup/names.ts';
+import { tableOf } from '../rows.ts';
 import type { StoreOptions } from '../store.ts';
 import { BackupCopy } from './backup-copy.ts';
 import {
@@ -17,7 +18,7 @@ import {
 } from './changes.ts';
 import { type Clock, Waiters } from './clock.ts';
 import { type Link, unlessUnknown } from './link.ts';
-import { COMPARED, erasedBy, type Replica } from './replica.ts';
+import { COMPARED, type Replica } from './replica.ts';
 
 const TIMEOUT_MS = FOLLOW_WAIT_MS + 15_000;
 const FULL_PAUSE_MS = 600_000;
@@ -53,8 +54,7 @@ export class Follower {
   readonly #backups: BackupCopy | undefined;
   #answer: FollowAnswer | undefined;
   #compared = 0;
-  /** The erasures of which the active mailbox has learned from this one. It may still have their objects. */
-  #adopted: Uint8Array[] = [];
+  #failedAt = 0;
   /** When something first found no room here. Deletions must still be followed, since they make room. */
   #fullSinceMs: number | undefined;
   #failingSinceMs: number | undefined;
@@ -70,6 +70,10 @@ export class Follower {
   get percent(): number {
     const { count = Infinity } = this.#answer ?? {};
     return Math.min(99, Math.floor((100 * this.#compared) / Math.max(1, count)));
+  }
+
+  get isInStep(): boolean {
+    return this.#answer?.isInStep === 1;
   }
 
   get isFailing(): boolean {
@@ -92,6 +96,7 @@ export class Follower {
         await (first ? this.#follow() : this.#followReleased());
       } catch (error) {
         this.#parts.failed();
+        this.#failedAt = this.isWhole ? 0 : this.#compared;
         hasWarned &&= this.#failingSinceMs !== undefined;
         [this.isWhole, this.isSettled] = [false, false];
         this.#failingSinceMs ??= clock.nowMs();
@@ -108,16 +113,10 @@ export class Follower {
   async #follow(): Promise<void> {
     const { link, replica, clock, log } = this.#parts;
     this.isSettled = false;
-    await this.#compareMail();
     const pools = await link.ask('pools', TIMEOUT_MS).catch(unlessUnknown);
     if (pools && !this.#backups) throw new Error('this mailbox has no directory for backups');
-    if (pools)
-      await this.#backups?.compare(
-        pools,
-        (count) => this.#progress(count),
-        erasedBy(this.#adopted),
-      );
-    this.#adopted = [];
+    await this.#compareMail();
+    if (pools) await this.#backups?.compare(pools, (count) => this.#progress(count));
     const { position } = await this.#drain();
     if (this.#fullSinceMs === undefined) {
       await replica.repeat([], position);
@@ -141,7 +140,6 @@ export class Follower {
       const { compared } = await this.#step(await replica.page(from));
       if (compared === undefined) throw new Error('the active mailbox has compared nothing');
       surplus.push(compared.surplus);
-      this.#adopted.push(...compared.adopted);
       from = compared.next;
       await this.#progress(compared.items);
       if (this.#fullSinceMs !== undefined) break;
@@ -167,6 +165,8 @@ export class Follower {
   async #progress(count: number): Promise<void> {
     this.#compared += count;
     await this.#drain();
+    // A comparison that gets further than the last failed one is not stuck.
+    if (this.#compared > this.#failedAt) this.#failingSinceMs = undefined;
   }
 
   async #drain(): Promise<FollowAnswer> {
@@ -209,11 +209,16 @@ export class Follower {
   };
 }
 
+/** The records of erasures are small, and make room. */
+function makesRoom({ key, data }: { key?: Uint8Array; data?: Uint8Array }): boolean {
+  return data === undefined || (key !== undefined && tableOf(key) === 'e');
+}
+
 function isAddition(change: Change): boolean {
-  return (change.type === 'rows' ? change.rows : [change]).some(({ data }) => data !== undefined);
+  return !(change.type === 'rows' ? change.rows : [change]).every(makesRoom);
 }
 
 function deletionsOf(change: Change): readonly Change[] {
   if (change.type !== 'rows') return change.data ? [] : [change];
-  return [{ type: 'rows', rows: change.rows.filter(({ data }) => data === undefined) }];
+  return [{ type: 'rows', rows: change.rows.filter(makesRoom) }];
 }

@@ -10,6 +10,9 @@ export interface Link {
 /** The other mailbox has no such request: it is of 0.4.0, or keeps no backups in a directory. */
 export class UnknownRequest extends Error {}
 
+/** The other mailbox's disk is full. */
+export class NoRoom extends Error {}
+
 export function unlessUnknown(error: unknown): undefined {
   if (!(error instanceof UnknownRequest)) throw error;
 }

@@ -25,7 +25,6 @@ export const ERASURES_KEPT_MS = 30 * 24 * 3600_000;
 /** The bytes of items lie before these keys, and go with their items. */
 export const COMPARED = { from: rowRange('e').from, to: rowRange('s').to };
 const ERASED = Uint8Array.of(1);
-const HASH_BYTES = 16;
 
 export interface Block {
   readonly id: number;
@@ -147,7 +146,7 @@ export class Replica {
     changes.push({ type: 'rows', rows: switches.map((key) => ({ key })) });
     // [STBY-5] That mailbox has erased these objects while it served alone.
     if (adopted.length > 0) await this.commit(adopted.map((key) => ({ key, payload: ERASED })));
-    return { changes, compared: { next, items, surplus, adopted } };
+    return { changes, compared: { next, items, surplus } };
   }
 
   /** [STBY-5] Must be durable before the object is removed. */
@@ -198,11 +197,5 @@ export class Replica {
 }
 
 function hashOf(name: string): Buffer {
-  return createHash('sha256').update(name).digest().subarray(0, HASH_BYTES);
-}
-
-/** Returns a function that says whether one of these keys records the erasure of an object. */
-export function erasedBy(keys: readonly Uint8Array[]): (name: string) => boolean {
-  const hashes = new Set(keys.map((key) => asBuffer(key).subarray(-HASH_BYTES).toString('hex')));
-  return (name) => hashes.size > 0 && hashes.has(hashOf(name).toString('hex'));
+  return createHash('sha256').update(name).digest().subarray(0, 16);
 }

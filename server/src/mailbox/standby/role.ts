@@ -33,6 +33,7 @@ export const ASK_TIMEOUT_MS = 2_000;
 const HURRY_MS = 500;
 const BROKEN_AFTER_MS = 10_000;
 const SAVE_EVERY_MS = 3600_000;
+const IN_STEP_LEAD_MS = 24 * 3600_000;
 
 export interface RoleParts<L extends Link> {
   readonly address: string;
@@ -252,7 +253,9 @@ export class Role<L extends Link> {
       holders,
       needsLeader,
     };
-    const beat = encodeCbor({ ...this.#file, address, state, copiedMs: this.#copiedMs, copy });
+    // A leader of 0.4.0 goes by this time alone, and must prefer a standby that has the mail.
+    const copiedMs = this.#copiedMs + (follower?.isInStep ? IN_STEP_LEAD_MS : 0);
+    const beat = encodeCbor({ ...this.#file, address, state, copiedMs, copy });
     const askPeer = (peer: string) => {
       const link = connect(peer);
       return link.ask('heartbeat', ASK_TIMEOUT_MS, beat).finally(() => link.close());
@@ -285,7 +288,11 @@ export class Role<L extends Link> {
     });
     if (backups?.journal)
       backups.journal.listener = {
-        willErase: (name) => replica.noteErasure(name, clock.dateMs()),
+        willErase: async (name) => {
+          // A successor may have undone the deletion, and would repeat the erasure.
+          if (this.hasRole && this.target !== 'here') throw new Refusal('noActive');
+          await replica.noteErasure(name, clock.dateMs());
+        },
         changed: (name, data) => feed.push({ type: 'object', name, ...(data && { data }) }),
       };
     await backups?.resume();

@@ -82,6 +82,16 @@ export class Machine {
     [this.stored, this.#file] = [new Stored(), undefined];
   }
 
+  /** As a store that finds its items damaged. Without a standby in step, they would be lost for good. */
+  damage(): void {
+    const id = this.#file?.id;
+    this.mailbox?.role.noteLoss();
+    if (id === this.#file?.id) return;
+    for (const key of this.stored.rows.keys())
+      if (/^(64|69)/.test(key)) this.stored.rows.delete(key);
+    this.stored.blocks.clear();
+  }
+
   #startMailbox(): Process {
     const { time, random } = this.#world;
     const process = new Process(time, this.#dateOffsetMs);

@@ -11,14 +11,14 @@ import { Time } from './time.ts';
 
 const ROUNDS = 6;
 const REQUEST_EVERY_MS = 700;
-const RESTART_MS = 55_000;
+const RESTART_MS = 60_000;
 /** The nodes hear a mailbox within this time. */
 const HEARD_MS = 8_000;
 const SETTLED_MS = 180_000;
 const NOTES_SHOWN = 40;
 
 const PASSING = ['power', 'crash', 'stop', 'pause', 'isolate', 'cut'] as const;
-type Fault = (typeof PASSING)[number] | 'disk' | 'replace';
+type Fault = (typeof PASSING)[number] | 'disk' | 'replace' | 'damage';
 
 export class Simulation implements World {
   readonly time = new Time();
@@ -31,7 +31,8 @@ export class Simulation implements World {
   readonly #healedMs = new Map<Machine, number>();
   #failure: string | undefined;
   #active: Machine | undefined;
-  #answeredMs = 0;
+  /** When the active machine failed in this round. */
+  #struckMs = 0;
   #isWriting = true;
 
   constructor(seed: number) {
@@ -69,7 +70,7 @@ export class Simulation implements World {
     // A machine that is further behind agrees with more drops, because it has never had those items.
     const hasMore = ({ stored }: Machine) => lost.some((it) => it.isThere && agrees(stored, it));
     const better = this.machines.filter(isHeard).find(hasMore);
-    if (better || this.time.nowMs - this.#answeredMs < RESTART_MS)
+    if (better || this.time.nowMs - this.#struckMs < RESTART_MS)
       this.#fail(`${machine.name} has taken over without`, lost);
     this.counts.lostWithOneCopy += lost.length;
     for (const entry of lost) entry.isThere = undefined;
@@ -84,7 +85,6 @@ export class Simulation implements World {
     if (!mailbox?.process.runs || mailbox.role.target !== 'here') return;
     void this.#ledger.request(mailbox, uploadMs).then((entry) => {
       if (entry === undefined) return;
-      this.#answeredMs = this.time.nowMs;
       this.counts.acknowledged += 1;
       // A machine that has never had an item has no copy of its deletion, but neither can it bring the item back.
       if (this.machines.filter(({ stored }) => agrees(stored, entry)).length > 1) return;
@@ -116,7 +116,7 @@ export class Simulation implements World {
       ...PASSING,
       'pause',
       'isolate',
-      ...(mayLoseDisk ? (['disk', 'replace'] as const) : []),
+      ...(mayLoseDisk ? (['disk', 'replace', 'damage'] as const) : []),
     ]);
     // Only an absence of over a minute makes a standby take over that was not in step.
     const isLong = random.chance(heals.length === 2 ? 0.6 : 0.2);
@@ -124,6 +124,7 @@ export class Simulation implements World {
     // These requests are let in before the fault, and their bodies arrive during it.
     for (const share of [0, 0.3, 0.9, 0.95, 1]) this.#request(active, share * awayMs);
     await time.pass(random.between(0, 20));
+    this.#struckMs = time.nowMs;
     const healActive = this.#strike(active, fault);
     if (random.chance(0.15)) {
       for (const heal of heals.splice(0)) heal();
@@ -147,6 +148,7 @@ export class Simulation implements World {
     else if (fault === 'pause') for (const it of [node, mailbox]) it?.process.pause();
     else if (fault === 'isolate') node!.isIsolated = true;
     else if (fault === 'cut') machine.isCut = true;
+    else if (fault === 'damage') machine.damage();
     else machine.loseDisk();
     if (fault === 'replace') machine.address = `${machine.name}${this.random.next()}:7410`;
     return () => {
