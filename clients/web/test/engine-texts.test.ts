@@ -31,6 +31,8 @@ const ONLY_ON_THE_COMMAND_LINE = [
   'is ready, and has no connection to',
   'the clock agrees with the other nodes',
   'no limit of open files',
+  'answers, and has a whole copy',
+  'mail and the backups of pools have one copy, because no mailbox stands by',
   'the front door of',
   'Ask again later: it has had only',
   'One node should, by its ROCKPOOL_BACKUP_DIR. With docker compose, node 1 does.',
