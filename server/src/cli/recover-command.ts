@@ -113,7 +113,8 @@ function lossWarning(figures: NodeFigures): string {
     table(figures),
     '',
     'Everything that the other nodes acknowledged and this node never received is LOST: accounts, pools, invites and',
-    'changes of members may be missing. Messages and files are not affected: they are on the devices.',
+    'changes of members may be missing. Devices keep their messages and files. Mail and the backups of pools',
+    'are as complete as the copy on this machine, so keep the disks of the others if you can.',
     'The cluster gets a new id. It refuses its former nodes for good; new ones can join.',
   ].join('\n');
 }

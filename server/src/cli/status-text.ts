@@ -6,7 +6,7 @@ import type { BackupState } from '../backup/daily-backups.ts';
 import type { NodeStatus } from '../control/control-messages.ts';
 import { nextSteps } from '../findings/next-step.ts';
 import { clockFindings } from '../findings/node-findings.ts';
-import { serviceFindings } from '../findings/service-findings.ts';
+import { copyFindings, serviceFindings } from '../findings/service-findings.ts';
 import type { StunStatus } from '../observability/stun-status.ts';
 import { durationOf, groupsOf } from '../phrases.ts';
 import { graceLines, lostLine } from './grace-period.ts';
@@ -105,9 +105,12 @@ function placeText({ machine, zone }: Place): string {
 function nextLine(status: NodeStatus): string {
   const steps = nextSteps(status);
   const step =
-    [...steps, ...serviceFindings(status), ...clockFindings(status)].find(
-      ({ tone }) => tone === 'bad',
-    ) ?? steps[0];
+    [
+      ...copyFindings(status.services ?? []),
+      ...steps,
+      ...serviceFindings(status),
+      ...clockFindings(status),
+    ].find(({ tone }) => tone === 'bad') ?? steps[0];
   return step === undefined
     ? 'Next: no node or machine is missing. rockpool doctor checks the rest.'
     : `Next: ${step.words}. ${step.remedy}`;

@@ -24,7 +24,10 @@ const NAMES: Partial<Record<ServiceHealth['kind'], string>> = {
 const STANDBY_FAULTS = {
   silent: ['does not answer', 'Start it, or read its log.'],
   cutOff: ['does not reach the active one', 'Open the port of the mailboxes between the machines.'],
-  behind: ['cannot copy the mail and backups', 'Its log says why. Its disk may be full.'],
+  behind: [
+    'cannot copy the mail and backups',
+    'Its log says why. Its disk must have more free than ROCKPOOL_MAILBOX_FREE_MIN, by default 1 GB.',
+  ],
 } as const;
 
 export function serviceFindings({
@@ -59,7 +62,7 @@ export function serviceFindings({
   return [...new Map(all.map((finding) => [finding.words, finding])).values()];
 }
 
-function copyFindings(services: readonly ServiceHealth[]): readonly Finding[] {
+export function copyFindings(services: readonly ServiceHealth[]): readonly Finding[] {
   const check = 'mailbox';
   return services.flatMap(({ kind, url, state, isOnlyCopy }): readonly Finding[] => {
     if (isOnlyCopy && kind === 'mailbox') {

@@ -48,6 +48,8 @@ async function machines(t: Test) {
       },
       serves: () =>
         until(`${name} serves`, () => logged.some((it) => it.includes('is the active one'))),
+      logs: (words: string) =>
+        until(`${name} logs ${words}`, () => logged.some((it) => it.includes(words))),
       hasCopy: () =>
         until(`${name} is in step`, async () => (await fetch(`${origin()}/readyz?copy`)).ok),
       device: (pool = id(100)) => deviceOf(new Caller(origin(), node.ticket(1, { pool }))),
@@ -184,6 +186,27 @@ t.test('[STBY-5] an erased object does not come back, also after months', async 
     t.same([a.objects(), b.objects()], [current, current]);
     t.equal(existsSync(`${b.dataDir}/backup/set-aside`), laterMs > 0);
   }
+});
+
+t.test('[STBY-4] a full standby gives up files, but nothing that was replaced', async (t) => {
+  const { a, b, inStep } = await machines(t);
+  const values = (byte: number) => kept(0, 1, { kind: 'values', data: Uint8Array.of(byte) });
+  await b.hasCopy();
+  await a.device(id(1)).put(values(1));
+  await a.device().mail.ask('put', { items: [item(0, 1), file(7)] });
+  await inStep(1);
+  await b.stop();
+  const before = b.objects();
+  await a.device(id(1)).put(values(2));
+  await a.device().mail.ask('put', { items: [item(0, 2)] });
+  await a.device().mail.ask('drop', { parts: [part(1, { kind: 'file' })] });
+  await b.start({ freeBytesMin: 1e15 });
+  await b.logs('the disk has no room');
+  t.same([b.objects(), blocksOf(b)], [before, []]);
+  await a.stop();
+  b.choose();
+  await b.serves();
+  t.same(await mailAt(b), [[0, 1]]);
 });
 
 t.test('[STBY-3] a standby says that it closes a connection, so no proxy reuses it', async (t) => {

@@ -44,13 +44,17 @@ export class BackupCopy {
       const theirs = new Set(jsonOf<string[]>(await this.#ask(`pools/${pool}`)));
       const ours = new Set(await Array.fromAsync(objects.list(`${ROOT}${pool}/`)));
       const { erased, others: missing } = await this.#byErasure(theirs.difference(ours));
-      await this.#give(pool, await this.#keep(ours.difference(theirs)), erased);
+      const surplus = await this.#byErasure(ours.difference(theirs));
+      for (const name of surplus.erased.filter(isFile)) await objects.remove(name);
+      await this.#give(pool, await this.#keep(surplus.others), erased);
       await progress(theirs.size - missing.length);
       for (let at = 0; at < missing.length && !this.#isFull; at += FETCHED_AT_ONCE) {
         const names = missing.slice(at, at + FETCHED_AT_ONCE);
         await this.store(await Promise.all(names.map((name) => this.#fetch(name))));
         await progress(names.length);
       }
+      // What replaces these is here only now.
+      if (!this.#isFull) for (const name of surplus.erased) await objects.remove(name);
     }
   }
 
@@ -92,10 +96,8 @@ export class BackupCopy {
   }
 
   /** Of the objects that only this standby has, resolves to those that the active mailbox should have too. */
-  async #keep(surplus: Iterable<string>): Promise<readonly string[]> {
+  async #keep(others: readonly string[]): Promise<readonly string[]> {
     const { objects, log, isOutdated } = this.#parts;
-    const { erased, others } = await this.#byErasure(surplus);
-    for (const name of erased) await objects.remove(name);
     if (others.length === 0 || !isOutdated()) return others;
     log.warn({ objects: others.length, folder: SET_ASIDE }, 'old objects are set aside');
     for (const name of others) await objects.move(name, SET_ASIDE + name);
@@ -143,6 +145,10 @@ export class BackupCopy {
   #ask(path: string): Promise<Uint8Array | undefined> {
     return this.#parts.link.ask(path, TIMEOUT_MS);
   }
+}
+
+export function isFile(name: string): boolean {
+  return parseName(name)?.stream?.kind === 'file';
 }
 
 function jsonOf<T>(bytes: Uint8Array | undefined): T {

@@ -7,7 +7,7 @@ import type { Journal } from '../backup/journal.ts';
 import { withoutNames } from '../backup/names.ts';
 import { tableOf } from '../rows.ts';
 import type { StoreOptions } from '../store.ts';
-import { BackupCopy } from './backup-copy.ts';
+import { BackupCopy, isFile } from './backup-copy.ts';
 import {
   bytesOf,
   type Change,
@@ -21,7 +21,7 @@ import { type Link, unlessUnknown } from './link.ts';
 import { COMPARED, type Replica } from './replica.ts';
 
 const TIMEOUT_MS = FOLLOW_WAIT_MS + 15_000;
-const FULL_PAUSE_MS = 600_000;
+const FULL_PAUSE_MS = 120_000;
 const RETRY_AFTER_MS = 500;
 /** After a takeover, the new mailbox first reads its index. */
 const FAILING_AFTER_MS = 8_000;
@@ -55,7 +55,7 @@ export class Follower {
   #answer: FollowAnswer | undefined;
   #compared = 0;
   #failedAt = 0;
-  /** When something first found no room here. Deletions must still be followed, since they make room. */
+  /** When something first found no room here. From then on only files are removed, since the rest may have a replacement that did not fit. */
   #fullSinceMs: number | undefined;
   #failingSinceMs: number | undefined;
 
@@ -144,7 +144,8 @@ export class Follower {
       await this.#progress(compared.items);
       if (this.#fullSinceMs !== undefined) break;
     }
-    for (const keys of surplus) await replica.prune(keys);
+    for (const keys of surplus)
+      await replica.prune(this.#fullSinceMs === undefined ? keys : await replica.filesAmong(keys));
   }
 
   /** 0.4.0 lets only its backups be copied. Mail that stayed here would miss its deletions. Returns once that mailbox has restarted. */
@@ -197,10 +198,12 @@ export class Follower {
     await this.#backups?.store(ofBackups);
     let mail: readonly Change[] = changes.filter(({ type }) => type !== 'object');
     const bytes = mail.reduce((sum, change) => sum + bytesOf(change), 0);
-    if (!takeSpace(bytes) && mail.some(isAddition)) this.#noteFull();
-    if (this.#fullSinceMs !== undefined) mail = mail.flatMap(deletionsOf);
+    if (!takeSpace(bytes) && mail.some(needsRoom)) this.#noteFull();
+    const isFull = this.#fullSinceMs !== undefined;
+    if (isFull) mail = mail.flatMap(erasuresIn);
     if (mail.length > 0) await replica.repeat(mail, this.isWhole ? position : undefined);
-    for (const { name, data } of ofBackups) if (data === undefined) await objects?.remove(name);
+    for (const { name, data } of ofBackups)
+      if (data === undefined && (!isFull || isFile(name))) await objects?.remove(name);
   }
 
   readonly #noteFull = (): void => {
@@ -209,16 +212,13 @@ export class Follower {
   };
 }
 
-/** The records of erasures are small, and make room. */
-function makesRoom({ key, data }: { key?: Uint8Array; data?: Uint8Array }): boolean {
-  return data === undefined || (key !== undefined && tableOf(key) === 'e');
+function needsRoom(change: Change): boolean {
+  if (change.type !== 'rows') return change.data !== undefined;
+  return change.rows.some(({ key, data }) => data !== undefined && tableOf(key) !== 'e');
 }
 
-function isAddition(change: Change): boolean {
-  return !(change.type === 'rows' ? change.rows : [change]).every(makesRoom);
-}
-
-function deletionsOf(change: Change): readonly Change[] {
-  if (change.type !== 'rows') return change.data ? [] : [change];
-  return [{ type: 'rows', rows: change.rows.filter(makesRoom) }];
+/** Their records are small, and let a full standby remove files. */
+function erasuresIn(change: Change): readonly Change[] {
+  if (change.type !== 'rows') return [];
+  return [{ type: 'rows', rows: change.rows.filter(({ key }) => tableOf(key) === 'e') }];
 }

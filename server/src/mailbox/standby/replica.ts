@@ -113,6 +113,14 @@ export class Replica {
     return this.repeat([{ type: 'rows', rows }, ...blocks]);
   }
 
+  async filesAmong(items: readonly Uint8Array[]): Promise<readonly Uint8Array[]> {
+    const rows = await this.#disk.rows.get(items);
+    return items.filter((key, at) => {
+      const row = rows[at];
+      return row && decodeItem(asBuffer(key), asBuffer(row))?.kind === 'file';
+    });
+  }
+
   async page(from: Uint8Array, to: Uint8Array = COMPARED.to): Promise<Page> {
     const found = await this.#disk.rows.keys({ from, to }, KEYS_PER_PAGE + 1);
     const keys = found.slice(0, KEYS_PER_PAGE).filter((key) => tableOf(key) !== undefined);
