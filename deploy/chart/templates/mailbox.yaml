@@ -51,7 +51,7 @@ spec:
           {{- if gt $replicas 1 }}
           # A rolling update goes on only once this pod has copied the mail and backups. It is given a week for that.
           startupProbe:
-            httpGet: { path: /readyz?copy, port: http }
+            httpGet: { path: "/readyz?copy", port: http }
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 300000
