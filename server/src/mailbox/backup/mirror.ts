@@ -98,10 +98,12 @@ export class Mirror {
         this.#isFailing = false;
       } catch (error) {
         const words = `The backups of pools cannot be copied into ${this.#folder}: ${withoutNames(error).replace(/^Error: /, '')}.`;
-        if (!this.#isFailing) this.#options.log.warn({}, words);
+        const [{ log }, isFirst] = [this.#options, !this.#isFailing];
+        if (isFirst) log.warn({}, words);
         this.#isFailing = true;
-        // If the folder cannot be written at all, the node's own backup fails too.
-        await writeFile(faultFile, words).catch(() => {});
+        await writeFile(faultFile, words).catch((err: unknown) => {
+          if (isFirst) log.warn({ err }, 'the node cannot be told that the copy fails');
+        });
       }
       this.#runIn(this.#isFailing ? RETRY_AFTER_MS : this.#compareAtMs - performance.now());
     });
