@@ -11,6 +11,7 @@ import {
   shareFromAnotherApp,
   showsPool,
 } from '../kit/browser/web-app.ts';
+import { afterWorkerUpdate } from '../kit/browser/worker-update.ts';
 import { type ClusterTest, journey, runOnServers, tags } from '../kit/journey.ts';
 import { Person } from '../kit/person.ts';
 import { canary } from '../kit/privacy/canary.ts';
@@ -127,7 +128,8 @@ async function update(test: Test, ada: Person, program: Program, directory: stri
     await Promise.all(
       NODES.map((node) => test.cluster.run(node, { rockpool: program.rockpool, webDirectory })),
     );
-    await ada.page.getByText('A new version of Rockpool is ready').waitFor();
+    const offer = ada.page.getByText('A new version of Rockpool is ready');
+    await afterWorkerUpdate(ada.page, () => offer.isVisible());
     await ada.page.keyboard.type(' on');
     await hasDraft(ada, 'still writing on');
     assert.equal((await fetch(test.cluster.origin + before)).status, 200, 'nodes keep old scripts');

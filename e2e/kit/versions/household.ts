@@ -6,10 +6,10 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { AgentProcess } from '@rockpool/desktop/testing';
 import type { Browser } from 'playwright-core';
+import { afterWorkerUpdate } from '../browser/worker-update.ts';
 import { AgentDevice } from '../desktop/agent-device.ts';
 import { digest } from '../files/digest.ts';
 import { Person } from '../person.ts';
-import { becomes } from '../waiting.ts';
 import type { Program } from './program.ts';
 
 const FILE_BYTES = 300_000;
@@ -84,9 +84,11 @@ export class Household {
 
   /** A page with a service worker fetches a new version in the background, and has it after a later reload. */
   async updatePage(program: Program): Promise<void> {
-    const offer = this.person.page.getByText('A new version of Rockpool is ready');
+    const { page } = this.person;
+    const offer = page.getByText('A new version of Rockpool is ready');
+    await afterWorkerUpdate(page);
     await this.person.reload();
-    await becomes(async () => (await this.pageIsOf(program)) || (await offer.isVisible()), true);
+    await afterWorkerUpdate(page, async () => (await this.pageIsOf(program)) || offer.isVisible());
     await this.person.reload();
     // The class of a release does not know where the current page names its node.
     await Person.prototype.hearsOfServers.call(this.person, /Connected through node/);
