@@ -7,9 +7,13 @@ import { contentsText } from '../backup/backup-contents.ts';
 import { backupFailure, exists, writeBackup, writeBackupFile } from '../backup/backup-file.ts';
 import { makeKey } from '../backup/backup-key.ts';
 import { askBackup, askPeers, askStatus, ControlError } from '../control/control-client.ts';
+import type { NodeStatus } from '../control/control-messages.ts';
 import { OperatorFailure, operatorMessage } from '../operator-errors.ts';
 import { BackupProgress, sizeOf } from './backup-progress.ts';
 import { startedNodeDirectory } from './wait-for-start.ts';
+
+const LACKS_HISTORY =
+  'It has no messages or files of pools. For those, also keep the folder pool-backups (docs/operating/backup.md).';
 
 export const backupCommand = command({
   name: 'backup',
@@ -44,7 +48,7 @@ export const backupCommand = command({
     }
     const progress = new BackupProgress(terminal);
     try {
-      const publicKey = await backupKeyAt(data);
+      const { backupKey: publicKey, services } = await statusWithKey(data);
       const onBytes = (written: number) => progress.show('backing up', written);
       const options = { publicKey, onBytes };
       const { rows, bytes, ...counts } = await (output
@@ -55,6 +59,7 @@ export const backupCommand = command({
       const written = `${rows} rows, ${sizeOf(bytes)}, verified${encrypted}`;
       if (output) terminal.error(`Wrote ${written}: ${contentsText(counts)}.`);
       else terminal.out(`Wrote ${path}: ${written}.`);
+      if (services?.some(({ kind }) => kind === 'mailbox')) terminal.error(LACKS_HISTORY);
       return 0;
     } catch (error) {
       progress.clear();
@@ -65,10 +70,10 @@ export const backupCommand = command({
   },
 });
 
-async function backupKeyAt(dataDir: string): Promise<string | undefined> {
+async function statusWithKey(dataDir: string): Promise<NodeStatus> {
   const silent = (await askPeers(dataDir)).find(({ figures }) => figures === undefined);
-  const { backupKey } = await askStatus(dataDir);
-  if (backupKey !== undefined || silent === undefined) return backupKey;
+  const status = await askStatus(dataDir);
+  if (status.backupKey !== undefined || silent === undefined) return status;
   const words = `Node ${silent.name} has not said whether backups are to be encrypted. Try again, or stop that node.`;
   throw new OperatorFailure('CLI_CANNOT_TELL', words);
 }

@@ -72,14 +72,9 @@ export function copyFindings(services: readonly ServiceHealth[]): readonly Findi
     }
     if (isOnlyCopy) {
       const words = `some backups of pools may have one copy, at the former mailbox ${url}`;
-      return [
-        {
-          check,
-          tone: 'bad',
-          words,
-          remedy: 'Start it with its data, so that it hands them over.',
-        },
-      ];
+      const remedy =
+        'Run it with its data until it has handed them over. The active mailbox needs room for them.';
+      return [{ check, tone: 'bad', words, remedy }];
     }
     const isAlone =
       kind === 'mailbox' && state === 'up' && !services.some((it) => it.kind === 'standby');

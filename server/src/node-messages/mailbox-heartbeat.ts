@@ -37,10 +37,13 @@ export const holdersShape = map({
 });
 export type Holders = ShapeType<typeof holdersShape>;
 
-/** `percent`: how far a standby has compared. `needsLeader`: the leader must hear this heartbeat before it is answered. */
+/**
+ * `percent`: how far a standby has compared. `needsLeader`: the leader must hear this heartbeat before it is answered.
+ * `hasSurplus`: whether it has objects for which the active mailbox had no room; absent until it has compared.
+ */
 const copyShape = map(
   { position: positionShape, percent: uint(100) },
-  { holders: holdersShape, needsLeader: oneOf(1) },
+  { holders: holdersShape, needsLeader: oneOf(1), hasSurplus: uint(1) },
 );
 
 export const heartbeatShape = map(

@@ -4,7 +4,13 @@ import { randomBytes, sign } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { decodeCbor, encodeCbor, type Shape, toBase64url } from '@rockpool/protocol';
+import {
+  decodeCbor,
+  decodeKnownFields,
+  encodeCbor,
+  type Shape,
+  toBase64url,
+} from '@rockpool/protocol';
 import { MAILBOX_ANSWER_BYTES_MAX } from '@rockpool/protocol/limits';
 import {
   encodeMailboxTicket,
@@ -19,6 +25,7 @@ import {
 import type { Test } from 'tap';
 import { MAILBOX_OPTIONS, readMailboxSettings } from '../../src/mailbox/settings.ts';
 import { type MailboxOptions, startMailbox } from '../../src/mailbox/start-mailbox.ts';
+import { type Heartbeat, heartbeatShape } from '../../src/node-messages/mailbox-heartbeat.ts';
 import { deriveKeyPair } from '../../src/push/seals.ts';
 
 export const id = (number: number) => new Uint8Array(32).fill(number);
@@ -38,9 +45,15 @@ export class KeyServer {
   isDown = false;
   /** Further fields of each answer, such as those for a heartbeat. */
   more = {};
+  /** The newest heartbeat from each address. */
+  readonly beats = new Map<string, Heartbeat>();
   #key = deriveKeyPair(randomBytes(32), 'ticket');
-  readonly #server = createServer((_request, response) => {
+  readonly #server = createServer((request, response) => {
     this.asked += 1;
+    request.on('data', (bytes) => {
+      const beat = decodeKnownFields(bytes, heartbeatShape, Infinity);
+      if (beat.ok) this.beats.set(beat.value.address, beat.value);
+    });
     if (this.isDown) response.writeHead(503).end();
     else response.end(encodeCbor({ v: 1, key: this.#key.point, ...this.more }));
   });

@@ -49,6 +49,16 @@ t.test('[STBY-7] may-stop and remove wait for the copy, and status shows it', as
   t.match(await stopping, { code: 0, drawn: /% are copied/ });
   await says(/has a whole copy/);
   t.notMatch((await run('1', 'status')).out, /one copy/);
+  t.match(await run('1', 'backup', `${dir}/backup`), { code: 0, errors: /no messages or files/ });
+
+  const former = /one copy, at the former mailbox 192.0.2.1/;
+  standby = { copy: { position, percent: 99, hasSurplus: 1 } };
+  await says(former);
+  standby = { state: 'stopping', copy: { position, percent: 0 } };
+  await says(/192.0.2.1:7410 does not answer/);
+  t.match((await run('2', 'status')).out, former, 'a stop hands nothing over');
+  standby = { copy: { position, percent: 99, hasSurplus: 0 } };
+  await says(/^(?!.*one copy).*has a whole copy/s);
 
   [inStep, standby] = [[], {}];
   await says(/192.0.2.1:7410 answers\nmail and the backups of pools have one copy/);

@@ -68,7 +68,7 @@ async function machines(t: Test) {
       'both have the same objects',
       () => a.objects().length === count && String(a.objects()) === String(b.objects()),
     );
-  return { a, b, inStep };
+  return { a, b, inStep, node };
 }
 type Machine = Awaited<ReturnType<typeof machines>>['a'];
 
@@ -208,6 +208,30 @@ t.test('[STBY-4] a full standby gives up files, but nothing that was replaced', 
   await b.serves();
   t.same(await mailAt(b), [[0, 1]]);
 });
+
+t.test(
+  '[STBY-7] a standby says so while the active mailbox has no room for its objects',
+  async (t) => {
+    const { a, b, inStep, node } = await machines(t);
+    const says = (hasSurplus: number) =>
+      until(
+        `b says ${hasSurplus}`,
+        () => node.beats.get(b.address)?.copy?.hasSurplus === hasSurplus,
+      );
+    await a.device().put(kept(0, 1));
+    await inStep(1);
+    await says(0);
+    await Promise.all([a.stop(), b.stop()]);
+    rmSync(`${a.dataDir}/backup`, { recursive: true });
+    await Promise.all([a.start({ freeBytesMin: 1e15 }), b.start()]);
+    await says(1);
+    await b.hasCopy();
+    await a.stop();
+    await a.start();
+    await says(0);
+    t.same(await a.device().data(), [[0, 1]]);
+  },
+);
 
 t.test('[STBY-3] a standby says that it closes a connection, so no proxy reuses it', async (t) => {
   const { b } = await machines(t);

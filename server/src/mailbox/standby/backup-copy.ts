@@ -26,6 +26,8 @@ interface Parts {
 }
 
 export class BackupCopy {
+  /** Whether the last comparison has left objects that only this standby has. */
+  hasSurplus: boolean | undefined;
   readonly #parts: Parts;
   /** The pools whose objects this standby has changed at the active mailbox, which must then read their index anew. */
   readonly #given = new Set<string>();
@@ -39,6 +41,7 @@ export class BackupCopy {
   async compare(listed: Uint8Array, progress: (count: number) => Promise<void>): Promise<void> {
     const { objects } = this.#parts;
     this.#isFull = false;
+    let hasSurplus = false;
     const pools = new Set([...jsonOf<string[]>(listed), ...(await objects.folders(ROOT))]);
     for (const pool of pools.values().filter((it) => /^[\da-f]{64}$/.test(it))) {
       const theirs = new Set(jsonOf<string[]>(await this.#ask(`pools/${pool}`)));
@@ -46,7 +49,7 @@ export class BackupCopy {
       const { erased, others: missing } = await this.#byErasure(theirs.difference(ours));
       const surplus = await this.#byErasure(ours.difference(theirs));
       for (const name of surplus.erased.filter(isFile)) await objects.remove(name);
-      await this.#give(pool, await this.#keep(surplus.others), erased);
+      if (!(await this.#give(pool, await this.#keep(surplus.others), erased))) hasSurplus = true;
       await progress(theirs.size - missing.length);
       for (let at = 0; at < missing.length && !this.#isFull; at += FETCHED_AT_ONCE) {
         const names = missing.slice(at, at + FETCHED_AT_ONCE);
@@ -56,6 +59,7 @@ export class BackupCopy {
       // What replaces these is here only now.
       if (!this.#isFull) for (const name of surplus.erased) await objects.remove(name);
     }
+    this.hasSurplus = hasSurplus;
   }
 
   /** Follows the journal of a mailbox of 0.4.0, until that has restarted or moved on too far. */
@@ -104,11 +108,12 @@ export class BackupCopy {
     return [];
   }
 
-  /** Erasures come last, since what is given may replace them. */
-  async #give(pool: string, names: readonly string[], erased: readonly string[]): Promise<void> {
+  /** Erasures come last, since what is given may replace them. False if the active mailbox has no room. */
+  async #give(pool: string, names: readonly string[], erased: readonly string[]): Promise<boolean> {
     const { link, log } = this.#parts;
-    if (names.length + erased.length === 0 && !this.#given.has(pool)) return;
+    if (names.length + erased.length === 0 && !this.#given.has(pool)) return true;
     this.#given.add(pool);
+    let hasRoom = true;
     try {
       await this.#upload(names);
       for (const name of erased) await link.ask(`erased/${name}`, TIMEOUT_MS, Uint8Array.of(0));
@@ -116,9 +121,11 @@ export class BackupCopy {
       // Mail may still fit there, and needs its copy.
       if (!(error instanceof NoRoom)) throw error;
       log.warn({}, 'the active mailbox has no room for objects that only this one has');
+      [hasRoom, this.hasSurplus] = [false, true];
     }
     await link.ask(`pools/${pool}`, TIMEOUT_MS, Uint8Array.of(0));
     this.#given.delete(pool);
+    return hasRoom;
   }
 
   /** Deletions go first, so that the items which they name are never listed. */

@@ -76,6 +76,10 @@ export class Follower {
     return this.#answer?.isInStep === 1;
   }
 
+  get hasSurplus(): boolean | undefined {
+    return this.#backups?.hasSurplus;
+  }
+
   get isFailing(): boolean {
     const failingMs = this.#parts.clock.nowMs() - (this.#failingSinceMs ?? Infinity);
     return failingMs > FAILING_AFTER_MS || this.#fullSinceMs !== undefined;
@@ -109,7 +113,7 @@ export class Follower {
     }
   }
 
-  /** Returns when a full disk is to be tried again. */
+  /** Returns when a full disk, here or at the active mailbox, is to be tried again. */
   async #follow(): Promise<void> {
     const { link, replica, clock, log } = this.#parts;
     this.isSettled = false;
@@ -124,7 +128,11 @@ export class Follower {
       log.info({}, 'mail and backups are copied');
     }
     this.#failingSinceMs = undefined;
-    while (this.isWhole) this.isSettled = (await this.#step()).isInStep === 1;
+    const againMs = this.hasSurplus ? clock.nowMs() + FULL_PAUSE_MS : Infinity;
+    while (this.isWhole) {
+      if (clock.nowMs() > againMs) return;
+      this.isSettled = (await this.#step()).isInStep === 1;
+    }
     log.warn({}, 'the disk has no room for a whole copy of mail and backups');
     while (clock.nowMs() - (this.#fullSinceMs ?? 0) < FULL_PAUSE_MS) {
       await this.#drain();

@@ -247,11 +247,13 @@ export class Role<L extends Link> {
     const follower = this.#role?.follower;
     if (this.target && follower?.isWhole !== false) this.#copiedMs = clock.dateMs();
     const needsLeader = this.#feed && !this.#isServed ? 1 : undefined;
+    const hasSurplus = this.#feed ? false : follower?.hasSurplus;
     const copy = {
       position: keeper.replica.position,
       percent: follower?.percent ?? 0,
       holders,
       needsLeader,
+      hasSurplus: hasSurplus === undefined ? undefined : Number(hasSurplus),
     };
     // A leader of 0.4.0 goes by this time alone, and must prefer a standby that has the mail.
     const copiedMs = this.#copiedMs + (follower?.isInStep ? IN_STEP_LEAD_MS : 0);

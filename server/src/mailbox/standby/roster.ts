@@ -17,7 +17,7 @@ const RESTART_MAX_MS = 60_000;
 const DOUBT_MS = 3_000;
 const FORGET_AFTER_MS = 24 * 3600 * 1000;
 
-type Heard = Heartbeat & { readonly heardMs: number };
+type Heard = Heartbeat & { readonly heardMs: number; readonly hasSurplus: number | undefined };
 type Ranked = Heard & { readonly isHolder: boolean };
 
 export class Roster {
@@ -35,10 +35,12 @@ export class Roster {
     this.learn(beat.choice, beat.copy?.holders);
     if (beat.id === this.choice?.id && beat.state === 'stopping') this.#vacantSinceMs = undefined;
     if (beat.choice === undefined) this.forgetSilent(nowMs);
+    const before = this.#heard.values().find(({ id }) => id === beat.id);
+    const hasSurplus = beat.copy?.hasSurplus ?? before?.hasSurplus;
     for (const { id, address, heardMs } of this.#heard.values())
       if (id === beat.id || nowMs - heardMs > FORGET_AFTER_MS) this.#heard.delete(address);
     if (this.#heard.size < MAILBOXES_MAX)
-      this.#heard.set(beat.address, { ...beat, heardMs: nowMs });
+      this.#heard.set(beat.address, { ...beat, heardMs: nowMs, hasSurplus });
   }
 
   learn(choice: Choice | undefined, holders?: Holders): void {
@@ -76,7 +78,7 @@ export class Roster {
         ...heard,
         isActive: heard.id === this.choice?.id,
         isHolder: this.#holders?.includes(heard.id) ?? false,
-        isStranded: this.#stranded.has(heard.id),
+        isStranded: this.#stranded.has(heard.id) || heard.hasSurplus === 1,
         isRunning:
           !['stopping', 'broken'].includes(heard.state) && nowMs - heard.heardMs <= SILENCE_MAX_MS,
       }))
