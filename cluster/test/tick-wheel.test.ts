@@ -7,12 +7,14 @@ const TICK_MS = 50;
 /** A wheel with a clock and event loop that the test controls. */
 function wheel() {
   const state = { nowMs: 1_000, order: [] as string[], interval: () => {}, cancelled: false };
+  const rest = { isAllowed: false, intervalMs: 0 };
   const later: (() => void)[] = [];
   const clock: Clock = {
     nowMs: () => 0,
     monotonicMs: () => state.nowMs,
     after: () => () => {},
-    every: (_, run) => {
+    every: (intervalMs, run) => {
+      rest.intervalMs = intervalMs;
       state.interval = run;
       return () => {
         state.cancelled = true;
@@ -24,6 +26,7 @@ function wheel() {
     clock,
     tickMs: TICK_MS,
     heartbeatTicks: 2,
+    mayRest: () => rest.isAllowed,
     tick: (mayCampaign) => state.order.push(mayCampaign ? 'tick' : 'tick without campaign'),
   });
   /** The timer fires after this time. Pending socket data is read before scheduled callbacks run. */
@@ -36,7 +39,7 @@ function wheel() {
     return state.order;
   };
   made.start();
-  return { made, state, fire };
+  return { made, state, rest, fire };
 }
 
 t.test('there is one tick per interval, even if the timer drifts and jitters', (t) => {
@@ -58,6 +61,17 @@ t.test('after a pause one tick is made up, and no node campaigns', (t) => {
   t.same(fire(50), ['tick']);
   t.same(fire(99), ['tick', 'tick'], 'late by less than half a heartbeat');
   t.same(fire(102), ['tick without campaign', 'tick without campaign']);
+  t.end();
+});
+
+t.test('at rest it wakes rarely and loses no tick, and a group that wakes gets no burst', (t) => {
+  const { made, rest, fire } = wheel();
+  rest.isAllowed = true;
+  t.same([fire(50).length, rest.intervalMs], [1, 500]);
+  t.same([fire(500).length, rest.intervalMs, made.lagMs], [10, 500, 0]);
+  rest.isAllowed = false;
+  t.same([fire(500, () => made.endRest()), rest.intervalMs], [[], 50]);
+  t.same(fire(50), ['tick']);
   t.end();
 });
 

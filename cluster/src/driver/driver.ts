@@ -118,7 +118,11 @@ export class Driver implements MemberHooks {
       ...ports,
       send: (nodeId, payload) => ports.send(nodeId, FRAME_KIND.idleGroups, payload),
     });
-    this.#wheel = new TickWheel({ ...ports, tick: (mayCampaign) => this.#tick(mayCampaign) });
+    this.#wheel = new TickWheel({
+      ...ports,
+      tick: (mayCampaign) => this.#tick(mayCampaign),
+      mayRest: () => this.#quiescence.isAloneAndIdle,
+    });
     this.#reconciler = new Reconciler(this.#members, {
       ...ports,
       hasWrongClock: (nodeId) => this.#guard.isOff(nodeId),
@@ -368,6 +372,7 @@ export class Driver implements MemberHooks {
   }
 
   #drain(group: number): void {
+    this.#wheel.endRest();
     this.#due.add(group);
     this.#schedule();
   }

@@ -63,6 +63,11 @@ export class Quiescence {
     return this.#active;
   }
 
+  /** No group is ticked, and no other node waits for a keepalive. */
+  get isAloneAndIdle(): boolean {
+    return this.#active.size === 0 && this.#peers.size === 0;
+  }
+
   isQuiescent(group: number): boolean {
     return this.#quiescent.has(group);
   }

@@ -1,6 +1,7 @@
 // The timer that ticks all groups. After a pause of the process at most one missed tick is made up: a burst
 // of ticks would let every follower campaign before it has read the leader's messages. Pending socket data is
 // read before each tick, and nodes do not campaign right after a delay of the event loop.
+// A lone node with idle groups has no timeout to keep, so it wakes rarely, for several ticks at once.
 
 import type { Cancel } from '@rockpool/storage';
 import type { Clock } from './clock.ts';
@@ -8,6 +9,7 @@ import type { Clock } from './clock.ts';
 const CATCH_UP_TICKS_MAX = 1;
 /** A timer may fire early by this share of a tick. */
 const EARLY_SHARE = 0.25;
+const TICKS_AT_REST = 10;
 const LAG_WINDOW_MS = 10_000;
 
 export interface TickWheelOptions {
@@ -16,6 +18,7 @@ export interface TickWheelOptions {
   readonly heartbeatTicks: number;
   /** If mayCampaign is false, no node starts an election in this tick. */
   readonly tick: (mayCampaign: boolean) => void;
+  readonly mayRest: () => boolean;
 }
 
 export class TickWheel {
@@ -23,6 +26,7 @@ export class TickWheel {
   #lastMs = 0;
   /** Time that has passed and was not ticked yet. */
   #untickedMs = 0;
+  #ticksAtOnce = 1;
   #windowStartMs = 0;
   #lagMs = 0;
   #lagBeforeMs = 0;
@@ -38,10 +42,13 @@ export class TickWheel {
   }
 
   start(): void {
-    const { clock, tickMs } = this.#options;
-    this.#lastMs = clock.monotonicMs();
-    this.#windowStartMs = this.#lastMs;
-    this.#cancel = clock.every(tickMs, () => this.#fired());
+    this.#windowStartMs = this.#options.clock.monotonicMs();
+    this.#pace(1);
+  }
+
+  /** Call this when a group has become active. */
+  endRest(): void {
+    if (this.#cancel !== undefined && this.#ticksAtOnce > 1) this.#pace(1);
   }
 
   stop(): void {
@@ -49,20 +56,31 @@ export class TickWheel {
     this.#cancel = undefined;
   }
 
+  #pace(ticksAtOnce: number): void {
+    const { clock, tickMs } = this.#options;
+    this.#cancel?.();
+    [this.#ticksAtOnce, this.#lastMs, this.#untickedMs] = [ticksAtOnce, clock.monotonicMs(), 0];
+    this.#cancel = clock.every(ticksAtOnce * tickMs, () => this.#fired());
+  }
+
   #fired(): void {
-    const { clock, tickMs, heartbeatTicks, tick } = this.#options;
+    const { clock, tickMs, heartbeatTicks, tick, mayRest } = this.#options;
+    const due = this.#ticksAtOnce;
     const nowMs = clock.monotonicMs();
     const elapsedMs = nowMs - this.#lastMs;
     this.#lastMs = nowMs;
-    const lagMs = elapsedMs - tickMs;
+    const lagMs = elapsedMs - due * tickMs;
     this.#note(lagMs, nowMs);
-    this.#untickedMs = Math.min(this.#untickedMs + elapsedMs, (1 + CATCH_UP_TICKS_MAX) * tickMs);
+    this.#untickedMs = Math.min(this.#untickedMs + elapsedMs, (due + CATCH_UP_TICKS_MAX) * tickMs);
     const ticks = Math.floor(this.#untickedMs / tickMs + EARLY_SHARE);
     this.#untickedMs -= ticks * tickMs;
     const mayCampaign = lagMs <= (heartbeatTicks * tickMs) / 2;
     clock.soon(() => {
-      if (this.#cancel === undefined) return;
-      for (let done = 0; done < ticks; done += 1) tick(mayCampaign);
+      const isUnchanged = () => this.#cancel !== undefined && this.#ticksAtOnce === due;
+      // A group that wakes meanwhile must not get a burst of ticks.
+      for (let done = 0; done < ticks && isUnchanged(); done += 1) tick(mayCampaign);
+      const next = mayRest() ? TICKS_AT_REST : 1;
+      if (next !== due && isUnchanged()) this.#pace(next);
     });
   }
 
