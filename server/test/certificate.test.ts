@@ -49,6 +49,13 @@ t.test('a limit of the authority is named, and its pause is kept', async (t) => 
   t.notOk(certificate.isInUse);
 });
 
+t.test('DNS is not blamed before the authority has tried the name', async (t) => {
+  const { lines, start } = await machine(t, (_, response) => response.writeHead(404).end());
+  await start();
+  t.match(lines.at(-1), /gave no certificate/);
+  t.notMatch(lines.at(-1), /DNS/);
+});
+
 t.test('an authority that cannot be reached is named', async (t) => {
   const { lines, start } = await machine(t, ({ socket }) => socket.destroy());
   await start();
@@ -65,12 +72,13 @@ t.test('damaged files are treated as missing', async (t) => {
     'another key': { 'key.pem': other.key },
   })) {
     await t.test(name, async (t) => {
-      const { dataDir, requests, used, start } = await machine(t, limited, {
+      const { dataDir, requests, lines, used, start } = await machine(t, limited, {
         ...whole,
         ...damaged,
       });
       await start();
       t.same([used, requests], [[], ['/directory']]);
+      t.match(lines[0], /certificate.pem or its key is damaged/);
       for (const file of ['key.pem', 'account.pem'])
         t.match(readFileSync(join(dataDir, 'certificate', file), 'utf8'), /PRIVATE KEY/);
     });

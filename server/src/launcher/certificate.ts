@@ -3,7 +3,7 @@
 
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { lookup } from 'node:dns/promises';
-import { mkdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import type { RequestListener } from 'node:http';
 import { join } from 'node:path';
 import { createSecureContext } from 'node:tls';
@@ -60,6 +60,8 @@ export class Certificate {
   readonly #hosts: string[];
   #timer: NodeJS.Timeout | undefined;
   #isInUse = false;
+  /** Whether the last order came so far that the authority tried to reach this machine. */
+  #wasChallenged = false;
   #isClosed = false;
 
   constructor(options: CertificateOptions) {
@@ -86,13 +88,15 @@ export class Certificate {
 
   /** Calls `use` with the certificate, and again after each renewal. Rejects with an OperatorFailure if there is none. */
   async open(use: (certificate: KeyAndCertificate) => void): Promise<void> {
-    const { host, authority, dataDir, say } = this.#options;
+    const { host, dataDir, say } = this.#options;
     if (this.#isDue(Date.now(), 0)) {
+      const path = this.#path('certificate.pem');
+      if (existsSync(path) && !this.#read()) say(`${path} or its key is damaged.`);
       say(`Getting a certificate for ${host} …`);
       try {
         await this.#obtain();
       } catch (cause) {
-        const words = explain(host, authority, cause);
+        const words = explain(this.#options, this.#wasChallenged, cause);
         throw new OperatorFailure('LAUNCHER_NO_CERTIFICATE', words, { cause });
       }
     }
@@ -106,7 +110,7 @@ export class Certificate {
         }
       } catch (error) {
         pauseMs = pauseAfter(error, pauseMs);
-        const words = `${explain(host, authority, error)}\n${againIn(pauseMs)}`;
+        const words = `${explain(this.#options, this.#wasChallenged, error)}\n${againIn(pauseMs)}`;
         say(`The certificate was not renewed. ${words}`);
         noteCertificate(dataDir, { kind: this.#serves() ? 'not-renewed' : 'missing', words });
       }
@@ -177,6 +181,7 @@ export class Certificate {
 
   async #obtain(): Promise<void> {
     const { host, authority } = this.#options;
+    this.#wasChallenged = false;
     // Authorities allow few failures an hour, so do not ask in vain.
     await lookup(host);
     mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
@@ -191,6 +196,7 @@ export class Certificate {
       // Behind many routers a machine cannot reach its own public address.
       skipChallengeVerification: true,
       challengeCreateFn: async (_authorization, { token }, answer) => {
+        this.#wasChallenged = true;
         this.#answers.set(`${CHALLENGE_PATH}${token}`, answer);
       },
       challengeRemoveFn: async (_authorization, { token }) => {
@@ -254,7 +260,10 @@ async function loadAcme() {
       throw new AuthorityUnavailable(words, retryAfterMsOf(String(headers['retry-after'])));
     },
     ({ code, message }: NodeJS.ErrnoException) => {
-      throw new AuthorityUnavailable(`cannot be reached (${code ?? message})`);
+      const hint = /CERT|SIGNATURE/.test(code ?? '')
+        ? '; NODE_EXTRA_CA_CERTS can name its root'
+        : '';
+      throw new AuthorityUnavailable(`cannot be reached (${code ?? message}${hint})`);
     },
   );
   return acme;
@@ -275,7 +284,11 @@ function againIn(pauseMs: number): string {
   return `It is tried again in ${durationOf(pauseMs)}, at ${at}Z.`;
 }
 
-function explain(host: string, authority: string, error: unknown): string {
+function explain(
+  { host, authority }: CertificateOptions,
+  wasChallenged: boolean,
+  error: unknown,
+): string {
   if (error instanceof Error && 'hostname' in error && error.hostname === host) {
     return `${host} has no address. Create a DNS record that leads to this machine, and start again when it is known.`;
   }
@@ -285,8 +298,10 @@ function explain(host: string, authority: string, error: unknown): string {
   if (error instanceof Error && 'path' in error)
     return `The certificate for ${host} cannot be stored: ${message}. Its folder needs space, and must belong to user ${process.getuid?.()}.`;
   const reason = message === STILL_PENDING ? 'it could not confirm the name in time' : message;
+  const refusal = `${new URL(authority).host} gave no certificate for ${host}: ${reason}`;
+  if (!wasChallenged) return refusal;
   return [
-    `${new URL(authority).host} gave no certificate for ${host}: ${reason}`,
+    refusal,
     `Check that the DNS records of ${host} (A and AAAA) lead to this machine, and that port 80 is open to the internet; a container with a network of its own must publish it (--publish 80:80). Then start again.`,
   ].join('\n');
 }
