@@ -38,6 +38,7 @@ export const backupAction = {
         `The backup of ${state.pool.name} is ${state.isOn ? 'on' : 'off'}.`,
         EFFECTS.get(word ?? ''),
         state.trouble && TROUBLES[state.trouble],
+        state.isSaving && 'This device is adding to it. Keep its agent running.',
         state.waitsForKey && "This device can open all of it once another member's has come by.",
       ];
       for (const line of lines) if (line) terminal.out(plainLine(line));
