@@ -10,10 +10,15 @@ export interface OnlyCopy {
   readonly hasStandby: boolean;
   /** One is copying, so that waiting helps. */
   readonly isCopied: boolean;
+  /** Its mailbox is not the active one, and has backups to hand over. It cannot without a node that is a member. */
+  readonly isFormer: boolean;
 }
 
-export function refusalFor({ words }: OnlyCopy): string {
-  return operatorMessage('CLI_ONLY_COPY', `Not yet: ${words}. rockpool status shows each copy.`);
+export function refusalFor({ words, isFormer }: OnlyCopy): string {
+  const next = isFormer
+    ? 'Run it until it has handed them over. If it is lost, try again once it has been silent for a day.'
+    : 'rockpool status shows each copy.';
+  return operatorMessage('CLI_ONLY_COPY', `Not yet: ${words}. ${next}`);
 }
 
 /** A mailbox is on the machine of a node if the others reach both at the same host. */
@@ -22,7 +27,8 @@ export function onlyCopyAt(
   { name, peerAddress }: Pick<NodeInfo, 'name' | 'peerAddress'>,
 ): OnlyCopy | undefined {
   const hostOf = (address: string) => parseAddress(address)?.host;
-  const only = services.find((it) => it.isOnlyCopy && hostOf(it.url) === hostOf(peerAddress));
+  const here = services.filter((it) => it.isOnlyCopy && hostOf(it.url) === hostOf(peerAddress));
+  const only = here.find(({ kind }) => kind === 'standby') ?? here[0];
   if (only === undefined) return undefined;
   const standbys = services.filter(({ copiedPercent = 100 }) => copiedPercent < 100);
   const percents = standbys.flatMap((it) => (it.state === 'up' ? (it.copiedPercent ?? 0) : []));
@@ -32,5 +38,6 @@ export function onlyCopyAt(
     words: `the machine of node ${name} has the only copy of mail and backups${progress}`,
     hasStandby: standbys.length > 0,
     isCopied,
+    isFormer: only.kind === 'standby',
   };
 }

@@ -48,7 +48,9 @@ export async function watchDeparture(departure: Departure): Promise<number> {
       [it.name, it.id].includes(departure.node),
     );
     const onlyCopy = () => leaving && onlyCopyAt(status, leaving);
-    for (let [only, faulty] = [onlyCopy(), 0]; only?.hasStandby; only = onlyCopy()) {
+    for (let faulty = 0; ; ) {
+      const only = onlyCopy();
+      if (!only?.hasStandby && !only?.isFormer) break;
       if (isStopped || (!only.isCopied && ++faulty > FAULTY_POLLS_MAX))
         return fail(refusalFor(only));
       progress.say(only.words);

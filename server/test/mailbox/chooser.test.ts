@@ -74,6 +74,28 @@ t.test(
   },
 );
 
+t.test('[STBY-7] the standby of a removed machine is not missed once it stops', (t) => {
+  let [nowMs, hosts, changed] = [0, ['two', 'three'], () => {}];
+  const nodes = {
+    peers: () => hosts.map((host) => ({ node: { peerAddress: `${host}:7400` } })),
+    onPeerChange: () => {},
+    onMembersChange: (listener: () => void) => {
+      changed = listener;
+    },
+  };
+  const cluster = { nodes, isLeader: () => false, groupOf: () => 0 };
+  const chooser = new MailboxChooser(cluster as unknown as Cluster, { info() {} }, () => nowMs);
+  hosts = ['three'];
+  changed();
+  nowMs += 1_000;
+  for (const beat of [STANDBY, { ...STANDBY, id: '3', address: 'three:7410' }])
+    chooser.receive('node', { beat });
+  t.equal(chooser.services.length, 2);
+  nowMs += 10_000;
+  t.strictSame(chooser.services, [{ kind: 'standby', url: 'three:7410', state: 'down' }]);
+  t.end();
+});
+
 t.test('[STBY-1] an old heartbeat is not passed on as a sign of life', async (t) => {
   const { leader } = await returningLeader(t, 7_000);
   t.same(leader.services, []);

@@ -60,7 +60,15 @@ t.test('[STBY-7] may-stop and remove wait for the copy, and status shows it', as
   standby = { copy: { position, percent: 99, hasSurplus: 0 } };
   await says(/^(?!.*one copy).*has a whole copy/s);
 
-  [inStep, standby] = [[], {}];
+  standby = { address: '127.0.0.1:7411', copy: { position, percent: 99, hasSurplus: 1 } };
+  await says(/former mailbox 127.0.0.1/);
+  const refused = await runWith({}, 'remove', '3', '--data', cluster.dataDir('1'));
+  t.match(refused, { code: 1, errors: /handed them over.*CLI_ONLY_COPY/ });
+  t.match((await run('1', 'status')).out, /^peer 3/m, 'a removed machine could hand over nothing');
+
+  [inStep, standby] = [[], { copy: { position, percent: 99, hasSurplus: 0 } }];
+  await says(/has copied 99 %/);
+  standby = {};
   await says(/192.0.2.1:7410 answers\nmail and the backups of pools have one copy/);
   t.equal((await run('1', 'may-stop')).code, 0, 'a standby of 0.4.0 will never have the mail');
   const { code, out } = await run('1', 'remove', '3');

@@ -1,7 +1,7 @@
 // [STBY-1] A node's part in choosing the active mailbox: it shares the heartbeats with the other nodes, and answers with the choice.
 
 import { timingSafeEqual } from 'node:crypto';
-import { type Cluster, META } from '@rockpool/cluster';
+import { type Cluster, META, parseAddress } from '@rockpool/cluster';
 import { decodeKnownFields } from '@rockpool/protocol';
 import type { FastifyBaseLogger, FastifyInstance } from 'fastify';
 import {
@@ -32,6 +32,8 @@ export class MailboxChooser {
   readonly #roster = new Roster();
   /** The connected nodes that take heartbeats with `copy`. */
   readonly #knowingCopies = new Set<string>();
+  /** The mailbox of a removed machine goes on until it is stopped, and is not missed then. */
+  #removedHosts = new Set<string | undefined>();
   /** The active mailbox's last heartbeat to this node. Those from other nodes are not repeated, or they could circulate. */
   #activeBeat: { readonly beat: Heartbeat; readonly heardMs: number } | undefined;
 
@@ -47,11 +49,22 @@ export class MailboxChooser {
       if (connected) this.#greet();
       else this.#knowingCopies.delete(node.id);
     });
-    cluster.nodes.onMembersChange(() => this.#roster.forgetSilent(nowMs()));
+    const hostsOfPeers = () =>
+      new Set(cluster.nodes.peers().map(({ node }) => parseAddress(node.peerAddress)?.host));
+    let hosts = hostsOfPeers();
+    cluster.nodes.onMembersChange(() => {
+      const before = hosts.union(this.#removedHosts);
+      hosts = hostsOfPeers();
+      this.#removedHosts = before.difference(hosts);
+      this.#roster.forgetSilent(nowMs());
+    });
   }
 
   get services(): readonly ServiceHealth[] {
-    const all = this.#roster.mailboxes(this.#nowMs());
+    const all = this.#roster.mailboxes(this.#nowMs()).filter(({ address, ...it }) => {
+      const isRemoved = this.#removedHosts.has(parseAddress(address)?.host);
+      return !isRemoved || it.isActive || it.isRunning || it.isStranded;
+    });
     const active = all.find(({ isActive, isRunning }) => isActive && isRunning);
     const hasCopy = all.some((it) => it.isHolder && it.isRunning && !it.isActive);
     const needsCopy = all.length > 1 || this.#cluster.nodes.peers().length > 0;
