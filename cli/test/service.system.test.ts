@@ -86,8 +86,22 @@ t.test('root installs a mailbox, whose variables no node gets', async (t) => {
   t.match(read('etc/rockpool/mailbox.env'), /^#.*\nMAILBOX_OPTIONS=--nodes \S+\n\w+_QUOTA=500\n$/);
   t.notMatch(read('etc/rockpool/node.env'), /MAILBOX/);
   t.match(read(MAILBOX_UNIT), / mailbox --data \/var\/lib\/rockpool-mailbox \$MAILBOX_OPTIONS\n/);
+  t.match(
+    read(MAILBOX_UNIT),
+    /\nExecStartPre=\+.*chown .*-mailbox\/\n/,
+    'root may restore into it',
+  );
   t.match(read(MAILBOX_UNIT), '\nStateDirectory=rockpool-mailbox\n');
   t.match(await run('remove mailbox'), { code: 0, text: /rockpool-mailbox are still there/ });
+});
+
+t.test('the mailbox gets the folder of backups, as the node does', async (t) => {
+  const { run, directory } = machineIn(t);
+  for (const kind of ['node', 'mailbox']) {
+    await run(`install ${kind}`, { ROCKPOOL_BACKUP_DIR: '/backups' });
+    const settings = readFileSync(join(directory, `etc/rockpool/${kind}.env`), 'utf8');
+    t.match(settings, '\nROCKPOOL_BACKUP_DIR=/backups\n', kind);
+  }
 });
 
 t.test('everybody installs an agent of their own, with the variables set now', async (t) => {

@@ -7,13 +7,13 @@ import type { ServiceKind } from './units.ts';
 const PATH_SETTING = /_(CONFIG|DATA|DIR|FILE)$/;
 /** The settings that can contain the public host name of a node. */
 const NAMES_HOST = /^ROCKPOOL_(HOST|PUBLIC_ORIGIN|CONFIG)=/;
-const OF_MAILBOX = /^ROCKPOOL_(MAILBOX|LOG)_/;
+const OF_MAILBOX = /^ROCKPOOL_(MAILBOX_|LOG_|BACKUP_DIR$)/;
 const PLAIN = /[\w/.:,=@+~-]/;
 
 export function settingsText(kind: ServiceKind, env: Environment): string {
   const settings = Object.entries(env).flatMap(([name, value]) => {
     if (!name.startsWith('ROCKPOOL_') || !value) return [];
-    // A node of an earlier release refuses the mailbox's variables, and the mailbox needs none of a node.
+    // A node of an earlier release refuses the mailbox's variables, and the mailbox needs few of a node.
     if (kind === 'mailbox' ? !OF_MAILBOX.test(name) : name.startsWith('ROCKPOOL_MAILBOX'))
       return [];
     // systemd chooses the data directory of the node.

@@ -46,9 +46,13 @@ RestartPreventExitStatus=2`;
 }
 
 /**
- * systemd gives the node a user of its own, and its data to that user. It does so only if the directory itself belongs to somebody else,
- * so files that root has added there, for example with `rockpool recover`, are given to that user before each start.
+ * systemd gives a service a user of its own, and its data to that user. It does so only if the directory itself belongs to somebody else,
+ * so files that root has added there, for example with `rockpool recover` or `restore`, are given to that user before each start.
  */
+function handOver(data: string): string {
+  return `ExecStartPre=+/bin/chown --recursive --no-dereference --reference=${data}/ ${data}/`;
+}
+
 function nodeUnit(facts: UnitFacts): string {
   return `[Unit]
 Description=Rockpool node
@@ -56,7 +60,7 @@ Wants=network-online.target
 After=network-online.target
 
 ${serviceLines('node', facts)}
-ExecStartPre=+/bin/chown --recursive --no-dereference --reference=${NODE_DATA}/ ${NODE_DATA}/
+${handOver(NODE_DATA)}
 # systemd reads the settings anew for this command, which passes them on.
 ExecReload=${commandOf(facts)} reload --environment
 Environment=ROCKPOOL_DATA=${NODE_DATA}
@@ -75,6 +79,7 @@ Wants=network-online.target
 After=network-online.target
 
 ${serviceLines('mailbox', facts, ` --data ${MAILBOX_DATA} $MAILBOX_OPTIONS`)}
+${handOver(MAILBOX_DATA)}
 ${confinement('rockpool-mailbox')}
 
 [Install]
