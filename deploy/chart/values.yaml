@@ -37,7 +37,8 @@ backups:
   enabled: true
   size: 5Gi
   className: ""
-  # A claim with the access mode ReadWriteMany.
+  # A claim with the access mode ReadWriteMany. Mailboxes without a bucket also copy the backups of pools into it, so it
+  # needs room for those, and 3 GB more.
   existingClaim: ""
 
 ingress:

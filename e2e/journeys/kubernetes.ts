@@ -3,16 +3,25 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isServing, Kubernetes, NODES } from '../kit/deployment/kubernetes.ts';
+import { setTimeout } from 'node:timers/promises';
+import { isServing, Kubernetes, MAILBOXES, NODES, PAGE } from '../kit/deployment/kubernetes.ts';
+import { blockOf, inlineOf } from '../kit/deployment/page-commands.ts';
 import { type ClusterTest, journey, report, requires, runOnServers, tags } from '../kit/journey.ts';
+import { recordTraffic } from '../kit/mailbox/mailbox-traffic.ts';
 import type { Person } from '../kit/person.ts';
 import { canary } from '../kit/privacy/canary.ts';
 import { devicesReached, hideAddress } from '../kit/privacy/hidden-address.ts';
 import { becomes } from '../kit/waiting.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
+const COMMAND = join(ROOT, 'bin', 'rockpool.cjs');
 const VISITOR = join(ROOT, 'e2e', 'kit', 'deployment', 'kubernetes-visitor-main.ts');
 const [VALUES, UPGRADE, GROW] = ['**Save your values**', '**To apply**', '**To grow,**'];
+const [COPY_POOLS, RESTORE_POOLS] = [
+  '**Add the backups of pools**',
+  '**If the mailboxes have lost',
+];
+const LOOK_EVERY_MS = 1_000;
 
 type Test = ClusterTest<Kubernetes>;
 type People = readonly [Person, Person];
@@ -37,11 +46,15 @@ async function operate(test: Test): Promise<void> {
     await devicesReached(people[0], 'relayed').waitFor({ state: 'attached' });
     for (const person of people) await hideAddress(person, false);
   });
+  const historyIsBack = await leaveHistory(test, people[0]);
   await loseMailbox(test);
   await losePods(test, people);
   await upgrade(test, people);
   await resize(test, people);
   await loseMajority(test, people);
+  await test.step('an emptied browser gets the history that only the copy had', historyIsBack);
+  await restoreFromClaim(test);
+  await test.step('it also gets the history from that claim', historyIsBack);
   await test.step('nothing is left after the removal', async () => {
     await test.cluster.paste('**To remove everything,**');
     const kinds = 'all,pvc,secret,configmap,ingress,pdb';
@@ -125,6 +138,30 @@ async function checkOtherValues(cluster: Kubernetes): Promise<void> {
   await assert.rejects(cluster.shell(fromTwoToOne), /cannot shrink to one/);
 }
 
+/** Resolves to a check that the messages come back, which no device can give. */
+async function leaveHistory(test: Test, host: Person): Promise<() => Promise<void>> {
+  const dan = await test.person('dan');
+  const traffic = await recordTraffic([dan]);
+  const texts = [canary('words'), canary('words')];
+  const link = await host.invite();
+  await test.step('somebody writes alone in a pool, and two copies fetch that', async () => {
+    await dan.joinAsNewcomer(link);
+    await dan.createPool('Diary');
+    for (const text of texts) {
+      await dan.say(text);
+      await traffic.isQuiet(dan);
+      await test.cluster.paste(COPY_POOLS);
+    }
+    await dan.open('about:blank');
+  });
+  return async () => {
+    await dan.signInEmpty(new URL(link).origin);
+    await dan.page.locator('.pool-rail-item', { hasText: 'Diary' }).click();
+    for (const text of texts) await dan.reads(text);
+    await dan.open('about:blank');
+  };
+}
+
 async function loseMailbox(test: Test): Promise<void> {
   const { cluster } = test;
   const active = async () =>
@@ -166,6 +203,8 @@ async function losePods(test: Test, people: People): Promise<void> {
 
 async function upgrade(test: Test, people: People): Promise<void> {
   const { cluster } = test;
+  await cluster.hasReady(3, MAILBOXES);
+  const mailboxesBefore = await uids(cluster, MAILBOXES);
   await test.step('an upgrade goes from node to node, while people make changes', async () => {
     const secret = () => cluster.run('kubectl', 'get', 'secret/rockpool', '-o=jsonpath={.data}');
     const [secretBefore, before] = [await secret(), await uids(cluster)];
@@ -178,14 +217,24 @@ async function upgrade(test: Test, people: People): Promise<void> {
         assert.ok(ready.length >= 2, 'two nodes were away at once');
       }
     };
+    const watchMailboxes = async () => {
+      for (; isRolling; await setTimeout(LOOK_EVERY_MS)) {
+        const ready = (await cluster.pods(MAILBOXES)).filter(isServing);
+        assert.ok(ready.length >= 2, 'two mailboxes were away at once');
+      }
+    };
     const rolled = cluster.paste(UPGRADE).finally(() => {
       isRolling = false;
     });
-    await Promise.all([rolled, change()]);
+    await Promise.all([rolled, change(), watchMailboxes()]);
     assert.equal(new Set([...before, ...(await uids(cluster))]).size, 6);
     assert.equal(await secret(), secretBefore);
     assert.equal(await cluster.run('kubectl', 'get', 'jobs', '--output=name'), '');
     await accountsWork(people);
+  });
+  await test.step('the mailboxes have restarted too, and get whole copies', async () => {
+    assert.equal(new Set([...mailboxesBefore, ...(await uids(cluster, MAILBOXES))]).size, 6);
+    await hasWholeCopies(cluster);
   });
   await test.step('the Ingress leads to the mailbox, which has its key from the nodes', async () => {
     const curl =
@@ -235,8 +284,19 @@ async function loseMajority(test: Test, people: People): Promise<void> {
     await cluster.rockpool(1, 'grace', '--end');
     await accountsWork(people);
   };
-  await test.step('two volumes are lost, and people still meet through the last node', async () => {
+  await test.step('a further copy fetches no object twice, drops erased ones, and is verified', async () => {
     await cluster.paste('**Keep a copy elsewhere:**');
+    // tar gives each file that it writes the time of the original.
+    await cluster.shell(`find pool-backups/v1 -type f -exec touch --date=2000-01-01 {} +
+      touch pool-backups/v1/erased`);
+    await cluster.paste(COPY_POOLS);
+    await cluster.shell(`cd pool-backups
+      find v1 -type f | sort | diff - <(sort stored)
+      find v1 -type f -mtime +1 | sort | diff - <(grep -xFf stored copied | sort)`);
+    const verified = await cluster.run(process.execPath, COMMAND, 'verify', 'rockpool.backup');
+    assert.match(verified, /pool-backups has [1-9]\d* objects/);
+  });
+  await test.step('two volumes are lost, and people still meet through the last node', async () => {
     await cluster.shell(`kubectl delete pvc data-rockpool-1 data-rockpool-2 --wait=false
       kubectl delete pod rockpool-1 rockpool-2
       until kubectl logs rockpool-2 | grep recover; do sleep 2; done`);
@@ -261,10 +321,53 @@ async function loseMajority(test: Test, people: People): Promise<void> {
     await cluster.paste('**To restore a backup,**');
   });
   await test.step('the backup is restored', async () => {
+    await cluster.shell(`kubectl delete pvc ${MAILBOXES}`);
     await cluster.paste('**Then install**');
+    await cluster.paste(RESTORE_POOLS);
+    await cluster.paste('**Last, restore**');
     await comesBack();
     await (await test.person('cam')).joinAsNewcomer(await people[0].invite());
+    await hasWholeCopies(cluster);
   });
+}
+
+async function restoreFromClaim(test: Test): Promise<void> {
+  const { cluster } = test;
+  const install = async () => {
+    await cluster.paste('**Then install**', { false: 'false,backups.existingClaim=shared' });
+  };
+  const mailbox = 'kubectl exec rockpool-mailbox-0 --';
+  await test.step('mailboxes copy the backups of pools into a shared claim', async () => {
+    await cluster.shell(`helm uninstall rockpool --wait
+      echo '{ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": { "name": "shared" },
+        "spec": { "accessModes": ["ReadWriteMany"], "resources": { "requests": { "storage": "30Gi" } } } }' |
+        kubectl create --filename -`);
+    await install();
+    await cluster.hasReady(3);
+    await hasWholeCopies(cluster);
+    await cluster.rockpool(0, 'backup', '/backups/now');
+    await cluster.shell(`until ${mailbox} rockpool verify /backups/pool-backups; do sleep 2; done`);
+  });
+  await test.step('all other volumes are lost, and restored from that claim', async () => {
+    await cluster.paste('**To restore a backup,**');
+    await cluster.shell(`kubectl delete pvc ${MAILBOXES}`);
+    await install();
+    const [, fromFolder = ''] = blockOf(PAGE, RESTORE_POOLS).split('\n');
+    await cluster.paste(RESTORE_POOLS, { [fromFolder]: inlineOf(PAGE, 'the second line is') });
+    await cluster.paste('**Last, restore**', {
+      'kubectl cp rockpool.backup rockpool-0:/data/rockpool.backup': '',
+      '/data/rockpool.backup': '/backups/now',
+    });
+    await cluster.hasReady(3);
+    await cluster.rockpool(1, 'grace', '--end');
+    await hasWholeCopies(cluster);
+  });
+}
+
+async function hasWholeCopies(cluster: Kubernetes): Promise<void> {
+  await cluster.hasReady(3, MAILBOXES);
+  const status = () => cluster.rockpool(0, 'status');
+  await becomes(async () => (await status()).match(/answers, and has a whole copy/g)?.length, 2);
 }
 
 /** Both devices prove themselves to a node anew, and the cluster takes a change. */
@@ -281,6 +384,6 @@ async function talk(people: People): Promise<void> {
   await people[1].reads(text);
 }
 
-async function uids(cluster: Kubernetes): Promise<readonly string[]> {
-  return (await cluster.pods()).map(({ metadata }) => metadata.uid);
+async function uids(cluster: Kubernetes, selector = NODES): Promise<readonly string[]> {
+  return (await cluster.pods(selector)).map(({ metadata }) => metadata.uid);
 }

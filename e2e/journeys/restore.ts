@@ -13,15 +13,6 @@ const SWITCH = { name: 'Bring my things back on a new device' };
 
 journey.use({ usesHeadlessShell: false });
 
-/** The same page keeps its authenticator. A copy of a passkey would lack its PRF. */
-async function signInEmpty(person: Person, origin: string): Promise<void> {
-  await person.open('about:blank');
-  const devTools = await person.page.context().newCDPSession(person.page);
-  await devTools.send('Storage.clearDataForOrigin', { origin, storageTypes: 'all' });
-  await person.open(origin);
-  await person.press('Sign in with a passkey');
-}
-
 const SLOW_ANSWER_MS = 3_000;
 
 const playButton = ({ page }: Person) =>
@@ -93,7 +84,7 @@ journey(
       await leave(ada);
     });
     await test.step("Ben's empty phone has the names, the waiting mail and his draft", async () => {
-      await signInEmpty(ben, origin);
+      await ben.signInEmpty(origin);
       await ben.reads('We sail at six');
       await expect(ben.list('Messages')).toContainText('Ada');
       await expect(ben.messageField).toHaveValue('Shall I bring');
@@ -107,7 +98,7 @@ journey(
       await ben.open('about:blank');
     });
     await test.step("Ada's empty browser has her notes, which no server could read", async () => {
-      await signInEmpty(ada, origin);
+      await ada.signInEmpty(origin);
       await row(ada, 'Harbour').waitFor();
       await row(ada, 'My devices').click();
       await ada.reads('Buy rope');

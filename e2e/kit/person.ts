@@ -122,6 +122,15 @@ export class Person {
     await this.messageField.waitFor();
   }
 
+  /** Deletes the browser's data first. The same page keeps its authenticator. A copy of a passkey would lack its PRF. */
+  async signInEmpty(origin: string): Promise<void> {
+    await this.open('about:blank');
+    const devTools = await this.#context.newCDPSession(this.page);
+    await devTools.send('Storage.clearDataForOrigin', { origin, storageTypes: 'all' });
+    await this.open(origin);
+    await this.press('Sign in with a passkey');
+  }
+
   async createPool(name: string, { declinesMailbox = false } = {}): Promise<void> {
     // An account without pools sees the form once it knows that it has none, which can be while the dialog is open.
     const isInDialog = !(await this.poolNameField.isVisible());

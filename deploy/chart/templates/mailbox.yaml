@@ -2,6 +2,9 @@
 {{- $name := include "rockpool.name" . }}
 {{- $mailbox := list . "mailbox" }}
 {{- $replicas := .Values.mailbox.replicas | default 1 | int }}
+{{- /* No upgrade can add a claim for each pod, and a copy on the pod's own volume would be lost with the data. */}}
+{{- $backups := and .Values.backups.enabled (not .Values.mailbox.bucketSecret) .Values.backups.existingClaim }}
+{{- $settings := ternary (dict) (dict "ROCKPOOL_BACKUP_DIR" "/backups") (not $backups) }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -41,7 +44,7 @@ spec:
           env:
             - name: POD_IP
               valueFrom: { fieldRef: { fieldPath: status.podIP } }
-            {{- include "rockpool.env" .Values.mailbox.settings | trim | nindent 12 }}
+            {{- include "rockpool.env" (mergeOverwrite $settings .Values.mailbox.settings) | trim | nindent 12 }}
           {{- with .Values.mailbox.bucketSecret }}
           envFrom: [{ secretRef: { name: {{ quote . }} } }]
           {{- end }}
@@ -63,9 +66,19 @@ spec:
           resources: {{ toJson .Values.mailbox.resources }}
           volumeMounts:
             - { name: mailbox, mountPath: /data }
-      {{- if gt $replicas 1 }}
+            {{- if gt $replicas 1 }}
             - { name: cluster, mountPath: /cluster, readOnly: true }
-      volumes: {{- include "rockpool.secretVolume" . | nindent 8 }}
+            {{- end }}
+            {{- if $backups }}
+            - { name: backups, mountPath: /backups }
+            {{- end }}
+      {{- if or (gt $replicas 1) $backups }}
+      volumes:
+        {{- if gt $replicas 1 }}{{ include "rockpool.secretVolume" . | nindent 8 }}{{ end }}
+        {{- with $backups }}
+        - name: backups
+          persistentVolumeClaim: { claimName: {{ quote . }} }
+        {{- end }}
       {{- end }}
   volumeClaimTemplates: {{- include "rockpool.claim" (list "mailbox" .Values.mailbox) | nindent 4 }}
 ---

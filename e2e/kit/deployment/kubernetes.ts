@@ -12,9 +12,10 @@ import { blockOf, type Placeholders } from './page-commands.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..', '..');
 const LAB = join(ROOT, 'deploy', 'lab-kubernetes');
-const PAGE = 'docs/operating/kubernetes.md';
+export const PAGE = 'docs/operating/kubernetes.md';
 const SETTLE_TIMEOUT_MS = 240_000;
 export const NODES = '--selector=app.kubernetes.io/component=node';
+export const MAILBOXES = '--selector=app.kubernetes.io/component=mailbox';
 
 /** The fields of a pod that tests use. */
 interface Pod {
@@ -95,14 +96,14 @@ export class Kubernetes implements Servers {
     return this.run('kubectl', 'exec', `rockpool-${pod}`, '--', 'rockpool', ...args);
   }
 
-  async pods(): Promise<readonly Pod[]> {
-    return JSON.parse(await this.run('kubectl', 'get', 'pods', NODES, '--output=json')).items;
+  async pods(selector = NODES): Promise<readonly Pod[]> {
+    return JSON.parse(await this.run('kubectl', 'get', 'pods', selector, '--output=json')).items;
   }
 
-  /** Waits until there are this many pods of nodes, all ready. */
-  async hasReady(count: number): Promise<void> {
+  /** Waits until there are this many pods, all ready. */
+  async hasReady(count: number, selector = NODES): Promise<void> {
     await waitUntil(`${count} pods are ready`, SETTLE_TIMEOUT_MS, async () => {
-      const pods = await this.pods();
+      const pods = await this.pods(selector);
       return pods.length === count && pods.every(isServing);
     });
   }
