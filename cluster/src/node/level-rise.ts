@@ -111,6 +111,8 @@ export class LevelRise {
 
   #check(): void {
     const { meta, newest, hold, transport, clock, risesAfterMs } = this.#parts;
+    // A level never falls, so there is nothing more to wake for.
+    if (meta.level >= newest) this.stop();
     const others = this.#others();
     const reports = others.map(({ id }) => this.#reports.get(id));
     const prevents = (report: LevelReport | undefined) => {

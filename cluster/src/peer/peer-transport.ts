@@ -71,7 +71,6 @@ export class PeerTransport {
     const port = await this.#listener.listen(listen);
     this.#isStarted = true;
     this.membersChanged();
-    this.#stopKeepAlive = this.#factory.every(KEEP_ALIVE_MS, () => this.#keepAlive());
     return port;
   }
 
@@ -84,6 +83,8 @@ export class PeerTransport {
       if (id === self.id || this.#dialers.has(id)) continue;
       const dialer = this.#factory.dialer(id, this.#ports, (isUp) => this.#changed(id, isUp));
       this.#dialers.set(id, dialer);
+      // A node that has never had a peer need not wake for this.
+      this.#stopKeepAlive ??= this.#factory.every(KEEP_ALIVE_MS, () => this.#keepAlive());
       dialer.dial();
     }
     for (const [id, dialer] of this.#dialers) {
