@@ -44,6 +44,7 @@ import { swarmBench } from './src/swarm/swarm-bench.ts';
 import { transferBench } from './src/transfer/transfer-bench.ts';
 import { wanBench } from './src/wan/wan-bench.ts';
 import { webBench } from './src/web/web-bench.ts';
+import { yearsBench } from './src/years/years-bench.ts';
 
 const BENCHES: readonly Bench[] = [
   raftBench,
@@ -74,6 +75,7 @@ const BENCHES: readonly Bench[] = [
   transferBench,
   wanBench,
   webBench,
+  yearsBench,
 ];
 const RESULTS = join(import.meta.dirname, 'results');
 const ROUNDS_MAX = 100;
@@ -98,7 +100,7 @@ const USAGE = `usage: npm run bench -- NAME … [--json] [--rounds 5] [--seconds
   --seconds N  the duration of one measurement; share: N times 256 MiB and 500 files;
                folder: N times 256 MiB in 2,500 files, and 25,000 watched files; photos: N times 500 photos;
                listing: N times 5,000 files;
-               scale: N times 5 seconds; heavy: the time at rest
+               scale: N times 5 seconds; heavy: the time at rest; years: N times 10 people
   --kills N    failover: how often a leader is killed (${FAILOVER_DEFAULTS.kills})
   --minutes N  failover: the time under full load in which elections are counted (${FAILOVER_DEFAULTS.minutes})
   --pools N, --chats N, --messages N, --renewals N

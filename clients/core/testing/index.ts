@@ -24,10 +24,12 @@ export {
   TestWorld,
   twoInAPool,
 } from './test-client.ts';
-export { useRealCryptography } from './test-seed.ts';
+export { useCheapCryptography, useRealCryptography } from './test-seed.ts';
 export { addDeviceTo } from './two-devices.ts';
 export { VirtualTime } from './virtual-time.ts';
 export { writtenConversation, writtenPeriod } from './written-conversation.ts';
 export { recordIn, writtenHistory } from './written-history.ts';
 export { signInAs, writtenMembers } from './written-members.ts';
 export { writtenPool } from './written-pool.ts';
+export { Club, ROUNDS_PER_YEAR } from './years/club.ts';
+export { type Figures, figuresOf } from './years/figures.ts';

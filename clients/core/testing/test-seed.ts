@@ -41,6 +41,11 @@ export function newDice(): Dice {
 export const isSeeded = (): boolean => ofThisFile().isSeeded;
 export const hasCheapCryptography = (): boolean => ofThisFile().isCheap;
 
+/** For a bench that only counts. */
+export function useCheapCryptography(): void {
+  ofThisFile().isCheap = true;
+}
+
 /** For a test, or a whole file, that is about secrecy or brings real keys. The seed does not decide such keys. */
 export function useRealCryptography(t: Pick<Test, 'teardown' | 'parent'>): void {
   const state = ofThisFile();

@@ -21,6 +21,8 @@ import {
 import { decoded } from '../../src/features/mailbox/forms.ts';
 import { type MailboxDisk, type StoredItem, type StoreHost, told } from './store.ts';
 
+export { POOL_LIMITS as BACKUP_POOL_LIMITS } from '../../../../server/src/mailbox/backup/usage.ts';
+
 const SWEEP_EVERY_MS = 60_000;
 
 export class MemoryBackups {

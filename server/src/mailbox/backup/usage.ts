@@ -9,9 +9,12 @@ const PERSONAL_ITEMS_MAX = 4096;
 /** They fit into the allowance, whatever their size. */
 export const DELETED_PERSON_ITEMS_MAX = 48;
 const PAGE_BYTES = 4096;
-/** With these, each `look` fits into an answer. */
-const POOL_ITEMS_MAX = 200_000;
-const RECORD_STREAMS_MAX = MAILBOX_STREAMS_MAX - PERSONAL_ITEMS_MAX;
+/** With these, each `look` fits into an answer. `streams` are those of keys and records. */
+export const POOL_LIMITS = {
+  items: 200_000,
+  files: MAILBOX_STREAMS_MAX,
+  streams: MAILBOX_STREAMS_MAX - PERSONAL_ITEMS_MAX,
+} as const;
 /** The index is in memory, so a small item counts as this part of the quota, up to SMALL_BYTES_MAX. */
 const SMALL_SHARE = 1e-6;
 const SMALL_BYTES_MAX = 32_768;
@@ -49,7 +52,7 @@ export class Usage {
       ? [[`personal ${pool}`, bytes, PERSONAL_ITEMS_MAX * PAGE_BYTES]]
       : [
           [`pool ${pool}`, bytes, poolBytes],
-          [`items ${pool}`, 1, POOL_ITEMS_MAX],
+          [`items ${pool}`, 1, POOL_LIMITS.items],
           [`account ${stream.account}`, bytes, accountBytes],
         ];
     return [
@@ -62,8 +65,8 @@ export class Usage {
   }
 
   chargeOfStream(pool: string, stream: StreamName): Charge {
-    if (stream.kind === 'file') return [`files ${pool}`, 1, MAILBOX_STREAMS_MAX];
-    return [`streams ${pool}`, isPersonal(stream) ? 0 : 1, RECORD_STREAMS_MAX];
+    if (stream.kind === 'file') return [`files ${pool}`, 1, POOL_LIMITS.files];
+    return [`streams ${pool}`, isPersonal(stream) ? 0 : 1, POOL_LIMITS.streams];
   }
 
   add(charges: readonly Charge[], sign: 1 | -1): void {
