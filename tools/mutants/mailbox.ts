@@ -2,7 +2,7 @@
 
 import { mutantsOf } from './mutant.ts';
 
-const source = (name: string) => `clients/core/src/features/mailbox/${name}.ts`;
+const source = (name: string) => `clients/core/src/mailbox/${name}.ts`;
 const test = (name: string) => `clients/core/test/features/mailbox/${name}.test.ts`;
 
 const ENDINGS = 'clients/core/src/identity/chains/ended-devices.ts';
@@ -219,17 +219,13 @@ export const MAILBOX_MUTANTS = [
     ["a member's device sends the switch", ' || !this.#room.isOwner', ''],
     ['an unconfirmed setting counts', 'this.#room.authors.isUnconfirmed(newest.position)', 'false'],
   ]),
-  ...mutantsOf(source('in-pool'), test('authority'), [
-    [
-      'a member may choose',
-      "if (!this.#parts.room.isOwner) return failed('POOL_OWNERS_ONLY');",
-      '',
-    ],
+  ...mutantsOf('clients/core/src/features/mailbox/mailbox.ts', test('authority'), [
+    ['a member may choose', "if (!room.isOwner) return failed('POOL_OWNERS_ONLY');", ''],
   ]),
   ...mutantsOf(source('service'), test('authority'), [
-    ['a borrowed computer uses the mailbox', ' || isTemporaryDevice(this.#engine)', ''],
+    ['a borrowed computer uses the mailbox', ' || isTemporaryDevice(this.engine)', ''],
   ]),
-  ...mutantsOf(source('writer'), test('authority'), [
+  ...mutantsOf(source('mail/writer'), test('authority'), [
     ['a device seals before it has read the chains', ' && this.#parts.service.hasReadChains', ''],
     ['records go while the switch is off', 'if (!this.#parts.switch.isOn) return false;', ''],
     [

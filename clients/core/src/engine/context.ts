@@ -11,6 +11,7 @@ import type { Pairing } from '../identity/pairing/pairing.ts';
 import type { SignInSecrets } from '../identity/person/opener.ts';
 import type { PersonKeys } from '../identity/person/person-keys.ts';
 import type { SharedValues } from '../identity/values/shared-values.ts';
+import type { MailboxService } from '../mailbox/service.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
 import type { PoolRoomHost } from '../pool/pool-room-host.ts';
 import type { ListedPool, Room } from '../pool/room.ts';
@@ -92,6 +93,7 @@ export interface SignIn {
   readonly account: Account;
   readonly values: SharedValues;
   readonly personKeys: PersonKeys;
+  readonly mailbox: MailboxService;
   /** It closes when the device signs out or stops. */
   readonly scope: Scope;
 }

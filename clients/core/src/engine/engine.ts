@@ -299,6 +299,7 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     const unwatchVisibility = this.platform.visibility?.watch(() => {
       if (!this.platform.visibility?.isHidden()) this.session.resume();
       for (const room of this.rooms.values()) room.onVisibilityChanged();
+      if (this.platform.visibility?.isHidden()) this.signedIn?.mailbox.scheduler.hurry();
       this.signedIn?.sleep.saveSummaries();
       // A message that has just been confirmed gets no push, so the client must hear of it while the page still runs.
       this.#publisher.publishNow();
@@ -481,12 +482,14 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
 
   #onNodeStopped(): void {
     this.platform.http?.renewConnections?.();
-    for (const part of this.features.parts()) part.onNodeStopped?.();
+    // Requests that went to its machine may never be answered.
+    this.signedIn?.mailbox.stop();
   }
 
   #onOnline(): void {
     this.mesh.dropUnfinishedLists();
     for (const part of this.features.parts()) part.onOnline?.();
+    this.signedIn?.mailbox.onOnline();
     this.#hasCaughtUp = false;
     this.signedIn?.connected.onOnline();
     this.signedIn?.sleep.checkDue();
@@ -500,11 +503,12 @@ export class Engine implements DeviceExpiryHost, SignedInHost {
     const refused = await this.#follower.readAll(this.#watching);
     if (this.#stopped) return undefined;
     if (refused === undefined) for (const part of this.features.parts()) part.onPoolsRead?.();
+    if (refused === undefined) this.signedIn?.mailbox.onPoolsRead();
     await this.#expiry.check();
     await this.signedIn?.followUp.run();
     await this.names.shareDevice();
     await this.#follower.readMembersOfSmallPools();
-    if (refused === undefined) for (const part of this.features.parts()) part.onMembersRead?.();
+    if (refused === undefined) this.signedIn?.mailbox.onMembersRead();
     this.#hasCaughtUp = refused === undefined;
     this.signedIn?.sleep.onChainsRead();
     // Without a connection no retry is needed: the next authentication runs all this again.

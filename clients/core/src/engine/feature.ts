@@ -138,12 +138,8 @@ export interface DevicePart {
   onNewDevice?(secrets: SignInSecrets): void;
   /** A node has accepted this device. */
   onOnline?(): void;
-  /** Any node has stopped. Requests that went to its machine may never be answered. */
-  onNodeStopped?(): void;
   /** That node has named the person's pools, and they are listed. */
   onPoolsRead?(): void;
-  /** After that, the members' chains of small pools are read too, so this device knows who has lost a device. */
-  onMembersRead?(): void;
   /** A node has sent a frame without a request. */
   onServerFrame?(frame: ServerFrame): void;
   /** Shared values have changed, here or on the device (hex) `from`. */

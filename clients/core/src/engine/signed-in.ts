@@ -10,6 +10,9 @@ import type { Account } from '../identity/account.ts';
 import { newestState } from '../identity/chains/held-chain.ts';
 import { PersonKeys } from '../identity/person/person-keys.ts';
 import { SharedValues } from '../identity/values/shared-values.ts';
+import { SleepingBoxes } from '../mailbox/mail/sleeping-boxes.ts';
+import { addBoxes } from '../mailbox/pool-boxes.ts';
+import { MailboxService } from '../mailbox/service.ts';
 import { PoolRoom } from '../pool/pool-room.ts';
 import { Suspensions } from '../pool/removal/suspensions.ts';
 import { type KnownPool, SleepingPool } from '../pool/sleep/sleeping-pool.ts';
@@ -27,6 +30,7 @@ export interface SignedInHost extends EngineContext {
   readonly rooms: Map<string, PoolRoom>;
   readonly pools: Map<string, KnownPool>;
   readonly features: FeatureHost;
+  readonly signedIn: SignedIn | undefined;
   /** Reads the new links of a pool's chain. */
   refreshPool(ref: Ref): void;
   /** The pools in which this device is online have changed. */
@@ -46,6 +50,7 @@ export function createSwarm(engine: SignedInHost): Swarm {
     onChanged: (id) => {
       for (const room of rooms.values()) room.files.changed(id);
       for (const part of features.parts()) part.onFileChanged?.(id);
+      for (const it of engine.signedIn?.mailbox.scheduler.visitors ?? []) it.onFileChanged?.(id);
     },
     onDownloaded: (id) => {
       for (const part of features.parts()) part.onDownloaded?.(id);
@@ -65,6 +70,8 @@ export class SignedIn implements SignIn {
     this.#outdatePoolsOf(this.account.user);
   });
   readonly scope: OwnScope;
+  readonly mailbox: MailboxService;
+  readonly sleepingBoxes: SleepingBoxes;
   readonly connected: ConnectedPools;
   readonly sleep: Sleep;
   readonly followUp: RemovalFollowUp;
@@ -80,6 +87,8 @@ export class SignedIn implements SignIn {
     this.#engine = engine;
     this.account = account;
     this.scope = new OwnScope(platform);
+    this.mailbox = new MailboxService(engine, this.scope);
+    this.sleepingBoxes = new SleepingBoxes(this.mailbox);
     this.values = new SharedValues({
       store: platform.store,
       writer,
@@ -138,6 +147,7 @@ export class SignedIn implements SignIn {
     rooms.delete(pool.id);
     engine.pools.set(pool.id, pool);
     for (const part of engine.features.parts()) part.onAsleep?.(pool);
+    this.sleepingBoxes.add(pool);
     engine.changed();
     if (closed === undefined) return;
     this.#closing.set(pool.id, closed);
@@ -192,6 +202,7 @@ export class SignedIn implements SignIn {
     const account = engine.account();
     if (account === undefined || this.scope.isClosed) throw new Error('this device is signed out');
     const room = new PoolRoom(engine, ref, account, this, this.#suspensions);
+    addBoxes(room, this, engine.pools.get(room.id)?.summary?.memos);
     engine.features.addPartsTo(room);
     await room.load().catch(async (cause: unknown) => {
       // Closing the room itself would save what it has not read.

@@ -31,13 +31,7 @@ export interface PoolPart {
   summary?(pool: PoolView): PartSummary;
   /** A device has connected. The handlers get its events before the pool does. */
   onPeer?(peer: Peer): PartHandlers | undefined;
-  /** Fetches the records that wait for this device elsewhere than on connected devices. */
-  catchUp?(): Promise<unknown>;
-  /** Whether this part expects such records, and has not fetched them yet. */
-  isBehind?(): boolean;
-  /** The same for records that are older than any mail. They are fetched after the others. */
-  lacksOlder?(): boolean;
-  /** Some part has fetched them. `mayHaveLost`: the server may have lost some before. */
+  /** The pool's mail has been fetched. `mayHaveLost`: the server may have lost some before. */
   onCaughtUp?(mayHaveLost?: boolean): void;
   /** Whether a server has yet to take something that the person has sent here. Undefined if this part cannot tell yet. */
   hasUnsent?(): boolean | undefined;
@@ -45,10 +39,6 @@ export interface PoolPart {
   onHidden?(): void;
   /** Another device has said that it is away, or is back. */
   onAwayChanged?(): void;
-  /** Whether records of a device (hex) that are not here may still wait there. Undefined if this part cannot tell. */
-  hasMoreOf?(device: string): boolean | undefined;
-  /** This device is about to remove another member (hex). */
-  onRemoving?(user: string): void;
   /** The person has left the pool, which is about to be erased. Removes what the feature keeps of it elsewhere. May be repeated. */
   onLeft?(): Promise<unknown>;
   /** Whether nothing of the pool may be erased for now. */

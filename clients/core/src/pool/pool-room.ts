@@ -153,7 +153,6 @@ export class PoolRoom {
       ...{ device: this.deviceId, rules: this.rules },
       firstLogsCite: () => this.levelOne.head()[0],
       isBehind: () => this.peers.sync.isBehind,
-      hasUnreadBox: () => this.#hasUnreadBox,
       onExpired: (beforeMs) => this.#onExpired(beforeMs),
       onWithheld: () => this.entries.removeWithheldLines(),
     });
@@ -244,12 +243,6 @@ export class PoolRoom {
         this.changed();
       },
     });
-  }
-
-  /** A passive room reads no box. Whether a room is passive is decided only when the engine lists it. */
-  get #hasUnreadBox(): boolean {
-    if (!this.isMember || (this.isPassive && this.host.rooms.has(this.id))) return false;
-    return [...this.parts.values()].some((part) => part.isBehind?.() || part.lacksOlder?.());
   }
 
   #onExpired(beforeMs: number): void {

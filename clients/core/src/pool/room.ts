@@ -17,8 +17,8 @@ type View = 'view' | 'isRead' | 'changed' | 'memberChanged';
 type Offered = Identity | State | People | Devices | Settings | Records | Entries | Writing | View;
 
 /** What one feature may tell or ask all others. */
-type Told = 'onTyping' | 'onSending' | 'onSent' | 'onRevising' | 'onShown' | 'onRemoving';
-type Delivery = 'catchUp' | 'onCaughtUp' | 'isBehind' | 'lacksOlder' | 'hasUnsent' | 'onMadeFrom';
+type Told = 'onTyping' | 'onSending' | 'onSent' | 'onRevising' | 'onShown';
+type Delivery = 'onCaughtUp' | 'hasUnsent' | 'onMadeFrom';
 type Services = 'platform' | 'writer' | 'session' | 'chains' | 'mesh' | 'swarm';
 
 export interface Room extends Readonly<Pick<PoolRoom, Offered | 'activate'>> {

@@ -3,6 +3,7 @@
 import type { Worded } from '../base/text/wording.ts';
 import type { DeviceKind } from './account.ts';
 import type { Entry, FileEntry, Id, PersonView } from './entries.ts';
+import type { PoolBackup, PoolMailbox } from './mailbox.ts';
 
 /**
  * `relayed`: connected through a TURN server or a member's device, which cannot read the data. `indirect`: online, but
@@ -210,6 +211,12 @@ export interface PoolView extends Worded<'name'> {
   readonly unheard?: readonly Id[];
   /** About so many entries exist on other devices and are not stored here yet. Short gaps are not known. */
   readonly missing?: number;
+  /** Omitted while it is off and nothing waits there. */
+  readonly mailbox?: PoolMailbox;
+  /** Omitted until an owner has turned it on for the first time. */
+  readonly backup?: PoolBackup;
+  /** @internal While the backup is on: messages from before this time have left the mailbox, and so have their receipts. */
+  readonly mailEndedMs?: number;
   /** Entries of others that the person has seen on no device. */
   readonly unread: number;
   /** Tells `isUnread` which entries are unread. Omitted if there are none. */

@@ -2,9 +2,9 @@
 
 import { createTestSubscription } from '@rockpool/protocol/testing';
 import t from 'tap';
-import { UPLOADS_MAX } from '../../src/features/mailbox/limits.ts';
 import { NewsWatcher } from '../../src/features/notifications/news.ts';
 import { type Id, SUMMARY_ROWS, unsentIn } from '../../src/index.ts';
+import { UPLOADS_MAX } from '../../src/mailbox/limits.ts';
 import { ASLEEP_MS, awakeIds, busyPerson, openCounted, poolOf } from '../../testing/busy-person.ts';
 import {
   fileOf,

@@ -18,7 +18,7 @@ import {
   chooseToRead,
   hex,
 } from '../../../../server/src/mailbox/requests.ts';
-import { decoded } from '../../src/features/mailbox/forms.ts';
+import { decoded } from '../../src/mailbox/forms.ts';
 import { type MailboxDisk, type StoredItem, type StoreHost, told } from './store.ts';
 
 export { POOL_LIMITS as BACKUP_POOL_LIMITS } from '../../../../server/src/mailbox/backup/usage.ts';

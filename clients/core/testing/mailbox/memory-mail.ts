@@ -17,7 +17,7 @@ import {
   partOf,
   rowOf,
 } from '../../../../server/src/mailbox/requests.ts';
-import type { NewItem } from '../../src/features/mailbox/box.ts';
+import type { NewItem } from '../../src/mailbox/box.ts';
 import { type MailboxDisk, type StoredItem, type StoreHost, told } from './store.ts';
 
 export class MemoryMail {

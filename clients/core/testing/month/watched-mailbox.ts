@@ -1,7 +1,7 @@
 // The mailbox of a run: its faults, and what somebody could open with a copy of all that it has ever held.
 
 import { toHex } from '@rockpool/protocol';
-import { decoded, grantsShape, SHORT_ID_BYTES } from '../../src/features/mailbox/forms.ts';
+import { decoded, grantsShape, SHORT_ID_BYTES } from '../../src/mailbox/forms.ts';
 import type { FakeMailbox, MailboxDisk } from '../fake-mailbox.ts';
 import type { Disk } from './device.ts';
 import { labelsIn } from './labels.ts';

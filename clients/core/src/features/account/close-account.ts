@@ -6,6 +6,7 @@ import type { ActionResult } from '../../base/result.ts';
 import { succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { orDisconnected } from '../../identity/sign-out.ts';
+import { readBoxes } from '../../mailbox/pool-boxes.ts';
 import type { Room } from '../../pool/room.ts';
 import { BACKUP_SETTING } from '../../pool/rules/rules.ts';
 import { failed } from '../pools/api.ts';
@@ -56,6 +57,6 @@ export async function closeAccount(engine: FeatureContext): Promise<ActionResult
 
 async function switchBackup(room: Room, value: 'on' | 'off'): Promise<void> {
   await room.writeSecond('setting', { v: 1, key: BACKUP_SETTING, value });
-  const told = Promise.all([...room.parts.values()].map((part) => part.catchUp?.()));
+  const told = readBoxes(room);
   await told.catch(logOf(room.host.platform, 'account').warning('The backup was not switched.'));
 }

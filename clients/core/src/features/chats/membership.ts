@@ -13,6 +13,7 @@ import { nameFailure } from '../../base/text/name-failure.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Acted } from '../../engine/feature.ts';
 import { deviceEndings } from '../../identity/chains/ended-devices.ts';
+import { readBoxes } from '../../mailbox/pool-boxes.ts';
 import { chatIn, chatSalt, SALT_RANDOM_BYTES } from '../../pool/members/chat-chain.ts';
 import { isTextOrFile } from '../../pool/notes/marked-entry.ts';
 import type { Room } from '../../pool/room.ts';
@@ -57,7 +58,7 @@ export async function takeOverMailbox(chat: ChatRoom, shared: PoolView): Promise
   const { parts, host } = chat.room;
   if (chat.hasChosenMailbox || !shared.mailbox?.isOn || !host.session.online) return;
   // The box knows whether the partner has turned it off.
-  for (const part of parts.values()) await part.catchUp?.();
+  await readBoxes(chat.room);
   if (chat.hasChosenMailbox || !host.session.online) return;
   // A backup would also take what the two have written while there was none.
   const { backup: _backup, ...rest } = shared;

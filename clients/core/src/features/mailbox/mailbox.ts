@@ -1,23 +1,22 @@
+import { failed, succeeded } from '../../base/result.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
-import type { PartOf } from '../../engine/feature.ts';
+import type { Acted, PartOf } from '../../engine/feature.ts';
+import { boxesOf } from '../../mailbox/pool-boxes.ts';
+import type { Room } from '../../pool/room.ts';
 import type { mailbox } from './api.ts';
-import { MailboxInPool } from './in-pool.ts';
-import { mailboxServiceOf } from './service.ts';
-import { SleepingBoxes } from './sleeping-boxes.ts';
 
-export function start(engine: FeatureContext, { scope }: SignIn): PartOf<typeof mailbox> {
-  const service = mailboxServiceOf(engine, scope);
-  const sleeping = new SleepingBoxes(engine, service);
+export function start(_: FeatureContext, { mailbox: service }: SignIn): PartOf<typeof mailbox> {
   return {
     me: () => (typeof service.offer === 'object' ? { mailbox: service.offer } : {}),
-    pool: (room, summary) =>
-      new MailboxInPool(engine, { service, sleeping }, room, summary?.memos.mailbox),
-    onAsleep: (pool) => sleeping.add(pool),
-    onOnline: () => service.onOnline(),
-    onNodeStopped: () => service.stop(),
-    onPoolsRead: () => service.onPoolsRead(),
-    onMembersRead: () => service.onMembersRead(),
-    onFileChanged: (fileId) => service.onFileChanged(fileId),
-    stop: () => service.stop(),
+    pool: (room) => ({
+      actions: { setMailbox: (isOn) => set(room, isOn) },
+      onMadeFrom: async (other) => other.mailbox?.isOn && set(room, true),
+    }),
   };
+}
+
+async function set(room: Room, isOn: boolean): Acted {
+  if (!room.isOwner) return failed('POOL_OWNERS_ONLY');
+  await boxesOf(room).mail.parts.switch.set(isOn === true);
+  return succeeded();
 }

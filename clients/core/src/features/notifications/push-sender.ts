@@ -15,6 +15,7 @@ import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import { OwnScope } from '../../base/scope.ts';
 import type { Turns } from '../../base/turns.ts';
 import type { FeatureContext } from '../../engine/context.ts';
+import { hasUnreadBox } from '../../mailbox/pool-boxes.ts';
 import { isTextOrFile, type Message } from '../../pool/notes/marked-entry.ts';
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { Entry, Id } from '../../view/entries.ts';
@@ -151,9 +152,7 @@ export class PushSender {
   get #isBehind(): boolean {
     const { room } = this.#pool;
     const hasOthers = room.isMember && room.members.all().size > 1;
-    return (
-      hasOthers && [...room.parts.values()].some((part) => part.isBehind?.() || part.lacksOlder?.())
-    );
+    return hasOthers && hasUnreadBox(room);
   }
 
   onSending(written: Promise<unknown>): void {

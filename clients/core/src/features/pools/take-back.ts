@@ -5,7 +5,7 @@ import type { ActionResult } from '../../base/result.ts';
 import { succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { changePool, resultOf, type Submitted } from '../../identity/submit-link.ts';
-import { catchUp } from '../../pool/removal/catch-up.ts';
+import { boxesOf, catchUp } from '../../mailbox/pool-boxes.ts';
 import { entriesFor } from '../../pool/removal/end-names.ts';
 import type { Room } from '../../pool/room.ts';
 import type { Id } from '../../view/entries.ts';
@@ -20,7 +20,7 @@ export async function endMembership(
   if (!room.members.all().has(userId)) return failed('CHAIN_UNKNOWN');
   if (isOnlyOwner(engine, room, userId)) return failed('POOL_ONLY_OWNER');
   await catchUp(room);
-  if (userId !== room.userId) for (const part of room.parts.values()) part.onRemoving?.(userId);
+  if (userId !== room.userId) boxesOf(room).mail.onRemoving(userId);
   const submitted = await changePool(engine, room.ref, () => {
     const member = room.members.all().get(userId);
     if (member === undefined) return undefined;

@@ -5,17 +5,15 @@ import { BACKUP_PEOPLE_MAX, BACKUP_PERSON_STREAMS_MAX } from '@rockpool/protocol
 import type { Scope } from '../../base/scope.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { PersonKey } from '../../identity/person/person-keys.ts';
-import { mailboxServiceOf } from '../mailbox/service.ts';
-import { NotNow } from '../mailbox/task.ts';
+import { NotNow } from '../../mailbox/task.ts';
 import { LOOK_UP_WAIT_MS } from './limits.ts';
 import { byAge, counts, verified } from './proofs.ts';
 
 export async function lookUp(
   engine: FeatureContext,
-  { scope, account }: SignIn,
+  { scope, account, mailbox: service }: SignIn,
   users: readonly Ref[],
 ): Promise<readonly PersonKey[] | undefined> {
-  const service = mailboxServiceOf(engine, scope);
   if (service.offer === undefined) return undefined;
   if (users.length === 0 || !service.hasBackup) return [];
   const ids = users.slice(0, BACKUP_PEOPLE_MAX).map(([, id]) => id);

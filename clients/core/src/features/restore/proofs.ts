@@ -14,7 +14,7 @@ import { deviceEndings, outlastsEndings } from '../../identity/chains/ended-devi
 import { newestState, type UserChain } from '../../identity/chains/held-chain.ts';
 import { type Opener, openerChallenge, openerSalt } from '../../identity/person/opener.ts';
 import { stillCounts } from '../../identity/person/person-keys.ts';
-import { decoded } from '../mailbox/forms.ts';
+import { decoded } from '../../mailbox/forms.ts';
 import { type Saved, type Statement, savedShape, signedShape, statementShape } from './forms.ts';
 
 const SHAPES = { personkey: statementShape, personvalues: savedShape };

@@ -77,7 +77,6 @@ function inPool(visits: Visits, room: Room): PoolPart {
 
 function inOwnPool(visits: Visits): PoolPart {
   return {
-    onHidden: () => visits.task.hurry(),
     onAwayChanged: () => visits.lookAgain(),
     onPublished: ({ backup }) => visits.onSwitch(backup?.isOn),
   };

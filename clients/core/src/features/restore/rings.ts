@@ -16,9 +16,9 @@ import { headOf, newestState, type UserChain } from '../../identity/chains/held-
 import { type Opener, type SignInSecrets, unwrapOpener } from '../../identity/person/opener.ts';
 import { pointId, stillCounts } from '../../identity/person/person-keys.ts';
 import { loadRetiredKeys } from '../../identity/retired-keys.ts';
+import type { Box, Item, Stream } from '../../mailbox/box.ts';
+import { decoded } from '../../mailbox/forms.ts';
 import type { Room } from '../../pool/room.ts';
-import type { Box, Item, Stream } from '../mailbox/box.ts';
-import { decoded } from '../mailbox/forms.ts';
 import { pairsShape, type Ring, type Row, ringInfo, ringShape, rowShape } from './forms.ts';
 import { OPENERS_PER_PASSKEY_MAX, PAIRS_MAX, READ_BACK_INTERVAL_MS } from './limits.ts';
 import {

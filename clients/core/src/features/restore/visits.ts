@@ -3,11 +3,11 @@
 import { toHex } from '@rockpool/protocol';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { SignInSecrets } from '../../identity/person/opener.ts';
+import { Box } from '../../mailbox/box.ts';
+import { KeyRules } from '../../mailbox/key-rules.ts';
+import type { MailboxService } from '../../mailbox/service.ts';
+import { NotNow, Task } from '../../mailbox/task.ts';
 import type { Room } from '../../pool/room.ts';
-import { Box } from '../mailbox/box.ts';
-import { KeyRules } from '../mailbox/key-rules.ts';
-import { type MailboxService, mailboxServiceOf } from '../mailbox/service.ts';
-import { NotNow, Task } from '../mailbox/task.ts';
 import type { RestoreView } from './api.ts';
 import { LOCKED_PAUSES_MS, RECHECK_DELAY_MS } from './limits.ts';
 import { inTime } from './look-up.ts';
@@ -42,7 +42,7 @@ export class Visits {
     const { scope, account } = signIn;
     this.#engine = engine;
     this.#signIn = signIn;
-    this.service = mailboxServiceOf(engine, scope);
+    this.service = signIn.mailbox;
     this.#box = new Box(this.service, { ref: account.user, scope, self: account }, () => {}, [
       'person',
       'values',
@@ -51,7 +51,8 @@ export class Visits {
     this.#values = new SavedValues(engine, signIn);
     this.task = new Task(scope, () => this.#run());
     this.#recheck = new Task(scope, async () => this.lookAgain());
-    this.service.listen(() => void this.task.run());
+    const onServiceChanged = () => void this.task.run();
+    this.service.scheduler.join(scope, { urgent: [this.task], onServiceChanged });
   }
 
   get ownRoom(): Room | undefined {

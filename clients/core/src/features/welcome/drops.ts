@@ -4,11 +4,11 @@
 import { toHex } from '@rockpool/protocol';
 import { MAILBOX_ITEMS_PER_PUT_MAX } from '@rockpool/protocol/limits';
 import type { MailboxItem } from '@rockpool/protocol/mailbox';
+import { allItemsOf, type Part } from '../../mailbox/box.ts';
+import type { Parts } from '../../mailbox/mail/parts.ts';
+import { tagOf } from '../../mailbox/statuses.ts';
 import type { HeldRecord, Position } from '../../records/logs/device-log.ts';
 import { compareKeys, keyOf } from '../../records/timeline.ts';
-import { allItemsOf, type Part } from '../mailbox/box.ts';
-import type { Parts } from '../mailbox/parts.ts';
-import { tagOf } from '../mailbox/statuses.ts';
 import type { Contents } from './contents.ts';
 import { type Listing, placeOf, seqsIn, welcomesIn } from './forms.ts';
 import { givesHistory, type Invite, inviteAt, invitesToFill, isOver } from './invites.ts';

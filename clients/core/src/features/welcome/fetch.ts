@@ -8,10 +8,10 @@ import {
   wireRecordShape,
 } from '@rockpool/protocol';
 import type { Platform } from '../../base/ports.ts';
-import type { Item } from '../mailbox/box.ts';
-import { Cipher } from '../mailbox/cipher.ts';
-import { decoded } from '../mailbox/forms.ts';
-import type { Parts } from '../mailbox/parts.ts';
+import type { Item } from '../../mailbox/box.ts';
+import { Cipher } from '../../mailbox/cipher.ts';
+import { decoded } from '../../mailbox/forms.ts';
+import type { Parts } from '../../mailbox/mail/parts.ts';
 import { itemShape, type Layer, secretInfo, welcomesIn } from './forms.ts';
 import { givesHistory, type Invite, inviteWithKey } from './invites.ts';
 import type { KeptLink } from './kept-links.ts';

@@ -16,8 +16,8 @@ import {
   utf8,
 } from '@rockpool/protocol';
 import { MAILBOX_ITEM_BYTES_MAX } from '@rockpool/protocol/limits';
-import type { Box, Stream } from '../mailbox/box.ts';
-import { decoded, TAG_BYTES } from '../mailbox/forms.ts';
+import type { Box, Stream } from '../../mailbox/box.ts';
+import { decoded, TAG_BYTES } from '../../mailbox/forms.ts';
 import type { Invite } from './invites.ts';
 
 /** It stands where other streams have the id of their key. */

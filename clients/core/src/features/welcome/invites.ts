@@ -9,9 +9,9 @@ import {
   toHex,
 } from '@rockpool/protocol';
 import { deviceEndings } from '../../identity/chains/ended-devices.ts';
+import type { Parts } from '../../mailbox/mail/parts.ts';
 import type { Room } from '../../pool/room.ts';
 import { INVITE_LIFE_MS } from '../../pool/rules/hiding-invite.ts';
-import type { Parts } from '../mailbox/parts.ts';
 import { USED_UP_WAIT_MS, WELCOMES_MAX } from './limits.ts';
 
 export interface Invite {

@@ -3,13 +3,13 @@
 import { type Bytes, encodeCbor, toHex } from '@rockpool/protocol';
 import { MAILBOX_ITEMS_PER_PUT_MAX } from '@rockpool/protocol/limits';
 import type { MailboxItem } from '@rockpool/protocol/mailbox';
+import { Cipher } from '../../mailbox/cipher.ts';
+import { FOR_ALL } from '../../mailbox/key-rules.ts';
+import type { Parts } from '../../mailbox/mail/parts.ts';
+import { tagOf } from '../../mailbox/statuses.ts';
+import { lifeOf } from '../../mailbox/upload-records.ts';
 import { type HeldRecord, sizeOf } from '../../records/logs/device-log.ts';
 import { isPartOfMessage } from '../../records/logs/expiring-notes.ts';
-import { Cipher } from '../mailbox/cipher.ts';
-import { FOR_ALL } from '../mailbox/key-rules.ts';
-import type { Parts } from '../mailbox/parts.ts';
-import { tagOf } from '../mailbox/statuses.ts';
-import { lifeOf } from '../mailbox/upload-records.ts';
 import type { Content, Contents } from './contents.ts';
 import { Listing, placeOf, secretInfo, welcomesIn } from './forms.ts';
 import { givesHistory, type Invite, invitesToFill } from './invites.ts';

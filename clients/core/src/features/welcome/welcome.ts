@@ -2,13 +2,15 @@
 
 import type { FeatureContext } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
+import { GATHER_MS } from '../../mailbox/limits.ts';
+import type { MailboxInPool } from '../../mailbox/mail/in-pool.ts';
+import type { BoxUser } from '../../mailbox/mail/parts.ts';
+import { boxesOf } from '../../mailbox/pool-boxes.ts';
+import type { Visitor } from '../../mailbox/scheduler.ts';
+import { NotNow, Task } from '../../mailbox/task.ts';
 import type { PoolPart } from '../../pool/pool-part.ts';
 import type { Room } from '../../pool/room.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
-import { type SharedBox, useBox } from '../mailbox/box-users.ts';
-import { GATHER_MS } from '../mailbox/limits.ts';
-import type { BoxUser } from '../mailbox/parts.ts';
-import { NotNow, Task } from '../mailbox/task.ts';
 import type { welcome } from './api.ts';
 import { Contents } from './contents.ts';
 import { WelcomeDrops } from './drops.ts';
@@ -23,13 +25,14 @@ export function start(engine: FeatureContext): PartOf<typeof welcome> {
   return { load: () => links.load(), pool: (room) => new WelcomeInPool(room, links) };
 }
 
-class WelcomeInPool implements PoolPart, BoxUser {
+class WelcomeInPool implements PoolPart, BoxUser, Visitor {
   readonly readers = [
     { add: (record: HeldRecord, isNew: boolean) => isNew && this.#onRecord(record) },
   ];
+  readonly urgent: readonly Task[];
   readonly #room: Room;
   readonly #links: KeptLinks;
-  readonly #box: SharedBox;
+  readonly #box: MailboxInPool;
   readonly #contents: Contents;
   readonly #drops: WelcomeDrops;
   readonly #writing: Task;
@@ -40,10 +43,12 @@ class WelcomeInPool implements PoolPart, BoxUser {
   constructor(room: Room, links: KeptLinks) {
     this.#room = room;
     this.#links = links;
-    this.#box = useBox(room, this);
+    this.#box = boxesOf(room).mail;
+    this.#box.parts.users.add(this);
     this.#contents = new Contents(room);
     this.#drops = new WelcomeDrops(this.#box.parts, this.#contents);
     this.#writing = new Task(room.scope, () => this.#write());
+    this.urgent = [this.#writing];
   }
 
   get needsLook(): boolean {
@@ -59,7 +64,7 @@ class WelcomeInPool implements PoolPart, BoxUser {
     if (!this.#room.scope.isClosed) this.#links.forget(this.#room.id);
   }
 
-  isBehind(): boolean {
+  get isAwaiting(): boolean {
     const { service } = this.#box.parts;
     return this.needsLook && this.#partialFetches === 0 && service.mayExist && !service.isDown;
   }
@@ -78,6 +83,10 @@ class WelcomeInPool implements PoolPart, BoxUser {
     this.onServiceChanged();
   }
 
+  onActive(): void {
+    this.#box.parts.service.scheduler.join(this.#room.scope, this);
+  }
+
   onServiceChanged(): void {
     if (!this.#box.parts.service.mayExist) this.#links.forget(this.#room.id);
     this.#writeAfter(0);
@@ -91,10 +100,6 @@ class WelcomeInPool implements PoolPart, BoxUser {
     this.#contents.outdate();
     this.#drops.outdate();
     this.onServiceChanged();
-  }
-
-  onHidden(): void {
-    this.#writing.hurry();
   }
 
   #onRecord(record: HeldRecord): void {
@@ -120,13 +125,13 @@ class WelcomeInPool implements PoolPart, BoxUser {
   }
 
   async #write(): Promise<void> {
-    const { parts, isReady } = this.#box;
+    const { parts } = this.#box;
     await this.#room.history.read;
-    if (!isReady()) return;
+    if (!this.#box.isReady) return;
     const { due } = this.#counts;
     try {
       await this.#drops.carryOut();
-      while (await uploadSome(parts, this.#contents)) if (!isReady()) return;
+      while (await uploadSome(parts, this.#contents)) if (!this.#box.isReady) return;
     } catch (cause) {
       // The pool must be able to sleep while the mailbox is full. The next event tries again.
       if (!(cause instanceof NotNow && cause.reason === 'full')) throw cause;

@@ -13,6 +13,3 @@ export const UNCONFIRMED_SHOWN_MAX = 20;
 export const UNCONFIRMED_CHARACTERS_MAX = 280;
 /** How long a witness has to send a page of records. */
 export const WITNESS_TIMEOUT_MS = 30_000;
-
-/** How long a removal waits for records that the removed has left elsewhere. */
-export const CATCH_UP_MS = 5_000;

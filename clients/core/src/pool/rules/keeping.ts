@@ -63,8 +63,6 @@ export interface KeepingHost {
   firstLogsCite(): number;
   /** Whether a connected device has records that are not here yet. */
   isBehind(): boolean;
-  /** Whether records may wait on a server that this device has yet to read. */
-  hasUnreadBox(): boolean;
   /** Messages from before this time are being deleted. */
   onExpired(beforeMs: number): void;
   /** The messages that are hidden from this device are being deleted. */
@@ -74,6 +72,8 @@ export interface KeepingHost {
 export class Keeping {
   /** How long this device keeps the pool's messages; 0: as long as the pool does. */
   daysHere = 0;
+  /** Whether records may wait on a server that this device has yet to read. The mailbox sets it. */
+  hasUnreadBox = () => false;
   readonly #host: KeepingHost;
   /** The time before which this device's own limit deletes. It never goes back, so that what was deleted is not fetched again. */
   #hereBeforeMs = 0;
@@ -220,13 +220,13 @@ export class Keeping {
   check(): void {
     if (this.#running === undefined || this.#host.scope.isClosed) return;
     this.#cancelCheck?.();
-    const { rules, scope, session, isBehind, hasUnreadBox } = this.#host;
+    const { rules, scope, session, isBehind } = this.#host;
     // The record that lifts a limit may be among those that are on their way.
     const isWithholdingDue = this.isWithholding !== this.#done.has(DONE_WITHHELD);
     const isDue = rules.current.keptDays > 0 || isWithholdingDue;
     // Nothing expires without the servers' time, so a start without them must not use up the pauses.
     const mayExpire = rules.current.keptDays > 0 && session.isClockRight;
-    const waitsForBox = mayExpire && this.#pauses < EXPIRY_BOX_PAUSES_MAX && hasUnreadBox();
+    const waitsForBox = mayExpire && this.#pauses < EXPIRY_BOX_PAUSES_MAX && this.hasUnreadBox();
     const isPaused = isDue && this.#pauses < EXPIRY_PAUSES_MAX && (waitsForBox || isBehind());
     this.#pauses = isPaused ? this.#pauses + 1 : 0;
     // Afterwards, because the records that are being read may have further rules.
@@ -239,7 +239,7 @@ export class Keeping {
 
   /** Ends a pause early if its reason is gone, so that expired messages are shown no longer than they must be. */
   resume(): void {
-    if (this.#pauses > 0 && !this.#host.hasUnreadBox() && !this.#host.isBehind()) this.check();
+    if (this.#pauses > 0 && !this.hasUnreadBox() && !this.#host.isBehind()) this.check();
   }
 
   /** Hides expired messages at once, without waiting for the store or for a deletion that is running. */

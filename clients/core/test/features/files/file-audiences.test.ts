@@ -2,9 +2,9 @@
 
 import { BLOCK_BYTES, toHex } from '@rockpool/protocol';
 import t from 'tap';
-import { tagOf } from '../../../src/features/mailbox/statuses.ts';
-import { FileUploader } from '../../../src/features/mailbox/upload-files.ts';
 import type { Id } from '../../../src/index.ts';
+import { tagOf } from '../../../src/mailbox/statuses.ts';
+import { FileUploader } from '../../../src/mailbox/upload-files.ts';
 import { joinApart, threeApart, visit } from '../../../testing/apart.ts';
 import { offer, transferOf, untilComplete } from '../../../testing/files.ts';
 import { fileOf, stopAll, type TestClient } from '../../../testing/index.ts';

@@ -3,12 +3,12 @@
 import { encodeCbor, signInput, toHex } from '@rockpool/protocol';
 import t from 'tap';
 import { OwnScope } from '../../../src/base/scope.ts';
-import type { Status } from '../../../src/features/mailbox/forms.ts';
-import { FOR_ALL } from '../../../src/features/mailbox/key-rules.ts';
-import type { Reader } from '../../../src/features/mailbox/reader.ts';
-import { tagOf } from '../../../src/features/mailbox/statuses.ts';
-import { NotNow } from '../../../src/features/mailbox/task.ts';
-import { Writer } from '../../../src/features/mailbox/writer.ts';
+import type { Status } from '../../../src/mailbox/forms.ts';
+import { FOR_ALL } from '../../../src/mailbox/key-rules.ts';
+import type { Reader } from '../../../src/mailbox/mail/reader.ts';
+import { Writer } from '../../../src/mailbox/mail/writer.ts';
+import { tagOf } from '../../../src/mailbox/statuses.ts';
+import { NotNow } from '../../../src/mailbox/task.ts';
 import { act, join, say, threeInAPool, userOf } from '../../../testing/conversation.ts';
 import { withoutDefaults } from '../../../testing/defaults.ts';
 import { offer, untilComplete } from '../../../testing/files.ts';
@@ -30,7 +30,7 @@ const latin1 = (bytes?: Uint8Array) => Buffer.from(bytes ?? []).toString('latin1
 async function upload({ room, recordUploader, fileUploader, read, done }: Parts): Promise<void> {
   await read();
   const logKeys = [...room.logs.logs()].map(({ key }) => key);
-  while (await done(recordUploader.uploadSome(logKeys)));
+  while (await done(recordUploader.uploadSome((key) => logKeys.includes(key))));
   while ((await done(fileUploader.uploadSome())) === 'uploaded');
 }
 
@@ -113,7 +113,7 @@ t.test('[BOX-7] nothing is sent if the device has paused since it chose the key'
   await b.stop();
   await offer(a, FILE);
   const steps = {
-    records: (it: Parts) => it.recordUploader.uploadSome(a.room.logs.ownKeys.slice(0, 1)),
+    records: (it: Parts) => it.recordUploader.uploadSome((key) => key === a.room.logs.ownKeys[0]),
     file: (it: Parts) => it.fileUploader.uploadSome(),
     status: (it: Parts) => it.statuses.write(NO_NEWS, { isOn: true, lacksProof: false }),
   };

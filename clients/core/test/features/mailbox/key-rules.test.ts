@@ -2,8 +2,8 @@
 
 import { toHex } from '@rockpool/protocol';
 import t from 'tap';
-import type { KeyStatement } from '../../../src/features/mailbox/forms.ts';
-import { FOR_ALL, KeyRules } from '../../../src/features/mailbox/key-rules.ts';
+import type { KeyStatement } from '../../../src/mailbox/forms.ts';
+import { FOR_ALL, KeyRules } from '../../../src/mailbox/key-rules.ts';
 import { act, join, threeInAPool, userOf } from '../../../testing/conversation.ts';
 import { withoutDefaults } from '../../../testing/defaults.ts';
 import { borrowedComputer, furtherDevice, stopAll } from '../../../testing/own-devices.ts';

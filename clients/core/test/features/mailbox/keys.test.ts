@@ -10,11 +10,11 @@ import {
   utf8,
 } from '@rockpool/protocol';
 import t from 'tap';
-import { Cipher } from '../../../src/features/mailbox/cipher.ts';
-import type { KeyStatement } from '../../../src/features/mailbox/forms.ts';
-import { FOR_ALL } from '../../../src/features/mailbox/key-rules.ts';
-import { KEYS_PER_ACCOUNT_MAX } from '../../../src/features/mailbox/limits.ts';
-import { NotNow } from '../../../src/features/mailbox/task.ts';
+import { Cipher } from '../../../src/mailbox/cipher.ts';
+import type { KeyStatement } from '../../../src/mailbox/forms.ts';
+import { FOR_ALL } from '../../../src/mailbox/key-rules.ts';
+import { KEYS_PER_ACCOUNT_MAX } from '../../../src/mailbox/limits.ts';
+import { NotNow } from '../../../src/mailbox/task.ts';
 import { DAY_MS } from '../../../testing/apart.ts';
 import { act, join, threeInAPool, userOf } from '../../../testing/conversation.ts';
 import { withoutDefaults } from '../../../testing/defaults.ts';

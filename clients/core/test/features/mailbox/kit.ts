@@ -2,11 +2,12 @@
 
 import { type Bytes, encodeCbor, toHex } from '@rockpool/protocol';
 import type { MailboxItem, MailboxPart, MailboxRequest } from '@rockpool/protocol/mailbox';
-import { decoded, grantsShape, type KeyStatement } from '../../../src/features/mailbox/forms.ts';
-import { KeyRules } from '../../../src/features/mailbox/key-rules.ts';
-import { createParts } from '../../../src/features/mailbox/parts.ts';
-import type { MailboxService } from '../../../src/features/mailbox/service.ts';
-import { UploadCounts } from '../../../src/features/mailbox/upload-counts.ts';
+import { decoded, grantsShape, type KeyStatement } from '../../../src/mailbox/forms.ts';
+import { KeyRules } from '../../../src/mailbox/key-rules.ts';
+import { createParts } from '../../../src/mailbox/mail/parts.ts';
+import { Scheduler } from '../../../src/mailbox/scheduler.ts';
+import type { MailboxService } from '../../../src/mailbox/service.ts';
+import { UploadCounts } from '../../../src/mailbox/upload-counts.ts';
 import type { PoolRoom } from '../../../src/pool/pool-room.ts';
 import type { TestClient } from '../../../testing/test-client.ts';
 
@@ -26,12 +27,15 @@ export class LocalBox {
     const account = room.self.user[1];
     const ask = async (_pool: unknown, name: string, request: object) =>
       this.#answer(name, request, account);
-    const service = { ask, offer: { fileBytesMax: 1e9 }, isUsable: true, hasReadChains: true };
     const state = { maySeal: true };
     const events = { maySeal: () => state.maySeal, onLooked() {}, onSwitched() {} };
     const { clock } = engine.platform;
     const counts = { records: new UploadCounts(clock), files: new UploadCounts(clock) };
-    const parts = createParts(engine, service as unknown as MailboxService, room, counts, events);
+    const service = {
+      ...{ engine, ask, offer: { fileBytesMax: 1e9 }, isUsable: true, hasReadChains: true },
+      ...{ scheduler: new Scheduler(engine.rooms), countsOf: () => counts },
+    };
+    const parts = createParts(service as unknown as MailboxService, room, events);
     room.parts.set(`beside ${room.parts.size}`, { onMembersChanged: () => parts.keys.outdate() });
     const done = <T>(work: Promise<T>) => world.time.settled(work);
     const read = async () => {

@@ -2,8 +2,8 @@
 
 import { type Bytes, concatBytes, encodeCbor, toHex, utf8 } from '@rockpool/protocol';
 import t from 'tap';
-import { Cipher, paddedLength } from '../../../src/features/mailbox/cipher.ts';
-import { decoded, grantsShape } from '../../../src/features/mailbox/forms.ts';
+import { Cipher, paddedLength } from '../../../src/mailbox/cipher.ts';
+import { decoded, grantsShape } from '../../../src/mailbox/forms.ts';
 import {
   isLeft,
   joinApart,

@@ -2,7 +2,7 @@ import { type Bytes, decodeClientFrame, type Ref } from '@rockpool/protocol';
 import { BoxLists } from '@rockpool/protocol/mailbox';
 import t, { type Test } from 'tap';
 import { OwnScope } from '../../../src/base/scope.ts';
-import { MailboxService } from '../../../src/features/mailbox/service.ts';
+import { MailboxService } from '../../../src/mailbox/service.ts';
 import { withoutDefaults } from '../../../testing/defaults.ts';
 import { twoInAPool } from '../../../testing/index.ts';
 
@@ -24,7 +24,6 @@ async function withBoxes(t: Test, isReleased = false) {
   cluster.seen.length = 0;
   const scope = new OwnScope(a.engine.platform);
   const service = new MailboxService(a.engine, scope);
-  scope.own(service);
   t.teardown(() => scope.close());
   const looked: number[] = [];
   const pools = Array.from({ length: 500 }, (_, at) => ({
@@ -36,9 +35,6 @@ async function withBoxes(t: Test, isReleased = false) {
       looked.push(at);
       this.cursor = (await service.ask(this.ref, 'look', { v: 1 })).cursor;
     },
-    onOnline() {},
-    onServiceChanged() {},
-    onFileChanged() {},
   }));
   for (const pool of pools) service.add(pool);
   await time.pass(1_000);

@@ -11,11 +11,11 @@ import {
 } from '@rockpool/protocol';
 import t from 'tap';
 import type { KeyPair } from '../../../src/base/ports.ts';
-import { decoded, grantsShape, statementShape } from '../../../src/features/mailbox/forms.ts';
 import { rowShape } from '../../../src/features/restore/forms.ts';
 import type { Account } from '../../../src/identity/account.ts';
 import { type Opener, wrapOpener } from '../../../src/identity/person/opener.ts';
 import { pointId } from '../../../src/identity/person/person-keys.ts';
+import { decoded, grantsShape, statementShape } from '../../../src/mailbox/forms.ts';
 import { DAY_MS } from '../../../testing/apart.ts';
 import { act, say, userOf } from '../../../testing/conversation.ts';
 import { addPaperKey, Club, replacePasskey } from '../../../testing/losses/club.ts';

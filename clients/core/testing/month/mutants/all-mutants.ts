@@ -174,7 +174,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     id: 'unread-box',
     mistake: 'what waits in the mailbox is lost when its author leaves from a new phone',
-    edits: [['features/mailbox/reader.ts', 'await this.#parts.removals.review();', '']],
+    edits: [['mailbox/mail/reader.ts', 'await this.#parts.removals.review();', '']],
     seed: 1,
     steps:
       'use-mailbox apart; a1 invite i0 2; b1 join i0; a1 come; seconds 15; b1 send m1; seconds 15; b2 sign-in browser; seconds 15; b2 remove b; gather; a1 shows m1',

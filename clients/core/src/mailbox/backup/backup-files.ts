@@ -1,0 +1,121 @@
+// [BKP-11] [BKP-12] The files of a backup. They have a list of their own, so that no message waits for it.
+
+import { toHex } from '@rockpool/protocol';
+import { type Range, rangesWithout } from '@rockpool/protocol/mailbox';
+import { recordPlace } from '../../records/logs/entry-id.ts';
+import type { Id } from '../../view/entries.ts';
+import { allItemsOf, Box } from '../box.ts';
+import { FileFetcher } from '../fetch-files.ts';
+import { PUT_BLOCKS_MAX } from '../limits.ts';
+import { type OfferedFile, Offers, Pace } from '../offers.ts';
+import { StreamIndex } from '../stream-index.ts';
+import { uploadBlocks } from '../upload-files.ts';
+import { lifeOf } from '../upload-records.ts';
+import { AUTHORS_FILE_TURN_MS } from './limits.ts';
+import type { Parts } from './parts.ts';
+
+export class BackupFiles {
+  readonly fetcher: FileFetcher;
+  /** With the box and the index of the files. */
+  readonly #host: Parts;
+  readonly #offers: Offers;
+  readonly #pace: Pace;
+
+  constructor(parts: Parts) {
+    const { service, room, keys } = parts;
+    const box = new Box(service, room, () => {}, ['file']);
+    const index = new StreamIndex(box, keys);
+    this.#host = { ...parts, box, index };
+    this.#offers = new Offers(room, { isForBackup: true });
+    this.#pace = new Pace(room.host.platform.clock, PUT_BLOCKS_MAX);
+    this.fetcher = new FileFetcher(room, box, index, this.#offers);
+  }
+
+  get isListed(): boolean {
+    return this.#host.box.cursor !== undefined;
+  }
+
+  async look(): Promise<void> {
+    await this.#host.box.look();
+    await this.#host.index.update();
+  }
+
+  /** The entries whose files are listed completely. */
+  complete(): readonly Id[] {
+    return this.#offers
+      .all()
+      .filter((it) => rangesWithout([0, it.file.blocks], this.#listed(it)).length === 0)
+      .map(({ entry }) => entry.id);
+  }
+
+  async dropRetracted(): Promise<void> {
+    const { room, box, index } = this.#host;
+    const parts = [];
+    for (const id of index.fileEntries().filter((it) => !room.files.ofEntry(it))) {
+      const [record] = await room.logs.reader.readAt([recordPlace(id)]);
+      if (record && room.logs.isRetracted(record))
+        parts.push(...index.ofFile(id).map(({ stream }) => allItemsOf(stream)));
+    }
+    const allowed = parts.filter((it) => room.isOwner || toHex(it.stream.account) === room.userId);
+    if (allowed.length > 0) await box.drop(allowed);
+  }
+
+  /** This device's own files come first, and the smallest, so that a photo does not wait behind a film. */
+  due(): readonly OfferedFile[] {
+    const due = this.#offers.all().filter((it) => this.#isDue(it));
+    return due.sort(
+      (a, b) => Number(this.isOwn(b)) - Number(this.isOwn(a)) || a.file.size - b.file.size,
+    );
+  }
+
+  isOwn({ entry }: OfferedFile): boolean {
+    return this.#host.needs.isOwn(recordPlace(entry.id)[0]);
+  }
+
+  /** Resolves with whether any blocks were due. Other devices may be at the same file, and so it looks first. */
+  async uploadSome(offer: OfferedFile): Promise<boolean> {
+    if (!this.#isDue(offer)) return false;
+    if (!(this.isOwn(offer) && this.#isNew(offer)) || !this.isListed) await this.look();
+    const missing = this.#missing(offer);
+    if (missing.length > 0) await uploadBlocks(this.#host, offer, missing, this.#pace);
+    return missing.length > 0;
+  }
+
+  #isDue(offer: OfferedFile): boolean {
+    const { room, service } = this.#host;
+    const { entry, file } = offer;
+    const { network, onlySends } = room.host.platform;
+    return (
+      (this.isOwn(offer) || !(this.#isLeftToAuthor(offer) || onlySends || network.isMetered?.())) &&
+      typeof service.offer === 'object' &&
+      file.size <= service.offer.fileBytesMax &&
+      // [FILE-5] The offer of a known root must not fetch a file out of another pool.
+      room.files.hasCome(entry.id) &&
+      lifeOf(room, entry.timeMs) > 0 &&
+      this.#missing(offer).length > 0
+    );
+  }
+
+  #isLeftToAuthor(offer: OfferedFile): boolean {
+    const [{ room }, { deviceId }] = [this.#host, offer.entry];
+    const isAway =
+      room.host.mesh.path(room.id, deviceId).path === 'offline' || room.away.has(deviceId);
+    return this.#isNew(offer) && !isAway;
+  }
+
+  #isNew({ entry }: OfferedFile): boolean {
+    return this.#host.room.host.session.nowMs() < entry.timeMs + AUTHORS_FILE_TURN_MS;
+  }
+
+  #listed({ entry }: OfferedFile): readonly Range[] {
+    return this.#host.index.ofFile(entry.id).flatMap(({ stream }) => stream.ranges);
+  }
+
+  #missing(offer: OfferedFile): readonly Range[] {
+    return this.#host.counts.files.missing(
+      offer.entry.id,
+      [0, offer.file.blocks],
+      this.#listed(offer),
+    );
+  }
+}

@@ -1,0 +1,73 @@
+// [BKP-10] Shows the newest messages with their authors' names, in a time that does not depend on the history's length.
+
+import { isOfSecondLog, type WireRecord } from '@rockpool/protocol';
+import type { Range } from '@rockpool/protocol/mailbox';
+import { deviceOf } from '../../records/logs/device-log.ts';
+import { endOf } from '../box.ts';
+import { type LogPart, recordsIn } from '../fetch-records.ts';
+import {
+  FIRST_RECORDS,
+  LONG_HISTORY_RECORDS,
+  NEWEST_AT_ONCE_DEVICES,
+  NEWEST_DEVICES,
+  NEWEST_RECORDS,
+} from './limits.ts';
+import type { Parts } from './parts.ts';
+
+/** What fails here is asked for again with the rest of its log, and noticed then. */
+export async function fetchNewest(parts: Parts): Promise<void> {
+  const logs = parts.fetcher.shortLogs().map((logKey) => endsOf(parts, logKey));
+  if (logs.reduce((sum, { lacking }) => sum + lacking, 0) <= LONG_HISTORY_RECORDS) return;
+  logs.sort((a, b) => b.writtenMs - a.writtenMs);
+  const devices = [...Map.groupBy(logs, ({ device }) => device).values()].slice(0, NEWEST_DEVICES);
+  while (devices.length > 0) {
+    const some = devices.splice(0, NEWEST_AT_ONCE_DEVICES).flat();
+    const pages: (readonly WireRecord[])[] = [];
+    for await (const { part, items } of parts.box.readParts(some.flatMap(({ ends }) => ends))) {
+      const [from, to] = part.range;
+      const opened = items.map(
+        async (it) =>
+          (await recordsIn(it, part))?.slice(Math.max(0, from - it.from), to - it.from) ?? [],
+      );
+      pages.push((await Promise.all(opened)).flat());
+    }
+    // Second logs come first, because they say how to read the others.
+    const isSecond = ([first]: readonly WireRecord[]) =>
+      first && isOfSecondLog(first.record) ? 1 : 0;
+    for (const page of pages.sort((a, b) => isSecond(b) - isSecond(a)))
+      await parts.room.peers.sync.receive(page);
+    const { scheduler } = parts.service;
+    if (scheduler.lackingNewest.has(parts.room)) await scheduler.afterNewestOfOthers(parts.room);
+  }
+}
+
+function endsOf({ room: { logs }, index }: Parts, logKey: string) {
+  const sources = index.ofLog(logKey).filter(({ layer }) => layer === 'whole');
+  const held = logs.log(logKey)?.length ?? 0;
+  const listed = Math.max(held, ...sources.map(({ stream }) => endOf(stream)));
+  const end = Math.min(listed, logs.endOf(logKey)?.count ?? listed);
+  const newest = Math.max(held, end - NEWEST_RECORDS);
+  const ranges: readonly Range[] = [
+    [held, Math.min(FIRST_RECORDS, newest)],
+    [newest, end],
+  ];
+  return {
+    device: deviceOf(logKey),
+    lacking: end - held,
+    writtenMs: Math.max(0, ...sources.map(({ stream }) => stream.writtenMs ?? 0)),
+    ends: ranges.flatMap((range) => partsIn({ index }, logKey, range)),
+  };
+}
+
+/** A part for each stream that has bodies in this range of a log. */
+export function partsIn(
+  { index }: Pick<Parts, 'index'>,
+  logKey: string,
+  range: Range,
+): readonly LogPart[] {
+  const overlaps = ([from, to]: Range) => Math.max(from, range[0]) < Math.min(to, range[1]);
+  return index
+    .ofLog(logKey)
+    .filter(({ layer, stream }) => layer === 'whole' && stream.ranges.some(overlaps))
+    .map((source) => ({ ...source, logKey, range }));
+}

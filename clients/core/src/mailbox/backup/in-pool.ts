@@ -1,0 +1,240 @@
+// The backup in one open pool: turns the pool's events into work, and makes the view.
+
+import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
+import { logOf } from '../../base/log.ts';
+import { reuseIfSameFields } from '../../base/reuse-if-equal.ts';
+import type { PoolPart } from '../../pool/pool-part.ts';
+import type { Room } from '../../pool/room.ts';
+import { MAILBOX_SETTING } from '../../pool/rules/rules.ts';
+import type { PartSummary } from '../../pool/sleep/summary.ts';
+import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
+import type { PoolBackup } from '../../view/mailbox.ts';
+import type { PoolView } from '../../view/pool.ts';
+import { FILES_DELAY_MS, GATHER_MS } from '../limits.ts';
+import type { Visitor } from '../scheduler.ts';
+import type { MailboxService } from '../service.ts';
+import { NotNow, type Task } from '../task.ts';
+import { createParts, type Parts } from './parts.ts';
+import { Visit } from './visit.ts';
+
+const DAY_MS = 86_400_000;
+
+interface BackupMemo {
+  readonly wasFilled: boolean;
+}
+
+declare module '../../pool/sleep/summary.ts' {
+  interface Memos {
+    readonly backup: BackupMemo;
+  }
+}
+
+export class BackupInPool implements PoolPart, Visitor {
+  readonly readers = [
+    { add: (record: HeldRecord, isNew: boolean) => this.#onRecord(record, isNew) },
+  ];
+  readonly parts: Parts;
+  readonly urgent: readonly Task[];
+  readonly #visit: Visit;
+  #view: PoolBackup | undefined;
+  #hasSent = false;
+  /** The follow-up of a removal waits for records that may be here. */
+  #isAwaited = false;
+
+  constructor(service: MailboxService, room: Room, memo: BackupMemo | undefined) {
+    this.parts = createParts(service, room, {
+      maySeal: () => this.#visit.maySeal,
+      onSwitched: () => this.#onSwitched(),
+    });
+    this.#visit = new Visit(this.parts, () => {
+      room.keeping.resume();
+      if (!this.#isAwaited || this.#visit.waitsForKey || this.parts.fetcher.hasGap) return;
+      this.#isAwaited = false;
+      room.host.followUpRemovalsSoon();
+    });
+    this.#visit.wasFilled = memo?.wasFilled ?? false;
+    const { own, upkeep, upload, read } = this.#visit.tasks;
+    this.urgent = [own, upkeep, upload, read];
+    service.scheduler.join(room.scope, this);
+  }
+
+  /** A pool without a backup costs one look on each day that it opens, because nothing else tells an empty device. */
+  get #isInUse(): boolean {
+    return this.parts.setting.wasChosen || this.parts.box.streams.size > 0;
+  }
+
+  get #mayExist(): boolean {
+    const { room, service } = this.parts;
+    const isUnknown = service.offer === undefined || service.isDown;
+    return room.isMember && service.mayExist && (service.hasBackup || isUnknown);
+  }
+
+  onOpened(): void {
+    const { room, drops } = this.parts;
+    logOf(room.host.platform, 'backup').spawn(drops.load(), 'The due deletions were not read.');
+  }
+
+  onActive(): void {
+    this.onServiceChanged();
+  }
+
+  onOnline(): void {
+    this.#visit.stage = 'unread';
+    // A read that is under way does not count.
+    if (this.#visit.tasks.read.isPending) void this.#visit.tasks.read.run();
+  }
+
+  onServiceChanged(): void {
+    const { stage, tasks } = this.#visit;
+    if (!this.#visit.isUsable) return;
+    if (stage === 'unread' && tasks.read.isPending) tasks.read.hurry();
+    else if (stage === 'unread') void tasks.read.run();
+    else if (this.#isInUse) for (const it of [tasks.own, tasks.upkeep, tasks.upload]) void it.run();
+  }
+
+  onMembersChanged(): void {
+    this.parts.keys.outdate();
+    if (this.#isInUse) this.#visit.tasks.read.runAfter(GATHER_MS);
+  }
+
+  /** Whoever has left something in the mailbox may have granted a key here too. */
+  onCaughtUp(mayHaveLost = false): void {
+    const isFirstDoubt = mayHaveLost && !this.#visit.mayLackSetting && !this.#isInUse;
+    this.#visit.mayLackSetting ||= mayHaveLost;
+    if (this.#visit.waitsForKey || isFirstDoubt) void this.#visit.tasks.read.run();
+  }
+
+  onFileChanged(fileId: string): void {
+    const { room } = this.parts;
+    const [entry] = room.files.entriesOf(fileId);
+    if (entry === undefined || !this.#isInUse) return;
+    const { upload, download } = this.#visit.tasks;
+    download.runAfter(FILES_DELAY_MS);
+    if (room.files.hasCome(entry)) upload.runAfter(FILES_DELAY_MS);
+  }
+
+  onSent(): void {
+    if (!this.parts.setting.isOn) return;
+    this.#hasSent = true;
+    for (const task of [this.#visit.tasks.own, this.#visit.tasks.upload]) void task.run();
+  }
+
+  #onRecord(record: HeldRecord, isNew: boolean): void {
+    const { keys, drops, needs, setting } = this.parts;
+    const { own, upkeep, read } = this.#visit.tasks;
+    const { kind } = record.header;
+    if (kind === 'setting') keys.outdate();
+    if (!isNew || !this.#isInUse) return;
+    // Also while it is off, because turning it on again brings its items back. The server applies a time limit.
+    if (kind !== 'setting' && drops.onRecord(record)) upkeep.runAfter(GATHER_MS);
+    if (!setting.isOn) return;
+    if (needs.isOwn(record.logKey)) own.runAfter(GATHER_MS);
+    else if (this.#visit.isFetching && kind !== 'ruling') return;
+    if (kind === 'setting' || kind === 'ruling') read.runAfter(GATHER_MS);
+    else this.#visit.checkSoon();
+  }
+
+  #onSwitched(): void {
+    this.parts.room.changed();
+    if (this.#visit.stage !== 'unread') this.#visit.tasks.read.runAfter(0);
+  }
+
+  /** [BKP-10] It also sends a changed switch, which an account that closes cannot do later. */
+  async catchUp(): Promise<void> {
+    if (this.#visit.stage === 'fetched' && !this.#isInUse) return;
+    this.parts.room.activate();
+    await this.parts.service.readInfo();
+    await this.#visit.tasks.read.run();
+    if (this.#isInUse) await this.#visit.tasks.upkeep.run();
+  }
+
+  /** Whether it expects records that are older than any mail, and has not fetched them yet. */
+  get lacksOlder(): boolean {
+    const { room, setting } = this.parts;
+    const { stage, trouble } = this.#visit;
+    const canRead = this.#mayExist && trouble === undefined && !room.isPassive;
+    return setting.isOn && canRead && stage !== 'fetched';
+  }
+
+  hasMoreOf(device: string): boolean {
+    const { stage, waitsForKey, tasks, trouble } = this.#visit;
+    const isExpected = this.parts.setting.isOn || (tasks.read.isPending && trouble === undefined);
+    const isListed = this.parts.fetcher.shortLogs().some((logKey) => deviceOf(logKey) === device);
+    const hasMore =
+      this.#mayExist && (isListed || waitsForKey || (isExpected && stage !== 'fetched'));
+    this.#isAwaited ||= hasMore;
+    return hasMore;
+  }
+
+  hasUnsent(): boolean | undefined {
+    const { tasks, trouble, maySeal, files } = this.#visit;
+    if (!this.parts.setting.isOn || !this.#mayExist || trouble !== undefined) return false;
+    const next = tasks.upload.isPending ? files.due()[0] : undefined;
+    const isDue =
+      !maySeal || tasks.own.isPending || tasks.upkeep.isPending || (next && files.isOwn(next));
+    return isDue ? this.#hasSent || undefined : false;
+  }
+
+  hasWork(): boolean {
+    const { tasks, trouble, maySeal } = this.#visit;
+    if (this.parts.room.isPassive || !this.#mayExist) return false;
+    if (!this.#isInUse) return tasks.read.isPending && trouble === undefined;
+    // It may be down for days. Only what the person has done here keeps a room open for that.
+    if (trouble === 'down') return this.#hasSent || this.parts.drops.due.length > 0;
+    return !maySeal || Object.values(tasks).some((task) => task.isPending);
+  }
+
+  summary(): PartSummary {
+    const { isOn, wasChosen } = this.parts.setting;
+    const { trouble, wasFilled } = this.#visit;
+    const backup = { isOn, ...(isOn && trouble && trouble !== 'emptied' && { trouble }) };
+    return wasChosen
+      ? { memos: { backup: { wasFilled } }, shorten: (view) => ({ ...view, backup }) }
+      : {};
+  }
+
+  /** Resolves with false if these servers keep no backups. */
+  async set(isOn: boolean): Promise<boolean> {
+    const { room, setting, service } = this.parts;
+    if (isOn && service.offer !== undefined && !this.#mayExist) return false;
+    if (isOn && !room.view().mailbox?.isOn)
+      await room.writeSecond('setting', { v: 1, key: MAILBOX_SETTING, value: 'on' });
+    this.#hasSent = true;
+    await setting.set(isOn);
+    return true;
+  }
+
+  /** Resolves with false if the backup does not answer. */
+  async repair(): Promise<boolean> {
+    const { room, service, drops } = this.parts;
+    try {
+      await service.askBackup(room.ref, 'undo', { v: 1 });
+    } catch (cause) {
+      if (cause instanceof NotNow) return false;
+      throw cause;
+    } finally {
+      // It also brings back what was deleted rightly, even if its answer is lost.
+      drops.add({ what: 'all', isOwn: 1 });
+      void this.#visit.tasks.read.run();
+    }
+    return true;
+  }
+
+  view(): Partial<PoolView> {
+    const { isOn, wasChosen } = this.parts.setting;
+    const { trouble, isFetching, waitsForKey, saving, completeFiles: files } = this.#visit;
+    if (!wasChosen && !isFetching) return {};
+    // In whole days, so that the view does not change all the time.
+    const endedMs = this.parts.room.host.session.nowMs() - MAILBOX_ITEM_LIFE_MAX_MS;
+    const mailEndedMs = Math.ceil(endedMs / DAY_MS) * DAY_MS;
+    this.#view = reuseIfSameFields<PoolBackup>(this.#view, {
+      isOn,
+      ...(isOn && trouble && { trouble }),
+      ...(isFetching && { isFetching }),
+      ...(saving.size > 0 && { isSaving: true }),
+      ...(waitsForKey && { waitsForKey }),
+      ...(files.length > 0 && { files }),
+    });
+    return { backup: this.#view, ...(isOn && { mailEndedMs }) };
+  }
+}

@@ -1,0 +1,178 @@
+// [BKP-9] [BKP-11] Writes items of records again: without retracted bodies, or many as one. It works from the items themselves,
+// because this device may lack their records, and stores the new item first, because it may never come back.
+
+import { encodeCbor, toHex } from '@rockpool/protocol';
+import { MAILBOX_ITEM_SPAN_MAX } from '@rockpool/protocol/limits';
+import { type Range, rangesWithout } from '@rockpool/protocol/mailbox';
+import type { HeldRecord } from '../../records/logs/device-log.ts';
+import { recordIn } from '../../records/logs/loose-records.ts';
+import { allItemsOf, endOf, type Item } from '../box.ts';
+import { type LogPart, recordsIn } from '../fetch-records.ts';
+import { FOR_ALL } from '../key-rules.ts';
+import { RECORD_ITEM_BYTES } from '../limits.ts';
+import type { Source } from '../stream-index.ts';
+import { NotNow } from '../task.ts';
+import { writtenMsOf } from '../upload-records.ts';
+import { partsIn } from './fetch-newest.ts';
+import { MERGED_RECORDS } from './limits.ts';
+import type { Parts } from './parts.ts';
+
+export class Rewriter {
+  readonly #parts: Parts;
+  /** By stream of this account: its end before the uploads that `merge` has not seen yet. */
+  readonly #grown = new Map<string, number>();
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  /** Runs an upload, and notes which streams it has made longer. */
+  async noting<T>(upload: () => Promise<T>): Promise<T> {
+    const { box } = this.#parts;
+    const before = new Map(box.streams);
+    const result = await upload();
+    for (const [id, stream] of box.streams) {
+      const end = endOf(before.get(id));
+      if (end > 0 && end < endOf(stream) && !this.#grown.has(id)) this.#grown.set(id, end);
+    }
+    return result;
+  }
+
+  async merge(): Promise<void> {
+    const { room, box } = this.#parts;
+    if (this.#grown.size === 0) return;
+    // Under a time limit, an item ends with its oldest message.
+    const mayMerge = (it: Source) =>
+      this.#isOwn(it) && (it.layer === 'headers' || room.rules.current.keptDays === 0);
+    const parts = this.#streams()
+      .filter(mayMerge)
+      .flatMap((it) => {
+        const range = passedRange(this.#grown.get(it.stream.id) ?? Infinity, endOf(it.stream));
+        return range ? [{ ...it, range }] : [];
+      });
+    this.#grown.clear();
+    for await (const { part, items } of box.readParts(parts)) {
+      for (const run of runsOf(items).filter(({ length }) => length > 1)) {
+        const opened = await Promise.all(run.map((item) => open(item, part)));
+        if (opened.every((it) => it !== undefined)) await this.#put(part, opened.flat());
+      }
+    }
+  }
+
+  /** Takes the retracted bodies out, and the records that this device has moved. */
+  async carryOutDrops(): Promise<void> {
+    const { room, box, drops, needs, uploader } = this.#parts;
+    const { due } = drops;
+    if (due.length === 0) return;
+    const found = await Promise.all(due.map(({ of }) => (of ? room.logs.findWithEdits(of) : [])));
+    const parts = due.some(({ what }) => what === 'all')
+      ? this.#streams()
+      : found
+          .flat()
+          .flatMap(({ logKey, header: { seq } }) => partsIn(this.#parts, logKey, [seq, seq + 1]));
+    await this.#clean(parts.filter((it) => room.isOwner || this.#isOwn(it)));
+    if (due.some(({ what }) => what === 'moved')) {
+      const isEarlier = (key: string) => needs.isOwn(key) && !room.logs.ownKeys.includes(key);
+      await box.drop(this.#streams().filter((it) => this.#isOwn(it) && isEarlier(it.logKey)));
+    }
+    uploader.forgetUploads();
+    drops.onDone(due);
+  }
+
+  /** Each late member brings a key under which all headers are uploaded again. Nobody needs the earlier copies then. */
+  async dropSpareHeaders(): Promise<void> {
+    const { box, index, keys } = this.#parts;
+    const isForAll = ({ key }: Source) => keys.rules.hasSameAudience(key.statement, FOR_ALL);
+    const spare = this.#streams().filter((it) => {
+      if (it.layer !== 'headers' || !this.#isOwn(it) || isForAll(it)) return false;
+      const newer = index
+        .ofLog(it.logKey)
+        .filter((other) => other.layer === 'headers' && isForAll(other));
+      const ranges = newer.flatMap(({ stream }) => stream.ranges);
+      return it.stream.ranges.every((range) => rangesWithout(range, ranges).length === 0);
+    });
+    if (spare.length > 0) await box.drop(spare);
+  }
+
+  async #clean(parts: readonly LogPart[]): Promise<void> {
+    const { box, room } = this.#parts;
+    const cleaned = new Set<string>();
+    for await (const { part, items } of box.readParts(parts)) {
+      const replaced: LogPart[] = [];
+      for (const item of items) {
+        const place = `${part.stream.id}/${item.from}/${item.to}`;
+        const records = cleaned.has(place) ? undefined : await open(item, part);
+        if (!records?.some((it) => this.#isRetracted(it))) continue;
+        const isStored = await this.#put(part, records).then(
+          () => true,
+          (cause: unknown) => {
+            // The deletion must not wait for room. This device uploads the other records again once there is some.
+            const isHeld = (room.logs.log(part.logKey)?.length ?? 0) >= item.to;
+            if (!(cause instanceof NotNow && cause.reason === 'full' && isHeld)) throw cause;
+          },
+        );
+        cleaned.add(place);
+        if (!isStored || !this.#isOwn(part))
+          replaced.push({ ...part, range: [item.from, item.to] });
+      }
+      if (replaced.length > 0) await box.drop(replaced);
+    }
+  }
+
+  async #put({ stream: { kind, name }, key }: LogPart, all: readonly HeldRecord[]): Promise<void> {
+    const { room, box, index } = this.#parts;
+    const records = all.map((it) =>
+      this.#isRetracted(it) ? { ...it, wire: { record: it.wire.record } } : it,
+    );
+    const from = records[0]?.header.seq ?? 0;
+    const place = { kind, name, from, to: from + records.length };
+    const data = await key.cipher.seal(place, [encodeCbor(records.map(({ wire }) => wire))]);
+    await box.put([{ ...place, data, writtenMs: await writtenMsOf(room, records) }]);
+    await index.update();
+  }
+
+  #isRetracted(record: HeldRecord): boolean {
+    return record.wire.body !== undefined && this.#parts.room.logs.isRetracted(record);
+  }
+
+  #isOwn({ stream }: Source): boolean {
+    return toHex(stream.account) === this.#parts.room.userId;
+  }
+
+  #streams(): readonly LogPart[] {
+    const { index } = this.#parts;
+    return index
+      .logKeys()
+      .flatMap((logKey) =>
+        index.ofLog(logKey).map((it) => ({ ...it, ...allItemsOf(it.stream), logKey })),
+      );
+  }
+}
+
+async function open(item: Item, part: LogPart): Promise<readonly HeldRecord[] | undefined> {
+  const records = (await recordsIn(item, part))?.map((wire) => recordIn({ wire }));
+  return records?.every((it) => it !== undefined) ? records : undefined;
+}
+
+/** The large or else the small page that a stream has filled by growing from one end to another. */
+function passedRange(before: number, end: number): Range | undefined {
+  return [MAILBOX_ITEM_SPAN_MAX, MERGED_RECORDS]
+    .map(
+      (size): Range => [Math.floor(before / size) * size, (Math.floor(before / size) + 1) * size],
+    )
+    .find(([, to]) => to <= end);
+}
+
+/** Groups consecutive items that fit into one. */
+function runsOf(items: readonly Item[]): readonly (readonly Item[])[] {
+  const runs: Item[][] = [];
+  for (const item of items) {
+    const run = runs.at(-1) ?? [];
+    const bytes = run.reduce((sum, { data }) => sum + data.length, item.data.length);
+    const fits =
+      bytes <= RECORD_ITEM_BYTES && item.to - (run[0]?.from ?? 0) <= MAILBOX_ITEM_SPAN_MAX;
+    if (fits && run.at(-1)?.to === item.from) run.push(item);
+    else runs.push([item]);
+  }
+  return runs;
+}

@@ -1,0 +1,338 @@
+// [BKP-7] to [BKP-12] What an open pool does at its backup. Each kind of work is a task, so that a slow one holds up no other.
+
+import { backoffMs } from '../../base/backoff.ts';
+import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
+import { Turns } from '../../base/turns.ts';
+import { DAY_MS } from '../../pool/rules/rules.ts';
+import type { Id } from '../../view/entries.ts';
+import type { PoolBackup } from '../../view/mailbox.ts';
+import {
+  CONFIRMATION_WAIT_MS,
+  PUT_BLOCKS_MAX,
+  TROUBLE_SHOWN_MS,
+  WAIT_PAUSE_MS,
+} from '../limits.ts';
+import { NotNow, Task } from '../task.ts';
+import { BackupFiles } from './backup-files.ts';
+import { fetchNewest } from './fetch-newest.ts';
+import { noteFoundEmpty, wasFoundEmpty } from './found-empty.ts';
+import { AUTHORS_TURN_MS, CHECK_PAUSES, FULL_PAUSE_MS, LOOK_PAUSES } from './limits.ts';
+import type { Parts } from './parts.ts';
+import { Rewriter } from './rewriter.ts';
+
+/** `own`: this device's records. `upkeep`: the switch, grants, deletions and the limit. `others`: other devices' records. */
+type Work = 'read' | 'own' | 'upkeep' | 'others' | 'upload' | 'download';
+
+export class Visit {
+  /** How far the backup has been read since this device connected. From `listed` on, its own records may go. */
+  stage: 'unread' | 'listed' | 'fetched' = 'unread';
+  isFetching = false;
+  waitsForKey = false;
+  /** The mailbox, through which the setting would have come, has been emptied. */
+  mayLackSetting = false;
+  /** Whether the backup had keys at the last look or upload. */
+  wasFilled = false;
+  completeFiles: readonly Id[] = [];
+  /** The work that has had to upload something, and has not ended. */
+  readonly saving = new Set<Work>();
+  readonly tasks: Readonly<Record<Work, Task>>;
+  readonly files: BackupFiles;
+  readonly #parts: Parts;
+  readonly #onFetched: () => void;
+  readonly #rewriter: Rewriter;
+  /** Looks again while the room is open. It does not keep it open. */
+  readonly #later: Task;
+  /** An item is written again only after the records that are on their way, which may have the retracted body. */
+  readonly #writes = new Turns();
+  readonly #listings = new Turns();
+  readonly #refusals = new Map<Work, { readonly reason: NotNow['reason']; readonly ms: number }>();
+  #emptiedMs = -Infinity;
+  #listedMs = 0;
+  #waits = 0;
+  /** The reads in a row after which listed records were lacking. One may be an item that was replaced meanwhile. */
+  #faults = 0;
+  #hasFaultyFiles = false;
+
+  constructor(parts: Parts, onFetched: () => void) {
+    this.#parts = parts;
+    this.#onFetched = onFetched;
+    this.#rewriter = new Rewriter(parts);
+    this.files = new BackupFiles(parts);
+    this.#later = new Task(parts.room.scope, () => this.tasks.read.run());
+    this.tasks = {
+      read: this.#task('read', () => {
+        const { lackingNewest } = parts.service.scheduler;
+        lackingNewest.add(parts.room);
+        return this.#read().finally(() => lackingNewest.delete(parts.room));
+      }),
+      own: this.#task('own', () => this.#uploadOwn()),
+      upkeep: this.#task('upkeep', () => this.#keepUp()),
+      others: this.#task('others', () => this.#uploadOthers()),
+      upload: this.#task('upload', () => this.#uploadFiles()),
+      download: this.#task('download', () => this.#download()),
+    };
+  }
+
+  get isUsable(): boolean {
+    const { service, room } = this.#parts;
+    return service.hasBackup && service.isUsable && room.isMember && !room.isPassive;
+  }
+
+  get maySeal(): boolean {
+    return this.isUsable && this.stage !== 'unread' && this.#parts.service.hasReadChains;
+  }
+
+  get #mayUpload(): boolean {
+    return (
+      this.maySeal &&
+      this.#parts.setting.isOn &&
+      this.#parts.box.switch?.on !== 0 &&
+      !this.#isPaused
+    );
+  }
+
+  /** [BKP-7] An owner with a released version sees no backup, and turns the mailbox off to keep messages off the server. */
+  get #isPaused(): boolean {
+    return this.#parts.mailboxSetting.isOff;
+  }
+
+  get trouble(): PoolBackup['trouble'] {
+    const { service, room, box, setting } = this.#parts;
+    const refused = (why: string) => [...this.#refusals].filter(([, it]) => it.reason === why);
+    if (this.#isPaused) return 'paused';
+    if (service.offer === 'none') return 'absent';
+    if (service.isDown) return 'down';
+    if (service.offer && !service.hasBackup) return 'absent';
+    const staysOff =
+      setting.isOn &&
+      box.switch?.on === 0 &&
+      !this.tasks.upkeep.isPending &&
+      !this.tasks.read.isPending;
+    if (refused('down').length + refused('off').length > 0 || staysOff) return 'down';
+    if (this.#faults > 1 || this.#hasFaultyFiles) return 'faulty';
+    if (refused('full').some(([work]) => work !== 'upload')) return 'full';
+    if (refused('full').length > 0) return 'filesFull';
+    return room.scope.nowMs() < this.#emptiedMs + TROUBLE_SHOWN_MS ? 'emptied' : undefined;
+  }
+
+  /** Looks soon whether the backup has all that is here. */
+  checkSoon(): void {
+    this.tasks.read.runAfter(backoffMs(CHECK_PAUSES, 0, this.#parts.room.host.platform.random));
+  }
+
+  #task(name: Work, work: () => Promise<void>): Task {
+    const { room, setting } = this.#parts;
+    return new Task(room.scope, async () => {
+      const last = this.#refusals.get(name);
+      const isPaused = last?.reason === 'full' && room.scope.nowMs() < last.ms + FULL_PAUSE_MS;
+      if (!this.isUsable || (isPaused && name !== 'upkeep')) return;
+      try {
+        await work();
+        this.#refusals.delete(name);
+      } catch (cause) {
+        if (!(cause instanceof NotNow) || cause.reason === 'later') throw cause;
+        this.#refusals.set(name, { reason: cause.reason, ms: room.scope.nowMs() });
+        if (cause.reason === 'down') throw cause;
+        // It may stay full for months, so that is no reason to keep the room open.
+        this.#lookLater();
+      } finally {
+        this.saving.delete(name);
+        if (setting.wasChosen) room.changed();
+      }
+    });
+  }
+
+  #lookLater(): void {
+    const { box, setting } = this.#parts;
+    const isWaiting = this.waitsForKey || (setting.isOn && (this.trouble || box.switch?.on === 0));
+    if (!isWaiting) this.#waits = 0;
+    this.#later.runAfter(
+      isWaiting
+        ? backoffMs(LOOK_PAUSES, this.#waits, this.#parts.room.host.platform.random)
+        : LOOK_PAUSES.maxMs,
+    );
+  }
+
+  /** Resolves with false if the switch must be read again once the chains have grown. */
+  #list(): Promise<boolean> {
+    const { room, box, keys, index, setting } = this.#parts;
+    return this.#listings.run(async () => {
+      this.#listedMs = room.host.session.nowMs();
+      await box.look();
+      const isSwitchRead = await setting.read();
+      await keys.read();
+      await index.update();
+      const isFilled = box.ofKind('key').length > 0;
+      if (this.wasFilled && !isFilled && box.switch?.on !== 0) this.#emptiedMs = room.scope.nowMs();
+      this.wasFilled = isFilled;
+      this.waitsForKey = keys.lacking().length > 0;
+      return isSwitchRead;
+    });
+  }
+
+  async #read(): Promise<void> {
+    const { service, room, box, fetcher, removals, setting, uploader } = this.#parts;
+    if (!room.isOwn) await service.scheduler.afterMail(room);
+    if ((await wasFoundEmpty(room)) && !setting.wasChosen && !this.mayLackSetting) {
+      this.stage = 'fetched';
+      return this.#onFetched();
+    }
+    const isSwitchRead = await this.#list();
+    // A lacking record may be the rule that hides the history from somebody, who would be granted its keys.
+    if (this.stage === 'unread' && !fetcher.isBehind) this.stage = 'listed';
+    if (setting.isOn) void this.tasks.own.run();
+    const isFetched = room.host.platform.onlySends || (await this.#fetch());
+    this.stage = 'fetched';
+    this.#onFetched();
+    if (!setting.wasChosen && box.streams.size === 0 && isSwitchRead) return noteFoundEmpty(room);
+    // Bodies may have come that were lacking.
+    uploader.reconsider();
+    void this.tasks.upkeep.run();
+    this.#faults = fetcher.failedLogs().length > 0 ? this.#faults + 1 : 0;
+    if (this.#faults === 1) this.tasks.read.runAfter(CONFIRMATION_WAIT_MS);
+    this.#lookLater();
+    this.#waits += 1;
+    await room.allEntries();
+    if (room.entries.fileEntries().length > 0) await this.files.look();
+    for (const task of [this.tasks.download, this.tasks.upload]) void task.run();
+    await removals.review();
+    if (!isSwitchRead || !isFetched) throw new NotNow('later');
+  }
+
+  async #fetch(): Promise<boolean> {
+    const { room, fetcher } = this.#parts;
+    this.isFetching = fetcher.isBehind;
+    try {
+      if (this.isFetching) {
+        room.changed();
+        await fetchNewest(this.#parts);
+      }
+      await fetcher.compareOwnLogs();
+      return await fetcher.fetch();
+    } finally {
+      if (this.isFetching) room.changed();
+      this.isFetching = false;
+    }
+  }
+
+  async #keepUp(): Promise<void> {
+    const { box, keys, setting } = this.#parts;
+    if (!this.maySeal || this.stage !== 'fetched') return;
+    const wasOff = box.switch?.on === 0;
+    await setting.write();
+    if (box.switch?.on === 0) return;
+    if (wasOff) return void this.tasks.read.run();
+    void this.tasks.own.run();
+    void this.tasks.others.run();
+    await this.#carryOutDrops().finally(() => keys.grantAll());
+  }
+
+  async #carryOutDrops(): Promise<void> {
+    if (this.#parts.drops.due.length === 0) return;
+    await Promise.all([this.#list(), this.files.look()]);
+    await this.files.dropRetracted();
+    // That may have made room.
+    this.#refusals.delete('upload');
+    void this.tasks.upload.run();
+    await this.#writes.run(() => this.#rewriter.carryOutDrops());
+  }
+
+  async #uploadOwn(): Promise<void> {
+    for (let count = 0; await this.#uploadSome(this.#parts.needs.isOwn); count++)
+      if (count > 0) this.#onSaving('own');
+  }
+
+  async #uploadOthers(): Promise<void> {
+    const { room, needs } = this.#parts;
+    if (room.host.platform.onlySends) return;
+    const isDue = (logKey: string) => {
+      if (needs.isOwn(logKey)) return false;
+      const ms = room.logs.log(logKey)?.newest?.header.ms ?? 0;
+      const isFresh =
+        ms > this.#listedMs - AUTHORS_TURN_MS && ms < room.host.session.nowMs() + AUTHORS_TURN_MS;
+      if (isFresh) this.checkSoon();
+      return !isFresh;
+    };
+    try {
+      while (await this.#uploadSome(isDue)) {
+        this.#onSaving('others');
+        // Other devices may be uploading the same.
+        await this.#list();
+      }
+      if (this.#mayUpload) await this.#rewriter.dropSpareHeaders();
+    } finally {
+      // The headers are there before the limit hides the items that had them. A full backup gets the limit all the same.
+      await this.#writeLimit();
+    }
+  }
+
+  /** Makes one request if one is due, and otherwise merges. Resolves with whether one was. */
+  #uploadSome(isAmong: (logKey: string) => boolean): Promise<boolean> {
+    const { uploader } = this.#parts;
+    return this.#writes.run(async () => {
+      if (!this.#mayUpload) return false;
+      const uploaded = await this.#rewriter.noting(() => uploader.uploadSome(isAmong));
+      if (uploaded === undefined) await this.#rewriter.merge();
+      else this.wasFilled = true;
+      return uploaded !== undefined;
+    });
+  }
+
+  async #writeLimit(): Promise<void> {
+    const { room, box, service, fetcher } = this.#parts;
+    if (!this.#mayUpload || !room.isOwner || this.stage !== 'fetched') return;
+    const [nowMs, keptMs] = [
+      Math.floor(room.host.session.nowMs()),
+      room.rules.current.keptDays * DAY_MS,
+    ];
+    // What an earlier, shorter limit has deleted stays deleted.
+    const expiredMs = room.rules.expiredBeforeMs(nowMs);
+    const beforeMs = keptMs > 0 && expiredMs <= nowMs - keptMs ? 0 : expiredMs;
+    const there = box.limit ?? { keptMs: 0, beforeMs: 0 };
+    if (there.keptMs === keptMs && there.beforeMs === beforeMs) return;
+    // A device that may lack the setting must not lift the limit.
+    if (keptMs + beforeMs === 0 && (this.waitsForKey || fetcher.hasGap)) return;
+    await this.tasks.own.run();
+    await service.askBackup(room.ref, 'limit', { v: 1, keptMs, beforeMs });
+    await this.#list();
+    // Items that it hides may have had younger messages too.
+    this.#parts.uploader.forgetUploads();
+    if (box.limit?.keptMs === keptMs && box.limit.beforeMs === beforeMs)
+      this.tasks.read.runAfter(WAIT_PAUSE_MS);
+  }
+
+  async #uploadFiles(): Promise<void> {
+    const { room } = this.#parts;
+    await room.allEntries();
+    try {
+      const count = room.entries.fileEntries().length;
+      for (const next of this.files.due()) {
+        if (!this.#mayUpload) return;
+        // People wait for the mailbox, and a phone has one line for both.
+        const isMailed = room.view().mailbox?.files[next.entry.id]?.state === 'uploading';
+        if (isMailed && next.file.blocks > PUT_BLOCKS_MAX)
+          return this.tasks.upload.runAfter(CONFIRMATION_WAIT_MS);
+        this.#onSaving('upload');
+        while (this.#mayUpload && (await this.files.uploadSome(next))) {
+          // A new file must not wait behind the earlier ones.
+          if (room.entries.fileEntries().length !== count) return void this.tasks.upload.run();
+        }
+      }
+    } finally {
+      this.completeFiles = reuseIfEqual(this.completeFiles, this.files.complete());
+    }
+  }
+
+  async #download(): Promise<void> {
+    const { fetcher } = this.files;
+    if (this.#parts.room.host.platform.onlySends) return;
+    this.completeFiles = reuseIfEqual(this.completeFiles, this.files.complete());
+    await fetcher.fetch();
+    this.#hasFaultyFiles = fetcher.failedTags().length > 0;
+  }
+
+  #onSaving(name: Work): void {
+    this.saving.add(name);
+    this.#parts.room.changed();
+  }
+}

@@ -1,0 +1,268 @@
+// [BOX-2] One pool's box, or its backup: what the mailbox has listed, and the requests that read and change it. Nothing here is trusted.
+
+import { type Bytes, equalBytes, type Ref, toHex } from '@rockpool/protocol';
+import { MAILBOX_PARTS_MAX, MAILBOX_STREAMS_MAX } from '@rockpool/protocol/limits';
+import {
+  type BackupAnswer,
+  type BackupItem,
+  type BackupRequest,
+  type MailboxAnswer,
+  type MailboxItem,
+  type MailboxRequest,
+  type MailboxRequestName,
+  type MailboxStream,
+  mergeRanges,
+  type Range,
+} from '@rockpool/protocol/mailbox';
+import type { Scope } from '../base/scope.ts';
+import { Turns } from '../base/turns.ts';
+import type { Room } from '../pool/room.ts';
+import type { Place } from './cipher.ts';
+import { READ_PAGES_MAX } from './limits.ts';
+import type { MailboxService } from './service.ts';
+import { NotNow } from './task.ts';
+
+export interface Stream extends Omit<MailboxStream, 'kind'> {
+  readonly kind: Place['kind'];
+  /** Only a backup lists it. */
+  readonly writtenMs?: number;
+  /** Unique in the box. */
+  readonly id: string;
+}
+
+/** A range of a stream to read or drop. */
+export interface Part {
+  readonly stream: Stream;
+  readonly range: Range;
+}
+
+export interface Item extends Place {
+  readonly data: Bytes;
+}
+
+export interface PartAnswer<P> {
+  readonly part: P;
+  readonly items: readonly Item[];
+  /** False if further items of the part did not fit into the answer. */
+  readonly isComplete: boolean;
+}
+
+/** A backup takes no `lifeMs`, and a mailbox no `writtenMs`. */
+export type NewItem = Item & Partial<Pick<MailboxItem, 'lifeMs'>> & Omit<BackupItem, 'kind'>;
+
+/** The version of a stream that this device has changed and not seen listed since. */
+const UNLISTED = -1;
+
+export class Box {
+  streams = new Map<string, Stream>();
+  switch: MailboxAnswer<'look'>['switch'];
+  limit: BackupAnswer<'look'>['limit'];
+  /** Undefined until the first look. */
+  cursor: Bytes | undefined;
+  readonly #service: MailboxService;
+  readonly #kinds: BackupRequest<'look'>['kinds'] | undefined;
+  readonly #pool: Ref;
+  readonly #account: Bytes;
+  readonly #onLooked: () => void;
+  /** Once it is closed, all work fails at its next request or answer. */
+  readonly #scope: Scope;
+  readonly #looks = new Turns();
+  /** What was put while a look was under way, whose answer may not list it. */
+  #putMeanwhile: NewItem[] | undefined;
+
+  /** The whole answers that `readAhead` has got. A stream is replaced when it changes, which ends its answer. */
+  #ahead: WeakMap<Stream, PartAnswer<Part>> | undefined;
+
+  /** With `backupKinds` it is the pool's backup, of which it lists the streams of these kinds. */
+  constructor(
+    service: MailboxService,
+    room: Pick<Room, 'ref' | 'scope' | 'self'>,
+    onLooked: () => void,
+    backupKinds?: BackupRequest<'look'>['kinds'],
+  ) {
+    this.#kinds = backupKinds;
+    this.#service = service;
+    this.#pool = room.ref;
+    this.#scope = room.scope;
+    this.#account = room.self.user[1];
+    this.#onLooked = onLooked;
+  }
+
+  get isBackup(): boolean {
+    return this.#kinds !== undefined;
+  }
+
+  async #ask<Name extends Exclude<MailboxRequestName, 'wait'>>(
+    name: Name,
+    request: object,
+  ): Promise<MailboxAnswer<Name> | BackupAnswer<Name>> {
+    if (this.#scope.isClosed) throw new NotNow('later');
+    const answer = this.isBackup
+      ? await this.#service.askBackup(this.#pool, name, request as BackupRequest<Name>)
+      : await this.#service.ask(this.#pool, name, request as MailboxRequest<Name>);
+    if (this.#scope.isClosed) throw new NotNow('later');
+    return answer;
+  }
+
+  /** The stream of this account with that name. */
+  own(kind: Stream['kind'], name: Bytes): Stream | undefined {
+    return this.streams.get(idOf({ account: this.#account, kind, name }));
+  }
+
+  ofKind(kind: Stream['kind']): readonly Stream[] {
+    return [...this.streams.values()].filter((stream) => stream.kind === kind);
+  }
+
+  look(): Promise<void> {
+    return this.#looks.run(() => this.#look());
+  }
+
+  async #look(): Promise<void> {
+    const { cursor } = this;
+    const meanwhile: NewItem[] = [];
+    this.#putMeanwhile = meanwhile;
+    const request = { v: 1, ...(cursor && { cursor }), ...(this.#kinds && { kinds: this.#kinds }) };
+    const answer = await this.#ask('look', request).finally(() => {
+      this.#putMeanwhile = undefined;
+    });
+    // No honest mailbox lists more streams than that.
+    if (answer.whole === 1 || this.streams.size > MAILBOX_STREAMS_MAX) this.streams = new Map();
+    for (const stream of answer.streams) {
+      const id = idOf(stream);
+      this.streams.set(id, { ...stream, id, ranges: mergeRanges(stream.ranges) });
+    }
+    this.#list(meanwhile);
+    this.switch = answer.switch;
+    this.limit = 'limit' in answer ? answer.limit : undefined;
+    // With the earlier cursor, the next look says what has really become of the items that were put meanwhile.
+    if (meanwhile.length === 0) this.cursor = answer.cursor;
+    this.#onLooked();
+  }
+
+  /** Asks in one request for what a room reads first: grants, statuses, and the ends of this account's logs. */
+  async readAhead(): Promise<void> {
+    if (this.#ahead !== undefined) return;
+    this.#ahead = new WeakMap();
+    const ends = this.ofKind('records')
+      .filter((stream) => equalBytes(stream.account, this.#account) && endOf(stream) > 0)
+      .map((stream): Part => ({ stream, range: [endOf(stream) - 1, endOf(stream)] }));
+    const parts = [...[...this.ofKind('key'), ...this.ofKind('status')].map(allItemsOf), ...ends];
+    for (const answer of parts.length > 0 ? await this.read(parts) : [])
+      if (answer.isComplete) this.#ahead.set(answer.part.stream, answer);
+  }
+
+  /** The answers that were read ahead for the first of these parts. Each is given once. */
+  #takeAhead<P extends Part>(parts: readonly P[]): readonly PartAnswer<P>[] {
+    const taken: PartAnswer<P>[] = [];
+    for (const part of parts) {
+      const answer = this.#ahead?.get(part.stream);
+      if (answer === undefined || `${answer.part.range}` !== `${part.range}`) break;
+      this.#ahead?.delete(part.stream);
+      taken.push({ ...answer, part });
+    }
+    return taken;
+  }
+
+  /** At most one request. It answers at least the first part, or some of it. */
+  async read<P extends Part>(all: readonly P[]): Promise<readonly PartAnswer<P>[]> {
+    const ahead = this.#scope.isClosed ? [] : this.#takeAhead(all);
+    if (ahead.length > 0) return ahead;
+    const parts = all.slice(0, MAILBOX_PARTS_MAX);
+    const { items, more } = await this.#ask('read', {
+      v: 1,
+      parts: parts.map(partOf),
+    });
+    const byPart = Map.groupBy(items, ([place]) => place);
+    const last = more === 1 ? (items.at(-1)?.[0] ?? 0) : parts.length;
+    return parts.slice(0, last + 1).map((part, place) => {
+      const { kind, name } = part.stream;
+      const inRange = (byPart.get(place) ?? [])
+        .map(([, from, to, data]) => ({ kind, name, from, to, data }))
+        .filter(({ from, to }) => from < to && from < part.range[1] && to > part.range[0]);
+      // Without an item the part counts as whole, so that no answer can make its reader ask for ever.
+      return { part, items: inRange, isComplete: place < last || inRange.length === 0 };
+    });
+  }
+
+  /** Yields all items of these streams. It is meant for small ones. */
+  async *readAll(streams: readonly Stream[]): AsyncIterable<readonly [Stream, readonly Item[]]> {
+    for await (const { part, items } of this.readParts(streams.map(allItemsOf)))
+      yield [part.stream, items];
+  }
+
+  /** Yields the items of these parts, with as many requests as that takes. */
+  async *readParts<P extends Part>(all: readonly P[]): AsyncIterable<PartAnswer<P>> {
+    let parts = all;
+    for (let page = 0; parts.length > 0 && page < READ_PAGES_MAX; page++) {
+      const answers = await this.read(parts);
+      const rest: P[] = [];
+      for (const { part, items, isComplete } of answers) {
+        yield { part, items, isComplete };
+        const from = Math.max(...items.map(({ to }) => to));
+        if (!isComplete && from < part.range[1])
+          rest.push({ ...part, range: [from, part.range[1]] });
+      }
+      parts = [...rest, ...parts.slice(answers.length)];
+    }
+  }
+
+  async put(items: readonly NewItem[]): Promise<void> {
+    const sent = items.map(({ lifeMs, writtenMs, ...item }) =>
+      this.isBackup ? { ...item, ...(writtenMs && { writtenMs }) } : { ...item, lifeMs },
+    );
+    await this.#ask('put', { v: 1, items: sent });
+    this.#putMeanwhile?.push(...items);
+    this.#list(items);
+  }
+
+  async drop(parts: readonly Part[]): Promise<void> {
+    await this.#drop(parts);
+    // Only the mailbox knows how far the dropped items reached.
+    await this.look();
+  }
+
+  /** Needs no look, which would list the whole box. */
+  async dropStreams(streams: readonly Stream[]): Promise<void> {
+    await this.#drop(streams.map(allItemsOf));
+    for (const { id } of streams) this.streams.delete(id);
+  }
+
+  async #drop(parts: readonly Part[]): Promise<void> {
+    for (let at = 0; at < parts.length; at += MAILBOX_PARTS_MAX) {
+      const some = parts.slice(at, at + MAILBOX_PARTS_MAX).map(partOf);
+      await this.#ask('drop', { v: 1, parts: some });
+    }
+  }
+
+  async setSwitch(request: MailboxRequest<'switch'>): Promise<void> {
+    await this.#ask('switch', request);
+    await this.look();
+  }
+
+  /** Lists what this device has put, so that the view can say so without another request. */
+  #list(items: readonly NewItem[]): void {
+    for (const { kind, name, from, to } of items) {
+      const stream = { account: this.#account, kind, name };
+      const id = idOf(stream);
+      const ranges = mergeRanges([...(this.streams.get(id)?.ranges ?? []), [from, to]]);
+      this.streams.set(id, { ...stream, id, ranges, version: UNLISTED });
+    }
+  }
+}
+
+export function allItemsOf(stream: Stream): Part {
+  return { stream, range: [0, endOf(stream)] };
+}
+
+/** The number after the stream's last item; 0 without a stream. */
+export function endOf(stream: Stream | undefined): number {
+  return stream?.ranges.at(-1)?.[1] ?? 0;
+}
+
+function idOf({ account, kind, name }: Pick<Stream, 'account' | 'kind' | 'name'>): string {
+  return `${toHex(account)}/${kind}/${toHex(name)}`;
+}
+
+function partOf({ stream: { account, kind, name }, range: [from, to] }: Part) {
+  return { account, kind, name, from, to };
+}

@@ -1,0 +1,154 @@
+// [BOX-13] Takes out of the box what a retraction or a shorter time limit has deleted, and what this device has moved to another
+// log. What is due is stored, because the mailbox may be reached only after a restart.
+
+import {
+  array,
+  type Bytes,
+  bytes,
+  encodeCbor,
+  FLAG_ROUTINE,
+  map,
+  oneOf,
+  type ShapeType,
+  toHex,
+} from '@rockpool/protocol';
+import type { Room } from '../pool/room.ts';
+import { deviceOf, type HeldRecord } from '../records/logs/device-log.ts';
+import { entryId } from '../records/logs/entry-id.ts';
+import { secondBodyOf } from '../records/logs/second-body.ts';
+import { allItemsOf, type Part } from './box.ts';
+import { decoded } from './forms.ts';
+import { DUE_DROPS_MAX } from './limits.ts';
+import type { UploadHost } from './upload-records.ts';
+
+/** `isOwn`: this device has written the record that makes it due. `of` is the id of a retracted record. */
+const dueShape = map(
+  { what: oneOf('retracted', 'moved', 'all'), isOwn: oneOf(0, 1) },
+  { of: bytes(32) },
+);
+const rowShape = map({ v: oneOf(1), due: array(dueShape, DUE_DROPS_MAX) });
+type Due = ShapeType<typeof dueShape>;
+
+export class DueDrops {
+  readonly #room: Room;
+  readonly #rowKey: string;
+  #due: readonly Due[] = [];
+
+  constructor(room: Room, rowSuffix = '') {
+    this.#room = room;
+    this.#rowKey = `mailboxDrops/${room.id}${rowSuffix}`;
+  }
+
+  async load(): Promise<void> {
+    const row = decoded(await this.#room.host.platform.store.get(this.#rowKey), rowShape);
+    this.#add(row?.due ?? []);
+  }
+
+  /** Reads a new record of any kind. Returns whether it has made something due. */
+  onRecord(record: HeldRecord): boolean {
+    const isOwn = deviceOf(record.logKey) === this.#room.deviceId;
+    // There may be thousands of those, and a list that overflows drops all mail.
+    const isRoutine = ((record.header.flags ?? 0) & FLAG_ROUTINE) !== 0;
+    if (isRoutine && (!isOwn || this.#due.length >= DUE_DROPS_MAX / 2)) return false;
+    const due = dueAfter(record, isOwn ? 1 : 0);
+    if (due !== undefined) this.add(due);
+    return due !== undefined;
+  }
+
+  get due(): readonly Due[] {
+    return this.#due;
+  }
+
+  add(due: Due): void {
+    this.#add([due]);
+    this.#save();
+  }
+
+  onDone(due: readonly Due[]): void {
+    this.#due = this.#due.filter((it) => !due.includes(it));
+    this.#save();
+  }
+
+  #add(due: readonly Due[]): void {
+    const all = [...this.#due, ...due];
+    const isOwn = all.some((it) => it.isOwn === 1) ? 1 : 0;
+    this.#due = all.length > DUE_DROPS_MAX ? [{ what: 'all', isOwn }] : all;
+  }
+
+  /** If the store fails and this device stops too, the items stay until they end. */
+  #save(): void {
+    const row = this.#due.length > 0 ? encodeCbor({ v: 1, due: this.#due }) : undefined;
+    this.#room.host.writer.putUnawaited(this.#rowKey, row);
+  }
+}
+
+export class Drops extends DueDrops {
+  readonly #host: UploadHost;
+  readonly #room: Room;
+
+  constructor(host: UploadHost) {
+    super(host.room);
+    this.#host = host;
+    this.#room = host.room;
+  }
+
+  /** Resolves with whether it has dropped something. */
+  async carryOut(): Promise<boolean> {
+    const { box, needs, index } = this.#host;
+    const { due } = this;
+    if (due.length === 0) return false;
+    const parts: Part[] = [];
+    for (const it of due) {
+      // Each account drops its own items. Only the owner who has acted drops those of others, who may be away for long.
+      const mayDrop = ({ stream }: Part) =>
+        (it.isOwn && this.#room.isOwner) || toHex(stream.account) === this.#room.userId;
+      parts.push(...(await this.#partsFor(it)).filter(mayDrop));
+    }
+    const dropped = new Set(parts.map(({ stream }) => stream.id));
+    for (const logKey of index.logKeys()) {
+      const streams = index.ofLog(logKey).filter(({ stream }) => dropped.has(stream.id));
+      for (const { stream } of streams) needs.refill(logKey, stream.ranges[0]?.[0] ?? 0);
+    }
+    if (parts.length > 0) await box.drop(parts);
+    this.onDone(due);
+    return parts.length > 0;
+  }
+
+  async #partsFor({ what, of }: Due): Promise<readonly Part[]> {
+    const { box, index, needs } = this.#host;
+    if (of !== undefined) return this.#partsWith(of);
+    if (what === 'all') return [...box.ofKind('records'), ...box.ofKind('file')].map(allItemsOf);
+    // The box would go on listing the moved records in places where the others hold different ones.
+    const earlier = index
+      .logKeys()
+      .filter((key) => needs.isOwn(key) && !this.#room.logs.ownKeys.includes(key));
+    const streams = earlier.flatMap((logKey) => index.ofLog(logKey)).map(({ stream }) => stream);
+    return streams.filter(({ account }) => toHex(account) === this.#room.userId).map(allItemsOf);
+  }
+
+  async #partsWith(id: Bytes): Promise<readonly Part[]> {
+    const { logs } = this.#room;
+    const { index } = this.#host;
+    const deleted = (await logs.findWithEdits(id)).filter((record) => logs.isDeleted(record));
+    return deleted.flatMap(({ logKey, header: { seq } }): Part[] => [
+      ...index.ofFile(entryId(logKey, seq)).map(({ stream }) => allItemsOf(stream)),
+      ...index
+        .ofLog(logKey)
+        .filter(
+          ({ layer, stream }) =>
+            layer === 'whole' && stream.ranges.some(([from, to]) => from <= seq && seq < to),
+        )
+        .map(({ stream }): Part => ({ stream, range: [seq, seq + 1] })),
+    ]);
+  }
+}
+
+function dueAfter(record: HeldRecord, isOwn: 0 | 1): Due | undefined {
+  const body = ['retract', 'moved', 'setting'].includes(record.header.kind)
+    ? secondBodyOf(record)
+    : undefined;
+  if (body?.kind === 'retract') return { what: 'retracted', isOwn, of: body.of };
+  if (body?.kind === 'moved' && isOwn) return { what: 'moved', isOwn };
+  const isLimit = body?.kind === 'setting' && body.key === 'keptDays' && body.value !== '0';
+  return isLimit && isOwn ? { what: 'all', isOwn } : undefined;
+}

@@ -1,0 +1,202 @@
+// [BOX-17] Downloads from the box the blocks that somebody here waits for, and that no connected device sends fast.
+// [BOX-19] If this device has the file from another pool, it downloads only a few blocks, which prove that the sender has it too.
+
+import { BLOCK_BYTES, type Bytes, leafInput } from '@rockpool/protocol';
+import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
+import { mergeRanges, type Range } from '@rockpool/protocol/mailbox';
+import { sampleBlocks } from '../blocks/files/sample-blocks.ts';
+import type { Room } from '../pool/room.ts';
+import type { Box, Part, PartAnswer } from './box.ts';
+import { READ_BLOCKS_MAX } from './limits.ts';
+import { cipherFor, type OfferedFile, type Offers, openBlock, Pace } from './offers.ts';
+import type { Source, StreamIndex } from './stream-index.ts';
+
+type FilePart = Part & Source & { readonly offer: OfferedFile; readonly isSample: boolean };
+type OpenedBlock = NonNullable<Awaited<ReturnType<typeof openBlock>>>;
+
+/** One answer is verified and stored while the next one comes. */
+const REQUESTS_AT_ONCE = 2;
+
+export class FileFetcher {
+  readonly #room: Room;
+  readonly #box: Box;
+  readonly #index: StreamIndex;
+  readonly #offers: Offers;
+  readonly #pace: Pace;
+  /** By stream: the blocks that did not come or were not valid, and its version then. */
+  readonly #failed = new Map<
+    string,
+    { readonly version: number; readonly ranges: readonly Range[] }
+  >();
+  /** The blocks that are on their way, as `FILE/BLOCK`. */
+  readonly #coming = new Set<string>();
+  /** By entry: the valid blocks of a sample that is not whole yet. */
+  readonly #sampled = new Map<string, Set<number>>();
+
+  constructor(room: Room, box: Box, index: StreamIndex, offers: Offers) {
+    this.#room = room;
+    this.#box = box;
+    this.#index = index;
+    this.#offers = offers;
+    this.#pace = new Pace(room.host.platform.clock, READ_BLOCKS_MAX);
+  }
+
+  /** For this device's status: the tags of the recent files that it has, and of those that it waits for. The newest come first. */
+  tags(): Record<'has' | 'wants', readonly Bytes[]> {
+    const sinceMs = this.#room.host.session.nowMs() - MAILBOX_ITEM_LIFE_MAX_MS;
+    const { files } = this.#room;
+    const offers = this.#offers.all().toReversed();
+    return {
+      has: tagsOf(offers.filter(({ entry }) => entry.timeMs > sinceMs && files.hasCome(entry.id))),
+      wants: tagsOf(offers.filter((it) => this.#isWanted(it))),
+    };
+  }
+
+  /** The tags of the wanted files of which the box lists a block that did not come, or was not valid. */
+  failedTags(): readonly Bytes[] {
+    if (this.#failed.size === 0) return [];
+    const hasFailed = ({ entry }: OfferedFile) =>
+      this.#index.ofFile(entry.id).some(({ stream }) => this.#failedIn(stream).length > 0);
+    return tagsOf(this.#offers.all().filter((it) => this.#isWanted(it) && hasFailed(it)));
+  }
+
+  /** The status must not show that this device has the file from another pool, or is downloading it there. */
+  #isWanted({ entry, file }: OfferedFile): boolean {
+    const { files } = this.#room;
+    return (file.complete ? !files.hasCome(entry.id) : file.wanted) && files.wouldFetch(entry.id);
+  }
+
+  /** Resolves with whether it has asked for anything. */
+  async fetch(): Promise<boolean> {
+    for (const id of this.#failed.keys()) if (!this.#box.streams.has(id)) this.#failed.delete(id);
+    const results = await Promise.allSettled(
+      Array.from({ length: REQUESTS_AT_ONCE }, () => this.#fetchAll()),
+    );
+    for (const result of results) if (result.status === 'rejected') throw result.reason;
+    return results.some((result) => result.status === 'fulfilled' && result.value);
+  }
+
+  async #fetchAll(): Promise<boolean> {
+    for (let hasAsked = false; ; hasAsked = true) {
+      const parts = this.#nextParts();
+      if (parts.length === 0) return hasAsked;
+      const blocks = parts.flatMap(({ offer, range: [from, to] }) =>
+        Array.from({ length: to - from }, (_, at) => `${offer.file.id}/${from + at}`),
+      );
+      for (const block of blocks) this.#coming.add(block);
+      try {
+        await this.#room.host.platform.transferLimits?.turn('down', blocks.length * BLOCK_BYTES);
+        const answers = await this.#pace.time(() => this.#box.read(parts));
+        await Promise.all(answers.map((answer) => this.#store(answer)));
+      } finally {
+        for (const block of blocks) this.#coming.delete(block);
+      }
+    }
+  }
+
+  /** The blocks for one request. The smallest files come first, so that a photo does not wait behind a film. */
+  #nextParts(): readonly FilePart[] {
+    if (this.#index.fileEntries().length === 0) return [];
+    const offers = this.#offers
+      .all()
+      .filter(
+        ({ entry }) =>
+          this.#index.ofFile(entry.id).length > 0 && !this.#room.files.hasCome(entry.id),
+      );
+    const { exchange } = this.#room.host.swarm;
+    // Of the files that devices send, the box begins with the one that they would send last.
+    const inOrder = offers
+      .map((offer) => ({ offer, turn: exchange.turnOf(offer.file.id) ?? Number.MAX_SAFE_INTEGER }))
+      .sort((a, b) => b.turn - a.turn || a.offer.file.size - b.offer.file.size);
+    const parts: FilePart[] = [];
+    let count = 0;
+    for (const { offer } of inOrder) {
+      const sources = this.#index.ofFile(offer.entry.id);
+      for (const block of this.#missingBlocks(offer)) {
+        if (count >= this.#pace.blocks) return parts;
+        const source = sources.find(
+          ({ stream }) => has(stream.ranges, block) && !has(this.#failedIn(stream), block),
+        );
+        if (source === undefined || this.#coming.has(`${offer.file.id}/${block}`)) continue;
+        const last = parts.at(-1);
+        if (last?.stream === source.stream && last.range[1] === block)
+          parts[parts.length - 1] = { ...last, range: [last.range[0], block + 1] };
+        else
+          parts.push({
+            ...source,
+            offer,
+            isSample: offer.file.complete,
+            range: [block, block + 1],
+          });
+        count++;
+      }
+    }
+    return parts;
+  }
+
+  #missingBlocks({ entry, file }: OfferedFile): Iterable<number> {
+    // [BKP-12] Otherwise a new phone would download the photos of years.
+    const onlyForReads = this.#box.isBackup && !this.#room.files.isRequested(entry.id);
+    if (!file.complete) return this.#room.host.swarm.exchange.unservedBlocks(file.id, onlyForReads);
+    return onlyForReads ? [] : this.#missingOfSample(entry.id, file);
+  }
+
+  #missingOfSample(entryId: string, file: OfferedFile['file']): readonly number[] {
+    return sampleBlocks(file).filter((block) => !this.#sampled.get(entryId)?.has(block));
+  }
+
+  #failedIn({ id, version }: Source['stream']): readonly Range[] {
+    const failed = this.#failed.get(id);
+    return failed?.version === version ? failed.ranges : [];
+  }
+
+  async #store({ part, items, isComplete }: PartAnswer<FilePart>): Promise<void> {
+    const { offer, isSample, stream, key, range } = part;
+    const { files, host } = this.#room;
+    const { entry, file } = offer;
+    const cipher = cipherFor(offer, key);
+    const audiences = files.audiences(
+      entry.whisperTo && { from: entry.author.userId, to: entry.whisperTo.userId },
+    );
+    const end = isComplete ? range[1] : Math.min(range[1], Math.max(...items.map(({ to }) => to)));
+    const store = async (block: number) => {
+      const item = items.find(({ from }) => from === block);
+      const opened = item && (await openBlock(cipher, item, item.data));
+      const isValid =
+        opened &&
+        (await (isSample
+          ? this.#addToSample(offer, audiences, block, opened)
+          : host.swarm.exchange.addBlock(file.id, audiences, { block, ...opened })));
+      if (isValid) return;
+      const ranges = mergeRanges([...this.#failedIn(stream), [block, block + 1]]);
+      this.#failed.set(stream.id, { version: stream.version, ranges });
+    };
+    await Promise.all(Array.from({ length: end - range[0] }, (_, at) => store(range[0] + at)));
+  }
+
+  /** Resolves with false if the block is not valid. */
+  async #addToSample(
+    { entry, file }: OfferedFile,
+    audiences: readonly string[],
+    block: number,
+    { data, proof }: OpenedBlock,
+  ): Promise<boolean> {
+    const { platform, swarm } = this.#room.host;
+    const leaf = await platform.crypto.sha256(leafInput(data));
+    if (!(await file.verifyLeaf(block, leaf, proof))) return false;
+    this.#sampled.set(entry.id, (this.#sampled.get(entry.id) ?? new Set<number>()).add(block));
+    if (this.#missingOfSample(entry.id, file).length > 0) return true;
+    this.#sampled.delete(entry.id);
+    swarm.exchange.serveProven(file.id, audiences);
+    // An offer that is not served now would have its sample downloaded for ever.
+    return this.#room.files.hasCome(entry.id);
+  }
+}
+
+function has(ranges: readonly Range[], block: number): boolean {
+  return ranges.some(([from, to]) => from <= block && block < to);
+}
+
+function tagsOf(offers: readonly OfferedFile[]): readonly Bytes[] {
+  return offers.map(({ tag }) => tag);
+}

@@ -1,0 +1,308 @@
+// [BOX-11] Fetches the records that this device lacks, and hands them to the pool, which verifies them.
+
+import {
+  decodeAnyRecord,
+  equalBytes,
+  isOfSecondLog,
+  recordLink,
+  toHex,
+  type WireRecord,
+} from '@rockpool/protocol';
+import { mergeRanges, type Range, rangesWithout } from '@rockpool/protocol/mailbox';
+import type { Room } from '../pool/room.ts';
+import { deviceOf, type HeldRecord, logKeyOf } from '../records/logs/device-log.ts';
+import { type Box, endOf, type Item, type Part, type PartAnswer } from './box.ts';
+import { decoded, recordsShape } from './forms.ts';
+import { RECORDS_STORED_AT_ONCE, STATUS_FAULTS_MAX } from './limits.ts';
+import type { Source, StreamIndex } from './stream-index.ts';
+
+export type LogPart = Part & Source & { readonly logKey: string };
+
+/** What this device has asked one stream for. It is not asked again until the log or the stream changes. */
+interface Asked {
+  /** The first seq that the log lacked at that time. */
+  readonly neededFrom: number;
+  ranges: readonly Range[];
+  /** The ranges that did not come or did not open, and the stream's version then. */
+  failed?: { readonly version: number; readonly ranges: readonly Range[] } | undefined;
+}
+
+export class RecordFetcher {
+  /** The held records that contradict what the box had, by log. Their authors must see them. */
+  readonly contradicting = new Map<string, HeldRecord>();
+  readonly #room: Room;
+  readonly #box: Box;
+  readonly #index: StreamIndex;
+  /** By stream. */
+  readonly #asked = new Map<string, Asked>();
+  /** The streams with this device's logs that have been compared with them. */
+  readonly #compared = new Set<string>();
+  /** The streams whose records could not be verified, because a chain lacks links. */
+  readonly #unverified = new Set<string>();
+  /** The first request of the next `fetch`. */
+  #ahead: Promise<readonly PartAnswer<LogPart>[]> | undefined;
+
+  constructor(room: Room, box: Box, index: StreamIndex) {
+    this.#room = room;
+    this.#box = box;
+    this.#index = index;
+  }
+
+  /**
+   * [BOX-14] A restored backup may have written as many new records as it lost, so the lengths alone show nothing. The first
+   * request of `fetch` is sent meanwhile, which spares a round trip.
+   */
+  async compareOwnLogs(): Promise<void> {
+    this.#ahead = this.#readNext();
+    // `fetch` gets the failure.
+    this.#ahead?.catch(() => {});
+    const ownIds = this.#room.logs.idsOf(this.#room.deviceId);
+    let parts = this.#index
+      .logKeys()
+      .filter((logKey) => ownIds.includes(deviceOf(logKey)))
+      .flatMap((logKey) => this.#index.ofLog(logKey).map((source) => ({ ...source, logKey })))
+      .filter(({ stream }) => !this.#compared.has(stream.id))
+      .map((it): LogPart => ({ ...it, range: [endOf(it.stream) - 1, endOf(it.stream)] }));
+    while (parts.length > 0) {
+      const answers = await this.#box.read(parts);
+      for (const answer of answers) await this.#compare(answer);
+      parts = parts.slice(answers.length);
+    }
+  }
+
+  async #compare(answer: PartAnswer<LogPart>): Promise<void> {
+    const { stream, logKey } = answer.part;
+    const newest = (await this.#open(answer)).records.at(-1);
+    const signed = newest && decodeAnyRecord(newest.record);
+    if (signed?.ok) {
+      const [held] = await this.#room.logs.reader.readAt([[logKey, signed.value.header.seq]]);
+      // All of the stream is read, so that the logs are parted at the first record that differs.
+      if (held === undefined || !equalBytes(held.id, recordLink(signed.value.headerBytes))) {
+        for await (const [, items] of this.#box.readAll([stream])) {
+          await this.#receive(answer.part, (await this.#open({ ...answer, items })).records);
+        }
+      }
+    }
+    this.#compared.add(stream.id);
+  }
+
+  /** Whether `fetch` has something to ask for. */
+  get isBehind(): boolean {
+    return this.#nextParts().length > 0;
+  }
+
+  /** Resolves with false if some records must be tried again once the chains have grown. */
+  async fetch(): Promise<boolean> {
+    for (const id of this.#asked.keys()) {
+      if (this.#unverified.has(id) || !this.#box.streams.has(id)) this.#asked.delete(id);
+    }
+    this.#unverified.clear();
+    const ahead = this.#ahead;
+    this.#ahead = undefined;
+    for (
+      let reading = ahead ?? this.#readNext();
+      reading !== undefined;
+      reading = this.#readNext()
+    ) {
+      const answers = await reading;
+      const opened = await Promise.all(answers.map((answer) => this.#take(answer)));
+      // Second logs come first, because they say how to read the others: rules, retractions and notes.
+      const isSecond = ([, [first]]: (typeof opened)[number]) =>
+        Number(first && isOfSecondLog(first.record));
+      for (const [part, records] of opened.sort((a, b) => isSecond(b) - isSecond(a))) {
+        await this.#receive(part, records);
+      }
+    }
+    return this.#unverified.size === 0;
+  }
+
+  /** Undefined if there is nothing to ask for. */
+  #readNext(): Promise<readonly PartAnswer<LogPart>[]> | undefined {
+    const parts = this.#nextParts();
+    if (parts.length === 0) return undefined;
+    return Promise.all([this.#box.read(parts), this.#readAuthors(parts)]).then(
+      ([answers]) => answers,
+    );
+  }
+
+  /** The logs of which this device lacks records that the box lists, and did not return or sealed wrongly. */
+  failedLogs(): readonly string[] {
+    const hasFailed = ({ stream }: Source, logKey: string) => {
+      const { failed } = this.#asked.get(stream.id) ?? {};
+      return (
+        failed?.version === stream.version &&
+        failed.ranges.some(([, to]) => to > this.#neededFrom(logKey))
+      );
+    };
+    const logKeys = this.#index.logKeys();
+    return logKeys.filter((key) => this.#index.ofLog(key).some((it) => hasFailed(it, key)));
+  }
+
+  /** Whether the box has records of a log that are beyond a gap here. */
+  get hasGap(): boolean {
+    return this.shortLogs().length > 0;
+  }
+
+  /** The logs of which the box lists more than is here. */
+  shortLogs(): readonly string[] {
+    const isShort = (logKey: string) =>
+      this.#index
+        .ofLog(logKey)
+        .some(({ stream }) => this.#lengthOf(logKey) < this.#endOf(logKey, endOf(stream)));
+    return this.#index.logKeys().filter(isShort);
+  }
+
+  /** The records that one request for this part brings, by seq. They are neither verified nor stored. */
+  async read(part: LogPart): Promise<ReadonlyMap<number, WireRecord | undefined>> {
+    const [answer] = await this.#box.read([part]);
+    const { records = [], ranges = [] } = answer ? await this.#open(answer) : {};
+    const seqs = ranges.flatMap(([from, to]) =>
+      Array.from({ length: to - from }, (_, at) => from + at),
+    );
+    return new Map(seqs.map((seq, at) => [seq, records[at]]));
+  }
+
+  #lengthOf(logKey: string): number {
+    return this.#room.logs.log(logKey)?.length ?? 0;
+  }
+
+  #endOf(logKey: string, listed: number): number {
+    return Math.min(listed, this.#room.logs.endOf(logKey)?.count ?? listed);
+  }
+
+  #neededFrom(logKey: string): number {
+    return Math.min(this.#lengthOf(logKey), this.#room.logs.missingBodies.first(logKey));
+  }
+
+  /** For each log the earliest range that has not been asked for, so that it grows in order. */
+  #nextParts(): readonly LogPart[] {
+    return this.#index.logKeys().flatMap((logKey) => {
+      const sources = this.#index.ofLog(logKey);
+      const partsOf = (layer: Source['layer'], from: number, without: readonly Range[]) =>
+        sources
+          .filter((source) => source.layer === layer)
+          .flatMap((it) =>
+            this.#unasked(it, logKey, from, without).map((range) => ({ ...it, logKey, range })),
+          );
+      const whole = partsOf('whole', this.#neededFrom(logKey), []);
+      const headers = partsOf(
+        'headers',
+        this.#lengthOf(logKey),
+        whole.map(({ range }) => range),
+      );
+      return [...whole, ...headers].sort((a, b) => a.range[0] - b.range[0]).slice(0, 1);
+    });
+  }
+
+  #unasked(
+    { stream }: Source,
+    logKey: string,
+    from: number,
+    without: readonly Range[],
+  ): readonly Range[] {
+    const to = this.#endOf(logKey, endOf(stream));
+    if (to <= from) return [];
+    const { ranges, failed } = this.#askedOf(stream.id, logKey);
+    const skipped = [
+      ...without,
+      ...ranges,
+      ...(failed?.version === stream.version ? failed.ranges : []),
+    ];
+    return stream.ranges.flatMap(([start, end]) =>
+      rangesWithout([Math.max(start, from), Math.min(end, to)], skipped),
+    );
+  }
+
+  #askedOf(streamId: string, logKey: string): Asked {
+    const [before, neededFrom] = [this.#asked.get(streamId), this.#neededFrom(logKey)];
+    const asked =
+      before?.neededFrom === neededFrom
+        ? before
+        : { neededFrom, ranges: [], failed: before?.failed };
+    this.#asked.set(streamId, asked);
+    return asked;
+  }
+
+  /** A device that was added while this one was away is most likely the uploader's. */
+  async #readAuthors(parts: readonly LogPart[]): Promise<void> {
+    const { members, host, ref } = this.#room;
+    const unknown = parts.filter(({ logKey }) => members.device(deviceOf(logKey)) === undefined);
+    const uploaders = unknown.flatMap(
+      ({ stream }) => members.all().get(toHex(stream.account)) ?? [],
+    );
+    await Promise.all(uploaders.map(({ entry }) => host.refreshChains(ref, entry.user)));
+  }
+
+  /** Opens an answer, and notes which part of its range is done with. */
+  async #take(answer: PartAnswer<LogPart>): Promise<readonly [LogPart, readonly WireRecord[]]> {
+    const { part, items, isComplete } = answer;
+    const { records, ranges } = await this.#open(answer);
+    const [from, to] = part.range;
+    // An answer in which nothing opens ends the whole part, so that junk cannot keep this device asking.
+    const answered: Range = [
+      from,
+      isComplete || ranges.length === 0 ? to : Math.min(to, Math.max(...items.map((it) => it.to))),
+    ];
+    const asked = this.#askedOf(part.stream.id, part.logKey);
+    const { version } = part.stream;
+    const failedBefore = asked.failed?.version === version ? asked.failed.ranges : [];
+    asked.ranges = mergeRanges([...asked.ranges, ...ranges]);
+    asked.failed = {
+      version,
+      ranges: mergeRanges([...failedBefore, ...rangesWithout(answered, ranges)]),
+    };
+    return [part, records];
+  }
+
+  /** The records in the items that open and have what their place says, and the ranges of those items. */
+  async #open({ part, items }: PartAnswer<LogPart>) {
+    const opened = await Promise.all(
+      items.map(async (item) => {
+        const records = await recordsIn(item, part);
+        return records ? [{ records, range: [item.from, item.to] as const }] : [];
+      }),
+    );
+    const valid = opened.flat();
+    return {
+      records: valid.flatMap(({ records }) => records),
+      ranges: valid.map(({ range }) => range),
+    };
+  }
+
+  async #receive({ stream, logKey, layer }: LogPart, all: readonly WireRecord[]): Promise<void> {
+    const { peers, logs, authors } = this.#room;
+    const isFromAuthor = (key: string) => authors.userOf(deviceOf(key)) === toHex(stream.account);
+    for (let at = 0; at < all.length; at += RECORDS_STORED_AT_ONCE) {
+      const result = await peers.sync.receive(
+        all.slice(at, at + RECORDS_STORED_AT_ONCE),
+        isFromAuthor,
+      );
+      if (result.needsChains) this.#unverified.add(stream.id);
+      const [held] = result.contradicting;
+      if (held && this.contradicting.size < STATUS_FAULTS_MAX)
+        this.contradicting.set(held.logKey, held);
+    }
+    // [CLI-21] A body that its author has left out will not come, and must not hold up the receipts for later messages.
+    if (layer !== 'whole' || !isFromAuthor(logKey)) return;
+    const bare = all
+      .filter(({ body }) => body === undefined)
+      .map(({ record }) => decodeAnyRecord(record));
+    const ids = bare.flatMap((signed) => (signed.ok ? [recordLink(signed.value.headerBytes)] : []));
+    logs.missingBodies.giveUp(ids, (key) => key === logKey);
+  }
+}
+
+/** Undefined unless the item opens, and has what its place says. */
+export async function recordsIn(item: Item, part: LogPart) {
+  const records = decoded(await part.key.cipher.open(item, item.data), recordsShape);
+  const isInPlace =
+    records?.length === item.to - item.from && isAt(records[0], part.logKey, item.from);
+  return isInPlace ? records : undefined;
+}
+
+function isAt(wire: WireRecord | undefined, logKey: string, seq: number): boolean {
+  const signed = wire && decodeAnyRecord(wire.record);
+  if (!signed?.ok) return false;
+  const { header } = signed.value;
+  return header.seq === seq && logKeyOf(header.device, header.incarnation) === logKey;
+}

@@ -1,0 +1,560 @@
+// [BOX-6] to [BOX-8] The mailbox keys of one pool: opens those granted to this device, makes new ones, and grants them. None is
+// stored, because the box has the grants.
+
+import {
+  type Bytes,
+  CLOCK_SKEW_MAX_MS,
+  concatBytes,
+  encodeCbor,
+  equalBytes,
+  findFormerMember,
+  fromHex,
+  type Ref,
+  signInput,
+  taggedHash,
+  toHex,
+  utf8,
+} from '@rockpool/protocol';
+import { MAILBOX_KEY_LIFE_MAX_MS } from '@rockpool/protocol/limits';
+import type { KeyPair } from '../base/ports.ts';
+import { Turns } from '../base/turns.ts';
+import type { Chains } from '../identity/chains/chains.ts';
+import { masked } from '../identity/person/opener.ts';
+import {
+  type PersonKey,
+  type PersonKeys,
+  pointId,
+  stillCounts,
+} from '../identity/person/person-keys.ts';
+import { loadRetiredKeys } from '../identity/retired-keys.ts';
+import { isPassing } from '../net/session/next-try.ts';
+import type { PoolDevice } from '../pool/members/members.ts';
+import type { Room } from '../pool/room.ts';
+import { type Box, endOf, type Stream } from './box.ts';
+import { Cipher } from './cipher.ts';
+import {
+  decoded,
+  grantsShape,
+  type KeyStatement,
+  SHORT_ID_BYTES,
+  statementShape,
+} from './forms.ts';
+import { isForPeople, KeyRules } from './key-rules.ts';
+import {
+  BACKUP_KEYS_PER_ACCOUNT_MAX,
+  CHAIN_FRESH_MS,
+  CHAINS_AT_ONCE_MAX,
+  GRANTS_PER_ITEM_MAX,
+  GRANTS_TRIED_MAX,
+  KEY_SEALS_MS,
+  KEYS_PER_ACCOUNT_MAX,
+} from './limits.ts';
+import { NotNow } from './task.ts';
+
+interface Key {
+  readonly id: Bytes;
+  readonly statement: KeyStatement;
+  readonly encoded: Bytes;
+  /** Set once a signature of the statement has been verified. */
+  sig?: Bytes;
+  /** By stream: what it has for this device and has not been tried. Anybody can copy a statement, and put junk beside it. */
+  readonly untried: Map<
+    string,
+    { readonly sig: Bytes; readonly grants: readonly (readonly [Holder, Bytes])[] }
+  >;
+  /** [PER-12] The grants of this key to newer ones, as hex: a key's id, and the masked secret. */
+  readonly links: Set<string>;
+  secret?: Bytes;
+  cipher?: Cipher;
+}
+
+export type OpenKey = Key & { readonly secret: Bytes; readonly cipher: Cipher };
+
+/** This device with its present or its former keys, or one of the person's keys, whose id stands for `device`. */
+interface Holder {
+  readonly device: Bytes;
+  readonly keys: string | KeyPair;
+}
+type Recipient = Pick<PoolDevice, 'device' | 'ecdh'> & { readonly person?: PersonKey };
+
+export interface KeysHost {
+  readonly room: Room;
+  readonly box: Box;
+  /** Whether this device is online, and has read the box and the chains since it connected. */
+  maySeal(): boolean;
+  /** Whether a node tells this device of the pool's new links. A phone is online in only some of its pools. */
+  isFollowed(): boolean;
+}
+
+const SECRET_BYTES = 32;
+
+export class Keys {
+  readonly #host: KeysHost;
+  /** By id (hex). */
+  readonly #keys = new Map<string, Key>();
+  /** By stream: its key (hex), and the devices (hex, short) for which it has a grant. */
+  readonly #grants = new Map<string, { version: number; key: string; devices: Set<string> }>();
+  /** By key (hex): the devices (hex, short) which say that their grant has not opened. */
+  readonly #askedFor = new Map<string, Set<string>>();
+  /** The keys of which all recipients have a grant. It spares each message a pass over all devices. */
+  #granted = new WeakSet<Key>();
+  /** For the keys that have sealed or been granted here: whether the next upkeep looks up all their people. */
+  readonly #isLookUpDue = new Map<Key, boolean>();
+  /** The person's keys for which the grants have been read. */
+  #pairs: PersonKeys['pairs'] | undefined;
+  #rules: KeyRules | undefined;
+  #hasReadEndings = false;
+  /** By user or pool (hex). */
+  readonly #chainReadMs = new Map<string, number>();
+  /** Records and files are uploaded side by side, and must not each make a key. */
+  readonly #turns = new Turns();
+
+  constructor(host: KeysHost) {
+    this.#host = host;
+  }
+
+  get rules(): KeyRules {
+    this.#rules ??= new KeyRules(this.#host.room);
+    return this.#rules;
+  }
+
+  /** To be called when a chain or a rule has changed. */
+  outdate(): void {
+    this.#rules = undefined;
+    this.#granted = new WeakSet();
+  }
+
+  /** The key with which a stream's name, or a sealed status, begins. Undefined unless it is open here. */
+  of(name: Bytes): OpenKey | undefined {
+    const key = this.#keys.get(shortHex(name));
+    return key && isOpen(key) ? key : undefined;
+  }
+
+  /** The keys that this device should have, and cannot open. */
+  lacking(): readonly Bytes[] {
+    const { userId } = this.#host.room;
+    return this.#inUse()
+      .filter((key) => !isOpen(key) && this.rules.admits(userId, key.statement.before))
+      .map(({ id }) => id);
+  }
+
+  /** A device's (hex) status says that it lacks these keys. */
+  onLacking(device: string, ids: readonly Bytes[]): void {
+    for (const id of ids.map(toHex).filter((it) => this.#keys.has(it))) {
+      const short = device.slice(0, 2 * SHORT_ID_BYTES);
+      this.#askedFor.set(id, (this.#askedFor.get(id) ?? new Set()).add(short));
+      this.#granted = new WeakSet();
+    }
+  }
+
+  /** Reads the grants that are new in the box. */
+  async read(): Promise<void> {
+    const { box, room } = this.#host;
+    await room.personKeys.fetched;
+    const { pairs } = room.personKeys;
+    const isTriedAgain = ({ name }: Stream) => pairs !== this.#pairs && this.of(name) === undefined;
+    const changed = box
+      .ofKind('key')
+      .filter((it) => this.#grants.get(it.id)?.version !== it.version || isTriedAgain(it));
+    const gone = [...this.#grants.keys()].filter((id) => !box.streams.has(id));
+    for (const id of gone) this.#grants.delete(id);
+    const retired = changed.length > 0 && (await loadRetiredKeys(room.host.platform.store));
+    const ofPerson = [...pairs.values()].map((keys) => ({ device: pointId(keys.pub), keys }));
+    const holders = new Map<string, Holder>(
+      [room.self, ...(retired ? [retired] : []), ...ofPerson].map((it) => [
+        shortHex(it.device),
+        it,
+      ]),
+    );
+    const found = new Map<Stream, Set<string>>();
+    for await (const [stream, items] of box.readAll(changed)) {
+      const devices = items.flatMap(({ data }) => this.#addGrants(stream, data, holders));
+      found.set(stream, new Set([...(found.get(stream) ?? []), ...devices]));
+    }
+    this.#pairs = pairs;
+    for (const [{ id, version, name }, devices] of found) {
+      this.#grants.set(id, { version, key: shortHex(name), devices });
+    }
+    if (changed.length + gone.length > 0) this.#granted = new WeakSet();
+    const listed = new Set([...this.#grants.values()].map(({ key }) => key));
+    for (const [id, key] of this.#keys) if (!isOpen(key) && !listed.has(id)) this.#keys.delete(id);
+    for (const key of this.#keys.values()) await this.#verify(key);
+    for (const key of this.#valid()) await this.#open(key);
+    if (changed.length > 0) this.#hasReadEndings = false;
+  }
+
+  /** Returns the devices (hex, short) for which the item has a grant. */
+  #addGrants(stream: Stream, data: Bytes, holders: ReadonlyMap<string, Holder>): readonly string[] {
+    const item = decoded(data, grantsShape);
+    const statement = decoded(item?.statement, statementShape);
+    if (item === undefined || statement === undefined) return [];
+    const id = idOf(item.statement);
+    if (toHex(id) !== shortHex(stream.name)) return [];
+    const key: Key = this.#keys.get(toHex(id)) ?? {
+      id,
+      statement,
+      encoded: item.statement,
+      untried: new Map(),
+      links: new Set(),
+    };
+    for (const [to, sealed] of item.grants.slice(0, 1))
+      if (sealed.length === SECRET_BYTES) key.links.add(toHex(concatBytes(to, sealed)));
+    const own = item.grants.flatMap(([device, sealed]) => {
+      const holder = holders.get(toHex(device));
+      return holder ? [[holder, sealed] as const] : [];
+    });
+    const grants = [...(key.untried.get(stream.id)?.grants ?? []), ...own].slice(-GRANTS_TRIED_MAX);
+    if (!isOpen(key)) key.untried.set(stream.id, { sig: item.sig, grants });
+    this.#keys.set(toHex(id), key);
+    return item.grants.map(([device]) => toHex(device));
+  }
+
+  async #verify(key: Key): Promise<void> {
+    if (key.sig !== undefined || key.untried.size === 0) return;
+    const { members, host, ref } = this.#host.room;
+    const { user, device, pool } = key.statement;
+    if (members.device(toHex(device)) === undefined) await this.#readChains([user]);
+    const maker = members.device(toHex(device));
+    if (maker === undefined) return;
+    const mayMake =
+      equalBytes(pool, ref[1]) &&
+      // A key of the mailbox would last for ever in the backup, and open old mail for each newcomer.
+      (key.statement.backup === 1) === this.#host.box.isBackup &&
+      equalBytes(maker.user[1], user[1]) &&
+      maker.entry.capability === 'full';
+    const message = signInput('mailboxkey', key.encoded);
+    for (const [stream, { sig }] of key.untried) {
+      if (mayMake && (await host.platform.crypto.verifyP256(maker.sign, message, sig)))
+        key.sig = sig;
+      if (key.sig !== undefined) return;
+      key.untried.delete(stream);
+    }
+  }
+
+  async #open(key: Key): Promise<void> {
+    const { platform } = this.#host.room.host;
+    const grants = [...key.untried.values()].flatMap((it) => it.grants);
+    key.untried.clear();
+    const [linked] = isOpen(key) ? [] : this.#linksOf(key);
+    if (linked)
+      Object.assign(key, {
+        secret: linked.secret,
+        cipher: new Cipher(platform, key.id, linked.secret),
+      });
+    for (const [{ keys, device }, sealed] of grants) {
+      if (isOpen(key)) return;
+      const info = grantInfo(key.id, device);
+      const secret = await (typeof keys === 'string'
+        ? platform.keys.open(keys, sealed, info)
+        : platform.crypto.open?.(keys, sealed, info));
+      // Anybody can seal to this device. Only the key that the signed statement names counts.
+      if (secret === undefined || !equalBytes(hashOf(secret), key.statement.secret)) continue;
+      Object.assign(key, { secret, cipher: new Cipher(platform, key.id, secret) });
+    }
+  }
+
+  /** The newer keys that are open here and really open this one. */
+  #linksOf({ id, links, statement }: Key) {
+    return [...links].flatMap((link) => {
+      const bytes = fromHex(link) ?? id;
+      const newer = this.of(bytes);
+      if (newer === undefined || newer.statement.ms <= statement.ms) return [];
+      const secret = masked(bytes.subarray(SHORT_ID_BYTES), newer.secret, id);
+      return equalBytes(hashOf(secret), statement.secret) ? [{ newer, secret }] : [];
+    });
+  }
+
+  /**
+   * [PER-12] Grants a key of the backup to a newer one for the same people, if there is one. Otherwise each renewed device would need a
+   * grant of each key that the pool has ever had. Resolves with whether a newer key opens it.
+   */
+  async #link(key: OpenKey): Promise<boolean> {
+    const [{ rules }, { statement }, lacks] = [this, key, this.#lacks(key)];
+    const covers = ({ newer }: { newer: Key }) =>
+      !lacks({ device: newer.id }) && rules.hasSameAudience(newer.statement, statement.before);
+    if (this.#linksOf(key).some(covers)) return true;
+    const newer = this.#find(statement.before);
+    const isBehind = !rules.hasHead(statement) || rules.unknownEndings(statement).length > 0;
+    if (newer === undefined || newer.statement.ms <= statement.ms || isBehind) return false;
+    this.checkSealing([newer]);
+    const link = [newer.id, masked(key.secret, newer.secret, key.id)] as const;
+    await this.#putItem(key, [link]);
+    key.links.add(toHex(concatBytes(...link)));
+    return true;
+  }
+
+  /** The signed keys whose items may still exist, the newest first. */
+  #valid(): readonly Key[] {
+    const nowMs = this.#host.room.host.session.nowMs();
+    const { isBackup } = this.#host.box;
+    const isAlive = ({ ms }: KeyStatement) =>
+      ms < nowMs + CLOCK_SKEW_MAX_MS && (isBackup || nowMs < ms + MAILBOX_KEY_LIFE_MAX_MS);
+    const keys = [...this.#keys.values()].filter((it) => it.sig && isAlive(it.statement));
+    keys.sort((a, b) => b.statement.ms - a.statement.ms);
+    const byAccount = Map.groupBy(keys, ({ statement }) => toHex(statement.user[1]));
+    const counted = new Set(
+      [...byAccount.values()].flatMap((it) =>
+        isBackup ? it.slice(0, BACKUP_KEYS_PER_ACCOUNT_MAX) : it.slice(0, KEYS_PER_ACCOUNT_MAX),
+      ),
+    );
+    return keys.filter((key) => counted.has(key));
+  }
+
+  /** The keys with which records or files in the box are sealed. */
+  #inUse(): readonly Key[] {
+    const { box } = this.#host;
+    // The files of a backup are listed apart, and only when they are needed.
+    if (box.isBackup) return this.#valid();
+    const sealed = [...box.ofKind('records'), ...box.ofKind('file')];
+    const used = new Set(sealed.map(({ name }) => shortHex(name)));
+    return this.#valid().filter(({ id }) => used.has(toHex(id)));
+  }
+
+  /** Grants the keys that are in use to the devices that lack them. */
+  async grantAll(): Promise<void> {
+    for (const key of this.#inUse().filter(isOpen)) {
+      await this.#turns.run(async () => {
+        if (this.#host.box.isBackup && (await this.#link(key))) return;
+        await this.#grant(key, this.#isLookUpDue.get(key));
+      });
+    }
+  }
+
+  /**
+   * A key for what is written with this `before`, of which all recipients have a grant. The caller must call `checkSealing`
+   * right before it uploads.
+   */
+  forSealing(before: number): Promise<OpenKey> {
+    return this.#turns.run(async () => {
+      this.#checkAllowed();
+      if (!this.#host.isFollowed()) await this.#readChains([this.#host.room.ref]);
+      // [CHAT-10] Nodes report no links of somebody who is not in the pool.
+      const { invitee } = this.#host.room.members;
+      if (invitee) await this.#readChains([invitee.entry.user]);
+      // Another device may have made a key for an ending that is not known here yet.
+      if (!this.#hasReadEndings)
+        await this.#readChains(this.#valid().flatMap((it) => this.#unknownChains(it)));
+      this.#hasReadEndings = true;
+      const key = this.#find(before) ?? (await this.#findOrMake(before));
+      // Somebody may have got a new key of their own since the last grants.
+      if (!this.#isLookUpDue.has(key))
+        this.#isLookUpDue.set(key, this.#host.room.recipients.all().size > 0);
+      await this.#grant(key);
+      return key;
+    });
+  }
+
+  /** Throws if this device has learned of an ending since it chose these keys. */
+  checkSealing(keys: Iterable<OpenKey>): void {
+    this.#checkAllowed();
+    for (const { statement } of keys)
+      if (!this.rules.excludesAllEnded(statement)) throw new NotNow('later');
+  }
+
+  #checkAllowed(): void {
+    const { room, maySeal } = this.#host;
+    if (!maySeal() || room.isSendingPaused || this.rules.mayMissRemoval) throw new NotNow('later');
+  }
+
+  #find(before: number): OpenKey | undefined {
+    const nowMs = this.#host.room.host.session.nowMs();
+    const fits = ({ statement }: Key) =>
+      (this.#host.box.isBackup || nowMs < statement.ms + KEY_SEALS_MS) &&
+      this.rules.excludesAllEnded(statement) &&
+      this.rules.hasSameAudience(statement, before);
+    // The oldest, so that all devices come to use the same one.
+    return this.#valid().filter(isOpen).findLast(fits);
+  }
+
+  async #findOrMake(before: number): Promise<OpenKey> {
+    const { room } = this.#host;
+    await this.#readChains([room.ref]);
+    const found = this.#find(before);
+    if (found !== undefined) return found;
+    await this.#readChains([...room.members.all().values()].map(({ entry }) => entry.user));
+    return this.#find(before) ?? this.#make(before);
+  }
+
+  #unknownChains({ statement }: Key): readonly Ref[] {
+    return this.rules.unknownEndings(statement).map(({ entry }) => entry.user);
+  }
+
+  async #make(before: number): Promise<OpenKey> {
+    const { host, ref, self, head } = this.#host.room;
+    const secret = host.platform.random.bytes(SECRET_BYTES);
+    const statement: KeyStatement = {
+      ...{ v: 1, pool: ref[1], secret: hashOf(secret), user: self.user, device: self.device, head },
+      ms: Math.floor(host.session.nowMs()),
+      before: Math.min(before, head[0] + 1),
+      endings: this.rules.endings,
+      ...(this.#host.box.isBackup && { backup: 1 }),
+    };
+    const encoded = encodeCbor(statement);
+    const sig = await host.sign(signInput('mailboxkey', encoded));
+    const id = idOf(encoded);
+    const cipher = new Cipher(host.platform, id, secret);
+    const key = {
+      id,
+      statement,
+      encoded,
+      sig,
+      untried: new Map(),
+      links: new Set<string>(),
+      secret,
+      cipher,
+    };
+    this.#keys.set(toHex(id), key);
+    return key;
+  }
+
+  async #grant(key: OpenKey, looksUpAll = false): Promise<void> {
+    if (this.#granted.has(key) && !looksUpAll) return;
+    const { room } = this.#host;
+    const isBehind = !this.rules.hasHead(key.statement);
+    await this.#readChains([...(isBehind ? [room.ref] : []), ...this.#unknownChains(key)]);
+    await this.#readChains(this.#withoutGrant(key).map(({ user }) => user));
+    const granted = this.#granted;
+    const devices = [
+      ...(await this.#peopleWithoutGrant(key, looksUpAll)),
+      ...this.#withoutGrant(key),
+    ];
+    for (let at = 0; at < devices.length; at += GRANTS_PER_ITEM_MAX) {
+      await this.#putGrants(key, devices.slice(at, at + GRANTS_PER_ITEM_MAX));
+    }
+    this.#askedFor.delete(toHex(key.id));
+    granted.add(key);
+  }
+
+  #withoutGrant(key: Key): readonly PoolDevice[] {
+    return this.rules.recipientsOf(key.statement).filter(this.#lacks(key));
+  }
+
+  #lacks({ id }: Key): (recipient: Pick<Recipient, 'device'>) => boolean {
+    const grants = [...this.#grants.values()].filter(({ key }) => key === toHex(id));
+    const asking = this.#askedFor.get(toHex(id));
+    return ({ device }) =>
+      asking?.has(shortHex(device)) || !grants.some((it) => it.devices.has(shortHex(device)));
+  }
+
+  /** [PER-7] */
+  async #peopleWithoutGrant(key: Key, looksUpAll: boolean): Promise<readonly Recipient[]> {
+    if (!isForPeople(key.statement)) return [];
+    const { personKeys, userId } = this.#host.room;
+    const asked = looksUpAll
+      ? this.rules.peopleOf(key.statement).map(({ entry }) => entry)
+      : this.#withoutGrant(key);
+    const users = new Map(asked.map(({ user }) => [toHex(user[1]), user]));
+    users.delete(userId);
+    const found = await personKeys.lookUp([...users.values()]);
+    if (looksUpAll || found === undefined) this.#isLookUpDue.set(key, found === undefined);
+    const lacking = [...(found ?? []), ...(personKeys.own ? [personKeys.own] : [])]
+      .map((person) => ({ device: pointId(person.point), ecdh: person.point, person }))
+      .filter(this.#lacks(key));
+    await this.#readChains(lacking.map(({ person }) => person.user));
+    const mayGet = this.#mayGet(key);
+    return lacking.filter(({ person }) => mayGet(person));
+  }
+
+  #mayGet({ statement }: Key): (person: PersonKey) => boolean {
+    const { chains } = this.#host.room.host;
+    const users = new Set(this.rules.peopleOf(statement).map(({ entry }) => toHex(entry.user[1])));
+    return (person) =>
+      users.has(toHex(person.user[1])) && stillCounts(person, chains.user(person.user));
+  }
+
+  async #putGrants(key: OpenKey, devices: readonly Recipient[]): Promise<void> {
+    const { platform } = this.#host.room.host;
+    const grants = await Promise.all(
+      devices.map(async ({ device, ecdh }) => {
+        const sealing = platform.crypto.seal(ecdh, key.secret, grantInfo(key.id, device));
+        // A member may have published an invalid key. The grant without bytes keeps others from trying too.
+        const sealed = await sealing.catch(() => new Uint8Array(0));
+        return [device.subarray(0, SHORT_ID_BYTES), sealed] as const;
+      }),
+    );
+    this.#checkAllowed();
+    const allowed = new Set(
+      this.rules.recipientsOf(key.statement).map(({ device }) => toHex(device)),
+    );
+    const mayGet = this.#mayGet(key);
+    if (
+      !devices.every(({ device, person }) => (person ? mayGet(person) : allowed.has(toHex(device))))
+    )
+      throw new NotNow('later');
+    await this.#putItem(key, grants);
+  }
+
+  async #putItem(key: OpenKey, grants: readonly (readonly [Bytes, Bytes])[]): Promise<void> {
+    const { box, room } = this.#host;
+    const { session } = room.host;
+    const name = concatBytes(key.id, room.self.device);
+    const from = endOf(box.own('key', name));
+    const ageMs = Math.max(0, Math.floor(session.nowMs()) - key.statement.ms);
+    const data = encodeCbor({ v: 1, statement: key.encoded, sig: key.sig, grants });
+    await box.put([
+      { kind: 'key', name, from, to: from + 1, lifeMs: MAILBOX_KEY_LIFE_MAX_MS - ageMs, data },
+    ]);
+    const { id = '', version = 0 } = box.own('key', name) ?? {};
+    const all = [
+      ...(this.#grants.get(id)?.devices ?? []),
+      ...grants.map(([device]) => toHex(device)),
+    ];
+    this.#grants.set(id, { version, key: toHex(key.id), devices: new Set(all) });
+  }
+
+  /** Reads the chains of these members or former members, or of the pool, unless that was done a moment ago. */
+  async #readChains(refs: readonly Ref[]): Promise<void> {
+    const { host, id: poolId, members } = this.#host.room;
+    const nowMs = host.platform.clock.nowMs();
+    const due = [...new Map(refs.map((ref) => [toHex(ref[1]), ref]))].filter(([id, ref]) => {
+      const isFresh = nowMs < (this.#chainReadMs.get(id) ?? -Infinity) + CHAIN_FRESH_MS;
+      const wasMember = members.has(ref) || findFormerMember(members.state, ref) !== undefined;
+      const isInvitee = members.invitee && equalBytes(members.invitee.entry.user[1], ref[1]);
+      return !isFresh && (id === poolId || wasMember || isInvitee);
+    });
+    const read = async ([id, ref]: readonly [string, Ref]) => {
+      const result = await (id === poolId
+        ? host.chains.refreshPool(ref)
+        : readUser(host.chains, ref));
+      // A lasting refusal, as for a closed account, must not keep everybody else from the mailbox.
+      if (result === 'offline' || (typeof result === 'object' && isPassing(result.code)))
+        throw new NotNow('later');
+      this.#chainReadMs.set(id, host.platform.clock.nowMs());
+    };
+    for (let at = 0; at < due.length; at += CHAINS_AT_ONCE_MAX) {
+      await Promise.all(due.slice(at, at + CHAINS_AT_ONCE_MAX).map(read));
+    }
+  }
+}
+
+const reading = new WeakMap<Chains, Map<string, ReturnType<Chains['refreshUser']>>>();
+
+/** Reads of one chain run in turn. So fifty pools that need the same one at once share a read. */
+function readUser(chains: Chains, user: Ref) {
+  const [all, id] = [reading.get(chains) ?? new Map(), toHex(user[1])];
+  const read: ReturnType<Chains['refreshUser']> =
+    all.get(id) ?? chains.refreshUser(user).finally(() => all.delete(id));
+  reading.set(chains, all.set(id, read));
+  return read;
+}
+
+function isOpen(key: Key): key is OpenKey {
+  return key.cipher !== undefined;
+}
+
+function shortHex(bytes: Bytes): string {
+  return toHex(bytes.subarray(0, SHORT_ID_BYTES));
+}
+
+/** The id covers the whole statement, so nobody can pass a key off under other conditions. */
+function idOf(statement: Bytes): Bytes {
+  return taggedHash('mailboxkey', statement).slice(0, SHORT_ID_BYTES);
+}
+
+function hashOf(secret: Bytes): Bytes {
+  return taggedHash('mailboxsecret', secret);
+}
+
+function grantInfo(keyId: Bytes, device: Bytes): Bytes {
+  return concatBytes(utf8('rockpool/mailbox-grant/v1\0'), keyId, device);
+}

@@ -1,0 +1,83 @@
+// The limits of this layer. Each name ends with its unit.
+
+const DAY_MS = 24 * 3600 * 1000;
+
+/** A device that has expired still has its keys, so a key stops sealing after this time. */
+export const KEY_SEALS_MS = 30 * DAY_MS;
+/** Keys of one account that are opened and granted. One is needed after each removal, and after each join of a late member. */
+export const KEYS_PER_ACCOUNT_MAX = 32;
+/** The same in a backup, whose keys never end. */
+export const BACKUP_KEYS_PER_ACCOUNT_MAX = 2_048;
+export const GRANTS_PER_ITEM_MAX = 1024;
+/** The newest grants for this device that are tried in each stream. Each costs a key exchange, and may be junk. */
+export const GRANTS_TRIED_MAX = 4;
+/** A chain that was read this recently is not read again before a grant. */
+export const CHAIN_FRESH_MS = 10_000;
+export const CHAINS_AT_ONCE_MAX = 16;
+
+/** While all devices seem online, they have this long to confirm a record before it goes to the mailbox. */
+export const CONFIRMATION_WAIT_MS = 1_000;
+/** A record that is no message waits this long for others, so that they share a request. */
+export const GATHER_MS = 200;
+/** What has come directly changes the status after this time. What has come through the mailbox changes it at once. */
+export const STATUS_DELAY_MS = 10_000;
+/** An unchanged status is written again at this age, before the mailbox ends it. */
+export const STATUS_RENEWAL_MS = 15 * DAY_MS;
+export const STATUS_LOGS_MAX = 8_192;
+export const STATUS_FILES_MAX = 512;
+/** Contradicting records, and logs or files whose items did not open, in one status. */
+export const STATUS_FAULTS_MAX = 64;
+
+/** Requests for all grants or all statuses of a box. A lying mailbox could offer further pages without end. */
+export const READ_PAGES_MAX = 128;
+/** Fetched records that are verified and stored together. Each such batch costs a write to the disk, and a new view. */
+export const RECORDS_STORED_AT_ONCE = 512;
+/** An item takes no further record above this size. */
+export const RECORD_ITEM_BYTES = 192 * 1024;
+/** A request takes no further item above this size, so that a new message never waits long behind history. */
+export const RECORD_PUT_BYTES = 512 * 1024;
+/** How often a device uploads the same record or block in one day. A full mailbox would evict it again and again. */
+export const UPLOADS_MAX = 3;
+export const UPLOADS_COUNTED_MS = DAY_MS;
+/** Retractions that wait until the mailbox is reached. Above this, all that this device may drop is dropped. */
+export const DUE_DROPS_MAX = 1_024;
+
+/** Blocks in one `put` and in one `read`. Requests begin with one block, and grow while they are quick. */
+export const PUT_BLOCKS_MAX = 7;
+export const READ_BLOCKS_MAX = 15;
+export const QUICK_REQUEST_MS = 2_000;
+/** Files change many times a second while they move. */
+export const FILES_DELAY_MS = 100;
+/** How often the author looks whether a recipient who lacks a file has gone away. */
+export const RECIPIENTS_CHECK_MS = 5_000;
+
+/** Tickets are renewed at this age, two minutes before they end. */
+export const TICKET_RENEWAL_MS = 8 * 60_000;
+export const REQUEST_TIMEOUT_MS = 15_000;
+/** For a request or an answer of some MiB, on a slow line. */
+export const TRANSFER_TIMEOUT_MS = 120_000;
+/** A small upload gets less time, so that a message does not wait minutes for a machine that has died. */
+export const UPLOAD_BYTES_PER_MS_MIN = 2;
+/** The least time between the starts of two `wait` requests, whatever the mailbox answers. */
+export const WAIT_PAUSE_MS = 250;
+/** How often a device asks whether its servers have a mailbox, and how full it is. */
+export const INFO_RENEWAL_MS = 3600_000;
+export const RETRY_PAUSES = { firstMs: 1_000, maxMs: 60_000 };
+/** Two owners who disagree about the newest setting send the switch at most this often. */
+export const SWITCH_PAUSE_MS = 10 * 60_000;
+/** How long the view tells that the mailbox has lost something, or had no room. */
+export const TROUBLE_SHOWN_MS = 60_000;
+/** A message shares an item only with older ones that leave it this much of its time in the box. */
+export const ITEM_LIFE_SHARE_MIN = 0.95;
+/** For this long after a device has learned of a deletion or a new setting, items that vanish are not called lost. */
+export const DELETION_EXPLAINS_MS = 60_000;
+/** [ENC-3] Arrays and maps in an answer. A full box lists two for each of its streams, and one for each of its 200,000 items. */
+export const ANSWER_CONTAINERS_MAX = 262_144;
+
+/** How long a removal waits for records that the removed has left elsewhere. */
+export const CATCH_UP_MS = 5_000;
+
+/** With this many open pools, a device that has just signed in puts other work off for their newest messages, at most this long. */
+export const MANY_ROOMS = 8;
+export const TURN_WAIT_MAX_MS = 30_000;
+export const TURN_CHECK_MS = 200;

@@ -1,0 +1,297 @@
+// The mailbox in one open pool: turns the pool's events into reading and writing, and makes the view.
+
+import { type Bytes, type Ref, toHex } from '@rockpool/protocol';
+import { meaningOf } from '@rockpool/protocol/conversation';
+import { logOf } from '../../base/log.ts';
+import { reuseIfEqual, reuseIfSameFields } from '../../base/reuse-if-equal.ts';
+import type { Peer } from '../../net/mesh/peer.ts';
+import type { PartHandlers, PoolPart } from '../../pool/pool-part.ts';
+import type { Room } from '../../pool/room.ts';
+import type { PartSummary } from '../../pool/sleep/summary.ts';
+import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
+import type { PoolMailbox } from '../../view/mailbox.ts';
+import type { PoolView } from '../../view/pool.ts';
+import { CONFIRMATION_WAIT_MS, FILES_DELAY_MS, GATHER_MS, STATUS_DELAY_MS } from '../limits.ts';
+import type { Visitor } from '../scheduler.ts';
+import type { MailboxService, Watched } from '../service.ts';
+import type { Task } from '../task.ts';
+import { createParts, type Parts } from './parts.ts';
+import { Reader } from './reader.ts';
+import type { MailboxMemo, SleepingBoxes } from './sleeping-boxes.ts';
+import { Writer } from './writer.ts';
+
+export class MailboxInPool implements PoolPart, Visitor, Watched {
+  readonly readers = [
+    { add: (record: HeldRecord, isNew: boolean) => this.#onRecord(record, isNew) },
+  ];
+  readonly ref: Ref;
+  readonly parts: Parts;
+  readonly urgent: readonly Task[];
+  readonly #reader: Reader;
+  readonly #writer: Writer;
+  readonly #sleeping: SleepingBoxes;
+  readonly #memo: MailboxMemo | undefined;
+  #role: MailboxMemo['role'];
+  #view: PoolMailbox | undefined;
+  /** The follow-up of a removal may be reading the box, and must not start itself again by that. */
+  #isCatchingUp = false;
+
+  constructor(
+    service: MailboxService,
+    sleeping: SleepingBoxes,
+    room: Room,
+    memo: MailboxMemo | undefined,
+  ) {
+    this.#sleeping = sleeping;
+    this.#memo = memo;
+    this.#role = memo?.role ?? 'none';
+    this.ref = room.ref;
+    this.parts = createParts(service, room, {
+      maySeal: () => this.#writer.isReady,
+      onLooked: () => {
+        this.#reader.isStale = false;
+        void this.#reader.tasks.records.run();
+      },
+      onSwitched: () => this.#onSwitched(),
+    });
+    this.#reader = new Reader(this.parts, {
+      onListed: (isFirst) => {
+        const { own } = this.#writer.tasks;
+        // While the task waits, the devices that are online still have time to confirm a new record.
+        if (isFirst || !own.isWaiting) void own.run();
+      },
+      onFetched: (hasNews) => {
+        room.keeping.resume();
+        this.#writer.tasks.upkeep.runAfter(hasNews ? 0 : CONFIRMATION_WAIT_MS);
+        this.#writer.tasks.files.runAfter(0);
+        if (hasNews && !this.#isCatchingUp) room.host.followUpRemovalsSoon();
+        const mayHaveLost = this.parts.box.own('status', room.self.device) === undefined;
+        for (const part of room.parts.values()) part.onCaughtUp?.(mayHaveLost);
+      },
+    });
+    this.#writer = new Writer(this.parts, this.#reader);
+    const { own, files, upkeep } = this.#writer.tasks;
+    this.urgent = [own, files, upkeep];
+  }
+
+  /** Whether this device has read the box and the chains since it connected. */
+  get isReady(): boolean {
+    return this.#writer.isReady && this.#reader.stage === 'fetched';
+  }
+
+  get isMember(): boolean {
+    return this.parts.room.isMember;
+  }
+
+  get cursor(): Bytes | undefined {
+    return this.parts.box.cursor;
+  }
+
+  get needsLook(): boolean {
+    const isExpected =
+      this.parts.switch.wasChosen || [...this.parts.users].some((it) => it.needsLook);
+    return this.#reader.isStale || (isExpected && this.cursor === undefined);
+  }
+
+  onOpened(): void {
+    const { room, left, drops, removals } = this.parts;
+    const loaded = Promise.all([left.load(), drops.load(), removals.forgetOldListings()]);
+    logOf(room.host.platform, 'mailbox').spawn(
+      loaded,
+      'What was left in the mailbox was not read.',
+    );
+  }
+
+  onActive(): void {
+    const { room, service } = this.parts;
+    this.#sleeping.remove(room.id);
+    service.scheduler.join(room.scope, this);
+    service.add(this);
+  }
+
+  hasWork(): boolean {
+    const { room, service } = this.parts;
+    if (room.isPassive || !room.isMember || !service.mayExist) return false;
+    const isUnread = this.cursor !== undefined && this.#reader.stage !== 'fetched';
+    return this.needsLook || isUnread || this.#tasks.some((task) => task.isPending);
+  }
+
+  summary(): PartSummary {
+    const cursor = this.parts.room.isPassive
+      ? this.#memo?.cursor
+      : this.cursor && toHex(this.cursor);
+    return { memos: { mailbox: { cursor, role: this.#role } } };
+  }
+
+  get #tasks() {
+    return [this.#reader, this.#writer].flatMap(({ tasks }) => Object.values(tasks));
+  }
+
+  stop(): void {
+    this.parts.service.remove(this);
+  }
+
+  look(): Promise<void> {
+    return this.parts.box.look();
+  }
+
+  /** [BOX-18] */
+  async catchUp(): Promise<void> {
+    this.parts.room.activate();
+    await this.parts.service.readInfo();
+    if (!this.#reader.isUsable) return;
+    this.#isCatchingUp = true;
+    try {
+      await this.look();
+      await this.#reader.tasks.records.run();
+    } finally {
+      this.#isCatchingUp = false;
+    }
+  }
+
+  isBehind(): boolean {
+    return this.isMember && (this.#isUnread || [...this.parts.users].some((it) => it.isAwaiting));
+  }
+
+  get #isUnread(): boolean {
+    const { room, service } = this.parts;
+    const isRead = this.#reader.stage === 'fetched' || service.isDown;
+    return this.#isInUse && !(room.host.session.online && isRead);
+  }
+
+  hasUnsent(): boolean | undefined {
+    return this.#isInUse && this.#writer.hasUnsent;
+  }
+
+  get #isInUse(): boolean {
+    return this.parts.switch.isOn && this.parts.service.mayExist;
+  }
+
+  /** Whether records of a device (hex) that are not here may still wait there. Undefined if the box cannot tell. */
+  hasMoreOf(device: string): boolean | undefined {
+    const { keys, statuses, recordFetcher, service } = this.parts;
+    const isListed = recordFetcher.shortLogs().some((logKey) => deviceOf(logKey) === device);
+    if (isListed || keys.lacking().length > 0 || statuses.nameMoreOf(device)) return true;
+    // A box without statuses may have been emptied.
+    const isRead = this.#reader.stage === 'fetched' && !service.isDown && statuses.all.size > 0;
+    return isRead && this.parts.switch.isOn ? false : undefined;
+  }
+
+  /** This device is about to remove another member (hex). */
+  onRemoving(user: string): void {
+    const { keys, recordFetcher, removals } = this.parts;
+    const isRead = this.#reader.stage === 'fetched' && !recordFetcher.hasGap;
+    if (!isRead || keys.lacking().length > 0) removals.saveListing(user);
+  }
+
+  onOnline(): void {
+    this.#reader.stage = 'unread';
+    this.#reader.isStale = this.cursor !== undefined;
+  }
+
+  onServiceChanged(): void {
+    this.parts.room.changed();
+    if (this.parts.service.isDown) return;
+    if (this.#reader.stage === 'unread') void this.#reader.tasks.records.run();
+    this.#writer.runAllAfter(0);
+  }
+
+  onFileChanged(fileId: string): void {
+    const { room, needs } = this.parts;
+    const [entry] = room.files.entriesOf(fileId);
+    if (entry === undefined || this.#reader.stage === 'unread' || !this.parts.switch.isOn) return;
+    this.#reader.tasks.files.runAfter(FILES_DELAY_MS);
+    this.#writer.tasks.files.runAfter(FILES_DELAY_MS);
+    this.#writer.tasks.upkeep.runAfter(
+      needs.isAnybodyAway ? CONFIRMATION_WAIT_MS : STATUS_DELAY_MS,
+    );
+  }
+
+  onMembersChanged(): void {
+    const { room, service, keys, recordUploader } = this.parts;
+    const role = room.isOwner ? 'owner' : room.isMember ? 'member' : 'none';
+    keys.outdate();
+    recordUploader.reconsider();
+    if (role !== this.#role) service.renewTicket(this.ref);
+    this.#role = role;
+    if (this.#reader.stage !== 'unread') this.#reader.tasks.records.runAfter(GATHER_MS);
+  }
+
+  onPeer({ device }: Peer): PartHandlers {
+    const { needs } = this.parts;
+    needs.onConnected(device, true);
+    return {
+      onClosed: () => {
+        needs.onConnected(device, false);
+        this.#writer.runAllAfter(CONFIRMATION_WAIT_MS);
+      },
+    };
+  }
+
+  onSent(): void {
+    if (!this.parts.switch.isOn) return;
+    this.#writer.tasks.own.runAfter(this.parts.needs.isAnybodyAway ? 0 : CONFIRMATION_WAIT_MS);
+    this.#writer.onSent();
+    // Browsers delay the timers of a hidden page by a second or more.
+    if (this.parts.room.isHidden) this.parts.service.scheduler.hurry([this]);
+  }
+
+  onAwayChanged(): void {
+    this.#writer.tasks.files.hurry();
+  }
+
+  #onRecord(record: HeldRecord, isNew: boolean): void {
+    const { room, keys, drops, needs } = this.parts;
+    const { own, upkeep } = this.#writer.tasks;
+    if (record.header.kind === 'setting') keys.outdate();
+    if (isNew && ['retract', 'setting'].includes(record.header.kind)) this.#writer.onDeletion();
+    if (isNew && record.header.kind === 'ruling' && this.#reader.stage !== 'unread')
+      this.#reader.tasks.records.runAfter(GATHER_MS);
+    if (!isNew || !this.parts.switch.isOn) return;
+    if (drops.onRecord(record)) upkeep.runAfter(GATHER_MS);
+    const isOwn = deviceOf(record.logKey) === room.deviceId;
+    if (isOwn) own.runAfter(needs.isAnybodyAway ? GATHER_MS : CONFIRMATION_WAIT_MS);
+    else upkeep.runAfter(STATUS_DELAY_MS);
+    if (isOwn && meaningOf(record.header).isSent) this.#writer.onSent();
+  }
+
+  #onSwitched(): void {
+    const { room, service, left, recordUploader } = this.parts;
+    if (!this.parts.switch.isOn) {
+      left.forgetEarlier();
+      recordUploader.forgetUploads();
+    }
+    room.changed();
+    if (this.needsLook && !room.isPassive) service.watchAgain();
+    this.#writer.runAllAfter(0);
+  }
+
+  /** The box can be read, and has not been since this room was opened. */
+  get #isFirstRead(): boolean {
+    const { room } = this.parts;
+    return room.host.session.online && room.isMember && !room.isPassive && this.#isUnread;
+  }
+
+  view(): Partial<PoolView> {
+    const { room, service, left, index, statuses } = this.parts;
+    const { isOn } = this.parts.switch;
+    const { waitsForKey, isFaulty } = this.#reader;
+    const isFetching = this.#reader.isFetching || this.#isFirstRead;
+    if (!isOn && !waitsForKey && !isFetching) return {};
+    const trouble = service.isDown ? 'down' : isFaulty ? 'faulty' : this.#writer.trouble;
+    const isLacking = (id: string) =>
+      !room.host.swarm.file(room.files.ofEntry(id)?.id ?? '')?.complete;
+    const listed = reuseIfEqual(this.#view?.listed, index.fileEntries().filter(isLacking));
+    this.#view = reuseIfSameFields<PoolMailbox>(this.#view, {
+      isOn,
+      left: left.logs,
+      files: left.files,
+      ...(listed.length > 0 && { listed }),
+      ...(waitsForKey && { waitsForKey }),
+      ...(isFetching && { isFetching }),
+      ...(statuses.mayLackOwn() && { mayLackOwn: true }),
+      ...(trouble && { trouble }),
+    });
+    return { mailbox: this.#view };
+  }
+}

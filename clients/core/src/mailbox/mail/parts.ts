@@ -1,0 +1,47 @@
+// Makes the parts that work with the mail of one pool.
+
+import type { Room } from '../../pool/room.ts';
+import { Box } from '../box.ts';
+import { Drops } from '../drops.ts';
+import { FileFetcher } from '../fetch-files.ts';
+import { Needs } from '../needs.ts';
+import { Offers } from '../offers.ts';
+import { OwnItems } from '../own-items.ts';
+import { type PartEvents, partsOfBox } from '../parts.ts';
+import type { MailboxService } from '../service.ts';
+import { Statuses } from '../statuses.ts';
+import { FileUploader } from '../upload-files.ts';
+import { RecordUploader } from '../upload-records.ts';
+
+export type Parts = ReturnType<typeof createParts>;
+
+/** A feature that has streams of its own in the box. */
+export interface BoxUser {
+  /** It expects something in the box, even if this device knows no setting of the mailbox. */
+  readonly needsLook: boolean;
+  /** It has not fetched that yet. */
+  readonly isAwaiting: boolean;
+  /** Runs after each look, before the mail is read. */
+  fetch(): Promise<void>;
+}
+
+export function createParts(
+  service: MailboxService,
+  room: Room,
+  events: PartEvents & { onLooked(): void },
+) {
+  const shared = partsOfBox(service, room, new Box(service, room, events.onLooked), events);
+  const { box, keys, index } = shared;
+  const statuses = new Statuses(room, box, keys);
+  const [needs, offers, left] = [new Needs(room, statuses), new Offers(room), new OwnItems(room)];
+  const common = { ...shared, statuses, needs, offers, left };
+  const fileBytesMax = () => (typeof service.offer === 'object' ? service.offer.fileBytesMax : 0);
+  return {
+    ...common,
+    users: new Set<BoxUser>(),
+    drops: new Drops(common),
+    recordUploader: new RecordUploader(common),
+    fileFetcher: new FileFetcher(room, box, index, offers),
+    fileUploader: new FileUploader({ ...common, fileBytesMax }),
+  };
+}

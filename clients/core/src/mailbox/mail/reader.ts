@@ -1,0 +1,124 @@
+// Takes in what a look at the box has listed: the switch, keys, statuses, records and files, in that order.
+
+import { WAIT_PAUSE_MS } from '../limits.ts';
+import type { DeviceStatus } from '../statuses.ts';
+import { NotNow, Task } from '../task.ts';
+import type { Parts } from './parts.ts';
+
+export interface ReaderEvents {
+  /** This device knows what is in the box, and who lacks what. */
+  onListed(isFirst: boolean): void;
+  /** It has fetched what it can. `hasNews`: the others should hear of that at once. */
+  onFetched(hasNews: boolean): void;
+}
+
+export class Reader {
+  /**
+   * How far the box has been read since this device connected. From `listed` on, its own records may go. At `fetched` it also
+   * has the rules and records that waited there.
+   */
+  stage: 'unread' | 'listed' | 'fetched' = 'unread';
+  /** The list of the box is from before this device was away. */
+  isStale = false;
+  isFetching = false;
+  isFaulty = false;
+  waitsForKey = false;
+  /** Files have a task of their own, so that no message waits behind one. */
+  readonly tasks: Readonly<Record<'records' | 'files' | 'look', Task>>;
+  readonly #parts: Parts;
+  readonly #events: ReaderEvents;
+  #hadFaults = false;
+
+  constructor(parts: Parts, events: ReaderEvents) {
+    const { scope } = parts.room;
+    this.#parts = parts;
+    this.#events = events;
+    this.tasks = {
+      records: new Task(scope, () => this.#read()),
+      files: new Task(scope, () => this.#download()),
+      look: new Task(scope, () => parts.box.look()),
+    };
+  }
+
+  get isUsable(): boolean {
+    return this.#parts.service.isUsable && this.#parts.room.isMember;
+  }
+
+  async #read(): Promise<void> {
+    const { box, keys, index, statuses, left, recordFetcher } = this.#parts;
+    if (!this.isUsable || this.isStale || box.cursor === undefined) return;
+    const isSwitchRead = await this.#parts.switch.read();
+    for (const user of this.#parts.users) await user.fetch();
+    await box.readAhead();
+    await keys.read();
+    await index.update();
+    const [hasStatuses] = await Promise.all([this.#readStatuses(), recordFetcher.compareOwnLogs()]);
+    await statuses.count();
+    left.updateLogs(index);
+    if (this.isStale) return;
+    const isFirst = this.stage !== 'fetched';
+    if (isFirst) this.stage = 'listed';
+    this.#events.onListed(isFirst);
+    const { isBehind } = recordFetcher;
+    const isFetched = await this.#fetchRecords(isBehind);
+    if (this.isStale) return;
+    this.stage = 'fetched';
+    if (isFirst) this.#parts.room.changed();
+    const wasEmptied = box.switch === undefined;
+    this.#events.onFetched(isFirst || isBehind || hasStatuses || this.waitsForKey || wasEmptied);
+    void this.tasks.files.run();
+    await this.#parts.removals.review();
+    if (!isSwitchRead || !isFetched) throw new NotNow('later');
+  }
+
+  /** Resolves with whether any was new. */
+  async #readStatuses(): Promise<boolean> {
+    const all = await this.#parts.statuses.read();
+    for (const status of all) this.#onStatus(status);
+    return all.length > 0;
+  }
+
+  #onStatus(status: DeviceStatus): void {
+    const { room, statuses, recordUploader, fileUploader } = this.#parts;
+    recordUploader.reconsider();
+    fileUploader.onStatus(status);
+    for (const { key } of status.failed.size > 0 ? room.logs.logs() : []) {
+      if (status.failed.has(statuses.logTag(key))) recordUploader.distrust(key);
+    }
+  }
+
+  async #fetchRecords(isBehind: boolean): Promise<boolean> {
+    const { room, keys, statuses, recordFetcher } = this.#parts;
+    this.isFetching = isBehind;
+    if (isBehind) room.changed();
+    try {
+      const isFetched = await recordFetcher.fetch();
+      await statuses.count();
+      this.#checkForFaults();
+      return isFetched;
+    } finally {
+      this.isFetching = false;
+      this.waitsForKey = keys.lacking().length > 0;
+      room.changed();
+    }
+  }
+
+  async #download(): Promise<void> {
+    const { room, fileFetcher } = this.#parts;
+    if (room.host.platform.onlySends) return;
+    await room.allEntries();
+    if (!this.isUsable || !(await fileFetcher.fetch())) return;
+    this.#checkForFaults();
+    room.changed();
+    this.#events.onFetched(true);
+  }
+
+  /** An item may have ended between the look and the read. So it is a fault only if it is still listed after another look. */
+  #checkForFaults(): void {
+    const { recordFetcher, fileFetcher } = this.#parts;
+    const hasFaults = recordFetcher.failedLogs().length > 0 || fileFetcher.failedTags().length > 0;
+    if (hasFaults && !this.#hadFaults) this.tasks.look.runAfter(WAIT_PAUSE_MS);
+    this.isFaulty = hasFaults && this.#hadFaults;
+    this.#hadFaults = hasFaults;
+  }
+}

@@ -1,0 +1,48 @@
+// Keeps the boxes of sleeping pools in the one request that waits for news, and wakes a pool whose box has changed.
+
+import { fromHex } from '@rockpool/protocol';
+import type { ListedPool } from '../../pool/room.ts';
+import type { Id } from '../../view/entries.ts';
+import type { MailboxService, Watched } from '../service.ts';
+
+export interface MailboxMemo {
+  /** Nothing was left to do for the box as it was listed then. In hex, because a summary with bytes is slow to read. */
+  readonly cursor: string | undefined;
+  /** The ticket names it. */
+  readonly role: 'none' | 'member' | 'owner';
+}
+
+declare module '../../pool/sleep/summary.ts' {
+  interface Memos {
+    readonly mailbox: MailboxMemo;
+  }
+}
+
+export class SleepingBoxes {
+  readonly #service: MailboxService;
+  readonly #watched = new Map<Id, Watched>();
+
+  constructor(service: MailboxService) {
+    this.#service = service;
+  }
+
+  add({ id, ref, isMember, summary }: ListedPool): void {
+    if (this.#watched.has(id) || this.#service.engine.platform.onlySends) return;
+    const hex = summary?.memos.mailbox?.cursor;
+    const watched: Watched = {
+      ...{ ref, isMember, needsLook: false, cursor: hex ? fromHex(hex) : undefined },
+      look: async () => {
+        this.remove(id);
+        this.#service.engine.sleep.outdate(id);
+      },
+    };
+    this.#watched.set(id, watched);
+    this.#service.add(watched);
+  }
+
+  remove(id: Id): void {
+    const watched = this.#watched.get(id);
+    this.#watched.delete(id);
+    if (watched !== undefined) this.#service.remove(watched);
+  }
+}

@@ -1,0 +1,179 @@
+// Writes to the box. Each kind of work is a task of its own, so that one which is slow or keeps failing holds up no other.
+
+import { Turns } from '../../base/turns.ts';
+import type { MailboxTrouble } from '../../view/mailbox.ts';
+import {
+  CONFIRMATION_WAIT_MS,
+  DELETION_EXPLAINS_MS,
+  RECIPIENTS_CHECK_MS,
+  TROUBLE_SHOWN_MS,
+} from '../limits.ts';
+import { tagOf } from '../statuses.ts';
+import { NotNow, Task } from '../task.ts';
+import type { Parts } from './parts.ts';
+import type { Reader } from './reader.ts';
+
+export class Writer {
+  /** What has gone wrong a moment ago. */
+  trouble: MailboxTrouble | undefined;
+  /** `own`: the switch and this device's records. `upkeep`: drops, grants, the status, and other devices' records. */
+  readonly tasks: Readonly<Record<'own' | 'upkeep' | 'files' | 'endTrouble', Task>>;
+  readonly #parts: Parts;
+  readonly #reader: Reader;
+  /** A drop waits for the records that are on their way, because the retracted body may be among them. */
+  readonly #turns = new Turns();
+  /** Records had to be uploaded again. Only what waits in the box can tell whether somebody has deleted them on purpose. */
+  #mayHaveLost = false;
+  #deletionMs = -Infinity;
+  /** How often the person has sent something in this run, and up to which of these times each task has found nothing left. */
+  readonly #counts = { sent: 0, own: -1, files: -1 };
+  /** The drops and grants that an earlier run has left are done. */
+  #hasKeptUp = false;
+
+  constructor(parts: Parts, reader: Reader) {
+    const { scope } = parts.room;
+    this.#parts = parts;
+    this.#reader = reader;
+    this.tasks = {
+      own: new Task(scope, () => this.#repeat(() => this.#writeOwn())),
+      upkeep: new Task(scope, () => this.#repeat(() => this.#keepUp())),
+      files: new Task(scope, () => this.#uploadFiles()),
+      endTrouble: new Task(scope, async () => this.#show(undefined)),
+    };
+  }
+
+  get isReady(): boolean {
+    const reader = this.#reader;
+    return reader.isUsable && reader.stage !== 'unread' && this.#parts.service.hasReadChains;
+  }
+
+  onSent(): void {
+    this.#counts.sent += 1;
+    this.tasks.files.runAfter(0);
+  }
+
+  /** Undefined while only an earlier run may have left something. */
+  get hasUnsent(): boolean | undefined {
+    const { sent, own, files } = this.#counts;
+    const { left, fileUploader } = this.#parts;
+    const isUploading = Object.values(left.files).some(({ state }) => state === 'uploading');
+    if (isUploading || fileUploader.hasUndecided) return true;
+    if (Math.min(own, files) < sent) return sent > 0 || undefined;
+    return this.#hasKeptUp ? false : undefined;
+  }
+
+  runAllAfter(delayMs: number): void {
+    if (!this.#parts.switch.wasChosen && this.#parts.box.streams.size === 0) return;
+    for (const task of [this.tasks.own, this.tasks.upkeep, this.tasks.files])
+      task.runAfter(delayMs);
+  }
+
+  /** Somebody has deleted a message or changed a setting, and may have dropped this device's items for that. */
+  onDeletion(): void {
+    this.#deletionMs = this.#parts.room.host.platform.clock.nowMs();
+  }
+
+  #nameLoss(): void {
+    const sinceMs = this.#parts.room.host.platform.clock.nowMs() - this.#deletionMs;
+    if (this.#mayHaveLost && sinceMs > DELETION_EXPLAINS_MS) this.#show('emptied');
+    this.#mayHaveLost = false;
+  }
+
+  /** Repeats a step until it says that nothing more is due. */
+  async #repeat(step: () => Promise<boolean>): Promise<void> {
+    await this.#parts.service.scheduler.afterMail(this.#parts.room, () => this.#counts.sent > 0);
+    try {
+      for (let hasMore = true; hasMore && this.isReady; ) hasMore = await step();
+    } catch (cause) {
+      const reason = cause instanceof NotNow ? cause.reason : undefined;
+      if (reason === 'full') this.#show('full');
+      if (reason === 'off') await this.#onRefusedAsOff();
+      throw cause;
+    }
+  }
+
+  /** Another look should bring the setting of the owner who has turned it off. Otherwise the mailbox refuses wrongly. */
+  async #onRefusedAsOff(): Promise<void> {
+    await this.#parts.box.look();
+    await this.#reader.tasks.records.run();
+    if (this.#parts.switch.isOn) this.#show('faulty');
+  }
+
+  async #writeOwn(): Promise<boolean> {
+    const { sent } = this.#counts;
+    await this.#parts.switch.write();
+    const hasUploaded = await this.#uploadRecords((logKey) => this.#parts.needs.isOwn(logKey));
+    if (!hasUploaded) this.#counts.own = sent;
+    return hasUploaded;
+  }
+
+  async #keepUp(): Promise<boolean> {
+    const { box, keys, needs, drops, left, index, recordUploader } = this.#parts;
+    if (this.#reader.stage !== 'fetched') return false;
+    this.#nameLoss();
+    if (await this.#turns.run(() => drops.carryOut())) {
+      left.forgetEarlier();
+      left.updateLogs(index);
+      recordUploader.forgetUploads();
+      void this.tasks.own.run();
+    }
+    if (box.switch?.on === 0) return false;
+    await keys.grantAll();
+    this.#hasKeptUp = true;
+    if (this.#parts.room.host.platform.onlySends) return false;
+    await this.#writeStatus();
+    const hasUploaded = await this.#uploadRecords((logKey) => !needs.isOwn(logKey));
+    if (!hasUploaded) needs.onRefilled();
+    return hasUploaded;
+  }
+
+  async #writeStatus(): Promise<void> {
+    const { room, statuses, recordFetcher, fileFetcher } = this.#parts;
+    await room.allEntries();
+    const news = {
+      ...fileFetcher.tags(),
+      failed: [
+        ...recordFetcher.failedLogs().map((logKey) => tagOf(logKey)),
+        ...fileFetcher.failedTags(),
+      ],
+      contradicting: [...recordFetcher.contradicting.values()],
+      hasGap: recordFetcher.hasGap,
+    };
+    await statuses.write(news, this.#parts.switch);
+  }
+
+  /** Makes one request, if one is due. Resolves with whether it was. */
+  async #uploadRecords(isAmong: (logKey: string) => boolean): Promise<boolean> {
+    const { left, index, recordUploader } = this.#parts;
+    if (!this.#parts.switch.isOn) return false;
+    const uploaded = await this.#turns.run(() => recordUploader.uploadSome(isAmong));
+    if (uploaded === undefined) return false;
+    if (uploaded.some((record) => left.shouldBeThere(record))) {
+      this.#mayHaveLost = true;
+      this.tasks.upkeep.runAfter(CONFIRMATION_WAIT_MS);
+    }
+    if (this.trouble === 'full') this.#show(undefined);
+    left.updateLogs(index);
+    return true;
+  }
+
+  async #uploadFiles(): Promise<void> {
+    const { room, left, fileUploader } = this.#parts;
+    await room.allEntries();
+    while (this.isReady && this.#parts.switch.isOn) {
+      const { sent } = this.#counts;
+      const result = await fileUploader.uploadSome();
+      if (result === 'uploaded') continue;
+      if (result === 'waiting') this.tasks.files.runAfter(RECIPIENTS_CHECK_MS);
+      this.#counts.files = sent;
+      return;
+    }
+    if (!this.#parts.switch.isOn) left.updateFiles({});
+  }
+
+  #show(trouble: MailboxTrouble | undefined): void {
+    this.trouble = trouble;
+    if (trouble !== undefined) this.tasks.endTrouble.postpone(TROUBLE_SHOWN_MS);
+    this.#parts.room.changed();
+  }
+}

@@ -1,0 +1,125 @@
+// [BOX-12] Which records the other devices lack, as far as this one knows.
+
+import { toHex } from '@rockpool/protocol';
+import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
+import type { Room } from '../pool/room.ts';
+import { deviceOf } from '../records/logs/device-log.ts';
+import { invitedTo } from './key-rules.ts';
+import type { Statuses } from './statuses.ts';
+
+/** A device of this member (hex) lacks a log from this seq on. */
+export interface Need {
+  readonly user: string;
+  readonly from: number;
+}
+
+export class Needs {
+  readonly #room: Room;
+  readonly #statuses: Statuses;
+  /** By device (hex): when it was last connected to this one. It is infinite during a connection. */
+  readonly #metMs = new Map<string, number>();
+  /** By log: the seq of its first record that is younger than an item's life. */
+  readonly #recentFrom = new Map<string, number>();
+  /** By log: the seq from which this device is to upload it again, having dropped its items. */
+  readonly #refills = new Map<string, number>();
+
+  constructor(room: Room, statuses: Statuses) {
+    this.#room = room;
+    this.#statuses = statuses;
+  }
+
+  onConnected(device: string, isConnected: boolean): void {
+    this.#metMs.set(
+      device,
+      isConnected ? Number.POSITIVE_INFINITY : this.#room.host.session.nowMs(),
+    );
+  }
+
+  /** Whoever those items were for still needs the rest of them. */
+  refill(logKey: string, from: number): void {
+    this.#refills.set(logKey, Math.min(from, this.#refills.get(logKey) ?? from));
+  }
+
+  onRefilled(): void {
+    this.#refills.clear();
+  }
+
+  /** The other devices in use or awaited, each as [device, member] in hex. */
+  *devices(): Iterable<readonly [device: string, user: string]> {
+    const { members, host, deviceId } = this.#room;
+    const nowMs = host.session.nowMs();
+    for (const [user, { devices }] of members.all()) {
+      for (const id of devices.keys()) {
+        if (id !== deviceId && members.deviceInUse(id, nowMs) === id) yield [id, user];
+      }
+      for (const id of members.awaitedDevices({ devices }, nowMs))
+        if (id !== deviceId) yield [id, user];
+    }
+    const invited = invitedTo(this.#room)?.entry.user;
+    if (invited) for (const id of members.inviteeDevices(nowMs)) yield [id, toHex(invited[1])];
+  }
+
+  isAway(device: string): boolean {
+    const { path } = this.#room.host.mesh.path(this.#room.id, device);
+    return path === 'offline' || path === 'unreachable' || this.#room.away.has(device);
+  }
+
+  /** This device counts too. */
+  get isAnybodyAway(): boolean {
+    if (this.#room.isHidden) return true;
+    for (const [device] of this.devices()) if (this.isAway(device)) return true;
+    return false;
+  }
+
+  /** Whether this device has written the log, maybe with former keys. */
+  isOwn(logKey: string): boolean {
+    return this.#room.members.newestId(deviceOf(logKey)) === this.#room.deviceId;
+  }
+
+  /**
+   * A device with a status gets all that it lacks, from anybody. One without may be lost, or too old to use a mailbox, so it gets
+   * only recent records, from their authors.
+   */
+  async of(logKey: string): Promise<readonly Need[]> {
+    const { entries, members, authors, host, userId } = this.#room;
+    const isOwn = this.isOwn(logKey);
+    const refill = isOwn ? undefined : this.#refills.get(logKey);
+    const needs: Need[] = refill === undefined ? [] : [{ user: userId, from: refill }];
+    for (const [device, status] of this.#statuses.all) {
+      if (members.deviceInUse(device, host.session.nowMs()) !== device) continue;
+      // Others' records are left to their authors while the device is here and can ask for them.
+      if (!isOwn && !this.isAway(device)) continue;
+      const said = this.#statuses.lengthIn(device, status, logKey);
+      // A status that is newer than the last meeting may say less, as after the restore of a backup.
+      const wasMet = (this.#metMs.get(device) ?? 0) > status.ms;
+      const from = wasMet ? Math.max(said, entries.holders.lengthOn(device, logKey)) : said;
+      needs.push({ user: authors.userOf(device) ?? '', from });
+    }
+    if (!isOwn) return needs;
+    if (!this.#statuses.isSmallPool)
+      return [...needs, { user: userId, from: await this.#recent(logKey) }];
+    for (const [device, user] of this.devices()) {
+      if (this.#statuses.all.has(device) && this.#room.device(device)) continue;
+      const ids = this.#room.logs.idsOf(device);
+      const held = Math.max(...ids.map((id) => entries.holders.lengthOn(id, logKey)));
+      needs.push({ user, from: Math.max(held, await this.#recent(logKey)) });
+    }
+    return needs;
+  }
+
+  async #recent(logKey: string): Promise<number> {
+    const { logs, host } = this.#room;
+    const sinceMs = host.session.nowMs() - MAILBOX_ITEM_LIFE_MAX_MS;
+    const isOld = async (seq: number) =>
+      ((await logs.reader.readAt([[logKey, seq]]))[0]?.header.ms ?? sinceMs) < sinceMs;
+    let [low, high] = [this.#recentFrom.get(logKey) ?? 0, logs.confirmedLength(logKey)];
+    if (!(await isOld(low))) return low;
+    while (low < high) {
+      const middle = Math.floor((low + high) / 2);
+      if (await isOld(middle)) low = middle + 1;
+      else high = middle;
+    }
+    this.#recentFrom.set(logKey, low);
+    return low;
+  }
+}

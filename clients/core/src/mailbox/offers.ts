@@ -1,0 +1,110 @@
+// [BOX-16] The files of a pool's entries as the mailbox needs them: their tags, their ciphers, and the form of a block.
+
+import { BLOCK_BYTES, type Bytes, toHex } from '@rockpool/protocol';
+import type { Clock } from '../base/ports.ts';
+import type { SharedFile } from '../blocks/files/shared-file.ts';
+import type { UnshownEntry } from '../pool/entries/pool-files.ts';
+import type { Room } from '../pool/room.ts';
+import { recordPlace } from '../records/logs/entry-id.ts';
+import type { FileEntry } from '../view/entries.ts';
+import type { Cipher, Place } from './cipher.ts';
+import type { OpenKey } from './keys.ts';
+import { QUICK_REQUEST_MS } from './limits.ts';
+import { tagOf } from './statuses.ts';
+
+export interface OfferedFile {
+  readonly entry: FileEntry | (UnshownEntry & { readonly whisperTo?: undefined });
+  readonly file: SharedFile;
+  readonly tag: Bytes;
+  readonly tagHex: string;
+  /** Set if the file is whispered. */
+  readonly whisperKey: Bytes | undefined;
+}
+
+const HASH_BYTES = 32;
+
+export class Offers {
+  readonly #room: Room;
+  readonly #isForBackup: boolean;
+  /** By entry. */
+  readonly #tags = new Map<string, Pick<OfferedFile, 'tag' | 'tagHex'>>();
+
+  /** Files without an entry are only on their way, so a backup has none. */
+  constructor(room: Room, { isForBackup = false } = {}) {
+    this.#room = room;
+    this.#isForBackup = isForBackup;
+  }
+
+  /** Oldest first, and those without an entry last. */
+  all(): readonly OfferedFile[] {
+    const { entries, files, host, privateMessages } = this.#room;
+    const unshown = this.#isForBackup ? [] : files.unshown();
+    const all: OfferedFile['entry'][] = [...entries.fileEntries(), ...unshown];
+    if (this.#tags.size > 2 * all.length) this.#tags.clear();
+    return all.flatMap((entry) => {
+      const file = host.swarm.file(files.ofEntry(entry.id)?.id ?? '');
+      const whisperKey = entry.whisperTo && privateMessages?.keyOf(recordPlace(entry.id));
+      if (file === undefined || (entry.whisperTo && whisperKey === undefined)) return [];
+      return [{ entry, file, whisperKey, ...this.#tagOf(entry.id, whisperKey) }];
+    });
+  }
+
+  #tagOf(entryId: string, whisperKey: Bytes | undefined): Pick<OfferedFile, 'tag' | 'tagHex'> {
+    const known = this.#tags.get(entryId);
+    if (known !== undefined) return known;
+    const tag = tagOf(entryId, whisperKey);
+    this.#tags.set(entryId, { tag, tagHex: toHex(tag) });
+    return { tag, tagHex: toHex(tag) };
+  }
+}
+
+export function cipherFor({ whisperKey }: OfferedFile, { cipher }: OpenKey): Cipher {
+  return whisperKey === undefined ? cipher : cipher.withWhisper(whisperKey);
+}
+
+/** An item has the number of hashes in the proof, those hashes, and the block. */
+export function sealBlock(
+  cipher: Cipher,
+  place: Place,
+  data: Bytes,
+  proof: readonly Bytes[],
+): Promise<Bytes> {
+  return cipher.seal(
+    place,
+    [Uint8Array.of(proof.length), ...proof, data],
+    data.length < BLOCK_BYTES,
+  );
+}
+
+export async function openBlock(cipher: Cipher, place: Place, sealed: Bytes) {
+  const plain = await cipher.open(place, sealed);
+  const hashes = plain?.[0] ?? 0;
+  if (plain === undefined || plain.length <= 1 + hashes * HASH_BYTES) return undefined;
+  const hashAt = (at: number) => plain.slice(1 + at * HASH_BYTES, 1 + (at + 1) * HASH_BYTES);
+  return {
+    proof: Array.from({ length: hashes }, (_, at) => hashAt(at)),
+    data: plain.subarray(1 + hashes * HASH_BYTES),
+  };
+}
+
+/** The number of blocks in a request. It follows the speed of the line, so that a slow one shows progress and loses little. */
+export class Pace {
+  blocks = 1;
+  readonly #clock: Clock;
+  readonly #blocksMax: number;
+
+  constructor(clock: Clock, blocksMax: number) {
+    this.#clock = clock;
+    this.#blocksMax = blocksMax;
+  }
+
+  async time<T>(request: () => Promise<T>): Promise<T> {
+    const [startMs, before] = [this.#clock.nowMs(), this.blocks];
+    // It stays at 1 if the request fails.
+    this.blocks = 1;
+    const answer = await request();
+    const isQuick = this.#clock.nowMs() - startMs < QUICK_REQUEST_MS;
+    this.blocks = isQuick ? Math.min(2 * before, this.#blocksMax) : Math.ceil(before / 2);
+    return answer;
+  }
+}

@@ -1,0 +1,118 @@
+// What this person has left in the box. It is stored, so that the marks of messages are true before the mailbox is reached again.
+
+import { array, encodeCbor, map, oneOf, text, toHex, tuple, uint } from '@rockpool/protocol';
+import { MAILBOX_ITEM_LIFE_MAX_MS, MAILBOX_RANGES_MAX } from '@rockpool/protocol/limits';
+import { mergeRanges } from '@rockpool/protocol/mailbox';
+import { reuseIfEqual } from '../base/reuse-if-equal.ts';
+import type { Room } from '../pool/room.ts';
+import { deviceOf, type HeldRecord } from '../records/logs/device-log.ts';
+import type { PoolMailbox } from '../view/mailbox.ts';
+import { decoded } from './forms.ts';
+import { ITEM_LIFE_SHARE_MIN } from './limits.ts';
+import type { StreamIndex } from './stream-index.ts';
+import { lifeOf } from './upload-records.ts';
+
+const NAMES_STORED_MAX = 512;
+const name = text(128);
+const rowShape = map({
+  v: oneOf(1),
+  ms: uint(),
+  logs: array(tuple(name, array(tuple(uint(), uint()), MAILBOX_RANGES_MAX)), NAMES_STORED_MAX),
+  files: array(name, NAMES_STORED_MAX),
+  evicted: array(name, NAMES_STORED_MAX),
+});
+
+export class OwnItems {
+  logs: PoolMailbox['left'] = {};
+  files: PoolMailbox['files'] = {};
+  /** The entries whose files were left, and had to make room for others. */
+  readonly evicted = new Set<string>();
+  readonly #room: Room;
+  readonly #rowKey: string;
+  /** What was left before the box last changed. */
+  #before: PoolMailbox['left'] = {};
+  #isCurrent = false;
+
+  constructor(room: Room) {
+    this.#room = room;
+    this.#rowKey = `mailboxLeft/${room.id}`;
+  }
+
+  async load(): Promise<void> {
+    const { platform } = this.#room.host;
+    const row = decoded(await platform.store.get(this.#rowKey), rowShape);
+    if (
+      row === undefined ||
+      this.#isCurrent ||
+      platform.clock.nowMs() > row.ms + MAILBOX_ITEM_LIFE_MAX_MS
+    )
+      return;
+    this.logs = Object.fromEntries(row.logs);
+    this.files = Object.fromEntries(row.files.map((id) => [id, { state: 'left' } as const]));
+    for (const id of row.evicted) this.evicted.add(id);
+    this.#before = this.logs;
+    this.#room.changed();
+  }
+
+  /** Takes over what the box lists. */
+  updateLogs(index: StreamIndex): void {
+    const { authors, userId } = this.#room;
+    const own = index.logKeys().filter((logKey) => authors.userOf(deviceOf(logKey)) === userId);
+    const logs = own.sort().flatMap((logKey) => {
+      const whole = index
+        .ofLog(logKey)
+        .filter((it) => it.layer === 'whole' && toHex(it.stream.account) === userId);
+      const ranges = mergeRanges(whole.flatMap(({ stream }) => stream.ranges)).slice(
+        -MAILBOX_RANGES_MAX,
+      );
+      return ranges.length === 0 ? [] : [[logKey, ranges] as const];
+    });
+    for (const [logKey, ranges] of logs) {
+      this.#before = {
+        ...this.#before,
+        [logKey]: mergeRanges([...(this.#before[logKey] ?? []), ...ranges]),
+      };
+    }
+    this.#use(Object.fromEntries(logs), this.files);
+  }
+
+  updateFiles(files: PoolMailbox['files']): void {
+    this.#use(this.logs, files);
+  }
+
+  /** Whether this record was left before, and is too young for its item to have ended. */
+  shouldBeThere({ logKey, header: { seq, ms }, wire }: HeldRecord): boolean {
+    const wasLeft = this.#before[logKey]?.some(([from, to]) => from <= seq && seq < to) === true;
+    const ageMs = this.#room.host.session.nowMs() - ms;
+    const lifeMs = lifeOf(this.#room, this.#room.host.session.nowMs());
+    return wasLeft && wire.body !== undefined && ageMs < ITEM_LIFE_SHARE_MIN * lifeMs;
+  }
+
+  /** What goes now is not lost: it was dropped, or the switch was turned off. */
+  forgetEarlier(): void {
+    this.#before = {};
+  }
+
+  #use(logs: PoolMailbox['left'], files: PoolMailbox['files']): void {
+    const [logsBefore, filesBefore] = [this.logs, this.files];
+    this.#isCurrent = true;
+    this.logs = reuseIfEqual(logsBefore, logs);
+    this.files = reuseIfEqual(filesBefore, files);
+    if (this.logs === logsBefore && this.files === filesBefore) return;
+    const { writer, platform } = this.#room.host;
+    const row = {
+      v: 1,
+      ms: Math.floor(platform.clock.nowMs()),
+      logs: Object.entries(logs).slice(-NAMES_STORED_MAX),
+      files: Object.keys(files)
+        .filter((id) => files[id]?.state === 'left')
+        .slice(-NAMES_STORED_MAX),
+      evicted: [...this.evicted].slice(-NAMES_STORED_MAX),
+    };
+    writer.putUnawaited(
+      this.#rowKey,
+      row.logs.length + row.files.length > 0 ? encodeCbor(row) : undefined,
+    );
+    this.#room.changed();
+  }
+}

@@ -1,0 +1,79 @@
+// The mailbox and the backup of one open pool, as the engine and the features see them.
+
+import { logOf } from '../base/log.ts';
+import type { PoolRoom } from '../pool/pool-room.ts';
+import type { Room } from '../pool/room.ts';
+import type { Summary } from '../pool/sleep/summary.ts';
+import { deviceOf } from '../records/logs/device-log.ts';
+import { BackupInPool } from './backup/in-pool.ts';
+import { CATCH_UP_MS } from './limits.ts';
+import { MailboxInPool } from './mail/in-pool.ts';
+import type { SleepingBoxes } from './mail/sleeping-boxes.ts';
+import type { MailboxService } from './service.ts';
+
+const all = new WeakMap<Room, { readonly mail: MailboxInPool; readonly backup: BackupInPool }>();
+
+/** Must be called before the room gets the parts of features. */
+export function addBoxes(
+  room: PoolRoom,
+  { mailbox: service, sleepingBoxes }: { mailbox: MailboxService; sleepingBoxes: SleepingBoxes },
+  memos: Summary['memos'] | undefined,
+): void {
+  const mail = new MailboxInPool(service, sleepingBoxes, room, memos?.mailbox);
+  const backup = new BackupInPool(service, room, memos?.backup);
+  all.set(room, { mail, backup });
+  room.addPart('box of mail', mail);
+  room.addPart('box of the backup', backup);
+  // A passive room reads no box. Whether a room is passive is decided only when the engine lists it.
+  room.keeping.hasUnreadBox = () =>
+    room.isMember && !(room.isPassive && room.host.rooms.has(room.id)) && hasUnreadBox(room);
+}
+
+export function boxesOf(room: Room) {
+  const boxes = all.get(room);
+  if (boxes === undefined) throw new Error('this room has no boxes');
+  return boxes;
+}
+
+/** Whether records may wait on the servers that this device has yet to read. */
+export function hasUnreadBox(room: Room): boolean {
+  const { mail, backup } = boxesOf(room);
+  return mail.isBehind() || backup.lacksOlder;
+}
+
+/** Fetches them, and sends a changed switch of the backup. */
+export function readBoxes(room: Room): Promise<unknown> {
+  const { mail, backup } = boxesOf(room);
+  return Promise.all([mail.catchUp(), backup.catchUp()]);
+}
+
+/**
+ * [BOX-18] Whoever ends a log first fetches what its author has left. Otherwise those records would count for nobody. A removal
+ * protects people, so this never takes long, and never fails.
+ */
+export function catchUp(room: Room): Promise<unknown> {
+  const { platform } = room.host;
+  const fetched = readBoxes(room).catch(
+    logOf(platform, 'pool').warning('Waiting records were not fetched before a removal.'),
+  );
+  return new Promise((resolve) => {
+    // The scope's timer would never end the wait if the room closed.
+    const cancel = platform.clock.after(CATCH_UP_MS, () => resolve(undefined));
+    void fetched.finally(cancel).then(resolve);
+  });
+}
+
+/** [POOL-15] Whether others may have records of a device (hex) that are not here: some are known, or somebody was not heard. */
+export function mayLackRecords(room: PoolRoom, device: string): boolean {
+  const { logs, entries, peers, members, host } = room;
+  const { mail, backup } = boxesOf(room);
+  const isShort = entries.holders
+    .lengthsElsewhere(device)
+    .some(([key, length]) => length > (logs.log(key)?.length ?? 0));
+  const hasGap = logs.logsWithLoose().some((key) => deviceOf(key) === device);
+  const [inMail, inBackup] = [mail.hasMoreOf(device), backup.hasMoreOf(device)];
+  if (isShort || hasGap || inMail || inBackup) return true;
+  const isAlone = members.devicesInUse(host.session.nowMs()) <= 1;
+  const hasHeardAll = peers.met.size > 0 && room.view().unheard === undefined;
+  return !(isAlone || hasHeardAll || inMail === false);
+}

@@ -1,0 +1,158 @@
+// [BOX-20] The box as a witness: it may have records that lie beyond the end of a removed author's log.
+
+import {
+  array,
+  bytes,
+  encodeCbor,
+  isOfSecondLog,
+  map,
+  oneOf,
+  toHex,
+  type WireRecord,
+} from '@rockpool/protocol';
+import { MAILBOX_ITEM_LIFE_MAX_MS, MAILBOX_STREAMS_MAX } from '@rockpool/protocol/limits';
+import { UNCONFIRMED_RECORDS_MAX } from '../pool/removal/limits.ts';
+import { takeWitnessedRules } from '../pool/removal/witnessed-rules.ts';
+import type { Room } from '../pool/room.ts';
+import { deviceOf, type LogLength } from '../records/logs/device-log.ts';
+import { type Box, endOf, type Stream } from './box.ts';
+import type { RecordFetcher } from './fetch-records.ts';
+import { decoded, TAG_BYTES } from './forms.ts';
+import { tagOf } from './statuses.ts';
+import type { Source, StreamIndex } from './stream-index.ts';
+
+const rowShape = map({ v: oneOf(1), streams: array(bytes(TAG_BYTES), MAILBOX_STREAMS_MAX) });
+
+export class Removals {
+  readonly #room: Room;
+  readonly #box: Box;
+  readonly #index: StreamIndex;
+  readonly #fetcher: RecordFetcher;
+  /** The ends and the streams that the last review has seen. */
+  #reviewed = '';
+  /** By log: up to where it was searched for rules. */
+  readonly #searched = new Map<string, number>();
+
+  constructor(room: Room, box: Box, index: StreamIndex, fetcher: RecordFetcher) {
+    this.#room = room;
+    this.#box = box;
+    this.#index = index;
+    this.#fetcher = fetcher;
+  }
+
+  /** Stores what the box lists before a member (hex) is removed. This device may lack the key that tells whose records they are. */
+  saveListing(user: string): void {
+    const streams = this.#box.ofKind('records').slice(0, MAILBOX_STREAMS_MAX).map(stateOf);
+    if (streams.length === 0) return;
+    this.#room.host.writer.putUnawaited(this.#rowKey(user), encodeCbor({ v: 1, streams }));
+  }
+
+  /** Deletes the listings whose items have all expired. */
+  async forgetOldListings(): Promise<void> {
+    const { host, ref, members } = this.#room;
+    const prefix = this.#rowKey('');
+    for (const [key] of await host.platform.store.list(prefix)) {
+      const user = key.slice(prefix.length);
+      const ended = members.state.former?.findLast((it) => toHex(it.user[1]) === user);
+      const endedMs = ended && host.chains.pool(ref)?.links[ended.endedSeq]?.time;
+      const isOld = host.session.nowMs() > (endedMs ?? Infinity) + MAILBOX_ITEM_LIFE_MAX_MS;
+      // A member's listing may belong to a removal that is under way.
+      if (isOld && !members.all().has(user)) host.writer.putUnawaited(key, undefined);
+    }
+  }
+
+  #rowKey(user: string): string {
+    return `mailboxListed/${this.#room.id}/${user}`;
+  }
+
+  /** Keeps what was listed before the removal, and has the person asked about the rest. */
+  async review(): Promise<void> {
+    const { review } = this.#room;
+    for (const logKey of this.#index.logKeys()) await this.#takeRules(logKey);
+    const endOfLog = (logKey: string) => review.openEndOf(logKey)?.count ?? Infinity;
+    const all = (logKey: string) => this.#index.ofLog(logKey);
+    const logKeys = this.#index.logKeys().filter((key) => lengthIn(all(key)) > endOfLog(key));
+    const state = logKeys
+      .flatMap((key) => [endOfLog(key), ...all(key).map(({ stream }) => toHex(stateOf(stream)))])
+      .join();
+    if (state === this.#reviewed) return;
+    const listed = new Map<string, readonly Source[]>();
+    for (const logKey of logKeys) listed.set(logKey, await this.#listedBefore(logKey));
+    await this.#keepListed(listed);
+    const read = (logKey: string, from: number) => this.#read(logKey, all(logKey), from);
+    const claims = logKeys.map((key): LogLength => [key, lengthIn(all(key))]);
+    await review.readFrom({ user: undefined, read }, claims);
+    this.#reviewed = state;
+  }
+
+  /** The box lists only what somebody lacked, so the records before the listed ones may have come later. */
+  #keepListed(listed: ReadonlyMap<string, readonly Source[]>): Promise<void> {
+    const proofs = new WeakSet<WireRecord>();
+    const read = async (logKey: string, from: number) => {
+      const sources = listed.get(logKey) ?? [];
+      const page = await this.#read(logKey, sources, from);
+      for (const wire of page) proofs.add(wire);
+      if (page.length > 0) return page;
+      const next = Math.min(...startsIn(sources).filter((start) => start > from));
+      return (await this.#read(logKey, this.#index.ofLog(logKey), from)).slice(0, next - from);
+    };
+    const claims = [...listed].map(([key, sources]): LogLength => [key, lengthIn(sources)]);
+    return this.#room.review.keepProven({ user: undefined, read }, claims, (it) => proofs.has(it));
+  }
+
+  /** [REC-18] */
+  async #takeRules(logKey: string): Promise<void> {
+    const { logs } = this.#room;
+    const end = logs.ends.removalEndOf(logKey)?.count;
+    if (end === undefined || logs.ends.isDisowned(logKey)) return;
+    const sources = this.#index.ofLog(logKey);
+    const upTo = Math.min(lengthIn(sources), end + UNCONFIRMED_RECORDS_MAX);
+    for (let at = Math.max(end, this.#searched.get(logKey) ?? 0); at < upTo; ) {
+      const page = await this.#read(logKey, sources, at);
+      if (page[0] === undefined) return;
+      await takeWitnessedRules(logs, page);
+      at = isOfSecondLog(page[0].record) ? at + page.length : Infinity;
+      this.#searched.set(logKey, at);
+    }
+  }
+
+  /** The streams of a log that have not changed since this device removed its author. */
+  async #listedBefore(logKey: string): Promise<readonly Source[]> {
+    const { host, authors } = this.#room;
+    const row = await host.platform.store.get(this.#rowKey(authors.userOf(deviceOf(logKey)) ?? ''));
+    const listed = new Set(decoded(row, rowShape)?.streams.map(toHex));
+    return this.#index.ofLog(logKey).filter(({ stream }) => listed.has(toHex(stateOf(stream))));
+  }
+
+  /** The layer `headers` only fills the gaps, because the person must see what they keep. */
+  async #read(logKey: string, sources: readonly Source[], from: number) {
+    const whole = sources.filter(({ layer }) => layer === 'whole');
+    const starts = startsIn(whole);
+    for (const source of new Set([...whole, ...sources])) {
+      const range = source.stream.ranges.find(([start, end]) => start <= from && from < end);
+      if (range === undefined) continue;
+      const to = Math.min(range[1], ...starts.filter((start) => start > from));
+      const bySeq = await this.#fetcher.read({ ...source, logKey, range: [from, to] });
+      const page: WireRecord[] = [];
+      for (let next = bySeq.get(from); next && from + page.length < to; ) {
+        page.push(next);
+        next = bySeq.get(from + page.length);
+      }
+      if (page.length > 0) return page;
+    }
+    return [];
+  }
+}
+
+function startsIn(sources: readonly Source[]): readonly number[] {
+  return sources.flatMap(({ stream }) => stream.ranges.map(([start]) => start));
+}
+
+function lengthIn(sources: readonly Source[]): number {
+  return Math.max(0, ...sources.map(({ stream }) => endOf(stream)));
+}
+
+/** It changes with each item that is put or replaced. */
+function stateOf({ id, version, ranges }: Stream) {
+  return tagOf(`${id}/${version}/${ranges.join()}`);
+}

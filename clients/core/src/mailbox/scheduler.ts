@@ -1,0 +1,59 @@
+// Decides when mail, backups, welcomes and a person's saved things go to their boxes. It tells all of them of the same events,
+// hurries them when the page is hidden, and orders the pools of an empty device: their newest messages come before the history
+// of any, and before the device's own bookkeeping.
+
+import type { Scope } from '../base/scope.ts';
+import type { Room } from '../pool/room.ts';
+import { MANY_ROOMS, TURN_CHECK_MS, TURN_WAIT_MAX_MS } from './limits.ts';
+import type { Task } from './task.ts';
+
+export interface Visitor {
+  /** A hidden page may be stopped within a second, so these then do not wait for their timers. */
+  readonly urgent: readonly Task[];
+  /** The mailbox has come or gone, answers again, or may now be written to. */
+  onServiceChanged(): void;
+  /** A node has accepted this device, which may have been away. */
+  onOnline?(): void;
+  onFileChanged?(fileId: string): void;
+  /** Whether it expects mail, and has not fetched it yet. */
+  isBehind?(): boolean;
+}
+
+export class Scheduler {
+  readonly visitors = new Set<Visitor>();
+  /** The rooms that are reading their backup, and do not have its newest records yet. */
+  readonly lackingNewest = new WeakSet<Room>();
+  readonly #rooms: ReadonlyMap<string, Room>;
+
+  constructor(rooms: ReadonlyMap<string, Room>) {
+    this.#rooms = rooms;
+  }
+
+  join(scope: Scope, visitor: Visitor): void {
+    this.visitors.add(visitor);
+    scope.own({ stop: () => this.visitors.delete(visitor) });
+  }
+
+  hurry(visitors: Iterable<Visitor> = this.visitors): void {
+    for (const { urgent } of visitors) for (const task of urgent) task.hurry();
+  }
+
+  /** Resolves once all pools have read their mailbox, which has the newest messages and little else. */
+  afterMail(room: Room, isUrgent = () => false): Promise<void> {
+    return this.#wait(room, () => !isUrgent() && [...this.visitors].some((it) => it.isBehind?.()));
+  }
+
+  afterNewestOfOthers(room: Room): Promise<void> {
+    this.lackingNewest.delete(room);
+    return this.#wait(room, () =>
+      [...this.#rooms.values()].some((it) => this.lackingNewest.has(it)),
+    );
+  }
+
+  async #wait({ host, scope, personKeys }: Room, isHeld: () => boolean): Promise<void> {
+    const { clock } = host.platform;
+    const untilMs = personKeys.signedInMs + TURN_WAIT_MAX_MS;
+    while (clock.nowMs() < untilMs && !scope.isClosed && this.#rooms.size >= MANY_ROOMS && isHeld())
+      await new Promise<void>((resolve) => clock.after(TURN_CHECK_MS, resolve));
+  }
+}

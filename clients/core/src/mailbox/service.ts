@@ -1,0 +1,489 @@
+// The servers' mailbox as this device reaches it: whether there is one, the tickets, and one request that waits for news in all
+// pools.
+
+import {
+  type Bytes,
+  decodeKnownFields,
+  encodeCbor,
+  equalBytes,
+  type Ref,
+  type Shape,
+  toBase64url,
+  toHex,
+} from '@rockpool/protocol';
+import {
+  MAILBOX_ANSWER_BYTES_MAX,
+  MAILBOX_TICKETS_MAX,
+  MAILBOX_WAIT_MAX_MS,
+  WATCHED_POOLS_MAX,
+} from '@rockpool/protocol/limits';
+import {
+  BACKUP_PATH,
+  BACKUP_REQUESTS,
+  type BackupAnswer,
+  type BackupRequest,
+  type BackupRequestName,
+  MAILBOX_PATH,
+  MAILBOX_REQUESTS,
+  type MailboxAnswer,
+  type MailboxRequest,
+  type MailboxRequestName,
+  mailboxInfoShape,
+} from '@rockpool/protocol/mailbox';
+import type { HttpExchange, HttpRequest } from '../base/ports.ts';
+import { reuseIfSameFields } from '../base/reuse-if-equal.ts';
+import type { Scope } from '../base/scope.ts';
+import type { AccountContext } from '../identity/context.ts';
+import { isTemporaryDevice } from '../identity/temporary-device.ts';
+import type { Room } from '../pool/room.ts';
+import type { MailboxOffer } from '../view/mailbox.ts';
+import { BoxList, NO_CURSOR } from './box-list.ts';
+import {
+  ANSWER_CONTAINERS_MAX,
+  INFO_RENEWAL_MS,
+  REQUEST_TIMEOUT_MS,
+  TICKET_RENEWAL_MS,
+  TRANSFER_TIMEOUT_MS,
+  UPLOAD_BYTES_PER_MS_MIN,
+  WAIT_PAUSE_MS,
+} from './limits.ts';
+import { Scheduler } from './scheduler.ts';
+import { NotNow, Task } from './task.ts';
+import { type PoolCounts, UploadCounts } from './upload-counts.ts';
+
+interface Host extends Pick<AccountContext, 'platform' | 'session' | 'account' | 'chains'> {
+  readonly rooms: ReadonlyMap<string, Room>;
+  readonly sleep: { outdate(pool: string): void };
+  connectedPool(pool: Ref): object | undefined;
+  changed(): void;
+}
+
+/** A pool as the service sees it. */
+export interface Watched {
+  readonly ref: Ref;
+  readonly isMember: boolean;
+  /** The pool needs a look, whatever `wait` would say. */
+  readonly needsLook: boolean;
+  readonly cursor: Bytes | undefined;
+  look(): Promise<void>;
+}
+
+interface Ticketed {
+  readonly pool: Watched;
+  readonly id: string;
+  readonly ticket: Bytes;
+}
+
+/** With up to this many pools, a ticket for each spares a round trip before a look. */
+const FEW_POOLS_MAX = 16;
+/** A new device gets its pools one after another, and must not ask for a list each time. */
+const LIST_PAUSE_MS = 2_000;
+/** A look may open its pool. */
+const LOOKS_AT_ONCE = 16;
+
+const TIMEOUTS_MS: Partial<Record<MailboxRequestName | BackupRequestName, number>> = {
+  read: TRANSFER_TIMEOUT_MS,
+  wait: MAILBOX_WAIT_MAX_MS + REQUEST_TIMEOUT_MS,
+};
+const REFUSALS: Readonly<Record<number, NotNow['reason']>> = {
+  409: 'off',
+  429: 'later',
+  507: 'full',
+};
+
+export class MailboxService {
+  /** `none`: these servers have no mailbox. Undefined until they have said. */
+  offer: MailboxOffer | 'none' | undefined;
+  /** [BOX-7] The chains have been read since this device last connected to a node. */
+  hasReadChains = false;
+  readonly engine: Host;
+  readonly scheduler: Scheduler;
+  readonly #scope: Scope;
+  readonly #pools = new Set<Watched>();
+  readonly #counts = new Map<string, PoolCounts>();
+  readonly #watching: Task;
+  readonly #exchanges = new Set<HttpExchange>();
+  /** By pool (hex). A pool in which the node sees no membership has a ticket without bytes. */
+  #tickets = new Map<string, { readonly sinceMs: number; readonly bytes: Promise<Bytes> }>();
+  #infoMs = Number.NEGATIVE_INFINITY;
+  #waiting: HttpExchange | undefined;
+  /** By pool (hex), the cursors with which this round waits. Undefined if another round must begin. */
+  #waitedFor: Map<string, Bytes> | undefined;
+  #list: BoxList | undefined;
+  /** The mailbox is a released one. */
+  #lacksLists = false;
+  #unanswered = 0;
+  #hasReadPools = false;
+
+  constructor(engine: Host, scope: Scope) {
+    this.scheduler = new Scheduler(engine.rooms);
+    this.engine = engine;
+    this.#scope = scope;
+    this.#watching = new Task(scope, () => this.#watch());
+    scope.own(this);
+  }
+
+  /** Whether records and files may be fetched. The requests may still fail. */
+  get isUsable(): boolean {
+    return typeof this.offer === 'object' && this.#hasReadPools && this.engine.session.online;
+  }
+
+  /** False if this device will never use one. */
+  get mayExist(): boolean {
+    const engine = this.engine;
+    return this.offer !== 'none' && !!engine.platform.http && !isTemporaryDevice(engine);
+  }
+
+  get isDown(): boolean {
+    return this.offer === 'none' || this.offer?.isDown === true;
+  }
+
+  get hasBackup(): boolean {
+    return typeof this.offer === 'object' && this.offer.hasBackup === true;
+  }
+
+  /** By the name of a box. They outlast its room, because each lost item wakes the pool. */
+  countsOf(box: string): PoolCounts {
+    const create = () => new UploadCounts(this.engine.platform.clock);
+    const counts = this.#counts.get(box) ?? { records: create(), files: create() };
+    this.#counts.set(box, counts);
+    return counts;
+  }
+
+  add(pool: Watched): void {
+    this.#pools.add(pool);
+    const waited = this.#waitedFor?.get(toHex(pool.ref[1]));
+    const isCovered = waited && !pool.needsLook && equalBytes(waited, pool.cursor ?? NO_CURSOR);
+    if (!isCovered) this.watchAgain();
+  }
+
+  remove(pool: Watched): void {
+    this.#pools.delete(pool);
+  }
+
+  onOnline(): void {
+    // The machine that has taken these requests may have died with the node.
+    this.stop();
+    for (const it of this.scheduler.visitors) it.onOnline?.();
+    this.hasReadChains = false;
+    this.#hasReadPools = false;
+    this.#infoMs = Number.NEGATIVE_INFINITY;
+    this.#dropTickets();
+    this.#lacksLists = false;
+    this.#unanswered = 0;
+    this.watchAgain();
+  }
+
+  /** Only now does this device know who was removed while it was away. */
+  onPoolsRead(): void {
+    this.#hasReadPools = true;
+    this.#tellChange();
+  }
+
+  onMembersRead(): void {
+    this.hasReadChains = true;
+    this.#tellChange();
+  }
+
+  #tellChange(): void {
+    for (const it of this.scheduler.visitors) it.onServiceChanged();
+  }
+
+  /** To be called when a pool needs a look. */
+  watchAgain(): void {
+    this.#waitedFor = undefined;
+    this.#cancel(this.#waiting);
+    void this.#watching.run();
+  }
+
+  /** To be called when the person's role has changed, which the ticket names. */
+  renewTicket(pool: Ref): void {
+    const id = toHex(pool[1]);
+    this.#tickets.delete(id);
+    if (!this.#list?.ids.includes(id)) this.#list?.asked.delete(id);
+    if (!this.#waitedFor?.has(id)) this.watchAgain();
+  }
+
+  stop(): void {
+    for (const exchange of this.#exchanges) this.#cancel(exchange);
+  }
+
+  /** Throws `NotNow` unless the mailbox has done it. */
+  async ask<Name extends Exclude<MailboxRequestName, 'wait'>>(
+    pool: Ref,
+    name: Name,
+    request: MailboxRequest<Name>,
+  ): Promise<MailboxAnswer<Name>> {
+    const [ticket] = await this.#ticketsFor([pool]);
+    if (!ticket?.length) throw new NotNow('later');
+    const answer = await this.#post(name, request, ticket);
+    if (answer === undefined) throw new NotNow('later');
+    return answer;
+  }
+
+  /** Like `ask`, for the pool's backup. That may fail alone, so a failure says nothing about the mailbox. */
+  async askBackup<Name extends BackupRequestName>(
+    pool: Ref,
+    name: Name,
+    request: BackupRequest<Name>,
+  ): Promise<BackupAnswer<Name>> {
+    // All open pools look at their backups at once, and each would ask for its ticket alone.
+    const open = this.#tickets.has(toHex(pool[1])) ? [] : [...this.engine.rooms.values()];
+    const others = open.filter((it) => it.isMember && !it.isPassive && it.id !== toHex(pool[1]));
+    const [ticket] = await this.#ticketsFor([pool, ...others.map(({ ref }) => ref)]);
+    if (!ticket?.length) throw new NotNow('later');
+    const shape = BACKUP_REQUESTS[name].answer as Shape<BackupAnswer<Name>>;
+    const answer = await this.#exchange([BACKUP_PATH, name], request as object, ticket, shape);
+    if (answer?.value !== undefined) return answer.value;
+    if (answer?.status === 401 || answer?.status === 403) this.#dropTickets();
+    if (answer?.status === 404) this.#infoMs = Number.NEGATIVE_INFINITY;
+    throw new NotNow(answer ? (REFUSALS[answer.status ?? 0] ?? 'down') : 'later');
+  }
+
+  /** Resolves once it is known whether these servers have a mailbox. */
+  async readInfo(): Promise<void> {
+    const { platform } = this.engine;
+    const isFresh = platform.clock.nowMs() < this.#infoMs + INFO_RENEWAL_MS;
+    if (isFresh || platform.http === undefined || isTemporaryDevice(this.engine)) return;
+    const answer = await this.#send({ path: MAILBOX_PATH, timeoutMs: REQUEST_TIMEOUT_MS }).answer;
+    if (answer === undefined || answer.status === 429 || answer.status >= 500) {
+      // A proxy answers with such a status for a mailbox that is set up and does not run.
+      if (answer !== undefined) this.offer ??= { fileBytesMax: 0, usedPercent: 0 };
+      throw this.#failed(answer?.status);
+    }
+    // Servers without a mailbox answer with no content, and released ones with their page or with 404.
+    const info = decodeKnownFields(answer.body, mailboxInfoShape, MAILBOX_ANSWER_BYTES_MAX);
+    this.#infoMs = platform.clock.nowMs();
+    if (!info.ok) this.#setOffer('none');
+    else
+      this.#setOffer({
+        fileBytesMax: info.value.fileBytesMax,
+        usedPercent: info.value.usedPercent,
+        ...(info.value.backup && { hasBackup: true }),
+      });
+  }
+
+  /** One round: looks at the pools that need it, or else waits for news. */
+  async #watch(): Promise<void> {
+    const { session, platform } = this.engine;
+    if (!session.online) return;
+    await this.readInfo();
+    // Tickets and looks need not wait for the chains. Only taking in what is listed does.
+    if (typeof this.offer !== 'object') return this.#watching.runAfter(INFO_RENEWAL_MS);
+    const startMs = platform.clock.nowMs();
+    this.#waitedFor = new Map();
+    const all = this.#members();
+    const hasList =
+      all.size > FEW_POOLS_MAX && !this.#lacksLists && (session.hello?.level ?? 1) >= 3;
+    // "My devices" is about to look at its backup, and its ticket comes with the same request.
+    const isOwn = ({ ref }: Watched) =>
+      this.hasBackup && this.engine.rooms.get(toHex(ref[1]))?.isOwn;
+    const boxes = await this.#withTickets(
+      [...all.values()].filter((it) => !hasList || it.needsLook || isOwn(it)),
+    );
+    const due = boxes.filter(({ pool }) => pool.needsLook).map(({ id }) => id);
+    if (due.length > 0) await this.#lookAt(due);
+    else await this.#lookAt(await (hasList ? this.#waitForList(all) : this.#waitForEach(boxes)));
+    const pauseMs = hasList || boxes.length > 0 ? WAIT_PAUSE_MS : TICKET_RENEWAL_MS;
+    this.#watching.runAfter(Math.max(0, startMs + pauseMs - platform.clock.nowMs()));
+  }
+
+  /** By pool (hex). Of two for the same pool, the one that was added last counts. */
+  #members(): Map<string, Watched> {
+    const members = [...this.#pools].filter(({ isMember }) => isMember);
+    const byId = new Map(members.map((pool) => [toHex(pool.ref[1]), pool]));
+    return new Map([...byId].slice(0, WATCHED_POOLS_MAX));
+  }
+
+  /** A pool whose look fails does not hold up the others. */
+  async #lookAt(ids: readonly string[]): Promise<void> {
+    const looks: Promise<void>[] = [];
+    for (const group of groupsOf(ids, LOOKS_AT_ONCE)) {
+      const poolsIn = (all: Map<string, Watched>) => group.flatMap((id) => all.get(id) ?? []);
+      // One request gets the tickets for all. A pool may be opened or closed meanwhile.
+      await this.#withTickets(poolsIn(this.#members()));
+      if (this.#scope.isClosed) break;
+      looks.push(...poolsIn(this.#members()).map((pool) => pool.look()));
+      await Promise.allSettled(looks);
+    }
+    await Promise.all(looks);
+  }
+
+  /** Resolves to the pools (hex) with news. */
+  async #waitForList(all: Map<string, Watched>): Promise<readonly string[]> {
+    const { session, platform } = this.engine;
+    const nowMs = platform.clock.nowMs();
+    const ageMs = Math.abs(nowMs - (this.#list?.sinceMs ?? -Infinity));
+    const isWhole = [...all.keys()].every((id) => this.#list?.asked.has(id));
+    if (this.#list === undefined || !isWhole || ageMs >= TICKET_RENEWAL_MS) {
+      if (ageMs < LIST_PAUSE_MS) return [];
+      const pools = [...all.values()].map(({ ref }) => ref);
+      const answer = await session.request({ type: 'listTicket', pools });
+      if (answer === 'offline' || !answer.ok || answer.value.type !== 'listTicket')
+        throw new NotNow('later');
+      this.#list = new BoxList(all, answer.value, nowMs);
+    }
+    const list = this.#list;
+    const answer = await this.#wait(
+      list.request(all),
+      list.ids.flatMap((id) => all.get(id) ?? []),
+    );
+    if (answer === undefined) return [];
+    this.#lacksLists = answer.listed === undefined;
+    list.isRemembered = answer.listed === 1;
+    return list.ids.filter((_, at) => list.isRemembered && answer.changed.includes(at));
+  }
+
+  /** Boxes that do not fit into the request that waits are checked before it, once in each round. */
+  async #waitForEach(all: readonly Ticketed[]): Promise<readonly string[]> {
+    const changed: string[] = [];
+    for (const group of groupsOf(all, MAILBOX_TICKETS_MAX).toReversed()) {
+      const boxes = group.map(({ pool: { cursor }, ticket }) => ({
+        ticket,
+        ...(cursor && { cursor }),
+      }));
+      const isBrief = group[0] !== all[0] || changed.length > 0;
+      const answer = await this.#wait(
+        { boxes },
+        group.map(({ pool }) => pool),
+        isBrief,
+      );
+      changed.push(...group.filter((_, at) => answer?.changed.includes(at)).map(({ id }) => id));
+    }
+    return changed;
+  }
+
+  async #wait(
+    request: Omit<MailboxRequest<'wait'>, 'v' | 'waitMs'>,
+    pools: readonly Watched[],
+    isBrief = false,
+  ) {
+    const [first] = request.boxes;
+    if (first === undefined || pools.length === 0 || this.#waitedFor === undefined)
+      return undefined;
+    for (const { ref, cursor = NO_CURSOR } of pools) this.#waitedFor.set(toHex(ref[1]), cursor);
+    // After a failure the answer is wanted at once, because it tells that the mailbox is back.
+    const waitMs = isBrief || this.isDown || this.#unanswered > 0 ? 0 : MAILBOX_WAIT_MAX_MS;
+    return this.#post('wait', { v: 1, ...request, waitMs }, first.ticket);
+  }
+
+  #dropTickets(): void {
+    this.#tickets = new Map();
+    this.#list = undefined;
+  }
+
+  /** Leaves out the pools in which the node sees no membership. */
+  async #withTickets(pools: readonly Watched[]): Promise<readonly Ticketed[]> {
+    const tickets = await this.#ticketsFor(pools.map(({ ref }) => ref));
+    return pools.flatMap((pool, at) =>
+      tickets[at]?.length ? [{ pool, id: toHex(pool.ref[1]), ticket: tickets[at] }] : [],
+    );
+  }
+
+  #ticketsFor(pools: readonly Ref[]): Promise<readonly (Bytes | undefined)[]> {
+    const { platform, session } = this.engine;
+    const [tickets, nowMs] = [this.#tickets, platform.clock.nowMs()];
+    const ticketOf = (pool: Ref) => tickets.get(toHex(pool[1]));
+    const lacking = pools.filter(
+      (it) => nowMs >= (ticketOf(it)?.sinceMs ?? -Infinity) + TICKET_RENEWAL_MS,
+    );
+    for (const due of groupsOf(lacking, MAILBOX_TICKETS_MAX)) {
+      const answered = session.request({ type: 'tickets', pools: due }).then((answer) => {
+        if (answer !== 'offline' && answer.ok && answer.value.type === 'tickets')
+          return answer.value.tickets;
+        for (const pool of due) tickets.delete(toHex(pool[1]));
+        throw new NotNow('later');
+      });
+      for (const [at, pool] of due.entries()) {
+        const bytes = answered.then((all) => all[at] ?? new Uint8Array(0));
+        tickets.set(toHex(pool[1]), { sinceMs: nowMs, bytes });
+      }
+    }
+    return Promise.all(pools.map((pool) => ticketOf(pool)?.bytes));
+  }
+
+  /** Undefined if the request was cancelled here. */
+  async #post<Name extends MailboxRequestName>(
+    name: Name,
+    request: MailboxRequest<Name>,
+    ticket: Bytes,
+  ): Promise<MailboxAnswer<Name> | undefined> {
+    const shape = MAILBOX_REQUESTS[name].answer as Shape<MailboxAnswer<Name>>;
+    const answer = await this.#exchange([MAILBOX_PATH, name], request as object, ticket, shape);
+    if (answer === undefined) return undefined;
+    if (answer.value === undefined) throw this.#failed(answer.status);
+    this.#unanswered = 0;
+    this.#setDown(false);
+    return answer.value;
+  }
+
+  async #exchange<Answer>(
+    [path, name]: readonly [string, MailboxRequestName | BackupRequestName],
+    request: object,
+    ticket: Bytes,
+    shape: Shape<Answer>,
+  ) {
+    const body = encodeCbor(request);
+    const uploadMs = Math.ceil(body.length / UPLOAD_BYTES_PER_MS_MIN);
+    const exchange = this.#send({
+      path: `${path}/${name}`,
+      body,
+      authorization: `Ticket ${toBase64url(ticket)}`,
+      timeoutMs: TIMEOUTS_MS[name] ?? Math.min(REQUEST_TIMEOUT_MS + uploadMs, TRANSFER_TIMEOUT_MS),
+    });
+    if (name === 'wait') this.#waiting = exchange;
+    this.#exchanges.add(exchange);
+    const answer = await exchange.answer;
+    if (!this.#exchanges.delete(exchange)) return undefined;
+    const read =
+      answer?.status === 200
+        ? decodeKnownFields(answer.body, shape, MAILBOX_ANSWER_BYTES_MAX, ANSWER_CONTAINERS_MAX)
+        : undefined;
+    return { status: answer?.status, value: read?.ok ? read.value : undefined };
+  }
+
+  #send(request: Omit<HttpRequest, 'answerBytesMax'>): HttpExchange {
+    const { http } = this.engine.platform;
+    if (http === undefined || this.#scope.isClosed) throw new NotNow('later');
+    return http.send({ ...request, answerBytesMax: MAILBOX_ANSWER_BYTES_MAX });
+  }
+
+  #cancel(exchange: HttpExchange | undefined): void {
+    if (exchange !== undefined && this.#exchanges.delete(exchange)) exchange.cancel();
+  }
+
+  #failed(status: number | undefined): NotNow {
+    const reason = REFUSALS[status ?? 0] ?? 'down';
+    if (status === 401 || status === 403) this.#dropTickets();
+    // It may be restarting with a newer release.
+    const mayRestart = status === undefined || status >= 500;
+    if (mayRestart) this.#lacksLists = false;
+    // The mailbox may have been taken away, or come back with other limits.
+    if (status === 404 || status === 413 || (mayRestart && reason === 'down' && !this.hasBackup))
+      this.#infoMs = Number.NEGATIVE_INFINITY;
+    // A single request without an answer is usual on a phone. Without a node it is this device that is offline.
+    const isCertain = status !== undefined || ++this.#unanswered > 1;
+    if (reason === 'down' && isCertain && this.engine.session.online) this.#setDown(true);
+    return new NotNow(reason);
+  }
+
+  #setDown(isDown: boolean): void {
+    if (typeof this.offer !== 'object' || isDown === this.isDown) return;
+    const { isDown: _, ...offer } = this.offer;
+    this.#setOffer({ ...offer, ...(isDown && { isDown }) });
+  }
+
+  #setOffer(offer: MailboxOffer | 'none'): void {
+    const before = this.offer;
+    const areObjects = typeof offer === 'object' && typeof before === 'object';
+    this.offer = areObjects ? reuseIfSameFields(before, offer) : offer;
+    if (this.offer === before) return;
+    this.#tellChange();
+    this.engine.changed();
+  }
+}
+
+function groupsOf<T>(all: readonly T[], size: number): readonly (readonly T[])[] {
+  const length = Math.ceil(all.length / size);
+  return Array.from({ length }, (_, at) => all.slice(at * size, (at + 1) * size));
+}

@@ -1,0 +1,297 @@
+// [BOX-15] What each device says that it has. A status is the receipt, and tells the others what to upload.
+
+import { type Bytes, encodeCbor, equalBytes, signInput, toHex, utf8 } from '@rockpool/protocol';
+import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
+import { taggedMac } from '@rockpool/protocol/mailbox';
+import type { Room } from '../pool/room.ts';
+import { deviceOf, type HeldRecord, type LogLength } from '../records/logs/device-log.ts';
+import { allItemsOf, type Box, type Item, type Stream } from './box.ts';
+import {
+  decoded,
+  type Status,
+  signedStatusShape,
+  statusItemShape,
+  statusShape,
+  TAG_BYTES,
+} from './forms.ts';
+import { FOR_ALL } from './key-rules.ts';
+import type { Keys } from './keys.ts';
+import {
+  STATUS_FAULTS_MAX,
+  STATUS_FILES_MAX,
+  STATUS_LOGS_MAX,
+  STATUS_RENEWAL_MS,
+} from './limits.ts';
+import type { Switch } from './switch.ts';
+
+/** A status as this device has read it. Its logs and sets are by tag (hex). */
+export interface DeviceStatus {
+  readonly ms: number;
+  readonly logs: ReadonlyMap<
+    string,
+    { readonly length: number; readonly head: Bytes; readonly readable: number }
+  >;
+  readonly failed: ReadonlySet<string>;
+  readonly has: ReadonlySet<string>;
+  readonly wants: ReadonlySet<string>;
+}
+
+/** What the other parts put into this device's status. */
+export interface OwnNews extends Pick<Status, 'failed' | 'has' | 'wants'> {
+  readonly contradicting: readonly HeldRecord[];
+  readonly hasGap: boolean;
+}
+
+/** The status of a device that has no key yet, and so has fetched nothing from the box. */
+const WITHOUT_KEY: DeviceStatus = {
+  ms: 0,
+  logs: new Map(),
+  failed: new Set(),
+  has: new Set(),
+  wants: new Set(),
+};
+const NO_BYTES = new Uint8Array(0);
+
+/** Names a log or the offer of a file. Without `secret`, every member can work it out. */
+export function tagOf(name: string, secret: Bytes = NO_BYTES): Bytes {
+  return taggedMac('mailbox', secret, utf8(`tag\0${name}`)).slice(0, TAG_BYTES);
+}
+
+export class Statuses {
+  /** By device (hex), without this one. */
+  readonly all = new Map<string, DeviceStatus>();
+  /** The held records that contradict their author's status, by log. */
+  readonly #contradicting = new Map<string, HeldRecord>();
+  readonly #room: Room;
+  readonly #box: Box;
+  readonly #keys: Keys;
+  /** By stream: the version that was read, and the key that it waits for, if any. */
+  readonly #read = new Map<string, { readonly version: number; readonly key?: Bytes }>();
+  /** By device (hex): the lengths that have been passed on to the pool. */
+  readonly #counted = new Map<string, Map<string, number>>();
+  /** By log key. */
+  readonly #tags = new Map<string, string>();
+  /** This device's status in the box, without its time. */
+  #own: { readonly content: Bytes; readonly ms: number } | undefined;
+
+  constructor(room: Room, box: Box, keys: Keys) {
+    this.#room = room;
+    this.#box = box;
+    this.#keys = keys;
+  }
+
+  /** In a larger pool, every device would have to read hundreds of statuses for each message. */
+  get isSmallPool(): boolean {
+    return this.#room.recipients.all().size > 0;
+  }
+
+  logTag(logKey: string): string {
+    const tag = this.#tags.get(logKey) ?? toHex(tagOf(logKey));
+    this.#tags.set(logKey, tag);
+    return tag;
+  }
+
+  /** Reads the statuses that have changed. Returns the new ones. */
+  async read(): Promise<readonly DeviceStatus[]> {
+    const streams = this.#box.ofKind('status');
+    const listed = new Set(streams.map(({ name }) => toHex(name)));
+    for (const device of this.all.keys()) if (!listed.has(device)) this.all.delete(device);
+    for (const id of this.#read.keys()) if (!this.#box.streams.has(id)) this.#read.delete(id);
+    if (!listed.has(this.#room.deviceId)) this.#own = undefined;
+    const changed = streams.filter(({ id, version }) => {
+      const read = this.#read.get(id);
+      return read?.version !== version || (read.key !== undefined && this.#keys.of(read.key));
+    });
+    const news: DeviceStatus[] = [];
+    for await (const [stream, [item]] of this.#box.readAll(changed)) {
+      const status = item && (await this.#add(stream, item));
+      if (status !== undefined) news.push(status);
+    }
+    return news;
+  }
+
+  async #add(stream: Stream, item: Item): Promise<DeviceStatus | undefined> {
+    const { members, host, ref, deviceId } = this.#room;
+    const device = toHex(stream.name);
+    const user = members.all().get(toHex(stream.account))?.entry.user;
+    // In a large pool, this is how the others learn of a member's new device.
+    if (user && members.device(device) === undefined) await host.refreshChains(ref, user);
+    const { lacks = [], sealed } = decoded(item.data, statusItemShape) ?? {};
+    const key = sealed && this.#keys.of(sealed[0]);
+    this.#read.set(stream.id, {
+      version: stream.version,
+      ...(sealed && !key && { key: sealed[0] }),
+    });
+    const author = members.device(device);
+    if (author === undefined || !equalBytes(author.user[1], stream.account)) return undefined;
+    this.#room.programs.onShown(device, 'mailbox');
+    const [content, sig] =
+      decoded(sealed && (await key?.cipher.open(item, sealed[1])), signedStatusShape) ?? [];
+    const status = decoded(content, statusShape);
+    const isSigned =
+      content &&
+      sig &&
+      status &&
+      equalBytes(status.pool, ref[1]) &&
+      (await host.platform.crypto.verifyP256(
+        author.sign,
+        signInput('mailboxstatus', content),
+        sig,
+      ));
+    if (device === deviceId) {
+      this.#own = isSigned ? { content: contentOf(status, lacks), ms: status.ms } : undefined;
+      return undefined;
+    }
+    this.#keys.onLacking(device, lacks);
+    // Nothing can be concluded from a status that is sealed with a key that this device lacks.
+    if (sealed !== undefined && !isSigned) return undefined;
+    const read = isSigned ? deviceStatusOf(status) : WITHOUT_KEY;
+    // A restored mailbox may have an earlier one.
+    if (read.ms < (this.all.get(device)?.ms ?? 0)) return undefined;
+    this.all.set(device, read);
+    if (isSigned && status.contradicting.length > 0)
+      await this.#room.peers.sync.receive(status.contradicting.map((record) => ({ record })));
+    return read;
+  }
+
+  /** Tells the pool how much each device has, as its `vector` would. To be called after records were fetched, too. */
+  async count(): Promise<void> {
+    const { logs, members, entries, peers } = this.#room;
+    const held = [...logs.logs()];
+    for (const [device, status] of this.all) {
+      if (members.isRemoved(device) || members.device(device)?.ending !== undefined) continue;
+      const counted = this.#counted.get(device) ?? new Map<string, number>();
+      this.#counted.set(device, counted);
+      const lengths: LogLength[] = [];
+      for (const { key, length } of held) {
+        const said = status.logs.get(this.logTag(key));
+        const readable = Math.min(said?.readable ?? 0, length);
+        if (said === undefined || readable === counted.get(key)) continue;
+        if (await this.#agrees(device, key, said)) lengths.push([key, readable]);
+      }
+      for (const [key, length] of lengths) counted.set(key, length);
+      if (lengths.length === 0) continue;
+      entries.updateHolders(device, lengths);
+      peers.deliveries.onHeld(device, lengths);
+    }
+  }
+
+  /** Whether the log here has the record that a status names. Only the author of a log needs to be sure. */
+  async #agrees(
+    device: string,
+    logKey: string,
+    said: { length: number; head: Bytes },
+  ): Promise<boolean> {
+    const { logs, deviceId } = this.#room;
+    const isWrittenBy = (author: string) => logs.idsOf(author).includes(deviceOf(logKey));
+    if (!isWrittenBy(deviceId) && !isWrittenBy(device)) return true;
+    const [held] = await logs.reader.readAt([[logKey, said.length - 1]]);
+    if (held === undefined) return !isWrittenBy(deviceId);
+    const isSame = equalBytes(held.id.subarray(0, TAG_BYTES), said.head);
+    if (!isSame && isWrittenBy(device)) this.#contradicting.set(logKey, held);
+    return isSame;
+  }
+
+  /** Whether a status names more of a log of this device (hex) than is here. A log that is not here at all could be anybody's. */
+  nameMoreOf(device: string): boolean {
+    const held = new Map([...this.#room.logs.logs()].map((log) => [this.logTag(log.key), log]));
+    const isLonger = ([tag, { readable }]: [string, { readonly readable: number }]) => {
+      const log = held.get(tag);
+      return readable > (log?.length ?? 0) && (log === undefined || deviceOf(log.key) === device);
+    };
+    const isInUse = (id: string) => this.#room.device(id) !== undefined;
+    return [...this.all].some(([id, { logs }]) => isInUse(id) && [...logs].some(isLonger));
+  }
+
+  /** Whether no status shows that all of the person's records are here, which a restored backup lacks too. Items end after 30 days. */
+  mayLackOwn(): boolean {
+    const { members, logs, userId } = this.#room;
+    const devices = members.all().get(userId)?.devices ?? new Map();
+    const statuses = [...this.all.values()];
+    const isShort = ({ key, length }: { key: string; length: number }) =>
+      devices.has(deviceOf(key)) &&
+      statuses.some((it) => (it.logs.get(this.logTag(key))?.readable ?? 0) > length);
+    return statuses.length === 0 || [...logs.logs()].some(isShort);
+  }
+
+  /** How much of a log a status says is there. A device that has other records than this one has none that count. */
+  lengthIn(device: string, status: DeviceStatus, logKey: string): number {
+    const readable = status.logs.get(this.logTag(logKey))?.readable ?? 0;
+    const isOwn = this.#room.logs.idsOf(this.#room.deviceId).includes(deviceOf(logKey));
+    return isOwn ? Math.min(readable, this.#counted.get(device)?.get(logKey) ?? 0) : readable;
+  }
+
+  /** Writes this device's status, unless the box has it. Until the switch is known to be on, it only asks, without a sealed part. */
+  async write(
+    news: OwnNews,
+    { isOn: maySeal, lacksProof }: Pick<Switch, 'isOn' | 'lacksProof'>,
+  ): Promise<void> {
+    const { host, self } = this.#room;
+    const lacks = this.#keys.lacking().slice(0, STATUS_FAULTS_MAX);
+    const status = this.#compose(news);
+    const needs =
+      lacks.length + status.failed.length + status.wants.length + status.contradicting.length;
+    const stream = this.#box.own('status', self.device);
+    if (!this.isSmallPool && needs === 0 && !news.hasGap) {
+      if (stream !== undefined) await this.#box.drop([allItemsOf(stream)]);
+      return;
+    }
+    const content = contentOf(status, lacks);
+    const isThere = stream && this.#own && status.ms < this.#own.ms + STATUS_RENEWAL_MS;
+    if (
+      (isThere && equalBytes(this.#own?.content ?? NO_BYTES, content)) ||
+      !(maySeal || lacksProof || lacks.length > 0)
+    )
+      return;
+    const place = { kind: 'status', name: self.device, from: 0, to: 1 } as const;
+    const key = maySeal ? await this.#keys.forSealing(FOR_ALL) : undefined;
+    const encoded = encodeCbor(status);
+    const signed = encodeCbor([encoded, await host.sign(signInput('mailboxstatus', encoded))]);
+    const sealed = key && [key.id, await key.cipher.seal(place, [signed])];
+    if (key !== undefined) this.#keys.checkSealing([key]);
+    await this.#box.put([
+      { ...place, lifeMs: MAILBOX_ITEM_LIFE_MAX_MS, data: encodeCbor({ v: 1, lacks, sealed }) },
+    ]);
+    this.#own = { content, ms: status.ms };
+  }
+
+  #compose({ failed, has, wants, contradicting }: OwnNews): Status {
+    const { logs, ref, host } = this.#room;
+    const awaited = logs.missingBodies.firstAwaited();
+    const held = [...logs.logs()]
+      .filter(({ length }) => length > 0)
+      .sort((a, b) => (a.key < b.key ? -1 : 1));
+    return {
+      v: 1,
+      pool: ref[1],
+      ms: Math.max(Math.floor(host.session.nowMs()), (this.#own?.ms ?? 0) + 1),
+      logs: held.slice(0, STATUS_LOGS_MAX).map(({ key, length, head }) => {
+        const readable = Math.min(logs.confirmedLength(key), awaited.get(key) ?? length);
+        return [tagOf(key), length, head.slice(0, TAG_BYTES), readable];
+      }),
+      failed: failed.slice(0, STATUS_FAULTS_MAX),
+      contradicting: [...contradicting, ...this.#contradicting.values()]
+        .slice(0, STATUS_FAULTS_MAX)
+        .map(({ wire }) => wire.record),
+      has: has.slice(0, STATUS_FILES_MAX),
+      wants: wants.slice(0, STATUS_FILES_MAX),
+    };
+  }
+}
+
+function contentOf(status: Status, lacks: readonly Bytes[]): Bytes {
+  return encodeCbor([{ ...status, ms: 0 }, lacks]);
+}
+
+function deviceStatusOf({ ms, logs, failed, has, wants }: Status): DeviceStatus {
+  const setOf = (tags: readonly Bytes[]) => new Set(tags.map(toHex));
+  return {
+    ms,
+    logs: new Map(
+      logs.map(([tag, length, head, readable]) => [toHex(tag), { length, head, readable }]),
+    ),
+    failed: setOf(failed),
+    has: setOf(has),
+    wants: setOf(wants),
+  };
+}

@@ -1,0 +1,125 @@
+// [BOX-5] Whether an owner has turned the mailbox, or the backup, on. Only a signed setting counts; the box merely carries the newest one.
+
+import { type Bytes, encodeCbor, equalBytes, toHex, wireRecordShape } from '@rockpool/protocol';
+import { membershipChange } from '../pool/members/membership-change.ts';
+import type { Room } from '../pool/room.ts';
+import { BACKUP_SETTING, MAILBOX_SETTING } from '../pool/rules/rules.ts';
+import { deviceOf, type Position, positionOf } from '../records/logs/device-log.ts';
+import { secondBodyOf } from '../records/logs/second-body.ts';
+import type { NewestRecords } from '../records/readers.ts';
+import type { Box } from './box.ts';
+import { decoded } from './forms.ts';
+import { SWITCH_PAUSE_MS } from './limits.ts';
+
+interface Setting {
+  readonly on: 0 | 1;
+  /** The CBOR of its record. */
+  readonly setting: Bytes;
+  readonly position: Position;
+}
+
+export class Switch {
+  readonly #room: Room;
+  readonly #box: Box;
+  readonly #key: string;
+  readonly #settings: NewestRecords<Setting>;
+  /** The box's setting that the pool has been given. */
+  #received: Bytes | undefined;
+  #sent: { readonly setting: Setting; readonly ms: number } | undefined;
+
+  constructor(room: Room, box: Box, changed: () => void) {
+    this.#room = room;
+    this.#box = box;
+    this.#key = box.isBackup ? BACKUP_SETTING : MAILBOX_SETTING;
+    this.#settings = room.newestRecords<Setting>({
+      ordersByLink: true,
+      changed,
+      read: (record) => {
+        const body = record.header.kind === 'setting' ? secondBodyOf(record) : undefined;
+        if (
+          body?.kind !== 'setting' ||
+          body.key !== this.#key ||
+          !room.authors.citesOwnership(record)
+        )
+          return undefined;
+        const on = body.value === 'on' ? 1 : 0;
+        return [this.#key, { on, setting: encodeCbor(record.wire), position: positionOf(record) }];
+      },
+    });
+  }
+
+  get isOn(): boolean {
+    return (this.#confirmed ?? this.#ofLeaver)?.on === 1;
+  }
+
+  /** Whether the newest setting says so, confirmed or not. */
+  get isOff(): boolean {
+    return this.#settings.of(this.#key)?.on === 0;
+  }
+
+  /** [REC-15] An unconfirmed setting neither switches the box nor empties it. */
+  get #confirmed(): Setting | undefined {
+    const newest = this.#settings.of(this.#key);
+    return newest && this.#room.authors.isUnconfirmed(newest.position) ? undefined : newest;
+  }
+
+  /**
+   * [REC-15] The newest setting, if its author has left by their own signature. They could have named it in that statement, so
+   * counting it gives them no right that they did not have.
+   */
+  get #ofLeaver(): Setting | undefined {
+    const { chainEnds, members, host, ref } = this.#room;
+    const [newest, chain] = [this.#settings.of(this.#key), host.chains.pool(ref)];
+    const subject = newest && chainEnds.subjectOf(newest.position[0]);
+    if (!newest || !subject || !chain) return undefined;
+    const device = members.newestId(deviceOf(newest.position[0]));
+    if (members.device(device)?.ending?.isShutOut) return undefined;
+    const last = members.state.former?.find(({ user }) => toHex(user[1]) === subject.user);
+    const ends = [subject.sinceSeq, last?.endedSeq ?? subject.sinceSeq];
+    const authors = ends.map((seq) => membershipChange(chain, seq)?.author);
+    return authors.every((it) => it && toHex(it) === subject.user) ? newest : undefined;
+  }
+
+  /**
+   * It seems to be on, and this device lacks the proof. Either others use a box that has lost its switch, or the author of the
+   * newest `on` was removed, and that counts only once the records before it have come.
+   */
+  get lacksProof(): boolean {
+    const newest = this.#settings.of(this.#key);
+    if (newest === undefined) return this.#box.streams.size > 0;
+    return newest.on === 1 && !this.isOn && this.#room.logs.looseAt(newest.position) !== undefined;
+  }
+
+  /** Whether an owner has ever chosen, so that the box may have something of this device. */
+  get wasChosen(): boolean {
+    return this.#settings.size > 0;
+  }
+
+  async set(isOn: boolean): Promise<void> {
+    if (isOn !== this.isOn || this.#confirmed !== this.#settings.of(this.#key))
+      await this.#room.writeSecond('setting', { v: 1, key: this.#key, value: isOn ? 'on' : 'off' });
+  }
+
+  /** Hands the box's setting to the pool. Resolves with false if it must be tried again once the chains have grown. */
+  async read(): Promise<boolean> {
+    const { setting } = this.#box.switch ?? {};
+    if (setting === undefined || (this.#received && equalBytes(setting, this.#received)))
+      return true;
+    const wire = decoded(setting, wireRecordShape);
+    if (wire !== undefined && (await this.#room.peers.sync.receive([wire])).needsChains)
+      return false;
+    this.#received = setting;
+    return true;
+  }
+
+  /** An owner's device gives the box the newest setting. `read` must have run, because the box may have a newer one. */
+  async write(): Promise<void> {
+    const [setting, there] = [this.#confirmed, this.#box.switch];
+    if (setting === undefined || !this.#room.isOwner) return;
+    if (there?.on === setting.on && equalBytes(there.setting, setting.setting)) return;
+    const nowMs = this.#room.host.platform.clock.nowMs();
+    if (there && this.#sent?.setting === setting && nowMs < this.#sent.ms + SWITCH_PAUSE_MS) return;
+    await this.#box.setSwitch({ v: 1, on: setting.on, setting: setting.setting });
+    this.#sent = { setting, ms: nowMs };
+  }
+}

@@ -1,0 +1,250 @@
+// [BOX-17] Uploads the files that somebody lacks who is away. The box's list says where an upload goes on.
+
+import { BLOCK_BYTES, fromHex, toHex } from '@rockpool/protocol';
+import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
+import { type Range, rangesWithout } from '@rockpool/protocol/mailbox';
+import { logIdOf } from '../records/logs/device-log.ts';
+import { recordPlace } from '../records/logs/entry-id.ts';
+import type { MailboxFile } from '../view/mailbox.ts';
+import type { NewItem } from './box.ts';
+import { PUT_BLOCKS_MAX, TROUBLE_SHOWN_MS } from './limits.ts';
+import { cipherFor, type OfferedFile, type Offers, Pace, sealBlock } from './offers.ts';
+import type { OwnItems } from './own-items.ts';
+import type { DeviceStatus, Statuses } from './statuses.ts';
+import { NotNow } from './task.ts';
+import type { UploadCounts } from './upload-counts.ts';
+import { lifeOf, type UploadHost, writtenMsOf } from './upload-records.ts';
+
+export interface FileUploadHost extends UploadHost {
+  readonly statuses: Statuses;
+  readonly offers: Offers;
+  fileBytesMax(): number;
+  readonly left: OwnItems;
+}
+
+/** `online`: all who lack it are here, and get it directly unless they leave. */
+type Demand = 'none' | 'online' | 'away';
+
+export class FileUploader {
+  /** One of this device's files is not in the box, and will have to go there unless its recipients fetch it directly. */
+  hasUndecided = false;
+  readonly #host: FileUploadHost;
+  readonly #counts: UploadCounts;
+  readonly #pace: Pace;
+  /** By entry: when the mailbox refused the file for lack of room. */
+  readonly #refusedMs = new Map<string, number>();
+
+  constructor(host: FileUploadHost) {
+    const { clock } = host.room.host.platform;
+    this.#host = host;
+    this.#counts = host.counts.files;
+    this.#pace = new Pace(clock, PUT_BLOCKS_MAX);
+  }
+
+  onStatus({ failed }: DeviceStatus): void {
+    if (failed.size === 0) return;
+    for (const { entry, tagHex } of this.#host.offers.all())
+      if (failed.has(tagHex)) this.#counts.distrust(entry.id);
+  }
+
+  /** Makes one request. `waiting`: nothing is due now, but it will be if a recipient leaves or the mailbox has room again. */
+  async uploadSome(): Promise<'uploaded' | 'waiting' | 'done'> {
+    const offers = this.#host.offers.all();
+    this.#countReceipts(offers);
+    this.#noteEvictions(offers);
+    const demands = new Map(offers.map((offer) => [offer, this.#demandFor(offer)]));
+    this.#host.left.updateFiles(
+      Object.fromEntries([...demands].flatMap(([offer, demand]) => this.#stateOf(offer, demand))),
+    );
+    const undecided = offers.filter(
+      (it) => demands.get(it) === 'online' && this.#fits(it) && this.#missing(it).length > 0,
+    );
+    this.hasUndecided = undecided.some((it) => it.entry.deviceId === this.#host.room.deviceId);
+    const due = offers.filter(
+      (it) =>
+        demands.get(it) === 'away' &&
+        this.#fits(it) &&
+        !this.#staysEvicted(it) &&
+        this.#missing(it).length > 0,
+    );
+    // The smallest first, so that a photo does not wait behind a film.
+    const [next] = due
+      .filter((it) => !this.#wasRefused(it))
+      .sort((a, b) => a.file.size - b.file.size);
+    if (next === undefined) return due.length + undecided.length > 0 ? 'waiting' : 'done';
+    await this.#upload(next).catch((cause: unknown) => {
+      if (!(cause instanceof NotNow && cause.reason === 'full')) throw cause;
+      this.#refusedMs.set(next.entry.id, this.#host.room.host.platform.clock.nowMs());
+    });
+    return 'uploaded';
+  }
+
+  /** A status that has one of this person's files is its receipt. */
+  #countReceipts(offers: readonly OfferedFile[]): void {
+    const { room, statuses } = this.#host;
+    for (const [device, { has }] of statuses.all) {
+      if (has.size === 0 || room.device(device) === undefined) continue;
+      for (const { entry, file, tagHex } of offers) {
+        if (entry.mine && has.has(tagHex)) room.host.swarm.exchange.addHolder(file.id, device);
+      }
+    }
+  }
+
+  /**
+   * A file that is gone while another one stays has been evicted. It goes again only when a status wants it, or two files would
+   * keep evicting each other.
+   */
+  #noteEvictions(offers: readonly OfferedFile[]): void {
+    const { left } = this.#host;
+    const isListed = (offer: OfferedFile) =>
+      rangesWithout([0, offer.file.blocks], this.#listed(offer)).length === 0;
+    const gone = offers.filter(
+      (offer) => left.files[offer.entry.id]?.state === 'left' && !isListed(offer),
+    );
+    if (
+      gone.length === 0 ||
+      !offers.some((offer) => offer.entry.mine && this.#listed(offer).length > 0)
+    )
+      return;
+    for (const { entry } of gone) left.evicted.add(entry.id);
+  }
+
+  #demandFor(offer: OfferedFile): Demand {
+    const { room, statuses, needs } = this.#host;
+    const { entry, file, tagHex } = offer;
+    if (!file.complete || lifeOf(room, entry.timeMs) <= 0) return 'none';
+    // Any member can ask for any file, which must not cost this person money.
+    const wanting = (room.host.platform.network.isMetered?.() ? [] : [...statuses.all]).filter(
+      ([device, { wants }]) => wants.has(tagHex) && room.device(device),
+    );
+    const isRecent = room.host.session.nowMs() < entry.timeMs + MAILBOX_ITEM_LIFE_MAX_MS;
+    const isOffered = isRecent && room.members.newestId(entry.deviceId) === room.deviceId;
+    const lacking = [
+      ...wanting.map(([device]) => [device]),
+      ...(isOffered ? this.#recipientsWithout(offer) : []),
+    ];
+    // [FILE-5] The offer of a known root must not fetch a file out of another pool.
+    if (lacking.length === 0 || !room.files.hasCome(entry.id)) return 'none';
+    if (isOffered && room.isHidden) return 'away';
+    return lacking.some((devices) => devices.every((it) => needs.isAway(it))) ? 'away' : 'online';
+  }
+
+  /** The devices (hex) of each recipient of whom no device is known to have the file. Each device with a status is one too, and in "My devices" each device. */
+  #recipientsWithout({ entry, tagHex }: OfferedFile): readonly (readonly string[])[] {
+    const { room, statuses, needs } = this.#host;
+    const isInStatus = (device: string) => statuses.all.get(device)?.has.has(tagHex);
+    if ('recipients' in entry) {
+      const named = entry.recipients();
+      // A recipient without devices is always away.
+      return named === 'anybody' ? [[]] : named.flatMap((it) => (isInStatus(it) ? [] : [[it]]));
+    }
+    const isRecipient = (user: string) =>
+      entry.whisperTo ? user === entry.whisperTo.userId : room.isOwn || user !== room.userId;
+    const devices = [...needs.devices()].filter(([, user]) => isRecipient(user));
+    const hasIt = (device: string) =>
+      entry.transfer.holders?.includes(device) || isInStatus(device);
+    const recipients = Map.groupBy(devices, ([device, user]) => (room.isOwn ? device : user));
+    // A person's phone and laptop may never be on together.
+    const further = [...needs.devices()].filter(
+      ([device, user]) => statuses.all.has(device) && (isRecipient(user) || user === room.userId),
+    );
+    return [...recipients.values(), ...further.map((it) => [it])]
+      .map((all) => all.map(([device]) => device))
+      .filter((all) => !all.some(hasIt));
+  }
+
+  #fits({ file }: OfferedFile): boolean {
+    return file.size <= this.#host.fileBytesMax();
+  }
+
+  #staysEvicted({ entry, tagHex }: OfferedFile): boolean {
+    const { left, statuses } = this.#host;
+    return (
+      left.evicted.has(entry.id) &&
+      ![...statuses.all.values()].some(({ wants }) => wants.has(tagHex))
+    );
+  }
+
+  #wasRefused({ entry }: OfferedFile): boolean {
+    const nowMs = this.#host.room.host.platform.clock.nowMs();
+    return nowMs < (this.#refusedMs.get(entry.id) ?? -Infinity) + TROUBLE_SHOWN_MS;
+  }
+
+  /** The blocks that the box lists. For this person's files, only the streams of their own account count. */
+  #listed({ entry }: OfferedFile): readonly Range[] {
+    const { index, room } = this.#host;
+    const sources = index
+      .ofFile(entry.id)
+      .filter(({ stream }) => !entry.mine || toHex(stream.account) === room.userId);
+    return sources.flatMap(({ stream }) => stream.ranges);
+  }
+
+  #missing(offer: OfferedFile): readonly Range[] {
+    return this.#counts.missing(offer.entry.id, [0, offer.file.blocks], this.#listed(offer));
+  }
+
+  #stateOf(offer: OfferedFile, demand: Demand): readonly (readonly [string, MailboxFile])[] {
+    const { entry, file } = offer;
+    if (!entry.mine) return [];
+    const unlisted = rangesWithout([0, file.blocks], this.#listed(offer));
+    if (unlisted.length === 0) return [[entry.id, { state: 'left' }]];
+    if (demand !== 'away') return [];
+    if (!this.#fits(offer)) return [[entry.id, { state: 'tooLarge' }]];
+    const isStuck = this.#refusedMs.has(entry.id) || this.#staysEvicted(offer);
+    if (isStuck || this.#missing(offer).length === 0) return [[entry.id, { state: 'noRoom' }]];
+    const blocks = unlisted.reduce((rest, [from, to]) => rest - (to - from), file.blocks);
+    return [[entry.id, { state: 'uploading', bytes: Math.min(file.size, blocks * BLOCK_BYTES) }]];
+  }
+
+  async #upload(offer: OfferedFile): Promise<void> {
+    await uploadBlocks(this.#host, offer, this.#missing(offer), this.#pace);
+    this.#refusedMs.delete(offer.entry.id);
+  }
+}
+
+/** Makes one request with the first of the missing blocks. */
+export async function uploadBlocks(
+  { room, box, keys, index, counts }: Omit<UploadHost, 'needs'>,
+  offer: OfferedFile,
+  [[from, end] = [0, 0]]: readonly Range[],
+  pace: Pace,
+): Promise<void> {
+  const { entry, file } = offer;
+  const to = Math.min(end, from + pace.blocks);
+  const record = await room.record(entry.id);
+  const before = record && keys.rules.beforeFor(record.header);
+  // A member who joined after this offer gets no key that may seal its file, and so cannot upload it.
+  if (before === undefined || !keys.rules.admits(room.userId, before))
+    return counts.files.add(entry.id, [0, file.blocks]);
+  await room.host.platform.transferLimits?.turn('up', (to - from) * BLOCK_BYTES);
+  const key = await keys.forSealing(before);
+  const [logKey, seq] = recordPlace(entry.id);
+  const name = await key.cipher.nameOf(['file', ...logIdOf(logKey), seq]);
+  const [cipher, lifeMs] = [cipherFor(offer, key), Math.max(1, lifeOf(room, entry.timeMs))];
+  const writtenMs = await writtenMsOf(room, record ? [record] : []);
+  const reader =
+    entry.whisperTo && fromHex(entry.mine ? entry.whisperTo.userId : entry.author.userId);
+  const itemOf = async (block: number): Promise<NewItem> => {
+    const [data, proof] = await Promise.all([file.readBlock(block), file.proof(block)]);
+    if (data === undefined || proof === undefined) {
+      await room.host.swarm.checkOriginal(file.id);
+      throw new NotNow('later');
+    }
+    const place = { kind: 'file', name, from: block, to: block + 1 } as const;
+    return {
+      ...place,
+      lifeMs,
+      writtenMs,
+      data: await sealBlock(cipher, place, data, proof),
+      ...(reader && { reader }),
+    };
+  };
+  const items = await Promise.all(Array.from({ length: to - from }, (_, at) => itemOf(from + at)));
+  keys.checkSealing([key]);
+  await pace.time(() => box.put(items));
+  await index.update();
+  counts.files.add(entry.id, [from, to]);
+  // The message was deleted while these blocks were on their way, and its other blocks have been dropped.
+  const stream = room.files.ofEntry(entry.id) === undefined && box.own('file', name);
+  if (stream) await box.drop([{ stream, range: [0, file.blocks] }]);
+}

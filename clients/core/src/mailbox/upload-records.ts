@@ -1,0 +1,282 @@
+// [BOX-11] [BOX-12] Uploads the records that another device lacks and the box does not have.
+
+import { encodeCbor, toHex, type WireRecord } from '@rockpool/protocol';
+import {
+  MAILBOX_ITEM_LIFE_MAX_MS,
+  MAILBOX_ITEM_SPAN_MAX,
+  MAILBOX_ITEMS_PER_PUT_MAX,
+} from '@rockpool/protocol/limits';
+import { mergeRanges, type Range, rangesWithout } from '@rockpool/protocol/mailbox';
+import type { Room } from '../pool/room.ts';
+import { hasContent } from '../pool/rules/keeping.ts';
+import { DAY_MS } from '../pool/rules/rules.ts';
+import { type HeldRecord, logIdOf, positionsIn, shownTime } from '../records/logs/device-log.ts';
+import { isExpiringNote, wholeOf } from '../records/logs/expiring-notes.ts';
+import type { Box, NewItem } from './box.ts';
+import type { Layer } from './forms.ts';
+import { FOR_ALL } from './key-rules.ts';
+import type { Keys, OpenKey } from './keys.ts';
+import { ITEM_LIFE_SHARE_MIN, RECORD_ITEM_BYTES, RECORD_PUT_BYTES } from './limits.ts';
+import type { Need, Needs } from './needs.ts';
+import type { Source, StreamIndex } from './stream-index.ts';
+import type { PoolCounts, UploadCounts } from './upload-counts.ts';
+
+export interface UploadHost {
+  readonly room: Room;
+  readonly box: Box;
+  readonly keys: Keys;
+  readonly index: StreamIndex;
+  readonly needs: Needs;
+  readonly counts: PoolCounts;
+}
+
+type RecordHost = Omit<UploadHost, 'needs'> & { readonly needs: Pick<Needs, 'of' | 'isOwn'> };
+
+/** Consecutive records that become one item. */
+interface Run {
+  readonly logKey: string;
+  readonly layer: Layer;
+  readonly before: number;
+  readonly records: readonly HeldRecord[];
+}
+
+/** The bytes of a record beside its body. */
+const RECORD_OVERHEAD_BYTES = 400;
+const HOUR_MS = 3_600_000;
+
+/** How long the box may keep what was written at this time: 30 days, or until the pool's time limit. */
+export function lifeOf(
+  { rules, host }: Room,
+  writtenMs: number,
+  maxMs = MAILBOX_ITEM_LIFE_MAX_MS,
+): number {
+  const { keptDays } = rules.current;
+  const leftMs = keptDays === 0 ? Infinity : writtenMs + keptDays * DAY_MS - host.session.nowMs();
+  return Math.floor(Math.min(maxMs, leftMs));
+}
+
+/** [BKP-4] The `writtenMs` of an item with these records; 0 if no time limit deletes any of them. */
+export async function writtenMsOf(room: Room, records: readonly HeldRecord[]): Promise<number> {
+  const expiring = records.filter((it) => it.wire.body !== undefined && expires(it));
+  const messages = await Promise.all(expiring.map((it) => editedBy(room, it)));
+  const oldestMs = Math.min(...messages.map((it) => shownTime(it).ms));
+  return messages.length > 0 ? Math.ceil(oldestMs / HOUR_MS) * HOUR_MS : 0;
+}
+
+export class RecordUploader {
+  readonly #host: RecordHost;
+  readonly #counts: UploadCounts;
+  /** By log: the records that this device cannot or need not upload with their bodies. */
+  readonly #skipped = new Map<string, readonly Range[]>();
+
+  constructor(host: RecordHost) {
+    this.#host = host;
+    this.#counts = host.counts.records;
+  }
+
+  /** To be called when a status or the members have changed, so that other records may be needed. */
+  reconsider(): void {
+    this.#skipped.clear();
+  }
+
+  /** The uploads so far were deleted on purpose, so repeating them is no waste. */
+  forgetUploads(): void {
+    this.#counts.clear();
+  }
+
+  /** A reader could not open the items of this log. */
+  distrust(logKey: string): void {
+    for (const layer of ['whole', 'headers']) this.#counts.distrust(`${layer}/${logKey}`);
+  }
+
+  /** Makes one request for these logs. Resolves with the records that it has uploaded with bodies, or undefined if nothing was due. */
+  async uploadSome(
+    isAmong: (logKey: string) => boolean,
+  ): Promise<readonly HeldRecord[] | undefined> {
+    const { room, box, keys, index } = this.#host;
+    const held = [...room.logs.logs()].map(({ key }) => key);
+    const logKeys = [...new Set([...held, ...room.logs.logsWithLoose()])].filter(isAmong);
+    const runs: Run[] = [];
+    let bytes = 0;
+    for (const logKey of logKeys) {
+      if (bytes >= RECORD_PUT_BYTES || runs.length >= MAILBOX_ITEMS_PER_PUT_MAX) break;
+      const run = await this.#nextRun(logKey);
+      if (run !== undefined) runs.push(run);
+      bytes += run?.records.reduce((sum, record) => sum + sizeOf(record), 0) ?? 0;
+    }
+    if (runs.length === 0) return undefined;
+    const sealed = await Promise.all(runs.map((run) => this.#seal(run)));
+    keys.checkSealing(sealed.map(({ key }) => key));
+    await box.put(sealed.map(({ item }) => item));
+    await index.update();
+    for (const run of runs) this.#counts.add(`${run.layer}/${run.logKey}`, rangeOf(run));
+    return runs.flatMap(({ layer, records }) => (layer === 'whole' ? records : []));
+  }
+
+  /** The newest records that are due. They matter most, and a new message must not wait behind history. */
+  async #nextRun(logKey: string): Promise<Run | undefined> {
+    const { room, box, needs } = this.#host;
+    const { logs } = room;
+    // [BOX-20] Readers store nothing beyond the end of a removal, and whoever may rule is asked about it.
+    const awaiting = logs.ends.removalEndOf(logKey) ? logs.unconfirmed.awaitingRuling() : [];
+    const length = awaiting.find(([key]) => key === logKey)?.[1] ?? logs.confirmedLength(logKey);
+    const loose = logs.confirmedLooseOf(logKey).map((record) => rangeOf({ records: [record] }));
+    const reach = loose.at(-1)?.[1] ?? length;
+    const lacking = (await needs.of(logKey)).filter(({ from }) => from < reach);
+    if (lacking.length === 0) return undefined;
+    const unneeded: Range = [0, Math.min(...lacking.map(({ from }) => from))];
+    const held: readonly Range[] = [[0, length], ...mergeRanges(loose)];
+    const needed = held.flatMap((range) => rangesWithout(range, [unneeded]));
+    for (;;) {
+      const missing = this.#missing(logKey, 'whole', needed).flatMap((it) =>
+        rangesWithout(it, this.#skipped.get(logKey) ?? []),
+      );
+      const records = await this.#newestOf(logKey, missing);
+      if (records.length === 0) break;
+      const befores = await Promise.all(records.map((record) => this.#beforeFor(record, lacking)));
+      const before = befores.at(-1);
+      const same = records.slice(befores.findLastIndex((it) => it !== before) + 1);
+      if (before !== undefined)
+        return { logKey, layer: 'whole', before, records: await this.#endingTogether(same) };
+      const [from, to] = rangeOf({ records: same });
+      // Otherwise each visit to a backup would read all that has ever expired.
+      const isPast = box.isBackup && same.some((it) => room.keeping.isExpired(it));
+      const skipped = [...(this.#skipped.get(logKey) ?? []), [isPast ? 0 : from, to] as const];
+      this.#skipped.set(logKey, mergeRanges(skipped));
+    }
+    const records = await this.#newestOf(logKey, this.#missing(logKey, 'headers', needed));
+    return records.length === 0
+      ? undefined
+      : { logKey, layer: 'headers', before: FOR_ALL, records };
+  }
+
+  #missing(logKey: string, layer: Layer, needed: readonly Range[]): readonly Range[] {
+    const { room, index, keys, needs } = this.#host;
+    // Another member's stream may be junk, and the author must be able to say that a message is there.
+    const isTrusted = ({ stream }: Source) =>
+      !needs.isOwn(logKey) || toHex(stream.account) === room.userId;
+    const hasHeaders = (source: Source) =>
+      keys.rules.hasSameAudience(source.key.statement, FOR_ALL) &&
+      (source.layer === 'headers' || !this.#hasTimeLimit);
+    const sources = index.ofLog(logKey).filter(isTrusted);
+    const listed = sources.filter((it) =>
+      layer === 'whole' ? it.layer === 'whole' : hasHeaders(it),
+    );
+    const ranges = listed.flatMap(({ stream }) => stream.ranges);
+    return needed.flatMap((range) => this.#counts.missing(`${layer}/${logKey}`, range, ranges));
+  }
+
+  get #hasTimeLimit(): boolean {
+    return this.#host.room.rules.current.keptDays > 0;
+  }
+
+  /** As many records from the end of these ranges as fit into an item. */
+  async #newestOf(logKey: string, ranges: readonly Range[]): Promise<readonly HeldRecord[]> {
+    const [from, to] = ranges.at(-1) ?? [0, 0];
+    if (from === to) return [];
+    const { logs } = this.#host.room;
+    const start = Math.max(from, to - MAILBOX_ITEM_SPAN_MAX);
+    const records = logs.looseAt([logKey, start])
+      ? await logs.reader.readAt(positionsIn(logKey, start, to))
+      : await logs.reader.read(logKey, start, to);
+    let bytes = 0;
+    const full = records.findLastIndex((record) => {
+      bytes += sizeOf(record);
+      return bytes >= RECORD_ITEM_BYTES;
+    });
+    return records.slice(Math.max(0, full));
+  }
+
+  /** The newest of these records that expire at about the same time. An item ends with its first body, and takes the others along. */
+  async #endingTogether(records: readonly HeldRecord[]): Promise<readonly HeldRecord[]> {
+    if (!this.#hasTimeLimit) return records;
+    const lives = await Promise.all(records.map((record) => this.#lifeOfBody(record)));
+    let [shortest, longest] = [Infinity, 0];
+    const apart = lives.findLastIndex((lifeMs) => {
+      if (lifeMs === undefined) return false;
+      [shortest, longest] = [Math.min(shortest, lifeMs), Math.max(longest, lifeMs)];
+      return shortest < ITEM_LIFE_SHARE_MIN * longest;
+    });
+    return records.slice(apart + 1);
+  }
+
+  /** Undefined if the record has no body that a time limit deletes. */
+  async #lifeOfBody(record: HeldRecord): Promise<number | undefined> {
+    if (record.wire.body === undefined || !expires(record)) return undefined;
+    const { room, box } = this.#host;
+    const { ms } = (await editedBy(room, record)).header;
+    return Math.max(1, lifeOf(room, ms, box.isBackup ? Infinity : undefined));
+  }
+
+  /** [BOX-9] The `before` of the key for a record with its body. Undefined if it goes only into the layer `headers`. */
+  async #beforeFor(record: HeldRecord, lacking: readonly Need[]): Promise<number | undefined> {
+    const { room, box, keys, needs } = this.#host;
+    const { header, wire, logKey } = record;
+    // Somebody else may have a missing body. A retracted one nobody needs, and one that its author has deleted will not come.
+    const isGone =
+      needs.isOwn(logKey) && !box.isBackup
+        ? room.logs.isDeleted(record)
+        : room.logs.showsRetraction(record);
+    if (wire.body === undefined && !isGone) return undefined;
+    if (wire.body !== undefined && expires(record) && lifeOf(room, header.ms) <= 0)
+      return undefined;
+    if (!keys.rules.hasLateMembers) return FOR_ALL;
+    const edited = await editedBy(room, record);
+    const before = Math.min(keys.rules.beforeFor(header), keys.rules.beforeFor(edited.header));
+    const isNeeded = lacking.some(
+      ({ user, from }) => from <= header.seq && keys.rules.admits(user, before),
+    );
+    return isNeeded && keys.rules.admits(room.userId, before) ? before : undefined;
+  }
+
+  async #seal(run: Run): Promise<{ readonly key: OpenKey; readonly item: NewItem }> {
+    const { logKey, layer, before, records } = run;
+    const { room, box, keys } = this.#host;
+    const key = await keys.forSealing(before);
+    const [from, to] = rangeOf(run);
+    const place = {
+      kind: 'records',
+      name: await key.cipher.nameOf([layer, ...logIdOf(logKey), 0]),
+      from,
+      to,
+    } as const;
+    const isLeftOut = (record: HeldRecord) =>
+      layer === 'headers' && (hasContent(record) || (this.#hasTimeLimit && expires(record)));
+    const wires = records.map(
+      (it): WireRecord => (isLeftOut(it) ? { record: it.wire.record } : it.wire),
+    );
+    const withBodies = records.filter((it) => !isLeftOut(it));
+    const lives = await Promise.all(withBodies.map((it) => this.#lifeOfBody(it)));
+    const writtenMs = box.isBackup ? await writtenMsOf(room, withBodies) : 0;
+    const lifeMs = Math.min(MAILBOX_ITEM_LIFE_MAX_MS, ...lives.filter((it) => it !== undefined));
+    return {
+      key,
+      item: {
+        ...place,
+        lifeMs,
+        writtenMs,
+        data: await key.cipher.seal(place, [encodeCbor(wires)]),
+      },
+    };
+  }
+}
+
+/** The message of an edit or preview, or else the record itself. Both expire with their message, and are hidden with it. */
+async function editedBy({ logs }: Room, record: HeldRecord): Promise<HeldRecord> {
+  const whole = wholeOf(record);
+  return (whole && (await logs.reader.find(whole))) || record;
+}
+
+/** Whether the pool's time limit deletes the record's body. */
+function expires(record: HeldRecord): boolean {
+  return hasContent(record) || isExpiringNote(record);
+}
+
+function sizeOf({ wire }: HeldRecord): number {
+  return RECORD_OVERHEAD_BYTES + (wire.body?.length ?? 0);
+}
+
+function rangeOf({ records }: Pick<Run, 'records'>): Range {
+  const from = records[0]?.header.seq ?? 0;
+  return [from, from + records.length];
+}
