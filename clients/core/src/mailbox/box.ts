@@ -259,7 +259,7 @@ export function endOf(stream: Stream | undefined): number {
   return stream?.ranges.at(-1)?.[1] ?? 0;
 }
 
-function idOf({ account, kind, name }: Pick<Stream, 'account' | 'kind' | 'name'>): string {
+export function idOf({ account, kind, name }: Pick<Stream, 'account' | 'kind' | 'name'>): string {
   return `${toHex(account)}/${kind}/${toHex(name)}`;
 }
 

@@ -11,7 +11,7 @@ import {
 import { mergeRanges, type Range, rangesWithout } from '@rockpool/protocol/mailbox';
 import type { Room } from '../pool/room.ts';
 import { deviceOf, type HeldRecord, logKeyOf } from '../records/logs/device-log.ts';
-import { type Box, endOf, type Item, type Part, type PartAnswer } from './box.ts';
+import { type Box, endOf, type Item, type Part, type PartAnswer, type Stream } from './box.ts';
 import { decoded, recordsShape } from './forms.ts';
 import { RECORDS_STORED_AT_ONCE, STATUS_FAULTS_MAX } from './limits.ts';
 import type { Source, StreamIndex } from './stream-index.ts';
@@ -52,7 +52,7 @@ export class RecordFetcher {
    * [BOX-14] A restored backup may have written as many new records as it lost, so the lengths alone show nothing. The first
    * request of `fetch` is sent meanwhile, which spares a round trip.
    */
-  async compareOwnLogs(): Promise<void> {
+  async compareOwnLogs(wasCompared = (_: Stream) => false): Promise<void> {
     this.#ahead = this.#readNext();
     // `fetch` gets the failure.
     this.#ahead?.catch(() => {});
@@ -61,7 +61,7 @@ export class RecordFetcher {
       .logKeys()
       .filter((logKey) => ownIds.includes(deviceOf(logKey)))
       .flatMap((logKey) => this.#index.ofLog(logKey).map((source) => ({ ...source, logKey })))
-      .filter(({ stream }) => !this.#compared.has(stream.id))
+      .filter(({ stream }) => !this.#compared.has(stream.id) && !wasCompared(stream))
       .map((it): LogPart => ({ ...it, range: [endOf(it.stream) - 1, endOf(it.stream)] }));
     while (parts.length > 0) {
       const answers = await this.#box.read(parts);

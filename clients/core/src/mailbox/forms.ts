@@ -14,6 +14,7 @@ import {
   refShape,
   type Shape,
   type ShapeType,
+  text,
   tuple,
   uint,
   wireRecordShape,
@@ -24,6 +25,7 @@ import {
   STATUS_FAULTS_MAX,
   STATUS_FILES_MAX,
   STATUS_LOGS_MAX,
+  STORED_GRANTS_MAX,
 } from './limits.ts';
 
 /** The id of a key, and the beginning of a device's id or a link's hash. */
@@ -63,6 +65,18 @@ export const grantsShape = map({
   sig: signature,
   grants: array(tuple(shortId, bytesUpTo(256)), GRANTS_PER_ITEM_MAX),
 });
+
+/** [BKP-13] A key in a device's own store. Each of `streams` is [its id, its version, the devices for which it has grants]. */
+export const storedKeyShape = map(
+  {
+    statement: content,
+    sig: signature,
+    links: array(bytes(SHORT_ID_BYTES + 32), STORED_GRANTS_MAX),
+    streams: array(tuple(text(512), uint(), array(shortId, STORED_GRANTS_MAX)), STORED_GRANTS_MAX),
+  },
+  { secret: id },
+);
+export type StoredKey = ShapeType<typeof storedKeyShape>;
 
 /** What a stream has: [layer, device, incarnation, seq]. The seq is that of a file's offer, and 0 for records. */
 export const labelShape = tuple(oneOf('whole', 'headers', 'file'), id, bytes(16), uint());

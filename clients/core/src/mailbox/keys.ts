@@ -1,5 +1,5 @@
-// [BOX-6] to [BOX-8] The mailbox keys of one pool: opens those granted to this device, makes new ones, and grants them. None is
-// stored, because the box has the grants.
+// [BOX-6] to [BOX-8] The mailbox keys of one pool: opens those granted to this device, makes new ones, and grants them. The
+// box has the grants, so nothing depends on what is stored of them.
 
 import {
   type Bytes,
@@ -37,6 +37,7 @@ import {
   grantsShape,
   type KeyStatement,
   SHORT_ID_BYTES,
+  type StoredKey,
   statementShape,
 } from './forms.ts';
 import { isForPeople, KeyRules } from './key-rules.ts';
@@ -147,12 +148,51 @@ export class Keys {
     }
   }
 
+  get hasOpenKey(): boolean {
+    return [...this.#keys.values()].some(isOpen);
+  }
+
+  /** [BKP-13] The verified keys, with what has been read of their streams. */
+  stored(): readonly StoredKey[] {
+    const read = [...this.#grants].filter(([, { version }]) => version >= 0);
+    const byKey = Map.groupBy(read, ([, { key }]) => key);
+    const bytesOf = (all: Set<string>) => [...all].flatMap((it) => fromHex(it) ?? []);
+    return [...this.#keys].flatMap(([id, { encoded: statement, sig, links, secret }]) => {
+      const streams = (byKey.get(id) ?? []).map(
+        ([stream, { version, devices }]) => [stream, version, bytesOf(devices)] as const,
+      );
+      return sig
+        ? { statement, sig, links: bytesOf(links), streams, ...(secret && { secret }) }
+        : [];
+    });
+  }
+
+  /** Takes back those that the box still lists. To be called before the first `read`. */
+  restore(all: readonly StoredKey[]): void {
+    const { box, room } = this.#host;
+    for (const { statement: encoded, sig, links, secret, streams } of all) {
+      const [id, statement] = [idOf(encoded), decoded(encoded, statementShape)];
+      const listed = streams.filter(([stream]) => box.streams.has(stream));
+      if (statement === undefined || listed.length === 0) continue;
+      this.#keys.set(toHex(id), {
+        ...{ id, statement, encoded, sig, untried: new Map(), links: new Set(links.map(toHex)) },
+        ...(secret && { secret, cipher: new Cipher(room.host.platform, id, secret) }),
+      });
+      for (const [stream, version, devices] of listed)
+        this.#grants.set(stream, { version, key: toHex(id), devices: new Set(devices.map(toHex)) });
+    }
+  }
+
   /** Reads the grants that are new in the box. */
   async read(): Promise<void> {
     const { box, room } = this.#host;
     await room.personKeys.fetched;
     const { pairs } = room.personKeys;
-    const isTriedAgain = ({ name }: Stream) => pairs !== this.#pairs && this.of(name) === undefined;
+    const isTriedAgain = ({ name }: Stream) => {
+      const key = this.#keys.get(shortHex(name));
+      const isHidden = key?.sig && !this.rules.admits(room.userId, key.statement.before);
+      return pairs !== this.#pairs && this.of(name) === undefined && !isHidden;
+    };
     const changed = box
       .ofKind('key')
       .filter((it) => this.#grants.get(it.id)?.version !== it.version || isTriedAgain(it));
@@ -356,14 +396,16 @@ export class Keys {
     if (!maySeal() || room.isSendingPaused || this.rules.mayMissRemoval) throw new NotNow('later');
   }
 
+  /** All devices come to use the same one: the oldest, or in a backup the newest, to which the others are linked. */
   #find(before: number): OpenKey | undefined {
+    const { isBackup } = this.#host.box;
     const nowMs = this.#host.room.host.session.nowMs();
     const fits = ({ statement }: Key) =>
-      (this.#host.box.isBackup || nowMs < statement.ms + KEY_SEALS_MS) &&
+      (isBackup || nowMs < statement.ms + KEY_SEALS_MS) &&
       this.rules.excludesAllEnded(statement) &&
       this.rules.hasSameAudience(statement, before);
-    // The oldest, so that all devices come to use the same one.
-    return this.#valid().filter(isOpen).findLast(fits);
+    const keys = this.#valid().filter(isOpen);
+    return isBackup ? keys.find(fits) : keys.findLast(fits);
   }
 
   async #findOrMake(before: number): Promise<OpenKey> {

@@ -9,6 +9,8 @@ export const KEYS_PER_ACCOUNT_MAX = 32;
 /** The same in a backup, whose keys never end. */
 export const BACKUP_KEYS_PER_ACCOUNT_MAX = 2_048;
 export const GRANTS_PER_ITEM_MAX = 1024;
+/** Streams of one stored key, and devices in one of them. */
+export const STORED_GRANTS_MAX = 65_536;
 /** The newest grants for this device that are tried in each stream. Each costs a key exchange, and may be junk. */
 export const GRANTS_TRIED_MAX = 4;
 /** A chain that was read this recently is not read again before a grant. */

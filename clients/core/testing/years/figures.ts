@@ -11,6 +11,7 @@ import {
 import type { SearchResult } from '../../src/index.ts';
 import type { StoredChain } from '../fake-cluster.ts';
 import type { FakeMailbox, StoredItem } from '../fake-mailbox.ts';
+import { untilComplete } from '../files.ts';
 import { BACKUP_POOL_LIMITS } from '../mailbox/memory-backups.ts';
 import { type Club, FIRST_PHOTO, FIRST_TEXT } from './club.ts';
 import { type Cost, noCost } from './metered-device.ts';
@@ -84,6 +85,7 @@ async function restore(club: Club): Promise<Cost> {
     const photo = client.files.find(({ name }) => name === FIRST_PHOTO);
     if (photo === undefined) throw new Error('an empty phone lacks the first photo');
     await client.succeeds(rockpool.fetchFile(club.poolId, photo.id));
+    await untilComplete(client, photo.id);
     const file = await client.succeeds(rockpool.openFile(club.poolId, photo.id));
     const content = await world.time.settled(file.read(0, file.size));
     if (toHex(content) !== toHex(club.firstPhoto)) throw new Error('the first photo has changed');

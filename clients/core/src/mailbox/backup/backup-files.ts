@@ -13,6 +13,7 @@ import { uploadBlocks } from '../upload-files.ts';
 import { lifeOf } from '../upload-records.ts';
 import { AUTHORS_FILE_TURN_MS } from './limits.ts';
 import type { Parts } from './parts.ts';
+import { StoredListing } from './stored-listing.ts';
 
 export class BackupFiles {
   readonly fetcher: FileFetcher;
@@ -20,12 +21,14 @@ export class BackupFiles {
   readonly #host: Parts;
   readonly #offers: Offers;
   readonly #pace: Pace;
+  readonly #listing: StoredListing;
 
   constructor(parts: Parts) {
     const { service, room, keys } = parts;
     const box = new Box(service, room, () => {}, ['file']);
     const index = new StreamIndex(box, keys);
     this.#host = { ...parts, box, index };
+    this.#listing = new StoredListing(room, box);
     this.#offers = new Offers(room, { isForBackup: true });
     this.#pace = new Pace(room.host.platform.clock, PUT_BLOCKS_MAX);
     this.fetcher = new FileFetcher(room, box, index, this.#offers);
@@ -36,7 +39,8 @@ export class BackupFiles {
   }
 
   async look(): Promise<void> {
-    await this.#host.box.look();
+    await this.#listing.look();
+    this.#listing.save();
     await this.#host.index.update();
   }
 

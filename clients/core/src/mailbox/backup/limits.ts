@@ -23,3 +23,10 @@ export const NEWEST_AT_ONCE_DEVICES = 6;
 export const NEWEST_DEVICES = 24;
 /** A pool without a backup asks for one at most this often. */
 export const FOUND_EMPTY_MS = 24 * 3600 * 1000;
+/** A device that lacks a key waits this long for it. It is less than the life of mail, which has its messages meanwhile. */
+export const KEY_WAIT_MS = 20 * 24 * 3600 * 1000;
+/** A new key costs a grant for each device. In a pool of up to this size, a newcomer makes one instead of waiting. */
+export const FEW_MEMBERS = 8;
+/** The streams that one visit compares with their survivors. */
+export const DUPLICATES_AT_ONCE = 256;
+export const STORED_LISTING_BYTES_MAX = 64 * 1024 * 1024;

@@ -14,11 +14,21 @@ import {
 } from '../limits.ts';
 import { NotNow, Task } from '../task.ts';
 import { BackupFiles } from './backup-files.ts';
+import { dropDuplicates } from './duplicates.ts';
 import { fetchNewest } from './fetch-newest.ts';
-import { noteFoundEmpty, wasFoundEmpty } from './found-empty.ts';
-import { AUTHORS_TURN_MS, CHECK_PAUSES, FULL_PAUSE_MS, LOOK_PAUSES } from './limits.ts';
+import {
+  AUTHORS_TURN_MS,
+  CHECK_PAUSES,
+  FEW_MEMBERS,
+  FOUND_EMPTY_MS,
+  FULL_PAUSE_MS,
+  KEY_WAIT_MS,
+  LOOK_PAUSES,
+} from './limits.ts';
+import { msSince, noteMoment } from './moments.ts';
 import type { Parts } from './parts.ts';
 import { Rewriter } from './rewriter.ts';
+import { StoredListing } from './stored-listing.ts';
 
 /** `own`: this device's records. `upkeep`: the switch, grants, deletions and the limit. `others`: other devices' records. */
 type Work = 'read' | 'own' | 'upkeep' | 'others' | 'upload' | 'download';
@@ -40,12 +50,16 @@ export class Visit {
   readonly #parts: Parts;
   readonly #onFetched: () => void;
   readonly #rewriter: Rewriter;
+  readonly #listing: StoredListing;
   /** Looks again while the room is open. It does not keep it open. */
   readonly #later: Task;
   /** An item is written again only after the records that are on their way, which may have the retracted body. */
   readonly #writes = new Turns();
   readonly #listings = new Turns();
   readonly #refusals = new Map<Work, { readonly reason: NotNow['reason']; readonly ms: number }>();
+  /** [BKP-8] Streams that do not open here may have what this device would upload. */
+  #isPatient = false;
+  #hasSoughtDuplicates = false;
   #emptiedMs = -Infinity;
   #listedMs = 0;
   #waits = 0;
@@ -57,6 +71,7 @@ export class Visit {
     this.#parts = parts;
     this.#onFetched = onFetched;
     this.#rewriter = new Rewriter(parts);
+    this.#listing = new StoredListing(parts.room, parts.box, parts.keys);
     this.files = new BackupFiles(parts);
     this.#later = new Task(parts.room.scope, () => this.tasks.read.run());
     this.tasks = {
@@ -87,8 +102,15 @@ export class Visit {
       this.maySeal &&
       this.#parts.setting.isOn &&
       this.#parts.box.switch?.on !== 0 &&
-      !this.#isPaused
+      !this.#isPaused &&
+      !this.#isWithoutKey
     );
+  }
+
+  /** [BKP-8] If each newcomer made a key, the grants would grow with the square of the members. */
+  get #isWithoutKey(): boolean {
+    const { room, keys } = this.#parts;
+    return this.#isPatient && !keys.hasOpenKey && room.members.all().size > FEW_MEMBERS;
   }
 
   /** [BKP-7] An owner with a released version sees no backup, and turns the mailbox off to keep messages off the server. */
@@ -158,22 +180,33 @@ export class Visit {
     const { room, box, keys, index, setting } = this.#parts;
     return this.#listings.run(async () => {
       this.#listedMs = room.host.session.nowMs();
-      await box.look();
+      await this.#listing.look();
       const isSwitchRead = await setting.read();
       await keys.read();
       await index.update();
       const isFilled = box.ofKind('key').length > 0;
       if (this.wasFilled && !isFilled && box.switch?.on !== 0) this.#emptiedMs = room.scope.nowMs();
       this.wasFilled = isFilled;
-      this.waitsForKey = keys.lacking().length > 0;
+      await this.#noteLacking(keys.lacking().length > 0);
       return isSwitchRead;
     });
+  }
+
+  /** The key may be junk, or all who had it may be gone. So the wait has an end. */
+  async #noteLacking(isLacking: boolean): Promise<void> {
+    const { room } = this.#parts;
+    const mayBeNoted = isLacking || this.waitsForKey || this.stage === 'unread';
+    const waitedMs = mayBeNoted ? await msSince(room, 'lackedKey') : undefined;
+    if (isLacking === (waitedMs === undefined)) noteMoment(room, 'lackedKey', isLacking);
+    this.waitsForKey = isLacking;
+    this.#isPatient = isLacking && (waitedMs ?? 0) < KEY_WAIT_MS;
   }
 
   async #read(): Promise<void> {
     const { service, room, box, fetcher, removals, setting, uploader } = this.#parts;
     if (!room.isOwn) await service.scheduler.afterMail(room);
-    if ((await wasFoundEmpty(room)) && !setting.wasChosen && !this.mayLackSetting) {
+    const wasEmpty = ((await msSince(room, 'foundEmpty')) ?? Infinity) < FOUND_EMPTY_MS;
+    if (wasEmpty && !setting.wasChosen && !this.mayLackSetting) {
       this.stage = 'fetched';
       return this.#onFetched();
     }
@@ -184,7 +217,9 @@ export class Visit {
     const isFetched = room.host.platform.onlySends || (await this.#fetch());
     this.stage = 'fetched';
     this.#onFetched();
-    if (!setting.wasChosen && box.streams.size === 0 && isSwitchRead) return noteFoundEmpty(room);
+    if (!setting.wasChosen && box.streams.size === 0 && isSwitchRead)
+      return noteMoment(room, 'foundEmpty');
+    if (isFetched && !room.host.platform.onlySends) this.#listing.save();
     // Bodies may have come that were lacking.
     uploader.reconsider();
     void this.tasks.upkeep.run();
@@ -207,7 +242,7 @@ export class Visit {
         room.changed();
         await fetchNewest(this.#parts);
       }
-      await fetcher.compareOwnLogs();
+      await fetcher.compareOwnLogs(this.#listing.has);
       return await fetcher.fetch();
     } finally {
       if (this.isFetching) room.changed();
@@ -216,7 +251,7 @@ export class Visit {
   }
 
   async #keepUp(): Promise<void> {
-    const { box, keys, setting } = this.#parts;
+    const { room, box, keys, setting } = this.#parts;
     if (!this.maySeal || this.stage !== 'fetched') return;
     const wasOff = box.switch?.on === 0;
     await setting.write();
@@ -225,6 +260,10 @@ export class Visit {
     void this.tasks.own.run();
     void this.tasks.others.run();
     await this.#carryOutDrops().finally(() => keys.grantAll());
+    // After the grants, so that whoever could open a duplicate can open its survivor.
+    if (this.#hasSoughtDuplicates || !this.#mayUpload || room.host.platform.onlySends) return;
+    this.#hasSoughtDuplicates = true;
+    await this.#writes.run(() => dropDuplicates(this.#parts));
   }
 
   async #carryOutDrops(): Promise<void> {
@@ -246,7 +285,7 @@ export class Visit {
     const { room, needs } = this.#parts;
     if (room.host.platform.onlySends) return;
     const isDue = (logKey: string) => {
-      if (needs.isOwn(logKey)) return false;
+      if (needs.isOwn(logKey) || this.#isPatient) return false;
       const ms = room.logs.log(logKey)?.newest?.header.ms ?? 0;
       const isFresh =
         ms > this.#listedMs - AUTHORS_TURN_MS && ms < room.host.session.nowMs() + AUTHORS_TURN_MS;
@@ -307,7 +346,7 @@ export class Visit {
     try {
       const count = room.entries.fileEntries().length;
       for (const next of this.files.due()) {
-        if (!this.#mayUpload) return;
+        if (!this.#mayUpload || (this.#isPatient && !this.files.isOwn(next))) return;
         // People wait for the mailbox, and a phone has one line for both.
         const isMailed = room.view().mailbox?.files[next.entry.id]?.state === 'uploading';
         if (isMailed && next.file.blocks > PUT_BLOCKS_MAX)

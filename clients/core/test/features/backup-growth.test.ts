@@ -1,0 +1,90 @@
+import { toHex } from '@rockpool/protocol';
+import t from 'tap';
+import { DAY_MS, joinApart, textsAt, threeApart, visit } from '../../testing/apart.ts';
+import type { FakeMailbox } from '../../testing/fake-mailbox.ts';
+import type { TestClient, TestDevice } from '../../testing/test-client.ts';
+
+const listed = ({ backup }: FakeMailbox, poolId: string, kind: string) =>
+  backup.disk.items.filter((it) => it.pool === poolId && it.kind === kind && !it.isDeleted);
+const streamsOf = (items: ReturnType<typeof listed>) =>
+  new Set(items.map(({ account, name }) => toHex(account) + toHex(name))).size;
+const say = (place: TestDevice, text: string) => visit(place, (it) => it.sendText(text));
+
+/** A newcomer has the others' recent records from the welcome, and no key of the backup. */
+async function withNewcomer() {
+  const { world, mailbox, a, b } = await threeApart();
+  await say(a, 'one');
+  await say(b, 'two');
+  const invite = async (it: TestClient) => [it.pool.id, await it.inviteFragment()] as const;
+  const [poolId, fragment] = await visit(a, invite);
+  const { place, userId } = await joinApart(world, fragment);
+  const uploaded = () =>
+    streamsOf(listed(mailbox, poolId, 'records').filter((it) => toHex(it.account) === userId));
+  return { world, mailbox, a, b, place, userId, uploaded };
+}
+
+const OWN_LOGS = 2;
+
+t.test(
+  "[BKP-8] a device that lacks a key uploads others' records only after 20 days",
+  async (t) => {
+    const { world, place, uploaded } = await withNewcomer();
+    await world.time.pass(19 * DAY_MS);
+    t.same(await textsAt(place), ['one', 'two']);
+    t.equal(uploaded(), OWN_LOGS);
+    await world.time.pass(2 * DAY_MS);
+    await visit(place);
+    t.ok(uploaded() > OWN_LOGS, 'all who have the key may be gone');
+  },
+);
+
+t.test('[BKP-14] duplicates go once their survivors were read, and nothing is lost', async (t) => {
+  const { world, mailbox, a, b, place, userId, uploaded } = await withNewcomer();
+  await world.time.pass(21 * DAY_MS);
+  await visit(place);
+  const bloated = uploaded();
+  mailbox.backup.lie = (it) => (it.kind === 'records' && toHex(it.account) !== userId ? [] : [it]);
+  await visit(a);
+  t.equal(uploaded(), bloated, 'the survivors are only listed');
+  mailbox.backup.lie = (it) => [it];
+  await visit(b);
+  t.equal(uploaded(), bloated, 'a member drops nothing of others');
+  await visit(a);
+  t.equal(uploaded(), OWN_LOGS);
+  await visit(place);
+  t.equal(uploaded(), OWN_LOGS, 'they do not come back');
+  mailbox.restore();
+  const phone = world.device(place.authenticator);
+  await visit(phone, (it) => it.succeeds(it.rockpool.signIn()));
+  t.same(await textsAt(phone), ['one', 'two']);
+});
+
+t.test('[BKP-13] an opening without news reads no key and no record', async (t) => {
+  const { mailbox, a, b } = await threeApart();
+  await say(a, 'one');
+  await say(b, 'two');
+  await visit(a);
+  const read: string[] = [];
+  mailbox.backup.lie = (it) => {
+    if (it.kind === 'key' || it.kind === 'records') read.push(it.kind);
+    return [it];
+  };
+  await visit(a);
+  read.length = 0;
+  await visit(a);
+  t.same(read, []);
+});
+
+t.test('[BKP-13] a stored listing hides neither an emptied backup nor a lost message', async (t) => {
+  const { mailbox, a, b } = await threeApart();
+  await say(a, 'one');
+  await visit(a);
+  const copy = a.copy();
+  mailbox.state = 'full';
+  await say(a, 'two');
+  mailbox.restore();
+  t.same(await textsAt(copy), ['one', 'two'], 'a device that was set back');
+  mailbox.backup.restore();
+  await visit(copy);
+  t.same(await textsAt(b), ['one', 'two']);
+});
