@@ -95,6 +95,14 @@ export const REMOVAL_MUTANTS = [
     ],
     ['a correction ends earlier rulings', 'sinceSeq: ended.firstSeq', 'sinceSeq: ended.newest.seq'],
   ]),
+  ...mutantsOf(source('chain-ends'), test('named-rulings'), [
+    ['any last record of a log counts as a named ruling', 'if (count === 0) ended', 'ended'],
+    ['a named ruling moves an end of the chain', ' && this.endOf(logKey)?.count === 0', ''],
+  ]),
+  ...mutantsOf('clients/core/src/records/logs/log-ends.ts', test('named-rulings'), [
+    ['a named ruling hides records', '(keeps && host.chainLeavesTo', '(host.chainLeavesTo'],
+    ['the ruling of a second try is ignored', ' && !isRepeated', ''],
+  ]),
   ...mutantsOf(source('signed-removal'), test('suspensions'), [
     ["the end of a device's logs suspends its person", ' || statement.device !== undefined', ''],
     [

@@ -11,7 +11,7 @@ import { catchUp, mayLackRecords } from '../mailbox/pool-boxes.ts';
 import { isPassing } from '../net/session/next-try.ts';
 import type { PoolDevice } from '../pool/members/members.ts';
 import type { PoolRoom } from '../pool/pool-room.ts';
-import { withKeptEnd } from '../pool/removal/end-names.ts';
+import { mixedEntry, withKeptEnd } from '../pool/removal/end-names.ts';
 import type { EngineContext } from './context.ts';
 import { FOLLOW_UP_DELAY_MS, RETRY_MAX_MS } from './limits.ts';
 import { LogEndWaits } from './log-end-waits.ts';
@@ -170,6 +170,8 @@ function correction(room: PoolRoom, subject: string): PoolChange | undefined {
   let { logs } = statement;
   for (const [logKey, end] of kept)
     logs = withKeptEnd(logs, logKey, room.chainEnds.nameOf(logKey), end);
+  // Statements add up, so those about a member go on where the last one had no room.
+  if (logs.length > LOG_ENDS_MAX && !device) logs = kept.slice(0, LOG_ENDS_MAX).map(mixedEntry);
   if (hasEffect || kept.length === 0 || logs.length > LOG_ENDS_MAX) return undefined;
   return { kind: 'pool.end', user, ...(device && { device }), logs };
 }

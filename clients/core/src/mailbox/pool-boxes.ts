@@ -6,7 +6,7 @@ import type { Room } from '../pool/room.ts';
 import type { Summary } from '../pool/sleep/summary.ts';
 import { deviceOf } from '../records/logs/device-log.ts';
 import { BackupInPool } from './backup/in-pool.ts';
-import { CATCH_UP_MS } from './limits.ts';
+import { CATCH_UP_MS, GATHER_MS } from './limits.ts';
 import { MailboxInPool } from './mail/in-pool.ts';
 import type { SleepingBoxes } from './mail/sleeping-boxes.ts';
 import type { MailboxService } from './service.ts';
@@ -61,6 +61,15 @@ export function catchUp(room: Room): Promise<unknown> {
     const cancel = platform.clock.after(CATCH_UP_MS, () => resolve(undefined));
     void fetched.finally(cancel).then(resolve);
   });
+}
+
+/** Whoever leaves can upload nothing afterwards. Like `catchUp`, this never takes long, and never fails. */
+export async function untilUploaded(room: Room): Promise<void> {
+  const { clock } = room.host.platform;
+  for (let waitedMs = 0; waitedMs < CATCH_UP_MS; waitedMs += GATHER_MS) {
+    await new Promise<void>((resolve) => clock.after(GATHER_MS, resolve));
+    if (Object.values(boxesOf(room)).every((box) => box.hasUnsent() === false)) return;
+  }
 }
 
 /** [POOL-15] Whether others may have records of a device (hex) that are not here: some are known, or somebody was not heard. */

@@ -42,6 +42,7 @@ export function logRules(room: RoomWithChains) {
     readChainEnds: () => chainEnds.read(chains.pool(pool)?.links ?? []),
     chainEndOf: (logKey) => chainEnds.endOf(logKey),
     mayRule: (ruling, logKey) => mayRule(room, ruling, logKey),
+    chainLeavesTo: (ruling, logKey) => chainEnds.leavesTo(ruling, logKey),
     formerOf: (device) => members.formerOf(device),
     isRenewedTwice: (device) => members.isRenewedTwice(device),
     isFormerSelf: (device) => {

@@ -147,6 +147,7 @@ export class Program implements Client {
       readChainEnds: () => false,
       chainEndOf: () => undefined,
       mayRule: () => false,
+      chainLeavesTo: () => false,
       formerOf: () => undefined,
       isRenewedTwice: () => false,
       isFormerSelf: () => false,

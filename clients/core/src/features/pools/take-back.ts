@@ -1,12 +1,12 @@
 // Links that take something back: they end a membership, lower an owner, or withdraw an invite.
 
-import { fromHex, LOG_ENDS_MAX, toHex } from '@rockpool/protocol';
+import { fromHex, toHex } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
 import { succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { changePool, resultOf, type Submitted } from '../../identity/submit-link.ts';
-import { boxesOf, catchUp } from '../../mailbox/pool-boxes.ts';
-import { entriesFor } from '../../pool/removal/end-names.ts';
+import { boxesOf, catchUp, untilUploaded } from '../../mailbox/pool-boxes.ts';
+import { entriesOfMember, ruleOnOwnLogs } from '../../pool/removal/member-ends.ts';
 import type { Room } from '../../pool/room.ts';
 import type { Id } from '../../view/entries.ts';
 import { failed } from './api.ts';
@@ -21,16 +21,13 @@ export async function endMembership(
   if (isOnlyOwner(engine, room, userId)) return failed('POOL_ONLY_OWNER');
   await catchUp(room);
   if (userId !== room.userId) boxesOf(room).mail.onRemoving(userId);
+  const leavesOthers = userId === room.userId && room.members.all().size > 1;
+  const rulings = leavesOthers && engine.session.online ? await ruleOnOwnLogs(room) : [];
+  if (rulings.length > 0) await untilUploaded(room);
   const submitted = await changePool(engine, room.ref, () => {
     const member = room.members.all().get(userId);
     if (member === undefined) return undefined;
-    const held = [...member.devices.keys()].reverse().map((device) => ({
-      device,
-      renewedAs: room.members.renewedAs(device),
-      ends: room.logs.endsOf(device),
-    }));
-    const earlier = room.chainEnds.newest(userId)?.logs ?? [];
-    const logs = entriesFor(held, earlier).slice(0, LOG_ENDS_MAX);
+    const logs = entriesOfMember(room, userId, rulings);
     return { kind: 'pool.end', user: member.entry.user, logs };
   });
   const isDone = submitted !== 'offline' && !room.members.all().has(userId);

@@ -27,6 +27,8 @@ interface Ended {
   newest: PoolEnd;
   /** By name (hex), from the newest statement that has it. Only b3f8dd52 gives several ends one name. */
   readonly logs: Map<string, readonly End[]>;
+  /** The ids (hex) of the rulings that they name. */
+  readonly rulings: Set<string>;
 }
 
 /** Whose logs a removal has ended. */
@@ -70,16 +72,26 @@ export class ChainEnds {
 
   #add(statement: PoolEnd): void {
     const id = toHex(statement.device ?? statement.user[1]);
-    const first: Ended = { firstSeq: statement.seq, newest: statement, logs: new Map() };
-    const ended = this.#ended.get(id) ?? first;
+    const first = { firstSeq: statement.seq, newest: statement };
+    const ended: Ended = this.#ended.get(id) ?? { ...first, logs: new Map(), rulings: new Set() };
     ended.newest = statement;
     for (const [name, ends] of endsByName(statement.logs)) ended.logs.set(name, ends);
+    for (const [, count, last] of statement.logs) if (count === 0) ended.rulings.add(toHex(last));
     this.#ended.set(id, ended);
   }
 
   /** Whether a statement ends the logs of this device (hex). */
   names(device: string): boolean {
     return this.#ended.has(device);
+  }
+
+  /**
+   * [POOL-15] Whether a statement leaves the end of this log to the ruling with this id. That gives the ruling no more say than
+   * an entry would have had, so it yields to any statement that gives the log records, or that is about its device.
+   */
+  leavesTo(ruling: Bytes, logKey: string): boolean {
+    const { rulings } = this.#ended.get(this.subjectOf(logKey)?.id ?? '') ?? {};
+    return rulings?.has(toHex(ruling)) === true && this.endOf(logKey)?.count === 0;
   }
 
   /** The newest statement about a device or user (hex). */

@@ -21,6 +21,19 @@ export function mixedName(logKey: string): Bytes {
 }
 
 /**
+ * For a statement that leaves logs out. An entry under the incarnation would also end those, at a record that they do not
+ * have, and no ruling could mend that.
+ */
+export function mixedEntry([logKey, { count, id }]: readonly [string, End]): LogEnd {
+  return [mixedName(logKey), count, id];
+}
+
+/** Names a ruling by its id. Releases up to 0.4.0 take the entry for that of an unknown log. */
+export function rulingEntry(id: Bytes): LogEnd {
+  return [id.slice(0, 16), 0, id];
+}
+
+/**
  * The entries for a person's logs, given with the newest keys first. b3f8dd52 reads only the newest statement, so the entries
  * of an `earlier` one are repeated. It knows no mixed names, and cuts all logs of an incarnation at one count. So a copy of
  * the longest end follows for each incarnation that has no entry yet.

@@ -24,6 +24,8 @@ export interface LogEndsHost {
   chainEndOf(logKey: string): End | undefined;
   /** Whether the author of a ruling may decide about this log. */
   mayRule(ruling: Pick<HeldRecord, 'header' | 'logKey'>, logKey: string): boolean;
+  /** Whether the chain had no room for the log's end, and names the ruling with this id instead. */
+  chainLeavesTo(ruling: Bytes, logKey: string): boolean;
   /** The id (hex) that a device had before it renewed its keys. */
   formerOf(device: string): string | undefined;
   /** Whether the keys of this id (hex) were renewed again by a backup. */
@@ -37,7 +39,7 @@ interface Closing {
 }
 
 interface Ruling extends End {
-  readonly record: Pick<HeldRecord, 'header' | 'logKey'>;
+  readonly record: Pick<HeldRecord, 'id' | 'header' | 'logKey'>;
   readonly keeps: boolean;
 }
 
@@ -62,7 +64,7 @@ export class LogEnds {
     if (body?.kind === 'moved') return this.#addMoved(deviceOf(logKey), body.from);
     if (body?.kind === 'ruling') {
       const added = body.logs.filter(([device, incarnation, count, last]) => {
-        const ruling = { record: { header, logKey }, keeps: body.keeps === 1, count, id: last };
+        const ruling = { record: { id, header, logKey }, keeps: body.keeps === 1, count, id: last };
         return this.#addRuling(logKeyOf(device, incarnation), ruling);
       });
       return added.length > 0;
@@ -101,7 +103,11 @@ export class LogEnds {
   #addRuling(logKey: string, ruling: Ruling): boolean {
     const rulings = this.#rulings.get(logKey) ?? new Map<string, Ruling>();
     const name = `${ruling.record.logKey}/${ruling.keeps}`;
-    if (ruling.count <= (rulings.get(name)?.count ?? -1)) return false;
+    const { count = -1, record } = rulings.get(name) ?? {};
+    // Somebody who tries again to leave repeats the ends, and the chain names only the later ruling.
+    const isRepeated =
+      ruling.count === count && ruling.record.header.seq > (record?.header.seq ?? 0);
+    if (ruling.count <= count && !isRepeated) return false;
     this.#rulings.set(logKey, rulings.set(name, ruling));
     return true;
   }
@@ -139,7 +145,11 @@ export class LogEnds {
   #rulingsOn(logKey: string): readonly Ruling[] {
     const rulings = this.#rulings.get(logKey);
     if (rulings === undefined) return [];
-    return [...rulings.values()].filter(({ record }) => this.#host.mayRule(record, logKey));
+    const host = this.#host;
+    return [...rulings.values()].filter(
+      ({ record, keeps }) =>
+        host.mayRule(record, logKey) || (keeps && host.chainLeavesTo(record.id, logKey)),
+    );
   }
 
   /** Logs that a closed device did not name do not count. */
