@@ -24,6 +24,10 @@ export const STATUS_DELAY_MS = 10_000;
 /** An unchanged status is written again at this age, before the mailbox ends it. */
 export const STATUS_RENEWAL_MS = 15 * DAY_MS;
 export const STATUS_LOGS_MAX = 8_192;
+/** A log is old this long after its keys have expired. Each device in use has been online since it was written. */
+export const OLD_LOG_MS = 90 * DAY_MS;
+/** Logs become old in steps, so that most statuses sum up the same ones. */
+export const OLD_LOGS_STEP_MS = 30 * DAY_MS;
 export const STATUS_FILES_MAX = 512;
 /** Contradicting records, and logs or files whose items did not open, in one status. */
 export const STATUS_FAULTS_MAX = 64;

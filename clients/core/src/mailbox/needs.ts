@@ -50,7 +50,7 @@ export class Needs {
     const nowMs = host.session.nowMs();
     for (const [user, { devices }] of members.all()) {
       for (const id of devices.keys()) {
-        if (id !== deviceId && members.deviceInUse(id, nowMs) === id) yield [id, user];
+        if (id !== deviceId && members.isInUse(id, nowMs)) yield [id, user];
       }
       for (const id of members.awaitedDevices({ devices }, nowMs))
         if (id !== deviceId) yield [id, user];

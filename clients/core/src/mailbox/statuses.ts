@@ -4,7 +4,12 @@ import { type Bytes, encodeCbor, equalBytes, signInput, toHex, utf8 } from '@roc
 import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import { taggedMac } from '@rockpool/protocol/mailbox';
 import type { Room } from '../pool/room.ts';
-import { deviceOf, type HeldRecord, type LogLength } from '../records/logs/device-log.ts';
+import {
+  type DeviceLog,
+  deviceOf,
+  type HeldRecord,
+  type LogLength,
+} from '../records/logs/device-log.ts';
 import { allItemsOf, type Box, type Item, type Stream } from './box.ts';
 import {
   decoded,
@@ -22,15 +27,18 @@ import {
   STATUS_LOGS_MAX,
   STATUS_RENEWAL_MS,
 } from './limits.ts';
+import { type OldLogs, oldBeforeMs, oldLogsOf } from './old-logs.ts';
 import type { Switch } from './switch.ts';
 
 /** A status as this device has read it. Its logs and sets are by tag (hex). */
 export interface DeviceStatus {
   readonly ms: number;
-  readonly logs: ReadonlyMap<
+  readonly logs: Map<
     string,
     { readonly length: number; readonly head: Bytes; readonly readable: number }
   >;
+  /** [BOX-22] The people (hex) of whose old logs it has more than this device. */
+  readonly ahead: Set<string>;
   readonly failed: ReadonlySet<string>;
   readonly has: ReadonlySet<string>;
   readonly wants: ReadonlySet<string>;
@@ -46,6 +54,7 @@ export interface OwnNews extends Pick<Status, 'failed' | 'has' | 'wants'> {
 const WITHOUT_KEY: DeviceStatus = {
   ms: 0,
   logs: new Map(),
+  ahead: new Set(),
   failed: new Set(),
   has: new Set(),
   wants: new Set(),
@@ -71,6 +80,8 @@ export class Statuses {
   readonly #counted = new Map<string, Map<string, number>>();
   /** By log key. */
   readonly #tags = new Map<string, string>();
+  /** By the time before which their keys have expired. They are worked out again for each round of reading or counting. */
+  readonly #old = new Map<number, ReadonlyMap<string, OldLogs>>();
   /** This device's status in the box, without its time. */
   #own: { readonly content: Bytes; readonly ms: number } | undefined;
 
@@ -103,6 +114,7 @@ export class Statuses {
       return read?.version !== version || (read.key !== undefined && this.#keys.of(read.key));
     });
     const news: DeviceStatus[] = [];
+    this.#old.clear();
     for await (const [stream, [item]] of this.#box.readAll(changed)) {
       const status = item && (await this.#add(stream, item));
       if (status !== undefined) news.push(status);
@@ -148,16 +160,40 @@ export class Statuses {
     const read = isSigned ? deviceStatusOf(status) : WITHOUT_KEY;
     // A restored mailbox may have an earlier one.
     if (read.ms < (this.all.get(device)?.ms ?? 0)) return undefined;
+    this.#fillInOldLogs(read);
     this.all.set(device, read);
     if (isSigned && status.contradicting.length > 0)
       await this.#room.peers.sync.receive(status.contradicting.map((record) => ({ record })));
     return read;
   }
 
+  /** [BOX-22] A sum has the tag of its person. It is replaced by its logs once this device holds the same. */
+  #fillInOldLogs({ ms, logs, ahead }: DeviceStatus): void {
+    const { state } = this.#room.members;
+    const beforeMs = oldBeforeMs(ms);
+    ahead.clear();
+    for (const user of [...state.members, ...(state.former ?? [])].map((it) => toHex(it.user[1]))) {
+      const said = logs.get(this.logTag(user));
+      if (said === undefined) continue;
+      const all = this.#old.get(beforeMs) ?? oldLogsOf(this.#room, beforeMs, tagOf);
+      this.#old.set(beforeMs, all);
+      const held = all.get(user);
+      if (said.length > (held?.total ?? 0)) ahead.add(user);
+      if (held === undefined || !equalBytes(held.digest, said.head)) continue;
+      logs.delete(this.logTag(user));
+      for (const { key, length, head } of held.logs) {
+        const entry = { length, head: head.subarray(0, TAG_BYTES), readable: length };
+        if (!logs.has(this.logTag(key))) logs.set(this.logTag(key), entry);
+      }
+    }
+  }
+
   /** Tells the pool how much each device has, as its `vector` would. To be called after records were fetched, too. */
   async count(): Promise<void> {
     const { logs, members, entries, peers } = this.#room;
     const held = [...logs.logs()];
+    this.#old.clear();
+    for (const status of this.all.values()) this.#fillInOldLogs(status);
     for (const [device, status] of this.all) {
       if (members.isRemoved(device) || members.device(device)?.ending !== undefined) continue;
       const counted = this.#counted.get(device) ?? new Map<string, number>();
@@ -200,7 +236,10 @@ export class Statuses {
       return readable > (log?.length ?? 0) && (log === undefined || deviceOf(log.key) === device);
     };
     const isInUse = (id: string) => this.#room.device(id) !== undefined;
-    return [...this.all].some(([id, { logs }]) => isInUse(id) && [...logs].some(isLonger));
+    const user = this.#room.authors.userOf(device) ?? '';
+    return [...this.all].some(
+      ([id, { logs, ahead }]) => isInUse(id) && (ahead.has(user) || [...logs].some(isLonger)),
+    );
   }
 
   /** Whether no status shows that all of the person's records are here, which a restored backup lacks too. Items end after 30 days. */
@@ -211,12 +250,19 @@ export class Statuses {
     const isShort = ({ key, length }: { key: string; length: number }) =>
       devices.has(deviceOf(key)) &&
       statuses.some((it) => (it.logs.get(this.logTag(key))?.readable ?? 0) > length);
-    return statuses.length === 0 || [...logs.logs()].some(isShort);
+    const lacksOld = statuses.some(({ ahead }) => ahead.has(userId));
+    return statuses.length === 0 || lacksOld || [...logs.logs()].some(isShort);
   }
 
   /** How much of a log a status says is there. A device that has other records than this one has none that count. */
   lengthIn(device: string, status: DeviceStatus, logKey: string): number {
-    const readable = status.logs.get(this.logTag(logKey))?.readable ?? 0;
+    const { members, authors } = this.#room;
+    const said = status.logs.get(this.logTag(logKey));
+    // A device that has more of these old logs uploads them for this one, which can then tell what that device lacks.
+    const isAhead =
+      status.ahead.has(authors.userOf(deviceOf(logKey)) ?? '') &&
+      (members.device(deviceOf(logKey))?.entry.expiry ?? Infinity) < oldBeforeMs(status.ms);
+    const readable = said?.readable ?? (isAhead ? Infinity : 0);
     const isOwn = this.#room.logs.idsOf(this.#room.deviceId).includes(deviceOf(logKey));
     return isOwn ? Math.min(readable, this.#counted.get(device)?.get(logKey) ?? 0) : readable;
   }
@@ -256,19 +302,13 @@ export class Statuses {
   }
 
   #compose({ failed, has, wants, contradicting }: OwnNews): Status {
-    const { logs, ref, host } = this.#room;
-    const awaited = logs.missingBodies.firstAwaited();
-    const held = [...logs.logs()]
-      .filter(({ length }) => length > 0)
-      .sort((a, b) => (a.key < b.key ? -1 : 1));
+    const { ref, host } = this.#room;
+    const ms = Math.max(Math.floor(host.session.nowMs()), (this.#own?.ms ?? 0) + 1);
     return {
       v: 1,
       pool: ref[1],
-      ms: Math.max(Math.floor(host.session.nowMs()), (this.#own?.ms ?? 0) + 1),
-      logs: held.slice(0, STATUS_LOGS_MAX).map(({ key, length, head }) => {
-        const readable = Math.min(logs.confirmedLength(key), awaited.get(key) ?? length);
-        return [tagOf(key), length, head.slice(0, TAG_BYTES), readable];
-      }),
+      ms,
+      logs: this.#entriesAt(ms),
       failed: failed.slice(0, STATUS_FAULTS_MAX),
       contradicting: [...contradicting, ...this.#contradicting.values()]
         .slice(0, STATUS_FAULTS_MAX)
@@ -276,6 +316,30 @@ export class Statuses {
       has: has.slice(0, STATUS_FILES_MAX),
       wants: wants.slice(0, STATUS_FILES_MAX),
     };
+  }
+
+  /** [BOX-22] Released devices upload whatever a status does not name, so old logs are named for them as far as there is room. */
+  #entriesAt(ms: number): Status['logs'] {
+    const { logs, members, programs } = this.#room;
+    const awaited = logs.missingBodies.firstAwaited();
+    const old = [...oldLogsOf(this.#room, oldBeforeMs(ms), tagOf)];
+    const oldKeys = new Set(old.flatMap(([, it]) => it.logs.map(({ key }) => key)));
+    const isSummed = ({ key }: DeviceLog) => oldKeys.has(key) && !awaited.has(key);
+    const held = [...logs.logs()]
+      .filter(({ length }) => length > 0)
+      .sort((a, b) => (a.key < b.key ? -1 : 1));
+    const entryOf = ({ key, length, head }: DeviceLog) => {
+      const readable = Math.min(logs.confirmedLength(key), awaited.get(key) ?? length);
+      return [tagOf(key), length, head.slice(0, TAG_BYTES), readable] as const;
+    };
+    const hasReleased = [...members.all().values()]
+      .flatMap(({ devices }) => [...devices.keys()])
+      .some((id) => members.isInUse(id, ms) && programs.needsOldLogsNamed(id));
+    return [
+      ...old.map(([user, { total, digest }]) => [tagOf(user), total, digest, 0] as const),
+      ...held.filter((log) => !isSummed(log)).map(entryOf),
+      ...(hasReleased ? held.filter(isSummed).map(entryOf) : []),
+    ].slice(0, STATUS_LOGS_MAX);
   }
 }
 
@@ -290,6 +354,7 @@ function deviceStatusOf({ ms, logs, failed, has, wants }: Status): DeviceStatus 
     logs: new Map(
       logs.map(([tag, length, head, readable]) => [toHex(tag), { length, head, readable }]),
     ),
+    ahead: new Set(),
     failed: setOf(failed),
     has: setOf(has),
     wants: setOf(wants),

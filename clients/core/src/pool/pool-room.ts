@@ -13,7 +13,7 @@ import type { PersonKeys } from '../identity/person/person-keys.ts';
 import type { SharedValues } from '../identity/values/shared-values.ts';
 import { knows } from '../net/mesh/levels.ts';
 import type { MeshDevice } from '../net/mesh/mesh-host.ts';
-import type { HeldRecord } from '../records/logs/device-log.ts';
+import { deviceOf, type HeldRecord } from '../records/logs/device-log.ts';
 import { entryId, recordPlace } from '../records/logs/entry-id.ts';
 import type { PoolLogs } from '../records/logs/pool-logs.ts';
 import type { NewestRule, RecordReader } from '../records/readers.ts';
@@ -280,12 +280,21 @@ export class PoolRoom {
     this.keeping.start(this.allEntries());
     void this.allEntries().then(() => {
       this.#hasAllEntries = true;
+      if (this.#state === 'open') this.#dropRepeatedLengths();
       this.changed();
     });
     this.#state = 'open';
     this.changed();
     if (this.unread.needsMigration) migrateUnread(this).catch(this.onReadFailed);
     for (const part of this.parts.values()) part.onOpened?.();
+  }
+
+  /** [CON-8] Whether this person's whisper can be read depends on the keys with which a device got it. */
+  #dropRepeatedLengths(): void {
+    const hasOwnWhispers = (logKey: string) =>
+      !!this.privateMessages?.endOf(logKey) &&
+      this.authors.userOf(deviceOf(logKey)) === this.userId;
+    this.entries.holders.dropRepeated((id) => this.members.renewedAs(id), hasOwnWhispers);
   }
 
   activate(): void {

@@ -163,6 +163,31 @@ export class RecordHolders {
     return true;
   }
 
+  /**
+   * Drops what a device has said under a former id, and has repeated under a later one. Otherwise each renewal of keys would add
+   * another length for each log of the pool. The lengths of the logs that `isKept` names stay under every id.
+   */
+  dropRepeated(
+    renewedAs: (device: string) => string | undefined,
+    isKept: (logKey: string) => boolean,
+  ): void {
+    const isRepeated = (later: string | undefined, logKey: string, length: number): boolean =>
+      later !== undefined &&
+      (this.lengthOn(later, logKey) >= length || isRepeated(renewedAs(later), logKey, length));
+    for (const [device, { keys, lengths }] of [...this.#vectors]) {
+      const later = renewedAs(device);
+      if (later === undefined) continue;
+      const left = keys
+        .map((logKey, at): LogLength => [logKey, lengths[at] ?? 0])
+        .filter(([logKey, length]) => isKept(logKey) || !isRepeated(later, logKey, length));
+      if (left.length === keys.length) continue;
+      this.#vectors.delete(device);
+      this.#unsaved.set(device, new Set(keys.map((_, at) => Math.floor(at / PAGE_ENTRIES))));
+      for (const [logKey, length] of left) this.#update(device, logKey, length);
+      this.#saveSoon();
+    }
+  }
+
   /** The greatest length of the log on any device except its author's. */
   lengthElsewhere(logKey: string): number {
     return this.#longest.get(logKey) ?? 0;
@@ -217,7 +242,7 @@ export class RecordHolders {
           return [...id, lengths[from + at] ?? 0];
         });
         const key = rowKeys.vector(pool, fromHex(device) ?? new Uint8Array(0), page);
-        writer.putUnawaited(key, encodeCbor(row));
+        writer.putUnawaited(key, row.length > 0 ? encodeCbor(row) : undefined);
       }
     }
     this.#unsaved.clear();

@@ -180,8 +180,14 @@ export class Members {
 
   /** The id (hex) that a device has after all its renewals. */
   newestId(id: string): string {
-    const next = this.renewedAs(id);
-    return next === undefined ? id : this.newestId(next);
+    const device = this.#devices.get(id);
+    const chain = device && this.#chains.user(device.user);
+    const renewed = chain && accountHistory(chain).renewed;
+    const newest = (it: string): string => {
+      const next = renewed?.get(it);
+      return next === undefined ? it : newest(next);
+    };
+    return newest(id);
   }
 
   /** The id (hex) that a device had before it renewed its keys. */
@@ -205,19 +211,23 @@ export class Members {
    * soon because it is borrowed.
    */
   deviceInUse(id: string, nowMs: number): string | undefined {
-    const next = this.renewedAs(id);
-    if (next !== undefined) return this.deviceInUse(next, nowMs);
-    const found = this.#devices.get(id);
+    const newest = this.newestId(id);
+    const found = this.#devices.get(newest);
     if (found?.entry.capability !== 'full') return undefined;
     // With a clock that is behind, a device that has signed in again would count beside its expired keys.
     const linkMs = this.#chains.user(found.user)?.links.at(-1)?.time ?? 0;
-    return this.activeDevice(id, Math.max(nowMs, linkMs)) === undefined ? undefined : id;
+    return this.activeDevice(newest, Math.max(nowMs, linkMs)) === undefined ? undefined : newest;
+  }
+
+  /** Whether `deviceInUse` returns this very id. After some years nearly all ids have expired, and those need no look at a chain. */
+  isInUse(id: string, nowMs: number): boolean {
+    return this.activeDevice(id, nowMs) !== undefined && this.deviceInUse(id, nowMs) === id;
   }
 
   /** [PER-11] If no device of this member is in use, the expired ones (hex) that were in use last. Mail waits for these. */
   awaitedDevices({ devices }: Pick<Member, 'devices'>, nowMs: number): readonly string[] {
     const ids = [...devices.keys()];
-    if (ids.findLast((id) => this.deviceInUse(id, nowMs) === id)) return [];
+    if (ids.findLast((id) => this.isInUse(id, nowMs))) return [];
     const full = [...devices].filter(
       ([id, { entry }]) => entry.capability === 'full' && !this.renewedAs(id),
     );
@@ -229,7 +239,7 @@ export class Members {
 
   /** The number of devices for which `deviceInUse` returns their own id. */
   devicesInUse(nowMs: number): number {
-    return [...this.#devices.keys()].filter((id) => this.deviceInUse(id, nowMs) === id).length;
+    return [...this.#devices.keys()].filter((id) => this.isInUse(id, nowMs)).length;
   }
 
   /** Whether new records of this device (hex) count. One that signed itself out may have written some that are still on their way. */

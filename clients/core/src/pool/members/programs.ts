@@ -13,10 +13,13 @@ interface Program {
   readonly abilities: readonly string[];
 }
 
+/** [BOX-22] People miss nothing without this ability, so no view names it. */
+const OLD_LOGS = 'oldLogs';
+
 /** The body of this device's record. */
 export function ownProgram({ joinsOnRequest }: Pick<Platform, 'joinsOnRequest'>) {
   const abilities = ABILITIES.filter((it) => it !== 'chats' || !joinsOnRequest);
-  return { v: 1, version: VERSION, abilities } as const;
+  return { v: 1, version: VERSION, abilities: [...abilities, OLD_LOGS] } as const;
 }
 
 /** Devices are hex throughout. */
@@ -73,6 +76,16 @@ export class Programs implements RecordReader {
     return isNamed || this.#shown.has(`${ability} ${device}`);
   }
 
+  /** [BOX-22] Whether the device is known to read no sums of old logs in a status. */
+  needsOldLogsNamed(device: string): boolean {
+    return this.#isKnown(device) && !this.#of(device)?.abilities.includes(OLD_LOGS);
+  }
+
+  #isKnown(device: string): boolean {
+    const isIntroduced = this.#host.idsOf(device).some((id) => this.#introduced.has(id));
+    return isIntroduced || this.#of(device) !== undefined;
+  }
+
   /** Whether the device's newest record names this program. */
   isNamedAs(device: string, program: Program): boolean {
     const { version, abilities = [] } = this.#named.of(device) ?? {};
@@ -81,9 +94,8 @@ export class Programs implements RecordReader {
 
   /** Empty for a device of which nothing is known yet. */
   view(device: string): Pick<DeviceView, 'version' | 'lacks'> {
+    if (!this.#isKnown(device)) return {};
     const version = this.#of(device)?.version;
-    if (version === undefined && !this.#host.idsOf(device).some((id) => this.#introduced.has(id)))
-      return {};
     const lacks = ABILITIES.filter((ability) => !this.has(device, ability));
     return { ...(version !== undefined && { version }), ...(lacks.length > 0 && { lacks }) };
   }

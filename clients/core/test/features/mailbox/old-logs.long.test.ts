@@ -1,0 +1,125 @@
+// What renewals of keys leave behind in statuses, and in the lengths that a device stores of others.
+
+import type { Ref } from '@rockpool/protocol';
+import t from 'tap';
+import { rowKeys } from '../../../src/base/store/row-keys.ts';
+import {
+  decoded,
+  signedStatusShape,
+  statusItemShape,
+  statusShape,
+} from '../../../src/mailbox/forms.ts';
+import { boxesOf } from '../../../src/mailbox/pool-boxes.ts';
+import { deviceOf } from '../../../src/records/logs/device-log.ts';
+import { DAY_MS, textsAt, threeApart, visit } from '../../../testing/apart.ts';
+import { messageAt, say } from '../../../testing/conversation.ts';
+import { withoutDefaults } from '../../../testing/defaults.ts';
+import { pretend } from '../../../testing/pretend.ts';
+import type { TestClient, TestDevice } from '../../../testing/test-client.ts';
+
+// With a backup, nothing would show whether the mailbox brings old messages.
+withoutDefaults(t);
+
+/** Each device renews its keys, writes, and hears of the others. */
+async function renew(times: number, places: readonly TestDevice[]): Promise<void> {
+  for (let round = 0; round < times; round++) {
+    places[0]?.world.time.jump(61 * DAY_MS);
+    for (const place of places) await visit(place, (it) => it.sendText('hello'));
+    for (const place of [...places, ...places]) await visit(place);
+  }
+}
+
+/** The number of entries in this device's status, as the box has it. */
+async function entriesOfStatus({ room, world }: TestClient): Promise<number | undefined> {
+  const { box, keys } = boxesOf(room).mail.parts;
+  const read = async () => {
+    await box.look();
+    for await (const [, [item]] of box.readAll([box.own('status', room.self.device)!])) {
+      const [key, sealed] = decoded(item?.data, statusItemShape)!.sealed!;
+      const signed = decoded(await keys.of(key)?.cipher.open(item!, sealed), signedStatusShape);
+      return decoded(signed?.[0], statusShape)?.logs.length;
+    }
+    return undefined;
+  };
+  await world.time.pass(15_000);
+  return world.time.settled(read());
+}
+
+/** The logs of which the box has records. */
+const listedLogs = ({ room }: TestClient) => boxesOf(room).mail.parts.index.logKeys();
+
+t.test(
+  '[BOX-22] a status does not grow with the years, and still says what is lacking',
+  async (t) => {
+    const { world, a, b, c } = await threeApart();
+    await renew(4, [a, b]);
+    const early = await visit(a, entriesOfStatus);
+    await renew(4, [a, b]);
+    t.equal(await visit(a, entriesOfStatus), early);
+    const expired = await visit(b, (it) =>
+      listedLogs(it).filter((key) => it.room.device(deviceOf(key)) === undefined),
+    );
+    t.same(expired, [], 'nobody has uploaded old logs');
+
+    const all = await textsAt(a);
+    await visit(c, (it) => it.succeeds(it.rockpool.signIn()));
+    for (const place of [c, a, c, a, c]) await visit(place, () => world.time.pass(15_000));
+    t.same([all.length, await textsAt(c)], [16, all], 'a device that lacks them gets them');
+  },
+);
+
+t.test('[BOX-22] a status names each log while a released device is in use', async (t) => {
+  const { a, b } = await threeApart();
+  await renew(4, [a, b]);
+  await visit(b, async (it) => {
+    const released = { v: 1, version: '0.4.0', abilities: ['mailbox'] } as const;
+    pretend(it.room.programs, 'isNamedAs', () => true);
+    await it.world.time.settled(it.room.writeSecond('program', released));
+  });
+  await visit(a, async (it) => {
+    t.ok(((await entriesOfStatus(it)) ?? 0) > [...it.room.logs.logs()].length);
+  });
+});
+
+t.test('the lengths of replaced keys are dropped, and old messages stay delivered', async (t) => {
+  const { world, a, b, userB } = await threeApart();
+  const ids = await visit(a, async (it) => [
+    await say(it, 'to all'),
+    await say(it, 'to you', { whisperTo: userB }),
+  ]);
+  for (const place of [b, a]) await visit(place);
+  await renew(3, [a, b]);
+  // Only the keys with which the first device got the whisper show that it is readable, since this one cannot open it.
+  await visit(world.device(b.authenticator), (it) => it.succeeds(it.rockpool.signIn()));
+  await visit(a);
+  await visit(a, async (it) => {
+    const { ref, logs, entries, members } = it.room;
+    const rows = await a.store.list(rowKeys.vectors(ref[1]));
+    const stored = new Set(rows.map(([key]) => key.split('/')[2] ?? ''));
+    const replaced = [...stored].filter((id) => members.renewedAs(id) !== undefined);
+    const named = [...logs.logs()].filter(({ key }) =>
+      replaced.some((id) => entries.holders.lengthOn(id, key) > 0),
+    );
+    t.equal(named.length, 1, 'only the log with the whisper');
+    t.same(
+      ids.map((id) => messageAt(it, id).heldByOthers),
+      [1, 1],
+    );
+  });
+});
+
+t.test('finding the devices that need a record takes no longer after renewals', async (t) => {
+  const { a, b } = await threeApart();
+  const chainsRead = async () => {
+    await renew(2, [a, b]);
+    return visit(a, ({ room }) => {
+      const { chains } = room.host;
+      const [user, read] = [chains.user.bind(chains), [] as unknown[]];
+      const undo = pretend(chains, 'user', (ref: Ref) => read.push(ref) && user(ref));
+      t.ok([...boxesOf(room).mail.parts.needs.devices()].length > 0);
+      undo();
+      return read.length;
+    });
+  };
+  t.equal(await chainsRead(), await chainsRead());
+});
