@@ -42,3 +42,6 @@ export const SLEEP_MAX_MS = 14 * 24 * 3600 * 1000;
 export const EXPIRY_ASLEEP_MS = 3_600_000;
 /** Headers that go along with a choice of records, to link them to the ends of their logs. Each has about 270 bytes. */
 export const LINKING_HEADERS_MAX = 1_024;
+
+/** People are warned once this share is used of a limit that time alone reaches. In a pool of forty, a year or more is left then. */
+export const WORN_SHARE = 0.9;

@@ -13,6 +13,7 @@ import { MemberViews } from './members/member-views.ts';
 import { membershipChange } from './members/membership-change.ts';
 import type { PoolAlarm } from './members/pool-alarm.ts';
 import type { Programs } from './members/programs.ts';
+import { wearAlarm } from './members/wear.ts';
 import type { PoolValues } from './pool-values.ts';
 import type { PeersRoom, RoomPeers } from './room-peers.ts';
 import type { Rules } from './rules/rules.ts';
@@ -135,7 +136,8 @@ export class RoomView {
     if (people !== this.#last?.members) entries.devicesChanged();
     entries.marks.refresh();
     const mine = this.members.own;
-    const alarm = this.#room.alarm.current();
+    const alarm =
+      this.#room.alarm.current() ?? reuseIfEqual(this.#last?.alarm, wearAlarm(this.#room));
     const name = members.isOwn ? OWN_POOL_NAME.name : (entries.poolName ?? values.listedName);
     const newest = this.#newest();
     const delivery = recipients.delivery(newest, people, mine, peers.deliveries, {
