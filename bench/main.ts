@@ -100,7 +100,7 @@ const USAGE = `usage: npm run bench -- NAME … [--json] [--rounds 5] [--seconds
   --seconds N  the duration of one measurement; share: N times 256 MiB and 500 files;
                folder: N times 256 MiB in 2,500 files, and 25,000 watched files; photos: N times 500 photos;
                listing: N times 5,000 files;
-               scale: N times 5 seconds; heavy: the time at rest; years: N times 10 people
+               scale: N times 5 seconds; heavy: the time at rest; years: the number of people
   --kills N    failover: how often a leader is killed (${FAILOVER_DEFAULTS.kills})
   --minutes N  failover: the time under full load in which elections are counted (${FAILOVER_DEFAULTS.minutes})
   --pools N, --chats N, --messages N, --renewals N

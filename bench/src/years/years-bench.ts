@@ -9,14 +9,17 @@ import {
 } from '@rockpool/client-core/testing';
 import type { Bench, Sample } from '../harness/bench.ts';
 
-/** Converts --seconds to the number of people. */
-const PEOPLE_PER_SECOND = 10;
+const PEOPLE = 40;
+/** The owner, and two who can go in the same round. */
+const PEOPLE_MIN = 3;
 const YEARS = 5;
 
 export const yearsBench: Bench = {
   name: 'years',
   summary: 'the backup, the limits and the cost of an opening while a pool grows five years old',
   defaultRounds: 1,
+  // Here --seconds is the number of people.
+  defaultSeconds: PEOPLE,
   missingRequirement: async () => undefined,
   contestants: async () => [
     { key: 'ours', description: 'after five years', measure: (it) => measure(it, YEARS) },
@@ -28,9 +31,9 @@ export const yearsBench: Bench = {
   ],
 };
 
-async function measure(seconds: number, years: number): Promise<Sample> {
+async function measure(people: number, years: number): Promise<Sample> {
   useCheapCryptography();
-  const club = await Club.found(seconds * PEOPLE_PER_SECOND);
+  const club = await Club.found(Math.max(PEOPLE_MIN, people));
   await club.spendRound();
   const earlier: Record<string, number> = {};
   for (let round = 2; round <= years * ROUNDS_PER_YEAR; round++) {

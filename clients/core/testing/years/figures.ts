@@ -6,9 +6,11 @@ import {
   CHAIN_LINKS_MAX,
   CHAIN_RESERVED_BYTES,
   CHAIN_RESERVED_LINKS,
+  EVIDENCE_BYTES_MAX,
   MAILBOX_STREAMS_MAX,
 } from '@rockpool/protocol/limits';
 import type { SearchResult } from '../../src/index.ts';
+import { RECORD_LOGS_MAX } from '../../src/records/limits.ts';
 import type { StoredChain } from '../fake-cluster.ts';
 import type { FakeMailbox, StoredItem } from '../fake-mailbox.ts';
 import { untilComplete } from '../files.ts';
@@ -29,13 +31,16 @@ export async function figuresOf(club: Club) {
     fileStreams: streams('file'),
     bytes: items?.reduce((sum, { data }) => sum + data.length, 0) ?? 0,
   };
+  const logs = await club.visit(club.owner.computer, ({ room }) => [...room.logs.logs()].length);
   const limitPercent = {
     backupStreams: percent(backup.keyStreams + backup.recordStreams, BACKUP_POOL_LIMITS.streams),
     backupFiles: percent(backup.fileStreams, BACKUP_POOL_LIMITS.files),
     backupItems: percent(items?.length ?? 0, BACKUP_POOL_LIMITS.items),
     mailStreams: percent(streamsOf(mail), MAILBOX_STREAMS_MAX),
-    poolChain: fullestOf([...pools.values()]),
-    userChain: fullestOf([...users.values()]),
+    poolLogs: percent(logs, RECORD_LOGS_MAX),
+    poolChain: fullestOf([...pools.values()], CHAIN_BYTES_MAX - CHAIN_RESERVED_BYTES),
+    // Joining a pool sends the whole chain.
+    userChain: fullestOf([...users.values()], EVIDENCE_BYTES_MAX),
   };
   return { backup, limitPercent, ...(await everydayCosts(club)), restore: await restore(club) };
 }
@@ -49,11 +54,10 @@ function streamsOf(items: readonly StoredItem[] = []): number {
 }
 
 /** In percent of the links or bytes that ordinary statements may use. */
-function fullestOf(chains: readonly StoredChain<unknown>[]): number {
+function fullestOf(chains: readonly StoredChain<unknown>[], bytesMax: number): number {
   const shares = chains.flatMap(({ links }) => [
     links.length / (CHAIN_LINKS_MAX - CHAIN_RESERVED_LINKS),
-    links.reduce((sum, it) => sum + it.envelope.length, 0) /
-      (CHAIN_BYTES_MAX - CHAIN_RESERVED_BYTES),
+    links.reduce((sum, it) => sum + it.envelope.length, 0) / bytesMax,
   ]);
   return 100 * Math.max(...shares);
 }
