@@ -313,6 +313,21 @@ export const BACKUP_PERSON_STREAMS_MAX = 4;
  * @internal
  */
 export const BACKUP_PERSON_BYTES_MAX = 1024;
+/**
+ * The files in the backup of one pool. No listing of a backup has more streams.
+ * @internal
+ */
+export const BACKUP_STREAMS_MAX = 250_000;
+/**
+ * The items in the backup of one pool. As blocks of files, they are a terabyte.
+ * @internal
+ */
+export const BACKUP_ITEMS_MAX = 4_000_000;
+/**
+ * A page of a backup's listing takes no further stream once it has this many ranges. A stream that has gone counts as one.
+ * @internal
+ */
+export const BACKUP_PAGE_RANGES = 4096;
 
 /** Files are hashed and transferred in blocks of this size. The last block may be shorter. */
 export const BLOCK_BYTES = 256 * 1024;

@@ -139,6 +139,10 @@ const backupParts = array(map({ account, ...backupNamed, ...range }), MAILBOX_PA
 const written = { writtenMs: uint() };
 const timeLimit = { keptMs: uint(), beforeMs: uint() };
 const done = map({ v });
+/** [BKP-13] The device reads listings in pages. A mailbox of 0.4.0 ignores that. */
+const paged = { paged: oneOf(1) };
+/** In the answer to a paged `look`, a stream without ranges has gone. */
+const backupListed = { ...listed, ranges: array(tuple(uint(), uint()), MAILBOX_RANGES_MAX) };
 
 /**
  * The requests of docs/internals/protocol/backup.md, by the last part of their path.
@@ -146,25 +150,38 @@ const done = map({ v });
  */
 export const BACKUP_REQUESTS = {
   look: {
-    request: map({ v, kinds: array(backupKind, 5, 1) }, { cursor }),
+    request: map({ v, kinds: array(backupKind, 5, 1) }, { cursor, ...paged }),
     answer: map(
       {
         ...{ v, cursor, whole: flag },
-        streams: array(map({ account, ...backupNamed, ...listed }, written), MAILBOX_STREAMS_MAX),
+        streams: array(
+          map({ account, ...backupNamed, ...backupListed }, written),
+          MAILBOX_STREAMS_MAX,
+        ),
       },
-      { switch: map(switched), limit: map(timeLimit) },
+      {
+        switch: map(switched),
+        limit: map(timeLimit),
+        /** A further page follows at the cursor. */
+        more: oneOf(1),
+        /** [BKP-14] The mailbox has read its index anew since the cursor, and may have lost what was put after that. */
+        reloaded: oneOf(1),
+      },
     ),
   },
   read: { request: map({ v, parts: backupParts }), answer: MAILBOX_REQUESTS.read.answer },
   put: {
-    request: map({
-      v,
-      items: array(
-        map({ ...backupNamed, ...range, data }, { reader: account, ...written }),
-        MAILBOX_ITEMS_PER_PUT_MAX,
-        1,
-      ),
-    }),
+    request: map(
+      {
+        v,
+        items: array(
+          map({ ...backupNamed, ...range, data }, { reader: account, ...written }),
+          MAILBOX_ITEMS_PER_PUT_MAX,
+          1,
+        ),
+      },
+      paged,
+    ),
     answer: done,
   },
   drop: { request: map({ v, parts: backupParts }), answer: done },

@@ -11,6 +11,7 @@ const REFUSALS = {
   unknown: [404, 'The mailbox has no such request.'],
   off: [409, 'An owner has switched the mailbox off for this pool.'],
   tooLarge: [413, 'The request, or the file, is too large.'],
+  atLimit: [422, 'The backup has as many files, streams or items as one pool can have.'],
   tooMany: [429, 'Too many requests. Wait a moment.'],
   failed: [500, 'The mailbox has failed. Its log says why.'],
   noKey: [503, 'The mailbox reaches no node, so it cannot check tickets.'],

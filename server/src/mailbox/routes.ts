@@ -121,8 +121,8 @@ function backupRoutes(app: FastifyInstance, parts: RouteParts, backups: Backups)
     return paidList(parts, visit, answer, STREAMS_PER_PERSON * answer.people.length);
   });
   route('read', (body, { ticket, hold }) => backups.read(ticket, body, hold));
-  route('put', ({ items }, { ticket }) =>
-    backups.put(ticket, items, checkedBytes(items, parts.fileBytesMax)),
+  route('put', (body, { ticket }) =>
+    backups.put(ticket, body, checkedBytes(body.items, parts.fileBytesMax)),
   );
   route('drop', (body, { ticket }) => backups.drop(ticket, body));
   route('switch', (body, { ticket }) => backups.change(ticket, (it) => it.set({ switch: body })));

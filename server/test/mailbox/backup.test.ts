@@ -1,6 +1,9 @@
 import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import t from 'tap';
+import { OBJECT_BYTES_MAX } from '../../src/mailbox/backup/names.ts';
+import { PoolBackup } from '../../src/mailbox/backup/pool-backup.ts';
+import { Usage } from '../../src/mailbox/backup/usage.ts';
 import { readMailboxSizes } from '../../src/mailbox/settings.ts';
 import { item, testBackups } from './backup-kit.ts';
 import { DAY_MS, id, item as mail, part } from './kit.ts';
@@ -27,6 +30,45 @@ t.test('[BKP-1] [BKP-2] the index comes back from the objects, after years', asy
   t.same([await as(2).ranges('file'), await as(3).ranges('file')], [[[0, 1]], []]);
   t.same(await as(1, 101).data(), [], 'another pool has its own');
   t.same((await as(1).mail.ask('look', {})).streams, [], 'the mailbox lists nothing of it');
+});
+
+t.test('[BKP-13] [BKP-14] a cursor outlasts a deletion and a restart', async (t) => {
+  const { as, restart } = await testBackups(t);
+  const look = (cursor?: Uint8Array) =>
+    as(2).ask('look', { kinds: ['records'], paged: 1, ...(cursor && { cursor }) });
+  await as(1).ask('put', { items: [item(0, 1), item(0, 1, { name: Uint8Array.of(2) })], paged: 1 });
+  const { cursor } = await look();
+  await as(1).ask('drop', { parts: [part(1)] });
+  for (const reloaded of [undefined, 1]) {
+    const answer = await look(cursor);
+    t.same([answer.whole, answer.reloaded], [0, reloaded]);
+    t.same(
+      answer.streams.map(({ name, ranges }) => [name[0], ranges]),
+      [[1, []]],
+    );
+    await restart();
+  }
+  t.equal((await look(new Uint8Array(32).fill(255))).whole, 1);
+});
+
+t.test('[BKP-5] the deletion of very many items fits into objects that can be read', async (t) => {
+  const sizes: number[] = [];
+  const put = async (_: string, data: Uint8Array) => void sizes.push(data.length);
+  const objects = { put, get: async () => undefined, remove: async () => {} };
+  const usage = new Usage({ quotaBytes: 1e12, poolBytes: 1e12, accountBytes: 1e12 });
+  const backup = new PoolBackup(
+    { objects, usage, nowMs: Date.now, newId: () => 1, onDamaged() {} },
+    '01',
+  );
+  const stream = { kind: 'file', account: '01', reader: undefined, name: '01' } as const;
+  for (let from = 0; from < OBJECT_BYTES_MAX / 9; from++) {
+    const facts = { from, to: from + 1, bytes: 1, writtenMs: 0, order: 2 ** 50 + from, crc: 0 };
+    backup.found({ pool: '01', stream, facts, order: facts.order });
+  }
+  const one = Uint8Array.of(1);
+  const all = () => backup.find('01', { kind: 'file', account: one, name: one, from: 0, to: 1e6 });
+  await backup.delete(all());
+  t.same([all().length, Math.max(...sizes) <= OBJECT_BYTES_MAX], [0, true]);
 });
 
 t.test('[BKP-1] a member cannot switch, limit, undo or drop for others', async (t) => {

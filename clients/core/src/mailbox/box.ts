@@ -1,7 +1,13 @@
 // [BOX-2] One pool's box, or its backup: what the mailbox has listed, and the requests that read and change it. Nothing here is trusted.
 
 import { type Bytes, equalBytes, type Ref, toHex } from '@rockpool/protocol';
-import { MAILBOX_PARTS_MAX, MAILBOX_STREAMS_MAX } from '@rockpool/protocol/limits';
+import {
+  BACKUP_ITEMS_MAX,
+  BACKUP_PAGE_RANGES,
+  BACKUP_STREAMS_MAX,
+  MAILBOX_PARTS_MAX,
+  MAILBOX_STREAMS_MAX,
+} from '@rockpool/protocol/limits';
 import {
   type BackupAnswer,
   type BackupItem,
@@ -50,6 +56,20 @@ export interface PartAnswer<P> {
 /** A backup takes no `lifeMs`, and a mailbox no `writtenMs`. */
 export type NewItem = Item & Partial<Pick<MailboxItem, 'lifeMs'>> & Omit<BackupItem, 'kind'>;
 
+type Listing = MailboxAnswer<'look'> | BackupAnswer<'look'>;
+
+/** The pages of one listing, as far as they have come. */
+interface Pages {
+  /** Where the next page begins. */
+  cursor: Bytes | undefined;
+  isWhole: boolean;
+  isReloaded: boolean;
+  /** One without ranges has gone. */
+  readonly streams: Map<string, Stream>;
+  /** What they have cost, in ranges. */
+  ranges: number;
+}
+
 /** The version of a stream that this device has changed and not seen listed since. */
 const UNLISTED = -1;
 
@@ -59,6 +79,8 @@ export class Box {
   limit: BackupAnswer<'look'>['limit'];
   /** Undefined until the first look. */
   cursor: Bytes | undefined;
+  /** Is told the id of each stream that enters, changes or leaves `streams`. It is not told when that map is replaced. */
+  onStream: (id: string) => void = () => {};
   readonly #service: MailboxService;
   readonly #kinds: BackupRequest<'look'>['kinds'] | undefined;
   readonly #pool: Ref;
@@ -69,6 +91,8 @@ export class Box {
   readonly #looks = new Turns();
   /** What was put while a look was under way, whose answer may not list it. */
   #putMeanwhile: NewItem[] | undefined;
+  /** They outlast a failed request, so that a long listing ends also on a bad line, or under the limit on requests. */
+  #pages: Pages | undefined;
 
   /** The whole answers that `readAhead` has got. A stream is replaced when it changes, which ends its answer. */
   #ahead: WeakMap<Stream, PartAnswer<Part>> | undefined;
@@ -117,26 +141,68 @@ export class Box {
     return this.#looks.run(() => this.#look());
   }
 
+  /** [BKP-13] Nothing changes before the last page, because whoever saw a part of the listing would upload the rest again. */
   async #look(): Promise<void> {
-    const { cursor } = this;
-    const meanwhile: NewItem[] = [];
-    this.#putMeanwhile = meanwhile;
-    const request = { v: 1, ...(cursor && { cursor }), ...(this.#kinds && { kinds: this.#kinds }) };
-    const answer = await this.#ask('look', request).finally(() => {
-      this.#putMeanwhile = undefined;
-    });
-    // No honest mailbox lists more streams than that.
-    if (answer.whole === 1 || this.streams.size > MAILBOX_STREAMS_MAX) this.streams = new Map();
-    for (const stream of answer.streams) {
-      const id = idOf(stream);
-      this.streams.set(id, { ...stream, id, ranges: mergeRanges(stream.ranges) });
+    const pages = this.#pages ?? {
+      cursor: this.cursor,
+      isWhole: false,
+      isReloaded: false,
+      streams: new Map(),
+      ranges: 0,
+    };
+    for (;;) {
+      const { cursor } = pages;
+      const meanwhile: NewItem[] = [];
+      this.#putMeanwhile = meanwhile;
+      const request = {
+        v: 1,
+        ...(cursor && { cursor }),
+        ...(this.#kinds && { kinds: this.#kinds, paged: 1 }),
+      };
+      const answer = await this.#ask('look', request).finally(() => {
+        this.#putMeanwhile = undefined;
+      });
+      addPage(pages, answer);
+      this.#pages = pages;
+      if (!('more' in answer)) {
+        if (!this.#mayHaveLostPuts(pages)) {
+          // With the earlier cursor, the next look says what has really become of the items that were put meanwhile.
+          this.cursor = meanwhile.length === 0 ? answer.cursor : cursor;
+          return this.#takeIn(pages, answer, meanwhile);
+        }
+        pages.cursor = undefined;
+      }
+      // No honest backup lists more, even with all the streams that have gone.
+      if (pages.ranges > 2 * BACKUP_ITEMS_MAX || pages.streams.size > 2 * BACKUP_STREAMS_MAX) {
+        this.#pages = undefined;
+        throw new NotNow('down');
+      }
     }
+  }
+
+  /** [BKP-14] The cursor vouches only for what was listed. All that this device has put since must be named as changed. */
+  #mayHaveLostPuts({ isWhole, isReloaded, streams }: Pages): boolean {
+    const isLost = ({ id, version }: Stream) => version === UNLISTED && !streams.has(id);
+    return isReloaded && !isWhole && [...this.streams.values()].some(isLost);
+  }
+
+  #takeIn({ isWhole, streams }: Pages, last: Listing, meanwhile: readonly NewItem[]): void {
+    this.#pages = undefined;
+    // No honest mailbox lists more streams than that.
+    const streamsMax = this.isBackup ? BACKUP_STREAMS_MAX : MAILBOX_STREAMS_MAX;
+    if (isWhole || this.streams.size > streamsMax) this.streams = new Map();
+    for (const [id, stream] of streams)
+      this.#set(id, stream.ranges.length > 0 ? stream : undefined);
     this.#list(meanwhile);
-    this.switch = answer.switch;
-    this.limit = 'limit' in answer ? answer.limit : undefined;
-    // With the earlier cursor, the next look says what has really become of the items that were put meanwhile.
-    if (meanwhile.length === 0) this.cursor = answer.cursor;
+    this.switch = last.switch;
+    this.limit = 'limit' in last ? last.limit : undefined;
     this.#onLooked();
+  }
+
+  #set(id: string, stream: Stream | undefined): void {
+    if (stream) this.streams.set(id, stream);
+    else this.streams.delete(id);
+    this.onStream(id);
   }
 
   /** Asks in one request for what a room reads first: grants, statuses, and the ends of this account's logs. */
@@ -193,7 +259,8 @@ export class Box {
   /** Yields the items of these parts, with as many requests as that takes. */
   async *readParts<P extends Part>(all: readonly P[]): AsyncIterable<PartAnswer<P>> {
     let parts = all;
-    for (let page = 0; parts.length > 0 && page < READ_PAGES_MAX; page++) {
+    const pagesMax = READ_PAGES_MAX + Math.floor(all.length / MAILBOX_PARTS_MAX);
+    for (let page = 0; parts.length > 0 && page < pagesMax; page++) {
       const answers = await this.read(parts);
       const rest: P[] = [];
       for (const { part, items, isComplete } of answers) {
@@ -210,7 +277,7 @@ export class Box {
     const sent = items.map(({ lifeMs, writtenMs, ...item }) =>
       this.isBackup ? { ...item, ...(writtenMs && { writtenMs }) } : { ...item, lifeMs },
     );
-    await this.#ask('put', { v: 1, items: sent });
+    await this.#ask('put', { v: 1, items: sent, ...(this.isBackup && { paged: 1 }) });
     this.#putMeanwhile?.push(...items);
     this.#list(items);
   }
@@ -224,7 +291,7 @@ export class Box {
   /** Needs no look, which would list the whole box. */
   async dropStreams(streams: readonly Stream[]): Promise<void> {
     await this.#drop(streams.map(allItemsOf));
-    for (const { id } of streams) this.streams.delete(id);
+    for (const { id } of streams) this.#set(id, undefined);
   }
 
   async #drop(parts: readonly Part[]): Promise<void> {
@@ -245,9 +312,24 @@ export class Box {
       const stream = { account: this.#account, kind, name };
       const id = idOf(stream);
       const ranges = mergeRanges([...(this.streams.get(id)?.ranges ?? []), [from, to]]);
-      this.streams.set(id, { ...stream, id, ranges, version: UNLISTED });
+      this.#set(id, { ...stream, id, ranges, version: UNLISTED });
     }
   }
+}
+
+function addPage(pages: Pages, answer: Listing): void {
+  if (answer.whole === 1) pages.streams.clear();
+  pages.isWhole ||= answer.whole === 1;
+  pages.isReloaded ||= 'reloaded' in answer;
+  pages.cursor = answer.cursor;
+  let ranges = 0;
+  for (const stream of answer.streams) {
+    const id = idOf(stream);
+    pages.streams.set(id, { ...stream, id, ranges: mergeRanges(stream.ranges) });
+    ranges += stream.ranges.length;
+  }
+  // An honest page is full unless it is the last, so empty pages cannot go on for ever.
+  pages.ranges += Math.max(ranges, BACKUP_PAGE_RANGES);
 }
 
 export function allItemsOf(stream: Stream): Part {

@@ -1,9 +1,10 @@
 // Which log or file each stream of a box has, as far as this device can open the labels.
 
+import { type Bytes, toHex } from '@rockpool/protocol';
 import { logKeyOf } from '../records/logs/device-log.ts';
 import { entryId } from '../records/logs/entry-id.ts';
 import type { Box, Stream } from './box.ts';
-import type { Label } from './forms.ts';
+import { type Label, SHORT_ID_BYTES } from './forms.ts';
 import type { Keys, OpenKey } from './keys.ts';
 
 export interface Source {
@@ -20,42 +21,71 @@ export class StreamIndex {
   readonly #keys: Keys;
   readonly #logs: ByName = new Map();
   readonly #files: ByName = new Map();
-  /** By stream: the reading of its label. */
-  readonly #labelled = new Map<string, Promise<void>>();
+  /** By stream: where its label has put it. Undefined while the label is being opened, and if it is junk. */
+  readonly #labelled = new Map<string, readonly [ByName, string] | undefined>();
+  /** The streams that have changed since the last update. An upload of many files updates after each one. */
+  readonly #changed = new Set<string>();
+  /** By the id of a key that is not open here: the streams that wait for it, and the name of one. */
+  readonly #locked = new Map<string, { readonly name: Bytes; readonly ids: Set<string> }>();
+  /** The map of the box at the last update. */
+  #streams: Box['streams'] | undefined;
+  readonly #opening = new Set<Promise<unknown>>();
 
   constructor(box: Box, keys: Keys) {
     this.#box = box;
     this.#keys = keys;
+    box.onStream = (id) => this.#changed.add(id);
   }
 
   /** Opens the labels of new streams, and forgets the streams that are gone. */
   async update(): Promise<void> {
     const { streams } = this.#box;
-    const gone = [...this.#labelled.keys()].filter((id) => !streams.has(id));
-    for (const id of gone) this.#labelled.delete(id);
-    for (const byName of gone.length > 0 ? [this.#logs, this.#files] : []) {
-      for (const [name, sources] of byName) {
-        for (const id of sources.keys()) if (!streams.has(id)) sources.delete(id);
-        if (sources.size === 0) byName.delete(name);
+    const isReplaced = streams !== this.#streams;
+    if (isReplaced) this.#locked.clear();
+    for (const id of isReplaced ? [...this.#labelled.keys(), ...streams.keys()] : this.#changed) {
+      const stream = streams.get(id);
+      if (stream === undefined) this.#forget(id);
+      else if (!this.#labelled.has(id) && ['records', 'file'].includes(stream.kind)) {
+        const keyId = toHex(stream.name.subarray(0, SHORT_ID_BYTES));
+        const waiting = this.#locked.get(keyId) ?? { name: stream.name, ids: new Set<string>() };
+        this.#locked.set(keyId, waiting);
+        waiting.ids.add(id);
       }
     }
-    for (const stream of streams.values()) {
-      const isNew =
-        (stream.kind === 'records' || stream.kind === 'file') && !this.#labelled.has(stream.id);
-      const key = isNew ? this.#keys.of(stream.name) : undefined;
-      if (key !== undefined) this.#labelled.set(stream.id, this.#add(stream, key));
+    this.#streams = streams;
+    this.#changed.clear();
+    for (const [keyId, { name, ids }] of this.#locked) {
+      const key = this.#keys.of(name);
+      if (key === undefined) continue;
+      this.#locked.delete(keyId);
+      const listed = [...ids].flatMap((id) => streams.get(id) ?? []);
+      const opening = Promise.all(listed.map((stream) => this.#add(stream, key))).finally(() =>
+        this.#opening.delete(opening),
+      );
+      this.#opening.add(opening);
     }
-    await Promise.all(this.#labelled.values());
+    await Promise.all(this.#opening);
   }
 
   async #add({ id, kind, name }: Stream, key: OpenKey): Promise<void> {
+    this.#labelled.set(id, undefined);
     const label = await key.cipher.labelOf(name);
     if (label === undefined || (label[0] === 'file') !== (kind === 'file')) return;
+    // The stream may have gone meanwhile.
+    if (!this.#labelled.has(id)) return;
     const [layer, device, incarnation, seq] = label;
     const logKey = logKeyOf(device, incarnation);
     const [byName, of] =
       layer === 'file' ? [this.#files, entryId(logKey, seq)] : [this.#logs, logKey];
     byName.set(of, (byName.get(of) ?? new Map()).set(id, { layer, key }));
+    this.#labelled.set(id, [byName, of]);
+  }
+
+  #forget(id: string): void {
+    const [byName, of = ''] = this.#labelled.get(id) ?? [];
+    this.#labelled.delete(id);
+    byName?.get(of)?.delete(id);
+    if (byName?.get(of)?.size === 0) byName.delete(of);
   }
 
   logKeys(): readonly string[] {

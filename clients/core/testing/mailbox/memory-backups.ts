@@ -4,10 +4,10 @@ import { crc32 } from 'node:zlib';
 import { type Bytes, encodeCbor } from '@rockpool/protocol';
 import { BACKUP_PERSON_BYTES_MAX, BACKUP_UNDO_MS } from '@rockpool/protocol/limits';
 import type { BackupItem, BackupRequest, BackupRequestName } from '@rockpool/protocol/mailbox';
+import type { Item } from '../../../../server/src/mailbox/backup/listings.ts';
 import { itemName, parseName, ROOT } from '../../../../server/src/mailbox/backup/names.ts';
 import {
   deletedShape,
-  type Item,
   PoolBackup,
   stateShape,
 } from '../../../../server/src/mailbox/backup/pool-backup.ts';
@@ -78,6 +78,17 @@ export class MemoryBackups {
     this.#lastWork = Promise.all(this.#pools.values().map((it) => it.load()));
   }
 
+  /** Reads the index from the objects again, by name as a store lists them. Those whose names fit `isLost` are gone. */
+  restart(isLost = (_name: string) => false): void {
+    this.#pools.clear();
+    this.#disk = undefined;
+    this.#usage = new Usage(this.#host.quotas);
+    for (const [name, { parsed }] of [...this.#objects].sort(([a], [b]) => (a < b ? -1 : 1)))
+      if (isLost(name)) this.#objects.delete(name);
+      else this.#of(parsed.pool).found(parsed);
+    this.#lastWork = Promise.all(this.#pools.values().map((it) => it.load()));
+  }
+
   answer(name: BackupRequestName, asked: never, asker: Asker): Promise<object> {
     const work = async () => {
       await this.#sweepIfDue();
@@ -104,7 +115,7 @@ export class MemoryBackups {
           more,
         };
       },
-      put: ({ items }: BackupRequest<'put'>) => backup.put(user, items),
+      put: ({ items, paged }: BackupRequest<'put'>) => backup.put(user, items, paged === 1),
       drop: ({ parts }: BackupRequest<'drop'>) =>
         backup.delete(parts.flatMap((part) => backup.find(user, part))),
       switch: (asked: BackupRequest<'switch'>) => backup.set({ switch: asked }),

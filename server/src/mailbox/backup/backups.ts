@@ -4,17 +4,18 @@ import { randomInt } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ConcurrencyLimit } from '@rockpool/cluster';
 import { BACKUP_PERSON_BYTES_MAX } from '@rockpool/protocol/limits';
-import type { BackupAnswer, BackupItem, BackupRequest } from '@rockpool/protocol/mailbox';
+import type { BackupAnswer, BackupRequest } from '@rockpool/protocol/mailbox';
 import { shortageOf } from '@rockpool/storage';
 import { Refusal } from '../refusal.ts';
 import { type Asker, BACKUP_READ_ITEMS_MAX, chooseToRead, hex } from '../requests.ts';
 import type { BackupSettings } from '../settings.ts';
 import type { StoreOptions } from '../store.ts';
 import { Journal } from './journal.ts';
+import type { Item } from './listings.ts';
 import type { Mirror } from './mirror.ts';
 import { parseName, ROOT, withoutNames } from './names.ts';
 import { DirectoryObjects, type Objects } from './objects.ts';
-import { type Item, PoolBackup, type PoolHost } from './pool-backup.ts';
+import { PoolBackup, type PoolHost } from './pool-backup.ts';
 import { isPersonal, Usage } from './usage.ts';
 
 const POOLS_MAX = 200_000;
@@ -136,12 +137,12 @@ export class Backups {
     return { v: 1, people: (await Promise.all(people)).flat() };
   }
 
-  async put(asker: Asker, items: readonly BackupItem[], bytes: number): Promise<void> {
+  async put(asker: Asker, { items, paged }: BackupRequest<'put'>, bytes: number): Promise<void> {
     const user = hex(asker.user);
     if (items.some(isPersonal) && hex(asker.pool) !== user) throw new Refusal('forbidden');
     const share = Math.max(...items.map(({ kind }) => FREE_SHARES[kind]));
     if (this.#freeBytes - bytes < share * this.#options.freeBytesMin) throw new Refusal('full');
-    await this.change(asker, (backup) => backup.put(user, items));
+    await this.change(asker, (backup) => backup.put(user, items, paged === 1));
     this.#freeBytes -= bytes;
   }
 

@@ -2,13 +2,14 @@
 //
 //   v1/POOL/KIND/ACCOUNT[-READER]/STREAM/FROM-TO-BYTES-WRITTEN-ORDER-CRC   an item
 //   v1/POOL/state/ORDER                                                    the switch and the limit
-//   v1/POOL/deleted/ORDER                                                  the items that one request has deleted
+//   v1/POOL/deleted/ORDER                                                  items that one request has deleted
 
 import type { BackupItem } from '@rockpool/protocol/mailbox';
 
 export const ROOT = 'v1/';
-/** The deletion of all items of a pool fits. */
 export const OBJECT_BYTES_MAX = 4 * 1024 * 1024;
+/** The items that one object names as deleted. Each takes 9 bytes there. */
+export const DELETED_AT_ONCE_MAX = 200_000;
 
 export interface StreamName {
   readonly kind: BackupItem['kind'];

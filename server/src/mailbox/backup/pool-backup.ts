@@ -10,23 +10,18 @@ import {
   type ShapeType,
   uint,
 } from '@rockpool/protocol';
-import {
-  BACKUP_PERSON_STREAMS_MAX,
-  BACKUP_UNDO_MS,
-  MAILBOX_RANGES_MAX,
-  MAILBOX_STREAMS_MAX,
-} from '@rockpool/protocol/limits';
+import { BACKUP_PERSON_STREAMS_MAX, BACKUP_UNDO_MS } from '@rockpool/protocol/limits';
 import {
   BACKUP_REQUESTS,
   type BackupAnswer,
   type BackupItem,
   type BackupRequest,
-  mergeRanges,
 } from '@rockpool/protocol/mailbox';
-import { ID_END } from '../catalog/entries.ts';
 import { Refusal } from '../refusal.ts';
-import { decodeCursor, encodeCursor, hex } from '../requests.ts';
+import { hex } from '../requests.ts';
+import { type Item, isFor, Listings, type Stream } from './listings.ts';
 import {
+  DELETED_AT_ONCE_MAX,
   type Facts,
   itemName,
   OBJECT_BYTES_MAX,
@@ -38,6 +33,7 @@ import type { Objects } from './objects.ts';
 import {
   type Charge,
   countsDeleted,
+  countsLimit,
   DELETED_PERSON_ITEMS_MAX,
   SHARES,
   type Usage,
@@ -49,18 +45,6 @@ export interface PoolHost {
   nowMs(): number;
   newId(): number;
   onDamaged(): void;
-}
-
-export interface Item extends Facts {
-  readonly stream: Stream;
-  /** The order of the object that names it as deleted. */
-  deletion: number | undefined;
-  isDamaged: boolean;
-}
-
-interface Stream extends StreamName {
-  readonly items: Set<Item>;
-  changedAt: number;
 }
 
 const HOUR_MS = 3_600_000;
@@ -84,15 +68,12 @@ export class PoolBackup {
   #order = 0;
   /** What was written before this time is hidden. */
   #sinceMs = 0;
-  readonly #incarnation: number;
-  #changes = 0;
-  /** The count of changes after items have last left the listing. */
-  #goneAt = 0;
+  readonly #listings: Listings;
 
   constructor(host: PoolHost, pool: string) {
     this.#host = host;
     this.#pool = pool;
-    this.#incarnation = host.newId();
+    this.#listings = new Listings(host.newId(), this.#streams);
   }
 
   /** Takes in a listed object. `load` must follow the last one. */
@@ -106,7 +87,8 @@ export class PoolBackup {
   async load(): Promise<void> {
     const newest = this.#states.sort((a, b) => a - b).at(-1);
     if (newest) this.#state = (await this.#decode(`state/${newest}`, stateShape)) ?? {};
-    const byOrder = new Map(this.#items().map((item) => [item.order, item]));
+    const deletable = this.#deletions.size > 0 ? this.#items() : [].values();
+    const byOrder = new Map(deletable.map((item) => [item.order, item]));
     for (const deletion of this.#deletions) {
       const orders = (await this.#decode(`deleted/${deletion}`, deletedShape)) ?? [];
       this.#mark(
@@ -114,6 +96,12 @@ export class PoolBackup {
         deletion,
       );
     }
+    this.#relistAll();
+    this.#applyLimit();
+    const oldestFirst = [...this.#streams].sort(([, a], [, b]) => a.begunAt - b.begunAt);
+    this.#streams.clear();
+    for (const [key, stream] of oldestFirst) this.#streams.set(key, stream);
+    this.#listings.onLoaded();
   }
 
   /** Takes the pool out of the quotas, because its index is replaced. */
@@ -121,19 +109,12 @@ export class PoolBackup {
     for (const item of this.#items()) this.#forget(item);
   }
 
-  look(viewer: string, { kinds, cursor }: BackupRequest<'look'>): BackupAnswer<'look'> {
+  look(viewer: string, request: BackupRequest<'look'>): BackupAnswer<'look'> {
     this.#applyLimit();
-    const [incarnation, since = 0] = decodeCursor(cursor) ?? [];
-    const isWhole = incarnation !== this.#incarnation || since < this.#goneAt;
-    const streams = [...this.#streams.values()]
-      .filter(({ kind, changedAt }) => kinds.includes(kind) && (isWhole || changedAt > since))
-      .flatMap((stream) => listingOf(stream, this.#listed(stream, viewer)));
     const { switch: switched, limit } = this.#state;
     return {
       v: 1,
-      cursor: encodeCursor([this.#incarnation, this.#changes]),
-      whole: isWhole ? 1 : 0,
-      streams: streams.slice(0, MAILBOX_STREAMS_MAX),
+      ...this.#listings.look(viewer, request),
       ...(switched && { switch: { on: switched.on, setting: switched.setting } }),
       ...(limit && { limit: { keptMs: limit.keptMs, beforeMs: limit.beforeMs } }),
     };
@@ -163,12 +144,13 @@ export class PoolBackup {
     if (data?.length === item.bytes && crc32(data) === item.crc) return data;
     if (item.deletion !== undefined || this.#isHidden(item)) return 'erased';
     item.isDamaged = true;
-    this.#goneAt = ++this.#changes;
+    this.#relist(item);
     this.#host.onDamaged();
     return data === undefined ? 'missing' : 'damaged';
   }
 
-  async put(account: string, items: readonly BackupItem[]): Promise<void> {
+  /** `isPaged`: the device sees all streams, however many there are. */
+  async put(account: string, items: readonly BackupItem[], isPaged = false): Promise<void> {
     const { objects, usage } = this.#host;
     if (this.#state.switch?.on === 0) throw new Refusal('off');
     const rows = items.map(({ kind, name, reader, from, to, data, writtenMs = 0 }) => ({
@@ -176,7 +158,7 @@ export class PoolBackup {
       facts: { from, to, writtenMs, bytes: data.length, order: this.#next(), crc: crc32(data) },
       data,
     }));
-    const reserved = this.#reserve(rows);
+    const reserved = this.#reserve(rows, isPaged);
     const writes = rows.map((it) =>
       objects.put(this.#path(itemName(it.stream, it.facts)), it.data),
     );
@@ -189,10 +171,14 @@ export class PoolBackup {
   }
 
   /** Counts the rows before they are written, because other pools write meanwhile. Throws if they do not fit. */
-  #reserve(rows: readonly { stream: StreamName; facts: Facts }[]): readonly Charge[] {
+  #reserve(
+    rows: readonly { stream: StreamName; facts: Facts }[],
+    isPaged: boolean,
+  ): readonly Charge[] {
     const { usage } = this.#host;
     const charges: Charge[] = [];
     const begun = new Map<string, StreamName>();
+    const unreplacing: StreamName[] = [];
     let share = Infinity;
     for (const { stream, facts } of rows) {
       const known = this.#streams.get(keyOf(stream)) ?? begun.get(keyOf(stream));
@@ -202,12 +188,19 @@ export class PoolBackup {
       charges.push(...usage.chargesOfItem(this.#pool, stream, facts.bytes));
       const freed = this.#replacedBy(stream, facts).reduce((sum, { bytes }) => sum + bytes, 0);
       if (freed < facts.bytes) share = Math.min(share, SHARES[stream.kind]);
+      if (freed === 0) unreplacing.push(stream);
     }
     usage.add(charges, 1);
     // A deletion replaces an item, which must work in a full backup too.
-    if (usage.fit(charges, share) && usage.fit(charges.filter(countsDeleted), 1)) return charges;
+    const fit = (some: readonly Charge[]) =>
+      usage.fit(some, share) && usage.fit(some.filter(countsDeleted), 1);
+    // A device that does not see all streams would upload the content of the others again.
+    const seesAll = isPaged || unreplacing.every((it) => usage.fitsReleasedListing(this.#pool, it));
+    if (seesAll && fit(charges)) return charges;
+    // 0.4.0 would take the status for a limit as a failure of the server.
+    const isAtLimit = isPaged && !fit(charges.filter(countsLimit));
     usage.add(charges, -1);
-    throw new Refusal('full');
+    throw new Refusal(isAtLimit ? 'atLimit' : 'full');
   }
 
   #replacedBy(stream: StreamName, { from, to, order }: Facts): readonly Item[] {
@@ -220,18 +213,19 @@ export class PoolBackup {
     const { values = [], kept = [] } = Object.groupBy(new Set(items), ({ stream }) =>
       stream.kind === 'values' ? 'values' : 'kept',
     );
-    if (kept.length > 0) {
-      const [deletion, orders] = [this.#next(), kept.map(({ order }) => order)];
+    for (let at = 0; at < kept.length; at += DELETED_AT_ONCE_MAX) {
+      const some = kept.slice(at, at + DELETED_AT_ONCE_MAX);
+      const [deletion, orders] = [this.#next(), some.map(({ order }) => order)];
       await this.#host.objects.put(this.#path(`deleted/${deletion}`), encodeCbor(orders));
       this.#deletions.add(deletion);
-      this.#mark(kept, deletion);
+      this.#mark(some, deletion);
     }
     // As if they were deleted long ago, so that the next sweep erases them if this fails.
     this.#mark(values, 0);
     await this.#erase(values);
     if (!kept.some(({ stream }) => stream.kind === 'person')) return;
     // The oldest stay, so a thief can neither push them out nor use up the allowance for a week.
-    const deleted = this.#items().filter((it) => it.stream.kind === 'person' && it.deletion);
+    const deleted = [...this.#items().filter((it) => it.stream.kind === 'person' && it.deletion)];
     await this.#erase(deleted.sort((a, b) => a.order - b.order).slice(DELETED_PERSON_ITEMS_MAX));
   }
 
@@ -248,7 +242,7 @@ export class PoolBackup {
     await this.#host.objects.put(this.#path(`state/${order}`), encodeCbor(state));
     const earlier = this.#states;
     [this.#state, this.#states] = [state, [order]];
-    this.#goneAt = ++this.#changes;
+    this.#relistAll();
     for (const it of earlier) await this.#host.objects.remove(this.#path(`state/${it}`));
   }
 
@@ -258,9 +252,10 @@ export class PoolBackup {
     const finalMs = this.#host.nowMs() - BACKUP_UNDO_MS;
     const isFinal = (order = Infinity) => order / 1000 <= finalMs;
     const hasStood = isFinal(this.#states.at(-1));
-    const due = this.#items().filter(
-      (it) => isFinal(it.deletion) || (hasStood && this.#isHidden(it)),
-    );
+    const due = this.#items()
+      .filter((it) => isFinal(it.deletion) || (hasStood && this.#isHidden(it)))
+      .take(ERASED_AT_ONCE_MAX + 1)
+      .toArray();
     await this.#erase(due.slice(0, ERASED_AT_ONCE_MAX));
     if (due.length > ERASED_AT_ONCE_MAX) return true;
     for (const deletion of this.#deletions)
@@ -287,35 +282,49 @@ export class PoolBackup {
     const { keptMs = 0, beforeMs = 0 } = this.#state.limit ?? {};
     const ms = Math.max(beforeMs, keptMs && this.#host.nowMs() - keptMs);
     const sinceMs = Math.ceil(ms / HOUR_MS) * HOUR_MS;
-    if (sinceMs !== this.#sinceMs) this.#goneAt = ++this.#changes;
+    if (sinceMs === this.#sinceMs) return;
     this.#sinceMs = sinceMs;
+    this.#relistAll();
   }
 
   #isHidden({ writtenMs }: Item): boolean {
     return this.#state.switch?.on === 0 || (writtenMs > 0 && writtenMs < this.#sinceMs);
   }
 
-  /** Without a viewer, what its uploader sees. */
-  #listed(stream: Stream | undefined, viewer = stream?.account): readonly Item[] {
-    if (!stream || (stream.reader && viewer !== stream.reader && viewer !== stream.account))
-      return [];
-    return [...stream.items].filter(
-      (it) => it.deletion === undefined && !it.isDamaged && !this.#isHidden(it),
-    );
+  #relist(item: Item): void {
+    const isListed = item.deletion === undefined && !item.isDamaged && !this.#isHidden(item);
+    this.#listings.setListed(item, isListed);
   }
 
-  #items(): readonly Item[] {
-    return [...this.#streams.values()].flatMap(({ items }) => [...items]);
+  #relistAll(): void {
+    for (const item of this.#items()) this.#relist(item);
+  }
+
+  #listed(stream: Stream | undefined, viewer: string): readonly Item[] {
+    return stream && isFor(viewer, stream) ? [...stream.items].filter((it) => it.isListed) : [];
+  }
+
+  *#items(): Generator<Item> {
+    for (const { items } of this.#streams.values()) yield* items;
   }
 
   #add(name: StreamName, facts: Facts): void {
     const { usage } = this.#host;
-    const stream = this.#streams.get(keyOf(name)) ?? { ...name, items: new Set(), changedAt: 0 };
+    const stream = this.#streams.get(keyOf(name)) ?? {
+      ...name,
+      items: new Set(),
+      begunAt: Infinity,
+      changedAt: 0,
+    };
     if (stream.items.size === 0) usage.add([usage.chargeOfStream(this.#pool, stream)], 1);
-    const item = { ...facts, stream, deletion: undefined, isDamaged: false };
+    const item = { ...facts, stream, deletion: undefined, isDamaged: false, isListed: false };
     this.#streams.set(keyOf(name), stream);
     stream.items.add(item);
+    stream.begunAt = Math.min(stream.begunAt, item.order);
     this.#count(item, 1);
+    this.#relist(item);
+    // Its uploader takes it for listed until a look names its stream.
+    if (!item.isListed) this.#listings.onChanged(stream, item.order);
   }
 
   #mark(items: readonly Item[], deletion: number | undefined): void {
@@ -323,24 +332,24 @@ export class PoolBackup {
       this.#count(item, -1);
       item.deletion = deletion;
       this.#count(item, 1);
+      this.#relist(item);
     }
-    for (const stream of new Set(items.map((item) => item.stream)))
-      if (this.#listed(stream).length === 0) this.#goneAt = this.#changes;
   }
 
   #forget(item: Item): void {
     const [{ usage }, { stream }] = [this.#host, item];
     this.#count(item, -1);
+    this.#listings.setListed(item, false);
     stream.items.delete(item);
     if (stream.items.size > 0) return;
     usage.add([usage.chargeOfStream(this.#pool, stream)], -1);
     this.#streams.delete(keyOf(stream));
+    this.#listings.shorten();
   }
 
   #count({ stream, bytes, deletion }: Item, sign: 1 | -1): void {
     const { usage } = this.#host;
     usage.add(usage.chargesOfItem(this.#pool, stream, bytes, deletion !== undefined), sign);
-    stream.changedAt = ++this.#changes;
   }
 
   /** One that is damaged deletes and hides nothing. An owner's device sends the switch and the limit again. */
@@ -363,15 +372,4 @@ export class PoolBackup {
 
 function keyOf({ kind, account, name }: Omit<StreamName, 'reader'>): string {
   return `${kind} ${account} ${name}`;
-}
-
-function listingOf({ account, kind, name }: Stream, items: readonly Item[]) {
-  if (items.length === 0) return [];
-  const writtenMs = items.reduce((latest, item) => Math.max(latest, item.writtenMs), 0);
-  return {
-    ...{ account: Buffer.from(account, 'hex'), kind, name: Buffer.from(name, 'hex') },
-    ranges: mergeRanges(items.map(({ from, to }) => [from, to])).slice(-MAILBOX_RANGES_MAX),
-    version: items.reduce((sum, { order }) => (sum + order) % ID_END, 0),
-    ...(writtenMs > 0 && { writtenMs }),
-  };
 }

@@ -1,6 +1,10 @@
 // [BKP-3] [BKP-6] What items count in the quotas of backups, and whether more fit.
 
-import { MAILBOX_STREAMS_MAX } from '@rockpool/protocol/limits';
+import {
+  BACKUP_ITEMS_MAX,
+  BACKUP_STREAMS_MAX,
+  MAILBOX_STREAMS_MAX,
+} from '@rockpool/protocol/limits';
 import type { StreamName } from './names.ts';
 
 /** How far each kind may fill a quota. So files keep no message out, and messages no grant or deletion. */
@@ -9,11 +13,11 @@ const PERSONAL_ITEMS_MAX = 4096;
 /** They fit into the allowance, whatever their size. */
 export const DELETED_PERSON_ITEMS_MAX = 48;
 const PAGE_BYTES = 4096;
-/** With these, each `look` fits into an answer. `streams` are those of keys and records. */
+/** They bound what a device must list and keep in memory. `streams` are those of keys and records. */
 export const POOL_LIMITS = {
-  items: 200_000,
-  files: MAILBOX_STREAMS_MAX,
-  streams: MAILBOX_STREAMS_MAX - PERSONAL_ITEMS_MAX,
+  items: BACKUP_ITEMS_MAX,
+  files: BACKUP_STREAMS_MAX,
+  streams: 100_000,
 } as const;
 /** The index is in memory, so a small item counts as this part of the quota, up to SMALL_BYTES_MAX. */
 const SMALL_SHARE = 1e-6;
@@ -25,6 +29,11 @@ export type Charge = readonly [counter: string, amount: number, max: number];
 
 export function countsDeleted([counter]: Charge): boolean {
   return counter.startsWith('stored ');
+}
+
+/** Whether its maximum is one of POOL_LIMITS, which no operator can raise. */
+export function countsLimit([counter]: Charge): boolean {
+  return /^(stored )?(items|files|streams) /.test(counter);
 }
 
 export function isPersonal({ kind }: Pick<StreamName, 'kind'>): boolean {
@@ -67,6 +76,12 @@ export class Usage {
   chargeOfStream(pool: string, stream: StreamName): Charge {
     if (stream.kind === 'file') return [`files ${pool}`, 1, POOL_LIMITS.files];
     return [`streams ${pool}`, isPersonal(stream) ? 0 : 1, POOL_LIMITS.streams];
+  }
+
+  /** [BKP-15] Whether the one answer that a device of 0.4.0 takes has room for this stream and all others of its sort. */
+  fitsReleasedListing(pool: string, stream: StreamName): boolean {
+    const [counter, amount] = this.chargeOfStream(pool, stream);
+    return this.fit([[counter, amount, MAILBOX_STREAMS_MAX]], SHARES[stream.kind]);
   }
 
   add(charges: readonly Charge[], sign: 1 | -1): void {

@@ -1,0 +1,248 @@
+// A device's `Box` against the server's listings, without an engine around them, so that backups can be large.
+
+import { type Bytes, decodeKnownFields, encodeCbor, type Shape, toHex } from '@rockpool/protocol';
+import {
+  BACKUP_PAGE_RANGES,
+  MAILBOX_ANSWER_BYTES_MAX,
+  MAILBOX_PARTS_MAX,
+  MAILBOX_STREAMS_MAX,
+} from '@rockpool/protocol/limits';
+import {
+  BACKUP_REQUESTS,
+  type BackupAnswer,
+  type BackupRequestName,
+} from '@rockpool/protocol/mailbox';
+import t from 'tap';
+import { allItemsOf, Box, type NewItem, type Stream } from '../../../src/mailbox/box.ts';
+import type { Keys } from '../../../src/mailbox/keys.ts';
+import { ANSWER_CONTAINERS_MAX, READ_PAGES_MAX } from '../../../src/mailbox/limits.ts';
+import type { MailboxService } from '../../../src/mailbox/service.ts';
+import { StreamIndex } from '../../../src/mailbox/stream-index.ts';
+import { NotNow } from '../../../src/mailbox/task.ts';
+import type { Room } from '../../../src/pool/room.ts';
+import { MemoryBackups } from '../../../testing/mailbox/memory-backups.ts';
+import { randomBytes } from '../../../testing/test-seed.ts';
+
+type Kind = 'key' | 'records' | 'file';
+type Ask = (name: BackupRequestName, request: object) => Promise<object>;
+
+const DAY_MS = 86_400_000;
+const [pool, user] = [new Uint8Array(32), new Uint8Array(32).fill(1)];
+const numbers = (count: number, first = 0) => Array.from({ length: count }, (_, at) => first + at);
+const nameOf = (number: number) =>
+  Uint8Array.of(...new Uint8Array(16), number, number >> 8, number >> 16);
+const numberOf = (name: Bytes) => name.subarray(16).reduceRight((sum, byte) => 256 * sum + byte, 0);
+const item = (kind: Kind, number: number, from = 0): NewItem => ({
+  ...{ kind, name: nameOf(number), from, to: from + 1, data: randomBytes(4) },
+});
+const contentOf = ({ streams }: Box) =>
+  [...streams.values()].map(({ id, ranges, version }) => `${id} ${ranges} ${version}`).sort();
+
+function boxOver(ask: Ask, kinds: readonly Kind[] = ['key', 'records', 'file']): Box {
+  const service = { askBackup: (_: unknown, ...asked: Parameters<Ask>) => ask(...asked) };
+  const room = { ref: [0, pool], scope: { isClosed: false }, self: { user: [0, user] } };
+  return new Box(service as unknown as MailboxService, room as unknown as Room, () => {}, kinds);
+}
+
+class Server {
+  nowMs = 1_800_000_000_000;
+  /** The answers to looks. */
+  readonly looks: BackupAnswer<'look'>[] = [];
+  #id = 0;
+  readonly store = new MemoryBackups({
+    quotas: { quotaBytes: 1e12, poolBytes: 1e12, accountBytes: 1e12 },
+    nowMs: () => ++this.nowMs,
+    newId: () => ++this.#id,
+    lie: (it) => [it],
+  });
+
+  readonly ask: Ask = async (name, request) => {
+    const answer = await this.store.answer(name, request as never, { pool, user, owner: 1 });
+    const shape = BACKUP_REQUESTS[name].answer as Shape<object>;
+    const bytes = encodeCbor({ v: 1, ...answer });
+    const read = decodeKnownFields(bytes, shape, MAILBOX_ANSWER_BYTES_MAX, ANSWER_CONTAINERS_MAX);
+    if (!read.ok) throw new Error(read.detail);
+    if (name === 'look') this.looks.push(read.value as BackupAnswer<'look'>);
+    return read.value;
+  };
+
+  /** A device of 0.4.0 does not send `paged`, and a mailbox of 0.4.0 does not read it. */
+  readonly askAsReleased: Ask = (name, request) => this.ask(name, { ...request, paged: undefined });
+
+  async fill(kind: Kind, count: number, first = 0): Promise<void> {
+    const items = numbers(count, first).map((number) => item(kind, number));
+    while (items.length > 0) await this.ask('put', { items: items.splice(0, 256), paged: 1 });
+  }
+
+  drop(kind: Kind, number: number, [from, to] = [0, 1000]): Promise<object> {
+    return this.ask('drop', { parts: [{ account: user, kind, name: nameOf(number), from, to }] });
+  }
+
+  /** The number of streams that a look of this box is sent. */
+  async costOf(box: Box): Promise<number> {
+    this.looks.length = 0;
+    await box.look();
+    return this.looks.reduce((sum, { streams }) => sum + streams.length, 0);
+  }
+}
+
+t.test('[BKP-13] [BKP-15] a backup that is larger than one answer', async (t) => {
+  const server = new Server();
+  const released = boxOver(server.askAsReleased, ['key', 'records']);
+  // The names descend, so that the order of the store is not that of their age.
+  await server.fill('records', 12_042, 10_000);
+  await t.resolves(released.put([item('records', 30_000)]), 'it is no longer full where 0.4.0 was');
+  await server.fill('records', 5_000);
+  await server.fill('key', 10);
+
+  await t.test('a listing goes on after a failure, and shows only at its end', async (t) => {
+    const sizes: number[] = [];
+    const box: Box = boxOver(async (name, request) => {
+      if (sizes.push(box.streams.size) === 3) throw new Error('lost');
+      return server.ask(name, request);
+    });
+    await t.rejects(box.look());
+    await server.drop('records', 10_000);
+    t.equal(await server.costOf(box), 17_053 - 2 * BACKUP_PAGE_RANGES + 1);
+    t.same([box.streams.size, new Set(sizes)], [17_052, new Set([0])]);
+    t.equal(box.own('records', nameOf(10_000)), undefined);
+  });
+
+  await t.test('a released device keeps the keys and the oldest streams', async (t) => {
+    const sizes = () => [released.streams.size, released.ofKind('key').length];
+    await released.look();
+    const before = contentOf(released);
+    t.same(sizes(), [MAILBOX_STREAMS_MAX, 10]);
+    await server.fill('records', 1, 40_000);
+    t.equal(await server.costOf(released), 0);
+    server.store.restart();
+    await released.look();
+    t.ok(`${contentOf(released)}` === `${before}`, 'also after a restart');
+    await server.fill('key', 1, 10);
+    await released.look();
+    t.same(sizes(), [MAILBOX_STREAMS_MAX, 11]);
+  });
+
+  await t.test('it can only replace items, and an updated one can add them', async (t) => {
+    for (const it of [item('records', 50_000), item('records', 10_001, 1), item('key', 11)]) {
+      await t.rejects(released.put([it]), /The mailbox is full/);
+      await t.resolves(boxOver(server.ask).put([it]));
+    }
+    await t.resolves(released.put([item('records', 10_001)]));
+    await t.resolves(released.put([item('file', 0)]), 'files have a listing of their own');
+  });
+});
+
+t.test('[BKP-13] [BKP-14] a look costs what has changed', async (t) => {
+  const server = new Server();
+  const box = boxOver(server.ask);
+  await server.fill('file', 100);
+  await box.put([{ ...item('file', 100), writtenMs: server.nowMs }]);
+  await server.ask('limit', { v: 1, keptMs: 30 * DAY_MS, beforeMs: 0 });
+  t.equal(await server.costOf(box), 101);
+  await server.drop('file', 0);
+  server.nowMs += 8 * DAY_MS;
+  t.equal(await server.costOf(box), 1, 'after a stream was erased');
+  server.nowMs += 30 * DAY_MS;
+  t.same([await server.costOf(box), box.streams.size], [1, 99], 'after the time limit');
+  await box.put([item('file', 101)]);
+  await server.drop('file', 1);
+  server.store.restart();
+  t.same([await server.costOf(box), box.streams.size], [2, 99], 'after a restart');
+  for (const number of [101, 102]) {
+    if (number === 102) await box.put([item('file', number)]);
+    server.store.restart((name) => name.includes(`/${toHex(nameOf(number))}/`));
+    await box.look();
+    t.equal(box.own('file', nameOf(number)), undefined, 'a loss is noticed');
+  }
+});
+
+t.test('[BKP-13] a cursor that is older than the remembered erasures begins anew', async (t) => {
+  const server = new Server();
+  const box = boxOver(server.ask);
+  await server.fill('file', 300);
+  await box.look();
+  for (const number of numbers(299)) await server.drop('file', number);
+  server.nowMs += 8 * DAY_MS;
+  t.same([await server.costOf(box), box.streams.size], [1, 1]);
+});
+
+t.test(
+  '[BKP-13] [BKP-14] [BKP-15] whatever happens, a cursor leads to the whole listing',
+  async (t) => {
+    const server = new Server();
+    const below = (end: number) => (randomBytes(1)[0] ?? 0) % end;
+    const boxes = [server.ask, server.ask, server.askAsReleased].map((ask) => boxOver(ask));
+    const anyBox = () => boxes[below(boxes.length)] as Box;
+    const put = async () => {
+      const writtenMs = server.nowMs - below(40) * DAY_MS;
+      await anyBox().put([{ ...item('file', below(8), below(3)), writtenMs }]);
+    };
+    const setSwitch = (on: number) => server.ask('switch', { v: 1, on, setting: Uint8Array.of(1) });
+    const compare = async (box = anyBox()) => {
+      const fresh = boxOver(server.ask);
+      await Promise.all([box.look(), fresh.look()]);
+      if (`${contentOf(box)}` !== `${contentOf(fresh)}`) t.same(contentOf(box), contentOf(fresh));
+    };
+    const steps = [
+      ...[put, put, put, compare, compare, compare],
+      () => server.drop('file', below(8), [below(2), 2 + below(2)]),
+      () => server.ask('undo', {}),
+      () => server.ask('limit', { v: 1, keptMs: below(3) * 20 * DAY_MS, beforeMs: 0 }),
+      () =>
+        setSwitch(0)
+          .then(() => compare())
+          .then(() => setSwitch(1)),
+      () => server.store.restart(),
+      () => server.store.restart(() => below(16) === 0),
+      () => {
+        server.nowMs += below(5) * DAY_MS;
+      },
+    ];
+    for (const _ of numbers(4_000)) await steps[below(steps.length)]?.();
+    t.ok(server.looks.some(({ reloaded }) => reloaded));
+  },
+);
+
+t.test('[BKP-13] a server that always has more pages is not asked for ever', async (t) => {
+  for (const whole of [0, 1]) {
+    let count = 0;
+    const box = boxOver(async () => {
+      if (++count > 2_000) throw new Error('it goes on');
+      return { cursor: randomBytes(4), whole, streams: [], more: 1 };
+    });
+    await t.rejects(box.look(), new NotNow('down'));
+  }
+});
+
+t.test('[BKP-13] all streams of a large listing can be read', async (t) => {
+  const box = boxOver(async () => ({ items: [], more: 0 }));
+  const part = allItemsOf({ ranges: [[0, 1]] } as unknown as Stream);
+  const parts = numbers(READ_PAGES_MAX * MAILBOX_PARTS_MAX + 1).map(() => part);
+  t.equal((await Array.fromAsync(box.readParts(parts))).length, parts.length);
+});
+
+t.test('the index of labels looks only at the streams that have changed', async (t) => {
+  const server = new Server();
+  const box = boxOver(server.ask);
+  const labelOf = async (name: Bytes) => ['file', user, new Uint8Array(8), numberOf(name)];
+  let key: object | undefined;
+  const index = new StreamIndex(box, { of: () => key } as unknown as Keys);
+  const count = async () => {
+    await box.look();
+    await index.update();
+    return index.fileEntries().length;
+  };
+  await server.fill('file', 100);
+  t.equal(await count(), 0);
+  key = { cipher: { labelOf } };
+  t.equal(await count(), 100, 'a key that comes later opens them');
+  const scans = ['keys', 'values', 'entries', Symbol.iterator] as const;
+  for (const name of scans) box.streams[name] = () => t.fail('it walks through all') as never;
+  await box.put([item('file', 100), item('file', 101)]);
+  await server.drop('file', 0);
+  t.equal(await count(), 101);
+  box.streams = new Map();
+  await index.update();
+  t.same(index.fileEntries(), [], 'it follows a listing that is replaced');
+});
