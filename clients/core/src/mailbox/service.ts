@@ -85,8 +85,11 @@ const TIMEOUTS_MS: Partial<Record<MailboxRequestName | BackupRequestName, number
   read: TRANSFER_TIMEOUT_MS,
   wait: MAILBOX_WAIT_MAX_MS + REQUEST_TIMEOUT_MS,
 };
+/** [BKP-3] The status with which a backup says that more room on the server would not help. */
+const AT_LIMIT = 422;
 const REFUSALS: Readonly<Record<number, NotNow['reason']>> = {
   409: 'off',
+  [AT_LIMIT]: 'full',
   429: 'later',
   507: 'full',
 };
@@ -96,6 +99,8 @@ export class MailboxService {
   offer: MailboxOffer | 'none' | undefined;
   /** [BOX-7] The chains have been read since this device last connected to a node. */
   hasReadChains = false;
+  /** The pools (hex) whose backups were last found full for a limit, and not for a quota. */
+  readonly backupsAtLimit = new Set<string>();
   readonly engine: Host;
   readonly scheduler: Scheduler;
   readonly #scope: Scope;
@@ -237,6 +242,8 @@ export class MailboxService {
     if (answer?.value !== undefined) return answer.value;
     if (answer?.status === 401 || answer?.status === 403) this.#dropTickets();
     if (answer?.status === 404) this.#infoMs = Number.NEGATIVE_INFINITY;
+    if (answer?.status === AT_LIMIT) this.backupsAtLimit.add(toHex(pool[1]));
+    if (answer?.status === 507) this.backupsAtLimit.delete(toHex(pool[1]));
     throw new NotNow(answer ? (REFUSALS[answer.status ?? 0] ?? 'down') : 'later');
   }
 

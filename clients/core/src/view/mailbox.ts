@@ -52,10 +52,19 @@ export interface PoolBackup {
    * - `absent`: these servers keep no backups any more.
    * - `down`: it does not answer.
    * - `full`: it has refused messages for lack of room; `filesFull`: only files.
+   * - `atLimit`: it has refused either, because one pool can have no more, whatever room the servers have.
    * - `emptied`: it has lost what it had, which this device is uploading again.
    * - `faulty`: it has returned something that does not open, or has not returned what it lists.
    */
-  readonly trouble?: 'paused' | 'absent' | 'down' | 'full' | 'filesFull' | 'emptied' | 'faulty';
+  readonly trouble?:
+    | 'paused'
+    | 'absent'
+    | 'down'
+    | 'full'
+    | 'filesFull'
+    | 'atLimit'
+    | 'emptied'
+    | 'faulty';
   /** Records are being fetched from it. */
   readonly isFetching?: true;
   /** This device is uploading history or files that it lacks. */

@@ -10,6 +10,7 @@ import { withoutDefaults } from '../../testing/defaults.ts';
 import type { FakeMailbox } from '../../testing/fake-mailbox.ts';
 import { contentHash, hashOf, offer, transferOf, untilComplete } from '../../testing/files.ts';
 import { Club } from '../../testing/losses/club.ts';
+import { BACKUP_POOL_LIMITS } from '../../testing/mailbox/memory-backups.ts';
 import { fileOf, type TestClient, type TestDevice } from '../../testing/test-client.ts';
 import { randomBytes, useRealCryptography } from '../../testing/test-seed.ts';
 
@@ -211,6 +212,18 @@ t.test(
     t.same(await textsAt(c), ['full', 'down', 'none', 'emptied']);
   },
 );
+
+t.test('[BKP-3] a limit that no operator can raise is told apart from a quota', async (t) => {
+  const { backup, a } = await backedUp();
+  const { files } = BACKUP_POOL_LIMITS;
+  t.teardown(() => Object.assign(BACKUP_POOL_LIMITS, { files }));
+  Object.assign(BACKUP_POOL_LIMITS, { files: 1 });
+  await visit(a, (it) => offer(it, fileOf('a.txt', Uint8Array.of(1))));
+  t.equal(await troubleAt(a), 'atLimit');
+  Object.assign(BACKUP_POOL_LIMITS, { files });
+  backup.quotas.poolBytes = 1;
+  t.equal(await troubleAt(a), 'filesFull');
+});
 
 t.test('[BKP-10] a lying backup forges nothing, and is named', async (t) => {
   const { backup, b, c } = await backedUp();

@@ -110,6 +110,7 @@ export class Visit {
       !this.tasks.read.isPending;
     if (refused('down').length + refused('off').length > 0 || staysOff) return 'down';
     if (this.#faults > 1 || this.#hasFaultyFiles) return 'faulty';
+    if (refused('full').length > 0 && service.backupsAtLimit.has(room.id)) return 'atLimit';
     if (refused('full').some(([work]) => work !== 'upload')) return 'full';
     if (refused('full').length > 0) return 'filesFull';
     return room.scope.nowMs() < this.#emptiedMs + TROUBLE_SHOWN_MS ? 'emptied' : undefined;

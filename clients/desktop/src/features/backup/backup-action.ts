@@ -18,6 +18,7 @@ const TROUBLES = {
   down: 'It does not answer. New messages are added once it does.',
   full: 'It is full. It keeps what it has, and takes no new messages.',
   filesFull: 'It has no room for more files.',
+  atLimit: 'It holds as much as one pool can have, whatever the quotas. Continue in a new pool.',
   emptied: 'It has lost its content, and this device is filling it again.',
   faulty: 'It has returned damaged or incomplete data, which this device ignores.',
 } as const;
