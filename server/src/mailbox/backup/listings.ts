@@ -124,26 +124,28 @@ export class Listings {
 
   /** 0.4.0 takes one answer, and learns only from a whole one that a stream has left its listing. */
   #released(isAsked: IsAsked, cursor: Cursor | undefined): Listing {
-    const asked = (areKeys: boolean) =>
-      this.#streams.values().filter((it) => (it.kind === 'key') === areKeys && isAsked(it));
-    const shown = [true, false]
+    const isKnown = cursor?.[0] === this.#incarnation && this.#remembers(cursor);
+    const changed = isKnown ? this.#changedAfter(cursor[1]).filter(isAsked).toArray() : [];
+    const nextWith = (last: number) => encode([this.#incarnation, this.#clock, this.#clock, last]);
+    if (isKnown && changed.length === 0)
+      return { cursor: nextWith(cursor[3]), whole: 0, streams: [] };
+    const { keys = [], others = [] } = Object.groupBy(
+      [...this.#streams.values()].filter(isAsked),
+      ({ kind }) => (kind === 'key' ? 'keys' : 'others'),
+    );
+    const shown = [...keys, ...others]
       .values()
-      .flatMap(asked)
       .filter(isListed)
       .take(MAILBOX_STREAMS_MAX)
       .toArray();
     // A stream that enters a full listing pushes the last one out.
     const last = shown[MAILBOX_STREAMS_MAX - 1]?.begunAt ?? 0;
-    const goesOn =
-      cursor?.[0] === this.#incarnation &&
-      cursor[3] === last &&
-      this.#remembers(cursor) &&
-      this.#changedAfter(cursor[1]).filter(isAsked).every(isListed);
+    const goesOn = isKnown && cursor[3] === last && changed.every(isListed);
     const streams = shown.filter((it) => !goesOn || it.changedAt > cursor[1]).map(listingOf);
     const fits = streams.reduce((sum, it) => sum + it.ranges.length, 0) <= COUNTS_MAX.boxItems;
     const rangesMax = fits ? MAILBOX_RANGES_MAX : Math.floor(COUNTS_MAX.boxItems / streams.length);
     return {
-      cursor: encode([this.#incarnation, this.#clock, this.#clock, last]),
+      cursor: nextWith(last),
       whole: goesOn ? 0 : 1,
       streams: streams.map((it) => ({ ...it, ranges: it.ranges.slice(-rangesMax) })),
     };
@@ -181,7 +183,8 @@ export function isFor(viewer: string, { reader, account }: Stream): boolean {
 }
 
 function isListed({ items }: Stream): boolean {
-  return items.values().some((item) => item.isListed);
+  for (const item of items) if (item.isListed) return true;
+  return false;
 }
 
 /** Orders follow each other closely, so sums of them alone would often be equal. */
