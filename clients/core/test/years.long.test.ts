@@ -9,7 +9,7 @@ const DEVICES = 2 * PEOPLE;
 /** Enough for one renewal of each device. */
 const ROUNDS = 4;
 
-t.test('[BKP-8] [BKP-13] a backup grows with its devices, and not with their square', async (t) => {
+t.test('[BKP-8] [BKP-16] a backup grows with its devices, and not with their square', async (t) => {
   const club = await Club.found(PEOPLE);
   await club.spendRound();
   const first = await figuresOf(club);

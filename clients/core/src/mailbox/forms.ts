@@ -66,7 +66,7 @@ export const grantsShape = map({
   grants: array(tuple(shortId, bytesUpTo(256)), GRANTS_PER_ITEM_MAX),
 });
 
-/** [BKP-13] A key in a device's own store. Each of `streams` is [its id, its version, the devices for which it has grants]. */
+/** [BKP-16] A key in a device's own store. Each of `streams` is [its id, its version, the devices for which it has grants]. */
 export const storedKeyShape = map(
   {
     statement: content,

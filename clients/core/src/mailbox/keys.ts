@@ -30,7 +30,7 @@ import { loadRetiredKeys } from '../identity/retired-keys.ts';
 import { isPassing } from '../net/session/next-try.ts';
 import type { PoolDevice } from '../pool/members/members.ts';
 import type { Room } from '../pool/room.ts';
-import { type Box, endOf, type Stream } from './box.ts';
+import { type Box, endOf, type Stream, UNLISTED } from './box.ts';
 import { Cipher } from './cipher.ts';
 import {
   decoded,
@@ -152,9 +152,9 @@ export class Keys {
     return [...this.#keys.values()].some(isOpen);
   }
 
-  /** [BKP-13] The verified keys, with what has been read of their streams. */
+  /** [BKP-16] The verified keys, with what has been read of their streams. */
   stored(): readonly StoredKey[] {
-    const read = [...this.#grants].filter(([, { version }]) => version >= 0);
+    const read = [...this.#grants].filter(([, { version }]) => version !== UNLISTED);
     const byKey = Map.groupBy(read, ([, { key }]) => key);
     const bytesOf = (all: Set<string>) => [...all].flatMap((it) => fromHex(it) ?? []);
     return [...this.#keys].flatMap(([id, { encoded: statement, sig, links, secret }]) => {

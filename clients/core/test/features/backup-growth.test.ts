@@ -38,7 +38,7 @@ t.test(
   },
 );
 
-t.test('[BKP-14] duplicates go once their survivors were read, and nothing is lost', async (t) => {
+t.test('[BKP-17] duplicates go once their survivors were read, and nothing is lost', async (t) => {
   const { world, mailbox, a, b, place, userId, uploaded } = await withNewcomer();
   await world.time.pass(21 * DAY_MS);
   await visit(place);
@@ -59,7 +59,7 @@ t.test('[BKP-14] duplicates go once their survivors were read, and nothing is lo
   t.same(await textsAt(phone), ['one', 'two']);
 });
 
-t.test('[BKP-13] an opening without news reads no key and no record', async (t) => {
+t.test('[BKP-16] an opening without news reads no key and no record', async (t) => {
   const { mailbox, a, b } = await threeApart();
   await say(a, 'one');
   await say(b, 'two');
@@ -75,7 +75,7 @@ t.test('[BKP-13] an opening without news reads no key and no record', async (t) 
   t.same(read, []);
 });
 
-t.test('[BKP-13] a stored listing hides neither an emptied backup nor a lost message', async (t) => {
+t.test('[BKP-16] a stored listing hides neither an emptied backup nor a lost message', async (t) => {
   const { mailbox, a, b } = await threeApart();
   await say(a, 'one');
   await visit(a);

@@ -1,4 +1,4 @@
-// [BKP-14] Drops the streams that repeat what the author of a log has uploaded. Newcomers of 0.4.0 have made one for each log.
+// [BKP-17] Drops the streams that repeat what the author of a log has uploaded. Newcomers of 0.4.0 have made one for each log.
 
 import { encodeCbor, toHex } from '@rockpool/protocol';
 import { rangesWithout } from '@rockpool/protocol/mailbox';

@@ -1,4 +1,4 @@
-// [BKP-13] Keeps a backup's listing and keys from one opening to the next, so that a visit reads only what has changed. The row only
+// [BKP-16] Keeps a backup's listing and keys from one opening to the next, so that a visit reads only what has changed. The row only
 // saves work: without it the backup is read again.
 
 import {
@@ -17,7 +17,7 @@ import {
 import { MAILBOX_NAME_BYTES_MAX, MAILBOX_RANGES_MAX } from '@rockpool/protocol/limits';
 import { Turns } from '../../base/turns.ts';
 import type { Room } from '../../pool/room.ts';
-import { type Box, idOf, type Stream } from '../box.ts';
+import { type Box, idOf, type Stream, UNLISTED } from '../box.ts';
 import { storedKeyShape } from '../forms.ts';
 import type { Keys } from '../keys.ts';
 import { STORED_LISTING_BYTES_MAX } from './limits.ts';
@@ -28,12 +28,13 @@ const streamShape = map(
     kind: oneOf('key', 'records', 'file'),
     name: bytesUpTo(MAILBOX_NAME_BYTES_MAX),
     ranges: array(tuple(uint(), uint()), MAILBOX_RANGES_MAX),
-    version: uint(),
   },
-  { writtenMs: uint() },
+  /** What this device has put, and has not seen listed since, has no version. */
+  { version: uint(), writtenMs: uint() },
 );
 const rowShape = map({
   v: oneOf(1),
+  user: bytesUpTo(32),
   cursor: bytesUpTo(32),
   streams: array(streamShape, STORED_LISTING_BYTES_MAX),
   keys: array(storedKeyShape, STORED_LISTING_BYTES_MAX),
@@ -46,6 +47,7 @@ export class StoredListing {
   readonly #rowKey: string;
   readonly #looks = new Turns();
   readonly #loaded = new WeakSet<Stream>();
+  #hasLooked = false;
   /** The result of the first look, until it is stored. Undefined if the row has it already. */
   #unsaved: { readonly cursor: Bytes; readonly streams: readonly Stream[] } | undefined;
 
@@ -61,17 +63,15 @@ export class StoredListing {
   readonly has = (stream: Stream): boolean => this.#loaded.has(stream);
 
   look(): Promise<void> {
-    return this.#looks.run(() => (this.#box.cursor ? this.#box.look() : this.#lookFirst()));
+    return this.#looks.run(() => (this.#hasLooked ? this.#box.look() : this.#lookFirst()));
   }
 
   async #lookFirst(): Promise<void> {
     const box = this.#box;
     const row = await this.#read();
-    for (const it of row?.streams ?? []) {
-      const stream = { ...it, id: idOf(it) };
-      this.#loaded.add(stream);
-      box.streams.set(stream.id, stream);
-    }
+    const loaded = (row?.streams ?? []).map((it) => ({ version: UNLISTED, ...it, id: idOf(it) }));
+    for (const stream of loaded) this.#loaded.add(stream);
+    box.streams = new Map(loaded.map((it) => [it.id, it]));
     box.cursor = row?.cursor;
     try {
       await box.look();
@@ -81,6 +81,7 @@ export class StoredListing {
       box.cursor = undefined;
       throw cause;
     }
+    this.#hasLooked = true;
     this.#keys?.restore(row?.keys ?? []);
     const { cursor, streams } = box;
     const isStored = row ? cursor && equalBytes(cursor, row.cursor) : streams.size === 0;
@@ -90,7 +91,8 @@ export class StoredListing {
   async #read(): Promise<ShapeType<typeof rowShape> | undefined> {
     const bytes = await this.#room.host.platform.store.get(this.#rowKey);
     const row = bytes && decodeCbor(bytes, rowShape, STORED_LISTING_BYTES_MAX);
-    return row?.ok ? row.value : undefined;
+    // Another person may sign in here after a sign-in has expired, and may be a late member.
+    return row?.ok && equalBytes(row.value.user, this.#room.self.user[1]) ? row.value : undefined;
   }
 
   /** The row may have megabytes, so it is written at most once while the room is open. */
@@ -98,9 +100,16 @@ export class StoredListing {
     if (this.#unsaved === undefined) return;
     const { cursor, streams } = this.#unsaved;
     this.#unsaved = undefined;
-    // What this device has just put has no version yet, and is listed after this cursor.
-    const listed = streams.filter(({ version }) => version >= 0).map(({ id: _, ...it }) => it);
-    const row = { v: 1, cursor, streams: listed, keys: this.#keys?.stored() ?? [] };
+    const listed = streams.map(({ id: _, version, ...it }) =>
+      version === UNLISTED ? it : { ...it, version },
+    );
+    const row = {
+      v: 1,
+      user: this.#room.self.user[1],
+      cursor,
+      streams: listed,
+      keys: this.#keys?.stored() ?? [],
+    };
     this.#room.host.writer.putUnawaited(this.#rowKey, encodeCbor(row));
   }
 }
