@@ -81,6 +81,8 @@ export class Box {
   cursor: Bytes | undefined;
   /** Is told the id of each stream that enters, changes or leaves `streams`. It is not told when that map is replaced. */
   onStream: (id: string) => void = () => {};
+  /** Gives the listing of an earlier opening, from which the first look goes on. */
+  loadStored: (() => Promise<{ cursor: Bytes; streams: Stream[] } | undefined>) | undefined;
   readonly #service: MailboxService;
   readonly #kinds: BackupRequest<'look'>['kinds'] | undefined;
   readonly #pool: Ref;
@@ -143,11 +145,12 @@ export class Box {
 
   /** [BKP-13] Nothing changes before the last page, because whoever saw a part of the listing would upload the rest again. */
   async #look(): Promise<void> {
+    const stored = !(this.cursor || this.#pages) && this.loadStored && (await this.loadStored());
     const pages = this.#pages ?? {
-      cursor: this.cursor,
-      isWhole: false,
+      cursor: stored ? stored.cursor : this.cursor,
+      isWhole: !!stored,
       isReloaded: false,
-      streams: new Map(),
+      streams: new Map(stored ? stored.streams.map((it) => [it.id, it]) : []),
       ranges: 0,
     };
     for (;;) {
@@ -205,16 +208,29 @@ export class Box {
     this.onStream(id);
   }
 
-  /** Asks in one request for what a room reads first: grants, statuses, and the ends of this account's logs. */
-  async readAhead(): Promise<void> {
-    if (this.#ahead !== undefined) return;
+  /**
+   * Asks in one request for what a room reads first: grants, statuses, and the ends of this account's logs. Resolves with the items
+   * of the grants and statuses, including those that were stored.
+   */
+  async readAhead(stored: (stream: Stream) => readonly Item[] | undefined) {
+    const whole = new Map<Stream, readonly Item[]>();
+    if (this.#ahead !== undefined) return whole;
     this.#ahead = new WeakMap();
     const ends = this.ofKind('records')
       .filter((stream) => equalBytes(stream.account, this.#account) && endOf(stream) > 0)
       .map((stream): Part => ({ stream, range: [endOf(stream) - 1, endOf(stream)] }));
-    const parts = [...[...this.ofKind('key'), ...this.ofKind('status')].map(allItemsOf), ...ends];
-    for (const answer of parts.length > 0 ? await this.read(parts) : [])
-      if (answer.isComplete) this.#ahead.set(answer.part.stream, answer);
+    const small = [...this.ofKind('key'), ...this.ofKind('status')].map(allItemsOf);
+    const known = small.flatMap((part) => {
+      const items = stored(part.stream);
+      return items ? [{ part, items, isComplete: true }] : [];
+    });
+    const parts = [...small.filter(({ stream }) => !stored(stream)), ...ends];
+    for (const answer of [...known, ...(parts.length > 0 ? await this.read(parts) : [])]) {
+      const { part, items, isComplete } = answer;
+      if (isComplete) this.#ahead.set(part.stream, answer);
+      if (isComplete && part.stream.kind !== 'records') whole.set(part.stream, items);
+    }
+    return whole;
   }
 
   /** The answers that were read ahead for the first of these parts. Each is given once. */

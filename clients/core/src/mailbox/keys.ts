@@ -167,7 +167,7 @@ export class Keys {
     });
   }
 
-  /** Takes back those that the box still lists. To be called before the first `read`. */
+  /** Takes back those that the box still lists. To be called before `read` has seen them. */
   restore(all: readonly StoredKey[]): void {
     const { box, room } = this.#host;
     for (const { statement: encoded, sig, links, secret, streams } of all) {

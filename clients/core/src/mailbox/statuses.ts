@@ -96,6 +96,11 @@ export class Statuses {
     return this.#room.recipients.all().size > 0;
   }
 
+  /** Whether the status of a device (hex) was read and verified. */
+  hasOpened(device: string): boolean {
+    return device === this.#room.deviceId ? this.#own !== undefined : this.all.has(device);
+  }
+
   logTag(logKey: string): string {
     const tag = this.#tags.get(logKey) ?? toHex(tagOf(logKey));
     this.#tags.set(logKey, tag);

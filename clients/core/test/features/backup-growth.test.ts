@@ -75,16 +75,37 @@ t.test('[BKP-16] an opening without news reads no key and no record', async (t) 
   t.same(read, []);
 });
 
-t.test('[BKP-16] a stored listing hides neither an emptied backup nor a lost message', async (t) => {
-  const { mailbox, a, b } = await threeApart();
+t.test('[BOX-23] an opening reads only the grants and statuses that have changed', async (t) => {
+  const { mailbox, a, b, userB } = await threeApart();
+  const readAt = async (place: TestDevice) => {
+    const read = new Set<string>();
+    mailbox.lie = (it) => {
+      if (it.kind !== 'records') read.add(`${it.kind} of ${toHex(it.account)}`);
+      return [it];
+    };
+    await visit(place);
+    return [...read];
+  };
   await say(a, 'one');
   await visit(a);
-  const copy = a.copy();
-  mailbox.state = 'full';
-  await say(a, 'two');
-  mailbox.restore();
-  t.same(await textsAt(copy), ['one', 'two'], 'a device that was set back');
-  mailbox.backup.restore();
-  await visit(copy);
-  t.same(await textsAt(b), ['one', 'two']);
+  t.same(await readAt(a), []);
+  await visit(b);
+  t.same(await readAt(a), [`status of ${userB}`]);
 });
+
+t.test(
+  '[BKP-16] a stored listing hides neither an emptied backup nor a lost message',
+  async (t) => {
+    const { mailbox, a, b } = await threeApart();
+    await say(a, 'one');
+    await visit(a);
+    const copy = a.copy();
+    mailbox.state = 'full';
+    await say(a, 'two');
+    mailbox.restore();
+    t.same(await textsAt(copy), ['one', 'two'], 'a device that was set back');
+    mailbox.backup.restore();
+    await visit(copy);
+    t.same(await textsAt(b), ['one', 'two']);
+  },
+);

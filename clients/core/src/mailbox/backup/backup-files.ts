@@ -8,12 +8,12 @@ import { allItemsOf, Box } from '../box.ts';
 import { FileFetcher } from '../fetch-files.ts';
 import { PUT_BLOCKS_MAX } from '../limits.ts';
 import { type OfferedFile, Offers, Pace } from '../offers.ts';
+import { StoredBox } from '../stored-box.ts';
 import { StreamIndex } from '../stream-index.ts';
 import { uploadBlocks } from '../upload-files.ts';
 import { lifeOf } from '../upload-records.ts';
 import { AUTHORS_FILE_TURN_MS } from './limits.ts';
 import type { Parts } from './parts.ts';
-import { StoredListing } from './stored-listing.ts';
 
 export class BackupFiles {
   readonly fetcher: FileFetcher;
@@ -21,14 +21,14 @@ export class BackupFiles {
   readonly #host: Parts;
   readonly #offers: Offers;
   readonly #pace: Pace;
-  readonly #listing: StoredListing;
+  readonly #stored: StoredBox;
 
   constructor(parts: Parts) {
     const { service, room, keys } = parts;
     const box = new Box(service, room, () => {}, ['file']);
     const index = new StreamIndex(box, keys);
     this.#host = { ...parts, box, index };
-    this.#listing = new StoredListing(room, box);
+    this.#stored = new StoredBox(room, box, 'files');
     this.#offers = new Offers(room, { isForBackup: true });
     this.#pace = new Pace(room.host.platform.clock, PUT_BLOCKS_MAX);
     this.fetcher = new FileFetcher(room, box, index, this.#offers);
@@ -39,8 +39,8 @@ export class BackupFiles {
   }
 
   async look(): Promise<void> {
-    await this.#listing.look();
-    this.#listing.save();
+    await this.#host.box.look();
+    this.#stored.noteListing()();
     await this.#host.index.update();
   }
 

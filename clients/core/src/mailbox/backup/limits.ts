@@ -29,4 +29,3 @@ export const KEY_WAIT_MS = 20 * 24 * 3600 * 1000;
 export const FEW_MEMBERS = 8;
 /** The streams that one visit compares with their survivors. */
 export const DUPLICATES_AT_ONCE = 256;
-export const STORED_LISTING_BYTES_MAX = 64 * 1024 * 1024;

@@ -12,6 +12,7 @@ import {
   TROUBLE_SHOWN_MS,
   WAIT_PAUSE_MS,
 } from '../limits.ts';
+import { StoredBox } from '../stored-box.ts';
 import { NotNow, Task } from '../task.ts';
 import { BackupFiles } from './backup-files.ts';
 import { dropDuplicates } from './duplicates.ts';
@@ -28,7 +29,6 @@ import {
 import { msSince, noteMoment } from './moments.ts';
 import type { Parts } from './parts.ts';
 import { Rewriter } from './rewriter.ts';
-import { StoredListing } from './stored-listing.ts';
 
 /** `own`: this device's records. `upkeep`: the switch, grants, deletions and the limit. `others`: other devices' records. */
 type Work = 'read' | 'own' | 'upkeep' | 'others' | 'upload' | 'download';
@@ -50,7 +50,7 @@ export class Visit {
   readonly #parts: Parts;
   readonly #onFetched: () => void;
   readonly #rewriter: Rewriter;
-  readonly #listing: StoredListing;
+  readonly #stored: StoredBox;
   /** Looks again while the room is open. It does not keep it open. */
   readonly #later: Task;
   /** An item is written again only after the records that are on their way, which may have the retracted body. */
@@ -71,7 +71,7 @@ export class Visit {
     this.#parts = parts;
     this.#onFetched = onFetched;
     this.#rewriter = new Rewriter(parts);
-    this.#listing = new StoredListing(parts.room, parts.box, parts.keys);
+    this.#stored = new StoredBox(parts.room, parts.box, 'records');
     this.files = new BackupFiles(parts);
     this.#later = new Task(parts.room.scope, () => this.tasks.read.run());
     this.tasks = {
@@ -181,7 +181,8 @@ export class Visit {
     const { room, box, keys, index, setting } = this.#parts;
     return this.#listings.run(async () => {
       this.#listedMs = room.host.session.nowMs();
-      await this.#listing.look();
+      await box.look();
+      keys.restore(this.#stored.takeKeys());
       const isSwitchRead = await setting.read();
       await keys.read();
       await index.update();
@@ -212,6 +213,7 @@ export class Visit {
       return this.#onFetched();
     }
     const isSwitchRead = await this.#list();
+    const store = this.#stored.noteListing();
     // A lacking record may be the rule that hides the history from somebody, who would be granted its keys.
     if (this.stage === 'unread' && !fetcher.isBehind) this.stage = 'listed';
     if (setting.isOn) void this.tasks.own.run();
@@ -220,7 +222,8 @@ export class Visit {
     this.#onFetched();
     if (!setting.wasChosen && box.streams.size === 0 && isSwitchRead)
       return noteMoment(room, 'foundEmpty');
-    if (isFetched && !room.host.platform.onlySends) this.#listing.save();
+    if (isFetched && !room.host.platform.onlySends && fetcher.contradicting.size === 0)
+      store(() => ({ keys: this.#parts.keys.stored() }));
     // Bodies may have come that were lacking.
     uploader.reconsider();
     void this.tasks.upkeep.run();
@@ -243,7 +246,7 @@ export class Visit {
         room.changed();
         await fetchNewest(this.#parts);
       }
-      await fetcher.compareOwnLogs(this.#listing.has);
+      await fetcher.compareOwnLogs(this.#stored.has);
       return await fetcher.fetch();
     } finally {
       if (this.isFetching) room.changed();

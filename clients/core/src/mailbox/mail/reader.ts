@@ -1,7 +1,10 @@
 // Takes in what a look at the box has listed: the switch, keys, statuses, records and files, in that order.
 
+import { toHex } from '@rockpool/protocol';
+import type { Stream } from '../box.ts';
 import { WAIT_PAUSE_MS } from '../limits.ts';
 import type { DeviceStatus } from '../statuses.ts';
+import { StoredBox } from '../stored-box.ts';
 import { NotNow, Task } from '../task.ts';
 import type { Parts } from './parts.ts';
 
@@ -27,12 +30,14 @@ export class Reader {
   readonly tasks: Readonly<Record<'records' | 'files' | 'look', Task>>;
   readonly #parts: Parts;
   readonly #events: ReaderEvents;
+  readonly #stored: StoredBox;
   #hadFaults = false;
 
   constructor(parts: Parts, events: ReaderEvents) {
     const { scope } = parts.room;
     this.#parts = parts;
     this.#events = events;
+    this.#stored = new StoredBox(parts.room, parts.box, 'mail');
     this.tasks = {
       records: new Task(scope, () => this.#read()),
       files: new Task(scope, () => this.#download()),
@@ -49,10 +54,13 @@ export class Reader {
     if (!this.isUsable || this.isStale || box.cursor === undefined) return;
     const isSwitchRead = await this.#parts.switch.read();
     for (const user of this.#parts.users) await user.fetch();
-    await box.readAhead();
+    const store = this.#stored.noteListing();
+    const ahead = await box.readAhead(this.#stored.itemsOf);
     await keys.read();
     await index.update();
     const [hasStatuses] = await Promise.all([this.#readStatuses(), recordFetcher.compareOwnLogs()]);
+    if (ahead.size > 0 && !this.#parts.room.host.platform.onlySends)
+      store(() => ({ itemsOf: (it) => (this.#hasOpened(it) ? ahead.get(it) : undefined) }));
     await statuses.count();
     left.updateLogs(index);
     if (this.isStale) return;
@@ -69,6 +77,12 @@ export class Reader {
     void this.tasks.files.run();
     await this.#parts.removals.review();
     if (!isSwitchRead || !isFetched) throw new NotNow('later');
+  }
+
+  /** What has not opened may have been damaged on its way, and is read again at the next opening. */
+  #hasOpened({ kind, name }: Stream): boolean {
+    const { keys, statuses } = this.#parts;
+    return kind === 'key' ? keys.of(name) !== undefined : statuses.hasOpened(toHex(name));
   }
 
   /** Resolves with whether any was new. */

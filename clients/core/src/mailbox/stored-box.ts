@@ -1,0 +1,132 @@
+// [BOX-23] [BKP-16] Keeps what was read of a box from one opening to the next, so that a visit reads only what has changed. The row
+// only saves work: without it the box is read again.
+
+import {
+  array,
+  bytesUpTo,
+  decodeCbor,
+  encodeCbor,
+  equalBytes,
+  map,
+  oneOf,
+  type ShapeType,
+  tuple,
+  uint,
+} from '@rockpool/protocol';
+import { MAILBOX_ITEM_BYTES_MAX, MAILBOX_NAME_BYTES_MAX } from '@rockpool/protocol/limits';
+import type { Room } from '../pool/room.ts';
+import { type Box, type Item, idOf, type Stream, UNLISTED } from './box.ts';
+import { type StoredKey, storedKeyShape } from './forms.ts';
+import { STORED_BOX_BYTES_MAX as MAX } from './limits.ts';
+
+const streamShape = map(
+  {
+    account: bytesUpTo(32),
+    kind: oneOf('key', 'status', 'records', 'file'),
+    name: bytesUpTo(MAILBOX_NAME_BYTES_MAX),
+    ranges: array(tuple(uint(), uint()), MAX),
+    version: uint(),
+  },
+  {
+    writtenMs: uint(),
+    items: array(tuple(uint(), uint(), bytesUpTo(MAILBOX_ITEM_BYTES_MAX)), MAX),
+  },
+);
+const rowShape = map({
+  v: oneOf(1),
+  user: bytesUpTo(32),
+  cursor: bytesUpTo(32),
+  streams: array(streamShape, MAX),
+  keys: array(storedKeyShape, MAX),
+});
+
+/** What is stored beside the listing. */
+interface Contents {
+  readonly keys?: readonly StoredKey[];
+  itemsOf?(stream: Stream): readonly Item[] | undefined;
+}
+
+export class StoredBox {
+  readonly #room: Room;
+  readonly #box: Box;
+  readonly #rowKey: string;
+  /** By id. */
+  #streams = new Map<string, ShapeType<typeof streamShape>>();
+  #keys: readonly StoredKey[] = [];
+  #cursor: Uint8Array | undefined;
+  #isSaved = false;
+
+  constructor(room: Room, box: Box, name: 'mail' | 'records' | 'files') {
+    this.#room = room;
+    this.#box = box;
+    this.#rowKey = `mailboxLeft/${room.id}/stored/${name}`;
+    box.loadStored = () => this.#load();
+  }
+
+  async #load() {
+    const { host, self } = this.#room;
+    const bytes = await host.platform.store.get(this.#rowKey);
+    const row = bytes && decodeCbor(bytes, rowShape, MAX);
+    // Another person may sign in here after a sign-in has expired, and may be a late member.
+    if (!row?.ok || !equalBytes(row.value.user, self.user[1])) return undefined;
+    const { cursor, keys, streams } = row.value;
+    [this.#cursor, this.#keys] = [cursor, keys];
+    this.#streams = new Map(streams.map((it) => [idOf(it), it]));
+    return {
+      cursor,
+      streams: [...this.#streams].map(([id, { items: _, ...it }]) => ({ ...it, id })),
+    };
+  }
+
+  /** Whether the stream has not changed since an earlier opening has read the box to the end. */
+  readonly has = ({ id, version }: Stream): boolean => this.#streams.get(id)?.version === version;
+
+  readonly itemsOf = (stream: Stream): readonly Item[] | undefined => {
+    const { kind, name, id } = stream;
+    const items = this.has(stream) ? this.#streams.get(id)?.items : undefined;
+    return items?.map(([from, to, data]) => ({ kind, name, from, to, data }));
+  };
+
+  /** They are given once. */
+  takeKeys(): readonly StoredKey[] {
+    const keys = this.#keys;
+    this.#keys = [];
+    return keys;
+  }
+
+  /**
+   * Notes the present listing. The result stores it, and is to be called once all that it lists has been read. The row may have
+   * megabytes, so it is written at most once while the room is open.
+   */
+  noteListing(): (contents?: () => Contents) => void {
+    const { cursor } = this.#box;
+    if (this.#isSaved || !cursor || (this.#cursor && equalBytes(cursor, this.#cursor)))
+      return () => {};
+    const listed = [...this.#box.streams.values()];
+    const isUseless = listed.length === 0 && this.#cursor === undefined;
+    // The cursor does not vouch for what this device has put since.
+    if (isUseless || listed.some(({ version }) => version === UNLISTED)) return () => {};
+    return (contents) => {
+      const { keys = [], itemsOf } = contents?.() ?? {};
+      const streams = listed.map((stream) => {
+        const { account, kind, name, ranges, version, writtenMs } = stream;
+        const items = itemsOf?.(stream)?.map(({ from, to, data }) => [from, to, data]);
+        return {
+          account,
+          kind,
+          name,
+          ranges,
+          version,
+          ...(writtenMs && { writtenMs }),
+          ...(items && { items }),
+        };
+      });
+      const { host, self } = this.#room;
+      this.#isSaved = true;
+      host.writer.putUnawaited(
+        this.#rowKey,
+        encodeCbor({ v: 1, user: self.user[1], cursor, streams, keys }),
+      );
+    };
+  }
+}
