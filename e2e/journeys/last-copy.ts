@@ -24,7 +24,8 @@ journey(
 
     await test.step('somebody with room for eight files sends twelve, and is told', async () => {
       await ada.createAccount(await test.cluster.firstAdminLink());
-      await ada.createPool('Harbour');
+      // With a backup, nobody is asked about the files of others.
+      await ada.createPool('Harbour', { declinesMailbox: true });
       await ben.joinAsNewcomer(await ada.invite());
       await setSpace(ada, 8 * FILE_BYTES);
       for (const name of NAMES) await writeFile(join(directory, name), randomBytes(FILE_BYTES));

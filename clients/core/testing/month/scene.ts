@@ -245,7 +245,8 @@ export class Scene {
       seeLimit(pool.facts, device.name, screen.keptDays);
       const reach = pool.viewOn(device)?.backup?.isOn ? 'backup' : 'mail';
       seeMail(pool.facts, device.name, this.hasMailbox(device, pool) ? reach : 'nothing');
-      pool.copies.see(device.name, screen, () => this.screensIn(pool));
+      const isInBackup = (label: string) => this.mailbox.backupHasFile(label);
+      pool.copies.see(device.name, screen, () => this.screensIn(pool), isInBackup);
     }
   }
 }

@@ -48,6 +48,14 @@ export class WatchedMailbox {
     }
   }
 
+  /** Each file of the simulation is one block. */
+  backupHasFile(label: string): boolean {
+    return this.#mailbox.backup.disk.items.some(
+      ({ kind, isDeleted, data }) =>
+        kind === 'file' && !isDeleted && labelsIn(data).includes(label),
+    );
+  }
+
   /** The texts under keys that were granted to any id of this disk. */
   tracesFor({ ids }: Disk): Traces {
     const shortIds = [...ids].map((id) => id.slice(0, 2 * SHORT_ID_BYTES));

@@ -1,8 +1,9 @@
-// Keeps files within the size that the person set, as far as other devices keep them, and reports what takes up the space.
+// Keeps files within the size that the person set, as far as other devices or backups keep them, and reports what takes up the space.
 
 import { logOf } from '../../base/log.ts';
 import type { Scope } from '../../base/scope.ts';
 import { Soon } from '../../base/soon.ts';
+import { Turns } from '../../base/turns.ts';
 import { poolOfOffer } from '../../blocks/files/file-use.ts';
 import { isLastCopy, type Standing } from '../../blocks/files/keepers.ts';
 import type { SharedFile } from '../../blocks/files/shared-file.ts';
@@ -11,6 +12,7 @@ import type { FeatureContext } from '../../engine/context.ts';
 import { FileKeepers } from '../../pool/entries/file-keepers.ts';
 import type { Me } from '../../view/account.ts';
 import type { LastCopy, StorageUse, StorageView } from './api.ts';
+import { BackedUpFiles } from './backed-up-files.ts';
 import {
   CACHE_CHECK_MS,
   CACHE_FULL_TIMES,
@@ -28,7 +30,10 @@ interface StoredFile {
   timeMs: number;
   /** It stays whoever else has it. */
   isNeeded: boolean;
+  /** Among the devices. */
   readonly standing: Standing;
+  /** It is received, and listed in the backup, so nobody is asked about it. */
+  readonly isBackedUp: boolean;
   readonly isOnlyMine: boolean;
   /** This person has offered it. */
   isSent?: boolean;
@@ -46,6 +51,8 @@ export class FileCache {
   readonly #engine: FeatureContext;
   readonly #scope: Scope;
   readonly #checking: Soon;
+  /** A check takes long if it reads files back. */
+  readonly #checks = new Turns();
   #haveDevicesChanged = true;
   #lastTrim: { readonly ms: number; readonly overBytes: number };
 
@@ -54,7 +61,10 @@ export class FileCache {
     this.#scope = scope;
     // What fails is tried again after the next download.
     this.#checking = new Soon(scope, CACHE_CHECK_MS, () =>
-      logOf(engine.platform, 'files').spawn(this.#check(), 'The cache was not checked.'),
+      logOf(engine.platform, 'files').spawn(
+        this.#checks.run(() => this.#check()),
+        'The cache was not checked.',
+      ),
     );
     this.#lastTrim = { ms: engine.platform.clock.nowMs(), overBytes: 0 };
   }
@@ -76,7 +86,7 @@ export class FileCache {
 
   async view(): Promise<StorageView> {
     const { swarm, platform, rooms } = this.#engine;
-    const [stored, freeBytes] = await Promise.all([this.#stored(), platform.blobs.room()]);
+    const [stored, freeBytes] = await Promise.all([this.#withBackups(), platform.blobs.room()]);
     const pools = [...rooms.keys()]
       .map((poolId) => ({ poolId, ...useOf(stored.filter((it) => it.pools.has(poolId))) }))
       .filter(({ files }) => files > 0)
@@ -86,9 +96,9 @@ export class FileCache {
   }
 
   async lastCopies(pool?: string): Promise<readonly LastCopy[]> {
-    return oldestFirst(await this.#stored(pool))
-      .flatMap(({ file, offer, standing, isNeeded }) => {
-        if (offer === undefined || !isLastCopy(standing)) return [];
+    return oldestFirst(await this.#withBackups(pool))
+      .flatMap(({ file, offer, standing, isNeeded, isBackedUp }) => {
+        if (offer === undefined || isBackedUp || !isLastCopy(standing)) return [];
         const isOnlyHere = standing === 'only';
         if (isNeeded && !isOnlyHere) return [];
         return {
@@ -104,7 +114,10 @@ export class FileCache {
   async isLastCopy({ id }: SharedFile): Promise<boolean> {
     return this.#withAllOffers(async () => {
       await this.#allRead();
-      return isLastCopy(new FileKeepers(this.#engine.rooms).standing(id));
+      const { rooms } = this.#engine;
+      if (!isLastCopy(new FileKeepers(rooms).standing(id))) return false;
+      await new BackedUpFiles(rooms).list([id]);
+      return !(await new BackedUpFiles(rooms).confirm(id));
     });
   }
 
@@ -118,13 +131,19 @@ export class FileCache {
     );
   }
 
-  /** Spare copies go before those of a keeper. Returns the bytes that were freed. */
+  /** Spare copies go before those of a keeper, and those before the ones that must be read back. Returns the bytes that were freed. */
   async freeUp(bytes: number, pool?: string, withSent = false): Promise<number> {
-    const stored = await this.#stored(pool);
+    const stored = await this.#withBackups(pool);
     const only = (wanted: Standing) => stored.filter(({ standing }) => standing === wanted);
     const sent = withSent ? only('first').filter(({ isSent }) => isSent) : [];
+    const backedUp = stored.filter((it) => it.isBackedUp && isLastCopy(it.standing));
     let freed = 0;
-    for (const files of [only('spare'), only('keeper'), sent])
+    for (const files of [
+      { onDevices: only('spare') },
+      { onDevices: only('keeper') },
+      { backedUp },
+      { onDevices: sent },
+    ])
       freed += await this.#deleteOldest(files, bytes - freed);
     return freed;
   }
@@ -151,17 +170,22 @@ export class FileCache {
     const { cacheBytes } = swarm.settings.current;
     if (this.#haveDevicesChanged) await this.#fetchAsKeeper();
     if (bytesOf(swarm.files()) <= cacheBytes) return this.#setExcess(0);
-    const cached = (await this.#stored()).filter(countsForCache);
+    const cached = (await this.#withBackups()).filter(countsForCache);
     const excess = sizeOf(cached) - cacheBytes;
     // This device is no keeper of a file that is larger than its cache. But that must stay until the person has saved it.
     const beforeMs = platform.clock.nowMs() - CACHE_GRACE_MS;
-    const spare = cached.filter(({ file, standing }) =>
-      file.size > cacheBytes ? !isLastCopy(standing) : standing === 'spare',
-    );
+    const isOnDevices = ({ file, standing }: StoredFile) =>
+      file.size > cacheBytes ? !isLastCopy(standing) : standing === 'spare';
+    const spare = cached.filter((it) => isOnDevices(it) || it.isBackedUp);
     const unused = spare.filter(({ file }) => file.use.usedMs < beforeMs);
-    const freed = await this.#deleteOldest(unused, excess, { wasSpare: true });
+    const onDevices = unused.filter(isOnDevices);
+    const backedUp = unused.filter((it) => !isOnDevices(it));
+    const lasting = Math.max(0, excess - sizeOf(spare));
+    // Reading back may take longer than a phone's page runs, and new files must not wait for that.
+    if (backedUp.length > 0) await this.#setExcess(lasting);
+    const freed = await this.#deleteOldest({ onDevices, backedUp }, excess, { wasSpare: true });
     if (freed < Math.min(excess, sizeOf(spare))) this.checkSoon();
-    await this.#setExcess(Math.max(0, excess - sizeOf(spare)));
+    await this.#setExcess(lasting);
   }
 
   async #setExcess(bytes: number): Promise<void> {
@@ -211,21 +235,36 @@ export class FileCache {
     }
   }
 
+  /** Only the files that are left to other devices get the marks. The others would come back to be deleted again. */
   async #deleteOldest(
-    stored: readonly StoredFile[],
+    {
+      onDevices = [],
+      backedUp = [],
+    }: Partial<Record<'onDevices' | 'backedUp', readonly StoredFile[]>>,
     bytes: number,
     marks?: { wasSpare: boolean },
   ): Promise<number> {
     const { swarm, rooms } = this.#engine;
     const keepers = new FileKeepers(rooms);
+    const backups = new BackedUpFiles(rooms);
+    const leftToBackup = new Set(backedUp.map(({ file }) => file));
+    const mustStay = (file: SharedFile) =>
+      this.#scope.isClosed || swarm.file(file.id) !== file || this.#isNeeded(file);
     let freed = 0;
-    for (const { file, isNeeded, standing } of oldestFirst(stored)) {
+    for (const { file, isNeeded, standing } of oldestFirst([...onDevices, ...backedUp])) {
       if (freed >= bytes || this.#scope.isClosed) break;
-      if (isNeeded || swarm.file(file.id) !== file || this.#isNeeded(file)) continue;
-      // Another device may have deleted its copy while earlier files were deleted here.
-      if (file.complete && ![standing, 'spare'].includes(keepers.standing(file.id))) continue;
+      if (isNeeded || mustStay(file)) continue;
+      if (leftToBackup.has(file)) {
+        const { usedMs } = file.use;
+        // The person may have opened or kept the file while it was read back.
+        if (!(await backups.confirm(file.id)) || mustStay(file) || file.use.usedMs !== usedMs)
+          continue;
+      } else if (file.complete && ![standing, 'spare'].includes(keepers.standing(file.id))) {
+        // Another device has deleted its copy while earlier files were deleted here.
+        continue;
+      }
       freed += file.bytesStored;
-      await swarm.dropContent(file.id, marks);
+      await swarm.dropContent(file.id, leftToBackup.has(file) ? {} : marks);
     }
     return freed;
   }
@@ -260,17 +299,30 @@ export class FileCache {
     await Promise.all([...rooms.values()].map((room) => room.allEntries()));
   }
 
+  /** Like `#stored`, but it first lists the backups that could make a difference. */
+  async #withBackups(pool?: string): Promise<readonly StoredFile[]> {
+    const { swarm, rooms } = this.#engine;
+    await this.#allRead();
+    const received = swarm.files().filter(({ complete, use }) => complete && use.offers.size === 0);
+    await new BackedUpFiles(rooms).list(received.map(({ id }) => id));
+    return this.#stored(pool);
+  }
+
   /** The files of one pool, or of all. */
   async #stored(pool?: string): Promise<readonly StoredFile[]> {
     const { swarm, rooms } = this.#engine;
     await this.#allRead();
     const keepers = new FileKeepers(rooms);
+    const backups = new BackedUpFiles(rooms);
     const stored = new Map<string, StoredFile>();
     for (const file of swarm.files().filter(({ bytesStored }) => bytesStored > 0)) {
       const standing = file.complete ? keepers.standing(file.id) : 'spare';
       const [timeMs, isNeeded] = [file.use.usedMs, this.#isNeeded(file)];
-      const isOnlyMine = file.complete && keepers.isOnlyMine(file.id);
-      stored.set(file.id, { file, pools: new Set(), timeMs, isNeeded, standing, isOnlyMine });
+      const isBackedUp = file.complete && backups.has(file.id);
+      const isOnlyMine =
+        file.complete && keepers.isOnlyMine(file.id) && !backups.outlastsLeaving(file.id);
+      const copies = { standing, isBackedUp, isOnlyMine };
+      stored.set(file.id, { file, pools: new Set(), timeMs, isNeeded, ...copies });
     }
     const inUse = new Set(this.#engine.filesInUse());
     for (const room of rooms.values()) {
@@ -306,8 +358,8 @@ function sizeOf(stored: readonly StoredFile[]): number {
 
 function useOf(stored: readonly StoredFile[]): StorageUse {
   const unneeded = stored.filter(({ isNeeded }) => !isNeeded);
-  const lastCopyBytes = sizeOf(unneeded.filter(({ standing }) => isLastCopy(standing)));
-  const onlyHere = stored.filter(({ standing }) => standing === 'only');
+  const lastCopyBytes = sizeOf(unneeded.filter((it) => !it.isBackedUp && isLastCopy(it.standing)));
+  const onlyHere = stored.filter((it) => !it.isBackedUp && it.standing === 'only');
   const onlyMine = stored.filter(({ isOnlyMine }) => isOnlyMine);
   return {
     bytes: sizeOf(stored),

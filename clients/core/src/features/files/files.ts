@@ -70,11 +70,16 @@ function poolPart(
     await run(file.id);
     return succeeded();
   }
+  let backedUp: readonly Id[] | undefined;
   return {
     marker: previewMarker,
     summary: () => ({ memos: { files: { hasOffers: [...room.files.all()].length > 0 } } }),
     readers: [{ add: ({ header }) => header.kind === 'program' && cache.onDevicesChanged() }],
     onMembersChanged: () => cache.onDevicesChanged(),
+    onPublished: ({ backup }) => {
+      if (backup?.files !== backedUp) cache.checkSoon();
+      backedUp = backup?.files;
+    },
     onSent: (entryId) => void history.note(room, entryId, { direction: 'sent' }),
     actions: {
       offerFile: (source, options) => offerFile(engine, room, { ...options, source }),

@@ -1,14 +1,15 @@
 // [BKP-11] [BKP-12] The files of a backup. They have a list of their own, so that no message waits for it.
 
-import { toHex } from '@rockpool/protocol';
+import { BLOCK_BYTES, leafInput, toHex } from '@rockpool/protocol';
 import { type Range, rangesWithout } from '@rockpool/protocol/mailbox';
 import { recordPlace } from '../../records/logs/entry-id.ts';
 import type { Id } from '../../view/entries.ts';
 import { allItemsOf, Box } from '../box.ts';
 import { FileFetcher } from '../fetch-files.ts';
-import { PUT_BLOCKS_MAX } from '../limits.ts';
-import { type OfferedFile, Offers, Pace } from '../offers.ts';
+import { PUT_BLOCKS_MAX, READ_BLOCKS_MAX } from '../limits.ts';
+import { cipherFor, type OfferedFile, Offers, openBlock, Pace } from '../offers.ts';
 import { StreamIndex } from '../stream-index.ts';
+import { NotNow } from '../task.ts';
 import { uploadBlocks } from '../upload-files.ts';
 import { lifeOf } from '../upload-records.ts';
 import { AUTHORS_FILE_TURN_MS } from './limits.ts';
@@ -20,6 +21,8 @@ export class BackupFiles {
   readonly #host: Parts;
   readonly #offers: Offers;
   readonly #pace: Pace;
+  /** By entry: the streams that did not give the whole file when it was read back, with their versions. */
+  readonly #failed = new Map<Id, string>();
 
   constructor(parts: Parts) {
     const { service, room, keys } = parts;
@@ -42,10 +45,67 @@ export class BackupFiles {
 
   /** The entries whose files are listed completely. */
   complete(): readonly Id[] {
+    return this.#complete().map(({ entry }) => entry.id);
+  }
+
+  #complete(): readonly OfferedFile[] {
     return this.#offers
       .all()
-      .filter((it) => rangesWithout([0, it.file.blocks], this.#listed(it)).length === 0)
-      .map(({ entry }) => entry.id);
+      .filter((it) => rangesWithout([0, it.file.blocks], this.#listed(it)).length === 0);
+  }
+
+  /** [FILE-21] Those of them that other devices have sent, and that `readBack` may try. */
+  spare(): readonly Id[] {
+    const { platform, swarm } = this.#host.room.host;
+    const bytesMax = platform.network.isMetered?.()
+      ? swarm.settings.current.askAboveMeteredBytes
+      : Infinity;
+    return this.#complete()
+      .filter((it) => !this.isOwn(it) && it.file.size <= bytesMax)
+      .map(({ entry }) => entry.id)
+      .filter((id) => this.#failed.get(id) !== this.#versionsOf(id));
+  }
+
+  /** Whether the backup gives out every block of the file now. A listing is no proof, because any member can upload junk. */
+  async readBack(entryId: Id): Promise<boolean> {
+    const offer = this.#offers.all().find(({ entry }) => entry.id === entryId);
+    if (offer === undefined) return false;
+    const versions = this.#versionsOf(entryId);
+    try {
+      for (let from = 0; from < offer.file.blocks; from += READ_BLOCKS_MAX) {
+        const to = Math.min(offer.file.blocks, from + READ_BLOCKS_MAX);
+        if (await this.#hasValid(offer, [from, to])) continue;
+        this.#failed.set(entryId, versions);
+        return false;
+      }
+      return true;
+    } catch (cause) {
+      if (cause instanceof NotNow) return false;
+      throw cause;
+    }
+  }
+
+  async #hasValid(offer: OfferedFile, range: Range): Promise<boolean> {
+    const { room, box, index } = this.#host;
+    const { crypto, transferLimits } = room.host.platform;
+    const [valid, count] = [new Set<number>(), range[1] - range[0]];
+    await transferLimits?.turn('down', count * BLOCK_BYTES);
+    for (const { stream, key } of index.ofFile(offer.entry.id)) {
+      for await (const { items } of box.readParts([{ stream, range }])) {
+        for (const item of items.filter(({ from }) => from >= range[0])) {
+          const opened = await openBlock(cipherFor(offer, key), item, item.data);
+          const leaf = opened && (await crypto.sha256(leafInput(opened.data)));
+          if (leaf && (await offer.file.verifyLeaf(item.from, leaf, opened.proof)))
+            valid.add(item.from);
+        }
+      }
+      if (valid.size === count) return true;
+    }
+    return false;
+  }
+
+  #versionsOf(entryId: Id): string {
+    return `${this.#host.index.ofFile(entryId).map(({ stream }) => stream.version)}`;
   }
 
   async dropRetracted(): Promise<void> {

@@ -8,6 +8,7 @@ import type { Room } from '../../pool/room.ts';
 import { MAILBOX_SETTING } from '../../pool/rules/rules.ts';
 import type { PartSummary } from '../../pool/sleep/summary.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
+import type { Id } from '../../view/entries.ts';
 import type { PoolBackup } from '../../view/mailbox.ts';
 import type { PoolView } from '../../view/pool.ts';
 import { FILES_DELAY_MS, GATHER_MS } from '../limits.ts';
@@ -154,6 +155,22 @@ export class BackupInPool implements PoolPart, Visitor {
     const { stage, trouble } = this.#visit;
     const canRead = this.#mayExist && trouble === undefined && !room.isPassive;
     return setting.isOn && canRead && stage !== 'fetched';
+  }
+
+  /** Whether a visit would tell which files it has, and none has yet. */
+  get lacksListOfFiles(): boolean {
+    const { setting, service } = this.parts;
+    return setting.isOn && service.hasBackup && service.isUsable && !this.#visit.files.isListed;
+  }
+
+  /** [FILE-21] The entries whose files this device may leave to the backup, once `readBack` has confirmed them. */
+  spareFiles(): readonly Id[] {
+    const { isUsable, trouble, files } = this.#visit;
+    return this.parts.setting.isOn && isUsable && trouble !== 'down' ? files.spare() : [];
+  }
+
+  async readBack(entryId: Id): Promise<boolean> {
+    return (await this.#visit.files.readBack(entryId)) && this.parts.setting.isOn;
   }
 
   hasMoreOf(device: string): boolean {

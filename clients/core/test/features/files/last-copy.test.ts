@@ -2,6 +2,7 @@ import t from 'tap';
 import { COPY_TRUSTED_MS } from '../../../src/blocks/limits.ts';
 import { CACHE_CHECK_MS } from '../../../src/features/files/limits.ts';
 import { act, join, restart, threeInAPool, userOf } from '../../../testing/conversation.ts';
+import { withoutDefaults } from '../../../testing/defaults.ts';
 import { offer, transferOf, untilComplete } from '../../../testing/files.ts';
 import {
   fileOf,
@@ -12,6 +13,9 @@ import {
   twoInAPool,
 } from '../../../testing/index.ts';
 import { randomBytes } from '../../../testing/test-seed.ts';
+
+// These pools have no backup, so devices can rely only on each other. left-to-backup.test.ts has those with one.
+withoutDefaults(t);
 
 const SIZE = 1000;
 const ALL = Number.MAX_SAFE_INTEGER;

@@ -1,5 +1,5 @@
 // A file that somebody had stays on some remaining device, unless it was deleted, has expired, or a person agreed to drop the
-// last copy.
+// last copy. A device that has not sent it may also leave it to the backup.
 
 import type { Facts, Message } from './facts.ts';
 import { mayBeDisowned } from './limits.ts';
@@ -20,7 +20,12 @@ export class Copies {
   }
 
   /** A device may give up its copy only while another has one, of whose removal it has not heard. */
-  see(device: string, screen: Screen, running: () => Screens): void {
+  see(
+    device: string,
+    screen: Screen,
+    running: () => Screens,
+    isInBackup: (label: string) => boolean,
+  ): void {
     const facts = this.#facts;
     const { knownRemovals } = facts.device(device);
     const isThere = (other: string) =>
@@ -34,6 +39,7 @@ export class Copies {
       // Others rely on a stolen device too, and cannot know what it drops.
       if (hasContent || !facts.remains(device) || !holders.delete(facts.lifeOf(device))) continue;
       if ([...holders.values()].some(isThere) || this.#mayHaveGone(message)) continue;
+      if (message.written.device !== device && isInBackup(label)) continue;
       // Another device may have got it since the last look, and be looked at later.
       if ([...running().values()].some((it) => find(it, label)?.hasContent)) continue;
       throw new Violation('kept', `${device} has dropped the last copy of ${label}`);

@@ -9,7 +9,10 @@ import { BACKUP } from './requests.ts';
 
 const EFFECTS = new Map([
   ['on', 'The server keeps messages and files, and cannot read them. The mailbox is on too.'],
-  ['off', 'The server erases it after 7 days, unless it is turned on again.'],
+  [
+    'off',
+    'The server erases it after 7 days, unless it is turned on again. It may have the only copy of older files.',
+  ],
   ['repair', 'What was taken out of it in the last 7 days is back, except deleted messages.'],
 ]);
 const TROUBLES = {

@@ -65,7 +65,7 @@ export function BackupSwitch({ pool }: PoolProps) {
       )}
       {done === 'switched' && !isOn && (
         <div role="alert">
-          <Caution>{t('deletes')}</Caution>
+          <Caution>{t('erases')}</Caution>
         </div>
       )}
       {done === 'repaired' && (
