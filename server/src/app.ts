@@ -39,6 +39,7 @@ import { originsRoute } from './http/origins-route.ts';
 import { webClient } from './http/web-client.ts';
 import { type Allowances, RateLimits } from './limits/rate-limits.ts';
 import { LiveSettings } from './live-settings.ts';
+import { endedRoute } from './mailbox/ended-route.ts';
 import { MailboxChooser } from './mailbox/standby/chooser.ts';
 import { TicketIssuer } from './mailbox/ticket-issuer.ts';
 import { CutOffWatch } from './neighbours/cut-off-watch.ts';
@@ -372,6 +373,11 @@ async function listenHttp(parts: Parts, health: HealthOptions): Promise<void> {
     counted: (outcome) => metrics.pushed(outcome),
   });
   parts.tickets.addRoutes(app);
+  await app.register(endedRoute, {
+    commands: parts.commands,
+    limits,
+    addressOf: (request) => parts.addresses.visitorOf(request),
+  });
   await app.register(parts.mailboxes.routes, { secret: config.forming.secret });
   addPrivacyRoute(app, parts.view);
   await app.register(installersRoutes, {

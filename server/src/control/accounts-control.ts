@@ -89,7 +89,7 @@ async function* accountLines(context: CommandContext): AsyncGenerator<Uint8Array
   yield Buffer.from(`${JSON.stringify({ accounts } satisfies AccountsEnd)}\n`);
 }
 
-async function* accountPages({ cluster }: CommandContext): AsyncGenerator<readonly Ref[]> {
+export async function* accountPages({ cluster }: CommandContext): AsyncGenerator<readonly Ref[]> {
   // The rows of the handles are the smallest of which each account has one.
   const page = { prefix: prefixOf('userHandle'), limit: ACCOUNTS_PER_PAGE };
   for (const group of cluster.groups) {

@@ -136,6 +136,19 @@ const OPENAPI = {
         },
       },
     },
+    '/mailbox-ended': {
+      post: {
+        summary:
+          'Tells a mailbox which pools and accounts have ended (docs/internals/protocol/backup.md)',
+        requestBody: cbor('`{v, ids}`'),
+        responses: {
+          200: cbor('`{v, ids}`: those that have ended'),
+          400: errorAnswer('PROTOCOL_MALFORMED'),
+          413: errorAnswer('PROTOCOL_TOO_LARGE'),
+          429: errorAnswer('LIMIT_RATE'),
+        },
+      },
+    },
     '/mailbox-heartbeat': {
       post: {
         summary: 'Tells a mailbox which one is active (docs/internals/protocol/standby.md)',

@@ -10,6 +10,7 @@ import { LOOKUP_EVERY_MS, MachineAddresses } from '../neighbours/machine-address
 import { VISITOR_HEADER } from '../neighbours/other-machines.ts';
 import { listenMetrics } from '../observability/metrics-listener.ts';
 import { Backups } from './backup/backups.ts';
+import { watchEndings } from './backup/ended.ts';
 import { Mirror } from './backup/mirror.ts';
 import { MailboxMetrics } from './metrics.ts';
 import { COUNTS_MAX } from './requests.ts';
@@ -95,7 +96,9 @@ export async function startMailbox(options: MailboxOptions): Promise<RunningMail
   limitConnections(app.server, { log, refused });
   let closeMetrics: (() => Promise<void>) | undefined;
   let closePeerPort: (() => void) | undefined;
+  const stopWatching = backups && watchEndings(backups, { nodes, log, nowMs });
   const stop = async () => {
+    stopWatching?.();
     await role?.stop();
     waits.close();
     // The waits are answered before their connections are closed.

@@ -2,11 +2,18 @@
 
 import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { peekPoolStatement, peekUserStatement, type StoredLink } from '@rockpool/protocol';
+import {
+  decodeCbor,
+  encodeCbor,
+  peekPoolStatement,
+  peekUserStatement,
+  type StoredLink,
+} from '@rockpool/protocol';
 import { createTestPerson, createTestPool, type TestPerson } from '@rockpool/protocol/testing';
 import { until } from '@rockpool/system/testing';
 import t, { type Test } from 'tap';
 import { askBranches, askStatus } from '../../src/control/control-client.ts';
+import { endedShape } from '../../src/node-messages/ended-backups.ts';
 import { run } from '../kit/run-command.ts';
 import type { TestClient } from '../kit/test-client.ts';
 import { ORIGIN, TestCluster } from '../kit/test-cluster.ts';
@@ -239,4 +246,21 @@ t.test('[GW-17] the operator chooses between two equal histories', async (t) => 
   t.match(await run('branches', '--data', dataDir), {
     out: /No account or pool.*evidence: 1 link of histories.*1 account or pool/s,
   });
+});
+
+t.test('[BKP-20] no pool counts as ended while lost links may come back', async (t) => {
+  const { cluster, anna, pool, client } = await backedUp(t);
+  const ended = async () => {
+    const body = new Uint8Array(encodeCbor({ v: 1, ids: [pool.ref[1]] }));
+    const post = { method: 'POST', headers: { 'content-type': 'application/cbor' }, body };
+    const answer = await fetch(`http://127.0.0.1:${cluster.port('1')}/mailbox-ended`, post);
+    return decodeCbor(new Uint8Array(await answer.arrayBuffer()), endedShape, Infinity);
+  };
+  const end = pool.change(anna, { kind: 'pool.end', user: anna.ref, logs: [] });
+  await client.statement('pool', pool.ref, end);
+  t.same(await ended(), { ok: true, value: { v: 1, ids: [pool.ref[1]] } });
+  const file = join(cluster.dir, 'later');
+  await run('backup', file, '--data', cluster.dataDir('1'));
+  await restored(cluster, file);
+  t.same(await ended(), { ok: true, value: { v: 1, ids: [] } });
 });

@@ -103,6 +103,12 @@ export class Backups {
       : Math.min(100, Math.floor((100 * bytes) / Math.min(quotaBytes, bytes + room)));
   }
 
+  /** The pools (hex) whose backup no switch has ended. A standby has none. */
+  switchedOn(): readonly string[] {
+    const isOff = (it: PoolBackup) => it.look('', { v: 1, kinds: [] }).switch?.on === 0;
+    return [...this.#pools].flatMap(([pool, backup]) => (isOff(backup) ? [] : pool));
+  }
+
   look({ pool, user }: Asker, request: BackupRequest<'look'>): BackupAnswer<'look'> {
     return this.#of(hex(pool)).look(hex(user), request);
   }
@@ -154,7 +160,7 @@ export class Backups {
     );
   }
 
-  change(asker: Asker, work: (backup: PoolBackup) => Promise<void>): Promise<void> {
+  change(asker: Pick<Asker, 'pool'>, work: (backup: PoolBackup) => Promise<void>): Promise<void> {
     const pool = hex(asker.pool);
     if ((this.#queues.get(pool)?.length ?? 0) >= WAITING_CHANGES_MAX)
       throw new Refusal('tooMany', RETRY_AFTER_MS);

@@ -1,0 +1,76 @@
+// [BKP-20] Switches off the backups of pools and accounts that have ended. No device could: the last member gets no ticket once they
+// have left, and before that the backup is still needed.
+
+import { type Bytes, decodeKnownFields, encodeCbor } from '@rockpool/protocol';
+import { readShortBody } from '../../http/short-body.ts';
+import {
+  ENDED_BYTES_MAX,
+  ENDED_IDS_MAX,
+  ENDED_PATH,
+  endedShape,
+} from '../../node-messages/ended-backups.ts';
+import { CBOR_TYPE } from '../../push/signers.ts';
+import { hex } from '../requests.ts';
+import type { Backups } from './backups.ts';
+
+const ROUND_EVERY_MS = 24 * 3_600_000;
+/** With one question in this time, a round over the most pools that a mailbox takes fits into a day. */
+const ASK_EVERY_MS = 60_000;
+const ASK_TIMEOUT_MS = 10_000;
+/** Its setting is no record, so a device that ever sees it takes it for no owner's word. */
+const OFF = { v: 1, on: 0, setting: Uint8Array.of(0) } as const;
+
+interface Options {
+  readonly nodes: readonly string[];
+  readonly log: Record<'info' | 'debug', (details: object, message: string) => void>;
+  nowMs(): number;
+}
+
+/** Returns a function that stops it. */
+export function watchEndings(backups: Backups, { nodes, log, nowMs }: Options): () => void {
+  const stopped = new AbortController();
+  let unasked: readonly string[] = [];
+  let nextRoundMs = 0;
+  let timer: NodeJS.Timeout | undefined;
+  const askSome = async () => {
+    if (unasked.length === 0 && nowMs() >= nextRoundMs) unasked = backups.switchedOn();
+    if (unasked.length === 0) return;
+    const ids = unasked.slice(0, ENDED_IDS_MAX).map((id) => Buffer.from(id, 'hex'));
+    const ended = await askNodes(nodes, ids, stopped.signal);
+    for (const pool of ids.filter((id) => ended.has(hex(id)))) {
+      stopped.signal.throwIfAborted();
+      await backups.change({ pool }, (it) => it.set({ switch: OFF }));
+    }
+    if (ended.size > 0) log.info({ pools: ended.size }, 'ended backups are erased in 7 days');
+    unasked = unasked.slice(ids.length);
+    nextRoundMs = nowMs() + ROUND_EVERY_MS;
+  };
+  const repeat = async () => {
+    // Released nodes do not know the question, and a failure of the store is logged where it happens.
+    await askSome().catch((err) => log.debug({ err }, 'ended backups are looked for later'));
+    if (!stopped.signal.aborted) timer = setTimeout(repeat, ASK_EVERY_MS);
+  };
+  void repeat();
+  return () => {
+    stopped.abort();
+    clearTimeout(timer);
+  };
+}
+
+/** Resolves with the ids (hex) that the first node to answer has named. */
+function askNodes(nodes: readonly string[], ids: readonly Bytes[], stopped: AbortSignal) {
+  const ask = async (node: string) => {
+    const answer = await fetch(node + ENDED_PATH, {
+      method: 'POST',
+      headers: { 'content-type': CBOR_TYPE },
+      body: new Uint8Array(encodeCbor({ v: 1, ids })),
+      redirect: 'manual',
+      signal: AbortSignal.any([stopped, AbortSignal.timeout(ASK_TIMEOUT_MS)]),
+    });
+    const body = await readShortBody(answer, ENDED_BYTES_MAX);
+    const read = body && decodeKnownFields(body, endedShape, ENDED_BYTES_MAX);
+    if (!answer.ok || !read?.ok) throw new Error(`${node} has answered with ${answer.status}`);
+    return new Set(read.value.ids.map(hex));
+  };
+  return Promise.any(nodes.map(ask));
+}

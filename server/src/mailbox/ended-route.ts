@@ -1,0 +1,70 @@
+// [BKP-20] A node tells a mailbox which pools and accounts have ended. No end can be taken back, so a node that is behind errs only
+// towards keeping a backup. What it does not know has not ended: the cluster may have been restored from an earlier day.
+
+import { type Bytes, type PoolState, poolRef, type Ref, toHex } from '@rockpool/protocol';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { CommandContext } from '../commands/command-context.ts';
+import { accountPages } from '../control/accounts-control.ts';
+import { sendError } from '../http/error-answer.ts';
+import { addressKey, type RateLimits } from '../limits/rate-limits.ts';
+import { ENDED_BYTES_MAX, ENDED_PATH, endedShape } from '../node-messages/ended-backups.ts';
+import { acceptOnlyCbor, readBody, sendCbor } from '../push/cbor-routes.ts';
+
+/** Anybody may ask, so all accounts are listed at most once in this time. */
+const SLOTS_KEPT_MS = 600_000;
+
+interface Parts {
+  readonly commands: CommandContext;
+  readonly limits: RateLimits;
+  addressOf(request: FastifyRequest): string;
+}
+
+export async function endedRoute(app: FastifyInstance, parts: Parts): Promise<void> {
+  const { commands, limits } = parts;
+  let slots: Promise<ReadonlyMap<string, number>> | undefined;
+  const hasEnded = async (id: Bytes) => {
+    const pool = await commands.view.pool(poolRef(id));
+    if (pool !== undefined) return isDeserted(commands, pool);
+    slots ??= slotsOfUsers(commands).finally(() => {
+      setTimeout(() => {
+        slots = undefined;
+      }, SLOTS_KEPT_MS).unref();
+    });
+    const slot = (await slots).get(toHex(id));
+    return slot !== undefined && isGone(commands, [slot, id]);
+  };
+  acceptOnlyCbor(app);
+  app.post(ENDED_PATH, { bodyLimit: ENDED_BYTES_MAX }, async (request, reply) => {
+    const asked = readBody(request, endedShape);
+    if (!asked.ok) return sendError(reply, 'PROTOCOL_MALFORMED');
+    const all = new Map(asked.value.ids.map((id) => [toHex(id), id]));
+    const address = addressKey(parts.addressOf(request));
+    if ((await limits.take('reads', address, 1 + all.size)) !== undefined)
+      return sendError(reply, 'LIMIT_RATE');
+    const ids: Bytes[] = [];
+    for (const id of all.values()) if (await hasEnded(id)) ids.push(id);
+    return sendCbor(reply, { ids });
+  });
+}
+
+/** By user id (hex). Unlike that of a pool, it does not tell the slot. */
+async function slotsOfUsers(commands: CommandContext): Promise<ReadonlyMap<string, number>> {
+  const slots = new Map<string, number>();
+  for await (const users of accountPages(commands))
+    for (const [slot, id] of users) slots.set(toHex(id), slot);
+  return slots;
+}
+
+async function isGone({ view }: CommandContext, user: Ref): Promise<boolean> {
+  if ((await view.account(user)).deleted) return true;
+  // A branch that is collected after a restore may still replace the link that has closed it.
+  return (await view.user(user))?.credentials.length === 0 && !(await view.branches(user));
+}
+
+async function isDeserted(commands: CommandContext, pool: PoolState): Promise<boolean> {
+  const { view, nowMs } = commands;
+  if (pool.invites.some(({ expiry, usesLeft }) => usesLeft > 0 && expiry > nowMs())) return false;
+  for (const { user } of pool.members) if (!(await isGone(commands, user))) return false;
+  // A lost link may yet bring a further member.
+  return (await view.graceEndMs()) === undefined && !(await view.branches(pool.ref));
+}

@@ -1,0 +1,120 @@
+// A real node and a real mailbox: which backups are erased because nobody can need them any more.
+
+import { readdirSync } from 'node:fs';
+import { accountId, encodeCbor, type Ref, toHex } from '@rockpool/protocol';
+import { createTestPerson, createTestPool } from '@rockpool/protocol/testing';
+import { until } from '@rockpool/system/testing';
+import t from 'tap';
+import { startMailbox } from '../../src/mailbox/start-mailbox.ts';
+import { run } from '../kit/run-command.ts';
+import { ORIGIN, TestCluster } from '../kit/test-cluster.ts';
+import { deviceOf, item } from './backup-kit.ts';
+import { DAY_MS, id, testMailbox } from './kit.ts';
+
+const HERE = { origin: ORIGIN, rpId: 'localhost' };
+
+t.test('[BKP-20] what has ended is erased, and what somebody may need stays', async (t) => {
+  const cluster = await TestCluster.start(1);
+  t.teardown(() => cluster.discard());
+  const node = `http://127.0.0.1:${cluster.port('1')}`;
+  const arrive = async () => {
+    const [person, client] = [
+      createTestPerson(HERE),
+      await cluster.client('1', ORIGIN, '?level=2'),
+    ];
+    await client.register(person, { token: await cluster.firstAdminToken('1') });
+    await client.auth(person);
+    const write = async (chain: 'user' | 'pool', ref: Ref, link: Uint8Array) =>
+      t.match(await client.statement(chain, ref, link), { type: 'ok' });
+    return { person, write };
+  };
+  const [ada, deleted, closed, suspended] = [
+    await arrive(),
+    await arrive(),
+    await arrive(),
+    await arrive(),
+  ];
+  const poolOf = async (
+    founder: typeof ada,
+    { joins = [] as (typeof ada)[], leaves = [] as (typeof ada)[], invites = false } = {},
+  ) => {
+    const pool = createTestPool(founder.person);
+    const append = async (by: typeof ada, link: Uint8Array) => {
+      await by.write('pool', pool.ref, link);
+      pool.append(link, by.person);
+    };
+    const invite = async () => {
+      const made = pool.invite(founder.person, { uses: 1 });
+      await append(founder, made.envelope);
+      return made;
+    };
+    await founder.write('pool', pool.ref, pool.genesis);
+    for (const it of joins) await append(it, pool.join(it.person, await invite()));
+    if (invites) await invite();
+    for (const it of leaves)
+      await append(it, pool.change(it.person, { kind: 'pool.end', user: it.person.ref, logs: [] }));
+    return pool.ref[1];
+  };
+  const ended = {
+    bothHaveLeft: await poolOf(ada, {
+      joins: [suspended],
+      invites: true,
+      leaves: [suspended, ada],
+    }),
+    allAreGone: await poolOf(deleted, { joins: [closed] }),
+    deleted: deleted.person.ref[1],
+    closed: closed.person.ref[1],
+  };
+  const staying = {
+    oneHasLeft: await poolOf(ada, { joins: [suspended], leaves: [suspended] }),
+    ownerIsDeleted: await poolOf(deleted, { joins: [suspended] }),
+    canBeJoined: await poolOf(deleted, { invites: true }),
+    active: ada.person.ref[1],
+    suspended: suspended.person.ref[1],
+    unknown: id(100),
+  };
+  const { passkey, device, ref } = closed.person;
+  await closed.write(
+    'user',
+    ref,
+    closed.person.change({ passkeys: [passkey.credential.id], devices: [device.id] }),
+  );
+  const accounts = (action: string, { person }: typeof ada, ...more: string[]) =>
+    run('accounts', action, accountId(person.ref), ...more, '--data', cluster.dataDir('1'));
+  t.match(await accounts('delete', deleted, '--yes'), { code: 0 });
+  t.match(await accounts('suspend', suspended), { code: 0 });
+
+  // The stand-in gives the tickets, and like a released node it cannot say what has ended.
+  const first = await testMailbox(t);
+  const all = Object.entries({ ...ended, ...staying });
+  for (const [, pool] of all) t.equal(await deviceOf(first.as(1, { pool })).put(item(0, 1)), 200);
+  await first.stop();
+  const later = async (days: number, nodes: readonly string[], isDone: () => boolean) => {
+    first.logged.length = 0;
+    const nowMs = () => Date.now() + days * DAY_MS;
+    const { stop } = await startMailbox({ ...first.options, nodes, nowMs });
+    await until(async () => isDone()).finally(stop);
+    const hasItem = (pool: Uint8Array) =>
+      readdirSync(`${first.options.dataDir}/backup/v1/${toHex(pool)}`, { recursive: true }).some(
+        (it) => /\d+(-\d+){5}$/.test(`${it}`),
+      );
+    return all.flatMap(([name, pool]) => (hasItem(pool) ? name : []));
+  };
+  const logs = (words: string) => () => first.logged.join().includes(words);
+  const names = all.map(([name]) => name);
+  const released = first.node.origin;
+  t.same(await later(0, [released], logs('looked for later')), names);
+  t.same(await later(8, [released, node], logs('erased in 7 days')), names);
+  t.same(await later(14, [node], logs('the backups are loaded')), names, 'it waits for 7 days');
+  t.same(await later(16, [node], logs('the backups are loaded')), Object.keys(staying));
+
+  const ask = async (count: number) => {
+    const ids = Array.from({ length: count }, (_, at) => id(at));
+    const body = new Uint8Array(encodeCbor({ v: 1, ids }));
+    const headers = { 'content-type': 'application/cbor' };
+    return (await fetch(`${node}/mailbox-ended`, { method: 'POST', headers, body })).status;
+  };
+  const statuses = [];
+  for (const count of [257, 256, 256, 256, 256, 256]) statuses.push(await ask(count));
+  t.same(statuses, [400, 200, 200, 200, 200, 429]);
+});
