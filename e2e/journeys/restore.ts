@@ -7,6 +7,7 @@ import { journey, tags } from '../kit/journey.ts';
 import { recordTraffic } from '../kit/mailbox/mailbox-traffic.ts';
 import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
+import { startChat } from '../kit/season/club.ts';
 import { expect } from '../kit/waiting.ts';
 
 const SWITCH = { name: 'Bring my things back on a new device' };
@@ -65,7 +66,11 @@ journey(
     await test.step('Ada takes the offer with one prompt, and writes to Ben and to herself', async () => {
       await ada.say('We sail at six');
       await keepShot(ada, 'restore-offer');
+      await startChat(ada, 'Ben');
       await ada.press('Use my passkey');
+      await ada.page.getByText(/^1 private chat has no backup/).waitFor();
+      await keepShot(ada, 'restore-chats');
+      await ada.press('Also back up my private chats');
       await ada.page
         .getByRole('dialog')
         .getByText(/^Your passkey brings back.*1 conversation,/)

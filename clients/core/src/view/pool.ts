@@ -213,7 +213,7 @@ export interface PoolView extends Worded<'name'> {
   readonly missing?: number;
   /** Omitted while it is off and nothing waits there. */
   readonly mailbox?: PoolMailbox;
-  /** Omitted until an owner has turned it on for the first time. */
+  /** Omitted until an owner has turned it on for the first time, or has turned the mailbox off. */
   readonly backup?: PoolBackup;
   /** @internal While the backup is on: messages from before this time have left the mailbox, and so have their receipts. */
   readonly mailEndedMs?: number;

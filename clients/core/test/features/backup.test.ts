@@ -263,6 +263,18 @@ t.test('[BKP-7] a chat takes the backup over, and "My devices" has its own', asy
   });
 });
 
+t.test(
+  '[BKP-7] the view tells a pool that nobody has decided on from one that is kept off the server',
+  async (t) => {
+    const { a, b } = await threeApart();
+    b.poolsSleep = true;
+    const later = async (it: TestClient) => it.world.time.pass(120_000).then(() => it.pool.backup);
+    t.equal(await visit(b, later), undefined);
+    await visit(a, (it) => it.succeeds(it.rockpool.setMailbox(it.pool.id, false)));
+    t.same(await visit(b, later), { isOn: false });
+  },
+);
+
 t.test('[BKP-11] a deletion does not wait for room, and the rest returns with it', async (t) => {
   const { backup, a, b, c } = await backedUp();
   backup.state = 'down';

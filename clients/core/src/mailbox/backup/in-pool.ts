@@ -240,7 +240,9 @@ export class BackupInPool implements PoolPart, Visitor {
   view(): Partial<PoolView> {
     const { isOn, wasChosen } = this.parts.setting;
     const { trouble, isFetching, waitsForKey, saving, completeFiles: files } = this.#visit;
-    if (!wasChosen && !isFetching) return {};
+    // Whoever has turned the mailbox off has decided against a backup too.
+    const isRefused = this.parts.mailboxSetting.isOff && !this.parts.room.isOwn;
+    if (!wasChosen && !isRefused && !isFetching) return {};
     // In whole days, so that the view does not change all the time.
     const endedMs = this.parts.room.host.session.nowMs() - MAILBOX_ITEM_LIFE_MAX_MS;
     const mailEndedMs = Math.ceil(endedMs / DAY_MS) * DAY_MS;

@@ -1,3 +1,4 @@
+import type { ActionResult } from '@rockpool/client-core';
 import { useState } from 'react';
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
@@ -33,6 +34,7 @@ export function RestoreDialog({ onClose }: DialogProps) {
           ) : (
             <OnOrOff isOn={restore.isOn} action={action} />
           ))}
+        {restore?.isOn && <ChatBackups action={action} />}
         {restore !== undefined &&
           restore.openingPasskeys > 0 &&
           restore.openingPasskeys < restore.passkeys && (
@@ -92,6 +94,32 @@ function OnOrOff({ isOn, action }: { readonly isOn: boolean; readonly action: Ac
         </div>
       )}
     </>
+  );
+}
+
+/** Chats from before there were backups have none, and each has its own switch. */
+function ChatBackups({ action }: { readonly action: ActionState }) {
+  const { rockpool } = useServices();
+  const { me, pools } = useView();
+  // A device that is still fetching may not know that the partner has decided against it.
+  const chats = pools.filter(
+    (it) => it.chat && it.role === 'owner' && it.backup === undefined && !it.mailbox?.isFetching,
+  );
+  if (chats.length === 0 || me?.firstSync) return null;
+  const turnOn = async (): Promise<ActionResult> => {
+    // The focused button disappears.
+    document.querySelector<HTMLElement>('dialog [data-first]')?.focus();
+    const results = [];
+    for (const { id } of chats) results.push(await rockpool.setBackup(id, true));
+    return results.find(({ ok }) => !ok) ?? { ok: true, value: undefined };
+  };
+  return (
+    <div className="dialog-form">
+      <p className="small">{t('chats.lack', { count: chats.length })}</p>
+      <Button busy={action.busy} onClick={() => action.run(turnOn)}>
+        {t('chats.backUp')}
+      </Button>
+    </div>
   );
 }
 
