@@ -12,6 +12,16 @@ import { operatorMessage } from '../operator-errors.ts';
 import { BackupProgress, sizeOf } from './backup-progress.ts';
 
 const DAMAGED_NAMED_MAX = 10;
+const LARGEST_NAMED_MAX = 5;
+/** The id that operators know has them after its slot, which the names of objects lack. */
+const ACCOUNT_DIGITS = 12;
+const KIND_WORDS = {
+  file: 'files',
+  records: 'messages',
+  key: 'keys',
+  person: 'keys',
+  values: 'settings',
+} as const;
 /** Of `freeBytesMin`. A store fills its disk down to this. */
 const FREE_SHARE = 0.75;
 
@@ -26,11 +36,47 @@ export function mirrorIn(...folders: readonly (string | undefined)[]): string | 
 
 /** Resolves to the exit code. */
 export async function verifyMirror(terminal: Terminal, mirror: string): Promise<number> {
-  const { contents, faults } = await readMirror(terminal, mirror, 'verifying');
-  terminal.out(`${mirror} has ${contents}`);
+  const sizes = new Sizes();
+  const count = async (name: string) => sizes.add(name);
+  const { contents, faults } = await readMirror(terminal, mirror, 'verifying', count);
+  terminal.out([`${mirror} has ${contents}`, ...sizes.lines()].join('\n'));
   if (faults.length === 0) return 0;
   terminal.error(operatorMessage('CLI_BACKUP_POOLS', faults.join('\n')));
   return 1;
+}
+
+/** What takes the space, as far as the names of the objects tell. */
+class Sizes {
+  readonly #kinds = new Map<string, number>();
+  readonly #pools = new Map<string, number>();
+  readonly #accounts = new Map<string, number>();
+
+  add(name: string): void {
+    const { pool = '', stream, facts } = parseName(name) ?? {};
+    if (stream === undefined || facts === undefined) return;
+    const add = (to: Map<string, number>, key: string) =>
+      to.set(key, (to.get(key) ?? 0) + facts.bytes);
+    add(this.#kinds, KIND_WORDS[stream.kind]);
+    add(this.#pools, pool);
+    add(this.#accounts, stream.account.slice(0, ACCOUNT_DIGITS));
+  }
+
+  lines(): readonly string[] {
+    const largest = (of: Map<string, number>) =>
+      [...of]
+        .sort(([, a], [, b]) => b - a)
+        .slice(0, LARGEST_NAMED_MAX)
+        .map(([key, bytes]) => `${sizeOf(bytes).padStart(10)}  ${key}`);
+    if (this.#pools.size === 0) return [];
+    return [
+      ...['By kind:', ...largest(this.#kinds)],
+      ...['The largest pools, by their folders:', ...largest(this.#pools)],
+      ...[
+        'The accounts that have uploaded most, by the ends of their ids:',
+        ...largest(this.#accounts),
+      ],
+    ];
+  }
 }
 
 /** Adds what the store of the mailbox in `data` lacks. Resolves to the exit code. Damage must not keep the rest from starting. */

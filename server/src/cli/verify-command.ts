@@ -22,7 +22,8 @@ export const verifyCommand = command({
   options: {
     key: KEY_OPTION,
   },
-  notes: 'It also checks the folder pool-backups beside FILE. FILE may be that folder itself.',
+  notes:
+    'It also checks the folder pool-backups beside FILE, and says what takes its space.\nFILE may be that folder itself, or the folder backup of a mailbox.',
   async run({ terminal, options: values, positionals }) {
     const [name, ...more] = positionals;
     if (name === undefined || more.length > 0)

@@ -4,6 +4,8 @@ import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promise
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
+import { accountId, type Ref, toHex } from '@rockpool/protocol';
+import { createTestPerson } from '@rockpool/protocol/testing';
 import { until } from '@rockpool/system/testing';
 import t, { type Test } from 'tap';
 import { mirrorFault } from '../../src/backup/mirror-names.ts';
@@ -132,6 +134,35 @@ t.test('without room it only erases, and says so until it has caught up', async 
   t.match(await run('verify', copy), { code: 1, errors: /not complete.*MB would be free/ });
   await start().mirror.update();
   t.same([await namesIn(copy), await mirrorFault(backupDir)], [[2, 3].map(nameOf), undefined]);
+});
+
+t.test('verify says which kinds, pools and accounts take the space', async (t) => {
+  const { copy } = await places(t);
+  const objects = new DirectoryObjects(copy);
+  const [small, large] = [createTestPerson().ref, createTestPerson().ref];
+  const put = (pool: string, kind: string, [, account]: Ref, data: Uint8Array) =>
+    objects.put(
+      `v1/${pool.repeat(64)}/${kind}/${toHex(account)}/01/0-1-${data.length}-0-1-${crc32(data)}`,
+      data,
+    );
+  await put('a', 'records', small, new Uint8Array(1e6));
+  await put('b', 'file', large, new Uint8Array(3e6));
+  await put('b', 'records', small, new Uint8Array(1e6));
+  const { code, out } = await run('verify', copy);
+  t.equal(code, 0);
+  t.same(
+    out
+      .trim()
+      .split('\n')
+      .slice(1)
+      .map((line) => line.trim()),
+    [
+      ...['By kind:', '3.0 MB  files', '2.0 MB  messages'],
+      ...['The largest pools, by their folders:', `4.0 MB  ${'b'.repeat(64)}`, `1.0 MB  ${ID}`],
+      'The accounts that have uploaded most, by the ends of their ids:',
+      ...[`3.0 MB  ${accountId(large).slice(4)}`, `2.0 MB  ${accountId(small).slice(4)}`],
+    ],
+  );
 });
 
 t.test('verify names a damaged object, and a restore brings the others', async (t) => {
