@@ -8,6 +8,7 @@ import type { Room } from '../../pool/room.ts';
 import { MAILBOX_SETTING } from '../../pool/rules/rules.ts';
 import type { PartSummary } from '../../pool/sleep/summary.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
+import type { Id } from '../../view/entries.ts';
 import type { PoolBackup } from '../../view/mailbox.ts';
 import type { PoolView } from '../../view/pool.ts';
 import { FILES_DELAY_MS, GATHER_MS } from '../limits.ts';
@@ -156,6 +157,22 @@ export class BackupInPool implements PoolPart, Visitor {
     return setting.isOn && canRead && stage !== 'fetched';
   }
 
+  /** Whether a visit would tell which files it has, and none has yet. */
+  get lacksListOfFiles(): boolean {
+    const { setting, service } = this.parts;
+    return setting.isOn && service.hasBackup && service.isUsable && !this.#visit.files.isListed;
+  }
+
+  /** [FILE-21] The entries whose files this device may leave to the backup, once `readBack` has confirmed them. */
+  spareFiles(): readonly Id[] {
+    const { isUsable, trouble, files } = this.#visit;
+    return this.parts.setting.isOn && isUsable && trouble !== 'down' ? files.spare() : [];
+  }
+
+  async readBack(entryId: Id): Promise<boolean> {
+    return (await this.#visit.files.readBack(entryId)) && this.parts.setting.isOn;
+  }
+
   hasMoreOf(device: string): boolean {
     const { stage, waitsForKey, tasks, trouble } = this.#visit;
     const isExpected = this.parts.setting.isOn || (tasks.read.isPending && trouble === undefined);
@@ -223,7 +240,9 @@ export class BackupInPool implements PoolPart, Visitor {
   view(): Partial<PoolView> {
     const { isOn, wasChosen } = this.parts.setting;
     const { trouble, isFetching, waitsForKey, saving, completeFiles: files } = this.#visit;
-    if (!wasChosen && !isFetching) return {};
+    // Whoever has turned the mailbox off has decided against a backup too.
+    const isRefused = this.parts.mailboxSetting.isOff && !this.parts.room.isOwn;
+    if (!wasChosen && !isRefused && !isFetching) return {};
     // In whole days, so that the view does not change all the time.
     const endedMs = this.parts.room.host.session.nowMs() - MAILBOX_ITEM_LIFE_MAX_MS;
     const mailEndedMs = Math.ceil(endedMs / DAY_MS) * DAY_MS;
