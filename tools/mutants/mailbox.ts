@@ -144,12 +144,12 @@ export const MAILBOX_MUTANTS = [
     ['a key for other members is chosen', 'this.rules.hasSameAudience(statement, before)', 'true'],
     [
       "a key is made without reading the pool's chain",
-      '    await this.#readChains([room.ref]);\n',
+      '    await this.#chains.read([room.ref]);\n',
       '',
     ],
     [
       "a key is made without reading the members' chains",
-      'await this.#readChains([...room.members.all().values()].map(({ entry }) => entry.user));',
+      'await this.#chains.read([...room.members.all().values()].map(({ entry }) => entry.user));',
       '',
     ],
     [
@@ -160,7 +160,7 @@ export const MAILBOX_MUTANTS = [
     ['a key is for late members too', 'Math.min(before, head[0] + 1)', 'head[0] + 1'],
     [
       "a key is granted without reading the recipients' chains",
-      'await this.#readChains(this.#withoutGrant(key).map(({ user }) => user));',
+      'await this.#chains.read(this.#withoutGrant(key).map(({ user }) => user));',
       '',
     ],
     [
@@ -169,6 +169,8 @@ export const MAILBOX_MUTANTS = [
       '    const allowed',
     ],
     ['a grant is sent to a device that has just ended', 'allowed.has(toHex(device))', 'true'],
+  ]),
+  ...mutantsOf(source('fresh-chains'), test('keys'), [
     ['a chain counts as read without a server', "result === 'offline' || ", ''],
     [
       'a chain counts as read after a passing refusal',

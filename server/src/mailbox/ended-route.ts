@@ -1,7 +1,15 @@
-// [BKP-18] A node tells a mailbox which pools and accounts have ended. No end can be taken back, so a node that is behind errs only
-// towards keeping a backup. What it does not know has not ended: the cluster may have been restored from an earlier day.
+// [BKP-18] A node tells a mailbox which pools and accounts have ended. What it does not know has not ended: the cluster may have
+// been restored from an earlier day.
 
-import { type Bytes, type PoolState, poolRef, type Ref, toHex } from '@rockpool/protocol';
+import { ClusterError } from '@rockpool/cluster';
+import {
+  type Bytes,
+  CLOCK_SKEW_MAX_MS,
+  type PoolState,
+  poolRef,
+  type Ref,
+  toHex,
+} from '@rockpool/protocol';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { CommandContext } from '../commands/command-context.ts';
 import { accountPages } from '../control/accounts-control.ts';
@@ -12,6 +20,7 @@ import { acceptOnlyCbor, readBody, sendCbor } from '../push/cbor-routes.ts';
 
 /** Anybody may ask, so all accounts are listed at most once in this time. */
 const SLOTS_KEPT_MS = 600_000;
+const BARRIER_TIMEOUT_MS = 2_000;
 
 interface Parts {
   readonly commands: CommandContext;
@@ -24,7 +33,12 @@ export async function endedRoute(app: FastifyInstance, parts: Parts): Promise<vo
   let slots: Promise<ReadonlyMap<string, number>> | undefined;
   const hasEnded = async (id: Bytes) => {
     const pool = await commands.view.pool(poolRef(id));
-    if (pool !== undefined) return isDeserted(commands, pool);
+    if (pool !== undefined) {
+      if (!(await isDeserted(commands, pool))) return false;
+      // An account never comes back, but a node that is behind may have missed a join.
+      await commands.cluster.barrier(pool.ref[0], { timeoutMs: BARRIER_TIMEOUT_MS });
+      return isDeserted(commands, (await commands.view.pool(pool.ref)) ?? pool);
+    }
     slots ??= slotsOfUsers(commands).finally(() => {
       setTimeout(() => {
         slots = undefined;
@@ -42,7 +56,12 @@ export async function endedRoute(app: FastifyInstance, parts: Parts): Promise<vo
     if ((await limits.take('reads', address, 1 + all.size)) !== undefined)
       return sendError(reply, 'LIMIT_RATE');
     const ids: Bytes[] = [];
-    for (const id of all.values()) if (await hasEnded(id)) ids.push(id);
+    try {
+      for (const id of all.values()) if (await hasEnded(id)) ids.push(id);
+    } catch (error) {
+      // Without a majority the rest waits for the next round.
+      if (!(error instanceof ClusterError)) throw error;
+    }
     return sendCbor(reply, { ids });
   });
 }
@@ -63,7 +82,9 @@ async function isGone({ view }: CommandContext, user: Ref): Promise<boolean> {
 
 async function isDeserted(commands: CommandContext, pool: PoolState): Promise<boolean> {
   const { view, nowMs } = commands;
-  if (pool.invites.some(({ expiry, usesLeft }) => usesLeft > 0 && expiry > nowMs())) return false;
+  const earliestMs = nowMs() - CLOCK_SKEW_MAX_MS;
+  if (pool.invites.some(({ expiry, usesLeft }) => usesLeft > 0 && expiry > earliestMs))
+    return false;
   for (const { user } of pool.members) if (!(await isGone(commands, user))) return false;
   // A lost link may yet bring a further member.
   return (await view.graceEndMs()) === undefined && !(await view.branches(pool.ref));

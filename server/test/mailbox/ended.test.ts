@@ -118,3 +118,25 @@ t.test('[BKP-18] what has ended is erased, and what somebody may need stays', as
   for (const count of [257, 256, 256, 256, 256, 256]) statuses.push(await ask(count));
   t.same(statuses, [400, 200, 200, 200, 200, 429]);
 });
+
+t.test('[BKP-18] a node that may have missed a join says nothing', async (t) => {
+  const cluster = await TestCluster.start(3);
+  t.teardown(() => cluster.discard());
+  const [person, client] = [createTestPerson(HERE), await cluster.client('1', ORIGIN, '?level=2')];
+  await client.register(person, { token: await cluster.firstAdminToken('1') });
+  await client.auth(person);
+  const pool = createTestPool(person);
+  await client.statement('pool', pool.ref, pool.genesis);
+  const end = pool.change(person, { kind: 'pool.end', user: person.ref, logs: [] });
+  t.match(await client.statement('pool', pool.ref, end), { type: 'ok' });
+  const isNamed = async () => {
+    const body = new Uint8Array(encodeCbor({ v: 1, ids: [pool.ref[1]] }));
+    const headers = { 'content-type': 'application/cbor' };
+    const url = `http://127.0.0.1:${cluster.port('1')}/mailbox-ended`;
+    const answer = await fetch(url, { method: 'POST', headers, body });
+    return Buffer.from(await answer.arrayBuffer()).includes(Buffer.from(pool.ref[1]));
+  };
+  t.equal(await isNamed(), true);
+  await Promise.all([cluster.stopNode('2'), cluster.stopNode('3')]);
+  t.equal(await isNamed(), false);
+});

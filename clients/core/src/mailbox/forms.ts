@@ -67,7 +67,7 @@ export const grantsShape = map({
 });
 
 /** [BKP-16] A key in a device's own store. Each of `streams` is [its id, its version, the devices for which it has grants]. */
-export const storedKeyShape = map(
+const storedKeyShape = map(
   {
     statement: content,
     sig: signature,
@@ -76,7 +76,7 @@ export const storedKeyShape = map(
   },
   { secret: id },
 );
-export type StoredKey = ShapeType<typeof storedKeyShape>;
+export const storedKeysShape = array(storedKeyShape, STORED_GRANTS_MAX);
 
 /** What a stream has: [layer, device, incarnation, seq]. The seq is that of a file's offer, and 0 for records. */
 export const labelShape = tuple(oneOf('whole', 'headers', 'file'), id, bytes(16), uint());

@@ -5,9 +5,9 @@ import {
   type Bytes,
   CLOCK_SKEW_MAX_MS,
   concatBytes,
+  decodeCbor,
   encodeCbor,
   equalBytes,
-  findFormerMember,
   fromHex,
   type Ref,
   signInput,
@@ -18,7 +18,6 @@ import {
 import { MAILBOX_KEY_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import type { KeyPair } from '../base/ports.ts';
 import { Turns } from '../base/turns.ts';
-import type { Chains } from '../identity/chains/chains.ts';
 import { masked } from '../identity/person/opener.ts';
 import {
   type PersonKey,
@@ -27,7 +26,6 @@ import {
   stillCounts,
 } from '../identity/person/person-keys.ts';
 import { loadRetiredKeys } from '../identity/retired-keys.ts';
-import { isPassing } from '../net/session/next-try.ts';
 import type { PoolDevice } from '../pool/members/members.ts';
 import type { Room } from '../pool/room.ts';
 import { type Box, endOf, type Stream, UNLISTED } from './box.ts';
@@ -37,14 +35,13 @@ import {
   grantsShape,
   type KeyStatement,
   SHORT_ID_BYTES,
-  type StoredKey,
   statementShape,
+  storedKeysShape,
 } from './forms.ts';
+import { FreshChains } from './fresh-chains.ts';
 import { isForPeople, KeyRules } from './key-rules.ts';
 import {
   BACKUP_KEYS_PER_ACCOUNT_MAX,
-  CHAIN_FRESH_MS,
-  CHAINS_AT_ONCE_MAX,
   GRANTS_PER_ITEM_MAX,
   GRANTS_TRIED_MAX,
   KEY_SEALS_MS,
@@ -88,6 +85,7 @@ export interface KeysHost {
 }
 
 const SECRET_BYTES = 32;
+const STORED_INFO = utf8('rockpool/stored-keys/v1');
 
 export class Keys {
   readonly #host: KeysHost;
@@ -105,13 +103,13 @@ export class Keys {
   #pairs: PersonKeys['pairs'] | undefined;
   #rules: KeyRules | undefined;
   #hasReadEndings = false;
-  /** By user or pool (hex). */
-  readonly #chainReadMs = new Map<string, number>();
+  readonly #chains: FreshChains;
   /** Records and files are uploaded side by side, and must not each make a key. */
   readonly #turns = new Turns();
 
   constructor(host: KeysHost) {
     this.#host = host;
+    this.#chains = new FreshChains(host.room);
   }
 
   get rules(): KeyRules {
@@ -152,12 +150,17 @@ export class Keys {
     return [...this.#keys.values()].some(isOpen);
   }
 
-  /** [BKP-16] The verified keys, with what has been read of their streams. */
-  stored(): readonly StoredKey[] {
+  /**
+   * [BKP-16] The verified keys, with what has been read of their streams. They are sealed to this device, because they also open
+   * what is written after somebody has copied its store.
+   */
+  async stored(): Promise<Bytes> {
+    const { host, members, deviceId } = this.#host.room;
+    const point = members.device(deviceId)?.ecdh;
     const read = [...this.#grants].filter(([, { version }]) => version !== UNLISTED);
     const byKey = Map.groupBy(read, ([, { key }]) => key);
     const bytesOf = (all: Set<string>) => [...all].flatMap((it) => fromHex(it) ?? []);
-    return [...this.#keys].flatMap(([id, { encoded: statement, sig, links, secret }]) => {
+    const all = [...this.#keys].flatMap(([id, { encoded: statement, sig, links, secret }]) => {
       const streams = (byKey.get(id) ?? []).map(
         ([stream, { version, devices }]) => [stream, version, bytesOf(devices)] as const,
       );
@@ -165,12 +168,21 @@ export class Keys {
         ? { statement, sig, links: bytesOf(links), streams, ...(secret && { secret }) }
         : [];
     });
+    return point
+      ? host.platform.crypto.seal(point, encodeCbor(all), STORED_INFO)
+      : new Uint8Array(0);
   }
 
   /** Takes back those that the box still lists. To be called before `read` has seen them. */
-  restore(all: readonly StoredKey[]): void {
+  async restore(sealed: Bytes | undefined): Promise<void> {
+    if (!sealed?.length) return;
     const { box, room } = this.#host;
-    for (const { statement: encoded, sig, links, secret, streams } of all) {
+    const { keys, store } = room.host.platform;
+    const open = async (holder?: { keys: string }) =>
+      holder && keys.open(holder.keys, sealed, STORED_INFO);
+    const bytes = (await open(room.self)) ?? (await open(await loadRetiredKeys(store)));
+    const all = bytes && decodeCbor(bytes, storedKeysShape, bytes.length);
+    for (const { statement: encoded, sig, links, secret, streams } of all?.ok ? all.value : []) {
       const [id, statement] = [idOf(encoded), decoded(encoded, statementShape)];
       const listed = streams.filter(([stream]) => box.streams.has(stream));
       if (statement === undefined || listed.length === 0) continue;
@@ -253,7 +265,7 @@ export class Keys {
     if (key.sig !== undefined || key.untried.size === 0) return;
     const { members, host, ref } = this.#host.room;
     const { user, device, pool } = key.statement;
-    if (members.device(toHex(device)) === undefined) await this.#readChains([user]);
+    if (members.device(toHex(device)) === undefined) await this.#chains.read([user]);
     const maker = members.device(toHex(device));
     if (maker === undefined) return;
     const mayMake =
@@ -367,13 +379,13 @@ export class Keys {
   forSealing(before: number): Promise<OpenKey> {
     return this.#turns.run(async () => {
       this.#checkAllowed();
-      if (!this.#host.isFollowed()) await this.#readChains([this.#host.room.ref]);
+      if (!this.#host.isFollowed()) await this.#chains.read([this.#host.room.ref]);
       // [CHAT-10] Nodes report no links of somebody who is not in the pool.
       const { invitee } = this.#host.room.members;
-      if (invitee) await this.#readChains([invitee.entry.user]);
+      if (invitee) await this.#chains.read([invitee.entry.user]);
       // Another device may have made a key for an ending that is not known here yet.
       if (!this.#hasReadEndings)
-        await this.#readChains(this.#valid().flatMap((it) => this.#unknownChains(it)));
+        await this.#chains.read(this.#valid().flatMap((it) => this.#unknownChains(it)));
       this.#hasReadEndings = true;
       const key = this.#find(before) ?? (await this.#findOrMake(before));
       // Somebody may have got a new key of their own since the last grants.
@@ -410,10 +422,10 @@ export class Keys {
 
   async #findOrMake(before: number): Promise<OpenKey> {
     const { room } = this.#host;
-    await this.#readChains([room.ref]);
+    await this.#chains.read([room.ref]);
     const found = this.#find(before);
     if (found !== undefined) return found;
-    await this.#readChains([...room.members.all().values()].map(({ entry }) => entry.user));
+    await this.#chains.read([...room.members.all().values()].map(({ entry }) => entry.user));
     return this.#find(before) ?? this.#make(before);
   }
 
@@ -453,8 +465,8 @@ export class Keys {
     if (this.#granted.has(key) && !looksUpAll) return;
     const { room } = this.#host;
     const isBehind = !this.rules.hasHead(key.statement);
-    await this.#readChains([...(isBehind ? [room.ref] : []), ...this.#unknownChains(key)]);
-    await this.#readChains(this.#withoutGrant(key).map(({ user }) => user));
+    await this.#chains.read([...(isBehind ? [room.ref] : []), ...this.#unknownChains(key)]);
+    await this.#chains.read(this.#withoutGrant(key).map(({ user }) => user));
     const granted = this.#granted;
     const devices = [
       ...(await this.#peopleWithoutGrant(key, looksUpAll)),
@@ -492,7 +504,7 @@ export class Keys {
     const lacking = [...(found ?? []), ...(personKeys.own ? [personKeys.own] : [])]
       .map((person) => ({ device: pointId(person.point), ecdh: person.point, person }))
       .filter(this.#lacks(key));
-    await this.#readChains(lacking.map(({ person }) => person.user));
+    await this.#chains.read(lacking.map(({ person }) => person.user));
     const mayGet = this.#mayGet(key);
     return lacking.filter(({ person }) => mayGet(person));
   }
@@ -543,41 +555,6 @@ export class Keys {
     ];
     this.#grants.set(id, { version, key: toHex(key.id), devices: new Set(all) });
   }
-
-  /** Reads the chains of these members or former members, or of the pool, unless that was done a moment ago. */
-  async #readChains(refs: readonly Ref[]): Promise<void> {
-    const { host, id: poolId, members } = this.#host.room;
-    const nowMs = host.platform.clock.nowMs();
-    const due = [...new Map(refs.map((ref) => [toHex(ref[1]), ref]))].filter(([id, ref]) => {
-      const isFresh = nowMs < (this.#chainReadMs.get(id) ?? -Infinity) + CHAIN_FRESH_MS;
-      const wasMember = members.has(ref) || findFormerMember(members.state, ref) !== undefined;
-      const isInvitee = members.invitee && equalBytes(members.invitee.entry.user[1], ref[1]);
-      return !isFresh && (id === poolId || wasMember || isInvitee);
-    });
-    const read = async ([id, ref]: readonly [string, Ref]) => {
-      const result = await (id === poolId
-        ? host.chains.refreshPool(ref)
-        : readUser(host.chains, ref));
-      // A lasting refusal, as for a closed account, must not keep everybody else from the mailbox.
-      if (result === 'offline' || (typeof result === 'object' && isPassing(result.code)))
-        throw new NotNow('later');
-      this.#chainReadMs.set(id, host.platform.clock.nowMs());
-    };
-    for (let at = 0; at < due.length; at += CHAINS_AT_ONCE_MAX) {
-      await Promise.all(due.slice(at, at + CHAINS_AT_ONCE_MAX).map(read));
-    }
-  }
-}
-
-const reading = new WeakMap<Chains, Map<string, ReturnType<Chains['refreshUser']>>>();
-
-/** Reads of one chain run in turn. So fifty pools that need the same one at once share a read. */
-function readUser(chains: Chains, user: Ref) {
-  const [all, id] = [reading.get(chains) ?? new Map(), toHex(user[1])];
-  const read: ReturnType<Chains['refreshUser']> =
-    all.get(id) ?? chains.refreshUser(user).finally(() => all.delete(id));
-  reading.set(chains, all.set(id, read));
-  return read;
 }
 
 function isOpen(key: Key): key is OpenKey {

@@ -3,6 +3,7 @@
 
 import {
   array,
+  type Bytes,
   bytesUpTo,
   decodeCbor,
   encodeCbor,
@@ -16,7 +17,6 @@ import {
 import { MAILBOX_ITEM_BYTES_MAX, MAILBOX_NAME_BYTES_MAX } from '@rockpool/protocol/limits';
 import type { Room } from '../pool/room.ts';
 import { type Box, type Item, idOf, type Stream, UNLISTED } from './box.ts';
-import { type StoredKey, storedKeyShape } from './forms.ts';
 import { STORED_BOX_BYTES_MAX as MAX } from './limits.ts';
 
 const streamShape = map(
@@ -37,12 +37,12 @@ const rowShape = map({
   user: bytesUpTo(32),
   cursor: bytesUpTo(32),
   streams: array(streamShape, MAX),
-  keys: array(storedKeyShape, MAX),
+  keys: bytesUpTo(MAX),
 });
 
 /** What is stored beside the listing. */
 interface Contents {
-  readonly keys?: readonly StoredKey[];
+  readonly keys?: Bytes;
   itemsOf?(stream: Stream): readonly Item[] | undefined;
 }
 
@@ -52,8 +52,8 @@ export class StoredBox {
   readonly #rowKey: string;
   /** By id. */
   #streams = new Map<string, ShapeType<typeof streamShape>>();
-  #keys: readonly StoredKey[] = [];
-  #cursor: Uint8Array | undefined;
+  #keys: Bytes | undefined;
+  #cursor: Bytes | undefined;
   #isSaved = false;
 
   constructor(room: Room, box: Box, name: 'mail' | 'records' | 'files') {
@@ -88,9 +88,9 @@ export class StoredBox {
   };
 
   /** They are given once. */
-  takeKeys(): readonly StoredKey[] {
+  takeKeys(): Bytes | undefined {
     const keys = this.#keys;
-    this.#keys = [];
+    this.#keys = undefined;
     return keys;
   }
 
@@ -98,16 +98,16 @@ export class StoredBox {
    * Notes the present listing. The result stores it, and is to be called once all that it lists has been read. The row may have
    * megabytes, so it is written at most once while the room is open.
    */
-  noteListing(): (contents?: () => Contents) => void {
+  noteListing(): (contents?: () => Promise<Contents>) => Promise<void> {
     const { cursor } = this.#box;
     if (this.#isSaved || !cursor || (this.#cursor && equalBytes(cursor, this.#cursor)))
-      return () => {};
+      return async () => {};
     const listed = [...this.#box.streams.values()];
     const isUseless = listed.length === 0 && this.#cursor === undefined;
     // The cursor does not vouch for what this device has put since.
-    if (isUseless || listed.some(({ version }) => version === UNLISTED)) return () => {};
-    return (contents) => {
-      const { keys = [], itemsOf } = contents?.() ?? {};
+    if (isUseless || listed.some(({ version }) => version === UNLISTED)) return async () => {};
+    return async (contents) => {
+      const { keys = new Uint8Array(0), itemsOf } = (await contents?.()) ?? {};
       const streams = listed.map((stream) => {
         const { account, kind, name, ranges, version, writtenMs } = stream;
         const items = itemsOf?.(stream)?.map(({ from, to, data }) => [from, to, data]);
@@ -121,7 +121,9 @@ export class StoredBox {
           ...(items && { items }),
         };
       });
-      const { host, self } = this.#room;
+      const { host, self, scope } = this.#room;
+      // The pool may have been left and erased meanwhile.
+      if (scope.isClosed) return;
       this.#isSaved = true;
       host.writer.putUnawaited(
         this.#rowKey,

@@ -2,7 +2,9 @@ import { toHex } from '@rockpool/protocol';
 import t from 'tap';
 import { DAY_MS, joinApart, textsAt, threeApart, visit } from '../../testing/apart.ts';
 import type { FakeMailbox } from '../../testing/fake-mailbox.ts';
-import type { TestClient, TestDevice } from '../../testing/test-client.ts';
+import { offer } from '../../testing/files.ts';
+import { fileOf, type TestClient, type TestDevice } from '../../testing/test-client.ts';
+import { useRealCryptography } from '../../testing/test-seed.ts';
 
 const listed = ({ backup }: FakeMailbox, poolId: string, kind: string) =>
   backup.disk.items.filter((it) => it.pool === poolId && it.kind === kind && !it.isDeleted);
@@ -73,6 +75,37 @@ t.test('[BKP-16] an opening without news reads no key and no record', async (t) 
   read.length = 0;
   await visit(a);
   t.same(read, []);
+});
+
+t.test('[BKP-8] among many, a newcomer makes a key only for a file', async (t) => {
+  const { world, mailbox, a } = await threeApart();
+  const invite = ({ rockpool, pool }: TestClient) => rockpool.invite(pool.id, 10);
+  const [poolId, { link }] = await visit(
+    a,
+    async (it) => [it.pool.id, await it.succeeds(invite(it))] as const,
+  );
+  const join = () => joinApart(world, link.slice(link.indexOf('#') + 1));
+  for (let count = 0; count < 5; count++) await join();
+  const { place, userId } = await join();
+  const kinds = () =>
+    ['key', 'records', 'file'].filter((kind) =>
+      listed(mailbox, poolId, kind).some((it) => toHex(it.account) === userId),
+    );
+  await say(place, 'hello');
+  t.same(kinds(), []);
+  await visit(place, (it) => offer(it, fileOf('film.mp4', new Uint8Array(1000))));
+  t.same(kinds(), ['key', 'records', 'file']);
+});
+
+t.test('[BKP-16] the stored keys open only with the keys of the device', async (t) => {
+  useRealCryptography(t);
+  const { a } = await threeApart();
+  await visit(a);
+  const rows = [...a.store.rows].filter(([key]) => key.endsWith('/stored/records'));
+  t.same(
+    rows.map(([, row]) => Buffer.from(row).includes('secret')),
+    [false, false],
+  );
 });
 
 t.test('[BOX-23] an opening reads only the grants and statuses that have changed', async (t) => {

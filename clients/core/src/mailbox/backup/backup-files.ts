@@ -43,7 +43,7 @@ export class BackupFiles {
 
   async look(): Promise<void> {
     await this.#host.box.look();
-    this.#stored.noteListing()();
+    await this.#stored.noteListing()();
     await this.#host.index.update();
   }
 

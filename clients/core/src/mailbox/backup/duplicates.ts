@@ -2,39 +2,46 @@
 
 import { encodeCbor, toHex } from '@rockpool/protocol';
 import { rangesWithout } from '@rockpool/protocol/mailbox';
+import type { Turns } from '../../base/turns.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
-import { allItemsOf } from '../box.ts';
+import { endOf } from '../box.ts';
 import { type LogPart, recordsIn } from '../fetch-records.ts';
 import type { Source } from '../stream-index.ts';
 import { DUPLICATES_AT_ONCE } from './limits.ts';
 import type { Parts } from './parts.ts';
 
-/** Only streams of the author's account survive, and they are never dropped here. So no two devices drop each other's survivor. */
-export async function dropDuplicates(parts: Parts): Promise<void> {
+/** A stream that this device may drop, and the author's streams that list its ranges for the same members. */
+type Candidate = readonly [spare: LogPart, ...survivors: LogPart[]];
+
+/**
+ * Only streams of the author's account survive, and they are never dropped here. So no two devices drop each other's survivor.
+ * A few go at a time, because a phone may be open for seconds only.
+ */
+export async function dropDuplicates(parts: Parts, writes: Turns): Promise<void> {
   const { room, box, index } = parts;
   // Under a time limit the survivor may end first.
   if (room.rules.current.keptDays > 0) return;
-  const found = index.logKeys().flatMap((logKey) => duplicatesOf(parts, logKey));
-  const due = found.slice(0, DUPLICATES_AT_ONCE);
-  const read = await readRecords(parts, due.flat());
-  const proven = due.flatMap(([spare, ...survivors]) => {
-    const kept = new Set(survivors.flatMap(({ stream }) => read.get(stream.id) ?? []));
-    const records = read.get(spare.stream.id) ?? [];
-    const count = spare.stream.ranges.reduce((sum, [from, to]) => sum + to - from, 0);
-    const isRepeated = new Set(records).size === count && records.every((it) => kept.has(it));
-    return isRepeated ? [spare] : [];
-  });
-  if (proven.length === 0) return;
-  await box.drop(proven);
-  await index.update();
+  const found = index.logKeys().flatMap((logKey) => candidatesOf(parts, logKey));
+  // Each visit begins elsewhere, so that streams which only look like duplicates do not keep the others.
+  const [start = 0] = room.host.platform.random.bytes(1);
+  found.push(...found.splice(0, Math.floor((found.length * start) / 256)));
+  while (found.length > 0) {
+    const proven = await provenOf(parts, found.splice(0, DUPLICATES_AT_ONCE));
+    if (proven.length === 0) return;
+    await writes.run(async () => {
+      // A retraction may have moved an item from the survivor into the duplicate meanwhile.
+      const isUnchanged = ({ stream }: LogPart) => box.streams.get(stream.id) === stream;
+      await box.drop(proven.filter((it) => it.every(isUnchanged)).map(([spare]) => spare));
+      await index.update();
+    });
+  }
 }
 
-/** Each is a stream that this device may drop, followed by the author's streams that list its ranges for the same members. */
-function duplicatesOf({ room, index, keys }: Parts, logKey: string) {
+function candidatesOf({ room, index, keys }: Parts, logKey: string): readonly Candidate[] {
   const author = room.authors.userOf(deviceOf(logKey));
   const accountOf = ({ stream }: Source) => toHex(stream.account);
-  const all = index.ofLog(logKey).map((it) => ({ ...it, ...allItemsOf(it.stream), logKey }));
-  return all.flatMap((spare): (readonly [LogPart, ...LogPart[]])[] => {
+  const all = index.ofLog(logKey);
+  return all.flatMap((spare): Candidate[] => {
     if (accountOf(spare) === author || !(room.isOwner || accountOf(spare) === room.userId))
       return [];
     const survivors = all.filter(
@@ -44,19 +51,26 @@ function duplicatesOf({ room, index, keys }: Parts, logKey: string) {
         keys.rules.hasSameAudience(it.key.statement, spare.key.statement.before),
     );
     const ranges = survivors.flatMap(({ stream }) => stream.ranges);
-    const isCovered = spare.stream.ranges.every((it) => rangesWithout(it, ranges).length === 0);
-    return isCovered ? [[spare, ...survivors]] : [];
+    if (spare.stream.ranges.some((it) => rangesWithout(it, ranges).length > 0)) return [];
+    const range = [spare.stream.ranges[0]?.[0] ?? 0, endOf(spare.stream)] as const;
+    const partOf = (it: Source) => ({ ...it, logKey, range });
+    return [[partOf(spare), ...survivors.map(partOf)]];
   });
 }
 
-/** By stream: the records of its items that open, each with its body, in hex. */
-async function readRecords({ box }: Parts, all: readonly LogPart[]) {
-  const read = new Map<string, string[]>();
-  const distinct = new Map(all.map((it) => [it.stream.id, it]));
-  for await (const { part, items } of box.readParts([...distinct.values()])) {
-    const opened = await Promise.all(items.map((item) => recordsIn(item, part)));
-    const records = opened.flatMap((it) => it ?? []).map((wire) => toHex(encodeCbor(wire)));
-    read.set(part.stream.id, [...(read.get(part.stream.id) ?? []), ...records]);
+/** Those whose survivors have given out each of their records, with the same body. */
+async function provenOf({ box }: Parts, candidates: readonly Candidate[]) {
+  const read = new Map<string, Set<string>>();
+  for await (const { part, items } of box.readParts(candidates.flat())) {
+    const records = read.get(part.stream.id) ?? new Set();
+    for (const item of items)
+      for (const wire of (await recordsIn(item, part)) ?? []) records.add(toHex(encodeCbor(wire)));
+    read.set(part.stream.id, records);
   }
-  return read;
+  return candidates.filter(([{ stream }, ...survivors]) => {
+    const records = [...(read.get(stream.id) ?? [])];
+    const count = stream.ranges.reduce((sum, [from, to]) => sum + to - from, 0);
+    const isKept = (record: string) => survivors.some((it) => read.get(it.stream.id)?.has(record));
+    return records.length === count && records.every(isKept);
+  });
 }

@@ -27,5 +27,5 @@ export const FOUND_EMPTY_MS = 24 * 3600 * 1000;
 export const KEY_WAIT_MS = 20 * 24 * 3600 * 1000;
 /** A new key costs a grant for each device. In a pool of up to this size, a newcomer makes one instead of waiting. */
 export const FEW_MEMBERS = 8;
-/** The streams that one visit compares with their survivors. */
-export const DUPLICATES_AT_ONCE = 256;
+/** The streams that are compared with their survivors before some are dropped. */
+export const DUPLICATES_AT_ONCE = 16;

@@ -31,7 +31,7 @@ import type { Parts } from './parts.ts';
 import { Rewriter } from './rewriter.ts';
 
 /** `own`: this device's records. `upkeep`: the switch, grants, deletions and the limit. `others`: other devices' records. */
-type Work = 'read' | 'own' | 'upkeep' | 'others' | 'upload' | 'download';
+type Work = 'read' | 'own' | 'upkeep' | 'others' | 'upload' | 'download' | 'duplicates';
 
 export class Visit {
   /** How far the backup has been read since this device connected. From `listed` on, its own records may go. */
@@ -84,6 +84,7 @@ export class Visit {
       upkeep: this.#task('upkeep', () => this.#keepUp()),
       others: this.#task('others', () => this.#uploadOthers()),
       upload: this.#task('upload', () => this.#uploadFiles()),
+      duplicates: this.#task('duplicates', () => dropDuplicates(parts, this.#writes)),
       download: this.#task('download', () => this.#download()),
     };
   }
@@ -110,7 +111,9 @@ export class Visit {
   /** [BKP-8] If each newcomer made a key, the grants would grow with the square of the members. */
   get #isWithoutKey(): boolean {
     const { room, keys } = this.#parts;
-    return this.#isPatient && !keys.hasOpenKey && room.members.all().size > FEW_MEMBERS;
+    if (!this.#isPatient || keys.hasOpenKey || room.members.all().size <= FEW_MEMBERS) return false;
+    // Others back up its records, but a large file only if somebody opens it.
+    return !this.files.due().some((it) => this.files.isOwn(it));
   }
 
   /** [BKP-7] An owner with a released version sees no backup, and turns the mailbox off to keep messages off the server. */
@@ -182,7 +185,7 @@ export class Visit {
     return this.#listings.run(async () => {
       this.#listedMs = room.host.session.nowMs();
       await box.look();
-      keys.restore(this.#stored.takeKeys());
+      await keys.restore(this.#stored.takeKeys());
       const isSwitchRead = await setting.read();
       await keys.read();
       await index.update();
@@ -223,7 +226,7 @@ export class Visit {
     if (!setting.wasChosen && box.streams.size === 0 && isSwitchRead)
       return noteMoment(room, 'foundEmpty');
     if (isFetched && !room.host.platform.onlySends && fetcher.contradicting.size === 0)
-      store(() => ({ keys: this.#parts.keys.stored() }));
+      await store(async () => ({ keys: await this.#parts.keys.stored() }));
     // Bodies may have come that were lacking.
     uploader.reconsider();
     void this.tasks.upkeep.run();
@@ -267,7 +270,7 @@ export class Visit {
     // After the grants, so that whoever could open a duplicate can open its survivor.
     if (this.#hasSoughtDuplicates || !this.#mayUpload || room.host.platform.onlySends) return;
     this.#hasSoughtDuplicates = true;
-    await this.#writes.run(() => dropDuplicates(this.#parts));
+    void this.tasks.duplicates.run();
   }
 
   async #carryOutDrops(): Promise<void> {
@@ -286,10 +289,12 @@ export class Visit {
   }
 
   async #uploadOthers(): Promise<void> {
-    const { room, needs } = this.#parts;
+    const { room, box, needs } = this.#parts;
     if (room.host.platform.onlySends) return;
+    // A new limit hides younger messages too, which must go again at once.
+    const hasLimit = room.isOwner && (room.rules.current.keptDays > 0 || !!box.limit?.beforeMs);
     const isDue = (logKey: string) => {
-      if (needs.isOwn(logKey) || this.#isPatient) return false;
+      if (needs.isOwn(logKey) || (this.#isPatient && !hasLimit)) return false;
       const ms = room.logs.log(logKey)?.newest?.header.ms ?? 0;
       const isFresh =
         ms > this.#listedMs - AUTHORS_TURN_MS && ms < room.host.session.nowMs() + AUTHORS_TURN_MS;

@@ -60,7 +60,9 @@ export class Reader {
     await index.update();
     const [hasStatuses] = await Promise.all([this.#readStatuses(), recordFetcher.compareOwnLogs()]);
     if (ahead.size > 0 && !this.#parts.room.host.platform.onlySends)
-      store(() => ({ itemsOf: (it) => (this.#hasOpened(it) ? ahead.get(it) : undefined) }));
+      await store(async () => ({
+        itemsOf: (it) => (this.#hasOpened(it) ? ahead.get(it) : undefined),
+      }));
     await statuses.count();
     left.updateLogs(index);
     if (this.isStale) return;

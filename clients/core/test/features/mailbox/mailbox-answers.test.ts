@@ -35,6 +35,8 @@ function pad(mailbox: FakeMailbox, count: number, each: number): void {
 t.test('[ENC-3] the list of a full box is read, but none with more ranges', async (t) => {
   const { mailbox, a, b } = await threeApart();
   await visit(a, (client) => say(client, 'Hello'));
+  // After a restart the mailbox lists all, also for a device that has stored its cursor.
+  mailbox.restore(mailbox.disk);
   pad(mailbox, 1100, MAILBOX_RANGES_MAX);
   t.same(await textsAt(b), []);
   pad(mailbox, MAILBOX_STREAMS_MAX - 100, 13);

@@ -38,7 +38,8 @@ t.test('[CON-6] only author and recipient read a whisper, which others pass on',
   t.equal(c.pool.unread, unread + 1);
   const bodies = await Promise.all([whisper, other].map((id) => c.room.record(id)));
   t.equal(bodies[0]?.wire.body?.length, bodies[1]?.wire.body?.length);
-  t.notMatch(await storedText(placeC.store), 'secret');
+  // The statement of a mailbox key has a field with the name `secret`.
+  t.notMatch(await storedText(placeC.store), / secret/);
   await a.stop();
   const back = placeB.open();
   await back.until('passed on', () => back.texts.length > 0);

@@ -1,0 +1,53 @@
+// [BOX-7] [BOX-8] Reads chains anew before a key is made or granted, because they may have an ending that is not known here.
+
+import { equalBytes, findFormerMember, type Ref, toHex } from '@rockpool/protocol';
+import type { Chains } from '../identity/chains/chains.ts';
+import { isPassing } from '../net/session/next-try.ts';
+import type { Room } from '../pool/room.ts';
+import { CHAIN_FRESH_MS, CHAINS_AT_ONCE_MAX } from './limits.ts';
+import { NotNow } from './task.ts';
+
+export class FreshChains {
+  readonly #room: Room;
+  /** By user or pool (hex). */
+  readonly #chainReadMs = new Map<string, number>();
+
+  constructor(room: Room) {
+    this.#room = room;
+  }
+
+  /** Reads the chains of these members or former members, or of the pool, unless that was done a moment ago. */
+  async read(refs: readonly Ref[]): Promise<void> {
+    const { host, id: poolId, members } = this.#room;
+    const nowMs = host.platform.clock.nowMs();
+    const due = [...new Map(refs.map((ref) => [toHex(ref[1]), ref]))].filter(([id, ref]) => {
+      const isFresh = nowMs < (this.#chainReadMs.get(id) ?? -Infinity) + CHAIN_FRESH_MS;
+      const wasMember = members.has(ref) || findFormerMember(members.state, ref) !== undefined;
+      const isInvitee = members.invitee && equalBytes(members.invitee.entry.user[1], ref[1]);
+      return !isFresh && (id === poolId || wasMember || isInvitee);
+    });
+    const read = async ([id, ref]: readonly [string, Ref]) => {
+      const result = await (id === poolId
+        ? host.chains.refreshPool(ref)
+        : readUser(host.chains, ref));
+      // A lasting refusal, as for a closed account, must not keep everybody else from the mailbox.
+      if (result === 'offline' || (typeof result === 'object' && isPassing(result.code)))
+        throw new NotNow('later');
+      this.#chainReadMs.set(id, host.platform.clock.nowMs());
+    };
+    for (let at = 0; at < due.length; at += CHAINS_AT_ONCE_MAX) {
+      await Promise.all(due.slice(at, at + CHAINS_AT_ONCE_MAX).map(read));
+    }
+  }
+}
+
+const reading = new WeakMap<Chains, Map<string, ReturnType<Chains['refreshUser']>>>();
+
+/** Reads of one chain run in turn. So fifty pools that need the same one at once share a read. */
+function readUser(chains: Chains, user: Ref) {
+  const [all, id] = [reading.get(chains) ?? new Map(), toHex(user[1])];
+  const read: ReturnType<Chains['refreshUser']> =
+    all.get(id) ?? chains.refreshUser(user).finally(() => all.delete(id));
+  reading.set(chains, all.set(id, read));
+  return read;
+}
