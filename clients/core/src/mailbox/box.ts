@@ -212,19 +212,23 @@ export class Box {
    * Asks in one request for what a room reads first: grants, statuses, and the ends of this account's logs. Resolves with the items
    * of the grants and statuses, including those that were stored.
    */
-  async readAhead(stored: (stream: Stream) => readonly Item[] | undefined) {
+  async readAhead(stored: {
+    has(stream: Stream): boolean;
+    itemsOf(stream: Stream): readonly Item[] | undefined;
+  }) {
     const whole = new Map<Stream, readonly Item[]>();
     if (this.#ahead !== undefined) return whole;
     this.#ahead = new WeakMap();
     const ends = this.ofKind('records')
       .filter((stream) => equalBytes(stream.account, this.#account) && endOf(stream) > 0)
+      .filter((stream) => !stored.has(stream))
       .map((stream): Part => ({ stream, range: [endOf(stream) - 1, endOf(stream)] }));
     const small = [...this.ofKind('key'), ...this.ofKind('status')].map(allItemsOf);
     const known = small.flatMap((part) => {
-      const items = stored(part.stream);
+      const items = stored.itemsOf(part.stream);
       return items ? [{ part, items, isComplete: true }] : [];
     });
-    const parts = [...small.filter(({ stream }) => !stored(stream)), ...ends];
+    const parts = [...small.filter(({ stream }) => !stored.itemsOf(stream)), ...ends];
     for (const answer of [...known, ...(parts.length > 0 ? await this.read(parts) : [])]) {
       const { part, items, isComplete } = answer;
       if (isComplete) this.#ahead.set(part.stream, answer);

@@ -137,10 +137,16 @@ export class Keys {
       .map(({ id }) => id);
   }
 
-  /** A device's (hex) status says that it lacks these keys. */
-  onLacking(device: string, ids: readonly Bytes[]): void {
-    for (const id of ids.map(toHex).filter((it) => this.#keys.has(it))) {
-      const short = device.slice(0, 2 * SHORT_ID_BYTES);
+  /** A device's (hex) status says that it lacks these keys. It stays while that device is away, and is answered only once. */
+  onLacking(device: string, ids: readonly Bytes[], wasSeen = false): void {
+    const { box, room } = this.#host;
+    const short = device.slice(0, 2 * SHORT_ID_BYTES);
+    const isAnswered = (id: Bytes) => {
+      const own = box.own('key', concatBytes(id, room.self.device));
+      return wasSeen && own && this.#grants.get(own.id)?.devices.has(short);
+    };
+    for (const id of ids.filter((it) => !isAnswered(it)).map(toHex)) {
+      if (!this.#keys.has(id)) continue;
       this.#askedFor.set(id, (this.#askedFor.get(id) ?? new Set()).add(short));
       this.#granted = new WeakSet();
     }

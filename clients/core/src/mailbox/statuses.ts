@@ -108,7 +108,7 @@ export class Statuses {
   }
 
   /** Reads the statuses that have changed. Returns the new ones. */
-  async read(): Promise<readonly DeviceStatus[]> {
+  async read(wasSeen = (_: Stream) => false): Promise<readonly DeviceStatus[]> {
     const streams = this.#box.ofKind('status');
     const listed = new Set(streams.map(({ name }) => toHex(name)));
     for (const device of this.all.keys()) if (!listed.has(device)) this.all.delete(device);
@@ -121,13 +121,13 @@ export class Statuses {
     const news: DeviceStatus[] = [];
     this.#old.clear();
     for await (const [stream, [item]] of this.#box.readAll(changed)) {
-      const status = item && (await this.#add(stream, item));
+      const status = item && (await this.#add(stream, item, wasSeen(stream)));
       if (status !== undefined) news.push(status);
     }
     return news;
   }
 
-  async #add(stream: Stream, item: Item): Promise<DeviceStatus | undefined> {
+  async #add(stream: Stream, item: Item, wasSeen: boolean): Promise<DeviceStatus | undefined> {
     const { members, host, ref, deviceId } = this.#room;
     const device = toHex(stream.name);
     const user = members.all().get(toHex(stream.account))?.entry.user;
@@ -159,7 +159,7 @@ export class Statuses {
       this.#own = isSigned ? { content: contentOf(status, lacks), ms: status.ms } : undefined;
       return undefined;
     }
-    this.#keys.onLacking(device, lacks);
+    this.#keys.onLacking(device, lacks, wasSeen);
     // Nothing can be concluded from a status that is sealed with a key that this device lacks.
     if (sealed !== undefined && !isSigned) return undefined;
     const read = isSigned ? deviceStatusOf(status) : WITHOUT_KEY;

@@ -142,3 +142,18 @@ t.test(
     t.same(await textsAt(b), ['one', 'two']);
   },
 );
+
+t.test('[BOX-23] a newcomer who stays away is not granted the keys at each opening', async (t) => {
+  const { mailbox, a } = await withNewcomer();
+  const grants = () => mailbox.disk.items.filter(({ kind }) => kind === 'key').length;
+  await visit(a);
+  await visit(a);
+  const before = grants();
+  const read: string[] = [];
+  mailbox.lie = (it) => {
+    read.push(it.kind);
+    return [it];
+  };
+  await visit(a);
+  t.same([grants(), read], [before, []]);
+});

@@ -55,11 +55,18 @@ export class Reader {
     const isSwitchRead = await this.#parts.switch.read();
     for (const user of this.#parts.users) await user.fetch();
     const store = this.#stored.noteListing();
-    const ahead = await box.readAhead(this.#stored.itemsOf);
+    const ahead = await box.readAhead(this.#stored);
     await keys.read();
     await index.update();
-    const [hasStatuses] = await Promise.all([this.#readStatuses(), recordFetcher.compareOwnLogs()]);
-    if (ahead.size > 0 && !this.#parts.room.host.platform.onlySends)
+    const [hasStatuses] = await Promise.all([
+      this.#readStatuses(),
+      recordFetcher.compareOwnLogs(this.#stored.has),
+    ]);
+    if (
+      ahead.size > 0 &&
+      recordFetcher.contradicting.size === 0 &&
+      !this.#parts.room.host.platform.onlySends
+    )
       await store(async () => ({
         itemsOf: (it) => (this.#hasOpened(it) ? ahead.get(it) : undefined),
       }));
@@ -89,7 +96,7 @@ export class Reader {
 
   /** Resolves with whether any was new. */
   async #readStatuses(): Promise<boolean> {
-    const all = await this.#parts.statuses.read();
+    const all = await this.#parts.statuses.read(this.#stored.has);
     for (const status of all) this.#onStatus(status);
     return all.length > 0;
   }
