@@ -32,6 +32,7 @@ interface PageWindow {
     greet(count: number, onConnected: () => Promise<void>): Promise<number>;
     renew(first: TurnAccess, second: TurnAccess): Promise<Renewed>;
     heldElsewhere(): Promise<unknown>;
+    readWhileAborted(): Promise<readonly string[]>;
     fillDevice(): Promise<unknown>;
   };
   readonly say: (signal: SideSignal) => void;
@@ -72,6 +73,19 @@ t.test('the store of a browser that closes database connections', async (t) => {
     };
   });
   await passes(t, page, 'store');
+  await page.context().close();
+});
+
+t.test('only its caller hears of a transaction that the browser has aborted', async (t) => {
+  const page = await ports.visit(browser);
+  const uncaught: string[] = [];
+  page.on('pageerror', ({ message }) => uncaught.push(message));
+  const reads = await page.evaluate(() =>
+    (window as unknown as PageWindow).ports.readWhileAborted(),
+  );
+  // A page starts even if the handles of its originals cannot be read.
+  t.same(reads, ['rejected', 'rejected', 'rejected', 'rejected', 'fulfilled']);
+  t.same(uncaught, []);
   await page.context().close();
 });
 

@@ -11,6 +11,7 @@ import {
 } from '@rockpool/client-core/suites';
 import { browserBlobs } from '../src/platform/adapters/blobs.ts';
 import { LOCKED_DATABASE, openDatabase } from '../src/platform/adapters/database.ts';
+import { browserKeyStore } from '../src/platform/adapters/key-store.ts';
 import { sealWithKey } from '../src/platform/adapters/lock/seal.ts';
 import { sealedBlobs } from '../src/platform/adapters/lock/sealed-blobs.ts';
 import { sealedStore } from '../src/platform/adapters/lock/sealed-store.ts';
@@ -21,6 +22,8 @@ import {
   releaseReserveWhenFull,
 } from '../src/platform/adapters/reserve.ts';
 import { openStoreAsOwner } from '../src/platform/adapters/store.ts';
+import { storedOriginals } from '../src/platform/adapters/stored-originals.ts';
+import { changeState } from '../src/platform/service-worker/notifications.ts';
 
 /** One assertion, or one test that threw. */
 export interface Outcome {
@@ -158,6 +161,27 @@ async function heldElsewhere() {
   return { read, size, written, later };
 }
 
+/** Reads from each database while every transaction is aborted, as when the site's data is cleared. */
+async function readWhileAborted() {
+  const { store } = await openStorePlace();
+  const keys = browserKeyStore(await openDatabase());
+  const real = IDBDatabase.prototype.transaction;
+  IDBDatabase.prototype.transaction = function (...options) {
+    const transaction = real.apply(this, options);
+    queueMicrotask(() => transaction.abort());
+    return transaction;
+  };
+  const reads = await Promise.allSettled([
+    changeState((state) => state),
+    store.get('a'),
+    store.list('a'),
+    keys.get('a'),
+    storedOriginals.all(),
+  ]);
+  await shortDelay();
+  return reads.map(({ status }) => status);
+}
+
 /** Fills the disk with files, and then writes a message. */
 async function fillDevice() {
   const blobs = browserBlobs();
@@ -261,7 +285,7 @@ function ufragOf(sdp = ''): string {
   return /^a=ice-ufrag:(.*)$/m.exec(sdp)?.[1] ?? '';
 }
 
-const door = { run, heldElsewhere, fillDevice, echo, greet, renew };
+const door = { run, heldElsewhere, readWhileAborted, fillDevice, echo, greet, renew };
 declare global {
   interface Window {
     /** The interface for the test that controls this page. */

@@ -7,6 +7,8 @@ function fakeDatabase(rows: Map<string, Uint8Array>): Database {
   const transaction = () => {
     const batch = new Map<string, Uint8Array | undefined>();
     const end = Promise.withResolvers<void>();
+    // As `openIndexedDb` does.
+    end.promise.catch(() => {});
     let aborted = false;
     setImmediate(() => {
       if (aborted) return;

@@ -1,7 +1,8 @@
 // The IndexedDB of this origin: rows of the engine's store, and this device's keys as CryptoKey objects with
 // non-extractable private keys.
 
-import { type DBSchema, type IDBPDatabase, openDB } from 'idb';
+import type { DBSchema, IDBPDatabase } from 'idb';
+import { openIndexedDb } from '../indexed-db.ts';
 
 export const DATABASE = 'rockpool';
 /** Holds the encrypted rows of a locked browser. */
@@ -71,7 +72,7 @@ function mayBeDisconnected(cause: unknown): boolean {
 }
 
 function connect(name: string): Promise<DatabaseConnection> {
-  return openDB<Schema>(name, 1, {
+  return openIndexedDb<Schema>(name, {
     upgrade(database) {
       database.createObjectStore('rows');
       database.createObjectStore('keys');

@@ -78,8 +78,5 @@ function beginTransaction<Mode extends 'readonly' | 'readwrite'>(
   open: DatabaseConnection,
   mode: Mode,
 ) {
-  const transaction = open.transaction('rows', mode, { durability: 'strict' });
-  // If a request fails first, nobody awaits `done`, and its rejection must not count as unhandled.
-  transaction.done.catch(() => {});
-  return transaction;
+  return open.transaction('rows', mode, { durability: 'strict' });
 }

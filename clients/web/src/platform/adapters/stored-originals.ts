@@ -1,7 +1,8 @@
 // Handles of the files that are read in place. Only IndexedDB can store them, and they cannot be encrypted, so a locked browser
 // has none. They have a database of their own, because released pages cannot open a newer version of the main one.
 
-import { deleteDB, type IDBPDatabase, openDB } from 'idb';
+import { deleteDB, type IDBPDatabase } from 'idb';
+import { openIndexedDb } from '../indexed-db.ts';
 import { logged } from '../log.ts';
 import type { StoredOriginal, StoredOriginals } from './linked-blobs.ts';
 
@@ -14,7 +15,7 @@ interface Permissions {
 }
 
 async function withDatabase<T>(work: (database: IDBPDatabase) => Promise<T>): Promise<T> {
-  const database = await openDB(DATABASE, 1, {
+  const database = await openIndexedDb(DATABASE, {
     upgrade: (made) => void made.createObjectStore(HANDLES),
   });
   return work(database).finally(() => database.close());

@@ -3,7 +3,7 @@
 import type { Id } from '@rockpool/client-core';
 import type { WireRecord } from '@rockpool/protocol';
 import type { PushedCall, PushPayload, PushSubject } from '@rockpool/protocol/push';
-import { openDB } from 'idb';
+import { openIndexedDb } from '../indexed-db.ts';
 import type { PushedRings } from './pushed-call.ts';
 
 /** The database with what the worker needs for a push while no page is open. A Web Lock has the same name. */
@@ -250,7 +250,7 @@ export async function changeRow<Value>(
   key: string,
   change: (before: Value | undefined) => Value | undefined,
 ): Promise<Value | undefined> {
-  const database = await openDB(NOTIFICATIONS_DATABASE, 1, {
+  const database = await openIndexedDb(NOTIFICATIONS_DATABASE, {
     upgrade: (created) => void created.createObjectStore(STORE),
   });
   try {

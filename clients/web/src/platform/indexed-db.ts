@@ -1,0 +1,23 @@
+import { type OpenDBCallbacks, openDB, unwrap, wrap } from 'idb';
+
+/**
+ * Opens version 1 of a database. `idb` makes a `done` promise for every transaction, which nobody awaits after a read or after a
+ * failed request. When the browser aborts the transaction, the caller hears of it already, so that promise is marked as handled.
+ */
+export async function openIndexedDb<Schema>(name: string, callbacks: OpenDBCallbacks<Schema>) {
+  const markHandled = ({ done }: { done: Promise<void> }) => void done.catch(() => {});
+  const database = await openDB<Schema>(name, 1, {
+    ...callbacks,
+    upgrade(made, from, to, transaction, event) {
+      markHandled(transaction);
+      callbacks.upgrade?.(made, from, to, transaction, event);
+    },
+  });
+  const native = unwrap(database) as IDBDatabase;
+  native.transaction = (...options) => {
+    const transaction = IDBDatabase.prototype.transaction.apply(native, options);
+    markHandled(wrap(transaction));
+    return transaction;
+  };
+  return database;
+}
