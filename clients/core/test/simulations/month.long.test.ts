@@ -154,6 +154,17 @@ t.test(
   },
 );
 
+t.test(
+  'a third person in a chat awaits none of its private messages after an update',
+  async (t) => {
+    const plan = `use-mailbox apart; a1 create; in team; a1 invite i0 1; b1 join i0; a1 come; seconds 15
+    a1 chat b; in chat; a1 send m1; seconds 15; b1 come; seconds 15; a1 come; seconds 15
+    install 0.3.0; a2 sign-in browser; seconds 60; a2 send m2; a2 invite i3 1; a2 update; c1 join i3
+    seconds 60; a1 come; seconds 15; a1 send m4; seconds 15; c1 come; seconds 60; gather`;
+    t.equal((await replay(1, parsePlan(plan))).violation?.message, undefined);
+  },
+);
+
 t.test('the history of files keeps no name of a moved file that was deleted', async (t) => {
   const plan = `a1 invite i0 1; b1 join i0; meet; a1 copy; a1 send m1; meet; b1 go; a1 restore
     a1 file m2; a2 sign-in desktop; meet; b1 come; meet; a2 delete m2; meet`;

@@ -83,7 +83,10 @@ export class MissingBodies {
     const [id, position] = [toHex(record.id), positionOf(record)];
     this.#all.set(id, { id: record.id, position });
     this.#first = undefined;
-    if (!isNew || !meaningOf(record.header).hasReceipts || this.#host.isPrivate(record)) return;
+    const isPrivate = this.#host.isPrivate(record);
+    // Release 0.3.0 has saved these as awaited too.
+    if (isPrivate) this.#endWait(id);
+    if (!isNew || !meaningOf(record.header).hasReceipts || isPrivate) return;
     this.#awaited.set(id, position);
     this.#changed(this.#host.writer.put(this.#rowKey(id), encodeCbor(position)));
   }
