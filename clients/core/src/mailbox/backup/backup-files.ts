@@ -64,8 +64,10 @@ export class BackupFiles {
     const bytesMax = platform.network.isMetered?.()
       ? swarm.settings.current.askAboveMeteredBytes
       : Infinity;
+    // After a new sign-in, only the file itself tells that this device has sent it.
+    const isReceived = (it: OfferedFile) => !this.isOwn(it) && it.file.use.offers.size === 0;
     return this.#complete()
-      .filter((it) => !this.isOwn(it) && it.file.size <= bytesMax)
+      .filter((it) => isReceived(it) && it.file.size <= bytesMax)
       .map(({ entry }) => entry.id)
       .filter((id) => this.#failed.get(id) !== this.#versionsOf(id));
   }
@@ -80,6 +82,7 @@ export class BackupFiles {
         const to = Math.min(offer.file.blocks, from + READ_BLOCKS_MAX);
         if (await this.#hasValid(offer, [from, to])) continue;
         this.#failed.set(entryId, versions);
+        this.#host.counts.files.distrust(entryId);
         return false;
       }
       return true;

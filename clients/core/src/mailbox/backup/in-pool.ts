@@ -170,7 +170,9 @@ export class BackupInPool implements PoolPart, Visitor {
   }
 
   async readBack(entryId: Id): Promise<boolean> {
-    return (await this.#visit.files.readBack(entryId)) && this.parts.setting.isOn;
+    const isWhole = await this.#visit.files.readBack(entryId);
+    if (!isWhole) this.#visit.tasks.upload.runAfter(FILES_DELAY_MS);
+    return isWhole && this.parts.setting.isOn;
   }
 
   hasMoreOf(device: string): boolean {

@@ -2,7 +2,7 @@
 
 import { BLOCK_BYTES } from '@rockpool/protocol';
 import t from 'tap';
-import { threeApart, visit } from '../../../testing/apart.ts';
+import { DAY_MS, threeApart, visit } from '../../../testing/apart.ts';
 import { contentHash, hashOf, offer, untilComplete } from '../../../testing/files.ts';
 import { fileOf, type TestClient, type TestDevice } from '../../../testing/test-client.ts';
 import { randomBytes } from '../../../testing/test-seed.ts';
@@ -39,6 +39,15 @@ t.test(
   },
 );
 
+t.test('[FILE-21] a sender whose sign-in has expired still keeps what it has sent', async (t) => {
+  const { world, a, c } = await threeApart();
+  await visit(a, send('abc'));
+  for (const place of [c, a]) await visit(place);
+  await world.time.pass(91 * DAY_MS);
+  await visit(a, (it) => it.succeeds(it.rockpool.signIn()));
+  t.same((await settled(a, SIZE)).held, [...'abc']);
+});
+
 t.test('[FILE-21] nobody is asked about a received file, and it comes back', async (t) => {
   const { a, c } = await threeApart();
   const content = new Uint8Array(randomBytes(16.5 * BLOCK_BYTES));
@@ -71,6 +80,15 @@ t.test('[FILE-21] a file stays if the backup lists it and gives out junk or noth
   }
   mailbox.backup.lie = (it) => [it];
   t.same(await settled(c), { held: [], asked: 0, isFull: false });
+});
+
+t.test('[FILE-21] a device that reads junk back uploads the file again', async (t) => {
+  const { mailbox, a, b, c } = await threeApart();
+  const id = await visit(a, (it) => offer(it, fileOf('a', new Uint8Array(randomBytes(SIZE)))));
+  await visit(c);
+  for (const { kind, data } of mailbox.backup.disk.items) if (kind === 'file') data.fill(0);
+  t.same((await settled(c, SIZE / 2)).held, []);
+  await visit(b, (it) => untilComplete(it, id));
 });
 
 t.test('[FILE-21] a backup that is down or turned off counts for nothing', async (t) => {
