@@ -1,8 +1,10 @@
 import { toHex } from '@rockpool/protocol';
 import t from 'tap';
+import { DUPLICATES_AT_ONCE } from '../../src/mailbox/backup/limits.ts';
 import { DAY_MS, joinApart, textsAt, threeApart, visit } from '../../testing/apart.ts';
 import type { FakeMailbox } from '../../testing/fake-mailbox.ts';
 import { offer } from '../../testing/files.ts';
+import { MemoryBackups } from '../../testing/mailbox/memory-backups.ts';
 import { fileOf, type TestClient, type TestDevice } from '../../testing/test-client.ts';
 import { useRealCryptography } from '../../testing/test-seed.ts';
 
@@ -59,6 +61,34 @@ t.test('[BKP-17] duplicates go once their survivors were read, and nothing is lo
   const phone = world.device(place.authenticator);
   await visit(phone, (it) => it.succeeds(it.rockpool.signIn()));
   t.same(await textsAt(phone), ['one', 'two']);
+});
+
+t.test('[BKP-17] all duplicates go in one visit, also at a mailbox of 0.4.0', async (t) => {
+  // Without `paged`, the whole listing comes again after each drop.
+  const { answer } = MemoryBackups.prototype;
+  MemoryBackups.prototype.answer = function (name, asked, asker) {
+    return answer.call(this, name, { ...(asked as object), paged: undefined } as never, asker);
+  };
+  t.teardown(() => Object.assign(MemoryBackups.prototype, { answer }));
+  const { world, mailbox, a } = await threeApart();
+  const invite = async (it: TestClient) =>
+    [it.pool.id, await it.succeeds(it.rockpool.invite(it.pool.id, 4))] as const;
+  const [poolId, { link }] = await visit(a, invite);
+  const newcomers = [];
+  while (newcomers.length < 4) newcomers.push(await joinApart(world, link.split('#')[1] ?? ''));
+  await world.time.pass(21 * DAY_MS);
+  for (const { place, userId } of newcomers) {
+    mailbox.backup.lie = (it) => (it.kind === 'key' && toHex(it.account) !== userId ? [] : [it]);
+    await visit(place);
+  }
+  mailbox.backup.lie = (it) => [it];
+  const streams = () => streamsOf(listed(mailbox, poolId, 'records'));
+  const bloated = streams();
+  await visit(a);
+  const tidied = streams();
+  t.ok(bloated - tidied > DUPLICATES_AT_ONCE, `${bloated} streams have become ${tidied}`);
+  await visit(a);
+  t.equal(streams(), tidied);
 });
 
 t.test('[BKP-16] an opening without news reads no key and no record', async (t) => {

@@ -4,7 +4,7 @@ import { encodeCbor, toHex } from '@rockpool/protocol';
 import { rangesWithout } from '@rockpool/protocol/mailbox';
 import type { Turns } from '../../base/turns.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
-import { endOf } from '../box.ts';
+import { endOf, type Stream, UNLISTED } from '../box.ts';
 import { type LogPart, recordsIn } from '../fetch-records.ts';
 import type { Source } from '../stream-index.ts';
 import { DUPLICATES_AT_ONCE } from './limits.ts';
@@ -30,11 +30,16 @@ export async function dropDuplicates(parts: Parts, writes: Turns): Promise<void>
     if (proven.length === 0) return;
     await writes.run(async () => {
       // A retraction may have moved an item from the survivor into the duplicate meanwhile.
-      const isUnchanged = ({ stream }: LogPart) => box.streams.get(stream.id) === stream;
+      const isUnchanged = ({ stream }: LogPart) => isSame(stream, box.streams.get(stream.id));
       await box.drop(proven.filter((it) => it.every(isUnchanged)).map(([spare]) => spare));
       await index.update();
     });
   }
+}
+
+/** A mailbox of 0.4.0 lists everything anew after each drop. */
+function isSame(stream: Stream, now: Stream | undefined): boolean {
+  return now === stream || (stream.version !== UNLISTED && now?.version === stream.version);
 }
 
 function candidatesOf({ room, index, keys }: Parts, logKey: string): readonly Candidate[] {
