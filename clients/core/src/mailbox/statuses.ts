@@ -339,7 +339,7 @@ export class Statuses {
     };
     const hasReleased = [...members.all().values()]
       .flatMap(({ devices }) => [...devices.keys()])
-      .some((id) => members.isInUse(id, ms) && programs.needsOldLogsNamed(id));
+      .some((id) => members.isInUse(id, ms) && programs.isUpTo040(id));
     return [
       ...old.map(([user, { total, digest }]) => [tagOf(user), total, digest, 0] as const),
       ...held.filter((log) => !isSummed(log)).map(entryOf),

@@ -76,8 +76,8 @@ export class Programs implements RecordReader {
     return isNamed || this.#shown.has(`${ability} ${device}`);
   }
 
-  /** [BOX-22] Whether the device is known to read no sums of old logs in a status. */
-  needsOldLogsNamed(device: string): boolean {
+  /** Whether the device is known to run a release up to 0.4.0. Those read no sums of old logs [BOX-22], and leave no file to a backup. */
+  isUpTo040(device: string): boolean {
     return this.#isKnown(device) && !this.#of(device)?.abilities.includes(OLD_LOGS);
   }
 

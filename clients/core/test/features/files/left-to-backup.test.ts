@@ -4,6 +4,7 @@ import { BLOCK_BYTES } from '@rockpool/protocol';
 import t from 'tap';
 import { DAY_MS, threeApart, visit } from '../../../testing/apart.ts';
 import { contentHash, hashOf, offer, untilComplete } from '../../../testing/files.ts';
+import { pretend } from '../../../testing/pretend.ts';
 import { fileOf, type TestClient, type TestDevice } from '../../../testing/test-client.ts';
 import { randomBytes } from '../../../testing/test-seed.ts';
 
@@ -100,6 +101,20 @@ t.test('[FILE-21] a backup that is down or turned off counts for nothing', async
   mailbox.backup.state = 'up';
   await visit(a, (it) => it.succeeds(it.rockpool.setBackup(it.pool.id, false)));
   t.same(await settled(c), { held: ['a', 'b'], asked: 2, isFull: false });
+});
+
+t.test('[FILE-21] no file is left to the backup until its owners have updated', async (t) => {
+  const { world, a, c } = await threeApart();
+  await visit(a, async (it) => {
+    await send('ab')(it);
+    pretend(it.room.programs, 'isNamedAs', () => true);
+    const released = { v: 1, version: '0.4.0', abilities: ['mailbox', 'keepers'] } as const;
+    await world.time.settled(it.room.writeSecond('program', released));
+  });
+  await visit(c);
+  t.same((await settled(c, SIZE)).held, ['a', 'b']);
+  await visit(a);
+  t.same((await settled(c)).held, ['b']);
 });
 
 t.test('[FILE-21] the backup of a sleeping pool counts too', async (t) => {
