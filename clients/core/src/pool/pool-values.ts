@@ -8,6 +8,7 @@ import {
   map,
   oneOf,
   type Ref,
+  SHARED_SECTION_VALUES_MAX,
   slotOf,
   text,
   toHex,
@@ -24,6 +25,8 @@ const ignoredShape = oneOf('muted', 'blocked');
 const bitShape = oneOf(0, 1);
 /** This many runs of read messages fit into a shared value. Further ones stay unread on the other devices. */
 const READ_RUNS_MAX = 300;
+/** [OWN-13] The rest of a section is for the marks that other devices add at the same time. */
+const MARKS_PER_SECTION = 0.9 * SHARED_SECTION_VALUES_MAX;
 const readRunsShape = array(tuple(text(128), uint(), uint()), READ_RUNS_MAX);
 
 type ReadRuns = readonly (readonly [logKey: string, from: number, to: number])[];
@@ -53,7 +56,7 @@ export class PoolValues {
   /** Whether one of these values is about this pool. */
   isAmong(section: string, keys: readonly string[]): boolean {
     return (
-      section === this.#marks ||
+      section.startsWith(this.#marks) ||
       section === 'ignored' ||
       keys.some((key) => key.startsWith(this.#pool))
     );
@@ -115,11 +118,24 @@ export class PoolValues {
 
   /** How many records of a log the person has read. The mark is the version of its value, so it cannot go back. */
   readLength(logKey: string): number {
-    return this.shared.version(this.#marks, markKey(logKey));
+    const key = markKey(logKey);
+    return Math.max(...this.#markSections().map((name) => this.shared.version(name, key)));
   }
 
   markRead(logKey: string, length: number): Promise<void> {
-    return this.shared.raise(this.#marks, markKey(logKey), length);
+    const [{ shared }, names, key] = [this, this.#markSections(), markKey(logKey)];
+    const name =
+      names.find((it) => shared.version(it, key) > 0) ??
+      names.find((it) => (shared.sections.get(it)?.values.size ?? 0) < MARKS_PER_SECTION);
+    return shared.raise(name ?? this.#marks, key, length);
+  }
+
+  /** [OWN-13] Each renewal of a member's device takes one more mark. The last section is one that does not exist yet. */
+  #markSections(): readonly string[] {
+    const names = [this.#marks];
+    while (this.shared.sections.has(names.at(-1) ?? ''))
+      names.push(`${this.#marks}.${names.length}`);
+    return names;
   }
 
   /** What the person has read beyond the marks. Each device has a value of its own, so that none replaces another's. */
