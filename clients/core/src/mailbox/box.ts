@@ -24,7 +24,7 @@ import type { Scope } from '../base/scope.ts';
 import { Turns } from '../base/turns.ts';
 import type { Room } from '../pool/room.ts';
 import type { Place } from './cipher.ts';
-import { READ_PAGES_MAX } from './limits.ts';
+import { READ_AHEAD_BYTES_MAX, READ_PAGES_MAX } from './limits.ts';
 import type { MailboxService } from './service.ts';
 import { NotNow } from './task.ts';
 
@@ -209,7 +209,7 @@ export class Box {
   }
 
   /**
-   * Asks in one request for what a room reads first: grants, statuses, and the ends of this account's logs. Resolves with the items
+   * Asks together for what a room reads first: grants, statuses, and the ends of this account's logs. Resolves with the items
    * of the grants and statuses, including those that were stored.
    */
   async readAhead(stored: {
@@ -229,12 +229,25 @@ export class Box {
       return items ? [{ part, items, isComplete: true }] : [];
     });
     const parts = [...small.filter(({ stream }) => !stored.itemsOf(stream)), ...ends];
-    for (const answer of [...known, ...(parts.length > 0 ? await this.read(parts) : [])]) {
+    for (const answer of [...known, ...(await this.#firstAnswersTo(parts))]) {
       const { part, items, isComplete } = answer;
       if (isComplete) this.#ahead.set(part.stream, answer);
       if (isComplete && part.stream.kind !== 'records') whole.set(part.stream, items);
     }
     return whole;
+  }
+
+  /** Leaves out the continuations of parts. What is not read here is not stored, and so is read again at each opening. */
+  async #firstAnswersTo(parts: readonly Part[]): Promise<readonly PartAnswer<Part>[]> {
+    const asked = new Set(parts);
+    const answers: PartAnswer<Part>[] = [];
+    let bytes = 0;
+    for await (const answer of this.readParts(parts)) {
+      if (asked.has(answer.part)) answers.push(answer);
+      for (const { data } of answer.items) bytes += data.length;
+      if (bytes > READ_AHEAD_BYTES_MAX) break;
+    }
+    return answers;
   }
 
   /** The answers that were read ahead for the first of these parts. Each is given once. */

@@ -38,6 +38,8 @@ export const STATUS_FAULTS_MAX = 64;
 
 /** Requests for all grants or all statuses of a box. A lying mailbox could offer further pages without end. */
 export const READ_PAGES_MAX = 128;
+/** Grants and statuses that one opening keeps in memory, and adds to the stored listing. */
+export const READ_AHEAD_BYTES_MAX = 16 * 1024 * 1024;
 /** Fetched records that are verified and stored together. Each such batch costs a write to the disk, and a new view. */
 export const RECORDS_STORED_AT_ONCE = 512;
 /** An item takes no further record above this size. */

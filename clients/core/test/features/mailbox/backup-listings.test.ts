@@ -246,3 +246,20 @@ t.test('the index of labels looks only at the streams that have changed', async 
   await index.update();
   t.same(index.fileEntries(), [], 'it follows a listing that is replaced');
 });
+
+t.test('[BOX-23] all grants are read ahead, so that all can be stored', async (t) => {
+  const server = new Server();
+  const count = MAILBOX_PARTS_MAX + 10;
+  await server.fill('key', count);
+  const readAhead = async () => {
+    const box = boxOver(server.ask);
+    await box.look();
+    return box.readAhead({ has: () => false, itemsOf: () => undefined });
+  };
+  t.equal((await readAhead()).size, count);
+
+  const large = (from: number) => ({ ...item('key', 0, from), data: new Uint8Array(256 * 1024) });
+  for (const from of numbers(20, 1)) await server.ask('put', { items: [large(from)], paged: 1 });
+  const names = [...(await readAhead()).keys()].map(({ name }) => numberOf(name));
+  t.same(names, numbers(count - 1, 1), 'the end of a stream does not pass for all of it');
+});
