@@ -28,6 +28,7 @@ const VARIANTS = [
   ['busy', 'All pools'],
   ['chat', 'Members and files'],
   ['chat-request', 'All pools'],
+  ['chat-without-backup', 'Settings', 'Account'],
   ['archived', 'All pools'],
   ['archived', 'Members and files'],
   ['after-restore', 'All pools'],

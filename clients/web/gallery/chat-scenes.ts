@@ -30,8 +30,14 @@ export function chatScenes(home: ClientView, pool: PoolView): Record<string, Cli
   const crowd = Array.from({ length: 9 }, (_, at) =>
     pool.members.slice(2).map((it) => ({ ...it, userId: `crowd${at}`, name: `Seal ${at + 1}` })),
   );
+  const restore = { isOn: true, openingPasskeys: 1, passkeys: 1, paperKeyOpens: true };
   return {
     chat: { ...home, pools: [chat] },
+    'chat-without-backup': {
+      ...home,
+      me: { ...me, restore: { ...restore, state: 'saved' } },
+      pools: [{ ...chat, role: 'owner' }],
+    },
     'chat-request': { ...home, pools: [asked] },
     'chat-opened': { ...home, pools: [{ ...pool, wasChatUntil: leo }] },
     archived: {

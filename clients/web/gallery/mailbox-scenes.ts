@@ -66,6 +66,7 @@ export function mailboxScenes(home: ClientView, base: PoolView): Record<string, 
     mailbox: scene({ mailbox: on }),
     'mailbox-files': scene({ mailbox: on, files }, [...texts, ...files]),
     'backup-full': scene({ mailbox: on, backup: { isOn: true, trouble: 'full' } }),
+    'backup-at-limit': scene({ mailbox: on, backup: { isOn: true, trouble: 'atLimit' } }),
     'mailbox-offer': scene({}),
     'mailbox-offer-member': scene(asMember),
     'mailbox-key': scene(
