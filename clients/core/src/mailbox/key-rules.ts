@@ -81,6 +81,11 @@ export class KeyRules {
     return this.#late.size > 0;
   }
 
+  /** When the last late member joined; 0 if there is none. */
+  get lastLateJoinMs(): number {
+    return Math.max(0, ...[...this.#late.values()].map(({ ms }) => ms));
+  }
+
   /** The highest `before` of a key that may seal what was written then. */
   beforeFor(written: Written): number {
     const { authors, keeping } = this.#room;

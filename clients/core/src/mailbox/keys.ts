@@ -42,6 +42,7 @@ import { FreshChains } from './fresh-chains.ts';
 import { isForPeople, KeyRules } from './key-rules.ts';
 import {
   BACKUP_KEYS_PER_ACCOUNT_MAX,
+  GRANTING_ACCOUNTS,
   GRANTS_PER_ITEM_MAX,
   GRANTS_TRIED_MAX,
   KEY_SEALS_MS,
@@ -490,10 +491,16 @@ export class Keys {
   }
 
   #lacks({ id }: Key): (recipient: Pick<Recipient, 'device'>) => boolean {
-    const grants = [...this.#grants.values()].filter(({ key }) => key === toHex(id));
-    const asking = this.#askedFor.get(toHex(id));
-    return ({ device }) =>
-      asking?.has(shortHex(device)) || !grants.some((it) => it.devices.has(shortHex(device)));
+    const [{ box, room }, hex] = [this.#host, toHex(id)];
+    const grants = [...this.#grants].filter(([, { key }]) => key === hex);
+    const asking = this.#askedFor.get(hex);
+    return ({ device }) => {
+      const short = shortHex(device);
+      const given = grants.filter(([, { devices }]) => devices.has(short));
+      if (!asking?.has(short)) return given.length === 0;
+      const accounts = given.map(([stream]) => toHex(box.streams.get(stream)?.account ?? id));
+      return room.isOwner || new Set(accounts).size < GRANTING_ACCOUNTS;
+    };
   }
 
   /** [PER-7] */

@@ -36,6 +36,13 @@ export const STATUS_FILES_MAX = 512;
 /** Contradicting records, and logs or files whose items did not open, in one status. */
 export const STATUS_FAULTS_MAX = 64;
 
+/**
+ * [BOX-8] Once so many accounts have granted a key to a device, only owners answer its status. One grant may be junk, but an
+ * answer from everybody would take a stream for each pair of members.
+ */
+export const GRANTING_ACCOUNTS = 2;
+/** In a pool of up to this size, a newcomer's key and a further copy of all headers cost so little that the backup waits for neither. */
+export const FEW_MEMBERS = 8;
 /** Requests for all grants or all statuses of a box. A lying mailbox could offer further pages without end. */
 export const READ_PAGES_MAX = 128;
 /** Grants and statuses that one opening keeps in memory, and adds to the stored listing. */

@@ -16,7 +16,7 @@ import type { Box, NewItem } from './box.ts';
 import type { Layer } from './forms.ts';
 import { FOR_ALL } from './key-rules.ts';
 import type { Keys, OpenKey } from './keys.ts';
-import { ITEM_LIFE_SHARE_MIN, RECORD_ITEM_BYTES, RECORD_PUT_BYTES } from './limits.ts';
+import { FEW_MEMBERS, ITEM_LIFE_SHARE_MIN, RECORD_ITEM_BYTES, RECORD_PUT_BYTES } from './limits.ts';
 import type { Need, Needs } from './needs.ts';
 import type { Source, StreamIndex } from './stream-index.ts';
 import type { PoolCounts, UploadCounts } from './upload-counts.ts';
@@ -144,10 +144,21 @@ export class RecordUploader {
       const skipped = [...(this.#skipped.get(logKey) ?? []), [isPast ? 0 : from, to] as const];
       this.#skipped.set(logKey, mergeRanges(skipped));
     }
+    if (this.#awaitsMoreJoins(logKey)) return undefined;
     const records = await this.#newestOf(logKey, this.#missing(logKey, 'headers', needed));
     return records.length === 0
       ? undefined
       : { logKey, layer: 'headers', before: FOR_ALL, records };
+  }
+
+  /** [BKP-9] Each late member needs all headers under a new key. In a backup, those who join within a day share one copy. */
+  #awaitsMoreJoins(logKey: string): boolean {
+    const { room, box, keys, needs } = this.#host;
+    if (!box.isBackup || needs.isOwn(logKey) || room.members.all().size <= FEW_MEMBERS)
+      return false;
+    // The limit that an owner writes hides the items that have the headers.
+    if (room.isOwner && this.#hasTimeLimit) return false;
+    return room.host.session.nowMs() < keys.rules.lastLateJoinMs + DAY_MS;
   }
 
   #missing(logKey: string, layer: Layer, needed: readonly Range[]): readonly Range[] {

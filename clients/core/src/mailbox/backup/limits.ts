@@ -25,7 +25,5 @@ export const NEWEST_DEVICES = 24;
 export const FOUND_EMPTY_MS = 24 * 3600 * 1000;
 /** A device that lacks a key waits this long for it. It is less than the life of mail, which has its messages meanwhile. */
 export const KEY_WAIT_MS = 20 * 24 * 3600 * 1000;
-/** A new key costs a grant for each device. In a pool of up to this size, a newcomer makes one instead of waiting. */
-export const FEW_MEMBERS = 8;
 /** The streams that are compared with their survivors before some are dropped. */
 export const DUPLICATES_AT_ONCE = 16;

@@ -8,6 +8,7 @@ import type { Id } from '../../view/entries.ts';
 import type { PoolBackup } from '../../view/mailbox.ts';
 import {
   CONFIRMATION_WAIT_MS,
+  FEW_MEMBERS,
   PUT_BLOCKS_MAX,
   TROUBLE_SHOWN_MS,
   WAIT_PAUSE_MS,
@@ -20,7 +21,6 @@ import { fetchNewest } from './fetch-newest.ts';
 import {
   AUTHORS_TURN_MS,
   CHECK_PAUSES,
-  FEW_MEMBERS,
   FOUND_EMPTY_MS,
   FULL_PAUSE_MS,
   KEY_WAIT_MS,
