@@ -2,9 +2,10 @@ import { type OpenDBCallbacks, openDB, unwrap, wrap } from 'idb';
 
 /**
  * Opens version 1 of a database. `idb` makes a `done` promise for every transaction, which nobody awaits after a read or after a
- * failed request. When the browser aborts the transaction, the caller hears of it already, so that promise is marked as handled.
+ * failed request. Its rejection would count as unhandled when the browser aborts the transaction.
  */
 export async function openIndexedDb<Schema>(name: string, callbacks: OpenDBCallbacks<Schema>) {
+  // The caller hears of the failure through its request.
   const markHandled = ({ done }: { done: Promise<void> }) => void done.catch(() => {});
   const database = await openDB<Schema>(name, 1, {
     ...callbacks,
