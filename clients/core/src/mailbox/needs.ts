@@ -78,14 +78,17 @@ export class Needs {
 
   /**
    * A device with a status gets all that it lacks, from anybody. One without may be lost, or too old to use a mailbox, so it gets
-   * only recent records, from their authors.
+   * only recent records, from their authors. Devices that have the log up to `reach` may be left out.
    */
-  async of(logKey: string): Promise<readonly Need[]> {
+  async of(logKey: string, reach: number): Promise<readonly Need[]> {
     const { entries, members, authors, host, userId } = this.#room;
     const isOwn = this.isOwn(logKey);
     const refill = isOwn ? undefined : this.#refills.get(logKey);
     const needs: Need[] = refill === undefined ? [] : [{ user: userId, from: refill }];
+    const tag = this.#statuses.logTag(logKey);
     for (const [device, status] of this.#statuses.all) {
+      // Nearly every device has nearly every log, and the rest of this loop is slow for thousands of them.
+      if (!isOwn && (status.logs.get(tag)?.readable ?? 0) >= reach) continue;
       if (members.deviceInUse(device, host.session.nowMs()) !== device) continue;
       // Others' records are left to their authors while the device is here and can ask for them.
       if (!isOwn && !this.isAway(device)) continue;

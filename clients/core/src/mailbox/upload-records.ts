@@ -122,7 +122,7 @@ export class RecordUploader {
     const length = awaiting.find(([key]) => key === logKey)?.[1] ?? logs.confirmedLength(logKey);
     const loose = logs.confirmedLooseOf(logKey).map((record) => rangeOf({ records: [record] }));
     const reach = loose.at(-1)?.[1] ?? length;
-    const lacking = (await needs.of(logKey)).filter(({ from }) => from < reach);
+    const lacking = (await needs.of(logKey, reach)).filter(({ from }) => from < reach);
     if (lacking.length === 0) return undefined;
     const unneeded: Range = [0, Math.min(...lacking.map(({ from }) => from))];
     const held: readonly Range[] = [[0, length], ...mergeRanges(loose)];
