@@ -105,8 +105,9 @@ t.test('[FILE-21] a backup that is down or turned off counts for nothing', async
 
 t.test('[FILE-21] no file is left to the backup until its owners have updated', async (t) => {
   const { world, a, c } = await threeApart();
+  await visit(a, send('a'));
   await visit(a, async (it) => {
-    await send('ab')(it);
+    await send('b')(it);
     pretend(it.room.programs, 'isNamedAs', () => true);
     const released = { v: 1, version: '0.4.0', abilities: ['mailbox', 'keepers'] } as const;
     await world.time.settled(it.room.writeSecond('program', released));
