@@ -73,6 +73,10 @@ export interface Subcommand {
 export interface CommandGroup {
   readonly title: string;
   readonly commands: readonly Subcommand[];
+  /** The help opens with these. Each has what follows `rockpool`, and what that does. */
+  readonly examples?: readonly (readonly [args: string, effect: string])[];
+  /** With this, `rockpool help` has only the hint, and `rockpool help NAME` has the commands and settings. */
+  readonly topic?: { readonly name: string; readonly hint: string };
   /** Text about settings, printed below all commands. */
   readonly settings?: string;
 }

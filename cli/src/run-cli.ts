@@ -38,6 +38,12 @@ export async function runCli(
     terminal.out(helpText(groups));
     return 0;
   }
+  const ofTopic = groups.find(({ topic }) => topic?.name === name);
+  if (ofTopic !== undefined && asksForHelp(args)) {
+    const { topic: _, ...group } = ofTopic;
+    terminal.out(helpText([group]));
+    return 0;
+  }
   const known = groups.flatMap(({ commands }) => commands.map((command) => command.name));
   terminal.error(unknownCommand(name, known));
   return 2;
@@ -91,14 +97,23 @@ function asksForHelp(args: readonly string[]): boolean {
 }
 
 function helpText(groups: readonly CommandGroup[]): string {
-  const names = groups.flatMap(({ commands }) => commands.map(({ name }) => name.length));
+  const listed = groups.filter(({ topic }) => topic === undefined);
+  const names = listed.flatMap(({ commands }) => commands.map(({ name }) => name.length));
   const columns = Math.max(...names);
   return [
+    ...examplesText(listed.flatMap(({ examples = [] }) => examples)),
     'Usage: rockpool COMMAND [OPTIONS]     (rockpool COMMAND --help for one command)',
-    ...groups.map(({ title, commands }) => {
+    ...groups.map(({ title, commands, topic }) => {
+      if (topic !== undefined) return `${title}\n  ${topic.hint}`;
       const lines = commands.map(({ name, summary }) => `  ${name.padEnd(columns)} ${summary}`);
       return [title, ...lines].join('\n');
     }),
-    ...groups.flatMap(({ settings }) => settings ?? []),
+    ...listed.flatMap(({ settings }) => settings ?? []),
   ].join('\n\n');
+}
+
+function examplesText(examples: NonNullable<CommandGroup['examples']>): readonly string[] {
+  const columns = Math.max(...examples.map(([args]) => args.length));
+  const lines = examples.map(([args, effect]) => `  rockpool ${args.padEnd(columns)}  # ${effect}`);
+  return lines.length === 0 ? [] : [['Examples:', ...lines].join('\n')];
 }

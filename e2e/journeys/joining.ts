@@ -46,6 +46,7 @@ journey(
       await showsPool(app, 'Dunes');
     });
     await withoutInstalling(test, ada);
+    await withoutPasskeys(test, ada);
     await test.step('no page has sent the invite to a server', async () => {
       const secret = new URL(link).hash.slice(1);
       for (const sent of Object.values(test.sentTraffic())) assert.ok(!sent.includes(secret));
@@ -148,6 +149,51 @@ async function withoutInstalling(test: ClusterTest, ada: Person): Promise<void> 
     await android.press('Install');
     await android.page.locator('body[data-prompted]').waitFor();
     await expect(offer(android)).toHaveCount(0);
+  });
+}
+
+async function withoutPasskeys(test: ClusterTest, ada: Person): Promise<void> {
+  const open = async (name: string, address: string) => {
+    const phone = await test.person(name, CALM_PHONE);
+    await phone.page.addInitScript(() => {
+      navigator.credentials.create = () => Promise.reject(new DOMException('', 'NotAllowedError'));
+    });
+    await phone.open(address);
+    return phone;
+  };
+  const readCode = async (phone: Person) => {
+    await phone.press('Show the code');
+    const code = await phone.page.locator('.step .paper-code').innerText();
+    await looksRight(phone, 'paper-key');
+    await phone.press('I have it on paper');
+    return code;
+  };
+  const type = ({ page }: Person, code: string) =>
+    page.getByRole('textbox', { name: 'Paper key' }).fill(code);
+  const first = await open('no passkeys', await ada.invite());
+  const code = await test.step('a phone that makes no passkey joins with a paper key', async () => {
+    await first.submitName();
+    await first.button('Join with a paper key').waitFor();
+    await looksRight(first, 'no-passkey');
+    await first.press('Join with a paper key');
+    const shown = await readCode(first);
+    await showsPool(first, 'Dunes');
+    return shown;
+  });
+  await test.step('that paper signs in elsewhere, and shuts out whoever found it', async () => {
+    const finder = await open('who found the paper', test.cluster.origin);
+    await finder.press('Use a paper key');
+    await type(finder, code);
+    await finder.press('Make a new passkey');
+    await finder.press('Continue without one');
+    await first.press('It was not me');
+    await first.press('Go on');
+    await readCode(first);
+    await type(first, code);
+    await looksRight(first, 'confirm-with-paper');
+    await first.press('Confirm the change');
+    await finder.page.getByText('This device was signed out of your account.').waitFor();
+    await expect(first.button('It was not me')).toHaveCount(0);
   });
 }
 

@@ -126,7 +126,7 @@ async function comeBackByPaper(test: ClusterTest, ada: Person): Promise<void> {
   await later.press('Make a new passkey');
   await later.reads('the laptop is gone');
   assert.equal(later.passkeys.prompts, 1);
-  await ada.page.getByText('Somebody signed in with your paper key').waitFor();
+  await ada.page.getByText('Somebody has used your paper key').waitFor();
   await ada.press('It was me');
 
   await openDevices(later);

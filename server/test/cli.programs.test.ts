@@ -27,7 +27,7 @@ async function run(args: readonly string[], env: Environment = {}, interactive =
 }
 
 t.test('help lists all commands, and invalid arguments print the usage', async (t) => {
-  const help = await run([]);
+  const help = await run(['help', 'server']);
   t.equal(help.code, 0);
   const commands = [
     'node',
@@ -270,7 +270,12 @@ t.test('commands about nodes print their usage, and fail without a running node'
 t.test('the installed command finds its Node and passes exit codes on', async (t) => {
   const execute = promisify(execFile);
   const { stdout } = await execute(process.execPath, [COMMAND, 'help']);
-  t.match(stdout, /Usage: rockpool/);
+  t.match(stdout, /^Examples:\n( {2}rockpool .*\n){3}\nUsage: rockpool/);
+  t.match(stdout, /^ {2}say .*"rockpool help server" lists/ms);
+  t.notMatch(stdout, /^ {2}(invite|join|remove) /m, 'the commands for servers stand apart');
+  const ofServers = await execute(process.execPath, [COMMAND, 'help', 'server']);
+  t.match(ofServers.stdout, /^ {2}invite /m);
+  t.notMatch(ofServers.stdout, /^ {2}say /m);
   await t.rejects(execute(process.execPath, [COMMAND, 'dance']), { code: 2 });
 });
 

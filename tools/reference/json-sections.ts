@@ -76,6 +76,8 @@ export const SECTIONS: readonly Section[] = [
       digits:
         'Show these digits, and write the line {"same":true} or {"same":false} to standard input.',
       answered: 'The digits are compared on the device that has scanned the code.',
+      paperKey:
+        'The paper key of the account that is about to be made with an invite link. Keep it, because the agent does not.',
       linked: 'The device belongs to this account now.',
       mode: 'This comes first if the agent is always on or has a disk limit.',
       status:

@@ -6,6 +6,7 @@ import {
   type Bytes,
   concatBytes,
   equalBytes,
+  parseCoseKey,
   SEAL_KEY_BYTES,
   type SignatureCheck,
 } from '@rockpool/protocol';
@@ -38,12 +39,20 @@ function verify(key: Bytes, message: Bytes, signature: Bytes): boolean {
   return equalBytes(sign(key, message), signature);
 }
 
+/** A placeholder signs with its point. */
+function verifyCose(key: Bytes, message: Bytes, signature: Bytes): boolean {
+  const parsed = parseCoseKey(key);
+  return verify(parsed.ok && parsed.value.alg === -7 ? parsed.value.point : key, message, signature);
+}
+
 export function seededFakeCrypto(dice: Dice): FakeCrypto {
   return {
     bytes: (length) => dice.bytes(length),
     verifyChecks: (checks) =>
       checks.every((it) =>
-        verify(it.kind === 'p256' ? it.point : it.key, it.message, it.signature),
+        it.kind === 'p256'
+          ? verify(it.point, it.message, it.signature)
+          : verifyCose(it.key, it.message, it.signature),
       ),
     createPasskey: (options) => {
       const key = concatBytes(COSE_START, dice.bytes(32));
@@ -56,7 +65,7 @@ export function seededFakeCrypto(dice: Dice): FakeCrypto {
 export function seededCryptoPort(dice: Dice): CryptoPort {
   return {
     ...cheapCrypto(dice),
-    verifyCose: async (key, message, signature) => verify(key, message, signature),
+    verifyCose: async (key, message, signature) => verifyCose(key, message, signature),
     seal: async (point, plain, info) => concatBytes(createPoint(dice), seal(point, plain, info)),
     open: async ({ pub }, sealed, info) => open(pub, sealed.subarray(SEAL_KEY_BYTES), info),
     createInviteKey: async () => ({ priv: dice.bytes(32), pub: createKey(dice) }),

@@ -1,4 +1,5 @@
 import type { ActionResult, ClientView, ConnectionReport, Rockpool } from '@rockpool/client-core';
+import { CLIENT_ERRORS } from '@rockpool/client-core';
 import { ACTION_NAMES } from '@rockpool/client-core/remote';
 import { adminAnswer } from './admin-answers.ts';
 import { fakeBoard } from './board-scenes.ts';
@@ -35,6 +36,20 @@ const changedFile = {
   },
 } as const satisfies ActionResult;
 
+const noPasskey = {
+  ok: false,
+  error: { code: 'PASSKEY_CANCELLED', ...CLIENT_ERRORS.PASSKEY_CANCELLED },
+} as const satisfies ActionResult;
+
+const needsPaperKey = {
+  ok: false,
+  error: {
+    code: 'PAPER_KEY_NEEDED',
+    message: 'Your paper key must confirm this.',
+    remedy: 'Type the code from your paper.',
+  },
+} as const satisfies ActionResult;
+
 const refuse = async () => refused;
 /** The code of a fake device, which is added at once. */
 export const NEW_DEVICE_CODE = 'K7QM-3XPA';
@@ -67,6 +82,9 @@ export function fakeRockpool(view: () => ClientView, report?: ConnectionReport |
       code === NEW_DEVICE_CODE ? { ok: true, value: undefined } : unknownCode,
     answerDigits: () => {},
     cancelLinking: () => {},
+    createAccount: async () => (view().arrival.kind === 'invite' ? noPasskey : refused),
+    shutOutDevice: async (_device, _passkey, _others, paperKey) =>
+      view().me?.passkeys.length === 0 && paperKey === undefined ? needsPaperKey : refused,
     createPaperKey: async () => ({ ok: true, value: '008J-4CT4-ANK7-F24S-NAXW-SQFE-ZZQY' }),
     findPaperKeyUse: async () => {
       return { ok: true, value: { deviceIds: ['d8'], passkeyIds: ['02'], isKeyKnown: true } };

@@ -309,6 +309,7 @@ export const scenes: Readonly<Record<string, ClientView>> = {
       paperKeyUsedMs: NOW_MS,
     },
   },
+  'only-paper': { ...home, me: { ...me, passkeys: [], paperKeyMs: NOW_MS, isPaperKeyEnough: true } },
   'borrowed-welcome': blank,
   borrowed: { ...signedIn, me: { ...me, temporaryUntilMs: NOW_MS + 60 * MINUTE_MS } },
   'shut-out': { ...home, server: { ...home.server, status: 'offline', isDeviceUnknown: true } },

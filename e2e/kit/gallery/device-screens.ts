@@ -73,5 +73,14 @@ export async function deviceFaults(
   await page.getByRole('button', { name: 'Make a new passkey' }).press('Enter');
   await page.getByRole('alert').waitFor();
   await checkScreen('paper-key-sign-in');
+  await visit.show('invited');
+  await page.getByRole('button', { name: 'Join with a new account' }).press('Enter');
+  const withPaper = page.getByRole('button', { name: 'Join with a paper key' });
+  await withPaper.waitFor();
+  await checkScreen('paper-join-offer');
+  await withPaper.press('Enter');
+  await page.getByRole('button', { name: 'Show the code' }).press('Enter');
+  await page.getByText('This code is shown only now.').waitFor();
+  await checkScreen('paper-join');
   return faults;
 }

@@ -34,6 +34,10 @@ import { verifyCommand } from './verify-command.ts';
 
 export const serverCommands: CommandGroup = {
   title: 'A server:',
+  topic: {
+    name: 'server',
+    hint: '"rockpool up" starts one, and "rockpool help server" lists the commands for servers.',
+  },
   commands: [
     upCommand,
     nodeCommand,

@@ -4,6 +4,7 @@ import { isDeviceActive, toHex } from '@rockpool/protocol';
 import { accountHistory } from '../identity/chains/account-history.ts';
 import { deviceEndings, withFormerIds } from '../identity/chains/ended-devices.ts';
 import { newestState } from '../identity/chains/held-chain.ts';
+import { isPaperKeyEnough, passkeysOf } from '../identity/chains/placeholder.ts';
 import type { Me, OwnDeviceView, PasskeyView } from '../view/account.ts';
 import type { EngineContext, FeatureContext } from './context.ts';
 
@@ -68,7 +69,7 @@ export function accountPasskeys(engine: EngineContext): readonly PasskeyView[] {
   const chain = account && engine.chains.user(account.user);
   if (chain === undefined) return [];
   const { passkeyAddedMs, byPaperKey } = accountHistory(chain);
-  return newestState(chain).credentials.map(({ id, rpId }) => {
+  return passkeysOf(chain).map(({ id, rpId }) => {
     const passkeyId = toHex(id);
     const addedMs = passkeyAddedMs.get(passkeyId) ?? 0;
     return {
@@ -96,17 +97,21 @@ function nameInAnyPool(engine: EngineContext, deviceId: string): string | undefi
 
 export function accountPaperKey(
   engine: EngineContext,
-): Pick<Me, 'paperKeyMs' | 'paperKeyUsedMs' | 'passkeysMayBeLost'> {
+): Pick<Me, 'paperKeyMs' | 'paperKeyUsedMs' | 'paperKeyUsedBeforeMs' | 'isPaperKeyEnough' | 'passkeysMayBeLost'> {
   const account = engine.account();
   const chain = account && engine.chains.user(account.user);
   if (account === undefined || chain === undefined) return {};
   const { recoverySeq } = newestState(chain);
-  const { paperKeyUse, arrivedSeq, passkeysMayBeLost } = accountHistory(chain);
-  const isNews = paperKeyUse > (arrivedSeq.get(toHex(account.device)) ?? paperKeyUse);
+  const { paperKeyUses, arrivedSeq, passkeysMayBeLost } = accountHistory(chain);
+  const arrived = arrivedSeq.get(toHex(account.device)) ?? Infinity;
+  const usesMs = paperKeyUses.filter((seq) => seq > arrived).map((it) => chain.links[it]?.time ?? 0);
+  const [paperKeyUsedMs, paperKeyUsedBeforeMs] = usesMs.toReversed();
   return {
     ...(recoverySeq === undefined ? {} : { paperKeyMs: chain.links[recoverySeq]?.time ?? 0 }),
-    ...(passkeysMayBeLost ? { passkeysMayBeLost } : {}),
-    ...(isNews ? { paperKeyUsedMs: chain.links[paperKeyUse]?.time ?? 0 } : {}),
+    ...(isPaperKeyEnough(chain) ? { isPaperKeyEnough: true } : {}),
+    ...(passkeysMayBeLost && passkeysOf(chain).length > 0 ? { passkeysMayBeLost } : {}),
+    ...(paperKeyUsedMs === undefined ? {} : { paperKeyUsedMs }),
+    ...(paperKeyUsedBeforeMs === undefined ? {} : { paperKeyUsedBeforeMs }),
   };
 }
 

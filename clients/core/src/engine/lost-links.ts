@@ -3,6 +3,7 @@
 
 import { findDevice, type Ref, toHex } from '@rockpool/protocol';
 import { newestState } from '../identity/chains/held-chain.ts';
+import { isJustMade } from '../identity/chains/placeholder.ts';
 import { type RestoredChain, showLostLinks } from '../identity/chains/restore-chains.ts';
 import { isPassing } from '../net/session/next-try.ts';
 import type { Ask } from '../net/session/node-request.ts';
@@ -107,7 +108,7 @@ export class LostLinks {
     if (link === undefined || chain === undefined || entry?.ended !== undefined) return false;
     const pools = chains.poolRefs().map((ref) => ({ name: 'pool', ref }) as const);
     // Servers drop an account that an invite has admitted, if it joins no pool.
-    if (chain.links.length === 1 && pools.length === 0) return false;
+    if (isJustMade(chain) && pools.length === 0) return false;
     const { ref } = chain;
     const answer = await ask({ type: 'offer', chain: 'user', ref, links: [link], evidence: [] });
     if (answer === 'offline' || answer.ok) return undefined;

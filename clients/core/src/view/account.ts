@@ -29,8 +29,12 @@ export interface Me extends PersonView, Worded<string> {
   readonly passkeys: readonly PasskeyView[];
   /** When the paper key was made, if the account has one. */
   readonly paperKeyMs?: number;
-  /** When somebody last came into the account with the paper key, if that was after this device. */
+  /** The account was made with a paper key and has one, so it can be without passkeys. */
+  readonly isPaperKeyEnough?: true;
+  /** When the paper key last added a device or changed the account, if that was after this device came. */
   readonly paperKeyUsedMs?: number;
+  /** The same for the use before that one. */
+  readonly paperKeyUsedBeforeMs?: number;
   /** The person came back with the paper key and made no passkey, and has used none since. */
   readonly passkeysMayBeLost?: true;
   /** This device is signed in until then, for example on a borrowed computer. */

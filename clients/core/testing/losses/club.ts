@@ -12,12 +12,14 @@ export class Club {
   readonly mailbox = this.world.cluster.mailbox;
   readonly sealed = new Sealed(this.world);
   poolId = '';
+  /** The paper keys of those who have joined without a passkey, by name. */
+  readonly firstPapers = new Map<string, string>();
 
   device(authenticator = new FakeAuthenticator()): TestDevice {
     return Object.assign(this.sealed.watch(this.world.device(authenticator)), { poolsSleep: true });
   }
 
-  /** The first of these people owns the pool. */
+  /** The first of these people owns the pool. Whoever can make no passkey joins with a paper key. */
   async found(
     people: Readonly<Record<string, TestDevice>>,
     { hasBackup = this.world.hasDefaults, isRestorable = true } = {},
@@ -27,7 +29,11 @@ export class Club {
     for (const [name, place] of Object.entries(people)) {
       const arrive = async (client: TestClient) => {
         const { rockpool } = client;
-        await client.succeeds(rockpool.createAccount(name, isRestorable));
+        if (place.authenticator.failure === 'unavailable') {
+          const paper = await client.succeeds(rockpool.createPaperKey());
+          this.firstPapers.set(name, paper);
+          await client.succeeds(rockpool.createPaperAccount(paper, name, isRestorable));
+        } else await client.succeeds(rockpool.createAccount(name, isRestorable));
         if (this.poolId !== '') return;
         this.poolId = (await client.succeeds(rockpool.createPool('Harbour'))).poolId;
         await client.succeeds(rockpool[hasBackup ? 'setBackup' : 'setMailbox'](this.poolId, true));
@@ -57,9 +63,9 @@ export class Club {
   }
 }
 
-export async function addPaperKey(client: TestClient): Promise<string> {
+export async function addPaperKey(client: TestClient, former?: string): Promise<string> {
   const text = await client.succeeds(client.rockpool.createPaperKey());
-  await client.succeeds(client.rockpool.addPaperKey(text));
+  await client.succeeds(client.rockpool.addPaperKey(text, former));
   return text;
 }
 

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { readPaperText } from '@rockpool/protocol';
-import { paperKeyOf } from '../../src/features/recovery/paper-key.ts';
+import { paperKeyOf } from '../../src/features/account/paper-signer.ts';
 import { DAY_MS } from '../apart.ts';
 import { userOf } from '../conversation.ts';
 import { textsOf } from '../own-devices.ts';
@@ -16,13 +16,16 @@ interface Person {
   /** The one in use comes last. */
   readonly devices: TestDevice[];
   userId: string;
-  paperKey?: string;
+  paperKey?: string | undefined;
   draft?: string;
   readonly texts: string[];
   readonly notes: string[];
 }
 
 const inUse = ({ devices }: Person) => devices.at(-1) as TestDevice;
+const hasOnlyPaper = (person: Person) => inUse(person).authenticator.passkeys.length === 0;
+/** The paper key, if it must sign because the person has no passkey. */
+const signingPaper = (person: Person) => (hasOnlyPaper(person) ? person.paperKey : undefined);
 
 export class Losses {
   /** The steps so far, for the report of a failure. */
@@ -47,10 +50,16 @@ export class Losses {
 
   /** Throws at the first violation. Resolves with the number of thieves who open something from before their removal. */
   async run(steps: number): Promise<number> {
+    // Two people can make no passkey at first. With some seeds the owner is one of them.
+    for (const person of this.#people.slice(this.#pick([0, 1])).filter((_, at) => at % 2 === 0))
+      inUse(person).authenticator.failure = 'unavailable';
     await this.#club.found(Object.fromEntries(this.#people.map((it) => [it.name, inUse(it)])), {
       hasBackup: true,
     });
-    for (const person of this.#people) person.userId = await this.#visit(person, userOf);
+    for (const person of this.#people) {
+      person.userId = await this.#visit(person, userOf);
+      person.paperKey = this.#club.firstPapers.get(person.name);
+    }
     for (let step = 0; step < steps; step++) {
       const person = this.#pick(this.#people);
       const [name, act] = this.#pick(Object.entries(step % 2 === 0 ? this.#writing : this.#losing));
@@ -104,7 +113,7 @@ export class Losses {
   readonly #losing = {
     days: async () => this.#club.world.time.jump(this.#pick([3, 40, 70, 120]) * DAY_MS),
     devices: async (person: Person) => {
-      const lost = [...person.devices];
+      const [lost, paper] = [[...person.devices], signingPaper(person)];
       person.devices.push(this.#club.device(inUse(person).authenticator));
       const restore = async (client: TestClient) => {
         await this.#checkRestored(person, client);
@@ -112,12 +121,13 @@ export class Losses {
           .concat(client.view.me?.expiredDevices ?? [])
           .filter((it) => !it.isThis)
           .map((it) => it.deviceId);
-        await client.succeeds(client.rockpool.shutOutDevice(first ?? '', undefined, others));
+        await client.succeeds(client.rockpool.shutOutDevice(first ?? '', undefined, others, paper));
       };
-      await this.#club.visit(inUse(person), restore, this.#pick([person.paperKey, undefined]));
+      await this.#club.visit(inUse(person), restore, paper ?? this.#pick([person.paperKey, undefined]));
       this.#addThief(`a device of ${person.name}`, this.#club.sealed.lootOf(...lost));
     },
     passkey: async (person: Person) => {
+      if (hasOnlyPaper(person)) return this.#addFirstPasskey(person);
       const passkeySecrets = await this.#visit(person, (it) =>
         replacePasskey(it, inUse(person).authenticator),
       );
@@ -125,7 +135,7 @@ export class Losses {
     },
     paperKey: async (person: Person) => {
       const old = readPaperText(person.paperKey ?? '');
-      person.paperKey = await this.#visit(person, addPaperKey);
+      person.paperKey = await this.#visit(person, (it) => addPaperKey(it, signingPaper(person)));
       if (!old.ok) return;
       const { point } = paperKeyOf(inUse(person).platform().crypto, old.value);
       this.#addThief(`a paper key of ${person.name}`, { points: [point] });
@@ -144,6 +154,16 @@ export class Losses {
       });
     },
   };
+
+  #addFirstPasskey(person: Person): Promise<void> {
+    return this.#visit(person, async (client) => {
+      const { rockpool } = client;
+      inUse(person).authenticator.failure = undefined;
+      const passkey = await client.succeeds(rockpool.createPasskey());
+      await client.succeeds(rockpool.addPasskey(passkey, person.paperKey));
+      await client.succeeds(rockpool.setRestorable(true));
+    });
+  }
 
   async #checkRestored({ name, texts, notes, draft }: Person, client: TestClient): Promise<void> {
     for (const { id } of client.files)
@@ -176,7 +196,7 @@ export class Losses {
   }
 
   #visit<T>(person: Person, steps: (client: TestClient) => T | Promise<T>): Promise<T> {
-    return this.#club.visit(inUse(person), steps);
+    return this.#club.visit(inUse(person), steps, signingPaper(person));
   }
 
   #addThief(what: string, loot: Loot): void {

@@ -15,6 +15,7 @@ import { AgentError } from '../platform/agent-errors.ts';
 import { releaseMemorySoon } from '../platform/release-memory.ts';
 import { type AgentMode, storeBytes } from './always-on-settings.ts';
 import { startControlServer } from './control-server.ts';
+import { type AgentInvite, createInvitedAccount, joinWithAccount } from './join-by-invite.ts';
 import { NAME_WAIT_MS, NewsDelay } from './news-delay.ts';
 import { pairDevice } from './pair-device.ts';
 import { type PoolWarning, WarningReport } from './pool-warnings.ts';
@@ -28,6 +29,8 @@ export interface AgentScreen {
   linking(step: LinkingView): void;
   /** Asks whether the other device shows the same digits. Resolves to undefined if there is nobody to ask. */
   confirmDigits(digits: string, signal: AbortSignal): Promise<boolean | undefined>;
+  /** Shows the paper key of the account that is about to be made. Nothing else keeps it. */
+  paperKey?(text: string): void;
   linked(view: ClientView): void;
   /** Called if this device's sign-in ended at `atMs`. The device can be paired again. */
   signInEnded(atMs: number): void;
@@ -50,6 +53,8 @@ export interface RunAgentOptions {
   /** Whether to hide this device's address by connecting only through a relay. Undefined: keep the setting. */
   readonly hideAddress: boolean | undefined;
   readonly mode?: AgentMode;
+  /** The platform must have its fragment as `arrivalFragment`. */
+  readonly invite?: AgentInvite | undefined;
   /** Aborts when the agent should stop. */
   readonly stop: AbortSignal;
   readonly signOut?: AgentHost['signOut'];
@@ -83,6 +88,7 @@ export async function runAgent(options: RunAgentOptions): Promise<void> {
     log.info('The control socket listens.');
     try {
       const sinceMs = await signIn(rockpool, options);
+      if (options.invite !== undefined) await joinWithAccount(rockpool, options.invite);
       log.info('This device is signed in.');
       await Promise.all(features.services.map((it) => it.onSignedIn?.()));
       checkWarnings = warn;
@@ -120,10 +126,10 @@ async function saveHideAddress(rockpool: Rockpool, hideAddress: boolean): Promis
   if (!result.ok) throw new AgentError('AGENT_FAILED', result.error.message);
 }
 
-/** Pairs this device if it has no account. Resolves to the time from which entries are reported as news. */
+/** Pairs this device if it has no account, or makes one with the invite. Resolves to the time from which entries are reported as news. */
 async function signIn(
   rockpool: Rockpool,
-  { platform, screen, stop }: RunAgentOptions,
+  { platform, screen, stop, invite }: RunAgentOptions,
 ): Promise<number> {
   const view = await waitForView(rockpool, stop, (current) => {
     return current.stage === 'starting' ? undefined : current;
@@ -134,6 +140,12 @@ async function signIn(
   if (view.stage === 'signedIn') return 0;
   if (view.signInEndedMs !== undefined) screen.signInEnded(view.signInEndedMs);
   await waitForServer(rockpool, screen, stop);
+  // A device whose sign-in has ended still has the data of its account.
+  if (invite !== undefined && view.signInEndedMs === undefined) {
+    await createInvitedAccount(rockpool, invite, (text) => screen.paperKey?.(text));
+    screen.linked(rockpool.view());
+    return platform.clock.nowMs();
+  }
   const cancel = () => rockpool.cancelLinking();
   stop.addEventListener('abort', cancel);
   try {

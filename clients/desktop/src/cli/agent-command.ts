@@ -10,7 +10,9 @@ import {
   UsageError,
 } from '@rockpool/cli';
 import { bytesInWords, countInWords, type Platform, type StorageUse } from '@rockpool/client-core';
+import { readArrival } from '@rockpool/client-core/window';
 import { chooseMode } from '../agent/always-on-settings.ts';
+import type { AgentInvite } from '../agent/join-by-invite.ts';
 import { joinsUnasked } from '../agent/joins-unasked.ts';
 import { runAgent } from '../agent/run-agent.ts';
 import type { AgentFeature, LoadedFeatures } from '../agent/running-features.ts';
@@ -20,7 +22,7 @@ import { AgentError } from '../platform/agent-errors.ts';
 import { deleteDeviceData } from '../platform/data-directory.ts';
 import { failureOf } from '../platform/failure.ts';
 import { jsonLine } from '../platform/plain-text.ts';
-import { accountDirectory, chooseServer, saveServer } from '../platform/settings.ts';
+import { accountDirectory, chooseServer, originOf, saveServer } from '../platform/settings.ts';
 import { textLog } from '../platform/text-log.ts';
 import { askPerson, canAsk } from './ask-person.ts';
 import { directPortWarning, readDirectPort } from './direct-port-option.ts';
@@ -37,10 +39,15 @@ export const agentCommand = (features: readonly AgentFeature[]): Subcommand =>
       'makes this machine a device of yours, without a browser; the first start adds it to your account',
     forms: [
       '[--server] [--data] [--hide-address] [--join-unasked] [--direct-port] [--json] [--verbose]',
+      'LINK [--name] [--data]',
       '--always-on [--for-everybody] [--disk-limit]',
       '--sign-out [--server] [--data]',
     ],
+    terms: {
+      LINK: 'an invite link; the first start makes a new account with it, as for a bot, and prints its paper key; an agent that has an account joins the pool',
+    },
     options: {
+      name: { value: 'NAME', help: 'the name of the new account' },
       server: {
         value: 'URL',
         help: 'the address at which people open Rockpool; only needed at the first start (default: ROCKPOOL_SERVER), or to use an account on a second server',
@@ -82,10 +89,11 @@ export const agentCommand = (features: readonly AgentFeature[]): Subcommand =>
       const hideAddress = yesOrNo('--hide-address', options['hide-address']);
       const joins = yesOrNo('--join-unasked', options['join-unasked']);
       const directPort = readDirectPort(options['direct-port'], env);
+      const invite = readInvite(context.positionals, options);
       const stop = new AbortController();
       void stopped.then(() => stop.abort());
       try {
-        const named = options.server ?? env['ROCKPOOL_SERVER'];
+        const named = invite?.origin ?? options.server ?? env['ROCKPOOL_SERVER'];
         const hasAccount = async (directory: string) =>
           (await import('../agent/directory-state.ts')).hasAccount(directory);
         const account = { data: options.data, server: named };
@@ -100,6 +108,7 @@ export const agentCommand = (features: readonly AgentFeature[]): Subcommand =>
           joins,
           directPort,
           alwaysOn,
+          invite,
           stop,
         };
         if (options['sign-out'] === true) await endDevice(context, start);
@@ -124,7 +133,27 @@ interface AgentStart {
   readonly joins: boolean | undefined;
   readonly directPort: number | 'off';
   readonly alwaysOn: AlwaysOnChoice;
+  readonly invite: AgentInvite | undefined;
   readonly stop: AbortController;
+}
+
+/** No message repeats the link, because it is a secret. */
+function readInvite(
+  [link, ...more]: readonly string[],
+  options: { name?: string | undefined; server?: string | undefined; 'sign-out'?: boolean | undefined },
+): (AgentInvite & { readonly origin: string }) | undefined {
+  const { name, server } = options;
+  if (link === undefined && name !== undefined) throw new UsageError('--name needs an invite link');
+  if (link === undefined) return undefined;
+  const url = URL.parse(link.trim());
+  const fragment = url?.hash.slice(1) ?? '';
+  if (url === null || more.length > 0 || readArrival(fragment).kind !== 'invite')
+    throw new UsageError('give one whole invite link, in quotes; the address of a server follows --server');
+  if (options['sign-out'] === true) throw new UsageError('--sign-out takes no invite link');
+  const origin = originOf(`${url.protocol}//${url.host}`);
+  if (server !== undefined && originOf(server) !== origin)
+    throw new UsageError(`the invite is for ${origin}; leave out --server`);
+  return { origin, fragment, name };
 }
 
 function yesOrNo(option: string, text: string | undefined): boolean | undefined {
@@ -163,6 +192,7 @@ async function run(
           screen,
           hideAddress,
           mode,
+          invite: start.invite,
           stop: stop.signal,
           signOut() {
             isSigningOut = true;
@@ -203,7 +233,7 @@ async function endDevice(context: CommandContext, start: AgentStart): Promise<vo
 
 async function withPlatform<T>(
   context: CommandContext,
-  { dataDirectory, origin, directPort, isVerbose, stop }: AgentStart,
+  { dataDirectory, origin, directPort, isVerbose, invite, stop }: AgentStart,
   printLog: (line: string) => void,
   use: (platform: Platform) => Promise<T>,
 ): Promise<T> {
@@ -215,6 +245,7 @@ async function withPlatform<T>(
     dataDirectory,
     origin,
     directPort,
+    arrivalFragment: invite?.fragment ?? '',
     keyring: systemKeyring,
     log: textLog(printLog, isVerbose),
     passphrases: passphrasesOf(context),

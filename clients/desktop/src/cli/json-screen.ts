@@ -66,6 +66,10 @@ export class JsonScreen implements AgentScreen {
     }
   }
 
+  paperKey(text: string): void {
+    this.#write({ event: 'paperKey', text });
+  }
+
   linked({ me }: ClientView): void {
     this.#write({ event: 'linked', user: me?.userId, name: me?.name, device: me?.deviceId });
   }

@@ -132,6 +132,13 @@ export class TextScreen implements AgentScreen {
     }
   }
 
+  paperKey(text: string): void {
+    this.#line.printMessage(`This is the paper key of the new account:\n\n      ${text}\n`);
+    this.#line.printMessage(
+      `Keep it safe: it is shown only now, and whoever has it can get into the account.\nTo manage the account, open ${this.#origin} and choose “Use a paper key”.`,
+    );
+  }
+
   linked(): void {
     this.#linking = false;
     this.#line.hide();

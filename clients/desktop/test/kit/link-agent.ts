@@ -22,7 +22,7 @@ export async function linkAgent(dir: string, person: TestPerson): Promise<AgentP
 }
 
 /** With the real cost, each start of the agent would spend half a second on its passphrase. Agents that tests start directly have that cost. */
-async function createCheapMasterKey(dir: string): Promise<void> {
+export async function createCheapMasterKey(dir: string): Promise<void> {
   const passphrase = (await readFile(`${dir}.passphrase`, 'utf8')).trimEnd();
   await openMasterKey((await openDataDirectory(dir)).masterKeyFile, {
     keyring: undefined,

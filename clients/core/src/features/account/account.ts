@@ -8,13 +8,13 @@ import { completeRemovals, shutOutDevices } from './shut-out.ts';
 export function start(engine: FeatureContext): PartOf<typeof account> {
   return {
     actions: {
-      shutOutDevice: (device, passkey, others = []) =>
-        shutOutDevices(engine, [device, ...others], passkey),
-      completeRemovals: () => completeRemovals(engine),
+      shutOutDevice: (device, passkey, others = [], paperKey) =>
+        shutOutDevices(engine, [device, ...others], passkey, paperKey),
+      completeRemovals: (paperKey) => completeRemovals(engine, paperKey),
       createPasskey: () => createPasskey(engine),
-      addPasskey: (passkey) => addPasskey(engine, passkey),
-      removePasskey: (passkey) => removePasskey(engine, passkey),
-      closeAccount: () => closeAccount(engine),
+      addPasskey: (passkey, paperKey) => addPasskey(engine, passkey, paperKey),
+      removePasskey: (passkey, paperKey) => removePasskey(engine, passkey, paperKey),
+      closeAccount: (paperKey) => closeAccount(engine, paperKey),
     },
   };
 }

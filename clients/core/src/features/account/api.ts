@@ -1,4 +1,5 @@
-// Changes of the person's account that a passkey must sign.
+// Changes of the person's account that a passkey must sign. If an action gets `paperKey`, the text of the account's paper key,
+// that signs instead. Without it, the action fails with PAPER_KEY_NEEDED where only the paper key can sign.
 
 import { failuresOf } from '../../base/result.ts';
 import type { Acted } from '../../engine/feature.ts';
@@ -18,6 +19,18 @@ const ERRORS = {
     message: 'Your account has no other passkey.',
     remedy: 'Add another one first.',
   },
+  PAPER_KEY_NEEDED: {
+    message: 'Your paper key must confirm this.',
+    remedy: 'Type the code from your paper.',
+  },
+  PAPER_KEY_WRONG: {
+    message: 'This is not the paper key of your account.',
+    remedy: 'Compare each group with your newest paper.',
+  },
+  PAPER_KEY_LAST: {
+    message: 'The paper key is your only way into your account.',
+    remedy: 'Replace it, or add a passkey first.',
+  },
 } as const;
 
 declare module '../../base/errors.ts' {
@@ -36,18 +49,17 @@ export const account = {
      * Asks for a passkey. `passkeyId`: a passkey to remove as well, because it may be on the lost device. `otherIds`: devices
      * to remove with it, such as those that it has added.
      */
-    shutOutDevice: onDevice<(deviceId: Id, passkeyId?: Id, otherIds?: readonly Id[]) => Acted>({
-      guest: 'here',
-      order: 'inTurn',
-    }),
+    shutOutDevice: onDevice<
+      (deviceId: Id, passkeyId?: Id, otherIds?: readonly Id[], paperKey?: string) => Acted
+    >({ guest: 'here', order: 'inTurn' }),
     /** Asks for a passkey, and shuts out what `Me.leftOpen` is about. */
-    completeRemovals: onDevice<() => Acted>({ guest: 'here', order: 'inTurn' }),
+    completeRemovals: onDevice<(paperKey?: string) => Acted>({ guest: 'here', order: 'inTurn' }),
     /** Makes a passkey in a place that has none of this account. */
     createPasskey: onDevice<() => Acted<NewPasskey>>({ guest: 'here', order: 'inTurn' }),
     /** Asks for a passkey that the account has. Call it after a new click, because some browsers allow one prompt per click. */
-    addPasskey: onDevice<(passkey: NewPasskey) => Acted>({ guest: 'here', order: 'inTurn' }),
-    removePasskey: onDevice<(passkeyId: Id) => Acted>({ guest: 'here', order: 'inTurn' }),
+    addPasskey: onDevice<(passkey: NewPasskey, paperKey?: string) => Acted>({ guest: 'here', order: 'inTurn' }),
+    removePasskey: onDevice<(passkeyId: Id, paperKey?: string) => Acted>({ guest: 'here', order: 'inTurn' }),
     /** Leaves all pools and ends the account for good. What this person wrote stays with the others. Asks for a passkey. */
-    closeAccount: onDevice<() => Acted>({ guest: 'here', order: 'inTurn', opensAllPools: true }),
+    closeAccount: onDevice<(paperKey?: string) => Acted>({ guest: 'here', order: 'inTurn', opensAllPools: true }),
   },
 } as const;

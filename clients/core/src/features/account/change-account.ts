@@ -1,4 +1,4 @@
-// Changes that a passkey must sign, so that a stolen device cannot make them: other passkeys, and the end of other devices.
+// Changes that a passkey or the paper key must sign, so that a stolen device cannot make them: other passkeys, and the end of other devices.
 
 import {
   type Bytes,
@@ -8,6 +8,7 @@ import {
   friendlyName,
   fromHex,
   linkHash,
+  NO_PAPER_KEY,
   refuse,
   type Signature,
   type UserChange,
@@ -16,12 +17,14 @@ import {
 import type { ActionResult } from '../../base/result.ts';
 import { failedBy, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import { newestState } from '../../identity/chains/held-chain.ts';
+import { newestState, type UserChain } from '../../identity/chains/held-chain.ts';
+import { isPaperKeyEnough, passkeysOf } from '../../identity/chains/placeholder.ts';
 import { PASSKEY_FAILURES } from '../../identity/passkey-failures.ts';
 import { submitUserLink } from '../../identity/submit-link.ts';
 import type { Id } from '../../view/entries.ts';
 import type { NewPasskey } from './api.ts';
 import { failed } from './api.ts';
+import { ownPaperKey, signByPaperKey } from './paper-signer.ts';
 
 export interface AccountChange {
   readonly change: Pick<UserChange, 'add' | 'passkeys' | 'devices' | 'recovery'>;
@@ -62,59 +65,82 @@ export async function registerPasskey(
 }
 
 /** A passkey that the account has signs that the new one belongs to it. */
-export function addPasskey(engine: FeatureContext, add: NewPasskey): Promise<ActionResult> {
-  return changeAccount(engine, (state) => ({ change: { add }, signers: remaining(state) }));
+export function addPasskey(engine: FeatureContext, add: NewPasskey, paperKey?: string): Promise<ActionResult> {
+  return changeAccount(engine, (state) => ({ change: { add }, signers: remaining(state) }), paperKey);
 }
 
 /** Does not delete the passkey from its authenticator, because it may still unlock a browser. */
-export async function removePasskey(engine: FeatureContext, passkey: Id): Promise<ActionResult> {
+export async function removePasskey(engine: FeatureContext, passkey: Id, paperKey?: string): Promise<ActionResult> {
   const id = fromHex(passkey);
   if (id === undefined) return failed('CHAIN_UNKNOWN');
-  return changeAccount(engine, (state) => {
-    return { change: { passkeys: [id] }, signers: remaining(state, id) };
-  });
+  const change = { passkeys: [id] };
+  return changeAccount(engine, (state) => ({ change, signers: remaining(state, id) }), paperKey);
 }
 
 /**
  * Builds the link, and has one of the passkeys in `signers` sign its hash. If another link was added to the chain first, the
- * person is asked for the passkey again.
+ * person is asked for the passkey again. With the text of the paper key, that signs instead.
  */
 export async function changeAccount(
   engine: FeatureContext,
   changeOf: (state: UserState) => AccountChange,
+  paperKey?: string,
 ): Promise<ActionResult> {
   const refusal = refuseOldCluster(engine);
   if (refusal !== undefined) return refusal;
-  const { passkeys } = engine.platform;
-  const rpId = engine.session.hello?.rpId ?? '';
   let failure: ActionResult | undefined;
   const submitted = await submitUserLink(engine, async (state) => {
     const { ref: user, seq, head: prev } = state;
-    const { change, signers: allow, paperKeySigns, onceSigned } = changeOf(state);
+    const wanted = changeOf(state);
+    const { change, paperKeySigns, onceSigned } = wanted;
     const place = { v: 1, kind: 'user.change', user, seq: seq + 1, prev };
     const link = encodeCbor({ ...place, time: engine.session.nowMs(), ...change });
-    // Browsers take an empty list for permission to use any passkey.
-    const isLast = allow.length === 0;
-    const signed = isLast
-      ? 'last'
-      : await passkeys.authenticate({ rpId, challenge: linkHash(link), allow });
-    if (typeof signed === 'string') {
-      failure = failed(signed === 'last' ? 'PASSKEY_LAST' : PASSKEY_FAILURES[signed]);
-      return refuse('AUTH_PASSKEY', 'no passkey has signed');
+    const signed = await authorize(engine, link, wanted, paperKey);
+    if (!signed.ok) {
+      failure = signed;
+      return refuse('AUTH_PASSKEY', 'nobody has signed');
     }
     const prepared = await onceSigned?.();
     if (prepared?.ok === false) {
       failure = prepared;
       return refuse('CHAIN_AUTHORITY', 'the change was not prepared');
     }
-    const { credential, authData, clientData, sig } = signed;
-    const passkey = { by: 'passkey' as const, credential, authData, clientData, sig };
-    const sigs = paperKeySigns === undefined ? [passkey] : [passkey, await paperKeySigns(link)];
+    const sigs = [signed.value, ...(paperKeySigns ? [await paperKeySigns(link)] : [])];
     return { ok: true, value: encodeEnvelope({ v: 1, link, sigs }) };
   });
   if (failure !== undefined) return failure;
   if (submitted === 'offline' || !submitted.ok) return failedBy(submitted);
   return succeeded();
+}
+
+/** [CLI-45] Returns the first signature of the link. A placeholder cannot sign, and is no way into the account. */
+async function authorize(
+  engine: FeatureContext,
+  link: Bytes,
+  { change, signers }: AccountChange,
+  paperKey: string | undefined,
+): Promise<ActionResult<Signature>> {
+  const chain = ownChain(engine);
+  if (chain === undefined) return failed('CHAIN_UNKNOWN');
+  const state = newestState(chain);
+  const allow = signers.filter((it) => passkeysOf(chain).some(({ id }) => equalBytes(id, it)));
+  // Browsers take an empty list for permission to use any passkey.
+  if (allow.length === 0) {
+    if (!isPaperKeyEnough(chain)) return failed('PASSKEY_LAST');
+    const closes = change.passkeys?.length === state.credentials.length;
+    if (change.recovery === NO_PAPER_KEY && !closes) return failed('PAPER_KEY_LAST');
+    if (paperKey === undefined) return failed('PAPER_KEY_NEEDED');
+  }
+  const { crypto, passkeys } = engine.platform;
+  if (paperKey !== undefined) {
+    const paper = ownPaperKey(crypto, state, paperKey);
+    return paper ? succeeded(await signByPaperKey(paper, link)) : failed('PAPER_KEY_WRONG');
+  }
+  const rpId = engine.session.hello?.rpId ?? '';
+  const signed = await passkeys.authenticate({ rpId, challenge: linkHash(link), allow });
+  if (typeof signed === 'string') return failed(PASSKEY_FAILURES[signed]);
+  const { credential, authData, clientData, sig } = signed;
+  return succeeded({ by: 'passkey', credential, authData, clientData, sig });
 }
 
 /** A passkey that is being removed may be lost, so another one signs. */
@@ -123,9 +149,13 @@ export function remaining({ credentials }: UserState, removed?: Bytes): readonly
   return removed === undefined ? ids : ids.filter((id) => !equalBytes(id, removed));
 }
 
-export function ownState(engine: FeatureContext): UserState | undefined {
+export function ownChain(engine: FeatureContext): UserChain | undefined {
   const account = engine.account();
-  const chain = account && engine.chains.user(account.user);
+  return account && engine.chains.user(account.user);
+}
+
+export function ownState(engine: FeatureContext): UserState | undefined {
+  const chain = ownChain(engine);
   return chain && newestState(chain);
 }
 

@@ -1,6 +1,6 @@
 // Closes an account for good: it leaves all pools, and then nothing can sign for it any more.
 
-import { isDeviceActive, NO_PAPER_KEY, toHex } from '@rockpool/protocol';
+import { isDeviceActive, NO_PAPER_KEY, toHex, type UserState } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
 import type { ActionResult } from '../../base/result.ts';
 import { succeeded } from '../../base/result.ts';
@@ -14,7 +14,7 @@ import { endMembership, isOnlyOwner } from '../pools/take-back.ts';
 import { changeAccount, ownState } from './change-account.ts';
 
 /** Changes nothing until the passkey has signed, and nothing if others would be left in a pool without an owner. */
-export async function closeAccount(engine: FeatureContext): Promise<ActionResult> {
+export async function closeAccount(engine: FeatureContext, paperKey?: string): Promise<ActionResult> {
   const account = engine.account();
   if (account === undefined) return failed('AUTH_REQUIRED');
   const userId = toHex(account.user[1]);
@@ -40,7 +40,7 @@ export async function closeAccount(engine: FeatureContext): Promise<ActionResult
     }
     return succeeded();
   };
-  const closed = await changeAccount(engine, ({ credentials, devices, recovery, seq }) => {
+  const changeOf = ({ credentials, devices, recovery, seq }: UserState) => {
     const passkeys = credentials.map(({ id }) => id);
     const active = devices.filter((device) => isDeviceActive(device, engine.session.nowMs()));
     const change = { passkeys, devices: active.map(({ id }) => id) };
@@ -49,8 +49,8 @@ export async function closeAccount(engine: FeatureContext): Promise<ActionResult
       signers: passkeys,
       onceSigned: () => leaveAll(seq),
     };
-  });
-  const result = orDisconnected(engine, closed);
+  };
+  const result = orDisconnected(engine, await changeAccount(engine, changeOf, paperKey));
   if (backedUp && !result.ok) await switchBackup(backedUp, 'on');
   return result;
 }

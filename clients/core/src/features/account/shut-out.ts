@@ -1,4 +1,4 @@
-// Shuts devices out of the account, with every id that they have had. A passkey signs that.
+// Shuts devices out of the account, with every id that they have had. A passkey or the paper key signs that.
 
 import {
   type Bytes,
@@ -22,24 +22,26 @@ export async function shutOutDevices(
   engine: FeatureContext,
   devices: readonly Id[],
   passkey: Id | undefined,
+  paperKey?: string,
 ): Promise<ActionResult> {
   const named = devices.map(fromHex).filter((id) => id !== undefined);
   if (named.length < devices.length) return failed('CHAIN_UNKNOWN');
   const lost = passkey === undefined ? undefined : fromHex(passkey);
-  const done = await changeAccount(engine, (state) => {
+  const changeOf = (state: UserState) => {
     const ids = allIdsOf(engine, state, devices);
     // If no id is left to shut out, the named ones are sent, so that the node says why: unknown, or shut out before.
     const change = { devices: ids.length > 0 ? ids : named, ...(lost && { passkeys: [lost] }) };
     return { change, signers: remaining(state, lost) };
-  });
+  };
+  const done = await changeAccount(engine, changeOf, paperKey);
   if (done.ok) await engine.followUpRemovals();
   return done;
 }
 
 /** Shuts out the keys that an earlier removal has left valid, and the devices that they have added since. */
-export function completeRemovals(engine: FeatureContext): Promise<ActionResult> {
+export async function completeRemovals(engine: FeatureContext, paperKey?: string): Promise<ActionResult> {
   const open = idsLeftOpen(engine);
-  return open.length === 0 ? Promise.resolve(succeeded()) : shutOutDevices(engine, open, undefined);
+  return open.length === 0 ? succeeded() : shutOutDevices(engine, open, undefined, paperKey);
 }
 
 /**

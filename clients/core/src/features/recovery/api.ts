@@ -1,4 +1,4 @@
-// The paper key, with which a person comes back who has lost every passkey.
+// The paper key, with which a person joins who can make no passkey, or comes back who has lost every one.
 
 import { failuresOf } from '../../base/result.ts';
 import type { Acted } from '../../engine/feature.ts';
@@ -11,6 +11,8 @@ export interface PaperKeyUse {
   readonly passkeyIds: readonly Id[];
   /** The account still has the paper key that was used, or one that was made by such a device or passkey. */
   readonly isKeyKnown: boolean;
+  /** No passkey would be left, so that paper key can only be replaced. */
+  readonly needsNewKey?: true;
 }
 
 const ERRORS = {
@@ -34,11 +36,25 @@ export const recovery = {
   actions: {
     /**
      * Returns the text of a new paper key, with which the person comes back without a passkey. It is stored nowhere, and
-     * works only after `addPaperKey`.
+     * works only after `addPaperKey` or `createPaperAccount`.
      */
     createPaperKey: onDevice<() => Acted<string>>({ guest: 'here' }),
-    /** Call it once the person has the text on paper: the former paper key is void then. Asks for a passkey. */
-    addPaperKey: onDevice<(text: string) => Acted>({ guest: 'here', order: 'inTurn' }),
+    /**
+     * Does what `createAccount` does, without a passkey. Call it once the person has the text of `createPaperKey` on paper. After a
+     * failure it can be called again with the same text.
+     */
+    createPaperAccount: onDevice<(text: string, name?: string, isRestorable?: boolean) => Acted>({
+      guest: 'here',
+      order: 'inTurn',
+    }),
+    /**
+     * Call it once the person has the text on paper: the former paper key is void then. Asks for a passkey, unless the text of the
+     * `former` one is given.
+     */
+    addPaperKey: onDevice<(text: string, former?: string) => Acted>({
+      guest: 'here',
+      order: 'inTurn',
+    }),
     removePaperKey: onDevice<() => Acted>({ guest: 'here', order: 'inTurn' }),
     /**
      * Signs in on this device with what a person typed from their paper. With `makesPasskey`, the account also gets a new
@@ -50,7 +66,13 @@ export const recovery = {
     }),
     /** Finds what was added to the account with the paper key after this time, and after this device was added. */
     findPaperKeyUse: onDevice<(afterMs: number) => Acted<PaperKeyUse>>(),
-    /** Removes what `findPaperKeyUse` finds, and the paper key if `isKeyKnown`. Asks for a passkey that is not being removed. */
-    undoPaperKeyUse: onDevice<(afterMs: number) => Acted>({ guest: 'here', order: 'inTurn' }),
+    /**
+     * Removes what `findPaperKeyUse` finds, and the paper key if `isKeyKnown`. Asks for a passkey that is not being removed. With
+     * `text`, the same link does what `addPaperKey` does.
+     */
+    undoPaperKeyUse: onDevice<(afterMs: number, text?: string, former?: string) => Acted>({
+      guest: 'here',
+      order: 'inTurn',
+    }),
   },
 } as const;

@@ -29,9 +29,9 @@ import type { Ask } from '../../net/session/node-request.ts';
 import { openNodeConnection } from '../../net/session/open-node-connection.ts';
 import type { NewPasskey } from '../account/api.ts';
 import { registerPasskey } from '../account/change-account.ts';
+import { type PaperKey, paperKeyOf, signByPaperKey } from '../account/paper-signer.ts';
 import { readShownChain } from '../sign-in/passkey-sign-in.ts';
 import { failed } from './api.ts';
-import { type PaperKey, paperKeyOf, signByPaperKey } from './paper-key.ts';
 import { say } from './texts.ts';
 
 const TRIES_MAX = 3;

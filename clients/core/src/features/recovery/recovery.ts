@@ -1,7 +1,9 @@
+import { toCleanLine } from '@rockpool/protocol';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
 import { signInBy } from '../sign-in/sign-in.ts';
 import type { recovery } from './api.ts';
+import { createPaperAccount } from './create-paper-account.ts';
 import { addPaperKey, createPaperKey, removePaperKey } from './paper-key.ts';
 import { recoverAccount } from './recover-account.ts';
 import { findPaperKeyUse, undoPaperKeyUse } from './undo-paper-key-use.ts';
@@ -10,12 +12,14 @@ export function start(engine: FeatureContext): PartOf<typeof recovery> {
   return {
     actions: {
       createPaperKey: () => createPaperKey(engine),
-      addPaperKey: (text) => addPaperKey(engine, text),
+      createPaperAccount: (text, name = '', isRestorable = false) =>
+        createPaperAccount(engine, text, { name: toCleanLine(name), isRestorable }),
+      addPaperKey: (text, former) => addPaperKey(engine, text, former),
       removePaperKey: () => removePaperKey(engine),
       recoverAccount: (typed, makesPasskey) =>
         signInBy(engine, () => recoverAccount(engine, typed, makesPasskey)),
       findPaperKeyUse: (afterMs) => findPaperKeyUse(engine, afterMs),
-      undoPaperKeyUse: (afterMs) => undoPaperKeyUse(engine, afterMs),
+      undoPaperKeyUse: (afterMs, text, former) => undoPaperKeyUse(engine, afterMs, text, former),
     },
   };
 }

@@ -6,34 +6,46 @@ import { failed, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { accountHistory } from '../../identity/chains/account-history.ts';
 import { PAPER_KEY, readPaperKeyUses } from '../../identity/chains/paper-key-uses.ts';
-import { changeAccount, ownState } from '../account/change-account.ts';
+import { isPaperKeyEnough, passkeysOf } from '../../identity/chains/placeholder.ts';
+import { changeAccount, ownChain, ownState } from '../account/change-account.ts';
 import type { PaperKeyUse } from './api.ts';
+import { addPaperKey } from './paper-key.ts';
 
 export function findPaperKeyUse(
   engine: FeatureContext,
   afterMs: number,
 ): ActionResult<PaperKeyUse> {
-  const state = ownState(engine);
-  if (state === undefined) return failed('AUTH_REQUIRED');
+  const [chain, state] = [ownChain(engine), ownState(engine)];
+  if (chain === undefined || state === undefined) return failed('AUTH_REQUIRED');
   const { devices, passkeys, isKeyKnown } = usedAfter(engine, state, afterMs);
   const [deviceIds, passkeyIds] = [devices.map(toHex), passkeys.map(toHex)];
-  return succeeded({ deviceIds, passkeyIds, isKeyKnown });
+  const needsNewKey = isPaperKeyEnough(chain) && passkeys.length === passkeysOf(chain).length;
+  const isNeeded = needsNewKey && isKeyKnown;
+  return succeeded({ deviceIds, passkeyIds, isKeyKnown, ...(isNeeded && { needsNewKey }) });
 }
 
 export async function undoPaperKeyUse(
   engine: FeatureContext,
   afterMs: number,
+  text?: string,
+  former?: string,
 ): Promise<ActionResult> {
-  const done = await changeAccount(engine, (state) => {
+  const removalsOf = (state: UserState) => {
     const { devices, passkeys, isKeyKnown } = usedAfter(engine, state, afterMs);
-    const change = {
+    return {
       ...(devices.length === 0 ? {} : { devices }),
       ...(passkeys.length === 0 ? {} : { passkeys }),
       ...(isKeyKnown ? { recovery: NO_PAPER_KEY } : {}),
     };
+  };
+  const changeOf = (state: UserState) => {
+    const change = removalsOf(state);
     const ids = state.credentials.map(({ id }) => id);
-    return { change, signers: ids.filter((id) => !passkeys.includes(id)) };
-  });
+    return { change, signers: ids.filter((id) => !change.passkeys?.includes(id)) };
+  };
+  const done = await (text === undefined
+    ? changeAccount(engine, changeOf)
+    : addPaperKey(engine, text, former, removalsOf));
   if (done.ok) await engine.followUpRemovals();
   return done;
 }

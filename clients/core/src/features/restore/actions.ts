@@ -4,7 +4,7 @@ import { readPaperText } from '@rockpool/protocol';
 import { failedBy, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Acted } from '../../engine/feature.ts';
-import { newestState } from '../../identity/chains/held-chain.ts';
+import { passkeysOf } from '../../identity/chains/placeholder.ts';
 import { PASSKEY_FAILURES } from '../../identity/passkey-failures.ts';
 import {
   openerChallenge,
@@ -34,8 +34,10 @@ export async function setRestorable(engine: FeatureContext, visits: Visits, isOn
   const rpId = engine.session.hello?.rpId;
   if (rpId === undefined) return failed('OFFLINE');
   if (!visits.service.hasBackup) return failed('RESTORE_UNAVAILABLE');
+  const allow = passkeysOf(chain).map(({ id }) => id);
+  // The paper key needs no opener.
+  if (allow.length === 0) return switchOwnPool(room, true).then(() => succeeded());
   const pair = await crypto.createInviteKey();
-  const allow = newestState(chain).credentials.map(({ id }) => id);
   const signed = await passkeys.authenticate({
     rpId,
     challenge: openerChallenge(pair.pub),
@@ -65,7 +67,7 @@ export async function restoreWithPaperKey(
 ): Acted {
   const secret = readPaperText(text);
   if (!secret.ok) return failedBy(secret);
-  const { paperKeyOf } = await import('../recovery/paper-key.ts');
+  const { paperKeyOf } = await import('../account/paper-signer.ts');
   const { priv, point } = paperKeyOf(engine.platform.crypto, secret.value);
   return openWith(visits, { paperKey: { priv, pub: point } });
 }

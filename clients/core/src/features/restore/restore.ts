@@ -3,6 +3,7 @@ import { logOf } from '../../base/log.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
 import { newestState, type UserChain } from '../../identity/chains/held-chain.ts';
+import { isJustMade, passkeysOf } from '../../identity/chains/placeholder.ts';
 import type { PoolPart } from '../../pool/pool-part.ts';
 import type { Room } from '../../pool/room.ts';
 import { isStanding } from '../../pool/standing-records.ts';
@@ -33,7 +34,7 @@ export function start(engine: FeatureContext, signIn: SignIn): PartOf<typeof res
     onNewDevice: (secrets) => {
       const [room, chain] = [visits.ownRoom, engine.chains.user(user)];
       if (room === undefined || chain === undefined) return;
-      if (chain.links.length > 1) return visits.onNewDevice(secrets);
+      if (!isJustMade(chain)) return visits.onNewDevice(secrets);
       if (secrets.firstOpeners === undefined) return;
       const work = [
         visits.rings.add(chain, { openers: secrets.firstOpeners }),
@@ -87,7 +88,8 @@ function viewOf(
   chain: UserChain,
 ): RestoreView {
   const whileUsable = service.isUsable ? state : 'checking';
-  const { credentials, recoverySeq, recovery } = newestState(chain);
+  const { recoverySeq, recovery } = newestState(chain);
+  const credentials = passkeysOf(chain);
   return {
     isOn,
     state: service.offer === undefined || service.hasBackup ? whileUsable : 'failed',

@@ -25,7 +25,7 @@ import type { ActionResult } from '../../base/result.ts';
 import { failed, failedBy, reworded, succeeded } from '../../base/result.ts';
 import { joined, textIn } from '../../base/text/wording.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import { saveProfile } from '../../identity/account.ts';
+import { type Account, saveProfile } from '../../identity/account.ts';
 import { PASSKEY_FAILURES } from '../../identity/passkey-failures.ts';
 import { openerSalt, PRF_INPUT, wrapOpener } from '../../identity/person/opener.ts';
 import type { NodeConnection } from '../../net/session/node-connection.ts';
@@ -63,7 +63,7 @@ interface AccountDraft {
  */
 const unusedDrafts = new WeakMap<FeatureContext, AccountDraft>();
 
-async function createDraft(
+export async function createDraft(
   { platform }: FeatureContext,
   isRestorable: boolean,
 ): Promise<AccountDraft> {
@@ -100,24 +100,8 @@ export async function createAccount(
     return failed(PASSKEY_FAILURES[registration]);
   }
   unusedDrafts.delete(engine);
-  const expiry = session.nowMs() + DEVICE_LIFE_MAX_MS - EXPIRY_MARGIN_MS;
-  const statement = encodeCbor({
-    v: 1,
-    kind: 'user.genesis',
-    salt,
-    credential: {
-      id: registration.credential,
-      key: registration.coseKey,
-      rpId: hello.rpId,
-      origins: [platform.sockets.origin],
-    },
-    device: { ...points, kind: platform.deviceKind },
-    expiry,
-    policy: 0,
-  });
-  const device = deviceId(points.sign);
-  const sig = await platform.keys.sign(keys, signInput('stmt', statement));
-  const genesis = encodeEnvelope({ v: 1, link: statement, sigs: [{ by: 'device', device, sig }] });
+  const credential = { id: registration.credential, key: registration.coseKey, rpId: hello.rpId };
+  const { account, genesis } = await signGenesis(engine, hello.realm, draft, credential);
   const { attestation, clientData } = registration;
   const request = {
     type: 'register' as const,
@@ -126,10 +110,8 @@ export async function createAccount(
     clientData,
     ...(await admissionFields(engine, admission, hello.realm, handle)),
   };
-  const user = userRef(handle, linkHash(statement));
   const wasOpen = !connection.ended;
-  const account = { realm: hello.realm, user, device, keys, expiry };
-  const answer = await registerWithRetries(engine, connection, request);
+  const answer = await requestWithRetries(engine, connection, request);
   if (answer === 'closed' || !answer.ok) {
     const refused = failedBy(answer === 'closed' ? 'offline' : answer);
     const mayHaveSucceeded = answer === 'closed' ? wasOpen : RETRYABLE.has(answer.code);
@@ -139,11 +121,34 @@ export async function createAccount(
   }
   const time = answer !== 'closed' && answer.ok && 'time' in answer.value && answer.value.time;
   const logTime = time || session.nowMs();
-  await engine.chains.addAcceptedLink('user', user, { envelope: genesis, time: logTime });
+  await engine.chains.addAcceptedLink('user', account.user, { envelope: genesis, time: logTime });
   // The authenticator lists the account under this name, so the account starts with it.
   await saveProfile(engine.writer, me);
   await engine.adoptAccount(account, isRestorable ? secretsOf(draft, registration) : {});
   return succeeded();
+}
+
+export async function signGenesis(
+  { platform, session }: FeatureContext,
+  realm: Bytes,
+  { keys, points, salt }: AccountDraft,
+  credential: { readonly id: Bytes; readonly key: Bytes; readonly rpId: string },
+): Promise<{ readonly account: Account; readonly genesis: Bytes }> {
+  const expiry = session.nowMs() + DEVICE_LIFE_MAX_MS - EXPIRY_MARGIN_MS;
+  const statement = encodeCbor({
+    v: 1,
+    kind: 'user.genesis',
+    salt,
+    credential: { ...credential, origins: [platform.sockets.origin] },
+    device: { ...points, kind: platform.deviceKind },
+    expiry,
+    policy: 0,
+  });
+  const device = deviceId(points.sign);
+  const sig = await platform.keys.sign(keys, signInput('stmt', statement));
+  const genesis = encodeEnvelope({ v: 1, link: statement, sigs: [{ by: 'device', device, sig }] });
+  const user = userRef(userHandle(points.sign, salt), linkHash(statement));
+  return { account: { realm, user, device, keys, expiry }, genesis };
 }
 
 function secretsOf({ opener }: AccountDraft, { credential, secret }: PasskeyRegistration) {
@@ -162,7 +167,7 @@ function keepDraft(
   return reworded(failure, { remedy });
 }
 
-async function admissionFields(
+export async function admissionFields(
   engine: FeatureContext,
   admission: Admission,
   realm: Bytes,
@@ -177,7 +182,7 @@ async function admissionFields(
 }
 
 /** The nonce is valid on this socket only, so retries use the same connection. */
-async function registerWithRetries(
+export async function requestWithRetries(
   engine: FeatureContext,
   connection: NodeConnection,
   request: Parameters<NodeConnection['request']>[0],

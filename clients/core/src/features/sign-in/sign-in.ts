@@ -29,7 +29,7 @@ import { invitedNamesOf } from '../pools/invited-names.ts';
 import { addDevice } from './add-device.ts';
 import type { signIn } from './api.ts';
 import { failed } from './api.ts';
-import { type AccountChoices, createAccount } from './create-account.ts';
+import { type AccountChoices, type Admission, createAccount } from './create-account.ts';
 import { joinAccount } from './join-account.ts';
 import { inviteRefused, joinPool, proveInvite, withInviter } from './join-pool.ts';
 import { signInWithPasskey } from './passkey-sign-in.ts';
@@ -41,10 +41,12 @@ export function start(engine: FeatureContext): PartOf<typeof signIn> {
     onStarted: () =>
       logOf(engine.platform, 'sign-in').spawn(checkInvite(engine), 'An invite was not checked.'),
     actions: {
-      createAccount: (name = '', isRestorable = false) =>
-        engine.whileSigningIn(() =>
-          registerAccount(engine, { name: toCleanLine(name), isRestorable }),
-        ),
+      createAccount: (name = '', isRestorable = false) => {
+        const choices = { name: toCleanLine(name), isRestorable };
+        return registerAccount(engine, choices, (connection, admission) =>
+          createAccount(engine, connection, admission, choices),
+        );
+      },
       signIn: (lifeMs) => signInBy(engine, () => signInWithPasskey(engine, lifeMs)),
       acceptInvite: (fragment) => acceptInvite(engine, fragment),
       dismissArrival: () => arrival.forget(),
@@ -97,11 +99,35 @@ function isOfOtherCluster({ session }: FeatureContext, { realm }: InviteLink): b
   return session.hello !== undefined && !equalBytes(session.hello.realm, realm);
 }
 
-async function registerAccount(
+/** Says why the invite with which the page was opened admits nobody. Undefined if it does, or if there is none. */
+export async function refuseInvite(
   engine: FeatureContext,
-  choices: AccountChoices,
+  given?: NodeConnection,
+): Promise<ReturnType<typeof failed> | undefined> {
+  const arrival = engine.arrival.secret;
+  if (arrival.kind !== 'invite') return undefined;
+  const connection = given ?? (await engine.session.connection('hello'));
+  const preview = connection ? await proveInvite(engine, connection, arrival.invite) : 'offline';
+  if (preview === 'offline' || !preview.ok) return inviteFailed(engine, arrival.invite, preview);
+  return undefined;
+}
+
+type Create = (connection: NodeConnection, admission: Admission) => Promise<ActionResult>;
+
+/** Lets `create` make the account if the link of this page admits one, and then joins the pool of an invite. */
+export function registerAccount(
+  engine: FeatureContext,
+  { name }: AccountChoices,
+  create: Create,
 ): Promise<ActionResult> {
-  const { name } = choices;
+  return engine.whileSigningIn(() => registerHere(engine, name, create));
+}
+
+async function registerHere(
+  engine: FeatureContext,
+  name: string,
+  create: Create,
+): Promise<ActionResult> {
   const badName = name !== '' && nameFailure(name, DISPLAY_NAME_BYTES_MAX);
   if (badName) return badName;
   const arrival = engine.arrival.secret;
@@ -113,7 +139,7 @@ async function registerAccount(
   const connection = await openNodeConnection(engine.platform);
   if (connection === undefined) return failed('OFFLINE');
   try {
-    return await registerWithConnection(engine, connection, arrival, choices);
+    return await registerWithConnection(engine, connection, arrival, create);
   } finally {
     connection.close();
   }
@@ -128,29 +154,18 @@ async function registerWithConnection(
   engine: FeatureContext,
   connection: NodeConnection,
   arrival: ArrivalSecret,
-  choices: AccountChoices,
+  create: Create,
 ): Promise<ActionResult> {
   if (arrival.kind === 'firstAdmin') {
-    const created = await createAccount(
-      engine,
-      connection,
-      { by: 'token', token: arrival.token },
-      choices,
-    );
+    const created = await create(connection, { by: 'token', token: arrival.token });
     if (created.ok) engine.arrival.forget();
     return !created.ok && created.error.code === 'AUTH_ADMISSION' ? FIRST_ADMIN_REFUSED : created;
   }
-  if (arrival.kind !== 'invite')
-    return createAccount(engine, connection, { by: 'nobody' }, choices);
+  if (arrival.kind !== 'invite') return create(connection, { by: 'nobody' });
   // Check the invite before asking for a passkey.
-  const preview = await proveInvite(engine, connection, arrival.invite);
-  if (preview === 'offline' || !preview.ok) return inviteFailed(engine, arrival.invite, preview);
-  const created = await createAccount(
-    engine,
-    connection,
-    { by: 'invite', invite: arrival.invite },
-    choices,
-  );
+  const refusal = await refuseInvite(engine, connection);
+  if (refusal !== undefined) return refusal;
+  const created = await create(connection, { by: 'invite', invite: arrival.invite });
   return created.ok ? withoutValue(await acceptInvite(engine)) : created;
 }
 

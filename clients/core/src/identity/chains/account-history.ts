@@ -17,8 +17,8 @@ export interface AccountHistory {
   readonly arrivedSeq: ReadonlyMap<Id, number>;
   /** Somebody came with the paper key and made no passkey, and no passkey has signed since. */
   readonly passkeysMayBeLost: boolean;
-  /** Seq of the newest link that the paper key authorised; -1 if there is none. */
-  readonly paperKeyUse: number;
+  /** The seqs of the links that the paper key authorised. */
+  readonly paperKeyUses: readonly number[];
 }
 
 const read = new WeakMap<
@@ -42,7 +42,7 @@ function readHistory(chain: UserChain): AccountHistory {
   const passkeyOfDevice = new Map<Id, Id>();
   const arrivedSeq = new Map<Id, number>();
   const byPaperKey = new Set<Id>();
-  let paperKeyUse = -1;
+  const paperKeyUses: number[] = [];
   let passkeysMayBeLost = false;
   // Whoever comes back with the paper key makes a passkey first, and then adds the device.
   let passkeyOfNext: Id | undefined;
@@ -52,7 +52,7 @@ function readHistory(chain: UserChain): AccountHistory {
     const { statement, envelope } = peeked.value;
     const [signature] = envelope.sigs;
     const isByPaperKey = signature?.by === 'recovery';
-    if (isByPaperKey) paperKeyUse = seq;
+    if (isByPaperKey) paperKeyUses.push(seq);
     if (signature?.by === 'passkey') passkeysMayBeLost = false;
     const added = statement.kind === 'user.genesis' ? statement.credential : undefined;
     const passkey = added ?? (statement.kind === 'user.change' ? statement.add : undefined);
@@ -83,6 +83,6 @@ function readHistory(chain: UserChain): AccountHistory {
     byPaperKey,
     arrivedSeq,
     passkeysMayBeLost,
-    paperKeyUse,
+    paperKeyUses,
   };
 }

@@ -36,7 +36,7 @@ export const devicesCommand = command({
   notes: [
     EXIT_CODES,
     '',
-    'A passkey must confirm the last two, so they print a link to open in a browser, and wait.',
+    'A passkey or the paper key must confirm the last two, so they print a link to open in a browser, and wait.',
   ].join('\n'),
   run(context) {
     const { options, positionals } = context;
@@ -120,7 +120,7 @@ function withBrowser({ terminal }: CommandContext, options: AgentOptions) {
       const { isVisible, columns, rows } = new LiveLine(terminal);
       const lines = linkLines(link, isVisible ? { columns, rows } : undefined);
       for (const line of lines) terminal.error(line);
-      terminal.error('Waiting until you have confirmed there with a passkey (Ctrl-C to stop)');
+      terminal.error('Waiting until you have confirmed there (Ctrl-C to stop)');
     }
     const account = await changed.catch(explainEnd);
     if (options.json === true) terminal.out(jsonLine({ event: 'changed', ...account }));

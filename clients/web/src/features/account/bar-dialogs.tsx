@@ -11,10 +11,10 @@ import { ownDeviceName } from '../../ui/device-words.ts';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { DEVICE_FAILURE } from '../../ui/own-error.ts';
-import { useAction } from '../../ui/use-action.ts';
 import { withCommas } from '../../ui/words.ts';
 import { SignOut } from './sign-out.tsx';
 import { UndoPaperKeyUse } from './undo-paper-key-use.tsx';
+import { useAccountChange } from './use-account-change.tsx';
 
 const t = texts('account-bars', english);
 
@@ -62,11 +62,12 @@ export function SignOutDialog({ onClose }: { readonly onClose: () => void }) {
 export function ShutOutDialog(props: {
   readonly afterMs: number;
   readonly onUndone: () => void;
+  readonly onReplaced: () => void;
   readonly onClose: () => void;
 }) {
   return (
     <Dialog title={t('shutOut')} onClose={props.onClose}>
-      <UndoPaperKeyUse afterMs={props.afterMs} onCancel={props.onClose} onUndone={props.onUndone} />
+      <UndoPaperKeyUse afterMs={props.afterMs} onCancel={props.onClose} onUndone={props.onUndone} onReplaced={props.onReplaced} />
     </Dialog>
   );
 }
@@ -79,16 +80,16 @@ export function FinishRemovalDialog({
   readonly onClose: () => void;
 }) {
   const { rockpool } = useServices();
-  const { busy, error, run } = useAction();
+  const { busy, change, outcome } = useAccountChange();
   const added = me.devices.filter(({ deviceId }) => me.leftOpen?.deviceIds.includes(deviceId));
   const names = withCommas(added.map((device) => ownDeviceName(device, me.devices).full));
   return (
     <Dialog title={t('leftOpen.finish')} onClose={onClose}>
       <p>{t('leftOpen.effect')}</p>
       {added.length > 0 && <p>{t('leftOpen.added', { names })}</p>}
-      {error !== undefined && <Failure error={error} />}
+      {outcome}
       <div className="dialog-actions">
-        <Button look="primary" busy={busy} onClick={() => run(rockpool.completeRemovals)}>
+        <Button look="primary" busy={busy} onClick={() => change(rockpool.completeRemovals)}>
           {t('leftOpen.action')}
         </Button>
       </div>

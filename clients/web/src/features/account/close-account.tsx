@@ -4,25 +4,22 @@ import { logged } from '../../platform/log.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { isOnlyOwner } from '../../shell/rights.ts';
 import { Button } from '../../ui/button.tsx';
-import { Failure } from '../../ui/failure.tsx';
 import { Step } from '../../ui/step.tsx';
-import { useAction } from '../../ui/use-action.ts';
 import { withCommas } from '../../ui/words.ts';
 import { OnlyHereCaution } from '../storage/only-here-caution.tsx';
 import { forgetPasskeys } from './forget-passkeys.ts';
 import { t } from './texts.ts';
 import { UnsentCaution } from './unsent-caution.tsx';
+import { useAccountChange } from './use-account-change.tsx';
 
 /** Ends the account for good, and deletes what this device stores. */
 export function CloseAccount({ onCancel }: { readonly onCancel: () => void }) {
   const { rockpool, startAnew } = useServices();
   const { me, pools } = useView();
-  const { busy, error, run } = useAction();
+  const { busy, change, outcome } = useAccountChange();
   const [isCounted, setCounted] = useState(false);
   const orphaned = pools.filter(isOnlyOwner).map(({ name }) => name);
-  const close = async () => {
-    const closed = await run(() => rockpool.closeAccount());
-    if (!closed.ok) return;
+  const onClosed = async () => {
     forgetPasskeys(me?.passkeys ?? []);
     // If deleting fails, the page shows the closed account, with a way to try again.
     const ended = await startAnew(true).catch(logged('The stored data was not deleted.'));
@@ -40,14 +37,14 @@ export function CloseAccount({ onCancel }: { readonly onCancel: () => void }) {
         named={unsentIn(pools).files.length}
       />
       {orphaned.length > 0 && <p>{t('close.onlyOwner', { pools: withCommas(orphaned) })}</p>}
-      {error !== undefined && <Failure error={error} />}
+      {outcome}
       <div className="dialog-actions">
         <Button onClick={onCancel}>{t('cancel')}</Button>
         <Button
           look="danger"
           busy={busy || !isCounted}
           disabled={orphaned.length > 0}
-          onClick={close}
+          onClick={() => change(rockpool.closeAccount, onClosed)}
         >
           {t('close.action')}
         </Button>

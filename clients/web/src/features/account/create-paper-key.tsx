@@ -1,3 +1,4 @@
+import type { ActionResult } from '@rockpool/client-core';
 import { Check, Copy, Printer } from 'lucide-react';
 import { useState } from 'react';
 import { createPortal } from 'react-dom';
@@ -12,14 +13,22 @@ import { Step } from '../../ui/step.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { dateInWords } from '../../ui/words.ts';
 import { t } from './texts.ts';
+import { useAccountChange } from './use-account-change.tsx';
 import './paper-key.css';
 
-/** Shows a new paper key once, and adds it to the account when the person has it on paper. Only this component holds the code. */
-export function CreatePaperKey(props: {
+interface Props {
   /** The account has a paper key, which the new one replaces. */
-  readonly isReplacing: boolean;
-  readonly onEnd: () => void;
-}) {
+  readonly isReplacing?: boolean;
+  /** Comes before the explanation. */
+  readonly lead?: string;
+  /** Runs instead of `addPaperKey`. */
+  readonly add?: (code: string, former?: string) => Promise<ActionResult>;
+  readonly onCancel?: () => void;
+  readonly onAdded?: () => void;
+}
+
+/** Shows a new paper key once, and adds it to the account when the person has it on paper. Only this component holds the code. */
+export function CreatePaperKey(props: Props) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
   const [code, setCode] = useState<string>();
@@ -31,11 +40,11 @@ export function CreatePaperKey(props: {
   return (
     <Step>
       <p data-first tabIndex={-1}>
-        {t('paper.explanation')}
+        {props.lead} {t('paper.explanation')}
       </p>
       {error !== undefined && <Failure error={error} />}
       <div className="dialog-actions">
-        <Button onClick={props.onEnd}>{t('cancel')}</Button>
+        {props.onCancel && <Button onClick={props.onCancel}>{t('cancel')}</Button>}
         <Button look="primary" busy={busy} onClick={create}>
           {t('paper.show')}
         </Button>
@@ -44,20 +53,14 @@ export function CreatePaperKey(props: {
   );
 }
 
-function ShownPaperKey(props: {
-  readonly code: string;
-  readonly isReplacing: boolean;
-  readonly onEnd: () => void;
-}) {
-  const { code, onEnd } = props;
+function ShownPaperKey(props: Props & { readonly code: string }) {
   const { rockpool } = useServices();
-  const { busy, error, run } = useAction();
+  const { code, add = rockpool.addPaperKey, onAdded } = props;
+  const { busy, change, outcome } = useAccountChange();
   // Keep the initial value, because the view already has the new key while the passkey prompt is still open.
   const [isReplacing] = useState(props.isReplacing);
   const [copied, setCopied] = useState<boolean>();
-  const add = async () => {
-    if ((await run(() => rockpool.addPaperKey(code))).ok) onEnd();
-  };
+  const confirm = () => change((former) => add(code, former), onAdded);
   return (
     <Step>
       <p data-first tabIndex={-1}>
@@ -69,7 +72,7 @@ function ShownPaperKey(props: {
         {t('paper.confirmFirst')} {isReplacing && t('paper.formerWorks')}
       </Caution>
       {copied === false && <p role="alert">{t('paper.copyRefused')}</p>}
-      {error !== undefined && <Failure error={error} />}
+      {outcome}
       <div className="dialog-actions">
         <Button
           icon={copied ? <Check aria-hidden="true" /> : <Copy aria-hidden="true" />}
@@ -80,7 +83,7 @@ function ShownPaperKey(props: {
         <Button icon={<Printer aria-hidden="true" />} onClick={() => print()}>
           {t('paper.print')}
         </Button>
-        <Button look="primary" busy={busy} onClick={add}>
+        <Button look="primary" busy={busy} onClick={confirm}>
           {t('paper.confirm')}
         </Button>
       </div>

@@ -88,7 +88,7 @@ export function DevicesDialog(props: {
       {step === 'signingOut' && <SignOut onCancel={showList} />}
       {step === 'closing' && <CloseAccount onCancel={showList} />}
       {step === 'paperKey' && (
-        <CreatePaperKey isReplacing={me?.paperKeyMs !== undefined} onEnd={showList} />
+        <CreatePaperKey isReplacing={me?.paperKeyMs !== undefined} onCancel={showList} onAdded={showList} />
       )}
       {step === 'archive' && <Archive onEnd={showList} />}
       {step === 'lock' && takeStorage && (

@@ -5,7 +5,6 @@ import { KeyRound } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
 import english from '../../../messages/en/account-bars.json' with { type: 'json' };
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
-import { keepIfPossible, pageStorage } from '../../platform/adapters/borrowed-computer.ts';
 import { isAtPhoneAddress } from '../../platform/address-kind.ts';
 import { fromEngine } from '../../platform/language/language.ts';
 import { rich } from '../../platform/language/rich.ts';
@@ -27,6 +26,7 @@ import {
 import type { DevicesStep } from './devices-dialog.tsx';
 import { HideAddress } from './hide-address.tsx';
 import { listedDevices } from './listed-devices.ts';
+import { markSeen, useSeenMs } from './seen-paper-key-use.ts';
 
 const t = texts('account-bars', english);
 
@@ -162,19 +162,17 @@ function Bar(props: {
   );
 }
 
-const SEEN_KEY = 'rockpool-paper-key-use-seen';
-
-/** Shown on the person's other devices after somebody came into the account with the paper key, until it is dismissed. */
+/** Shown on the person's other devices after somebody has used the paper key, until it is dismissed. */
 function PaperKeyUsedBar({ usedMs }: { readonly usedMs: number }) {
-  const storage = pageStorage();
-  const [seenMs, setSeenMs] = useState(() => Number(storage.getItem(SEEN_KEY) ?? 0));
+  const { rockpool } = useServices();
+  const seenMs = useSeenMs();
   const [dialog, setDialog] = useState<'undo' | 'newPaperKey'>();
   if (usedMs <= seenMs) return null;
-  const dismiss = () => {
-    setSeenMs(usedMs);
-    keepIfPossible(SEEN_KEY, String(usedMs));
-  };
   const close = () => setDialog(undefined);
+  const dismiss = (upToMs = usedMs) => {
+    close();
+    markSeen(upToMs);
+  };
   return (
     <div className="device-note device-note-long" role="alert">
       <p>
@@ -186,13 +184,13 @@ function PaperKeyUsedBar({ usedMs }: { readonly usedMs: number }) {
       <Button look="quiet" onClick={() => setDialog('undo')}>
         {t('notMe')}
       </Button>
-      <Button look="quiet" onClick={dismiss}>
+      <Button look="quiet" onClick={() => dismiss()}>
         {t('me')}
       </Button>
       {dialog === 'undo' && (
-        <ShutOutDialog afterMs={seenMs} onClose={close} onUndone={() => setDialog('newPaperKey')} />
+        <ShutOutDialog afterMs={seenMs} onClose={close} onUndone={() => setDialog('newPaperKey')} onReplaced={() => dismiss(rockpool.view().me?.paperKeyUsedMs)} />
       )}
-      {dialog === 'newPaperKey' && <DevicesDialog first="paperKey" onClose={dismiss} />}
+      {dialog === 'newPaperKey' && <DevicesDialog first="paperKey" onClose={() => dismiss()} />}
     </div>
   );
 }

@@ -6,15 +6,14 @@ import { useServices } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
 import { ownDeviceName } from '../../ui/device-words.ts';
-import { Failure } from '../../ui/failure.tsx';
-import { type ActionState, useAction } from '../../ui/use-action.ts';
 import { dateInWords, withCommas } from '../../ui/words.ts';
 import { forgetPasskeys, mayLockOtherBrowser } from './forget-passkeys.ts';
 import { t } from './texts.ts';
+import { type AccountChanges, useAccountChange } from './use-account-change.tsx';
 
 /** The passkeys of the account, with which the person can always come back. */
-function Passkeys(props: Pick<ActionState, 'busy' | 'run'> & { readonly me: Me }) {
-  const { me, busy, run } = props;
+function Passkeys(props: Pick<AccountChanges, 'busy' | 'run' | 'change'> & { readonly me: Me }) {
+  const { me, busy, run, change } = props;
   const { rockpool, lock } = useServices();
   const locking = lock && toHex(lock.record.credential);
   const [created, setCreated] = useState<NewPasskey>();
@@ -23,18 +22,19 @@ function Passkeys(props: Pick<ActionState, 'busy' | 'run'> & { readonly me: Me }
     const result = await run(() => rockpool.createPasskey());
     if (result.ok) setCreated(result.value);
   };
-  const add = async (passkey: NewPasskey) => {
-    if ((await run(() => rockpool.addPasskey(passkey))).ok) setCreated(undefined);
-  };
+  const add = (passkey: NewPasskey) =>
+    change((paperKey) => rockpool.addPasskey(passkey, paperKey), () => setCreated(undefined));
   const mayLock = mayLockOtherBrowser(me);
-  const remove = async (passkey: PasskeyView) => {
-    const removed = await run(() => rockpool.removePasskey(passkey.passkeyId));
-    if (removed.ok && !mayLock) forgetPasskeys([passkey]);
-  };
+  const remove = (passkey: PasskeyView) =>
+    change(
+      (paperKey) => rockpool.removePasskey(passkey.passkeyId, paperKey),
+      () => mayLock || forgetPasskeys([passkey]),
+    );
+  const mayRemove = length > 1 || me.isPaperKeyEnough === true;
   return (
     <section className="passkeys" aria-labelledby="passkeys-title">
       <h3 id="passkeys-title">{t('passkeys.count', { count: length })}</h3>
-      <p className="soft small">{length === 1 ? t('passkeys.one') : t('passkeys.several')}</p>
+      <p className="soft small">{t(`passkeys.${(['none', 'one'] as const)[length] ?? 'several'}`)}</p>
       {length > 1 && mayLock && <p className="soft small">{t('passkeys.removedStays')}</p>}
       <ul className="own-devices" aria-label={t('passkeys.label')}>
         {me.passkeys.map((passkey, at) => (
@@ -49,7 +49,7 @@ function Passkeys(props: Pick<ActionState, 'busy' | 'run'> & { readonly me: Me }
                 </p>
               )}
             </div>
-            {length > 1 && passkey.passkeyId !== locking && (
+            {mayRemove && passkey.passkeyId !== locking && (
               <Button
                 look="quiet"
                 busy={busy}
@@ -68,7 +68,7 @@ function Passkeys(props: Pick<ActionState, 'busy' | 'run'> & { readonly me: Me }
         </Button>
       ) : (
         <>
-          <p role="status">{t('passkeys.ready')}</p>
+          <p role="status">{t(length === 0 ? 'passkeys.readyForPaper' : 'passkeys.ready')}</p>
           <Button look="primary" busy={busy} onClick={() => add(created)}>
             {t('passkeys.confirm')}
           </Button>
@@ -99,26 +99,29 @@ export function WaysBack(props: { readonly me: Me; readonly onCreatePaperKey: ()
   const { me } = props;
   const ways = me.passkeys.length + (me.paperKeyMs === undefined ? 0 : 1);
 
-  const { busy, error, run } = useAction();
+  const { busy, run, change, outcome } = useAccountChange();
   return (
     <>
-      {me.passkeysMayBeLost ? (
+      {me.passkeys.length === 0 ? (
+        <Caution>{t('ways.noPasskey')}</Caution>
+      ) : me.passkeysMayBeLost ? (
         <Caution>{t('ways.paperOnly')}</Caution>
       ) : ways === 1 ? (
         <Caution>{t('ways.one')}</Caution>
       ) : (
         <p>{t('ways.several', { count: ways })}</p>
       )}
-      <Passkeys me={me} busy={busy} run={run} />
-      {error !== undefined && <Failure error={error} />}
-      <PaperKey madeMs={me.paperKeyMs} busy={busy} run={run} onCreate={props.onCreatePaperKey} />
+      <Passkeys me={me} busy={busy} run={run} change={change} />
+      {outcome}
+      <PaperKey madeMs={me.paperKeyMs} mayRemove={me.passkeys.length > 0} busy={busy} run={run} onCreate={props.onCreatePaperKey} />
     </>
   );
 }
 
 function PaperKey(
-  props: Pick<ActionState, 'busy' | 'run'> & {
+  props: Pick<AccountChanges, 'busy' | 'run'> & {
     readonly madeMs: number | undefined;
+    readonly mayRemove: boolean;
     readonly onCreate: () => void;
   },
 ) {
@@ -133,14 +136,16 @@ function PaperKey(
         <div className="own-device">
           <ScrollText aria-hidden="true" />
           <p>{t('paper.made', { date: dateInWords(madeMs, 'dayAndYear') })}</p>
-          <Button
-            look="quiet"
-            busy={busy}
-            aria-label={t('paper.remove')}
-            onClick={() => run(() => rockpool.removePaperKey())}
-          >
-            {t('remove')}
-          </Button>
+          {props.mayRemove && (
+            <Button
+              look="quiet"
+              busy={busy}
+              aria-label={t('paper.remove')}
+              onClick={() => run(() => rockpool.removePaperKey())}
+            >
+              {t('remove')}
+            </Button>
+          )}
         </div>
       )}
       <Button onClick={onCreate}>

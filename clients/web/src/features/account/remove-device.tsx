@@ -4,15 +4,14 @@ import { useState } from 'react';
 import { useServices, useView } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { ownDeviceName } from '../../ui/device-words.ts';
-import { Failure } from '../../ui/failure.tsx';
 import { poolName } from '../../ui/pool-name.ts';
 import { Step } from '../../ui/step.tsx';
-import { useAction } from '../../ui/use-action.ts';
 import { withCommas } from '../../ui/words.ts';
 import { forgetPasskeys, mayLockOtherBrowser } from './forget-passkeys.ts';
 import { listedDevices } from './listed-devices.ts';
 import { mayErase } from './may-erase.ts';
 import { t } from './texts.ts';
+import { useAccountChange } from './use-account-change.tsx';
 
 /** Removes a device that was lost or given away. */
 export function RemoveDevice(props: {
@@ -23,9 +22,9 @@ export function RemoveDevice(props: {
   const { rockpool, lock } = useServices();
   const { me, pools, ownPool } = useView();
   const readable = ownPool === undefined || device.isTemporary ? pools : [...pools, ownPool];
-  const { busy, error, run } = useAction();
+  const { busy, change, outcome } = useAccountChange();
   const passkey = me?.passkeys.find(({ passkeyId }) => passkeyId === device.passkeyId);
-  const isOnlyPasskey = me?.passkeys.length === 1;
+  const isOnlyPasskey = me?.passkeys.length === 1 && !me.isPaperKeyEnough;
   // If this device signed in with the same passkey, that passkey exists outside the lost device too.
   // An expired device may also have signed in again, and be any of the others.
   const isShared = me?.devices.some(
@@ -38,10 +37,14 @@ export function RemoveDevice(props: {
   const [alsoIds, setAlsoIds] = useState<readonly Id[]>([]);
   const inviting = pools.filter(({ role, invites }) => role === 'owner' && invites.length > 0);
   const erasing = mayErase(pools, device.deviceId);
-  const remove = async () => {
-    const lost = removesPasskey ? passkey : undefined;
-    if (!(await run(() => rockpool.shutOutDevice(device.deviceId, lost?.passkeyId, alsoIds))).ok)
-      return;
+  const lost = removesPasskey ? passkey : undefined;
+  const needsPaper = me?.passkeys.every((it) => it === lost);
+  const remove = () =>
+    change(
+      (paperKey) => rockpool.shutOutDevice(device.deviceId, lost?.passkeyId, alsoIds, paperKey),
+      onRemoved,
+    );
+  const onRemoved = () => {
     if (lost && me && !mayLockOtherBrowser(me, [device.deviceId, ...alsoIds]))
       forgetPasskeys([lost]);
     onEnd();
@@ -79,11 +82,11 @@ export function RemoveDevice(props: {
       {passkey !== undefined && isOnlyPasskey && <p>{t('removal.onlyPasskey')}</p>}
       {isLocking && !isOnlyPasskey && <p>{t('removal.lockingPasskey')}</p>}
       {isPaperKeyKnown && <p>{t('removal.paperKeyKnown')}</p>}
-      {error !== undefined && <Failure error={error} />}
+      {outcome}
       <div className="dialog-actions">
         <Button onClick={onEnd}>{t('cancel')}</Button>
         <Button look="danger" busy={busy} onClick={remove}>
-          {t('removal.action')}
+          {t(needsPaper ? 'removal.byPaper' : 'removal.action')}
         </Button>
       </div>
     </Step>

@@ -19,7 +19,8 @@ import { UnsentCaution } from './unsent-caution.tsx';
 /** Signs this device out and deletes all that it stores. This also works offline; other devices then drop it later. */
 export function SignOut({ onCancel }: { readonly onCancel: () => void }) {
   const { rockpool, startAnew } = useServices();
-  const { pools: shared, ownPool, server } = useView();
+  const { pools: shared, ownPool, server, me } = useView();
+  const wayBack = me?.passkeys.length === 0 ? 'leave.needsPaper' : 'leave.canReturn';
   const pools = ownPool === undefined ? shared : [...shared, ownPool];
   const [state, setState] = useState<'asking' | 'deleting' | 'failed' | 'offline'>('asking');
   const [isCounted, setCounted] = useState(false);
@@ -36,7 +37,7 @@ export function SignOut({ onCancel }: { readonly onCancel: () => void }) {
     <Step>
       <p data-first tabIndex={-1}>
         {t('leave.effect')}{' '}
-        {!server.isDeleted && t(server.isSuspended ? 'leave.suspended' : 'leave.canReturn')}
+        {!server.isDeleted && t(server.isSuspended ? 'leave.suspended' : wayBack)}
       </p>
       <UnsentCaution pools={pools} without="device" />
       <OnlyHereCaution onCounted={setCounted} named={unsentIn(pools).files.length} />

@@ -4,11 +4,16 @@ import { useServices, useView } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { ownDeviceName } from '../../ui/device-words.ts';
 import { Failure } from '../../ui/failure.tsx';
+import { contentOnUse } from '../../ui/on-use.tsx';
 import { Step } from '../../ui/step.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { passkeyInWords } from './passkeys.tsx';
 import { t } from './texts.ts';
 import './undo-paper-key-use.css';
+
+const CreatePaperKey = contentOnUse(
+  async () => (await import('./create-paper-key.tsx')).CreatePaperKey,
+);
 
 /** Revokes, in one step, the access that somebody else has gained with the paper key. */
 export function UndoPaperKeyUse(props: {
@@ -16,18 +21,33 @@ export function UndoPaperKeyUse(props: {
   readonly afterMs: number;
   readonly onCancel: () => void;
   readonly onUndone: () => void;
+  /** Called instead, if the account has got a new paper key in the same step. */
+  readonly onReplaced: () => void;
 }) {
   const { afterMs } = props;
   const { rockpool } = useServices();
   const { me } = useView();
   const { busy, error, run } = useAction();
   const [use, setUse] = useState<PaperKeyUse>();
+  const [isReplacing, setReplacing] = useState(false);
   useEffect(() => {
     void rockpool.findPaperKeyUse(afterMs).then((found) => found.ok && setUse(found.value));
   }, [rockpool, afterMs]);
   const isGone =
     use?.isKeyKnown === false && use.deviceIds.length === 0 && use.passkeyIds.length === 0;
+  if (isReplacing) {
+    return (
+      <CreatePaperKey
+        isReplacing
+        lead={t('undo.newKeyFirst')}
+        add={(code, former) => rockpool.undoPaperKeyUse(afterMs, code, former)}
+        onCancel={props.onCancel}
+        onAdded={props.onReplaced}
+      />
+    );
+  }
   const undo = async () => {
+    if (use?.needsNewKey) return setReplacing(true);
     if (isGone || (await run(() => rockpool.undoPaperKeyUse(afterMs))).ok) props.onUndone();
   };
   return (
@@ -47,7 +67,7 @@ export function UndoPaperKeyUse(props: {
       <div className="dialog-actions">
         <Button onClick={props.onCancel}>{t('cancel')}</Button>
         <Button look="primary" busy={busy} disabled={use === undefined} onClick={undo}>
-          {isGone ? t('undo.goOn') : t('undo.action')}
+          {isGone || use?.needsNewKey ? t('undo.goOn') : t('undo.action')}
         </Button>
       </div>
     </Step>

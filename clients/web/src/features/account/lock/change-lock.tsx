@@ -178,7 +178,8 @@ export function LockSection({ onChange }: { readonly onChange: () => void }) {
     return () => clearInterval(timer);
   }, [lock, devices, hasExposedKeys]);
 
-  if (!isPossible) return null;
+  // Only a passkey can lock.
+  if (!isPossible || (lock === undefined && me?.passkeys.length === 0)) return null;
   // A page of the first release would not find the locked data, and begin anew.
   const isTooEarly = lock === undefined && (server.level ?? 1) < 2;
   const locking = lock && toHex(lock.record.credential);

@@ -1,13 +1,13 @@
 import { KeyRound } from 'lucide-react';
-import { useId, useState } from 'react';
+import { useState } from 'react';
 import { useServices, useView } from '../../../platform/services.ts';
 import { Button } from '../../../ui/button.tsx';
 import { Failure } from '../../../ui/failure.tsx';
 import { Step } from '../../../ui/step.tsx';
 import { inLatin } from '../../../ui/typed-code.ts';
 import { useAction } from '../../../ui/use-action.ts';
+import { PaperKeyField } from '../paper-key-field.tsx';
 import { t } from './other-texts.ts';
-import './paper-key-sign-in.css';
 
 /** Brings a person back who has lost every passkey. */
 export function PaperKeySignIn() {
@@ -21,7 +21,6 @@ export function PaperKeySignIn() {
   const mayDoWithout = !canMakePasskey || hasFailed;
   const isBusy = busy || !isOnline;
   const [typed, setTyped] = useState('');
-  const id = useId();
   const use = async (makesPasskey: boolean) => {
     const used = await run(() => rockpool.recoverAccount(inLatin(typed), makesPasskey));
     const code = used.ok ? undefined : used.error.code;
@@ -39,23 +38,7 @@ export function PaperKeySignIn() {
       >
         <p>{t('paper.lead')}</p>
         {error !== undefined && <Failure error={error} />}
-        <div className="field">
-          <label htmlFor={id}>{t('paper.label')}</label>
-          <textarea
-            id={id}
-            className="paper-key-field"
-            rows={2}
-            value={typed}
-            aria-describedby={`${id}-hint`}
-            autoCapitalize="characters"
-            autoComplete="off"
-            spellCheck={false}
-            onChange={({ target }) => setTyped(target.value)}
-          />
-          <p id={`${id}-hint`} className="soft small">
-            {t('paper.hint')}
-          </p>
-        </div>
+        <PaperKeyField typed={typed} onChange={setTyped} />
         <div className="welcome-actions">
           <Button look="primary" type="submit" icon={<KeyRound aria-hidden="true" />} busy={isBusy}>
             {t('paper.withPasskey')}

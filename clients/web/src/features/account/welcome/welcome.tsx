@@ -9,6 +9,7 @@ import { Button } from '../../../ui/button.tsx';
 import { Failure } from '../../../ui/failure.tsx';
 import { NameField } from '../../../ui/joining.tsx';
 import { LanguageField } from '../../../ui/language-field.tsx';
+import { contentOnUse } from '../../../ui/on-use.tsx';
 import { OperatorLine } from '../../../ui/operator.tsx';
 import { t as ofUi } from '../../../ui/texts.ts';
 import { useAction } from '../../../ui/use-action.ts';
@@ -19,7 +20,11 @@ import { t } from './texts.ts';
 import { canCreate, canPair, isPerhapsUsed, welcomeWords } from './welcome-words.ts';
 
 /** The further screens, by the key of their title. */
-type Way = 'usePaperKey' | 'withLink' | 'inApp';
+type Way = 'usePaperKey' | 'withLink' | 'inApp' | 'withPaperKey';
+
+const JoinWithPaperKey = contentOnUse(
+  async () => (await import('./join-with-paper-key.tsx')).JoinWithPaperKey,
+);
 
 /** The page for a device without an account. */
 export function Welcome(props: {
@@ -31,6 +36,9 @@ export function Welcome(props: {
   const { rockpool, isStartedAnew } = useServices();
   const { busy, error, run, forgetError } = useAction();
   const [way, setWay] = useState<{ readonly name: Way; readonly isOpen: boolean }>();
+  const [name, setName] = useState('');
+  // Browsers do not say whether the person would not make a passkey, or could not.
+  const [hasPasskeyFailed, setPasskeyFailed] = useState(false);
   const { arrival, server } = view;
   const mayCreate = canCreate(arrival, server);
   const waiting = server.status !== 'online';
@@ -42,9 +50,15 @@ export function Welcome(props: {
     return <WelcomeFrame title={t('addThisDevice')}>{props.pairing}</WelcomeFrame>;
   }
   if (way?.isOpen) {
+    const screens = {
+      usePaperKey: props.paperKey,
+      withLink: <JoinForm />,
+      inApp: <IntoApp />,
+      withPaperKey: <JoinWithPaperKey name={name} isRestorable={restore.isOn} />,
+    };
     return (
       <WelcomeFrame title={t(way.name)}>
-        {{ usePaperKey: props.paperKey, withLink: <JoinForm />, inApp: <IntoApp /> }[way.name]}
+        {screens[way.name]}
         <Button look="quiet" onClick={() => setWay({ ...way, isOpen: false })}>
           {t('back')}
         </Button>
@@ -68,13 +82,24 @@ export function Welcome(props: {
   const isNewcomer = arrival.kind === 'invite' && !signsIn;
   const suggestsApp = isNewcomer && hasPasskeys && isAppleTab();
   const lacksLink = (arrival.kind === 'none' || arrival.kind === 'broken') && !server.unclaimed;
-  const create = (name: string) => run(() => rockpool.createAccount(name, restore.isOn));
+  const create = async () => {
+    const made = await run(() => rockpool.createAccount(name, restore.isOn));
+    if (!made.ok && made.error.code.startsWith('PASSKEY_')) setPasskeyFailed(true);
+  };
   const form = mayCreate && (
     <AccountForm
       isPrimary={!signsIn && !suggestsApp}
       isBusy={busy || waiting || !restore.isKnown}
+      name={name}
+      onName={setName}
       onSubmit={create}
     />
+  );
+  const paperOffer = mayCreate && hasPasskeyFailed && (
+    <>
+      <p className="small">{t('noPasskey')}</p>
+      {wayButton('withPaperKey', 'plain')}
+    </>
   );
   const options = (
     <>
@@ -100,7 +125,7 @@ export function Welcome(props: {
             {t('pair')}
           </Button>
         )}
-        {signsIn && !server.unclaimed && wayButton('usePaperKey', 'quiet')}
+        {!server.unclaimed && wayButton('usePaperKey', 'quiet')}
       </div>
       {signsIn && !server.unclaimed && (
         <p className="welcome-link small">
@@ -123,6 +148,7 @@ export function Welcome(props: {
       {error?.code === 'PASSKEY_UNAVAILABLE' && !hasPasskeys && <OutOfWebView />}
       <ServerTrouble server={server} />
       {suggestsApp ? wayButton('inApp', 'primary') : form}
+      {paperOffer}
       {/* Somebody who is invited sees one way in. */}
       {isNewcomer ? (
         <details className="welcome-more">
@@ -143,19 +169,20 @@ export function Welcome(props: {
 function AccountForm(props: {
   readonly isPrimary: boolean;
   readonly isBusy: boolean;
-  readonly onSubmit: (name: string) => unknown;
+  readonly name: string;
+  readonly onName: (name: string) => void;
+  readonly onSubmit: () => unknown;
 }) {
-  const [name, setName] = useState('');
   const { arrival } = useView();
   return (
     <form
       className="welcome-name"
       onSubmit={(event) => {
         event.preventDefault();
-        if (!props.isBusy) props.onSubmit(name);
+        if (!props.isBusy) props.onSubmit();
       }}
     >
-      <NameField name={name} onChange={setName} />
+      <NameField name={props.name} onChange={props.onName} />
       <Button
         type="submit"
         look={props.isPrimary ? 'primary' : 'plain'}

@@ -1,0 +1,143 @@
+// [CLI-46] Creates an account that has a paper key and no passkey. The device takes the account only when a node has both links, so a
+// page that stops before then leaves nobody in an account that the paper does not open.
+
+import {
+  type Bytes,
+  encodeCbor,
+  encodeEnvelope,
+  equalBytes,
+  friendlyName,
+  linkHash,
+  paperKeyHash,
+  readPaperText,
+  registrationChallenge,
+  userHandle,
+} from '@rockpool/protocol';
+import type { ActionResult } from '../../base/result.ts';
+import { failedBy, succeeded } from '../../base/result.ts';
+import type { FeatureContext } from '../../engine/context.ts';
+import { type Account, saveProfile } from '../../identity/account.ts';
+import { PLACEHOLDER_ID } from '../../identity/chains/placeholder.ts';
+import { authenticateDevice } from '../../net/session/authenticate-device.ts';
+import type { NodeConnection, RequestOutcome } from '../../net/session/node-connection.ts';
+import { type PaperKey, paperKeyOf, signByPaperKey } from '../account/paper-signer.ts';
+import {
+  type AccountChoices,
+  type Admission,
+  admissionFields,
+  createDraft,
+  requestWithRetries,
+  signGenesis,
+} from '../sign-in/create-account.ts';
+import { registerAccount } from '../sign-in/sign-in.ts';
+import { failed } from './api.ts';
+import { attest, coseKeyOf, type Party, signAsPlaceholder } from './placeholder-credential.ts';
+
+interface SignedAccount {
+  readonly paperPoint: Bytes;
+  readonly coseKey: Bytes;
+  readonly handle: Bytes;
+  readonly account: Account;
+  readonly genesis: Bytes;
+  /** The envelope of the link that names the paper key. */
+  readonly change: Bytes;
+}
+
+/**
+ * A further try with the same paper sends the same links. Nodes find one account for each paper key, and would forget the paper when
+ * they drop the account of the first try.
+ */
+const unfinished = new WeakMap<FeatureContext, SignedAccount>();
+
+export async function createPaperAccount(
+  engine: FeatureContext,
+  text: string,
+  choices: AccountChoices,
+): Promise<ActionResult> {
+  const secret = readPaperText(text);
+  if (!secret.ok) return failed('PAPER_KEY_MISTYPED');
+  const paper = paperKeyOf(engine.platform.crypto, secret.value);
+  return registerAccount(engine, choices, (connection, admission) =>
+    create(engine, connection, admission, { ...choices, paper }),
+  );
+}
+
+async function create(
+  engine: FeatureContext,
+  connection: NodeConnection,
+  admission: Admission,
+  { name, isRestorable, paper }: AccountChoices & { readonly paper: PaperKey },
+): Promise<ActionResult> {
+  const { hello } = connection;
+  if (hello === undefined) return failed('OFFLINE');
+  if ((hello.level ?? 1) < 2) return failed('CHAIN_LEVEL');
+  const { keys, sockets } = engine.platform;
+  const party = { rpId: hello.rpId, origin: sockets.origin };
+  const before = unfinished.get(engine);
+  const isSame = before !== undefined && equalBytes(before.paperPoint, paper.point);
+  const signed = isSame ? before : await signAccount(engine, hello.realm, party, paper);
+  unfinished.set(engine, signed);
+  if (before !== undefined && !isSame) await keys.remove(before.account.keys);
+  const { account, handle, genesis, change } = signed;
+  const registered = await requestWithRetries(engine, connection, {
+    type: 'register',
+    genesis,
+    ...attest(party, signed.coseKey, registrationChallenge(hello.nonce, handle)),
+    ...(await admissionFields(engine, admission, hello.realm, handle)),
+  });
+  if (!isAccepted(registered)) return failureOf(registered);
+  const device = { ...account, sign: (message: Bytes) => keys.sign(account.keys, message) };
+  const options = { origin: party.origin, restoreLinks: undefined };
+  const known = await authenticateDevice(connection, hello, device, options);
+  if (!isAccepted(known)) return failureOf(known);
+  const request = { type: 'statement', chain: 'user', ref: account.user } as const;
+  const changed = await requestWithRetries(engine, connection, { ...request, envelope: change });
+  if (!isAccepted(changed)) return failureOf(changed);
+  unfinished.delete(engine);
+  for (const [envelope, { value }] of [
+    [genesis, registered],
+    [change, changed],
+  ] as const) {
+    const time = ('time' in value && value.time) || engine.session.nowMs();
+    await engine.chains.addAcceptedLink('user', account.user, { envelope, time });
+  }
+  await saveProfile(engine.writer, { ...friendlyName(handle), ...(name !== '' && { name }) });
+  await engine.adoptAccount(account, isRestorable ? { firstOpeners: [] } : {});
+  return succeeded();
+}
+
+/** The placeholder's private key exists only during this call. */
+async function signAccount(
+  engine: FeatureContext,
+  realm: Bytes,
+  party: Party,
+  paper: PaperKey,
+): Promise<SignedAccount> {
+  const { crypto } = engine.platform;
+  const pair = await crypto.createInviteKey();
+  const coseKey = coseKeyOf(pair.pub);
+  const draft = await createDraft(engine, false);
+  const credential = { id: PLACEHOLDER_ID, key: coseKey, rpId: party.rpId };
+  const { account, genesis } = await signGenesis(engine, realm, draft, credential);
+  const { user } = account;
+  const place = { v: 1, kind: 'user.change', user, seq: 1, prev: user[1] };
+  const recovery = paperKeyHash(paper.point);
+  const link = encodeCbor({ ...place, time: engine.session.nowMs(), recovery });
+  const sigs = [
+    await signAsPlaceholder(crypto, party, pair, linkHash(link)),
+    await signByPaperKey(paper, link),
+  ];
+  const handle = userHandle(draft.points.sign, draft.salt);
+  const change = encodeEnvelope({ v: 1, link, sigs });
+  return { paperPoint: paper.point, coseKey, handle, account, genesis, change };
+}
+
+type Accepted = Extract<RequestOutcome, { readonly ok: true }>;
+
+function isAccepted(answer: RequestOutcome): answer is Accepted {
+  return answer !== 'closed' && answer.ok;
+}
+
+function failureOf(answer: Exclude<RequestOutcome, Accepted>): ActionResult {
+  return failedBy(answer === 'closed' ? 'offline' : answer);
+}

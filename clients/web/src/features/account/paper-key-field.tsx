@@ -1,0 +1,29 @@
+import { useId } from 'react';
+import { t } from './welcome/other-texts.ts';
+import './paper-key-field.css';
+
+export function PaperKeyField(props: {
+  readonly typed: string;
+  readonly onChange: (typed: string) => void;
+}) {
+  const id = useId();
+  return (
+    <div className="field">
+      <label htmlFor={id}>{t('paper.label')}</label>
+      <textarea
+        id={id}
+        className="paper-key-field"
+        rows={2}
+        value={props.typed}
+        aria-describedby={`${id}-hint`}
+        autoCapitalize="characters"
+        autoComplete="off"
+        spellCheck={false}
+        onChange={({ target }) => props.onChange(target.value)}
+      />
+      <p id={`${id}-hint`} className="soft small">
+        {t('paper.hint')}
+      </p>
+    </div>
+  );
+}

@@ -1,0 +1,94 @@
+import type { ActionError, ActionResult } from '@rockpool/client-core';
+import { useState } from 'react';
+import { useServices, useView } from '../../platform/services.ts';
+import { Button } from '../../ui/button.tsx';
+import { Dialog } from '../../ui/dialog.tsx';
+import { Failure } from '../../ui/failure.tsx';
+import { inLatin } from '../../ui/typed-code.ts';
+import { useAction } from '../../ui/use-action.ts';
+import { PaperKeyField } from './paper-key-field.tsx';
+import { markOwnUse } from './seen-paper-key-use.ts';
+import { t } from './texts.ts';
+
+interface Change {
+  readonly call: (paperKey?: string) => Promise<ActionResult>;
+  readonly onDone?: (() => unknown) | undefined;
+}
+
+const NO_PASSKEY: readonly ActionError['code'][] = ['PASSKEY_CANCELLED', 'PASSKEY_UNAVAILABLE'];
+
+/**
+ * Runs changes of the account, which a passkey confirms. If only the paper key can, it asks for that, and after a failed prompt it
+ * offers that. `outcome` shows the question or the failure. `run` is for actions that the paper key cannot confirm.
+ */
+export function useAccountChange() {
+  const { me } = useView();
+  const action = useAction();
+  const [last, setLast] = useState<Change>();
+  const [isAsking, setAsking] = useState(false);
+  const { busy, error } = action;
+  const run: typeof action.run = (call) => {
+    setLast(undefined);
+    return action.run(call);
+  };
+  const change = async (call: Change['call'], onDone?: Change['onDone']) => {
+    setLast({ call, onDone });
+    const done = await action.run(() => call());
+    if (done.ok) return void (await onDone?.());
+    if (done.error.code === 'PAPER_KEY_NEEDED') ask();
+  };
+  const ask = () => {
+    action.forgetError();
+    setAsking(true);
+  };
+  const offersPaper = last && me?.paperKeyMs !== undefined && error && NO_PASSKEY.includes(error.code);
+  const outcome = (
+    <>
+      {error !== undefined && <Failure error={error} />}
+      {offersPaper && (
+        <Button look="quiet" onClick={ask}>
+          {t('byPaper.instead')}
+        </Button>
+      )}
+      {isAsking && last && <ConfirmWithPaperKey {...last} onClose={() => setAsking(false)} />}
+    </>
+  );
+  return { busy, run, change, outcome };
+}
+
+export type AccountChanges = ReturnType<typeof useAccountChange>;
+
+function ConfirmWithPaperKey({ call, onDone, onClose }: Change & { readonly onClose: () => void }) {
+  const { rockpool } = useServices();
+  const { busy, error, run } = useAction();
+  const [typed, setTyped] = useState('');
+  const confirm = async () => {
+    const before = rockpool.view().me?.paperKeyUsedMs;
+    if (busy || !(await run(() => call(inLatin(typed)))).ok) return;
+    const { me } = rockpool.view();
+    if (me !== undefined && me.paperKeyUsedMs !== before) markOwnUse(me);
+    onClose();
+    await onDone?.();
+  };
+  return (
+    <Dialog title={t('byPaper.title')} onClose={onClose}>
+      <form
+        className="dialog-form"
+        onSubmit={(event) => {
+          event.preventDefault();
+          void confirm();
+        }}
+      >
+        <p>{t('byPaper.lead')}</p>
+        {error !== undefined && <Failure error={error} />}
+        <PaperKeyField typed={typed} onChange={setTyped} />
+        <div className="dialog-actions">
+          <Button onClick={onClose}>{t('cancel')}</Button>
+          <Button look="primary" type="submit" busy={busy}>
+            {t('byPaper.confirm')}
+          </Button>
+        </div>
+      </form>
+    </Dialog>
+  );
+}

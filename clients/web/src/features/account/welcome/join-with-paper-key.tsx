@@ -1,0 +1,14 @@
+import { useServices } from '../../../platform/services.ts';
+import { CreatePaperKey } from '../create-paper-key.tsx';
+import { t } from '../texts.ts';
+
+/** Makes an account for a person who can make no passkey. */
+export function JoinWithPaperKey(props: { readonly name: string; readonly isRestorable: boolean }) {
+  const { rockpool } = useServices();
+  return (
+    <CreatePaperKey
+      lead={t('paper.insteadOfPasskey')}
+      add={(code) => rockpool.createPaperAccount(code, props.name, props.isRestorable)}
+    />
+  );
+}
