@@ -129,6 +129,7 @@ export const rowKeys = {
   /** By user, because another person may sign in after a sign-in has expired. */
   shared: (user: Bytes) => `shared/${toHex(user)}/`,
   personKeys: (user: Bytes) => `personKeys/${toHex(user)}`,
+  passkeyTrials: (user: Bytes) => `personKeys/${toHex(user)}/trials`,
   firstSync: (user: Bytes) => `firstSync/${toHex(user)}`,
   /** Prefix that is followed by the id of a pool that this device joined because it offers itself to everybody. */
   keptForOthers: 'keptForOthers/',

@@ -18,6 +18,10 @@ const ERRORS = {
     message: 'Your account has no other passkey.',
     remedy: 'Add another one first.',
   },
+  PASSKEY_LIMIT: {
+    message: 'Your account has as many passkeys as it may have.',
+    remedy: 'Go on without a new one, and remove one that you no longer have in Settings.',
+  },
 } as const;
 
 declare module '../../base/errors.ts' {
@@ -42,7 +46,7 @@ export const account = {
     }),
     /** Asks for a passkey, and shuts out what `Me.leftOpen` is about. */
     completeRemovals: onDevice<() => Acted>({ guest: 'here', order: 'inTurn' }),
-    /** Makes a passkey in a place that has none of this account. */
+    /** Makes a passkey in a place that has none of this account. If the person's things are saved, a second prompt lets it open them. */
     createPasskey: onDevice<() => Acted<NewPasskey>>({ guest: 'here', order: 'inTurn' }),
     /** Asks for a passkey that the account has. Call it after a new click, because some browsers allow one prompt per click. */
     addPasskey: onDevice<(passkey: NewPasskey) => Acted>({ guest: 'here', order: 'inTurn' }),

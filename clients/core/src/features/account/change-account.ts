@@ -10,6 +10,7 @@ import {
   linkHash,
   refuse,
   type Signature,
+  USER_PASSKEYS_MAX,
   type UserChange,
   type UserState,
 } from '@rockpool/protocol';
@@ -20,6 +21,7 @@ import { newestState } from '../../identity/chains/held-chain.ts';
 import { PASSKEY_FAILURES } from '../../identity/passkey-failures.ts';
 import { submitUserLink } from '../../identity/submit-link.ts';
 import type { Id } from '../../view/entries.ts';
+import { trialsOf, tryNewPasskey } from '../restore/trials.ts';
 import type { NewPasskey } from './api.ts';
 import { failed } from './api.ts';
 
@@ -40,7 +42,12 @@ export async function createPasskey(engine: FeatureContext): Promise<ActionResul
   const state = ownState(engine);
   const rpId = engine.session.hello?.rpId;
   if (state === undefined || rpId === undefined) return failed('OFFLINE');
-  return refuseOldCluster(engine) ?? registerPasskey(engine, rpId, state);
+  const made = refuseOldCluster(engine) ?? (await registerPasskey(engine, rpId, state));
+  // The new passkey is at hand now, and may be in a drawer once the other one has confirmed it.
+  const isSaving = engine.view().me?.restore?.isOn;
+  const trial = made.ok && isSaving && (await tryNewPasskey(engine, made.value));
+  if (trial) trialsOf(engine)?.note(trial);
+  return made;
 }
 
 /** Makes a passkey with the handle of this account, in a place that has none of it. */
@@ -49,6 +56,7 @@ export async function registerPasskey(
   rpId: string,
   { handle, credentials }: UserState,
 ): Promise<ActionResult<NewPasskey>> {
+  if (credentials.length >= USER_PASSKEYS_MAX) return failed('PASSKEY_LIMIT');
   const made = await platform.passkeys.register({
     rpId,
     challenge: platform.random.bytes(CHALLENGE_BYTES),

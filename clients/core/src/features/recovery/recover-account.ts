@@ -24,17 +24,22 @@ import type { ActionResult } from '../../base/result.ts';
 import { failedBy, reworded, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { encodeDeviceAdd } from '../../identity/pairing/device-add-statement.ts';
+import type { PasskeyTrial } from '../../identity/person/opener.ts';
 import type { NodeConnection } from '../../net/session/node-connection.ts';
 import type { Ask } from '../../net/session/node-request.ts';
 import { openNodeConnection } from '../../net/session/open-node-connection.ts';
 import type { NewPasskey } from '../account/api.ts';
 import { registerPasskey } from '../account/change-account.ts';
+import { tryNewPasskey } from '../restore/trials.ts';
 import { readShownChain } from '../sign-in/passkey-sign-in.ts';
 import { failed } from './api.ts';
 import { type PaperKey, paperKeyOf, signByPaperKey } from './paper-key.ts';
 import { say } from './texts.ts';
 
 const TRIES_MAX = 3;
+
+/** That of the passkey that was just made. It outlasts an attempt that could not add the device. */
+const newTrials = new WeakMap<FeatureContext, PasskeyTrial | undefined>();
 
 /** `makesPasskey`: the account gets a new passkey in a place that the person chooses. */
 export async function recoverAccount(
@@ -60,6 +65,7 @@ export async function recoverAccount(
       passkeyLink(engine, paper, state, made.value),
     );
     if (added === 'offline' || !added.ok) return failedBy(added);
+    newTrials.set(engine, await tryNewPasskey(engine, made.value));
   }
   return addThisDevice(engine, paper, hello.realm);
 }
@@ -101,7 +107,9 @@ async function addThisDevice(
   const expiry = nowMs + DEVICE_LIFE_MAX_MS - EXPIRY_MARGIN_MS;
   const id = deviceId(points.sign);
   const account = { realm, user: added.value.ref, device: id, keys, expiry };
-  await engine.adoptAccount(account, { paperKey: { priv: paper.priv, pub: paper.point } });
+  const [paperKey, trial] = [{ priv: paper.priv, pub: paper.point }, newTrials.get(engine)];
+  newTrials.delete(engine);
+  await engine.adoptAccount(account, { paperKey, ...(trial && { trial }) });
   return succeeded();
 }
 

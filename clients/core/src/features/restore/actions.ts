@@ -1,21 +1,16 @@
 // Turns saving on and off, and opens what is saved with a key that the person shows.
 
-import { readPaperText } from '@rockpool/protocol';
+import { type Bytes, readPaperText } from '@rockpool/protocol';
 import { failedBy, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Acted } from '../../engine/feature.ts';
-import { newestState } from '../../identity/chains/held-chain.ts';
+import { newestState, type UserChain } from '../../identity/chains/held-chain.ts';
 import { PASSKEY_FAILURES } from '../../identity/passkey-failures.ts';
-import {
-  openerChallenge,
-  PRF_INPUT,
-  type SignInSecrets,
-  unwrapOpener,
-  wrapOpener,
-} from '../../identity/person/opener.ts';
+import { type SignInSecrets, unwrapOpener } from '../../identity/person/opener.ts';
 import type { Room } from '../../pool/room.ts';
 import { BACKUP_SETTING, MAILBOX_SETTING } from '../../pool/rules/rules.ts';
 import { failed } from './api.ts';
+import { askForOpener } from './trials.ts';
 import type { Visits } from './visits.ts';
 
 export async function switchOwnPool(room: Room, isOn: boolean): Promise<void> {
@@ -27,35 +22,34 @@ export async function switchOwnPool(room: Room, isOn: boolean): Promise<void> {
 }
 
 export async function setRestorable(engine: FeatureContext, visits: Visits, isOn: boolean): Acted {
-  const [{ crypto, passkeys }, { ownRoom: room, rings }] = [engine.platform, visits];
+  const { ownRoom: room, rings, trials } = visits;
   const chain = room && engine.chains.user(room.ref);
   if (room === undefined || chain === undefined) return failed('CHAIN_AUTHORITY');
   if (!isOn) return switchOwnPool(room, false).then(() => succeeded());
   const rpId = engine.session.hello?.rpId;
   if (rpId === undefined) return failed('OFFLINE');
   if (!visits.service.hasBackup) return failed('RESTORE_UNAVAILABLE');
-  const pair = await crypto.createInviteKey();
-  const allow = newestState(chain).credentials.map(({ id }) => id);
-  const signed = await passkeys.authenticate({
-    rpId,
-    challenge: openerChallenge(pair.pub),
-    allow,
-    prf: PRF_INPUT,
-  });
-  if (typeof signed === 'string') return failed(PASSKEY_FAILURES[signed]);
-  const { credential, secret, authData, clientData, sig } = signed;
-  if (secret && !rings.openers(chain).some((it) => unwrapOpener(it, secret))) {
-    const opener = wrapOpener(pair, { credential, secret });
-    await rings.add(
-      chain,
-      { openers: [{ ...opener, assertion: { authData, clientData, sig } }] },
-      true,
-    );
-  }
+  const asked = await askForOpener(engine, rpId, passkeysToAsk(visits, chain));
+  if (typeof asked === 'string') return failed(PASSKEY_FAILURES[asked]);
+  const { trial, secret } = asked;
+  const { credential } = trial;
+  if (secret && rings.openers(chain).some((it) => unwrapOpener(it, secret)))
+    trials.forget(credential);
+  else trials.note(trial);
+  await visits.takeOpeners(chain);
   await switchOwnPool(await room.current(), true);
   return secret
     ? openWith(visits, { passkey: { credential, secret } })
     : failed('RESTORE_NO_SECRET');
+}
+
+/** Among several passkeys a browser takes the nearest, so it gets only those whose prompt would help, if there are any. */
+function passkeysToAsk({ rings, trials, isOn }: Visits, chain: UserChain): readonly Bytes[] {
+  const all = newestState(chain).credentials.map(({ id }) => id);
+  const helping = all.filter(
+    (id) => !trials.gaveNoSecret(id) && rings.hasOpener(chain, id) === rings.isLocked,
+  );
+  return isOn && helping.length > 0 ? helping : all;
 }
 
 export async function restoreWithPaperKey(

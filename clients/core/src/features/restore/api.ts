@@ -2,6 +2,7 @@
 
 import { failuresOf } from '../../base/result.ts';
 import { type Acted, onDevice } from '../../engine/feature.ts';
+import type { Id } from '../../view/entries.ts';
 
 const ERRORS = {
   RESTORE_NO_SECRET: {
@@ -31,6 +32,10 @@ export interface RestoreView {
   /** How many of the account's passkeys would open the saved things, and how many there are. */
   readonly openingPasskeys: number;
   readonly passkeys: number;
+  /** The passkeys that would not open them. `setRestorable` asks for one of these. */
+  readonly withoutOpener?: readonly Id[];
+  /** The passkeys that have lately given no secret on this device, so that asking for them again is in vain. */
+  readonly withoutSecret?: readonly Id[];
   readonly paperKeyOpens: boolean;
   /**
    * - `saved`: the server has listed all that this device wants it to keep.

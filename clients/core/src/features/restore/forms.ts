@@ -19,7 +19,7 @@ import {
   wireRecordShape,
 } from '@rockpool/protocol';
 import { MAILBOX_ITEM_BYTES_MAX, SHARED_SECTION_VALUES_MAX } from '@rockpool/protocol/limits';
-import { OPENERS_MAX, PAIRS_MAX, STANDING_RECORDS_MAX } from './limits.ts';
+import { OPENERS_MAX, PAIRS_MAX, STANDING_RECORDS_MAX, TRIALS_MAX } from './limits.ts';
 
 export function ringInfo(user: Bytes): Bytes {
   return concatBytes(utf8('rockpool/person-ring/v1\0'), user);
@@ -46,10 +46,9 @@ const assertion = map({
   clientData: bytesUpTo(4096),
   sig: bytesUpTo(1024),
 });
-const openers = array(
-  map({ credential: bytesUpTo(1023), point, wrapped: id, check: id }, { assertion }),
-  OPENERS_MAX,
-);
+const credential = bytesUpTo(1023);
+const opener = map({ credential, point, wrapped: id, check: id }, { assertion });
+const openers = array(opener, OPENERS_MAX);
 export const pairsShape = array(map({ priv: id, pub: point }), PAIRS_MAX);
 export const ringShape = map({
   v,
@@ -65,6 +64,12 @@ export const rowShape = map(
   { own: map({ point, since: uint(), seq: uint() }), isRestoring: oneOf(1), checkedMs: uint() },
 );
 export type Row = ShapeType<typeof rowShape>;
+
+export const trialsShape = map({
+  v,
+  trials: array(map({ credential, timeMs: uint() }, { opener }), TRIALS_MAX),
+});
+export type TrialsRow = ShapeType<typeof trialsShape>;
 
 export const savedShape = map(
   { v, device: id },

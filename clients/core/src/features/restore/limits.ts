@@ -5,6 +5,10 @@ export const PAIRS_MAX = 1_024;
 /** A passkey may give another secret through a phone than on that phone. */
 export const OPENERS_PER_PASSKEY_MAX = 4;
 export const OPENERS_MAX = 32;
+/** The passkeys about which a device remembers what their last prompt has shown. */
+export const TRIALS_MAX = 16;
+/** A passkey that gave no secret is not offered for this long. An update of the browser or password manager may bring the function. */
+export const NO_SECRET_LIFE_MS = 30 * 24 * 3600 * 1000;
 /** A changed value waits this long for others. People lock their phones after two seconds. */
 export const SAVE_DELAY_MS = 1_000;
 /** The same for what changes often and can wait, or what another device has sent and is saving itself. */

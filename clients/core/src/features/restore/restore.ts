@@ -22,7 +22,9 @@ export function start(engine: FeatureContext, signIn: SignIn): PartOf<typeof res
       setRestorable: (isOn) => setRestorable(engine, visits, isOn === true),
       restoreWithPaperKey: (text) => restoreWithPaperKey(engine, visits, text),
     },
-    load: () => visits.rings.load(),
+    load: async () => {
+      await Promise.all([visits.rings.load(), visits.trials.load()]);
+    },
     pool: (room) => ({ ...inPool(visits, room), ...(room.isOwn && inOwnPool(visits)) }),
     me: () => {
       const chain = engine.chains.user(user);
@@ -83,16 +85,22 @@ function inOwnPool(visits: Visits): PoolPart {
 }
 
 function viewOf(
-  { rings, isOn, isRestored, isFetching, state, service }: Visits,
+  { rings, trials, isOn, isRestored, isFetching, state, service }: Visits,
   chain: UserChain,
 ): RestoreView {
-  const whileUsable = service.isUsable ? state : 'checking';
+  const whileUsable =
+    service.isUsable && trials.dueOpeners(chain).length === 0 ? state : 'checking';
   const { credentials, recoverySeq, recovery } = newestState(chain);
+  const ids = credentials.map(({ id }) => id);
+  const withoutOpener = ids.filter((id) => !rings.hasOpener(chain, id)).map(toHex);
+  const withoutSecret = ids.filter((id) => trials.gaveNoSecret(id)).map(toHex);
   return {
     isOn,
     state: service.offer === undefined || service.hasBackup ? whileUsable : 'failed',
-    openingPasskeys: new Set(rings.openers(chain).map(({ credential }) => toHex(credential))).size,
+    openingPasskeys: ids.length - withoutOpener.length,
     passkeys: credentials.length,
+    ...(withoutOpener.length > 0 && { withoutOpener }),
+    ...(withoutSecret.length > 0 && { withoutSecret }),
     paperKeyOpens: recovery !== undefined && recoverySeq !== undefined,
     ...(rings.isLocked && { isLocked: true }),
     ...(isFetching && { isFetching }),

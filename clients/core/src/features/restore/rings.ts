@@ -75,6 +75,10 @@ export class Rings {
     return this.#row.openers.filter((it) => passkeyOf(it, chain));
   }
 
+  hasOpener(chain: UserChain, credential: Bytes): boolean {
+    return this.openers(chain).some((it) => equalBytes(it.credential, credential));
+  }
+
   /** The key in use, unless it has stopped counting. */
   pair(chain: UserChain): KeyPair | undefined {
     const { own } = this.#row;

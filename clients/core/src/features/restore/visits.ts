@@ -2,6 +2,7 @@
 
 import { toHex } from '@rockpool/protocol';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
+import type { UserChain } from '../../identity/chains/held-chain.ts';
 import type { SignInSecrets } from '../../identity/person/opener.ts';
 import { Box } from '../../mailbox/box.ts';
 import { KeyRules } from '../../mailbox/key-rules.ts';
@@ -13,9 +14,11 @@ import { LOCKED_PAUSES_MS, RECHECK_DELAY_MS } from './limits.ts';
 import { inTime } from './look-up.ts';
 import { Rings, type Visit } from './rings.ts';
 import { SavedValues } from './saved-values.ts';
+import { Trials } from './trials.ts';
 
 export class Visits {
   readonly rings: Rings;
+  readonly trials: Trials;
   readonly service: MailboxService;
   readonly task: Task;
   /** The rooms whose standing records may differ from the saved ones. */
@@ -48,6 +51,7 @@ export class Visits {
       'values',
     ]);
     this.rings = new Rings(engine, signIn);
+    this.trials = new Trials(engine, account.user[1]);
     this.#values = new SavedValues(engine, signIn);
     this.task = new Task(scope, () => this.#run());
     this.#recheck = new Task(scope, async () => this.lookAgain());
@@ -101,6 +105,7 @@ export class Visits {
     const { personKeys, scope } = this.#signIn;
     this.#isNew = true;
     this.#secrets = secrets;
+    if (secrets.trial) this.trials.note(secrets.trial);
     personKeys.signedInMs = scope.nowMs();
     personKeys.fetched = inTime(
       scope,
@@ -120,12 +125,22 @@ export class Visits {
     return this.#secrets === undefined;
   }
 
+  /** [PER-13] A passkey restores only once the ring with its opener is saved. */
+  async takeOpeners(chain: UserChain): Promise<void> {
+    const openers = this.trials.dueOpeners(chain);
+    if (openers.length === 0) return;
+    await this.rings.add(chain, { openers }, true);
+    this.state = 'checking';
+    for (const { credential } of openers) this.trials.forget(credential);
+  }
+
   async #run(): Promise<void> {
     const [room, { service }] = [this.ownRoom, this];
     const chain = this.#engine.chains.user(this.#signIn.account.user);
     if (room === undefined || chain === undefined) return;
     if (service.offer !== undefined && !service.hasBackup) this.#forgetSecrets();
     if (this.#switch === false) await this.rings.forget('own');
+    await this.takeOpeners(chain);
     if (!this.isWorking || !(service.isUsable || this.#isNew)) return;
     const { length } = chain.links;
     const checkSealing = () => {

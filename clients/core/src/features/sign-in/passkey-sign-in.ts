@@ -97,7 +97,8 @@ export async function signInWithPasskey(
   const { user, expiry } = done.value;
   const { credential, secret } = assertion;
   const account = { realm: hello.realm, user, device: deviceId(points.sign), keys, expiry };
-  await engine.adoptAccount(account, secret && { passkey: { credential, secret } });
+  const secrets = secret ? { passkey: { credential, secret } } : { trial: { credential } };
+  await engine.adoptAccount(account, capability === 'full' ? secrets : {});
   return succeeded();
 }
 

@@ -25,9 +25,16 @@ export interface Opener {
   };
 }
 
+/** What a prompt for a passkey's secret has shown. There is no opener if it gave none. */
+export interface PasskeyTrial {
+  readonly credential: Bytes;
+  readonly opener?: Opener;
+}
+
 /** What a device has in hand as it comes into an account. */
 export interface SignInSecrets {
   readonly passkey?: PasskeySecret;
+  readonly trial?: PasskeyTrial;
   readonly paperKey?: KeyPair;
   /** Set for a new account that is to be restorable. It is empty if the passkey gave no secret. */
   readonly firstOpeners?: readonly Opener[];

@@ -9,6 +9,7 @@ import { ownDeviceName } from '../../ui/device-words.ts';
 import { Failure } from '../../ui/failure.tsx';
 import { type ActionState, useAction } from '../../ui/use-action.ts';
 import { dateInWords, withCommas } from '../../ui/words.ts';
+import { PasskeyOutlook } from '../restore/passkey-outlook.tsx';
 import { forgetPasskeys, mayLockOtherBrowser } from './forget-passkeys.ts';
 import { t } from './texts.ts';
 
@@ -43,6 +44,7 @@ function Passkeys(props: Pick<ActionState, 'busy' | 'run'> & { readonly me: Me }
             <div>
               <p>{passkeyInWords(passkey, at)}</p>
               <p className="soft small">{usesInWords(me, passkey)}</p>
+              <PasskeyOutlook me={me} passkeyId={passkey.passkeyId} busy={busy} run={run} />
               {passkey.passkeyId === locking && (
                 <p className="soft small">
                   {t(length > 1 ? 'passkeys.locksAndStays' : 'passkeys.locks')}

@@ -6,8 +6,10 @@ import { useServices, useView } from '../../platform/services.ts';
 import { atEnd, type Feature } from '../../shell/feature.ts';
 import { Button } from '../../ui/button.tsx';
 import { useSettled } from '../../ui/use-settled.ts';
+import { mayUnlock } from '../restore/passkey-states.ts';
+import { lockedInWords } from '../restore/texts.ts';
 import { InWebClient } from '../window/window-notes.tsx';
-import { firstSyncInWords } from './first-sync-words.ts';
+import { firstSyncInWords, poolsSentence } from './first-sync-words.ts';
 import { OwnPoolDetails } from './own-pool-details.tsx';
 import { t } from './texts.ts';
 import './own-pool.css';
@@ -37,15 +39,18 @@ function FirstSyncNote() {
       {takesLong && me?.firstSync !== undefined && !me.restore?.isFetching && (
         <div className="first-sync note-device">
           <p>
-            <strong>{t('isNew')}</strong> {firstSyncInWords(me.firstSync, me.devices, pools)}
+            <strong>{t('isNew')}</strong>{' '}
+            {me.restore?.isLocked
+              ? `${lockedInWords(me)} ${poolsSentence(me.firstSync, pools)}`
+              : firstSyncInWords(me.firstSync, me.devices, pools)}
           </p>
           {isAgentWindow && me.firstSync.deviceIds.length > 0 && <InWebClient what="firstSync" />}
-          {me.restore?.isLocked && (
+          {mayUnlock(me) && (
             <Button look="primary" onClick={() => openDialog('restore')}>
               {t('unlock')}
             </Button>
           )}
-          {me.temporaryUntilMs === undefined && !me.restore?.isLocked && (
+          {me.temporaryUntilMs === undefined && !mayUnlock(me) && (
             <Button onClick={() => openDialog('archive')}>{t('importExport')}</Button>
           )}
           <Button title={t('stillArrives')} onClick={stopWaiting}>

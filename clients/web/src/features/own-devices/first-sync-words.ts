@@ -15,7 +15,7 @@ export function firstSyncInWords(
 ): string {
   const sentences = [
     devicesSentence(devices.filter(({ deviceId }) => deviceIds.includes(deviceId))),
-    poolsSentence(pools.filter(({ id }) => poolIds.includes(id))),
+    poolsSentence({ poolIds }, pools),
   ];
   return sentences.join(' ').trim() || t('asksServers');
 }
@@ -31,7 +31,8 @@ function devicesSentence(devices: readonly Device[]): string {
   return t('openOn', { devices: listInWords(shown, 'disjunction') });
 }
 
-function poolsSentence(pools: readonly Pool[]): string {
+export function poolsSentence({ poolIds }: Pick<FirstSync, 'poolIds'>, all: readonly Pool[]): string {
+  const pools = all.filter(({ id }) => poolIds.includes(id));
   if (pools.length === 0) return '';
   const names = pools
     .filter(({ hasInventedName, chat }) => !hasInventedName && !chat?.partner.isNameUnknown)

@@ -1,5 +1,6 @@
 // What comes back on a new phone: the line in Settings, its dialog, and the offer to accounts that lack it.
 
+import type { ClientView } from '@rockpool/client-core';
 import { LifeBuoy, X } from 'lucide-react';
 import { useState } from 'react';
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
@@ -10,7 +11,9 @@ import { notBorrowed } from '../../shell/dialogs.tsx';
 import type { DialogProps, Feature } from '../../shell/feature.ts';
 import { isFullDevice } from '../../shell/rights.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
+import { Failure } from '../../ui/failure.tsx';
 import { useAction } from '../../ui/use-action.ts';
+import { unfinishedPasskeys } from './passkey-states.ts';
 import { RestoreDialog } from './restore-dialog.tsx';
 import { outlookInWords, t } from './texts.ts';
 import '../notifications/notifications.css';
@@ -33,33 +36,54 @@ export const restore: Feature = {
 
 function Offer() {
   const { rockpool } = useServices();
-  const { me, ownPool, pools } = useView();
-  const { busy, run } = useAction();
-  const [wasAsked, setAsked] = useState(() => pageStorage().getItem(ASKED_KEY) !== null);
-  if (me?.restore === undefined || me.firstSync || wasAsked || pools.length === 0) return null;
-  const { state, openingPasskeys, paperKeyOpens } = me.restore;
-  const lacksKey = state === 'saved' && openingPasskeys === 0 && !paperKeyOpens;
-  if (ownPool?.backup !== undefined && !lacksKey) return null;
+  const view = useView();
+  const { busy, error, run } = useAction();
+  const [ended, setEnded] = useState<string>();
+  const offer = offerIn(view);
+  if (offer === undefined || offer.key === ended || pageStorage().getItem(offer.key) !== null)
+    return null;
   const end = () => {
     // The focused button disappears.
     document.querySelector<HTMLElement>('.pool-rail-item')?.focus();
-    setAsked(true);
-    keepIfPossible(ASKED_KEY, '1');
+    setEnded(offer.key);
+    keepIfPossible(offer.key, '1');
   };
   const accept = async () => {
     const done = await run(() => rockpool.setRestorable(true));
-    if (done.ok || done.error.code === 'RESTORE_NO_SECRET') end();
-    openDialog('restore');
+    if (done.ok) end();
+    // The dialog says what comes back now, also if the passkey has given no secret.
+    if (done.ok || done.error.code === 'RESTORE_NO_SECRET') openDialog('restore');
   };
   return (
     <section className="notifications-offer" aria-label={t('title')}>
-      <p className="small">{t('offer')}</p>
+      <p className="small">{t(offer.text)}</p>
       <IconButton label={t('notNow')} icon={<X />} onClick={end} />
       <div>
-        <Button look="quiet" busy={busy} onClick={accept}>
-          {t('usePasskey')}
-        </Button>
+        {error !== undefined && error.code !== 'RESTORE_NO_SECRET' && <Failure error={error} />}
+        {offer.text === 'outlook.noSecret' ? (
+          <Button look="quiet" onClick={() => openDialog('paper-key')}>
+            {t('makePaperKey')}
+          </Button>
+        ) : (
+          <Button look="quiet" busy={busy} onClick={accept}>
+            {t('usePasskey')}
+          </Button>
+        )}
       </div>
     </section>
   );
+}
+
+/** `key` names the row that remembers that the offer has ended. Each further passkey has its own. */
+function offerIn({ me, ownPool, pools }: ClientView) {
+  if (me?.restore === undefined || me.firstSync || pools.length === 0) return undefined;
+  if (ownPool?.backup === undefined) return { text: 'offer', key: ASKED_KEY } as const;
+  const { isOn, state, openingPasskeys, paperKeyOpens, isLocked } = me.restore;
+  if (!isOn || state !== 'saved' || isLocked) return undefined;
+  const unfinished = unfinishedPasskeys(me).at(-1);
+  if (openingPasskeys === 0 && !paperKeyOpens)
+    return { text: unfinished ? 'offer' : 'outlook.noSecret', key: ASKED_KEY } as const;
+  return unfinished && me.passkeys.length > 1
+    ? ({ text: 'offer.further', key: `${ASKED_KEY}-${unfinished}` } as const)
+    : undefined;
 }

@@ -12,6 +12,7 @@ import { TextField } from '../../ui/field.tsx';
 import { Switch } from '../../ui/switch.tsx';
 import { inLatin } from '../../ui/typed-code.ts';
 import { type ActionState, useAction } from '../../ui/use-action.ts';
+import { mayUnlockByPasskey, unfinishedPasskeys } from './passkey-states.ts';
 import { outlookInWords, t } from './texts.ts';
 
 export function RestoreDialog({ onClose }: DialogProps) {
@@ -19,12 +20,13 @@ export function RestoreDialog({ onClose }: DialogProps) {
   const view = useView();
   const action = useAction();
   const restore = view.me?.restore;
-  const lacksPasskey = restore && (restore.isLocked || restore.openingPasskeys < restore.passkeys);
+  const isUnfinished = view.me !== undefined && unfinishedPasskeys(view.me).length > 0;
+  const needsPasskey = isUnfinished || (view.me !== undefined && mayUnlockByPasskey(view.me));
   return (
     <Dialog title={t('title')} onClose={onClose}>
       <div className="dialog-form">
         <p role="status" data-first tabIndex={-1}>
-          {restore?.isLocked ? t('locked') : outlookInWords(view)}
+          {outlookInWords(view)}
         </p>
         {action.error !== undefined && <Failure error={action.error} />}
         {restore?.isLocked && restore.paperKeyOpens && <PaperKeyForm action={action} />}
@@ -35,17 +37,15 @@ export function RestoreDialog({ onClose }: DialogProps) {
             <OnOrOff isOn={restore.isOn} action={action} />
           ))}
         {restore?.isOn && <ChatBackups action={action} />}
-        {restore !== undefined &&
-          restore.openingPasskeys > 0 &&
-          restore.openingPasskeys < restore.passkeys && (
-            <p className="small">{t('somePasskeys')}</p>
-          )}
+        {isUnfinished && restore?.openingPasskeys !== 0 && (
+          <p className="small">{t('somePasskeys')}</p>
+        )}
         {restore?.isOn && !isAgentWindow && (
           <div className="dialog-actions">
-            {!restore.paperKeyOpens && (
+            {!restore.paperKeyOpens && !restore.isLocked && (
               <Button onClick={() => openDialog('paper-key')}>{t('makePaperKey')}</Button>
             )}
-            {lacksPasskey && (
+            {needsPasskey && (
               <Button
                 look="primary"
                 busy={action.busy}

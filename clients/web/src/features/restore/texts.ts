@@ -1,20 +1,42 @@
-import type { ClientView } from '@rockpool/client-core';
+import type { ClientView, Me } from '@rockpool/client-core';
 import english from '../../../messages/en/restore.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
+import { mayUnlock, mayUnlockByPasskey, unfinishedPasskeys } from './passkey-states.ts';
 
 export const t = texts('restore', english);
 
 /** What would come back if this device were lost, and the one step that improves it most. */
 export function outlookInWords({ me, pools, ownPool }: ClientView): string {
   const restore = me?.restore;
-  if (restore === undefined) return t('outlook.noServer');
+  if (me === undefined || restore === undefined) return t('outlook.noServer');
+  if (restore.isLocked) return lockedInWords(me);
   if (!restore.isOn) return t('outlook.off');
   if (ownPool?.backup?.trouble === 'paused') return t('outlook.paused');
   if (restore.state === 'failed' || ownPool?.backup?.trouble) return t('outlook.failed');
   const isSaving = [ownPool, ...pools].some((it) => it?.backup?.isSaving);
   if (restore.state === 'checking' || isSaving) return t('outlook.checking');
-  if (restore.openingPasskeys === 0 && !restore.paperKeyOpens) return t('outlook.noKey');
+  if (restore.openingPasskeys === 0 && !restore.paperKeyOpens)
+    return t(unfinishedPasskeys(me).length > 0 ? 'outlook.noKey' : 'outlook.noSecret');
   const key = restore.openingPasskeys > 0 ? 'passkey' : 'paper';
   const count = pools.filter((it) => !it.backup?.isOn || it.backup.trouble).length;
-  return t(count === 0 ? 'outlook.all' : 'outlook.most', { key, count });
+  const outlook = t(count === 0 ? 'outlook.all' : 'outlook.most', { key, count });
+  const lacking = me.passkeys.filter((it) => restore.withoutOpener?.includes(it.passkeyId)).length;
+  return key === 'passkey' && lacking > 0
+    ? `${outlook} ${t('outlook.notAll', { count: lacking })}`
+    : outlook;
+}
+
+/** Names only the keys that can unlock this device. */
+export function lockedInWords(me: Me): string {
+  if (!mayUnlock(me)) return t('locked.noKey');
+  if (!mayUnlockByPasskey(me)) return t('locked.paper');
+  return t(me.restore?.paperKeyOpens ? 'locked' : 'locked.passkey');
+}
+
+/** Whether this passkey brings the person's things back. Undefined while none does, or that is not known. */
+export function passkeyOutlookInWords({ restore }: Me, passkeyId: string): string | undefined {
+  if (!restore?.isOn || restore.isLocked) return undefined;
+  if (!restore.withoutOpener?.includes(passkeyId))
+    return t(restore.state === 'saved' ? 'passkey.opens' : 'passkey.checking');
+  return t(restore.withoutSecret?.includes(passkeyId) ? 'passkey.cannot' : 'passkey.unfinished');
 }

@@ -10,6 +10,8 @@ const CEREMONY_TIMEOUT_MS = 120_000;
 const AT_ONCE_MS = 1_000;
 /** ES256, EdDSA and RS256, the algorithms that every client can verify. */
 const ALGORITHMS = [-7, -8, -257] as const;
+/** Windows Hello refuses the extension without an input when Firefox asks (https://github.com/mozilla/fxa/pull/20786). */
+const UNUSED_PRF_INPUT = new Uint8Array(32);
 
 export const browserPasskeys: PasskeyPort = {
   capabilities,
@@ -27,7 +29,7 @@ export const browserPasskeys: PasskeyPort = {
           attestation: 'none',
           timeout: CEREMONY_TIMEOUT_MS,
           // Some passkeys can lock a browser only if that was asked for when they were made.
-          extensions: { prf: prf ? prfOf(prf) : {} },
+          extensions: { prf: prfOf(prf ?? UNUSED_PRF_INPUT) },
         },
       }),
     );

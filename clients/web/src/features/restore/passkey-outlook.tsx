@@ -1,0 +1,26 @@
+import type { Me } from '@rockpool/client-core';
+import { useServices } from '../../platform/services.ts';
+import { Button } from '../../ui/button.tsx';
+import type { ActionState } from '../../ui/use-action.ts';
+import { unfinishedPasskeys } from './passkey-states.ts';
+import { passkeyOutlookInWords, t } from './texts.ts';
+
+/** The line below a passkey that says whether it brings the person's things back, with the step that makes it do so. */
+export function PasskeyOutlook(
+  props: Pick<ActionState, 'busy' | 'run'> & { readonly me: Me; readonly passkeyId: string },
+) {
+  const { me, passkeyId, busy, run } = props;
+  const { rockpool } = useServices();
+  const words = passkeyOutlookInWords(me, passkeyId);
+  if (words === undefined) return null;
+  return (
+    <>
+      <p className="small">{words}</p>
+      {unfinishedPasskeys(me).includes(passkeyId) && (
+        <Button busy={busy} onClick={() => run(() => rockpool.setRestorable(true))}>
+          {t('passkey.finish')}
+        </Button>
+      )}
+    </>
+  );
+}
