@@ -3,6 +3,7 @@ import { ACTION_NAMES } from '@rockpool/client-core/remote';
 import { adminAnswer } from './admin-answers.ts';
 import { fakeBoard } from './board-scenes.ts';
 import { fileAnswers } from './file-scenes.ts';
+import { DAY_MS, NOW_MS } from './own-devices.ts';
 import { transfers } from './own-pool-scenes.ts';
 import { fakeSearch } from './pool-scenes.ts';
 import { fakeRelaying } from './reaching-scenes.ts';
@@ -35,6 +36,25 @@ const changedFile = {
   },
 } as const satisfies ActionResult;
 
+/** A phone, and a browser that has signed in anew on each of 31 days. */
+const deviceLimit: ActionResult = {
+  ok: false,
+  error: {
+    code: 'DEVICE_LIMIT',
+    message: 'Your account has as many devices as it may have.',
+    remedy: 'Choose devices that you no longer use, and remove them.',
+    devices: [
+      { deviceId: 'd', kind: 'phone', addedMs: NOW_MS - 400 * DAY_MS, renewedMs: NOW_MS - DAY_MS },
+      ...Array.from({ length: 31 }, (_, at) => ({
+        deviceId: `d${at}`,
+        kind: 'browser' as const,
+        addedMs: NOW_MS - (31 - at) * DAY_MS,
+        ...(at > 0 && { isSuggested: true as const }),
+      })),
+    ],
+  },
+};
+
 const refuse = async () => refused;
 /** The code of a fake device, which is added at once. */
 export const NEW_DEVICE_CODE = 'K7QM-3XPA';
@@ -65,6 +85,7 @@ export function fakeRockpool(view: () => ClientView, report?: ConnectionReport |
     },
     addDevice: async (code) =>
       code === NEW_DEVICE_CODE ? { ok: true, value: undefined } : unknownCode,
+    signIn: async (_lifeMs, removedIds) => (removedIds ? refused : deviceLimit),
     answerDigits: () => {},
     cancelLinking: () => {},
     createPaperKey: async () => ({ ok: true, value: '008J-4CT4-ANK7-F24S-NAXW-SQFE-ZZQY' }),

@@ -85,6 +85,7 @@ export function ownPoolScenes(home: ClientView, pool: PoolView, second: PoolView
       { id: ada.userId, name: ada.name, waiting: 0, lengths: { [LOG]: 99 } },
     ],
   };
+  const restore = { isOn: true, state: 'saved', passkeys: 2, paperKeyOpens: true } as const;
   return {
     'my-devices': { ...home, ownPool },
     'my-devices-empty': { ...home, me: { ...me, devices: me.devices.slice(0, 1) }, pools: [] },
@@ -93,6 +94,20 @@ export function ownPoolScenes(home: ClientView, pool: PoolView, second: PoolView
       me: { ...me, picture: PICTURE },
       ownPool: { ...ownPool, unread: 1 },
       pools: [kept, { ...second, picture: HUGE_PICTURE, draft: 'Shall I bring the' }],
+    },
+    'new-device-locked': {
+      ...home,
+      me: {
+        ...me,
+        firstSync: { deviceIds: ['d5'], poolIds: [pool.id] },
+        restore: { ...restore, withoutOpener: ['01', '02'], openingPasskeys: 0, isLocked: true },
+      },
+      pools: [{ ...pool, entries: [], files: [] }],
+    },
+    'spare-passkey': {
+      ...home,
+      me: { ...me, restore: { ...restore, withoutOpener: ['02'], openingPasskeys: 1 } },
+      ownPool: { ...ownPool, backup: { isOn: true } },
     },
     'new-device': {
       ...home,

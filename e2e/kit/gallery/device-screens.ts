@@ -73,5 +73,9 @@ export async function deviceFaults(
   await page.getByRole('button', { name: 'Make a new passkey' }).press('Enter');
   await page.getByRole('alert').waitFor();
   await checkScreen('paper-key-sign-in');
+  await visit.show('welcome');
+  await page.getByRole('button', { name: 'Sign in with a passkey' }).press('Enter');
+  await dialog.getByRole('button', { name: 'Remove 30 devices and sign in' }).waitFor();
+  await checkScreen('make-room');
   return faults;
 }

@@ -46,18 +46,19 @@ export function completeRemovals(engine: FeatureContext): Promise<ActionResult> 
  * The former ids of these devices, and the later ones: a device may renew its keys while the person reads the question.
  * Leaves out what was shut out before. If one link cannot name all, it names those that can still sign.
  */
-function allIdsOf(
+export function allIdsOf(
   engine: FeatureContext,
   state: UserState,
   devices: readonly Id[],
 ): readonly Bytes[] {
   const chain = engine.chains.user(state.ref);
   const self = engine.account()?.device;
-  if (chain === undefined || self === undefined) return [];
+  if (chain === undefined) return [];
   const endings = deviceEndings(chain);
   const ids = new Set(devices.flatMap((id) => withFormerIds(endings, id)));
   const isLater = (id: Bytes) =>
-    !equalBytes(id, self) && withFormerIds(endings, toHex(id)).some((it) => devices.includes(it));
+    !(self && equalBytes(id, self)) &&
+    withFormerIds(endings, toHex(id)).some((it) => devices.includes(it));
   const open = state.devices.filter(
     ({ id, ended }) => (ids.has(toHex(id)) || isLater(id)) && (ended?.by ?? 'device') === 'device',
   );

@@ -42,9 +42,9 @@ export const recovery = {
     removePaperKey: onDevice<() => Acted>({ guest: 'here', order: 'inTurn' }),
     /**
      * Signs in on this device with what a person typed from their paper. With `makesPasskey`, the account also gets a new
-     * passkey.
+     * passkey. After DEVICE_LIMIT it has that already, and `removedIds` names the devices to remove first.
      */
-    recoverAccount: onDevice<(typed: string, makesPasskey: boolean) => Acted>({
+    recoverAccount: onDevice<(typed: string, makesPasskey: boolean, removedIds?: readonly Id[]) => Acted>({
       guest: 'here',
       order: 'inTurn',
     }),

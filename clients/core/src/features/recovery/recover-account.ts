@@ -28,9 +28,11 @@ import type { PasskeyTrial } from '../../identity/person/opener.ts';
 import type { NodeConnection } from '../../net/session/node-connection.ts';
 import type { Ask } from '../../net/session/node-request.ts';
 import { openNodeConnection } from '../../net/session/open-node-connection.ts';
+import type { Id } from '../../view/entries.ts';
 import type { NewPasskey } from '../account/api.ts';
 import { registerPasskey } from '../account/change-account.ts';
 import { tryNewPasskey } from '../restore/trials.ts';
+import { limitFailure, removalLink, storeChain } from '../sign-in/device-limit.ts';
 import { readShownChain } from '../sign-in/passkey-sign-in.ts';
 import { failed } from './api.ts';
 import { type PaperKey, paperKeyOf, signByPaperKey } from './paper-key.ts';
@@ -46,6 +48,7 @@ export async function recoverAccount(
   engine: FeatureContext,
   typed: string,
   makesPasskey: boolean,
+  removedIds: readonly Id[],
 ): Promise<ActionResult> {
   const secret = readPaperText(typed);
   if (!secret.ok) return mistyped(secret);
@@ -64,10 +67,36 @@ export async function recoverAccount(
     const added = await submit(engine, paper, (state) =>
       passkeyLink(engine, paper, state, made.value),
     );
-    if (added === 'offline' || !added.ok) return failedBy(added);
+    if (added === 'offline' || !added.ok) return refused(engine, paper, added);
     newTrials.set(engine, await tryNewPasskey(engine, made.value));
   }
+  const removed = removedIds.length > 0 && (await remove(engine, paper, removedIds));
+  if (removed && (removed === 'offline' || !removed.ok)) return failedBy(removed);
   return addThisDevice(engine, paper, hello.realm);
+}
+
+/** [CLI-41] */
+function remove(engine: FeatureContext, paper: PaperKey, removedIds: readonly Id[]) {
+  return withAccount(engine, paper, async (ask, state) => {
+    const read = await storeChain(engine, ask, state);
+    if (read === 'offline' || !read.ok) return read;
+    const link = removalLink(engine, state, removedIds);
+    if (link === undefined) return { ok: true, value: state };
+    const envelope = encodeEnvelope({ v: 1, link, sigs: [await signByPaperKey(paper, link)] });
+    const answer = await ask({ type: 'statement', chain: 'user', ref: state.ref, envelope });
+    return answer === 'offline' || !answer.ok ? answer : { ok: true, value: state };
+  });
+}
+
+/** Says which limit the account has reached, if that was the reason. */
+async function refused(
+  engine: FeatureContext,
+  paper: PaperKey,
+  refusal: Refusal | 'offline',
+): Promise<ActionResult> {
+  if (refusal === 'offline' || refusal.code !== 'CHAIN_QUOTA') return failedBy(refusal);
+  const found = await withAccount(engine, paper, (ask, state) => storeChain(engine, ask, state));
+  return found === 'offline' || !found.ok ? failedBy(found) : limitFailure(engine, found.value.ref);
 }
 
 function mistyped({ detail }: Refusal): ActionResult {
@@ -102,7 +131,7 @@ async function addThisDevice(
   });
   if (added === 'offline' || !added.ok) {
     await platform.keys.remove(keys);
-    return failedBy(added);
+    return refused(engine, paper, added);
   }
   const expiry = nowMs + DEVICE_LIFE_MAX_MS - EXPIRY_MARGIN_MS;
   const id = deviceId(points.sign);

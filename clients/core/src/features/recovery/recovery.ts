@@ -12,8 +12,8 @@ export function start(engine: FeatureContext): PartOf<typeof recovery> {
       createPaperKey: () => createPaperKey(engine),
       addPaperKey: (text) => addPaperKey(engine, text),
       removePaperKey: () => removePaperKey(engine),
-      recoverAccount: (typed, makesPasskey) =>
-        signInBy(engine, () => recoverAccount(engine, typed, makesPasskey)),
+      recoverAccount: (typed, makesPasskey, removedIds = []) =>
+        signInBy(engine, () => recoverAccount(engine, typed, makesPasskey, removedIds)),
       findPaperKeyUse: (afterMs) => findPaperKeyUse(engine, afterMs),
       undoPaperKeyUse: (afterMs) => undoPaperKeyUse(engine, afterMs),
     },

@@ -3,6 +3,7 @@
 import { failuresOf } from '../../base/result.ts';
 import type { Acted } from '../../engine/feature.ts';
 import { atOnce, onDevice } from '../../engine/feature.ts';
+import type { DeviceKind } from '../../view/account.ts';
 import type { Id } from '../../view/entries.ts';
 
 const ERRORS = {
@@ -14,7 +15,30 @@ const ERRORS = {
     message: 'This invite belongs to another server than the one at this address.',
     remedy: 'Open the whole link as you got it, or ask for a new one.',
   },
+  DEVICE_LIMIT: {
+    message: 'Your account has as many devices as it may have.',
+    remedy: 'Choose devices that you no longer use, and remove them.',
+  },
 } as const;
+
+/** A device that counts towards the limit. A device without an account cannot know its name. */
+export interface RemovableDevice {
+  readonly deviceId: Id;
+  readonly kind: DeviceKind;
+  readonly addedMs: number;
+  /** When it last got new keys, which shows that it was still in use. */
+  readonly renewedMs?: number;
+  readonly isTemporary?: true;
+  /** It looks like the sign-in of a browser that has forgotten its data since. */
+  readonly isSuggested?: true;
+}
+
+declare module '../../base/result.ts' {
+  interface ActionError {
+    /** With DEVICE_LIMIT: the devices among which the person chooses, the oldest first. */
+    readonly devices?: readonly RemovableDevice[];
+  }
+}
 
 declare module '../../base/errors.ts' {
   interface ErrorTables {
@@ -39,8 +63,9 @@ export const signIn = {
     /**
      * Signs in on this device with an existing passkey. Also joins the pool if the page was opened with an
      * invite link. With `lifeMs` (a day at most), this device cannot add others, and is signed out after that time.
+     * After DEVICE_LIMIT, `removedIds` names the devices to remove first, which takes a second prompt.
      */
-    signIn: onDevice<(lifeMs?: number) => Acted>({ guest: 'here', order: 'inTurn' }),
+    signIn: onDevice<(lifeMs?: number, removedIds?: readonly Id[]) => Acted>({ guest: 'here', order: 'inTurn' }),
     /** Joins a pool with this device's account: that of the link with which the page was opened, or with this fragment. */
     acceptInvite: onDevice<(fragment?: string) => Acted<{ readonly poolId: Id }>>({
       order: 'inTurn',

@@ -6,3 +6,5 @@ export const PAIRING_REPLY_MS = 15_000;
 export const PAIRING_CONFIRM_TRIES_MAX = 10;
 /** Attempts to add the new device when the account's chain grew in the meantime. */
 export const PAIRING_STATEMENT_TRIES_MAX = 4;
+/** The certificate of a refused sign-in is used again if it lasts this long, which is enough for one more prompt. */
+export const CERTIFICATE_LEFT_MIN_MS = 3 * 60_000;

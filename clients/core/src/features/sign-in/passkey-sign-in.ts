@@ -14,8 +14,8 @@ import {
   enrolmentChallenge,
   equalBytes,
   equalRefs,
+  linkHash,
   type Ref,
-  type Refusal,
   type Result,
   refuse,
   replayUser,
@@ -24,16 +24,17 @@ import {
   toHex,
   type UserState,
 } from '@rockpool/protocol';
-import type { PasskeyAssertion } from '../../base/ports.ts';
+import type { PasskeyAssertion, PasskeyFailure } from '../../base/ports.ts';
 import type { ActionResult } from '../../base/result.ts';
 import { failed, failedBy, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { fetchLinks } from '../../identity/chains/fetch-links.ts';
 import { PASSKEY_FAILURES } from '../../identity/passkey-failures.ts';
 import { PRF_INPUT } from '../../identity/person/opener.ts';
-import type { NodeConnection } from '../../net/session/node-connection.ts';
 import type { Ask } from '../../net/session/node-request.ts';
 import { openNodeConnection } from '../../net/session/open-node-connection.ts';
+import type { Id } from '../../view/entries.ts';
+import { CERTIFICATE_LEFT_MIN_MS } from './limits.ts';
 
 const TRIES_MAX = 3;
 
@@ -49,96 +50,160 @@ interface NewDevice {
   };
 }
 
+/** A passkey has signed the certificate of this device. */
+interface Attempt extends NewDevice {
+  readonly assertion: PasskeyAssertion;
+  readonly certificateExpiryMs: number;
+}
+
+/** The attempt that has met the limit of devices. It is kept while the person chooses, which saves them a prompt. */
+const refusedAttempts = new WeakMap<FeatureContext, Attempt>();
+
 /** With `lifeMs`, this device is temporary: it can add no other device and no pool, and ends by itself. */
 export async function signInWithPasskey(
   engine: FeatureContext,
-  lifeMs?: number,
+  lifeMs: number | undefined,
+  removedIds: readonly Id[],
 ): Promise<ActionResult> {
-  const { platform, session } = engine;
-  const hello = (await session.connection('hello'))?.hello;
+  const hello = (await engine.session.connection('hello'))?.hello;
   if (hello === undefined) return failed('OFFLINE');
-  const keys = `device-${toHex(platform.random.bytes(8))}`;
-  const points = await platform.keys.create(keys);
-  const device = { ...points, kind: platform.deviceKind };
-  const capability = lifeMs === undefined ? 'full' : 'temporary';
-  const certificate = encodeEnrolment({
-    v: 1,
-    kind: 'enrol',
-    device,
-    capability,
-    expiry: session.nowMs() + ENROLMENT_LIFE_MAX_MS - EXPIRY_MARGIN_MS,
-  });
-  const assertion = await platform.passkeys.authenticate({
-    rpId: hello.rpId,
-    challenge: enrolmentChallenge(certificate),
-    ...(capability === 'full' && { prf: PRF_INPUT }),
-  });
-  if (typeof assertion === 'string') {
-    await platform.keys.remove(keys);
-    return failed(PASSKEY_FAILURES[assertion]);
+  const attempt =
+    (await takeRefusedAttempt(engine, lifeMs, removedIds.length > 0)) ??
+    (await beginAttempt(engine, hello.rpId, lifeMs));
+  if (typeof attempt === 'string') return failed(PASSKEY_FAILURES[attempt]);
+  const removed = removedIds.length > 0 && (await remove(engine, attempt, hello.rpId, removedIds));
+  if (removed && !removed.ok) {
+    refusedAttempts.set(engine, attempt);
+    return removed;
   }
-  const added = {
-    keys,
-    certificate,
-    capability,
-    device,
-    lifeMs: lifeMs ?? DEVICE_LIFE_MAX_MS,
-  } as const;
-  // Open a new socket: nodes close idle ones, and the prompt may have taken minutes.
-  const connection = await openNodeConnection(platform);
-  const done =
-    connection === undefined ? 'offline' : await enrol(engine, connection, added, assertion);
-  connection?.close();
+  const done = await addDevice(engine, attempt);
   if (done === 'offline') return failed('OFFLINE');
   if (!done.ok) {
-    await platform.keys.remove(keys);
+    await engine.platform.keys.remove(attempt.keys);
     return failedBy(done);
   }
   const { user, expiry } = done.value;
+  if (expiry === undefined) {
+    refusedAttempts.set(engine, attempt);
+    return (await import('./device-limit.ts')).limitFailure(engine, user);
+  }
+  const { keys, device, capability, assertion } = attempt;
   const { credential, secret } = assertion;
-  const account = { realm: hello.realm, user, device: deviceId(points.sign), keys, expiry };
+  const account = { realm: hello.realm, user, device: deviceId(device.sign), keys, expiry };
   const secrets = secret ? { passkey: { credential, secret } } : { trial: { credential } };
   await engine.adoptAccount(account, capability === 'full' ? secrets : {});
   return succeeded();
 }
 
-async function enrol(
+/** Discards it unless the person goes on with it, and in time. */
+async function takeRefusedAttempt(
   engine: FeatureContext,
-  connection: NodeConnection,
-  added: NewDevice,
-  assertion: PasskeyAssertion,
-): Promise<Result<{ readonly user: Ref; readonly expiry: number }> | 'offline'> {
-  const ask: Ask = async (request) => {
-    const answer = await connection.request(request);
-    return answer === 'closed' ? 'offline' : answer;
-  };
+  lifeMs: number | undefined,
+  goesOn: boolean,
+): Promise<Attempt | undefined> {
+  const attempt = refusedAttempts.get(engine);
+  if (attempt === undefined) return undefined;
+  refusedAttempts.delete(engine);
+  const lasts = attempt.certificateExpiryMs - engine.session.nowMs() >= CERTIFICATE_LEFT_MIN_MS;
+  if (goesOn && lasts && attempt.lifeMs === (lifeMs ?? DEVICE_LIFE_MAX_MS)) return attempt;
+  await engine.platform.keys.remove(attempt.keys);
+  return undefined;
+}
+
+async function beginAttempt(
+  { platform, session }: FeatureContext,
+  rpId: string,
+  lifeMs: number | undefined,
+): Promise<Attempt | PasskeyFailure> {
+  const keys = `device-${toHex(platform.random.bytes(8))}`;
+  const device = { ...(await platform.keys.create(keys)), kind: platform.deviceKind };
+  const capability = lifeMs === undefined ? 'full' : 'temporary';
+  const expiry = session.nowMs() + ENROLMENT_LIFE_MAX_MS - EXPIRY_MARGIN_MS;
+  const certificate = encodeEnrolment({ v: 1, kind: 'enrol', device, capability, expiry });
+  const assertion = await platform.passkeys.authenticate({
+    rpId,
+    challenge: enrolmentChallenge(certificate),
+    ...(capability === 'full' && { prf: PRF_INPUT }),
+  });
+  if (typeof assertion === 'string') {
+    await platform.keys.remove(keys);
+    return assertion;
+  }
+  const times = { lifeMs: lifeMs ?? DEVICE_LIFE_MAX_MS, certificateExpiryMs: expiry };
+  return { keys, certificate, capability, device, assertion, ...times };
+}
+
+/** [CLI-41] The passkey that signs in also signs the removal. */
+async function remove(
+  engine: FeatureContext,
+  attempt: Attempt,
+  rpId: string,
+  removedIds: readonly Id[],
+): Promise<ActionResult> {
+  const { removalLink, storeChain } = await import('./device-limit.ts');
+  const read = await withOwnChain(engine, attempt, (ask, state) => storeChain(engine, ask, state));
+  if (read === 'offline' || !read.ok) return failedBy(read);
+  const link = removalLink(engine, read.value, removedIds);
+  if (link === undefined) return succeeded();
+  const signed = await engine.platform.passkeys.authenticate({
+    rpId,
+    challenge: linkHash(link),
+    allow: [attempt.assertion.credential],
+  });
+  if (typeof signed === 'string') return failed(PASSKEY_FAILURES[signed]);
+  const { credential, authData, clientData, sig } = signed;
+  const sigs = [{ by: 'passkey' as const, credential, authData, clientData, sig }];
+  const envelope = encodeEnvelope({ v: 1, link, sigs });
+  const answer = await withOwnChain(engine, attempt, (ask, { ref }) =>
+    ask({ type: 'statement', chain: 'user', ref, envelope }),
+  );
+  return answer === 'offline' || !answer.ok ? failedBy(answer) : succeeded();
+}
+
+/** Resolves without `expiry` if the account has reached a limit. */
+async function addDevice(
+  engine: FeatureContext,
+  attempt: Attempt,
+): Promise<Result<{ readonly user: Ref; readonly expiry?: number }> | 'offline'> {
+  for (let tries = 0; tries < TRIES_MAX; tries++) {
+    const done = await withOwnChain(engine, attempt, async (ask, state) => {
+      const expiry = engine.session.nowMs() + attempt.lifeMs - EXPIRY_MARGIN_MS;
+      const envelope = await deviceAdd(engine, state, attempt, expiry);
+      const { ref } = state;
+      const answer = await ask({ type: 'statement', chain: 'user', ref, envelope });
+      if (answer === 'offline' || (!answer.ok && answer.code !== 'CHAIN_QUOTA')) return answer;
+      await engine.chains.refreshUser(ref, ask);
+      return { ok: true, value: { user: ref, ...(answer.ok && { expiry }) } };
+    });
+    if (done === 'offline' || done.ok || done.code !== 'CHAIN_CONFLICT') return done;
+    await engine.session.backOff(tries);
+  }
+  return refuse('CHAIN_CONFLICT', 'every attempt conflicted with a link that was added first');
+}
+
+/** Opens a new socket for each step, because nodes close idle ones, and a prompt may have taken minutes. */
+async function withOwnChain<T>(
+  engine: FeatureContext,
+  { certificate, assertion }: Attempt,
+  run: (ask: Ask, state: UserState) => Promise<Result<T> | 'offline'>,
+): Promise<Result<T> | 'offline'> {
   const { credential, authData, clientData, sig, userHandle: handle } = assertion;
   if (handle.length !== 32) return refuse('CHAIN_FOREIGN', 'the passkey belongs to another site');
-  const { certificate } = added;
-  const proof = { certificate, credential, authData, clientData, sig, handle };
-  let last: Refusal = refuse(
-    'CHAIN_CONFLICT',
-    'every attempt conflicted with a link that was added first',
-  );
-  for (let tries = 0; tries < TRIES_MAX; tries++) {
+  const connection = await openNodeConnection(engine.platform);
+  if (connection === undefined) return 'offline';
+  try {
+    const ask: Ask = async (request) => {
+      const answer = await connection.request(request);
+      return answer === 'closed' ? 'offline' : answer;
+    };
+    const proof = { certificate, credential, authData, clientData, sig, handle };
     const shown = await ask({ type: 'enrol', ...proof });
     if (shown === 'offline' || !shown.ok) return shown;
     const state = await readOwnChain(engine, ask, shown.value, assertion);
-    if (state === 'offline' || !state.ok) return state;
-    const expiry = engine.session.nowMs() + added.lifeMs - EXPIRY_MARGIN_MS;
-    const envelope = await deviceAdd(engine, state.value, added, assertion, expiry);
-    const { ref } = state.value;
-    const answer = await ask({ type: 'statement', chain: 'user', ref, envelope });
-    if (answer === 'offline') return answer;
-    if (answer.ok) {
-      await engine.chains.refreshUser(ref, ask);
-      return { ok: true, value: { user: ref, expiry } };
-    }
-    if (answer.code !== 'CHAIN_CONFLICT') return answer;
-    last = answer;
-    await engine.session.backOff(tries);
+    return state === 'offline' || !state.ok ? state : await run(ask, state.value);
+  } finally {
+    connection.close();
   }
-  return last;
 }
 
 /**
@@ -196,8 +261,7 @@ export async function readShownChain(
 async function deviceAdd(
   engine: FeatureContext,
   state: UserState,
-  { keys, certificate, capability, device }: NewDevice,
-  assertion: PasskeyAssertion,
+  { keys, certificate, capability, device, assertion }: Attempt,
   expiry: number,
 ): Promise<Bytes> {
   const statement = encodeCbor({

@@ -45,7 +45,8 @@ export function start(engine: FeatureContext): PartOf<typeof signIn> {
         engine.whileSigningIn(() =>
           registerAccount(engine, { name: toCleanLine(name), isRestorable }),
         ),
-      signIn: (lifeMs) => signInBy(engine, () => signInWithPasskey(engine, lifeMs)),
+      signIn: (lifeMs, removedIds = []) =>
+        signInBy(engine, () => signInWithPasskey(engine, lifeMs, removedIds)),
       acceptInvite: (fragment) => acceptInvite(engine, fragment),
       dismissArrival: () => arrival.forget(),
       linkThisDevice: () =>

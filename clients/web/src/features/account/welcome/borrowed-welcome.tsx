@@ -2,11 +2,11 @@ import { KeyRound } from 'lucide-react';
 import { useState } from 'react';
 import { useServices, useView } from '../../../platform/services.ts';
 import { Button } from '../../../ui/button.tsx';
-import { Failure } from '../../../ui/failure.tsx';
 import { SelectField } from '../../../ui/select-field.tsx';
 import { useAction } from '../../../ui/use-action.ts';
 import { WelcomeFrame } from '../../../ui/welcome-frame.tsx';
 import { t } from './other-texts.ts';
+import { SignInFailure } from './sign-in-failure.tsx';
 
 const HOUR_MS = 3_600_000;
 const HOURS = [1, 4, 12, 24] as const;
@@ -15,12 +15,12 @@ const HOURS = [1, 4, 12, 24] as const;
 export function BorrowedWelcome() {
   const { rockpool } = useServices();
   const { server } = useView();
-  const { busy, error, run } = useAction();
+  const { busy, error, run, forgetError } = useAction();
   const [hours, setHours] = useState<number>(HOURS[0]);
   return (
     <WelcomeFrame title={t('borrowed.title')}>
       <p>{t('borrowed.lead')}</p>
-      {error !== undefined && <Failure error={error} />}
+      {error !== undefined && (<SignInFailure error={error} signIn={(removedIds) => rockpool.signIn(hours * HOUR_MS, removedIds)} onClose={forgetError} />)}
       <SelectField
         label={t('borrowed.duration')}
         value={hours}

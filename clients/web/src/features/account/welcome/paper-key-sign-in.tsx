@@ -2,17 +2,17 @@ import { KeyRound } from 'lucide-react';
 import { useId, useState } from 'react';
 import { useServices, useView } from '../../../platform/services.ts';
 import { Button } from '../../../ui/button.tsx';
-import { Failure } from '../../../ui/failure.tsx';
 import { Step } from '../../../ui/step.tsx';
 import { inLatin } from '../../../ui/typed-code.ts';
 import { useAction } from '../../../ui/use-action.ts';
 import { t } from './other-texts.ts';
+import { SignInFailure } from './sign-in-failure.tsx';
 import './paper-key-sign-in.css';
 
 /** Brings a person back who has lost every passkey. */
 export function PaperKeySignIn() {
   const { rockpool } = useServices();
-  const { busy, error, run } = useAction();
+  const { busy, error, run, forgetError } = useAction();
   const { server, capabilities } = useView();
   const isOnline = server.status === 'online';
   const canMakePasskey = capabilities.thisDevice || capabilities.phone || capabilities.securityKey;
@@ -25,7 +25,8 @@ export function PaperKeySignIn() {
   const use = async (makesPasskey: boolean) => {
     const used = await run(() => rockpool.recoverAccount(inLatin(typed), makesPasskey));
     const code = used.ok ? undefined : used.error.code;
-    if (code?.startsWith('PASSKEY_')) setHasFailed(true);
+    // At the limit of devices the passkey has been made, and a second one is not needed.
+    if (code?.startsWith('PASSKEY_') || code === 'DEVICE_LIMIT') setHasFailed(true);
   };
   return (
     <Step>
@@ -38,7 +39,7 @@ export function PaperKeySignIn() {
         }}
       >
         <p>{t('paper.lead')}</p>
-        {error !== undefined && <Failure error={error} />}
+        {error !== undefined && (<SignInFailure error={error} signIn={(removedIds) => rockpool.recoverAccount(inLatin(typed), false, removedIds)} onClose={forgetError} />)}
         <div className="field">
           <label htmlFor={id}>{t('paper.label')}</label>
           <textarea

@@ -6,7 +6,6 @@ import { translated } from '../../../platform/language/language.ts';
 import { BORROWED_PAGE } from '../../../platform/place/place.ts';
 import { useServices, useView } from '../../../platform/services.ts';
 import { Button } from '../../../ui/button.tsx';
-import { Failure } from '../../../ui/failure.tsx';
 import { NameField } from '../../../ui/joining.tsx';
 import { LanguageField } from '../../../ui/language-field.tsx';
 import { OperatorLine } from '../../../ui/operator.tsx';
@@ -15,6 +14,7 @@ import { useAction } from '../../../ui/use-action.ts';
 import { WelcomeFrame } from '../../../ui/welcome-frame.tsx';
 import { IntoApp, JoinForm, OutOfWebView } from '../../ways-in/on-use.ts';
 import { useRestoreChoice } from './restore-choice.tsx';
+import { SignInFailure } from './sign-in-failure.tsx';
 import { t } from './texts.ts';
 import { canCreate, canPair, isPerhapsUsed, welcomeWords } from './welcome-words.ts';
 
@@ -119,7 +119,13 @@ export function Welcome(props: {
         {arrival.kind === 'invite' && arrival.names && `${ofUi('invited.unchecked')} `}
         {suggestsApp ? t('appFirst') : words.lead}
       </p>
-      {error !== undefined && error.code !== 'LINK_CANCELLED' && <Failure error={error} />}
+      {error !== undefined && error.code !== 'LINK_CANCELLED' && (
+        <SignInFailure
+          error={error}
+          signIn={(removedIds) => rockpool.signIn(undefined, removedIds)}
+          onClose={forgetError}
+        />
+      )}
       {error?.code === 'PASSKEY_UNAVAILABLE' && !hasPasskeys && <OutOfWebView />}
       <ServerTrouble server={server} />
       {suggestsApp ? wayButton('inApp', 'primary') : form}

@@ -1,0 +1,110 @@
+// [CLI-41] Makes room for a device in an account that is at the protocol's limit of devices, or at the operator's.
+
+import {
+  type Bytes,
+  CHAIN_BYTES_MAX,
+  CHAIN_LINKS_MAX,
+  CHAIN_RESERVED_BYTES,
+  CHAIN_RESERVED_LINKS,
+  type DeviceEntry,
+  ENVELOPE_BYTES_MAX,
+  encodeCbor,
+  isDeviceActive,
+  type Ref,
+  type Result,
+  toHex,
+  USER_DEVICES_MAX,
+  type UserState,
+} from '@rockpool/protocol';
+import { type Failure, reworded } from '../../base/result.ts';
+import type { FeatureContext } from '../../engine/context.ts';
+import { accountHistory } from '../../identity/chains/account-history.ts';
+import { deviceEndings } from '../../identity/chains/ended-devices.ts';
+import { newestState, type UserChain } from '../../identity/chains/held-chain.ts';
+import { DEVICE_RENEWAL_MS } from '../../identity/limits.ts';
+import type { Ask } from '../../net/session/node-request.ts';
+import type { Id } from '../../view/entries.ts';
+import { allIdsOf } from '../account/shut-out.ts';
+import { failed, type RemovableDevice } from './api.ts';
+import { say } from './texts.ts';
+
+/** Stores the chain that has this state, because the functions below read its links. */
+export async function storeChain(
+  { chains }: FeatureContext,
+  ask: Ask,
+  state: UserState,
+): Promise<Result<UserState> | 'offline'> {
+  const read = await chains.refreshUser(state.ref, ask);
+  return read === 'ok' || read === 'behind' ? { ok: true, value: state } : read;
+}
+
+/** Explains CHAIN_QUOTA for a new device of this user, whose chain has just been read. */
+export function limitFailure(engine: FeatureContext, user: Ref): Failure {
+  const chain = engine.chains.user(user);
+  // A cluster of level 1 removes no device.
+  if (chain === undefined || (engine.session.hello?.level ?? 1) < 2) return failed('CHAIN_QUOTA');
+  if (isFull(newestState(chain))) {
+    const texts = { message: say('accountFull.message'), remedy: say('accountFull.remedy') };
+    return reworded(failed('CHAIN_QUOTA'), texts);
+  }
+  const devices = removableDevices(engine, chain);
+  if (devices.length === 0) return failed('CHAIN_QUOTA');
+  return { ok: false, error: { ...failed('DEVICE_LIMIT').error, devices } };
+}
+
+function isFull({ seq, chainBytes }: UserState): boolean {
+  return (
+    seq >= CHAIN_LINKS_MAX - CHAIN_RESERVED_LINKS ||
+    chainBytes + ENVELOPE_BYTES_MAX > CHAIN_BYTES_MAX - CHAIN_RESERVED_BYTES
+  );
+}
+
+/** The devices whose removal makes room, the oldest first. */
+function removableDevices(
+  { session, platform }: FeatureContext,
+  chain: UserChain,
+): readonly RemovableDevice[] {
+  const nowMs = session.nowMs();
+  const { renewed, arrivedSeq } = accountHistory(chain);
+  const { addedBy } = deviceEndings(chain);
+  const active = newestState(chain).devices.filter((it) => isDeviceActive(it, nowMs));
+  const activeIds = new Set(active.map(({ id }) => toHex(id)));
+  // The operator's limit counts neither borrowed computers nor keys that are due for renewal.
+  const counts = (it: DeviceEntry) =>
+    active.length >= USER_DEVICES_MAX ||
+    (it.capability === 'full' && isDeviceActive(it, nowMs + DEVICE_RENEWAL_MS));
+  const arrivalOf = ({ id, addedSeq }: DeviceEntry) => arrivedSeq.get(toHex(id)) ?? addedSeq;
+  const timeOf = (seq: number) => chain.links[seq]?.time ?? 0;
+  const devices = active
+    .filter(({ id }) => !activeIds.has(renewed.get(toHex(id)) ?? ''))
+    .sort((a, b) => arrivalOf(a) - arrivalOf(b));
+  // A browser that forgets leaves a row of sign-ins of its own kind. The oldest of that kind may be the device that is really in use.
+  const [, ...later] = devices.filter(
+    ({ keys, capability }) => keys.kind === platform.deviceKind && capability === 'full',
+  );
+  return devices.filter(counts).map((device) => {
+    const [deviceId, isTemporary] = [toHex(device.id), device.capability !== 'full'];
+    const isForgotten = later.includes(device) && !addedBy.has(deviceId);
+    return {
+      deviceId,
+      kind: device.keys.kind,
+      addedMs: timeOf(arrivalOf(device)),
+      ...(arrivalOf(device) < device.addedSeq && { renewedMs: timeOf(device.addedSeq) }),
+      ...(isTemporary && { isTemporary }),
+      ...((isTemporary || isForgotten) && { isSuggested: true }),
+    };
+  });
+}
+
+/** The link that shuts these devices out, by the stored chain. Undefined if an earlier attempt has done that. */
+export function removalLink(
+  engine: FeatureContext,
+  state: UserState,
+  removedIds: readonly Id[],
+): Bytes | undefined {
+  const devices = allIdsOf(engine, state, removedIds);
+  const place = { v: 1, kind: 'user.change', user: state.ref, seq: state.seq + 1, prev: state.head };
+  return devices.length > 0
+    ? encodeCbor({ ...place, time: engine.session.nowMs(), devices })
+    : undefined;
+}

@@ -1,0 +1,64 @@
+import { useState } from 'react';
+import english from '../../../../messages/en/make-room.json' with { type: 'json' };
+import { texts } from '../../../platform/language/texts.ts';
+import { Button } from '../../../ui/button.tsx';
+import { DEVICE_KINDS } from '../../../ui/device-words.ts';
+import { Dialog } from '../../../ui/dialog.tsx';
+import { Failure } from '../../../ui/failure.tsx';
+import { ownError } from '../../../ui/own-error.ts';
+import { useAction } from '../../../ui/use-action.ts';
+import { dateInWords } from '../../../ui/words.ts';
+import type { SignInFailureProps } from './sign-in-failure.tsx';
+import './make-room.css';
+
+const t = texts('make-room', english);
+
+/** Lets a person at the limit of devices choose which to remove. Their names are sealed, so only kinds and dates are known here. */
+export function MakeRoom({ error: first, signIn, onClose }: SignInFailureProps) {
+  const { busy, error, run } = useAction();
+  const [devices, setDevices] = useState(first.devices ?? []);
+  const [choices, setChoices] = useState<Readonly<Record<string, boolean>>>({});
+  const chosenIds = devices
+    .filter(({ deviceId, isSuggested }) => choices[deviceId] ?? isSuggested)
+    .map(({ deviceId }) => deviceId);
+  const remove = async () => {
+    const done = await run(async () =>
+      chosenIds.length > 0 ? signIn(chosenIds) : { ok: false, error: ownError(t, 'none') },
+    );
+    if (!done.ok && done.error.devices) setDevices(done.error.devices);
+  };
+  return (
+    <Dialog title={t('title')} onClose={onClose}>
+      <div className="dialog-form">
+        <p>{t('lead')}</p>
+        <fieldset className="dialog-choice make-room" aria-label={t('label')}>
+          {devices.map(({ deviceId, kind, addedMs, renewedMs, isTemporary }) => (
+            <label key={deviceId}>
+              <input
+                type="checkbox"
+                checked={chosenIds.includes(deviceId)}
+                onChange={({ target }) => setChoices({ ...choices, [deviceId]: target.checked })}
+              />
+              <span>
+                {isTemporary ? t('borrowed') : DEVICE_KINDS[kind].name}
+                <span className="soft small">
+                  {renewedMs === undefined
+                    ? t('added', { date: dateInWords(addedMs, 'shortDayAndTime') })
+                    : t('renewed', {
+                        date: dateInWords(addedMs, 'dayAndYear'),
+                        used: dateInWords(renewedMs, 'day'),
+                      })}
+                </span>
+              </span>
+            </label>
+          ))}
+        </fieldset>
+        <p className="small">{t('effect')}</p>
+        {error !== undefined && <Failure error={error} />}
+        <Button look="primary" busy={busy} onClick={remove}>
+          {t('remove', { count: chosenIds.length })}
+        </Button>
+      </div>
+    </Dialog>
+  );
+}
