@@ -125,7 +125,7 @@ async function comeBackByPaper(test: ClusterTest, ada: Person): Promise<void> {
   await type(groups.join(' ').toLowerCase());
   await later.press('Make a new passkey');
   await later.reads('the laptop is gone');
-  assert.equal(later.passkeys.prompts, 1);
+  assert.equal(later.passkeys.prompts, 2, 'to make the passkey, and for its opener');
   await ada.page.getByText('Somebody signed in with your paper key').waitFor();
   await ada.press('It was me');
 

@@ -2,7 +2,7 @@
 
 import type { Bytes } from '../encoding/bytes.ts';
 import { decodeCbor, decodeKnownFields, encodeCbor } from '../encoding/cbor.ts';
-import { array, map, oneOf, type ShapeType, uint } from '../encoding/shape.ts';
+import { array, map, oneOf, type ShapeType, text as line, uint } from '../encoding/shape.ts';
 import { ALBUM_FILES_MAX, PUSH_PAYLOAD_BYTES, PUSH_RECORDS_MAX } from '../limits.ts';
 import { type WireRecord, wireRecordShape } from '../peer/channel-frames.ts';
 import { decodeRecordBody } from '../records/bodies.ts';
@@ -26,7 +26,7 @@ export type PushSubject = ShapeType<typeof subjectShape>;
 const { text, ...fields } = payloadFields;
 const shape = map(
   { ...fields, v: oneOf(2), records: array(wireRecordShape, PUSH_RECORDS_MAX) },
-  { text, call: callShape, subject: subjectShape },
+  { text, call: callShape, subject: subjectShape, says: line(32) },
 );
 
 export interface PushWithRecords {
@@ -36,6 +36,8 @@ export interface PushWithRecords {
   readonly call?: PushedCall | undefined;
   /** Released service workers cannot read a push that has one. */
   readonly subject?: PushSubject | undefined;
+  /** [PUSH-17] Names the sentence that `text` has in English. A service worker that does not know the name shows `text`. */
+  readonly says?: string | undefined;
 }
 
 interface ReadPush extends PushWithRecords {
@@ -48,6 +50,7 @@ export function encodePushWithRecords({
   records,
   call,
   subject,
+  says,
 }: PushWithRecords): Bytes | undefined {
   const bytes = encodeCbor({
     ...message,
@@ -55,6 +58,7 @@ export function encodePushWithRecords({
     records,
     ...(call && { call }),
     ...(subject && { subject }),
+    ...(says && { says }),
   });
   return bytes.length < PUSH_PAYLOAD_BYTES && records.length <= PUSH_RECORDS_MAX
     ? bytes
@@ -71,6 +75,7 @@ export function decodePush(bytes: Bytes): ReadPush | undefined {
     records,
     call,
     subject,
+    says,
     text = textIn(decoded.value.kind, records[0]),
     ...rest
   } = decoded.value;
@@ -80,6 +85,7 @@ export function decodePush(bytes: Bytes): ReadPush | undefined {
     records,
     ...(call && { call }),
     ...(subject && { subject }),
+    ...(says && { says }),
   };
 }
 

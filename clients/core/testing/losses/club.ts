@@ -77,3 +77,22 @@ export async function replacePasskey(client: TestClient, authenticator: FakeAuth
   await client.succeeds(rockpool.setRestorable(true));
   return secrets;
 }
+
+/** Adds a passkey in another place, whose second prompt may be cancelled or give no secret. Resolves with its id. */
+export async function addSpare(
+  client: TestClient,
+  authenticator: FakeAuthenticator,
+  trouble?: 'cancelled' | 'noSecret',
+): Promise<string> {
+  const { givesSecrets, confirm, prompts } = authenticator;
+  authenticator.choosesAnotherPlace = true;
+  if (trouble === 'noSecret') authenticator.givesSecrets = 'never';
+  authenticator.confirm = async () => {
+    if (trouble === 'cancelled' && authenticator.prompts > prompts + 1)
+      authenticator.failure = 'cancelled';
+  };
+  const spare = await client.succeeds(client.rockpool.createPasskey());
+  Object.assign(authenticator, { givesSecrets, confirm, failure: undefined });
+  await client.succeeds(client.rockpool.addPasskey(spare));
+  return Buffer.from(spare.id).toString('hex');
+}

@@ -8,7 +8,7 @@ import { userOf } from '../conversation.ts';
 import { textsOf } from '../own-devices.ts';
 import { seeded } from '../seeded.ts';
 import { fileOf, type TestClient, type TestDevice } from '../test-client.ts';
-import { addPaperKey, Club, replacePasskey } from './club.ts';
+import { addPaperKey, addSpare, Club, replacePasskey } from './club.ts';
 import type { Loot } from './sealed.ts';
 
 interface Person {
@@ -130,6 +130,7 @@ export class Losses {
       const { point } = paperKeyOf(inUse(person).platform().crypto, old.value);
       this.#addThief(`a paper key of ${person.name}`, { points: [point] });
     },
+    spare: (person: Person) => this.#comeBackBySpare(person),
     membership: async (person: Person) => {
       const [owner] = this.#people;
       if (owner === undefined || owner === person || this.#people.length < 4) return;
@@ -173,6 +174,36 @@ export class Losses {
         files: this.#files.toSorted(),
       },
     );
+  }
+
+  /** The old device says whether a new passkey restores, and an empty one shows that this is true. Then that passkey is stolen. */
+  async #comeBackBySpare(person: Person): Promise<void> {
+    const { authenticator } = inUse(person);
+    if (authenticator.passkeys.length === 0) return;
+    const trouble = this.#pick([undefined, 'cancelled', 'noSecret'] as const);
+    this.story.push(`(${trouble ?? 'no trouble'})`);
+    const known = authenticator.secrets.length;
+    const [spare, isSaidToRestore] = await this.#visit(person, async (client) => {
+      const id = await addSpare(client, authenticator, trouble);
+      await client.world.time.pass(3_000);
+      const { state, withoutOpener = [] } = client.view.me?.restore ?? {};
+      return [id, state === 'saved' && !withoutOpener.includes(id)] as const;
+    });
+    assert.equal(isSaidToRestore, trouble === undefined);
+    const passkeySecrets = authenticator.secrets.slice(known);
+    if (trouble === 'noSecret') authenticator.givesSecrets = 'never';
+    person.devices.push(this.#club.device(authenticator));
+    await this.#visit(person, async (client) => {
+      const { rockpool } = client;
+      authenticator.givesSecrets = 'always';
+      assert.equal(client.view.me?.restore?.isLocked === true, !isSaidToRestore);
+      if (!isSaidToRestore) await client.succeeds(rockpool.setRestorable(true));
+      await client.world.time.pass(3_000);
+      await this.#checkRestored(person, client);
+      await client.succeeds(rockpool.removePasskey(spare));
+    });
+    authenticator.passkeys.pop();
+    this.#addThief(`a spare passkey of ${person.name}`, { passkeySecrets });
   }
 
   #visit<T>(person: Person, steps: (client: TestClient) => T | Promise<T>): Promise<T> {

@@ -23,3 +23,5 @@ export const PUSH_EARLIER_MESSAGES_MAX = 8;
 export const PUSH_RETRACTIONS_LOOKBACK_RECORDS = 32;
 /** A push carries at most this many retractions, so that room is left for messages. */
 export const PUSH_RETRACTIONS_MAX = 2;
+/** A new device that can open nothing asks this many browsers in each pool for help. One is enough. */
+export const HELPING_BROWSERS_MAX = 4;

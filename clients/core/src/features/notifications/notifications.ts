@@ -8,6 +8,7 @@ import { borrowTargets } from './borrowed-targets.ts';
 import { JoinPush } from './join-push.ts';
 import { NotifyClient } from './notify-client.ts';
 import { OwnPush } from './own-push.ts';
+import { hasHeardNobody, preparedTargets, pushRecordsOf } from './prepared-pushes.ts';
 import { pushToSelf } from './push-bodies.ts';
 import { prepareKeys } from './push-keys.ts';
 import { notifyLevelOf, type OpenPool, PushRecords, quietHoursOf } from './push-records.ts';
@@ -24,10 +25,15 @@ declare module '../../pool/sleep/summary.ts' {
 
 export function start(
   engine: FeatureContext,
-  { values, scope }: SignIn,
+  { values, scope, personKeys }: SignIn,
 ): PartOf<typeof notifications> {
-  const records = new WeakMap<Room, PushRecords>();
-  const recordsOf = (room: Room) => records.get(room);
+  const recordsOf = (room: Room) => pushRecordsOf.get(room);
+  const borrow = async (pool: OpenPool) => {
+    const { room } = pool;
+    const borrowed = await borrowTargets(engine, recordsOf, pool);
+    if (borrowed.size > 0 || !hasHeardNobody(room)) return borrowed;
+    return preparedTargets(room, await personKeys.preparedPushes(room.ref));
+  };
   const client = new NotifyClient(engine);
   const own = new OwnPush(engine, scope, client, recordsOf);
   /** By pool (hex), because pending pushes must survive when new keys replace the room. */
@@ -44,7 +50,7 @@ export function start(
         const keys = await client.serverKeys();
         return keys === undefined ? failed('OFFLINE') : succeeded(keys.vapid);
       },
-      sendTestPush: () => sendTestPush(engine, client, records),
+      sendTestPush: () => sendTestPush(engine, client),
       setPushSubscription: async (subscription) => {
         if (subscription && !isValid(subscription)) return failed('PROTOCOL_MALFORMED');
         await own.subscribe(subscription);
@@ -58,10 +64,8 @@ export function start(
     pool: (room, summary) => {
       own.onOpening(room, summary?.memos.notifications?.basis);
       const pool = { room, records: new PushRecords(room) };
-      records.set(room, pool.records);
-      const sender =
-        senders.get(room.id) ??
-        new PushSender(engine, client, pool, (chat) => borrowTargets(engine, recordsOf, chat));
+      pushRecordsOf.set(room, pool.records);
+      const sender = senders.get(room.id) ?? new PushSender(engine, client, pool, borrow);
       senders.set(room.id, sender);
       return poolPart(pool, { values, own, sender, client });
     },
@@ -87,14 +91,13 @@ export function start(
 async function sendTestPush(
   engine: FeatureContext,
   client: NotifyClient,
-  records: WeakMap<Room, PushRecords>,
 ): Acted<'gone' | 'taken' | 'noPool'> {
   const keys = await client.serverKeys();
   if (keys === undefined) return failed('OFFLINE');
   const shared = [...engine.pools.values()].find((it) => it.isMember && !it.isOwn);
   await engine.sleep.wake(shared?.id ?? '');
   for (const room of engine.rooms.values()) {
-    const known = room.isMember && records.get(room);
+    const known = room.isMember && pushRecordsOf.get(room);
     const push = known && (await pushToSelf({ room, records: known }, 'test'));
     if (!push) continue;
     const gone = await client.post(room.ref, { pushes: [push] }, keys);

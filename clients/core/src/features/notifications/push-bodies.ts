@@ -24,7 +24,7 @@ import type { Target } from './push-targets.ts';
 const WITHOUT_CONTENT = utf8('{}');
 /** The text is for workers that read no subject. */
 const DELETED = { text: '…', subject: { is: 'deleted', count: 1 } } as const;
-const NO_ENTRY = `${'0'.repeat(64)}-${'0'.repeat(32)}-0`;
+export const NO_ENTRY = `${'0'.repeat(64)}-${'0'.repeat(32)}-0`;
 
 /** The newest of `count` messages. */
 export interface Told {

@@ -32,8 +32,9 @@ import {
 } from './limits.ts';
 import { isMeantFor, isToldApart, summaryOf } from './news.ts';
 import type { NotifyClient, ServerKeys } from './notify-client.ts';
+import { hasHeardNobody } from './prepared-pushes.ts';
 import { payloadFor, sealedPush, type Told } from './push-bodies.ts';
-import type { OpenPool, PushRecord } from './push-records.ts';
+import type { OpenPool } from './push-records.ts';
 import { type Target, targetsIn } from './push-targets.ts';
 
 interface Untold {
@@ -88,7 +89,7 @@ export class PushSender {
   readonly #due = new Map<string, Due>();
   /** The messages that were written while the mailbox or the backup may have had newer subscriptions and levels, with the keys of their targets. */
   readonly #early = new Map<Id, Set<string>>();
-  readonly #gone = new WeakSet<PushRecord>();
+  readonly #gone = new WeakSet<Target['record']>();
   readonly #borrow: (chat: OpenPool) => Promise<Targets>;
   #borrowed: Targets = new Map();
   /** The messages that wait until a shared pool is open, with the keys of the targets for which they are due already. */
@@ -155,9 +156,14 @@ export class PushSender {
     return hasOthers && hasUnreadBox(room);
   }
 
+  /** Whether the addresses of some recipients must come from elsewhere than this pool's records. */
+  get #borrows(): boolean {
+    const { room } = this.#pool;
+    return unheardPartner(room) !== undefined || (!this.#isBehind && hasHeardNobody(room));
+  }
+
   onSending(written: Promise<unknown>): void {
-    const { room, records } = this.#pool;
-    if (records.size === 0 && !this.#isBehind && !unheardPartner(room)) return;
+    if (this.#pool.records.size === 0 && !this.#isBehind && !this.#borrows) return;
     this.#unfinished += 1;
     this.#row.store();
     const done = () => {
@@ -225,7 +231,7 @@ export class PushSender {
     const { room, records } = this.#pool;
     const entries = room.entries.newest();
     const isEarly = this.#isBehind;
-    const borrows = unheardPartner(room) !== undefined;
+    const borrows = this.#borrows;
     if ((records.size === 0 && !isEarly && !borrows) || !isToldApart(entry, entries)) return;
     if (isEarly) this.#early.set(entry.id, known);
     if (this.#early.size > PUSH_COUNTED_MESSAGES_MAX)
@@ -259,7 +265,8 @@ export class PushSender {
   #makeDue(entry: Message, known: Set<string>, how: Pick<Untold, 'count' | 'revises'>): void {
     const { room } = this.#pool;
     const untold = { entryId: entry.id, sinceMs: this.#nowMs(), ...how };
-    for (const [key, { wishes, member, isExpired }] of this.#targets) {
+    for (const [key, { wishes, member, isExpired, prepared }] of this.#targets) {
+      if (prepared && how.revises) continue;
       const mayRead = entry.whisperTo
         ? member.userId === entry.whisperTo.userId
         : entry.timeMs >= (room.keeping.hiddenBeforeMs(member.userId) ?? 0);
@@ -425,13 +432,17 @@ export class PushSender {
     carried: CarriedRecords,
   ): Promise<Push | undefined> {
     if (plan === undefined) return undefined;
-    const { room } = this.#pool;
-    const payload = await payloadFor(room, target, plan, target.keepsRecords ? carried : undefined);
-    const push = await sealedPush(room, target, payload).catch(
-      this.#log.warning('A member has published an invalid key for pushes.'),
-    );
+    const push = target.prepared ?? (await this.#encrypted(target, plan, carried));
     const holdMs = Math.min(Math.ceil(plan.atMs - this.#nowMs()), PUSH_HOLD_MAX_MS);
     return push && holder !== undefined && holdMs > 0 ? { ...push, holdMs } : (push ?? undefined);
+  }
+
+  async #encrypted(target: Target, plan: Plan, carried: CarriedRecords) {
+    const { room } = this.#pool;
+    const payload = await payloadFor(room, target, plan, target.keepsRecords ? carried : undefined);
+    return sealedPush(room, target, payload).catch(
+      this.#log.warning('A member has published an invalid key for pushes.'),
+    );
   }
 
   #nowMs(): number {

@@ -1,6 +1,7 @@
 // [PUSH-13] The browsers of other members that can be woken.
 
 import { type Ref, toHex } from '@rockpool/protocol';
+import type { Push } from '@rockpool/protocol/push';
 import type { PoolDevice } from '../../pool/members/members.ts';
 import type { Room } from '../../pool/room.ts';
 import type { MemberView } from '../../view/pool.ts';
@@ -15,8 +16,10 @@ export interface Target {
   readonly readsSubject: boolean;
   /** The device under the id with which it wrote `record`. The address opens only for that id. */
   readonly writer: PoolDevice;
-  readonly record: PushRecord;
-  readonly wishes: PushRecord;
+  readonly record: Pick<PushRecord, 'target'>;
+  readonly wishes: Pick<PushRecord, 'version' | 'level' | 'rules'>;
+  /** [PER-14] The only push that this device has for it, because it knows no subscription. */
+  readonly prepared?: Push;
   readonly member: MemberView;
   /** Its id (hex) after all renewals. */
   readonly deviceId: string;

@@ -4,7 +4,8 @@ import { array, decodeCbor, encodeCbor, map, oneOf, text, toHex } from '@rockpoo
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Account } from '../../identity/account.ts';
-import type { ListedPool } from '../../pool/room.ts';
+import { hasUnreadBox } from '../../mailbox/pool-boxes.ts';
+import type { ListedPool, Room } from '../../pool/room.ts';
 import type { FirstSync } from './api.ts';
 
 const POOLS_DONE_MAX = 1024;
@@ -13,6 +14,19 @@ const ROW_BYTES_MAX = 128 * 1024;
 const rowShape = map({ v: oneOf(1), done: array(text(64), POOLS_DONE_MAX) });
 
 type Host = Pick<FeatureContext, 'platform' | 'writer' | 'rooms' | 'pools' | 'session' | 'changed'>;
+
+interface Restored {
+  readonly isRestored?: true;
+  readonly isLocked?: true;
+}
+
+/** A member has come by, and has let this device open what the servers have of the pool. */
+function wasGivenKeys(room: Room): boolean {
+  const { mailbox, backup, members } = room.view();
+  const hasHeard = members.some(({ isMe, isNameUnknown }) => !isMe && !isNameUnknown);
+  const waits = mailbox?.waitsForKey || backup?.waitsForKey || hasUnreadBox(room);
+  return mailbox?.isOn === true && hasHeard && !waits;
+}
 
 export class FirstSyncState {
   readonly #host: Host;
@@ -70,12 +84,12 @@ export class FirstSyncState {
   }
 
   /** Ends the first sync once nothing is missing. */
-  check(isRestored: boolean): FirstSync | undefined {
+  check(restore: Restored): FirstSync | undefined {
     const { rooms, pools, platform } = this.#host;
     const own = rooms.get(toHex(this.#account.user[1]));
     if (!this.#isRunning || own === undefined) return undefined;
     const others = own.view().members.flatMap(({ devices }) => devices.filter((it) => !it.isThis));
-    this.#noteCaughtUp(isRestored);
+    this.#noteCaughtUp(restore);
     const waitsForDevice = !this.#done.has(own.id);
     const isLacking = ({ id, isOwn, isMember, values }: ListedPool) =>
       isMember &&
@@ -92,10 +106,12 @@ export class FirstSyncState {
     return undefined;
   }
 
-  #noteCaughtUp(isRestored: boolean): void {
+  #noteCaughtUp({ isRestored, isLocked }: Restored): void {
     const before = this.#done.size;
-    for (const { id, isOwn, peers } of this.#host.rooms.values()) {
+    for (const room of this.#host.rooms.values()) {
+      const { id, isOwn, peers } = room;
       if (peers.hasCaughtUp && (!isOwn || this.#hasValues)) this.#done.add(id);
+      if (isLocked && wasGivenKeys(room)) this.#done.add(id);
     }
     for (const pool of isRestored ? this.#host.pools.values() : []) {
       // What its mailbox lacks comes there with the next member, and the conversation says so.

@@ -65,7 +65,7 @@ class OwnDevices implements PartOf<typeof ownDevices> {
 
   me({ devices, wording, restore }: Me): Partial<Me> {
     const [firstSync, copyWarning] = [
-      this.#firstSync.check(restore?.isRestored === true),
+      this.#firstSync.check(restore ?? {}),
       this.#copies.warning,
     ];
     return {

@@ -75,7 +75,7 @@ export async function recoverAccount(
   return addThisDevice(engine, paper, hello.realm);
 }
 
-/** [CLI-41] */
+/** [CLI-42] */
 function remove(engine: FeatureContext, paper: PaperKey, removedIds: readonly Id[]) {
   return withAccount(engine, paper, async (ask, state) => {
     const read = await storeChain(engine, ask, state);

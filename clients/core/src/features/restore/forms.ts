@@ -9,6 +9,7 @@ import {
   headShape,
   map,
   oneOf,
+  refShape,
   type ShapeType,
   sharedValueShape,
   text,
@@ -19,7 +20,7 @@ import {
   wireRecordShape,
 } from '@rockpool/protocol';
 import { MAILBOX_ITEM_BYTES_MAX, SHARED_SECTION_VALUES_MAX } from '@rockpool/protocol/limits';
-import { OPENERS_MAX, PAIRS_MAX, STANDING_RECORDS_MAX, TRIALS_MAX } from './limits.ts';
+import { OPENERS_MAX, PAIRS_MAX, POOL_PUSHES_MAX, STANDING_RECORDS_MAX, TRIALS_MAX } from './limits.ts';
 
 export function ringInfo(user: Bytes): Bytes {
   return concatBytes(utf8('rockpool/person-ring/v1\0'), user);
@@ -71,11 +72,14 @@ export const trialsShape = map({
 });
 export type TrialsRow = ShapeType<typeof trialsShape>;
 
+const pushShape = map({ user: refShape, device: id, address: content, rules: content, body: content });
+
 export const savedShape = map(
   { v, device: id },
   {
     section: tuple(text(32), array(sharedValueShape, SHARED_SECTION_VALUES_MAX)),
     records: array(wireRecordShape, STANDING_RECORDS_MAX),
+    pushes: array(pushShape, POOL_PUSHES_MAX),
   },
 );
 export type Saved = ShapeType<typeof savedShape>;

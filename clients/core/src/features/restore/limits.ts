@@ -25,3 +25,6 @@ export const ALL_STANDING_BYTES_MAX = 6 * 1024 * 1024;
 export const RECHECK_DELAY_MS = 30_000;
 /** How often a device reads back what it has saved. Only a read shows that a listed item is damaged. */
 export const READ_BACK_INTERVAL_MS = 24 * 3600 * 1000;
+/** A prepared push has about 4 KiB. Those of one pool fit into an item, and all pools share less than 3 MiB by their members. */
+export const POOL_PUSHES_MAX = 64;
+export const ALL_PUSHES_MAX = 384;

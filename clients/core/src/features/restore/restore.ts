@@ -17,6 +17,7 @@ export function start(engine: FeatureContext, signIn: SignIn): PartOf<typeof res
   const visits = new Visits(engine, signIn);
   const { user } = signIn.account;
   signIn.personKeys.lookUp = (users) => lookUp(engine, signIn, users);
+  signIn.personKeys.preparedPushes = (pool) => visits.preparedPushes(pool);
   return {
     actions: {
       setRestorable: (isOn) => setRestorable(engine, visits, isOn === true),

@@ -1,8 +1,9 @@
 // Decides when this device reads and writes the backup of its person's own pool.
 
-import { toHex } from '@rockpool/protocol';
+import { type Ref, toHex } from '@rockpool/protocol';
+import type { Push } from '@rockpool/protocol/push';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
-import type { UserChain } from '../../identity/chains/held-chain.ts';
+import { newestState, type UserChain } from '../../identity/chains/held-chain.ts';
 import type { SignInSecrets } from '../../identity/person/opener.ts';
 import { Box } from '../../mailbox/box.ts';
 import { KeyRules } from '../../mailbox/key-rules.ts';
@@ -13,6 +14,7 @@ import type { RestoreView } from './api.ts';
 import { LOCKED_PAUSES_MS, RECHECK_DELAY_MS } from './limits.ts';
 import { inTime } from './look-up.ts';
 import { Rings, type Visit } from './rings.ts';
+import { SavedPushes } from './saved-pushes.ts';
 import { SavedValues } from './saved-values.ts';
 import { Trials } from './trials.ts';
 
@@ -29,6 +31,7 @@ export class Visits {
   readonly #signIn: SignIn;
   readonly #box: Box;
   readonly #values: SavedValues;
+  readonly #pushes: SavedPushes;
   readonly #recheck: Task;
   /** The pools that have fallen asleep while they were due, because the backup had failed. */
   readonly #missed = new Set<string>();
@@ -53,6 +56,7 @@ export class Visits {
     this.rings = new Rings(engine, signIn);
     this.trials = new Trials(engine, account.user[1]);
     this.#values = new SavedValues(engine, signIn);
+    this.#pushes = new SavedPushes(engine, this.#box);
     this.task = new Task(scope, () => this.#run());
     this.#recheck = new Task(scope, async () => this.lookAgain());
     const onServiceChanged = () => void this.task.run();
@@ -123,6 +127,19 @@ export class Visits {
     // A run that was under way may have failed before this one could begin.
     if (this.#secrets !== undefined) await this.task.run();
     return this.#secrets === undefined;
+  }
+
+  /** [PER-14] A backup that is out of order has none, so that messages do not wait for it. */
+  async preparedPushes(pool: Ref): Promise<readonly Push[]> {
+    const chain = this.#engine.chains.user(this.#signIn.account.user);
+    if (chain === undefined || !this.isWorking) return [];
+    try {
+      if (this.#box.cursor === undefined) await this.#box.look();
+      return await this.#pushes.read(chain, 'written', pool);
+    } catch (cause) {
+      if (cause instanceof NotNow && cause.reason !== 'later') return [];
+      throw cause;
+    }
   }
 
   /** [PER-13] A passkey restores only once the ring with its opener is saved. */
@@ -208,6 +225,7 @@ export class Visits {
     this.#isNew &&= !hasAllRooms;
     const pauseMs = rings.isLocked ? this.#lockedPauses.shift() : undefined;
     if (pauseMs !== undefined) this.#signIn.scope.after(pauseMs, () => this.lookAgain());
+    if (rings.isLocked) await this.#pushes.wakeMembers(visit, rooms);
     if (!this.#mayWrite) return false;
     visit.checkSealing();
     for (const it of rooms) if (!it.isOwn) await it.values.list(true, it.name);
@@ -215,6 +233,8 @@ export class Visits {
     const pair = rings.pair(chain);
     if (pair === undefined) throw new NotNow('later');
     const unneeded = [...replaced, ...(await this.#values.write(visit, pair, rooms))];
+    const mayBeLocked = newestState(chain).credentials.some(({ id }) => !rings.hasOpener(chain, id));
+    unneeded.push(...(mayBeLocked ? await this.#pushes.write(visit, pair, rooms) : this.#pushes.all));
     await box.dropStreams(unneeded);
     if (visit.isThorough) await rings.noteCheck();
     // Another device may have dropped this one's streams at the same time.

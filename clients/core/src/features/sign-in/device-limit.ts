@@ -1,4 +1,4 @@
-// [CLI-41] Makes room for a device in an account that is at the protocol's limit of devices, or at the operator's.
+// [CLI-42] Makes room for a device in an account that is at the protocol's limit of devices, or at the operator's.
 
 import {
   type Bytes,

@@ -133,7 +133,7 @@ async function beginAttempt(
   return { keys, certificate, capability, device, assertion, ...times };
 }
 
-/** [CLI-41] The passkey that signs in also signs the removal. */
+/** [CLI-42] The passkey that signs in also signs the removal. */
 async function remove(
   engine: FeatureContext,
   attempt: Attempt,

@@ -1,6 +1,7 @@
 // [PER-2] The person's keys, for whoever seals to people or opens what was sealed to this person. The feature `restore` fills them.
 
 import { type Bytes, type Ref, taggedHash } from '@rockpool/protocol';
+import type { Push } from '@rockpool/protocol/push';
 import type { KeyPair } from '../../base/ports.ts';
 import { deviceEndings } from '../chains/ended-devices.ts';
 import type { UserChain } from '../chains/held-chain.ts';
@@ -36,6 +37,8 @@ export class PersonKeys {
   signedInMs = Number.NEGATIVE_INFINITY;
   /** The keys of these people that count, the oldest first. Undefined if the servers have not answered in time. */
   lookUp: (users: readonly Ref[]) => Promise<readonly PersonKey[] | undefined> = async () => [];
+  /** [PER-14] The pushes that an earlier device has prepared for a message in this pool. */
+  preparedPushes: (pool: Ref) => Promise<readonly Push[]> = async () => [];
   /** To be called when a pair was added, so that all pools try it and grant to it. */
   readonly changed: () => void;
 

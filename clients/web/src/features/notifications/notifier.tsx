@@ -140,6 +140,7 @@ function preferences(showsText: boolean): Preferences {
     words,
     calls,
     subjects,
+    sayings: { newDevice: t('says.newDevice'), written: t('hiddenMessage') },
     ...answers,
     paused: t('pushPaused'),
     unsent: t('unsent'),

@@ -37,6 +37,7 @@ export interface About {
 export type NotifiedMessage = Pick<PushPayload, 'kind' | 'poolName' | 'author' | 'text'> & {
   readonly call?: PushedCall['state'] | undefined;
   readonly subject?: PushSubject | undefined;
+  readonly says?: string | undefined;
   /** The caller has rung too often, or the person is looking at a page. */
   readonly isSilenced?: boolean;
 };
@@ -53,6 +54,8 @@ export interface Preferences {
   readonly answers?: Readonly<Record<CallAnswer, string>>;
   /** What a subject is called, by its count from 1. Released pages have saved none. */
   readonly subjects?: Readonly<Partial<Record<PushSubject['is'], readonly string[]>>>;
+  /** [PUSH-17] The fixed sentences by their names. Released pages have saved none. */
+  readonly sayings?: Readonly<Record<string, string>>;
   /** Says that pushes have ended. Pages of b3f8dd52 have saved none. */
   readonly paused?: string;
   /** Says that something may not have been sent. Released pages have saved none. */
@@ -138,10 +141,11 @@ export function showMessage(
 function bodyOf(
   message: NotifiedMessage,
   call: string | undefined,
-  { words, subjects }: Preferences,
+  { words, subjects, sayings = {} }: Preferences,
 ) {
   const { kind, poolName, author, subject } = message;
-  const own = message.text.replace(LINK_SECRET, '').slice(0, TEXT_CHARACTERS_MAX).toWellFormed();
+  const said = Object.entries(sayings).find(([name]) => name === message.says)?.[1];
+  const own = (said ?? message.text).replace(LINK_SECRET, '').slice(0, TEXT_CHARACTERS_MAX).toWellFormed();
   const named = subject && subjects?.[subject.is]?.[subject.count - 1];
   const hasCaption = kind === 'text' && own !== '' && subject?.is !== 'deleted';
   const text = call ?? (named && hasCaption ? `${named} · ${own}` : (named ?? own));

@@ -52,8 +52,10 @@ async function onChosen(
 
 /** Also shows a push that cannot be read: browsers end a subscription whose pushes show nothing. */
 async function show(worker: ServiceWorkerGlobalScope, bytes: Uint8Array): Promise<void> {
-  const { message, records = [], call, subject } = decodePush(bytes) ?? {};
+  const { message, records = [], call, subject, says } = decodePush(bytes) ?? {};
   const entry = message &&
+    says !== 'newDevice' &&
+    says !== 'written' &&
     subject?.is !== 'join' &&
     subject?.is !== 'added' && { entryId: message.entry };
   const push = { id: crypto.randomUUID(), pool: message?.pool ?? '', records, timeMs: Date.now() };
@@ -73,7 +75,7 @@ async function show(worker: ServiceWorkerGlobalScope, bytes: Uint8Array): Promis
     callState === 'ringing' && !(await countRing(`${message?.pool}/${message?.author}`));
   // A page that got the message through other members has not confirmed it to the sender, and is pushed to all the same.
   const isSilenced = hasRungOften || (await pagesOf(worker)).some(({ focused }) => focused);
-  const told = message && { ...message, call: callState, subject, isSilenced };
+  const told = message && { ...message, call: callState, subject, says, isSilenced };
   await showMessage(worker.registration, about, told, state);
   if (await tellPages(worker, RECORDS_PUSHED)) return;
   if (state?.paused === undefined || !isReminderDue(state, Date.now())) return;

@@ -1,0 +1,90 @@
+// [PER-14] Pushes that a device encrypts in advance for a later device of its person. That one may be unable to open anything,
+// and then knows nowhere to push.
+
+import {
+  type Bytes,
+  DISPLAY_NAME_BYTES_MAX,
+  POOL_NAME_BYTES_MAX,
+  toHex,
+  utf8,
+} from '@rockpool/protocol';
+import { encodePushPayload, encodePushWithRecords, type Push } from '@rockpool/protocol/push';
+import { logOf } from '../../base/log.ts';
+import { truncate } from '../../base/text/clean-text.ts';
+import type { Room } from '../../pool/room.ts';
+import type { Targets } from './borrowed-targets.ts';
+import { HELPING_BROWSERS_MAX } from './limits.ts';
+import { isChat, NO_ENTRY, sealedPush } from './push-bodies.ts';
+import type { PushRecords } from './push-records.ts';
+import { type Target, targetsIn } from './push-targets.ts';
+
+/** The texts are for service workers that do not know these names. */
+const SAYINGS = {
+  newDevice: 'I have a new device. Please open Rockpool, so that it gets our messages.',
+  written: 'New message',
+} as const;
+
+export type Saying = keyof typeof SAYINGS;
+
+/** The records of each open pool. */
+export const pushRecordsOf = new WeakMap<Room, PushRecords>();
+
+/** Whether the pool has other members, of whom this device has read nothing. */
+export function hasHeardNobody(room: Room): boolean {
+  const others = room.isMember ? room.view().members.filter(({ isMe }) => !isMe) : [];
+  return others.length > 0 && others.every(({ isNameUnknown }) => isNameUnknown);
+}
+
+/**
+ * `basis` is all on which the pushes depend, so that they are made only when it has changed. Undefined while this device knows no
+ * subscription in the pool, and so may know less than the device that has prepared the last ones.
+ */
+export function planPushes(room: Room, says: Saying, countMax: number) {
+  const records = pushRecordsOf.get(room);
+  const known = records ? [...targetsIn(room, records).values()] : [];
+  if (known.length === 0) return undefined;
+  const isAsked = ({ isExpired, wishes: { level = 'all' } }: Target) =>
+    !isExpired && (says === 'written' ? level === 'all' : level !== 'none');
+  // An owner is never a late member, and so can grant all keys.
+  const rank = ({ member }: Target) => Number(member.role !== 'owner');
+  const targets = known
+    .filter(isAsked)
+    .sort((a, b) => rank(a) - rank(b))
+    .slice(0, says === 'written' ? countMax : Math.min(countMax, HELPING_BROWSERS_MAX));
+  const author = truncate(room.people.person(room.userId).name, DISPLAY_NAME_BYTES_MAX);
+  const poolName = isChat(room) ? author : truncate(room.view().name, POOL_NAME_BYTES_MAX);
+  const place = { v: 1, pool: room.id, entry: NO_ENTRY, kind: 'text', poolName, author } as const;
+  const message = { ...place, count: says === 'written' ? 1 : 0, text: SAYINGS[says] };
+  const named = encodePushWithRecords({ message, says, records: [] });
+  const make = (target: Target) =>
+    sealedPush(room, target, (target.keepsRecords && named) || encodePushPayload(message)).catch(
+      logOf(room.host.platform, 'notifications').warning(
+        'A member has published an invalid key for pushes.',
+      ),
+    );
+  const basis: readonly Bytes[] = [
+    utf8(JSON.stringify([message, targets.map((it) => it.keepsRecords)])),
+    ...targets.flatMap(({ record, wishes }) => [record.target?.address ?? new Uint8Array(0), wishes.rules]),
+  ];
+  return {
+    basis,
+    make: async () => (await Promise.all(targets.map(make))).flatMap((it) => (it ? [it] : [])),
+  };
+}
+
+/** The browsers for which these pushes tell of a message. */
+export function preparedTargets(room: Room, pushes: readonly Push[]): Targets {
+  const targets = new Map<string, Target>();
+  for (const prepared of pushes) {
+    const [userId, id] = [toHex(prepared.user[1]), toHex(prepared.device)];
+    const member = room.view().members.find((it) => it.userId === userId);
+    const writer = room.members.device(id);
+    if (member === undefined || writer === undefined) continue;
+    targets.set(`${userId}/${id}`, {
+      ...{ pool: room.ref, member, writer, deviceId: room.members.newestId(id), prepared },
+      ...{ record: {}, wishes: { version: 0, level: 'all', rules: prepared.rules } },
+      ...{ keepsRecords: false, readsSubject: false, isExpired: false, seemsOnline: false },
+    });
+  }
+  return targets;
+}

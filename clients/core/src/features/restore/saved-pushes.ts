@@ -1,0 +1,119 @@
+// [PER-14] Keeps prepared pushes in the backup while some passkey would not open it, and hands them to a device that is locked.
+
+import {
+  type Bytes,
+  concatBytes,
+  encodeCbor,
+  equalBytes,
+  type Ref,
+  signInput,
+} from '@rockpool/protocol';
+import { taggedMac } from '@rockpool/protocol/mailbox';
+import type { Push } from '@rockpool/protocol/push';
+import { logOf } from '../../base/log.ts';
+import type { KeyPair } from '../../base/ports.ts';
+import type { FeatureContext } from '../../engine/context.ts';
+import type { UserChain } from '../../identity/chains/held-chain.ts';
+import type { Box, Stream } from '../../mailbox/box.ts';
+import { SHORT_ID_BYTES } from '../../mailbox/forms.ts';
+import type { Room } from '../../pool/room.ts';
+import { NotifyClient } from '../notifications/notify-client.ts';
+import { hasHeardNobody, planPushes, type Saying } from '../notifications/prepared-pushes.ts';
+import { ALL_PUSHES_MAX, POOL_PUSHES_MAX } from './limits.ts';
+import { verified } from './proofs.ts';
+import type { Visit } from './rings.ts';
+
+/** They stand in place of a key's id, so releases up to 0.4.0 pass over these streams. */
+const PREFIXES: Readonly<Record<Saying, Bytes>> = {
+  newDevice: new Uint8Array(SHORT_ID_BYTES).fill(1),
+  written: new Uint8Array(SHORT_ID_BYTES).fill(2),
+};
+const SAYINGS = ['newDevice', 'written'] as const;
+
+export class SavedPushes {
+  readonly #engine: FeatureContext;
+  readonly #box: Box;
+  readonly #client: NotifyClient;
+  /** The stream that was read last, because a person writes several messages in one pool. */
+  #last: { readonly id: string; readonly pushes: readonly Push[] } | undefined;
+
+  constructor(engine: FeatureContext, box: Box) {
+    this.#engine = engine;
+    this.#box = box;
+    this.#client = new NotifyClient(engine);
+  }
+
+  async read(chain: UserChain, says: Saying, pool: Ref): Promise<readonly Push[]> {
+    const stream = this.#streams(says, pool).at(-1);
+    if (stream === undefined) return [];
+    if (this.#last?.id === stream.id) return this.#last.pushes;
+    let data: Bytes | undefined;
+    for await (const [, [item]] of this.#box.readAll([stream])) data ??= item?.data;
+    const saved = await verified(this.#engine.platform.crypto, chain, 'personvalues', data);
+    if (saved?.pushes) this.#last = { id: stream.id, pushes: saved.pushes };
+    return saved?.pushes ?? [];
+  }
+
+  /** Asks for help in the pools in which nobody is online. Dropping the stream keeps the next start from asking again. */
+  async wakeMembers({ chain, box }: Visit, rooms: readonly Room[]): Promise<void> {
+    for (const room of rooms) {
+      const streams = this.#streams('newDevice', room.ref);
+      if (streams.length === 0 || !hasHeardNobody(room) || isAnybodyOnline(room)) continue;
+      const pushes = await this.read(chain, 'newDevice', room.ref);
+      const keys = await this.#client.serverKeys();
+      const isTaken =
+        pushes.length === 0 || (keys && (await this.#client.post(room.ref, { pushes }, keys)));
+      if (isTaken) await box.dropStreams(streams);
+      else
+        logOf(this.#engine.platform, 'restore').warn(
+          'Members were not woken for a new device.',
+          new Error('no node has taken it'),
+        );
+    }
+  }
+
+  /** Resolves with the streams that are not needed any more. */
+  async write(visit: Visit, pair: KeyPair, rooms: readonly Room[]): Promise<readonly Stream[]> {
+    const unneeded: Stream[] = [];
+    for (const room of rooms) {
+      if (room.isOwn || room.scope.isClosed || !room.view().mailbox?.isOn) continue;
+      for (const says of SAYINGS) {
+        const plan = planPushes(room, says, this.#shareOf(room));
+        if (plan === undefined) continue;
+        const digest = taggedMac('person', pair.priv, ...plan.basis).subarray(0, SHORT_ID_BYTES);
+        const name = concatBytes(PREFIXES[says], digest, room.ref[1]);
+        if (!visit.box.own('values', name)) await this.#put(visit, name, await plan.make());
+        unneeded.push(...this.#streams(says, room.ref).filter((it) => !equalBytes(it.name, name)));
+      }
+    }
+    return unneeded;
+  }
+
+  get all(): readonly Stream[] {
+    return SAYINGS.flatMap((says) => this.#streams(says));
+  }
+
+  async #put({ box, room }: Visit, name: Bytes, pushes: readonly Push[]): Promise<void> {
+    const encoded = encodeCbor({ v: 1, device: room.self.device, pushes });
+    const data = encodeCbor([encoded, await this.#engine.sign(signInput('personvalues', encoded))]);
+    await box.put([{ kind: 'values', name, from: 0, to: 1, data }]);
+  }
+
+  #shareOf(room: Room): number {
+    const membersOf = (pool: Pick<Room, 'view'>) => pool.view().members.length;
+    const all = [...this.#engine.pools.values()].reduce((sum, it) => sum + membersOf(it), 0);
+    return Math.min(POOL_PUSHES_MAX, Math.floor((ALL_PUSHES_MAX * membersOf(room)) / all));
+  }
+
+  #streams(says: Saying, pool?: Ref): readonly Stream[] {
+    return this.#box
+      .ofKind('values')
+      .filter(({ name }) => equalBytes(name.subarray(0, SHORT_ID_BYTES), PREFIXES[says]))
+      .filter(({ name }) => !pool || equalBytes(name.subarray(2 * SHORT_ID_BYTES), pool[1]));
+  }
+}
+
+function isAnybodyOnline(room: Room): boolean {
+  const devices = room.view().members.flatMap((it) => it.devices);
+  return devices.some((it) => !it.isThis && it.path !== 'offline' && !room.away.has(it.deviceId));
+}
