@@ -1,15 +1,19 @@
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import type { Route } from 'playwright-core';
 import { accessibilityFaults } from '../kit/browser/accessibility.ts';
 import { PHONE } from '../kit/browser/touch-checks.ts';
-import { journey, tags } from '../kit/journey.ts';
+import { type ClusterTest, journey, tags } from '../kit/journey.ts';
 import { recordTraffic } from '../kit/mailbox/mailbox-traffic.ts';
 import { keepShot } from '../kit/options.ts';
 import type { Person } from '../kit/person.ts';
 import { startChat } from '../kit/season/club.ts';
 import { expect } from '../kit/waiting.ts';
 
+const ROCKPOOL = join(import.meta.dirname, '..', '..', 'bin', 'rockpool.cjs');
 const SWITCH = { name: 'Bring my things back on a new device' };
 
 journey.use({ usesHeadlessShell: false });
@@ -115,5 +119,29 @@ journey(
         [],
       );
     });
+    await test.step('Ada adds a spare, and signs in with it at the limit of devices', () =>
+      comeBackBySpare(test, ada));
   },
 );
+
+async function comeBackBySpare({ cluster }: ClusterTest, ada: Person): Promise<void> {
+  await ada.openSetting('Account');
+  const confirmsHere = await ada.passkeys.keepSecurityKey();
+  await ada.press('Add a passkey');
+  await ada.page.getByText('The new passkey is ready.').waitFor();
+  await confirmsHere(true);
+  await ada.press('Confirm');
+  await expect(ada.page.getByText('Brings your things back on a new device')).toHaveCount(2);
+  await keepShot(ada, 'restore-spare');
+  await confirmsHere(false);
+  await ada.passkeys.lose();
+  const limit = ['accounts', 'settings', '--devices', '2', '--data', cluster.dataDirectory];
+  await promisify(execFile)(process.execPath, [ROCKPOOL, ...limit]);
+  await ada.signInEmpty(cluster.origin);
+  await ada.button('Remove 1 device and sign in').waitFor();
+  assert.deepEqual(await accessibilityFaults(ada.page), []);
+  await keepShot(ada, 'restore-make-room');
+  await ada.press('Remove 1 device and sign in');
+  await row(ada, 'My devices').click();
+  await ada.reads('Buy rope');
+}

@@ -50,11 +50,24 @@ export class VirtualAuthenticator {
     };
   }
 
-  async #confirm(enabled: boolean): Promise<void> {
-    await this.#cdp.send('WebAuthn.setAutomaticPresenceSimulation', {
-      authenticatorId: this.#authenticatorId,
-      enabled,
+  /** The person uses a new security key, which keeps its passkeys. The returned function says whether they use this authenticator instead. */
+  async keepSecurityKey(): Promise<(usesThis: boolean) => Promise<void>> {
+    await this.#confirm(false);
+    const { authenticatorId } = await this.#cdp.send('WebAuthn.addVirtualAuthenticator', {
+      options: { ...OPTIONS, transport: 'usb' },
     });
+    return async (usesThis) => {
+      await this.#confirm(usesThis);
+      await this.#confirm(!usesThis, authenticatorId);
+    };
+  }
+
+  async lose(): Promise<void> {
+    await this.#cdp.send('WebAuthn.clearCredentials', { authenticatorId: this.#authenticatorId });
+  }
+
+  async #confirm(enabled: boolean, authenticatorId = this.#authenticatorId): Promise<void> {
+    await this.#cdp.send('WebAuthn.setAutomaticPresenceSimulation', { authenticatorId, enabled });
   }
 
   /** Copies the passkeys to the authenticator of another page, as a password manager with sync does. */
