@@ -82,5 +82,9 @@ export async function deviceFaults(
   await page.getByRole('button', { name: 'Show the code' }).press('Enter');
   await page.getByText('This code is shown only now.').waitFor();
   await checkScreen('paper-join');
+  await visit.show('welcome');
+  await page.getByRole('button', { name: 'Sign in with a passkey' }).press('Enter');
+  await dialog.getByRole('button', { name: 'Remove 30 devices and sign in' }).waitFor();
+  await checkScreen('make-room');
   return faults;
 }

@@ -31,6 +31,10 @@ const ERRORS = {
     message: 'The paper key is your only way into your account.',
     remedy: 'Replace it, or add a passkey first.',
   },
+  PASSKEY_LIMIT: {
+    message: 'Your account has as many passkeys as it may have.',
+    remedy: 'Go on without a new one, and remove one that you no longer have in Settings.',
+  },
 } as const;
 
 declare module '../../base/errors.ts' {
@@ -54,7 +58,7 @@ export const account = {
     >({ guest: 'here', order: 'inTurn' }),
     /** Asks for a passkey, and shuts out what `Me.leftOpen` is about. */
     completeRemovals: onDevice<(paperKey?: string) => Acted>({ guest: 'here', order: 'inTurn' }),
-    /** Makes a passkey in a place that has none of this account. */
+    /** Makes a passkey in a place that has none of this account. If the person's things are saved, a second prompt lets it open them. */
     createPasskey: onDevice<() => Acted<NewPasskey>>({ guest: 'here', order: 'inTurn' }),
     /** Asks for a passkey that the account has. Call it after a new click, because some browsers allow one prompt per click. */
     addPasskey: onDevice<(passkey: NewPasskey, paperKey?: string) => Acted>({ guest: 'here', order: 'inTurn' }),

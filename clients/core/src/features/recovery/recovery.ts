@@ -16,8 +16,8 @@ export function start(engine: FeatureContext): PartOf<typeof recovery> {
         createPaperAccount(engine, text, { name: toCleanLine(name), isRestorable }),
       addPaperKey: (text, former) => addPaperKey(engine, text, former),
       removePaperKey: () => removePaperKey(engine),
-      recoverAccount: (typed, makesPasskey) =>
-        signInBy(engine, () => recoverAccount(engine, typed, makesPasskey)),
+      recoverAccount: (typed, makesPasskey, removedIds = []) =>
+        signInBy(engine, () => recoverAccount(engine, typed, makesPasskey, removedIds)),
       findPaperKeyUse: (afterMs) => findPaperKeyUse(engine, afterMs),
       undoPaperKeyUse: (afterMs, text, former) => undoPaperKeyUse(engine, afterMs, text, former),
     },

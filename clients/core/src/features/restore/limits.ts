@@ -5,6 +5,10 @@ export const PAIRS_MAX = 1_024;
 /** A passkey may give another secret through a phone than on that phone. */
 export const OPENERS_PER_PASSKEY_MAX = 4;
 export const OPENERS_MAX = 32;
+/** The passkeys about which a device remembers what their last prompt has shown. */
+export const TRIALS_MAX = 16;
+/** A passkey that gave no secret is not offered for this long. An update of the browser or password manager may bring the function. */
+export const NO_SECRET_LIFE_MS = 30 * 24 * 3600 * 1000;
 /** A changed value waits this long for others. People lock their phones after two seconds. */
 export const SAVE_DELAY_MS = 1_000;
 /** The same for what changes often and can wait, or what another device has sent and is saving itself. */
@@ -21,3 +25,6 @@ export const ALL_STANDING_BYTES_MAX = 6 * 1024 * 1024;
 export const RECHECK_DELAY_MS = 30_000;
 /** How often a device reads back what it has saved. Only a read shows that a listed item is damaged. */
 export const READ_BACK_INTERVAL_MS = 24 * 3600 * 1000;
+/** A prepared push has about 4 KiB. Those of one pool fit into an item, and all pools share less than 3 MiB by their members. */
+export const POOL_PUSHES_MAX = 64;
+export const ALL_PUSHES_MAX = 384;

@@ -47,7 +47,8 @@ export function start(engine: FeatureContext): PartOf<typeof signIn> {
           createAccount(engine, connection, admission, choices),
         );
       },
-      signIn: (lifeMs) => signInBy(engine, () => signInWithPasskey(engine, lifeMs)),
+      signIn: (lifeMs, removedIds = []) =>
+        signInBy(engine, () => signInWithPasskey(engine, lifeMs, removedIds)),
       acceptInvite: (fragment) => acceptInvite(engine, fragment),
       dismissArrival: () => arrival.forget(),
       linkThisDevice: () =>
