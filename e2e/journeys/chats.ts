@@ -156,6 +156,7 @@ journey(
           await person.messageField.fill('not sent');
         }),
       );
+      await becomes(async () => ada.page.url() === cam.page.url(), true);
       for (const [person, other] of pairs) {
         await person.button('Call').waitFor();
         for (const text of ['Hello Ada', 'Hello Cam']) await person.reads(text);
@@ -163,6 +164,37 @@ journey(
         await expect(person.messageField).toHaveValue('not sent');
       }
       assert.equal(ada.page.url(), cam.page.url());
+    });
+    await test.step('a call needs no message before it', async () => {
+      await cam.page.context().grantPermissions(['microphone']);
+      await cam.open(group);
+      await cam.press('Chat with Ben');
+      await isIn(cam, 'Ben');
+      await cam.call();
+      await ben.press('Accept');
+      await cam.page.getByText(/With .?Ben.? · \d+:\d\d/).waitFor();
+      await ben.press('Hang up');
+      await cam.button('Hang up').waitFor({ state: 'detached' });
+    });
+    await test.step('a member starts anew with the same people, who are asked', async () => {
+      await cam.open(group);
+      await cam.press('Start anew with these people');
+      await cam.press('Choose whom to ask (2)');
+      await cam.page.getByRole('checkbox', { name: 'Ada' }).uncheck();
+      await cam.page.getByRole('textbox', { name: 'Pool name' }).fill('Cove');
+      await check(cam, 'anew');
+      await cam.press('Create pool');
+      await isIn(cam, 'Cove');
+      await ben.press('All pools');
+      await ben.page.getByRole('button', { name: /^Cam Asks you into a new pool$/ }).tap();
+      await ben.page
+        .getByRole('main')
+        .getByText(/Cam.? has started “Cove”.* is its owner/)
+        .waitFor();
+      await check(ben, 'asked');
+      await ben.press('Join the new pool');
+      await isIn(ben, 'Cove');
+      await expect(ada.page.getByText('Asks you into a new pool')).toHaveCount(0);
     });
   },
 );

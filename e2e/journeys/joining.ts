@@ -163,7 +163,7 @@ async function withoutPasskeys(test: ClusterTest, ada: Person): Promise<void> {
   };
   const readCode = async (phone: Person) => {
     await phone.press('Show the code');
-    const code = await phone.page.locator('.step .paper-code').innerText();
+    const code = (await phone.page.locator('.step .paper-code').textContent()) ?? '';
     await looksRight(phone, 'paper-key');
     await phone.press('I have it on paper');
     return code;

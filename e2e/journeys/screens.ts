@@ -57,6 +57,12 @@ const inSettings = (row: string) => ({ buttons: ['All pools', 'Settings', row], 
 const TO_SETTINGS = ['All pools', 'Settings'] as const;
 
 const DIALOGS: readonly DialogCase[] = [
+  {
+    name: 'second-owner',
+    title: 'Choose a second owner',
+    scene: 'lone-owner',
+    buttons: ['Choose a second owner'],
+  },
   { name: 'invite', title: /^Invite to/, buttons: ['Invite'] },
   { name: 'new-pool', title: 'New pool', buttons: ['All pools', 'New pool'] },
   {

@@ -7,9 +7,10 @@ const TEST = 'clients/core/test/features/welcome.test.ts';
 
 export const WELCOME_MUTANTS = [
   ...mutantsOf(source('invites'), TEST, [
+    ['a welcome grows after a member was removed', ' || !equalBytes(end.author, end.user)', ''],
     [
-      'a welcome grows after a member was removed',
-      ' || then.former?.length !== members.state.former?.length',
+      'a welcome grows after an ending of somebody who has left',
+      ', ...leaversSince(room, invite)',
       '',
     ],
     [

@@ -42,7 +42,11 @@ function verify(key: Bytes, message: Bytes, signature: Bytes): boolean {
 /** A placeholder signs with its point. */
 function verifyCose(key: Bytes, message: Bytes, signature: Bytes): boolean {
   const parsed = parseCoseKey(key);
-  return verify(parsed.ok && parsed.value.alg === -7 ? parsed.value.point : key, message, signature);
+  return verify(
+    parsed.ok && parsed.value.alg === -7 ? parsed.value.point : key,
+    message,
+    signature,
+  );
 }
 
 export function seededFakeCrypto(dice: Dice): FakeCrypto {

@@ -80,7 +80,10 @@ t.test('the same command starts the agent again, but not under another name', as
 
 t.test('the example webhook.mjs posts for whoever has its token', async (t) => {
   const blocks = readFileSync(join(ROOT, 'docs/programming/bot.md'), 'utf8').split(/^```\w*\n/m);
-  writeFileSync(join(dir, 'webhook.mjs'), blocks.find((it) => it.startsWith('// webhook.mjs')) ?? '');
+  writeFileSync(
+    join(dir, 'webhook.mjs'),
+    blocks.find((it) => it.startsWith('// webhook.mjs')) ?? '',
+  );
   mkdirSync(join(dir, 'node_modules'));
   symlinkSync(ROOT, join(dir, 'node_modules', 'rockpool'));
   const child = spawn(process.execPath, ['webhook.mjs', 'Book club', '0'], {
@@ -91,7 +94,11 @@ t.test('the example webhook.mjs posts for whoever has its token', async (t) => {
   t.teardown(() => child.kill('SIGKILL'));
   const [line] = await once(createInterface(child.stdout), 'line');
   const post = async (body: string, headers = {}) => {
-    const request = { method: 'POST', body, headers: { authorization: 'Bearer secret', ...headers } };
+    const request = {
+      method: 'POST',
+      body,
+      headers: { authorization: 'Bearer secret', ...headers },
+    };
     return (await fetch(`http://127.0.0.1:${JSON.parse(line).port}`, request)).status;
   };
   const json = { 'content-type': 'application/json' };

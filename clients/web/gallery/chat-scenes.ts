@@ -30,6 +30,8 @@ export function chatScenes(home: ClientView, pool: PoolView): Record<string, Cli
   const crowd = Array.from({ length: 9 }, (_, at) =>
     pool.members.slice(2).map((it) => ({ ...it, userId: `crowd${at}`, name: `Seal ${at + 1}` })),
   );
+  const addsTo = { poolId: 'p4', name: 'Tide watchers', isRequest: true } as const;
+  const anew = says(leo, '', { whisperTo: me, addsTo });
   const restore = { isOn: true, openingPasskeys: 1, passkeys: 1, paperKeyOpens: true };
   return {
     chat: { ...home, pools: [chat] },
@@ -39,6 +41,12 @@ export function chatScenes(home: ClientView, pool: PoolView): Record<string, Cli
       pools: [{ ...chat, role: 'owner' }],
     },
     'chat-request': { ...home, pools: [asked] },
+    'lone-owner': {
+      ...home,
+      pools: [
+        { ...pool, asksForOwner: true, entries: [...pool.entries, anew], poolRequests: [anew] },
+      ],
+    },
     'chat-opened': { ...home, pools: [{ ...pool, wasChatUntil: leo }] },
     archived: {
       ...home,

@@ -80,6 +80,7 @@ const INVITE_EXPIRY_MS = Date.UTC(2026, 10, 30, 9, 0);
 const ignoredActions = {
   stopWaiting: () => {},
   dismissRemoval: () => {},
+  declineSecondOwner: () => {},
   showOlder: () => {},
   setActivePool: () => {},
   markShown: () => {},

@@ -309,7 +309,10 @@ export const scenes: Readonly<Record<string, ClientView>> = {
       paperKeyUsedMs: NOW_MS,
     },
   },
-  'only-paper': { ...home, me: { ...me, passkeys: [], paperKeyMs: NOW_MS, isPaperKeyEnough: true } },
+  'only-paper': {
+    ...home,
+    me: { ...me, passkeys: [], paperKeyMs: NOW_MS, isPaperKeyEnough: true },
+  },
   'borrowed-welcome': blank,
   borrowed: { ...signedIn, me: { ...me, temporaryUntilMs: NOW_MS + 60 * MINUTE_MS } },
   'shut-out': { ...home, server: { ...home.server, status: 'offline', isDeviceUnknown: true } },

@@ -347,6 +347,9 @@ t.test('[PUSH-14] notifications name albums and recordings, and show no invite',
   );
   const deleted = { subject: { is: 'deleted', count: 1 }, kind: 'text', text: '…' } as const;
   t.equal(await shown(deleted), 'Harbour | Ada: Deleted');
+  const owner = { kind: 'text', says: 'owner', text: 'An owner' } as const;
+  t.equal(await shown(owner, { sayings: { owner: 'Inhaber' } }), 'Harbour | Ada: Inhaber');
+  t.equal(await shown(owner), 'Harbour | Ada: An owner', '[PUSH-17] a name that is not known');
   const text = `Come: https://pool.example/#${'a'.repeat(250)} now`;
   t.equal(await shown({ kind: 'text', text }), 'Harbour | Ada: Come: https://pool.example/ now');
 });

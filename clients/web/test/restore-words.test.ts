@@ -13,11 +13,15 @@ function withRestore(fields: Partial<NonNullable<Me['restore']>>): Me {
   const saved = { isOn: true, state: 'saved', passkeys: 2, paperKeyOpens: false } as const;
   return { ...me, restore: { ...saved, openingPasskeys, ...fields } };
 }
-const outlookOf = (person: Me) => outlookInWords({ me: person, pools: [] } as unknown as ClientView);
+const outlookOf = (person: Me) =>
+  outlookInWords({ me: person, pools: [] } as unknown as ClientView);
 
 t.test('Settings says which passkeys bring nothing back', async (t) => {
   const cancelled = withRestore({ withoutOpener: ['02'] });
-  t.match(outlookOf(cancelled), /^Your passkey brings back.* One of your passkeys only signs you in/);
+  t.match(
+    outlookOf(cancelled),
+    /^Your passkey brings back.* One of your passkeys only signs you in/,
+  );
   t.match(
     BOTH.map((id) => passkeyOutlookInWords(cancelled, id)),
     [/^Brings your things back/, /^Does not bring/],

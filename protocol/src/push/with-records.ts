@@ -2,7 +2,7 @@
 
 import type { Bytes } from '../encoding/bytes.ts';
 import { decodeCbor, decodeKnownFields, encodeCbor } from '../encoding/cbor.ts';
-import { array, map, oneOf, type ShapeType, text as line, uint } from '../encoding/shape.ts';
+import { array, text as line, map, oneOf, type ShapeType, uint } from '../encoding/shape.ts';
 import { ALBUM_FILES_MAX, PUSH_PAYLOAD_BYTES, PUSH_RECORDS_MAX } from '../limits.ts';
 import { type WireRecord, wireRecordShape } from '../peer/channel-frames.ts';
 import { decodeRecordBody } from '../records/bodies.ts';

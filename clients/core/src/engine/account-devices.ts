@@ -97,14 +97,23 @@ function nameInAnyPool(engine: EngineContext, deviceId: string): string | undefi
 
 export function accountPaperKey(
   engine: EngineContext,
-): Pick<Me, 'paperKeyMs' | 'paperKeyUsedMs' | 'paperKeyUsedBeforeMs' | 'isPaperKeyEnough' | 'passkeysMayBeLost'> {
+): Pick<
+  Me,
+  | 'paperKeyMs'
+  | 'paperKeyUsedMs'
+  | 'paperKeyUsedBeforeMs'
+  | 'isPaperKeyEnough'
+  | 'passkeysMayBeLost'
+> {
   const account = engine.account();
   const chain = account && engine.chains.user(account.user);
   if (account === undefined || chain === undefined) return {};
   const { recoverySeq } = newestState(chain);
   const { paperKeyUses, arrivedSeq, passkeysMayBeLost } = accountHistory(chain);
   const arrived = arrivedSeq.get(toHex(account.device)) ?? Infinity;
-  const usesMs = paperKeyUses.filter((seq) => seq > arrived).map((it) => chain.links[it]?.time ?? 0);
+  const usesMs = paperKeyUses
+    .filter((seq) => seq > arrived)
+    .map((it) => chain.links[it]?.time ?? 0);
   const [paperKeyUsedMs, paperKeyUsedBeforeMs] = usesMs.toReversed();
   return {
     ...(recoverySeq === undefined ? {} : { paperKeyMs: chain.links[recoverySeq]?.time ?? 0 }),

@@ -47,6 +47,8 @@ export interface PoolPart {
   whispersInUse?(): readonly Id[];
   /** This device has just made the pool for some people of another one, whose settings it may take over. */
   onMadeFrom?(other: PoolView): Promise<unknown>;
+  /** This device has just made a member an owner. The action waits for it, so it must not take long or reject. */
+  onMadeOwner?(userId: Id): Promise<unknown>;
   /** The newest entries are loaded. */
   onOpened?(): void;
   /** Follows `onOpened`, but only once the room is not passive. Requests to servers should wait for it. */

@@ -17,7 +17,7 @@ type View = 'view' | 'isRead' | 'changed' | 'memberChanged';
 type Offered = Identity | State | People | Devices | Settings | Records | Entries | Writing | View;
 
 /** What one feature may tell or ask all others. */
-type Told = 'onTyping' | 'onSending' | 'onSent' | 'onRevising' | 'onShown';
+type Told = 'onTyping' | 'onSending' | 'onSent' | 'onRevising' | 'onShown' | 'onMadeOwner';
 type Delivery = 'onCaughtUp' | 'hasUnsent' | 'onMadeFrom';
 type Services = 'platform' | 'writer' | 'session' | 'chains' | 'mesh' | 'swarm';
 

@@ -1,11 +1,9 @@
 import { toHex } from '@rockpool/protocol';
-import { decodePush } from '@rockpool/protocol/push';
-import { createTestSubscription } from '@rockpool/protocol/testing';
 import t from 'tap';
 import { inviteText } from '../../src/features/chats/invites.ts';
 import { NewsWatcher } from '../../src/features/notifications/news.ts';
 import { deliveryMark, type Id } from '../../src/index.ts';
-import { DAY_MS, threeApart, visit } from '../../testing/apart.ts';
+import { DAY_MS, visit } from '../../testing/apart.ts';
 import {
   chatOf,
   chatsOf,
@@ -22,36 +20,12 @@ import { openWithSlowWrites, storedText, userOf } from '../../testing/conversati
 import { withoutDefaults } from '../../testing/defaults.ts';
 import { fileOf, stopAll, type TestClient } from '../../testing/index.ts';
 import { Club, replacePasskey } from '../../testing/losses/club.ts';
+import { apart, subscribe } from '../../testing/phones.ts';
 import { pretend } from '../../testing/pretend.ts';
 import type { TestDevice } from '../../testing/test-client.ts';
 import { useRealCryptography } from '../../testing/test-seed.ts';
 
 useRealCryptography(t);
-
-/** Resolves with a function that returns the pushes which nodes have taken for this browser. */
-async function subscribe(client: TestClient) {
-  const browser = createTestSubscription(`https://push.example/send/${client.view.me?.deviceId}`);
-  const { endpoint, key, auth } = browser;
-  await client.succeeds(
-    client.rockpool.setPushSubscription({ endpoint, key, auth, zone: 'UTC', keepsRecords: true }),
-  );
-  return () =>
-    client.world.cluster.notify.pushes
-      .filter((it) => it.endpoint === endpoint)
-      .map(({ body, rules }) => ({ ...decodePush(browser.decrypt(body)), rules }));
-}
-
-/** Ben and Cy have phones, whose pools sleep, and are never online together. */
-async function apart(rules = {}) {
-  const three = await threeApart(rules);
-  const introduce = (place: TestDevice, name: string) =>
-    visit(Object.assign(place, { poolsSleep: true }), async (it) => {
-      await it.succeeds(it.rockpool.renameMe(name, 0));
-      return subscribe(it);
-    });
-  const [toBen, toCy] = [await introduce(three.b, 'Ben'), await introduce(three.c, 'Cy')];
-  return { ...three, toBen, toCy };
-}
 
 const begin = (client: TestClient, userId: Id, text: string) =>
   open(client, userId).then(() => write(client, text));
@@ -154,6 +128,33 @@ t.test(
     });
     t.equal(toBen().length, 1);
     for (const place of [b, c]) t.same(await visit(place, read), ['Hello', 'I was away']);
+  },
+);
+
+t.test(
+  '[CHAT-15] accepting after a week wakes the sender, whose visit wakes the partner',
+  async (t) => {
+    const { world, b, c, userB, userC, toBen, toCy } = await apart();
+    const id = await visit(b, async (it) => {
+      await it.succeeds(it.rockpool.setNotifyLevel(it.pool.id, 'none'));
+      await begin(it, userC, 'The key is under the mat');
+      return chatOf(it).id;
+    });
+    await world.time.pass(8 * DAY_MS);
+    await visit(c);
+    t.same(toBen(), [], 'a request that is not accepted wakes nobody');
+    const cy = c.open();
+    await world.time.pass(3_000);
+    const own = await open(cy, userB);
+    await world.time.pass(2_000);
+    await cy.stop();
+    t.match(toBen(), [{ says: 'chat', message: { pool: own, poolName: 'Cy' } }]);
+    await visit(b);
+    t.match(toCy()[1], { says: 'chat', message: { pool: id, poolName: 'Ben' } });
+    t.same(await visit(c, read), ['The key is under the mat']);
+    await world.time.pass(8 * DAY_MS);
+    for (const place of [b, c]) t.equal(await visit(place, tracesAt), 0);
+    t.same([toBen().length, toCy().length], [1, 2]);
   },
 );
 

@@ -4,13 +4,14 @@ import { decodePush } from '@rockpool/protocol/push';
 import { createTestSubscription } from '@rockpool/protocol/testing';
 import t from 'tap';
 import { startEngine } from '../../src/engine/actions.ts';
+import { CALL_ALONE_IN_CHAT_MS } from '../../src/features/calls/limits.ts';
 import { NewsWatcher } from '../../src/features/notifications/news.ts';
 import { isRecent } from '../../src/features/ringing/decide.ts';
 import { RING_MS, RINGS_MAX } from '../../src/features/ringing/limits.ts';
 import { FEATURES } from '../../src/features.ts';
-import type { Rockpool } from '../../src/index.ts';
+import type { CallEvents, Rockpool } from '../../src/index.ts';
 import { threeApart, visit } from '../../testing/apart.ts';
-import { takeAllForReleased } from '../../testing/chats.ts';
+import { chatOf, open, takeAllForReleased } from '../../testing/chats.ts';
 import { act, join, restart, threeInAPool, userOf } from '../../testing/conversation.ts';
 import { withoutDefaults } from '../../testing/defaults.ts';
 import {
@@ -21,6 +22,7 @@ import {
   type TestDevice,
   twoInAPool,
 } from '../../testing/index.ts';
+import { apart } from '../../testing/phones.ts';
 import { useRealCryptography } from '../../testing/test-seed.ts';
 
 const VOICE = { hasMicrophone: true, hasCamera: false, hasScreen: false };
@@ -342,4 +344,74 @@ t.test('a call rings for somebody who has joined by a link for many', async (t) 
   await enter(a);
   t.same([b, newcomer].map(rings), [true, true]);
   await stopAll(a, b, newcomer);
+});
+
+t.test('[RING-2] a call begins a chat, and rings on an open page', async (t) => {
+  const { world, b, c, userC } = await apart();
+  const [ben, cy] = [b.open(), c.open()];
+  await world.time.pass(60_000);
+  const id = await open(ben, userC);
+  await enter(ben, id);
+  await cy.until('it rings', () => rings(cy), 5_000);
+  t.equal(chatOf(ben).ownCall?.state, 'calling');
+  await enter(cy, id);
+  t.same([chatOf(ben).ownCall?.state, chatOf(ben).callers?.length], ['accepted', 2]);
+  await stopAll(ben, cy);
+});
+
+t.test('[RING-2] a call begins a chat, wakes a closed phone, and can be missed', async (t) => {
+  useRealCryptography(t);
+  const { world, b, c, userC, toCy } = await apart();
+  const ben = b.open();
+  await world.time.pass(3_000);
+  const id = await open(ben, userC);
+  const hangUp = await enter(ben, id);
+  await world.time.pass(2_000);
+  t.match(toCy(), [{ call: { state: 'ringing' }, message: { pool: id, author: 'Ben' } }]);
+  t.ok(await visit(c, rings));
+  await hangUp();
+  await ben.stop();
+  t.match(await visit(c, chatOf), { unread: 1, entries: [{ ring: { state: 'missed' } }] });
+});
+
+t.test('[RING-6] a late answer that cannot connect says why, to both', async (t) => {
+  const { world, b, c, userB, userC } = await apart();
+  world.peers.isBlocked = true;
+  const [ben, cy] = [b.open(), c.open()];
+  await world.time.pass(3_000);
+  const id = await open(ben, userC);
+  const reasons: unknown[] = [];
+  const events: CallEvents = {
+    onState: ({ end, reason }) => end && reasons.push(reason),
+    onSignal() {},
+  };
+  await ben.succeeds(ben.rockpool.joinCall(id, VOICE, events));
+  await ben.succeeds(ben.rockpool.ring(id));
+  await world.time.pass(RING_MS - 5_000);
+  t.same([rings(cy), chatOf(ben).awaitedInCall], [true, undefined]);
+  await cy.succeeds(cy.rockpool.joinCall(id, VOICE, events));
+  await world.time.pass(20_000);
+  t.match(chatOf(ben).awaitedInCall, [{ userId: userC, trouble: { reason: String } }]);
+  t.match(chatOf(cy).awaitedInCall, [{ userId: userB, trouble: { reason: String } }]);
+  await world.time.pass(CALL_ALONE_IN_CHAT_MS);
+  t.same([reasons, chatOf(ben).awaitedInCall], [['unconnected', 'unconnected'], undefined]);
+  await stopAll(ben, cy);
+});
+
+t.test('[RING-6] nobody is awaited who has come, or has gone offline', async (t) => {
+  const { world, a, b, c, userB, userC } = await threeApart();
+  world.peers.isBlocked = true;
+  const [ada, ben, cy] = [a.open(), b.open(), c.open()];
+  await world.time.pass(3_000);
+  for (const client of [ada, ben, cy]) await enter(client).then(() => world.time.pass(2_000));
+  const awaited = () => ada.pool.awaitedInCall?.map(({ userId }) => userId).sort();
+  t.same(awaited(), [userB, userC].sort());
+  await cy.stop();
+  await world.time.pass(3_000);
+  t.same(awaited(), [userB]);
+  world.peers.isBlocked = false;
+  await ada.until('he is there', () => ada.pool.callers?.length === 2);
+  await world.time.pass(MOMENT_MS);
+  t.equal(awaited(), undefined);
+  await stopAll(ada, ben);
 });

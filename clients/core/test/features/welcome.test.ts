@@ -7,11 +7,11 @@ import { createTestSubscription } from '@rockpool/protocol/testing';
 import t from 'tap';
 import { openerOf } from '../../src/features/welcome/fetch.ts';
 import { labelOf } from '../../src/features/welcome/forms.ts';
-import { MESSAGE_ITEMS_MAX } from '../../src/features/welcome/limits.ts';
+import { MESSAGE_ITEMS_MAX, WELCOMES_MAX } from '../../src/features/welcome/limits.ts';
 import type { PoolRules } from '../../src/index.ts';
 import type { Item } from '../../src/mailbox/box.ts';
 import { DAY_MS, textsAt, threeApart, visit } from '../../testing/apart.ts';
-import { act, say } from '../../testing/conversation.ts';
+import { act, say, userOf } from '../../testing/conversation.ts';
 import { furtherDevice, type TestClient, twoInAPool } from '../../testing/index.ts';
 import { useRealCryptography } from '../../testing/test-seed.ts';
 
@@ -300,6 +300,10 @@ t.test(
         await say(dan, 'I am new');
       });
       t.equal(await opened(link, everStored().slice(length)), '', who);
+      t.ok(
+        await visit(a, ({ pool }) => pool.staleInviteIds?.includes(link.id)),
+        'the owner is told',
+      );
       t.match(
         await opened(await invite()),
         `Without the ${who}`,
@@ -339,4 +343,48 @@ t.test('a newcomer to a new pool is told of nothing missing', async (t) => {
     ['Hello'],
     undefined,
   ]);
+});
+
+t.test('[WEL-5] a posted link stays current when somebody joins and leaves', async (t) => {
+  const { a, invite, join } = await club();
+  const link = await invite();
+  await join(link, 'Dan', (dan) => act(dan, (it, pool) => it.endMembership(pool, userOf(dan))));
+  await visit(a, (it) => say(it, 'Thursdays from now on'));
+  t.equal(await visit(a, ({ pool }) => pool.staleInviteIds), undefined);
+  t.same(await join(link, 'Eve', (it) => it.texts), ['Earlier', 'Thursdays from now on']);
+});
+
+t.test(
+  '[WEL-5] an ending of somebody who has left stops a welcome, and the owner is told',
+  async (t) => {
+    const { world, a, b, userB, invite, opened } = await club();
+    const { client: lost } = await furtherDevice(b);
+    const { deviceId } = lost.view.me!;
+    await lost.stop();
+    const link = await invite();
+    await visit(b, (client) => act(client, (it, pool) => it.endMembership(pool, userB)));
+    const ada = a.open();
+    await world.time.pass(3_000);
+    await say(ada, 'Without Ben');
+    await visit(b, (it) => it.succeeds(it.rockpool.shutOutDevice(deviceId)));
+    await world.time.pass(10_000);
+    await say(ada, 'Without the device');
+    t.match(await opened(link), 'Without Ben');
+    t.notMatch(await opened(link), 'Without the device');
+    t.same(ada.pool.staleInviteIds, [link.id]);
+    await act(ada, (it, pool) => it.withdrawInvite(pool, link.id));
+    t.equal(ada.pool.staleInviteIds, undefined);
+    await ada.stop();
+  },
+);
+
+t.test('[WEL-4] invites for one person do not displace a posted link', async (t) => {
+  const { a, invite, onDisk } = await club();
+  const link = await invite();
+  await visit(a, async (it) => {
+    for (let count = 0; count < WELCOMES_MAX; count++)
+      await it.succeeds(it.rockpool.invite(it.pool.id, 1));
+    await say(it, 'Later');
+  });
+  t.match(await onDisk(link), 'Later');
 });

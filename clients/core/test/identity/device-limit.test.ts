@@ -89,45 +89,60 @@ t.test('[CLI-42] a borrowed computer makes room too', async (t) => {
   t.same(await club.visit(ada, (it) => it.texts), ['From the browser']);
 });
 
-t.test('[CLI-42] the paper key makes room, and the passkey that it has made restores', async (t) => {
-  const { club, paper, authenticator, client, choicesAfter, thingsOf } = await forgetful();
-  authenticator.passkeys.shift();
-  const { suggested } = await choicesAfter(client.rockpool.recoverAccount(paper, true));
-  await client.succeeds(client.rockpool.recoverAccount(paper, false, suggested));
-  t.same(await thingsOf(client), ['From the browser', 'Buy rope']);
-  await client.stop();
-  t.same(await club.visit(club.device(authenticator), thingsOf), ['From the browser', 'Buy rope']);
-});
+t.test(
+  '[CLI-42] the paper key makes room, and the passkey that it has made restores',
+  async (t) => {
+    const { club, paper, authenticator, client, choicesAfter, thingsOf } = await forgetful();
+    authenticator.passkeys.shift();
+    const { suggested } = await choicesAfter(client.rockpool.recoverAccount(paper, true));
+    await client.succeeds(client.rockpool.recoverAccount(paper, false, suggested));
+    t.same(await thingsOf(client), ['From the browser', 'Buy rope']);
+    await client.stop();
+    t.same(await club.visit(club.device(authenticator), thingsOf), [
+      'From the browser',
+      'Buy rope',
+    ]);
+  },
+);
 
-t.test("[CLI-42] at the operator's limit a renewed device is listed once, and not suggested", async (t) => {
-  const { club, time, phone, authenticator, client, choicesAfter } = await forgetful(1);
-  const laptops = [club.device(authenticator), club.device(authenticator)];
-  for (const days of [61, 0]) {
-    for (const place of [phone, ...laptops]) await club.visit(place);
-    time.jump(days * DAY_MS);
-  }
-  await visit(phone, (it) => limitTo(club, it, 3));
-  const { devices, suggested } = await choicesAfter(client.rockpool.signIn());
-  t.same([devices.map((it) => it.renewedMs !== undefined), suggested], [[true, true, true], []]);
-  await client.succeeds(client.rockpool.signIn(undefined, [devices[2]?.deviceId ?? '']));
-  t.same([client.view.me?.devices.length, client.view.me?.leftOpen], [3, undefined]);
-  await client.stop();
-});
+t.test(
+  "[CLI-42] at the operator's limit a renewed device is listed once, and not suggested",
+  async (t) => {
+    const { club, time, phone, authenticator, client, choicesAfter } = await forgetful(1);
+    const laptops = [club.device(authenticator), club.device(authenticator)];
+    for (const days of [61, 0]) {
+      for (const place of [phone, ...laptops]) await club.visit(place);
+      time.jump(days * DAY_MS);
+    }
+    await visit(phone, (it) => limitTo(club, it, 3));
+    const { devices, suggested } = await choicesAfter(client.rockpool.signIn());
+    t.same([devices.map((it) => it.renewedMs !== undefined), suggested], [[true, true, true], []]);
+    await client.succeeds(client.rockpool.signIn(undefined, [devices[2]?.deviceId ?? '']));
+    t.same([client.view.me?.devices.length, client.view.me?.leftOpen], [3, undefined]);
+    await client.stop();
+  },
+);
 
-t.test('[CLI-42] a cancelled prompt removes nothing, and a long pause costs a prompt', async (t) => {
-  const { club, time, phone, authenticator, client, choicesAfter } = await forgetful(3);
-  await visit(phone, (it) => limitTo(club, it, 3));
-  const { suggested } = await choicesAfter(client.rockpool.signIn());
-  authenticator.failure = 'cancelled';
-  t.equal(await client.failureOf(client.rockpool.signIn(undefined, suggested)), 'PASSKEY_CANCELLED');
-  authenticator.failure = undefined;
-  t.equal(await visit(phone, (it) => it.view.me?.devices.length), 3);
-  await time.pass(HOUR_MS);
-  const { prompts } = authenticator;
-  await client.succeeds(client.rockpool.signIn(undefined, suggested));
-  t.equal(authenticator.prompts, prompts + 2);
-  await client.stop();
-});
+t.test(
+  '[CLI-42] a cancelled prompt removes nothing, and a long pause costs a prompt',
+  async (t) => {
+    const { club, time, phone, authenticator, client, choicesAfter } = await forgetful(3);
+    await visit(phone, (it) => limitTo(club, it, 3));
+    const { suggested } = await choicesAfter(client.rockpool.signIn());
+    authenticator.failure = 'cancelled';
+    t.equal(
+      await client.failureOf(client.rockpool.signIn(undefined, suggested)),
+      'PASSKEY_CANCELLED',
+    );
+    authenticator.failure = undefined;
+    t.equal(await visit(phone, (it) => it.view.me?.devices.length), 3);
+    await time.pass(HOUR_MS);
+    const { prompts } = authenticator;
+    await client.succeeds(client.rockpool.signIn(undefined, suggested));
+    t.equal(authenticator.prompts, prompts + 2);
+    await client.stop();
+  },
+);
 
 t.test('an account whose chain is full is told to make a new one', async (t) => {
   const { phone, client } = await forgetful(1);

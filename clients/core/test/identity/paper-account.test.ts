@@ -93,7 +93,7 @@ t.test('[CLI-45] a person joins with a paper key, and has no passkey', async (t)
   await stop(a, b);
 });
 
-t.test('[CLI-46] no device or node keeps the paper key or the placeholder\'s key', async (t) => {
+t.test("[CLI-46] no device or node keeps the paper key or the placeholder's key", async (t) => {
   const { world, a, b, place, paper, pairs } = await joined();
   await stop(a, b);
   const secret = readPaperText(paper);
@@ -117,7 +117,8 @@ t.test('[CLI-45] without the paper, a device changes nothing', async (t) => {
     (paper?: string) => rockpool.closeAccount(paper),
   ]) {
     t.equal(await b.failureOf(change()), 'PAPER_KEY_NEEDED');
-    for (const wrong of [other, '', 'no key']) t.equal(await b.failureOf(change(wrong)), 'PAPER_KEY_WRONG');
+    for (const wrong of [other, '', 'no key'])
+      t.equal(await b.failureOf(change(wrong)), 'PAPER_KEY_WRONG');
   }
   t.equal(await b.failureOf(rockpool.removePaperKey()), 'PAPER_KEY_LAST');
   t.same([b.view.me?.devices.length, b.view.pools.length, place.authenticator.prompts], [2, 1, 1]);
@@ -141,19 +142,25 @@ t.test('the paper removes a device, is replaced, and closes the account', async 
 });
 
 for (const isRestorable of [true, false]) {
-  t.test(`the paper restores an empty device, if that was turned on ${isRestorable ? 'at once' : 'later'}`, async (t) => {
-    const { world, a, b, place, paper } = await joined(isRestorable);
-    if (!isRestorable) await b.succeeds(b.rockpool.setRestorable(true));
-    await b.sendText('hello');
-    await b.succeeds(b.rockpool.sendText(b.ownPool.id, 'a note'));
-    await world.time.pass(60_000);
-    await stop(a, b);
-    const back = await recovered(withoutPasskeys(world), paper);
-    t.same([back.view.me?.name, back.texts, textsOf(back.ownPool)], ['Ben', ['hello'], ['a note']]);
-    t.equal(back.view.me?.passkeysMayBeLost, undefined);
-    t.equal(place.authenticator.prompts, 0);
-    await stop(back);
-  });
+  t.test(
+    `the paper restores an empty device, if that was turned on ${isRestorable ? 'at once' : 'later'}`,
+    async (t) => {
+      const { world, a, b, place, paper } = await joined(isRestorable);
+      if (!isRestorable) await b.succeeds(b.rockpool.setRestorable(true));
+      await b.sendText('hello');
+      await b.succeeds(b.rockpool.sendText(b.ownPool.id, 'a note'));
+      await world.time.pass(60_000);
+      await stop(a, b);
+      const back = await recovered(withoutPasskeys(world), paper);
+      t.same(
+        [back.view.me?.name, back.texts, textsOf(back.ownPool)],
+        ['Ben', ['hello'], ['a note']],
+      );
+      t.equal(back.view.me?.passkeysMayBeLost, undefined);
+      t.equal(place.authenticator.prompts, 0);
+      await stop(back);
+    },
+  );
 }
 
 t.test('[CLI-45] a later passkey signs in and confirms, and one way in always stays', async (t) => {
@@ -178,17 +185,23 @@ t.test('[CLI-45] a later passkey signs in and confirms, and one way in always st
   await stop(a, b, other);
 });
 
-t.test('the paper confirms for somebody who has lost their passkey, but leaves them one', async (t) => {
-  const { world, a } = await invited();
-  const paper = await newPaper(a);
-  await a.succeeds(a.rockpool.addPaperKey(paper));
-  const back = await recovered(withoutPasskeys(world), paper);
-  const passkey = a.view.me?.passkeys[0]?.passkeyId;
-  t.equal(await back.failureOf(back.rockpool.shutOutDevice(idOf(a), passkey, [], paper)), 'PASSKEY_LAST');
-  await back.succeeds(back.rockpool.shutOutDevice(idOf(a), undefined, [], paper));
-  t.equal(back.view.me?.devices.length, 1);
-  await stop(a, back);
-});
+t.test(
+  'the paper confirms for somebody who has lost their passkey, but leaves them one',
+  async (t) => {
+    const { world, a } = await invited();
+    const paper = await newPaper(a);
+    await a.succeeds(a.rockpool.addPaperKey(paper));
+    const back = await recovered(withoutPasskeys(world), paper);
+    const passkey = a.view.me?.passkeys[0]?.passkeyId;
+    t.equal(
+      await back.failureOf(back.rockpool.shutOutDevice(idOf(a), passkey, [], paper)),
+      'PASSKEY_LAST',
+    );
+    await back.succeeds(back.rockpool.shutOutDevice(idOf(a), undefined, [], paper));
+    t.equal(back.view.me?.devices.length, 1);
+    await stop(a, back);
+  },
+);
 
 t.test('a found paper is replaced in the link that removes its finder', async (t) => {
   const { world, a, b, paper } = await joined();
@@ -239,37 +252,41 @@ t.test("[CLI-45] no passkey hides under the placeholder's id", async (t) => {
   await stop(a, b);
 });
 
-t.test('[CLI-46] a page that stops at any step leaves no account that the paper does not open', async (t) => {
-  const { world, a, invite } = await invited();
-  const outcomes = new Set<string>();
-  for (let writes = 0, isDone = false; !isDone; writes++) {
-    const place = withoutPasskeys(world);
-    const page = place.open(invite);
-    const paper = await newPaper(page);
-    // The node gets this many changes before the page is closed.
-    let seen = 0;
-    world.cluster.refuses = ({ type }) => {
-      const isChange = type === 'register' || type === 'statement';
-      return isChange && ++seen > writes ? { code: 'INTERNAL' } : undefined;
-    };
-    isDone = (await page.failureOf(page.rockpool.createPaperAccount(paper, 'Ben'))) === 'succeeded';
-    await page.stop();
-    world.cluster.refuses = () => undefined;
-    const goOn = async (client: TestClient) => {
-      const { rockpool, view } = client;
-      outcomes.add(`${view.stage} in ${view.pools.length}`);
-      const code = view.me ? paper : await newPaper(client);
-      if (view.me === undefined) await client.succeeds(rockpool.createPaperAccount(code, 'Ben'));
-      else await client.succeeds(rockpool.acceptInvite(invite));
-      return code;
-    };
-    const back = await recovered(withoutPasskeys(world), await visit(place, goOn, invite));
-    t.equal(back.view.pools.length, 1);
-    await stop(back);
-  }
-  t.same([...outcomes], ['signedOut in 0', 'signedIn in 0', 'signedIn in 1']);
-  await stop(a);
-});
+t.test(
+  '[CLI-46] a page that stops at any step leaves no account that the paper does not open',
+  async (t) => {
+    const { world, a, invite } = await invited();
+    const outcomes = new Set<string>();
+    for (let writes = 0, isDone = false; !isDone; writes++) {
+      const place = withoutPasskeys(world);
+      const page = place.open(invite);
+      const paper = await newPaper(page);
+      // The node gets this many changes before the page is closed.
+      let seen = 0;
+      world.cluster.refuses = ({ type }) => {
+        const isChange = type === 'register' || type === 'statement';
+        return isChange && ++seen > writes ? { code: 'INTERNAL' } : undefined;
+      };
+      isDone =
+        (await page.failureOf(page.rockpool.createPaperAccount(paper, 'Ben'))) === 'succeeded';
+      await page.stop();
+      world.cluster.refuses = () => undefined;
+      const goOn = async (client: TestClient) => {
+        const { rockpool, view } = client;
+        outcomes.add(`${view.stage} in ${view.pools.length}`);
+        const code = view.me ? paper : await newPaper(client);
+        if (view.me === undefined) await client.succeeds(rockpool.createPaperAccount(code, 'Ben'));
+        else await client.succeeds(rockpool.acceptInvite(invite));
+        return code;
+      };
+      const back = await recovered(withoutPasskeys(world), await visit(place, goOn, invite));
+      t.equal(back.view.pools.length, 1);
+      await stop(back);
+    }
+    t.same([...outcomes], ['signedOut in 0', 'signedIn in 0', 'signedIn in 1']);
+    await stop(a);
+  },
+);
 
 t.test('[CLI-46] after a lost answer, the same paper makes no second account', async (t) => {
   const { world, a, invite } = await invited();

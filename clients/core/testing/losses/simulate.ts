@@ -123,7 +123,11 @@ export class Losses {
           .map((it) => it.deviceId);
         await client.succeeds(client.rockpool.shutOutDevice(first ?? '', undefined, others, paper));
       };
-      await this.#club.visit(inUse(person), restore, paper ?? this.#pick([person.paperKey, undefined]));
+      await this.#club.visit(
+        inUse(person),
+        restore,
+        paper ?? this.#pick([person.paperKey, undefined]),
+      );
       this.#addThief(`a device of ${person.name}`, this.#club.sealed.lootOf(...lost));
     },
     passkey: async (person: Person) => {

@@ -140,7 +140,11 @@ interface AgentStart {
 /** No message repeats the link, because it is a secret. */
 function readInvite(
   [link, ...more]: readonly string[],
-  options: { name?: string | undefined; server?: string | undefined; 'sign-out'?: boolean | undefined },
+  options: {
+    name?: string | undefined;
+    server?: string | undefined;
+    'sign-out'?: boolean | undefined;
+  },
 ): (AgentInvite & { readonly origin: string }) | undefined {
   const { name, server } = options;
   if (link === undefined && name !== undefined) throw new UsageError('--name needs an invite link');
@@ -148,7 +152,9 @@ function readInvite(
   const url = URL.parse(link.trim());
   const fragment = url?.hash.slice(1) ?? '';
   if (url === null || more.length > 0 || readArrival(fragment).kind !== 'invite')
-    throw new UsageError('give one whole invite link, in quotes; the address of a server follows --server');
+    throw new UsageError(
+      'give one whole invite link, in quotes; the address of a server follows --server',
+    );
   if (options['sign-out'] === true) throw new UsageError('--sign-out takes no invite link');
   const origin = originOf(`${url.protocol}//${url.host}`);
   if (server !== undefined && originOf(server) !== origin)

@@ -61,9 +61,19 @@ export const account = {
     /** Makes a passkey in a place that has none of this account. If the person's things are saved, a second prompt lets it open them. */
     createPasskey: onDevice<() => Acted<NewPasskey>>({ guest: 'here', order: 'inTurn' }),
     /** Asks for a passkey that the account has. Call it after a new click, because some browsers allow one prompt per click. */
-    addPasskey: onDevice<(passkey: NewPasskey, paperKey?: string) => Acted>({ guest: 'here', order: 'inTurn' }),
-    removePasskey: onDevice<(passkeyId: Id, paperKey?: string) => Acted>({ guest: 'here', order: 'inTurn' }),
+    addPasskey: onDevice<(passkey: NewPasskey, paperKey?: string) => Acted>({
+      guest: 'here',
+      order: 'inTurn',
+    }),
+    removePasskey: onDevice<(passkeyId: Id, paperKey?: string) => Acted>({
+      guest: 'here',
+      order: 'inTurn',
+    }),
     /** Leaves all pools and ends the account for good. What this person wrote stays with the others. Asks for a passkey. */
-    closeAccount: onDevice<(paperKey?: string) => Acted>({ guest: 'here', order: 'inTurn', opensAllPools: true }),
+    closeAccount: onDevice<(paperKey?: string) => Acted>({
+      guest: 'here',
+      order: 'inTurn',
+      opensAllPools: true,
+    }),
   },
 } as const;

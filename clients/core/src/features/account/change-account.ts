@@ -73,12 +73,24 @@ export async function registerPasskey(
 }
 
 /** A passkey that the account has signs that the new one belongs to it. */
-export function addPasskey(engine: FeatureContext, add: NewPasskey, paperKey?: string): Promise<ActionResult> {
-  return changeAccount(engine, (state) => ({ change: { add }, signers: remaining(state) }), paperKey);
+export function addPasskey(
+  engine: FeatureContext,
+  add: NewPasskey,
+  paperKey?: string,
+): Promise<ActionResult> {
+  return changeAccount(
+    engine,
+    (state) => ({ change: { add }, signers: remaining(state) }),
+    paperKey,
+  );
 }
 
 /** Does not delete the passkey from its authenticator, because it may still unlock a browser. */
-export async function removePasskey(engine: FeatureContext, passkey: Id, paperKey?: string): Promise<ActionResult> {
+export async function removePasskey(
+  engine: FeatureContext,
+  passkey: Id,
+  paperKey?: string,
+): Promise<ActionResult> {
   const id = fromHex(passkey);
   if (id === undefined) return failed('CHAIN_UNKNOWN');
   const change = { passkeys: [id] };

@@ -14,7 +14,10 @@ import { endMembership, isOnlyOwner } from '../pools/take-back.ts';
 import { changeAccount, ownState } from './change-account.ts';
 
 /** Changes nothing until the passkey has signed, and nothing if others would be left in a pool without an owner. */
-export async function closeAccount(engine: FeatureContext, paperKey?: string): Promise<ActionResult> {
+export async function closeAccount(
+  engine: FeatureContext,
+  paperKey?: string,
+): Promise<ActionResult> {
   const account = engine.account();
   if (account === undefined) return failed('AUTH_REQUIRED');
   const userId = toHex(account.user[1]);

@@ -39,7 +39,10 @@ export async function shutOutDevices(
 }
 
 /** Shuts out the keys that an earlier removal has left valid, and the devices that they have added since. */
-export async function completeRemovals(engine: FeatureContext, paperKey?: string): Promise<ActionResult> {
+export async function completeRemovals(
+  engine: FeatureContext,
+  paperKey?: string,
+): Promise<ActionResult> {
   const open = idsLeftOpen(engine);
   return open.length === 0 ? succeeded() : shutOutDevices(engine, open, undefined, paperKey);
 }

@@ -47,9 +47,9 @@ export interface CallEvents {
     readonly end?: 'left' | 'full';
     /**
      * Why the engine has left by itself. `over`: the partner of a private chat has hung up, declined or not answered.
-     * `alone`: nobody else has been in the call for too long.
+     * `alone`: nobody else has been in the call for too long. `unconnected`: the call was answered, but no connection came about.
      */
-    readonly reason?: 'over' | 'alone';
+    readonly reason?: 'over' | 'alone' | 'unconnected';
   }): unknown;
   onSignal(connectionId: string, signal: CallSignal): unknown;
 }

@@ -45,6 +45,8 @@ interface Own {
   /** Set while this device is alone in the call. */
   cancelAlone?: (() => void) | undefined;
   hasMet?: boolean;
+  /** The call was answered before the two devices were connected. */
+  wasAnswered?: boolean;
 }
 
 export function start({ paths }: FeatureContext): PartOf<typeof calls> {
@@ -56,7 +58,10 @@ export function start({ paths }: FeatureContext): PartOf<typeof calls> {
       return {
         view: () => (call.view().length > 0 ? { callers: call.view() } : {}),
         isBusy: () => call.isJoined,
-        onPublished: ({ ownCall }) => ownCall?.state === 'declined' && call.onPartnerEnded(),
+        onPublished: ({ ownCall, awaitedInCall }) => {
+          if (ownCall?.state === 'declined') call.onPartnerEnded();
+          if (awaitedInCall) call.onAwaiting();
+        },
         actions: { joinCall: (media, events) => call.join(media, events) },
       };
     },
@@ -116,6 +121,16 @@ class PoolCall implements Topic {
   onPartnerEnded(): void {
     if (this.#own !== undefined && this.#host.isChat() && this.#company().length === 0)
       this.#leave(this.#own, { end: 'left', reason: 'over' }, true);
+  }
+
+  /** [RING-6] A late answer gets the whole time to connect. */
+  onAwaiting(): void {
+    const own = this.#own;
+    if (own === undefined || own.wasAnswered) return;
+    own.wasAnswered = true;
+    own.cancelAlone?.();
+    own.cancelAlone = undefined;
+    this.#watchAlone(own);
   }
 
   wanted(): readonly string[] {
@@ -188,7 +203,8 @@ class PoolCall implements Topic {
       own.hasMet = true;
       return;
     }
-    const reason = isChat() && !own.hasMet ? 'over' : 'alone';
+    const unmet = own.wasAnswered ? 'unconnected' : isChat() ? 'over' : 'alone';
+    const reason = own.hasMet ? 'alone' : unmet;
     own.cancelAlone ??= clock.after(isChat() ? CALL_ALONE_IN_CHAT_MS : CALL_ALONE_MS, () =>
       this.#leave(own, { end: 'left', reason }, true),
     );

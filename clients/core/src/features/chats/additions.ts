@@ -1,15 +1,18 @@
-// [CHAT-13] Adds a person to a pool whom an owner knows from another pool or a chat.
+// [CHAT-13] [CHAT-16] Brings people into a pool whom an owner knows from another pool or a chat.
 
 import { equalBytes, findMember } from '@rockpool/protocol';
+import { INVITE_USES_MAX } from '@rockpool/protocol/limits';
 import { succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Acted } from '../../engine/feature.ts';
 import type { Room } from '../../pool/room.ts';
+import { prepareMessage } from '../../pool/write-message.ts';
 import type { Id } from '../../view/entries.ts';
+import { createInvite } from '../pools/create.ts';
 import { failed } from './api.ts';
 import type { ChatList } from './chat-list.ts';
-import type { Invite } from './invites.ts';
-import { whisperInvite } from './membership.ts';
+import { type Invite, inviteText } from './invites.ts';
+import { followInvite, takeOverAlias, whisperInvite } from './membership.ts';
 
 export async function addMember(
   engine: FeatureContext,
@@ -26,6 +29,51 @@ export async function addMember(
     const invited = await whisperInvite(engine, 'pool', { room, shared, userId });
     return invited.ok ? succeeded() : invited;
   });
+}
+
+/** [CHAT-16] One link serves many, so that the chain grows by one link and all find the same welcome. */
+export function askToJoin(
+  engine: FeatureContext,
+  list: ChatList,
+  room: Room,
+  { formerId, userIds }: { readonly formerId: Id; readonly userIds: readonly Id[] },
+): Acted<{ readonly unreached: readonly Id[] }> {
+  const unreached = new Set(userIds.filter((id) => !room.members.all().has(id)));
+  const ways = [...unreached].flatMap((userId) => {
+    const sharedId = list.pool(formerId)?.reaches(userId)
+      ? formerId
+      : list.reaching(userId)?.room.id;
+    return sharedId === undefined ? [] : { userId, sharedId };
+  });
+  return engine.sleep.whileOpen(new Set([formerId, ...ways.map((it) => it.sharedId)]), async () => {
+    if (!room.isOwner) return failed('POOL_OWNERS_ONLY');
+    const former = engine.rooms.get(formerId);
+    if (former) await takeOverAlias(former, room);
+    while (ways.length > 0) {
+      const some = ways.splice(0, INVITE_USES_MAX);
+      const made = await createInvite(engine, room, some.length);
+      if (!made.ok) return made;
+      const text = inviteText('request', made.value.namedLink ?? made.value.link);
+      for (const { userId, sharedId } of some) {
+        const shared = await engine.sleep.use(sharedId);
+        const write = shared && (await prepareMessage(shared, { whisperTo: userId }));
+        if (write?.ok && (await write.value({ text })).ok) unreached.delete(userId);
+      }
+    }
+    return succeeded({ unreached: [...unreached] });
+  });
+}
+
+export async function acceptRequest(
+  engine: FeatureContext,
+  list: ChatList,
+  shared: Room,
+  entryId: Id,
+): Acted<{ readonly poolId: Id }> {
+  await shared.allEntries();
+  const request = list.invites().find((it) => it.isRequest && it.whisper.id === entryId);
+  if (request === undefined) return failed('MESSAGE_UNKNOWN');
+  return (await followInvite(engine, request)) ?? failed('REQUEST_ENDED');
 }
 
 /** Whether this person's join has used the invite. Anybody can whisper those words about a pool that they are in already. */

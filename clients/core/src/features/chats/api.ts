@@ -18,6 +18,8 @@ export interface ChatView {
   readonly replaces: readonly Id[];
   /** The partner has written first, and that has not arrived. */
   readonly awaitsFirst?: true;
+  /** It is starting, and the partner has a released device, which does not join by itself. So a call cannot ring yet. */
+  readonly needsAccepting?: true;
 }
 
 /** A chat that a member has started and that this person has not joined. */
@@ -39,6 +41,8 @@ declare module '../../view/pool.ts' {
     readonly addedBy?: PersonView;
     /** Their `messages` are among this pool's `entries` and `unread`, so that they can be read before the chat is accepted. */
     readonly chatRequests?: readonly ChatRequest[];
+    /** The whispers here that ask this person into a new pool, while they can be accepted. */
+    readonly poolRequests?: readonly Message[];
   }
 }
 
@@ -46,8 +50,10 @@ declare module '../../view/entries.ts' {
   interface MessageMarks {
     /** The whisper invites its recipient to a private chat. `startChat` with its author accepts. */
     readonly isChatInvite?: true;
-    /** The whisper adds its recipient to this pool. `name` is empty if the pool has none. */
-    readonly addsTo?: { readonly poolId: Id; readonly name: string };
+    /** The whisper invites to this pool of a chat, and answers an invite of its recipient. */
+    readonly resumesChat?: Id;
+    /** The whisper adds its recipient to this pool, or with `isRequest` asks them. `name` is empty if the pool has none. */
+    readonly addsTo?: { readonly poolId: Id; readonly name: string; readonly isRequest?: true };
     /** The whisper is shown in a private chat, where it need not be told from other messages. It still takes no notes. */
     readonly isInChat?: true;
   }
@@ -57,6 +63,10 @@ const ERRORS = {
   CHAT_ENDED: {
     message: 'This person is not in the chat, and there is no pool in which you can reach them.',
     remedy: 'Invite them to one of your pools.',
+  },
+  REQUEST_ENDED: {
+    message: 'This request has expired or was withdrawn.',
+    remedy: 'Ask its sender to add you.',
   },
   PERSON_UNREACHABLE: {
     message: 'There is no pool or chat in which you can write to this person.',
@@ -90,6 +100,20 @@ export const chats = {
      */
     addMember: inPool<(poolId: Id, userId: Id) => Acted>({
       isNotForOwnPool: true,
+      order: 'inTurn',
+    }),
+    /** For owners. Asks people of the pool `formerId` to join this one. `unreached`: those to whom this person can write nowhere. */
+    askToJoin: inPool<
+      (
+        poolId: Id,
+        formerId: Id,
+        userIds: readonly Id[],
+      ) => Acted<{ readonly unreached: readonly Id[] }>
+    >({ isNotForOwnPool: true, order: 'inTurn' }),
+    /** Joins the pool into which a whisper of this pool asks the person. */
+    acceptPoolRequest: inPool<(poolId: Id, entryId: Id) => Acted<{ readonly poolId: Id }>>({
+      isNotForOwnPool: true,
+      isLocal: true,
       order: 'inTurn',
     }),
   },

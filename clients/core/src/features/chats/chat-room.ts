@@ -23,12 +23,16 @@ export class ChatRoom implements ChatPool {
   readonly room: Room;
   readonly marker: Marker = {
     notes: [],
-    fields: ['isChatInvite', 'addsTo'],
+    fields: ['isChatInvite', 'resumesChat', 'addsTo'],
     mark: ({ entry, origin }) => {
       const invite = inviteIn(this.room.id, entry);
       if (invite || origin.answers !== undefined) this.#mayHaveThreads = true;
-      if (invite?.kind !== 'pool') return invite ? { isChatInvite: true } : {};
-      return { addsTo: { poolId: invite.poolId, name: invite.link.name ?? '' } };
+      if (invite === undefined) return {};
+      const { kind, isRequest, poolId, link } = invite;
+      if (kind === 'pool')
+        return { addsTo: { poolId, name: link.name ?? '', ...(isRequest && { isRequest }) } };
+      const isAnswer = kind === 'chat' && origin.answers !== undefined;
+      return { isChatInvite: true, ...(isAnswer && { resumesChat: poolId }) };
     },
   };
   readonly #named: NewestRecords<{ readonly partner: Id; readonly device: Id }>;

@@ -8,12 +8,13 @@ import type { Room } from '../../pool/room.ts';
 import { DAY_MS } from '../../pool/rules/rules.ts';
 import { failedFinally, type SendOptions } from '../../pool/write-message.ts';
 import type { Id, PersonView } from '../../view/entries.ts';
-import { addMember, hasAdded } from './additions.ts';
+import { acceptRequest, addMember, askToJoin, hasAdded } from './additions.ts';
 import { type chats, failed } from './api.ts';
 import type { OpenChat } from './chat-list.ts';
 import { type Chat, ChatList } from './chat-list.ts';
 import type { ChatRoom } from './chat-room.ts';
 import { FollowUp, markRead } from './follow-up.ts';
+import { isFresh } from './invites.ts';
 import {
   createChat,
   followInvite,
@@ -55,6 +56,10 @@ export function start(engine: FeatureContext, { scope }: SignIn): PartOf<typeof 
         threads,
         invites: invites.filter((it) => !followUp.isLeftToPerson(it)),
         additions: invites.filter((it) => hasAdded(engine, it)),
+        poolRequests: invites.filter(
+          (it) =>
+            it.isRequest && followUp.isLeftToPerson(it) && isFresh(it, engine.session.nowMs()),
+        ),
         isRequest: (it) =>
           !list.isBlocked(it.other) &&
           (it.kind === 'released' ? !it.whisper.mine : it.kind === 'chat' && list.isUnanswered(it)),
@@ -92,6 +97,8 @@ function poolPart({ engine, list, turns }: Context, part: ChatRoom): PoolPartOf<
     actions: {
       startChat: (userId) => turns.run(() => startChat(engine, list, room, userId)),
       addMember: (userId) => addMember(engine, list, room, userId),
+      askToJoin: (formerId, userIds) => askToJoin(engine, list, room, { formerId, userIds }),
+      acceptPoolRequest: (entryId) => acceptRequest(engine, list, room, entryId),
     },
     // A worker that sends in the background must stay until the invite is written too.
     hasUnsent: () => {

@@ -10,7 +10,7 @@ import { isUnread } from '../../pool/unread/is-unread.ts';
 import type { Id } from '../../view/entries.ts';
 import type { Chat, ChatList, OpenChat } from './chat-list.ts';
 import type { ChatPool } from './chat-pool.ts';
-import type { Invite, InviteKind } from './invites.ts';
+import { type Invite, type InviteKind, isFresh } from './invites.ts';
 import { Joiner } from './joiner.ts';
 import {
   CHAT_CHECK_DELAY_MS,
@@ -136,6 +136,7 @@ export class FollowUp {
   #stepFor(chat: Chat): ((chat: OpenChat) => Promise<ActionResult<unknown>>) | undefined {
     const uninvited = [chat.main, ...chat.others].find((it) => this.#lacksInvite(chat, it));
     if (uninvited) return (it) => this.#renew(it, uninvited.room.id, 'chat');
+    if (this.#awaitsRenewal(chat)) return (it) => this.#renew(it, chat.main.room.id, 'chat');
     if (unusedOf(chat).length > 0) return (it) => leaveUnused(this.#engine, it);
     const step = nextStep(chat, (it) => this.#joiner.mayTry(it));
     if (step === 'invite') return (it) => this.#renew(it, chat.main.room.id, 'released');
@@ -155,6 +156,15 @@ export class FollowUp {
     return waiting.isFromHere && !!partner?.devices.length && !isInvited(chat, pool, nowMs);
   }
 
+  /** [CHAT-15] The person has accepted an invite that has expired, and its author does not know that yet. */
+  #awaitsRenewal({ main, invites, through, partner }: Chat): boolean {
+    const last = invites.at(-1);
+    if (last?.kind !== 'chat' || isFresh(last, this.#engine.session.nowMs())) return false;
+    const mayInvite =
+      !!through && !this.#paused.has(main.room.id) && !this.#list.isBlocked(partner);
+    return mayInvite && main.isMadeHere && !main.wasJoined && this.#list.isUnanswered(last);
+  }
+
   async #renew(chat: OpenChat, poolId: Id, kind: InviteKind): Promise<ActionResult<unknown>> {
     const engine = this.#engine;
     const [room, shared] = [engine.rooms.get(poolId), chat.through?.room];
@@ -165,7 +175,20 @@ export class FollowUp {
     const [now, pool] = [this.#list.with(chat.partner), this.#list.pool(poolId)];
     const isDue = now && pool && !isInvited(now, pool, engine.session.nowMs());
     if (read !== 'ok' || room.head[0] !== seq || !isDue) return succeeded();
-    const invited = await whisperInvite(engine, kind, { room, shared, userId: chat.partner });
+    // [CHAT-15] A message that was written since the partner's invite has woken them already.
+    const last = now.invites.at(-1);
+    const isAwaited =
+      last?.kind === 'chat' &&
+      !last.whisper.mine &&
+      last.sharedId === shared.id &&
+      last.whisper.timeMs > (pool.waiting?.timeMs ?? 0);
+    const replyTo = kind === 'chat' && isAwaited ? last.whisper.id : undefined;
+    const invited = await whisperInvite(engine, kind, {
+      room,
+      shared,
+      userId: chat.partner,
+      replyTo,
+    });
     if (room.head[0] !== seq) this.#pause(poolId, CHAT_RENEWAL_PAUSE_MS);
     return invited;
   }

@@ -1,6 +1,7 @@
 // The whispers that invite one person to a chat or a pool.
 
 import { decodeInviteLink, type InviteLink, toHex } from '@rockpool/protocol';
+import { INVITE_LIFE_MAX_MS } from '@rockpool/protocol/limits';
 import type { Message } from '../../pool/notes/marked-entry.ts';
 import type { Id } from '../../view/entries.ts';
 
@@ -12,12 +13,16 @@ const WORDS = {
   released: 'I would like to chat with you privately: ',
   /** [CHAT-13] */
   pool: 'I have added you to a pool: ',
+  /** [CHAT-16] */
+  request: 'I have started a new pool with the same people: ',
 } as const;
 
-export type InviteKind = keyof typeof WORDS;
+export type InviteKind = Exclude<keyof typeof WORDS, 'request'>;
 
 export interface Invite {
   readonly kind: InviteKind;
+  /** It invites to a pool, and only the person may follow it. */
+  readonly isRequest: boolean;
   readonly whisper: Message;
   readonly link: InviteLink;
   /** The pool to which it invites, and the one that stores it. */
@@ -27,8 +32,12 @@ export interface Invite {
   readonly other: Id;
 }
 
-export function inviteText(kind: InviteKind, link: string): string {
+export function inviteText(kind: keyof typeof WORDS, link: string): string {
   return WORDS[kind] + link;
+}
+
+export function isFresh({ whisper }: Invite, nowMs: number): boolean {
+  return nowMs < whisper.timeMs + INVITE_LIFE_MAX_MS;
 }
 
 /** Each view asks for all invites, so each is decoded once. */
@@ -38,12 +47,16 @@ export function inviteIn(sharedId: Id, whisper: Message): Invite | undefined {
   if (whisper.kind !== 'text' || whisper.whisperTo === undefined) return undefined;
   if (decoded.has(whisper)) return decoded.get(whisper);
   const { text, mine, whisperTo, author } = whisper;
-  const kind = (['chat', 'released', 'pool'] as const).find((it) => text.startsWith(WORDS[it]));
+  const words = (['chat', 'released', 'pool', 'request'] as const).find((it) =>
+    text.startsWith(WORDS[it]),
+  );
+  const isRequest = words === 'request';
+  const kind = isRequest ? 'pool' : words;
   const read = kind && decodeInviteLink(text.slice(text.indexOf('#') + 1));
   const link = read?.ok ? read.value : undefined;
   const other = (mine ? whisperTo : author).userId;
   const invite = kind &&
-    link && { kind, whisper, link, poolId: toHex(link.pool[1]), sharedId, other };
+    link && { kind, isRequest, whisper, link, poolId: toHex(link.pool[1]), sharedId, other };
   decoded.set(whisper, invite);
   return invite;
 }

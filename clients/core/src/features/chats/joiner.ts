@@ -1,12 +1,12 @@
 // [CHAT-9] [CHAT-13] Which invites this device follows without asking its person.
 
-import { INVITE_LIFE_MAX_MS, LEVEL_2_POOLS_MAX, USER_POOLS_MAX } from '@rockpool/protocol/limits';
+import { LEVEL_2_POOLS_MAX, USER_POOLS_MAX } from '@rockpool/protocol/limits';
 import { type ActionResult, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { isTemporaryDevice } from '../../identity/temporary-device.ts';
 import type { Id } from '../../view/entries.ts';
 import type { ChatList } from './chat-list.ts';
-import type { Invite } from './invites.ts';
+import { type Invite, isFresh } from './invites.ts';
 import { CHAT_POOLS_MAX, UNASKED_POOLS_PERCENT } from './limits.ts';
 import { followInvite } from './membership.ts';
 
@@ -30,9 +30,9 @@ export class Joiner {
   }
 
   isDue(invite: Invite): boolean {
-    const { kind, whisper, other, sharedId } = invite;
-    const isFresh = this.#engine.session.nowMs() < whisper.timeMs + INVITE_LIFE_MAX_MS;
-    if (kind === 'released' || !isFresh || !this.#list.isUnanswered(invite)) return false;
+    const { kind, isRequest, other, sharedId } = invite;
+    if (kind === 'released' || isRequest || !this.#list.isUnanswered(invite)) return false;
+    if (!isFresh(invite, this.#engine.session.nowMs())) return false;
     if (!this.mayAct || !this.mayTry(invite)) return false;
     const chat = kind === 'chat' ? this.#list.with(other) : undefined;
     if (chat) return 1 + chat.others.filter(({ room }) => room.isMember).length < CHAT_POOLS_MAX;

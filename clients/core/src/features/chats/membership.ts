@@ -69,9 +69,14 @@ export async function takeOverMailbox(chat: ChatRoom, shared: PoolView): Promise
 export async function whisperInvite(
   engine: FeatureContext,
   kind: InviteKind,
-  { room, shared, userId }: { room: Room; shared: Room; userId: Id },
+  {
+    room,
+    shared,
+    userId,
+    replyTo,
+  }: { room: Room; shared: Room; userId: Id; replyTo?: Id | undefined },
 ): Acted<{ readonly entryId: Id }> {
-  const write = await prepareMessage(shared, { whisperTo: userId });
+  const write = await prepareMessage(shared, { whisperTo: userId, ...(replyTo && { replyTo }) });
   if (!write.ok) return write;
   shared.activate();
   const made = await (kind === 'pool'
@@ -93,7 +98,7 @@ export function isInvited({ invites }: Chat, pool: ChatPool, nowMs: number): boo
 /** [CHAT-9] [CHAT-13] Joins the pool of an invite. Resolves to undefined if that cannot be used. */
 export async function followInvite(
   engine: FeatureContext,
-  { kind, link, poolId, sharedId, whisper }: Invite,
+  { kind, isRequest, link, poolId, sharedId, whisper }: Invite,
 ): Promise<Awaited<Started> | undefined> {
   const connection = await engine.session.connection('auth');
   const preview = connection ? await proveInvite(engine, connection, link) : 'offline';
@@ -105,7 +110,9 @@ export async function followInvite(
   const two = [whisper.author.userId, whisper.whisperTo?.userId];
   const isOfTwo = !chat?.opened && chat?.people.every((id) => two.includes(id));
   const fits =
-    kind === 'pool' ? !chat && isOwnInvite(preview.value, whisper.author.userId) : isOfTwo;
+    kind === 'pool'
+      ? !chat && isOwnInvite(preview.value, whisper.author.userId, isRequest)
+      : isOfTwo;
   if (!fits) return undefined;
   return engine.sleep.whileOpen([sharedId, poolId], async () => {
     if (kind === 'pool') invitedNamesOf(engine).keep(link);
@@ -117,14 +124,20 @@ export async function followInvite(
   });
 }
 
-/** Whether this user has made the invite, for one person. Whoever merely has a pool's link must not put others into it. */
-function isOwnInvite(pool: { links: readonly StoredLink[]; invite: Bytes }, userId: Id): boolean {
+/** Whether this user has made the invite, for one person unless it is a request. Whoever merely has a pool's link must not put others into it. */
+function isOwnInvite(
+  pool: { links: readonly StoredLink[]; invite: Bytes },
+  userId: Id,
+  isRequest: boolean,
+): boolean {
   return pool.links.some(({ envelope }) => {
     const link = peekPoolStatement(envelope);
     if (!link.ok || !equalBytes(link.value.hash, pool.invite)) return false;
     const { statement, author } = link.value;
     return (
-      statement.kind === 'pool.invite' && statement.uses === 1 && toHex(author.user[1]) === userId
+      statement.kind === 'pool.invite' &&
+      (isRequest || statement.uses === 1) &&
+      toHex(author.user[1]) === userId
     );
   });
 }
@@ -138,6 +151,7 @@ export function exposedId(
   const [view, shared] = [pools.get(poolId)?.view(), pools.get(sharedId)];
   if (
     kind === 'released' ||
+    invite.isRequest ||
     !whisper.mine ||
     !shared ||
     view?.role !== 'owner' ||

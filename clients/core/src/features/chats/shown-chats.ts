@@ -12,6 +12,7 @@ import type { Invite } from './invites.ts';
 import { type Copy, copyOf } from './released/copies.ts';
 import { ShownWhispers } from './released/shown-whispers.ts';
 import type { Thread } from './released/threads.ts';
+import { isReleased } from './released/whispered.ts';
 
 export interface ChatFacts extends Pick<ChatView, 'state' | 'replaces'> {
   readonly poolId: Id;
@@ -30,6 +31,8 @@ export interface Facts {
   readonly invites: readonly Invite[];
   /** Those by which this person has come into a pool. */
   readonly additions: readonly Invite[];
+  /** [CHAT-16] Those that this person can accept. */
+  readonly poolRequests: readonly Invite[];
   isRequest(invite: Invite): boolean;
   /** Whether the entry was a whisper, which a deleted one does not say itself. */
   wasWhisper(poolId: Id, entryId: Id): boolean;
@@ -47,8 +50,8 @@ export class ShownChats {
   readonly #whispers = new ShownWhispers();
 
   show(pools: readonly PoolView[], facts: Facts): readonly PoolView[] {
-    const { chats, threads, invites, additions } = facts;
-    if (chats.length + threads.length + invites.length === 0) return pools;
+    const { chats, threads, invites, additions, poolRequests } = facts;
+    if (chats.length + threads.length + invites.length + poolRequests.length === 0) return pools;
     const replaced = new Set(chats.flatMap((it) => it.replaces));
     const byId = new Map(
       pools.map((it) => [it.id, replaced.has(it.id) ? this.#sharedPool(it, facts) : it]),
@@ -58,7 +61,7 @@ export class ShownChats {
       .filter(({ id }) => !replaced.has(id))
       .map((pool) => {
         const chat = chatIn.get(pool.id);
-        const rest = this.#sharedPool(pool, facts);
+        const rest = withRequests(this.#sharedPool(pool, facts), poolRequests);
         if (chat !== undefined) return this.#builtChat(rest, chat, byId);
         const addedBy = additions.find(({ poolId }) => poolId === pool.id)?.whisper.author;
         const next = addedBy ? { ...rest, addedBy } : rest;
@@ -181,9 +184,16 @@ export class ShownChats {
         state,
         replaces,
         ...(awaitsFirst && { awaitsFirst }),
+        ...(state === 'starting' && isReleased(known) && { needsAccepting: true as const }),
       }),
     };
   }
+}
+
+function withRequests(pool: PoolView, all: readonly Invite[]): PoolView {
+  const here = all.filter(({ sharedId }) => sharedId === pool.id);
+  const newest = new Map(here.map(({ poolId, whisper }) => [poolId, whisper]));
+  return newest.size > 0 ? { ...pool, poolRequests: [...newest.values()] } : pool;
 }
 
 /** [CHAT-8] What is in the mailbox is of no use to the partner while its invite is only here. */
@@ -258,7 +268,7 @@ function countUnread(pool: Source, entries: readonly Entry[]): number {
 /** Returns `next` with those parts of `before` that have not changed, or `before` itself if nothing has. */
 function reuseParts(before: PoolView | undefined, next: PoolView): PoolView {
   if (before === undefined) return next;
-  const { earlier, mailbox, unreadRuns, chatRequests, unpushed } = next;
+  const { earlier, mailbox, unreadRuns, chatRequests, poolRequests, unpushed } = next;
   const earlierEntries = reuseItems(before.earlier?.entries, earlier?.entries ?? []);
   return reuseIfSameFields(before, {
     ...next,
@@ -268,6 +278,7 @@ function reuseParts(before: PoolView | undefined, next: PoolView): PoolView {
       earlier: reuseIfSameFields(before.earlier, { ...earlier, entries: earlierEntries }),
     }),
     ...(chatRequests && { chatRequests: reuseIfEqual(before.chatRequests, chatRequests) }),
+    ...(poolRequests && { poolRequests: reuseItems(before.poolRequests, poolRequests) }),
     ...(unpushed && { unpushed: reuseIfEqual(before.unpushed, unpushed) }),
     ...(next.chat && mailbox && { mailbox: reuseIfEqual(before.mailbox, mailbox) }),
     ...(next.chat && unreadRuns && { unreadRuns: reuseIfEqual(before.unreadRuns, unreadRuns) }),

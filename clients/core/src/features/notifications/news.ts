@@ -48,10 +48,11 @@ export function isMeantFor(entry: TextEntry | FileEntry, reader: PersonView): bo
 
 /**
  * [PUSH-14] False for the further files of an album, and for the invite to a private chat, which its first message follows.
+ * An invite that answers another one has no such message.
  * @internal
  */
 export function isToldApart(entry: TextEntry | FileEntry, entries: readonly Entry[]): boolean {
-  if (entry.kind === 'text') return !entry.isChatInvite;
+  if (entry.kind === 'text') return !entry.isChatInvite || entry.resumesChat !== undefined;
   const before = entries.slice(
     0,
     Math.max(
@@ -67,6 +68,14 @@ export function isToldApart(entry: TextEntry | FileEntry, entries: readonly Entr
   const { album, timeMs = 0 } = files.at(-1) ?? {};
   const isAwaited = album !== undefined && album.index + 1 < album.count;
   return entry.mine || !isAwaited || !!entry.preview || entry.timeMs - timeMs > ALBUM_PAUSE_MAX_MS;
+}
+
+/**
+ * [PUSH-17] The fixed sentence that a notification says in place of an invite.
+ * @internal
+ */
+export function sayingOf(entry: TextEntry | FileEntry): 'chat' | 'anew' | undefined {
+  return entry.resumesChat ? 'chat' : entry.addsTo?.isRequest ? 'anew' : undefined;
 }
 
 /**

@@ -1,4 +1,5 @@
 import { notifyLevelShape, pushAddressShape, quietHoursShape } from '@rockpool/protocol/push';
+import { logOf } from '../../base/log.ts';
 import { failed, succeeded } from '../../base/result.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { Acted, PartOf, PoolPartOf } from '../../engine/feature.ts';
@@ -8,6 +9,7 @@ import { borrowTargets } from './borrowed-targets.ts';
 import { JoinPush } from './join-push.ts';
 import { NotifyClient } from './notify-client.ts';
 import { OwnPush } from './own-push.ts';
+import { pushToOwner } from './owner-push.ts';
 import { hasHeardNobody, preparedTargets, pushRecordsOf } from './prepared-pushes.ts';
 import { pushToSelf } from './push-bodies.ts';
 import { prepareKeys } from './push-keys.ts';
@@ -153,6 +155,10 @@ function poolPart(
       sender.onPublished();
       joinPush.update();
     },
+    onMadeOwner: (userId) =>
+      pushToOwner(client, pool, userId).catch(
+        logOf(room.host.platform, 'notifications').warning('A new owner has got no push.'),
+      ),
     onTyping: () => void prepareKeys(pool, client),
     onSending: (written) => sender.onSending(written),
     onRevising: (entry, written) => sender.onRevising(entry, written),

@@ -64,7 +64,10 @@ export function planPushes(room: Room, says: Saying, countMax: number) {
     );
   const basis: readonly Bytes[] = [
     utf8(JSON.stringify([message, targets.map((it) => it.keepsRecords)])),
-    ...targets.flatMap(({ record, wishes }) => [record.target?.address ?? new Uint8Array(0), wishes.rules]),
+    ...targets.flatMap(({ record, wishes }) => [
+      record.target?.address ?? new Uint8Array(0),
+      wishes.rules,
+    ]),
   ];
   return {
     basis,

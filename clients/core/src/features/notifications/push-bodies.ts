@@ -15,7 +15,7 @@ import { chatIn } from '../../pool/members/chat-chain.ts';
 import type { Message } from '../../pool/notes/marked-entry.ts';
 import type { Room } from '../../pool/room.ts';
 import type { CarriedRecords } from './carried-records.ts';
-import { summaryOf } from './news.ts';
+import { sayingOf, summaryOf } from './news.ts';
 import { encryptFor } from './push-keys.ts';
 import type { OpenPool } from './push-records.ts';
 import type { Target } from './push-targets.ts';
@@ -25,6 +25,12 @@ const WITHOUT_CONTENT = utf8('{}');
 /** The text is for workers that read no subject. */
 const DELETED = { text: '…', subject: { is: 'deleted', count: 1 } } as const;
 export const NO_ENTRY = `${'0'.repeat(64)}-${'0'.repeat(32)}-0`;
+/** [PUSH-17] The texts are for workers that do not know these names. */
+const SAYINGS = {
+  owner: 'I have made you an owner of this pool.',
+  anew: 'I have started a new pool with the same people. Will you join?',
+  chat: 'Open Rockpool, so that our chat can begin.',
+} as const;
 
 /** The newest of `count` messages. */
 export interface Told {
@@ -59,7 +65,12 @@ export async function payloadFor(
     author,
     text: beginningOf(text),
   };
-  if (entry.addsTo && carried && readsSubject) {
+  const says = isDeleted ? undefined : sayingOf(entry);
+  if (says) {
+    const place = entry.resumesChat && { pool: entry.resumesChat, entry: NO_ENTRY };
+    return saying(says, { ...message, ...place }, carried !== undefined);
+  }
+  if (entry.addsTo && !entry.addsTo.isRequest && carried && readsSubject) {
     const { poolId: pool, name } = entry.addsTo;
     const about = {
       pool,
@@ -82,6 +93,22 @@ export async function payloadFor(
     ?.payloadFor(deviceId, entry, { message, call, subject: readsSubject ? subject : undefined })
     .catch(log.warning('A push goes without its records.'));
   return withRecords ?? encodePushPayload(message);
+}
+
+function saying(says: keyof typeof SAYINGS, about: PushPayload, readsCbor: boolean): Bytes {
+  const message = { ...about, text: SAYINGS[says] };
+  const named = readsCbor ? encodePushWithRecords({ message, says, records: [] }) : undefined;
+  return named ?? encodePushPayload(message);
+}
+
+/** [PUSH-17] */
+export function payloadForOwner(room: Room, { isExpired, keepsRecords }: Target): Bytes {
+  if (isExpired) return WITHOUT_CONTENT;
+  const poolName = truncate(room.view().name, POOL_NAME_BYTES_MAX);
+  const author = truncate(room.people.person(room.userId).name, DISPLAY_NAME_BYTES_MAX);
+  const place = { pool: room.id, entry: NO_ENTRY };
+  const about = { v: 1, ...place, count: 0, kind: 'text', poolName, author, text: '' } as const;
+  return saying('owner', about, keepsRecords);
 }
 
 /** Undefined unless this device has told the pool of a subscription. */

@@ -64,10 +64,7 @@ class OwnDevices implements PartOf<typeof ownDevices> {
   }
 
   me({ devices, wording, restore }: Me): Partial<Me> {
-    const [firstSync, copyWarning] = [
-      this.#firstSync.check(restore ?? {}),
-      this.#copies.warning,
-    ];
+    const [firstSync, copyWarning] = [this.#firstSync.check(restore ?? {}), this.#copies.warning];
     return {
       ...(firstSync && { firstSync }),
       ...(this.#firstSync.isReadingPools && { isReadingPools: true }),

@@ -37,6 +37,8 @@ declare module '../../view/pool.ts' {
   interface PoolView {
     /** What the invite link said, as long as `hasInventedName` is set. */
     readonly invitedAs?: InviteNames;
+    /** This person is the only owner of a pool that has grown, and has not declined to choose a second one. */
+    readonly asksForOwner?: true;
   }
 }
 
@@ -92,6 +94,8 @@ export const pools = {
     setRules: inPool<(poolId: Id, rules: Partial<PoolRules>) => Acted>(),
     /** This device deletes older messages and files of the pool, also if the pool keeps them. 0: never. */
     setKeptDaysHere: inPool<(poolId: Id, days: number) => Acted>({ isLocal: true }),
+    /** Ends `asksForOwner` of a pool for good, on all the person's devices. */
+    declineSecondOwner: atOnce<(poolId: Id) => void>(),
     /** Takes a pool off `me.removedFrom`, on all the person's devices. */
     dismissRemoval: atOnce<(poolId: Id) => void>(),
   },

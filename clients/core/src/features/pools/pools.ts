@@ -1,4 +1,4 @@
-import { equalBytes, POOL_NAME_BYTES_MAX, toCleanLine, toHex } from '@rockpool/protocol';
+import { equalBytes, oneOf, POOL_NAME_BYTES_MAX, toCleanLine, toHex } from '@rockpool/protocol';
 import { succeeded } from '../../base/result.ts';
 import { nameFailure } from '../../base/text/name-failure.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
@@ -12,8 +12,9 @@ import type { pools } from './api.ts';
 import { failed } from './api.ts';
 import { createInvite, createPool } from './create.ts';
 import { invitedNamesOf } from './invited-names.ts';
+import { SECOND_OWNER_FROM_MEMBERS } from './limits.ts';
 import { RemovalNotes } from './removal-notes.ts';
-import { endMembership, setRole, withdrawInvite } from './take-back.ts';
+import { endMembership, isOnlyOwner, setRole, withdrawInvite } from './take-back.ts';
 import { say } from './texts.ts';
 
 declare module '../../pool/sleep/summary.ts' {
@@ -21,6 +22,10 @@ declare module '../../pool/sleep/summary.ts' {
     readonly pools: { readonly hasLeft: boolean };
   }
 }
+
+/** The section of the shared values with the pools in which the person has declined a second owner. */
+const SOLE = 'sole';
+const soleShape = oneOf(1);
 
 export function start(engine: FeatureContext, { values }: SignIn): PartOf<typeof pools> {
   const notes = new RemovalNotes(values, (cause) => engine.fail('A removal was not noted.', cause));
@@ -38,6 +43,12 @@ export function start(engine: FeatureContext, { values }: SignIn): PartOf<typeof
           createPool(engine, name, undefined, naming)
         );
       },
+      declineSecondOwner: (poolId) => {
+        if (!engine.pools.has(poolId)) return;
+        values
+          .set(SOLE, poolId, 1)
+          .catch((cause) => engine.fail('An answer was not stored.', cause));
+      },
       dismissRemoval: (poolId) => notes.dismiss(poolId),
     },
     me: () => {
@@ -52,6 +63,12 @@ export function start(engine: FeatureContext, { values }: SignIn): PartOf<typeof
     },
     pool: (room, summary) => {
       let wasMember = summary?.isMember ?? room.isMember;
+      let wasOwner = summary ? summary.view.role === 'owner' : room.isOwner;
+      const asksForOwner = () =>
+        room.isOwner &&
+        room.members.all().size >= SECOND_OWNER_FROM_MEMBERS &&
+        values.get(SOLE, room.id, soleShape) === undefined &&
+        isOnlyOwner(engine, room, room.userId);
       return {
         summary: () => ({ memos: { pools: { hasLeft: left.has(room.id) } } }),
         actions: {
@@ -64,9 +81,13 @@ export function start(engine: FeatureContext, { values }: SignIn): PartOf<typeof
           setKeptDaysHere: (days) => setKeptDaysHere(room, days),
         },
         view: ({ hasInventedName }) => {
-          if (!hasInventedName) return {};
-          const [name, invitedAs] = [naming.get(room.id), invited.of(room.id)];
-          return name ? { name, hasInventedName: false } : invitedAs ? { invitedAs } : {};
+          const [name, invitedAs] = hasInventedName
+            ? [naming.get(room.id), invited.of(room.id)]
+            : [];
+          return {
+            ...(name ? { name, hasInventedName: false } : invitedAs && { invitedAs }),
+            ...(asksForOwner() && { asksForOwner: true }),
+          };
         },
         onPublished: ({ hasInventedName }) => {
           if (!hasInventedName) invited.forget(room.id);
@@ -74,6 +95,8 @@ export function start(engine: FeatureContext, { values }: SignIn): PartOf<typeof
         onMembersChanged: () => {
           if (leftAtMs(room) === undefined) left.delete(room.id);
           else left.add(room.id);
+          if (room.isOwner && !wasOwner) tellOfOwnership(engine, room);
+          wasOwner = room.isOwner;
           if (wasMember === room.isMember) return;
           wasMember = room.isMember;
           if (room.isMember) notes.dismiss(room.id);
@@ -112,16 +135,28 @@ async function setKeptDaysHere(room: Room, days: number): Acted {
   return succeeded();
 }
 
-/** Tells the person if somebody else has removed them, because the pool disappears. */
-function tellOfRemoval(engine: FeatureContext, room: Room, notes: RemovalNotes): void {
+/** The newest change of this person's membership, if somebody else has made it. */
+function changeByOther(engine: FeatureContext, room: Room) {
   const [, user] = room.self.user;
   const chain = engine.chains.pool(room.ref);
-  const end = chain?.links
+  const last = chain?.links
     .map((_, seq) => membershipChange(chain, seq))
     .findLast((change) => change !== undefined && equalBytes(change.user, user));
-  if (end === undefined || equalBytes(end.author, user)) return;
-  const { name } = room.people.person(toHex(end.author));
-  const [pool, timeMs] = [room.view().name, chain?.links[end.seq]?.time ?? 0];
+  if (last === undefined || equalBytes(last.author, user)) return undefined;
+  const { name } = room.people.person(toHex(last.author));
+  return { name, pool: room.view().name, seq: last.seq, timeMs: chain?.links[last.seq]?.time ?? 0 };
+}
+
+function tellOfOwnership(engine: FeatureContext, room: Room): void {
+  const change = changeByOther(engine, room);
+  if (change) engine.notify('info', say('madeOwner', { name: change.name, pool: change.pool }));
+}
+
+/** Tells the person if somebody else has removed them, because the pool disappears. */
+function tellOfRemoval(engine: FeatureContext, room: Room, notes: RemovalNotes): void {
+  const end = changeByOther(engine, room);
+  if (end === undefined) return;
+  const { name, pool, seq, timeMs } = end;
   engine.notify('info', say('removed', { name, pool }));
-  notes.add({ poolId: room.id, pool, by: name, timeMs }, end.seq);
+  notes.add({ poolId: room.id, pool, by: name, timeMs }, seq);
 }

@@ -44,6 +44,9 @@ export async function setRole(
   if (member === undefined) return failed('CHAIN_UNKNOWN');
   const { user } = member.entry;
   const submitted = await changePool(engine, room.ref, { kind: 'pool.role', user, role });
+  // The person may leave the pool next, and nodes then take no push of theirs.
+  if (role === 'owner' && submitted !== 'offline' && submitted.ok)
+    for (const part of room.parts.values()) await part.onMadeOwner?.(userId);
   return unlessDone(
     engine,
     room,

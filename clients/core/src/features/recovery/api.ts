@@ -60,7 +60,9 @@ export const recovery = {
      * Signs in on this device with what a person typed from their paper. With `makesPasskey`, the account also gets a new
      * passkey. After DEVICE_LIMIT it has that already, and `removedIds` names the devices to remove first.
      */
-    recoverAccount: onDevice<(typed: string, makesPasskey: boolean, removedIds?: readonly Id[]) => Acted>({
+    recoverAccount: onDevice<
+      (typed: string, makesPasskey: boolean, removedIds?: readonly Id[]) => Acted
+    >({
       guest: 'here',
       order: 'inTurn',
     }),

@@ -4,8 +4,8 @@ import { type Bytes, readPaperText } from '@rockpool/protocol';
 import { failedBy, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Acted } from '../../engine/feature.ts';
+import type { UserChain } from '../../identity/chains/held-chain.ts';
 import { passkeysOf } from '../../identity/chains/placeholder.ts';
-import { newestState, type UserChain } from '../../identity/chains/held-chain.ts';
 import { PASSKEY_FAILURES } from '../../identity/passkey-failures.ts';
 import { type SignInSecrets, unwrapOpener } from '../../identity/person/opener.ts';
 import type { Room } from '../../pool/room.ts';
@@ -48,7 +48,7 @@ export async function setRestorable(engine: FeatureContext, visits: Visits, isOn
 
 /** Among several passkeys a browser takes the nearest, so it gets only those whose prompt would help, if there are any. */
 function passkeysToAsk({ rings, trials, isOn }: Visits, chain: UserChain): readonly Bytes[] {
-  const all = newestState(chain).credentials.map(({ id }) => id);
+  const all = passkeysOf(chain).map(({ id }) => id);
   const helping = all.filter(
     (id) => !trials.gaveNoSecret(id) && rings.hasOpener(chain, id) === rings.isLocked,
   );

@@ -20,7 +20,13 @@ import {
   wireRecordShape,
 } from '@rockpool/protocol';
 import { MAILBOX_ITEM_BYTES_MAX, SHARED_SECTION_VALUES_MAX } from '@rockpool/protocol/limits';
-import { OPENERS_MAX, PAIRS_MAX, POOL_PUSHES_MAX, STANDING_RECORDS_MAX, TRIALS_MAX } from './limits.ts';
+import {
+  OPENERS_MAX,
+  PAIRS_MAX,
+  POOL_PUSHES_MAX,
+  STANDING_RECORDS_MAX,
+  TRIALS_MAX,
+} from './limits.ts';
 
 export function ringInfo(user: Bytes): Bytes {
   return concatBytes(utf8('rockpool/person-ring/v1\0'), user);
@@ -72,7 +78,13 @@ export const trialsShape = map({
 });
 export type TrialsRow = ShapeType<typeof trialsShape>;
 
-const pushShape = map({ user: refShape, device: id, address: content, rules: content, body: content });
+const pushShape = map({
+  user: refShape,
+  device: id,
+  address: content,
+  rules: content,
+  body: content,
+});
 
 export const savedShape = map(
   { v, device: id },

@@ -3,7 +3,8 @@
 import { type Ref, toHex } from '@rockpool/protocol';
 import type { Push } from '@rockpool/protocol/push';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
-import { newestState, type UserChain } from '../../identity/chains/held-chain.ts';
+import type { UserChain } from '../../identity/chains/held-chain.ts';
+import { passkeysOf } from '../../identity/chains/placeholder.ts';
 import type { SignInSecrets } from '../../identity/person/opener.ts';
 import { Box } from '../../mailbox/box.ts';
 import { KeyRules } from '../../mailbox/key-rules.ts';
@@ -233,8 +234,10 @@ export class Visits {
     const pair = rings.pair(chain);
     if (pair === undefined) throw new NotNow('later');
     const unneeded = [...replaced, ...(await this.#values.write(visit, pair, rooms))];
-    const mayBeLocked = newestState(chain).credentials.some(({ id }) => !rings.hasOpener(chain, id));
-    unneeded.push(...(mayBeLocked ? await this.#pushes.write(visit, pair, rooms) : this.#pushes.all));
+    const mayBeLocked = passkeysOf(chain).some(({ id }) => !rings.hasOpener(chain, id));
+    unneeded.push(
+      ...(mayBeLocked ? await this.#pushes.write(visit, pair, rooms) : this.#pushes.all),
+    );
     await box.dropStreams(unneeded);
     if (visit.isThorough) await rings.noteCheck();
     // Another device may have dropped this one's streams at the same time.

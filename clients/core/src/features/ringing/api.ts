@@ -3,6 +3,7 @@
 import type { Acted } from '../../engine/feature.ts';
 import { inPool } from '../../engine/feature.ts';
 import type { Id, PersonView } from '../../view/entries.ts';
+import type { PathTrouble } from '../../view/pool.ts';
 
 export interface Ring {
   /** What the call is for this person. Only a caller has `calling` and `unanswered`, and only the others `ringing` and `missed`. */
@@ -28,6 +29,11 @@ declare module '../../view/pool.ts' {
     readonly incomingCall?: { readonly entryId: Id; readonly caller: PersonView };
     /** What has become of this device's own call, as long as it stays in it. */
     readonly ownCall?: Ring;
+    /**
+     * Who has called this device or accepted its call, and is online but not connected with it yet. `trouble` says why, once
+     * an attempt has failed. Omitted if there is nobody.
+     */
+    readonly awaitedInCall?: readonly { readonly userId: Id; readonly trouble?: PathTrouble }[];
   }
 }
 

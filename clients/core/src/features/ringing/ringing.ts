@@ -44,11 +44,13 @@ interface Heard {
   /** False if the caller has rung here too often. It is decided once, when the call would first ring. */
   mayRing?: boolean;
   readonly written: Set<Step>;
+  /** The people who have been in the call with this device. Undefined until it has joined, and `left` afterwards. */
+  met?: Set<Id> | 'left';
   /** By this device's clock: since when it is in the call with another person, and since when alone again. */
   talk?: { readonly fromMs: number; readonly untilMs?: number } | 'written';
 }
 
-type Shown = Pick<PoolView, 'incomingCall' | 'ownCall'>;
+type Shown = Pick<PoolView, 'incomingCall' | 'ownCall' | 'awaitedInCall'>;
 /** By caller, for all pools: when their calls have rung here. */
 type Rung = Map<Id, readonly number[]>;
 
@@ -105,13 +107,16 @@ class PoolRinging {
   mark({ entry, origin, notes }: NotedMessage): MessageMarks {
     const call = { caller: entry.author.userId, steps: notes.filter(RING.has) };
     if (entry.kind !== 'text' || !isCall(call)) return {};
-    const { members, userId } = this.#room;
+    const { members, userId, authors } = this.#room;
     // A newcomer has not missed the calls from before they joined. The time counts too, because a first log cites no link
-    // after one that level 1 lacks, such as an invite for many.
+    // after one that level 1 lacks, such as an invite for many. The partner of a chat is called before they join.
     const { poolSeq, ms } = origin.written;
     const states = this.#engine.chains.pool(this.#room.ref)?.states;
     const present = [...members.all()].filter(
-      ([, { entry: it }]) => it.joinedSeq <= poolSeq || (states?.[it.joinedSeq]?.timeMs ?? ms) < ms,
+      ([user, { entry: it }]) =>
+        authors.chatPeople?.includes(user) ||
+        it.joinedSeq <= poolSeq ||
+        (states?.[it.joinedSeq]?.timeMs ?? ms) < ms,
     );
     if (!present.some(([user]) => user === userId))
       return { ring: { state: 'accepted', acceptedBy: [], declinedBy: [] }, isFixed: true };
@@ -130,9 +135,10 @@ class PoolRinging {
   /** [RING-2] Whoever joins a call that still rings, as when two people call at once, accepts it instead. */
   async ring(): Acted {
     const room = this.#room;
-    const { callers = [], members } = room.view();
+    const { callers = [] } = room.view();
+    const called = this.#others().length;
     const isAlone = callers.length === 1 && callers[0]?.deviceId === room.deviceId;
-    const isSmall = members.length > 1 && members.length <= NOTIFY_ALL_MEMBERS_MAX;
+    const isSmall = called > 0 && called < NOTIFY_ALL_MEMBERS_MAX;
     const isCalled = this.#calls().some(
       ({ entry, ring }) => !entry.mine && ring.untilMs !== undefined,
     );
@@ -143,6 +149,15 @@ class PoolRinging {
       room.writeSecond('ring', { v: 1, of, step: 'started' }),
     );
     return sent.ok ? succeeded() : sent;
+  }
+
+  /** [RING-2] Whom a call is for: the other members, or the partner of a chat whose devices will join by themselves. */
+  #others(): readonly Id[] {
+    const { id, members, userId } = this.#room;
+    const others = [...members.all().keys()].filter((it) => it !== userId);
+    if (others.length > 0) return others;
+    const chat = this.#engine.view().pools.find((it) => it.id === id)?.chat;
+    return chat?.state === 'starting' && !chat.needsAccepting ? [chat.partner.userId] : [];
   }
 
   #hear({ id: entryId, author, timeMs }: Message): void {
@@ -189,6 +204,8 @@ class PoolRinging {
     const parts = calls.map(({ heard, entry, ring }) =>
       entry.mine ? this.#asCaller(heard, entry, ring) : this.#asCalled(heard, entry, ring),
     );
+    const awaited = calls.flatMap(({ heard, entry, ring }) => this.#awaited(heard, entry, ring));
+    if (awaited.length > 0) parts.push({ awaitedInCall: awaited });
     const shown = reuseIfEqual<Shown>(this.shown, Object.assign({}, ...parts));
     if (shown !== this.shown) room.changed();
     this.shown = shown;
@@ -197,6 +214,33 @@ class PoolRinging {
     if (endsMs.length === 0) return;
     const waitMs = Math.min(...endsMs) - this.#engine.session.nowMs();
     this.#cancelEnd = room.scope.after(Math.ceil(waitMs), this.#soon.request);
+  }
+
+  /** [RING-6] A ring and its answer can travel through the mailbox, while announcements need a connection. */
+  #awaited(heard: Heard, entry: Message, ring: Ring): NonNullable<Shown['awaitedInCall']> {
+    const { deviceId, userId: me } = this.#room;
+    const { callers = [], members } = this.#room.view();
+    const takesPart = entry.mine
+      ? entry.deviceId === deviceId && heard.caller === 'there'
+      : heard.written.has('accepted');
+    if (!takesPart || !callers.some((it) => it.deviceId === deviceId)) {
+      if (heard.met) heard.met = 'left';
+      return [];
+    }
+    heard.met ??= new Set();
+    const { met } = heard;
+    if (met === 'left') return [];
+    for (const { userId } of callers) met.add(userId);
+    const people = [entry.author.userId, ...ring.acceptedBy].filter(
+      (id) => id !== me && !met.has(id),
+    );
+    return members
+      .filter(({ userId }) => people.includes(userId))
+      .flatMap(({ userId, devices }) => {
+        const apart = devices.filter(({ path }) => path === 'connecting' || path === 'unreachable');
+        const trouble = apart.find((it) => it.trouble)?.trouble;
+        return apart.length > 0 ? { userId, ...(trouble && { trouble }) } : [];
+      });
   }
 
   /** [RING-5] */
@@ -228,11 +272,10 @@ class PoolRinging {
   #asCaller(heard: Heard, entry: Message, ring: Ring): Shown {
     const { deviceId, userId } = this.#room;
     if (entry.deviceId !== deviceId) return {};
-    const { callers = [], members } = this.#room.view();
-    const othersOf = (people: readonly { readonly userId: Id }[]) =>
-      people.map((it) => it.userId).filter((id) => id !== userId);
+    const { callers = [] } = this.#room.view();
+    const othersInCall = callers.map((it) => it.userId).filter((id) => id !== userId);
     const isInCall = heard.caller === 'there';
-    const scene = { others: othersOf(members), othersInCall: othersOf(callers), isInCall };
+    const scene = { others: this.#others(), othersInCall, isInCall };
     this.#writeOnce(heard, callerStep(ring, scene));
     return isInCall ? { ownCall: ring } : {};
   }

@@ -65,7 +65,10 @@ export const signIn = {
      * invite link. With `lifeMs` (a day at most), this device cannot add others, and is signed out after that time.
      * After DEVICE_LIMIT, `removedIds` names the devices to remove first, which takes a second prompt.
      */
-    signIn: onDevice<(lifeMs?: number, removedIds?: readonly Id[]) => Acted>({ guest: 'here', order: 'inTurn' }),
+    signIn: onDevice<(lifeMs?: number, removedIds?: readonly Id[]) => Acted>({
+      guest: 'here',
+      order: 'inTurn',
+    }),
     /** Joins a pool with this device's account: that of the link with which the page was opened, or with this fragment. */
     acceptInvite: onDevice<(fragment?: string) => Acted<{ readonly poolId: Id }>>({
       order: 'inTurn',

@@ -103,7 +103,13 @@ export function removalLink(
   removedIds: readonly Id[],
 ): Bytes | undefined {
   const devices = allIdsOf(engine, state, removedIds);
-  const place = { v: 1, kind: 'user.change', user: state.ref, seq: state.seq + 1, prev: state.head };
+  const place = {
+    v: 1,
+    kind: 'user.change',
+    user: state.ref,
+    seq: state.seq + 1,
+    prev: state.head,
+  };
   return devices.length > 0
     ? encodeCbor({ ...place, time: engine.session.nowMs(), devices })
     : undefined;

@@ -11,6 +11,7 @@ export const say = textsOf({
   unusedPasskey:
     'The passkey “{name}” that you have just made belongs to no account yet. Another try replaces it; otherwise you can delete it.',
   'accountFull.message': 'Your account has had as many sign-ins as it can hold.',
-  'accountFull.remedy': 'Ask a member of your pools for an invite link, and make a new account with it.',
+  'accountFull.remedy':
+    'Ask a member of your pools for an invite link, and make a new account with it.',
   alreadyMember: 'You are a member of this pool already.',
 });

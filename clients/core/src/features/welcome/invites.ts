@@ -6,12 +6,15 @@ import {
   findMember,
   peekPoolStatement,
   peekUserStatement,
+  type Ref,
   toHex,
 } from '@rockpool/protocol';
 import { deviceEndings } from '../../identity/chains/ended-devices.ts';
 import type { Parts } from '../../mailbox/mail/parts.ts';
+import { membershipChange } from '../../pool/members/membership-change.ts';
 import type { Room } from '../../pool/room.ts';
 import { INVITE_LIFE_MS } from '../../pool/rules/hiding-invite.ts';
+import type { Id } from '../../view/entries.ts';
 import { USED_UP_WAIT_MS, WELCOMES_MAX } from './limits.ts';
 
 export interface Invite {
@@ -43,23 +46,58 @@ export function inviteWithKey(room: Room, key: Bytes): Invite | undefined {
   return entry && inviteWithId(room, toHex(entry.hash));
 }
 
-/** The invites to whose welcomes records may be added now, the newest first. */
-export function invitesToFill(parts: Parts): readonly Invite[] {
+function invitesWithWelcome(parts: Parts) {
   const { room } = parts;
   if (!parts.switch.isOn || room.authors.chatPeople !== undefined) return [];
-  return room.members
-    .openInvites(room.host.session.nowMs())
+  return room.members.openInvites(room.host.session.nowMs());
+}
+
+/** The invites to whose welcomes records may be added now. Adding people one by one must not displace a link that is posted. */
+export function invitesToFill(parts: Parts): readonly Invite[] {
+  const { room } = parts;
+  return invitesWithWelcome(parts)
+    .toSorted((a, b) => Number(a.usesLeft > 1) - Number(b.usesLeft > 1))
     .slice(-WELCOMES_MAX)
     .flatMap(({ id }) => inviteWithId(room, id) ?? [])
     .filter((invite) => !hasAnybodyEndedSince(room, invite))
     .reverse();
 }
 
+/** [WEL-5] The open invites for several people whose welcomes have stopped. */
+export function staleInviteIds(parts: Parts): readonly Id[] {
+  const { room } = parts;
+  return invitesWithWelcome(parts).flatMap(({ id, usesLeft }) => {
+    const invite = usesLeft > 1 ? inviteWithId(room, id) : undefined;
+    return invite && hasAnybodyEndedSince(room, invite) ? id : [];
+  });
+}
+
+function endedSince({ members }: Room, invite: Invite) {
+  return members.state.former?.filter(({ endedSeq }) => endedSeq > invite.seq) ?? [];
+}
+
+/** The people whose membership has ended since the invite. */
+export function leaversSince(room: Room, invite: Invite): readonly Ref[] {
+  return endedSince(room, invite).map(({ user }) => user);
+}
+
+/** Whoever has left by themselves could join again with the link, so its welcome tells them nothing that is kept from them. */
+function wasAnybodyRemovedSince(room: Room, invite: Invite): boolean {
+  const { chains } = room.host;
+  const chain = chains.pool(room.ref);
+  return endedSince(room, invite).some(({ user, endedSeq }) => {
+    const end = chain && membershipChange(chain, endedSeq);
+    const mayHideEnding = chains.isForked('user', user) || chains.isNewer('user', user);
+    return end === undefined || mayHideEnding || !equalBytes(end.author, end.user);
+  });
+}
+
 function hasAnybodyEndedSince(room: Room, invite: Invite): boolean {
   const { members, host } = room;
   const then = statesOf(room)[invite.seq];
-  if (then === undefined || then.former?.length !== members.state.former?.length) return true;
-  return members.state.members.some(({ user }) => {
+  if (then === undefined || wasAnybodyRemovedSince(room, invite)) return true;
+  const people = [...members.state.members.map(({ user }) => user), ...leaversSince(room, invite)];
+  return people.some((user) => {
     const chain = host.chains.user(user);
     const seq = chain === undefined ? -1 : deviceEndings(chain).newestSeq;
     const link = chain?.links[seq];

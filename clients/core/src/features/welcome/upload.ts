@@ -4,6 +4,7 @@ import { type Bytes, encodeCbor, toHex } from '@rockpool/protocol';
 import { MAILBOX_ITEMS_PER_PUT_MAX } from '@rockpool/protocol/limits';
 import type { MailboxItem } from '@rockpool/protocol/mailbox';
 import { Cipher } from '../../mailbox/cipher.ts';
+import type { FreshChains } from '../../mailbox/fresh-chains.ts';
 import { FOR_ALL } from '../../mailbox/key-rules.ts';
 import type { Parts } from '../../mailbox/mail/parts.ts';
 import { tagOf } from '../../mailbox/statuses.ts';
@@ -12,7 +13,7 @@ import { type HeldRecord, sizeOf } from '../../records/logs/device-log.ts';
 import { isPartOfMessage } from '../../records/logs/expiring-notes.ts';
 import type { Content, Contents } from './contents.ts';
 import { Listing, placeOf, secretInfo, welcomesIn } from './forms.ts';
-import { givesHistory, type Invite, invitesToFill } from './invites.ts';
+import { givesHistory, type Invite, invitesToFill, leaversSince } from './invites.ts';
 import { MESSAGE_ITEMS_MAX, WELCOME_PUT_BYTES } from './limits.ts';
 
 type Due = Content & { readonly place: ReturnType<typeof placeOf> };
@@ -20,7 +21,11 @@ type Due = Content & { readonly place: ReturnType<typeof placeOf> };
 const SECRET_BYTES = 32;
 
 /** Makes one request, if one is due. Resolves with whether there may be more to do. */
-export async function uploadSome(parts: Parts, contents: Contents): Promise<boolean> {
+export async function uploadSome(
+  parts: Parts,
+  contents: Contents,
+  chains: FreshChains,
+): Promise<boolean> {
   const invites = invitesToFill(parts);
   if (invites.length === 0) return false;
   const withHistory = invites.filter((invite) => givesHistory(parts.room, invite));
@@ -36,6 +41,8 @@ export async function uploadSome(parts: Parts, contents: Contents): Promise<bool
     const all = [...first, ...(withHistory.includes(invite) ? recent : []), ...last];
     const due = nextDue(parts, invite, listings.get(invite.seq) ?? new Listing(), all);
     if (due.length === 0) continue;
+    // Nodes report no links of somebody who has left, and no mailbox key names their endings.
+    await chains.read(leaversSince(parts.room, invite));
     await put(parts, invite, due);
     return true;
   }

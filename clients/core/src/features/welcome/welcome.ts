@@ -1,7 +1,9 @@
 // Turns the events of a pool into reading and writing its welcomes.
 
+import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
+import { FreshChains } from '../../mailbox/fresh-chains.ts';
 import { GATHER_MS } from '../../mailbox/limits.ts';
 import type { MailboxInPool } from '../../mailbox/mail/in-pool.ts';
 import type { BoxUser } from '../../mailbox/mail/parts.ts';
@@ -11,11 +13,13 @@ import { NotNow, Task } from '../../mailbox/task.ts';
 import type { PoolPart } from '../../pool/pool-part.ts';
 import type { Room } from '../../pool/room.ts';
 import { deviceOf, type HeldRecord } from '../../records/logs/device-log.ts';
+import type { Id } from '../../view/entries.ts';
 import type { welcome } from './api.ts';
 import { Contents } from './contents.ts';
 import { WelcomeDrops } from './drops.ts';
 import { fetchWelcome } from './fetch.ts';
 import { welcomesIn } from './forms.ts';
+import { staleInviteIds } from './invites.ts';
 import { type KeptLinks, keptLinksOf } from './kept-links.ts';
 import { AUTHOR_WAIT_MS, FETCHES_MAX } from './limits.ts';
 import { uploadSome } from './upload.ts';
@@ -36,6 +40,8 @@ class WelcomeInPool implements PoolPart, BoxUser, Visitor {
   readonly #contents: Contents;
   readonly #drops: WelcomeDrops;
   readonly #writing: Task;
+  readonly #chains: FreshChains;
+  #staleIds: readonly Id[] = [];
   /** Counts the events that may have made work due, and those of them whose work is done. */
   readonly #counts = { due: 0, done: 0 };
   #partialFetches = 0;
@@ -47,8 +53,23 @@ class WelcomeInPool implements PoolPart, BoxUser, Visitor {
     this.#box.parts.users.add(this);
     this.#contents = new Contents(room);
     this.#drops = new WelcomeDrops(this.#box.parts, this.#contents);
+    this.#chains = new FreshChains(room);
     this.#writing = new Task(room.scope, () => this.#write());
     this.urgent = [this.#writing];
+  }
+
+  view() {
+    return this.#staleIds.length > 0 ? { staleInviteIds: this.#staleIds } : {};
+  }
+
+  /** It looks at every member's chain, which is too much for each view. */
+  #findStale(): void {
+    const before = this.#staleIds;
+    this.#staleIds = reuseIfEqual(
+      before,
+      this.#room.isOwner ? staleInviteIds(this.#box.parts) : [],
+    );
+    if (this.#staleIds !== before) this.#room.changed();
   }
 
   get needsLook(): boolean {
@@ -89,6 +110,7 @@ class WelcomeInPool implements PoolPart, BoxUser, Visitor {
 
   onServiceChanged(): void {
     if (!this.#box.parts.service.mayExist) this.#links.forget(this.#room.id);
+    this.#findStale();
     this.#writeAfter(0);
   }
 
@@ -131,11 +153,12 @@ class WelcomeInPool implements PoolPart, BoxUser, Visitor {
     const { due } = this.#counts;
     try {
       await this.#drops.carryOut();
-      while (await uploadSome(parts, this.#contents)) if (!this.#box.isReady) return;
+      while (await uploadSome(parts, this.#contents, this.#chains)) if (!this.#box.isReady) return;
     } catch (cause) {
       // The pool must be able to sleep while the mailbox is full. The next event tries again.
       if (!(cause instanceof NotNow && cause.reason === 'full')) throw cause;
     }
+    this.#findStale();
     this.#counts.done = due;
   }
 }

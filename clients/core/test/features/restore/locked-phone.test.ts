@@ -25,7 +25,7 @@ async function choir() {
     const { endpoint, key, auth } = browser;
     browsers.set(endpoint, browser);
     await club.visit(place, async (client) => {
-      const subscription = { endpoint, key, auth, zone: 'UTC', keepsRecords: true };
+      const subscription = { endpoint, key, auth, zone: 'UTC', keepsRecords: true } as const;
       await client.succeeds(client.rockpool.setPushSubscription(subscription));
       await act(client, (it, pool) => it.setNotifyLevel(pool, levels[name as 'Cam']));
     });
@@ -65,22 +65,25 @@ t.test('[PER-14] it wakes members once, and one visit of theirs brings the histo
   t.same(shown(), HELP, 'it has prepared the same for the next phone');
 });
 
-t.test('[PER-14] its messages notify those who want all, and a whisper only its recipient', async (t) => {
-  const { club, Ada, Eve, phone, shown } = await choir();
-  const eve = await club.visit(Eve, userOf);
-  await club.visit(phone);
-  shown();
-  await club.visit(phone, async (client) => {
-    await say(client, 'Where do we meet tonight?');
-    await club.world.time.pass(1_000);
-    t.same([shown(), client.pool.unpushed], [WRITTEN, undefined]);
-  });
-  await club.visit(phone, (it) => say(it, 'Psst', { whisperTo: eve }));
-  t.same(shown(), ['Eve: Harbour, Ben, written']);
-  t.same(await club.visit(Ada, (it) => it.texts), ['Earlier', 'Where do we meet tonight?']);
-  await club.visit(phone, (it) => say(it, 'Thanks'));
-  t.same(shown(), ['Ada: Harbour, Ben, Thanks', 'Eve: Harbour, Ben, Thanks']);
-});
+t.test(
+  '[PER-14] its messages notify those who want all, and a whisper only its recipient',
+  async (t) => {
+    const { club, Ada, Eve, phone, shown } = await choir();
+    const eve = await club.visit(Eve, userOf);
+    await club.visit(phone);
+    shown();
+    await club.visit(phone, async (client) => {
+      await say(client, 'Where do we meet tonight?');
+      await club.world.time.pass(1_000);
+      t.same([shown(), client.pool.unpushed], [WRITTEN, undefined]);
+    });
+    await club.visit(phone, (it) => say(it, 'Psst', { whisperTo: eve }));
+    t.same(shown(), ['Eve: Harbour, Ben, written']);
+    t.same(await club.visit(Ada, (it) => it.texts), ['Earlier', 'Where do we meet tonight?']);
+    await club.visit(phone, (it) => say(it, 'Thanks'));
+    t.same(shown(), ['Ada: Harbour, Ben, Thanks', 'Eve: Harbour, Ben, Thanks']);
+  },
+);
 
 t.test('[PER-14] what it writes without a network notifies at its next start', async (t) => {
   const { club, phone, shown } = await choir();

@@ -58,17 +58,23 @@ t.test('[PER-13] nothing is called saved before the server has the new opener', 
   t.match(await club.visit(ben, restoreOf), { openingPasskeys: 2, state: 'saved' });
 });
 
-t.test('after a cancelled second prompt the view names the passkey, which is asked next', async (t) => {
-  const { club, ben, authenticator, onEmptyPhone } = await withThings();
-  const spare = await club.visit(ben, (it) => addSpare(it, authenticator, 'cancelled'));
-  await club.visit(ben, async (client) => {
-    t.same([restoreOf(client)?.withoutOpener, restoreOf(client)?.withoutSecret], [[spare], undefined]);
-    await client.succeeds(client.rockpool.setRestorable(true));
-    t.match(restoreOf(client), { withoutOpener: undefined, state: 'saved' });
-  });
-  authenticator.passkeys.shift();
-  t.same(await onEmptyPhone(), ALL);
-});
+t.test(
+  'after a cancelled second prompt the view names the passkey, which is asked next',
+  async (t) => {
+    const { club, ben, authenticator, onEmptyPhone } = await withThings();
+    const spare = await club.visit(ben, (it) => addSpare(it, authenticator, 'cancelled'));
+    await club.visit(ben, async (client) => {
+      t.same(
+        [restoreOf(client)?.withoutOpener, restoreOf(client)?.withoutSecret],
+        [[spare], undefined],
+      );
+      await client.succeeds(client.rockpool.setRestorable(true));
+      t.match(restoreOf(client), { withoutOpener: undefined, state: 'saved' });
+    });
+    authenticator.passkeys.shift();
+    t.same(await onEmptyPhone(), ALL);
+  },
+);
 
 t.test('[PER-13] a passkey without PRF is named, and not asked again for a month', async (t) => {
   const { club, ben, authenticator } = await withThings();

@@ -67,7 +67,12 @@ export function ShutOutDialog(props: {
 }) {
   return (
     <Dialog title={t('shutOut')} onClose={props.onClose}>
-      <UndoPaperKeyUse afterMs={props.afterMs} onCancel={props.onClose} onUndone={props.onUndone} onReplaced={props.onReplaced} />
+      <UndoPaperKeyUse
+        afterMs={props.afterMs}
+        onCancel={props.onClose}
+        onUndone={props.onUndone}
+        onReplaced={props.onReplaced}
+      />
     </Dialog>
   );
 }

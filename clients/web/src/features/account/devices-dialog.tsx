@@ -88,7 +88,11 @@ export function DevicesDialog(props: {
       {step === 'signingOut' && <SignOut onCancel={showList} />}
       {step === 'closing' && <CloseAccount onCancel={showList} />}
       {step === 'paperKey' && (
-        <CreatePaperKey isReplacing={me?.paperKeyMs !== undefined} onCancel={showList} onAdded={showList} />
+        <CreatePaperKey
+          isReplacing={me?.paperKeyMs !== undefined}
+          onCancel={showList}
+          onAdded={showList}
+        />
       )}
       {step === 'archive' && <Archive onEnd={showList} />}
       {step === 'lock' && takeStorage && (

@@ -188,7 +188,12 @@ function PaperKeyUsedBar({ usedMs }: { readonly usedMs: number }) {
         {t('me')}
       </Button>
       {dialog === 'undo' && (
-        <ShutOutDialog afterMs={seenMs} onClose={close} onUndone={() => setDialog('newPaperKey')} onReplaced={() => dismiss(rockpool.view().me?.paperKeyUsedMs)} />
+        <ShutOutDialog
+          afterMs={seenMs}
+          onClose={close}
+          onUndone={() => setDialog('newPaperKey')}
+          onReplaced={() => dismiss(rockpool.view().me?.paperKeyUsedMs)}
+        />
       )}
       {dialog === 'newPaperKey' && <DevicesDialog first="paperKey" onClose={() => dismiss()} />}
     </div>

@@ -24,7 +24,10 @@ function Passkeys(props: Pick<AccountChanges, 'busy' | 'run' | 'change'> & { rea
     if (result.ok) setCreated(result.value);
   };
   const add = (passkey: NewPasskey) =>
-    change((paperKey) => rockpool.addPasskey(passkey, paperKey), () => setCreated(undefined));
+    change(
+      (paperKey) => rockpool.addPasskey(passkey, paperKey),
+      () => setCreated(undefined),
+    );
   const mayLock = mayLockOtherBrowser(me);
   const remove = (passkey: PasskeyView) =>
     change(
@@ -35,7 +38,9 @@ function Passkeys(props: Pick<AccountChanges, 'busy' | 'run' | 'change'> & { rea
   return (
     <section className="passkeys" aria-labelledby="passkeys-title">
       <h3 id="passkeys-title">{t('passkeys.count', { count: length })}</h3>
-      <p className="soft small">{t(`passkeys.${(['none', 'one'] as const)[length] ?? 'several'}`)}</p>
+      <p className="soft small">
+        {t(`passkeys.${(['none', 'one'] as const)[length] ?? 'several'}`)}
+      </p>
       {length > 1 && mayLock && <p className="soft small">{t('passkeys.removedStays')}</p>}
       <ul className="own-devices" aria-label={t('passkeys.label')}>
         {me.passkeys.map((passkey, at) => (
@@ -115,7 +120,13 @@ export function WaysBack(props: { readonly me: Me; readonly onCreatePaperKey: ()
       )}
       <Passkeys me={me} busy={busy} run={run} change={change} />
       {outcome}
-      <PaperKey madeMs={me.paperKeyMs} mayRemove={me.passkeys.length > 0} busy={busy} run={run} onCreate={props.onCreatePaperKey} />
+      <PaperKey
+        madeMs={me.paperKeyMs}
+        mayRemove={me.passkeys.length > 0}
+        busy={busy}
+        run={run}
+        onCreate={props.onCreatePaperKey}
+      />
     </>
   );
 }

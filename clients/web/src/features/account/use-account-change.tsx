@@ -41,7 +41,8 @@ export function useAccountChange() {
     action.forgetError();
     setAsking(true);
   };
-  const offersPaper = last && me?.paperKeyMs !== undefined && error && NO_PASSKEY.includes(error.code);
+  const offersPaper =
+    last && me?.paperKeyMs !== undefined && error && NO_PASSKEY.includes(error.code);
   const outcome = (
     <>
       {error !== undefined && <Failure error={error} />}

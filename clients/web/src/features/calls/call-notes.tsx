@@ -2,6 +2,7 @@
 
 import type { PoolView } from '@rockpool/client-core';
 import { useEffect, useState } from 'react';
+import { fromEngine } from '../../platform/language/language.ts';
 import { useServices } from '../../platform/services.ts';
 import { CaptureNotes, LiveNote } from '../../shell/live/capture/capture-notes.tsx';
 import { nameOf } from '../../shell/live/live-frames.tsx';
@@ -21,11 +22,15 @@ export function CallFacts({ call, pool }: CallProps) {
   const people = new Set(partners.filter((it) => !isGone(it)).map(({ userId }) => userId));
   const isRinging = people.size === 0 && pool?.ownCall?.state === 'calling';
   const [name = ''] = [...people].map((userId) => nameOf(pool, userId));
+  const [awaited] = people.size === 0 ? (pool?.awaitedInCall ?? []) : [];
+  const others = awaited
+    ? t(awaited.trouble ? 'phase.noPath' : 'phase.connecting', {
+        name: nameOf(pool, awaited.userId),
+      })
+    : t('others', { count: people.size, name });
   return (
     <>
-      <span role="status">
-        {isPreview ? t('preview') : !isRinging && t('others', { count: people.size, name })}
-      </span>
+      <span role="status">{isPreview ? t('preview') : !isRinging && others}</span>
       {connectedMs !== undefined && people.size > 0 && <Duration sinceMs={connectedMs} />}
     </>
   );
@@ -43,9 +48,11 @@ function Duration({ sinceMs }: { readonly sinceMs: number }) {
 export function CallNotes({ call, pool }: CallProps) {
   const { partners, isPreview, unplayed, isSpeakerRefused } = useHeld(call.state);
   const { callLines } = useSlots();
+  const unreached = pool?.awaitedInCall?.filter(({ trouble }) => trouble) ?? [];
+  const why = unreached[0]?.trouble;
   // One note names all who have the same trouble, so that the pictures keep their room.
-  const note = (trouble: 'gone' | 'noPath', troubled: readonly Partner[]) => {
-    const names = troubled.map(({ userId }) => nameOf(pool, userId));
+  const note = (trouble: 'gone' | 'noPath', troubled: readonly Pick<Partner, 'userId'>[]) => {
+    const names = [...new Set(troubled.map(({ userId }) => nameOf(pool, userId)))];
     const values = { names: listInWords(names), count: names.length };
     return (
       names.length > 0 && (
@@ -54,6 +61,7 @@ export function CallNotes({ call, pool }: CallProps) {
             <>
               {t(trouble, values)}
               {trouble === 'noPath' && <OperatorContact />}
+              {trouble === 'noPath' && why && ` ${fromEngine(why, 'reason')}`}
             </>
           }
         />
@@ -63,7 +71,9 @@ export function CallNotes({ call, pool }: CallProps) {
   return (
     <div className="call-notes">
       {pool && !isPreview && drawAll(callLines, { pool })}
-      {pool && !isPreview && !pool.ownCall && partners.length === 0 && <Invitation pool={pool} />}
+      {pool && !isPreview && !pool.ownCall && !pool.awaitedInCall && partners.length === 0 && (
+        <Invitation pool={pool} />
+      )}
       <CaptureNotes capture={call.media.capture} canDismiss />
       {unplayed.length > 0 && (
         <LiveNote text={t('unplayed')}>
@@ -73,10 +83,10 @@ export function CallNotes({ call, pool }: CallProps) {
       )}
       {isSpeakerRefused && <LiveNote text={t('speakerRefused')} />}
       {note('gone', partners.filter(isGone))}
-      {note(
-        'noPath',
-        partners.filter((it) => it.phase === 'noPath' && !isGone(it)),
-      )}
+      {note('noPath', [
+        ...partners.filter((it) => it.phase === 'noPath' && !isGone(it)),
+        ...unreached,
+      ])}
     </div>
   );
 }

@@ -47,7 +47,12 @@ export interface CallStart {
   readonly isAnswer?: boolean;
 }
 
-const ENDS = { full: ownError(t, 'full'), left: ownError(t, 'ended'), alone: ownError(t, 'alone') };
+const ENDS = {
+  full: ownError(t, 'full'),
+  left: ownError(t, 'ended'),
+  alone: ownError(t, 'alone'),
+  unconnected: ownError(t, 'unconnected'),
+};
 /** The engine reports every second. A silence of this length means that it has moved to another tab, so it is asked again. */
 const ENGINE_SILENCE_MS = 4_000;
 

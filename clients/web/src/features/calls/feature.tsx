@@ -7,7 +7,7 @@ import { texts } from '../../platform/language/texts.ts';
 import { useServices } from '../../platform/services.ts';
 import { atEnd, type Feature, type PoolProps } from '../../shell/feature.ts';
 import { LiveBar, nameOf } from '../../shell/live/live-frames.tsx';
-import { hasAllFeatures, mayWrite } from '../../shell/rights.ts';
+import { mayWrite } from '../../shell/rights.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { type Choice, ChoiceMenu } from '../../ui/choice-menu.tsx';
 import { useHeld } from '../../ui/held.ts';
@@ -27,7 +27,8 @@ export const calls: Feature = {
 function CallButton({ pool }: PoolProps) {
   const { rockpool } = useServices();
   const call = useHeld(calling);
-  if (!hasAllFeatures(pool) || (pool.callers === undefined && !mayWrite(pool))) return null;
+  const isOutOfReach = pool.chat?.state === 'ended' || pool.chat?.needsAccepting;
+  if (isOutOfReach || (pool.callers === undefined && !mayWrite(pool))) return null;
   const choices: readonly Choice[] =
     call?.poolId === pool.id
       ? [{ text: t('back'), Icon: Maximize2, choose: () => call.state.change({ isLarge: true }) }]

@@ -41,6 +41,7 @@ import { Failure } from '../../ui/failure.tsx';
 import { Held, useHeld } from '../../ui/held.ts';
 import { failedUnexpectedly } from '../../ui/own-error.ts';
 import { AddPeopleDialog, NewChatDialog } from './known-people.tsx';
+import { PoolRequest, PoolRequests } from './pool-request.tsx';
 import { chatTraits } from './traits.ts';
 import './chats.css';
 
@@ -61,13 +62,14 @@ export const chats: Feature = {
   inviteChoices: [AddPeopleButton],
   poolTraits: [chatTraits],
   messageTraits: [
+    ({ addsTo }) => addsTo?.isRequest && { words: t('anew.request') },
     ({ isInChat }) => isInChat && { hidesWhisper: true },
     ({ isChatInvite, author }) =>
       isChatInvite && { railLine: ofRail('chatInvite', { name: author.name }) },
   ],
   memberButtons: [ChatButton],
   pageParts: [Opening, FollowMessage, notBorrowed(FollowRequest)],
-  railRows: [Requests],
+  railRows: [Requests, PoolRequests],
   poolBars: [
     ({ pool: { id, wasChatUntil: third } }) =>
       third && (
@@ -88,7 +90,10 @@ export const chats: Feature = {
         />
       ),
   ],
-  messageBodies: [{ takes: ({ isChatInvite }) => isChatInvite === true, Body: Invite }],
+  messageBodies: [
+    { takes: ({ isChatInvite }) => isChatInvite === true, Body: Invite },
+    { takes: ({ addsTo }) => addsTo?.isRequest === true, Body: PoolRequest },
+  ],
   messageActions: [
     {
       name: 'chat',

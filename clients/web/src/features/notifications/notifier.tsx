@@ -7,6 +7,7 @@ import {
   isQuietNow,
   levelOf,
   NewsWatcher,
+  sayingOf,
   summaryOf,
   unreadCount,
   withdrawnIds,
@@ -140,7 +141,13 @@ function preferences(showsText: boolean): Preferences {
     words,
     calls,
     subjects,
-    sayings: { newDevice: t('says.newDevice'), written: t('hiddenMessage') },
+    sayings: {
+      newDevice: t('says.newDevice'),
+      written: t('hiddenMessage'),
+      owner: t('says.owner'),
+      anew: t('says.anew'),
+      chat: t('says.chat'),
+    },
     ...answers,
     paused: t('pushPaused'),
     unsent: t('unsent'),
@@ -234,6 +241,7 @@ function useNews(isOn: boolean, showsText: boolean) {
         author: entry.author.name,
         text: isFile ? beginningOf(entry) : text,
         subject,
+        says: sayingOf(entry),
         call: callNews(pool, entry),
       } as const;
       // A page that is in use rings by itself.

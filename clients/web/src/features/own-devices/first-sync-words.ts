@@ -31,7 +31,10 @@ function devicesSentence(devices: readonly Device[]): string {
   return t('openOn', { devices: listInWords(shown, 'disjunction') });
 }
 
-export function poolsSentence({ poolIds }: Pick<FirstSync, 'poolIds'>, all: readonly Pool[]): string {
+export function poolsSentence(
+  { poolIds }: Pick<FirstSync, 'poolIds'>,
+  all: readonly Pool[],
+): string {
   const pools = all.filter(({ id }) => poolIds.includes(id));
   if (pools.length === 0) return '';
   const names = pools

@@ -34,7 +34,7 @@ function turnOnOnceOffered(rockpool: Rockpool, poolId: Id): void {
   check();
 }
 
-function CreatePoolForm({ onCreated }: { readonly onCreated?: (poolId: Id) => void }) {
+export function CreatePoolForm({ onCreated }: { readonly onCreated?: (poolId: Id) => void }) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
   const [name, setName] = useState('');
@@ -101,7 +101,7 @@ function CreatePoolForm({ onCreated }: { readonly onCreated?: (poolId: Id) => vo
   );
 }
 
-function Choice(props: {
+export function Choice(props: {
   readonly isChosen: boolean;
   readonly onChange: (isChosen: boolean) => void;
   readonly children: React.ReactNode;

@@ -4,6 +4,7 @@ import { useDialog } from '../../platform/place/use-place.ts';
 import { useView } from '../../platform/services.ts';
 import { inSharedPool, notBorrowed } from '../../shell/dialogs.tsx';
 import { atEnd, type DialogProps, type Feature, type PoolProps } from '../../shell/feature.ts';
+import { AnewDialog } from './anew-dialog.tsx';
 import { CreatePoolDialog, JoinDialog, NoPools, PoolFromChatDialog } from './create-pool.tsx';
 import { InviteDialog } from './invites/invite-dialog.tsx';
 import { useMadeInvite } from './invites/use-made-invite.ts';
@@ -12,6 +13,8 @@ import { IgnoredPeople } from './members/ignored-people.tsx';
 import { LeaveDialog } from './members/leave-dialog.tsx';
 import { MemberDialog } from './members/member-dialog.tsx';
 import { MemberList, MembershipButtons } from './members/member-list.tsx';
+import { SecondOwnerDialog } from './members/second-owner-dialog.tsx';
+import { useSecondOwnerNote, useStaleLinkNote } from './owner-notes.tsx';
 import { RenamePoolDialog } from './rename-pool-dialog.tsx';
 import { SettingsDialog } from './rules/settings-dialog.tsx';
 
@@ -22,12 +25,18 @@ export const pools: Feature = {
     settings: inSharedPool(SettingsDialog),
     rename: inSharedPool(RenamePoolDialog),
     leave: notBorrowed(inSharedPool(LeaveDialog)),
+    anew: notBorrowed(inSharedPool((props) => !props.pool.chat && <AnewDialog {...props} />)),
+    'second-owner': inSharedPool(
+      (props) =>
+        props.pool.role === 'owner' && !props.pool.chat && <SecondOwnerDialog {...props} />,
+    ),
     member: inSharedPool(({ pool, id, onClose }) => {
       const member = pool.members.find(({ userId, isMe }) => userId === id && !isMe);
       return member && <MemberDialog {...{ pool, member, onClose }} />;
     }),
   },
   pageParts: [({ pool }) => pool && <Inviting key={pool.id} pool={pool} />, JoinInvitedPool],
+  poolNotes: [useStaleLinkNote, useSecondOwnerNote],
   withoutPools: [atEnd(NoPools)],
   detailControls: [MemberList],
   detailSections: [atEnd(Ignoring)],

@@ -145,7 +145,10 @@ function bodyOf(
 ) {
   const { kind, poolName, author, subject } = message;
   const said = Object.entries(sayings).find(([name]) => name === message.says)?.[1];
-  const own = (said ?? message.text).replace(LINK_SECRET, '').slice(0, TEXT_CHARACTERS_MAX).toWellFormed();
+  const own = (said ?? message.text)
+    .replace(LINK_SECRET, '')
+    .slice(0, TEXT_CHARACTERS_MAX)
+    .toWellFormed();
   const named = subject && subjects?.[subject.is]?.[subject.count - 1];
   const hasCaption = kind === 'text' && own !== '' && subject?.is !== 'deleted';
   const text = call ?? (named && hasCaption ? `${named} · ${own}` : (named ?? own));

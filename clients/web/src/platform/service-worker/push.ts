@@ -54,8 +54,7 @@ async function onChosen(
 async function show(worker: ServiceWorkerGlobalScope, bytes: Uint8Array): Promise<void> {
   const { message, records = [], call, subject, says } = decodePush(bytes) ?? {};
   const entry = message &&
-    says !== 'newDevice' &&
-    says !== 'written' &&
+    (says === undefined || says === 'anew') &&
     subject?.is !== 'join' &&
     subject?.is !== 'added' && { entryId: message.entry };
   const push = { id: crypto.randomUUID(), pool: message?.pool ?? '', records, timeMs: Date.now() };

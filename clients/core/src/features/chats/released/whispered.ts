@@ -7,11 +7,16 @@ import type { Message } from '../../../pool/notes/marked-entry.ts';
 import type { SendOptions } from '../../../pool/write-message.ts';
 import { recordPlace } from '../../../records/logs/entry-id.ts';
 import type { Id } from '../../../view/entries.ts';
+import type { MemberView } from '../../../view/pool.ts';
 import type { Chat, OpenChat } from '../chat-list.ts';
 import { whisperInvite } from '../membership.ts';
 import { copyOf } from './copies.ts';
 
 type Whisper = Awaited<Acted<{ readonly poolId: Id; readonly options: SendOptions }>>;
+
+export function isReleased(partner: MemberView | undefined): boolean {
+  return partner?.devices.some(({ lacks }) => lacks?.includes('chats')) === true;
+}
 
 /** Resolves to undefined if the message goes into the chat's own pool. */
 export async function asWhisper(
@@ -21,7 +26,7 @@ export async function asWhisper(
 ): Promise<Whisper | undefined> {
   const shared = through?.room;
   const partner = shared?.view().members.find((it) => it.userId === userId);
-  if (!shared || !partner?.devices.some(({ lacks }) => lacks?.includes('chats'))) return undefined;
+  if (!shared || !isReleased(partner)) return undefined;
   const thread = threads.find(({ poolId }) => poolId === shared.id);
   const answered = thread?.messages.find(({ id }) => id === replyTo)?.id;
   const answersOwn = replyTo !== undefined && main.room.entry(replyTo) !== undefined;

@@ -20,7 +20,13 @@ export function BorrowedWelcome() {
   return (
     <WelcomeFrame title={t('borrowed.title')}>
       <p>{t('borrowed.lead')}</p>
-      {error !== undefined && (<SignInFailure error={error} signIn={(removedIds) => rockpool.signIn(hours * HOUR_MS, removedIds)} onClose={forgetError} />)}
+      {error !== undefined && (
+        <SignInFailure
+          error={error}
+          signIn={(removedIds) => rockpool.signIn(hours * HOUR_MS, removedIds)}
+          onClose={forgetError}
+        />
+      )}
       <SelectField
         label={t('borrowed.duration')}
         value={hours}

@@ -38,7 +38,13 @@ export function PaperKeySignIn() {
         }}
       >
         <p>{t('paper.lead')}</p>
-        {error !== undefined && (<SignInFailure error={error} signIn={(removedIds) => rockpool.recoverAccount(inLatin(typed), false, removedIds)} onClose={forgetError} />)}
+        {error !== undefined && (
+          <SignInFailure
+            error={error}
+            signIn={(removedIds) => rockpool.recoverAccount(inLatin(typed), false, removedIds)}
+            onClose={forgetError}
+          />
+        )}
         <PaperKeyField typed={typed} onChange={setTyped} />
         <div className="welcome-actions">
           <Button look="primary" type="submit" icon={<KeyRound aria-hidden="true" />} busy={isBusy}>

@@ -54,7 +54,8 @@ export function InviteDialog(props: {
   const isOnline = status === 'online';
   const { busy, error, run } = useAction();
   const history = props.pool.rules?.history ?? 'all';
-  const isCurrent = (props.made?.history ?? 'all') === history;
+  const isStale = props.pool.staleInviteIds?.includes(props.made?.id ?? '');
+  const isCurrent = (props.made?.history ?? 'all') === history && !isStale;
   const open = props.pool.invites.find(({ id }) => isCurrent && id === props.made?.id);
   const invite = open && props.made && { ...props.made, usesLeft: open.usesLeft };
   const [earlierId] = useState(invite?.id);
@@ -219,6 +220,7 @@ function OpenInvites({ pool }: { readonly pool: PoolView }) {
           <li key={id}>
             <span>
               {t('openInvite', { count: usesLeft, date: dateInWords(expiryMs, 'shortDayAndTime') })}
+              {pool.staleInviteIds?.includes(id) && ` · ${t('stale')}`}
             </span>
             <Button
               look="quiet"

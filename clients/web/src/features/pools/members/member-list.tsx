@@ -65,13 +65,18 @@ export function MemberList({ pool }: PoolProps) {
   );
 }
 
-export function MembershipButtons({ pool: { chat } }: PoolProps) {
+export function MembershipButtons({ pool: { chat, members } }: PoolProps) {
   const mayLeave = isFullDevice(useView());
   return (
     <>
       <Button look="quiet" onClick={() => openDialog(chat ? 'invite' : 'rename')}>
         {t(chat ? 'chat.addPeople' : 'rename')}
       </Button>
+      {mayLeave && members.length > 2 && (
+        <Button look="quiet" onClick={() => openDialog('anew')}>
+          {t('anew')}
+        </Button>
+      )}
       {mayLeave && (
         <Button look="quiet" onClick={() => openDialog('leave')}>
           {t(chat ? 'chat.leave' : 'leave')}

@@ -1,0 +1,26 @@
+// [PUSH-17] Tells the browsers of a new owner. A change of the chain is no message, so nothing else would wake them.
+
+import { PUSHES_PER_REQUEST_MAX } from '@rockpool/protocol/push';
+import { catchUp, hasUnreadBox } from '../../mailbox/pool-boxes.ts';
+import type { Id } from '../../view/entries.ts';
+import type { NotifyClient } from './notify-client.ts';
+import { payloadForOwner, sealedPush } from './push-bodies.ts';
+import type { OpenPool } from './push-records.ts';
+import { targetsIn } from './push-targets.ts';
+
+export async function pushToOwner(
+  client: NotifyClient,
+  { room, records }: OpenPool,
+  userId: Id,
+): Promise<void> {
+  if (hasUnreadBox(room)) await catchUp(room);
+  const made = [...targetsIn(room, records).values()]
+    .filter(({ member }) => member.userId === userId)
+    .slice(-PUSHES_PER_REQUEST_MAX)
+    .map((target) => sealedPush(room, target, payloadForOwner(room, target)));
+  const pushes = (await Promise.all(made)).filter((push) => push !== undefined);
+  if (pushes.length === 0) return;
+  const keys = await client.serverKeys();
+  if (!keys || !(await client.post(room.ref, { pushes }, keys)))
+    throw new Error('no node has taken it');
+}

@@ -1,0 +1,105 @@
+// What keeps a pool from depending on one owner, and the way on if that one is gone.
+
+import t from 'tap';
+import { SECOND_OWNER_FROM_MEMBERS } from '../../src/features/pools/limits.ts';
+import type { Id } from '../../src/index.ts';
+import { DAY_MS, visit } from '../../testing/apart.ts';
+import { poolAt, textsIn } from '../../testing/chats.ts';
+import { act, join, restart, userOf } from '../../testing/conversation.ts';
+import { furtherDevice, stopAll, type TestClient, twoInAPool } from '../../testing/index.ts';
+import { apart } from '../../testing/phones.ts';
+import { useRealCryptography } from '../../testing/test-seed.ts';
+
+useRealCryptography(t);
+
+t.test(
+  'the only owner of a grown pool is asked for a second one, until they decline',
+  async (t) => {
+    const { world, a, b, placeA } = await twoInAPool();
+    const others = [b];
+    while (others.length + 1 < SECOND_OWNER_FROM_MEMBERS) {
+      t.equal(a.pool.asksForOwner, undefined);
+      others.push(await join(a, world.device()));
+      await world.time.pass(1_000);
+    }
+    t.same([a.pool.asksForOwner, b.pool.asksForOwner], [true, undefined]);
+    await act(a, (it, pool) => it.setRole(pool, userOf(b), 'owner'));
+    t.same([a.pool.asksForOwner, b.pool.asksForOwner], [undefined, undefined]);
+    await act(a, (it, pool) => it.setRole(pool, userOf(b), 'member'));
+    t.ok(a.pool.asksForOwner);
+    a.rockpool.declineSecondOwner(a.pool.id);
+    await world.time.pass(1_000);
+    const again = await restart(a, placeA);
+    const { client: laptop } = await furtherDevice(placeA);
+    await world.time.pass(5_000);
+    t.same([again.pool.asksForOwner, laptop.pool.asksForOwner], [undefined, undefined]);
+    await stopAll(again, laptop, ...others);
+  },
+);
+
+t.test('[PUSH-17] a successor is notified, although the founder leaves at once', async (t) => {
+  const { a, b, userB, toBen, toCy } = await apart();
+  await visit(b, (it) => it.succeeds(it.rockpool.setNotifyLevel(it.pool.id, 'none')));
+  const pool = await visit(a, async (it) => {
+    const { id } = it.pool;
+    await act(it, (rockpool) => rockpool.renameMe('Ada', 0));
+    await it.succeeds(it.rockpool.setRole(id, userB, 'owner'));
+    await it.succeeds(it.rockpool.endMembership(id, userOf(it)));
+    return id;
+  });
+  const text = 'I have made you an owner of this pool.';
+  t.match(toBen(), [
+    { says: 'owner', message: { pool, poolName: 'Harbour', author: 'Ada', text } },
+  ]);
+  t.same(toCy(), []);
+  const notices = () => visit(b, ({ view }) => view.notices.map((it) => it.text));
+  t.match(await notices(), [/made you an owner of “Harbour”/]);
+  t.same(await notices(), []);
+});
+
+async function startAnew(client: TestClient, userIds: readonly Id[]) {
+  const formerId = client.pool.id;
+  const { poolId } = await client.createPool('Cove');
+  await client.succeeds(client.rockpool.setMailbox(poolId, true));
+  await client.succeeds(client.rockpool.sendText(poolId, 'Welcome back'));
+  const { unreached } = await client.succeeds(client.rockpool.askToJoin(poolId, formerId, userIds));
+  return { formerId, poolId, unreached };
+}
+
+t.test('[CHAT-16] a member starts anew, and the others join only if they accept', async (t) => {
+  const { world, a, b, c, userC, toCy } = await apart();
+  const userA = await visit(a, userOf);
+  const { formerId, poolId, unreached } = await visit(b, (it) => startAnew(it, [userA, userC]));
+  t.same(unreached, []);
+  t.match(toCy(), [{ says: 'anew', message: { pool: formerId, author: 'Ben' } }]);
+  t.same(await visit(b, (it) => textsIn(poolAt(it, formerId))), [], 'the sender sees no whispers');
+  await visit(c);
+  await visit(c, async (it) => {
+    const [request] = it.pool.poolRequests ?? [];
+    t.equal(it.view.pools.length, 1);
+    t.match(request, { author: { name: 'Ben' }, addsTo: { poolId, name: 'Cove' } });
+    await it.succeeds(it.rockpool.acceptPoolRequest(formerId, request?.id ?? ''));
+    await world.time.pass(3_000);
+    t.match(poolAt(it, poolId), { name: 'Cove', role: 'member' });
+    t.same(textsIn(poolAt(it, poolId)), ['Welcome back']);
+    t.same([poolAt(it, formerId).poolRequests, poolAt(it, formerId).unread], [undefined, 0]);
+  });
+  const id = await visit(a, ({ pool }) => pool.poolRequests?.[0]?.id ?? '');
+  await world.time.pass(8 * DAY_MS);
+  await visit(a, async (it) => {
+    t.equal(it.pool.poolRequests, undefined);
+    t.equal(await it.failureOf(it.rockpool.acceptPoolRequest(formerId, id)), 'REQUEST_ENDED');
+  });
+});
+
+t.test('[CHAT-16] the request of a blocked person is not shown', async (t) => {
+  const { b, c, userB, userC } = await apart();
+  await visit(c, (it) => it.succeeds(it.rockpool.ignore(it.pool.id, userB, 'blocked')));
+  await visit(b, (it) => startAnew(it, [userC]));
+  await visit(c, ({ pool }) => t.same([pool.poolRequests, textsIn(pool)], [undefined, []]));
+});
+
+t.test('[CHAT-16] where only owners write, the member learns who was not asked', async (t) => {
+  const { b, userC } = await apart({ writers: 'owners' });
+  t.same((await visit(b, (it) => startAnew(it, [userC]))).unreached, [userC]);
+});

@@ -1,0 +1,75 @@
+// What a conversation asks of an owner: a second owner, or a new link in place of one whose welcome has stopped.
+
+import type { PoolView } from '@rockpool/client-core';
+import { Link, UserPlus, X } from 'lucide-react';
+import { type ReactNode, useReducer } from 'react';
+import { pageFlag } from '../../platform/page-flag.ts';
+import { openDialog } from '../../platform/place/use-place.ts';
+import { useServices } from '../../platform/services.ts';
+import type { PoolNote } from '../../shell/conversation/ranked-notes.ts';
+import { focusPane } from '../../shell/focus.ts';
+import { Button, IconButton } from '../../ui/button.tsx';
+import { t } from './members/texts.ts';
+
+export function useSecondOwnerNote({ id, asksForOwner }: PoolView): PoolNote | undefined {
+  const { rockpool } = useServices();
+  if (!asksForOwner) return undefined;
+  const content = (
+    <Asking
+      icon={<UserPlus aria-hidden="true" />}
+      text={t('second.note')}
+      hide={t('second.decline')}
+      onHide={() => rockpool.declineSecondOwner(id)}
+    >
+      <Button onClick={() => openDialog('second-owner')}>{t('second.choose')}</Button>
+    </Asking>
+  );
+  return { topic: 'secondOwner', content };
+}
+
+/** It ends once there is a current link for several people. */
+export function useStaleLinkNote(pool: PoolView): PoolNote | undefined {
+  const [, update] = useReducer((count: number) => count + 1, 0);
+  const newest = pool.invites.findLast(({ usesLeft }) => usesLeft > 1);
+  if (newest === undefined || !pool.staleInviteIds?.includes(newest.id)) return undefined;
+  const known = pageFlag(`rockpool-stale-invite-${newest.id}`);
+  if (known.isSet()) return undefined;
+  const hide = () => {
+    known.set(true);
+    update();
+  };
+  const content = (
+    <Asking
+      icon={<Link aria-hidden="true" />}
+      text={t('stale.note')}
+      hide={t('stale.hide')}
+      onHide={hide}
+    >
+      <Button onClick={() => openDialog('invite')}>{t('stale.replace')}</Button>
+    </Asking>
+  );
+  return { topic: 'staleLink', content };
+}
+
+function Asking(props: {
+  readonly icon: ReactNode;
+  readonly text: string;
+  readonly hide: string;
+  readonly onHide: () => void;
+  readonly children: ReactNode;
+}) {
+  const hide = () => {
+    props.onHide();
+    focusPane('conversation');
+  };
+  return (
+    <div className="mailbox-bar">
+      {props.icon}
+      <div>
+        <p>{props.text}</p>
+        {props.children}
+      </div>
+      <IconButton label={props.hide} icon={<X />} onClick={hide} />
+    </div>
+  );
+}
