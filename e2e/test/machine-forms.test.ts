@@ -48,11 +48,13 @@ for (const commit of ReleasedData.commits().filter((name) => name !== FIRST_RELE
   /** Starts with the kept certificate when this share of its lifetime is over. */
   const startAt = async (t: Test, share: number) => {
     const [used, accountKeys]: [KeyAndCertificate[], string[]] = [[], []];
+    let nowMs = forms.writtenMs + share * machine.CERTIFICATE_LIFE_MS;
     machine.fakeAuthority(CLONE, async ({ accountKey }) => {
       accountKeys.push(accountKey);
+      // The answer must be fresh. Otherwise a renewal begins at once, and writes into the directory while it is removed.
+      nowMs = forms.writtenMs;
       return kept('certificate/certificate.pem');
     });
-    const nowMs = forms.writtenMs + share * machine.CERTIFICATE_LIFE_MS;
     const certificate = new Certificate(machine.certificateOptions(unpack(t.testdir())));
     const clock = mock.method(Date, 'now', () => nowMs);
     await certificate.open((pair) => used.push(pair)).finally(() => clock.mock.restore());
