@@ -1,3 +1,4 @@
+import type { ActionError, ActionResult } from '@rockpool/client-core';
 import { useState } from 'react';
 import english from '../../../../messages/en/make-room.json' with { type: 'json' };
 import { texts } from '../../../platform/language/texts.ts';
@@ -8,13 +9,19 @@ import { Failure } from '../../../ui/failure.tsx';
 import { ownError } from '../../../ui/own-error.ts';
 import { useAction } from '../../../ui/use-action.ts';
 import { dateInWords } from '../../../ui/words.ts';
-import type { SignInFailureProps } from './sign-in-failure.tsx';
 import './make-room.css';
 
 const t = texts('make-room', english);
 
+interface Props {
+  readonly error: ActionError;
+  /** Signs in once more, after removing these devices. */
+  readonly signIn: (removedIds: readonly string[]) => Promise<ActionResult>;
+  readonly onClose: () => void;
+}
+
 /** Lets a person at the limit of devices choose which to remove. Their names are sealed, so only kinds and dates are known here. */
-export function MakeRoom({ error: first, signIn, onClose }: SignInFailureProps) {
+export function MakeRoom({ error: first, signIn, onClose }: Props) {
   const { busy, error, run } = useAction();
   const [devices, setDevices] = useState(first.devices ?? []);
   const [choices, setChoices] = useState<Readonly<Record<string, boolean>>>({});
