@@ -28,3 +28,5 @@ export const READ_BACK_INTERVAL_MS = 24 * 3600 * 1000;
 /** A prepared push has about 4 KiB. Those of one pool fit into an item, and all pools share less than 3 MiB by their members. */
 export const POOL_PUSHES_MAX = 64;
 export const ALL_PUSHES_MAX = 384;
+/** A new device waits this long to hear who is online, before it wakes members. People lock their phones after two seconds. */
+export const ONLINE_LIST_WAIT_MS = 500;

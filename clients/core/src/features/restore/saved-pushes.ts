@@ -19,7 +19,7 @@ import { SHORT_ID_BYTES } from '../../mailbox/forms.ts';
 import type { Room } from '../../pool/room.ts';
 import { NotifyClient } from '../notifications/notify-client.ts';
 import { hasHeardNobody, planPushes, type Saying } from '../notifications/prepared-pushes.ts';
-import { ALL_PUSHES_MAX, POOL_PUSHES_MAX } from './limits.ts';
+import { ALL_PUSHES_MAX, ONLINE_LIST_WAIT_MS, POOL_PUSHES_MAX } from './limits.ts';
 import { verified } from './proofs.ts';
 import type { Visit } from './rings.ts';
 
@@ -56,9 +56,15 @@ export class SavedPushes {
 
   /** Asks for help in the pools in which nobody is online. Dropping the stream keeps the next start from asking again. */
   async wakeMembers({ chain, box }: Visit, rooms: readonly Room[]): Promise<void> {
-    for (const room of rooms) {
+    const prepared = rooms.filter(({ ref }) => this.#streams('newDevice', ref).length > 0);
+    // The list of a pool's online devices names this one too.
+    if (prepared.some(({ host, id, deviceId }) => !host.mesh.isOnline(id, deviceId)))
+      await new Promise<void>((resolve) =>
+        this.#engine.platform.clock.after(ONLINE_LIST_WAIT_MS, resolve),
+      );
+    for (const room of prepared) {
+      if (!hasHeardNobody(room) || isAnybodyOnline(room)) continue;
       const streams = this.#streams('newDevice', room.ref);
-      if (streams.length === 0 || !hasHeardNobody(room) || isAnybodyOnline(room)) continue;
       const pushes = await this.read(chain, 'newDevice', room.ref);
       const keys = await this.#client.serverKeys();
       const isTaken =
@@ -114,6 +120,7 @@ export class SavedPushes {
 }
 
 function isAnybodyOnline(room: Room): boolean {
+  const isOnline = (id: string) => room.host.mesh.isOnline(room.id, id) && !room.away.has(id);
   const devices = room.view().members.flatMap((it) => it.devices);
-  return devices.some((it) => !it.isThis && it.path !== 'offline' && !room.away.has(it.deviceId));
+  return devices.some(({ isThis, deviceId }) => !isThis && isOnline(deviceId));
 }
