@@ -19,6 +19,9 @@ import type { Dice } from './mesh/dice.ts';
 
 /** The beginning of a COSE_Key for Ed25519, whose signatures have a fixed length. */
 const COSE_START = Buffer.from('a4010103272006215820', 'hex');
+/** What a passkey signs: the authenticator's data, and the hash of the client's. */
+const ASSERTION_BYTES = 37 + 32;
+const isTagged = (message: Bytes) => Buffer.from(message).includes('rockpool/');
 
 export interface FakeCrypto {
   bytes(length: number): Bytes;
@@ -39,14 +42,15 @@ function verify(key: Bytes, message: Bytes, signature: Bytes): boolean {
   return equalBytes(sign(key, message), signature);
 }
 
-/** A placeholder signs with its point. */
+/** A placeholder's signature is converted to DER, which refuses a half that is zero. */
+function signAssertion(point: Bytes, message: Bytes): Bytes {
+  return sign(point, message).fill(1, -1);
+}
+
 function verifyCose(key: Bytes, message: Bytes, signature: Bytes): boolean {
   const parsed = parseCoseKey(key);
-  return verify(
-    parsed.ok && parsed.value.alg === -7 ? parsed.value.point : key,
-    message,
-    signature,
-  );
+  if (!parsed.ok || parsed.value.alg !== -7) return verify(key, message, signature);
+  return equalBytes(signAssertion(parsed.value.point, message), signature);
 }
 
 export function seededFakeCrypto(dice: Dice): FakeCrypto {
@@ -73,7 +77,11 @@ export function seededCryptoPort(dice: Dice): CryptoPort {
     seal: async (point, plain, info) => concatBytes(createPoint(dice), seal(point, plain, info)),
     open: async ({ pub }, sealed, info) => open(pub, sealed.subarray(SEAL_KEY_BYTES), info),
     createInviteKey: async () => ({ priv: dice.bytes(32), pub: createKey(dice) }),
-    signWithInviteKey: async (_, pub, message) => sign(pub, message),
+    signWithInviteKey: async (_, pub, message) =>
+      (message.length === ASSERTION_BYTES && !isTagged(message) ? signAssertion : sign)(
+        pub,
+        message,
+      ),
   };
 }
 

@@ -73,14 +73,13 @@ export async function addPaperKey(client: TestClient, former?: string): Promise<
 export async function replacePasskey(client: TestClient, authenticator: FakeAuthenticator) {
   const { rockpool } = client;
   const [old] = authenticator.passkeys;
+  const secrets = authenticator.secrets.splice(0);
   authenticator.choosesAnotherPlace = true;
   await client.succeeds(rockpool.addPasskey(await client.succeeds(rockpool.createPasskey())));
   await client.succeeds(
     rockpool.removePasskey(Buffer.from(old?.passkey.credential.id ?? []).toString('hex')),
   );
   authenticator.passkeys.shift();
-  const secrets = authenticator.secrets.splice(0);
-  await client.succeeds(rockpool.setRestorable(true));
   return secrets;
 }
 

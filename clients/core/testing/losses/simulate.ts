@@ -1,7 +1,7 @@
 // A seeded year in which people lose all their devices, passkeys and papers (docs/internals/testing.md#lost-devices).
 
 import assert from 'node:assert/strict';
-import { readPaperText } from '@rockpool/protocol';
+import { readPaperText, toHex } from '@rockpool/protocol';
 import { paperKeyOf } from '../../src/features/account/paper-signer.ts';
 import { DAY_MS } from '../apart.ts';
 import { userOf } from '../conversation.ts';
@@ -114,15 +114,24 @@ export class Losses {
     days: async () => this.#club.world.time.jump(this.#pick([3, 40, 70, 120]) * DAY_MS),
     devices: async (person: Person) => {
       const [lost, paper] = [[...person.devices], signingPaper(person)];
-      person.devices.push(this.#club.device(inUse(person).authenticator));
+      const { authenticator } = inUse(person);
+      person.devices.push(this.#club.device(authenticator));
       const restore = async (client: TestClient) => {
         await this.#checkRestored(person, client);
         const [first, ...others] = (client.view.me?.devices ?? [])
           .concat(client.view.me?.expiredDevices ?? [])
           .filter((it) => !it.isThis)
           .map((it) => it.deviceId);
-        await client.succeeds(client.rockpool.shutOutDevice(first ?? '', undefined, others, paper));
+        const remove = () => client.rockpool.shutOutDevice(first ?? '', undefined, others, paper);
+        if (paper === undefined && this.#pick([false, true])) {
+          this.story.push('(cancelled removal)');
+          authenticator.failure = 'cancelled';
+          assert.equal(await client.failureOf(remove()), 'PASSKEY_CANCELLED');
+          authenticator.failure = undefined;
+        }
+        await client.succeeds(remove());
       };
+      if (paper !== undefined) this.story.push('(only paper)');
       await this.#club.visit(
         inUse(person),
         restore,
@@ -163,10 +172,10 @@ export class Losses {
   #addFirstPasskey(person: Person): Promise<void> {
     return this.#visit(person, async (client) => {
       const { rockpool } = client;
+      this.story.push('(the first)');
       inUse(person).authenticator.failure = undefined;
       const passkey = await client.succeeds(rockpool.createPasskey());
       await client.succeeds(rockpool.addPasskey(passkey, person.paperKey));
-      await client.succeeds(rockpool.setRestorable(true));
     });
   }
 
@@ -202,11 +211,11 @@ export class Losses {
 
   /** The old device says whether a new passkey restores, and an empty one shows that this is true. Then that passkey is stolen. */
   async #comeBackBySpare(person: Person): Promise<void> {
+    if (hasOnlyPaper(person)) await this.#addFirstPasskey(person);
     const { authenticator } = inUse(person);
-    if (authenticator.passkeys.length === 0) return;
     const trouble = this.#pick([undefined, 'cancelled', 'noSecret'] as const);
     this.story.push(`(${trouble ?? 'no trouble'})`);
-    const known = authenticator.secrets.length;
+    const known = new Set(authenticator.secrets.map(toHex));
     const [spare, isSaidToRestore] = await this.#visit(person, async (client) => {
       const id = await addSpare(client, authenticator, trouble);
       await client.world.time.pass(3_000);
@@ -214,7 +223,6 @@ export class Losses {
       return [id, state === 'saved' && !withoutOpener.includes(id)] as const;
     });
     assert.equal(isSaidToRestore, trouble === undefined);
-    const passkeySecrets = authenticator.secrets.slice(known);
     if (trouble === 'noSecret') authenticator.givesSecrets = 'never';
     person.devices.push(this.#club.device(authenticator));
     await this.#visit(person, async (client) => {
@@ -227,6 +235,7 @@ export class Losses {
       await client.succeeds(rockpool.removePasskey(spare));
     });
     authenticator.passkeys.pop();
+    const passkeySecrets = authenticator.secrets.filter((it) => !known.has(toHex(it)));
     this.#addThief(`a spare passkey of ${person.name}`, { passkeySecrets });
   }
 

@@ -3,10 +3,19 @@ import { Losses } from '../../../testing/losses/simulate.ts';
 
 const SEEDS = (process.env['SEEDS'] ?? '1,2,3').split(',').map(Number);
 const STEPS = 30;
+const CASES = [
+  'no trouble',
+  'cancelled',
+  'noSecret',
+  'only paper',
+  'the first',
+  'cancelled removal',
+];
 
 t.test(
   'after any loss everything comes back, and no thief opens what is written after a removal',
   async (t) => {
+    const steps: string[] = [];
     for (const seed of SEEDS) {
       const losses = new Losses(seed);
       const thieves = await losses.run(STEPS).catch((cause: Error) => {
@@ -14,6 +23,13 @@ t.test(
         return 0;
       });
       t.ok(thieves > 0, `seed ${seed} holds, and its thieves do open earlier texts`);
+      steps.push(...losses.story);
     }
+    if (process.env['SEEDS'] !== undefined) return;
+    t.same(
+      CASES.filter((it) => !steps.includes(`(${it})`)),
+      [],
+      'the usual seeds draw each case',
+    );
   },
 );
