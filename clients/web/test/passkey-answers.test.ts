@@ -102,3 +102,19 @@ t.test('a refusal to use the passkeys of a former host name is told apart', asyn
   t.equal(await signIn('old.example'), 'otherHost');
   t.equal(await signIn('new.example'), 'unavailable');
 });
+
+t.test('a system that refuses PRF is asked for a passkey without it', async (t) => {
+  const asked: boolean[] = [];
+  let refusal = 'UnknownError';
+  const create = async ({ publicKey }: CredentialCreationOptions) => {
+    asked.push(publicKey?.extensions !== undefined);
+    if (publicKey?.extensions) throw new DOMException('refused', refusal);
+    return registration;
+  };
+  Object.assign(navigator, { credentials: { create } });
+  const prompt = { rpId: 'example.org', challenge: ID, userHandle: ID, userName: 'Ada' };
+  t.match(await browserPasskeys.register(prompt), { credential: ID, secret: undefined });
+  t.same(asked.splice(0), [true, false]);
+  refusal = 'AbortError';
+  t.same([await browserPasskeys.register(prompt), asked], ['cancelled', [true]]);
+});

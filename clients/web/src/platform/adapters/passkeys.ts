@@ -17,7 +17,8 @@ export const browserPasskeys: PasskeyPort = {
   capabilities,
 
   async register({ rpId, challenge, userHandle, userName, exclude = [], prf }) {
-    return ceremony(rpId, readRegistration, () =>
+    // Some passkeys give a secret later only if that was asked for when they were made.
+    const create = askingForSecret(prf ?? UNUSED_PRF_INPUT, (extensions) =>
       navigator.credentials.create({
         publicKey: {
           rp: { id: rpId, name: 'Rockpool' },
@@ -28,16 +29,15 @@ export const browserPasskeys: PasskeyPort = {
           excludeCredentials: exclude.map(descriptor),
           attestation: 'none',
           timeout: CEREMONY_TIMEOUT_MS,
-          // Some passkeys can lock a browser only if that was asked for when they were made.
-          extensions: { prf: prfOf(prf ?? UNUSED_PRF_INPUT) },
+          ...extensions,
         },
       }),
     );
+    return ceremony(rpId, readRegistration, create);
   },
 
   async authenticate({ rpId, challenge, allow = [], prf }) {
-    const read = (answer: unknown) => readAssertion(answer, allow.length > 0);
-    return ceremony(rpId, read, () =>
+    const get = askingForSecret(prf, (extensions) =>
       navigator.credentials.get({
         publicKey: {
           rpId,
@@ -45,15 +45,30 @@ export const browserPasskeys: PasskeyPort = {
           allowCredentials: allow.map(descriptor),
           userVerification: 'required',
           timeout: CEREMONY_TIMEOUT_MS,
-          ...(prf && { extensions: { prf: prfOf(prf) } }),
+          ...extensions,
         },
       }),
     );
+    return ceremony(rpId, (answer) => readAssertion(answer, allow.length > 0), get);
   },
 };
 
-function prfOf(input: Uint8Array) {
-  return { eval: { first: withArrayBuffer(input) } };
+/** Windows Hello without PRF refuses the whole request, and is then asked without it (https://github.com/mozilla/fxa/pull/20767). */
+function askingForSecret(
+  input: Uint8Array | undefined,
+  ask: (fields: {
+    extensions?: AuthenticationExtensionsClientInputs;
+  }) => Promise<Credential | null>,
+) {
+  return async () => {
+    if (input === undefined) return ask({});
+    try {
+      return await ask({ extensions: { prf: { eval: { first: withArrayBuffer(input) } } } });
+    } catch (cause) {
+      if (cause instanceof Error && cause.name === 'UnknownError') return ask({});
+      throw cause;
+    }
+  };
 }
 
 function descriptor(id: Uint8Array): PublicKeyCredentialDescriptor {
