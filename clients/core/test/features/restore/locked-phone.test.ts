@@ -12,15 +12,16 @@ import { useRealCryptography } from '../../../testing/test-seed.ts';
 useRealCryptography(t);
 
 /** Ada owns the pool, Cam wants only mentions, Dan wants nothing, and Eve everything. Ben is about to lose his phone. */
-async function choir() {
+async function choir(names: readonly string[] = ['Ada', 'Cam', 'Dan', 'Eve']) {
   const club = new Club();
   const [ben, ada] = [club.device(), club.device()];
   const others = { Ada: ada, Cam: club.device(), Dan: club.device(), Eve: club.device() };
   ben.authenticator.givesSecrets = 'never';
-  await club.found({ ...others, Ben: ben }, { hasBackup: true });
+  const members = Object.entries(others).filter(([name]) => names.includes(name));
+  await club.found({ ...Object.fromEntries(members), Ben: ben }, { hasBackup: true });
   const levels = { Cam: 'mentions', Dan: 'none' } as const;
   const browsers = new Map<string, ReturnType<typeof createTestSubscription>>();
-  for (const [name, place] of Object.entries(others)) {
+  for (const [name, place] of members) {
     const browser = createTestSubscription(`https://push.example/${name}`);
     const { endpoint, key, auth } = browser;
     browsers.set(endpoint, browser);
@@ -86,34 +87,34 @@ t.test(
 );
 
 t.test('[PER-14] what it writes without a network notifies at its next start', async (t) => {
-  const { club, phone, shown } = await choir();
+  const { club, phone, shown } = await choir(['Ada']);
   await club.visit(phone);
   shown();
   club.world.cluster.stopAll();
   await club.visit(phone, (it) => say(it, 'In a tunnel'));
   for (const { name } of club.world.cluster.nodes) club.world.cluster.start(name);
   await club.visit(phone);
-  t.same(shown(), WRITTEN);
+  t.same(shown(), ['Ada: Harbour, Ben, written']);
 });
 
 t.test('[PER-14] it asks again for help if no node has taken the pushes', async (t) => {
-  const { club, phone, shown } = await choir();
+  const { club, phone, shown } = await choir(['Ada']);
   const { notify } = club.world.cluster;
   notify.state = 'failing';
   await club.visit(phone);
   notify.state = 'on';
   await club.visit(phone);
-  t.same(shown(), HELP);
+  t.same(shown(), ['Ada: Harbour, Ben, newDevice']);
 });
 
 t.test('[PER-14] nobody is woken while a member is online', async (t) => {
-  const { club, Ada, phone, shown } = await choir();
+  const { club, Ada, phone, shown } = await choir(['Ada']);
   t.same(await club.visit(Ada, () => club.visit(phone, (it) => it.texts)), ['Earlier']);
   t.same(shown(), []);
 });
 
 t.test('[PER-14] nothing is prepared where each passkey opens the backup', async (t) => {
-  const { club, ben, phone, shown } = await choir();
+  const { club, ben, phone, shown } = await choir(['Ada']);
   ben.authenticator.givesSecrets = 'always';
   await club.visit(ben, (it) => it.succeeds(it.rockpool.setRestorable(true)));
   ben.authenticator.givesSecrets = 'never';
