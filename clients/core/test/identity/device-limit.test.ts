@@ -1,6 +1,11 @@
 // A rightful sign-in at the limit of devices goes on from its refusal.
 
-import { CHAIN_LINKS_MAX, isDeviceActive, USER_DEVICES_MAX } from '@rockpool/protocol';
+import {
+  CHAIN_LINKS_MAX,
+  EVIDENCE_BYTES_MAX,
+  isDeviceActive,
+  USER_DEVICES_MAX,
+} from '@rockpool/protocol';
 import t from 'tap';
 import { limitFailure } from '../../src/features/sign-in/device-limit.ts';
 import type { ActionResult } from '../../src/index.ts';
@@ -8,6 +13,7 @@ import { DAY_MS, visit } from '../../testing/apart.ts';
 import { addPaperKey, Club } from '../../testing/losses/club.ts';
 import { textsOf } from '../../testing/own-devices.ts';
 import type { TestClient } from '../../testing/test-client.ts';
+import { pairUntilDigits, withAccount } from '../../testing/two-devices.ts';
 
 const HOUR_MS = 3_600_000;
 
@@ -47,7 +53,7 @@ async function forgetful(count = USER_DEVICES_MAX) {
 }
 
 /** The operator's limit, as a node keeps it. */
-function limitTo({ world }: Club, { view }: TestClient, limit: number): void {
+function limitTo({ world }: Pick<Club, 'world'>, { view }: TestClient, limit: number): void {
   const isFull = () =>
     (world.cluster.users.get(view.me?.userId ?? '')?.states.at(-1)?.devices ?? []).filter(
       (it) => it.capability === 'full' && isDeviceActive(it, world.time.nowMs() + 30 * DAY_MS),
@@ -141,6 +147,48 @@ t.test(
     await client.succeeds(client.rockpool.signIn(undefined, suggested));
     t.equal(authenticator.prompts, prompts + 2);
     await client.stop();
+  },
+);
+
+t.test('a device that adds another one at the limit names that limit', async (t) => {
+  const { world, a, n } = await withAccount();
+  limitTo({ world }, a, 1);
+  const { adding } = await pairUntilDigits({ world, a, n });
+  for (const { rockpool } of [a, n]) rockpool.answerDigits(true);
+  t.match(await world.time.settled(adding), {
+    error: { code: 'CHAIN_QUOTA', message: /as many devices/ },
+  });
+});
+
+t.test(
+  '[DIR-8] after months of daily sign-ins only new pools are refused, with the reason',
+  async (t) => {
+    const { club, time, ada, authenticator, client, thingsOf } = await forgetful(1);
+    let today = client;
+    for (let bytes = 0; bytes <= EVIDENCE_BYTES_MAX; ) {
+      await today.stop();
+      time.jump(DAY_MS);
+      today = club.device(authenticator).open();
+      const { rockpool, engine } = today;
+      const first = await time.settled(rockpool.signIn());
+      const suggested = first.ok ? [] : (first.error.devices ?? []).filter((it) => it.isSuggested);
+      if (!first.ok)
+        await today.succeeds(
+          rockpool.signIn(
+            undefined,
+            suggested.map((it) => it.deviceId),
+          ),
+        );
+      bytes = engine.chains.user(engine.account()!.user)!.states.at(-1)!.chainBytes;
+    }
+    await thingsOf(today);
+    t.match(await time.settled(today.rockpool.createPool('Choir')), {
+      error: { code: 'CHAIN_QUOTA', message: /too many sign-ins/ },
+    });
+    await today.sendText('Still here');
+    await time.pass(3_000);
+    await today.stop();
+    t.same(await club.visit(ada, (it) => it.texts), ['Still here']);
   },
 );
 

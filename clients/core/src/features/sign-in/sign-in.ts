@@ -13,6 +13,7 @@ import { logOf } from '../../base/log.ts';
 import type { ActionResult } from '../../base/result.ts';
 import { failureText, reworded, succeeded } from '../../base/result.ts';
 import { nameFailure } from '../../base/text/name-failure.ts';
+import { textIn } from '../../base/text/wording.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { PartOf } from '../../engine/feature.ts';
 import { type ArrivalSecret, readArrival } from '../../identity/arrival.ts';
@@ -56,12 +57,20 @@ export function start(engine: FeatureContext): PartOf<typeof signIn> {
           await engine.prepareSignIn();
           return joinAccount(engine, attempt);
         }),
-      addDevice: (code) => pairing.run((attempt) => addNewDevice(engine, attempt, code)),
+      addDevice: (code) =>
+        pairing.run((attempt) => addNewDevice(engine, attempt, code)).then(namingDeviceLimit),
       answerDigits: (same) => pairing.answerDigits(same),
       cancelLinking: () => void pairing.cancel(),
       signOut: () => signOut(engine),
     },
   };
+}
+
+/** Keeps the code, which released programs know. */
+function namingDeviceLimit(added: ActionResult): ActionResult {
+  if (added.ok || added.error.code !== 'CHAIN_QUOTA') return added;
+  const { error } = failed('DEVICE_LIMIT');
+  return reworded(added, { message: textIn(error, 'message'), remedy: textIn(error, 'remedy') });
 }
 
 /** Says that an invite is no longer valid before a person makes a passkey for it. */
