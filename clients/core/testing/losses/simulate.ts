@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { readPaperText, toHex } from '@rockpool/protocol';
-import { paperKeyOf } from '../../src/features/account/paper-signer.ts';
+import { paperKeyOf } from '../../src/identity/paper-signer.ts';
 import { DAY_MS } from '../apart.ts';
 import { userOf } from '../conversation.ts';
 import { textsOf } from '../own-devices.ts';

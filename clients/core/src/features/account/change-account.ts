@@ -20,13 +20,13 @@ import { failedBy, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { newestState, type UserChain } from '../../identity/chains/held-chain.ts';
 import { isPaperKeyEnough, passkeysOf } from '../../identity/chains/placeholder.ts';
+import { ownPaperKey, signByPaperKey } from '../../identity/paper-signer.ts';
 import { PASSKEY_FAILURES } from '../../identity/passkey-failures.ts';
 import { submitUserLink } from '../../identity/submit-link.ts';
 import type { Id } from '../../view/entries.ts';
 import { trialsOf, tryNewPasskey } from '../restore/trials.ts';
 import type { NewPasskey } from './api.ts';
 import { failed } from './api.ts';
-import { ownPaperKey, signByPaperKey } from './paper-signer.ts';
 
 export interface AccountChange {
   readonly change: Pick<UserChange, 'add' | 'passkeys' | 'devices' | 'recovery'>;

@@ -18,9 +18,9 @@ import { failedBy, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { type Account, saveProfile } from '../../identity/account.ts';
 import { PLACEHOLDER_ID } from '../../identity/chains/placeholder.ts';
+import { type PaperKey, paperKeyOf, signByPaperKey } from '../../identity/paper-signer.ts';
 import { authenticateDevice } from '../../net/session/authenticate-device.ts';
 import type { NodeConnection, RequestOutcome } from '../../net/session/node-connection.ts';
-import { type PaperKey, paperKeyOf, signByPaperKey } from '../account/paper-signer.ts';
 import {
   type AccountChoices,
   type Admission,

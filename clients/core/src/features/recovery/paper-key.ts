@@ -14,8 +14,8 @@ import type { ActionResult } from '../../base/result.ts';
 import { failedBy, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { newestState } from '../../identity/chains/held-chain.ts';
+import { paperKeyOf, signByPaperKey } from '../../identity/paper-signer.ts';
 import { type AccountChange, changeAccount, refuseOldCluster } from '../account/change-account.ts';
-import { paperKeyOf, signByPaperKey } from '../account/paper-signer.ts';
 import { refuseInvite } from '../sign-in/sign-in.ts';
 
 /** Returns the text for a new paper, which is stored nowhere. Nobody is asked to write it down for an invite that has ended. */

@@ -62,7 +62,7 @@ export async function restoreWithPaperKey(
 ): Acted {
   const secret = readPaperText(text);
   if (!secret.ok) return failedBy(secret);
-  const { paperKeyOf } = await import('../account/paper-signer.ts');
+  const { paperKeyOf } = await import('../../identity/paper-signer.ts');
   const { priv, point } = paperKeyOf(engine.platform.crypto, secret.value);
   return openWith(visits, { paperKey: { priv, pub: point } });
 }

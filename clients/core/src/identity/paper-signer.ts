@@ -11,7 +11,7 @@ import {
   signInput,
   type UserState,
 } from '@rockpool/protocol';
-import type { CryptoPort } from '../../base/ports.ts';
+import type { CryptoPort } from '../base/ports.ts';
 
 export interface PaperKey {
   readonly point: Bytes;
