@@ -12,6 +12,7 @@ import {
 import type { CryptoPort, KeyPair } from '../../base/ports.ts';
 import { deviceEndings, outlastsEndings } from '../../identity/chains/ended-devices.ts';
 import { newestState, type UserChain } from '../../identity/chains/held-chain.ts';
+import { passkeysOf } from '../../identity/chains/placeholder.ts';
 import { type Opener, openerChallenge, openerSalt } from '../../identity/person/opener.ts';
 import { stillCounts } from '../../identity/person/person-keys.ts';
 import { decoded } from '../../mailbox/forms.ts';
@@ -63,8 +64,8 @@ export function byAge(a: Pick<Statement, 'since' | 'point'>, b: typeof a): numbe
 
 /** [PER-6] Undefined if that passkey may open nothing now. */
 export function passkeyOf({ credential }: Opener, chain: UserChain) {
-  const { policy, credentials } = newestState(chain);
-  return policy === 0 ? credentials.find(({ id }) => equalBytes(id, credential)) : undefined;
+  if (newestState(chain).policy !== 0) return undefined;
+  return passkeysOf(chain).find(({ id }) => equalBytes(id, credential));
 }
 
 /** [PER-6] */

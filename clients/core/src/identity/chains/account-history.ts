@@ -21,6 +21,9 @@ export interface AccountHistory {
   readonly paperKeyUses: readonly number[];
 }
 
+/** A return with the paper key adds its passkey and its device within this time. */
+const RETURN_MAX_MS = 10 * 60_000;
+
 const read = new WeakMap<
   UserChain,
   { readonly length: number; readonly history: AccountHistory }
@@ -45,7 +48,7 @@ function readHistory(chain: UserChain): AccountHistory {
   const paperKeyUses: number[] = [];
   let passkeysMayBeLost = false;
   // Whoever comes back with the paper key makes a passkey first, and then adds the device.
-  let passkeyOfNext: Id | undefined;
+  let made: { readonly id: Id; readonly seq: number; readonly time: number } | undefined;
   for (const [seq, { envelope: bytes, time }] of chain.links.entries()) {
     const peeked = peekUserStatement(bytes);
     if (!peeked.ok) continue;
@@ -59,8 +62,8 @@ function readHistory(chain: UserChain): AccountHistory {
     if (passkey !== undefined) passkeyAddedMs.set(toHex(passkey.id), time);
     if (passkey !== undefined && isByPaperKey) {
       passkeysMayBeLost = false;
-      passkeyOfNext = toHex(passkey.id);
-      byPaperKey.add(passkeyOfNext);
+      made = { id: toHex(passkey.id), seq, time };
+      byPaperKey.add(made.id);
     }
     if (statement.kind === 'user.change') continue;
     const device = toHex(deviceId(statement.device.sign));
@@ -70,8 +73,11 @@ function readHistory(chain: UserChain): AccountHistory {
     if (isByPaperKey || byPaperKey.has(former ?? '')) byPaperKey.add(device);
     let signedIn = signature?.by === 'passkey' ? toHex(signature.credential) : undefined;
     if (isByPaperKey) {
-      passkeysMayBeLost = passkeyOfNext === undefined;
-      [signedIn, passkeyOfNext] = [passkeyOfNext, undefined];
+      const recent = made && time - made.time <= RETURN_MAX_MS ? made : undefined;
+      passkeysMayBeLost = recent === undefined;
+      // A person also adds passkeys with the paper on a device that they have, and those belong to no later device.
+      signedIn = recent?.seq === seq - 1 ? recent.id : undefined;
+      made = undefined;
     }
     const used = added ? toHex(added.id) : (signedIn ?? passkeyOfDevice.get(former ?? ''));
     if (used !== undefined) passkeyOfDevice.set(device, used);
