@@ -349,6 +349,15 @@ for (const [commit, forms] of rare.rareSamples()) {
     });
   }
 
+  const unfinished = later?.unfinished;
+  if (unfinished !== undefined) {
+    t.test(`${commit}: an account with only a paper key is finished`, async (t) => {
+      const gil = await open(unfinished);
+      t.match(gil.view.me, { name: 'Gil', isPaperKeyEnough: true });
+      await gil.stop();
+    });
+  }
+
   const welcomed = later?.welcomed;
   if (welcomed !== undefined) {
     t.test(`${commit}: the key of a link stays until its welcome can be read`, async (t) => {

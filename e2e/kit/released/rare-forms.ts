@@ -51,6 +51,8 @@ export interface RareForms {
     sleeping?: KeptDevice;
     /** Not in 08f46f77. It has talked for 30 seconds. */
     called?: KeptDevice;
+    /** Not in 9630f90a. It has stopped between the two links of an account with only a paper key. */
+    unfinished?: KeptDevice;
   };
   /** The rows of a directory after a grace period, as `MemoryCluster` dumps them. Since 08f46f77. */
   readonly directory?: { readonly timeMs: number; readonly rows: readonly string[] };

@@ -454,6 +454,16 @@ new (await ofAgent('shared-folders/parcels/owed')).Owed(folderRows).begin(1, ['b
 await folderRows.write(async () => {});
 later.guest = await eve.keep();
 
+// Gil's page ends between the two links of an account with only a paper key.
+const gil = keptDevice(new TestWorld().device());
+const page = gil.open(gil.world.adminFragment);
+await gil.world.time.pass(1_000);
+gil.world.cluster.refuses = ({ type }) => (type === 'statement' ? { code: 'INTERNAL' } : undefined);
+const paper = await page.succeeds(page.rockpool.createPaperKey());
+await page.failureOf(page.rockpool.createPaperAccount(paper, 'Gil'));
+await page.stop();
+later.unfinished = await gil.keep();
+
 // A restored directory with a pool's undelivered message, a settled fork, and an account that is pending, has tried a
 // code and has a link that was brought back.
 const { RestoredCluster, NOW }: typeof Restored = await load(

@@ -17,7 +17,7 @@ import type { StorePort } from '../base/ports.ts';
 import { rowKeys } from '../base/store/row-keys.ts';
 import type { RowWriter } from '../base/store/row-writer.ts';
 
-const accountShape = map({
+export const accountShape = map({
   v: oneOf(1),
   realm: bytes(32),
   user: refShape,
@@ -47,7 +47,7 @@ export function saveAccount(writer: RowWriter, account: Account): Promise<void> 
   return writer.put(rowKeys.account, encodeCbor({ v: 1, ...account }));
 }
 
-const profileShape = map({ v: oneOf(1), name: text(64), hue: uint(359) });
+export const profileShape = map({ v: oneOf(1), name: text(64), hue: uint(359) });
 
 /** The name and colour that the person chose. */
 export interface Profile {

@@ -13,7 +13,9 @@ import {
 import t from 'tap';
 import type { KeyPair } from '../../src/base/ports.ts';
 import { signAsPlaceholder } from '../../src/features/recovery/placeholder-credential.ts';
+import { isVouchedFor } from '../../src/features/restore/proofs.ts';
 import { PLACEHOLDER_ID } from '../../src/identity/chains/placeholder.ts';
+import { type Opener, openerChallenge } from '../../src/identity/person/opener.ts';
 import { visit } from '../../testing/apart.ts';
 import { FAKE_ORIGIN, FAKE_RP_ID } from '../../testing/fake-cluster.ts';
 import { type TestClient, type TestDevice, TestWorld } from '../../testing/index.ts';
@@ -110,6 +112,8 @@ t.test('[CLI-45] without the paper, a device changes nothing', async (t) => {
   const [{ rockpool }, other] = [b, await newPaper(b)];
   place.authenticator.failure = undefined;
   const passkey = await b.succeeds(rockpool.createPasskey());
+  // One to make the passkey, and one for its opener.
+  t.equal(place.authenticator.prompts, 2);
   for (const change of [
     (paper?: string) => rockpool.shutOutDevice(idOf(second), undefined, [], paper),
     (paper?: string) => rockpool.addPasskey(passkey, paper),
@@ -121,7 +125,7 @@ t.test('[CLI-45] without the paper, a device changes nothing', async (t) => {
       t.equal(await b.failureOf(change(wrong)), 'PAPER_KEY_WRONG');
   }
   t.equal(await b.failureOf(rockpool.removePaperKey()), 'PAPER_KEY_LAST');
-  t.same([b.view.me?.devices.length, b.view.pools.length, place.authenticator.prompts], [2, 1, 1]);
+  t.same([b.view.me?.devices.length, b.view.pools.length, place.authenticator.prompts], [2, 1, 2]);
   await stop(a, b, second);
 });
 
@@ -252,41 +256,106 @@ t.test("[CLI-45] no passkey hides under the placeholder's id", async (t) => {
   await stop(a, b);
 });
 
-t.test(
-  '[CLI-46] a page that stops at any step leaves no account that the paper does not open',
-  async (t) => {
-    const { world, a, invite } = await invited();
+/** Lets the page lose power before its nth step, which is a request or, before any pool, a write. Resolves to false if it has fewer. */
+async function stopsAt(step: number, place: TestDevice, page: TestClient, paper: string) {
+  const { cluster, time } = place.world;
+  let steps = 0;
+  let left: Pick<TestDevice, 'store' | 'keys'> | undefined;
+  const count = () => {
+    if (steps++ === step) left = { store: place.store.copy(), keys: place.keys.copy() };
+  };
+  const write = place.store.write.bind(place.store);
+  place.store.write = (...args) => {
+    if (cluster.pools.size === 0) count();
+    return write(...args);
+  };
+  cluster.refuses = ({ type }) => {
+    if (type === 'register' || type === 'statement') count();
+    return left && { code: 'INTERNAL' };
+  };
+  await time.settled(page.rockpool.createPaperAccount(paper, 'Ben', true));
+  const stopped = left;
+  await page.stop();
+  cluster.refuses = () => undefined;
+  Object.assign(place, stopped);
+  return stopped !== undefined;
+}
+
+for (const link of ['an invite', 'the link of the first administrator']) {
+  t.test(`[CLI-46] with ${link}, a page may stop at any step`, async (t) => {
     const outcomes = new Set<string>();
-    for (let writes = 0, isDone = false; !isDone; writes++) {
-      const place = withoutPasskeys(world);
-      const page = place.open(invite);
-      const paper = await newPaper(page);
-      // The node gets this many changes before the page is closed.
-      let seen = 0;
-      world.cluster.refuses = ({ type }) => {
-        const isChange = type === 'register' || type === 'statement';
-        return isChange && ++seen > writes ? { code: 'INTERNAL' } : undefined;
-      };
-      isDone =
-        (await page.failureOf(page.rockpool.createPaperAccount(paper, 'Ben'))) === 'succeeded';
-      await page.stop();
-      world.cluster.refuses = () => undefined;
+    for (let step = 0, hasStopped = true; hasStopped; step++) {
+      const shared = link === 'an invite' ? await invited() : undefined;
+      const world = shared?.world ?? new TestWorld();
+      world.cluster.mailbox.state = 'up';
+      const fragment = shared?.invite ?? world.adminFragment;
+      const [place, before] = [withoutPasskeys(world), world.cluster.users.size];
+      const page = place.open(fragment);
+      let paper = await newPaper(page);
+      hasStopped = await stopsAt(step, place, page, paper);
       const goOn = async (client: TestClient) => {
         const { rockpool, view } = client;
-        outcomes.add(`${view.stage} in ${view.pools.length}`);
-        const code = view.me ? paper : await newPaper(client);
-        if (view.me === undefined) await client.succeeds(rockpool.createPaperAccount(code, 'Ben'));
-        else await client.succeeds(rockpool.acceptInvite(invite));
-        return code;
+        outcomes.add(view.stage);
+        if (view.me === undefined) {
+          paper = await newPaper(client);
+          await client.succeeds(rockpool.createPaperAccount(paper, 'Ben', true));
+        } else if (shared) await client.succeeds(rockpool.acceptInvite(fragment));
+        await world.time.pass(5_000);
+        const { me, pools } = client.view;
+        return [me?.name, me?.restore?.isOn, me?.devices.length, pools.length];
       };
-      const back = await recovered(withoutPasskeys(world), await visit(place, goOn, invite));
-      t.equal(back.view.pools.length, 1);
+      t.same(await visit(place, goOn, fragment), ['Ben', true, 1, shared ? 1 : 0], `step ${step}`);
+      const back = await recovered(withoutPasskeys(world), paper);
+      t.same([back.view.me?.name, world.cluster.users.size], ['Ben', before + 1]);
+      t.notOk(place.store.rows.has('unfinishedAccount'));
       await stop(back);
+      await shared?.a.stop();
     }
-    t.same([...outcomes], ['signedOut in 0', 'signedIn in 0', 'signedIn in 1']);
-    await stop(a);
-  },
-);
+    t.same([...outcomes], ['signedOut', 'signedIn']);
+  });
+}
+
+t.test('[CLI-46] no second paper is shown while the first may still count', async (t) => {
+  const world = new TestWorld();
+  const a = withoutPasskeys(world).open(world.adminFragment);
+  world.cluster.refuses = ({ type }) => (type === 'statement' ? { code: 'INTERNAL' } : undefined);
+  const paper = await newPaper(a);
+  t.equal(await a.failureOf(a.rockpool.createPaperAccount(paper, 'Ada')), 'INTERNAL');
+  t.equal(await a.failureOf(a.rockpool.createPaperKey()), 'INTERNAL');
+  world.cluster.refuses = () => undefined;
+  await newPaper(a);
+  t.equal(a.view.me?.name, 'Ada');
+  await stop(a, await recovered(withoutPasskeys(world), paper));
+});
+
+for (const between of ['an hour', 'another link', 'nothing']) {
+  t.test(`a passkey by paper, then ${between}, then a device by paper`, async (t) => {
+    const { world, a, b, place, paper } = await joined();
+    place.authenticator.failure = undefined;
+    await b.succeeds(b.rockpool.addPasskey(await b.succeeds(b.rockpool.createPasskey()), paper));
+    if (between === 'an hour') world.time.jump(3_600_000);
+    if (between === 'another link')
+      await stop(await addDeviceTo({ world, a: b }, withoutPasskeys(world).open()));
+    const back = await recovered(withoutPasskeys(world), paper);
+    const passkeyId = back.view.me?.passkeys[0]?.passkeyId;
+    t.equal(back.view.me?.devices[0]?.passkeyId, between === 'nothing' ? passkeyId : undefined);
+    t.same((await b.succeeds(b.rockpool.findPaperKeyUse(0))).passkeyIds, [passkeyId]);
+    await stop(a, b, back);
+  });
+}
+
+t.test('[PER-6] a placeholder vouches for no opener', async (t) => {
+  const { world, a, b, place, pairs } = await joined();
+  const { crypto } = place.platform();
+  const chain = world.cluster.users.get(b.view.me?.userId ?? '');
+  const [pair, { pub: point }] = [pairs[0], await crypto.createInviteKey()];
+  if (chain === undefined || pair === undefined) throw new Error('there is no account');
+  const party = { rpId: FAKE_RP_ID, origin: FAKE_ORIGIN };
+  const assertion = await signAsPlaceholder(crypto, party, pair, openerChallenge(point));
+  const opener = { credential: PLACEHOLDER_ID, point, wrapped: point, check: point, assertion } as Opener;
+  t.notOk(await isVouchedFor(crypto, opener, chain));
+  await stop(a, b);
+});
 
 t.test('[CLI-46] after a lost answer, the same paper makes no second account', async (t) => {
   const { world, a, invite } = await invited();

@@ -102,6 +102,8 @@ export const rowKeys = {
   summaries: SUMMARY_ROWS,
   storeVersion: 'storeVersion',
   account: 'account',
+  /** An account with only a paper key, from the signing of its first links until this device has taken it. */
+  unfinishedAccount: 'unfinishedAccount',
   /** The name of new keys, from their creation until this device uses them. */
   renewal: 'renewal',
   /** Replaced keys that are still valid. */

@@ -36,7 +36,7 @@ export const recovery = {
   actions: {
     /**
      * Returns the text of a new paper key, with which the person comes back without a passkey. It is stored nowhere, and
-     * works only after `addPaperKey` or `createPaperAccount`.
+     * works only after `addPaperKey` or `createPaperAccount`. It first finishes an account whose making was interrupted.
      */
     createPaperKey: onDevice<() => Acted<string>>({ guest: 'here' }),
     /**

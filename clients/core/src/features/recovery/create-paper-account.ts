@@ -14,12 +14,11 @@ import {
   userHandle,
 } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
-import { failedBy, succeeded } from '../../base/result.ts';
+import { failedBy } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import { type Account, saveProfile } from '../../identity/account.ts';
+import type { Account } from '../../identity/account.ts';
 import { PLACEHOLDER_ID } from '../../identity/chains/placeholder.ts';
-import { authenticateDevice } from '../../net/session/authenticate-device.ts';
-import type { NodeConnection, RequestOutcome } from '../../net/session/node-connection.ts';
+import type { NodeConnection } from '../../net/session/node-connection.ts';
 import { type PaperKey, paperKeyOf, signByPaperKey } from '../account/paper-signer.ts';
 import {
   type AccountChoices,
@@ -30,6 +29,7 @@ import {
   signGenesis,
 } from '../sign-in/create-account.ts';
 import { registerAccount } from '../sign-in/sign-in.ts';
+import { finishAccount, storeUnfinished } from '../sign-in/unfinished-account.ts';
 import { failed } from './api.ts';
 import { attest, coseKeyOf, type Party, signAsPlaceholder } from './placeholder-credential.ts';
 
@@ -47,7 +47,7 @@ interface SignedAccount {
  * A further try with the same paper sends the same links. Nodes find one account for each paper key, and would forget the paper when
  * they drop the account of the first try.
  */
-const unfinished = new WeakMap<FeatureContext, SignedAccount>();
+const tried = new WeakMap<FeatureContext, SignedAccount>();
 
 export async function createPaperAccount(
   engine: FeatureContext,
@@ -71,39 +71,30 @@ async function create(
   const { hello } = connection;
   if (hello === undefined) return failed('OFFLINE');
   if ((hello.level ?? 1) < 2) return failed('CHAIN_LEVEL');
-  const { keys, sockets } = engine.platform;
-  const party = { rpId: hello.rpId, origin: sockets.origin };
-  const before = unfinished.get(engine);
+  const party = { rpId: hello.rpId, origin: engine.platform.sockets.origin };
+  const before = tried.get(engine);
   const isSame = before !== undefined && equalBytes(before.paperPoint, paper.point);
   const signed = isSame ? before : await signAccount(engine, hello.realm, party, paper);
-  unfinished.set(engine, signed);
-  if (before !== undefined && !isSame) await keys.remove(before.account.keys);
+  tried.set(engine, signed);
   const { account, handle, genesis, change } = signed;
-  const registered = await requestWithRetries(engine, connection, {
+  const unfinished = {
+    v: 1,
+    account: { v: 1, ...account },
+    profile: { v: 1, ...friendlyName(handle), ...(name !== '' && { name }) },
+    isRestorable: isRestorable ? 1 : 0,
+    change,
+  } as const;
+  await storeUnfinished(engine, unfinished);
+  const answer = await requestWithRetries(engine, connection, {
     type: 'register',
     genesis,
     ...attest(party, signed.coseKey, registrationChallenge(hello.nonce, handle)),
     ...(await admissionFields(engine, admission, hello.realm, handle)),
   });
-  if (!isAccepted(registered)) return failureOf(registered);
-  const device = { ...account, sign: (message: Bytes) => keys.sign(account.keys, message) };
-  const options = { origin: party.origin, restoreLinks: undefined };
-  const known = await authenticateDevice(connection, hello, device, options);
-  if (!isAccepted(known)) return failureOf(known);
-  const request = { type: 'statement', chain: 'user', ref: account.user } as const;
-  const changed = await requestWithRetries(engine, connection, { ...request, envelope: change });
-  if (!isAccepted(changed)) return failureOf(changed);
-  unfinished.delete(engine);
-  for (const [envelope, { value }] of [
-    [genesis, registered],
-    [change, changed],
-  ] as const) {
-    const time = ('time' in value && value.time) || engine.session.nowMs();
-    await engine.chains.addAcceptedLink('user', account.user, { envelope, time });
-  }
-  await saveProfile(engine.writer, { ...friendlyName(handle), ...(name !== '' && { name }) });
-  await engine.adoptAccount(account, isRestorable ? { firstOpeners: [] } : {});
-  return succeeded();
+  if (answer === 'closed' || !answer.ok) return failedBy(answer === 'closed' ? 'offline' : answer);
+  const done = await finishAccount(engine, connection, unfinished);
+  if (done.ok) tried.delete(engine);
+  return done;
 }
 
 /** The placeholder's private key exists only during this call. */
@@ -130,14 +121,4 @@ async function signAccount(
   const handle = userHandle(draft.points.sign, draft.salt);
   const change = encodeEnvelope({ v: 1, link, sigs });
   return { paperPoint: paper.point, coseKey, handle, account, genesis, change };
-}
-
-type Accepted = Extract<RequestOutcome, { readonly ok: true }>;
-
-function isAccepted(answer: RequestOutcome): answer is Accepted {
-  return answer !== 'closed' && answer.ok;
-}
-
-function failureOf(answer: Exclude<RequestOutcome, Accepted>): ActionResult {
-  return failedBy(answer === 'closed' ? 'offline' : answer);
 }

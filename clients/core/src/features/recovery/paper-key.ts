@@ -17,13 +17,17 @@ import { newestState } from '../../identity/chains/held-chain.ts';
 import { type AccountChange, changeAccount, refuseOldCluster } from '../account/change-account.ts';
 import { paperKeyOf, signByPaperKey } from '../account/paper-signer.ts';
 import { refuseInvite } from '../sign-in/sign-in.ts';
+import { resumeAccount } from '../sign-in/unfinished-account.ts';
 
 /** Returns the text for a new paper, which is stored nowhere. Nobody is asked to write it down for an invite that has ended. */
 export async function createPaperKey(engine: FeatureContext): Promise<ActionResult<string>> {
   const text = paperText(engine.platform.random.bytes(PAPER_SECRET_BYTES));
   const refusal = refuseOldCluster(engine);
   if (refusal !== undefined || engine.account() !== undefined) return refusal ?? succeeded(text);
-  return (await refuseInvite(engine)) ?? succeeded(text);
+  // A paper that the person has confirmed comes first. If this signs in, the caller has no use for the text.
+  const resumed = await resumeAccount(engine);
+  if (!resumed.ok) return resumed;
+  return (engine.account() ? undefined : await refuseInvite(engine)) ?? succeeded(text);
 }
 
 /**

@@ -34,12 +34,16 @@ import { joinAccount } from './join-account.ts';
 import { inviteRefused, joinPool, proveInvite, withInviter } from './join-pool.ts';
 import { signInWithPasskey } from './passkey-sign-in.ts';
 import { say } from './texts.ts';
+import { resumeAccount, whileResuming } from './unfinished-account.ts';
 
 export function start(engine: FeatureContext): PartOf<typeof signIn> {
   const { pairing, arrival } = engine;
   return {
-    onStarted: () =>
-      logOf(engine.platform, 'sign-in').spawn(checkInvite(engine), 'An invite was not checked.'),
+    onStarted() {
+      const log = logOf(engine.platform, 'sign-in');
+      log.spawn(checkInvite(engine), 'An invite was not checked.');
+      log.spawn(resumeAccount(engine), 'A new account was not finished.');
+    },
     actions: {
       createAccount: (name = '', isRestorable = false) => {
         const choices = { name: toCleanLine(name), isRestorable };
@@ -170,10 +174,11 @@ async function registerWithConnection(
   return created.ok ? withoutValue(await acceptInvite(engine)) : created;
 }
 
-/** Cancels pairing, because a device has one account. True if the pairing succeeded before it was cancelled. */
+/** Cancels pairing, because a device has one account. True if the device has got one meanwhile. */
 async function pairedMeanwhile(engine: FeatureContext): Promise<boolean> {
   const before = engine.account();
   await engine.pairing.cancel();
+  await whileResuming(engine);
   return engine.account() !== before;
 }
 
