@@ -54,8 +54,9 @@ x-settings: &settings
   ROCKPOOL_PUSH_SERVICES: ${ROCKPOOL_PUSH_SERVICES:-}
   ROCKPOOL_PUSH_CONTACT: ${ROCKPOOL_PUSH_CONTACT:-}
   ROCKPOOL_NOTIFY_SERVICE: ${ROCKPOOL_NOTIFY_SERVICE:-}
-  # A node of an earlier release would refuse the name that this has in .env.
+  # A node of an earlier release would refuse the names that these have in .env.
   INSTALLERS_AT: ${ROCKPOOL_INSTALLERS:-}
+  PAPER_OFFER: ${ROCKPOOL_PAPER_OFFER:-}
   ROCKPOOL_TURN_URLS: ${ROCKPOOL_TURN_URLS:-}
   ROCKPOOL_TURN_SECRET_FILE: ${ROCKPOOL_TURN_SECRET_FILE:-}
   ROCKPOOL_TURN_USERNAME: ${ROCKPOOL_TURN_USERNAME:-}

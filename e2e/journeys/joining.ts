@@ -80,7 +80,9 @@ async function inWebViews(test: ClusterTest, link: string): Promise<void> {
     const intent = `${link.replace('http:', 'intent:')}#Intent;scheme=http;end`;
     await expect(wayOut(view)).toHaveAttribute('href', intent);
     await view.press('Copy the link');
-    await expect(view.page.getByRole('textbox')).toHaveValue(link);
+    await expect(view.page.locator('.carry-link').getByRole('textbox')).toHaveValue(link);
+    await view.button('Join with a paper key').waitFor();
+    await looksRight(view, 'android-view');
     await view.leave();
   });
 }
@@ -182,9 +184,10 @@ async function withoutPasskeys(test: ClusterTest, ada: Person): Promise<void> {
   });
   await test.step('that paper signs in elsewhere, and shuts out whoever found it', async () => {
     const finder = await open('who found the paper', test.cluster.origin);
+    await finder.page.addInitScript(() => Reflect.deleteProperty(window, 'PublicKeyCredential'));
+    await finder.reload();
     await finder.press('Use a paper key');
     await type(finder, code);
-    await finder.press('Make a new passkey');
     await finder.press('Continue without one');
     await first.press('It was not me');
     await first.press('Go on');

@@ -249,12 +249,13 @@ function compose(
   return { ...base, metrics, view, commands, pushSecret, tickets, ...forClients };
 }
 
-async function settingsForHello(view: DirectoryView, { publicOrigin }: Config) {
+async function settingsForHello(view: DirectoryView, { publicOrigin, hidesPaperOffer }: Config) {
   const { register, contact, notice } = await view.accountSettings();
   return {
     ...(register !== 'invited' && { register }),
     ...(contact && { contact }),
     ...(notice && { noticeAt: publicOrigin }),
+    ...(hidesPaperOffer && { noPaperOffer: 1 as const }),
   };
 }
 

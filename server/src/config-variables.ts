@@ -20,6 +20,10 @@ export const VARIABLES = {
     '',
     'second origin, https://IP:PORT, for devices without passkeys',
   ),
+  ROCKPOOL_PAPER_OFFER: variable(
+    'yes',
+    'no: the page does not offer an account with only a paper key to whoever can make no passkey',
+  ),
   ROCKPOOL_DATA: variable('data', 'data directory of this node'),
   ROCKPOOL_DISK_FREE_MIN: variable(
     '256',

@@ -56,6 +56,8 @@ export interface Config {
   readonly origins: readonly string[];
   /** An origin with an IP address. Its pages may open sockets, but cannot use passkeys. */
   readonly phoneOrigin: string | undefined;
+  /** The page does not offer accounts with only a paper key. */
+  readonly hidesPaperOffer?: true;
   /** Relying party id of passkeys: the first host name that the cluster had. */
   readonly rpId: string;
   readonly dataDir: string;
@@ -168,6 +170,8 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
   const logFormat = read('ROCKPOOL_LOG_FORMAT', parseLogFormat);
   const webDir = read('ROCKPOOL_WEB_DIR', parseWebDir);
   const installers = read('ROCKPOOL_INSTALLERS', parseInstallers) ?? installersOfCompose(env);
+  // The compose file passes it on under a name that nodes of earlier releases ignore.
+  const offersPaper = read('ROCKPOOL_PAPER_OFFER', parseYesNo) && env['PAPER_OFFER'] !== 'no';
   if (problems.length > 0) return { ok: false, problems };
   const ownStunUrls = stun.port === 0 ? [] : [`stun:${hostname}:${stun.port}`];
   return {
@@ -176,6 +180,7 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
       publicOrigin,
       origins: [...new Set([publicOrigin, ...formerHosts.map((host) => `https://${host}`)])],
       phoneOrigin,
+      ...(!offersPaper && { hidesPaperOffer: true }),
       rpId: formerHosts[0] ?? hostname,
       dataDir: dataDir ?? '',
       disk: { freeBytesMin: diskFreeMin ?? 0, ballastBytes: diskBallast ?? 0 },

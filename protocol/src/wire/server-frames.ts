@@ -100,6 +100,8 @@ export const serverFrameShape = union('type', {
       contact: operatorFields.contact,
       /** Level 3: the origin that has a privacy notice at /privacy.html. */
       noticeAt: text(300),
+      /** Level 3: pages do not offer an account with only a paper key. */
+      noPaperOffer: oneOf(1),
     },
   ),
   /** Success. For a statement: the chain's new head and the time of the log entry. For `auth` on level 2: whether the device may send `admin`. */

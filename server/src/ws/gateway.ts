@@ -96,7 +96,8 @@ export class Gateway {
   }
 
   async greet(session: Session): Promise<void> {
-    const { register, moved, phone, contact, noticeAt, ...shared } = await this.#ports.hello();
+    const { register, moved, phone, contact, noticeAt, noPaperOffer, ...shared } =
+      await this.#ports.hello();
     const { nonce, level, origin } = session.from;
     const own = { version: WIRE_VERSION, nonce, time: this.#ports.nowMs() };
     // Released clients refuse a hello with an unknown field.
@@ -104,7 +105,11 @@ export class Gateway {
     const place = moved === undefined || moved === origin || phone === origin ? {} : { moved };
     const phones = phone === undefined ? {} : { phone };
     const newer = level < 2 ? {} : { level: this.#ports.level(), ...rule, ...place, ...phones };
-    const operator = level >= 3 && { ...(contact && { contact }), ...(noticeAt && { noticeAt }) };
+    const operator = level >= 3 && {
+      ...(contact && { contact }),
+      ...(noticeAt && { noticeAt }),
+      ...(noPaperOffer && { noPaperOffer }),
+    };
     session.send({ type: 'hello', ...own, ...shared, ...newer, ...operator });
   }
 

@@ -67,6 +67,8 @@ export interface ServerView {
   readonly contact?: string;
   /** The origin that has their privacy notice at /privacy.html. */
   readonly noticeAt?: string;
+  /** They do not want pages to offer `createPaperAccount`. */
+  readonly hidesPaperOffer?: true;
   /** The node that this device last connected to lets it use `administer`. */
   readonly isAdmin?: true;
   /** Who may create an account, if not everybody with an invite: `admin` (only with a link of the operator) or `everybody`. */

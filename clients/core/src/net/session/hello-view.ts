@@ -14,6 +14,7 @@ export function helloView(
     ...(grace !== undefined && grace > nowMs ? { graceEndsMs: grace } : {}),
     ...(register === undefined ? {} : { register }),
     ...(contact && { contact }),
+    ...(hello.noPaperOffer && { hidesPaperOffer: true }),
     // These become links, so they must be nothing but origins.
     ...(moved !== undefined && isPasskeyOrigin(moved) ? { movedTo: moved } : {}),
     ...(noticeAt && isPasskeyOrigin(noticeAt) && { noticeAt }),

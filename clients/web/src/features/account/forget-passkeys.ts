@@ -5,6 +5,7 @@ import type { Id, Me, PasskeyView } from '@rockpool/client-core';
 import { fromHex, toBase64url } from '@rockpool/protocol';
 
 export function forgetPasskeys(passkeys: readonly PasskeyView[]): void {
+  if (typeof PublicKeyCredential === 'undefined') return;
   for (const { passkeyId, rpId } of passkeys) {
     const credentialId = toBase64url(fromHex(passkeyId) ?? new Uint8Array(0));
     // Without the signal, the passkey only stays in a list, as it does in browsers that lack the method.

@@ -15,12 +15,6 @@ export async function findMissingFeature(): Promise<Capabilities['blockedBy']> {
       remedy: t('insecure.remedy'),
     };
   }
-  if (typeof PublicKeyCredential === 'undefined') {
-    return {
-      reason: t('noPasskeys.reason'),
-      remedy: t('noPasskeys.remedy'),
-    };
-  }
   if (typeof RTCPeerConnection === 'undefined') {
     return {
       reason: t('noWebRtc.reason'),

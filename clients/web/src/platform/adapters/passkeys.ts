@@ -65,6 +65,7 @@ async function ceremony<T>(
   read: (answer: unknown) => T | undefined,
   start: () => Promise<Credential | null>,
 ): Promise<T | PasskeyFailure> {
+  if (typeof PublicKeyCredential === 'undefined') return 'unavailable';
   const startMs = performance.now();
   try {
     const answer = (await start()) as PublicKeyCredential | null;
@@ -89,6 +90,8 @@ async function capabilities(): Promise<Capabilities> {
   if (blockedBy !== undefined) {
     return { usable: false, thisDevice: false, phone: false, securityKey: false, blockedBy };
   }
+  if (typeof PublicKeyCredential === 'undefined')
+    return { usable: true, thisDevice: false, phone: false, securityKey: false };
   // Extensions that replace the browser's passkeys may lack either function.
   const clientCapabilities = await optionalResult(() =>
     PublicKeyCredential.getClientCapabilities(),

@@ -26,6 +26,11 @@ const JoinWithPaperKey = contentOnUse(
   async () => (await import('./join-with-paper-key.tsx')).JoinWithPaperKey,
 );
 
+/** As in the web views of Android. */
+const lacksPasskeys = typeof PublicKeyCredential === 'undefined';
+
+const SCREENS = { withLink: <JoinForm />, inApp: <IntoApp /> };
+
 /** The page for a device without an account. */
 export function Welcome(props: {
   /** Shown while another device adds this one. */
@@ -50,12 +55,8 @@ export function Welcome(props: {
     return <WelcomeFrame title={t('addThisDevice')}>{props.pairing}</WelcomeFrame>;
   }
   if (way?.isOpen) {
-    const screens = {
-      usePaperKey: props.paperKey,
-      withLink: <JoinForm />,
-      inApp: <IntoApp />,
-      withPaperKey: <JoinWithPaperKey name={name} isRestorable={restore.isOn} />,
-    };
+    const paperJoin = <JoinWithPaperKey name={name} isRestorable={restore.isOn} />;
+    const screens = { ...SCREENS, usePaperKey: props.paperKey, withPaperKey: paperJoin };
     return (
       <WelcomeFrame title={t(way.name)}>
         {screens[way.name]}
@@ -81,60 +82,24 @@ export function Welcome(props: {
   const hasPasskeys = view.capabilities.thisDevice;
   const isNewcomer = arrival.kind === 'invite' && !signsIn;
   const suggestsApp = isNewcomer && hasPasskeys && isAppleTab();
-  const lacksLink = (arrival.kind === 'none' || arrival.kind === 'broken') && !server.unclaimed;
   const create = async () => {
     const made = await run(() => rockpool.createAccount(name, restore.isOn));
     if (!made.ok && made.error.code.startsWith('PASSKEY_')) setPasskeyFailed(true);
   };
   const form = mayCreate && (
     <AccountForm
-      isPrimary={!signsIn && !suggestsApp}
+      isPrimary={!signsIn && !suggestsApp && !lacksPasskeys}
       isBusy={busy || waiting || !restore.isKnown}
       name={name}
       onName={setName}
       onSubmit={create}
     />
   );
-  const paperOffer = mayCreate && hasPasskeyFailed && (
-    <>
-      <p className="small">{t('noPasskey')}</p>
-      {wayButton('withPaperKey', 'plain')}
-    </>
-  );
+  const offersPaper = mayCreate && (hasPasskeyFailed || lacksPasskeys) && !server.hidesPaperOffer;
   const options = (
     <>
       {restore.control}
-      <div className="welcome-actions">
-        {!server.unclaimed && (
-          <Button
-            look={signsIn ? 'primary' : 'quiet'}
-            icon={signsIn && <KeyRound aria-hidden="true" />}
-            busy={busy || waiting}
-            onClick={() => run(() => rockpool.signIn())}
-          >
-            {t('signIn')}
-          </Button>
-        )}
-        {lacksLink && wayButton('withLink', isInstalled() ? 'plain' : 'quiet')}
-        {canPair(arrival, server.unclaimed) && (
-          <Button
-            look="quiet"
-            busy={busy || waiting}
-            onClick={() => run(() => rockpool.linkThisDevice())}
-          >
-            {t('pair')}
-          </Button>
-        )}
-        {!server.unclaimed && wayButton('usePaperKey', 'quiet')}
-      </div>
-      {signsIn && !server.unclaimed && (
-        <p className="welcome-link small">
-          <a href={BORROWED_PAGE}>{t('borrowed')}</a>
-        </p>
-      )}
-      <PasskeyOptions capabilities={view.capabilities} />
-      <p className="welcome-promise">{t('promise')}</p>
-      <LanguageField />
+      <OtherWays signsIn={signsIn} isBusy={busy || waiting} run={run} wayButton={wayButton} />
     </>
   );
   return (
@@ -151,10 +116,13 @@ export function Welcome(props: {
           onClose={forgetError}
         />
       )}
-      {error?.code === 'PASSKEY_UNAVAILABLE' && !hasPasskeys && <OutOfWebView />}
+      {(lacksPasskeys || (error?.code === 'PASSKEY_UNAVAILABLE' && !hasPasskeys)) && (
+        <OutOfWebView />
+      )}
       <ServerTrouble server={server} />
       {suggestsApp ? wayButton('inApp', 'primary') : form}
-      {paperOffer}
+      {offersPaper && <p className="small">{t('noPasskey')}</p>}
+      {offersPaper && wayButton('withPaperKey', 'plain')}
       {/* Somebody who is invited sees one way in. */}
       {isNewcomer ? (
         <details className="welcome-more">
@@ -169,6 +137,49 @@ export function Welcome(props: {
       )}
       <OperatorLine />
     </WelcomeFrame>
+  );
+}
+
+function OtherWays(props: {
+  readonly signsIn: boolean;
+  readonly isBusy: boolean;
+  readonly run: ReturnType<typeof useAction>['run'];
+  readonly wayButton: (to: Way, look: 'plain' | 'quiet') => ReactNode;
+}) {
+  const { signsIn, isBusy, run, wayButton } = props;
+  const { arrival, server, capabilities } = useView();
+  const { rockpool } = useServices();
+  const lacksLink = (arrival.kind === 'none' || arrival.kind === 'broken') && !server.unclaimed;
+  return (
+    <>
+      <div className="welcome-actions">
+        {!server.unclaimed && (
+          <Button
+            look={signsIn ? 'primary' : 'quiet'}
+            icon={signsIn && <KeyRound aria-hidden="true" />}
+            busy={isBusy}
+            onClick={() => run(() => rockpool.signIn())}
+          >
+            {t('signIn')}
+          </Button>
+        )}
+        {lacksLink && wayButton('withLink', isInstalled() ? 'plain' : 'quiet')}
+        {canPair(arrival, server.unclaimed) && (
+          <Button look="quiet" busy={isBusy} onClick={() => run(() => rockpool.linkThisDevice())}>
+            {t('pair')}
+          </Button>
+        )}
+        {!server.unclaimed && wayButton('usePaperKey', 'quiet')}
+      </div>
+      {signsIn && !server.unclaimed && (
+        <p className="welcome-link small">
+          <a href={BORROWED_PAGE}>{t('borrowed')}</a>
+        </p>
+      )}
+      <PasskeyOptions capabilities={capabilities} />
+      <p className="welcome-promise">{t('promise')}</p>
+      <LanguageField />
+    </>
   );
 }
 
@@ -233,6 +244,7 @@ function PasskeyOptions({ capabilities }: { readonly capabilities: Capabilities 
     { icon: Smartphone, name: t('passkeys.phone'), works: capabilities.phone },
     { icon: Usb, name: t('passkeys.securityKey'), works: capabilities.securityKey },
   ].filter(({ works }) => works);
+  if (places.length === 0) return null;
   return (
     <div>
       <h2>{t('passkeys.title')}</h2>

@@ -15,6 +15,7 @@ export interface PasskeySecret {
 
 /** Whether this browser may support the extension. Some cannot tell; then the first try does. */
 export async function mayHaveSecrets(): Promise<boolean> {
+  if (typeof PublicKeyCredential === 'undefined') return false;
   try {
     const capabilities = await PublicKeyCredential.getClientCapabilities();
     return (capabilities as Record<string, boolean | undefined>)['extension:prf'] !== false;
