@@ -78,6 +78,8 @@ export const SECTIONS: readonly Section[] = [
       answered: 'The digits are compared on the device that has scanned the code.',
       paperKey:
         'The paper key of the account that is about to be made with an invite link. Keep it, because the agent does not.',
+      inviteUnused:
+        'The agent has an account, and runs on without the invite link that it was started with.',
       linked: 'The device belongs to this account now.',
       mode: 'This comes first if the agent is always on or has a disk limit.',
       status:

@@ -14,7 +14,7 @@ import { stopForGood, TestPerson } from './kit/test-person.ts';
 const ROOT = join(import.meta.dirname, '..', '..', '..');
 
 const dir = shortDirectory(t);
-const node = await TestNode.start(join(dir, 'server'));
+const node = await TestNode.start(join(dir, 'server'), { ROCKPOOL_PAPER_OFFER: 'no' });
 const ada = await TestPerson.create(join(dir, 'ada'), node.origin, await node.adminFragment());
 await ada.rockpool.createPool('Book club');
 const link = `${node.origin}/#${await ada.invite()}`;
@@ -37,9 +37,15 @@ const adaReads = (text: string) =>
     (pools[0]?.entries ?? []).some((it) => it.kind === 'text' && it.text === text),
   );
 
+let paper = '';
+
+t.test('an operator hides the offer from pages', async (t) => {
+  t.equal(ada.rockpool.view().server.hidesPaperOffer, true);
+});
+
 t.test('an agent makes its account from an invite link, and keeps no paper key', async (t) => {
   bot.start(link, '--name', 'Alerts');
-  const paper = String((await bot.event('paperKey'))['text']);
+  paper = String((await bot.event('paperKey'))['text']);
   t.match(paper, /^(\w{4}-){6}\w{4}$/);
   t.has(await bot.event('linked'), { name: 'Alerts' });
   await ada.until('Ada knows its name', ({ pools }) =>
@@ -70,12 +76,33 @@ t.test('a used link shows no paper key, and a wrong call does not repeat the lin
   }
 });
 
-t.test('the same command starts the agent again, but not under another name', async (t) => {
-  const other = await bot.run(['agent', link, '--name', 'Other']);
-  t.match(other, { code: 1, errors: /AGENT_ACCOUNT_OTHER/ });
+t.test('an empty name is none', async (t) => {
+  late.start(`${node.origin}/#${await ada.invite()}`, '--name', ' ');
+  await late.event('linked');
+  await ada.until('it has joined', ({ pools }) => pools[0]?.members.length === 3);
+  t.match(await late.run(['devices']), { code: 0 });
+  t.equal(await late.end('SIGTERM'), 0);
+});
+
+t.test('a link that is of no use any more stops no agent', async (t) => {
+  late.start(link, '--name', 'Other');
+  t.match(await late.event('inviteUnused'), { message: /another name/ });
+  await late.event('status', ({ server }) => server === 'online');
+  t.match(await late.run(['pools', 'leave', 'Book club']), { code: 0 });
+  t.equal(await late.end('SIGTERM'), 0);
+  late.start(link);
+  t.match(await late.event('inviteUnused'), { message: /invite/ });
+  t.equal(await late.end('SIGTERM'), 0);
+});
+
+t.test('the same command starts the agent again, which warns when its paper is used', async (t) => {
   bot.start(link, '--name', 'Alerts');
   await bot.event('status', ({ server }) => server === 'online');
-  t.equal(ada.rockpool.view().pools[0]?.members.length, 2);
+  const finder = await TestPerson.create(join(dir, 'finder'), node.origin, '', undefined, (it) =>
+    it.recoverAccount(paper, false),
+  );
+  t.match(await bot.event('warning'), { message: /used the paper key/ });
+  await stopForGood([finder]);
 });
 
 t.test('the example webhook.mjs posts for whoever has its token', async (t) => {

@@ -1,13 +1,11 @@
 // What an agent does with the invite link that it was started with. The same command can be repeated after any failure.
 
 import type { Rockpool } from '@rockpool/client-core';
-import { toCleanLine } from '@rockpool/protocol';
-import { AgentError } from '../platform/agent-errors.ts';
 import { unwrap } from './request.ts';
 
 export interface AgentInvite {
   readonly fragment: string;
-  /** The name of the new account. */
+  /** The name of the new account, as a clean line that is not empty. */
   readonly name: string | undefined;
 }
 
@@ -18,14 +16,20 @@ export async function createInvitedAccount(
   showPaperKey: (text: string) => void,
 ): Promise<void> {
   const text = unwrap(await rockpool.createPaperKey());
+  // That has finished the account of an earlier start, whose paper key stays.
+  if (rockpool.view().me !== undefined) return;
   showPaperKey(text);
   unwrap(await rockpool.createPaperAccount(text, name));
 }
 
-/** Does nothing for a member. Under another name, a bot would write as whoever has used this directory before. */
-export async function joinWithAccount(rockpool: Rockpool, invite: AgentInvite): Promise<void> {
-  const name = rockpool.view().me?.name;
-  if (invite.name !== undefined && toCleanLine(invite.name) !== name)
-    throw new AgentError('AGENT_ACCOUNT_OTHER');
-  unwrap(await rockpool.acceptInvite(invite.fragment));
+/** Resolves to a warning if the agent has not joined. It never stops the agent, because a service may keep the link for years. */
+export async function joinWithAccount(
+  rockpool: Rockpool,
+  { fragment, name }: AgentInvite,
+): Promise<string | undefined> {
+  // Under another name, a bot would write as whoever has used this directory before.
+  if (name !== undefined && name !== rockpool.view().me?.name)
+    return 'The invite link was not used, because this directory has an account with another name. For a new account, give --data another directory.';
+  const joined = await rockpool.acceptInvite(fragment);
+  return joined.ok ? undefined : `The invite link was not used. ${joined.error.message}`;
 }

@@ -31,6 +31,8 @@ export interface AgentScreen {
   confirmDigits(digits: string, signal: AbortSignal): Promise<boolean | undefined>;
   /** Shows the paper key of the account that is about to be made. Nothing else keeps it. */
   paperKey?(text: string): void;
+  /** Says why the agent runs on without the invite link that it was started with. */
+  inviteUnused?(message: string): void;
   linked(view: ClientView): void;
   /** Called if this device's sign-in ended at `atMs`. The device can be paired again. */
   signInEnded(atMs: number): void;
@@ -88,7 +90,8 @@ export async function runAgent(options: RunAgentOptions): Promise<void> {
     log.info('The control socket listens.');
     try {
       const sinceMs = await signIn(rockpool, options);
-      if (options.invite !== undefined) await joinWithAccount(rockpool, options.invite);
+      const message = options.invite && (await joinWithAccount(rockpool, options.invite));
+      if (message) screen.inviteUnused?.(message);
       log.info('This device is signed in.');
       await Promise.all(features.services.map((it) => it.onSignedIn?.()));
       checkWarnings = warn;

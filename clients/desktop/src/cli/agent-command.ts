@@ -11,6 +11,7 @@ import {
 } from '@rockpool/cli';
 import { bytesInWords, countInWords, type Platform, type StorageUse } from '@rockpool/client-core';
 import { readArrival } from '@rockpool/client-core/window';
+import { toCleanLine } from '@rockpool/protocol';
 import { chooseMode } from '../agent/always-on-settings.ts';
 import type { AgentInvite } from '../agent/join-by-invite.ts';
 import { joinsUnasked } from '../agent/joins-unasked.ts';
@@ -32,6 +33,40 @@ import { passphrasesOf } from './passphrases.ts';
 import { TextScreen } from './text-screen.ts';
 import { EXIT, showFailure } from './with-agent.ts';
 
+const OPTIONS = {
+  name: { value: 'NAME', help: 'the name of the new account' },
+  server: {
+    value: 'URL',
+    help: 'the address at which people open Rockpool; only needed at the first start (default: ROCKPOOL_SERVER), or to use an account on a second server',
+  },
+  data: {
+    value: 'DIR',
+    help: 'the directory for keys, messages and files (default: ROCKPOOL_AGENT_DATA, or rockpool-agent in ~/.local/share, on Windows in %LOCALAPPDATA%)',
+  },
+  'hide-address': {
+    value: 'yes|no',
+    help: 'yes: connect only through the relay of your server, so that other people do not learn the network address of this device; saved for later starts',
+  },
+  'join-unasked': {
+    value: 'yes|no',
+    help: 'no: join no chat or pool by itself, and get private messages as whispers; saved for later starts (default: yes, but no after an update from 0.3.0 or earlier)',
+  },
+  'direct-port': {
+    value: 'PORT',
+    help: 'the TCP port for TLS connections with other agents: a number, any or off (default: ROCKPOOL_AGENT_DIRECT_PORT, or any)',
+  },
+  ...ALWAYS_ON_DECLARATIONS,
+  'sign-out': {
+    help: 'remove this device from your account, and delete its keys, messages and files',
+  },
+  verbose: {
+    help: 'print warnings and steps to standard error, beside the errors; no line has messages, files or keys',
+  },
+  json: {
+    help: 'print one JSON object per line; to confirm or reject the digits, write a line {"same":true} or {"same":false} to standard input',
+  },
+} as const;
+
 export const agentCommand = (features: readonly AgentFeature[]): Subcommand =>
   command({
     name: 'agent',
@@ -46,39 +81,7 @@ export const agentCommand = (features: readonly AgentFeature[]): Subcommand =>
     terms: {
       LINK: 'an invite link; the first start makes a new account with it, as for a bot, and prints its paper key; an agent that has an account joins the pool',
     },
-    options: {
-      name: { value: 'NAME', help: 'the name of the new account' },
-      server: {
-        value: 'URL',
-        help: 'the address at which people open Rockpool; only needed at the first start (default: ROCKPOOL_SERVER), or to use an account on a second server',
-      },
-      data: {
-        value: 'DIR',
-        help: 'the directory for keys, messages and files (default: ROCKPOOL_AGENT_DATA, or rockpool-agent in ~/.local/share, on Windows in %LOCALAPPDATA%)',
-      },
-      'hide-address': {
-        value: 'yes|no',
-        help: 'yes: connect only through the relay of your server, so that other people do not learn the network address of this device; saved for later starts',
-      },
-      'join-unasked': {
-        value: 'yes|no',
-        help: 'no: join no chat or pool by itself, and get private messages as whispers; saved for later starts (default: yes, but no after an update from 0.3.0 or earlier)',
-      },
-      'direct-port': {
-        value: 'PORT',
-        help: 'the TCP port for TLS connections with other agents: a number, any or off (default: ROCKPOOL_AGENT_DIRECT_PORT, or any)',
-      },
-      ...ALWAYS_ON_DECLARATIONS,
-      'sign-out': {
-        help: 'remove this device from your account, and delete its keys, messages and files',
-      },
-      verbose: {
-        help: 'print warnings and steps to standard error, beside the errors; no line has messages, files or keys',
-      },
-      json: {
-        help: 'print one JSON object per line; to confirm or reject the digits, write a line {"same":true} or {"same":false} to standard input',
-      },
-    },
+    options: OPTIONS,
     notes: [
       'Without a keyring, ROCKPOOL_PASSPHRASE_FILE can name a file with the passphrase that protects the keys.',
       'Exit codes: 0 stopped by SIGINT or SIGTERM, 1 failed, 2 used wrongly.',
@@ -159,7 +162,7 @@ function readInvite(
   const origin = originOf(`${url.protocol}//${url.host}`);
   if (server !== undefined && originOf(server) !== origin)
     throw new UsageError(`the invite is for ${origin}; leave out --server`);
-  return { origin, fragment, name };
+  return { origin, fragment, name: toCleanLine(name ?? '') || undefined };
 }
 
 function yesOrNo(option: string, text: string | undefined): boolean | undefined {

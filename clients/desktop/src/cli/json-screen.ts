@@ -70,6 +70,10 @@ export class JsonScreen implements AgentScreen {
     this.#write({ event: 'paperKey', text });
   }
 
+  inviteUnused(message: string): void {
+    this.#write({ event: 'inviteUnused', message });
+  }
+
   linked({ me }: ClientView): void {
     this.#write({ event: 'linked', user: me?.userId, name: me?.name, device: me?.deviceId });
   }

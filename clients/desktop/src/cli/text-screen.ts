@@ -139,6 +139,10 @@ export class TextScreen implements AgentScreen {
     );
   }
 
+  inviteUnused(message: string): void {
+    this.#line.printMessage(plainLine(message));
+  }
+
   linked(): void {
     this.#linking = false;
     this.#line.hide();

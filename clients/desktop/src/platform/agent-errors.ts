@@ -117,10 +117,6 @@ export const AGENT_ERRORS = {
     'The first start needs the address of the server.',
     'Give the address that people open: rockpool agent --server https://pool.example.org.',
   ),
-  AGENT_ACCOUNT_OTHER: entry(
-    'This directory has an account with another name.',
-    'Give the new account a directory of its own with --data, or leave out --name to join with this one.',
-  ),
   AGENT_SERVER_OTHER: entry(
     'This data directory belongs to a device of another server.',
     'Leave out --server, or name another directory: --data DIR.',

@@ -29,6 +29,7 @@ export class TestPerson {
     origin: string,
     fragment: string,
     watch?: (platform: Platform) => void,
+    enter = (rockpool: Rockpool) => rockpool.createAccount(),
   ): Promise<TestPerson> {
     const desktop = await openDesktopPlatform({
       dataDirectory: dir,
@@ -47,7 +48,7 @@ export class TestPerson {
     const rockpool = createRockpool({ ...platform, arrivalFragment: fragment, passkeys });
     const person = new TestPerson(origin, rockpool, desktop);
     await person.until('a server answers', ({ server }) => server.status === 'online');
-    const made = await rockpool.createAccount();
+    const made = await enter(rockpool);
     if (!made.ok) throw new Error(made.error.code);
     return person;
   }

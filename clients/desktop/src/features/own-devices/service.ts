@@ -1,0 +1,19 @@
+// Warns that the paper key was used. A bot has no browser that would say so.
+
+import { warningAbout } from '../../agent/pool-warnings.ts';
+import type { AgentHost, Service } from '../../agent/running-features.ts';
+
+/** Nobody answers an agent that the use was their own, so the warning ends by itself. */
+const WARNING_LIFE_MS = 7 * 24 * 3600 * 1000;
+
+export function start({ platform }: AgentHost): Service {
+  return {
+    warnings(view) {
+      const usedMs = view.me?.paperKeyUsedMs;
+      if (usedMs === undefined || view.ownPool === undefined) return [];
+      if (platform.clock.nowMs() > usedMs + WARNING_LIFE_MS) return [];
+      const message = `Somebody used the paper key of this account at ${new Date(usedMs).toISOString()}. If it was not you, replace that key in a browser, and remove the devices and passkeys that you do not know.`;
+      return [warningAbout(view, view.ownPool, message, false)];
+    },
+  };
+}
