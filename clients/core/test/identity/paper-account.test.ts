@@ -352,7 +352,13 @@ t.test('[PER-6] a placeholder vouches for no opener', async (t) => {
   if (chain === undefined || pair === undefined) throw new Error('there is no account');
   const party = { rpId: FAKE_RP_ID, origin: FAKE_ORIGIN };
   const assertion = await signAsPlaceholder(crypto, party, pair, openerChallenge(point));
-  const opener = { credential: PLACEHOLDER_ID, point, wrapped: point, check: point, assertion } as Opener;
+  const opener = {
+    credential: PLACEHOLDER_ID,
+    point,
+    wrapped: point,
+    check: point,
+    assertion,
+  } as Opener;
   t.notOk(await isVouchedFor(crypto, opener, chain));
   await stop(a, b);
 });
