@@ -92,6 +92,11 @@ t.test('a page that has been open for a moment exports without servers', async (
     const loaded = performance.getEntriesByType('resource').map(({ name }) => name);
     return parts.every((part) => loaded.some((name) => name.includes(`/${part}-`)));
   }, EXPORT_PARTS);
+  // The page has asked for the dialog by itself, but the shared parts that it imports may still be on their way.
+  await ada.page.evaluate(async () => {
+    for (const { name } of performance.getEntriesByType('resource'))
+      if (/\/devices-dialog-.*\.js$/.test(name)) await import(name);
+  });
   await cluster.stop();
   await ada.hearsOfServers(/No server answers/);
   await ada.openSetting('Account');
