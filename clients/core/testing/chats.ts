@@ -6,11 +6,14 @@ import type { PoolRoom } from '../src/pool/pool-room.ts';
 import { threeInAPool } from './conversation.ts';
 import type { TestClient } from './test-client.ts';
 
-/** [CHAT-3] Until the test ends, each device seems to lack the ability `chats`. The month has the real releases. */
-export function takeAllForReleased(test: { teardown(undo: () => void): void }): void {
+/** [CHAT-3] Until the test ends, each device seems to lack an ability. The month has the real releases. */
+export function takeAllForReleased(
+  test: { teardown(undo: () => void): void },
+  lacked: 'chats' | 'notifications' = 'chats',
+): void {
   const { has } = Programs.prototype;
   Programs.prototype.has = function (device, ability) {
-    return ability !== 'chats' && has.call(this, device, ability);
+    return ability !== lacked && has.call(this, device, ability);
   };
   test.teardown(() => {
     Programs.prototype.has = has;

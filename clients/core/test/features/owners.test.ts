@@ -4,7 +4,7 @@ import t from 'tap';
 import { SECOND_OWNER_FROM_MEMBERS } from '../../src/features/pools/limits.ts';
 import type { Id } from '../../src/index.ts';
 import { DAY_MS, visit } from '../../testing/apart.ts';
-import { poolAt, textsIn } from '../../testing/chats.ts';
+import { poolAt, takeAllForReleased, textsIn } from '../../testing/chats.ts';
 import { act, join, restart, userOf } from '../../testing/conversation.ts';
 import { furtherDevice, stopAll, type TestClient, twoInAPool } from '../../testing/index.ts';
 import { apart } from '../../testing/phones.ts';
@@ -71,7 +71,9 @@ t.test('[CHAT-16] a member starts anew, and the others join only if they accept'
   const userA = await visit(a, userOf);
   const { formerId, poolId, unreached } = await visit(b, (it) => startAnew(it, [userA, userC]));
   t.same(unreached, []);
-  t.match(toCy(), [{ says: 'anew', message: { pool: formerId, author: 'Ben' } }]);
+  t.match(toCy(), [
+    { says: 'anew', message: { pool: formerId, poolName: 'Harbour', author: 'Ben' } },
+  ]);
   t.same(await visit(b, (it) => textsIn(poolAt(it, formerId))), [], 'the sender sees no whispers');
   await visit(c);
   await visit(c, async (it) => {
@@ -102,4 +104,45 @@ t.test('[CHAT-16] the request of a blocked person is not shown', async (t) => {
 t.test('[CHAT-16] where only owners write, the member learns who was not asked', async (t) => {
   const { b, userC } = await apart({ writers: 'owners' });
   t.same((await visit(b, (it) => startAnew(it, [userC]))).unreached, [userC]);
+});
+
+t.test(
+  '[PUSH-17] a worker of 0.3.0, which refuses unknown fields, gets only the text',
+  async (t) => {
+    takeAllForReleased(t, 'notifications');
+    const { a, b, userB, userC, toBen, toCy } = await apart();
+    await visit(a, (it) => it.succeeds(it.rockpool.setRole(it.pool.id, userB, 'owner')));
+    await visit(b, (it) => startAnew(it, [userC]));
+    t.same(
+      [...toBen(), ...toCy()].map(({ says, message }) => [says, message?.text]),
+      [
+        [undefined, 'I have made you an owner of this pool.'],
+        [undefined, 'I have started a new pool with the same people. Will you join?'],
+      ],
+    );
+  },
+);
+
+t.test('a new owner is told once, and not again on a further device', async (t) => {
+  const { world, a, b, placeB } = await twoInAPool();
+  const told = ({ view }: TestClient) => view.notices.filter(({ text }) => /an owner/.test(text));
+  await act(a, (it, pool) => it.setRole(pool, userOf(b), 'owner'));
+  t.same([told(a).length, told(b).length], [0, 1]);
+  const { client: laptop } = await furtherDevice(placeB);
+  await laptop.until('it has the pool', () => laptop.view.pools[0]?.role === 'owner');
+  t.same(told(laptop), []);
+  await world.time.pass(1_000);
+  await stopAll(a, b, laptop);
+});
+
+t.test('[CHAT-16] all are asked although the phone is locked two seconds later', async (t) => {
+  const { world, a, b, c, userC, toCy } = await apart();
+  const userA = await visit(a, userOf);
+  const ben = b.open();
+  await world.time.pass(3_000);
+  await startAnew(ben, [userA, userC]);
+  await world.time.pass(2_000);
+  await ben.stop();
+  t.match(toCy(), [{ says: 'anew' }]);
+  for (const place of [a, c]) t.equal(await visit(place, (it) => it.pool.poolRequests?.length), 1);
 });

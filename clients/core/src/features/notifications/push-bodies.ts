@@ -53,7 +53,9 @@ export async function payloadFor(
     ? { entryId: entry.id, ...DELETED }
     : summaryOf(entry, room.entries.newest());
   const author = truncate(entry.author.name, DISPLAY_NAME_BYTES_MAX);
-  const isPrivate = entry.whisperTo !== undefined || isChat(room);
+  const says = isDeleted ? undefined : sayingOf(entry);
+  // Under its author's name, a request would open the chat with them.
+  const isPrivate = (entry.whisperTo !== undefined && says !== 'anew') || isChat(room);
   const hasCaption = entryId !== entry.id;
   const message: PushPayload = {
     v: 1,
@@ -65,10 +67,9 @@ export async function payloadFor(
     author,
     text: beginningOf(text),
   };
-  const says = isDeleted ? undefined : sayingOf(entry);
   if (says) {
     const place = entry.resumesChat && { pool: entry.resumesChat, entry: NO_ENTRY };
-    return saying(says, { ...message, ...place }, carried !== undefined);
+    return saying(says, { ...message, ...place }, readsSubject);
   }
   if (entry.addsTo && !entry.addsTo.isRequest && carried && readsSubject) {
     const { poolId: pool, name } = entry.addsTo;
@@ -95,20 +96,21 @@ export async function payloadFor(
   return withRecords ?? encodePushPayload(message);
 }
 
-function saying(says: keyof typeof SAYINGS, about: PushPayload, readsCbor: boolean): Bytes {
+/** A worker that reads no subject refuses every field that it does not know. */
+function saying(says: keyof typeof SAYINGS, about: PushPayload, readsSubject: boolean): Bytes {
   const message = { ...about, text: SAYINGS[says] };
-  const named = readsCbor ? encodePushWithRecords({ message, says, records: [] }) : undefined;
+  const named = readsSubject ? encodePushWithRecords({ message, says, records: [] }) : undefined;
   return named ?? encodePushPayload(message);
 }
 
 /** [PUSH-17] */
-export function payloadForOwner(room: Room, { isExpired, keepsRecords }: Target): Bytes {
+export function payloadForOwner(room: Room, { isExpired, readsSubject }: Target): Bytes {
   if (isExpired) return WITHOUT_CONTENT;
   const poolName = truncate(room.view().name, POOL_NAME_BYTES_MAX);
   const author = truncate(room.people.person(room.userId).name, DISPLAY_NAME_BYTES_MAX);
   const place = { pool: room.id, entry: NO_ENTRY };
   const about = { v: 1, ...place, count: 0, kind: 'text', poolName, author, text: '' } as const;
-  return saying('owner', about, keepsRecords);
+  return saying('owner', about, readsSubject);
 }
 
 /** Undefined unless this device has told the pool of a subscription. */
