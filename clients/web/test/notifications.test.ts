@@ -15,6 +15,7 @@ import {
   type State,
   showMessage,
   showNews,
+  targetOf,
   withPush,
 } from '../src/platform/service-worker/notifications.ts';
 import { callNow, withPushedRing } from '../src/platform/service-worker/pushed-call.ts';
@@ -377,4 +378,13 @@ t.test('[PUSH-13] a device is reminded daily in its last two weeks', async (t) =
     [isDue(75), isDue(77), isDue(77.5, 77), isDue(78, 77), isDue(91)],
     [false, true, false, true, false],
   );
+});
+
+t.test('[PUSH-17] a click on a push that tells of no message opens only its pool', async (t) => {
+  const push = { v: 1, pool: 'p', count: 0, kind: 'text', author: 'Ada', text: '' } as const;
+  const state = { chats: { a1: 'chat' } } as unknown as State;
+  const target = (entry: string, poolName: string) => targetOf({ ...push, entry, poolName }, state);
+  for (const title of ['Ada', 'Harbour']) t.strictSame(target('000-00-0', title), { poolId: 'p' });
+  t.same(target('a1-00-0', 'Harbour'), { poolId: 'p', entryId: 'a1-00-0' });
+  t.same(target('a1-00-0', 'Ada'), { poolId: 'chat', entryId: 'a1-00-0' });
 });

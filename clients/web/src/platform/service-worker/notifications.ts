@@ -104,9 +104,11 @@ export function withPush(state: State, count: number, push: KeptPush): State {
 }
 
 /** [PUSH-14] With a released device, the first messages of a chat travel in a shared pool. A tap must not open that, where the answer would go to everybody. */
-export function poolShowing({ pool, entry, poolName, author }: PushPayload, state?: State): Id {
+export function targetOf({ pool, entry, poolName, author }: PushPayload, state?: State): About {
   const [device = ''] = entry.split('-');
-  return (poolName === author && state?.chats?.[device]) || pool;
+  // A push that tells of no message has an id of zeros.
+  if (/^0+$/.test(device)) return { poolId: pool };
+  return { poolId: (poolName === author && state?.chats?.[device]) || pool, entryId: entry };
 }
 
 /** [PUSH-13] Once a day in the last days in which a visit renews the keys. */

@@ -7,10 +7,10 @@ import {
   type About,
   changeState,
   isReminderDue,
-  poolShowing,
   setBadge,
   showMessage,
   showNews,
+  targetOf,
   withPush,
 } from './notifications.ts';
 import { callNow, withPushedRing } from './pushed-call.ts';
@@ -53,17 +53,11 @@ async function onChosen(
 /** Also shows a push that cannot be read: browsers end a subscription whose pushes show nothing. */
 async function show(worker: ServiceWorkerGlobalScope, bytes: Uint8Array): Promise<void> {
   const { message, records = [], call, subject, says } = decodePush(bytes) ?? {};
-  const entry = message &&
-    (says === undefined || says === 'anew') &&
-    subject?.is !== 'join' &&
-    subject?.is !== 'added' && { entryId: message.entry };
   const push = { id: crypto.randomUUID(), pool: message?.pool ?? '', records, timeMs: Date.now() };
   const counted = changeState((before) => before && withPush(before, message?.count ?? 0, push));
   // Without the stored state, the notification is still shown.
   const state = await inTime(counted);
-  const about = message
-    ? { poolId: poolShowing(message, state), ...entry, timeMs: Date.now() }
-    : {};
+  const about = message ? { ...targetOf(message, state), timeMs: Date.now() } : {};
   if (state !== undefined) setBadge(state.unread);
   if (subject?.is === 'test') {
     await showNews(worker.registration, {}, { body: state?.subjects?.test?.[0] ?? '' });
